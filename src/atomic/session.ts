@@ -8,50 +8,51 @@
  */
 import type { Command } from '../commands/table.js';
 import { DIRECT_IN } from '../engine/layout/memory.js';
-import { CALLS_COMPLEX, CALLS_DONE, CALLS_HELD, CALLS_JOB } from '../engine/layout/unit.js';
+import { CALLS_COMPLEX, CALLS_HELD, CALLS_JOB } from '../engine/layout/unit.js';
 import type { KeyNote } from '../message/notes.js';
 import type { MemoryViews } from '../wasm/copy.js';
 import { runCommand } from './any-command.js';
+import { CallArguments } from './call-arguments.js';
 import { FrameRunner } from './frame-runner.js';
 import { OpenCall } from './open-call.js';
-import { PAYLOAD, payloadEnd, referenceCount } from './reply-builder.js';
+import { PAYLOAD } from './reply-builder.js';
 import { routeOf, shardOf } from './routes.js';
 import type { Argument, Reply, ReplySink, Steps } from './types.js';
 import { UnitShards } from './unit-shards.js';
-import { writeShortFrame } from './write-frame.js';
 
 export { recoverShard } from './unit-shards.js';
-
-const NO_BYTES: Buffer = Buffer.alloc(0);
 
 export class Session extends UnitShards {
   readonly #call = new OpenCall(this);
   readonly #frames = new FrameRunner(this.#call);
-  readonly #reply = { bytes: NO_BYTES, start: PAYLOAD, end: 0 };
+  readonly #arguments = new CallArguments();
 
   /** Runs an engine command or subcommand with `args` from index `first` on. The caller has checked `command.arity`. */
   call(command: Command, args: readonly Argument[], first: number): Reply {
     const { keyAt, hasPairs, grows, writes } = routeOf(command);
-    if (keyAt < 0 || (hasPairs && (args.length - first) % 2 !== 0)) return this.#callInSteps(command, args, first);
-    const shard = shardOf(args[first + keyAt] as Argument, this.engines.length);
+    const count = args.length - first;
+    if (keyAt < 0 || (hasPairs && (count & 1) !== 0)) return this.#callInSteps(command, args, first);
+    const shard = this.engines.length === 1 ? 0 : shardOf(args[first + keyAt] as Argument, this.engines.length);
     const engine = this.use(shard);
-    if (grows && !this.allowsOom && !this.hasRoom(shard)) {
-      this.#call.refuse(command, shard);
-      return this.#takeReply();
-    }
+    if (grows && !this.allowsOom && !this.hasRoom(shard)) return this.#refuse(command, shard);
     if (writes) this.allowsOom = true;
-    const end = writeShortFrame(engine, command.id, args, first, args.length);
-    const result = end === 0 ? CALLS_COMPLEX : engine.exports.runCalls(DIRECT_IN, end, this.context, this.sequence, 1);
-    if (result === CALLS_COMPLEX) return this.#callInSteps(command, args, first);
-    if (result !== CALLS_DONE || referenceCount(engine) !== 0) return this.#finishCall(shard, result);
+    const end = this.#arguments.write(engine, shard, args, first);
+    const result =
+      end === 0 ? CALLS_COMPLEX : engine.exports.runCall(command.id, count, end, this.context, this.sequence);
+    if (result < PAYLOAD) {
+      return result === CALLS_COMPLEX ? this.#callInSteps(command, args, first) : this.#finishCall(shard, result);
+    }
     this.sequence++;
-    const reply = this.#reply;
-    reply.bytes = engine.fixed;
-    reply.end = payloadEnd(engine);
-    return reply;
+    return { bytes: engine.fixed, start: PAYLOAD, end: result };
+  }
+
+  #refuse(command: Command, shard: number): Reply {
+    this.#call.refuse(command, shard);
+    return this.#takeReply();
   }
 
   #finishCall(shard: number, result: number): Reply {
+    this.#arguments.forget();
     if (result === CALLS_HELD) this.host.held(shard);
     if (result === CALLS_JOB) this.#complete(this.#call.resume(shard));
     else this.#call.reply.addRecord(shard);
@@ -61,6 +62,7 @@ export class Session extends UnitShards {
 
   #callInSteps(command: Command, args: readonly Argument[], first: number): Reply {
     const { grows, writes } = routeOf(command);
+    this.#arguments.forget();
     this.#complete(runCommand(this.#call, command, args.slice(first), grows && !this.allowsOom));
     if (writes && !this.#call.reply.hasFailed) this.allowsOom = true;
     return this.#takeReply();
@@ -84,12 +86,28 @@ export class Session extends UnitShards {
    * the first unfinished frame: call again until that is `end`. Check `mayRun` and `hasRoom` before the first step.
    */
   runFrames(source: MemoryViews, at: number, end: number, sink: ReplySink): number {
+    this.#arguments.forget();
     return this.#frames.step(source, at, end, sink);
   }
 
   /** Whether no other command holds a key of these frames on this shard. */
   mayRun(shard: number, source: MemoryViews, at: number, end: number): boolean {
+    this.#arguments.forget();
     return this.#frames.mayRun(shard, source, at, end);
+  }
+
+  /** Prefetches the keys of upcoming scripts. `hashes` are pairs of words. */
+  prefetch(shard: number, hashes: Int32Array, count: number): void {
+    const { exports, words } = this.use(shard);
+    this.#arguments.forget();
+    for (let i = 0; i < 2 * count; i++) words[(DIRECT_IN >> 2) + i] = hashes[i] as number;
+    exports.prefetchKeys(this.database, count);
+  }
+
+  /** Another script's strings are other objects, and comparing those costs as much as copying them. */
+  override openJournal(): void {
+    this.#arguments.forget();
+    super.openJournal();
   }
 
   override rollback(): void {
@@ -100,8 +118,7 @@ export class Session extends UnitShards {
 
   override end(continues = false): readonly KeyNote[] {
     if (this.#frames.isInsideFrame) this.rollback();
-    // A view would keep the memory alive after its shard has moved to a new one.
-    this.#reply.bytes = NO_BYTES;
+    this.#arguments.forget();
     return super.end(continues);
   }
 }

@@ -17,12 +17,8 @@ import type { Argument, Steps } from './types.js';
 export const SHORT_MAX = 32 * 1024;
 /** Bytes copied in one step. Their pages may have to be faulted in. */
 export const COPY_STEP = 128 * 1024;
-/** Up to this length, a loop over the characters is faster than a call into Node.js. */
-const LOOPED_MAX = 28;
-
-const KEPT_MAX = 64;
-/** The last short first argument, and its words in a frame. */
-const kept = { text: '', words: new Int32Array(1 + KEPT_MAX / 4) };
+/** A longer string may be linked from others. A call into Node.js copies those faster than a loop over the characters. */
+export const LOOPED_MAX = 12;
 
 /** Node.js has this method, but does not declare it. It skips the argument checks of `write`. */
 const latin1Write: (this: Buffer, text: string, at: number, length: number) => number = Buffer.prototype.latin1Write;
@@ -36,17 +32,19 @@ export function writeShortFrame(
   end: number,
 ): number {
   let at = DIRECT_IN + FRAME_HEADER;
-  for (let i = first; i < end; i++) {
-    const arg = args[i];
-    if (i === first && typeof arg === 'string' && arg.length <= KEPT_MAX) at = writeFirst(engine, at, arg);
-    else if (typeof arg === 'string' && arg.length <= EXTERNAL_MIN) at = writeText(engine, at, arg);
-    else if (typeof arg === 'number') at = writeNumber(engine, at, arg);
-    else return 0;
-    if (at > DIRECT_IN + SHORT_MAX) return 0;
-  }
+  for (let i = first; i < end && at !== 0; i++) at = writeArgument(engine, at, args[i] as Argument);
+  if (at === 0) return 0;
   const size = (at - DIRECT_IN + 7) & ~7;
   writeHeader(engine, DIRECT_IN, size, id, end - first);
   return DIRECT_IN + size;
+}
+
+/** Returns the address of the next argument, or 0 if the frame becomes too long for one step. */
+export function writeArgument(engine: Engine, at: number, arg: Argument): number {
+  let next = 0;
+  if (typeof arg === 'number') next = writeNumber(engine, at, arg);
+  else if (typeof arg === 'string' && arg.length <= EXTERNAL_MIN) next = writeText(engine, at, arg);
+  return next > DIRECT_IN + SHORT_MAX ? 0 : next;
 }
 
 function writeHeader({ unsigned }: Engine, frame: number, size: number, id: number, count: number): void {
@@ -63,22 +61,6 @@ function writeText(engine: Engine, at: number, text: string): number {
   if (length > LOOPED_MAX) copyText(engine, at + 4, text);
   else copyShortText(engine, at + 4, text);
   return at + ((length + 7) & ~3);
-}
-
-/** Scripts often use one key several times in a row, and words are copied much faster than characters. */
-function writeFirst(engine: Engine, at: number, text: string): number {
-  const { words } = engine;
-  const start = at >>> 2;
-  const count = (text.length + 7) >> 2;
-  const copy = kept.words;
-  if (text === kept.text) {
-    for (let i = 0; i < count; i++) words[start + i] = copy[i] as number;
-  } else {
-    writeText(engine, at, text);
-    for (let i = 0; i < count; i++) copy[i] = words[start + i] as number;
-    kept.text = text;
-  }
-  return at + 4 * count;
 }
 
 function copyShortText({ words, bytes }: Engine, to: number, text: string): void {

@@ -60,7 +60,7 @@ export { setReserved } from "./wire/reserved";
 export { routeParked } from "./wire/unpark";
 export { setMonitored } from "./wire/monitor";
 export { frameResp } from "./wire/resp-framer";
-export { frameBurst, peekRequest } from "./wire/burst";
+export { frameBurst, peekScripts } from "./wire/burst";
 export { beginQueue, freeQueue, setMayBeFull } from "./wire/queue";
 export { continuesUnits } from "./wire/units";
 export { frameMemcached } from "./wire/memcached/framer";

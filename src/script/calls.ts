@@ -38,6 +38,10 @@ export class Calls {
   /** The host's answers that stay the same for the whole run. */
   #answers: Map<string, string> | undefined;
   readonly #replicated: ReplicatedCalls | undefined;
+  /** The feature level, or -1 if every call is checked, rewritten or shown. */
+  readonly #uncheckedLevel: number;
+  /** Nothing refuses a write. */
+  readonly #mayWrite: boolean;
   hasWritten = false;
 
   constructor(run: ScriptRun, session: Session, host: ScriptHost, checkAccess: CheckAccess) {
@@ -45,7 +49,10 @@ export class Calls {
     this.session = session;
     this.host = host;
     this.#checkAccess = checkAccess;
-    this.#replicated = run.conditions.hasLog ? new ReplicatedCalls(session, run.conditions.storeLimit) : undefined;
+    const { hasLog, storeLimit, level, writeRefusal, isFull } = run.conditions;
+    this.#replicated = hasLog ? new ReplicatedCalls(session, storeLimit) : undefined;
+    this.#uncheckedLevel = hasLog || run.user !== undefined || run.isMonitored ? -1 : level;
+    this.#mayWrite = (run.flags & NO_WRITES) === 0 && writeRefusal === undefined && !isFull;
   }
 
   get effects(): Effects {
@@ -66,19 +73,32 @@ export class Calls {
     const problem = toWords(args);
     if (problem !== undefined) return failed(errorTable(`ERR ${problem}`), raises);
     const words = args as Words;
+    const callable = findCallable(words);
+    if (callable === undefined || !this.#needsNoCheck(callable, words.length)) return this.#callChecked(words, raises);
+    if (callable.isWrite && !this.hasWritten) this.#beginWriting();
+    return resultOf(this.session.call(callable.command, words, callable.first), raises);
+  }
+
+  /** Whether `#callChecked` would only pass the command to the session. */
+  #needsNoCheck(callable: Callable, words: number): boolean {
+    const isAdmitted = callable.level <= this.#uncheckedLevel && callable.isInEngine && !callable.isForbidden;
+    return isAdmitted && (this.#mayWrite || !callable.hasEffects) && matchesArity(callable, words);
+  }
+
+  #beginWriting(): void {
+    this.host.beforeWrite?.();
+    this.hasWritten = true;
+  }
+
+  #callChecked(words: Words, raises: boolean): LuaValue {
     const callable = this.#find(words);
     if (callable === undefined) return this.#refuse(0, 'ERR Unknown Redis command called from script', raises);
     const refusal = this.#refusal(callable, words);
     if (refusal !== undefined) return this.#refuse(callable.command.id, refusal, raises);
-    if (callable.isWrite && !this.hasWritten) {
-      this.host.beforeWrite?.();
-      this.hasWritten = true;
-    }
+    if (callable.isWrite && !this.hasWritten) this.#beginWriting();
     const reply = callable.isInEngine ? this.#callEngine(callable, words) : this.#callAcceptor(callable, words);
     if (this.run.isMonitored) this.#show(callable, words);
-    const value = fromResp(reply);
-    if (raises && isError(reply)) throw new LuaError(value);
-    return value;
+    return resultOf(reply, raises);
   }
 
   /** `redis.acl_check_cmd` */
@@ -179,6 +199,12 @@ export class Calls {
     this.session.database = database;
     return '+OK\r\n';
   }
+}
+
+function resultOf(reply: Reply, raises: boolean): LuaValue {
+  const value = fromResp(reply);
+  if (raises && isError(reply)) throw new LuaError(value);
+  return value;
 }
 
 function failed(error: LuaTable, raises: boolean): LuaTable {

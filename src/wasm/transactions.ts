@@ -5,7 +5,7 @@ export interface TransactionExports {
   continuesUnits(record: number, start: number, end: number): number;
   /** Acceptor: see engine/wire/burst.ts. */
   frameBurst(connection: number, start: number, end: number, multi: number, exec: number): number;
-  peekRequest(connection: number, start: number, end: number, command: number): number;
+  peekScripts(connection: number, start: number, end: number, command: number, most: number): number;
   /** Acceptor: see engine/wire/queue.ts. */
   beginQueue(connection: number): number;
   freeQueue(queue: number): number;

@@ -21,8 +21,12 @@ export interface UnitExports {
   /** During a note, 0 also means that the change is another command's, which a rollback leaves in place. */
   isJournaling(): number;
 
+  /** The keys' hashes are at DIRECT_IN. */
+  prefetchKeys(database: number, count: number): void;
   /** Runs frames while they are short and belong to this shard. Writes a reply record at DIRECT_OUT. */
   runCalls(first: number, end: number, context: number, sequence: number, isRouted: number): number;
+  /** Runs one command whose arguments are at DIRECT_IN. Returns where a reply without references ends, or CALLS_... */
+  runCall(command: number, count: number, end: number, context: number, sequence: number): number;
 
   /** Opens any other command. Returns the address for its frame, or 0 if out of memory. */
   openCall(bytes: number): number;

@@ -9,13 +9,14 @@ import type { Environment } from '../environment.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { Loan } from './loan.js';
 import type { ScriptOutcome, ScriptRequest, ScriptTask } from './script-task.js';
-import { ScriptBurst, type ScriptSource } from './scripts/burst.js';
+import { ScriptBurst } from './scripts/burst.js';
 import type { Inline } from './scripts/inline.js';
 import { outcomeOf } from './scripts/limits.js';
 import { LongScripts } from './scripts/long-scripts.js';
 import { Needs } from './scripts/needs.js';
 import { type LadderParts, ScriptUnit } from './scripts/script-unit.js';
 import { ThreadedRun } from './scripts/threaded-run.js';
+import type { UpcomingKeys } from './scripts/upcoming-keys.js';
 import { ThreadPool } from './thread/pool.js';
 import type { Units } from './units.js';
 
@@ -55,10 +56,15 @@ export class Ladder implements LadderParts {
     this.units.submit(new ScriptUnit(this, request));
   }
 
-  /** Runs as many of the scripts as can end at once. Not with a log. */
-  runBurst(client: Client, source: ScriptSource): void {
-    const burst = new ScriptBurst(this, client, source);
-    if (!burst.isEmpty) this.units.tryNow(burst);
+  /** Runs as many of the scripts as can end at once. Call only if `units.mayRunAtOnce`. */
+  runBurst(
+    client: Client,
+    requests: readonly ScriptRequest[],
+    keys: UpcomingKeys,
+  ): Pick<ScriptBurst, 'answered' | 'ms'> {
+    const burst = new ScriptBurst(this, client, requests, keys);
+    this.units.submit(burst);
+    return burst;
   }
 
   /** Runs a script within a unit that has all shards and no `hasHeldKeys`. The unit must await a promise. */

@@ -76,6 +76,13 @@ export class Loan implements SessionHost {
     if (this.#server.gate.isLoading || !this.#owned.take(shard)) throw new Abort('shard');
   }
 
+  /** Like `acquire`, but only if the shard can be had. */
+  tryAcquire(shard: number): boolean {
+    const isOwned = this.#owned?.take(shard) === true;
+    if (isOwned) this.shards.add(shard);
+    return isOwned;
+  }
+
   anyShard(): number {
     if (!this.shards.isEmpty) return this.shards.next(0);
     return this.#server.ports.find((port) => !port.isKept)?.shard ?? 0;

@@ -8,6 +8,7 @@
 import { performance } from 'node:perf_hooks';
 import { Fifo } from '../../base/fifo.js';
 import { ShardSet } from '../../base/shard-set.js';
+import type { Client } from '../clients/client.js';
 import type { Borrower } from '../internal/lending/lender.js';
 import { LOADING } from '../scheduling/gate.js';
 import type { ShardPort } from '../shards/shard-port.js';
@@ -64,26 +65,26 @@ export class Units implements Borrower {
     if (line !== undefined) {
       line.push(unit, this.loans);
       this.#want(unit);
-    } else if (this.#mayRunNow(unit)) {
+    } else if (this.#mayRunNow(unit.client) && unit.isLong !== true) {
       this.#runNow(unit);
     } else {
       this.#wake(this.#open(unit));
     }
   }
 
-  /** Runs the unit at once or never. Only without a log, for a unit that starts with no shard and returns DONE. */
-  tryNow(unit: Unit): void {
-    if (!this.#lines.has(ownerOf(unit)) && this.#mayRunNow(unit)) this.#runNow(unit);
+  /** Whether a unit of the client would end within `submit`, if it starts with no shard and returns DONE. Not with a log. */
+  mayRunAtOnce(client: Client): boolean {
+    return (this.#lines.size === 0 || !this.#lines.has(client)) && this.#mayRunNow(client);
   }
 
   /** Staged requests and waiters go first. Other lines do not, or a busy server would never return to this path. */
-  #mayRunNow(unit: Unit): boolean {
+  #mayRunNow(client: Client | undefined): boolean {
     const { dispatcher, blocking } = this.#server;
     if (this.#isRunning || dispatcher.hasStaged || blocking.hasReadyKeys) return false;
-    const sender = unit.client?.connection.id;
+    const sender = client?.connection.id;
     if (sender !== this.#lastSender) this.#runs.spentMs = 0;
     this.#lastSender = sender;
-    return this.#runs.spentMs < this.#sliceMs && unit.isLong !== true;
+    return this.#runs.spentMs < this.#sliceMs;
   }
 
   #runNow(unit: Unit): void {

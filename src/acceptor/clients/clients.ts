@@ -146,6 +146,7 @@ export class Clients {
     client.isKilled = true;
     // The socket reports its close later. No input may be framed meanwhile, because it would have no client.
     connection.hold();
+    connection.beforeSend?.();
     connection.socket.destroy();
     this.closed(connection);
   }

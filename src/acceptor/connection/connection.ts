@@ -89,8 +89,8 @@ export class Connection {
   publishes = false;
   /** Likewise for MULTI and bursts. */
   transacts = false;
-  /** The request at the framer's current stop was a script that ended at once. */
-  hasRunScript = false;
+  /** Likewise for scripts, until a try fails. */
+  runsScripts = false;
   /** Replies are not sent (CLIENT REPLY OFF, or SKIP while it applies). */
   muted = false;
   /** Number of upcoming requests whose replies are dropped (CLIENT REPLY SKIP). */

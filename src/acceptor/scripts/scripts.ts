@@ -104,7 +104,7 @@ export class Scripts {
       protocol: acceptor.records.protocol(connection),
       user: scriptUserOf(connection.user),
       conditions,
-      seed: (Math.random() * 2 ** 30) | 0,
+      seed: drawSeed(),
       isMonitored: monitors.isActive,
     };
   }
@@ -154,6 +154,16 @@ export class Scripts {
     const { maxmemory, maxmemoryPolicy } = this.#server.config.current;
     return maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && this.#server.counters.usedBytes + PAGE > maxmemory;
   }
+}
+
+/** Another run of the same program, by the same client at the same time. Spreading `run` would be slower. */
+export function repeat(run: ScriptRun, keys: readonly string[], args: readonly string[]): ScriptRun {
+  const { code, functionName, flags, database, protocol, user, conditions, isMonitored } = run;
+  return { code, functionName, flags, keys, args, database, protocol, user, conditions, seed: drawSeed(), isMonitored };
+}
+
+function drawSeed(): number {
+  return (Math.random() * 2 ** 30) | 0;
 }
 
 function canCompile(): boolean {

@@ -34,7 +34,7 @@ export interface AcceptorCommands {
   startQuickly(connection: Connection, frame: number, hasMore: boolean): boolean;
   /** Takes whole transactions from the start of the input. Returns where the rest begins. Only units may be in flight. */
   takeBursts(connection: Connection, start: number, end: number): number;
-  /** Likewise for the scripts that follow one. */
+  /** Likewise for scripts. Nothing may be in flight. */
   takeScripts(connection: Connection, start: number, end: number): number;
   /** Id of the command whose requests the framer may gather into a run (engine/layout/publish.ts), or 0. */
   gathered(connection: Connection): number;

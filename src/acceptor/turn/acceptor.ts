@@ -205,8 +205,7 @@ export class Acceptor {
     this.#framedBytes = length;
     this.units.isFraming = true;
     this.#frameAll(connection, length);
-    this.units.isFraming = false;
-    this.units.flush();
+    this.units.endRead();
     if (this.#isCorked) connection.socket.uncork?.();
     this.#isCorked = false;
     this.#framed = undefined;
@@ -238,11 +237,11 @@ export class Acceptor {
     const start = this.readBuffer.byteOffset;
     const end = start + length;
     this.#stops = 0;
-    let at = start;
+    let at = this.#takeScripts(connection, start, end);
+    if (at !== start && (at === end || this.#stopsAt(connection, at - start, length))) return;
     for (;;) {
       at = this.#takeBursts(connection, at, end);
-      const followsUnits = connection.units !== 0 && at < end;
-      if (followsUnits && (exports.continuesUnits(record, at, end) === 0 || this.units.fillsWindow(connection))) {
+      if (connection.units !== 0 && this.#awaitsUnits(connection, record, at, end)) {
         connection.whenIdle(() => {});
         this.#pendingInput.keep(connection, at - start, length);
         return;
@@ -260,12 +259,22 @@ export class Acceptor {
       if (result === FRAMED_PARKED) this.#parked.park(connection, exports.stoppedReason());
       else this.#handleStop(connection, result, at < end);
       at = this.#takeScripts(connection, at, end);
-      if (connection.closed) return;
-      if (connection.isHeld || this.#mustPause(connection)) {
-        this.#pendingInput.keep(connection, at - start, length);
-        return;
-      }
+      if (this.#stopsAt(connection, at - start, length)) return;
     }
+  }
+
+  /** Only further units are framed behind outstanding ones, and only a window of them. */
+  #awaitsUnits(connection: Connection, record: number, at: number, end: number): boolean {
+    if (at === end) return false;
+    return this.engine.exports.continuesUnits(record, at, end) === 0 || this.units.fillsWindow(connection);
+  }
+
+  /** Whether the connection has closed or must wait. In the second case, the rest of the read buffer is saved. */
+  #stopsAt(connection: Connection, offset: number, length: number): boolean {
+    if (connection.closed) return true;
+    if (!connection.isHeld && !this.#mustPause(connection)) return false;
+    this.#pendingInput.keep(connection, offset, length);
+    return true;
   }
 
   #takeBursts(connection: Connection, at: number, end: number): number {
@@ -274,10 +283,12 @@ export class Acceptor {
   }
 
   #takeScripts(connection: Connection, at: number, end: number): number {
-    if (!connection.hasRunScript) return at;
-    connection.hasRunScript = false;
-    if (at === end || connection.closed || connection.isHeld || this.#mustPause(connection)) return at;
-    return this.#commands.takeScripts(connection, at, end);
+    if (!connection.runsScripts || at === end) return at;
+    const isNext = connection.staged === 0 && connection.exchanges.length === 0 && !this.#parked.has(connection);
+    if (!isNext || connection.closed || connection.isHeld || this.#mustPause(connection)) return at;
+    const rest = this.#commands.takeScripts(connection, at, end);
+    connection.runsScripts = rest !== at;
+    return rest;
   }
 
   #handleStop(connection: Connection, result: number, hasMore: boolean): void {

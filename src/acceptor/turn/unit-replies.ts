@@ -42,10 +42,15 @@ export class UnitReplies {
   #used = 0;
   /** Follows the used bytes, and fits behind them. A pipeline's texts are encoded in one call. */
   #text = '';
-  /** The connection whose replies are in the buffer. */
+  /** The connection whose replies are last in the buffer. */
   #owner: Connection | undefined;
-  /** The acceptor is framing a read, and calls `flush` afterwards. */
+  /** The connections before it, and where their replies end. */
+  #earlier: { readonly connection: Connection; readonly end: number }[] = [];
+  /** The acceptor is framing a read, and calls `endRead` afterwards. */
   isFraming = false;
+  /** The last replies were so quick to compute that they may wait for those of the turn's other reads. */
+  mayWait = false;
+  #isScheduled = false;
 
   constructor(records: ConnectionRecords, awaited: AwaitedReplies) {
     this.#records = records;
@@ -127,12 +132,28 @@ export class UnitReplies {
   }
 
   #makeRoom(connection: Connection, length: number): void {
-    if (this.#owner === connection && this.#used + this.#text.length + length <= BUFFER_BYTES) return;
-    this.flush();
+    const end = this.#used + this.#text.length;
+    this.mayWait = false;
+    if (end + length > BUFFER_BYTES) this.flush();
+    if (this.#owner === connection) return;
+    if (this.#owner !== undefined) this.#earlier.push({ connection: this.#owner, end });
     this.#owner = connection;
     connection.beforeSend = this.flush;
     if (!this.isFraming) queueMicrotask(this.flush);
   }
+
+  /** A write evicts the code of scripts from the CPU's caches, so writing a turn's short replies together is faster. */
+  endRead(): void {
+    this.isFraming = false;
+    if (!this.mayWait) this.flush();
+    else if (!this.#isScheduled) setImmediate(this.#endTurn);
+    this.#isScheduled ||= this.mayWait;
+  }
+
+  readonly #endTurn = (): void => {
+    this.#isScheduled = false;
+    this.flush();
+  };
 
   #encodeText(): void {
     if (this.#text.length === 0) return;
@@ -145,9 +166,21 @@ export class UnitReplies {
     if (owner === undefined) return;
     this.#encodeText();
     const used = this.#used;
+    const earlier = this.#earlier;
     this.#owner = undefined;
     this.#used = 0;
-    owner.beforeSend = undefined;
-    owner.sendBytes(this.#buffer, 0, used);
+    this.mayWait = false;
+    if (earlier.length !== 0) this.#earlier = [];
+    let start = 0;
+    for (const { connection, end } of earlier) {
+      this.#send(connection, start, end);
+      start = end;
+    }
+    this.#send(owner, start, used);
   };
+
+  #send(connection: Connection, start: number, end: number): void {
+    connection.beforeSend = undefined;
+    connection.sendBytes(this.#buffer, start, end);
+  }
 }

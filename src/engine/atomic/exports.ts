@@ -2,7 +2,8 @@
 export {
   addExternal, callElements, callHasPatterns, closeCall, countOpenCall, openCall, prepareCall, refuseCall, unpinReply,
 } from "./open-call";
+export { prefetchKeys } from "./prefetch";
 export { isJournalFull, isJournaling, openJournal } from "./records";
-export { runCalls } from "./short-calls";
+export { runCall, runCalls } from "./short-calls";
 export { closeJournal, dropsJournal, restartJournal, setDropsJournal } from "./undo";
 export { enterUnit, hasHolds, leaveUnit, repayOverdraft, unitHasRoom } from "./unit";

@@ -1,11 +1,14 @@
 /** The fast path of a unit: commands whose keys are all on this shard, and whose arguments are all in their frames. */
 import { argData, argLength, connection } from "../command/context";
-import { closeRecord, framesLeft, openRecord, runFrames, stopFrame } from "../command/execute";
+import { closeRecord, framesLeft, openRecord, runAlone, runFrames, stopFrame } from "../command/execute";
 import { shardAmong } from "../index/placement";
 import { KEYS_AT_ONCE } from "../job/many-keys";
-import { BATCH_FLAGS, BATCH_FORCE, FRAME_COMMAND, FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE } from "../layout/batch";
+import {
+  BATCH_FLAGS, BATCH_FORCE, FRAME_ARGC, FRAME_COMMAND, FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE,
+} from "../layout/batch";
 import { COMMAND_ANYWHERE, COMMAND_FLAGS, COMMAND_KEYS, COMMAND_LOCAL, KEYS_ONE } from "../layout/command";
-import { DIRECT_OUT, DIRECT_OUT_SIZE } from "../layout/memory";
+import { DIRECT_IN, DIRECT_OUT, DIRECT_OUT_SIZE } from "../layout/memory";
+import { REPLY_HEADER } from "../layout/reply";
 import { STAT_COMMANDS, STAT_JOBS } from "../layout/stats";
 import { CALLS_COMPLEX, CALLS_DONE, CALLS_FULL, CALLS_HELD, CALLS_JOB, CONTEXT_UNCOUNTED } from "../layout/unit";
 import { thisShard } from "../lend/remote";
@@ -14,6 +17,7 @@ import { count } from "../stats";
 import { commandEntry } from "../wire/commands";
 import { hasPatterns } from "../wire/key-patterns";
 import { firstKeyBy, keyArgument, KeyCursor, keysLeft, nextKey } from "../wire/keys";
+import { payloadBytes, references } from "../wire/reply";
 import { beginCall, countUnitCalls } from "./open-call";
 import { isJournalFull } from "./records";
 import { claimKeys, hasHolds, setCallContext, stampFrame, unitBatch } from "./unit";
@@ -41,6 +45,30 @@ export function runCalls(first: usize, end: usize, context: u32, sequence: u32, 
   closeRecord(batch, DIRECT_OUT, frames - framesLeft(stop), 0);
   s.currentBatch = 0;
   return result == CALLS_DONE && isJournalFull() ? CALLS_FULL : result;
+}
+
+/**
+ * Like `runCalls`, for one command whose `count` arguments are in the frame at DIRECT_IN, up to `end`. Its first key is
+ * here. Returns the end of the reply if the command is done and its record has no references, or else CALLS_...
+ */
+export function runCall(id: u32, count: u32, end: usize, context: u32, sequence: u32): u32 {
+  const s = state();
+  const batch = unitBatch();
+  store<u32>(DIRECT_IN, (<u32>(end - DIRECT_IN) + 7) & ~7, FRAME_SIZE);
+  store<u32>(DIRECT_IN, id, FRAME_COMMAND);
+  store<u64>(DIRECT_IN, count, FRAME_ARGC);
+  s.currentBatch = <u32>batch;
+  setCallContext(context, sequence);
+  let result = admitFrame(DIRECT_IN, sequence, true);
+  if (result == CALLS_DONE) {
+    openRecord(batch, DIRECT_OUT, DIRECT_OUT + DIRECT_OUT_SIZE);
+    if (!runAlone(DIRECT_IN, load<u8>(batch, BATCH_FLAGS))) result = adoptJob(DIRECT_IN);
+    else if (isJournalFull()) result = CALLS_FULL;
+    if (result == CALLS_DONE && references == 0) result = DIRECT_OUT + REPLY_HEADER + payloadBytes();
+    else closeRecord(batch, DIRECT_OUT, <u32>(result != CALLS_JOB), 0);
+  }
+  s.currentBatch = 0;
+  return result;
 }
 
 /** Returns CALLS_DONE if the frame is ready to run here. */

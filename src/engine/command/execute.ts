@@ -204,14 +204,27 @@ export function runFrames(frame: usize, frames: u32, flags: u32): Stop {
     frames--;
   }
   if (before > 1) forgetNames();
-  // The acceptor's own requests do not count as client commands.
-  if (connection != 0) {
-    const ran = before - frames;
-    countMany(STAT_COMMANDS, ran);
-    if (s.hotNext > ran) s.hotNext -= ran;
-    else sampleFrames(first, ran);
-  }
+  countFrames(first, before - frames);
   return <u64>frame | (<u64>frames << 32) | (<u64>cause << 48);
+}
+
+/** Runs one frame that need not wait, in an empty area. Returns false if it has become a job. */
+@inline
+export function runAlone(frame: usize, flags: u32): bool {
+  if ((flags & BATCH_LOGGED) != 0) freeze(!isWrite(frame));
+  const hasEnded = runFrame(frame, false) == ENDED;
+  countFrames(frame, <u32>hasEnded);
+  return hasEnded;
+}
+
+/** The acceptor's own requests do not count as client commands. */
+@inline
+function countFrames(first: usize, frames: u32): void {
+  if (connection == 0) return;
+  const s = state();
+  countMany(STAT_COMMANDS, frames);
+  if (s.hotNext > frames) s.hotNext -= frames;
+  else sampleFrames(first, frames);
 }
 
 /** Lets earlier many-key jobs process the frame's keys. Returns false if the frame must wait. */

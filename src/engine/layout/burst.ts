@@ -20,3 +20,14 @@ export const BURST_LENGTHS: u32 = 24;
 /** u8 for each command, in the client's order: its rank among the frames. */
 export const BURST_RANKS: u32 = BURST_LENGTHS + BURST_COMMANDS_MAX + 1;
 export const BURST_FRAMES: u32 = BURST_RANKS + BURST_COMMANDS_MAX + 1;
+
+/**
+ * The frames of a burst of scripts use their headers differently. FRAME_HASH is that of the first declared key.
+ * u32: where the request's input ends.
+ */
+export const SCRIPT_INPUT_END: u32 = 12;
+/** u8: the shard of that key, or SCRIPT_NO_KEY. */
+export const SCRIPT_SHARD: u32 = 6;
+export const SCRIPT_NO_KEY: u32 = 255;
+/** u8: the first argument is that of the frame before. */
+export const SCRIPT_IS_REPEATED: u32 = 7;

@@ -1,16 +1,18 @@
 /**
- * Frames a burst (layout/burst.ts). It takes only transactions that have arrived whole and that nothing could refuse,
- * and leaves all other input to resp-framer.ts.
+ * Frames a burst (layout/burst.ts). It takes only transactions or scripts that have arrived whole and that nothing could
+ * refuse, and leaves all other input to resp-framer.ts.
  *
- * Next: acceptor/commands/transaction/burst.ts.
+ * Next: acceptor/commands/transaction/burst.ts or acceptor/commands/scripts/quick.ts.
  */
-import { copyBytes, moveBytes } from "../base/bytes";
+import { copyBytes, equalBytes, moveBytes } from "../base/bytes";
 import { firstOf, secondOf } from "../base/pair";
+import { argData, nextArg } from "../command/context";
 import * as C from "../generated/commands";
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_INDEX, FRAME_SIZE } from "../layout/batch";
 import {
   BURST_COMMANDS_MAX, BURST_FRAMES, BURST_FRAMES_END, BURST_INPUT_END, BURST_LENGTHS,
-  BURST_NEEDS_MEMORY, BURST_RANKS, BURST_SHARDS, BURST_TRANSACTIONS,
+  BURST_NEEDS_MEMORY, BURST_RANKS, BURST_SHARDS, BURST_TRANSACTIONS, SCRIPT_INPUT_END, SCRIPT_IS_REPEATED,
+  SCRIPT_NO_KEY, SCRIPT_SHARD,
 } from "../layout/burst";
 import {
   COMMAND_ARITY, COMMAND_DENY_OOM, COMMAND_FEEDS, COMMAND_FLAGS, COMMAND_ID, COMMAND_LOCAL,
@@ -22,7 +24,7 @@ import { SCRATCH_LIST } from "../layout/memory";
 import { SHARDS_MAX } from "../layout/placement";
 import { allocateWork } from "../memory/heap";
 import { concernsWaiters } from "../wait/route";
-import { findCommand } from "./commands";
+import { commandEntry, findCommand } from "./commands";
 import { recordOf } from "./connections";
 import { isSort } from "./key-patterns";
 import { hasCompleteGroups } from "./key-run";
@@ -74,13 +76,35 @@ export function frameBurst(id: u32, start: usize, end: usize, multi: u32, exec: 
 }
 
 /**
- * Frames one whole request of `command` at SCRATCH_LIST, for a burst of scripts. Returns where its input ends, or 0.
- * The connection's state does not change.
+ * Frames up to `most` whole requests of `command` at SCRATCH_LIST, for a burst of scripts. Returns where the frames end.
+ * The input is not consumed.
  */
-export function peekRequest(id: u32, start: usize, end: usize, command: u32): usize {
+export function peekScripts(id: u32, start: usize, end: usize, command: u32, most: u32): usize {
+  const connection = recordOf(id);
   input = start;
   output = SCRATCH_LIST;
-  return mayBeginBurst(recordOf(id)) && isCommand(readRequest(end), command) ? input : 0;
+  if (!mayBeginBurst(connection) || (load<u16>(commandEntry(command), COMMAND_FLAGS) & framer().paused) != 0) return output;
+  for (let previous: usize = 0; most != 0 && isCommand(readRequest(end), command); most--) {
+    store<u32>(output, <u32>input, SCRIPT_INPUT_END);
+    store<bool>(output, previous != 0 && hasSameScript(previous, output), SCRIPT_IS_REPEATED);
+    locateFirstKey(output);
+    store<u16>(connection, command, CONN_COMMAND);
+    previous = output;
+    output += load<u32>(output, FRAME_SIZE);
+  }
+  return output;
+}
+
+function locateFirstKey(frame: usize): void {
+  const count = nextArg(frame + FRAME_HEADER);
+  store<u8>(frame, SCRIPT_NO_KEY, SCRIPT_SHARD);
+  if (load<u32>(frame, FRAME_ARGC) < 3 || load<u8>(argData(count)) == 0x30) return;
+  store<u64>(frame, hashOfArgument(nextArg(count)), FRAME_HASH);
+  store<u8>(frame, shardOfArgument(framer(), nextArg(count)), SCRIPT_SHARD);
+}
+
+function hasSameScript(frame: usize, other: usize): bool {
+  return equalBytes(frame + FRAME_HEADER, other + FRAME_HEADER, 4 + load<u32>(frame, FRAME_HEADER));
 }
 
 function mayBeginBurst(connection: usize): bool {

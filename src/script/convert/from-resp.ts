@@ -16,11 +16,34 @@ const ELEMENT_STEPS = 6;
 const EXACT_DIGITS = 15;
 const OK_KEYS = ['ok'];
 
-const cursor = { at: 0 };
+/** An array of about this many bytes becomes one string first, because substrings are cheaper than new strings. */
+const WHOLE_BYTES = { least: 24, most: 16 * 1024 };
 
-export function fromResp({ bytes, start }: Reply): LuaValue {
+/** `text` has the reply from `textStart` on, or is empty. */
+const cursor = { at: 0, text: '', textStart: 0 };
+
+export function fromResp({ bytes, start, end }: Reply): LuaValue {
+  const mark = bytes[start];
+  if (mark === STATUS && isOk(bytes, start + 1)) return statusTable('OK');
+  cursor.at = start + 1;
+  if (mark === BULK) return readBulk(bytes);
+  return mark === INTEGER ? readInteger(bytes) : readWhole(bytes, start, end - start);
+}
+
+function isOk(bytes: Buffer, at: number): boolean {
+  return bytes[at] === 0x4f && bytes[at + 1] === 0x4b && bytes[at + 2] === CR;
+}
+
+function readWhole(bytes: Buffer, start: number, length: number): LuaValue {
+  const isConverted = bytes[start] === ARRAY && length >= WHOLE_BYTES.least && length <= WHOLE_BYTES.most;
   cursor.at = start;
-  return readValue(bytes);
+  cursor.textStart = start;
+  if (isConverted) cursor.text = textAt(bytes, start, length);
+  try {
+    return readValue(bytes);
+  } finally {
+    cursor.text = '';
+  }
 }
 
 export function isError({ bytes, start }: Reply): boolean {
@@ -59,16 +82,16 @@ function readLine(bytes: Buffer): string {
   let end = at;
   while (bytes[end] !== CR) end++;
   cursor.at = end + 2;
-  return end - at === 2 && bytes[at] === 0x4f && bytes[at + 1] === 0x4b ? 'OK' : textAt(bytes, at, end - at);
+  return textAt(bytes, at, end - at);
 }
 
 function readBulk(bytes: Buffer): string | false {
   const length = readInteger(bytes);
   if (length < 0) return false;
   allocateString(length);
-  const { at } = cursor;
+  const { at, text, textStart } = cursor;
   cursor.at = at + length + 2;
-  return textAt(bytes, at, length);
+  return text.length === 0 ? textAt(bytes, at, length) : text.substring(at - textStart, at - textStart + length);
 }
 
 function readArray(bytes: Buffer): LuaValue {

@@ -2,7 +2,7 @@
 import { createHash } from 'node:crypto';
 
 /** Up to this length, building a string in JavaScript is faster than a call into Node. */
-const SHORT = 24;
+const SHORT = 16;
 /** A reusable list of character codes for each length. */
 const CODES: readonly number[][] = Array.from({ length: SHORT + 1 }, (_, length) => Array.from({ length }, () => 0));
 

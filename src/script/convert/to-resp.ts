@@ -10,15 +10,21 @@ const TOO_DEEP = '-ERR reached lua stack limit\r\n';
 const TEXT_MAX = 16 * 1024;
 const ELEMENT_STEPS = 6;
 const LINE_END = /[\r\n]/;
+/** By length. Each would take two copies of short strings. */
+const BULK_HEADERS = Array.from({ length: 256 }, (_, length) => `$${length}\r\n`);
 const [LF, CR, SPACE] = [10, 13, 32];
 
 /** `isResp3` is the client's protocol. `hasBooleans`: the script has chosen RESP3 for itself. */
 export function toResp(value: LuaValue, isResp3: boolean, hasBooleans: boolean): string | Uint8Array {
   if (typeof value === 'number') return integer(value);
-  if (typeof value === 'string' && value.length < TEXT_MAX) return `$${value.length}\r\n${value}\r\n`;
+  if (typeof value === 'string' && value.length < TEXT_MAX) return `${bulkHeader(value.length)}${value}\r\n`;
   const writer = new ResultWriter(isResp3, hasBooleans);
   writer.write(value);
   return writer.end();
+}
+
+function bulkHeader(length: number): string {
+  return length < BULK_HEADERS.length ? (BULK_HEADERS[length] as string) : `$${length}\r\n`;
 }
 
 /** Makes any text fit on one line of the protocol. */
@@ -56,7 +62,7 @@ class ResultWriter {
   }
 
   write(value: LuaValue): void {
-    if (typeof value === 'string') this.#bulk('$', value);
+    if (typeof value === 'string') this.#bulk(value);
     else if (typeof value === 'number') this.#add(integer(value));
     else if (value instanceof LuaTable) this.#table(value);
     else if (typeof value === 'boolean' && this.#hasBooleans && this.#isResp3) this.#add(value ? '#t\r\n' : '#f\r\n');
@@ -89,14 +95,14 @@ class ResultWriter {
     this.#text = '';
   }
 
-  #bulk(mark: string, text: string): void {
-    this.#add(`${mark}${text.length}\r\n${text}\r\n`);
+  #bulk(text: string): void {
+    this.#add(`${bulkHeader(text.length)}${text}\r\n`);
   }
 
   /** Writes a type that RESP2 sends as a string. */
   #scalar(mark: string, text: string): void {
     if (this.#isResp3) this.#add(`${mark}${text}\r\n`);
-    else this.#bulk('$', text);
+    else this.#bulk(text);
   }
 
   #table(table: LuaTable): void {
@@ -149,8 +155,8 @@ class ResultWriter {
     const format = fields.get('format');
     const text = fields.get('string');
     if (typeof format !== 'string' || typeof text !== 'string') return false;
-    if (this.#isResp3) this.#bulk('=', `${untilNul(format.slice(0, 3)).padEnd(3)}:${text}`);
-    else this.#bulk('$', text);
+    if (this.#isResp3) this.#add(`=${text.length + 4}\r\n${untilNul(format.slice(0, 3)).padEnd(3)}:${text}\r\n`);
+    else this.#bulk(text);
     return true;
   }
 

@@ -25,6 +25,25 @@ describe.each([1, 4])('a session on %i shard(s)', (shards) => {
     for (const seed of [1, 2, 3]) await playSessions({ seed: seed + shards, shards, dispatch: 'direct', rounds: 25 });
   }, 600_000);
 
+  it('passes each call its own arguments, whatever earlier calls have left in the frame', () => {
+    const { session } = setUp();
+    const random = new Random(shards);
+    const keys = ['k', 'l', 'key1', 'a much longer key', 'a much longer kez'];
+    const values = ['', 7, 'short', 'a'.repeat(13), 'b'.repeat(13), 'a'.repeat(40), 'c'.repeat(20_000)];
+    const model = new Map(keys.map((key) => [key, [] as string[]]));
+    session.start();
+    for (let i = 0; i < 3000; i++) {
+      const key = random.pick(keys);
+      const pushed = Array.from({ length: random.pick([1, 1, 2, 3]) }, () => random.pick(values));
+      if (random.chance(0.1)) session.askFrames([['EXISTS', 'x'.repeat(100)]]);
+      if (random.chance(0.1)) session.ask('EXISTS', key, 'other', 'x');
+      if (random.chance(0.3)) session.ask('LLEN', random.pick(keys));
+      expect(session.ask('RPUSH', key, ...pushed)).toBe(`:${model.get(key)?.push(...pushed.map(String))}\r\n`);
+    }
+    for (const [key, list] of model) expect(stringsOf(session.ask('LRANGE', key, 0, -1))).toEqual(list);
+    session.keep();
+  });
+
   it('asks once for each shard that it uses, and counts each command once', async () => {
     const { stack, session } = setUp();
     const keys = stack.keyOfEach();

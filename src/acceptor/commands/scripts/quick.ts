@@ -1,37 +1,30 @@
 /**
- * The fast path of EVAL, EVALSHA and FCALL, from the framer's stop to the reply. It reads the frame in place and does
- * not hold the connection. Any request that might be refused or delayed is left to the router and eval.ts.
+ * The fast path of EVAL, EVALSHA and FCALL, from the frame to the reply. It reads the frame in place and does not hold
+ * the connection. Any request that might be refused or delayed is left to the router and eval.ts.
  *
- * Next: submit.ts.
+ * Next: submit.ts, or ../../atomic/scripts/burst.ts.
  */
 import { type Command, commandByName } from '../../../commands/table.js';
-import { ARG_EXTERNAL, FRAME_ARGC, FRAME_HEADER } from '../../../engine/layout/batch.js';
+import { FRAME_HASH, FRAME_HEADER } from '../../../engine/layout/batch.js';
+import { SCRIPT_INPUT_END, SCRIPT_IS_REPEATED, SCRIPT_NO_KEY, SCRIPT_SHARD } from '../../../engine/layout/burst.js';
 import { CONN_REDIRECTED, CONN_SINGLE, CONN_SUBSCRIBED } from '../../../engine/layout/connection.js';
 import { SCRATCH_LIST } from '../../../engine/layout/memory.js';
 import { Failure } from '../../../message/value.js';
-import { textAt } from '../../../script/convert/text.js';
-import type { ScriptResult, ScriptRun } from '../../../script/run.js';
+import type { ScriptRun } from '../../../script/run.js';
 import { refusalOf } from '../../acl/check.js';
-import type { ScriptRequest } from '../../atomic/script-task.js';
+import { UpcomingKeys } from '../../atomic/scripts/upcoming-keys.js';
 import type { Client } from '../../clients/client.js';
-import type { ClientParts } from '../../clients/parts.js';
 import type { Connection } from '../../connection/connection.js';
-import { encodeReply } from '../../connection/resp.js';
-import type { Environment } from '../../environment.js';
-import type { RequestParts } from '../../internal/parts.js';
-import type { SchedulingParts } from '../../scheduling/parts.js';
-import type { Program, ScriptParts } from '../../scripts/scripts.js';
-import { isRefusal } from '../../stats/command-stats.js';
-import type { StatsParts } from '../../stats/parts.js';
-import type { ReplySlot } from '../../turn/unit-replies.js';
-import { noteTime, reachesSlowThreshold } from '../timing.js';
+import { type Program, repeat } from '../../scripts/scripts.js';
+import { type QuickParts, QuickRequest } from './quick-request.js';
 import { RecentScripts } from './recent-scripts.js';
-import { type SubmitParts, submitScript } from './submit.js';
+import { ScriptFrames } from './script-frames.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & ClientParts & StatsParts & ScriptParts & SubmitParts;
-
-const ARGS_MAX = 1024;
 const UNUSUAL = CONN_REDIRECTED | CONN_SINGLE | CONN_SUBSCRIBED;
+/** Bounds the replies that bypass the check for a slow reader. */
+const BURST_MAX = 32;
+/** The replies of a burst that took less leave at the end of the turn. */
+const WAITING_MS = 0.02;
 
 /** One of the commands that run a script. */
 interface Kind {
@@ -40,90 +33,25 @@ interface Kind {
   readonly recent: RecentScripts | undefined;
 }
 
-class QuickRequest implements ScriptRequest {
-  readonly client: Client;
-  readonly run: ScriptRun;
-  readonly #server: Parts;
-  readonly #command: Command;
-  #slot: ReplySlot | undefined;
-  #isDone = false;
-
-  constructor(server: Parts, client: Client, command: Command, run: ScriptRun) {
-    this.#server = server;
-    this.client = client;
-    this.#command = command;
-    this.run = run;
-  }
-
-  submit(): void {
-    submitScript(this.#server, this);
-    if (!this.#isDone) this.#slot = this.#server.acceptor.units.open(this.client.connection);
-  }
-
-  readonly ask: ScriptRequest['ask'] = (...question) => this.#server.scripts.ask(this.client, ...question);
-
-  done(outcome: ScriptResult | Failure, micros: number): void {
-    const { client, run } = this;
-    const { scripts, stats, acceptor } = this.#server;
-    this.#isDone = true;
-    if (outcome instanceof Failure) {
-      stats.noteError(outcome.text);
-      if (isRefusal(outcome.text)) stats.noteRejected(this.#command);
-      else this.#note(micros, true);
-      this.#answer(encodeReply(outcome, run.protocol));
-      return;
-    }
-    const { reply, failure } = outcome;
-    this.#note(micros, failure !== undefined);
-    if (this.#slot !== undefined || typeof reply !== 'string') {
-      this.#answer(scripts.finish(client, run, outcome));
-      return;
-    }
-    scripts.release(client, run, outcome);
-    acceptor.units.writeText(client.connection, reply);
-  }
-
-  #answer(reply: Buffer): void {
-    const { units } = this.#server.acceptor;
-    if (this.#slot === undefined) units.write(this.client.connection, reply, 0, reply.length);
-    else units.answer(this.client.connection, this.#slot, [reply]);
-  }
-
-  #note(micros: number, failed: boolean): void {
-    const command = this.#command;
-    if (reachesSlowThreshold(this.#server.config.current, micros)) this.#noteSlow(command, micros, failed);
-    else this.#server.stats.note(command, micros, failed);
-  }
-
-  #noteSlow(command: Command, micros: number, failed: boolean): void {
-    noteTime(this.#server, command, this.client, micros, failed, () => ({
-      words: [command.name, ...argumentsOf(command, this.run).map((word) => Buffer.from(word, 'latin1'))],
-    }));
-  }
-}
-
-function argumentsOf({ name }: Command, { code, functionName, keys, args }: ScriptRun): string[] {
-  return [functionName ?? (name.startsWith('evalsha') ? code.sha : code.source), `${keys.length}`, ...keys, ...args];
-}
-
 export class QuickScripts {
-  readonly #server: Parts;
-  readonly #bytes: Buffer;
-  readonly #words: Int32Array;
+  readonly #server: QuickParts;
+  readonly #frames: ScriptFrames;
   readonly #digests: RecentScripts;
   readonly #sources: RecentScripts;
-  /** The index of the next argument's length word. */
-  #at = 0;
   /** The last request's command, which a burst continues with. */
   #kind: Kind | undefined;
+  /** How many requests the next burst reads. Those that it does not reach are read again. */
+  #burstSize = BURST_MAX;
+  /** Where the input of each request of the burst ends. */
+  readonly #inputEnds = new Uint32Array(BURST_MAX);
+  readonly #keys = new UpcomingKeys(BURST_MAX);
 
-  constructor(server: Parts) {
-    const { bytes, words } = server.acceptor.engine;
+  constructor(server: QuickParts) {
+    const { engine } = server.acceptor;
     this.#server = server;
-    this.#bytes = Buffer.from(bytes.buffer, 0, bytes.length);
-    this.#words = words;
-    this.#digests = new RecentScripts(words);
-    this.#sources = new RecentScripts(words);
+    this.#frames = new ScriptFrames(engine);
+    this.#digests = new RecentScripts(engine.words);
+    this.#sources = new RecentScripts(engine.words);
     server.scripts.cache.onRemoved = () => {
       this.#digests.clear();
       this.#sources.clear();
@@ -137,112 +65,96 @@ export class QuickScripts {
     const recent = name.startsWith('fcall') ? undefined : name.startsWith('evalsha') ? this.#digests : this.#sources;
     const kind = { command, isReadOnly, recent };
     return (connection, frame) => {
-      const request = this.#isOrdinary(connection) ? this.#read(connection, frame, kind) : undefined;
-      request?.submit();
+      const client = this.#server.clients.of(connection);
+      const run = this.#isOrdinary(client) ? this.#readOne(client, frame, kind) : undefined;
+      if (run === undefined) return false;
+      client.lastLocal = command;
+      new QuickRequest(this.#server, client, command, run).submit();
       this.#kind = kind;
-      connection.hasRunScript = request !== undefined && connection.units === 0;
-      return request !== undefined;
+      connection.runsScripts = true;
+      return true;
     };
   }
 
-  /** Right after a script, runs further requests of the same command as a burst. Returns where the rest begins. */
+  /** Runs the scripts at the start of the input as a burst. Returns where the rest begins. Nothing may be in flight. */
   takeScripts(connection: Connection, start: number, end: number): number {
-    const { acceptor, clients, ladder, replication } = this.#server;
-    if (replication() !== undefined) return start;
+    const { acceptor, clients, ladder, units, replication } = this.#server;
+    const client = clients.of(connection);
+    if (replication() !== undefined || !this.#isOrdinary(client) || !units.mayRunAtOnce(client)) return start;
     const kind = this.#kind as Kind;
-    let at = start;
-    let next = 0;
-    ladder.runBurst(clients.of(connection), {
-      peek: () => {
-        next = acceptor.engine.exports.peekRequest(connection.id, at, end, kind.command.id) >>> 0;
-        return next === 0 ? undefined : this.#read(connection, SCRATCH_LIST, kind);
-      },
-      take: () => {
-        at = next;
-      },
-    });
-    return at;
+    const requests = this.#readBurst(client, start, end, kind);
+    if (requests.length === 0) return start;
+    client.lastLocal = kind.command;
+    const { answered, ms } = ladder.runBurst(client, requests, this.#keys);
+    if (answered !== 0) acceptor.units.mayWait = ms < WAITING_MS;
+    this.#burstSize = answered < requests.length ? Math.max(answered, 1) : Math.min(2 * this.#burstSize, BURST_MAX);
+    return answered === 0 ? start : (this.#inputEnds[answered - 1] as number);
   }
 
-  #isOrdinary(connection: Connection): boolean {
+  #isOrdinary({ connection, debugMode }: Client): boolean {
     const { pause, monitors, gate, acceptor } = this.#server;
-    if (pause.mode !== undefined || monitors.isActive || gate.isLoading) return false;
+    if (pause.mode !== undefined || monitors.isActive || gate.isLoading || debugMode !== undefined) return false;
     return (acceptor.records.flags(connection) & UNUSUAL) === 0;
   }
 
-  #read(connection: Connection, frame: number, { command, isReadOnly, recent }: Kind): QuickRequest | undefined {
-    const count = (this.#words[(frame + FRAME_ARGC) >>> 2] as number) - 2;
-    const first = (frame + FRAME_HEADER) >>> 2;
-    this.#at = first;
-    const length = this.#skip();
-    const keyCount = length < 0 || count > ARGS_MAX ? -1 : this.#readCount();
-    if (keyCount < 0 || keyCount > count) return undefined;
-    const keys = this.#readStrings(keyCount);
-    const args = keys && this.#readStrings(count - keyCount);
-    if (keys === undefined || args === undefined) return undefined;
-    const { user } = connection;
-    if (user?.isUnrestricted === false) {
-      const name = textAt(this.#bytes, 4 * (first + 1), length);
-      if (refusalOf(user, command, [name, `${keyCount}`, ...keys]) !== undefined) return undefined;
-    }
-    const server = this.#server;
-    const client = server.clients.of(connection);
-    if (client.debugMode !== undefined) return undefined;
-    const program = this.#find(first + 1, length, recent);
-    const run = program && server.scripts.describe(client, program, isReadOnly, keys, args);
-    if (run === undefined || run instanceof Failure) return undefined;
-    client.lastLocal = command;
-    return new QuickRequest(server, client, command, run);
+  #readOne(client: Client, frame: number, kind: Kind): ScriptRun | undefined {
+    const frames = this.#frames;
+    const isUsable = frames.open(frame, frames.endOf(frame)) && frames.read(frame);
+    const run = isUsable && this.#isPermitted(client, frame, kind) ? this.#describe(client, frame, kind) : undefined;
+    frames.close();
+    return run;
   }
 
-  #find(at: number, length: number, recent: RecentScripts | undefined): Program | undefined {
+  #isPermitted({ connection: { user } }: Client, frame: number, { command }: Kind): boolean {
+    if (user?.isUnrestricted !== false) return true;
+    const { keys } = this.#frames;
+    return refusalOf(user, command, [this.#frames.nameOf(frame), `${keys.length}`, ...keys]) === undefined;
+  }
+
+  /** The engine frames no burst for a restricted user. */
+  #readBurst(client: Client, start: number, end: number, kind: Kind): QuickRequest[] {
+    const server = this.#server;
+    const frames = this.#frames;
+    const { exports, bytes, words, unsigned } = server.acceptor.engine;
+    const last = exports.peekScripts(client.connection.id, start, end, kind.command.id, this.#burstSize);
+    const requests: QuickRequest[] = [];
+    if (last === SCRATCH_LIST || !frames.open(SCRATCH_LIST, last)) return requests;
+    let run: ScriptRun | undefined;
+    this.#keys.clear();
+    for (let frame = SCRATCH_LIST; frame < last && frames.read(frame); frame = frames.endOf(frame)) {
+      const isRepeated = bytes[frame + SCRIPT_IS_REPEATED] !== 0;
+      run = isRepeated ? repeat(run as ScriptRun, frames.keys, frames.args) : this.#describe(client, frame, kind);
+      if (run === undefined) break;
+      this.#inputEnds[requests.length] = unsigned[(frame + SCRIPT_INPUT_END) >>> 2] as number;
+      const shard = bytes[frame + SCRIPT_SHARD] as number;
+      if (shard !== SCRIPT_NO_KEY) this.#keys.add(shard, words, (frame + FRAME_HASH) >>> 2);
+      requests.push(new QuickRequest(server, client, kind.command, run));
+    }
+    frames.close();
+    return requests;
+  }
+
+  #describe(client: Client, frame: number, { isReadOnly, recent }: Kind): ScriptRun | undefined {
+    const { keys, args } = this.#frames;
+    const program = this.#find(frame, recent);
+    const run = program && this.#server.scripts.describe(client, program, isReadOnly, keys, args);
+    return run instanceof Failure ? undefined : run;
+  }
+
+  #find(frame: number, recent: RecentScripts | undefined): Program | undefined {
     const { scripts } = this.#server;
+    const at = (frame + FRAME_HEADER + 4) >>> 2;
+    const length = this.#frames.nameLength(frame);
     const known = recent?.find(at, length);
     if (known !== undefined) {
       scripts.cache.touch(known);
       return known;
     }
-    const text = textAt(this.#bytes, 4 * at, length);
+    const text = this.#frames.nameOf(frame);
     if (recent === undefined) return scripts.findFunction(text);
     const script = scripts.findScript(text, recent === this.#digests);
     if (script instanceof Failure) return undefined;
     recent.add(at, length, script);
     return script;
-  }
-
-  /** Passes an argument and returns its length, or -1 if it is stored outside the frame. */
-  #skip(): number {
-    const length = this.#words[this.#at] as number;
-    if ((length & ARG_EXTERNAL) !== 0) return -1;
-    this.#at += 1 + ((length + 3) >> 2);
-    return length;
-  }
-
-  /** Returns -1 unless the argument is a small number in its usual form. */
-  #readCount(): number {
-    const start = 4 * (this.#at + 1);
-    const length = this.#skip();
-    if (length < 1 || length > 4) return -1;
-    let count = 0;
-    for (let i = 0; i < length; i++) {
-      const digit = (this.#bytes[start + i] as number) - 0x30;
-      if (digit < 0 || digit > 9 || (i !== 0 && count === 0)) return -1;
-      count = 10 * count + digit;
-    }
-    return count;
-  }
-
-  #readStrings(count: number): string[] | undefined {
-    let strings: string[] | undefined;
-    for (let i = 0; i < count; i++) {
-      const start = 4 * (this.#at + 1);
-      const length = this.#skip();
-      if (length < 0) return undefined;
-      const text = textAt(this.#bytes, start, length);
-      // The first `push` would allocate 17 elements.
-      if (strings === undefined) strings = [text];
-      else strings.push(text);
-    }
-    return strings ?? [];
   }
 }

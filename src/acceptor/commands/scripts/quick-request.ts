@@ -1,0 +1,93 @@
+/** A script on the fast path (quick.ts): sends its reply and records its time. */
+import type { Command } from '../../../commands/table.js';
+import { Failure } from '../../../message/value.js';
+import type { ScriptResult, ScriptRun } from '../../../script/run.js';
+import type { ScriptRequest } from '../../atomic/script-task.js';
+import type { Client } from '../../clients/client.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { encodeReply } from '../../connection/resp.js';
+import type { Environment } from '../../environment.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
+import type { ScriptParts } from '../../scripts/scripts.js';
+import { isRefusal } from '../../stats/command-stats.js';
+import type { StatsParts } from '../../stats/parts.js';
+import type { ReplySlot } from '../../turn/unit-replies.js';
+import { noteTime, reachesSlowThreshold } from '../timing.js';
+import { type SubmitParts, submitScript } from './submit.js';
+
+export type QuickParts = Environment &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  StatsParts &
+  ScriptParts &
+  SubmitParts;
+
+export class QuickRequest implements ScriptRequest {
+  readonly client: Client;
+  readonly run: ScriptRun;
+  readonly #server: QuickParts;
+  readonly #command: Command;
+  #slot: ReplySlot | undefined;
+  #isDone = false;
+
+  constructor(server: QuickParts, client: Client, command: Command, run: ScriptRun) {
+    this.#server = server;
+    this.client = client;
+    this.#command = command;
+    this.run = run;
+  }
+
+  submit(): void {
+    submitScript(this.#server, this);
+    if (!this.#isDone) this.#slot = this.#server.acceptor.units.open(this.client.connection);
+  }
+
+  ask(command: Command, args: readonly string[], protocol: number): string {
+    return this.#server.scripts.ask(this.client, command, args, protocol);
+  }
+
+  done(outcome: ScriptResult | Failure, micros: number): void {
+    const { client, run } = this;
+    const { scripts, stats, acceptor } = this.#server;
+    this.#isDone = true;
+    if (outcome instanceof Failure) {
+      stats.noteError(outcome.text);
+      if (isRefusal(outcome.text)) stats.noteRejected(this.#command);
+      else this.#note(micros, true);
+      this.#answer(encodeReply(outcome, run.protocol));
+      return;
+    }
+    const { reply, failure } = outcome;
+    this.#note(micros, failure !== undefined);
+    if (this.#slot !== undefined || typeof reply !== 'string') {
+      this.#answer(scripts.finish(client, run, outcome));
+      return;
+    }
+    scripts.release(client, run, outcome);
+    acceptor.units.writeText(client.connection, reply);
+  }
+
+  #answer(reply: Buffer): void {
+    const { units } = this.#server.acceptor;
+    if (this.#slot === undefined) units.write(this.client.connection, reply, 0, reply.length);
+    else units.answer(this.client.connection, this.#slot, [reply]);
+  }
+
+  #note(micros: number, failed: boolean): void {
+    const command = this.#command;
+    if (reachesSlowThreshold(this.#server.config.current, micros)) this.#noteSlow(command, micros, failed);
+    else this.#server.stats.note(command, micros, failed);
+  }
+
+  #noteSlow(command: Command, micros: number, failed: boolean): void {
+    noteTime(this.#server, command, this.client, micros, failed, () => ({
+      words: [command.name, ...argumentsOf(command, this.run).map((word) => Buffer.from(word, 'latin1'))],
+    }));
+  }
+}
+
+function argumentsOf({ name }: Command, { code, functionName, keys, args }: ScriptRun): string[] {
+  return [functionName ?? (name.startsWith('evalsha') ? code.sha : code.source), `${keys.length}`, ...keys, ...args];
+}

@@ -1,0 +1,122 @@
+import { performance } from 'node:perf_hooks';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { type Arg, request } from '../../support/resp.js';
+import { Stack } from '../../support/stack.js';
+import type { TestClient } from '../../support/test-client.js';
+
+const ADD = "return redis.call('incrby', KEYS[1], ARGV[1])";
+const ECHO = "return table.concat(KEYS, ',') .. '|' .. table.concat(ARGV, ',')";
+const add = (key: string, amount = 1): Arg[] => ['EVAL', ADD, 1, key, amount];
+const bulk = (text: string): string => `$${text.length}\r\n${text}\r\n`;
+const textOf = (client: TestClient): string => client.takeBytes().toString('latin1');
+
+function send(client: TestClient, ...requests: Arg[][]): void {
+  client.send(Buffer.concat(requests.map((words) => request(...words))));
+  client.flush();
+}
+
+describe.each([1, 4])('a burst of scripts on %i shard(s)', (shards) => {
+  /** Its clients have run a script, so their next read begins with a burst. No slice ends one. */
+  async function setUp() {
+    const stack = new Stack({ shards });
+    const clients = [stack.connect(), stack.connect()] as const;
+    for (const client of clients) {
+      send(client, ['EVAL', 'return 1', 0]);
+      await stack.settle();
+      client.takeBytes();
+    }
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+    onTestFinished(() => clock.mockRestore());
+    const ask = async (...requests: Arg[][]): Promise<string> => {
+      send(clients[0], ...requests);
+      await stack.settle();
+      return textOf(clients[0]);
+    };
+    return { stack, clients, ask, units: vi.spyOn(stack.parts.units, 'submit') };
+  }
+
+  it('is one unit, in which each script has its own source and arguments', async () => {
+    const { stack, ask, units } = await setUp();
+    const long = '\xff\0'.repeat(1000);
+    const replies = await ask(
+      ...stack.keyOfEach().map((key) => add(key, 5)),
+      ['EVAL', ECHO, 0],
+      ['EVAL', ECHO, 2, 'a', '', Buffer.from(long, 'latin1'), 'b'],
+      ['EVAL', ECHO.replace('|', '/'), 0, 'c'],
+    );
+    expect(replies).toBe(':5\r\n'.repeat(shards) + bulk('|') + bulk(`a,|${long},b`) + bulk('/c'));
+    expect(units).toHaveBeenCalledTimes(1);
+  });
+
+  it('seeds each run anew', async () => {
+    const { ask } = await setUp();
+    const draws = await ask(...Array.from({ length: 8 }, () => ['EVAL', 'return math.random(1e9)', 0]));
+    expect(new Set(draws.trim().split('\r\n')).size).toBeGreaterThan(4);
+  });
+
+  it.each([
+    [['EVAL', ADD, 3, 'n', 1], /^-ERR Number of keys/],
+    [['EVAL', ADD, '01', 'n', 1], /^-ERR value is not an integer/],
+    [['EVAL', ADD], /^-ERR wrong number/],
+    [['EVAL', '#!lua a=b\n', 0], /^-ERR Unknown lua shebang/],
+    [['EVAL', 'return #ARGV[1]', 0, 'x'.repeat(20_000)], /^:20000$/],
+    [['EVALSHA', '0'.repeat(40), 0], /^-NOSCRIPT/],
+    [['GET', 'missing'], /^\$-1$/],
+  ])('leaves an unusual request in its place: %#', async (odd, reply) => {
+    const { ask } = await setUp();
+    const lines = (await ask(add('n'), odd, add('n'), add('n'))).trim().split('\r\n');
+    expect(lines).toEqual([':1', expect.stringMatching(reply), ':2', ':3']);
+  });
+
+  it('keeps a pipeline in order, wherever it is cut', async () => {
+    const { stack, clients } = await setUp();
+    const pipeline = Buffer.concat(
+      [['SET', 'n', 0], add('n'), add('n'), ['INCR', 'n'], add('n')].map((words) => request(...words)),
+    );
+    for (let cut = 1; cut < pipeline.length; cut++) {
+      for (const part of [pipeline.subarray(0, cut), pipeline.subarray(cut)]) {
+        clients[0].send(part);
+        clients[0].flush();
+      }
+      await stack.settle();
+      expect(textOf(clients[0]), `cut at ${cut}`).toBe('+OK\r\n:1\r\n:2\r\n:3\r\n:4\r\n');
+    }
+  });
+
+  it("follows the connection's state", async () => {
+    const { stack, ask } = await setUp();
+    await ask(add('n'), ['MULTI']);
+    expect(await ask(add('n'))).toBe('+QUEUED\r\n');
+    await ask(['DISCARD'], add('n'), ['CLIENT', 'REPLY', 'SKIP']);
+    expect(await ask(add('n'), add('n'))).toBe(':4\r\n');
+    await ask(['SELECT', 1]);
+    expect(await ask(add('n'))).toBe(':1\r\n');
+    await ask(['GET', 'n']);
+    await ask(add('n'));
+    expect(await stack.line('CLIENT LIST')).toMatch(/ db=1 .* cmd=eval /);
+  });
+
+  it('sends the replies of a turn at its end, each to its client', async () => {
+    const { stack, clients } = await setUp();
+    const [first, second] = clients;
+    send(first, add('n'));
+    send(second, add('n'));
+    send(first, add('n'));
+    expect(clients.map(textOf)).toEqual(['', '']);
+    await stack.settle();
+    expect(clients.map(textOf)).toEqual([':1\r\n:3\r\n', ':2\r\n']);
+  });
+
+  it('sends a waiting reply before later ones, and before its client is killed', async () => {
+    const { stack, clients } = await setUp();
+    const [first, second] = clients;
+    send(first, add('n'));
+    send(second, add('n'));
+    send(first, ['GET', 'n']);
+    stack.dispatcher.turn();
+    expect(textOf(first)).toBe(`:1\r\n${bulk('2')}`);
+    send(second, add('n'));
+    stack.parts.clients.close(stack.parts.clients.of(second.connection));
+    expect(textOf(second)).toBe(':2\r\n:3\r\n');
+  });
+});
