@@ -1,23 +1,34 @@
 /** Runs workloads in a closed loop, and compares every reply. */
-import { Metrics } from '../support/metrics.js';
 import { encodeRequest, Random } from '../support/requests.js';
 import { withClient } from '../support/resp-client.js';
-import { type Measurement, measureLoads } from '../support/rounds.js';
+import { addMeasurement, rotated } from '../support/rounds.js';
+import { printProgress } from '../support/run.js';
 import { type RunningServer, withServers } from '../support/servers.js';
+import { runAlternately } from '../types/alternate.js';
 import { type Batch, batchesOf, drive } from '../types/drive.js';
 import type { Context } from './options.js';
 import { KEYS, VALUE, type Workload } from './workloads.js';
 
-type Case = Workload & { readonly batches: readonly Batch[] };
+/** Round trips per connection before the next server's turn. */
+const SLICE_ROUND_TRIPS = 25;
 
 export function measureThroughput(context: Context, workloads: readonly Workload[]): Promise<void> {
   const { options, metrics, contestants } = context;
   const cases = workloads.map((workload) => ({ ...workload, batches: encode(workload, options.requests) }));
   return withServers(contestants, async (servers) => {
     for (const server of servers) await prepare(server, workloads);
-    // A warm-up, whose figures are dropped.
-    await measureLoads(new Metrics(), { rounds: 1, cases, servers, measure });
-    await measureLoads(metrics, { rounds: options.rounds, cases, servers, measure });
+    // Round -1 is a warm-up.
+    for (let round = -1; round < options.rounds; round++) {
+      for (const { name, batches, reply, connections } of cases) {
+        const shares = rotated(servers, round + 1).map((server) => ({ server, loads: [{ batches, reply }] }));
+        const totals = await runAlternately(shares, connections, SLICE_ROUND_TRIPS);
+        for (const { server, requests, seconds, serverCpuSeconds } of round < 0 ? [] : totals) {
+          const cpuUs = serverCpuSeconds && (serverCpuSeconds * 1e6) / requests;
+          addMeasurement(metrics, name, server, round, { perSecond: requests / seconds, cpuUs });
+        }
+      }
+      printProgress('.');
+    }
   });
 }
 
@@ -40,9 +51,4 @@ async function prepare(server: RunningServer, workloads: readonly Workload[]): P
   await withClient(server.port, async (client) => {
     for (const { script } of workloads) if (script !== undefined) await client.send('SCRIPT', 'LOAD', script);
   });
-}
-
-async function measure(server: RunningServer, { batches, reply, connections }: Case): Promise<Measurement> {
-  const { requests, seconds, serverCpuSeconds } = await drive(server, batches, reply, connections);
-  return { perSecond: requests / seconds, cpuUs: serverCpuSeconds && (serverCpuSeconds * 1e6) / requests };
 }

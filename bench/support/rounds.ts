@@ -16,6 +16,19 @@ export interface Measurement {
   readonly cpuUs: Sample;
 }
 
+export function addMeasurement(
+  metrics: Metrics,
+  label: string,
+  server: string,
+  round: number,
+  { perSecond, cpuUs }: Measurement,
+): void {
+  const add = (quantity: string, group: string, unit: 'per second' | 'us', value: Sample) =>
+    metrics.add({ id: `${label}/${quantity}`, group, label, unit }, server, round, value);
+  add('per-second', 'Throughput', 'per second', perSecond);
+  add('cpu', 'Server CPU time per request', 'us', cpuUs);
+}
+
 interface Loads<Case, Server> {
   readonly rounds: number;
   readonly cases: readonly Case[];
@@ -33,11 +46,7 @@ export async function measureLoads<Case extends { readonly name: string }, Serve
     for (const one of cases) {
       for (const server of rotated(servers, round)) {
         await metrics.attempt(`${one.name}, ${server.name}`, async () => {
-          const { perSecond, cpuUs } = await measure(server, one);
-          const add = (quantity: string, group: string, unit: 'per second' | 'us', value: Sample) =>
-            metrics.add({ id: `${one.name}/${quantity}`, group, label: one.name, unit }, server.name, round, value);
-          add('per-second', 'Throughput', 'per second', perSecond);
-          add('cpu', 'Server CPU time per request', 'us', cpuUs);
+          addMeasurement(metrics, one.name, server.name, round, await measure(server, one));
         });
       }
       printProgress('.');
