@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { rotated } from '../support/rounds.js';
 import { printProgress } from '../support/run.js';
-import { type RunningServer, type ServerCommand, withServer, withServers } from '../support/servers.js';
+import { type RunningServer, withServers } from '../support/servers.js';
 import { type Context, commandOf, isWanted } from './context.js';
 import { fill, KEY_PREFIX } from './fill.js';
 import type { ManyKeys, Outcome } from './generator/messages.js';
@@ -16,29 +16,37 @@ const FRACTIONS = [0.001, 0.1, 0.5] as const;
 const BACKGROUND_FRACTION = 0.1;
 const CONNECTIONS = 10;
 /** GETs per second per connection. */
-const RATE = 200;
-const SECONDS = 2;
+const RATE = 500;
+/** 8000 GETs, of which the eighth slowest is the p99.9. */
+const WATCH_MS = 1600;
+const SETTLE_MS = 200;
+const LOOP_MS = 500;
 /** Prefix of the GETs' keys, which the multi-key commands do not touch. */
 const OTHERS = 'oth:';
 
 export async function measureManyKeys(context: Context): Promise<void> {
-  if (!isWanted(context, SECTION)) return;
+  const timesKeys = isWanted(context, `${SECTION}/per-key`);
+  const timesOthers = isWanted(context, `${SECTION}/others`);
+  if (!timesKeys && !timesOthers) return;
   const { keys: count, rounds } = context.options;
   const commands = context.servers.map((server) => commandOf(server, '3gb'));
-  await withServers(commands, async (servers) => {
-    printProgress(`many keys: filling ${servers.length} servers with ${count} keys\n`);
-    for (const server of servers) {
+  // Each server has a twin for the control.
+  await withServers(timesOthers ? [...commands, ...commands] : commands, async (all) => {
+    const servers = all.slice(0, commands.length);
+    printProgress(`many keys: filling ${all.length} servers with ${count} keys\n`);
+    for (const server of all) {
       await fill(context, server, { prefix: KEY_PREFIX, count }, VALUE_BYTES);
       await fill(context, server, { prefix: OTHERS, count: count * BACKGROUND_FRACTION }, VALUE_BYTES);
+      for (const command of COMMANDS) await loop(context, server, command, count * BACKGROUND_FRACTION);
     }
     for (let round = 0; round < rounds; round++) {
       printProgress(`  round ${round + 1}`);
       for (const server of rotated(servers, round)) {
-        await context.metrics.attempt(`${SECTION}, ${server.name}`, () => measureOne(context, server, round));
-        const twin = commands[servers.indexOf(server)] as ServerCommand;
-        await context.metrics.attempt(`${SECTION}, ${server.name}, control`, () =>
-          withServer(twin, (second) => measureControl(context, server, second, round)),
-        );
+        const twin = all[commands.length + servers.indexOf(server)] as RunningServer;
+        await context.metrics.attempt(`${SECTION}, ${server.name}`, async () => {
+          if (timesKeys) await measurePerKey(context, server, round);
+          if (timesOthers) await measureOthers(context, server, twin, round);
+        });
         printProgress('.');
       }
       printProgress('\n');
@@ -46,55 +54,58 @@ export async function measureManyKeys(context: Context): Promise<void> {
   });
 }
 
-async function measureOne(context: Context, server: RunningServer, round: number): Promise<void> {
-  const { keys: all } = context.options;
-  const add = (id: string, group: string, label: string, unit: 'ns' | 'us', value: number | undefined) =>
-    context.metrics.add({ id: `${SECTION}/${id}`, group, label, unit }, server.name, round, value);
-  const perKey = 'Sequential multi-key commands: time per key';
+async function measurePerKey(context: Context, server: RunningServer, round: number): Promise<void> {
+  const group = 'Sequential multi-key commands: time per key';
   for (const command of COMMANDS) {
     for (const part of FRACTIONS) {
-      const count = Math.round(all * part);
+      const count = Math.round(context.options.keys * part);
       const { latency } = await loop(context, server, command, count);
-      const ns = latency === undefined ? undefined : (latency.p50 * 1000) / count;
-      add(`${command.toLowerCase()}/${count}`, perKey, `${command} of ${count.toLocaleString('en-US')} keys`, 'ns', ns);
+      const id = `${SECTION}/${command.toLowerCase()}/${count}`;
+      const label = `${command} of ${count.toLocaleString('en-US')} keys`;
+      context.metrics.add(
+        { id, group, label, unit: 'ns' },
+        server.name,
+        round,
+        latency && (latency.p50 * 1000) / count,
+      );
     }
   }
-  const group = othersGroup(context);
-  add('others/none', group, 'none', 'us', (await others(context, server)).latency?.p999);
-  for (const command of COMMANDS) {
-    const { latency } = await others(context, server, command);
-    add(`others/${command.toLowerCase()}`, group, command, 'us', latency?.p999);
-  }
 }
 
-/** The control: the loop runs against a second server, so the first one's clients share only the cores with it. */
-async function measureControl(context: Context, server: RunningServer, second: RunningServer, round: number) {
-  await fill(context, second, { prefix: KEY_PREFIX, count: context.options.keys * BACKGROUND_FRACTION }, VALUE_BYTES);
-  const { latency } = await others(context, server, 'MGET', second);
-  const metric = {
-    id: `${SECTION}/others/control`,
-    group: othersGroup(context),
-    label: 'control: MGET on a second server',
+/** In the control the loop runs against the twin, so the server's clients share only the cores with it. */
+async function measureOthers(context: Context, server: RunningServer, twin: RunningServer, round: number) {
+  const count = Math.round(context.options.keys * BACKGROUND_FRACTION).toLocaleString('en-US');
+  const main = `GET p99.9 from ${CONNECTIONS} connections while another client runs a command over ${count} other keys in a loop`;
+  const add = (part: string, group: string, label: string, unit: 'us' | 'times', value: number | undefined) => {
+    const id = `${SECTION}/others/${part}${label.toLowerCase()}`;
+    context.metrics.add({ id, group, label, unit }, server.name, round, value);
   };
-  context.metrics.add({ ...metric, unit: 'us' }, server.name, round, latency?.p999);
-}
-
-function othersGroup({ options }: Context): string {
-  const count = Math.round(options.keys * BACKGROUND_FRACTION);
-  return `GET p99.9 from ${CONNECTIONS} connections while another client runs a command over ${count.toLocaleString('en-US')} other keys in a loop`;
+  const p999 = async (command?: ManyKeys['command'], loaded = server) =>
+    (await others(context, server, command, loaded)).latency?.p999;
+  const idle = await p999();
+  add('', main, 'none', 'us', idle);
+  for (const command of COMMANDS) {
+    const beside = await p999(command);
+    const control = await p999(command, twin);
+    const ratioTo = (other: number | undefined) => beside && other && beside / other;
+    add('', main, command, 'us', beside);
+    add('control/', 'Control: the same, with the loop on a second server', command, 'us', control);
+    add('to-idle/', 'Ratio of that p99.9 to the one without a loop', command, 'times', ratioTo(idle));
+    add('to-control/', 'Ratio of that p99.9 to the control', command, 'times', ratioTo(control));
+  }
 }
 
 function jobOf({ port }: RunningServer, command: ManyKeys['command'], count: number): ManyKeys {
   return { kind: 'many-keys', port, command, keys: { prefix: KEY_PREFIX, count }, valueBytes: VALUE_BYTES };
 }
 
-function lengthOf({ options }: Context): number {
-  return options.smoke ? 100 : SECONDS * 1000;
+function wait({ options }: Context, ms: number): Promise<void> {
+  return sleep(options.smoke ? ms / 20 : ms);
 }
 
 async function loop(context: Context, server: RunningServer, command: ManyKeys['command'], count: number) {
   const run = context.generator.start(jobOf(server, command, count));
-  await sleep(lengthOf(context) / 4);
+  await wait(context, LOOP_MS);
   return run.stop();
 }
 
@@ -102,12 +113,11 @@ async function loop(context: Context, server: RunningServer, command: ManyKeys['
 async function others(
   context: Context,
   server: RunningServer,
-  command?: ManyKeys['command'],
-  loaded = server,
+  command: ManyKeys['command'] | undefined,
+  loaded: RunningServer,
 ): Promise<Outcome> {
   const { keys: all } = context.options;
   const { port, pid } = server;
-  const ms = lengthOf(context);
   const count = all * BACKGROUND_FRACTION;
   const long = command === undefined ? undefined : context.background.start(jobOf(loaded, command, count));
   const keys = { prefix: OTHERS, count };
@@ -120,9 +130,9 @@ async function others(
     connections: CONNECTIONS,
     rate: RATE,
   });
-  await sleep(ms / 4);
+  await wait(context, SETTLE_MS);
   gets.reset();
-  await sleep(ms);
+  await wait(context, WATCH_MS);
   const seen = await gets.stop();
   await long?.stop();
   return seen;

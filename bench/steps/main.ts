@@ -1,21 +1,21 @@
 /** `npm run bench:steps`: the longest step of commands with many keys, measured by probe.mjs. See `--help`. */
-import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
 import type { OptionsOf } from '../support/options.js';
+import { freePort } from '../support/ports.js';
 import { publish } from '../support/report.js';
 import { encodeRequest, keyOf, valueText } from '../support/requests.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { type RunningServer, ringshardCommand, withServer } from '../support/servers.js';
 import { spreadOf } from '../support/statistics.js';
+import { type Case, call, open } from './case.js';
 import { COMMAND_LINE } from './options.js';
+import { aclFileOf, otherWork } from './other-work.js';
 import { PROBE, probeOf } from './read-probe.js';
 
 type Options = OptionsOf<typeof COMMAND_LINE>;
 
 const VALUE_BYTES = 16;
-const PONG = '+PONG\r\n';
 const COLUMNS = ['acceptor', 'shard', 'consensus', 'median', 'worst', 'whole command'] as const;
 /** These rounds include compiling and the first use of memory. They count only for the least results. */
 const WARM_UP_ROUNDS = 1;
@@ -43,28 +43,8 @@ const OF_ACCEPTOR: Readonly<Record<string, string>> = {
   INFO: 'INFO',
 };
 
-/** Sends a request and a PING, and skips everything up to the PONG. Parsing long replies would dominate the run. */
-function call(socket: Socket, request: Buffer | string): Promise<void> {
-  return new Promise((resolve, reject) => {
-    let tail = '';
-    const onClose = () => reject(new Error('the server has closed the connection'));
-    const onData = (chunk: Buffer) => {
-      const text = tail + chunk.toString('latin1');
-      const error = /^-[A-Z].*/m.exec(text);
-      tail = text.slice(-PONG.length);
-      if (error !== null) reject(new Error(error[0]));
-      if (!text.includes(PONG)) return;
-      socket.off('data', onData).off('close', onClose).off('error', reject);
-      resolve();
-    };
-    socket.on('data', onData).on('close', onClose).on('error', reject);
-    socket.write(request);
-    socket.write(encodeRequest(['PING']));
-  });
-}
-
 /** One round's requests. MSET and MSETNX find none of the keys, and the other commands find all of them. */
-function roundOf({ keys: count, commands }: Options): (readonly [string, Buffer])[] {
+function roundOf({ keys: count, commands }: Options): Case[] {
   const keys = Array.from({ length: count }, (_, i) => keyOf({ prefix: 'key:', count }, i));
   const pairs = keys.flatMap((key) => [key, valueText(VALUE_BYTES)]);
   const reads = ['MGET', 'EXISTS'].filter((name) => commands.includes(name));
@@ -78,22 +58,22 @@ function roundOf({ keys: count, commands }: Options): (readonly [string, Buffer]
   // Sent together, because a subscriber's PING has another reply.
   if (commands.includes('SUBSCRIBE'))
     round.push(['SUBSCRIBE', Buffer.concat([encode('SUBSCRIBE'), encode('UNSUBSCRIBE')])]);
-  return round;
+  return round.map(([name, request]) => ({ name, run: (socket) => call(socket, request) }));
 }
 
 /** Returns each command's runs. */
-async function measure(server: RunningServer, setup: string, round: ReturnType<typeof roundOf>, rounds: number) {
-  const socket = connect({ port: server.port, host: '127.0.0.1', noDelay: true });
-  await once(socket, 'connect');
+async function measure(server: RunningServer, setup: string, round: readonly Case[], rounds: number) {
+  const socket = await open(server.port);
   const longestSteps = probeOf(server);
-  const runs = new Map<string, Run[]>(round.map(([name]) => [name, []]));
+  const runs = new Map<string, Run[]>(round.map(({ name }) => [name, []]));
   try {
     for (const line of PREPARE[setup] ?? []) await call(socket, encodeRequest(line.split(' ')));
     for (let i = 0; i < rounds; i++) {
-      for (const [name, request] of round) {
+      for (const { name, prepare, run } of round) {
+        await prepare?.(socket);
         await longestSteps();
         const since = performance.now();
-        await call(socket, request);
+        await run(socket);
         const whole = (performance.now() - since) * 1000;
         // A step may go on after the reply. DBSIZE waits for every shard.
         await call(socket, encodeRequest(['DBSIZE']));
@@ -129,11 +109,20 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       const group = `${setup}, ${countText(Number(shards), 'shard')}`;
       printProgress(`${group}\n`);
       const flags = ['--shards', shards, '--maxmemory', '2gb', '--appendonly', setup === 'log' ? 'yes' : 'no'];
+      const isOther = setup === 'other';
+      const httpPort = await freePort();
+      if (isOther) flags.push('--aclfile', aclFileOf(options.users), '--http-port', String(httpPort));
+      const casesFor = ({ port }: RunningServer) => (isOther ? otherWork(port, httpPort, options.users) : round);
       const command = ringshardCommand('ringshard', flags, ['--import', PROBE]);
       await metrics.attempt(group, async () => {
-        const runs = await withServer(command, (server) => measure(server, setup, round, options.rounds));
-        for (const label of options.commands) {
-          const metric = { id: `${setup}/${shards}/${label.toLowerCase()}`, group, label, unit: 'us' } as const;
+        const runs = await withServer(command, (server) => measure(server, setup, casesFor(server), options.rounds));
+        for (const label of isOther ? runs.keys() : options.commands) {
+          const metric = {
+            id: `${setup}/${shards}/${label.toLowerCase().replaceAll(' ', '-')}`,
+            group,
+            label,
+            unit: 'us',
+          } as const;
           const summary = summaryOf(runs.get(label) ?? [], setup === 'log');
           for (const [at, column] of COLUMNS.entries()) metrics.add(metric, column, 0, summary[at]);
         }
@@ -157,6 +146,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
         'median, worst: of the longest step on any thread, over the rounds after the first, which compiles and touches memory.',
         'The whole command is in elapsed time, slowed by the probe.',
         'With tracking, MGET enters the keys in the tracking table and DEL sends an invalidation for each.',
+        `other: ${countText(options.users, 'user')} or clients, and a document of about ${options.users * 200} bytes.`,
         ...collected,
       ],
     },

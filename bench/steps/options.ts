@@ -10,8 +10,13 @@ export const COMMAND_LINE = commandLine(
   },
   {
     keys: { kind: 'whole', help: 'keys per command', default: 100_000, smoke: 5000 },
+    users: { kind: 'whole', help: 'users and clients of the setup `other`', default: 5000, smoke: 50 },
     rounds: { kind: 'whole', help: 'repetitions', default: 5, smoke: 1 },
-    only: { kind: 'names', help: 'setups', of: ['plain', 'tracking', 'restricted', 'log'] },
+    only: {
+      kind: 'names',
+      help: 'setups; other: ACL files, CLIENT KILL and JSON instead of the commands',
+      of: ['plain', 'tracking', 'restricted', 'log', 'other'],
+    },
     commands: {
       kind: 'names',
       help: 'commands',

@@ -29,6 +29,7 @@ const BETTER: Readonly<Record<Unit, string>> = {
   bytes: 'less',
   percent: '',
   count: '',
+  times: 'less',
 };
 
 /** Builds one table per metric group, with only the columns that have samples in it. */

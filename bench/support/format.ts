@@ -1,7 +1,7 @@
 /** Formats numbers for reports. */
 import type { Spread } from './statistics.js';
 
-export type Unit = 'per second' | 'us' | 'ms' | 's' | 'bytes' | 'ns' | 'percent' | 'count';
+export type Unit = 'per second' | 'us' | 'ms' | 's' | 'bytes' | 'ns' | 'percent' | 'count' | 'times';
 
 const MIB = 1024 ** 2;
 
@@ -22,6 +22,7 @@ export function formatWithUnit(n: number, unit: Unit): string {
     return n >= 1e4 ? `${Math.round(n / 1e3)} k/s` : `${formatNumber(n)}/s`;
   }
   if (unit === 'bytes') return Math.abs(n) < MIB ? `${formatNumber(n)} B` : `${formatNumber(n / MIB)} MiB`;
+  if (unit === 'times') return `${formatNumber(n)}x`;
   if (unit === 'percent') return `${formatNumber(n)} %`;
   return unit === 'count' ? formatNumber(n) : `${formatNumber(n)} ${unit}`;
 }

@@ -12,5 +12,7 @@ it.runIf(process.platform === 'linux')(
     for (const setup of ['plain', 'tracking', 'restricted', 'log']) {
       expect(sampled(json, `${setup}/1/mset`), setup).toMatchObject({ acceptor: above0, shard: above0 });
     }
+    expect(sampled(json, 'log/1/mset')).toMatchObject({ consensus: above0 });
+    expect(sampled(json, 'other/1/acl-load')).toMatchObject({ acceptor: above0 });
   },
 );
