@@ -5,3 +5,6 @@
 export function ownBytes(length: number): Uint8Array {
   return new Uint8Array(Buffer.allocUnsafeSlow(length).buffer);
 }
+
+/** Bytes of a large entry to copy in one round: about 0.2 ms, with a checksum and page faults. */
+export const STEP_BYTES: number = 128 * 1024;

@@ -328,27 +328,31 @@ function start(directories: readonly [NodeDisk, NodeDisk]): void {
   const sync = fsync === 'always' ? 'always' : 'later';
   let thread: ConsensusThread | undefined;
   const onFailure = (failure: LogError) => thread?.logFailed(failure);
-  openLog(disk, { clusterId, initial, segmentBytes, cacheBytes, sync, onFailure }, (failure, log) => {
-    if (log === undefined) {
-      disk.close();
-      snapshotDisk.close();
-      fatal(failure as LogError);
-      return;
-    }
-    const begin = (early: readonly ToConsensus[]) => {
-      forgetEnds(snapshotDisk);
-      thread = new ConsensusThread(log, snapshotDisk, early, successors);
-    };
-    const giveUp = (error: string) => {
-      if (error !== '') fatal(new Error(error));
-      log.close(() => snapshotDisk.close());
-    };
-    finishFirstSnapshot(log, snapshotDisk);
-    const { hasSaved, isSavedNewer: isNewer } = settings;
-    if (hasSaved)
-      takeSaved({ port, log, snapshotDisk, membership: initial.membership, genesis, isNewer }, begin, giveUp);
-    else begin([]);
-  });
+  openLog(
+    disk,
+    { clusterId, initial, segmentBytes, cacheBytes, sync, onFailure, later: setImmediate },
+    (failure, log) => {
+      if (log === undefined) {
+        disk.close();
+        snapshotDisk.close();
+        fatal(failure as LogError);
+        return;
+      }
+      const begin = (early: readonly ToConsensus[]) => {
+        forgetEnds(snapshotDisk);
+        thread = new ConsensusThread(log, snapshotDisk, early, successors);
+      };
+      const giveUp = (error: string) => {
+        if (error !== '') fatal(new Error(error));
+        log.close(() => snapshotDisk.close());
+      };
+      finishFirstSnapshot(log, snapshotDisk);
+      const { hasSaved, isSavedNewer: isNewer } = settings;
+      if (hasSaved)
+        takeSaved({ port, log, snapshotDisk, membership: initial.membership, genesis, isNewer }, begin, giveUp);
+      else begin([]);
+    },
+  );
 }
 
 openDisks().then(start, fatal);

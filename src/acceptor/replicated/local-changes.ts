@@ -57,6 +57,17 @@ export interface LocalChangesOptions {
   readonly done: (index: number) => void;
 }
 
+/** An entry of this size may outlive the young generation. */
+const LARGE_BYTES = 256 * 1024;
+
+/**
+ * Moves a buffer's memory to a young object, which the next minor garbage collection frees. Every 64 MB of old buffers
+ * would cause a full one.
+ */
+function discard(buffer: ArrayBuffer): void {
+  structuredClone(buffer, { transfer: [buffer] });
+}
+
 export class LocalChanges {
   readonly #options: LocalChangesOptions;
   readonly #pending = new Map<number, Pending>();
@@ -144,7 +155,10 @@ export class LocalChanges {
       if (!(error instanceof Failure) && name.startsWith('function|')) throw error;
       answer = error instanceof Failure ? error : new Failure('ERR internal error');
     }
-    if (frame !== 0) server.acceptor.engine.exports.giveRoom(frame);
+    if (frame !== 0) {
+      server.acceptor.engine.exports.giveRoom(frame);
+      if (data.byteLength > LARGE_BYTES) discard(data.buffer as ArrayBuffer);
+    }
     done(index);
     if (pending !== undefined) pending.resolve(answer);
     else if (answer instanceof Pieces) releaseReferences(answer.pieces);

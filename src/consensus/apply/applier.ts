@@ -26,6 +26,7 @@ import { stringMaxOf } from '../../message/string-max.js';
 import type { Entry } from '../../raft/entry.js';
 import { ENTRY_COMMANDS } from '../../raft/entry.js';
 import type { CommitLock } from '../../ring/commit-lock.js';
+import { ownBytes, STEP_BYTES } from '../own-bytes.js';
 import type { Origins } from './origins.js';
 import type { Rerouter, Rerouting } from './rerouter.js';
 import type { ShardCommits } from './shard-commits.js';
@@ -301,8 +302,9 @@ export class Applier {
     this.#databases = head.databases || genesis.databases;
     if (head.kind === LOG_LOCAL) {
       this.#markAll(index);
-      // Copy, because the buffer is transferred to the main thread.
-      this.#waitFor({ type: 'local', index, data: new Uint8Array(data), isOwn });
+      // A copy, because the buffer is transferred to the main thread.
+      this.#uncopied = data;
+      this.#waitFor({ type: 'local', index, data: ownBytes(data.byteLength), isOwn });
       return;
     }
     if (head.kind === LOG_BATCHES && shards.length > 1 && head.shards !== shards.length) {
@@ -323,6 +325,8 @@ export class Applier {
   }
 
   #local: MainWork | undefined;
+  /** The end of a local change's entry, which `#local` still lacks. */
+  #uncopied: Uint8Array | undefined;
 
   /** Blocks later entries until the main thread has applied this one. */
   #waitFor(next: MainWork): void {
@@ -359,9 +363,20 @@ export class Applier {
 
   /** Only waits for the backlogs to drain. The acceptor waits for the shards itself, as it may have to run them. */
   #maybeBeginLocal(): void {
-    if (this.#hasBacklog) return;
+    if (!this.#copySome() || this.#hasBacklog) return;
     this.#isLocalBegun = true;
     this.#options.local(this.#local as MainWork);
+  }
+
+  /** Returns true if `#local` is complete. */
+  #copySome(): boolean {
+    const rest = this.#uncopied;
+    if (rest === undefined) return true;
+    const { data } = this.#local as LocalNext;
+    data.set(rest.subarray(0, STEP_BYTES), data.byteLength - rest.byteLength);
+    this.#uncopied = rest.byteLength > STEP_BYTES ? rest.subarray(STEP_BYTES) : undefined;
+    if (this.#uncopied !== undefined) this.#options.wake();
+    return this.#uncopied === undefined;
   }
 
   /** The main thread has applied the entry at `index`, or a local change within it. */

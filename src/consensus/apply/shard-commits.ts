@@ -11,6 +11,7 @@ import { Doorbell } from '../../ring/doorbell.js';
 import type { Flag } from '../../ring/flag.js';
 import { RingProducer } from '../../ring/ring.js';
 import { commitRing, commitsDone, DOORBELL } from '../../ring/shard-rings.js';
+import { copyBytes } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
 
 /** Longer batches are fetched by the shard. */
@@ -135,7 +136,7 @@ export class ShardCommits {
       this.#wait({ bytes: copy, block: 0, blockBytes: 0 });
       return;
     }
-    this.#bytes.set(data.subarray(start, end), at);
+    copyBytes(this.#bytes, at, data, start, end - start);
     if (isSilent) silence(this.#bytes, at, at + end - start);
     this.#ring.commit(end - start);
   }
@@ -155,7 +156,7 @@ export class ShardCommits {
     const bytes = size - BATCH_HEADER;
     const block = this.#allocator.exports.takeRoom(bytes) >>> 0;
     if (block === 0) throw new Error(`there is no memory for an entry of ${bytes} bytes`);
-    this.#allocator.bytes.set(data.subarray(at + BATCH_HEADER, at + size), block);
+    copyBytes(this.#allocator.bytes, block, data, at + BATCH_HEADER, bytes);
     const batch = new Uint8Array(BATCH_HEADER + FRAME_HEADER);
     batch.set(data.subarray(at, at + BATCH_HEADER));
     const view = new DataView(batch.buffer);

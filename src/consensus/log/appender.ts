@@ -34,6 +34,8 @@ export interface AppenderSettings {
    * it changes the term or vote or replaces the log with a snapshot.
    */
   readonly sync: 'always' | 'later';
+  /** Calls back after other work has had a turn. Without it, large entries are encoded in one step. */
+  readonly later?: (step: () => void) => void;
   /** Called when a write or sync fails, and not again until the log has resumed. */
   readonly onFailure: (failure: LogError) => void;
 }
@@ -222,8 +224,21 @@ export class Appender {
     if (writer.length === 0) written();
     else {
       const bytes = buffer.subarray(0, writer.length);
-      this.#call((done) => current.file.write(bytes, start, done, bytes.length <= BRIEF_BYTES), written);
+      const write = (done: Done) => current.file.write(bytes, start, done, bytes.length <= BRIEF_BYTES);
+      this.#call((done) => this.#whenEncoded(writer, write, done), written);
     }
+  }
+
+  /** The steps count as part of the write. It is left out if the log has failed meanwhile. */
+  #whenEncoded(writer: BatchWriter, write: (done: Done) => void, done: Done): void {
+    const { later } = this.#settings;
+    while (this.#failure === undefined && !writer.step()) {
+      if (later === undefined) continue;
+      later(() => this.#whenEncoded(writer, write, done));
+      return;
+    }
+    if (this.#failure === undefined) write(done);
+    else done(this.#failure);
   }
 
   /** The buffer is safe to reuse: no write is in flight, not even one from before a failure. */

@@ -4,9 +4,10 @@
  */
 import type { HardState, SnapshotMeta } from '../../raft/entry.js';
 import type { StorageAppend } from '../../raft/ready.js';
+import { STEP_BYTES } from '../own-bytes.js';
 import { type BaseState, type Contents, membershipBytes, REPLACES_LOG } from './contents.js';
 import type { EntryCache } from './entry-cache.js';
-import { ENTRY, HARD_STATE, recordBytes, SNAPSHOT, TRUNCATION, writeRecord } from './record.js';
+import { ENTRY, HARD_STATE, recordBytes, SNAPSHOT, TRUNCATION, writeRecord, writeRecordInSteps } from './record.js';
 
 /** The hard state is written first, so that a torn batch never leaves entries of a term the node does not know. */
 export type LogAppend = Pick<StorageAppend, 'snapshot' | 'entries' | 'hardState' | 'mustSync'> & {
@@ -42,6 +43,8 @@ export class BatchWriter {
   readonly #bytes: Buffer;
   readonly #target: Target;
   #length = 0;
+  /** Long records whose space is reserved. */
+  readonly #unwritten: Generator<void, void>[] = [];
 
   constructor(bytes: Buffer, target: Target) {
     this.#bytes = bytes;
@@ -51,6 +54,12 @@ export class BatchWriter {
   /** Bytes written so far. */
   get length(): number {
     return this.#length;
+  }
+
+  /** Continues the long records. Returns true when the buffer is complete. */
+  step(): boolean {
+    while (this.#unwritten[0]?.next().done === true) this.#unwritten.shift();
+    return this.#unwritten.length === 0;
   }
 
   append({ entries, hardState, snapshot, mark }: LogAppend, contents: Contents, cache: EntryCache): void {
@@ -101,7 +110,11 @@ export class BatchWriter {
 
   #write(type: number, kind: number, index: number, term: number, data: Uint8Array): void {
     const { salt, synced } = this.#target;
-    this.#length = writeRecord(this.#bytes, this.#length, { type, kind, index, term, synced }, data, salt);
+    const fields = { type, kind, index, term, synced };
+    const at = this.#length;
+    if (data.length <= STEP_BYTES) writeRecord(this.#bytes, at, fields, data, salt);
+    else this.#unwritten.push(writeRecordInSteps(this.#bytes, at, fields, data, salt, STEP_BYTES));
+    this.#length += recordBytes(data.length);
   }
 }
 

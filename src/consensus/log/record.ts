@@ -59,13 +59,45 @@ export function recordBytes(length: number): number {
 
 /** Returns the offset after the record. */
 export function writeRecord(into: Buffer, at: number, fields: RecordFields, data: Uint8Array, salt: number): number {
-  const end = at + recordBytes(data.length);
+  into.set(data, at + HEAD_BYTES);
+  return endRecord(into, at, fields, data.length, salt, 0, salt);
+}
+
+/** Like `writeRecord`, for long data. Yields after every `stepBytes`. */
+export function* writeRecordInSteps(
+  into: Buffer,
+  at: number,
+  fields: RecordFields,
+  data: Uint8Array,
+  salt: number,
+  stepBytes: number,
+): Generator<void, void> {
+  let crc = salt;
+  for (let done = 0; done < data.length; done += stepBytes) {
+    const part = data.subarray(done, done + stepBytes);
+    into.set(part, at + HEAD_BYTES + done);
+    crc = crc32(part, crc);
+    yield;
+  }
+  endRecord(into, at, fields, data.length, salt, data.length, crc);
+}
+
+/** Writes all but the data. `crc` is the checksum of the data's first `summed` bytes. */
+function endRecord(
+  into: Buffer,
+  at: number,
+  fields: RecordFields,
+  length: number,
+  salt: number,
+  summed: number,
+  crc: number,
+): number {
+  const end = at + recordBytes(length);
   const body = at + HEAD_BYTES;
-  into.set(data, body);
-  into.fill(0, body + data.length, end - END_BYTES);
+  into.fill(0, body + length, end - END_BYTES);
   into.writeUInt32LE(END, end - END_BYTES);
-  into.writeUInt32LE(crc32(into.subarray(body, end), salt), at + 4);
-  into.writeUInt32LE(data.length, at + 8);
+  into.writeUInt32LE(crc32(into.subarray(body + summed, end), crc), at + 4);
+  into.writeUInt32LE(length, at + 8);
   into.writeUInt32LE(fields.synced, at + 12);
   into.writeUIntLE(fields.index, at + 16, 6);
   into.writeUIntLE(fields.term, at + 22, 6);

@@ -42,6 +42,7 @@ let shards: FakeShard[];
 let applier: Applier;
 let applied: number[];
 let locals: number[];
+let localData: Uint8Array;
 let rerouted: Mark[];
 let hashKeys: string[];
 
@@ -67,7 +68,10 @@ beforeEach(() => {
     wake: () => {},
     isOwn: ({ origin }) => origin === 'a',
     ownApplied: () => true,
-    local: ({ index }) => locals.push(index),
+    local: (next) => {
+      locals.push(next.index);
+      if (next.type === 'local') localData = next.data;
+    },
     genesis: (index, { hashKey }) => hashKeys.push(`${index}: ${hashKey}`),
     compare: () => {},
     applied: (index) => applied.push(index),
@@ -154,6 +158,16 @@ describe('an applier', () => {
     applier.localDone(1);
     expect([applier.index, applier.isBehind]).toEqual([2, false]);
     expect(shards[0]?.seen).toContain('mark 2 at 1002');
+  });
+
+  it('copies a large local change in steps', () => {
+    const data = Uint8Array.from({ length: 600_000 }, (_, i) => i % 251);
+    const entry = entryOf(1, LOG_LOCAL, 'b', 1);
+    data.set(entry.data);
+    run({ ...entry, data });
+    expect([locals, applier.isWaiting]).toEqual([[], true]);
+    while (applier.isWaiting) run();
+    expect([locals, Buffer.compare(localData, data), localData.buffer === data.buffer]).toEqual([[1], 0, false]);
   });
 
   it('waits at the genesis entry until all engines have its hash key', () => {

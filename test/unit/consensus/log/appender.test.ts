@@ -58,6 +58,32 @@ class Bench {
   }
 }
 
+it('encodes a large entry in steps, to the same bytes', async () => {
+  const steps: (() => void)[] = [];
+  const text = Array.from({ length: 100_000 }, (_, i) => i).join();
+  const bench = new Bench({ segmentBytes: 1024 ** 2, later: (step) => steps.push(step) });
+  bench.append('a', { entries: [entry(2, text), entry(3, 'short')] });
+  bench.append('b', { entries: [entry(4, 'b')] });
+  let taken = 0;
+  for (; steps.length !== 0; taken++) {
+    expect(bench.underway).toEqual([]);
+    steps.shift()?.();
+  }
+  bench.runAll();
+  expect([taken > 3, bench.answers]).toEqual([true, ['a', 'b']]);
+  expect(textsOf(await opened(diskAtOnce(bench.disk.files)))).toEqual(['one', text, 'short', 'b']);
+});
+
+it('finishes a large entry if the log is closed while it is encoded', () => {
+  const steps: (() => void)[] = [];
+  const bench = new Bench({ segmentBytes: 1024 ** 2, later: (step) => steps.push(step) });
+  bench.append('a', { entries: [entry(2, 'x'.repeat(400_000))] });
+  bench.log.close(() => bench.answers.push('closed'));
+  while (steps.length !== 0) steps.shift()?.();
+  bench.runAll();
+  expect(bench.answers).toEqual(['a', 'closed']);
+});
+
 it('overlaps a write with the previous sync, and batches appends that arrive meanwhile', () => {
   const bench = new Bench();
   bench.append('a', { entries: [entry(2, 'a')] });
