@@ -2,6 +2,7 @@
  * Accumulates a reply that arrives in many parts. It uses the acceptor's linear memory, because megabytes of
  * short-lived Buffers would cause garbage collection pauses.
  */
+import { copyBetween, copyBytes, copyOf, type MemoryViews } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
 import { type Keeper, type Reference, releaseReferences } from '../shards/reference.js';
 
@@ -13,6 +14,7 @@ const BLOCK_BYTES = 256 * 1024;
 export class BlockAllocator implements Keeper {
   readonly engine: Engine;
   readonly epoch = 0;
+  readonly hasCopies = true;
 
   constructor(engine: Engine) {
     this.engine = engine;
@@ -44,7 +46,7 @@ export class LongText {
   add(bytes: Uint8Array): void {
     if (this.#block === 0 && this.#short + bytes.byteLength <= SHORT) {
       this.#short += bytes.byteLength;
-      this.#pieces.push(Buffer.from(bytes));
+      this.#pieces.push(copyOf(bytes, 0, bytes.byteLength));
       return;
     }
     for (let at = 0; at < bytes.byteLength; ) {
@@ -53,11 +55,34 @@ export class LongText {
         return;
       }
       const part = Math.min(bytes.byteLength - at, BLOCK_BYTES - this.#used);
-      this.#allocator.engine.bytes.set(bytes.subarray(at, at + part), this.#block + this.#used);
+      copyBytes(this.#allocator.engine.bytes, this.#block + this.#used, bytes, at, part);
       this.#used += part;
       at += part;
       if (this.#used === BLOCK_BYTES) this.#finish();
     }
+  }
+
+  /** Like `add`, for many short ranges: it allocates nothing for them. */
+  addRange(from: MemoryViews, start: number, end: number): void {
+    const length = end - start;
+    if ((this.#block === 0 && !this.#begin()) || this.#used + length >= BLOCK_BYTES) {
+      this.add(from.bytes.subarray(start, end));
+      return;
+    }
+    copyBetween(this.#allocator.engine, this.#block + this.#used, from, start, length);
+    this.#used += length;
+  }
+
+  /** Appends a value that stays where it is. */
+  addValue(value: Buffer | Reference): void {
+    if (this.#block !== 0 && this.#used <= SHORT) {
+      // A block for each short text between two values would be mostly empty.
+      this.#pieces.push(copyOf(this.#allocator.engine.bytes, this.#block, this.#block + this.#used));
+      this.#used = 0;
+    } else if (this.#block !== 0) {
+      this.#finish();
+    }
+    this.#pieces.push(value);
   }
 
   #begin(): boolean {

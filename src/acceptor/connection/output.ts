@@ -5,7 +5,7 @@
  * Next: write-pool.ts.
  */
 import { copyOf } from '../../wasm/copy.js';
-import { type Keeper, type Reference, releaseReferences } from '../shards/reference.js';
+import { isBuffered, type Keeper, type Reference, releaseReferences } from '../shards/reference.js';
 import type { ClientSocket } from './client-socket.js';
 import { Outbox } from './outbox.js';
 import type { Text } from './slab.js';
@@ -198,7 +198,7 @@ export class Output {
   #enqueue(item: Buffer | LongValue, bytes: number): void {
     this.#waiting.push(item);
     this.#waitingBytes += bytes;
-    if (!Buffer.isBuffer(item)) this.#referenced += bytes;
+    if (!Buffer.isBuffer(item) && !isBuffered(item.reference)) this.#referenced += bytes;
   }
 
   #pumpLater(): void {
@@ -247,7 +247,7 @@ export class Output {
     const piece = Buffer.from(memory.buffer, memory.byteOffset + address + value.sent, bytes);
     value.sent += bytes;
     this.#waitingBytes -= bytes;
-    this.#referenced -= bytes;
+    if (!isBuffered(reference)) this.#referenced -= bytes;
     if (value.sent !== length) {
       this.#socket.write(piece);
       return;

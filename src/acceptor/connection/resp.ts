@@ -26,9 +26,10 @@ export class RespWriter {
     this.isResp3 = protocol === PROTOCOL_RESP3;
   }
 
+  /** Returns what was written since the last call. */
   take(): Buffer[] {
     this.#flush();
-    return this.#parts;
+    return this.#parts.splice(0);
   }
 
   #flush(): void {

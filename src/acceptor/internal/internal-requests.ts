@@ -50,7 +50,7 @@ interface Pending {
   /** Bytes of text received so far. */
   bytes: number;
   readonly references: PlacedReference[];
-  /** For an array that arrives in parts: its text (replacing `chunks`) and element count. */
+  /** Replaces `chunks` if the reply may be long. `count`: the elements of an array that arrives in parts. */
   text: LongText | undefined;
   count: number;
   readonly resolve: (result: InternalResult) => void;
@@ -157,6 +157,10 @@ export class InternalRequests {
   async callTogether(parts: readonly FramedPart[], command: number, options: CallOptions): Promise<InternalResult[]> {
     const together = parts.length > 1 ? BATCH_TOGETHER : 0;
     const calls = parts.map(({ shard, frame }) => this.#callFrame(shard, command, frame, options, together));
+    for (const { exchange } of calls) {
+      const pending = this.#pending.get(exchange);
+      if (pending !== undefined) pending.text = this.longText();
+    }
     const results = Promise.all(calls.map(({ result }) => result));
     if (together === 0) return results;
     const areReady = await Promise.all(
@@ -170,6 +174,10 @@ export class InternalRequests {
     }
     pause?.leave();
     return results;
+  }
+
+  longText(): LongText {
+    return new LongText(this.#allocator);
   }
 
   /** Tells a ready shard to start (`begins`) or to abort. */
@@ -305,7 +313,7 @@ export class InternalRequests {
       return;
     }
     if (isPart) {
-      pending.text ??= new LongText(this.#allocator);
+      pending.text ??= this.longText();
       pending.count = Math.max(pending.count, 0) + count;
     }
     addText(pending, part);

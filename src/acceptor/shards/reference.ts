@@ -5,6 +5,8 @@ export interface Keeper {
   readonly engine: { readonly bytes: Uint8Array };
   /** References with a different epoch are invalid. */
   readonly epoch: number;
+  /** Its bytes are copies that exist only to be sent. */
+  readonly hasCopies?: boolean;
   /** Releases a blob that has been read or is no longer needed. */
   noteRead(blob: number, epoch?: number): void;
 }
@@ -32,6 +34,11 @@ export function takeBytes(piece: Buffer | Reference): Buffer {
   const copy = Buffer.from(keeper.engine.bytes.subarray(address, address + length));
   releaseReferences([piece]);
   return copy;
+}
+
+/** Whether a chunk counts towards its client's output limits. Stored values do not. */
+export function isBuffered(piece: Uint8Array | Reference): boolean {
+  return piece instanceof Uint8Array || piece.keeper.hasCopies === true;
 }
 
 /** Releases all references among the chunks. */

@@ -4,7 +4,7 @@ import type { PinnedBytes, ReplySink } from '../../atomic/types.js';
 import { copyBetween, type MemoryViews } from '../../wasm/copy.js';
 import type { Connection } from '../connection/connection.js';
 import type { Reference } from '../shards/reference.js';
-import { releaseReferences } from '../shards/reference.js';
+import { isBuffered, releaseReferences } from '../shards/reference.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import type { ReplySlot, UnitReplies } from '../turn/unit-replies.js';
 
@@ -114,7 +114,7 @@ export class ReplyBuilder implements ReplySink {
 
   #push(piece: Buffer | Reference): void {
     const receiver = this.#receiver;
-    if (receiver !== undefined && piece instanceof Uint8Array) receiver.replyBytes += piece.length;
+    if (receiver !== undefined && isBuffered(piece)) receiver.replyBytes += piece.length;
     if (receiver?.isGone === true) releaseReferences([piece]);
     else if (this.#pieces === undefined) this.#pieces = [piece];
     else this.#pieces.push(piece);

@@ -124,7 +124,9 @@ async function runDivided(context: CommandContext<Parts>, { shares, keyShards }:
   if (split === 'sum') return sumOf(results);
   const ofShards: InternalResult[] = [];
   for (const [i, { shard }] of shares.entries()) ofShards[shard] = results[i] as InternalResult;
-  return errorAmong(results) ?? server.slices.run(mergeArrays(ofShards, keyShards), context);
+  return (
+    errorAmong(results) ?? server.slices.run(mergeArrays(ofShards, keyShards, server.internal.longText()), context)
+  );
 }
 
 const SPREAD: Handlers<Parts> = {

@@ -7,6 +7,7 @@ import { type Answer, type Handler, type Handlers, NO_REPLY, Pieces } from '../.
 import type { RequestParts } from '../../internal/parts.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
 import { atOnce } from '../../scheduling/slices.js';
+import { takeBytes } from '../../shards/reference.js';
 import { integerOf, timeoutOf } from '../arguments.js';
 import { RequestContext } from '../request-context.js';
 
@@ -51,7 +52,8 @@ export class ScriptAnswers<Parts extends RequestParts & PubSubParts> {
     if (name === 'spublish') return `:${this.#server.pubsub.subscribersOf('shard', args[0] as string)}\r\n`;
     const answer = this.#answer(client, command, args, protocol);
     if (answer === NO_REPLY || answer instanceof Promise) throw new Error(`'${name}' cannot answer a script`);
-    const bytes = answer instanceof Pieces ? Buffer.concat(answer.pieces as Buffer[]) : encodeReply(answer, protocol);
+    const bytes =
+      answer instanceof Pieces ? Buffer.concat(answer.pieces.map(takeBytes)) : encodeReply(answer, protocol);
     return bytes.toString('latin1');
   }
 

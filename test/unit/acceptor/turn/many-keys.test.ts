@@ -63,6 +63,19 @@ it('writes a merged reply over several iterations', async () => {
   expect(client.takeBytes().toString() === `*10000\r\n${`$400\r\n${value}\r\n`.repeat(10_000)}`).toBe(true);
 });
 
+it.each([2, 3])('merges short, long and missing values in RESP%i, and frees the text', async (protocol) => {
+  const stack = new Stack({ shards: 3 });
+  const client = stack.connect();
+  await ask(stack, client, 'HELLO', String(protocol));
+  const values = keys.map((_, i) => (i % 7 === 0 ? undefined : '-_\r\n'.repeat(i % 1000 < 3 ? 20_000 : i % 90)));
+  await stack.ask('MSET', ...keys.flatMap((key, i) => (values[i] === undefined ? [] : [key, values[i]])));
+  const before = stack.engine.exports.usedBytes();
+  const none = protocol === 2 ? '$-1\r\n' : '_\r\n';
+  const elements = values.map((value) => (value === undefined ? none : `$${value.length}\r\n${value}\r\n`));
+  expect((await ask(stack, client, 'MGET', ...keys)) === `*10000\r\n${elements.join('')}`).toBe(true);
+  expect(stack.engine.exports.usedBytes()).toBe(before);
+});
+
 describe.each([1, 2])('with %i shards', (shards) => {
   async function tracked(...mode: string[]) {
     const stack = new Stack({ shards });
