@@ -5,6 +5,9 @@ import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
 import { Problem } from './problem.js';
 
+/** Bytes of one body per iteration of the event loop. Node.js would read 2 MiB in a row. */
+const TURN_BYTES = 128 * 1024;
+
 /** Requests waiting for `100 Continue`, each with the function that sends it. */
 const pendingContinue = new WeakMap<IncomingMessage, () => void>();
 
@@ -38,13 +41,19 @@ export function readBody(
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let length = 0;
+    let pausedAt = 0;
     let isWhole = false;
     req.on('data', (chunk: Buffer) => {
       length += chunk.length;
       if (length > limit) {
         req.pause();
         reject(tooLarge(limit));
-      } else chunks.push(chunk);
+        return;
+      }
+      chunks.push(chunk);
+      if (length - pausedAt < TURN_BYTES) return;
+      pausedAt = length;
+      yieldToOthers(req);
     });
     req.on('end', () => {
       isWhole = true;
@@ -56,6 +65,11 @@ export function readBody(
       if (!isWhole) reject(new Problem(400, 'the request has not come in full'));
     });
   });
+}
+
+function yieldToOthers(req: IncomingMessage): void {
+  req.pause();
+  setImmediate(() => req.resume());
 }
 
 function* joined(chunks: readonly Buffer[], length: number): Steps<Buffer> {

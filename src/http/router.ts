@@ -4,6 +4,7 @@
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { setImmediate as nextIteration } from 'node:timers/promises';
 import type { User } from '../acceptor/acl/user.js';
 import { admit, assertMayRun, METHODS } from './admission.js';
 import type { Api } from './api/app.js';
@@ -70,6 +71,7 @@ export class Router {
   readonly #context: HttpContext;
   readonly #pages: ReadonlyMap<string, Page>;
   #api: Promise<Api> | undefined;
+  #description: string | undefined;
 
   constructor(context: HttpContext) {
     this.#context = context;
@@ -85,10 +87,7 @@ export class Router {
           sendText(res, { 'Content-Type': METRICS_TYPE }, text);
         },
       ],
-      [
-        '/openapi.json',
-        async (res) => sendConstant(res, JSON_HEADERS, JSON.stringify((await this.#loadApi()).description)),
-      ],
+      ['/openapi.json', (res) => this.#sendDescription(res)],
       ['/', async (res) => sendConstant(res, PAGE_HEADERS, (await import('./page/dashboard.js')).dashboardPage())],
       [STATS_PATH, async (res) => sendUncached(res, await server.slices.run(dashboardStats(server)))],
       [TOP_KEYS_PATH, async (res) => sendUncached(res, await topKeys(server))],
@@ -103,9 +102,15 @@ export class Router {
     sendConstant(res, PAGE_HEADERS, (await import('./page/chat.js')).CHAT_PAGE);
   }
 
+  async #sendDescription(res: ServerResponse): Promise<void> {
+    const api = await this.#loadApi();
+    this.#description ??= JSON.stringify(api.describe());
+    sendConstant(res, JSON_HEADERS, this.#description);
+  }
+
   /** Loaded on first use, to speed up startup. */
   #loadApi(): Promise<Api> {
-    this.#api ??= import('./api/app.js').then(({ createApi }) => createApi(this.#context));
+    this.#api ??= loadApi(this.#context);
     return this.#api;
   }
 
@@ -199,6 +204,15 @@ export class Router {
     assertMayRun(this.#context.server.access, user, req, ...(PAGE_NEEDS[path] ?? []));
     await page(res, query);
   }
+}
+
+/** Other clients are served between the large modules. Node.js loads its `Response` at the first request. */
+async function loadApi(context: HttpContext): Promise<Api> {
+  await import('./api/schemas.js');
+  await nextIteration();
+  const api = (await import('./api/app.js')).createApi(context);
+  await nextIteration();
+  return api;
 }
 
 /** Reads a JSON body. Requiring the media type forces cross-origin pages through a CORS preflight. */

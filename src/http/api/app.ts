@@ -28,8 +28,8 @@ import { BiggestKeys, HottestKeys, TopKeysQuery } from './top-keys-schemas.js';
 
 export interface Api {
   readonly app: OpenAPIHono<ApiEnv>;
-  /** The body of /openapi.json. */
-  readonly description: object;
+  /** Generates the body of /openapi.json, which takes as long as loading the API. */
+  readonly describe: () => object;
 }
 
 const problems = {
@@ -127,7 +127,7 @@ export function createApi(context: HttpContext): Api {
   describeChannels(api, problems as RouteConfig['responses']);
   api.openAPIRegistry.registerComponent('securitySchemes', 'password', { type: 'http', scheme: 'basic' });
   api.openAPIRegistry.registerComponent('securitySchemes', 'bearer', { type: 'http', scheme: 'bearer' });
-  return { app: api, description: describe(api) };
+  return { app: api, describe: () => describe(api) };
 }
 
 function describe(api: OpenAPIHono<ApiEnv>): object {
