@@ -26,7 +26,7 @@ export function* eachKey<W extends Word>(command: Command, args: readonly W[]): 
   for (const declared of command.keys) {
     const spec = withActualFlags(command, declared, args);
     const [start, end] = spanOf(command, spec, args);
-    for (let place = start; place < end; place += spec.step) yield { key: args[place] as W, place, spec };
+    for (let place = start; place < end; place += spec.step) yield { key: args.at(place) as W, place, spec };
   }
 }
 

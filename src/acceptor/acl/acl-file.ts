@@ -1,17 +1,19 @@
 /** The ACL file format: one `user <name> <rules>` line per user. The server writes it, so it has no comments. */
 import type { Steps } from '../scheduling/slices.js';
-import { ByName } from './by-name.js';
 import { UNKNOWN } from './problems.js';
 import { applyRule, mergeSelectors } from './rules.js';
 import { hasSpaces } from './selector.js';
 import { type RuleDefaults, User } from './user.js';
+import { UserTable, wordsOf } from './user-table.js';
 
 /** Lines are joined into chunks of about this many bytes. */
 const CHUNK_BYTES = 16 * 1024;
+/** A line of up to this length is parsed again when its user is first needed. */
+const DEFERRED_MAX = 1024;
 
 /** Returns the file's users, or all of its errors as one line. */
-export function* parseAclFile(text: string, path: string, defaults: RuleDefaults): Steps<ByName<User> | string> {
-  const users = new ByName<User>();
+export function* parseAclFile(text: string, path: string, defaults: RuleDefaults): Steps<UserTable | string> {
+  const users = new UserTable();
   const errors: string[] = [];
   for (let [start, number] = [0, 1]; start < text.length; number++) {
     const end = text.indexOf('\n', start);
@@ -20,16 +22,16 @@ export function* parseAclFile(text: string, path: string, defaults: RuleDefaults
     if (line === '') continue;
     yield;
     const at = `${path}:${number}`;
-    const [keyword, name = '', ...words] = line.split(/[ \t]+/);
+    const [keyword, name = '', ...words] = wordsOf(line);
     if (keyword !== 'user' || name === '') {
       errors.push(`${at} should start with user keyword followed by the username.`);
     } else if (hasSpaces(name)) {
       errors.push(`'${at}: username '${name}' contains invalid characters.`);
-    } else if (users.get(name) !== undefined) {
+    } else if (users.has(name)) {
       errors.push(`WARNING: Duplicate user '${name}' found on line ${number}.`);
     } else {
       const user = new User(name, defaults);
-      users.set(user);
+      users.set(line.length <= DEFERRED_MAX ? { name, line, defaults } : user);
       errors.push(...(yield* applyLine(user, words, at, defaults)));
     }
   }

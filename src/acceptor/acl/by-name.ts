@@ -7,16 +7,6 @@ export class ByName<T extends { readonly name: string }> {
     return this.#all.size;
   }
 
-  /** Whether this exact object is stored, not just one with the same name. */
-  has(one: T): boolean {
-    return this.#all.get(one.name) === one;
-  }
-
-  /** Iterates in no particular order. Entries may be added or deleted during iteration. */
-  [Symbol.iterator](): IterableIterator<T> {
-    return this.#all.values();
-  }
-
   get(name: string): T | undefined {
     return this.#all.get(name);
   }

@@ -86,7 +86,7 @@ function* refusalBy(selector: Selector, command: Command, args: readonly Word[])
   if (rule === undefined) return selector.allKeys ? undefined : yield* refusedKey(selector, command, args);
   const channels = rule.all ? args.length : 1;
   for (let place = 0; !selector.allChannels && place < channels; place++) {
-    const name = latin1(args[place] as Word);
+    const name = latin1(args.at(place) as Word);
     if (!selector.allowsChannel(name, rule.patterns)) return { reason: 'channel', object: name, place };
     if ((place + 1) % NAMES_PER_STEP === 0) yield;
   }

@@ -9,12 +9,12 @@ import { type Command, commandByFullName } from '../../commands/table.js';
 import { type LiveConfig, plainBytes, quoteIfNeeded, resolveOptionPath, systemErrorText } from '../../config/index.js';
 import { atOnce, type Slices, type Steps, type Waiting } from '../scheduling/slices.js';
 import { parseAclFile } from './acl-file.js';
-import { ByName } from './by-name.js';
 import { latin1Of, textOf } from './latin1.js';
 import type { Problem } from './problems.js';
 import { applyRules } from './rules.js';
 import { hasSpaces } from './selector.js';
 import { DEFAULT_USER, type RuleDefaults, User } from './user.js';
+import { UserTable } from './user-table.js';
 
 const OPEN_RULES = ['+@all', '~*', '&*', 'on', 'nopass'];
 
@@ -23,7 +23,7 @@ const BAD_NAME = "Usernames can't contain spaces or null characters";
 
 export class Users {
   readonly #config: LiveConfig;
-  #users = new ByName<User>();
+  #users = new UserTable();
   readonly default: User;
   /** Commands disabled by `rename-command`. */
   readonly #disabled: readonly Command[];
@@ -44,7 +44,7 @@ export class Users {
     return this.#users.size;
   }
 
-  /** Sorted by name. */
+  /** Sorted by name, for reading only. */
   get all(): Iterable<User> {
     return this.#users.inOrder();
   }
@@ -93,6 +93,7 @@ export class Users {
     return known;
   }
 
+  /** Returns the user if it may be in use. */
   delete(name: string): User | undefined {
     return this.#users.delete(name);
   }
@@ -103,7 +104,7 @@ export class Users {
   }
 
   /** Returns the users in the ACL file, or all of its errors as one line. */
-  async readFile(slices: Slices, waiting: Waiting): Promise<ByName<User> | string> {
+  async readFile(slices: Slices, waiting: Waiting): Promise<UserTable | string> {
     let bytes: Buffer;
     try {
       bytes = plainBytes(await readFile(this.path));
@@ -113,7 +114,7 @@ export class Users {
     return slices.run(this.#parse(bytes), waiting);
   }
 
-  #parse(bytes: Buffer): Steps<ByName<User> | string> {
+  #parse(bytes: Buffer): Steps<UserTable | string> {
     return parseAclFile(bytes.toString('latin1'), this.#config.current.aclfile, this.#defaults);
   }
 
@@ -121,14 +122,14 @@ export class Users {
     return `Error loading ACLs, opening file '${this.#config.current.aclfile}': ${systemErrorText(error)}`;
   }
 
-  /** Replaces all users and returns the removed ones. If `users` has no default user, it is reset to be open. */
-  replaceAll(users: ByName<User>): ByName<User> {
+  /** Replaces all users and returns those that may be in use. Without a default user in `users`, it becomes open. */
+  replaceAll(users: UserTable): ReadonlySet<User> {
     const gone = this.#users;
     gone.delete(DEFAULT_USER);
     this.default.copyFrom(users.get(DEFAULT_USER) ?? this.#openUser());
     users.set(this.default);
     this.#users = users;
-    return gone;
+    return gone.needed;
   }
 
   #loadFile(): void {

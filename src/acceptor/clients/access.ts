@@ -29,12 +29,6 @@ export interface AccessOptions {
 /** The authentication method, as shown in ACL LOG. */
 export type LoginMethod = 'AUTH' | 'HELLO' | 'memcached' | 'HTTP';
 
-/** A read-only set of users. */
-export interface UserSet extends Iterable<User> {
-  readonly size: number;
-  readonly has: (user: User) => boolean;
-}
-
 export class Access {
   readonly users: Users;
   readonly log: AclLog;
@@ -106,7 +100,7 @@ export class Access {
   }
 
   /** Frees the permission blocks of deleted users. The caller then closes their connections. */
-  *forget(users: UserSet): Steps<void> {
+  *forget(users: ReadonlySet<User>): Steps<void> {
     for (const connection of this.#connections()) {
       const { closed, user } = connection;
       if (!closed && user !== undefined && users.has(user)) this.#acceptor.records.setRights(connection, 0);

@@ -12,9 +12,9 @@ import type { TopicKind } from '../pubsub/registry.js';
 import { type CensusTopic, eachName, mapped, packNames } from '../replicated/census.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import type { Steps } from '../scheduling/slices.js';
+import { nameOf } from '../tracking/tracking.js';
 import { wrongArguments } from './arguments.js';
 import { LongArray } from './long-reply.js';
-import { nameOf } from './pubsub.js';
 
 type Parts = RequestParts & SchedulingParts & PubSubParts & ClusterParts;
 type Context = CommandContext<Parts>;

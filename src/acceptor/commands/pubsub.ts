@@ -17,6 +17,7 @@ import { RespSubscriber } from '../pubsub/resp-subscriber.js';
 import type { OwnTopics } from '../pubsub/topics.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import type { Steps } from '../scheduling/slices.js';
+import { nameOf } from '../tracking/tracking.js';
 import { inSlices } from './in-slices.js';
 
 type Parts = RequestParts & SchedulingParts & PubSubParts;
@@ -43,10 +44,6 @@ export function isRefusedToSubscriber({ acceptor }: RequestParts, client: Client
 export function pongToSubscriber({ args }: CommandContext<Parts>): Answer {
   if (args.length > 1) return new Failure("ERR wrong number of arguments for 'ping' command");
   return ['pong', args[0] ?? ''];
-}
-
-export function nameOf(bytes: Uint8Array): Name {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength).toString('latin1');
 }
 
 /** Returns the client's subscriber, creating it if needed, and refreshes its protocol version. */

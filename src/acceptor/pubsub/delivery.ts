@@ -142,20 +142,20 @@ function copy(from: Uint8Array, start: number, end: number, to: Buffer, at: numb
   else for (let i = start, j = at; i < end; i++, j++) to[j] = from[i] as number;
 }
 
-function digitsOf(length: number): number {
+export function digitsOf(length: number): number {
   let digits = 1;
   for (let limit = 10; length >= limit; limit *= 10) digits++;
   return digits;
 }
 
-function bulkBytes(length: number): number {
+export function bulkBytes(length: number): number {
   return digitsOf(length) + length + 5;
 }
 
-/** Writes a bulk string's first line. Returns the end offset in `to`. */
-function writeLength(length: number, to: Buffer, start: number): number {
+/** Writes a bulk string's first line, or with another `mark` any line with a number. Returns the end offset in `to`. */
+export function writeLength(length: number, to: Buffer, start: number, mark = 0x24): number {
   const last = start + digitsOf(length);
-  to[start] = 0x24;
+  to[start] = mark;
   for (let at = last, rest = length; at > start; at--, rest = (rest / 10) | 0) to[at] = 0x30 + (rest % 10);
   to[last + 1] = 0x0d;
   to[last + 2] = 0x0a;
@@ -163,7 +163,7 @@ function writeLength(length: number, to: Buffer, start: number): number {
 }
 
 /** Returns the end offset in `to`. */
-function writeBulk(name: Name, to: Buffer, start: number): number {
+export function writeBulk(name: Name, to: Buffer, start: number): number {
   const { length } = name;
   const at = writeLength(length, to, start);
   if (length > LOOP_MAX) to.write(name, at, 'latin1');

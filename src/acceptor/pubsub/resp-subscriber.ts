@@ -4,9 +4,14 @@
  * Next: posts.ts, which decides when to flush.
  */
 import type { Connection } from '../connection/connection.js';
-import type { Delivery, Name } from './delivery.js';
+import { wholeOf } from '../connection/slab.js';
+import { bulkBytes, type Delivery, digitsOf, type Name, writeBulk, writeLength } from './delivery.js';
 import type { Posts } from './posts.js';
 import { type Subscriber, Subscriptions } from './registry.js';
+
+const [ARRAY, INTEGER, PUSH] = [0x2a, 0x3a, 0x3e];
+/** `*3` and a line end. */
+const HEAD_BYTES = 4;
 
 /** Output during the client's EXEC. Confirmations belong inside its reply, and messages after it. */
 interface Held {
@@ -49,17 +54,25 @@ export class RespSubscriber implements Subscriber {
 
   /** Confirms a subscribe or unsubscribe. `name` is null if there was no subscription to end. */
   confirm(event: string, name: Name | null, count: number): void {
-    const mark = this.isResp3 ? '>' : '*';
-    const none = this.isResp3 ? '_' : '$-1';
-    const encodedName = name === null ? none : `$${name.length}\r\n${name}`;
-    // V8 caches the strings of plain number conversions, and so they would pile up in its old generation.
-    const text = `${mark}3\r\n$${event.length}\r\n${event}\r\n${encodedName}\r\n:${count.toFixed()}\r\n`;
+    const none = this.isResp3 ? '_\r\n' : '$-1\r\n';
+    const size =
+      HEAD_BYTES +
+      bulkBytes(event.length) +
+      (name === null ? none.length : bulkBytes(name.length)) +
+      digitsOf(count) +
+      3;
+    const slab =
+      this.#held === undefined
+        ? (this.isResp3 ? this.#posts.resp3 : this.#posts.resp2).begin(size)
+        : wholeOf(Buffer.allocUnsafe(size));
+    const { bytes } = slab;
+    let at = writeBulk(event, bytes, writeLength(3, bytes, slab.start, this.isResp3 ? PUSH : ARRAY));
+    at = name === null ? at + bytes.write(none, at, 'latin1') : writeBulk(name, bytes, at);
+    writeLength(count, bytes, at, INTEGER);
     if (this.#held !== undefined) {
-      this.#held.confirmations.push(Buffer.from(text, 'latin1'));
+      this.#held.confirmations.push(bytes);
       return;
     }
-    const slab = (this.isResp3 ? this.#posts.resp3 : this.#posts.resp2).begin(text.length);
-    slab.bytes.write(text, slab.start, 'latin1');
     this.#connection.post(slab, this.#posts);
     this.#posts.hurry();
   }

@@ -1,5 +1,5 @@
 /**
- * Cooperative time slicing for long work on the main thread. Suspended tasks share 0.25 ms per event-loop iteration.
+ * Cooperative time slicing for long work on the main thread. Suspended tasks share 0.15 ms per event-loop iteration.
  * New tasks have a separate budget of the same size, so short work need not wait.
  */
 import { performance } from 'node:perf_hooks';
@@ -12,7 +12,8 @@ export interface Waiting {
   waited?: number;
 }
 
-const SLICE_MS = 0.25;
+/** A minor garbage collection adds about 0.5 ms to a slice. */
+const SLICE_MS = 0.15;
 
 /** A suspended task. */
 interface Task {

@@ -2,7 +2,6 @@
 
 import { mayListen } from '../../acl/check.js';
 import type { User } from '../../acl/user.js';
-import type { UserSet } from '../../clients/access.js';
 import type { Client } from '../../clients/client.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { CommandContext } from '../../handler.js';
@@ -16,7 +15,7 @@ import { endClients } from '../client/end-client.js';
  */
 export function* disconnectRevoked(
   context: CommandContext<RequestParts & ClientParts>,
-  gone: UserSet,
+  gone: ReadonlySet<User>,
   changed?: User,
 ): Steps<void> {
   const mayBeForbidden = changed !== undefined && !changed.selectors.some(({ allChannels }) => allChannels);

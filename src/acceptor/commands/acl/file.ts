@@ -4,9 +4,8 @@ import { systemErrorText } from '../../../config/index.js';
 import { replaceFile } from '../../../files/replace-file.js';
 import { Failure, OK } from '../../../message/value.js';
 import { formatAclFile } from '../../acl/acl-file.js';
-import type { ByName } from '../../acl/by-name.js';
 import { textOf } from '../../acl/latin1.js';
-import type { User } from '../../acl/user.js';
+import type { UserTable } from '../../acl/user-table.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
@@ -36,7 +35,7 @@ async function load(context: CommandContext<Parts>): Promise<Answer> {
   return slices.run(replaceUsers(context, users), context);
 }
 
-function* replaceUsers(context: CommandContext<Parts>, users: ByName<User>): Steps<Answer> {
+function* replaceUsers(context: CommandContext<Parts>, users: UserTable): Steps<Answer> {
   const { access } = context.server;
   const gone = access.users.replaceAll(users);
   yield* access.changed(access.users.default);

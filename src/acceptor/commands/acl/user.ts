@@ -1,7 +1,6 @@
 /** ACL SETUSER and DELUSER. */
 
 import { lazyArray } from '../../../base/lazy-array.js';
-import { latin1 } from '../../../commands/ascii.js';
 import { Failure, OK } from '../../../message/value.js';
 import { textOf } from '../../acl/latin1.js';
 import { DEFAULT_USER, type User } from '../../acl/user.js';
@@ -10,6 +9,7 @@ import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
+import { nameOf } from '../../tracking/tracking.js';
 import { inSlices } from '../in-slices.js';
 import { disconnectRevoked } from './disconnect.js';
 import { serialized } from './serialized.js';
@@ -17,7 +17,7 @@ import { serialized } from './serialized.js';
 type Parts = RequestParts & SchedulingParts & ClientParts;
 
 function textsOf(args: readonly Uint8Array[]): readonly string[] {
-  return lazyArray((i) => latin1(args[i] as Uint8Array), 0, args.length);
+  return lazyArray((i) => nameOf(args.at(i) as Uint8Array), 0, args.length);
 }
 
 /** All rules take effect, or none. */
@@ -40,6 +40,7 @@ function* deluser(context: CommandContext<Parts>): Steps<Answer> {
     yield;
   }
   const gone = new Set<User>();
+  const before = access.users.size;
   for (const name of names) {
     const user = access.users.delete(name);
     if (user !== undefined) gone.add(user);
@@ -47,7 +48,7 @@ function* deluser(context: CommandContext<Parts>): Steps<Answer> {
   }
   yield* access.forget(gone);
   yield* disconnectRevoked(context, gone);
-  return gone.size;
+  return before - access.users.size;
 }
 
 export const ACL_USER_HANDLERS: Handlers<Parts> = {

@@ -31,11 +31,11 @@ function* readMode({ server, args, words }: CommandContext<Parts>): Steps<Reques
   const prefixes: string[] = [];
   let redirect = 0;
   for (let i = 1; i < words.length; i++) {
-    const word = words[i]?.toLowerCase() ?? '';
+    const word = words.at(i)?.toLowerCase() ?? '';
     const hasMore = i + 1 < words.length;
     const flag = ownValue(FLAGS, word);
     if (flag !== undefined) flags[flag] = true;
-    else if (word === 'prefix' && hasMore) prefixes.push(nameOf(args[++i] as Uint8Array));
+    else if (word === 'prefix' && hasMore) prefixes.push(nameOf(args.at(++i) as Uint8Array));
     else if (word === 'redirect' && hasMore) redirect = readRedirect(server, redirect, words[++i]);
     else throw SYNTAX_ERROR;
     yield;

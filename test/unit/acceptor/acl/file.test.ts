@@ -18,6 +18,22 @@ describe('an ACL file', () => {
     expect(Buffer.concat(atOnce(formatAclFile(users.inOrder()))).toString('latin1')).toEqual(text);
   });
 
+  it('makes an object of a user only when it is needed, and then keeps it', () => {
+    const long = Array.from({ length: 300 }, (_, i) => `~key${i}`).join(' ');
+    const users = atOnce(parseAclFile(`user a on >pw (+get ~x)\nuser b on\nuser c ${long}\n`, 'f', DEFAULTS));
+    if (typeof users === 'string') throw new Error(users);
+    const needed = () => [...users.needed].map(({ name }) => name);
+    const [listed] = users.inOrder();
+    expect([users.size, needed()]).toEqual([3, ['c']]);
+    const a = users.get('a');
+    expect([a?.describe(), a?.accepts(Buffer.from('pw')), users.get('a') === a]).toEqual([
+      listed?.describe(),
+      true,
+      true,
+    ]);
+    expect([users.delete('a') === a, users.delete('b'), users.size, needed()]).toEqual([true, undefined, 1, ['c']]);
+  });
+
   it('reports all errors with line numbers', () => {
     const text = 'user a on +nix\n\n# no comments\nuser a on\nuser b ~* ~a +wrong\nuser c (+get\n';
     expect(atOnce(parseAclFile(text, 'f', DEFAULTS))).toBe(
