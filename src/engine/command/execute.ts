@@ -90,10 +90,10 @@ export function execute(batches: usize, end: usize, area: usize, areaEnd: usize,
       }
     }
     if ((load<u8>(batch, BATCH_FLAGS) & BATCH_REMOTE) != 0) break;
-    if (prefetched == 0) prefetched = prefetchBatches(batch, end);
-    if (prefetched != 0) prefetched--;
+    if (prefetched == 0 && s.resumeFrame == 0) prefetched = prefetchBatches(batch, end);
     s.currentBatch = <u32>batch;
-    record += runBatch(batch, record, areaEnd);
+    record += runBatch(batch, record, areaEnd, prefetched != 0);
+    if (prefetched != 0) prefetched--;
     s.recordsEnd = <u32>record;
     if (s.resumeFrame != 0) break;
     batch += size;
@@ -106,7 +106,7 @@ export function execute(batches: usize, end: usize, area: usize, areaEnd: usize,
   return <u32>(record - area);
 }
 
-function runBatch(batch: usize, record: usize, areaEnd: usize): u32 {
+function runBatch(batch: usize, record: usize, areaEnd: usize, isPrefetched: bool): u32 {
   const s = state();
   const flags: u32 = load<u8>(batch, BATCH_FLAGS);
   let frame = batch + BATCH_HEADER;
@@ -122,7 +122,7 @@ function runBatch(batch: usize, record: usize, areaEnd: usize): u32 {
     return closeRecord(batch, record, frames, REPLY_LAST);
   }
   openRecord(batch, record, areaEnd);
-  const stop = runFrames(frame, frames, flags);
+  const stop = runFrames(frame, frames, flags, isPrefetched);
   const cause = stopCause(stop);
   const restFrame = stopFrame(stop);
   let restFrames = framesLeft(stop);
@@ -165,7 +165,7 @@ export function openRecord(batch: usize, record: usize, areaEnd: usize): void {
 }
 
 /** Runs frames until none is left or one cannot proceed. */
-export function runFrames(frame: usize, frames: u32, flags: u32): Stop {
+export function runFrames(frame: usize, frames: u32, flags: u32, isPrefetched: bool = false): Stop {
   const s = state();
   const gather = (flags & BATCH_GATHER) != 0;
   const fromLog = (flags & BATCH_LOGGED) != 0;
@@ -173,7 +173,7 @@ export function runFrames(frame: usize, frames: u32, flags: u32): Stop {
   const first = frame;
   const before = frames;
   let cause = ENDED;
-  let untilPrefetch: u32 = 0;
+  let untilPrefetch: u32 = isPrefetched ? frames : 0;
   while (frames != 0) {
     if (untilPrefetch == 0 && frames > 1) {
       prefetchFrames(root, frame, frames);
@@ -203,7 +203,7 @@ export function runFrames(frame: usize, frames: u32, flags: u32): Stop {
     frame += load<u32>(frame, FRAME_SIZE);
     frames--;
   }
-  if (before > 1) forgetNames();
+  if (!isPrefetched) forgetNames();
   countFrames(first, before - frames);
   return <u64>frame | (<u64>frames << 32) | (<u64>cause << 48);
 }

@@ -11,8 +11,8 @@ import { SPOP } from "../generated/commands";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { flagsOf, TYPE_MASK, TYPE_STRING, TYPE_ZSET, typeOf } from "../keyspace/item";
 import {
-  BATCH_DATABASE, BATCH_FLAGS, BATCH_FRAMES, BATCH_HEADER, BATCH_REMOTE, BATCH_SIZE, FRAME_ARGC, FRAME_COMMAND,
-  FRAME_HASH, FRAME_HEADER, FRAME_SIZE,
+  BATCH_DATABASE, BATCH_FLAGS, BATCH_FRAMES, BATCH_HEADER, BATCH_LOGGED, BATCH_REMOTE, BATCH_SIZE, FRAME_ARGC,
+  FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_SIZE,
 } from "../layout/batch";
 import { SCRATCH_UPCOMING } from "../layout/memory";
 import { RING_PAD } from "../layout/ring";
@@ -97,28 +97,40 @@ export function touchItems(bucket: usize): void {
   keepLoads(sum);
 }
 
-/** Prefetches for the frames of one batch. */
-export function prefetchFrames(root: Root, frame: usize, frames: u32): void {
-  let upcoming: usize = SCRATCH_UPCOMING;
-  for (let i = min(frames, AHEAD); i != 0; i--, frame += load<u32>(frame, FRAME_SIZE)) {
-    upcoming = addUpcoming(upcoming, root, frame);
-  }
-  prefetchUpcoming(upcoming);
+@inline
+function addFrames(end: usize, root: Root, frame: usize, frames: u32): usize {
+  for (; frames != 0; frames--, frame += load<u32>(frame, FRAME_SIZE)) end = addUpcoming(end, root, frame);
+  return end;
 }
 
-/** Prefetches for consecutive single-frame batches, as sent without pipelining. Returns how many it covered. */
+/** Prefetches for the frames of one batch. */
+export function prefetchFrames(root: Root, frame: usize, frames: u32): void {
+  prefetchUpcoming(addFrames(SCRATCH_UPCOMING, root, frame, min(frames, AHEAD)));
+}
+
+/**
+ * Prefetches for consecutive short batches together: those of clients without a pipeline, or this shard's parts of
+ * pipelines. None of their frames may have run. Returns how many batches it covered.
+ */
 export function prefetchBatches(batch: usize, end: usize): u32 {
   let upcoming: usize = SCRATCH_UPCOMING;
   let count: u32 = 0;
-  for (; batch < end && count < AHEAD && isSingle(batch); count++, batch += load<u32>(batch, BATCH_SIZE)) {
-    upcoming = addUpcoming(upcoming, rootOf(physicalOf(load<u8>(batch, BATCH_DATABASE))), batch + BATCH_HEADER);
+  let left = AHEAD;
+  for (; batch < end && fitsWindow(batch, left); count++, batch += load<u32>(batch, BATCH_SIZE)) {
+    const frames: u32 = load<u16>(batch, BATCH_FRAMES);
+    upcoming = addFrames(upcoming, rootOf(physicalOf(load<u8>(batch, BATCH_DATABASE))), batch + BATCH_HEADER, frames);
+    left -= frames;
   }
-  if (count > 1) prefetchUpcoming(upcoming);
+  if (left < AHEAD - 1) prefetchUpcoming(upcoming);
   return count;
 }
 
 @inline
-function isSingle(batch: usize): bool {
+function fitsWindow(batch: usize, left: u32): bool {
   if ((load<u32>(batch, BATCH_SIZE) & RING_PAD) != 0) return false;
-  return load<u16>(batch, BATCH_FRAMES) == 1 && (load<u8>(batch, BATCH_FLAGS) & BATCH_REMOTE) == 0;
+  const flags: u32 = load<u8>(batch, BATCH_FLAGS);
+  const frames: u32 = load<u16>(batch, BATCH_FRAMES);
+  // The draws of a pipeline from the log can be predicted only once its batch has begun.
+  const most = (flags & BATCH_LOGGED) != 0 ? min<u32>(left, 1) : left;
+  return (flags & BATCH_REMOTE) == 0 && frames != 0 && frames <= most;
 }
