@@ -11,6 +11,7 @@ import {
 } from "../command/context";
 import { error, outOfMemory } from "../command/errors";
 import { ADDED, EXISTED, NOT_ALLOCATED } from "../dict/header";
+import { LOOKUPS_MAX } from "../dict/prefetch";
 import { DUPLICATE_ELEMENT, INCONSISTENT_STREAM } from "../generated/texts";
 import { hashOf } from "../index/hash";
 import { reserve } from "../index/table";
@@ -35,6 +36,7 @@ import { countLoad } from "../watch/touch";
 import { integer, ok } from "../wire/resp";
 import { addToDraft, Builder, freeBuilder, isBuildComplete, newBuilder, storeBuilt } from "./build";
 import { endOverdraft, makeLoadSpace } from "./overdraft";
+import { prefetchElements } from "./prefetch";
 import {
   elementAfter, elementExpiry, elementName, elementValue, hasFlag, partEnd, recordKey, recordType, recordValue,
 } from "./rdb/record";
@@ -79,7 +81,9 @@ function loadPart(record: usize, value: usize): bool {
   const builder = changetype<Builder>(s.loadedBuilder);
   let result = s.loadedBuilder == 0 ? NOT_ALLOCATED : ADDED;
   const end = partEnd(record);
+  let added: u32 = 0;
   for (let element = recordValue(record); element < end && result == ADDED; element = elementAfter(record, element)) {
+    if (value == 0 && added++ % LOOKUPS_MAX == 0) prefetchElements(builder.draft, record, element);
     const bytes = value == 0 ? elementValue(element) : argSpan(value);
     result = addToDraft(builder, elementName(element), bytes, elementExpiry(element), makeLoadSpace);
   }

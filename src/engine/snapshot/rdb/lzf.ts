@@ -5,6 +5,7 @@
  *   LLLooooo oooooooo               L + 2 bytes again from o + 1 bytes back      L is 1 to 6
  *   111ooooo LLLLLLLL oooooooo      L + 9 bytes again from o + 1 bytes back
  */
+import { copyBytes } from "../../base/bytes";
 import { pair, Pair } from "../../base/pair";
 import { RDB_SEEN } from "../../layout/memory";
 
@@ -35,7 +36,7 @@ function putLiterals(to: usize, limit: usize, from: usize, end: usize): usize {
     const count = min<u32>(<u32>(end - from), LITERALS_MAX);
     if (to + 1 + count > limit) return 0;
     store<u8>(to, count - 1);
-    memory.copy(to + 1, from, count);
+    copyBytes(to + 1, from, count);
     to += 1 + count;
     from += count;
   }
@@ -107,7 +108,13 @@ export function decompressUntil(from: usize, fromEnd: usize, start: usize, to: u
     if (control < LITERALS_MAX) {
       const count = control + 1;
       if (from + count > fromEnd || to + count > end) return 0;
-      memory.copy(to, from, count);
+      // A copy of fixed length has no jump to mispredict. Later output overwrites the excess.
+      if (from + LITERALS_MAX > fromEnd || to + LITERALS_MAX > end) {
+        copyBytes(to, from, count);
+      } else {
+        v128.store(to, v128.load(from));
+        v128.store(to, v128.load(from, 16), 16);
+      }
       from += count;
       to += count;
       continue;
@@ -118,7 +125,8 @@ export function decompressUntil(from: usize, fromEnd: usize, start: usize, to: u
     count += 2;
     const distance = (((control & 31) << 8) | load<u8>(from++)) + 1;
     if (distance > <u32>(to - start) || to + count > end) return 0;
-    repeat(to, distance, count);
+    if (count <= min<u32>(distance, 16) && to + 16 <= end) v128.store(to, v128.load(to - distance));
+    else repeat(to, distance, count);
     to += count;
   }
   return pair(<u32>from, <u32>to);
@@ -128,7 +136,7 @@ export function decompressUntil(from: usize, fromEnd: usize, start: usize, to: u
 @inline
 function repeat(to: usize, distance: u32, count: u32): void {
   if (distance >= count) {
-    memory.copy(to, to - distance, count);
+    copyBytes(to, to - distance, count);
     return;
   }
   for (const end = to + count; to < end; to++) store<u8>(to, load<u8>(to - distance));

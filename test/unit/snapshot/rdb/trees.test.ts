@@ -145,6 +145,7 @@ it.each([
   ...['0a', '0c', '0d', '0e 01'].map((type) => `${type} ${NO_ZIPLIST}`),
   ...['10', '11', '14', '12 01 02'].map((type) => `${type} ${NO_LISTPACK}`),
   '0b 08 02000000 00000000',
+  '09 02 00ff',
 ])('skips an empty value in a file, and does not restore it: %s', async (body) => {
   const { keys, decoder } = decodeFile(engine, fileOf(payload(body, 11)));
   expect([keys, decoder.keys, decoder.expired]).toEqual([[], 0, 0]);
