@@ -165,7 +165,15 @@ export function extendPages(address: usize, count: u32): bool {
 }
 
 /** Whether `count` contiguous pages can be allocated within the limit. */
+@inline
 export function hasPages(count: u32): bool {
+  const s = state();
+  const top = s.topPage + count;
+  // Far from the limit, which is usual, the top of the heap alone has them.
+  return (s.unitPages == 0 && top <= LAST_PAGE && top - FIRST_PAGE <= s.limitPages) || hasPagesNearLimit(count);
+}
+
+function hasPagesNearLimit(count: u32): bool {
   return mayUse(count, 0) && (findFree(count) != 0 || mayGrow(count, 0));
 }
 
