@@ -9,7 +9,7 @@ import { SCRATCH_RECORD } from "../layout/memory";
 import { sizeOf } from "../memory/heap";
 import { nodeAt } from "../memory/node";
 import { childrenIn, recordsBefore, recordsBelow } from "./branch";
-import { LARGE_TREE, tryAddAtEnd, tryRemoveAtEnd } from "./ends";
+import { LARGE_TREE, removableEnd, removeEnd, tryAddAtEnd } from "./ends";
 import { Tree } from "./header";
 import {
   bytesOfRecords, capacityOf, cutRecords, EMPTY_LEAF_BYTES, newTreeLeaf, putRecord, RECORD_OVERHEAD, RECORDS_MAX,
@@ -18,7 +18,7 @@ import {
 import {
   descend, nodeChanged, pathBranch, pathDepth, pathRank, pathSlot, renewNode, replaceSubtrees, setRoot,
 } from "./path";
-import { headAt, placeIn, RECORD_INLINE_MAX } from "./record";
+import { headAt, NO_PLACE, placeIn, RECORD_INLINE_MAX } from "./record";
 import { AT_BACK, AT_FRONT, canAddSibling, INSIDE, splitOnce, tidyNode } from "./reshape";
 import { clearTree } from "./version";
 
@@ -130,8 +130,9 @@ function addEndLeaf(tree: Tree, full: usize, where: u32, size: u32, withText: bo
 export function removeRecords(tree: Tree, rank: u32, records: u32): bool {
   assert(rank <= tree.count && records <= tree.count - rank);
   const remaining = tree.count - records;
-  if (records == 1 && (rank == 0 || rank == remaining) && tryRemoveAtEnd(tree, rank != 0)) return true;
-  if (remaining == 0) clearTree(tree);
+  const end = records == 1 && (rank == 0 || rank == remaining) ? removableEnd(tree, rank != 0) : NO_PLACE;
+  if (end != NO_PLACE) removeEnd(tree, end, rank != 0);
+  else if (remaining == 0) clearTree(tree);
   while (tree.count > remaining) {
     const left = tree.count - remaining;
     let node = descend(tree, rank, left);

@@ -1,7 +1,6 @@
 /**
  * Adds or removes one record at an end of a tree, if only the end leaf's offsets and the sums above it change. That is
- * the usual case for queues and logs, and needs no search and no path. Otherwise these functions return false, and
- * change.ts does the work.
+ * the usual case for queues and logs, and needs no search and no path. change.ts does the other cases.
  */
 import { copyBytes } from "../base/bytes";
 import { Span, spanData, spanLength } from "../base/span";
@@ -9,7 +8,7 @@ import { nodeAt } from "../memory/node";
 import { childrenIn, isTreeBranch, recountFirst, recountLast, setSlotPrefix, subtreeAt } from "./branch";
 import { Tree } from "./header";
 import { extendLeaf, hasText, recordsIn, shortenLeaf, TREE_LEAF_MAX } from "./leaf";
-import { placeIn, prefixAt, RECORD_INLINE_MAX } from "./record";
+import { leafOfPlace, NO_PLACE, Place, placeIn, prefixAt, RECORD_INLINE_MAX } from "./record";
 
 /** From this size on, a tree's end leaves begin at full size, and do not shrink while records leave at that end. */
 export const LARGE_TREE: u32 = 16 * TREE_LEAF_MAX;
@@ -27,14 +26,18 @@ export function tryAddAtEnd(tree: Tree, isBack: bool, head: Span, tail: Span): b
   return true;
 }
 
-/** The tree must not be empty. */
-export function tryRemoveAtEnd(tree: Tree, isBack: bool): bool {
-  if (nodeAt(tree.root).size < LARGE_TREE) return false;
-  const leaf = ownEndLeaf(tree, isBack);
-  if (leaf == 0 || recordsIn(leaf) == 1 || hasText(leaf, isBack ? recordsIn(leaf) - 1 : 0)) return false;
-  shortenLeaf(leaf, isBack);
-  endChanged(tree, leaf, isBack, -1);
-  return true;
+/** The last or first record if `removeEnd` can remove it, else NO_PLACE. */
+@inline
+export function removableEnd(tree: Tree, isBack: bool): Place {
+  const leaf = tree.root == 0 || nodeAt(tree.root).size < LARGE_TREE ? 0 : ownEndLeaf(tree, isBack);
+  if (leaf == 0 || recordsIn(leaf) == 1) return NO_PLACE;
+  const i = isBack ? recordsIn(leaf) - 1 : 0;
+  return hasText(leaf, i) ? NO_PLACE : placeIn(leaf, i);
+}
+
+export function removeEnd(tree: Tree, end: Place, isBack: bool): void {
+  shortenLeaf(leafOfPlace(end), isBack);
+  endChanged(tree, leafOfPlace(end), isBack, -1);
 }
 
 /** 0 if a node on the way is shared, or has forgotten its parent: `descend` mends both. */

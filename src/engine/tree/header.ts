@@ -59,6 +59,7 @@ export function fieldsOf<T>(value: TreeValue): T {
 }
 
 /** Memory used by the nodes and texts of all trees. */
+@inline
 export function bytesOfTrees(value: TreeValue): u32 {
   let bytes: u32 = 0;
   for (let i: u32 = 0; i < <u32>value.trees; i++) {

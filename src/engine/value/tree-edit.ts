@@ -82,7 +82,8 @@ export function closeTrees(): u32 {
   } else {
     const value = treesOf(item);
     if (!isInPlace && !hasTreeFailed) replaceTrees(value, draft);
-    reweigh(item, bytesBefore, bytesOfTrees(value));
+    const bytes = bytesOfTrees(value);
+    if (bytes != bytesBefore) reweigh(item, bytesBefore, bytes);
     if (isEmptyValue(value)) {
       removeItem(root, openSlot, openHash, item);
       if (!hasTreeFailed) outcome = WRITE_EMPTIED;

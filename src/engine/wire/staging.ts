@@ -149,6 +149,7 @@ export function buildAt(): usize {
 }
 
 /** Adds a frame to the shard's open batch, opening one if needed. `flags` are its command's (COMMAND_...). */
+@inline
 export function stage(shard: u32, frame: usize, size: u32, flags: u32): void {
   const f = framer();
   f.written |= flags & COMMAND_WRITE;

@@ -7,6 +7,7 @@ import { WRITE_EMPTIED, WRITE_FAILED } from "../../value/edit";
 import { signalKey } from "../../wait/signal";
 
 /** `outcome` is that of `closeTrees`. Returns whether the write has happened. */
+@inline
 export function noteListChange(outcome: u32, key: usize, event: u32, changes: u32): bool {
   if (outcome == WRITE_FAILED) return false;
   countMany(STAT_DIRTY, changes);

@@ -9,7 +9,9 @@ import { BLMPOP, LMPOP } from "../../generated/commands";
 import { NOT_POSITIVE, WRONG_ARITY_LPOP, WRONG_ARITY_RPOP } from "../../generated/texts";
 import { TYPE_LIST } from "../../keyspace/item";
 import { setTreeFailed } from "../../tree/change";
+import { removableEnd, removeEnd } from "../../tree/ends";
 import { Tree, TreeValue } from "../../tree/header";
+import { NO_PLACE, Place, tailAt } from "../../tree/record";
 import { pinTrees } from "../../tree/version";
 import { blockingPop, hashOfKey, multiPop } from "../../value/multi-pop";
 import { replySpan } from "../../value/read";
@@ -59,17 +61,20 @@ function popOne(key: usize, keyHash: u64, isRight: bool): void {
   const list = openTrees(key, keyHash, listFormat(), 1, 0);
   if (list == null) return;
   const elements = elementsOf(list);
+  const end = removableEnd(elements, isRight);
   if (elements.count == 0) nil();
-  else replySpan(elementAt(elements, rankOfEnd(elements, isRight)));
-  closePop(key, elements, isRight, <u32>(elements.count != 0));
+  else replySpan(end != NO_PLACE ? tailAt(end, 0) : elementAt(elements, rankOfEnd(elements, isRight)));
+  closePop(key, elements, isRight, <u32>(elements.count != 0), end);
 }
 
+/** `end` is the result of `removableEnd`, if there is one element to pop. */
 @inline
-function closePop(key: usize, elements: Tree, isRight: bool, popped: u32): void {
+function closePop(key: usize, elements: Tree, isRight: bool, popped: u32, end: Place = NO_PLACE): void {
   if (popped == 0 || failed) {
     leaveTrees();
   } else {
-    dropFromEnd(elements, isRight, popped);
+    if (end != NO_PLACE) removeEnd(elements, end, isRight);
+    else dropFromEnd(elements, isRight, popped);
     notePop(closeTrees(), key, isRight, popped);
   }
 }
