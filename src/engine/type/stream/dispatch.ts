@@ -2,6 +2,7 @@
 import { command } from "../../command/context";
 import { ReleaseTask, xack, xnack } from "./acknowledge";
 import { AddTask, SetIdTask, xadd, xsetid } from "./add";
+import { tryPlainAdd } from "./add-plain";
 import { ClaimTask, xautoclaim, xclaim } from "./claim";
 import { xdel, xdelex } from "./delete";
 import { PositionTask, xgroupCreateConsumer, xgroupDeleteConsumer, xgroupDestroy, xgroupPosition } from "./group";
@@ -20,7 +21,7 @@ import * as C from "../../generated/commands";
 /** Returns false if the current command is not one. */
 export function dispatchStream(): bool {
   switch (command) {
-    case C.XADD: runTask<AddTask>(GROWS, xadd); break;
+    case C.XADD: if (!tryPlainAdd()) runTask<AddTask>(GROWS, xadd); break;
     case C.XLEN: xlen(); break;
     case C.XRANGE:
     case C.XREVRANGE: runTask<StreamTask>(READS, xrange); break;

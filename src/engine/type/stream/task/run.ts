@@ -40,7 +40,7 @@ const PHASE_COST: u32 = 384;
 const CHANGE_COST: u32 = 896;
 export const ARGS_PER_PHASE: u32 = 64;
 /** The most records that change for one element. */
-const RECORDS_PER_ELEMENT: u32 = 6;
+export const RECORDS_PER_ELEMENT: u32 = 6;
 
 /** Runs the current command. Its first phase finds the first argument taken, as the key. */
 export function runTask<T extends StreamTask>(effect: u8, first: (task: T) => void): void {
