@@ -7,7 +7,6 @@ import {
   GROWTH_PAYLOAD,
   GROWTH_SORT,
   PAYLOAD_FACTOR,
-  STREAM_DIVISOR,
   STREAM_TYPES,
 } from '../engine/layout/growth.js';
 import { latin1 } from './ascii.js';
@@ -28,6 +27,9 @@ const BY_ID = Uint8Array.from([0, ...COMMANDS.map(({ name }) => KINDS.get(name) 
 const DIGITS_MAX = 20;
 /** Assumed for each element of a result whose count the request limits. */
 const ELEMENT_BYTES = 1024;
+
+/** More than any shard holds. It is finite, so that estimates can be subtracted. */
+export const TOO_MUCH: number = 2 ** 32;
 
 /** GROWTH_..., or 0. */
 export function growthOf(id: number): number {
@@ -81,9 +83,8 @@ function elementLimit(name: string, args: readonly Word[]): number {
 
 /** For GROWTH_PAYLOAD: the most that it can unpack to, by its length and type. */
 export function payloadBound(payload: Uint8Array): number {
-  const bytes = payload.length * PAYLOAD_FACTOR;
   const [type = 0] = payload;
-  return type >= 32 || ((STREAM_TYPES >> type) & 1) !== 0 ? bytes + bytes ** 2 / STREAM_DIVISOR : bytes;
+  return type >= 32 || ((STREAM_TYPES >> type) & 1) !== 0 ? TOO_MUCH : payload.length * PAYLOAD_FACTOR;
 }
 
 /** For GROWTH_SORT: the most values that it looks up and keeps, if its source has this many elements. */

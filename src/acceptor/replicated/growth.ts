@@ -1,6 +1,6 @@
 /** Estimates the memory that a command or a transaction will take beyond its request (commands/growth.ts). */
 import { eachKey } from '../../commands/find-keys.js';
-import { editedOffset, growthOf, lookupsOf, payloadBound, resultSize } from '../../commands/growth.js';
+import { editedOffset, growthOf, lookupsOf, payloadBound, resultSize, TOO_MUCH } from '../../commands/growth.js';
 import { type Command, commandById } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
 import {
@@ -100,7 +100,7 @@ export class Growth {
   }
 
   #worstOf(kind: number): number {
-    if (kind === GROWTH_PAYLOAD) return Number.POSITIVE_INFINITY;
+    if (kind === GROWTH_PAYLOAD) return TOO_MUCH;
     return this.#sizes.largest + (kind === GROWTH_SORT ? FOUND_MEMORY_MAX : 0);
   }
 

@@ -21,15 +21,13 @@ export const GROWTH_PAYLOAD: u32 = 6;
 export const COMPUTED_FACTOR: u32 = 3;
 
 /** What SORT's patterns may find (type/sort/job.ts), and the memory that this can take. */
-export const FOUND_BYTES_MAX: u32 = 1 << 30;
+export const FOUND_BYTES_MAX: u32 = 1024 * 1024 * 1024;
 export const FOUND_MEMORY_MAX: u32 = 1536 * 1024 * 1024;
 
 /** LZF makes up to 88 bytes of one, and an element of 2 bytes there can take 6. */
 export const PAYLOAD_FACTOR: u32 = 264;
 /**
- * In a payload, a stream's entries share their field names. If half of its n plain bytes are a name and the rest are
- * entries of 10 bytes, it takes 1.5 * n^2 / 40. That is the square of its size by PAYLOAD_FACTOR, 3n, divided by this.
+ * A bit for each RDB type below 32 that is a stream: 15, 19, 21, 26 and 27. Higher ones may hide one. No factor bounds
+ * a stream, because its entries share their field names only in the payload.
  */
-export const STREAM_DIVISOR: u32 = 240;
-/** A bit for each RDB type below 32 that is a stream. Higher ones may hide one. */
-export const STREAM_TYPES: u32 = (1 << 15) | (1 << 19) | (1 << 21) | (1 << 26) | (1 << 27);
+export const STREAM_TYPES: u32 = 0x0c288000;

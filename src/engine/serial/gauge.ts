@@ -21,6 +21,8 @@ const ELEMENTS_PER_STEP: u32 = 4096;
 /** What an element takes beside its bytes: a record's length, or also an index and an expiry. */
 const RECORD_BYTES: u64 = 4;
 const MEMBER_BYTES: u64 = 24;
+/** About what a stream keeps of a fact (snapshot/rdb/stream/fact.ts). */
+const ID_BYTES: u32 = 16;
 /** No shard holds this much, so counting stops. */
 const BYTES_MAX: u64 = <u64>1 << 32;
 
@@ -84,8 +86,9 @@ function countSome(gauge: Gauge): bool {
       dropUnpacked(storedBody(reader));
       gauge.hasBody = 1;
     } else if (read == READ_ELEMENT) {
+      const name = storedName(reader).length;
+      const bytes = <u64>(reader.type == TYPE_STREAM ? min(name, ID_BYTES) : name) + storedValue(reader).length;
       // A block can be half as large again as what it holds.
-      const bytes = <u64>storedName(reader).length + storedValue(reader).length;
       gauge.bytes += bytes + bytes / 2 + overhead;
     }
   }

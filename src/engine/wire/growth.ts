@@ -12,9 +12,10 @@ import { COMMAND_GROWTH } from "../layout/command";
 import { CONN_DATABASE } from "../layout/connection";
 import {
   COMPUTED_FACTOR, FOUND_MEMORY_MAX, GROWTH_COMPUTED, GROWTH_EDIT, GROWTH_MOVE, GROWTH_PAYLOAD, GROWTH_SORT,
-  PAYLOAD_FACTOR, STREAM_DIVISOR, STREAM_TYPES,
+  PAYLOAD_FACTOR, STREAM_TYPES,
 } from "../layout/growth";
 import { UNIT } from "../layout/memory";
+import { beginGauge, endGauge, stepGauge } from "../serial/gauge";
 import { hasPatterns } from "./key-patterns";
 import { frameKeyCount } from "./keys";
 import { frameAt } from "./request";
@@ -42,6 +43,8 @@ const LENGTHS: usize = UNIT + 64;
 const LENGTH_SLOTS: u32 = 1024;
 /** A BITFIELD or SORT with more arguments is not searched. */
 const SEARCHED_MAX: u32 = 8192;
+/** Enough for a stream of about as many nodes. */
+const GAUGE_STEPS: u32 = 16;
 
 @inline
 function account(): Account {
@@ -101,12 +104,17 @@ function hasLookups(): bool {
   return hasPatterns(frameAt);
 }
 
-/** The same as `payloadBound` in commands/growth.ts. */
+/** Infinity if the acceptor has to find out. */
 function payloadBound(payload: usize): f64 {
-  const bytes = <f64>argLength(payload) * <f64>PAYLOAD_FACTOR;
   const type: u32 = load<u8>(isExternal(payload) ? load<u32>(payload, 4) + CHUNK_HEADER : payload + 4);
-  const mayBeStream = type >= 32 || ((STREAM_TYPES >> type) & 1) != 0;
-  return mayBeStream ? bytes + bytes * bytes / <f64>STREAM_DIVISOR : bytes;
+  if (type < 32 && ((STREAM_TYPES >> type) & 1) == 0) return <f64>argLength(payload) * <f64>PAYLOAD_FACTOR;
+  if (isExternal(payload)) return Infinity;
+  const gauge = beginGauge(payload + 4, argLength(payload));
+  if (gauge == null) return Infinity;
+  let steps = GAUGE_STEPS;
+  while (steps != 0 && stepGauge(gauge)) steps--;
+  const bytes = endGauge(gauge);
+  return steps == 0 ? f64.POSITIVE_INFINITY : bytes;
 }
 
 function chargeSources(kind: u32): bool {

@@ -145,15 +145,20 @@ it.each([
 });
 
 it('counts the field names that the entries of a stream share in a payload', async () => {
-  const { s, send, setRoom } = await start({});
+  const { s, log, send, setRoom } = await start({});
   await send([`for i = 1, 100 do redis.call('xadd', 'k', '*', string.rep('x', 30), 1) end`]);
   const client = await s.open();
   client.send(request('DUMP', 'k'));
   const [payload] = (await client.replies(1)) as [Buffer];
   setRoom(2 * payload.length);
   expect(await client.call('RESTORE', 'copy', 0, payload)).toEqual(OOM);
-  setRoom(20 * payload.length);
+  await client.call('MULTI');
+  for (let i = 0; i < 2; i++) await client.call('RESTORE', 'copy', 0, payload, 'REPLACE');
+  expect(await client.call('EXEC')).toEqual(OOM);
+  setRoom(MIB);
+  const measured = vi.spyOn(log.admission, 'admitMeasured');
   expect([await client.call('RESTORE', 'copy', 0, payload), await send(['XLEN copy'])]).toEqual(['OK', [100]]);
+  expect(measured).not.toHaveBeenCalled();
 });
 
 it('refuses a large request that does not fit, and keeps the order of its connection', async () => {
