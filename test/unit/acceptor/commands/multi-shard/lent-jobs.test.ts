@@ -1,6 +1,7 @@
 /** Long commands on lent shards, and what may happen in the middle of one. */
 
 import { beforeEach, describe, expect, it } from 'vitest';
+import { commandId } from '../../../../../src/commands/table.js';
 import type { Engine } from '../../../../../src/wasm/engine.js';
 import { FakeClock } from '../../../../support/fake-clock.js';
 import { type Arg, request } from '../../../../support/resp.js';
@@ -227,6 +228,17 @@ describe.each([1, 3])('MSETNX with %i shards', (shards) => {
     await stack.settle();
     expect([holder, waiter].map(reply)).toEqual([':1\r\n', ':0\r\n']);
     await expectAllFreed(stack);
+  });
+
+  it("lets no write overtake a snapshot's cut that waits for it", async () => {
+    const stack = new Stack({ shards });
+    const client = send(stack, 'MSETNX', ...pairs(27_000, 'v'));
+    await stepUntil(stack, () => stack.shards.some(({ exports }) => exports.keysIn(0) !== 0));
+    const args = ['1', '1000000'].map((word) => Buffer.from(word));
+    void stack.internal.call(stack.internal.shardOf(Buffer.from('other')), commandId('_begin-snapshot'), args);
+    const other = send(stack, 'SET', 'other', 'w');
+    await stepUntil(stack, () => reply(other) !== '');
+    expect(reply(client)).toBe(':1\r\n');
   });
 
   it('is flushed whole', async () => {
