@@ -7,4 +7,4 @@ export function ownBytes(length: number): Uint8Array {
 }
 
 /** Bytes of a large entry to copy in one round: about 0.2 ms, with a checksum and page faults. */
-export const STEP_BYTES: number = 128 * 1024;
+export const STEP_BYTES: number = 64 * 1024;

@@ -184,6 +184,7 @@ export class Applier {
       this.#queue.splice(0, this.#head);
       this.#head = 0;
     }
+    if (shards.some((shard) => shard.copySome())) this.#options.wake();
     for (const shard of shards) shard.publish(!this.mayDelayWake || this.#isAwaited);
     this.#unlock();
     this.#isAwaited = false;

@@ -13,6 +13,7 @@ import { RingProducer } from '../../ring/ring.js';
 import { commitRing, commitsDone, DOORBELL } from '../../ring/shard-rings.js';
 import { copyBytes } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
+import { STEP_BYTES } from '../own-bytes.js';
 
 /** Longer batches are fetched by the shard. */
 const IN_RING_MAX = 1024 * 1024;
@@ -32,6 +33,8 @@ interface Waiting {
   readonly bytes: Uint8Array;
   readonly block: number;
   readonly blockBytes: number;
+  /** The bytes that the end of the block still lacks. */
+  uncopied?: Uint8Array | undefined;
 }
 
 export class ShardCommits {
@@ -151,12 +154,11 @@ export class ShardCommits {
     }
   }
 
-  /** Copies a large batch's only frame into this thread's memory and queues a reference to it. */
+  /** Queues a reference to a large batch's only frame, which `copySome` brings into this thread's memory. */
   #pushRemote(data: Uint8Array, at: number, size: number, isSilent: boolean): void {
     const bytes = size - BATCH_HEADER;
     const block = this.#allocator.exports.takeRoom(bytes) >>> 0;
     if (block === 0) throw new Error(`there is no memory for an entry of ${bytes} bytes`);
-    copyBytes(this.#allocator.bytes, block, data, at + BATCH_HEADER, bytes);
     const batch = new Uint8Array(BATCH_HEADER + FRAME_HEADER);
     batch.set(data.subarray(at, at + BATCH_HEADER));
     const view = new DataView(batch.buffer);
@@ -167,11 +169,22 @@ export class ShardCommits {
     view.setUint32(BATCH_HEADER + 4, block, true);
     view.setUint32(BATCH_HEADER + 8, bytes, true);
     this.#blockBytes += bytes;
-    const waiting = { bytes: batch, block, blockBytes: bytes };
-    if (!this.#mayPut || !this.#put(waiting)) this.#wait(waiting);
+    this.#wait({ bytes: batch, block, blockBytes: bytes, uncopied: data.subarray(at + BATCH_HEADER, at + size) });
   }
 
-  #put({ bytes, block, blockBytes }: Waiting): boolean {
+  /** Continues the large batch at the head of the backlog. Returns whether there was one to continue. */
+  copySome(): boolean {
+    const first = this.#backlog[0];
+    const rest = first?.uncopied;
+    if (first === undefined || rest === undefined) return false;
+    const bytes = Math.min(rest.byteLength, STEP_BYTES);
+    copyBytes(this.#allocator.bytes, first.block + first.blockBytes - rest.byteLength, rest, 0, bytes);
+    first.uncopied = bytes === rest.byteLength ? undefined : rest.subarray(bytes);
+    return true;
+  }
+
+  #put({ bytes, block, blockBytes, uncopied }: Waiting): boolean {
+    if (uncopied !== undefined) return false;
     const at = this.#ring.claim(bytes.byteLength);
     if (at < 0) return false;
     this.#bytes.set(bytes, at);

@@ -32,6 +32,9 @@ class FakeShard {
   push(_: Uint8Array, start: number, end: number, isSilent: boolean): void {
     this.seen.push(`${end - start} bytes${isSilent ? ', silent' : ''}`);
   }
+  copySome(): boolean {
+    return false;
+  }
   flush(): void {}
   publish(isAwaited: boolean): void {
     this.seen.push(isAwaited ? 'ring' : 'show');

@@ -4,6 +4,7 @@ import { ShardCommits } from '../../../../src/consensus/apply/shard-commits.js';
 import {
   BATCH_CONNECTION,
   BATCH_FLAGS,
+  BATCH_HEADER,
   BATCH_REMOTE,
   BATCH_SILENT,
   BATCH_SIZE,
@@ -122,9 +123,14 @@ describe('committed batches for a shard', () => {
     for (let i = 0; i < 3; i++) {
       commits.push(batch, 0, batch.byteLength, false);
       commits.publish();
+      expect(commits.hasBacklog).toBe(true);
+      while (commits.copySome());
+      commits.publish();
       expect(commits.waitingBytes).toBeGreaterThanOrEqual(3_000_000);
       const { last } = take();
       expect((last[BATCH_FLAGS] as number) & BATCH_REMOTE).not.toBe(0);
+      const [, block = 0, bytes = 0] = new Uint32Array(last.buffer, BATCH_HEADER);
+      expect(Buffer.compare(allocator.bytes.subarray(block, block + bytes), batch.subarray(BATCH_HEADER))).toBe(0);
       commits.publish();
       expect(commits.waitingBytes).toBe(0);
     }
