@@ -30,7 +30,7 @@ function asksOthers({ server, isQueued }: Context): boolean {
  * the total. So those to the replicas, which have sent READONLY, get 0.
  */
 function countsNothing(context: Context): boolean {
-  return context.connection.readsStale && asksOthers(context);
+  return context.connection.readsStale && context.server.cluster.isFollower && asksOthers(context);
 }
 
 /** The command's arguments are the question. */

@@ -63,8 +63,7 @@ export class Requests {
 
   #try(request: ScriptRequest, arrival: number, pipeline: Pipeline): void {
     const { ladder, gate, replication } = this.#server;
-    const { client, run } = request;
-    const ask = request.ask.bind(request);
+    const { client, run, ask } = request;
     const done = (outcome: ScriptOutcome, micros: number): void => {
       if (outcome === WANTS_WRITE) {
         if (gate.level >= UNITS_LEVEL) this.#noteRun(run, true);

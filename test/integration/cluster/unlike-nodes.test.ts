@@ -87,7 +87,8 @@ it('PUBSUB covers the subscribers of all nodes', async () => {
     ]);
     expect(await client.call('EVAL', "return redis.call('PUBSUB', 'NUMSUB', 'all')", 0)).toEqual(['all', 1]);
     await client.call('READONLY');
-    expect([await ask('NUMSUB all'), await ask('NUMPAT')]).toEqual([['all', 0], 0]);
+    const isMaster = ((await client.call('ROLE')) as string[])[0] === 'master';
+    expect([await ask('NUMSUB all'), await ask('NUMPAT')]).toEqual(isMaster ? [['all', 3], 2] : [['all', 0], 0]);
     await client.call('READWRITE');
   }
   cluster.node('c').stop();

@@ -44,8 +44,9 @@ export class QuickRequest implements ScriptRequest {
     if (!this.#isDone) this.#slot = this.#server.acceptor.units.open(this.client.connection);
   }
 
-  ask(command: Command, args: readonly string[], protocol: number): string {
-    return this.#server.scripts.ask(this.client, command, args, protocol);
+  /** Made on demand, because few scripts ask. */
+  get ask(): ScriptRequest['ask'] {
+    return (...question) => this.#server.scripts.ask(this.client, ...question);
   }
 
   done(outcome: ScriptResult | Failure, micros: number): void {
