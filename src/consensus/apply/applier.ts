@@ -344,7 +344,7 @@ export class Applier {
       const commits = shards[shards.length === 1 ? 0 : shard];
       if (commits === undefined) throw new Error(`entry ${index} of the log is for shard ${shard}, which is not there`);
       commits.mark(this.#mark(index));
-      commits.push(data, start, end, !isOwn);
+      commits.push(data, start, end, !isOwn, true);
     }
   }
 

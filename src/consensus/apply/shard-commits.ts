@@ -126,10 +126,13 @@ export class ShardCommits {
     this.#wait({ bytes, block: 0, blockBytes: 0 });
   }
 
-  /** Queues the batches between byte offsets `start` and `end` of an entry. Silent batches produce no replies. */
-  push(data: Uint8Array, start: number, end: number, isSilent: boolean): void {
+  /**
+   * Queues the batches between byte offsets `start` and `end` of an entry. Silent batches produce no replies.
+   * `isImmutable`: `data` is never reused, so a large batch can be copied later, in steps.
+   */
+  push(data: Uint8Array, start: number, end: number, isSilent: boolean, isImmutable = false): void {
     if (end - start > IN_RING_MAX) {
-      this.#pushEach(data, start, end, isSilent);
+      this.#pushEach(data, start, end, isSilent, isImmutable);
       return;
     }
     const at = this.#mayPut ? this.#ring.claim(end - start) : -1;
@@ -144,18 +147,18 @@ export class ShardCommits {
     this.#ring.commit(end - start);
   }
 
-  #pushEach(data: Uint8Array, start: number, end: number, isSilent: boolean): void {
+  #pushEach(data: Uint8Array, start: number, end: number, isSilent: boolean, isImmutable: boolean): void {
     const view = new DataView(data.buffer, data.byteOffset, data.byteLength);
     for (let at = start; at < end; ) {
       const size = view.getUint32(at + BATCH_SIZE, true);
       if (size <= IN_RING_MAX) this.push(data, at, at + size, isSilent);
-      else this.#pushRemote(data, at, size, isSilent);
+      else this.#pushRemote(data, at, size, isSilent, isImmutable);
       at += size;
     }
   }
 
-  /** Queues a reference to a large batch's only frame, which `copySome` brings into this thread's memory. */
-  #pushRemote(data: Uint8Array, at: number, size: number, isSilent: boolean): void {
+  /** Queues a reference to a large batch's only frame, which is copied into this thread's memory. */
+  #pushRemote(data: Uint8Array, at: number, size: number, isSilent: boolean, isImmutable: boolean): void {
     const bytes = size - BATCH_HEADER;
     const block = this.#allocator.exports.takeRoom(bytes) >>> 0;
     if (block === 0) throw new Error(`there is no memory for an entry of ${bytes} bytes`);
@@ -169,7 +172,9 @@ export class ShardCommits {
     view.setUint32(BATCH_HEADER + 4, block, true);
     view.setUint32(BATCH_HEADER + 8, bytes, true);
     this.#blockBytes += bytes;
-    this.#wait({ bytes: batch, block, blockBytes: bytes, uncopied: data.subarray(at + BATCH_HEADER, at + size) });
+    const frame = data.subarray(at + BATCH_HEADER, at + size);
+    if (!isImmutable) copyBytes(this.#allocator.bytes, block, frame, 0, bytes);
+    this.#wait({ bytes: batch, block, blockBytes: bytes, uncopied: isImmutable ? frame : undefined });
   }
 
   /** Continues the large batch at the head of the backlog. Returns whether there was one to continue. */

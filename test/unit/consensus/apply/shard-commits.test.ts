@@ -121,7 +121,7 @@ describe('committed batches for a shard', () => {
   it('are passed by reference if too large for the ring, and freed afterwards', () => {
     const batch = batchOf(3_000_000);
     for (let i = 0; i < 3; i++) {
-      commits.push(batch, 0, batch.byteLength, false);
+      commits.push(batch, 0, batch.byteLength, false, true);
       commits.publish();
       expect(commits.hasBacklog).toBe(true);
       while (commits.copySome());
@@ -134,6 +134,17 @@ describe('committed batches for a shard', () => {
       commits.publish();
       expect(commits.waitingBytes).toBe(0);
     }
+  });
+
+  it('are copied at once from memory that is reused', () => {
+    const batch = batchOf(3_000_000);
+    const frame = batch.slice(BATCH_HEADER);
+    commits.push(batch, 0, batch.byteLength, true);
+    batch.fill(0xee);
+    while (commits.copySome());
+    commits.publish();
+    const [, block = 0, bytes = 0] = new Uint32Array(take().last.buffer, BATCH_HEADER);
+    expect(Buffer.compare(allocator.bytes.subarray(block, block + bytes), frame)).toBe(0);
   });
 
   it('wake the shard if they are awaited or large', () => {
