@@ -19,7 +19,8 @@ Every option can be set in three ways, listed from highest to lowest precedence:
 - Sizes: \`1k\` is 1000 bytes and \`1kb\` is 1024; likewise for m and g.
 - CONFIG SET can change the options marked "live" while the server runs.
 - Relative paths, including those of password files, resolve against \`dir\`, as in Redis. A file that exists only in the
-  working directory is used from there. \`pidfile\` is written in both places.
+  working directory is used from there. \`pidfile\` is written in both places. An existing one is replaced
+  only once the server has started, and a server removes only its own.
 
 ## Files of Redis and Valkey
 

@@ -1,4 +1,5 @@
-import { describe, expect, it } from 'vitest';
+import { performance } from 'node:perf_hooks';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { InProcessSocket } from '../../../../src/acceptor/in-process/socket.js';
 
 function open() {
@@ -21,6 +22,9 @@ describe('InProcessSocket', () => {
 
   it('queues replies while the reader is paused, and reports their delivery', async () => {
     const { socket, seen } = open();
+    // With the clock stopped, the delivery takes one turn.
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+    onTestFinished(() => clock.mockRestore());
     socket.stopReading();
     expect(socket.write(Buffer.from('a'), () => seen.push('taken'))).toBe(false);
     socket.write(Buffer.from('b'));
