@@ -4,11 +4,11 @@
  */
 export const LAYERS = {
   src: `
-    version.ts engine base lua raft chat files message cluster commands ring wasm atomic script logger consensus config
+    version.ts engine base lua raft chat files message partition cluster commands ring wasm atomic script logger consensus config
     load acceptor snapshot shard http server embed cli index.ts main.ts`,
   'src/acceptor': `
     environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal transaction pubsub
-    clients functions handler.ts in-process key-events tracking stats replicated cluster scripts blocking atomic
+    clients functions handler.ts in-process key-events tracking stats replicated groups cluster scripts blocking atomic
     logged-units commands memcached sockets`,
   'src/lua': 'number runtime syntax codegen compile.ts base lib index.ts',
 };

@@ -1,0 +1,76 @@
+/** What the replicas of a group share about the partitioning. Only changes in its log alter it (changes.ts). */
+import {
+  BIN_ABSENT,
+  BIN_IMPORTING,
+  BIN_OWNED,
+  BIN_SEALED,
+  ROUTE_ELSEWHERE,
+  ROUTE_HERE,
+  ROUTE_WAIT,
+} from '../engine/layout/bins.js';
+import type { Claim, ClusterMap, GroupId } from './map.js';
+
+/** A move is named by its source and a number that the source counts up. */
+export interface MoveId {
+  readonly from: GroupId;
+  readonly number: number;
+}
+
+/**
+ * - copying: clients are served.
+ * - closing: nodes hold new requests for the bins, and finish earlier ones.
+ * - sealed: the engine refuses the bins. Only the target's decision ends the move now.
+ */
+export type MovePhase = 'copying' | 'closing' | 'sealed';
+
+export interface Outgoing {
+  readonly number: number;
+  readonly to: GroupId;
+  readonly bins: readonly number[];
+  /** The claims' epochs once the target owns the bins. */
+  readonly epoch: number;
+  readonly phase: MovePhase;
+}
+
+export interface Incoming extends MoveId {
+  readonly bins: readonly number[];
+  readonly epoch: number;
+  /** Differs for each import of this group. The engine refuses keys that come with another one. */
+  readonly token: number;
+}
+
+export interface Decision {
+  readonly number: number;
+  readonly isAccepted: boolean;
+}
+
+export interface GroupState {
+  readonly id: GroupId;
+  /** Exact about the bins of this group. The rest is what the group has heard. */
+  readonly map: ClusterMap;
+  /** The numbers of moves begun, as source and as target. */
+  readonly exports: number;
+  readonly imports: number;
+  readonly outgoing?: Outgoing | undefined;
+  readonly incoming?: Incoming | undefined;
+  /** By source, the last move that this group has decided. */
+  readonly decided: Readonly<Record<GroupId, Decision>>;
+}
+
+/** BIN_... by bin. */
+export function binStates({ id, map, outgoing, incoming }: GroupState): Uint8Array {
+  const states = Uint8Array.from(map.claims, ({ owner }) => (owner === id ? BIN_OWNED : BIN_ABSENT));
+  if (outgoing?.phase === 'sealed') for (const bin of outgoing.bins) states[bin] = BIN_SEALED;
+  for (const bin of incoming?.bins ?? []) states[bin] = BIN_IMPORTING;
+  return states;
+}
+
+/** ROUTE_... by bin, on a node that has applied `state` and has heard of `map`, which includes the state's. */
+export function binRoutes(state: GroupState, map: ClusterMap): Uint8Array {
+  const closed = state.outgoing === undefined || state.outgoing.phase === 'copying' ? [] : state.outgoing.bins;
+  return Uint8Array.from(map.claims, ({ owner, epoch }, bin) => {
+    if (owner !== state.id) return ROUTE_ELSEWHERE;
+    const isApplied = (state.map.claims[bin] as Claim).epoch === epoch;
+    return isApplied && !closed.includes(bin) ? ROUTE_HERE : ROUTE_WAIT;
+  });
+}
