@@ -6,7 +6,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { Worker } from 'node:worker_threads';
-import { NEWEST_LEVEL, UNITS_LEVEL } from '../../commands/levels.js';
+import { UNITS_LEVEL } from '../../commands/levels.js';
 import { commandId } from '../../commands/table.js';
 import { type HashKey, reserveMemory } from '../../wasm/engine.js';
 import type { SnapshotFile } from '../file.js';
@@ -84,7 +84,7 @@ export async function loadSnapshot(parts: LoadParts, options: LoadOptions): Prom
     const skipped = { ...done.skipped, ...countLibraries(await loadLibraries(parts, options, done.libraries)) };
     if (unknownTypes === 'refuse' && Object.keys(skipped).length !== 0) {
       const kinds = describeCounts(skipped);
-      const why = parts.level < NEWEST_LEVEL ? `that max-feature-level ${parts.level} lacks` : 'that are not here yet';
+      const why = parts.level < UNITS_LEVEL ? `that max-feature-level ${parts.level} lacks` : 'that are not here yet';
       throw new Error(`it has ${kinds}, of types ${why}; --rdb-unknown-types skip loads the rest`);
     }
     const keys = records - duplicates;
