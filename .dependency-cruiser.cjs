@@ -10,8 +10,8 @@ module.exports = {
     {
       name: 'pure-folders-import-only-each-other',
       comment: 'no clock, randomness or Node API, so they can be tested and simulated unchanged',
-      from: { path: folder('base|cluster|commands|message') },
-      to: { pathNot: folder('base|cluster|commands|message|engine') },
+      from: { path: folder('base|cluster|commands|message|partition') },
+      to: { pathNot: folder('base|cluster|commands|message|partition|engine') },
     },
     {
       name: 'raft-is-self-contained',
@@ -99,7 +99,7 @@ module.exports = {
     },
     {
       name: 'sockets-only-in-network-folders',
-      from: { pathNot: folder('acceptor/(sockets|tls)|cli/cluster|cli/transfer|consensus/peers|files/lock|http|load/worker|load/run') },
+      from: { pathNot: folder('acceptor/(sockets|tls|groups/links)|cli/cluster|cli/transfer|consensus/peers|files/lock|http|load/worker|load/run') },
       to: { path: '^(node:)?(net|dgram|http|https|tls)$' },
     },
     {

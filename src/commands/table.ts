@@ -14,6 +14,7 @@ import { CLUSTER } from './definitions/cluster.js';
 import { CONNECTION } from './definitions/connection.js';
 import { DIAGNOSTICS } from './definitions/diagnostics.js';
 import { GEO } from './definitions/geo.js';
+import { GROUP } from './definitions/group.js';
 import { HASH_EXPIRY } from './definitions/hash-expiry.js';
 import { HASHES } from './definitions/hashes.js';
 import { HYPERLOGLOG } from './definitions/hyperloglog.js';
@@ -85,6 +86,7 @@ const ENTRIES: readonly CommandSpec[] = [
   ...DIAGNOSTICS,
   ...SERVER,
   ...CLUSTER,
+  GROUP,
   ...SCRIPTING,
 ];
 

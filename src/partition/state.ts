@@ -39,11 +39,6 @@ export interface Incoming extends MoveId {
   readonly token: number;
 }
 
-export interface Decision {
-  readonly number: number;
-  readonly isAccepted: boolean;
-}
-
 export interface GroupState {
   readonly id: GroupId;
   /** Exact about the bins of this group. The rest is what the group has heard. */
@@ -53,8 +48,8 @@ export interface GroupState {
   readonly imports: number;
   readonly outgoing?: Outgoing | undefined;
   readonly incoming?: Incoming | undefined;
-  /** By source, the last move that this group has decided. */
-  readonly decided: Readonly<Record<GroupId, Decision>>;
+  /** By source, the number of the last move that this group has accepted or refused. */
+  readonly decided: Readonly<Record<GroupId, number>>;
 }
 
 /** BIN_... by bin. */

@@ -297,6 +297,7 @@ export class Server {
     this.parts.acceptor.pool.trim();
     this.parts.cluster.review(toWallClock(now()));
     this.parts.redirects.review();
+    this.parts.groups.review();
     this.parts.replication()?.evictor.review();
     this.#snapshots.saves.review();
     this.#spareMemory.review();
@@ -370,6 +371,7 @@ export class Server {
       return problem;
     }
     clearInterval(this.#reviews);
+    this.parts.groups.close();
     this.#unwatchBudget();
     await ladder.close();
     await this.#pool.stop();

@@ -122,7 +122,7 @@ export class LogSnapshots {
   /**
    * Starts a snapshot on all shards at the same log position. The aux fields describe that position.
    * `number` identifies the consensus thread's request, if there was one. With `replacesLog`, the fields also have
-   * the state that later transactions and scripts need.
+   * the state that later transactions and scripts need, and the group's.
    */
   async cut(args: readonly Uint8Array[], number = --this.#ownNumber, replacesLog = false): Promise<Cut> {
     const { server, post } = this.#options;
@@ -161,7 +161,7 @@ export class LogSnapshots {
     const { server, post } = this.#options;
     const { index, timeMs } = readSharedState(state);
     try {
-      return await server.loggedUnits.save(timeMs);
+      return { ...(await server.loggedUnits.save(timeMs)), ...server.groups.save() };
     } finally {
       post({ type: 'local-done', index });
     }
@@ -208,12 +208,13 @@ export class LogSnapshots {
       throw new DoubtfulSnapshot(`it has ${snapshot.duplicates} keys twice`);
     warnOfDuplicates(server.log, snapshot);
     await server.loggedUnits.load(head, timeMs);
+    await server.groups.load(head);
     return state;
   }
 
   /** Closes the gate, waits for reads in progress, then deletes all keys. */
   async #empty(): Promise<void> {
-    const { gate, tracking, replication, units, loggedUnits } = this.#options.server;
+    const { gate, tracking, replication, units, loggedUnits, groups } = this.#options.server;
     const log = replication();
     if (log === undefined) return;
     gate.set({ isLoading: true });
@@ -224,6 +225,7 @@ export class LogSnapshots {
     // Reads that have already been allowed are answered from the old data.
     while (log.lane.reads.hasAllowed || !log.lane.pause.isIdle || !units.isIdle) await after(POLL_MS);
     loggedUnits.reset();
+    await groups.load({});
     await this.#options.snapshots.empty();
     tracking.invalidateAll();
   }

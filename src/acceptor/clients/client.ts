@@ -40,6 +40,8 @@ export class Client {
   replyBytes = 0;
   /** The client has shown that it is cluster-aware, so it can be redirected. */
   isClusterAware = false;
+  /** Another node of a partitioned cluster (GROUP LINK). */
+  isLink = false;
   readonly idle: IdleWatch = { taken: 0, servedAt: 0 };
   /** The connection closes once the current reply is sent. */
   isEnding = false;

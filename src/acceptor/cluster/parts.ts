@@ -1,5 +1,6 @@
 /** The parts that know the log and the other nodes. */
 
+import type { Groups } from '../groups/groups.js';
 import type { Replication } from '../replicated/replication.js';
 import type { Cluster } from './cluster.js';
 import type { Redirects } from './redirects.js';
@@ -9,4 +10,5 @@ export interface ClusterParts {
   readonly replication: () => Replication | undefined;
   readonly cluster: Cluster;
   readonly redirects: Redirects;
+  readonly groups: Groups;
 }

@@ -19,6 +19,7 @@ import { SLOWLOG_HANDLERS } from './diagnostics/slowlog.js';
 import { TOP_KEYS_HANDLERS } from './diagnostics/top-keys.js';
 import { FUNCTION_CHANGE_HANDLERS } from './functions/change.js';
 import { FUNCTION_SHOW_HANDLERS } from './functions/show.js';
+import { GROUP_HANDLERS } from './group/index.js';
 import { HELP_HANDLERS } from './help.js';
 import type { InfoParts } from './info/index.js';
 import { INFO_HANDLERS } from './info/index.js';
@@ -69,6 +70,7 @@ export const HANDLERS: Handlers<InfoParts> = withTransactions<InfoParts>({
   ...CLUSTER_SLOT_HANDLERS,
   ...CLUSTER_CHANGE_HANDLERS,
   ...CLUSTER_CLIENT_HANDLERS,
+  ...GROUP_HANDLERS,
   ...SLOWLOG_HANDLERS,
   ...TOP_KEYS_HANDLERS,
 });

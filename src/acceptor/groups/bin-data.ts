@@ -1,4 +1,7 @@
 /** The keys of a node by bin, as moves and the balancer need them. */
+import type { BinExport } from '../../partition/ports.js';
+
+export type { BinExport };
 
 /** By bin. */
 export interface BinSizes {
@@ -7,24 +10,6 @@ export interface BinSizes {
   readonly bytes: readonly number[];
   /** Client commands that this node has run since it started. May be estimated from a sample. */
   readonly requests: readonly number[];
-}
-
-/** Reads some bins on this replica while clients go on changing them. */
-export interface BinExport {
-  /**
-   * The next chunk for `BinData.load`, to be loaded in order. First come all keys, then those that have changed or
-   * disappeared since. Undefined means that the chunks so far equal the bins as of some moment after this call began,
-   * which is after every entry that this node had applied by then. Rejects if changes can no longer be followed: after
-   * FLUSHALL, or when the node loads a snapshot. One call at a time.
-   */
-  next(): Promise<Uint8Array | undefined>;
-  /** Whether each key has been returned at least once. */
-  readonly hasScanned: boolean;
-  /** Changed keys that are yet to be returned. */
-  readonly changed: number;
-  /** Keys returned so far, repetitions included. */
-  readonly keys: number;
-  close(): void;
 }
 
 export interface BinData {
@@ -43,3 +28,15 @@ export interface BinData {
   purge(bins: readonly number[], token: number): Promise<void>;
   sizes(): Promise<BinSizes>;
 }
+
+const unsupported = (): Promise<never> => Promise.reject(new Error('this build cannot move keys'));
+
+/** Moves no keys. */
+export const NO_DATA: BinData = {
+  setStates: () => Promise.resolve(),
+  export: () =>
+    Promise.resolve({ next: () => Promise.resolve(undefined), hasScanned: true, changed: 0, keys: 0, close() {} }),
+  load: unsupported,
+  purge: () => Promise.resolve(),
+  sizes: () => Promise.resolve({ keys: [], bytes: [], requests: [] }),
+};

@@ -151,8 +151,8 @@ export class LocalChanges {
     try {
       answer = await handler(context);
     } catch (error) {
-      // Other nodes may have changed their libraries, so this one must stop.
-      if (!(error instanceof Failure) && name.startsWith('function|')) throw error;
+      // Other nodes may have changed their libraries or bins, so this one must stop.
+      if (!(error instanceof Failure) && (name.startsWith('function|') || name === '_group')) throw error;
       answer = error instanceof Failure ? error : new Failure('ERR internal error');
     }
     if (frame !== 0) {

@@ -63,6 +63,8 @@ export const INTERNAL: readonly InternalSpec[] = [
    * An atomic HTTP write through the log: key, guard, change (acceptor/commands/multi-shard/compare-and-set.ts).
    */
   { name: '_compare-and-set', arity: -3, keys: [1, 1], write: true, place: 'acceptor' },
+  /** A change to the group's state in a partitioned cluster, as JSON (partition/changes.ts). */
+  { name: '_group', arity: 2, place: 'acceptor' },
 
   ...MEMCACHED,
 ];

@@ -107,6 +107,16 @@ export const CONSENSUS = {
     summary:
       'bytes per second of snapshot and log sent to nodes that are far behind; raised if the log grows too fast or is idle',
   }),
+  'cluster-balance': effective(boolean(), {
+    default: true,
+    summary: 'move bins between the groups of a partitioned cluster to even out their load',
+    live: true,
+  }),
+  'move-rate': effective(memory(64 * 1024), {
+    default: 64 * MIB,
+    summary: 'bytes per second at which a group copies bins to another',
+    live: true,
+  }),
   'cluster-compare-interval': effective(integer(0, INT_MAX), {
     default: 3600,
     summary: 'interval between data consistency checks across nodes; 0: never',

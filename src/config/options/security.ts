@@ -26,6 +26,22 @@ export const SECURITY = {
     live: true,
     secret: true,
   }),
+  masteruser: effective(text(undefined, 'a text', '<name>'), {
+    default: '',
+    defaultText: 'the default user',
+    summary: 'user with which this node logs in to the other groups of a partitioned cluster; it needs all rights',
+    alias: 'primaryuser',
+    live: true,
+    secret: true,
+  }),
+  masterauth: effective(text(undefined, 'a text', '<password>'), {
+    default: '',
+    defaultText: '`requirepass`',
+    summary: 'password of `masteruser`',
+    alias: 'primaryauth',
+    live: true,
+    secret: true,
+  }),
   user: effective(userLines, {
     default: [],
     summary: 'a user and its rules, as for ACL SETUSER; may be repeated',

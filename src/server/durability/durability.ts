@@ -10,7 +10,7 @@ import { spread } from '../../acceptor/commands/multi-shard/spread.js';
 import { SCRIPT_HANDLERS } from '../../acceptor/commands/scripts/script.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { FunctionParts } from '../../acceptor/functions/libraries.js';
-import type { Handler } from '../../acceptor/handler.js';
+import type { Handler, Handlers } from '../../acceptor/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { LoggedUnitParts } from '../../acceptor/logged-units/logged-units.js';
@@ -121,6 +121,7 @@ export class Durability {
       log: ({ level, message, fields }: LogLine) => log[level](message, fields),
       fatal,
     });
+    server.groups.answerPeers(this.replication.peers);
     let listening = (): void => {};
     this.#isListening = new Promise((resolve) => {
       listening = resolve;
@@ -218,10 +219,14 @@ export class Durability {
   }
 }
 
-const localChange: Handler<Parts> = (context) =>
-  context.command.name === '_compare-and-set'
-    ? compareAndSetChange(context)
-    : (FUNCTION_CHANGE_HANDLERS[context.command.name] ?? SCRIPT_HANDLERS[context.command.name] ?? spread)(context);
+const LOCAL_CHANGES: Handlers<Parts> = {
+  ...FUNCTION_CHANGE_HANDLERS,
+  ...SCRIPT_HANDLERS,
+  '_compare-and-set': compareAndSetChange,
+  _group: ({ server, words }) => server.groups.applyLogged(words[0] as string),
+};
+
+const localChange: Handler<Parts> = (context) => (LOCAL_CHANGES[context.command.name] ?? spread)(context);
 
 function settingsOf(
   config: Config,

@@ -20,6 +20,8 @@ import { quickExec, quickMulti } from '../../acceptor/commands/transaction/quick
 import { endWatching } from '../../acceptor/commands/transaction/state.js';
 import type { Environment } from '../../acceptor/environment.js';
 import { Libraries } from '../../acceptor/functions/libraries.js';
+import { NO_DATA } from '../../acceptor/groups/bin-data.js';
+import { Groups } from '../../acceptor/groups/groups.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { shardChanges } from '../../acceptor/internal/shard-changes.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
@@ -121,10 +123,11 @@ export function wire(options: WiringOptions): Wiring {
   gate.onResumed = () => blocking.signalAll();
   const cluster = new Cluster({ config, ...lifecycle, replication: options.consensus });
   const libraries = new Libraries();
+  const groups = new Groups({ ...core, replication, data: NO_DATA });
   const snapshots = new Snapshots({ ...core, libraries, counters: statsParts.counters, replication }, module);
   const unitParts = makeUnitParts({ ...core, blocking, tracking, replication, saves: snapshots.saves }, module);
   const scripts: Scripts = new Scripts(
-    { ...core, ...clientParts, ...messageParts, ...statsParts, cluster, replication },
+    { ...core, ...clientParts, ...messageParts, ...statsParts, cluster, groups, replication },
     { ask: (...question) => answers.ask(...question), findFunction: (name) => libraries.find(name) },
   );
   const parts: ServerParts = {
@@ -137,6 +140,7 @@ export function wire(options: WiringOptions): Wiring {
     blocking,
     replication,
     cluster,
+    groups,
     redirects: new Redirects({ config, cluster, clients, records: acceptor.records }),
     scripts,
     loggedUnits: new LoggedUnits({ ...core, ...unitParts, ...statsParts, scripts, watches, replication }),

@@ -27,10 +27,13 @@ export class Cluster {
     this.directory = directory;
   }
 
-  /** Creates the nodes without starting them. Without proxies there are no links, and nodes connect directly. */
-  static async make(size = 3, options: Options = {}, hasProxies = true): Promise<Cluster> {
+  /**
+   * Creates the nodes without starting them. Without proxies there are no links, and nodes connect directly. `suffix`
+   * follows each node's letter.
+   */
+  static async make(size = 3, options: Options = {}, hasProxies = true, suffix = ''): Promise<Cluster> {
     const directory = mkdtempSync(join(tmpdir(), 'ringshard-cluster-'));
-    const ids = IDS.slice(0, size);
+    const ids = IDS.slice(0, size).map((id) => id + suffix);
     const nodes = await Promise.all(ids.map((id) => ClusterNode.make(id, directory)));
     const pairs = nodes.flatMap((from) => nodes.filter((to) => hasProxies && to !== from).map((to) => ({ from, to })));
     const links = await Promise.all(pairs.map(({ from, to }) => Link.open(from.id, to.id, to.ports.peer)));
@@ -44,8 +47,8 @@ export class Cluster {
   }
 
   /** Starts all nodes, and waits until they serve. */
-  static async start(size = 3, options: Options = {}, hasProxies = true): Promise<Cluster> {
-    const cluster = await Cluster.make(size, options, hasProxies);
+  static async start(size = 3, options: Options = {}, hasProxies = true, suffix = ''): Promise<Cluster> {
+    const cluster = await Cluster.make(size, options, hasProxies, suffix);
     try {
       for (const node of cluster.nodes) node.start();
       await Promise.all(cluster.nodes.map((node) => node.ready()));

@@ -40,7 +40,7 @@ describe('packaged config files', () => {
   it.each([
     ['Debian', 'daemonize yes\ncrash-log-enabled yes\nproc-title-template "{title} {listen-addr}"'],
     ['a systemd unit', 'supervised systemd\nsyslog-enabled yes'],
-    ['Valkey 8', 'dual-channel-replication-enabled no\nrepl-diskless-load flush-before-load\nprimaryauth secret'],
+    ['Valkey 8', 'dual-channel-replication-enabled no\nrepl-diskless-load flush-before-load\nreplica-priority 50'],
     ['Valkey 9', 'rdma-bind 10.0.0.1 10.0.0.2\nmptcp no\ntls-auth-clients-user off\ncluster-databases 1'],
     ['Redis 8', 'loadmodule /usr/local/lib/redis/modules/redisearch.so\nsearch-workers 4\nts-encoding COMPRESSED'],
     ['Redis 6', 'list-max-ziplist-entries 512\nlua-replicate-commands yes\ngopher-enabled no'],

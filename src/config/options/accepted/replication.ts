@@ -12,8 +12,6 @@ export const REPLICATION = {
     // If this were ignored, the supposed replica would accept writes and serve them as its master's data.
     refuse: (master) => (master === '' ? undefined : 'replication from a Redis master is not supported'),
   }),
-  masteruser: accepted(text(), '', { secret: true, alias: 'primaryuser' }),
-  masterauth: accepted(text(), '', { secret: true, alias: 'primaryauth' }),
   'replica-serve-stale-data': accepted(boolean(), true, { alias: 'slave-serve-stale-data' }),
   'replica-read-only': accepted(boolean(), true, { alias: 'slave-read-only' }),
   'replica-ignore-maxmemory': accepted(boolean(), true, { alias: 'slave-ignore-maxmemory' }),

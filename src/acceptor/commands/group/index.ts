@@ -1,0 +1,26 @@
+/** The GROUP command. Its handlers report a problem by throwing. */
+import { Failure } from '../../../message/value.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Handler, Handlers } from '../../handler.js';
+import { inCluster } from '../cluster/helpers.js';
+import { MAP_HANDLERS } from './map.js';
+import { MOVE_HANDLERS } from './moves.js';
+
+function reporting<Parts extends ClusterParts>(handlers: Handlers<Parts>): Handlers<Parts> {
+  const wrap =
+    (handler: Handler<Parts>): Handler<Parts> =>
+    async (context) => {
+      const began = performance.now();
+      try {
+        return await handler(context);
+      } catch (error) {
+        return error instanceof Failure ? error : new Failure(`ERR ${(error as Error).message}`);
+      } finally {
+        // They mostly wait for logs and other nodes, which does not belong in the slow log.
+        context.waited = performance.now() - began;
+      }
+    };
+  return Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, wrap(handler)]));
+}
+
+export const GROUP_HANDLERS = inCluster(reporting({ ...MAP_HANDLERS, ...MOVE_HANDLERS }));

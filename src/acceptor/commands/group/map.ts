@@ -1,0 +1,52 @@
+/** GROUP SPREAD, MEET, STATUS, LINK and GOSSIP. */
+import { hostPortOf } from '../../../message/client-address.js';
+import { OK, Verbatim } from '../../../message/value.js';
+import { checkMap, parseCount, REPLICAS_MAX } from '../../../partition/parse.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+
+type Context = CommandContext<ClusterParts>;
+
+async function spread({ server, words }: Context): Promise<Answer> {
+  const replicas = parseCount(words[0] as string);
+  if (replicas < 1 || replicas > REPLICAS_MAX) throw new Error(`the number of replicas is 1 to ${REPLICAS_MAX}`);
+  await server.groups.found(replicas);
+  return OK;
+}
+
+async function meet({ server: { groups }, words }: Context): Promise<Answer> {
+  const address = hostPortOf(words[0] as string);
+  if (address.port <= 0 || address.port > 65535) throw new Error('the address of a node is host:port');
+  const { keys } = await groups.data.sizes();
+  if (keys.some((count) => count !== 0)) throw new Error('only an empty cluster can become a group of another');
+  await groups.meet(address);
+  return OK;
+}
+
+function status({ server }: Context): Answer {
+  const document = server.groups.document();
+  if (document === undefined) throw new Error('this cluster is not partitioned');
+  return new Verbatim(JSON.stringify(document));
+}
+
+function link({ server, client, words: [cluster] }: Context): Answer {
+  const own = server.groups.map?.cluster;
+  if (cluster !== '' && cluster !== own)
+    throw new Error(own === undefined ? 'this node is in no partitioned cluster' : 'this node is in another cluster');
+  client.isLink = true;
+  server.redirects.apply(client);
+  return OK;
+}
+
+function gossip({ server, words: [digest = '', map] }: Context): Answer {
+  const heard = map === undefined ? undefined : checkMap(JSON.parse(map));
+  return new Verbatim(JSON.stringify(server.groups.gossip.answer(digest, heard)));
+}
+
+export const MAP_HANDLERS: Handlers<ClusterParts> = {
+  'group|gossip': gossip,
+  'group|link': link,
+  'group|meet': meet,
+  'group|spread': spread,
+  'group|status': status,
+};

@@ -1,0 +1,88 @@
+/** The status document of a partitioned cluster, as one node sees it. Used by GROUP STATUS, HTTP and the command line. */
+import { SLOT_BINS } from '../../engine/layout/bins.js';
+import { hostPortText } from '../../message/client-address.js';
+import { binsOf, type ClusterMap, type Group, type GroupId, liveGroups, slotRanges } from '../../partition/map.js';
+import type { MoveReport } from '../../partition/report.js';
+import { GOSSIP_MS, type Gossip, type Heard } from './gossip.js';
+
+/** A group whose leader has not reported for this long counts as down. */
+export const DOWN_MS = 4 * GOSSIP_MS;
+
+export interface GroupNodeDocument {
+  readonly name: string;
+  readonly clientAddress: string;
+  readonly peerAddress: string;
+  readonly role: 'leader' | 'follower' | 'learner';
+  readonly isConnected: boolean;
+  readonly isDraining: boolean;
+  /** In log entries; null if it is not known. */
+  readonly lag: number | null;
+}
+
+export interface GroupDocument {
+  readonly id: GroupId;
+  readonly isUp: boolean;
+  readonly nodes: readonly GroupNodeDocument[];
+  readonly bins: readonly number[];
+  /** Inclusive ranges of database 0. */
+  readonly slots: readonly (readonly [first: number, last: number])[];
+  /** The other databases that it has. */
+  readonly databases: readonly number[];
+  /** From the leader's last report. Each node of the group has all keys and bytes. */
+  readonly keys: number;
+  readonly bytes: number;
+  readonly maxBytes: number;
+  readonly requestsPerSecond: number;
+}
+
+export interface GroupsDocument {
+  readonly cluster: string;
+  readonly replicas: number;
+  /** The reporting node's group. */
+  readonly group: GroupId;
+  readonly groups: readonly GroupDocument[];
+  /** Running and recent moves, oldest first. */
+  readonly moves: readonly MoveReport[];
+}
+
+export function groupsDocument(map: ClusterMap, own: GroupId, gossip: Gossip, now: number): GroupsDocument {
+  const groups = liveGroups(map);
+  return {
+    cluster: map.cluster,
+    replicas: map.replicas,
+    group: own,
+    groups: groups.map((group) => groupDocument(map, group, gossip.heardOf(group.id), now)),
+    moves: groups.flatMap(({ id }) => gossip.heardOf(id).report?.moves ?? []).sort((a, b) => a.startMs - b.startMs),
+  };
+}
+
+function groupDocument(map: ClusterMap, group: Group, { report, at }: Heard, now: number): GroupDocument {
+  const bins = binsOf(map, group.id);
+  const isUp = now - at < DOWN_MS;
+  const sum = (field: 'keys' | 'bytes' | 'requests'): number =>
+    (report?.bins ?? []).reduce((total, load) => total + (bins.includes(load.bin) ? load[field] : 0), 0);
+  const nodes = group.nodes.map(({ name, address, peerAddress, isVoter }): GroupNodeDocument => {
+    const seen = report?.nodes.find((node) => node.name === name);
+    return {
+      name,
+      clientAddress: hostPortText({ host: address.host, port: address.port || address.tlsPort }),
+      peerAddress,
+      role: name === group.leader ? 'leader' : isVoter ? 'follower' : 'learner',
+      isConnected: isUp && (seen?.silentMs ?? 0) === 0,
+      isDraining: group.draining.includes(name),
+      lag: seen?.lag ?? null,
+    };
+  });
+  return {
+    id: group.id,
+    isUp,
+    nodes,
+    bins,
+    slots: slotRanges(bins),
+    databases: bins.filter((bin) => bin >= SLOT_BINS).map((bin) => bin - SLOT_BINS + 1),
+    keys: sum('keys'),
+    bytes: sum('bytes'),
+    maxBytes: report?.maxBytes ?? 0,
+    requestsPerSecond: sum('requests'),
+  };
+}

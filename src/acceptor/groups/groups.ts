@@ -1,0 +1,133 @@
+/** A node's part in a partitioned cluster (docs/partitioning.md). It is idle while the cluster is not partitioned. */
+import type { HostPort } from '../../message/client-address.js';
+import type { ConsensusStatus } from '../../message/consensus.js';
+import type { Change } from '../../partition/changes.js';
+import { findGroup, type GroupId, liveGroups } from '../../partition/map.js';
+import { checkMap } from '../../partition/parse.js';
+import type { GroupReport } from '../../partition/report.js';
+import type { Environment } from '../environment.js';
+import type { PeerQuestions } from '../replicated/peer-questions.js';
+import type { BinData } from './bin-data.js';
+import { type GroupsDocument, groupsDocument } from './document.js';
+import { GOSSIP_MS, Gossip, type News } from './gossip.js';
+import { Leader } from './leader.js';
+import { Links } from './links/links.js';
+import { Moves } from './moves.js';
+import { GroupReplica, type ReplicaParts } from './replica.js';
+
+const ID_DIGITS = 8;
+/** The changes that other groups should hear of at once. */
+const ANNOUNCED: readonly Change['type'][] = ['describe', 'drain', 'retire', 'adopt', 'accept'];
+
+export class Groups extends GroupReplica {
+  readonly data: BinData;
+  readonly links: Links;
+  readonly gossip: Gossip;
+  readonly moves: Moves;
+  readonly #parts: Environment & ReplicaParts;
+  readonly #leader: Leader;
+  #gossipedAt = Number.NEGATIVE_INFINITY;
+
+  constructor(parts: Environment & ReplicaParts) {
+    super(parts);
+    this.#parts = parts;
+    this.data = parts.data;
+    this.links = new Links(parts, () => this.map);
+    this.gossip = new Gossip(parts, this, this.links, () => this.#report());
+    this.moves = new Moves(parts, this, this.links);
+    this.#leader = new Leader(parts, this);
+    this.onChange((change) => {
+      if (change === undefined || !this.leads) return;
+      if (ANNOUNCED.includes(change.type)) void this.gossip.push();
+      if (change.type === 'accept') this.#measure();
+    });
+  }
+
+  get isPartitioned(): boolean {
+    return this.state !== undefined;
+  }
+
+  /** Whether this node leads its group and has applied what was committed before. */
+  get leads(): boolean {
+    return this.#status?.role === 'leader';
+  }
+
+  /** Undefined while the log is being replayed: the state is then an old one. */
+  get #status(): ConsensusStatus | undefined {
+    const log = this.#parts.replication();
+    return log?.isRecovered === true ? log.status : undefined;
+  }
+
+  answerPeers(peers: PeerQuestions): void {
+    this.moves.answerPeers(peers);
+  }
+
+  /** Makes this group the first of a partitioned cluster. It keeps all its data. */
+  async found(replicas: number): Promise<void> {
+    const cluster = this.#parts.replication()?.clusterId ?? '';
+    await this.propose({ type: 'found', id: cluster.slice(0, ID_DIGITS), cluster, replicas });
+  }
+
+  /** Makes this group, which must have no keys, part of the cluster of the node at `address`. */
+  async meet(address: HostPort): Promise<void> {
+    const reply = await this.links.callAddress(address, ['GROUP', 'GOSSIP', ''], { purpose: 'gossip' });
+    const news: News = JSON.parse(String(reply));
+    if (news.map === undefined) throw new Error("that node's cluster is not partitioned");
+    const map = checkMap(news.map);
+    const id = (this.#parts.replication()?.clusterId ?? '').slice(0, ID_DIGITS);
+    const names = new Set(liveGroups(map).flatMap(({ nodes }) => nodes.map(({ name }) => name)));
+    const twin = this.#status?.peers.find((peer) => names.has(peer.id));
+    if (twin !== undefined) throw new Error(`that cluster already has a node named ${twin.id}`);
+    if (map.groups.some((group) => group.id === id)) throw new Error(`that cluster already has a group ${id}`);
+    await this.propose({ type: 'enter', id, map });
+  }
+
+  /** Starts to move bins of this group, on its leader. Resolves to the move's number. */
+  async move(to: GroupId, bins: readonly number[]): Promise<number> {
+    const { state, map } = this;
+    if (state === undefined || map === undefined) throw new Error('this cluster is not partitioned');
+    if (!this.leads) throw new Error("only a group's leader starts a move");
+    if (findGroup(map, to) !== undefined && findGroup(state.map, to) === undefined)
+      await this.propose({ type: 'learn', map });
+    const keys = bins.reduce((sum, bin) => sum + this.#leader.meter.loadOf(bin).keys, 0);
+    return this.moves.mover.start(to, bins, keys);
+  }
+
+  /** Undefined unless the cluster is partitioned. */
+  document(): GroupsDocument | undefined {
+    const { map, state } = this;
+    return map && state && groupsDocument(map, state.id, this.gossip, this.#parts.elapsed());
+  }
+
+  /** Called periodically. */
+  review(): void {
+    const { state } = this;
+    const status = this.#status;
+    if (state === undefined || status === undefined) return;
+    this.#leader.noteMembers(status);
+    if (this.leads) {
+      this.#leader.review(state, status);
+      this.moves.review(state, (group) => this.gossip.heardOf(group));
+    }
+    const now = this.#parts.elapsed();
+    if (now - this.#gossipedAt < GOSSIP_MS) return;
+    this.#gossipedAt = now;
+    void this.gossip.askAll();
+    if (this.leads) this.#measure();
+  }
+
+  #measure(): void {
+    // The next measurement makes up for a failed one.
+    this.#leader.measure().catch(() => {});
+  }
+
+  #report(): GroupReport | undefined {
+    const { state } = this;
+    const status = this.#status;
+    return state && status && this.leads ? this.#leader.report(state, status, this.moves.mover) : undefined;
+  }
+
+  close(): void {
+    this.links.close();
+  }
+}

@@ -1,0 +1,79 @@
+/** What a group's leader does besides moves: it keeps the group's log up to date with the map, and reports its load. */
+import type { ConsensusStatus } from '../../message/consensus.js';
+import { type Change, ownGroup } from '../../partition/changes.js';
+import { binsOf, type ClusterMap, type GroupNode, mergeMaps } from '../../partition/map.js';
+import type { Mover } from '../../partition/mover.js';
+import type { GroupReport } from '../../partition/report.js';
+import type { GroupState } from '../../partition/state.js';
+import type { Environment } from '../environment.js';
+import { LoadMeter } from './load-meter.js';
+import type { GroupReplica, ReplicaParts } from './replica.js';
+
+export class Leader {
+  readonly meter = new LoadMeter();
+  readonly #parts: Environment & ReplicaParts;
+  readonly #replica: GroupReplica;
+  /** When each disconnected member was first missed, by name. */
+  #missedAt = new Map<string, number>();
+  #isProposing = false;
+
+  constructor(parts: Environment & ReplicaParts, replica: GroupReplica) {
+    this.#parts = parts;
+    this.#replica = replica;
+  }
+
+  /** Called periodically on every node, so that a new leader knows how long a member has been away. */
+  noteMembers({ id: self, peers }: ConsensusStatus): void {
+    const now = this.#parts.elapsed();
+    const missing = peers.filter(({ id, isConnected }) => id !== self && !isConnected);
+    this.#missedAt = new Map(missing.map(({ id }) => [id, this.#missedAt.get(id) ?? now]));
+  }
+
+  async measure(): Promise<void> {
+    const { data, elapsed } = this.#parts;
+    this.meter.note(await data.sizes(), elapsed());
+  }
+
+  review(state: GroupState, status: ConsensusStatus): void {
+    const change = this.#isProposing ? undefined : this.#nextChange(state, status);
+    if (change === undefined) return;
+    this.#isProposing = true;
+    void Promise.allSettled([this.#replica.propose(change)]).then(() => {
+      this.#isProposing = false;
+    });
+  }
+
+  #nextChange(state: GroupState, { id: leader, peers }: ConsensusStatus): Change | undefined {
+    const known = ownGroup(state);
+    const nodes = peers.map(({ id: name, peerAddress, clientAddress, isVoter }): GroupNode => {
+      // A member that this leader has never met keeps its last address.
+      const last = known.nodes.find((node) => node.name === name)?.address;
+      const isKnown = clientAddress.port !== 0 || clientAddress.tlsPort !== 0;
+      return { name, peerAddress, address: isKnown ? clientAddress : (last ?? clientAddress), isVoter };
+    });
+    if (leader !== known.leader || JSON.stringify(nodes) !== JSON.stringify(known.nodes))
+      return { type: 'describe', nodes, leader };
+    const map = this.#replica.map as ClusterMap;
+    return mergeMaps(state.map, map) === state.map ? undefined : { type: 'learn', map };
+  }
+
+  report(state: GroupState, status: ConsensusStatus, mover: Mover): GroupReport {
+    const { config, elapsed } = this.#parts;
+    const now = elapsed();
+    return {
+      group: state.id,
+      leader: status.id,
+      exports: state.exports,
+      isExporting: state.outgoing !== undefined,
+      isImporting: state.incoming !== undefined,
+      maxBytes: config.current.maxmemory,
+      bins: binsOf(state.map, state.id).map((bin) => this.meter.loadOf(bin)),
+      nodes: status.peers.map(({ id, lagEntries }) => ({
+        name: id,
+        silentMs: Math.ceil(now - (this.#missedAt.get(id) ?? now)),
+        lag: id === status.id ? 0 : lagEntries,
+      })),
+      moves: mover.reports,
+    };
+  }
+}

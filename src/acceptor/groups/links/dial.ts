@@ -1,0 +1,72 @@
+/** Opens a connection to another node's client port and logs in. */
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import type { Config } from '../../../config/index.js';
+import { bytesOfText } from '../../../config/text/byte-text.js';
+import type { HostPort } from '../../../message/client-address.js';
+import { ReplyError, ReplyParser } from '../../in-process/reply-parser.js';
+import { RequestWriter, type Word } from '../../in-process/request-writer.js';
+import { readNodeTls } from '../../tls/settings.js';
+
+const HANDSHAKE_MS = 2000;
+const KEEP_ALIVE_MS = 5000;
+
+/**
+ * Resolves once the other node has accepted the login. `cluster` is the id that it must have, or '' for any. The caller
+ * listens for data and errors at once.
+ */
+export async function dial(config: Config, { host, port }: HostPort, cluster: string): Promise<Socket> {
+  const socket = config.tlsCluster ? await connectSecurely(config, host, port) : connect(port, host);
+  const timer = setTimeout(() => socket.destroy(new Error('no answer')), HANDSHAKE_MS);
+  socket.on('error', () => {});
+  try {
+    await once(socket, config.tlsCluster ? 'secureConnect' : 'connect');
+    socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
+    await greet(socket, [...loginOf(config), ['GROUP', 'LINK', cluster]]);
+    return socket;
+  } catch (error) {
+    socket.destroy();
+    throw error;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** As between peers, the certificate must be from the configured CA, and its names are not checked. */
+async function connectSecurely(config: Config, host: string, port: number): Promise<Socket> {
+  const tls = await import('node:tls');
+  return tls.connect({ ...readNodeTls(config), host, port, checkServerIdentity: () => undefined });
+}
+
+function loginOf({ masteruser, masterauth, requirepass }: Config): Word[][] {
+  const password = masterauth || requirepass;
+  return password === '' ? [] : [['AUTH', bytesOfText(masteruser || 'default'), bytesOfText(password)]];
+}
+
+function greet(socket: Socket, requests: readonly (readonly Word[])[]): Promise<void> {
+  return new Promise((resolve, reject) => {
+    let left = requests.length;
+    const closed = (): void => reject(socket.errored ?? new Error('the connection was closed'));
+    const parser = new ReplyParser({
+      wantsBytes: () => false,
+      push: () => {},
+      reply: (reply) => {
+        if (reply instanceof ReplyError) reject(new Error(reply.message));
+        if (--left !== 0) return;
+        socket.off('data', feed).off('close', closed);
+        resolve();
+      },
+    });
+    const feed = (bytes: Buffer): void => {
+      try {
+        parser.feed(bytes);
+      } catch {
+        reject(new Error('it does not speak the Redis protocol'));
+      }
+    };
+    socket.on('data', feed).on('close', closed);
+    const writer = new RequestWriter((bytes) => socket.write(bytes));
+    for (const words of requests) writer.add(words);
+    writer.flush();
+  });
+}

@@ -1,0 +1,27 @@
+/** ringshard's own GROUP: how operators and nodes talk about a partitioned cluster. */
+import type { CommandFlag, CommandSpec, SubcommandSpec } from '../spec.js';
+import { ADMIN, container, help } from './subcommands.js';
+
+/** The Redis version that ringshard emulates. */
+const since = '7.2.0';
+/** These need the group's current state, so they are refused while the node loads. */
+const LOADED: readonly CommandFlag[] = ['admin', 'noscript', 'stale'];
+
+function subcommand(name: string, arity: number, syntax: string, summary: string, flags = LOADED): SubcommandSpec {
+  return { name, arity, since, summary, complexity: 'O(1)', flags, ...(syntax === '' ? {} : { syntax }) };
+}
+
+// biome-ignore format: a table
+export const GROUP: CommandSpec = container('group', 'cluster', since, 'the groups of a partitioned cluster', [
+  subcommand('accept', 5, 'source move:integer time:integer', 'Between nodes: takes over the bins of a move.'),
+  subcommand('gossip', -3, 'digest [map]', 'Between nodes: exchanges maps and reports.'),
+  help(since),
+  subcommand('import', -6, 'source move:integer epoch:integer bin:integer...', 'Between nodes: prepares to receive bins.'),
+  subcommand('link', 3, 'cluster', 'Between nodes: marks this connection as a link.', ADMIN),
+  subcommand('load', 4, 'token:integer chunk', 'Between nodes: stores keys of a move.'),
+  subcommand('meet', 3, 'address', 'Makes this empty cluster a group of the partitioned cluster at host:port.'),
+  subcommand('move', -4, 'target bin:integer...', "Starts to move bins from this leader's group to another."),
+  subcommand('refuse', 4, 'source move:integer', 'Between nodes: ends a move unless it was accepted.'),
+  subcommand('spread', 3, 'replicas:integer', 'Makes this cluster the first group of a partitioned one.'),
+  subcommand('status', 2, '', 'Describes the groups, their bins and moves as JSON.', ADMIN),
+]);

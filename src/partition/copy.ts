@@ -1,0 +1,63 @@
+/** Sends the keys of a move from the source to the target. */
+import type { BinExport, Clock } from './ports.js';
+
+/** The bins close once no more than this many changed keys are left. */
+const FEW_CHANGES = 64;
+/** Or after this many chunks that did not reduce them: the writers are faster, and closing stops them. */
+const STALLED_CHUNKS = 8;
+
+export class Copy {
+  readonly #source: BinExport;
+  readonly #load: (chunk: Uint8Array) => Promise<void>;
+  /** The chunk that the target is storing while the next one is read. */
+  #loading: Promise<void> = Promise.resolve();
+  bytes = 0;
+
+  constructor(source: BinExport, load: (chunk: Uint8Array) => Promise<void>) {
+    this.#source = source;
+    this.#load = load;
+  }
+
+  get keys(): number {
+    return this.#source.keys;
+  }
+
+  /** Copies every key once, at no more than `rate` bytes per second. */
+  async scan(clock: Clock, rate: () => number): Promise<void> {
+    while (!this.#source.hasScanned) {
+      const began = clock.elapsed();
+      const bytes = await this.#sendNext();
+      const early = began + (1000 * (bytes ?? 0)) / rate() - clock.elapsed();
+      if (early >= 1) await clock.sleep(early);
+    }
+  }
+
+  /** Copies changes until little is left to do while the bins are closed. */
+  async catchUp(): Promise<void> {
+    let fewest = Number.POSITIVE_INFINITY;
+    for (let stalled = 0; stalled < STALLED_CHUNKS && this.#source.changed > FEW_CHANGES; ) {
+      await this.#sendNext();
+      stalled = this.#source.changed < fewest ? 0 : stalled + 1;
+      fewest = Math.min(fewest, this.#source.changed);
+    }
+    await this.#loading;
+  }
+
+  /** Resolves once the target has everything. The bins must be sealed. */
+  async finish(): Promise<void> {
+    while ((await this.#sendNext()) !== undefined);
+    await this.#loading;
+  }
+
+  /** Resolves to the size of the chunk, if there was one. */
+  async #sendNext(): Promise<number | undefined> {
+    const chunk = await this.#source.next();
+    if (chunk === undefined) return undefined;
+    await this.#loading;
+    this.#loading = this.#load(chunk);
+    // The next wait for it reports a failure.
+    this.#loading.catch(() => {});
+    this.bytes += chunk.byteLength;
+    return chunk.byteLength;
+  }
+}

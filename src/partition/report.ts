@@ -1,0 +1,53 @@
+/** What a group's leader tells others about its load. Reports are never stored, and decide nothing about safety. */
+import type { GroupId } from './map.js';
+import type { MoveId, MovePhase } from './state.js';
+
+export interface MoveReport extends MoveId {
+  readonly to: GroupId;
+  readonly bins: readonly number[];
+  readonly phase: MovePhase | 'done' | 'failed';
+  /** Why it failed, or ''. */
+  readonly error: string;
+  /** Keys in the bins at the start. */
+  readonly keys: number;
+  /** A key that changes meanwhile is sent again. */
+  readonly sentKeys: number;
+  readonly sentBytes: number;
+  /** Unix milliseconds. `endMs` is 0 while it runs. */
+  readonly startMs: number;
+  readonly endMs: number;
+  /** How long requests for the bins were held. */
+  readonly heldMs: number;
+}
+
+export interface BinLoad {
+  readonly bin: number;
+  readonly keys: number;
+  readonly bytes: number;
+  /** Per second, smoothed. */
+  readonly requests: number;
+}
+
+export interface NodeReport {
+  readonly name: string;
+  /** How long the leader has had no connection to it; 0 if it has one. */
+  readonly silentMs: number;
+  /** In log entries. */
+  readonly lag: number;
+}
+
+export interface GroupReport {
+  readonly group: GroupId;
+  readonly leader: string;
+  /** GroupState.exports, and whether that last move is still going on. */
+  readonly exports: number;
+  readonly isExporting: boolean;
+  readonly isImporting: boolean;
+  /** The leader's `maxmemory`; 0 for no limit. */
+  readonly maxBytes: number;
+  /** The bins that the group owns. */
+  readonly bins: readonly BinLoad[];
+  readonly nodes: readonly NodeReport[];
+  /** The latest moves that this leader has run, oldest first. */
+  readonly moves: readonly MoveReport[];
+}

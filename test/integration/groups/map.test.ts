@@ -1,0 +1,44 @@
+/** How groups find each other and keep their state. */
+import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ask, Groups, statusOf } from '../../support/groups.js';
+
+let cluster: Groups;
+beforeAll(async () => {
+  cluster = await Groups.start(2, { isUnspread: true });
+});
+afterAll(() => cluster?.end());
+
+test('a group keeps its bins through a replay of its log and through a snapshot', async () => {
+  await cluster.move(0, 1, [1, 2, 5, 130]);
+  const [first, second] = cluster.nodes;
+  await ask(second, 'RAFT', 'SNAPSHOT');
+  await cluster.move(1, 0, [2]);
+  for (const node of cluster.nodes) await node.kill();
+  second.start();
+  await cluster.groups[1].settle();
+  const { groups, group } = await statusOf(second);
+  expect(groups.find(({ id }) => id === group)).toMatchObject({
+    slots: [
+      [128, 255],
+      [640, 767],
+    ],
+    databases: [3],
+  });
+  first.start();
+  await cluster.groups[0].settle();
+  expect((await statusOf(first)).groups.map(({ bins }) => bins.length).sort()).toEqual([188, 3]);
+});
+
+test.each([
+  [['SPREAD', '3'], 'already part of a partitioned cluster'],
+  [['SPREAD', '6'], 'the number of replicas is 1 to 5'],
+  [['MEET', 'nowhere'], 'host:port'],
+  [['MOVE', '00000000', '7'], 'there is no other group 00000000'],
+  [['MOVE', '00000000', '191'], 'bins are numbered from 0 to 190'],
+  [['IMPORT', '__proto__', '1', '9', '1'], '8 hexadecimal digits'],
+  [['IMPORT', '00000000', '1', '9', '7'], 'has other claims to these bins'],
+  [['GOSSIP', '', '{"claims":[]}'], 'this is no map of a cluster'],
+  [['LINK', 'other'], 'this node is in another cluster'],
+])('GROUP %j is refused', async (words, error) => {
+  await expect(ask(await cluster.leader(0), 'GROUP', ...words)).rejects.toThrow(error);
+});
