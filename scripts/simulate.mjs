@@ -3,7 +3,7 @@
  * property and prints how to reproduce it.
  *
  *   npm run simulate -- [--seconds 60] [--seed N] [--runs N] [--voters 3|5] [--operations 1000]
- *     [--plan all|assaults|naps|losses] [--canary NAME] [--engine]
+ *     [--plan all|assaults|naps|losses] [--write-quorum N|fixed] [--canary NAME] [--engine]
  */
 import { parseArgs } from 'node:util';
 import { CANARIES } from '../test/simulation/canaries.ts';
@@ -25,6 +25,7 @@ function readOptions() {
         seed: { type: 'string' },
         runs: { type: 'string' },
         voters: { type: 'string' },
+        'write-quorum': { type: 'string' },
         operations: { type: 'string', default: '1000' },
         plan: { type: 'string' },
         engine: { type: 'boolean' },
@@ -55,7 +56,11 @@ const operations = number('operations', values.operations, 1, 1e6);
 const runs = values.runs === undefined ? Number.POSITIVE_INFINITY : number('runs', values.runs, 1, 1e9);
 const first =
   values.seed === undefined ? Math.floor(Math.random() * SEED_LIMIT) : number('seed', values.seed, 0, SEED_LIMIT - 1);
-const broken = canary === undefined ? {} : { canary, plan: CANARIES[canary].plan, voters: CANARIES[canary].voters };
+const bug = CANARIES[canary];
+const broken = canary === undefined ? {} : { canary, plan: bug.plan, voters: bug.voters, writeQuorum: bug.writeQuorum };
+const size = values['write-quorum'];
+const quorum =
+  size === undefined ? {} : { writeQuorum: size === 'fixed' ? undefined : number('write-quorum', size, 0, 9) };
 const voters = values.voters === undefined ? {} : { voters: number('voters', values.voters, 1, 9) };
 const planned = plan === undefined ? {} : { plan };
 
@@ -63,7 +68,14 @@ const until = Date.now() + seconds * 1000;
 const total = { runs: 0, operations: 0, unknown: 0, undecided: 0, entries: 0, virtualTime: 0 };
 for (let seed = first; total.runs < runs && (total.runs === 0 || Date.now() < until); seed = (seed + 1) % SEED_LIMIT) {
   try {
-    const outcome = play({ ...optionsOf(seed, operations), ...broken, ...voters, ...planned, engine: values.engine });
+    const outcome = play({
+      ...optionsOf(seed, operations),
+      ...broken,
+      ...voters,
+      ...quorum,
+      ...planned,
+      engine: values.engine,
+    });
     for (const [name, value] of Object.entries(outcome)) total[name] += value;
   } catch (error) {
     console.error(error.message);

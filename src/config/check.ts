@@ -1,5 +1,7 @@
 /** Validates constraints that span several options. */
+
 import { humanBytes } from '../base/human-bytes.js';
+import { majorityOf } from '../raft/quorum.js';
 import { ConfigError } from './error.js';
 import type { Machine } from './machine/machine.js';
 import { memoryWhenFull, SHARD_MAX_BYTES, SHARD_MIN_BYTES } from './machine/shard-memory.js';
@@ -82,6 +84,12 @@ function checkCluster(config: Config, assignments: readonly Assignment[]): void 
   const problem = peers.length === 0 ? undefined : problemWithPeers(peers, nodeId);
   if (problem !== undefined) refuse('peers', `${config.peers}: ${problem}`);
   if (clusterJoin && peers.length < 2) refuse('cluster-join', 'yes: peers names no node of the cluster to join');
+  const { writeQuorum } = config;
+  if (!clusterEnabled && writeQuorum > 0) refuse('write-quorum', 'needs cluster-enabled yes');
+  const most = majorityOf(peers.length);
+  if (peers.length > 1 && !clusterJoin && writeQuorum > most) {
+    refuse('write-quorum', `${writeQuorum}: it is at most a majority, ${most} of ${peers.length} nodes`);
+  }
 }
 
 /** Names an option in a message the way it was last set: as a flag, a variable or a line of a file. */

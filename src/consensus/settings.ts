@@ -30,6 +30,8 @@ export interface ConsensusSettings {
   readonly tls: NodeTls | undefined;
   /** This node waits to be added to an existing cluster instead of bootstrapping one. */
   readonly join: boolean;
+  /** The write quorum for a cluster that has not chosen one; 0: none. */
+  readonly writeQuorum: number;
   /** This node's client address, as far as it is known before listening. */
   readonly clientAddress: ClientAddress;
   readonly tickMs: number;

@@ -1,5 +1,6 @@
 /** Builds the status report on which INFO, CLUSTER, the dashboard and the readiness check are based. */
 import type { ConsensusStatus } from '../message/consensus.js';
+import { electionQuorum, writeQuorum } from '../raft/quorum.js';
 import type { RaftStatus } from '../raft/status.js';
 import type { Driver } from './driver.js';
 import type { DiskLog } from './log/disk-log.js';
@@ -14,7 +15,7 @@ export function statusOf(
   transport: Transport,
   missing: string,
 ): ConsensusStatus {
-  const { voters, learners, nominees = [] } = raft.membership;
+  const { voters, learners, nominees = [], writeQuorum: chosen = 0 } = raft.membership;
   const isLearner = learners.includes(settings.id);
   const role =
     raft.role === 'leader' || (raft.role === 'follower' && !isLearner)
@@ -29,6 +30,7 @@ export function statusOf(
     term: raft.term,
     leader: raft.leader,
     level: driver.applier.level,
+    quorum: { chosen, write: writeQuorum(voters.length, chosen), election: electionQuorum(voters.length, chosen) },
     commitIndex: raft.commit,
     appliedIndex: driver.applier.index,
     lastIndex: raft.lastIndex,

@@ -147,6 +147,7 @@ class ConsensusThread implements ThreadControl {
       pending: this.#driver.pending,
       applied: () => this.#driver.applier.index,
       neededLevel: () => this.#driver.neededLevel,
+      writeQuorum: settings.writeQuorum,
       addresses: new Map(settings.peers.map(({ id, address }) => [id, address])),
       monotonic: monotonicMs,
       post,

@@ -48,7 +48,10 @@ const API_METHODS: Readonly<Record<string, string>> = {
   '/v1/commands': 'POST, OPTIONS',
   '/v1/cluster': 'GET, HEAD, OPTIONS',
   ...Object.fromEntries(
-    ['add', 'promote', 'remove', 'snapshot', 'transfer'].map((name) => [`/v1/cluster/${name}`, 'POST, OPTIONS']),
+    ['add', 'promote', 'quorum', 'remove', 'snapshot', 'transfer'].map((name) => [
+      `/v1/cluster/${name}`,
+      'POST, OPTIONS',
+    ]),
   ),
 };
 /** The dashboard's endpoints. */

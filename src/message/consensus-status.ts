@@ -56,6 +56,15 @@ export interface SnapshotStatus {
   readonly mismatch: string;
 }
 
+/** Numbers of voters. The field names are public JSON. */
+export interface QuorumStatus {
+  /** The write quorum that the cluster has chosen; 0: a majority. */
+  readonly chosen: number;
+  /** What a write and an election need of today's voters. */
+  readonly write: number;
+  readonly election: number;
+}
+
 export interface ConsensusStatus {
   readonly type: 'status';
   readonly id: string;
@@ -65,6 +74,7 @@ export interface ConsensusStatus {
   readonly leader: string;
   /** The feature level (commands/levels.ts). */
   readonly level: number;
+  readonly quorum: QuorumStatus;
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly lastIndex: number;

@@ -107,6 +107,8 @@ export interface AdminOutcome {
   readonly later?: string | undefined;
   /** The leader's term, in the answer to `readmit`. */
   readonly term?: number | undefined;
+  /** Also in that answer: how much of the log the node needs before it votes (raft/readmission.ts). */
+  readonly lastIndex?: number | undefined;
 }
 
 interface AdminResult extends AdminOutcome {

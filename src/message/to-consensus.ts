@@ -24,6 +24,8 @@ export type AdminAction =
   | { readonly action: 'add'; readonly id: string; readonly address: string; readonly asVoter: boolean }
   | { readonly action: 'promote'; readonly id: string }
   | { readonly action: 'remove'; readonly id: string }
+  /** Sets the number of voters that commit a write; 0: a majority. */
+  | { readonly action: 'quorum'; readonly size: number }
   /** Sent only by nodes: node `id` has no data and must catch up before it votes again. */
   | { readonly action: 'readmit'; readonly id: string }
   /** Forces this node to continue without a quorum. `gone` lists the nodes whose data is lost for good. */

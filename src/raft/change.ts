@@ -9,7 +9,14 @@ import {
 import type { Core, Leadership } from './core.js';
 import { campaign } from './election.js';
 import { ENTRY_MEMBERSHIP, type Membership, type NodeId } from './entry.js';
-import { changeMembership, isJoint, isVoter, leaveJoint, type MembershipChange } from './membership.js';
+import {
+  changeMembership,
+  changeWriteQuorum,
+  isJoint,
+  isVoter,
+  leaveJoint,
+  type MembershipChange,
+} from './membership.js';
 import { encodeMembership } from './membership-codec.js';
 import { isNodeId } from './options.js';
 import type { Progress } from './progress.js';
@@ -20,9 +27,7 @@ import { handOver } from './transfer.js';
 /** Returns the index of the entry, or a refusal. */
 export function proposeChange(core: Core, changes: readonly MembershipChange[], autoLeave: boolean): number {
   const { leadership, history } = core;
-  if (leadership === undefined) return REFUSED_NOT_LEADER;
-  if (leadership.transfer !== undefined) return REFUSED_TRANSFERRING;
-  if (isJoint(history.latest) || !isSettled(core)) return REFUSED_CHANGE_PENDING;
+  if (leadership === undefined || !mayChange(core, leadership)) return whyNoChange(core);
   if (changes.some(({ node }) => !isNodeId(node))) return REFUSED_BAD_CHANGE;
   const next = changeMembership(history.latest, changes, autoLeave);
   if (next === undefined) return REFUSED_BAD_CHANGE;
@@ -30,6 +35,26 @@ export function proposeChange(core: Core, changes: readonly MembershipChange[], 
     return REFUSED_NOT_CAUGHT_UP;
   }
   return appendMembership(core, next);
+}
+
+/** `size` is the new Membership.writeQuorum. Returns the index of the entry, or a refusal. */
+export function proposeWriteQuorum(core: Core, size: number, autoLeave: boolean): number {
+  const { leadership, history, rules } = core;
+  if (leadership === undefined || !mayChange(core, leadership)) return whyNoChange(core);
+  if (!Number.isSafeInteger(size) || size < 0) return REFUSED_BAD_CHANGE;
+  const { voters, writeQuorum } = history.latest;
+  const joint = changeWriteQuorum(history.latest, size, autoLeave);
+  const sizeOf = (chosen: number | undefined) => rules.writeQuorum(voters.length, chosen);
+  return appendMembership(core, rules.mayChangeAtOnce(sizeOf(writeQuorum), sizeOf(size)) ? leaveJoint(joint) : joint);
+}
+
+function mayChange(core: Core, { transfer }: Leadership): boolean {
+  return transfer === undefined && !isJoint(core.history.latest) && isSettled(core);
+}
+
+function whyNoChange({ leadership }: Core): number {
+  if (leadership === undefined) return REFUSED_NOT_LEADER;
+  return leadership.transfer === undefined ? REFUSED_CHANGE_PENDING : REFUSED_TRANSFERRING;
 }
 
 /** Leaves a joint configuration that has no autoLeave. Returns the index of the entry, or a refusal. */
@@ -61,7 +86,7 @@ export function maybeLeaveJoint(core: Core, { transfer }: Leadership): void {
 /** Nominees that have caught up become voters. */
 export function maybePromote(core: Core, leadership: Leadership): void {
   const { latest } = core.history;
-  if (latest.nominees === undefined || leadership.transfer !== undefined || isJoint(latest) || !isSettled(core)) return;
+  if (latest.nominees === undefined || !mayChange(core, leadership)) return;
   const ready = latest.nominees.filter((node) => keepsUp(core, leadership, node));
   const changes = ready.map((node) => ({ type: 'promote', node }) as const);
   const next = changeMembership(latest, changes, true);
@@ -81,7 +106,7 @@ const TERMS_SKIPPED = 1000;
  */
 export function takeOver(core: Core): boolean {
   const { id, history, leader, log } = core;
-  const { latest } = history;
+  const { outgoingQuorum: _, ...latest } = history.latest;
   const { voters, outgoing, learners, learnersNext, nominees = [] } = latest;
   if (leader !== '' || !isVoter(latest, id) || log.unstable.snapshot !== undefined) return false;
   const others = (ids: readonly NodeId[]) => [...new Set(ids)].filter((other) => other !== id).sort();

@@ -23,6 +23,7 @@ export class Collector {
   /** Returns undefined if there is no work. */
   collect(): Ready | undefined {
     const core = this.#core;
+    core.isDeaf = false;
     lead(core);
     const append = this.#takeAppend();
     const apply = core.log.takeApply(core.options.maxApplyBytes);

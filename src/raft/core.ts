@@ -10,6 +10,7 @@ import type { Message } from './message.js';
 import type { RaftOptions } from './options.js';
 import { Peers } from './peers.js';
 import type { Progress } from './progress.js';
+import { lacksLostEntries } from './readmission.js';
 import { FollowerReads, LeaderReads } from './reads.js';
 import type { ChunkRequest, ReadState, ReceivedChunk } from './ready.js';
 import { RULES, type Rules } from './rules.js';
@@ -80,6 +81,8 @@ export class Core {
   receiving: Receiving | undefined = undefined;
   /** False while the state machine has no data and so could not serve clients. */
   mayLead = true;
+  /** Messages are dropped until the next batch, so that no entry reaches the disk before the hard state. */
+  isDeaf = false;
   /** Byte budget for entries sent to learners. Negative after a message that overdrew it. */
   learnerBytes = Number.POSITIVE_INFINITY;
 
@@ -100,7 +103,8 @@ export class Core {
     // A crash may have kept entries but lost the hard state of the same batch. Neither was acknowledged.
     const { lastTerm } = this.log;
     this.term = Math.max(hardState.term, lastTerm);
-    this.votedFor = lastTerm > hardState.term ? '' : hardState.votedFor;
+    this.votedFor = hardState.votedFor;
+    if (lastTerm > hardState.term) this.clearVote();
     this.drawTimeout();
   }
 
@@ -111,12 +115,17 @@ export class Core {
   get isPromotable(): boolean {
     const { history, id, log } = this;
     const isNeeded = isVoter(history.latest, id) || isVoter(history.at(log.committed), id);
-    return this.mayLead && isNeeded && log.unstable.snapshot === undefined;
+    return this.mayLead && isNeeded && log.unstable.snapshot === undefined && !lacksLostEntries(this);
   }
 
   /** A leader knows the true commit index only after committing an entry of its own term (section 6.4, step 1). */
   get hasCommittedInTerm(): boolean {
     return this.log.term(this.log.committed) === this.term;
+  }
+
+  /** Call when the term has risen. */
+  clearVote(): void {
+    if (!lacksLostEntries(this)) this.votedFor = '';
   }
 
   drawTimeout(): void {
@@ -136,7 +145,7 @@ export class Core {
 
 export function newLeadership(core: Core): Leadership {
   const next = core.log.lastIndex + 1;
-  const peers = new Peers(core.rules.majority);
+  const peers = new Peers(core.rules.writeQuorum);
   peers.follow(core.history.latest, next, core.tick);
   return {
     peers,

@@ -4,6 +4,7 @@ import type { NodeId } from './entry.js';
 import { votersOf } from './membership.js';
 import type { Message, PreVote, PreVoteReply, Vote, VoteReply } from './message.js';
 import { type Outcome, tallyJoint } from './quorum.js';
+import { lacksLostEntries } from './readmission.js';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './role.js';
 
 /** Starts with a pre-vote, so that a node that cannot win does not disrupt the group. */
@@ -41,7 +42,7 @@ export function maybeCountSelfVote(core: Core, sequence: number): void {
 
 function countVote(core: Core, voter: NodeId, granted: boolean): void {
   if (!core.votes.has(voter)) core.votes.set(voter, granted);
-  const outcome: Outcome = tallyJoint(core.history.latest, core.votes, core.rules.majority);
+  const outcome: Outcome = tallyJoint(core.history.latest, core.votes, core.rules.electionQuorum);
   if (outcome === 'lost') becomeFollower(core, core.term, '');
   if (outcome !== 'won') return;
   if (core.role === 'pre-candidate') startElection(core, false);
@@ -74,7 +75,7 @@ export function handleVote(core: Core, message: Vote): void {
 }
 
 function isUpToDate(core: Core, { lastTerm, lastIndex }: PreVote | Vote): boolean {
-  return core.rules.isUpToDate(lastTerm, lastIndex, core.log.lastTerm, core.log.lastIndex);
+  return !lacksLostEntries(core) && core.rules.isUpToDate(lastTerm, lastIndex, core.log.lastTerm, core.log.lastIndex);
 }
 
 /** A grant carries the term that the campaign would start. A refusal carries this node's term. */

@@ -48,6 +48,13 @@ export interface Membership {
   readonly nominees?: readonly NodeId[];
   /** Addresses of added nodes, replicated with the membership that adds them. Opaque to the core. */
   readonly addresses?: Readonly<Record<NodeId, string>>;
+  /**
+   * How many of `voters` commit an entry, if that is less than a majority (quorum.ts). Changes of the voters keep it.
+   * 0: a majority was chosen. Absent: nothing was ever chosen, which also means a majority.
+   */
+  readonly writeQuorum?: number;
+  /** The same for `outgoing`. */
+  readonly outgoingQuorum?: number;
 }
 
 /** A snapshot covers all entries up to `index`. `term` is the term of that entry. */

@@ -1,9 +1,9 @@
-/** A leader's contact with a quorum: the lease (section 6.4.1) and check-quorum (section 6.2). */
+/** A leader's contact with a write quorum: the lease (section 6.4.1) and check-quorum (section 6.2). */
 import type { Core, Leadership } from './core.js';
 import type { Progress } from './progress.js';
 
 /** The tick at which the latest heartbeat acknowledged by a quorum was sent. The leader counts itself. */
-function heardByMajority(core: Core, { peers, own }: Leadership): number {
+function heardByQuorum(core: Core, { peers, own }: Leadership): number {
   if (own !== undefined) own.heardTick = core.tick;
   return peers.reached(heardTickOf);
 }
@@ -17,13 +17,13 @@ const heardTickOf = (peer: Progress): number => peer.heardTick;
 export function leaseTicksLeft(core: Core): number {
   const { leadership, rules, options } = core;
   if (leadership === undefined || leadership.hasHandedOver || !core.hasCommittedInTerm) return 0;
-  const heard = heardByMajority(core, leadership);
+  const heard = heardByQuorum(core, leadership);
   if (heard < Math.max(leadership.sinceTick, leadership.leaseFloor)) return 0;
   return Math.max(0, rules.leaseEnd(heard, options.electionTicks, options.leaseMarginTicks) - core.tick);
 }
 
 /** Whether a quorum has replied within an election timeout, or this leadership is younger than that. */
 export function hasQuorumContact(core: Core, leadership: Leadership): boolean {
-  const heard = Math.max(heardByMajority(core, leadership), leadership.sinceTick);
+  const heard = Math.max(heardByQuorum(core, leadership), leadership.sinceTick);
   return core.tick - heard < core.options.electionTicks;
 }

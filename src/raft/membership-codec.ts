@@ -4,7 +4,9 @@ import { isNodeId } from './options.js';
 
 export function encodeMembership(membership: Membership): Uint8Array {
   const { voters, outgoing, learners, learnersNext, autoLeave, nominees, addresses } = membership;
-  const text = JSON.stringify({ voters, outgoing, learners, learnersNext, autoLeave, nominees, addresses });
+  const { writeQuorum, outgoingQuorum } = membership;
+  const optional = { nominees, addresses, writeQuorum, outgoingQuorum };
+  const text = JSON.stringify({ voters, outgoing, learners, learnersNext, autoLeave, ...optional });
   return Uint8Array.from(text, (character) => character.charCodeAt(0));
 }
 
@@ -14,15 +16,18 @@ export function decodeMembership(bytes: Uint8Array): Membership {
   for (const byte of bytes) text += String.fromCharCode(byte);
   const value = parse(text);
   const [voters, outgoing, learners, learnersNext] = LISTS.map((name) => ids(value[name]));
-  const { autoLeave, addresses } = value;
+  const { autoLeave, addresses, writeQuorum, outgoingQuorum } = value;
   if (!voters || !outgoing || !learners || !learnersNext || typeof autoLeave !== 'boolean') throw invalid(text);
   const nominees = value.nominees === undefined ? undefined : ids(value.nominees);
   if (value.nominees !== undefined && nominees === undefined) throw invalid(text);
   if (addresses !== undefined && !isAddresses(addresses)) throw invalid(text);
+  if (!isQuorum(writeQuorum) || !isQuorum(outgoingQuorum)) throw invalid(text);
   return {
     ...{ voters, outgoing, learners, learnersNext, autoLeave },
     ...(nominees === undefined ? {} : { nominees }),
     ...(addresses === undefined ? {} : { addresses }),
+    ...(writeQuorum === undefined ? {} : { writeQuorum }),
+    ...(outgoingQuorum === undefined ? {} : { outgoingQuorum }),
   };
 }
 
@@ -46,6 +51,10 @@ function ids(value: unknown): NodeId[] | undefined {
 function isAddresses(value: unknown): value is Readonly<Record<NodeId, string>> {
   if (typeof value !== 'object' || value === null) return false;
   return Object.entries(value).every(([id, address]) => isNodeId(id) && typeof address === 'string');
+}
+
+function isQuorum(value: unknown): value is number | undefined {
+  return value === undefined || (Number.isSafeInteger(value) && (value as number) >= 0);
 }
 
 function invalid(text: string): RangeError {

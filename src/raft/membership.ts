@@ -54,10 +54,12 @@ export function changeMembership(
   const nominees = new Set(membership.nominees);
   for (const { type, node } of changes) if (!change({ voters, learners, nominees }, type, node)) return undefined;
   if (voters.size === 0 || changes.length === 0) return undefined;
-  const next = { voters: sorted(voters), outgoing: [], learners: sorted(learners), learnersNext: [], autoLeave: false };
+  const { writeQuorum } = membership;
+  const next = { ...NO_MEMBERS, voters: sorted(voters), learners: sorted(learners) };
   const addresses = { ...membership.addresses };
   for (const { node, address } of changes) if (address !== undefined) addresses[node] = address;
-  if (next.voters.join() === membership.voters.join()) return withOptionalFields(next, sorted(nominees), addresses);
+  const optional = { nominees: sorted(nominees), addresses, writeQuorum };
+  if (next.voters.join() === membership.voters.join()) return withOptionalFields(next, optional);
   const outgoing = membership.voters;
   const joint = {
     voters: next.voters,
@@ -66,7 +68,13 @@ export function changeMembership(
     learnersNext: next.learners.filter((id) => outgoing.includes(id)),
     autoLeave,
   };
-  return withOptionalFields(joint, sorted(nominees), addresses);
+  return withOptionalFields(joint, { ...optional, outgoingQuorum: writeQuorum });
+}
+
+/** The joint configuration in which the same voters must satisfy both write quorums. `membership` must not be joint. */
+export function changeWriteQuorum(membership: Membership, writeQuorum: number, autoLeave: boolean): Membership {
+  const joint = { ...membership, outgoing: membership.voters, autoLeave };
+  return withOptionalFields(joint, { writeQuorum, outgoingQuorum: membership.writeQuorum });
 }
 
 function change({ voters, learners, nominees }: Draft, type: MembershipChange['type'], node: NodeId): boolean {
@@ -95,23 +103,28 @@ function change({ voters, learners, nominees }: Draft, type: MembershipChange['t
 }
 
 /** The membership that follows a joint configuration. */
-export function leaveJoint({ voters, learners, learnersNext, nominees = [], addresses = {} }: Membership): Membership {
-  const all = sorted([...learners, ...learnersNext]);
-  const next = { voters, outgoing: [], learners: all, learnersNext: [], autoLeave: false };
-  return withOptionalFields(next, nominees, addresses);
+export function leaveJoint(membership: Membership): Membership {
+  const { voters, learners, learnersNext, nominees, addresses, writeQuorum } = membership;
+  const next = { ...NO_MEMBERS, voters, learners: sorted([...learners, ...learnersNext]) };
+  return withOptionalFields(next, { nominees, addresses, writeQuorum });
 }
+
+type OptionalFields = {
+  readonly [Name in 'nominees' | 'addresses' | 'writeQuorum' | 'outgoingQuorum']?: Membership[Name] | undefined;
+};
 
 /** Adds the optional fields, unless they would be empty. */
 function withOptionalFields(
   membership: Membership,
-  nominees: readonly NodeId[],
-  addresses: Readonly<Record<NodeId, string>>,
+  { nominees = [], addresses = {}, writeQuorum, outgoingQuorum }: OptionalFields,
 ): Membership {
   const known = Object.entries(addresses).filter(([id]) => isMember(membership, id));
   return {
     ...membership,
     ...(nominees.length === 0 ? {} : { nominees }),
     ...(known.length === 0 ? {} : { addresses: Object.fromEntries(known) }),
+    ...(writeQuorum === undefined ? {} : { writeQuorum }),
+    ...(outgoingQuorum === undefined ? {} : { outgoingQuorum }),
   };
 }
 

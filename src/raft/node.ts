@@ -8,7 +8,7 @@
  *
  * Section numbers in this folder refer to Ongaro's Raft dissertation (docs/raft.md).
  */
-import { proposeChange, proposeLeave, takeOver } from './change.js';
+import { proposeChange, proposeLeave, proposeWriteQuorum, takeOver } from './change.js';
 import { Collector } from './collect.js';
 import { Core, type Role } from './core.js';
 import { campaign, isLeaderProtected, maybeCountSelfVote } from './election.js';
@@ -19,6 +19,7 @@ import type { Message, SnapshotChunk } from './message.js';
 import { checkOptions, type RaftOptions } from './options.js';
 import { propose } from './propose.js';
 import { readIndex } from './read.js';
+import { positionAsVote } from './readmission.js';
 import type { Ready, StorageAnswer } from './ready.js';
 import { noteOwnMatch } from './replicate.js';
 import { becomeFollower } from './role.js';
@@ -63,7 +64,7 @@ export class RaftNode {
   }
 
   step(message: Message): void {
-    if (message.to === this.#core.id) step(this.#core, message);
+    if (message.to === this.#core.id && !this.#core.isDeaf) step(this.#core, message);
   }
 
   /** Returns undefined if there is no work until the next input. */
@@ -100,6 +101,11 @@ export class RaftNode {
    */
   changeMembership(changes: readonly MembershipChange[], autoLeave = true): number {
     return proposeChange(this.#core, changes, autoLeave);
+  }
+
+  /** Like changeMembership(), for the number of voters that commit an entry. 0 means a majority. */
+  changeWriteQuorum(size: number, autoLeave = true): number {
+    return proposeWriteQuorum(this.#core, size, autoLeave);
   }
 
   /** Ends a joint configuration that was begun without autoLeave. */
@@ -201,6 +207,12 @@ export class RaftNode {
   forget(node: NodeId): void {
     const { leadership, id } = this.#core;
     if (node !== id && leadership?.peers.all.delete(node) === true) this.#core.followMembership();
+  }
+
+  /** This node has lost its log. It takes no part in elections until it has the current leader's up to `index`. */
+  awaitLostEntries(index: number): void {
+    this.#core.votedFor = positionAsVote(this.#core.term, index);
+    this.#core.isDeaf = true;
   }
 
   /**

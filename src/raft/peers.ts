@@ -1,17 +1,20 @@
 /** The progress of every node of the membership, as the leader sees it. */
 import type { Membership, NodeId } from './entry.js';
 import { Progress } from './progress.js';
-import { type Majority, reachedByMajority } from './quorum.js';
+import { type QuorumSize, reachedBy } from './quorum.js';
 
 export class Peers {
   readonly all: Map<NodeId, Progress> = new Map();
   #voters: Progress[] = [];
   #outgoing: Progress[] = [];
-  readonly #majority: Majority;
+  /** The write quorums of the two lists. */
+  #votersNeeded = 0;
+  #outgoingNeeded = 0;
+  readonly #writeQuorum: QuorumSize;
   readonly #values: number[] = [];
 
-  constructor(majority: Majority) {
-    this.#majority = majority;
+  constructor(writeQuorum: QuorumSize) {
+    this.#writeQuorum = writeQuorum;
   }
 
   /** Adopts a new membership. Remaining nodes keep their progress, and new ones start at `next`. */
@@ -24,12 +27,15 @@ export class Peers {
     for (const [id, progress] of this.all) progress.isLearner = learners.includes(id);
     this.#voters = voters.map(progressOf);
     this.#outgoing = outgoing.map(progressOf);
+    this.#votersNeeded = this.#writeQuorum(voters.length, membership.writeQuorum);
+    this.#outgoingNeeded = this.#writeQuorum(outgoing.length, membership.outgoingQuorum);
   }
 
-  /** The largest value that a majority has reached; of both groups in a joint configuration. */
+  /** The largest value that a write quorum has reached; of both groups in a joint configuration. */
   reached(select: (progress: Progress) => number): number {
-    const incoming = this.#reachedBy(this.#voters, select);
-    return this.#outgoing.length === 0 ? incoming : Math.min(incoming, this.#reachedBy(this.#outgoing, select));
+    const incoming = this.#reachedBy(this.#voters, this.#votersNeeded, select);
+    if (this.#outgoing.length === 0) return incoming;
+    return Math.min(incoming, this.#reachedBy(this.#outgoing, this.#outgoingNeeded, select));
   }
 
   /** The lowest match index among voters and learners other than `except`; Infinity if there are none. */
@@ -39,10 +45,10 @@ export class Peers {
     return least;
   }
 
-  #reachedBy(group: readonly Progress[], select: (progress: Progress) => number): number {
+  #reachedBy(group: readonly Progress[], needed: number, select: (progress: Progress) => number): number {
     const values = this.#values;
     values.length = group.length;
     for (let i = 0; i < group.length; i++) values[i] = select(group[i] as Progress);
-    return reachedByMajority(values, this.#majority);
+    return reachedBy(values, needed);
   }
 }

@@ -11,7 +11,7 @@ export function becomeFollower(core: Core, term: number, leader: NodeId | ''): v
   const wasLeader = core.role === 'leader';
   if (term > core.term) {
     core.term = term;
-    core.votedFor = '';
+    core.clearVote();
   }
   if (wasLeader) leaveLeadership(core);
   if (leader !== core.leader) for (const request of core.asked.clear()) core.reads.push({ request, index: -1 });

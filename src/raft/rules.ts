@@ -2,6 +2,7 @@
  * Raft's safety rules. They are gathered here so that tests can break each one and check that the simulation notices.
  */
 import type { NodeId } from './entry.js';
+import { electionQuorum, type QuorumSize, writeQuorum } from './quorum.js';
 
 export interface Rules {
   /** One vote per term (section 3.4). */
@@ -12,8 +13,12 @@ export interface Rules {
   mayCount(entryTerm: number, term: number): boolean;
   /** The leader's own match index, given that its log is durable up to `stable` and in memory up to `last`. */
   ownMatch(stable: number, last: number): number;
-  /** The quorum size. */
-  majority(voters: number): number;
+  /** The voters that commit an entry, confirm a read or renew a lease. */
+  readonly writeQuorum: QuorumSize;
+  /** The votes that elect a leader. */
+  readonly electionQuorum: QuorumSize;
+  /** Whether the write quorum may go from one size to another without a joint configuration. */
+  mayChangeAtOnce(size: number, nextSize: number): boolean;
   /** The tick at which the lease ends if a quorum acknowledged the heartbeat of tick `heard` (section 6.4.1). */
   leaseEnd(heard: number, electionTicks: number, marginTicks: number): number;
 }
@@ -24,6 +29,8 @@ export const RULES: Rules = {
     lastTerm > ownTerm || (lastTerm === ownTerm && lastIndex >= ownIndex),
   mayCount: (entryTerm, term) => entryTerm === term,
   ownMatch: (stable) => stable,
-  majority: (voters) => (voters >> 1) + 1,
+  writeQuorum,
+  electionQuorum,
+  mayChangeAtOnce: (size, nextSize) => size === nextSize,
   leaseEnd: (heard, electionTicks, marginTicks) => heard + electionTicks - marginTicks,
 };

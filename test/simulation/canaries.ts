@@ -1,4 +1,5 @@
 /** Deliberately injected bugs. Each loses data or serves stale reads, and some seed must detect it. */
+import { majorityOf } from '../../src/raft/quorum.js';
 import { RULES, type Rules } from '../../src/raft/rules.js';
 import type { Plan } from './options.js';
 
@@ -6,6 +7,8 @@ export type CanaryName =
   | 'vote-twice'
   | 'vote-for-anybody'
   | 'half-is-a-majority'
+  | 'quorums-do-not-meet'
+  | 'quorum-changes-at-once'
   | 'count-old-terms'
   | 'own-disk-unsynced'
   | 'acknowledge-before-sync'
@@ -39,12 +42,17 @@ export interface Canary extends Breach {
   /** The fault plan and group size that expose the bug soonest. */
   readonly plan: Plan;
   readonly voters: 3 | 5;
+  readonly writeQuorum?: number;
 }
+
+const half = (voters: number): number => voters >> 1;
 
 export const CANARIES: Readonly<Record<CanaryName, Canary>> = {
   'vote-twice': { plan: 'all', voters: 3, rules: { mayVote: () => true } },
   'vote-for-anybody': { plan: 'all', voters: 3, rules: { isUpToDate: () => true } },
-  'half-is-a-majority': { plan: 'all', voters: 3, rules: { majority: (voters) => voters >> 1 } },
+  'half-is-a-majority': { plan: 'all', voters: 3, rules: { writeQuorum: half, electionQuorum: half } },
+  'quorums-do-not-meet': { plan: 'all', voters: 5, writeQuorum: 2, rules: { electionQuorum: majorityOf } },
+  'quorum-changes-at-once': { plan: 'all', voters: 3, writeQuorum: 0, rules: { mayChangeAtOnce: () => true } },
   'count-old-terms': { plan: 'all', voters: 3, rules: { mayCount: () => true } },
   'own-disk-unsynced': { plan: 'assaults', voters: 3, rules: { ownMatch: (_, last) => last } },
   'acknowledge-before-sync': { plan: 'assaults', voters: 3, acksBeforeSync: true },

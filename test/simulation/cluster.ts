@@ -24,14 +24,19 @@ export class Cluster {
   readonly hosts: readonly Host[];
   /** The number of initial voters. */
   readonly size: number;
+  /** The write quorums that the nemesis may choose; none if it must stay a majority. */
+  readonly writeQuorums: readonly number[];
   /** Disks that were lost. */
   losses = 0;
   /** The hashes and sets after each log index. */
   readonly engineContents = new Map<number, string>();
 
-  constructor({ seed, voters, canary, plan, engine }: SimulationOptions) {
+  constructor({ seed, voters, writeQuorum, canary, plan, engine }: SimulationOptions) {
     this.random = new Random(seed);
     this.size = voters;
+    // A write that has one copy does not survive the loss of a disk.
+    const least = plan === 'losses' ? 2 : 1;
+    this.writeQuorums = writeQuorum === undefined ? [] : [0, least, 2, 3];
     const { timeline, random, checks } = this;
     this.network = new Network(timeline, random, (message, isLost) => this.#deliver(message, isLost));
     const send = (packet: Packet): void => this.network.send(packet);
@@ -49,7 +54,8 @@ export class Cluster {
       send,
     };
     const ids = Array.from({ length: voters + SPARES }, (_, i) => `n${i + 1}`);
-    const members = { ...NO_MEMBERS, voters: ids.slice(0, voters) };
+    const chosen = writeQuorum === undefined ? {} : { writeQuorum: writeQuorum && Math.max(writeQuorum, least) };
+    const members = { ...NO_MEMBERS, voters: ids.slice(0, voters), ...chosen };
     this.hosts = ids.map((id, i) => {
       const membership = i < voters ? members : NO_MEMBERS;
       return new Host(id, world, () => new StoredLog({ index: 0, term: 0, membership }, new Machine().save()));

@@ -17,7 +17,9 @@ export class Nemesis {
 
   constructor(cluster: Cluster, plan: Plan) {
     this.#cluster = cluster;
-    this.#plan = { all: this.#faults, assaults: this.#assaults, naps: this.#naps, losses: this.#losses }[plan];
+    const faults = { all: this.#faults, assaults: this.#assaults, naps: this.#naps, losses: this.#losses }[plan];
+    const changes = cluster.writeQuorums.length === 0 ? 0 : Math.ceil(faults.length / 8);
+    this.#plan = [...faults, ...Array.from({ length: changes }, () => () => this.#changeWriteQuorum())];
     this.#next();
   }
 
@@ -250,6 +252,16 @@ export class Nemesis {
       node.changeMembership(changes, isAutomatic);
       if (!isAutomatic || random.chance(0.5)) node.leaveJoint();
     });
+  }
+
+  /** Often cuts the leader off at that moment, so that only some nodes learn of the change. */
+  #changeWriteQuorum(): void {
+    const { leader, random, writeQuorums, timeline, network } = this.#cluster;
+    if (random.chance(0.3)) {
+      this.#isolate(leader);
+      timeline.after(random.between(100, 500), () => network.heal());
+    }
+    leader?.run((node) => node.changeWriteQuorum(random.pick(writeQuorums)));
   }
 
   #drawChanges({ voters, learners }: Membership): MembershipChange[] {

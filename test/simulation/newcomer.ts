@@ -61,6 +61,7 @@ export class Newcomer {
       isConnected: () => false,
       log: () => {},
       hadData: false,
+      writeQuorum: raft.status.membership.writeQuorum ?? 0,
       readmitted: () => {},
     });
   }

@@ -8,8 +8,10 @@ export type Plan = (typeof PLANS)[number];
 
 export interface SimulationOptions {
   readonly seed: number;
-  /** Voters at the start: 3 or 5. */
+  /** Voters at the start: 3 to 5. */
   readonly voters: number;
+  /** The write quorum at the start; 0: a majority. If it is given, changing it is one of the faults. */
+  readonly writeQuorum?: number | undefined;
   /** Total number of client operations. */
   readonly operations: number;
   readonly plan: Plan;
@@ -22,13 +24,38 @@ export interface SimulationOptions {
 /** Indexed by the seed modulo the length. */
 const PLANS_DRAWN: readonly Plan[] = ['all', 'assaults', 'all', 'assaults', 'naps', 'losses'];
 
+/** Voters and write quorum of every fifth seed. The length has no factor in common with that of PLANS_DRAWN. */
+const QUORUMS_DRAWN = [
+  [4, 2],
+  [5, 2],
+  [3, 1],
+  [4, 2],
+  [5, 0],
+  [4, 1],
+  [5, 2],
+] as const;
+
 /** Derives the other options from the seed. */
 export function optionsOf(seed: number, operations: number): SimulationOptions {
-  return { seed, voters: seed % 3 === 0 ? 5 : 3, operations, plan: PLANS_DRAWN[seed % PLANS_DRAWN.length] ?? 'all' };
+  const plan = PLANS_DRAWN[seed % PLANS_DRAWN.length] ?? 'all';
+  if (seed % 5 !== 0) return { seed, voters: seed % 3 === 0 ? 5 : 3, operations, plan };
+  const [voters, writeQuorum] = QUORUMS_DRAWN[seed % QUORUMS_DRAWN.length] ?? [4, 2];
+  return { seed, voters, writeQuorum, operations, plan };
 }
 
 /** The command that reproduces a run. */
-export function replayCommand({ seed, voters, operations, plan, canary, engine }: SimulationOptions): string {
-  const flags = (canary === undefined ? '' : ` --canary ${canary}`) + (engine ? ' --engine' : '');
+export function replayCommand({
+  seed,
+  voters,
+  writeQuorum,
+  operations,
+  plan,
+  canary,
+  engine,
+}: SimulationOptions): string {
+  const flags =
+    ` --write-quorum ${writeQuorum ?? 'fixed'}` +
+    (canary === undefined ? '' : ` --canary ${canary}`) +
+    (engine ? ' --engine' : '');
   return `npm run simulate -- --seed ${seed} --voters ${voters} --operations ${operations} --plan ${plan} --runs 1${flags}`;
 }

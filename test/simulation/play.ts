@@ -103,8 +103,9 @@ function describe({ hosts }: Cluster): string[] {
   return hosts.map(({ id, node, disk }) => {
     if (node === undefined) return `  ${id} is down; its log ends at ${disk.stored.lastIndex}`;
     const { role, term, commit, lastIndex, applied, membership } = node.status;
-    const { voters, outgoing, learners } = membership;
+    const { voters, outgoing, learners, writeQuorum = 0, outgoingQuorum = 0 } = membership;
     const log = `log to ${lastIndex}, committed ${commit}, applied ${applied}`;
-    return `  ${id} ${role} in term ${term}: ${log}; voters ${voters} (${outgoing}), learners ${learners}`;
+    const members = `voters ${voters} (${outgoing}), write quorum ${writeQuorum} (${outgoingQuorum})`;
+    return `  ${id} ${role} in term ${term}: ${log}; ${members}, learners ${learners}`;
   });
 }

@@ -50,9 +50,9 @@ describe('detects the injected bug', () => {
     '%s',
     (canary) => {
       const playAll = () => {
-        const { plan, voters } = CANARIES[canary];
+        const { plan, voters, writeQuorum } = CANARIES[canary];
         for (let seed = 1; seed <= CANARY_SEEDS; seed++) {
-          play({ ...optionsOf(seed, CANARY_OPERATIONS), plan, voters, canary });
+          play({ ...optionsOf(seed, CANARY_OPERATIONS), plan, voters, writeQuorum, canary });
         }
       };
       expect(playAll).toThrow(SimulationFailure);

@@ -23,6 +23,7 @@ export function statusOf(id: string, leader: string, change: Partial<ConsensusSt
     term: 7,
     leader,
     level: 1,
+    quorum: { chosen: 0, write: 2, election: 2 },
     commitIndex: 40,
     appliedIndex: 40,
     lastIndex: 40,

@@ -1,7 +1,7 @@
 /** The status document for cluster, log and nodes. Used by RAFT STATUS, HTTP, the dashboard and `ringshard cluster`. */
 
 import { hostPortText } from '../../message/client-address.js';
-import type { SnapshotProgress, SnapshotStatus } from '../../message/consensus.js';
+import type { QuorumStatus, SnapshotProgress, SnapshotStatus } from '../../message/consensus.js';
 import type { Asker } from './cluster.js';
 import type { ClusterParts } from './parts.js';
 
@@ -40,6 +40,7 @@ export interface ClusterDocument {
   readonly missing: string;
   readonly isReady: boolean;
   readonly featureLevel: number;
+  readonly quorum: QuorumStatus;
   readonly commit: number;
   readonly applied: number;
   readonly log: {
@@ -96,6 +97,7 @@ export function clusterDocument({ cluster, replication }: ClusterParts, asker?: 
     missing: status.missing,
     isReady: log.isRecovered && status.leader !== '',
     featureLevel: status.level,
+    quorum: status.quorum,
     commit: status.commitIndex,
     applied: status.appliedIndex,
     log: {

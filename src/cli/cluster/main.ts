@@ -160,10 +160,13 @@ function createProgram(
   command('remove <node>', 'Remove a node').action(change(([node = '']) => ['RAFT', 'REMOVE', node]));
   command(
     'recover [nodes...]',
-    "Continue from this node's data after a majority, including the named nodes, has lost its data for good",
+    "Continue from this node's data after too many nodes, including the named ones, have lost theirs for good",
   ).action(change(([nodes]) => ['RAFT', 'RECOVER', ...((nodes ?? []) as unknown as string[])]));
   command('promote <node>', 'Make a learner a voter once it has caught up').action(
     change(([node = '']) => ['RAFT', 'PROMOTE', node]),
+  );
+  command('quorum <voters>', "Set how many voters must have a write: a number, or 'majority'").action(
+    change(([size = '']) => ['RAFT', 'QUORUM', size]),
   );
   command('transfer <node>', 'Transfer leadership to a node').action(
     change(([node = '']) => ['RAFT', 'TRANSFER', node]),

@@ -41,6 +41,7 @@ export function statusText(document: ClusterDocument): string {
       (log.error === '' ? '' : `, can't be written: ${log.error}`),
     ...snapshotLines(snapshots),
     levelLine(document),
+    ...quorumLines(document),
     '',
     ...table
       .toString()
@@ -48,6 +49,12 @@ export function statusText(document: ClusterDocument): string {
       .map((line) => line.trimEnd()),
   ];
   return `${lines.join('\n')}\n`;
+}
+
+/** Nothing for a majority. Nodes of earlier releases report no quorum. */
+function quorumLines({ quorum }: Partial<ClusterDocument>): string[] {
+  if (!quorum?.chosen) return [];
+  return [`write quorum ${quorum.chosen}: a write needs ${quorum.write} of the voters, an election ${quorum.election}`];
 }
 
 /** Names the nodes that keep the feature level from rising. */

@@ -103,8 +103,12 @@ const RAFT: readonly SubcommandSpec[] = [
     syntax: 'node', flags: ADMIN,
   },
   {
+    name: 'quorum', arity: 3, since: OWN, summary: 'Sets how many voters must have a write before it is acknowledged.',
+    complexity: O1, syntax: '(size: voters:integer | MAJORITY)', flags: ADMIN,
+  },
+  {
     name: 'recover', arity: -2, since: OWN, complexity: O1,
-    summary: 'Continues from the data of this node after a majority (the named nodes and any running empty) has lost its data for good.',
+    summary: 'Continues from the data of this node after too many nodes for an election (those named and any running empty) have lost their data for good.',
     syntax: '[node...]', flags: ADMIN,
   },
   {

@@ -79,6 +79,10 @@ export const CONSENSUS = {
     default: false,
     summary: 'join an existing cluster: wait until this node is added to it',
   }),
+  'write-quorum': effective(integer(0, 255), {
+    default: 0,
+    summary: 'voters that must have a write, at most a majority, unless the cluster has chosen already; 0: a majority',
+  }),
   'max-feature-level': effective(integer(0, 255), {
     default: 0,
     summary: 'highest feature level that this node accepts, to keep a way back during an upgrade; 0: no limit',

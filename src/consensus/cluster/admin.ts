@@ -12,6 +12,7 @@ import type { RaftStatus } from '../../raft/status.js';
 import { parseAddress } from '../peers/address.js';
 import { problemWithLevel } from '../peers/hello.js';
 import type { Transport } from '../transport.js';
+import { problemWithQuorum, problemWithQuorumLevel, problemWithTransfer } from './write-quorum.js';
 
 const CHANGE_MS = 60_000;
 const TRANSFER_MS = 15_000;
@@ -25,6 +26,8 @@ interface Job {
   readonly action: AdminAction;
   readonly since: number;
   readonly until: number;
+  /** The leader's last index when the job began. */
+  readonly lastIndex: number;
   answer: AdminAnswer;
   /** Index of the change's entry; 0 until it is proposed. */
   index: number;
@@ -36,7 +39,9 @@ const DONE: AdminOutcome = {};
 
 /** Validates an action received from a peer. Returns undefined if it is unknown or malformed. */
 export function readAction(value: Readonly<Record<string, unknown>>): AdminAction | undefined {
-  const { action, id, target, address, asVoter } = value;
+  const { action, id, target, address, asVoter, size } = value;
+  if (action === 'quorum' && typeof size === 'number' && Number.isSafeInteger(size) && size >= 0)
+    return { action, size };
   if (action === 'transfer' && typeof target === 'string') return { action, target };
   if (action === 'add' && typeof id === 'string' && typeof address === 'string' && typeof asVoter === 'boolean') {
     return { action, id, address, asVoter };
@@ -80,7 +85,7 @@ export class AdminJobs {
     const until = now + (action.action === 'transfer' ? TRANSFER_MS : CHANGE_MS);
     // An existing nominee needs no new entry. Readmission always does: only an entry newer than the loss is safe.
     const index = action.action !== 'readmit' && isInEffect(action, status) ? status.membershipIndex : 0;
-    const job: Job = { action, since: now, until, answer, index };
+    const job: Job = { action, since: now, until, lastIndex: status.lastIndex, answer, index };
     this.#jobs.push(job);
     if (action.action === 'add') {
       job.maxLevel = 'asked';
@@ -118,7 +123,7 @@ export class AdminJobs {
     if (index !== 0) {
       const isSettled = status.commit >= index && status.isMembershipCommitted && !isJoint(status.membership);
       if (isSettled && isInEffect(action, status)) {
-        if (action.action === 'readmit' && status.role === 'leader') return { term: status.term };
+        if (action.action === 'readmit' && status.role === 'leader') return readmission(job, status);
         const waiting = nomineeOf(action, status);
         if (waiting === undefined) return DONE;
         const isLeft = status.role !== 'leader' || now - since >= CATCH_UP_MS;
@@ -133,21 +138,39 @@ export class AdminJobs {
   #propose(job: Job, status: RaftStatus): AdminOutcome | undefined {
     const { action } = job;
     if (job.maxLevel === 'asked') return undefined;
-    const error = this.#problemWithAdding(action, job.maxLevel);
+    // The initial membership has no entry to wait for.
+    if (action.action === 'quorum' && status.membershipIndex === 0 && isInEffect(action, status)) return DONE;
+    const error = this.#problemWithProposing(action, job.maxLevel);
     if (error !== undefined) return { error };
-    const proposed = this.#raft.changeMembership(changesOf(action, status));
+    const proposed =
+      action.action === 'quorum'
+        ? this.#raft.changeWriteQuorum(action.size)
+        : this.#raft.changeMembership(changesOf(action, status));
     if (proposed > 0) job.index = proposed;
     if (proposed !== REFUSED_BAD_CHANGE) return undefined;
     return { error: `ERR ${REFUSALS[proposed]}: the last voter can't be removed` };
   }
 
-  /** Checked right before the proposal, because level and membership may have changed while the node was asked. */
-  #problemWithAdding(action: AdminAction, maxLevel = Number.POSITIVE_INFINITY): string | undefined {
+  /** Checked right before the proposal, because level and membership may have changed while the job waited. */
+  #problemWithProposing(action: AdminAction, maxLevel = Number.POSITIVE_INFINITY): string | undefined {
+    if (action.action === 'quorum') {
+      return (
+        problemWithQuorumLevel(action.size, this.#neededLevel()) ?? problemWithQuorum(action.size, this.#raft.status)
+      );
+    }
     if (action.action !== 'add') return undefined;
     const tooOld = problemWithLevel(action.id, maxLevel, this.#neededLevel());
     if (tooOld !== undefined) return `ERR ${tooOld}`;
     return problemWith(action, this.#raft.status, (node) => this.#transport.peerAddress(node));
   }
+}
+
+/**
+ * With a small write quorum, readmission can commit without a voter that is several memberships behind. So the node
+ * is also told how much of the log it needs before it answers such a voter's campaign (raft/readmission.ts).
+ */
+function readmission({ lastIndex }: Job, { term, membership }: RaftStatus): AdminOutcome {
+  return membership.writeQuorum === undefined ? { term } : { term, lastIndex };
 }
 
 /** New voters start as nominees, so that they cannot delay commits while they catch up (raft/change.ts). */
@@ -169,7 +192,8 @@ function changesOf(action: AdminAction, { membership }: RaftStatus): MembershipC
     }
     case 'transfer':
     case 'recover':
-      throw new Error('it changes no membership');
+    case 'quorum':
+      throw new Error('it changes no members');
   }
 }
 
@@ -184,6 +208,8 @@ function isInEffect(action: AdminAction, { membership }: RaftStatus): boolean {
       return !isMember(membership, action.id);
     case 'readmit':
       return membership.learners.includes(action.id);
+    case 'quorum':
+      return (membership.writeQuorum ?? 0) === action.size;
     case 'transfer':
     case 'recover':
       return false;
@@ -206,15 +232,15 @@ function lateError({ action, index }: Job): string {
   return `ERR ${REFUSALS[REFUSED_CHANGE_PENDING]}`;
 }
 
-function problemWith(
-  action: AdminAction,
-  { role, membership }: RaftStatus,
-  addressOf: (node: NodeId) => string,
-): string | undefined {
+function problemWith(action: AdminAction, status: RaftStatus, addressOf: (node: NodeId) => string): string | undefined {
+  const { id: own, role, membership } = status;
   if (role !== 'leader') return `ERR ${REFUSALS[REFUSED_NOT_LEADER]}`;
   switch (action.action) {
     case 'transfer':
-      return membership.voters.includes(action.target) ? undefined : `ERR there is no voter ${action.target}`;
+      if (!membership.voters.includes(action.target)) return `ERR there is no voter ${action.target}`;
+      return action.target === own ? undefined : problemWithTransfer(status);
+    case 'quorum':
+      return undefined;
     case 'add': {
       if (!isNodeId(action.id)) return `ERR '${action.id}' is no node id: ${NODE_ID_EXPECTED}`;
       if (parseAddress(action.address) === undefined) return `ERR '${action.address}' is no address: host:port`;

@@ -13,10 +13,11 @@ import type { LogLine } from '../../message/consensus.js';
 import type { NodeId } from '../../raft/entry.js';
 import type { Message } from '../../raft/message.js';
 import type { RaftNode } from '../../raft/node.js';
+import { electionQuorum } from '../../raft/quorum.js';
 import type { Calls } from './calls.js';
 import type { Survey } from './survey.js';
 
-/** How long to wait for silent voters, which may have data. After that, a majority of blank nodes bootstraps. */
+/** How long to wait for silent voters, which may have data. After that, an election quorum bootstraps. */
 const LATE_MS = 10_000;
 /** How long a sole voter waits. A peer that knows it would have connected by then (peers/backoff.ts). */
 const ALONE_MS = 1500;
@@ -34,6 +35,8 @@ export interface BlankParts {
   readonly log: (line: Omit<LogLine, 'type'>) => void;
   /** There is evidence (a snapshot) that this node once had data, so it never bootstraps. */
   readonly hadData: boolean;
+  /** The `write-quorum` option. Silent voters must be too few to be writing by themselves. */
+  readonly writeQuorum: number;
   /** Called on readmission: any old data is obsolete. */
   readonly readmitted: () => void;
 }
@@ -91,7 +94,7 @@ export class Blank {
   }
 
   #mayBootstrap(now: number): boolean {
-    const { id, raft, survey, isConnected, hadData } = this.#parts;
+    const { id, raft, survey, isConnected, hadData, writeQuorum } = this.#parts;
     const { voters } = raft.status.membership;
     if (hadData || !voters.includes(id)) return false;
     const others = voters.filter((voter) => voter !== id);
@@ -99,7 +102,7 @@ export class Blank {
     if (others.length > 0 && unknown.length === 0) return true;
     if (this.#hasSeenLeader || survey.hasAnyLog) return false;
     if (now - this.#since < (others.length === 0 ? ALONE_MS : LATE_MS)) return false;
-    return unknown.length * 2 < voters.length && !unknown.some(isConnected);
+    return voters.length - unknown.length >= electionQuorum(voters.length, writeQuorum) && !unknown.some(isConnected);
   }
 
   #requestReadmission(leader: NodeId, now: number): void {
@@ -109,7 +112,7 @@ export class Blank {
       this.#isAsking = false;
       this.#askAt = monotonic() + RETRY_MS;
       if (!this.#isOn) return;
-      if (typeof answer?.term === 'number') this.#readmit(leader, answer.term);
+      if (typeof answer?.term === 'number') this.#readmit(leader, answer.term, answer.lastIndex);
       else {
         this.#leader = '';
         if (typeof answer?.error === 'string')
@@ -119,12 +122,13 @@ export class Blank {
   }
 
   /** Adopts the leader's term, to reject earlier leaders as this node may have promised before the loss. */
-  #readmit(from: NodeId, term: number): void {
+  #readmit(from: NodeId, term: number, lastIndex: unknown): void {
     const { id: to, raft, readmitted } = this.#parts;
     this.#isOn = false;
     this.#isReadmitted = true;
     readmitted();
     raft.step({ type: 'heartbeat', from, to, term, commit: 0, tick: 0, round: 0 });
+    if (Number.isSafeInteger(lastIndex)) raft.awaitLostEntries(lastIndex as number);
     this.#log('this node has no data: it gets all from the others, and votes when it has caught up', from);
   }
 

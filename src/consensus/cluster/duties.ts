@@ -13,6 +13,7 @@ import { Members } from './members.js';
 import { type Known, problemWithRecovery, whatIsMissing } from './missing.js';
 import { type KnownLog, Survey } from './survey.js';
 import { Waits } from './waits.js';
+import { ConfiguredQuorum, problemWithQuorumLevel } from './write-quorum.js';
 
 /** Timeout of a forwarded admin request. Longer than all of the leader's own timeouts. */
 const ADMIN_MS = 70_000;
@@ -35,6 +36,8 @@ export interface DutiesParts {
   readonly applied: () => number;
   /** The feature level that a new member must support. */
   readonly neededLevel: () => number;
+  /** The `write-quorum` option; 0 if it is not set. */
+  readonly writeQuorum: number;
   readonly addresses: ReadonlyMap<NodeId, string>;
   readonly monotonic: () => number;
   readonly post: (message: FromConsensus) => void;
@@ -53,12 +56,13 @@ export class Duties {
   readonly #members: Members;
   readonly #survey: Survey;
   readonly #blank: Blank;
+  readonly #quorum: ConfiguredQuorum;
   #missing = '';
   #warnedAt = 0;
   #checkedAt = Number.NEGATIVE_INFINITY;
 
   constructor(parts: DutiesParts) {
-    const { id, raft, transport, pending, applied, addresses, monotonic, post, firstNumber } = parts;
+    const { id, raft, transport, pending, applied, addresses, monotonic, post, firstNumber, writeQuorum } = parts;
     const status = () => raft.status;
     this.#parts = parts;
     this.#calls = new Calls(transport, firstNumber, (from, body, answer) => this.#asked(from, body, answer));
@@ -68,8 +72,9 @@ export class Duties {
     this.#members = new Members({ id, addresses, transport, status, log });
     const ask: Calls['ask'] = (...question) => this.#calls.ask(...question);
     this.#survey = new Survey({ id, status, own: () => this.#own, ask, monotonic });
+    this.#quorum = new ConfiguredQuorum({ size: writeQuorum, raft, level: parts.neededLevel, log });
     this.#blank = new Blank({
-      ...{ id, raft, ask, monotonic, log },
+      ...{ id, raft, ask, monotonic, log, writeQuorum },
       survey: this.#survey,
       isConnected: (node) => transport.isConnected(node),
       hadData: parts.newestSnapshot !== undefined,
@@ -107,7 +112,9 @@ export class Duties {
     const now = this.#parts.monotonic();
     if (now - this.#checkedAt >= CHECK_MS) {
       this.#checkedAt = now;
-      this.#members.work(this.#parts.raft.status);
+      const { status } = this.#parts.raft;
+      this.#members.work(status);
+      this.#quorum.work(status);
       this.#survey.work(this.#parts.raft.leader);
       this.#blank.work();
       this.#review(now);
@@ -152,7 +159,7 @@ export class Duties {
     const error = problemWithRecovery(this.#known, gone);
     if (error !== undefined) return { error };
     if (!raft.takeOver()) return { error: 'ERR this node is getting its data from another one' };
-    const message = 'this node goes on without a majority, as an operator wants it: what only others had is lost';
+    const message = 'this node goes on without a quorum, as an operator wants it: what only others had is lost';
     post({ type: 'log', level: 'warning', message, fields: { gone: gone.join(' ') } });
     return {};
   }
@@ -170,10 +177,14 @@ export class Duties {
   }
 
   administer({ number, type: _, ...action }: AdminRequest): void {
-    const { raft, monotonic, post } = this.#parts;
+    const { raft, monotonic, post, neededLevel } = this.#parts;
     const answer = (outcome: AdminOutcome) => post({ type: 'admin-result', number, ...outcome });
     const { role, leader } = raft;
-    if (action.action === 'recover') {
+    // Checked here too, because a leader of an older release does not know the action.
+    const error = action.action === 'quorum' ? problemWithQuorumLevel(action.size, neededLevel()) : undefined;
+    if (error !== undefined) {
+      answer({ error });
+    } else if (action.action === 'recover') {
       answer(this.#recover(action.gone));
     } else if (role === 'leader') {
       this.#admin.begin(action, monotonic(), answer);

@@ -1,9 +1,10 @@
 /**
  * Explains to operators why there is no leader, and decides whether `cluster recover` is allowed: only when the nodes
- * that have data no longer form a quorum.
+ * that have data no longer form an election quorum.
  */
 import type { NodeId } from '../../raft/entry.js';
 import { isMember, votersOf } from '../../raft/membership.js';
+import { type Configuration, electionQuorum, majorityOf, unelectable } from '../../raft/quorum.js';
 import type { RaftStatus } from '../../raft/status.js';
 import type { KnownLog } from './survey.js';
 
@@ -26,6 +27,16 @@ function absent({ id, status, logOf }: Known): { readonly silent: NodeId[]; read
   };
 }
 
+/** The configuration, if any, in which too few voters respond and have their data. */
+function lacking({ id, status, own, logOf }: Known): Configuration | undefined {
+  return unelectable(status.membership, (voter) => (voter === id ? own : logOf(voter))?.isBlank === false);
+}
+
+function neededText({ voters, chosen }: Configuration): string {
+  const needed = `${electionQuorum(voters.length, chosen)} of ${voters.length} nodes are needed that have their data`;
+  return chosen && chosen < majorityOf(voters.length) ? `${needed}, as the write quorum is ${chosen}` : needed;
+}
+
 /**
  * Describes what prevents an election; '' if a quorum is available. `isLong`: the outage has lasted so long that
  * unreachable nodes may never return.
@@ -33,11 +44,11 @@ function absent({ id, status, logOf }: Known): { readonly silent: NodeId[]; read
 export function whatIsMissing(known: Known, isLong: boolean): string {
   const { all, silent, blank } = absent(known);
   const { own } = known;
-  const needed = Math.floor(all.length / 2) + 1;
+  const configuration = lacking(known);
+  if (configuration === undefined) return '';
   const without = all.filter((voter) => (voter === known.id ? own.isBlank : blank.includes(voter)));
-  if (all.length - silent.length - without.length >= needed) return '';
   const parts = [
-    `${needed} of ${all.length} nodes are needed that have their data`,
+    neededText(configuration),
     ...(without.length === 0 ? [] : [`without: ${without.join(', ')}`]),
     ...(silent.length === 0 ? [] : [`can't be reached: ${silent.join(', ')}`]),
   ];
@@ -54,7 +65,7 @@ export function problemWithRecovery(known: Known, gone: readonly NodeId[]): stri
   const { leader, membership } = status;
   if (leader !== '') return `ERR nothing is to be recovered: node ${leader} leads`;
   if (own.isBlank || own.index === 0) return 'ERR this node has no data';
-  const { all, silent, blank } = absent(known);
+  const { all, silent } = absent(known);
   if (!all.includes(id)) return 'ERR this node does not vote';
   const stranger = gone.find((node) => !isMember(membership, node));
   if (stranger !== undefined) return `ERR there is no node ${stranger}`;
@@ -63,8 +74,7 @@ export function problemWithRecovery(known: Known, gone: readonly NodeId[]): stri
   const unnamed = silent.find((node) => !gone.includes(node));
   if (unnamed !== undefined)
     return `ERR node ${unnamed} can't be reached: start it, or name it if its data is gone for good`;
-  const able = all.length - silent.length - blank.length;
-  if (able * 2 > all.length) return 'ERR most nodes have their data: they elect a leader by themselves';
+  if (lacking(known) === undefined) return 'ERR most nodes have their data: they elect a leader by themselves';
   const better = all.find((node) => isNewer(logOf(node), own));
   return better === undefined ? undefined : `ERR node ${better} has newer data: recover that one`;
 }

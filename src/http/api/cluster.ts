@@ -38,6 +38,11 @@ const ClusterDocument = z
     missing: z.string().openapi({ description: 'What is needed to elect a leader; empty if there is one.' }),
     isReady: z.boolean().openapi({ description: 'The node has recovered and knows the leader.' }),
     featureLevel: z.number(),
+    quorum: z.object({
+      chosen: z.number().openapi({ description: 'The write quorum that the cluster has chosen; 0: a majority.' }),
+      write: z.number().openapi({ description: 'Voters that commit a write.' }),
+      election: z.number().openapi({ description: 'Voters that elect a leader.' }),
+    }),
     commit: z.number(),
     applied: z.number(),
     log: z.object({
@@ -80,6 +85,9 @@ const Added = z
     voter: z.boolean().default(false).openapi({ description: 'Promote it automatically once it has caught up.' }),
   })
   .openapi('AddedNode');
+const Quorum = z
+  .strictObject({ voters: z.number().int().min(0).openapi({ description: 'At most a majority; 0: a majority.' }) })
+  .openapi('WriteQuorum');
 const Done = z
   .object({
     done: z.boolean(),
@@ -138,6 +146,18 @@ export function addCluster(
     assertMayRun(server.access, c.env.user, undefined, 'raft|add');
     const { node, address, voter } = c.req.valid('json');
     return c.json(await administer({ action: 'add', id: node, address, asVoter: voter }), 200);
+  });
+  const quorum = createRoute({
+    method: 'post',
+    path: `${CLUSTER}/quorum`,
+    summary: 'Sets how many voters must have a write',
+    tags,
+    request: body(Quorum),
+    responses: done,
+  });
+  api.openapi(quorum, async (c) => {
+    assertMayRun(server.access, c.env.user, undefined, 'raft|quorum');
+    return c.json(await administer({ action: 'quorum', size: c.req.valid('json').voters }), 200);
   });
   const named = (path: string, summary: string, actionOf: (node: string) => AdminAction) => {
     const route = createRoute({

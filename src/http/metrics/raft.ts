@@ -15,6 +15,8 @@ export function addRaft(text: MetricsText, server: ClusterParts): void {
   add('gauge', 'ready', 'Whether this node has recovered and knows who leads', document.isReady ? 1 : 0);
   add('gauge', 'term', 'Term', document.term);
   add('counter', 'elections_total', 'Changes of the leader that this node has seen', document.elections);
+  add('gauge', 'write_quorum', 'Voters that commit a write', document.quorum.write);
+  add('gauge', 'election_quorum', 'Voters that elect a leader', document.quorum.election);
   add('gauge', 'commit_index', 'Entries of the log that are committed', document.commit);
   add('gauge', 'applied_index', 'Entries of the log that have been given to the shards', document.applied);
   add('gauge', 'last_index', 'Entries of the log', log.last);

@@ -260,6 +260,7 @@ function settingsOf(
     peers,
     tls: nodeTlsOf(config),
     join: config.clusterJoin,
+    writeQuorum: config.writeQuorum,
     clientAddress: announcedAddress(config, ownAddress(config), { addresses: [], tlsAddresses: [] }),
     tickMs: config.clusterTick,
     writeTimeoutMs: config.clusterWriteTimeout,

@@ -218,8 +218,8 @@ describe('for operators', () => {
     expect(openapi).toBe('3.1.0');
     expect(Object.keys(paths).sort()).toEqual([
       ...['/v1/channels', '/v1/channels/{channel}'],
-      ...['/v1/cluster', '/v1/cluster/add', '/v1/cluster/promote', '/v1/cluster/remove'],
-      ...['/v1/cluster/snapshot', '/v1/cluster/transfer'],
+      ...['/v1/cluster', '/v1/cluster/add', '/v1/cluster/promote', '/v1/cluster/quorum'],
+      ...['/v1/cluster/remove', '/v1/cluster/snapshot', '/v1/cluster/transfer'],
       ...['/v1/commands', '/v1/keys', '/v1/keys/{key}', '/v1/keys/{key}:append', '/v1/keys/{key}:expire'],
       ...['/v1/keys/{key}:increment', '/v1/keys:batch', '/v1/keys:biggest', '/v1/keys:hottest'],
       ...['/v1/socket', '/v1/tickets'],

@@ -146,6 +146,11 @@ describe('resolveConfig', () => {
       [flag('cluster-enabled', 'yes'), flag('cluster-join', 'yes'), flag('peers', 'a=h:1'), flag('node-id', 'a')],
       '--cluster-join yes: peers names no node of the cluster to join',
     ],
+    [[flag('write-quorum', '2')], '--write-quorum needs cluster-enabled yes'],
+    [
+      [flag('cluster-enabled', 'yes'), flag('peers', 'a=h:1,b=h:2'), flag('node-id', 'a'), flag('write-quorum', '3')],
+      '--write-quorum 3: it is at most a majority, 2 of 2 nodes',
+    ],
     [[flag('maxmemory', '1mb')], '--maxmemory 1mb is too little for 1 shard: at least 4mb'],
     [
       [flag('maxmemory', '1mb'), flag('shards', '4')],

@@ -46,6 +46,12 @@ function add(context: CommandContext<ClusterParts>): Promise<Answer> | Answer {
   return administer(context, { action: 'add', id, address, asVoter: option !== undefined });
 }
 
+function quorum(context: CommandContext<ClusterParts>): Promise<Answer> | Answer {
+  const word = (context.words[0] as string).toLowerCase();
+  if (!/^(\d{1,3}|majority)$/.test(word)) return new Failure('ERR the write quorum is a number of voters, or MAJORITY');
+  return administer(context, { action: 'quorum', size: word === 'majority' ? 0 : Number(word) });
+}
+
 function status({ server, connection }: CommandContext<ClusterParts>): Answer {
   const document = clusterDocument(server, connection.socket);
   return document === undefined ? new Failure(whyUnknown(server)) : new Verbatim(JSON.stringify(document));
@@ -64,6 +70,7 @@ export const CLUSTER_CHANGE_HANDLERS: Handlers<ClusterParts> = {
     'cluster|failover': failover,
     'raft|add': add,
     'raft|promote': (context) => administer(context, { action: 'promote', id: context.words[0] as string }),
+    'raft|quorum': quorum,
     'raft|recover': (context) => administer(context, { action: 'recover', gone: context.words }),
     'raft|remove': (context) => administer(context, { action: 'remove', id: context.words[0] as string }),
     'raft|transfer': (context) => administer(context, { action: 'transfer', target: context.words[0] as string }),

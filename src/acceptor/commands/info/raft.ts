@@ -16,6 +16,8 @@ function fields(server: ClusterParts, asker?: Asker): Fields {
     raft_leader: document.leader,
     raft_ready: document.isReady ? 1 : 0,
     raft_elections: document.elections,
+    raft_write_quorum: document.quorum.write,
+    raft_election_quorum: document.quorum.election,
     // Positions in the log, counted in entries.
     raft_commit_index: document.commit,
     raft_applied_index: document.applied,

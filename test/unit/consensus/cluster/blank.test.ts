@@ -23,7 +23,11 @@ beforeEach(() => {
   stepped = [];
 });
 
-function start(voters: readonly string[], hadData = false): { blank: Blank; live: (ms: number) => boolean } {
+function start(
+  voters: readonly string[],
+  hadData = false,
+  writeQuorum = 0,
+): { blank: Blank; live: (ms: number) => boolean } {
   const status = { term: 0, lastIndex: 0, leader: '', membership: { voters, outgoing: [] } };
   const raft = { status, campaign: () => {}, step: (message: Message) => stepped.push(message) } as unknown as RaftNode;
   const monotonic = () => now;
@@ -31,7 +35,7 @@ function start(voters: readonly string[], hadData = false): { blank: Blank; live
     done(answers[`${to} ${body.what}`]);
   const survey = new Survey({ id: 'a', status: () => raft.status, own: () => NOTHING, ask, monotonic });
   const isConnected = (node: string) => connected.includes(node);
-  const rest = { log: () => {}, hadData, readmitted: () => {} };
+  const rest = { log: () => {}, hadData, writeQuorum, readmitted: () => {} };
   const blank = new Blank({ id: 'a', raft, survey, ask, monotonic, isConnected, ...rest });
   const live = (ms: number) => {
     for (const until = now + ms; now < until; now += 10) {
@@ -59,6 +63,15 @@ it('bootstraps after a delay if only a minority is silent', () => {
   // c is connected and may just be slow.
   connected = ['c'];
   expect(start(['a', 'b', 'c']).live(60_000)).toBe(false);
+});
+
+it('does not bootstrap while the silent voters are a write quorum', () => {
+  const five = ['a', 'b', 'c', 'd', 'e'];
+  answers = { 'b log': NOTHING, 'c log': NOTHING };
+  expect(start(five).live(11_000)).toBe(true);
+  expect(start(five, false, 2).live(60_000)).toBe(false);
+  answers['d log'] = NOTHING;
+  expect(start(five, false, 2).live(11_000)).toBe(true);
 });
 
 it('never bootstraps if any node has data', () => {
@@ -89,8 +102,8 @@ it('adopts the term of the leader that readmits it', () => {
 
 const OWN = { index: 9, term: 3, isBlank: false };
 
-function known(logs: Readonly<Record<string, KnownLog>>, own: KnownLog = OWN): Known {
-  const membership = { voters: ['a', 'b', 'c'], outgoing: [], learners: [] };
+function known(logs: Readonly<Record<string, KnownLog>>, own: KnownLog = OWN, change = {}): Known {
+  const membership = { voters: ['a', 'b', 'c'], outgoing: [], learners: [], ...change };
   const status = { leader: '', membership } as unknown as RaftStatus;
   return { id: 'a', status, own, logOf: (node) => logs[node] };
 }
@@ -122,3 +135,15 @@ it.each([
   const error = problemWithRecovery(known(logs), gone);
   expect(error === undefined ? undefined : error.slice(0, problem?.length)).toBe(problem);
 });
+
+it.each([[{ writeQuorum: 1 }], [{ outgoing: ['a', 'b', 'c'], outgoingQuorum: 1 }]])(
+  'counts a majority as too few where the write quorum is smaller: %j',
+  (change) => {
+    const two = known({ b: OWN }, OWN, change);
+    expect(whatIsMissing(two, false)).toBe(
+      "3 of 3 nodes are needed that have their data, as the write quorum is 1; can't be reached: c",
+    );
+    expect(problemWithRecovery(two, ['c'])).toBeUndefined();
+    expect(whatIsMissing(known({ b: OWN, c: OWN }, OWN, change), true)).toBe('');
+  },
+);
