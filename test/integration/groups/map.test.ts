@@ -10,12 +10,12 @@ afterAll(() => cluster?.end());
 
 test('a group keeps its bins through a replay of its log and through a snapshot', async () => {
   await cluster.move(0, 1, [1, 2, 5, 130]);
-  const [first, second] = cluster.nodes;
+  const [first, second] = [await cluster.leader(0), await cluster.leader(1)];
   await ask(second, 'RAFT', 'SNAPSHOT');
   await cluster.move(1, 0, [2]);
   for (const node of cluster.nodes) await node.kill();
   second.start();
-  await cluster.groups[1].settle();
+  await cluster.groups[1]?.settle();
   const { groups, group } = await statusOf(second);
   expect(groups.find(({ id }) => id === group)).toMatchObject({
     slots: [
@@ -25,7 +25,7 @@ test('a group keeps its bins through a replay of its log and through a snapshot'
     databases: [3],
   });
   first.start();
-  await cluster.groups[0].settle();
+  await cluster.groups[0]?.settle();
   expect((await statusOf(first)).groups.map(({ bins }) => bins.length).sort()).toEqual([188, 3]);
 });
 
