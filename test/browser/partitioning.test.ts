@@ -1,0 +1,77 @@
+/** How the dashboard draws a partitioned cluster. The figures are made up, so that every state appears. */
+import { expect, it, onTestFinished } from 'vitest';
+import type { GroupDocument, GroupsDocument } from '../../src/acceptor/groups/document.js';
+import { slotRanges } from '../../src/partition/map.js';
+import type { MoveReport } from '../../src/partition/report.js';
+import { describeBrowser, takePicture, useBrowser } from '../support/browser.js';
+import { startHttpServer } from '../support/http-server.js';
+
+const range = (first: number, count: number) => Array.from({ length: count }, (_, i) => first + i);
+
+function group(id: string, names: readonly string[], bins: readonly number[], isUp = true): GroupDocument {
+  const nodes = names.map((name, i) => ({
+    ...{ name, clientAddress: '', peerAddress: '', lag: 0 },
+    role: i === 0 ? ('leader' as const) : ('follower' as const),
+    isConnected: isUp,
+    isDraining: name === 'd',
+  }));
+  const load = { keys: 1000 * bins.length, bytes: bins.length << 20, maxBytes: 256 << 20 };
+  return { id, isUp, nodes, bins, slots: slotRanges(bins), databases: [], ...load, requestsPerSecond: 9 * bins.length };
+}
+
+const MOVE: MoveReport = {
+  ...{ from: 'aaaaaaaa', number: 2, to: 'bbbbbbbb', bins: range(56, 8), phase: 'copying', error: '' },
+  ...{ keys: 8000, sentKeys: 2000, sentBytes: 2 << 20, startMs: 5000, endMs: 0, heldMs: 0 },
+};
+
+const CLUSTER: GroupsDocument = {
+  ...{ cluster: 'aaaaaaaa', replicas: 2, group: 'aaaaaaaa' },
+  groups: [
+    group('aaaaaaaa', ['a', '<b>'], range(0, 64)),
+    group('bbbbbbbb', ['c', 'd'], range(64, 32)),
+    group('cccccccc', ['e', 'f'], range(96, 32), false),
+    group('dddddddd', ['g'], []),
+  ],
+  moves: [{ ...MOVE, number: 1, to: 'cccccccc', phase: 'failed', error: 'no answer', startMs: 1, endMs: 4001 }, MOVE],
+};
+
+describeBrowser('dashboard of a partitioned cluster', () => {
+  const { visit } = useBrowser();
+
+  it('shows owners, loads and moves', async () => {
+    const { server, url } = await startHttpServer({ shards: 1 });
+    onTestFinished(() => server.close());
+    const { page } = await visit(url, { viewport: { width: 1400, height: 1000 } });
+    await expect.poll(() => page.locator('#version').innerText()).not.toBe('');
+    expect(await page.locator('#partitioning').isHidden()).toBe(true);
+
+    const figures = (await (await fetch(`${url}/dashboard/figures`)).json()) as object;
+    await page.route('**/dashboard/figures', (route) => route.fulfill({ json: { ...figures, partitioning: CLUSTER } }));
+    const rows = async (id: string) =>
+      (await page.locator(`#${id} tr`).allInnerTexts()).map((text) => text.replaceAll('\t', '|'));
+    await expect
+      .poll(() => rows('owners'))
+      .toEqual([
+        'aaaaaaaa|up|a, <b>|0–8191|64|0',
+        'bbbbbbbb|up|c, d|8192–12287|32|0',
+        'cccccccc|down|e, f|12288–16383|32|0',
+        'dddddddd|1 of 2 replicas|g|none|0|0',
+      ]);
+    const counts = ['i', '.moving', '.down'].map((cells) => page.locator(`#strip ${cells}`).count());
+    expect(await Promise.all(counts)).toEqual([128, 8, 32]);
+    expect((await rows('loads')).slice(2, 4)).toEqual([
+      'c|bbbbbbbb|leader|32 k|32 MiB, 13 % full|288/s',
+      'd|bbbbbbbb|follower, draining|32 k|32 MiB, 13 % full|–',
+    ]);
+    expect(await page.locator('#loads tr:nth-child(3) .bar').first().getAttribute('style')).toContain('--share: 50%');
+    expect(await rows('moves')).toEqual([
+      'aaaaaaaa|bbbbbbbb|copying|25 %|8|2,000|2 MiB|–|–',
+      'aaaaaaaa|cccccccc|failed: no answer|25 %|8|2,000|2 MiB|4 s|–',
+    ]);
+    await takePicture(page, 'partitioning');
+    await page.setViewportSize({ width: 360, height: 900 });
+    await page.emulateMedia({ colorScheme: 'dark' });
+    await expect.poll(() => page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+    await takePicture(page, 'partitioning-phone');
+  });
+});
