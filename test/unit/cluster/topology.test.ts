@@ -1,7 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
 import { infoText, nodesText } from '../../../src/cluster/nodes-text.js';
-import { PORT_OF, replicasOf, topologyOf } from '../../../src/cluster/topology.js';
+import { replicasOf, soleShard } from '../../../src/cluster/shards.js';
+import { PORT_OF, topologyOf } from '../../../src/cluster/topology.js';
 import { NOWHERE } from '../../../src/message/client-address.js';
 import type { ConsensusStatus } from '../../../src/message/consensus.js';
 import { statusOf } from '../../support/consensus-status.js';
@@ -9,6 +10,7 @@ import { statusOf } from '../../support/consensus-status.js';
 const idOf = (name: string) => createHash('sha1').update(name).digest('hex');
 const own = { host: '127.0.0.1', port: 7000, tlsPort: 7001, hostname: '' };
 const topology = (status: ConsensusStatus, portOf = PORT_OF.plain) => topologyOf({ status, idOf, own, portOf });
+const shards = (status: ConsensusStatus) => [soleShard(topology(status))];
 
 function without(status: ConsensusStatus, name: string): ConsensusStatus {
   return { ...status, peers: status.peers.map((peer) => (peer.id === name ? { ...peer, isConnected: false } : peer)) };
@@ -16,7 +18,7 @@ function without(status: ConsensusStatus, name: string): ConsensusStatus {
 
 describe('the cluster as clients see it', () => {
   it('has one master with all slots, in the lines of CLUSTER NODES', () => {
-    const lines = nodesText(topology(statusOf('b', 'a')), 1234).split('\n');
+    const lines = nodesText(shards(statusOf('b', 'a')), 1234).split('\n');
     const [a, b, c] = ['a', 'b', 'c'].map(idOf);
     expect(lines).toEqual([
       `${a} 10.0.0.1:6379@16379 master - 0 1234 7 connected 0-16383`,
@@ -28,7 +30,7 @@ describe('the cluster as clients see it', () => {
 
   it('shows this node as master while the leader or its address is unknown', () => {
     const [a, b, c] = ['a', 'b', 'c'].map(idOf);
-    expect(nodesText(topology(statusOf('b', '')), 5).split('\n')).toEqual([
+    expect(nodesText(shards(statusOf('b', '')), 5).split('\n')).toEqual([
       `${a} 10.0.0.1:6379@16379 slave ${b} 0 5 7 connected`,
       `${b} 10.0.0.2:6379@16379 myself,master - 0 0 7 connected 0-16383`,
       `${c} 10.0.0.3:6379@16379 slave ${b} 0 5 7 connected`,
@@ -43,15 +45,15 @@ describe('the cluster as clients see it', () => {
 
   it('says that no slot can be served without a leader', () => {
     const seen = topology(statusOf('b', ''));
-    expect(infoText(seen)).toContain('cluster_state:fail\r\n');
-    expect(infoText(seen)).toContain('cluster_slots_fail:16384\r\n');
-    expect(infoText(topology(statusOf('b', 'a')))).toContain('cluster_state:ok\r\n');
+    expect(infoText([soleShard(seen)])).toContain('cluster_state:fail\r\n');
+    expect(infoText([soleShard(seen)])).toContain('cluster_slots_fail:16384\r\n');
+    expect(infoText(shards(statusOf('b', 'a')))).toContain('cluster_state:ok\r\n');
   });
 
   it('does not offer replicas that are not connected', () => {
     const status = without(statusOf('a', 'a'), 'c');
     expect(replicasOf(topology(status)).map(({ name }) => name)).toEqual(['b']);
-    expect(nodesText(topology(status), 5)).toMatch(/10\.0\.0\.3:6379@16379 slave,fail\? \w+ 0 0 7 disconnected/);
+    expect(nodesText(shards(status), 5)).toMatch(/10\.0\.0\.3:6379@16379 slave,fail\? \w+ 0 0 7 disconnected/);
   });
 
   it('lists itself, with its listening address, when it is not a member', () => {
