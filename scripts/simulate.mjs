@@ -1,12 +1,15 @@
 /**
- * Simulates Raft clusters (test/simulation) with consecutive seeds until the time is up. Stops at the first violated
+ * Simulates Raft groups, or with --groups partitioned clusters (test/simulation), with consecutive seeds until the time is up. Stops at the first violated
  * property and prints how to reproduce it.
  *
  *   npm run simulate -- [--seconds 60] [--seed N] [--runs N] [--voters 3|5] [--operations 1000]
  *     [--plan all|assaults|naps|losses] [--write-quorum N|fixed] [--canary NAME] [--engine]
+ *   npm run simulate -- --groups [--seconds 60] [--seed N] [--runs N] [--canary NAME]
  */
 import { parseArgs } from 'node:util';
 import { CANARIES } from '../test/simulation/canaries.ts';
+import { playGroups } from '../test/simulation/groups/play.ts';
+import { GROUP_CANARIES } from '../test/simulation/groups/world.ts';
 import { optionsOf, PLANS } from '../test/simulation/options.ts';
 import { play } from '../test/simulation/play.ts';
 
@@ -29,6 +32,7 @@ function readOptions() {
         operations: { type: 'string', default: '1000' },
         plan: { type: 'string' },
         engine: { type: 'boolean' },
+        groups: { type: 'boolean' },
         canary: { type: 'string' },
       },
     }).values;
@@ -48,8 +52,9 @@ function number(name, text, least, most) {
 const values = readOptions();
 const { canary, plan } = values;
 if (plan !== undefined && !PLANS.includes(plan)) fail(`--plan must be one of ${PLANS.join(', ')}, not '${plan}'`);
-if (canary !== undefined && !Object.hasOwn(CANARIES, canary)) {
-  fail(`--canary must be one of ${Object.keys(CANARIES).join(', ')}, not '${canary}'`);
+const canaries = values.groups ? GROUP_CANARIES : Object.keys(CANARIES);
+if (canary !== undefined && !canaries.includes(canary)) {
+  fail(`--canary must be one of ${canaries.join(', ')}, not '${canary}'`);
 }
 const seconds = number('seconds', values.seconds, 1, 1e6);
 const operations = number('operations', values.operations, 1, 1e6);
@@ -57,35 +62,46 @@ const runs = values.runs === undefined ? Number.POSITIVE_INFINITY : number('runs
 const first =
   values.seed === undefined ? Math.floor(Math.random() * SEED_LIMIT) : number('seed', values.seed, 0, SEED_LIMIT - 1);
 const bug = CANARIES[canary];
-const broken = canary === undefined ? {} : { canary, plan: bug.plan, voters: bug.voters, writeQuorum: bug.writeQuorum };
+const broken = bug === undefined ? {} : { canary, plan: bug.plan, voters: bug.voters, writeQuorum: bug.writeQuorum };
 const size = values['write-quorum'];
 const quorum =
   size === undefined ? {} : { writeQuorum: size === 'fixed' ? undefined : number('write-quorum', size, 0, 9) };
 const voters = values.voters === undefined ? {} : { voters: number('voters', values.voters, 1, 9) };
 const planned = plan === undefined ? {} : { plan };
 
-const until = Date.now() + seconds * 1000;
-const total = { runs: 0, operations: 0, unknown: 0, undecided: 0, entries: 0, virtualTime: 0 };
-for (let seed = first; total.runs < runs && (total.runs === 0 || Date.now() < until); seed = (seed + 1) % SEED_LIMIT) {
-  try {
-    const outcome = play({
-      ...optionsOf(seed, operations),
-      ...broken,
-      ...voters,
-      ...quorum,
-      ...planned,
-      engine: values.engine,
-    });
-    for (const [name, value] of Object.entries(outcome)) total[name] += value;
-  } catch (error) {
-    console.error(error.message);
-    process.exit(1);
+/** Sums the counts that the runs return. */
+async function playAll(playOne) {
+  const until = Date.now() + seconds * 1000;
+  const total = { runs: 0 };
+  for (
+    let seed = first;
+    total.runs < runs && (total.runs === 0 || Date.now() < until);
+    seed = (seed + 1) % SEED_LIMIT
+  ) {
+    try {
+      for (const [name, value] of Object.entries(await playOne(seed))) total[name] = (total[name] ?? 0) + value;
+    } catch (error) {
+      console.error(error.message);
+      process.exit(1);
+    }
+    total.runs++;
   }
-  total.runs++;
+  return total;
 }
-const { operations: known, unknown, undecided, entries, virtualTime } = total;
-console.log(
-  `${total.runs} runs from seed ${first} on: ${known} operations and ${unknown} of unknown outcome, ` +
-    `${entries} entries, ${Math.round(virtualTime / 1000)} s of virtual time: every property held` +
-    `${undecided === 0 ? '' : `; whether the history of ${undecided} of them is linearizable could not be decided`}`,
-);
+
+if (values.groups) {
+  const total = await playAll((seed) => playGroups(seed, canary));
+  console.log(
+    `${total.runs} runs from seed ${first} on: ${total.writes} writes, ${total.done} moves and ${total.failed} rolled back, ` +
+      `${total.retired} groups retired: every property held`,
+  );
+} else {
+  const overrides = { ...broken, ...voters, ...quorum, ...planned, engine: values.engine };
+  const total = await playAll((seed) => play({ ...optionsOf(seed, operations), ...overrides }));
+  const { operations: known, unknown, undecided, entries, virtualTime } = total;
+  console.log(
+    `${total.runs} runs from seed ${first} on: ${known} operations and ${unknown} of unknown outcome, ` +
+      `${entries} entries, ${Math.round(virtualTime / 1000)} s of virtual time: every property held` +
+      `${undecided === 0 ? '' : `; whether the history of ${undecided} of them is linearizable could not be decided`}`,
+  );
+}
