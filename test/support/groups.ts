@@ -18,6 +18,8 @@ export interface GroupsOptions {
   readonly hasProxies?: boolean;
   /** Leaves all bins with the first group. Otherwise bin `b` is in group `b % count`. */
   readonly isUnspread?: boolean;
+  /** Called for each group before its nodes start. */
+  readonly prepare?: (group: Cluster, position: number) => Promise<void>;
 }
 
 export function binOfKey(key: string): number {
@@ -56,12 +58,11 @@ export class Groups {
     try {
       const started = await Promise.allSettled(
         Array.from({ length: count }, async (_, i) => {
-          all.groups[i] = await Cluster.start(
-            replicas,
-            { 'cluster-balance': 'no', ...options },
-            hasProxies,
-            `${i + 1}`,
-          );
+          const group = await Cluster.make(replicas, { 'cluster-balance': 'no', ...options }, hasProxies, `${i + 1}`);
+          all.groups[i] = group;
+          await how.prepare?.(group, i);
+          await group.heal();
+          await group.settle();
         }),
       );
       for (const result of started) if (result.status === 'rejected') throw result.reason;
@@ -111,6 +112,16 @@ export class Groups {
     }
   }
 
+  /** Waits until no move is going on, every group is up, and all nodes know the same owners. */
+  async settle(): Promise<void> {
+    const ownersOf = ({ groups }: GroupsDocument) => JSON.stringify(groups.map(({ bins }) => bins));
+    const isCalm = ({ groups }: GroupsDocument) => groups.every(({ isUp, isMoving }) => isUp && !isMoving);
+    await waitFor(async () => {
+      const all = await Promise.all(this.nodes.map(statusOf)).catch(() => []);
+      return new Set(all.map(ownersOf)).size === 1 && all.every(isCalm);
+    }, TIMEOUT_MS);
+  }
+
   /** Moves bins between groups, given by their positions. Resolves when all running nodes know the new owner. */
   async move(from: number, to: number, bins: readonly number[]): Promise<void> {
     const leader = await this.leader(from);
@@ -128,7 +139,8 @@ export class Groups {
     return this.groups.map((group) => group.outputs()).join('\n');
   }
 
-  async end(): Promise<void> {
-    await Promise.all(this.groups.map((group) => group.end()));
+  /** Kills the nodes, and calls `before` for each group before it removes that group's folders. */
+  async end(before = (_: Cluster): void => {}): Promise<void> {
+    await Promise.all(this.groups.map((group) => group.end(() => before(group))));
   }
 }

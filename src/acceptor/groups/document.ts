@@ -22,6 +22,8 @@ export interface GroupNodeDocument {
 export interface GroupDocument {
   readonly id: GroupId;
   readonly isUp: boolean;
+  /** It is the source or the target of a move that has not ended. */
+  readonly isMoving: boolean;
   readonly nodes: readonly GroupNodeDocument[];
   readonly bins: readonly number[];
   /** Inclusive ranges of database 0. */
@@ -76,6 +78,7 @@ function groupDocument(map: ClusterMap, group: Group, { report, at }: Heard, now
   return {
     id: group.id,
     isUp,
+    isMoving: report !== undefined && (report.isExporting || report.isImporting),
     nodes,
     bins,
     slots: slotRanges(bins),

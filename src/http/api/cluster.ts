@@ -8,7 +8,6 @@ import { assertMayRun } from '../admission.js';
 import type { HttpContext } from '../context.js';
 import { Problem } from '../problem.js';
 import type { ApiEnv } from './env.js';
-import { Partitioning } from './partitioning.js';
 
 const Node = z.object({
   name: z.string(),
@@ -71,7 +70,6 @@ const ClusterDocument = z
     pending: z.object({ entries: z.number(), bytes: z.number() }),
     elections: z.number(),
     nodes: z.array(Node),
-    partitioning: Partitioning,
   })
   .openapi('Cluster');
 
@@ -113,7 +111,7 @@ export function addCluster(
   const status = createRoute({
     method: 'get',
     path: CLUSTER,
-    summary: 'Describes the cluster, the log, the nodes and the groups',
+    summary: 'Describes the cluster, the log and the nodes',
     tags,
     responses: {
       200: { description: 'The cluster.', content: { 'application/json': { schema: ClusterDocument } } },
@@ -125,7 +123,7 @@ export function addCluster(
     const document = clusterDocument(server);
     if (server.replication() === undefined) throw new Problem(404, 'this server keeps no log');
     if (document === undefined) throw new ReplyError(whyUnknown(server));
-    return c.json({ ...document, nodes: [...document.nodes], partitioning: server.groups.document() ?? null }, 200);
+    return c.json({ ...document, nodes: [...document.nodes] }, 200);
   });
 
   const administer = async (action: AdminAction) => {

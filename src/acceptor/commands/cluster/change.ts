@@ -13,12 +13,11 @@ const REFUSED = [
   ...['replicate', 'reset', 'saveconfig', 'set-config-epoch', 'setslot'],
 ];
 
-function refused({ server, command }: CommandContext<ClusterParts>): Answer {
+function refused({ command }: CommandContext<ClusterParts>): Answer {
   const name = command.name.toUpperCase().replace('|', ' ');
-  const reason = server.groups.isPartitioned
-    ? 'it assigns slots itself. Use CLUSTER MIGRATION to move some, serve --join to add a node and cluster drain to remove one'
-    : 'all nodes have all slots, and RAFT ADD and REMOVE say who is one';
-  return new Failure(`ERR ${name} is not for this cluster: ${reason}`);
+  return new Failure(
+    `ERR ${name} is not for this cluster: all nodes have all slots, and RAFT ADD and REMOVE say who is one`,
+  );
 }
 
 async function administer({ server }: CommandContext<ClusterParts>, action: AdminAction): Promise<Answer> {
