@@ -1,6 +1,6 @@
 /**
- * Redis Cluster hash slots. Every node has all slots. Cluster clients route by them, and they choose a key's shard, as
- * in engine/index/placement.ts.
+ * Redis Cluster hash slots. Cluster clients route by them, and they choose a key's group and shard, as in
+ * engine/index/placement.ts.
  */
 import { BIN_SLOTS, SLOTS } from '../engine/layout/placement.js';
 

@@ -1,5 +1,5 @@
 /**
- * The cluster as shown to clients: one Redis Cluster shard that owns all slots, with the Raft leader as its master.
+ * This node's group as shown to clients: a Redis Cluster shard with the Raft leader as its master.
  * Derived from the consensus thread's latest status, without any network request.
  */
 import { type ClientAddress, hostPortOf, NOWHERE } from '../message/client-address.js';
@@ -37,7 +37,7 @@ export interface Topology {
   readonly self: ClusterNode;
   readonly leader: ClusterNode | undefined;
   /**
-   * The advertised master of all slots: the leader, or this node if it knows no leader that clients can reach. There is
+   * The advertised master: the leader, or this node if it knows no leader that clients can reach. There is
    * always one, because clients that see slots without a master never ask again. Requests sent here meanwhile wait for
    * the next leader. A non-member hears from no leader, so it names a connected voter.
    */
@@ -121,9 +121,4 @@ function absent(id: string): PeerStatus {
     isNominee: false,
     image: undefined,
   };
-}
-
-/** The nodes other than the master that can serve reads. */
-export function replicasOf({ nodes, master }: Topology): ClusterNode[] {
-  return nodes.filter((node) => node !== master && node.isMember && node.isConnected && node.port !== 0);
 }

@@ -31,6 +31,8 @@ interface Run {
 }
 
 export class Mover {
+  /** Sums over all moves that have ended on this node. */
+  readonly totals = { done: 0, failed: 0, sentKeys: 0, sentBytes: 0 };
   readonly #ports: MoverPorts;
   readonly #ended: MoveReport[] = [];
   #run: Run | undefined;
@@ -95,6 +97,9 @@ export class Mover {
     const outcome = isDone ? ({ phase: 'done' } as const) : ({ phase: 'failed', error } as const);
     const report = { ...this.#reportOf(run), ...outcome, endMs: clock.wall() };
     this.#run = undefined;
+    this.totals[report.phase]++;
+    this.totals.sentKeys += report.sentKeys;
+    this.totals.sentBytes += report.sentBytes;
     if (this.#ended.push(report) > REPORTS_KEPT) this.#ended.shift();
     onEnd(report);
   }

@@ -1,10 +1,12 @@
 /** This node's view of the cluster, as presented to clients. */
 import { createHash } from 'node:crypto';
+import { type ClusterShard, shardsOfGroups, soleShard } from '../../cluster/shards.js';
 import { type ClusterNode, PORT_OF, type PortOf, type Topology, topologyOf } from '../../cluster/topology.js';
 import type { LiveConfig } from '../../config/index.js';
 import type { HostPort } from '../../message/client-address.js';
 import type { ConsensusStatus } from '../../message/consensus.js';
 import type { ClientSocket } from '../connection/client-socket.js';
+import type { Groups } from '../groups/groups.js';
 import type { Replication } from '../replicated/replication.js';
 
 /** The consensus thread's latest report. */
@@ -12,6 +14,7 @@ export type ConsensusView = Pick<Replication, 'status' | 'isRecovered' | 'cluste
 
 export interface ClusterOptions {
   readonly config: LiveConfig;
+  readonly groups: Groups;
   readonly replication: () => ConsensusView | undefined;
   /** The addresses on which this node listens for clients, without and with TLS. */
   readonly addresses: () => readonly HostPort[];
@@ -50,7 +53,7 @@ export class Cluster {
     return this.idOf(this.#options.config.current.nodeId);
   }
 
-  /** Redis clients see a single cluster shard, whose id is the cluster id. Empty until that is known. */
+  /** The id of this node's cluster shard is that of its group's log. Empty until that is known. */
   get shardId(): string {
     return this.#options.replication()?.clusterId ?? '';
   }
@@ -71,7 +74,7 @@ export class Cluster {
     return this.#options.replication()?.status;
   }
 
-  /** Returns all nodes, with addresses that suit `asker`. Undefined until the consensus thread's first report. */
+  /** Returns this group's nodes, with addresses that suit `asker`. Undefined until the consensus thread's first report. */
   topology(asker?: Asker): Topology | undefined {
     const { status } = this;
     if (status === undefined) return undefined;
@@ -83,6 +86,22 @@ export class Cluster {
     const host = reached ?? plain?.host ?? secure?.host ?? '';
     const own = { host, port: plain?.port ?? 0, tlsPort: secure?.port ?? 0, hostname: '' };
     return topologyOf({ status, own, idOf: (name) => this.idOf(name), portOf: this.#portsFor(asker) });
+  }
+
+  /** All groups, with addresses that suit `asker`. Undefined until the consensus thread's first report. */
+  shards(asker?: Asker): ClusterShard[] | undefined {
+    const topology = this.topology(asker);
+    if (topology === undefined) return undefined;
+    const { groups } = this.#options;
+    const { map, state } = groups;
+    if (map === undefined || state === undefined) return [soleShard(topology)];
+    return shardsOfGroups(topology, {
+      map,
+      own: state.id,
+      healthOf: (group) => ({ isUp: groups.isUp(group), report: groups.gossip.heardOf(group).report }),
+      idOf: (name) => this.idOf(name),
+      portOf: this.#portsFor(asker),
+    });
   }
 
   #portsFor(asker: Asker | undefined): PortOf {
@@ -99,10 +118,17 @@ export class Cluster {
 
   /** Records peers connecting and disconnecting. Called periodically. */
   review(now: number): void {
-    for (const { id, isConnected } of this.status?.peers ?? []) {
-      if (!isConnected) this.#links.delete(id);
-      else if (!this.#links.has(id)) this.#links.set(id, Math.floor(now));
+    const { groups } = this.#options;
+    const note = (name: string, isConnected: boolean): void => {
+      if (!isConnected) this.#links.delete(name);
+      else if (!this.#links.has(name)) this.#links.set(name, Math.floor(now));
+    };
+    // Of another group, a node talks to the leader.
+    for (const { id, nodes, leader, isRetired } of groups.map?.groups ?? []) {
+      if (id !== groups.state?.id && !isRetired)
+        for (const { name } of nodes) note(name, name === leader && groups.isUp(id));
     }
+    for (const { id, isConnected } of this.status?.peers ?? []) note(id, isConnected);
   }
 
   /** The master, if that is another node and the client can reach it. */

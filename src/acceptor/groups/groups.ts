@@ -8,7 +8,7 @@ import type { GroupReport } from '../../partition/report.js';
 import type { Environment } from '../environment.js';
 import type { PeerQuestions } from '../replicated/peer-questions.js';
 import type { BinData } from './bin-data.js';
-import { type GroupsDocument, groupsDocument } from './document.js';
+import { DOWN_MS, type GroupsDocument, groupsDocument } from './document.js';
 import { GOSSIP_MS, Gossip, type News } from './gossip.js';
 import { Leader } from './leader.js';
 import { Links } from './links/links.js';
@@ -91,6 +91,11 @@ export class Groups extends GroupReplica {
       await this.propose({ type: 'learn', map });
     const keys = bins.reduce((sum, bin) => sum + this.#leader.meter.loadOf(bin).keys, 0);
     return this.moves.mover.start(to, bins, keys);
+  }
+
+  /** Whether a group's leader has reported lately. */
+  isUp(group: GroupId): boolean {
+    return this.#parts.elapsed() - this.gossip.heardOf(group).at < DOWN_MS;
   }
 
   /** Undefined unless the cluster is partitioned. */

@@ -13,7 +13,7 @@ const NODE_ID = 'node-id';
 
 /** A subcommand that does not apply to a Raft cluster. Its error reply names the alternative. */
 function refused(name: string, since: string, arity: number, syntax?: string): SubcommandSpec {
-  const summary = 'Refused: all nodes have all slots, and RAFT changes the membership.';
+  const summary = 'Refused: the cluster manages its slots and members in other ways.';
   return { name, arity, since, summary, complexity: O1, flags: ADMIN, ...(syntax === undefined ? {} : { syntax }) };
 }
 
@@ -78,7 +78,7 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
   refused('setslot', '3.0.0', -4,
     'slot:integer (subcommand: IMPORTING importing<node-id> | MIGRATING migrating<node-id> | NODE node<node-id> | STABLE)'),
   {
-    name: 'shards', arity: 2, since: '7.0.0', summary: 'Describes the single cluster shard and its nodes.',
+    name: 'shards', arity: 2, since: '7.0.0', summary: 'Describes the cluster shards and their nodes.',
     complexity: NODES, flags: ANY_TIME, tips: NONDETERMINISTIC,
   },
   {

@@ -8,6 +8,7 @@ import { assertMayRun } from '../admission.js';
 import type { HttpContext } from '../context.js';
 import { Problem } from '../problem.js';
 import type { ApiEnv } from './env.js';
+import { Partitioning } from './partitioning.js';
 
 const Node = z.object({
   name: z.string(),
@@ -70,6 +71,7 @@ const ClusterDocument = z
     pending: z.object({ entries: z.number(), bytes: z.number() }),
     elections: z.number(),
     nodes: z.array(Node),
+    partitioning: Partitioning,
   })
   .openapi('Cluster');
 
@@ -111,7 +113,7 @@ export function addCluster(
   const status = createRoute({
     method: 'get',
     path: CLUSTER,
-    summary: 'Describes the cluster, the log and the nodes',
+    summary: 'Describes the cluster, the log, the nodes and the groups',
     tags,
     responses: {
       200: { description: 'The cluster.', content: { 'application/json': { schema: ClusterDocument } } },
@@ -123,7 +125,7 @@ export function addCluster(
     const document = clusterDocument(server);
     if (server.replication() === undefined) throw new Problem(404, 'this server keeps no log');
     if (document === undefined) throw new ReplyError(whyUnknown(server));
-    return c.json({ ...document, nodes: [...document.nodes] }, 200);
+    return c.json({ ...document, nodes: [...document.nodes], partitioning: server.groups.document() ?? null }, 200);
   });
 
   const administer = async (action: AdminAction) => {

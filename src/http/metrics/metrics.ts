@@ -18,6 +18,7 @@ import { shardStats } from '../../acceptor/stats/shard-stats.js';
 import { FAILURE_REASONS } from '../../acceptor/tls/failures.js';
 import type { TlsParts } from '../../acceptor/tls/parts.js';
 import type { Listeners } from '../channels/listeners.js';
+import { addGroups } from './groups.js';
 import { COUNTERS, GAUGES } from './names.js';
 import { addRaft } from './raft.js';
 import { MetricsText } from './text.js';
@@ -37,7 +38,7 @@ export function* metricsText(server: InfoParts, listeners: Listeners): Steps<str
   for (const [field, name] of Object.entries(COUNTERS)) addField(text, 'counter', name, field, info);
   yield;
   yield* addCommands(text, server);
-  for (const add of [addKeyspace, addRingshard, addTls, addRaft]) {
+  for (const add of [addKeyspace, addRingshard, addTls, addRaft, addGroups]) {
     add(text, server);
     yield;
   }

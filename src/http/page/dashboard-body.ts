@@ -46,9 +46,10 @@ const SHARD_COLUMNS = [
 
 const TEXT_COLUMNS = ['Key', 'Value', 'Command', 'Node', 'Role', 'State', 'Clients', 'Consumer'];
 
-function table(id: string, columns: readonly string[]): string {
-  const isText = (column: string) => TEXT_COLUMNS.includes(column);
-  const head = columns.map((column) => `<th scope="col"${isText(column) ? ' class="text"' : ''}>${column}</th>`);
+/** The first `leftAligned` columns are aligned as text, whatever their names. */
+function table(id: string, columns: readonly string[], leftAligned = 0): string {
+  const isText = (column: string, i: number) => i < leftAligned || TEXT_COLUMNS.includes(column);
+  const head = columns.map((column, i) => `<th scope="col"${isText(column, i) ? ' class="text"' : ''}>${column}</th>`);
   return `<div class="scroll"><table><thead><tr>${head.join('')}</tr></thead><tbody id="${id}"></tbody></table></div>`;
 }
 
@@ -116,10 +117,19 @@ const COMMAND = `<h2>Command</h2>
 <input id="command-db" class="db" aria-label="Database of the command" title="Database of the command" type="number" min="0" value="0"><button>Run</button></form>
 <p class="muted" id="writes"></p><pre id="output" tabindex="0" role="region" aria-label="Reply" aria-live="polite"></pre></section>`;
 
+const PARTITIONING = `<div id="partitioning" hidden><h2>Groups</h2><section class="card"><p class="muted" id="partitioning-note"></p>
+<div id="strip" role="img" aria-label="The slots, colored by the group that owns them"></div>
+<div class="scale muted"><span>slot 0</span><span>16383</span></div>
+${table('owners', ['Group', 'State', 'Nodes', 'Slots', 'Bins', 'Other databases'], 4)}</section>
+<h2>Load per node</h2><section class="card">${table('loads', ['Node', 'Group', 'Role', 'Keys', 'Data', 'Requests'], 6)}</section>
+<h2>Moves</h2><section class="card">${table('moves', ['From', 'To', 'State', 'Progress', 'Bins', 'Keys sent', 'Data sent', 'Took', 'Requests held'], 4)}</section>
+<h2>This node</h2></div>`;
+
 export const DASHBOARD_BODY = `<div id="trouble" role="alert"></div>
 <header><h1>ringshard</h1><span class="muted"><span id="version"></span>, <span id="uptime"></span></span>
 <nav><a href="chat">Chat</a><a href="docs">API</a><a href="metrics">Metrics</a></nav></header>
 <main>
+${PARTITIONING}
 <dl class="tiles">${tiles.join('')}</dl>
 <div class="charts">${charts.join('')}</div>
 <div class="two">

@@ -57,6 +57,11 @@ td.text { min-width: 9em; } #slow td.text { width: 75%; }
 #ordered td { vertical-align: top; } #ordered td.text { width: 100%; } #ordered time { display: block; } #ordered .field { margin-right: 10px; }
 #groups h3 { margin-top: 16px; } #group .scroll + .scroll { margin-top: 8px; }
 #item-inputs { display: grid; grid-template-columns: minmax(0, 1fr) auto; gap: 8px; } #item-inputs label:not(.line) { grid-column: 1; } #item-inputs .line { margin-top: 20px; }
+#strip { display: flex; height: 34px; border-radius: 6px; overflow: hidden; background: var(--grid); } #strip i { flex: 1; background: var(--group); }
+#strip .moving { background: repeating-linear-gradient(var(--group) 0 4px, var(--target) 4px 8px); } #strip .down { opacity: 0.3; }
+.scale { display: flex; justify-content: space-between; margin-bottom: 6px; } td.left, td.measured { text-align: left; }
+.swatch { display: inline-block; width: 10px; height: 10px; margin-right: 6px; border-radius: 3px; background: var(--group); }
+.bar { display: inline-block; width: clamp(60px, 11vw, 170px); height: 10px; margin-right: 8px; border-radius: 3px; background: linear-gradient(to right, var(--group) var(--share), var(--grid) 0); }
 [hidden] { display: none !important; }
 footer { height: 30px; }
 `;

@@ -32,6 +32,7 @@ export function* dashboardStats(server: Parts): Steps<object> {
     yield;
   }
   const cluster = clusterDocument(server) ?? null;
+  const partitioning = server.groups.document() ?? null;
   yield;
   return {
     version: VERSION,
@@ -62,6 +63,7 @@ export function* dashboardStats(server: Parts): Steps<object> {
       words: words.map((word) => Buffer.from(word).toString('utf8').slice(0, WORD_MAX)).join(' '),
     })),
     cluster,
+    partitioning,
     mayWrite: httpWrites,
   };
 }

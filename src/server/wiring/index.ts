@@ -121,9 +121,9 @@ export function wire(options: WiringOptions): Wiring {
   const { keyNotes, tracking, pubsub } = messageParts;
   const blocking = new Blocking({ ...core, ...clientParts, ...messageParts, replication });
   gate.onResumed = () => blocking.signalAll();
-  const cluster = new Cluster({ config, ...lifecycle, replication: options.consensus });
   const libraries = new Libraries();
   const groups = new Groups({ ...core, replication, data: NO_DATA });
+  const cluster = new Cluster({ config, ...lifecycle, groups, replication: options.consensus });
   const snapshots = new Snapshots({ ...core, libraries, counters: statsParts.counters, replication }, module);
   const unitParts = makeUnitParts({ ...core, blocking, tracking, replication, saves: snapshots.saves }, module);
   const scripts: Scripts = new Scripts(

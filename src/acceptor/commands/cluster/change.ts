@@ -13,11 +13,12 @@ const REFUSED = [
   ...['replicate', 'reset', 'saveconfig', 'set-config-epoch', 'setslot'],
 ];
 
-function refused({ command }: CommandContext<ClusterParts>): Answer {
+function refused({ server, command }: CommandContext<ClusterParts>): Answer {
   const name = command.name.toUpperCase().replace('|', ' ');
-  return new Failure(
-    `ERR ${name} is not for this cluster: all nodes have all slots, and RAFT ADD and REMOVE say who is one`,
-  );
+  const reason = server.groups.isPartitioned
+    ? 'it assigns slots itself. Use CLUSTER MIGRATION to move some, serve --join to add a node and cluster drain to remove one'
+    : 'all nodes have all slots, and RAFT ADD and REMOVE say who is one';
+  return new Failure(`ERR ${name} is not for this cluster: ${reason}`);
 }
 
 async function administer({ server }: CommandContext<ClusterParts>, action: AdminAction): Promise<Answer> {

@@ -13,7 +13,7 @@ function readStale(on: boolean) {
   };
 }
 
-/** Slots never migrate, so ASKING only marks the client as cluster-aware. */
+/** Slots change hands at one moment, so ASKING only marks the client as cluster-aware. */
 function asking(context: CommandContext<ClusterParts>): Answer {
   markClusterAware(context);
   return OK;

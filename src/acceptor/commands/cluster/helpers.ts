@@ -1,5 +1,6 @@
 /** Helpers shared by the cluster commands. */
 
+import type { ClusterShard } from '../../../cluster/shards.js';
 import type { Topology } from '../../../cluster/topology.js';
 import { Failure } from '../../../message/value.js';
 import type { ClusterParts } from '../../cluster/parts.js';
@@ -21,6 +22,13 @@ export function topologyFor({ server, connection }: CommandContext<ClusterParts>
   const topology = server.cluster.topology(connection.socket);
   if (topology === undefined) throw NO_TOPOLOGY;
   return topology;
+}
+
+/** Like `topologyFor`, for all groups. */
+export function shardsFor({ server, connection }: CommandContext<ClusterParts>): ClusterShard[] {
+  const shards = server.cluster.shards(connection.socket);
+  if (shards === undefined) throw NO_TOPOLOGY;
+  return shards;
 }
 
 /** Marks the client as cluster-aware, which allows redirecting it to another node. */

@@ -2,46 +2,51 @@
 
 import { endpointOf, otherEndpointsOf } from '../../../cluster/endpoint.js';
 import { infoText, nodeLine, nodesText } from '../../../cluster/nodes-text.js';
-import { SLOTS } from '../../../cluster/slots.js';
-import { type ClusterNode, replicasOf, type Topology } from '../../../cluster/topology.js';
+import { type ClusterShard, replicasOf, type ShardNode } from '../../../cluster/shards.js';
 import { Failure, type Value, Verbatim } from '../../../message/value.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
-import { inCluster, markClusterAware, topologyFor } from './helpers.js';
+import { inCluster, markClusterAware, shardsFor } from './helpers.js';
 
 type Parts = Environment & SchedulingParts & ClusterParts;
 
-function nodes(context: CommandContext<Parts>): Answer {
-  markClusterAware(context);
-  return new Verbatim(nodesText(topologyFor(context), Math.floor(context.server.toWallClock(context.server.now()))));
+function nowOf({ server }: CommandContext<Parts>): number {
+  return Math.floor(server.toWallClock(server.now()));
 }
 
-/** Replies with a single range that covers all slots: the master first, then its replicas. */
+function nodes(context: CommandContext<Parts>): Answer {
+  markClusterAware(context);
+  return new Verbatim(nodesText(shardsFor(context), nowOf(context)));
+}
+
+/** Each range, in rising order, has its master first and then its replicas. */
 function slots(context: CommandContext<Parts>): Answer {
   markClusterAware(context);
-  const topology = topologyFor(context);
   const type = context.server.config.current.clusterPreferredEndpointType;
-  const described = [topology.master, ...replicasOf(topology)].map((node) => {
-    const endpoint = type === 'unknown-endpoint' ? null : endpointOf(node, type);
-    return [endpoint, node.port, node.id, otherEndpointsOf(node, type)];
+  const ranges = shardsFor(context).flatMap((shard) => {
+    const described = [shard.master, ...replicasOf(shard)].map((node) => {
+      const endpoint = type === 'unknown-endpoint' ? null : endpointOf(node, type);
+      return [endpoint, node.port, node.id, otherEndpointsOf(node, type)];
+    });
+    return shard.slots.map(([first, last]): [number, ...Value[]] => [first, last, ...described]);
   });
-  return [[0, SLOTS - 1, ...described]];
+  return ranges.sort(([a], [b]) => a - b);
 }
 
 function shards(context: CommandContext<Parts>): Answer {
   markClusterAware(context);
-  const { nodes: all, master } = topologyFor(context);
-  return [
-    new Map<Value, Value>([
-      ['slots', [0, SLOTS - 1]],
-      ['nodes', all.map((node) => describe(node, node === master, context))],
-    ]),
-  ];
+  return shardsFor(context).map(
+    (shard) =>
+      new Map<Value, Value>([
+        ['slots', shard.slots.flat()],
+        ['nodes', shard.nodes.map((node) => describe(node, node === shard.master, context))],
+      ]),
+  );
 }
 
-function describe(node: ClusterNode, isMaster: boolean, { server }: CommandContext<Parts>): Value {
+function describe(node: ShardNode, isMaster: boolean, { server }: CommandContext<Parts>): Value {
   const { id, host, address, isConnected, isSelf, offset } = node;
   const { port, tlsPort, hostname } = address;
   const isLoading = isSelf && server.gate.isLoading;
@@ -58,9 +63,12 @@ function describe(node: ClusterNode, isMaster: boolean, { server }: CommandConte
   ]);
 }
 
+/** The other nodes of this group, and the leaders of the other groups. */
 function links(context: CommandContext<Parts>): Answer {
   const { server } = context;
-  const connected = topologyFor(context).nodes.filter(({ isSelf, isConnected }) => !isSelf && isConnected);
+  const connected = shardsFor(context).flatMap(({ nodes: all, master }) =>
+    (all.some(({ isSelf }) => isSelf) ? all : [master]).filter(({ isSelf, isConnected }) => !isSelf && isConnected),
+  );
   return connected.map(
     ({ id, name }) =>
       new Map<Value, Value>([
@@ -74,28 +82,29 @@ function links(context: CommandContext<Parts>): Answer {
   );
 }
 
-function nodeNamed(topology: Topology, id: string): ClusterNode {
-  const node = topology.nodes.find((one) => one.id === id);
-  if (node === undefined) throw new Failure(`ERR Unknown node ${id}`);
-  return node;
+/** The node whose id is the first argument. */
+function namedNode(context: CommandContext<Parts>): { node: ShardNode; shard: ClusterShard } {
+  const [id] = context.words;
+  for (const shard of shardsFor(context)) {
+    const node = shard.nodes.find((one) => one.id === id);
+    if (node !== undefined) return { node, shard };
+  }
+  throw new Failure(`ERR Unknown node ${id}`);
 }
 
 function replicas(context: CommandContext<Parts>): Answer {
-  const topology = topologyFor(context);
-  const { master } = topology;
-  if (nodeNamed(topology, context.words[0] as string) !== master)
-    return new Failure('ERR The specified node is not a master');
-  const now = Math.floor(context.server.toWallClock(context.server.now()));
-  return topology.nodes.filter((node) => node !== master).map((node) => nodeLine(node, topology, now));
+  const { node, shard } = namedNode(context);
+  if (node !== shard.master) return new Failure('ERR The specified node is not a master');
+  return shard.nodes.filter((other) => other !== node).map((other) => nodeLine(other, shard, nowOf(context)));
 }
 
 /** Returns 0 or 1: only this node's view counts, and other nodes are not asked. */
 function countFailureReports(context: CommandContext<Parts>): Answer {
-  return nodeNamed(topologyFor(context), context.words[0] as string).isConnected ? 0 : 1;
+  return namedNode(context).node.isConnected ? 0 : 1;
 }
 
 export const CLUSTER_SHOW_HANDLERS: Handlers<Parts> = inCluster({
-  'cluster|info': (context) => new Verbatim(infoText(topologyFor(context))),
+  'cluster|info': (context) => new Verbatim(infoText(shardsFor(context))),
   'cluster|myid': ({ server }) => server.cluster.ownId,
   'cluster|myshardid': ({ server }) => server.cluster.shardId,
   'cluster|nodes': nodes,

@@ -1,10 +1,21 @@
 /** INFO cluster. */
+import { binsOf, liveGroups } from '../../../partition/map.js';
 import type { ClusterParts } from '../../cluster/parts.js';
-import type { Section } from './section.js';
+import type { Fields, Section } from './section.js';
+
+function groupFields({ groups: { map, state } }: ClusterParts): Fields {
+  if (map === undefined || state === undefined) return {};
+  return {
+    cluster_groups: liveGroups(map).length,
+    cluster_replicas: map.replicas,
+    cluster_group: state.id,
+    cluster_group_bins: binsOf(map, state.id).length,
+  };
+}
 
 export const CLUSTER: Section<ClusterParts> = {
   names: ['cluster'],
   title: 'Cluster',
   isDefault: true,
-  fields: ({ cluster }) => ({ cluster_enabled: cluster.isEnabled ? 1 : 0 }),
+  fields: (parts) => ({ cluster_enabled: parts.cluster.isEnabled ? 1 : 0, ...groupFields(parts) }),
 };

@@ -16,6 +16,7 @@ import { ITEM_EDITOR } from './item-editor.js';
 import { LIST } from './list.js';
 import { ORDERED } from './ordered.js';
 import { PANELS } from './panels.js';
+import { PARTITIONING } from './partitioning.js';
 import { POLL } from './poll.js';
 import { SORTED_SET } from './sorted-set.js';
 import { STREAM } from './stream.js';
@@ -25,6 +26,7 @@ export const DASHBOARD_SCRIPT = [
   BASE,
   CHARTS,
   PANELS,
+  PARTITIONING,
   FORMS,
   EDITOR,
   VALUE,

@@ -32,9 +32,9 @@ function fillShards(shards, rate) {
 function fillCluster(cluster) {
   $('#cluster').hidden = cluster === null;
   if (cluster === null) return;
-  const { leader, term, commit, applied, log, snapshots, pending } = cluster;
-  $('#log').textContent = [leader === '' ? 'no leader' : leader + ' leads', 'term ' + term, 'committed ' + scaled(commit), 'applied ' + scaled(applied),
-    pending.entries + ' waiting', WRITE.bytes(log.bytes) + ' in ' + log.segments + ' files',
+  const { leader, term, commit, applied, log, snapshots, pending, quorum } = cluster;
+  $('#log').textContent = [leader === '' ? 'no leader' : leader + ' leads', 'term ' + term, quorum.chosen !== 0 && 'write quorum ' + quorum.write,
+    'committed ' + scaled(commit), 'applied ' + scaled(applied), pending.entries + ' waiting', WRITE.bytes(log.bytes) + ' in ' + log.segments + ' files',
     snapshots.last !== 0 && 'images ' + WRITE.bytes(snapshots.bytes), snapshots.isLoading && 'loading', log.error, snapshots.mismatch && 'NODES DIFFER: ' + snapshots.mismatch].filter(Boolean).join(' \u00b7 ');
   const known = (value) => value === null ? '\u2013' : scaled(value);
   fillTable('#nodes', cluster.nodes.map(({ name, role, isSelf, isConnected, clientAddress, match, lag }) =>

@@ -16,6 +16,7 @@ function take(now) {
   fillSlow(now.slow);
   fillShards(now.shards, rate);
   fillCluster(now.cluster);
+  fillPartitioning(now.partitioning, now.cluster?.node);
   if (rate === undefined) return;
   addPoints(now, before, seconds, rate);
   drawAll();
