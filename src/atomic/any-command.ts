@@ -5,10 +5,12 @@ import { WRONG_ARITY } from '../commands/texts/templates.js';
 import { UNDIVIDED_MAX } from '../engine/layout/lending.js';
 import { DIRECT_IN } from '../engine/layout/memory.js';
 import { CALLS_FULL, CALLS_HELD, CONTEXT_DIVIDED, CONTEXT_UNCOUNTED } from '../engine/layout/unit.js';
+import { binOf } from '../partition/map.js';
+import type { Engine } from '../wasm/engine.js';
 import { KEYSPACE } from './keyspace.js';
 import type { OpenCall } from './open-call.js';
 import { PAYLOAD, payloadEnd } from './reply-builder.js';
-import { dividePairs, PER_STEP, routeOf, shardOf, sharesOf } from './routes.js';
+import { dividePairs, PER_STEP, routeOf, shardOf, sharesOf, slotOfKey } from './routes.js';
 import type { Argument, Steps } from './types.js';
 import { COPY_STEP, lengthOf, writeShortFrame } from './write-frame.js';
 
@@ -51,10 +53,12 @@ function* runSplit(call: OpenCall, command: Command, args: readonly Argument[], 
   const width = routeOf(command).hasPairs ? 2 : 1;
   let sum = 0;
   let work = 0;
+  const first = shardOf(args[0] as Argument, unit.engines.length);
+  if (needsRoom && !unit.hasRoom(first)) return call.refuse(command, first);
+  if (yield* refusesKeys(call, command, args, width)) return;
   if (split === 'array') reply.set(`*${args.length}\r\n`);
   for (let at = 0; at < args.length; at += width) {
     const shard = shardOf(args[at] as Argument, unit.engines.length);
-    if (at === 0 && needsRoom && !unit.hasRoom(shard)) return call.refuse(command, shard);
     if (split === 'ok') reply.clear();
     const flags = at === 0 ? 0 : CONTEXT_UNCOUNTED;
     const end = writeShortFrame(unit.use(shard), part.id, args, at, at + width);
@@ -67,6 +71,23 @@ function* runSplit(call: OpenCall, command: Command, args: readonly Argument[], 
     yield;
   }
   if (split === 'sum') reply.set(`:${sum}\r\n`);
+}
+
+/**
+ * In a partitioned cluster: has the engine refuse the whole command if one of its keys is in a bin that is not owned, as
+ * it does when all keys are on one shard.
+ */
+function* refusesKeys(call: OpenCall, command: Command, args: readonly Argument[], width: number): Steps<boolean> {
+  const { engines, database } = call.unit;
+  const { exports } = engines[0] as Engine;
+  for (let at = 0; at < args.length && exports.isPartitioned() !== 0; at += width) {
+    const key = args[at] as Argument;
+    if (at % PER_STEP === PER_STEP - width) yield;
+    if (exports.ownsBin(binOf(database, slotOfKey(key))) !== 0) continue;
+    yield* call.run(command, [{ shard: shardOf(key, engines.length), args: args.slice(at, at + width) }], 0);
+    return true;
+  }
+  return false;
 }
 
 /** Runs the frame for one key, which never becomes a job. Returns its cost in bytes. */

@@ -53,9 +53,12 @@ function slotOfNewKey(key: string): number {
 }
 
 export function shardOf(key: Argument, shards: number): number {
-  if (shards === 1) return 0;
-  if (typeof key === 'string') return shardOfSlot(key === last.key ? last.slot : slotOfNewKey(key), shards);
-  return shardOfSlot(typeof key === 'number' ? slotOfText(String(key)) : slotOf(Buffer.concat(key)), shards);
+  return shards === 1 ? 0 : shardOfSlot(slotOfKey(key), shards);
+}
+
+export function slotOfKey(key: Argument): number {
+  if (typeof key === 'string') return key === last.key ? last.slot : slotOfNewKey(key);
+  return typeof key === 'number' ? slotOfText(String(key)) : slotOf(Buffer.concat(key));
 }
 
 /** One shard's frame of a command. */

@@ -30,6 +30,7 @@ geosearchstore georadius georadius_ro georadiusbymember georadiusbymember_ro
 xadd xlen xrange xrevrange xread xtrim xdel xdelex xsetid xreadgroup xack xackdel xnack xpending xclaim xautoclaim
 xgroup|create xgroup|setid xgroup|destroy xgroup|createconsumer xgroup|delconsumer xinfo|stream xinfo|groups
 xinfo|consumers
+_bins _import _begin-export _export _end-export _tombstones _weigh
 `
   .trim()
   .split(/\s+/);

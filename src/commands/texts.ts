@@ -5,6 +5,7 @@
 
 import { TEXTS_SIZE } from '../engine/layout/memory.js';
 import { asciiBytes } from './ascii.js';
+import { BIN_TEXTS } from './texts/bins.js';
 import { BIT_TEXTS } from './texts/bits.js';
 import { BLOCKING_TEXTS } from './texts/blocking.js';
 import { GEO_TEXTS } from './texts/geo.js';
@@ -92,6 +93,7 @@ export const TEXTS = {
   ...BLOCKING_TEXTS,
   ...PAYLOAD_TEXTS,
   ...MEMCACHED_TEXTS,
+  ...BIN_TEXTS,
 } as const satisfies Readonly<Record<string, string>>;
 
 /** u16 offset and u16 length of a text. */

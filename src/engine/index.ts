@@ -2,6 +2,7 @@
  * The engine's Wasm exports. The same module is instantiated over every memory; which exports apply depends on the
  * memory's role. Requests enter at wire/resp-framer.ts on the acceptor, and at command/execute.ts on a shard.
  */
+import { visibleShare } from "./bins/table";
 import { initEncodings } from "./command/encodings";
 import { forgetNames } from "./dict/hashed-names";
 import { initWheels } from "./expiry/wheel";
@@ -41,6 +42,11 @@ export { snapshotBytes } from "./snapshot/allowance";
 export { releasePieces, walk } from "./snapshot/walk";
 export { abandonLoad, firstLoad, loadBegin, loadFrame, loadLength, loadNext, loadSource } from "./job/load";
 
+// A shard's memory in a partitioned cluster.
+export { changedKeys } from "./bins/follow";
+export { flushedImport, setFlushedImport } from "./bins/states";
+export { isPartitioned, keysIn, keysInBin, ownsBin, requestsInBin } from "./bins/table";
+
 // A lent shard's memory.
 export { holdPart, nextUnanswered, queuePart, reviewParts } from "./lend/holds";
 export { loadPart, openPart } from "./lend/load";
@@ -53,6 +59,8 @@ export { describeKey } from "./wait/describe";
 export * from "./atomic/exports";
 
 // The acceptor's memory.
+export { recordParcels, routeRecords } from "./bins/frames";
+export { setPartitioned } from "./bins/states";
 export { listShards } from "./lend/shards";
 export { beginGauge, endGauge, stepGauge } from "./serial/gauge";
 export { chargedGrowth, clearGrowth, limitGrowth } from "./wire/growth";
@@ -370,12 +378,8 @@ export function heapPages(): u32 {
   return state().topPage - (HEAP >> PAGE_SHIFT);
 }
 
-export function keysIn(logical: u32): u32 {
-  return rootOf(physicalOf(logical)).keys;
-}
-
 export function volatileKeysIn(logical: u32): u32 {
-  return rootOf(physicalOf(logical)).volatileKeys;
+  return visibleShare(logical, rootOf(physicalOf(logical)).volatileKeys);
 }
 
 /** Removed keys whose memory is not freed yet. */

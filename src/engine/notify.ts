@@ -2,6 +2,7 @@
  * Emits notes: key events that the host needs for keyspace notifications, CLIENT TRACKING and WATCH. Without
  * listeners and watched keys, each change costs one test.
  */
+import { isHidden } from "./bins/table";
 import { argData, argLength, connection, database, firstArg, isQuiet } from "./command/context";
 import { physicalOf, rootOf, USE_LIVE } from "./keyspace/databases";
 import { databaseOf, keyLength, keyOf } from "./keyspace/item";
@@ -40,11 +41,17 @@ export function noteArgument(event: u32, key: usize): void {
 /** Emits a note for a key in a physical database. */
 export function noteBytes(event: u32, physical: u32, key: usize, keyBytes: u32): void {
   if (isQuiet) return;
-  if (touchesWatched(event, key, keyBytes)) emitNote(NOTE_TOUCHED, logicalOf(physical), WATCHES + TOUCHED_HASH, 8, 0);
+  noteTouch(event, physical, key, keyBytes);
   if (hasListeners(event)) emitNote(event, logicalOf(physical), key, keyBytes, connection);
 }
 
-/** Emits a note for an expired or evicted item, unless its database was flushed. */
+/** Like `noteBytes`, for WATCH only. */
+@inline
+export function noteTouch(event: u32, physical: u32, key: usize, keyBytes: u32): void {
+  if (touchesWatched(event, key, keyBytes)) emitNote(NOTE_TOUCHED, logicalOf(physical), WATCHES + TOUCHED_HASH, 8, 0);
+}
+
+/** Emits a note for an expired or evicted item, unless its database was flushed or its bin is hidden. */
 @inline
 export function noteItem(event: u32, item: usize): void {
   if (hasListeners(event)) emitItemNote(event, item);
@@ -52,7 +59,9 @@ export function noteItem(event: u32, item: usize): void {
 
 function emitItemNote(event: u32, item: usize): void {
   const physical = databaseOf(item);
-  if (rootOf(physical).use == USE_LIVE) emitNote(event, logicalOf(physical), keyOf(item), keyLength(item), 0);
+  if (rootOf(physical).use != USE_LIVE) return;
+  const logical = logicalOf(physical);
+  if (!isHidden(logical, item)) emitNote(event, logical, keyOf(item), keyLength(item), 0);
 }
 
 export function logicalOf(physical: u32): u32 {

@@ -1,4 +1,5 @@
 /** The engine's persistent state and fixed tables, in the STATE area of its memory. */
+import { BINS } from "./layout/bins";
 import { STATE, STATE_SIZE } from "./layout/memory";
 
 /**
@@ -230,6 +231,18 @@ export class State {
   loadedBuilder: usize;
   /** snapshot/overdraft.ts: the part of `snapshotPages` that is for loading. */
   overdraftPages: u32;
+  /** The snapshot is a file for users, without the keys of hidden bins. */
+  snapshotHides: bool;
+
+  /** bins/: BIN_STATES is in force. The token of the import, and of the last one that a flush has spoilt; or 0. */
+  isPartitioned: bool;
+  importToken: u32;
+  flushedImport: u32;
+  /** bins/follow.ts: the export or 0, 1 until it fails, its number of changed keys, and the value that it is in. */
+  binExport: usize;
+  followsChanges: u32;
+  changedKeys: u32;
+  exportedValue: usize;
 }
 
 @inline
@@ -278,8 +291,14 @@ export const HOT_SIZE: u32 = HOT_SLOTS * 168;
 /** Each physical database's logical number at the cut (snapshot/copy-on-write.ts). */
 export const SNAPSHOT_MAP: u32 = HOT + HOT_SIZE;
 
+/** By bin (bins/table.ts): u8 its state, u8 its state at the cut, and u64 its requests. */
+const BIN_ENTRIES: u32 = (BINS + 7) & ~7;
+export const BIN_STATES: u32 = SNAPSHOT_MAP + DATABASE_COUNT;
+export const SNAPSHOT_BINS: u32 = BIN_STATES + BIN_ENTRIES;
+export const BIN_REQUESTS: u32 = SNAPSHOT_BINS + BIN_ENTRIES;
+
 /** Space for one out-structure; see `outStructure`. */
-const OUT_STRUCTURE: u32 = SNAPSHOT_MAP + DATABASE_COUNT;
+const OUT_STRUCTURE: u32 = BIN_REQUESTS + BIN_ENTRIES * 8;
 const OUT_STRUCTURE_SIZE: u32 = 64;
 
 export const STATE_END: u32 = OUT_STRUCTURE + OUT_STRUCTURE_SIZE;

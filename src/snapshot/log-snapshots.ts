@@ -8,6 +8,7 @@ import type { UnitParts } from '../acceptor/atomic/parts.js';
 import type { ClusterParts } from '../acceptor/cluster/parts.js';
 import type { Environment } from '../acceptor/environment.js';
 import type { FunctionParts } from '../acceptor/functions/libraries.js';
+import { loadFlushedImport, saveFlushedImport } from '../acceptor/groups/data/flushed-import.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { LoggedUnitParts } from '../acceptor/logged-units/logged-units.js';
 import type { Cut } from '../acceptor/persistence.js';
@@ -161,7 +162,7 @@ export class LogSnapshots {
     const { server, post } = this.#options;
     const { index, timeMs } = readSharedState(state);
     try {
-      return { ...(await server.loggedUnits.save(timeMs)), ...server.groups.save() };
+      return { ...(await server.loggedUnits.save(timeMs)), ...server.groups.save(), ...saveFlushedImport(server) };
     } finally {
       post({ type: 'local-done', index });
     }
@@ -209,6 +210,7 @@ export class LogSnapshots {
     warnOfDuplicates(server.log, snapshot);
     await server.loggedUnits.load(head, timeMs);
     await server.groups.load(head);
+    loadFlushedImport(server, head);
     return state;
   }
 

@@ -49,6 +49,8 @@ import { Saves } from './save/saves.js';
 import { SnapshotThread } from './save/thread.js';
 
 const BEGIN_SNAPSHOT = commandId('_begin-snapshot');
+/** A file for users lacks the keys of other groups' bins. */
+const ONLY_VISIBLE = Buffer.from('visible');
 /** Aux field that marks files of a server started with `isFresh`. The next such server may overwrite them. */
 const FRESH_FIELD = 'ringshard-fresh';
 
@@ -281,7 +283,7 @@ export class Snapshots {
       'ringshard-ver': VERSION,
       ...(this.isFresh ? { [FRESH_FIELD]: '1' } : {}),
     };
-    return { aux, ahead, cut: (args) => this.#cut(args) };
+    return { aux, ahead, cut: (args) => this.#cut([...args, ONLY_VISIBLE]) };
   }
 
   async #write(onProgress: (progress: Progress) => void, signal: AbortSignal): Promise<SnapshotFile> {

@@ -8,6 +8,7 @@ import { type EncodedCommand, encodeTable } from '../commands/encode.js';
 import { encodeTexts } from '../commands/texts.js';
 import { MEMORY_PAGES, PAGES, TEXTS } from '../engine/layout/memory.js';
 import type { BudgetAccount } from '../ring/budget.js';
+import type { BinExports } from './bins.js';
 import { type BudgetExports, budgetImports } from './budget.js';
 import type { CodecExports } from './codec-exports.js';
 import type { GrowthExports } from './growth.js';
@@ -27,6 +28,7 @@ export interface EngineExports
     BudgetExports,
     CodecExports,
     PlacementExports,
+    BinExports,
     WaitingExports,
     GrowthExports,
     TransactionExports {

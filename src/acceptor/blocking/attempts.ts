@@ -99,7 +99,7 @@ export class Attempts {
     }
     let answer: Answer;
     if (shard !== undefined && args !== undefined) {
-      const propose = (batch: Uint8Array): void => log.lane.proposeOwn(shard, batch);
+      const propose = (batch: Uint8Array): void => log.lane.proposeOwn([{ shard, bytes: batch }]);
       answer = new Pieces((await internal.callThroughLog(shard, command.id, args, call, propose)).pieces);
     } else {
       answer = await log.run(command, args ?? frame, call);

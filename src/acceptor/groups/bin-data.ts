@@ -28,15 +28,3 @@ export interface BinData {
   purge(bins: readonly number[], token: number): Promise<void>;
   sizes(): Promise<BinSizes>;
 }
-
-const unsupported = (): Promise<never> => Promise.reject(new Error('this build cannot move keys'));
-
-/** Moves no keys. */
-export const NO_DATA: BinData = {
-  setStates: () => Promise.resolve(),
-  export: () =>
-    Promise.resolve({ next: () => Promise.resolve(undefined), hasScanned: true, changed: 0, keys: 0, close() {} }),
-  load: unsupported,
-  purge: () => Promise.resolve(),
-  sizes: () => Promise.resolve({ keys: [], bytes: [], requests: [] }),
-};

@@ -4,6 +4,8 @@ import { firstKey } from '../../commands/find-keys.js';
 import type { Command } from '../../commands/table.js';
 import { COMMANDS, commandId } from '../../commands/table.js';
 import {
+  BATCH_CONNECTION,
+  BATCH_EXCHANGE,
   BATCH_FORCE,
   BATCH_LOGGED,
   BATCH_SILENT,
@@ -241,6 +243,16 @@ export class InternalRequests {
     const result = this.#expect(exchange, shard, 0);
     propose(writeBatch(header, command, args, this.#hashOfFirstKey(command, args)));
     return result;
+  }
+
+  /** Numbers a batch of any frames, which the caller then proposes. Resolves to all their replies. */
+  expectThroughLog(shard: number, batch: Uint8Array): Promise<InternalResult> {
+    const exchange = this.#nextExchange();
+    const view = new DataView(batch.buffer, batch.byteOffset);
+    view.setUint32(BATCH_CONNECTION, INTERNAL, true);
+    view.setUint32(BATCH_EXCHANGE, exchange, true);
+    this.#dispatcher.awaited.count++;
+    return this.#expect(exchange, shard, 0);
   }
 
   /** Resolves when the shard has run all earlier requests and is lent, or has failed (lending/loans.ts). */

@@ -166,7 +166,7 @@ export class Evictor {
     const results = await Promise.all(
       [...byDatabase].map(([database, keys]) =>
         internal.callThroughLog(shard, EVICT, [onlyVolatile, ...keys], { database }, (batch) =>
-          lane.proposeOwn(shard, batch),
+          lane.proposeOwn([{ shard, bytes: batch }]),
         ),
       ),
     );

@@ -265,10 +265,10 @@ export class LogLane implements LogRoute {
     return data;
   }
 
-  /** Proposes the batch of an internal request. */
-  proposeOwn(shard: number, batch: Uint8Array): void {
-    this.batches++;
-    this.#propose([{ shard, bytes: batch }]);
+  /** Proposes the batches of internal requests. */
+  proposeOwn(batches: readonly DeferredBatch[]): void {
+    this.batches += batches.length;
+    this.#propose(batches);
     this.proposals.publish();
   }
 

@@ -59,6 +59,15 @@ export const INTERNAL: readonly InternalSpec[] = [
   /** What DEBUG DIGEST hashes of a key (engine/serial/digest.ts). */
   { name: '_digest', arity: 2, keys: [1, 1], constant: 'DEBUG_DIGEST' },
 
+  /** A partitioned cluster's bins (engine/bins): their states, keys that arrive or leave, and their memory. */
+  { name: '_bins', arity: 3 },
+  { name: '_import', arity: 4, keys: [1, 1], write: true },
+  { name: '_begin-export', arity: 3 },
+  { name: '_export', arity: 2 },
+  { name: '_end-export', arity: 2 },
+  { name: '_tombstones', arity: 3 },
+  { name: '_weigh', arity: 2 },
+
   /**
    * An atomic HTTP write through the log: key, guard, change (acceptor/commands/multi-shard/compare-and-set.ts).
    */

@@ -15,6 +15,7 @@ export const MEMCACHED_TEXTS = {
   MC_BAD_AUTH_END: 'CLIENT_ERROR bad command line termination\r\n',
   MC_TOO_LARGE: 'SERVER_ERROR object too large for cache\r\n',
   MC_OUT_OF_MEMORY: 'SERVER_ERROR out of memory storing object\r\n',
+  MC_NOT_OWNED: 'SERVER_ERROR the key is in another group, or is moving to one\r\n',
   MC_OUT_OF_MEMORY_GET: 'SERVER_ERROR out of memory writing get response\r\n',
   MC_OUT_OF_MEMORY_DELTA: 'SERVER_ERROR out of memory\r\n',
   MC_WRONG_TYPE: 'SERVER_ERROR the value is not a string\r\n',
@@ -55,5 +56,6 @@ export const MEMCACHED_TEXTS = {
   MC_BINARY_NOT_NUMERIC: 'Non-numeric server-side value for incr or decr',
   MC_BINARY_AUTH: 'Auth failure.',
   MC_BINARY_UNKNOWN: 'Unknown command',
+  MC_BINARY_NOT_OWNED: 'The key is in another group, or is moving to one',
   MC_BINARY_OUT_OF_MEMORY: 'Out of memory',
 } as const satisfies Readonly<Record<string, string>>;

@@ -1,6 +1,11 @@
 /** Calls the handler of the current command. GET continues in type/string/get.ts, SET in type/string/put.ts. */
 import * as C from "../generated/commands";
 import { parsedInteger, readSigned } from "../base/decimal";
+import { beginExportCommand, endExportCommand, exportCommand, tombstonesCommand } from "../bins/export";
+import { admitKeys } from "../bins/guard";
+import { importCommand } from "../bins/import";
+import { binsCommand } from "../bins/states";
+import { weighCommand } from "../bins/weigh";
 import { evictCommand, victimsCommand } from "../eviction/victims";
 import { PONG, WRONG_ARITY_PING } from "../generated/texts";
 import { abandonCommand } from "../job/abandon";
@@ -9,6 +14,7 @@ import { digestCommand } from "../serial/digest";
 import { dump } from "../serial/dump";
 import { restore } from "../serial/restore";
 import { loadCommand, reserveCommand } from "../snapshot/fill";
+import { state } from "../state";
 import { getbit, setbit } from "../type/bits/bit";
 import { bitop } from "../type/bits/combine";
 import { bitcount } from "../type/bits/count";
@@ -61,6 +67,7 @@ import { beginSnapshotCommand, endSnapshotCommand } from "./snapshot";
 import { typeCommand } from "./type";
 
 export function dispatch(): void {
+  if (state().isPartitioned && !admitKeys()) return;
   switch (command) {
     case C.GET: get(); break;
     case C.SET: set(); break;
@@ -166,6 +173,13 @@ export function dispatch(): void {
     case C.HALF_MADE: integer(<i64>hasPartialWrite()); break;
     case C.LOAD: loadCommand(); break;
     case C.RESERVE: reserveCommand(); break;
+    case C.BINS: binsCommand(); break;
+    case C.IMPORT: importCommand(); break;
+    case C.BEGIN_EXPORT: beginExportCommand(); break;
+    case C.EXPORT: exportCommand(); break;
+    case C.END_EXPORT: endExportCommand(); break;
+    case C.TOMBSTONES: tombstonesCommand(); break;
+    case C.WEIGH: weighCommand(); break;
 
     case C.MC_GET:
     case C.MC_GAT: memcachedGet(); break;

@@ -4,6 +4,7 @@
  * begins. If a later command needs one of its keys, the job first processes that key out of order (settle.ts).
  */
 import { copyBytes } from "../base/bytes";
+import { admitKey, notOwned } from "../bins/guard";
 import { DEL, EXISTS, MGET, MSET, TOUCH, UNLINK } from "../generated/commands";
 import { hashOf } from "../index/hash";
 import { flagBusyKeys, isKeyBusy } from "../job/busy-keys";
@@ -40,6 +41,7 @@ import { outOfMemory } from "./errors";
 /** A step ends after this many keys or value bytes. */
 const KEYS_PER_STEP: u32 = 128;
 const BYTES_PER_STEP: u32 = 128 * 1024;
+const ADMITTED_PER_STEP: u32 = 4096;
 
 /** Result of `applyToKey`. */
 const NO_MEMORY: i32 = -1;
@@ -76,6 +78,10 @@ export function eachKey(): void {
 
 /** One step of the job; true when it was the last. */
 export function stepEachKey(job: EachKeyJob): bool {
+  if (job.phase == STARTED && state().isPartitioned && job.keysLeft > KEYS_AT_ONCE) {
+    if (!admitSomeKeys(job)) return true;
+    if (job.checkedKeys < job.keysLeft) return false;
+  }
   if (job.phase == STARTED && !start(job)) {
     failReply();
     return true;
@@ -94,6 +100,20 @@ export function stepEachKey(job: EachKeyJob): bool {
   else if (job.phase == FAILED) failReply();
   else if (!stepBegun(job)) return false;
   dequeueJob(job, frame);
+  return true;
+}
+
+/** One step of what bins/guard.ts does for fewer keys. Returns false after an error reply. */
+function admitSomeKeys(job: EachKeyJob): bool {
+  let key = firstArg + job.checkedBytes;
+  for (const end = min(job.keysLeft, job.checkedKeys + ADMITTED_PER_STEP); job.checkedKeys < end; job.checkedKeys++) {
+    if (!admitKey(key)) {
+      notOwned();
+      return false;
+    }
+    key = nextKey(key);
+  }
+  job.checkedBytes = <u32>(key - firstArg);
   return true;
 }
 

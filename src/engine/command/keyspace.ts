@@ -1,8 +1,13 @@
 /** DBSIZE, FLUSHDB, FLUSHALL, SWAPDB, RANDOMKEY. */
 import { journalDatabases } from "../atomic/journal";
 import { ASYNC, SYNC, wordOf } from "../base/words";
+import { listed, listedItem, listSegment } from "../bins/list";
+import { prepareFlush } from "../bins/states";
+import { isHidden, isPartitioned, keysIn } from "../bins/table";
 import { randomItemOf } from "../eviction/policy";
-import { DATABASE_OUT_OF_RANGE, INVALID_FIRST_DATABASE, INVALID_SECOND_DATABASE } from "../generated/texts";
+import {
+  DATABASE_OUT_OF_RANGE, INVALID_FIRST_DATABASE, INVALID_SECOND_DATABASE, SWAP_ACROSS_BINS,
+} from "../generated/texts";
 import { swap } from "../keyspace/databases";
 import { flush } from "../keyspace/flush";
 import { keyLength, keyOf } from "../keyspace/item";
@@ -18,15 +23,15 @@ import { argc, database, firstArg, logicalDatabase, nextArg, now, root, selectDa
 import { error, syntaxError } from "./errors";
 import { databaseLimit } from "./logged";
 
-/** RANDOMKEY skips at most this many expired keys. */
-const EXPIRED_TRIES: u32 = 100;
+/** RANDOMKEY draws at most this many keys. */
+const RANDOM_TRIES: u32 = 100;
 
 export function dbsize(): void {
-  integer(root.keys);
+  integer(keysIn(logicalDatabase));
 }
 
 export function flushdb(): void {
-  if (!readFlushMode()) return;
+  if (!readFlushMode() || !prepareFlush(logicalDatabase, logicalDatabase)) return;
   countMany(STAT_DIRTY, flush(logicalDatabase));
   selectDatabase(logicalDatabase);
   signalAll();
@@ -34,7 +39,7 @@ export function flushdb(): void {
 }
 
 export function flushall(): void {
-  if (!readFlushMode()) return;
+  if (!readFlushMode() || !prepareFlush(0, DATABASES_MAX - 1)) return;
   for (let i: u32 = 0; i < DATABASES_MAX; i++) countMany(STAT_DIRTY, flush(i));
   selectDatabase(logicalDatabase);
   signalAll();
@@ -65,6 +70,10 @@ export function swapdb(): void {
     error(DATABASE_OUT_OF_RANGE);
     return;
   }
+  if (a != b && isPartitioned()) {
+    error(SWAP_ACROSS_BINS);
+    return;
+  }
   journalDatabases();
   swap(<u32>a, <u32>b);
   countSwap(<u32>a, <u32>b);
@@ -74,12 +83,26 @@ export function swapdb(): void {
 }
 
 export function randomkey(): void {
-  for (let i: u32 = 0; i < EXPIRED_TRIES; i++) {
+  const item = keysIn(logicalDatabase) == 0 ? 0 : randomVisibleItem();
+  if (item == 0) nil();
+  else bulk(keyOf(item), keyLength(item));
+}
+
+function randomVisibleItem(): usize {
+  for (let i: u32 = 0; i < RANDOM_TRIES; i++) {
     const item = randomItemOf(database);
-    if (item == 0) break;
-    if (hasExpired(item, now)) continue;
-    bulk(keyOf(item), keyLength(item));
-    return;
+    if (isVisible(item)) return item;
   }
-  nil();
+  if (keysIn(logicalDatabase) == root.keys) return 0;
+  // Nearly all keys are in hidden bins.
+  let prefix: u32 = 0;
+  do {
+    prefix = listSegment(root, prefix);
+    for (let i: u32 = 0; i < listed; i++) if (isVisible(listedItem(i))) return listedItem(i);
+  } while (prefix != 0);
+  return 0;
+}
+
+function isVisible(item: usize): bool {
+  return !hasExpired(item, now) && !isHidden(logicalDatabase, item);
 }

@@ -3,9 +3,12 @@ import { journalNewKey } from "../atomic/journal";
 import { isJournaling } from "../atomic/records";
 import { equalBytes } from "../base/bytes";
 import { DB, REPLACE, wordOf } from "../base/words";
+import { isPartitioned } from "../bins/table";
 import { hasFieldTimer } from "../expiry/field-timer";
 import { RENAME } from "../generated/commands";
-import { DATABASE_OUT_OF_RANGE, NO_SUCH_KEY, SAME_OBJECT } from "../generated/texts";
+import {
+  COPY_ACROSS_BINS, DATABASE_OUT_OF_RANGE, MOVE_ACROSS_BINS, NO_SUCH_KEY, SAME_OBJECT,
+} from "../generated/texts";
 import { insert, remove } from "../index/table";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { flagsOf, setDatabase, VOLATILE } from "../keyspace/item";
@@ -65,7 +68,8 @@ export function copy(): void {
     error(SAME_OBJECT);
     return;
   }
-  copyKey(physicalOf(targetLogical), replace);
+  if (targetLogical != logicalDatabase && isPartitioned()) error(COPY_ACROSS_BINS);
+  else copyKey(physicalOf(targetLogical), replace);
 }
 
 export function move(): void {
@@ -78,6 +82,10 @@ export function move(): void {
   const target = physicalOf(<u32>lastInteger());
   if (target == database) {
     error(SAME_OBJECT);
+    return;
+  }
+  if (isPartitioned()) {
+    error(MOVE_ACROSS_BINS);
     return;
   }
   const targetRoot = rootOf(target);

@@ -10,24 +10,26 @@
 import { parsedInteger, readCursor } from "../base/decimal";
 import { matchesGlob } from "../base/glob";
 import { COUNT, MATCH, TYPE, wordOf } from "../base/words";
+import { firstBinOf, isHidden, isHiddenState, stateOfBin } from "../bins/table";
 import { INVALID_CURSOR } from "../generated/texts";
 import { slotAt, stashed, usedSlots } from "../index/bucket";
 import { hashOf } from "../index/hash";
 import { hashSlotOf } from "../index/placement";
 import { touchItems } from "../index/prefetch";
 import { bucketAt, HOME_BUCKETS, homeIndex, SEGMENT_BUCKETS } from "../index/segment";
-import { keysInSlot } from "../index/slot-counts";
+import { keysInSlots } from "../index/slot-counts";
 import { entryOfPrefix, highOf, localDepth, nextPrefix, segmentOf } from "../index/table";
 import { Job, JOB_KEYS, startJob } from "../job/job";
 import { flagsOf, keyLength, keyOf, TYPE_MASK } from "../keyspace/item";
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../layout/memory";
+import { BIN_SLOTS } from "../layout/placement";
 import { state } from "../state";
 import { dumpItem } from "../type/memcached/dump";
 import { hasExpired } from "../value/value";
 import { numberLine } from "../wire/memcached/reply";
 import { array, bulk, bulkInteger, integer } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
-import { argc, argData, argLength, firstArg, nextArg, now, root } from "./context";
+import { argc, argData, argLength, firstArg, logicalDatabase, nextArg, now, root } from "./context";
 import { error, outOfMemory, syntaxError } from "./errors";
 import { bytesOfItem } from "./object";
 import { typeOfWord } from "./type";
@@ -100,7 +102,8 @@ export function scanSlot(): void {
   }
   array(3);
   bulkInteger(<i64>next);
-  integer(keysInSlot(root.slotCounts, slot));
+  const bin = logicalDatabase == 0 ? slot / BIN_SLOTS : firstBinOf(logicalDatabase);
+  integer(isHiddenState(stateOfBin(bin)) ? 0 : keysInSlots(root.slotCounts, slot, 1));
   array(found);
   for (let i: u32 = 0; i < found; i++) replyKey(load<u32>(SCRATCH_LIST + (i << 2)));
 }
@@ -212,7 +215,7 @@ function listSlots(bucket: usize, homeOnly: u32): void {
 function isWanted(item: usize): bool {
   const flags = flagsOf(item);
   if (wantedType != 0 && (flags & TYPE_MASK) != wantedType) return false;
-  if (hasExpired(item, now)) return false;
+  if (hasExpired(item, now) || isHidden(logicalDatabase, item)) return false;
   if (moreThan != 0 && bytesOfItem(item) <= moreThan) return false;
   return pattern == 0 || matchesGlob(pattern, patternBytes, keyOf(item), keyLength(item));
 }

@@ -10,9 +10,9 @@ import { error } from "./errors";
 const BYTES_MAX: i64 = 0x80000000;
 
 /**
- * `_begin-snapshot number bytes [free]`: makes the cut and starts writing records to chunks. The snapshot may use
- * `bytes`, and more as long as the shard has grown by less than `free` bytes. All shards must receive it at the same
- * point in their request order. `number` must not be 0.
+ * `_begin-snapshot number bytes [free [visible]]`: makes the cut and starts writing records to chunks. The snapshot may
+ * use `bytes`, and more as long as the shard has grown by less than `free` bytes. With `visible` it omits hidden bins.
+ * All shards must receive it at the same point in their request order. `number` must not be 0.
  */
 export function beginSnapshotCommand(): void {
   if (!readInteger(firstArg)) return;
@@ -20,7 +20,7 @@ export function beginSnapshotCommand(): void {
   if (!readInteger(nextArg(firstArg))) return;
   const bytes = <u32>min(lastInteger(), BYTES_MAX);
   const freeBytes = argc > 2 && isInteger(nextArg(nextArg(firstArg))) ? <u32>min(lastInteger(), BYTES_MAX) : 0;
-  if (cut(snapshotNumber, bytes, freeBytes, now)) ok();
+  if (cut(snapshotNumber, bytes, freeBytes, now, argc > 3)) ok();
   else error(SNAPSHOT_UNFINISHED);
 }
 

@@ -6,6 +6,7 @@
  *
  * A timer's address lies ITEM bytes before that, so that the wheel finds time and links where an item has them.
  */
+import { visibleShare } from "../bins/table";
 import { TIMER_SIZE } from "../dict/header";
 import { databaseRoot, physicalOf, rootOf } from "../keyspace/databases";
 import {
@@ -58,5 +59,5 @@ export function fieldTimerMoved(item: usize): void {
 }
 
 export function expiringHashesIn(logical: u32): u32 {
-  return rootOf(physicalOf(logical)).expiringHashes;
+  return visibleShare(logical, rootOf(physicalOf(logical)).expiringHashes);
 }

@@ -32,6 +32,12 @@ export function hashSlotOf(key: usize, length: u32): u32 {
   return crc16(key, end) % SLOTS;
 }
 
+export function hasHashTag(key: usize, length: u32): bool {
+  const end = key + length;
+  const tag = findByte(key, end, OPEN) + 1;
+  return tag < end && load<u8>(tag) != CLOSE && findByte(tag, end, CLOSE) != end;
+}
+
 /** Address of the first `byte`, or `end`. May read before `at`, but never past `end`, where the memory may end. */
 @inline
 function findByte(at: usize, end: usize, byte: u8): usize {

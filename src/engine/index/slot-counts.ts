@@ -33,7 +33,11 @@ export function countInSlot(counts: usize, item: usize, change: i32): void {
   store<i32>(counter, load<i32>(counter) + change);
 }
 
-/** `slot` must be one of this shard's. `counts` is 0 for an index that never had a key. */
-export function keysInSlot(counts: usize, slot: u32): u32 {
-  return counts == 0 ? 0 : load<u32>(counterOf(counts, slot));
+/** The slots must be in one of this shard's bins. `counts` is 0 for an index that never had a key. */
+export function keysInSlots(counts: usize, first: u32, slots: u32): u32 {
+  if (counts == 0) return 0;
+  const counters = counterOf(counts, first);
+  let keys: u32 = 0;
+  for (let i: u32 = 0; i < slots; i++) keys += load<u32>(counters + (i << 2));
+  return keys;
 }

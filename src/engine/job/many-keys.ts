@@ -48,6 +48,9 @@ export class EachKeyJob extends Job {
   sum: i64;
   /** MGET has written the header of its reply. */
   hasArrayHeader: bool;
+  /** In a partitioned cluster: the keys whose bins have been checked, and the bytes of their arguments. */
+  checkedKeys: u32;
+  checkedBytes: u32;
 }
 
 @inline

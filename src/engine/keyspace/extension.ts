@@ -81,7 +81,16 @@ export function setExtension(item: usize, cas: u64, clientFlags: u32, marks: u32
 @inline
 export function newCas(): u64 {
   const version = frameVersion();
-  return version != 0 ? version : ++state().lastCas;
+  if (version == 0) return ++state().lastCas;
+  return state().isPartitioned ? version + groupOffset() : version;
+}
+
+/**
+ * Keys keep their ids when they move, and all groups' logs count from 1. An offset that follows from the group's random
+ * hash key keeps their ids apart.
+ */
+function groupOffset(): u64 {
+  return hashOf(0, 0) >> 2;
 }
 
 /** Records a loaded CAS id, so that it is not assigned again: clients may still hold it. */

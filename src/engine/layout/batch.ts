@@ -64,6 +64,9 @@ export const FRAME_HEADER: u32 = 24;
 
 /** Bit of FRAME_JOIN: some arguments are external. */
 export const FRAME_EXTERNALS: u32 = 0x10000;
+/** Bit of FRAME_JOIN: this part of a write ends with a bit for each bin of the whole write (bins/parts.ts). */
+export const FRAME_BINS: u32 = 0x20000;
+export const FRAME_BINS_SIZE: u32 = 16;
 /** In a `_fail` frame, FRAME_JOIN holds the original command from this bit on. */
 export const FRAME_FAILED_SHIFT: u32 = 17;
 

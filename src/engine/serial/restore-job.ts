@@ -1,16 +1,18 @@
 /** The state of a RESTORE, and the steps that turn the elements of its payload into a draft. */
 import { now, toEngineTime } from "../command/context";
+import { outOfMemory } from "../command/errors";
 import { ADDED, EXISTED } from "../dict/header";
 import { makeSpace } from "../eviction/reclaim";
-import { SteppedJob } from "../job/job";
+import { startSteps, SteppedJob } from "../job/job";
 import { blobData } from "../keyspace/blob";
 import { SCRATCH_LIST } from "../layout/memory";
+import { allocateWork, free } from "../memory/heap";
 import { SLAB_BLOCK_MAX } from "../memory/slab";
 import { addToDraft, Builder, freeBuilder, isBuildComplete } from "../snapshot/build";
 import { openContainer } from "../snapshot/rdb/container";
 import { inputIsCorrupt, isStopped, readPosition } from "../snapshot/rdb/read";
 import {
-  READ_BODY, READ_ELEMENT, READ_END, READ_OTHER, storedBody, storedName, storedValue, ValueReader,
+  READ_BODY, READ_ELEMENT, READ_END, READ_OTHER, storedBody, storedName, storedValue, VALUE_READER_SIZE, ValueReader,
 } from "../snapshot/rdb/reader";
 import { StoredString } from "../snapshot/rdb/stored-string";
 import { readNext } from "../snapshot/rdb/value-reader";
@@ -39,6 +41,27 @@ export class RestoreJob extends SteppedJob {
   hasElements: bool;
   /** The key's expiry. */
   expiry: i64;
+  /** The elements end with the payload, even if it has announced more. */
+  endsWithPayload: bool;
+}
+
+/** Returns null after an error reply. */
+export function startRestoreJob(step: (job: RestoreJob) => bool): RestoreJob | null {
+  const reader = allocateWork(VALUE_READER_SIZE);
+  const job: RestoreJob | null = reader == 0 ? null : startSteps<RestoreJob>(step, releaseRestore);
+  if (job == null) {
+    if (reader != 0) free(reader);
+    outOfMemory();
+    return null;
+  }
+  memory.fill(reader, 0, VALUE_READER_SIZE);
+  job.reader = changetype<ValueReader>(reader);
+  return job;
+}
+
+function releaseRestore(job: RestoreJob): void {
+  resetRestore(job);
+  free(changetype<usize>(job.reader));
 }
 
 /** Frees what the job has decoded, so that it starts over. */
@@ -59,6 +82,7 @@ export function restoreElements(job: RestoreJob): u32 {
   const builder = changetype<Builder>(job.builder);
   for (let budget = STEP_COST; budget > 0; budget -= ELEMENT_COST) {
     if (job.pending == READ_OTHER) {
+      if (job.endsWithPayload && readPosition() == reader.payloadEnd) reader.left = 0;
       job.pending = readNext(reader);
       if (job.pending == READ_BODY) dropUnpacked(body);
     }

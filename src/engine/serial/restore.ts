@@ -8,18 +8,16 @@ import { error, outOfMemory } from "../command/errors";
 import { findKey, keyBytes, keyData } from "../command/key";
 import { BAD_PAYLOAD, BUSY_KEY, NEWER_TYPE, WRONG_PAYLOAD } from "../generated/texts";
 import { isAtOnce, tryAtOnce } from "../job/at-once";
-import { startSteps } from "../job/job";
 import { findEvenIfExpired, lastSlot, noteChange, removeItem } from "../keyspace/keys";
 import { NO_EXPIRY } from "../keyspace/link";
 import { SCRATCH_LIST } from "../layout/memory";
 import { NOTE_DEL, NOTE_RESTORE } from "../layout/note";
 import { RDB_FOOTER, RDB_STRING, RDB_VERSION_VALKEY } from "../layout/rdb";
 import { hasLevel, levelOfRdbType } from "../level";
-import { allocateWork, free } from "../memory/heap";
 import { newBuilder, storeBuilt } from "../snapshot/build";
 import { crc64 } from "../snapshot/rdb/crc64";
 import { inputIsCorrupt, openChunk, readPosition, readStored } from "../snapshot/rdb/read";
-import { storedValue, VALUE_READER_SIZE, ValueReader } from "../snapshot/rdb/reader";
+import { storedValue } from "../snapshot/rdb/reader";
 import { typeOfRdbType } from "../snapshot/rdb/types";
 import { openValue } from "../snapshot/rdb/value-reader";
 import { makeSpaceForString } from "../type/string/space";
@@ -28,7 +26,7 @@ import { isEmptyVersion } from "../value/any-version";
 import { makeSpaceForElements } from "../value/store";
 import { ok } from "../wire/resp";
 import { problemOfType, readPayloadType, SUMMED_PER_STEP } from "./payload";
-import { resetRestore, restoreElements, RestoreJob } from "./restore-job";
+import { resetRestore, restoreElements, RestoreJob, startRestoreJob } from "./restore-job";
 import { mayReplace, payloadArg, readRestoreExpiry, readRestoreOptions, restoreUse } from "./restore-options";
 import { RESTORE_CORRUPT, RESTORE_DONE, RESTORE_MORE, RESTORE_NO_MEMORY, unpackedSpan, unpackIfLong } from "./unpack";
 
@@ -44,22 +42,10 @@ export function restore(): void {
     error(WRONG_PAYLOAD);
     return;
   }
-  const reader = allocateWork(VALUE_READER_SIZE);
-  const job: RestoreJob | null = reader == 0 ? null : startSteps<RestoreJob>(stepRestore, releaseRestore);
-  if (job == null) {
-    if (reader != 0) free(reader);
-    outOfMemory();
-    return;
-  }
-  memory.fill(reader, 0, VALUE_READER_SIZE);
-  job.reader = changetype<ValueReader>(reader);
+  const job = startRestoreJob(stepRestore);
+  if (job == null) return;
   job.expiry = expiry;
   tryAtOnce(job);
-}
-
-function releaseRestore(job: RestoreJob): void {
-  resetRestore(job);
-  free(changetype<usize>(job.reader));
 }
 
 function stepRestore(job: RestoreJob): bool {

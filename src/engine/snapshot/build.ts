@@ -10,7 +10,7 @@ import { nodeAt } from "../memory/node";
 import { SLAB_BLOCK_MAX, SLAB_SIZE } from "../memory/slab";
 import { hasTreeFailed, setTreeFailed } from "../tree/change";
 import { TreeValue } from "../tree/header";
-import { newTrees } from "../tree/version";
+import { newTrees, pinTrees } from "../tree/version";
 import { elementsOf, listFormat, pushElement } from "../type/list/list";
 import {
   addConsumer, addGroup, addOwned, addPending, addReleased, addString, beginEntry, isStreamComplete, newStreamBuilder,
@@ -49,6 +49,15 @@ function emptyDraftOf(type: u32): usize {
   if (isDictType(type)) return changetype<usize>(newDraft(type, null));
   const format = type == TYPE_LIST ? listFormat() : type == TYPE_ZSET ? zsetFormat() : streamFormat();
   return changetype<usize>(newTrees(format));
+}
+
+/** Starts a new builder from the elements of a value of its type, which is no stream. Returns false if out of memory. */
+export function continueFrom(builder: Builder, value: usize): bool {
+  freeVersion(builder.draft);
+  builder.draft = isDictType(versionType(value))
+    ? changetype<usize>(newDraft(versionType(value), changetype<Dict>(value)))
+    : changetype<usize>(pinTrees(changetype<TreeValue>(value)));
+  return builder.draft != 0;
 }
 
 export function freeBuilder(builder: Builder | null): void {

@@ -10,6 +10,8 @@
 import { journalItem } from "../atomic/journal";
 import { isJournaling } from "../atomic/records";
 import { copyBytes } from "../base/bytes";
+import { followChange } from "../bins/follow";
+import { binOfItem, isHiddenState } from "../bins/table";
 import { blobLength } from "../keyspace/blob";
 import { physicalOf } from "../keyspace/databases";
 import { casOf, clientFlagsOf, FETCHED, marksOf } from "../keyspace/extension";
@@ -17,6 +19,7 @@ import {
   blobOfItem, databaseOf, expiryOf, flagsOf, flipMark, HAS_EXTENSION, inlineLength, keyLength, keyOf, MARK, markOf, RAW,
   SEPARATE, TYPE_MASK, TYPE_STRING, valueField, VOLATILE,
 } from "../keyspace/item";
+import { BINS } from "../layout/bins";
 import { PAGE } from "../layout/memory";
 import { DATABASES_MAX } from "../layout/placement";
 import {
@@ -24,7 +27,7 @@ import {
   SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_NODES, SNAPSHOT_RAW,
   SNAPSHOT_SIZE, SNAPSHOT_TOO_LARGE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES, SNAPSHOT_VERSION,
 } from "../layout/snapshot";
-import { DATABASE_COUNT, SNAPSHOT_MAP, state } from "../state";
+import { BIN_STATES, DATABASE_COUNT, SNAPSHOT_BINS, SNAPSHOT_MAP, state } from "../state";
 import { cloneVersion, versionNodeBytes, versionSize } from "../value/any-version";
 import { canKeep, claimRecord, closeChunk, referTo, referToNodes, releaseChunk } from "./chunks";
 import { addFlag } from "./rdb/record";
@@ -38,11 +41,13 @@ export const MARKING: u32 = 2;
 const UNMAPPED: u32 = 255;
 
 /** Begins a snapshot of the current data. Returns false if the previous one is still open or being cleaned up. */
-export function cut(snapshotNumber: u32, chunkLimit: u32, freeBytes: u32, now: i64): bool {
+export function cut(snapshotNumber: u32, chunkLimit: u32, freeBytes: u32, now: i64, isForUsers: bool): bool {
   const s = state();
   if (s.snapshotPhase != IDLE || s.snapshotNumber != 0 || s.firstChunk != 0) return false;
   memory.fill(SNAPSHOT_MAP, <u8>UNMAPPED, DATABASE_COUNT);
   for (let i: u32 = 0; i < DATABASES_MAX; i++) store<u8>(SNAPSHOT_MAP + physicalOf(i), i);
+  memory.copy(SNAPSHOT_BINS, BIN_STATES, BINS);
+  s.snapshotHides = isForUsers && s.isPartitioned;
   s.snapshotNumber = snapshotNumber;
   s.snapshotMs = now;
   s.snapshotEnd = 0;
@@ -74,15 +79,16 @@ export function endSnapshot(): void {
   if (s.snapshotPhase == SAVING) s.snapshotPhase = MARKING;
 }
 
-/** Call before an item changes visibly or is freed. Saves it for a running snapshot and for the undo journal. */
+/** Call before an item changes visibly or is freed. Tells a running snapshot, the undo journal and an export. */
 @inline
 export function preserve(item: usize): void {
-  if ((state().snapshotPhase | state().journaling) != 0) keepOldItem(item);
+  if ((state().snapshotPhase | state().journaling | state().followsChanges) != 0) keepOldItem(item);
 }
 
 function keepOldItem(item: usize): void {
   if (state().snapshotPhase != IDLE) saveItem(item, true);
   if (isJournaling()) journalItem(item);
+  if (state().followsChanges != 0) followChange(item);
 }
 
 /** Writes an item's record if the snapshot still needs it. `changes`: the item is about to change. */
@@ -93,6 +99,7 @@ export function saveItem(item: usize, changes: bool): void {
   if (s.snapshotPhase != SAVING) return;
   const logical: u32 = load<u8>(SNAPSHOT_MAP + databaseOf(item));
   if (logical == UNMAPPED) return;
+  if (s.snapshotHides && isHiddenState(load<u8>(SNAPSHOT_BINS + binOfItem(logical, item)))) return;
   // Omit expired keys: whether they have been freed yet is not deterministic.
   const flags = flagsOf(item);
   if ((flags & VOLATILE) != 0 && expiryOf(item) <= s.snapshotMs) return;

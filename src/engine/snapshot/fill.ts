@@ -25,9 +25,9 @@ import {
 import { findEvenIfExpired } from "../keyspace/keys";
 import { linkItem } from "../keyspace/link";
 import {
-  SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
-  SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST,
-  SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_FLAGS,
+  SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TYPE,
+  SNAPSHOT_VALUE_BYTES,
 } from "../layout/snapshot";
 import { allocateItem, allocateRun } from "../memory/heap";
 import { state } from "../state";
@@ -64,9 +64,10 @@ export function loadCommand(): void {
 
 /** `value` is the argument with the separate value, or 0. Returns false after an error reply. */
 function loadString(record: usize, value: usize): bool {
+  const expiry = load<i64>(record, SNAPSHOT_EXPIRY);
   const isLoaded = value != 0 && isExternal(value)
-    ? loadRecord(record, 0, adoptBlob(value))
-    : loadRecord(record, value == 0 ? 0 : argData(value), 0);
+    ? loadRecord(record, recordKey(record), expiry, 0, adoptBlob(value))
+    : loadRecord(record, recordKey(record), expiry, value == 0 ? recordValue(record) : argData(value), 0);
   if (!isLoaded) outOfMemory();
   return isLoaded;
 }
@@ -123,19 +124,16 @@ export function reserveCommand(): void {
 }
 
 /**
- * Creates an item from a record. The value is `blob` (whose reference is consumed), else at `value`, else inline.
- * Returns false if out of memory.
+ * Creates an item from a string's record, of which it reads only what precedes the key. The value is `blob` (whose
+ * reference is consumed), else at `value`. Returns false if out of memory.
  */
-function loadRecord(record: usize, value: usize, blob: usize): bool {
+export function loadRecord(record: usize, key: usize, expiry: i64, value: usize, blob: usize): bool {
   const flags: u32 = load<u8>(record, SNAPSHOT_FLAGS);
   const isExtended = (flags & SNAPSHOT_EXTENDED) != 0;
   const keyBytes = load<u32>(record, SNAPSHOT_KEY_BYTES);
-  const key = record + SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION : 0);
-  const expiry = load<i64>(record, SNAPSHOT_EXPIRY);
   const length = load<u32>(record, SNAPSHOT_VALUE_BYTES);
   const base = overhead(keyBytes, expiry != 0) + (isExtended ? EXTENSION_FIELDS : 0);
   const isInline = blob == 0 && base + length <= INLINE_ITEM_MAX;
-  if (value == 0) value = key + keyBytes;
   if (!isInline && blob == 0) {
     blob = newBlob(value, length);
     if (blob == 0) return false;

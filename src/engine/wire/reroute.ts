@@ -4,13 +4,14 @@
  * only their sender's node runs them. Frames in the log have no external arguments.
  */
 import { copyBytes } from "../base/bytes";
-import { argLength, nextArg } from "../command/context";
+import { addPartSlot, appendPartBins, clearPartBins } from "../bins/parts";
+import { argLength } from "../command/context";
 import { isWrite } from "../command/logged";
 import { EVICT } from "../generated/commands";
 import { hashOf } from "../index/hash";
 import { shardAmong } from "../index/placement";
 import {
-  BATCH_FRAMES, BATCH_HEADER, FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_INDEX, FRAME_SIZE,
+  BATCH_FRAMES, BATCH_HEADER, FRAME_ARGC, FRAME_BINS_SIZE, FRAME_COMMAND, FRAME_HASH, FRAME_INDEX, FRAME_SIZE,
 } from "../layout/batch";
 import { COMMAND_FLAGS, COMMAND_SPLIT_OK, COMMAND_SPLIT_SUM } from "../layout/command";
 import { SHARDS_MAX } from "../layout/placement";
@@ -18,8 +19,10 @@ import { REROUTE_DONE, REROUTE_NO_MEMORY } from "../layout/reroute";
 import { allocateWork } from "../memory/heap";
 import { commandEntry } from "./commands";
 import { hasPatterns } from "./key-patterns";
+import { skipArguments } from "./key-run";
 import { firstKey, frameKeyCount, keyArgument, nextKey } from "./keys";
 import { claimFrame, detachParcels, newParcels, Parcels } from "./parcels";
+import { slotOfArgument } from "./sharding";
 import { FRAME_MAX } from "./staging";
 
 /** Followed in memory by its sources. */
@@ -128,17 +131,20 @@ function splitFrame(r: Rerouter, frame: usize, keys: u32, common: u32): usize {
   const step = (load<u32>(frame, FRAME_ARGC) - common) / keys;
   let key = keyArgument(firstKey(frame));
   const headBytes = <u32>(key - frame);
+  // This thread does not know whether the cluster is partitioned.
+  clearPartBins();
+  for (let i: u32 = 0, at = key; i < keys; i++, at = skipArguments(at, step)) addPartSlot(slotOfArgument(at));
   for (let i: u32 = 0; i < keys; i++) {
-    let next = key;
-    for (let j: u32 = 0; j < step; j++) next = nextArg(next);
+    const next = skipArguments(key, step);
     const size = (headBytes + <u32>(next - key) + 7) & ~7;
-    const part = claimFrame(r.parcels, shardOf(r, key), r.batch, size);
+    const part = claimFrame(r.parcels, shardOf(r, key), r.batch, size + FRAME_BINS_SIZE);
     if (part == 0) return REROUTE_NO_MEMORY;
     copyBytes(part, frame, headBytes);
     copyBytes(part + headBytes, key, <u32>(next - key));
     store<u32>(part, size, FRAME_SIZE);
     store<u32>(part, common + step, FRAME_ARGC);
     store<u64>(part, hashOf(key + 4, argLength(key)), FRAME_HASH);
+    appendPartBins(part);
     key = next;
   }
   return REROUTE_DONE;

@@ -1,8 +1,9 @@
 /** The shard (index/placement.ts) and the hash of a key in the acceptor's memory, where long keys are in chunks. */
 import { argLength, isExternal } from "../command/context";
 import { hashOf } from "../index/hash";
-import { shardAmong } from "../index/placement";
+import { hashSlotOf, shardAmong } from "../index/placement";
 import { CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from "../layout/chunk";
+import { BIN_SLOTS } from "../layout/placement";
 import { allocateWork, free } from "../memory/heap";
 import { Framer, framer } from "./staging";
 
@@ -18,11 +19,17 @@ export function shardOfArgument(f: Framer, key: usize): u32 {
 }
 
 function shardOfExternal(key: usize): u32 {
+  return (slotOfArgument(key) / BIN_SLOTS) % framer().shards;
+}
+
+/** Hash slot of a key argument, which may be external. */
+export function slotOfArgument(key: usize): u32 {
+  if (!isExternal(key)) return hashSlotOf(key + 4, argLength(key));
   const whole = joinChunks(key);
   if (whole == 0) return 0;
-  const shard = shardOfKey(whole, argLength(key));
+  const slot = hashSlotOf(whole, argLength(key));
   free(whole);
-  return shard;
+  return slot;
 }
 
 /** Hash of a key argument, which may be external. */

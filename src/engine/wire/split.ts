@@ -5,17 +5,19 @@
  */
 import { moveBytes } from "../base/bytes";
 import { writeUnsigned } from "../base/decimal";
+import { addPartSlot, appendPartBins, clearPartBins } from "../bins/parts";
 import { nextArg } from "../command/context";
 import { HEADER_OF_ARRAY } from "../generated/commands";
 import {
   FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_INDEX, FRAME_JOIN, FRAME_SIZE, JOIN_NONE, JOIN_OK,
   JOIN_SUM,
 } from "../layout/batch";
-import { COMMAND_PART, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_SUM } from "../layout/command";
+import { COMMAND_PART, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_SUM, COMMAND_WRITE } from "../layout/command";
 import { STAT_CALLS, STAT_CALLS_ENTRY, STAT_COMMANDS } from "../layout/stats";
+import { state } from "../state";
 import { countMany } from "../stats";
-import { argumentsPerKey } from "./key-run";
-import { hashOfArgument, shardOfArgument } from "./sharding";
+import { argumentsPerKey, skipArguments } from "./key-run";
+import { hashOfArgument, shardOfArgument, slotOfArgument } from "./sharding";
 import { FRAME_MAX, Framer, stage } from "./staging";
 
 /** Stages the parts of a request for command `id`, whose first key is the argument `key`. */
@@ -28,6 +30,10 @@ export function splitRequest(f: Framer, id: u32, entry: usize, flags: u32, key: 
   const frame: usize = f.build + FRAME_MAX;
   f.splitFlags |= flags;
   if (asArray) stageHeader(f, frame, keys);
+  if (hasPartBins(flags)) {
+    clearPartBins();
+    for (let i: u32 = 0, at = key; i < keys; i++, at = skipArguments(at, step)) addPartSlot(slotOfArgument(at));
+  }
   for (let i: u32 = 0; i < keys; i++) {
     const hash = hashOfArgument(key);
     const shard = shardOfArgument(f, key);
@@ -45,6 +51,11 @@ export function splitRequest(f: Framer, id: u32, entry: usize, flags: u32, key: 
   // Shards count each part as a call; compensate for that.
   countMany(STAT_CALLS + id * STAT_CALLS_ENTRY, 1 - <u64>keys);
   countMany(STAT_COMMANDS, 1 - <u64>keys - <u64>asArray);
+}
+
+@inline
+function hasPartBins(flags: u32): bool {
+  return state().isPartitioned && (flags & COMMAND_WRITE) != 0;
 }
 
 function stageHeader(f: Framer, frame: usize, keys: u32): void {
@@ -65,5 +76,6 @@ function stagePart(
   store<u32>(frame, args, FRAME_ARGC);
   store<u32>(frame, join, FRAME_JOIN);
   store<u64>(frame, hash, FRAME_HASH);
-  stage(shard, frame, size, flags);
+  if (hasPartBins(flags)) appendPartBins(frame);
+  stage(shard, frame, load<u32>(frame, FRAME_SIZE), flags);
 }

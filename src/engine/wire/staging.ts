@@ -8,7 +8,7 @@
 import { copyBytes } from "../base/bytes";
 import {
   BATCH_CONNECTION, BATCH_DATABASE, BATCH_EXCHANGE, BATCH_FLAGS, BATCH_FRAMES, BATCH_GATHER, BATCH_HEADER,
-  BATCH_NO_TOUCH, BATCH_PROTOCOL, BATCH_SIZE, BATCH_TRACK,
+  BATCH_NO_TOUCH, BATCH_PROTOCOL, BATCH_SIZE, BATCH_TRACK, FRAME_BINS_SIZE,
 } from "../layout/batch";
 import { COMMAND_WRITE } from "../layout/command";
 import {
@@ -22,7 +22,7 @@ import { FRAMER } from "../state";
 /** Frames up to this size travel in batches; larger ones on their own. */
 export const FRAME_MAX: u32 = 32768;
 /** Maximum total size of a frame after it is split by key. */
-const SPLIT_MAX: u32 = 8 * FRAME_MAX;
+const SPLIT_MAX: u32 = 12 * FRAME_MAX;
 /** Limit on replies per exchange, for fairness to other connections. */
 const INDEX_MAX: u32 = 2000;
 
@@ -96,7 +96,7 @@ export function framer(): Framer {
 export function initStaging(shards: u32): bool {
   assert(shards <= SHARDS_MAX);
   framer().shards = shards;
-  framer().build = allocateRun(FRAME_MAX * 2, 0);
+  framer().build = allocateRun(FRAME_MAX * 2 + FRAME_BINS_SIZE, 0);
   if (framer().build == 0) return false;
   for (let i: u32 = 0; i < shards; i++) {
     const start = allocateRun(DIRECT_SIZE, 0);

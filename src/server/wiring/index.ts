@@ -20,7 +20,7 @@ import { quickExec, quickMulti } from '../../acceptor/commands/transaction/quick
 import { endWatching } from '../../acceptor/commands/transaction/state.js';
 import type { Environment } from '../../acceptor/environment.js';
 import { Libraries } from '../../acceptor/functions/libraries.js';
-import { NO_DATA } from '../../acceptor/groups/bin-data.js';
+import { makeBinData } from '../../acceptor/groups/data/index.js';
 import { Groups } from '../../acceptor/groups/groups.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { shardChanges } from '../../acceptor/internal/shard-changes.js';
@@ -122,7 +122,7 @@ export function wire(options: WiringOptions): Wiring {
   const blocking = new Blocking({ ...core, ...clientParts, ...messageParts, replication });
   gate.onResumed = () => blocking.signalAll();
   const libraries = new Libraries();
-  const groups = new Groups({ ...core, replication, data: NO_DATA });
+  const groups = new Groups({ ...core, replication, data: makeBinData({ ...core, tracking, replication }) });
   const cluster = new Cluster({ config, ...lifecycle, groups, replication: options.consensus });
   const snapshots = new Snapshots({ ...core, libraries, counters: statsParts.counters, replication }, module);
   const unitParts = makeUnitParts({ ...core, blocking, tracking, replication, saves: snapshots.saves }, module);

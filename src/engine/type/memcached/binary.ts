@@ -76,6 +76,10 @@ export function binaryOutOfMemory(): void {
   fail(B.STATUS_NO_MEMORY);
 }
 
+export function binaryNotOwned(): void {
+  withText(B.STATUS_TEMPORARY, Text.MC_BINARY_NOT_OWNED);
+}
+
 /** A success reply without a body, unless the request is quiet. */
 function plain(cas: u64): void {
   if (!has(MC_QUIET) && ensureSpace(B.BINARY_HEADER)) header(B.STATUS_OK, 0, 0, 0, cas);

@@ -1,9 +1,12 @@
 /** Parses SORT's options, of which there may be any number. */
 import { GET, LIMIT, wordOf } from "../../base/words";
+import { isPartitioned } from "../../bins/table";
 import { lastInteger, readInteger } from "../../command/arguments";
-import { argLength, command, frame, nextArg } from "../../command/context";
-import { syntaxError } from "../../command/errors";
+import { argData, argLength, command, firstArg, frame, logicalDatabase, nextArg } from "../../command/context";
+import { error, syntaxError } from "../../command/errors";
 import { SORT_RO } from "../../generated/commands";
+import { SORT_BY_ACROSS_BINS, SORT_GET_ACROSS_BINS } from "../../generated/texts";
+import { hasHashTag, hashSlotOf } from "../../index/placement";
 import { starIn } from "../../wire/key-patterns";
 import { skipArguments } from "../../wire/key-run";
 import { charge, SortJob } from "./job";
@@ -41,6 +44,10 @@ export function parseOption(job: SortJob): bool {
   job.argsLeft -= 1 + operands;
   skipOption(job);
   if (word == LIMIT) return parseLimit(job, operand);
+  if ((word == WORD_BY || word == GET) && isPartitioned() && mayLeaveBin(operand)) {
+    error(word == GET ? SORT_GET_ACROSS_BINS : SORT_BY_ACROSS_BINS);
+    return false;
+  }
   if (word == WORD_BY) {
     job.by = <u32>(operand - frame);
     // As in Redis, a later BY does not undo this.
@@ -57,6 +64,14 @@ export function parseOption(job: SortJob): bool {
     job.isDescending = word == WORD_DESC;
   }
   return true;
+}
+
+/** Only a hash tag before the `*` keeps a pattern in the sorted key's slot. Any database but the first is one bin. */
+function mayLeaveBin(pattern: usize): bool {
+  const star = starIn(pattern);
+  if (star < 0 || logicalDatabase != 0) return false;
+  if (!hasHashTag(argData(pattern), star)) return true;
+  return hashSlotOf(argData(pattern), star) != hashSlotOf(argData(firstArg), argLength(firstArg));
 }
 
 function parseLimit(job: SortJob, offset: usize): bool {

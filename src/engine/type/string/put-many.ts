@@ -4,8 +4,10 @@
  */
 import { firstOf, pair, secondOf } from "../../base/pair";
 import { NX, XX } from "../../base/words";
+import { notOwned } from "../../bins/guard";
+import { binOf, ownsBin } from "../../bins/table";
 import { isInteger, lastInteger } from "../../command/arguments";
-import { argc, argData, argLength, firstArg, frame, nextArg, root } from "../../command/context";
+import { argc, argData, argLength, firstArg, frame, logicalDatabase, nextArg, root } from "../../command/context";
 import { error, outOfMemory, syntaxError } from "../../command/errors";
 import { MSETEX_NUMKEYS, MSETEX_PAIRS } from "../../generated/texts";
 import { hashOf } from "../../index/hash";
@@ -151,7 +153,16 @@ function seekOptions(job: PutManyJob): bool {
 function beginPhases(job: PutManyJob, existence: u64, expiry: i64): void {
   job.existence = existence;
   job.expiry = expiry;
-  beginPhase(job, existence == NX ? isMissing : existence == XX ? isPresent : setKey);
+  beginPhase(job, state().isPartitioned ? isOwned : firstPhaseOf(existence));
+}
+
+function firstPhaseOf(existence: u64): Phase {
+  return existence == NX ? isMissing : existence == XX ? isPresent : setKey;
+}
+
+/** bins/guard.ts has seen only the keys in the home's frame. */
+function isOwned(offset: usize, _low: usize, _high: usize): i64 {
+  return <i64>ownsBin(binOf(logicalDatabase, argData(frame + offset), argLength(frame + offset)));
 }
 
 function beginPhase(job: PutManyJob, phase: Phase): void {
@@ -171,6 +182,11 @@ function stepPutMany(job: PutManyJob): bool {
     if (result != SHARD_DONE || (currentPart != 0 && ++job.shard < state().shards)) return false;
   }
   const phase = changetype<Phase>(job.phase);
+  if (phase == isOwned) {
+    if (isComplete) beginPhase(job, firstPhaseOf(job.existence));
+    else notOwned();
+    return !isComplete;
+  }
   const hasPassedCheck = isComplete && (phase == isMissing || phase == isPresent);
   const isOutOfMemory = !isComplete && phase == setKey;
   if (hasPassedCheck || (isOutOfMemory && job.existence == NX)) {

@@ -3,9 +3,15 @@ import { expect, it } from 'vitest';
 import { shardOfSlot, slotOf } from '../../../../src/cluster/slots.js';
 import { commandById, commandId } from '../../../../src/commands/table.js';
 import { Rerouter } from '../../../../src/consensus/apply/rerouter.js';
-import { BATCH_FRAMES, BATCH_HEADER, BATCH_SIZE, FRAME_INDEX } from '../../../../src/engine/layout/batch.js';
+import {
+  BATCH_FRAMES,
+  BATCH_HEADER,
+  BATCH_SIZE,
+  FRAME_INDEX,
+  FRAME_SIZE,
+} from '../../../../src/engine/layout/batch.js';
 import { EntryWriter } from '../../../../src/message/entry-writer.js';
-import { eachBatch, frameSize, readFrame, writeBatch } from '../../../../src/message/frames.js';
+import { eachBatch, readFrame, writeBatch } from '../../../../src/message/frames.js';
 import { readLocalChange } from '../../../../src/message/local-change.js';
 import { Engine, reserveMemory } from '../../../../src/wasm/engine.js';
 import { compileEngine } from '../../../support/engine.js';
@@ -47,7 +53,7 @@ function route(...sections: Buffer[][]): string[] {
         for (let frame = at + BATCH_HEADER; frame < at + size; ) {
           const { command, args } = readFrame(bytes, frame);
           events.push(`${shard}: ${commandById(command)?.name} ${textOf(args)}`);
-          frame += frameSize(args);
+          frame += new DataView(bytes.buffer).getUint32(frame + FRAME_SIZE, true);
         }
       }),
   }));

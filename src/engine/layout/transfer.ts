@@ -1,0 +1,32 @@
+/**
+ * How keys travel between groups (docs/moving-keys.md). A chunk is a sequence of snapshot records (snapshot.ts) with
+ * inline values and wall-clock times:
+ *
+ *   type                        value
+ *   0                           none: the key is gone
+ *   string                      its bytes
+ *   string, SNAPSHOT_PAYLOAD    the RDB type and value of a collection. Except in a stream, the elements end with the
+ *                               payload, whatever their count says
+ *   the same, TRANSFER_ADDS     further elements of that collection
+ *
+ * A long record is cut into pieces, with SNAPSHOT_NOT_LAST and SNAPSHOT_NOT_FIRST. Only the first has the key.
+ *
+ * In the log a record is `_import key head value`. The head is the record up to its key, with the import's token in
+ * place of its size. A head of just the token changes nothing.
+ *
+ * Compiled by `tsc` and by `asc`.
+ */
+export const TRANSFER_ADDS: u32 = 128;
+export const TRANSFER_TOKEN: u32 = 0;
+export const TOKEN_BYTES: u32 = 4;
+
+/** What `_export` reports: every key has been returned once; the last record is a piece, and more of it follow. */
+export const EXPORT_SCANNED: u32 = 1;
+export const EXPORT_IN_RECORD: u32 = 2;
+
+/** Results of `routeRecords` other than an address. */
+export const RECORDS_MALFORMED: u32 = 1;
+export const RECORDS_NO_MEMORY: u32 = 2;
+
+/** `_weigh` replies with these for each bin: f64 keys | f64 bytes. */
+export const WEIGHT_ENTRY: u32 = 16;
