@@ -15,11 +15,10 @@ export const ABSENT_COMMANDS = {
   'vector sets': 'vadd vcard vdim vemb vgetattr vinfo vismember vlinks vrandmember vrange vrem vsetattr vsim',
   'such conditional changes': 'delifeq',
   'replicas of other servers': 'failover replicaof slaveof',
-  'slots that move':
-    'cluster|cancelslotmigrations cluster|flushslot cluster|getslotmigrations cluster|migrateslots cluster|migration ' +
-    'cluster|slot-stats cluster|syncslots clusterscan migrate restore-asking trimslots',
+  'such ways to move slots':
+    'cluster|cancelslotmigrations cluster|flushslot cluster|getslotmigrations cluster|migrateslots ' +
+    'cluster|syncslots clusterscan migrate restore-asking trimslots',
   modules: 'module|load module|loadex module|unload',
-  Sentinel: 'sentinel',
   'SCRIPT SHOW': 'script|show',
   COMMANDLOG: 'commandlog',
   'such options of clients': 'client|capa client|import-source',

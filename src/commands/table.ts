@@ -24,6 +24,7 @@ import { KEY_COMMANDS } from './definitions/keys.js';
 import { LISTS } from './definitions/lists.js';
 import { PUBSUB } from './definitions/pubsub.js';
 import { SCRIPTING } from './definitions/scripting.js';
+import { SENTINEL } from './definitions/sentinel.js';
 import { SERVER } from './definitions/server.js';
 import { SETS } from './definitions/sets.js';
 import { SORT } from './definitions/sort.js';
@@ -87,6 +88,7 @@ const ENTRIES: readonly CommandSpec[] = [
   ...SERVER,
   ...CLUSTER,
   GROUP,
+  SENTINEL,
   ...SCRIPTING,
 ];
 

@@ -41,6 +41,8 @@ export type Change =
 const MOVE_STEP = 2;
 const ADOPTION_STEP = 1;
 
+export const CANCELLED = 'the move was cancelled';
+
 /** Returns the next state, or why the change has no effect. */
 export function applyChange(state: GroupState | undefined, change: Change): GroupState | string {
   if (change.type === 'found' || change.type === 'enter') {
@@ -145,7 +147,7 @@ function beginExport(state: GroupState, number: number, to: GroupId, bins: reado
 
 function advance(state: GroupState, number: number, from: MovePhase, phase: MovePhase): GroupState | string {
   const { outgoing } = state;
-  if (outgoing?.number !== number || outgoing.phase !== from) return 'the move was cancelled';
+  if (outgoing?.number !== number || outgoing.phase !== from) return CANCELLED;
   return { ...state, outgoing: { ...outgoing, phase } };
 }
 

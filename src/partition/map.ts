@@ -51,6 +51,10 @@ export function binOf(database: number, slot: number): number {
   return database === 0 ? Math.floor(slot / BIN_SLOTS) : SLOT_BINS - 1 + database;
 }
 
+export function binsOfDatabase(database: number): number[] {
+  return database === 0 ? Array.from({ length: SLOT_BINS }, (_, bin) => bin) : [binOf(database, 0)];
+}
+
 export function newGroup(id: GroupId): Group {
   return { id, version: 0, nodes: [], leader: '', draining: [], isRetired: false };
 }

@@ -3,6 +3,7 @@
  * new leader, it is rolled back unless the target has accepted it. A deposed leader may go on without harm, because the
  * two logs check each step (changes.ts).
  */
+import { CANCELLED } from './changes.js';
 import { Copy } from './copy.js';
 import type { Claim, GroupId } from './map.js';
 import type { BinExport, Clock, GroupLog, Target } from './ports.js';
@@ -79,7 +80,7 @@ export class Mover {
 
   #outgoing(number: number): Outgoing {
     const { outgoing } = this.#state;
-    if (outgoing?.number !== number) throw new Error('the move was cancelled');
+    if (outgoing?.number !== number) throw new Error(CANCELLED);
     return outgoing;
   }
 

@@ -297,6 +297,7 @@ export class Server {
     this.parts.acceptor.pool.trim();
     this.parts.cluster.review(toWallClock(now()));
     this.parts.redirects.review();
+    this.parts.sentinelEvents.review();
     this.parts.groups.review();
     this.parts.replication()?.evictor.review();
     this.#snapshots.saves.review();

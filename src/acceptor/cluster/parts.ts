@@ -1,9 +1,11 @@
 /** The parts that know the log and the other nodes. */
 
+import type { Everywhere } from '../groups/everywhere/everywhere.js';
 import type { Groups } from '../groups/groups.js';
 import type { Replication } from '../replicated/replication.js';
 import type { Cluster } from './cluster.js';
 import type { Redirects } from './redirects.js';
+import type { SentinelEvents } from './sentinel-events.js';
 
 export interface ClusterParts {
   /** Returns undefined while the server keeps no log. */
@@ -11,4 +13,6 @@ export interface ClusterParts {
   readonly cluster: Cluster;
   readonly redirects: Redirects;
   readonly groups: Groups;
+  readonly everywhere: Everywhere;
+  readonly sentinelEvents: SentinelEvents;
 }

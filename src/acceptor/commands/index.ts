@@ -9,7 +9,9 @@ import { CLIENT_LIST_HANDLERS } from './client/list.js';
 import { CLIENT_TRACKING_HANDLERS } from './client/tracking.js';
 import { CLUSTER_CHANGE_HANDLERS } from './cluster/change.js';
 import { CLUSTER_CLIENT_HANDLERS } from './cluster/client.js';
+import { CLUSTER_MIGRATION_HANDLERS } from './cluster/migration.js';
 import { CLUSTER_SHOW_HANDLERS } from './cluster/show.js';
+import { CLUSTER_STATS_HANDLERS } from './cluster/slot-stats.js';
 import { CLUSTER_SLOT_HANDLERS } from './cluster/slots.js';
 import { DEBUG_HANDLERS } from './debug/index.js';
 import { LATENCY_HANDLERS } from './diagnostics/latency.js';
@@ -17,6 +19,7 @@ import { MEMORY_HANDLERS } from './diagnostics/memory.js';
 import { MONITOR_HANDLERS } from './diagnostics/monitor.js';
 import { SLOWLOG_HANDLERS } from './diagnostics/slowlog.js';
 import { TOP_KEYS_HANDLERS } from './diagnostics/top-keys.js';
+import { onAllGroups } from './everywhere/code.js';
 import { FUNCTION_CHANGE_HANDLERS } from './functions/change.js';
 import { FUNCTION_SHOW_HANDLERS } from './functions/show.js';
 import { GROUP_HANDLERS } from './group/index.js';
@@ -27,7 +30,8 @@ import { PUBSUB_HANDLERS } from './pubsub.js';
 import { PUBSUB_CENSUS_HANDLERS } from './pubsub-census.js';
 import { SCRIPT_DEBUG_HANDLERS } from './scripts/debug.js';
 import { EVAL_HANDLERS } from './scripts/eval.js';
-import { SCRIPT_HANDLERS } from './scripts/script.js';
+import { SCRIPT_CHANGE_HANDLERS, SCRIPT_HANDLERS } from './scripts/script.js';
+import { SENTINEL_HANDLERS } from './sentinel/index.js';
 import { COMMAND_HANDLERS } from './server/command.js';
 import { CONFIG_HANDLERS } from './server/config.js';
 import { KILL_SCRIPT_HANDLERS } from './server/kill-script.js';
@@ -50,7 +54,7 @@ export const HANDLERS: Handlers<InfoParts> = withTransactions<InfoParts>({
   ...HELP_HANDLERS,
   ...ACL_HANDLERS,
   ...DEBUG_HANDLERS,
-  ...FUNCTION_CHANGE_HANDLERS,
+  ...onAllGroups<InfoParts>({ ...FUNCTION_CHANGE_HANDLERS, ...SCRIPT_CHANGE_HANDLERS }),
   ...FUNCTION_SHOW_HANDLERS,
   ...LATENCY_HANDLERS,
   ...KILL_SCRIPT_HANDLERS,
@@ -70,6 +74,9 @@ export const HANDLERS: Handlers<InfoParts> = withTransactions<InfoParts>({
   ...CLUSTER_SLOT_HANDLERS,
   ...CLUSTER_CHANGE_HANDLERS,
   ...CLUSTER_CLIENT_HANDLERS,
+  ...CLUSTER_MIGRATION_HANDLERS,
+  ...CLUSTER_STATS_HANDLERS,
+  ...SENTINEL_HANDLERS,
   ...GROUP_HANDLERS,
   ...SLOWLOG_HANDLERS,
   ...TOP_KEYS_HANDLERS,

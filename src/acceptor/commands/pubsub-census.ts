@@ -3,7 +3,9 @@
  * (../replicated/census.ts). Scripts and transactions cannot wait for other nodes, and see only this one.
  */
 import { matchesGlob } from '../../base/glob.js';
+import { liveGroups } from '../../partition/map.js';
 import type { ClusterParts } from '../cluster/parts.js';
+import type { Environment } from '../environment.js';
 import type { Answer, CommandContext, Handler, Handlers } from '../handler.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { Name } from '../pubsub/delivery.js';
@@ -14,12 +16,16 @@ import type { SchedulingParts } from '../scheduling/parts.js';
 import type { Steps } from '../scheduling/slices.js';
 import { nameOf } from '../tracking/tracking.js';
 import { wrongArguments } from './arguments.js';
+import { speaksToAll, waiting } from './everywhere/helpers.js';
 import { LongArray } from './long-reply.js';
 
-type Parts = RequestParts & SchedulingParts & PubSubParts & ClusterParts;
+type Parts = Environment & RequestParts & SchedulingParts & PubSubParts & ClusterParts;
 type Context = CommandContext<Parts>;
 /** Makes the reply from this node's subscriptions and the other nodes' answers. */
 type Tally = (answers: readonly Uint8Array[]) => Steps<Answer>;
+
+/** The asked node may wait a second for its peers. */
+const LINK_OPTIONS = { purpose: 'census', timeoutMs: 2000, wantsBytes: true };
 
 function asksOthers({ server, isQueued }: Context): boolean {
   return server.cluster.isEnabled && isQueued !== true;
@@ -33,6 +39,14 @@ function countsNothing(context: Context): boolean {
   return context.connection.readsStale && context.server.cluster.isFollower && asksOthers(context);
 }
 
+/** Like a node that does not answer, such a group is left out. */
+function askGroups({ groups, everywhere }: Parts, topic: CensusTopic, question: Uint8Array): Promise<Uint8Array[]>[] {
+  const ask = (id: string) => groups.links.callGroup(id, ['GROUP', 'CENSUS', topic, question], LINK_OPTIONS);
+  return liveGroups(everywhere.map)
+    .filter(({ id }) => id !== groups.state?.id)
+    .map(({ id }) => ask(id).catch(() => []) as Promise<Uint8Array[]>);
+}
+
 /** The command's arguments are the question. */
 function census(context: Context, topic: CensusTopic, tally: Tally): Answer | Promise<Answer> {
   const { replication, slices } = context.server;
@@ -40,10 +54,9 @@ function census(context: Context, topic: CensusTopic, tally: Tally): Answer | Pr
   if (peers === undefined) return slices.run(tally([]), context);
   const ask = async (): Promise<Answer> => {
     const question = await slices.run(packNames(mapped(context.args, nameOf)), context);
-    const since = performance.now();
-    const answers = await peers.ask(topic, question);
-    context.waited = (context.waited ?? 0) + performance.now() - since;
-    return slices.run(tally(answers), context);
+    const others = speaksToAll(context) ? askGroups(context.server, topic, question) : [];
+    const answers = await waiting(context, Promise.all([peers.ask(topic, question), ...others]));
+    return slices.run(tally(answers.flat()), context);
   };
   return ask();
 }

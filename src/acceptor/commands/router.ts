@@ -50,6 +50,7 @@ import { afterAdmission } from './admitted.js';
 import { QuickCalls, runAsCall } from './blocking.js';
 import { decodeArguments } from './decode-arguments.js';
 import { refusalToMonitor } from './diagnostics/monitor.js';
+import { isForAllGroups, runOnAllGroups } from './everywhere/keyspace.js';
 import { encodeAnswer, failureOf, measure, wordsOfFrame } from './measure.js';
 import { rememberKeys } from './multi-shard/remember-keys.js';
 import { screenKeys } from './multi-shard/screen-keys.js';
@@ -259,6 +260,7 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
 
   /** Runs a multi-shard command. With a log, writes go through it and reads wait until this node is up to date. */
   readonly #runMultiShard: Handler<Parts> = (context) => {
+    if (isForAllGroups(context)) return runOnAllGroups(context);
     if (this.#server.blocking.concerns(context.command)) return runAsCall(context);
     const replication = this.#server.replication();
     if (replication === undefined) return this.#spread(context);

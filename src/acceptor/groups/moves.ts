@@ -23,6 +23,8 @@ export class Moves {
   readonly importer: Importer;
   /** Resolves when the client requests that this node has routed to its group so far are answered. */
   settleRequests: () => Promise<void> = () => Promise.resolve();
+  /** Gives a target what it needs besides keys. */
+  prepareTarget: (group: string) => Promise<void> = () => Promise.resolve();
   readonly #parts: Environment & ReplicaParts;
   readonly #replica: GroupReplica;
   /** Bins that this group has given away or refused may still have keys. */
@@ -37,7 +39,7 @@ export class Moves {
     this.mover = new Mover({
       log: replica,
       clock: { elapsed, wall: () => Math.round(toWallClock(now())), sleep: (ms) => after(ms) },
-      target: (group) => remoteTarget(parts, links, group),
+      target: (group) => remoteTarget(parts, links, group, () => this.prepareTarget(group)),
       export: (bins) => data.export(bins),
       settle: (move) => this.#settleAll(move),
       rate: () => config.current.moveRate,

@@ -11,12 +11,15 @@ const BEGIN_MS = 60_000;
 /** Clients wait meanwhile. */
 const DECIDE_MS = 2000;
 
-export function remoteTarget({ now }: Environment, links: Links, group: GroupId): Target {
+export function remoteTarget({ now }: Environment, links: Links, group: GroupId, prepare: () => Promise<void>): Target {
   const call = (purpose: string, words: readonly Word[], timeoutMs?: number) =>
     links.callGroup(group, ['GROUP', ...words], { purpose, ...(timeoutMs === undefined ? {} : { timeoutMs }) });
   return {
-    begin: async ({ from, number, epoch, bins }) =>
-      Number(await call('move', ['IMPORT', from, number, epoch, ...bins], BEGIN_MS)),
+    begin: async ({ from, number, epoch, bins }) => {
+      const token = Number(await call('move', ['IMPORT', from, number, epoch, ...bins], BEGIN_MS));
+      await prepare();
+      return token;
+    },
     load: async (token, chunk) => void (await call('move', ['LOAD', token, chunk])),
     decide: async ({ from, number }, accepts) => {
       const words = accepts ? ['ACCEPT', from, number, Math.ceil(now())] : ['REFUSE', from, number];

@@ -7,6 +7,7 @@ import { Failure } from '../../message/value.js';
 import type { ClusterParts } from '../cluster/parts.js';
 import { errorAmong } from '../commands/replies.js';
 import type { Environment } from '../environment.js';
+import { flushKeys } from '../groups/everywhere/keyspace.js';
 import { type Answer, Pieces } from '../handler.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { PersistenceParts } from '../persistence.js';
@@ -63,6 +64,8 @@ export class Flusher {
   }
 
   async #empty(): Promise<string | undefined> {
+    const { groups, everywhere } = this.#server;
+    if (groups.isPartitioned) return flushKeys(everywhere, DATABASE, ['flushdb']).then(() => undefined, errorOf);
     const error = await this.#server.longChanges.make(() => this.#emptyNow());
     if (this.#server.replication() === undefined) await this.#server.saves.emptied();
     return error;

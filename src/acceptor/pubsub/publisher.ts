@@ -1,7 +1,8 @@
 /**
  * Publishes a client's message on this node and forwards it to the rest of the cluster.
  *
- * Next: registry.ts for this node's subscribers, replicated/broadcast.ts for other nodes.
+ * Next: registry.ts for this node's subscribers, replicated/broadcast.ts for the other nodes of its group, and
+ * groups/everywhere/relay.ts for other groups.
  */
 import { copyOf } from '../../wasm/copy.js';
 import type { Name } from './delivery.js';
@@ -15,6 +16,8 @@ export class Publisher implements Pick<PubSub, 'publish' | 'publishRun' | 'publi
   readonly #pubsub: PubSub;
   /** Set in cluster mode. */
   forward: Forward | undefined;
+  /** Forwards to the other groups. Used only together with `forward`. */
+  relay: Forward | undefined;
 
   constructor(pubsub: PubSub) {
     this.#pubsub = pubsub;
@@ -22,7 +25,7 @@ export class Publisher implements Pick<PubSub, 'publish' | 'publishRun' | 'publi
 
   /** Returns the number of receivers on this node. */
   publish(channel: Name, from: Uint8Array, start: number, end: number): number {
-    this.forward?.(false, channel, copyOf(from, start, end));
+    if (this.forward !== undefined) this.#passOn(false, channel, copyOf(from, start, end));
     return this.#pubsub.publish(channel, from, start, end);
   }
 
@@ -31,7 +34,18 @@ export class Publisher implements Pick<PubSub, 'publish' | 'publishRun' | 'publi
   }
 
   publishToShard(channel: Name, from: Uint8Array, start: number, end: number): number {
-    this.forward?.(true, channel, copyOf(from, start, end));
+    if (this.forward !== undefined) this.#passOn(true, channel, copyOf(from, start, end));
     return this.#pubsub.publishToShard(channel, from, start, end);
+  }
+
+  #passOn(isShard: boolean, channel: Name, message: Uint8Array): void {
+    this.forward?.(isShard, channel, message);
+    this.relay?.(isShard, channel, message);
+  }
+
+  /** Publishes a message from another group. Its bytes must not change. */
+  publishInGroup(isShard: boolean, channel: Name, message: Uint8Array): void {
+    this.forward?.(isShard, channel, message);
+    this.#pubsub[isShard ? 'publishToShard' : 'publish'](channel, message, 0, message.length);
   }
 }

@@ -9,7 +9,7 @@ import type { PubSubParts } from '../pubsub/parts.js';
 import type { TopicKind } from '../pubsub/registry.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
 import type { Steps } from '../scheduling/slices.js';
-import type { PeerQuestions } from './peer-questions.js';
+import type { Answerer, PeerQuestions } from './peer-questions.js';
 
 /** `counts` has a count for each name of the question. `names` has the topics that match its pattern, if it has one. */
 export type CensusTopic = `${TopicKind}-${'counts' | 'names'}`;
@@ -45,15 +45,22 @@ export function* mapped<From, To>(items: Iterable<From>, map: (item: From) => To
   for (const item of items) yield map(item);
 }
 
-export function answerCensus(peers: PeerQuestions, { pubsub, slices }: PubSubParts & SchedulingParts): void {
+/** By topic. */
+export function censusAnswerers({ pubsub, slices }: PubSubParts & SchedulingParts): Map<string, Answerer> {
+  const answerers = new Map<string, Answerer>();
   for (const kind of KINDS) {
-    peers.answer(`${kind}-counts` satisfies CensusTopic, (question) =>
+    answerers.set(`${kind}-counts` satisfies CensusTopic, (question) =>
       slices.run(packNames(mapped(eachName(question), (name) => String(pubsub.subscribersOf(kind, name))))),
     );
-    peers.answer(`${kind}-names` satisfies CensusTopic, (question) => {
+    answerers.set(`${kind}-names` satisfies CensusTopic, (question) => {
       const [pattern] = eachName(question);
       const wanted = (name: Name) => (pattern === undefined || matchesGlob(pattern, name) ? name : undefined);
       return slices.run(packNames(mapped(pubsub.names(kind), wanted)));
     });
   }
+  return answerers;
+}
+
+export function answerCensus(peers: PeerQuestions, parts: PubSubParts & SchedulingParts): void {
+  for (const [topic, answerer] of censusAnswerers(parts)) peers.answer(topic, answerer);
 }

@@ -10,7 +10,7 @@ import type { PeerAsks, QuestionNews } from '../../message/questions.js';
 
 const TIMEOUT_MS = 1000;
 
-type Answerer = (question: Uint8Array) => Uint8Array | Promise<Uint8Array>;
+export type Answerer = (question: Uint8Array) => Uint8Array | Promise<Uint8Array>;
 
 interface Asked {
   readonly answers: Uint8Array[];

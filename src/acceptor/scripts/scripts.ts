@@ -30,7 +30,7 @@ export interface ScriptsOptions {
   readonly findFunction: (name: string) => Program | undefined;
 }
 
-type Parts = EffectParts & RequestParts & Omit<ClusterParts, 'redirects'>;
+type Parts = EffectParts & RequestParts & Pick<ClusterParts, 'replication' | 'cluster' | 'groups'>;
 
 const NO_SCRIPT = new Failure('NOSCRIPT No matching script. Please use EVAL.');
 const NO_CODE_GENERATION = new Failure(

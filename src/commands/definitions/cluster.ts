@@ -57,6 +57,11 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
   },
   refused('meet', '3.0.0', -4, 'ip port:integer [cluster-bus-port:integer]'),
   {
+    name: 'migration', arity: -4, since: '8.4.0', summary: 'Starts, lists or cancels moves of slots to this group.',
+    complexity: NODES, flags: ['admin', 'noscript', 'stale'],
+    syntax: '(subcommand: IMPORT (range: start-slot:integer end-slot:integer)... | CANCEL (cancel: ID task-id | ALL) | STATUS (status: ID task-id | ALL))',
+  },
+  {
     name: 'myid', arity: 2, since: '3.0.0', summary: 'Returns the id of this node.', complexity: O1, flags: ANY_TIME,
   },
   {
@@ -84,6 +89,12 @@ const SUBCOMMANDS: readonly SubcommandSpec[] = [
   {
     name: 'slaves', arity: 3, since: '3.0.0', summary: 'The old name of CLUSTER REPLICAS.', complexity: NODES,
     syntax: NODE_ID, flags: ADMIN, tips: NONDETERMINISTIC,
+  },
+  {
+    name: 'slot-stats', arity: -4, since: '8.2.0', summary: "Counts the keys in the slots of this node's group.",
+    complexity: 'O(N), N being the number of slots', flags: ['noscript', 'stale'],
+    tips: [...NONDETERMINISTIC, 'request_policy:all_shards'],
+    syntax: '(filter: SLOTSRANGE (range: start-slot:integer end-slot:integer) | ORDERBY (orderby: metric [LIMIT limit:integer] [order: ASC | DESC]))',
   },
   {
     name: 'slots', arity: 2, since: '3.0.0', summary: 'Returns the mapping of slots to nodes.', complexity: NODES,

@@ -14,6 +14,8 @@ function subcommand(name: string, arity: number, syntax: string, summary: string
 // biome-ignore format: a table
 export const GROUP: CommandSpec = container('group', 'cluster', since, 'the groups of a partitioned cluster', [
   subcommand('accept', 5, 'source move:integer time:integer', 'Between nodes: takes over the bins of a move.'),
+  subcommand('cancel', 3, 'move:integer', "Cancels this group's outgoing move, unless it is being handed over."),
+  subcommand('census', 4, 'topic question', "Between nodes: counts or lists this group's subscriptions.", ADMIN),
   subcommand('gossip', -3, 'digest [map]', 'Between nodes: exchanges maps and reports.'),
   help(since),
   subcommand('import', -6, 'source move:integer epoch:integer bin:integer...', 'Between nodes: prepares to receive bins.'),
@@ -21,6 +23,8 @@ export const GROUP: CommandSpec = container('group', 'cluster', since, 'the grou
   subcommand('load', 4, 'token:integer chunk', 'Between nodes: stores keys of a move.'),
   subcommand('meet', 3, 'address', 'Makes this empty cluster a group of the partitioned cluster at host:port.'),
   subcommand('move', -4, 'target bin:integer...', "Starts to move bins from this leader's group to another."),
+  subcommand('part', -4, 'database:integer command [argument...]', "Between nodes: runs this group's part of a command on all keys."),
+  subcommand('publish', 3, 'messages', "Between nodes: publishes another group's messages in this one.", ADMIN),
   subcommand('refuse', 4, 'source move:integer', 'Between nodes: ends a move unless it was accepted.'),
   subcommand('spread', 3, 'replicas:integer', 'Makes this cluster the first group of a partitioned one.'),
   subcommand('status', 2, '', 'Describes the groups, their bins and moves as JSON.', ADMIN),

@@ -7,7 +7,7 @@ import type { ClusterParts } from '../../acceptor/cluster/parts.js';
 import { FUNCTION_CHANGE_HANDLERS } from '../../acceptor/commands/functions/change.js';
 import { compareAndSetChange } from '../../acceptor/commands/multi-shard/compare-and-set.js';
 import { spread } from '../../acceptor/commands/multi-shard/spread.js';
-import { SCRIPT_HANDLERS } from '../../acceptor/commands/scripts/script.js';
+import { SCRIPT_CHANGE_HANDLERS } from '../../acceptor/commands/scripts/script.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { FunctionParts } from '../../acceptor/functions/libraries.js';
 import type { Handler, Handlers } from '../../acceptor/handler.js';
@@ -221,7 +221,7 @@ export class Durability {
 
 const LOCAL_CHANGES: Handlers<Parts> = {
   ...FUNCTION_CHANGE_HANDLERS,
-  ...SCRIPT_HANDLERS,
+  ...SCRIPT_CHANGE_HANDLERS,
   '_compare-and-set': compareAndSetChange,
   _group: ({ server, words }) => server.groups.applyLogged(words[0] as string),
 };

@@ -7,6 +7,7 @@ import { Blocking } from '../../acceptor/blocking/blocking.js';
 import type { ConsensusView } from '../../acceptor/cluster/cluster.js';
 import { Cluster } from '../../acceptor/cluster/cluster.js';
 import { Redirects } from '../../acceptor/cluster/redirects.js';
+import { SentinelEvents } from '../../acceptor/cluster/sentinel-events.js';
 import { describeConnection } from '../../acceptor/commands/client/list.js';
 import { HANDLERS } from '../../acceptor/commands/index.js';
 import type { InfoParts } from '../../acceptor/commands/info/index.js';
@@ -21,6 +22,9 @@ import { endWatching } from '../../acceptor/commands/transaction/state.js';
 import type { Environment } from '../../acceptor/environment.js';
 import { Libraries } from '../../acceptor/functions/libraries.js';
 import { makeBinData } from '../../acceptor/groups/data/index.js';
+import { copyCode } from '../../acceptor/groups/everywhere/code.js';
+import { Everywhere } from '../../acceptor/groups/everywhere/everywhere.js';
+import { Relay } from '../../acceptor/groups/everywhere/relay.js';
 import { Groups } from '../../acceptor/groups/groups.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { shardChanges } from '../../acceptor/internal/shard-changes.js';
@@ -142,6 +146,8 @@ export function wire(options: WiringOptions): Wiring {
     cluster,
     groups,
     redirects: new Redirects({ config, cluster, clients, records: acceptor.records }),
+    everywhere: new Everywhere({ ...core, clients, groups }),
+    sentinelEvents: new SentinelEvents({ config, cluster, pubsub }),
     scripts,
     loggedUnits: new LoggedUnits({ ...core, ...unitParts, ...statsParts, scripts, watches, replication }),
     tls: new Tls(environment),
@@ -151,6 +157,9 @@ export function wire(options: WiringOptions): Wiring {
     withSnapshot: downloads(config, (path, signal) => snapshots.takeTemporary(path, signal)),
     logControl,
   };
+
+  groups.moves.prepareTarget = (group) => copyCode(groups, parts.everywhere, group, scripts.cache.kept);
+  parts.publisher.relay = new Relay(core, groups).forward;
 
   const router = new CommandRouter(parts, HANDLERS, spread);
   router.setQuick('multi', (connection) => quickMulti(parts, connection));

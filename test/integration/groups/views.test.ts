@@ -1,27 +1,49 @@
 /** What clients see of a partitioned cluster, and the commands that concern all groups. */
 import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
 import { promisify } from 'node:util';
-import { Cluster as IoredisCluster } from 'ioredis';
+import { Cluster as IoredisCluster, Redis } from 'ioredis';
 import { createCluster } from 'redis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { ClusterNode } from '../../support/cluster/node.js';
-import { ask, Groups, tagIn } from '../../support/groups.js';
+import { ask, binOfKey, Groups, tagIn } from '../../support/groups.js';
 import { isInstalled } from '../../support/load/real-servers.js';
 import { waitFor } from '../../support/wait.js';
 
 let cluster: Groups;
 let first: ClusterNode;
+let plain: Redis;
 beforeAll(async () => {
   cluster = await Groups.start(2, { replicas: 2, options: { shards: 2 } });
   first = await cluster.leader(0);
+  plain = new Redis(first.ports.client, '127.0.0.1');
 });
-afterAll(() => cluster?.end());
+afterAll(() => {
+  plain?.disconnect();
+  return cluster?.end();
+});
 
 /** Even bins are in the first group. */
 const KEYS = [0, 1, 2, 3].map((bin) => `${tagIn(bin)}key`);
 
 async function redisCli(...words: string[]): Promise<string> {
   return (await promisify(execFile)('redis-cli', words)).stdout;
+}
+
+function connect(node: ClusterNode): Redis {
+  const client = new Redis(node.ports.client, '127.0.0.1');
+  onTestFinished(() => client.disconnect());
+  return client;
+}
+
+/** Leaves only `count` keys in the cluster, and returns them sorted. */
+async function fill(count: number): Promise<string[]> {
+  const keys = Array.from({ length: count }, (_, i) => `key:${i}`).sort();
+  const client = new IoredisCluster([{ host: '127.0.0.1', port: first.ports.client }]);
+  onTestFinished(() => client.disconnect());
+  await plain.flushall();
+  await Promise.all(keys.map((key) => client.set(key, 'value')));
+  return keys;
 }
 
 describe('the topology', () => {
@@ -55,4 +77,141 @@ describe('the topology', () => {
     expect(await ask(first, 'INFO', 'cluster')).toContain('cluster_groups:2');
     await expect(ask(first, 'CLUSTER', 'ADDSLOTS', '1')).rejects.toThrow('it assigns slots itself');
   });
+});
+
+describe('commands on all keys', () => {
+  it('cover the cluster for a plain client, and one group for a client that knows the cluster', async () => {
+    const keys = await fill(300);
+    expect(await plain.dbsize()).toBe(300);
+    expect((await plain.keys('*')).sort()).toEqual(keys);
+    const drawn = await Promise.all(Array.from({ length: 40 }, () => plain.randomkey()));
+    expect(new Set(drawn.map((key) => binOfKey(key ?? '') % 2)).size).toBe(2);
+    const aware = connect(first);
+    await aware.readwrite();
+    const own = keys.filter((key) => binOfKey(key) % 2 === 0);
+    expect((await aware.keys('*')).sort()).toEqual(own);
+    expect((await aware.scanStream().toArray()).flat().sort()).toEqual(own);
+    await aware.flushall();
+    expect(await plain.dbsize()).toBe(300 - own.length);
+    await plain.flushdb();
+    expect([await plain.dbsize(), await plain.randomkey()]).toEqual([0, null]);
+  });
+
+  it.each([
+    [['SCAN', 'x'], 'ERR invalid cursor'],
+    [['SCAN', '0', 'COUNT', '0'], 'ERR syntax error'],
+    [['FLUSHALL', 'NOW'], 'ERR syntax error'],
+    [['GROUP', 'PART', '0', 'get', 'key'], 'this command has no parts'],
+    [['GROUP', 'PART', '99', 'flushdb'], 'DB index is out of range'],
+    [['GROUP', 'PUBLISH', 'nonsense, and more'], 'this is no batch of messages'],
+  ])('refuse %j', async (words, error) => {
+    await expect(ask(first, ...words)).rejects.toThrow(error);
+  });
+});
+
+describe('scripts and functions', () => {
+  const library = (result: number) => `#!lua name=lib\nredis.register_function('f', function() return ${result} end)`;
+  const onLeaders = async (...words: string[]) =>
+    Promise.all([0, 1].map(async (group) => ask(await cluster.leader(group), ...words)));
+
+  it('reach all groups, also when every master gets the command', async () => {
+    const sha = String(await plain.script('LOAD', 'return 7'));
+    expect(await onLeaders('EVALSHA', sha, '0')).toEqual([7, 7]);
+    await plain.script('FLUSH');
+    expect(await onLeaders('SCRIPT', 'EXISTS', sha)).toEqual([[0], [0]]);
+    expect(await onLeaders('FUNCTION', 'LOAD', library(1))).toEqual(['lib', 'lib']);
+    await expect(plain.function('LOAD', library(2))).rejects.toThrow('already exists');
+    const dump = (await plain.callBuffer('FUNCTION', 'DUMP')) as Buffer;
+    await onLeaders('FUNCTION', 'DELETE', 'lib');
+    for (let i = 0; i < 2; i++) await plain.call('FUNCTION', 'RESTORE', dump);
+    expect(await onLeaders('FCALL', 'f', '0')).toEqual([1, 1]);
+  });
+
+  it('are copied to a group with its first bins', async () => {
+    const pair = await Groups.start(2, { isUnspread: true });
+    onTestFinished(() => pair.end());
+    // As if they had been loaded before the second group joined.
+    const link = connect(pair.nodes[0]);
+    await link.call('GROUP', 'LINK', '');
+    await link.function('LOAD', library(3));
+    const sha = String(await link.script('LOAD', "return 'é'"));
+    await pair.move(0, 1, [0]);
+    expect(await ask(pair.nodes[1], 'FCALL', 'f', '0')).toBe(3);
+    expect(await ask(pair.nodes[1], 'SCRIPT', 'EXISTS', sha)).toEqual([1]);
+  });
+});
+
+describe('publish and subscribe', () => {
+  it('reach the subscribers of all nodes in order, and count them', async () => {
+    const expected = Array.from({ length: 500 }, (_, i) => `${i}`);
+    const inboxes: string[][] = [];
+    for (const node of cluster.nodes) {
+      const inbox: string[] = [];
+      const client = connect(node);
+      for (const event of ['message', 'smessage']) client.on(event, (_, message) => inbox.push(message));
+      await client.subscribe('news');
+      await client.ssubscribe('news');
+      inboxes.push(inbox);
+    }
+    expect(await plain.pubsub('NUMSUB', 'news')).toEqual(['news', 4]);
+    for (const [i, message] of expected.entries()) await plain[i % 5 === 0 ? 'spublish' : 'publish']('news', message);
+    await waitFor(() => inboxes.every(({ length }) => length === expected.length));
+    for (const inbox of inboxes) expect(inbox).toEqual(expected);
+  });
+});
+
+describe('CLUSTER MIGRATION and SLOT-STATS', () => {
+  const migration = (...words: (string | number)[]) => plain.call('CLUSTER', 'MIGRATION', ...words);
+  const taskOf = async (id: unknown) => {
+    const [fields] = (await migration('STATUS', 'ID', String(id))) as unknown[][];
+    return Object.fromEntries(fields.flatMap((name, i) => (i % 2 === 0 ? [[name, fields[i + 1]]] : [])));
+  };
+
+  it('import whole bins, and count their keys', async () => {
+    const key = `${tagIn(1)}key`;
+    const slot = Number(await plain.cluster('KEYSLOT', key));
+    await plain.flushall();
+    await ask(await cluster.leader(1), 'SET', key, 'value');
+    expect(await plain.call('CLUSTER', 'SLOT-STATS', 'SLOTSRANGE', 127, 255)).toEqual([[127, ['key-count', 0]]]);
+    const id = await migration('IMPORT', 128, 255, 384, 511);
+    await waitFor(async () => (await taskOf(id)).state === 'completed');
+    expect(await taskOf(id)).toMatchObject({ slots: '128-255 384-511', operation: 'import', last_error: '' });
+    expect(await migration('CANCEL', 'ALL')).toBe(0);
+    expect(await plain.call('CLUSTER', 'SLOT-STATS', 'ORDERBY', 'KEY-COUNT', 'LIMIT', 2)).toEqual([
+      [slot, ['key-count', 1]],
+      [0, ['key-count', 0]],
+    ]);
+    expect(await plain.cluster('GETKEYSINSLOT', slot, 5)).toEqual([key]);
+    expect(await ask(await cluster.leader(1), 'CLUSTER', 'COUNTKEYSINSLOT', `${slot}`)).toBe(0);
+  });
+
+  it('cancel a move', async () => {
+    const source = connect(await cluster.leader(1));
+    await source.config('SET', 'move-rate', '1mb');
+    const value = randomBytes(64 * 1024);
+    await Promise.all(Array.from({ length: 200 }, (_, i) => source.set(`${tagIn(5)}${i}`, value)));
+    const id = await migration('IMPORT', 640, 767);
+    expect(await migration('CANCEL', 'ID', String(id))).toBe(1);
+    await waitFor(async () => (await taskOf(id)).state === 'canceled');
+    expect(await source.exists(`${tagIn(5)}0`)).toBe(1);
+  });
+
+  it.each([
+    [['MIGRATION', 'IMPORT', '700', '800'], 'the range that covers 700 800 is 640 895'],
+    [['MIGRATION', 'IMPORT', '640', '895'], 'different source nodes'],
+    [['MIGRATION', 'IMPORT', '0', '127'], 'already the owner'],
+    [['MIGRATION', 'IMPORT', '0', '16384'], 'out of range slot'],
+    [['MIGRATION', 'STATUS', 'SOME'], 'syntax error'],
+    [['SLOT-STATS', 'ORDERBY', 'CPU-USEC'], 'only KEY-COUNT is measured'],
+  ])('refuse %j', async (words, error) => {
+    await expect(ask(first, 'CLUSTER', ...words)).rejects.toThrow(error);
+  });
+});
+
+it('names a group that is down, and flushes nothing', async () => {
+  await plain.set(KEYS[0], 'kept');
+  for (const node of cluster.groups[1].nodes) await node.kill();
+  for (const words of [['DBSIZE'], ['KEYS', '*'], ['RANDOMKEY'], ['FLUSHALL'], ['SCRIPT', 'FLUSH']])
+    await expect(ask(first, ...words)).rejects.toThrow(`group ${cluster.ids[1]} does not answer`);
+  expect(await plain.get(KEYS[0])).toBe('kept');
 });

@@ -1,13 +1,16 @@
 /** Helpers shared by the cluster commands. */
 
 import type { ClusterShard } from '../../../cluster/shards.js';
+import { SLOTS } from '../../../cluster/slots.js';
 import type { Topology } from '../../../cluster/topology.js';
 import { Failure } from '../../../message/value.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { CommandContext, Handler, Handlers } from '../../handler.js';
+import { integerOf } from '../arguments.js';
 
 const DISABLED = new Failure('ERR This instance has cluster support disabled');
 const NO_TOPOLOGY = new Failure('CLUSTERDOWN the node has not found out about the cluster yet');
+const BAD_SLOT = new Failure('ERR Invalid or out of range slot');
 
 /** Wraps handlers so that they return an error unless cluster mode is enabled. */
 export function inCluster<Parts extends ClusterParts>(handlers: Handlers<Parts>): Handlers<Parts> {
@@ -29,6 +32,14 @@ export function shardsFor({ server, connection }: CommandContext<ClusterParts>):
   const shards = server.cluster.shards(connection.socket);
   if (shards === undefined) throw NO_TOPOLOGY;
   return shards;
+}
+
+/** Parses an inclusive range. Throws a Failure if it is invalid. */
+export function slotRangeOf(start: string | undefined, end: string | undefined): [first: number, last: number] {
+  const [first, last] = [integerOf(start, BAD_SLOT, 0), integerOf(end, BAD_SLOT, 0)];
+  if (first >= SLOTS || last >= SLOTS) throw BAD_SLOT;
+  if (first > last) throw new Failure(`ERR start slot number ${first} is greater than end slot number ${last}`);
+  return [first, last];
 }
 
 /** Marks the client as cluster-aware, which allows redirecting it to another node. */

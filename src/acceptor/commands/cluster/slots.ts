@@ -36,8 +36,7 @@ function slotNumber(word: string | undefined, error: string): number {
   return slot;
 }
 
-async function countKeysInSlot({ server, words }: CommandContext<Parts>): Promise<Answer> {
-  const slot = slotNumber(words[0], 'ERR Invalid slot');
+export async function keysInSlot(server: Parts, slot: number): Promise<number> {
   const [, total] = await scanSlot(server, slot, BigInt(shardOfSlot(slot, server.ports.length)), 0);
   return total;
 }
@@ -62,6 +61,6 @@ async function getKeysInSlot({ server, words }: CommandContext<Parts>): Promise<
 
 export const CLUSTER_SLOT_HANDLERS: Handlers<Parts> = inCluster({
   'cluster|keyslot': ({ args }) => slotOf(args[0] as Uint8Array),
-  'cluster|countkeysinslot': countKeysInSlot,
+  'cluster|countkeysinslot': ({ server, words }) => keysInSlot(server, slotNumber(words[0], 'ERR Invalid slot')),
   'cluster|getkeysinslot': getKeysInSlot,
 });

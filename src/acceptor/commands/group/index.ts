@@ -3,6 +3,7 @@ import { Failure } from '../../../message/value.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Handler, Handlers } from '../../handler.js';
 import { inCluster } from '../cluster/helpers.js';
+import { EVERYWHERE_HANDLERS } from './everywhere.js';
 import { MAP_HANDLERS } from './map.js';
 import { MOVE_HANDLERS } from './moves.js';
 
@@ -23,4 +24,4 @@ function reporting<Parts extends ClusterParts>(handlers: Handlers<Parts>): Handl
   return Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, wrap(handler)]));
 }
 
-export const GROUP_HANDLERS = inCluster(reporting({ ...MAP_HANDLERS, ...MOVE_HANDLERS }));
+export const GROUP_HANDLERS = inCluster(reporting({ ...MAP_HANDLERS, ...MOVE_HANDLERS, ...EVERYWHERE_HANDLERS }));

@@ -1,4 +1,4 @@
-/** GROUP MOVE, and the requests that a move's source sends to its target (groups/remote-target.ts). */
+/** GROUP MOVE and CANCEL, and the requests that a move's source sends to its target (groups/remote-target.ts). */
 import { setTimeout as after } from 'node:timers/promises';
 import { OK, Verbatim } from '../../../message/value.js';
 import { parseBins, parseCount, parseGroupId } from '../../../partition/parse.js';
@@ -18,6 +18,16 @@ function moveOf([from = '', number = '']: readonly string[]): MoveId {
 
 function move({ server, words: [to = '', ...bins] }: Context): Promise<Answer> {
   return server.groups.move(parseGroupId(to), parseBins(bins));
+}
+
+/** Replies with the number of cancelled moves. */
+async function cancel({ server: { groups }, words: [word = ''] }: Context): Promise<Answer> {
+  const number = parseCount(word);
+  const { outgoing } = groups.state ?? {};
+  if (outgoing?.number !== number || outgoing.phase === 'sealed') return 0;
+  await groups.propose({ type: 'cancel', number });
+  // The move may have ended before this entry.
+  return groups.state?.map.claims[outgoing.bins[0] as number]?.owner === groups.state?.id ? 1 : 0;
 }
 
 function begin({ server, words }: Context): Promise<Answer> {
@@ -44,6 +54,7 @@ async function accept(context: Context): Promise<Answer> {
 
 export const MOVE_HANDLERS: Handlers<ClusterParts & Environment> = {
   'group|accept': accept,
+  'group|cancel': cancel,
   'group|import': begin,
   'group|load': load,
   'group|move': move,

@@ -73,8 +73,5 @@ function flush(context: CommandContext<Parts>): Answer | Promise<Answer> {
   });
 }
 
-export const SCRIPT_HANDLERS: Handlers<Parts> = {
-  'script|load': load,
-  'script|exists': upToDate(inSlices(exists)),
-  'script|flush': flush,
-};
+export const SCRIPT_CHANGE_HANDLERS: Handlers<Parts> = { 'script|load': load, 'script|flush': flush };
+export const SCRIPT_HANDLERS: Handlers<Parts> = { 'script|exists': upToDate(inSlices(exists)) };

@@ -29,9 +29,9 @@ it("names the unsupported feature after Redis's standard error text", () => {
 
 it('logs each unsupported command once', () => {
   lines.length = 0;
-  for (const name of ['VADD', 'vadd', 'SENTINEL', 'VADD']) errorFor(name);
+  for (const name of ['VADD', 'vadd', 'COMMANDLOG', 'VADD']) errorFor(name);
   expect(lines.map((line) => line.replace(/.* # /, ''))).toEqual([
     'A client wants VADD, but ringshard has no vector sets: see docs/protocol.md\n',
-    'A client wants SENTINEL, but ringshard has no Sentinel: see docs/protocol.md\n',
+    'A client wants COMMANDLOG, but ringshard has no COMMANDLOG: see docs/protocol.md\n',
   ]);
 });

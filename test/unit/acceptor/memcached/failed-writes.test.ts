@@ -30,6 +30,7 @@ function serverWith(protocol: number, answer: Answer = new Failure(ERROR), gateE
     gate: { refusal: () => gateError },
     longChanges: { make: (change: () => unknown) => change() },
     replication: () => ({ run: async () => answer }),
+    groups: { isPartitioned: false },
     now: () => PAST_SECONDS * 2000,
     toWallClock: (at: number) => at,
     elapsed: () => 0,

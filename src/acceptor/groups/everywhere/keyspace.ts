@@ -1,0 +1,78 @@
+/** DBSIZE, KEYS, RANDOMKEY, FLUSHDB and FLUSHALL over all groups. Each function throws a Failure or covers all bins. */
+import { slotOf } from '../../../cluster/slots.js';
+import { BINS } from '../../../engine/layout/bins.js';
+import { binOf, binsOfDatabase } from '../../../partition/map.js';
+import type { Everywhere } from './everywhere.js';
+import { NOT_COVERED, type Part, type Request } from './part.js';
+
+const ALL_BINS = Array.from({ length: BINS }, (_, bin) => bin);
+
+/** A part, and the bins for which it counts. */
+export interface Share {
+  readonly part: Part;
+  readonly bins: ReadonlySet<number>;
+}
+
+/** Runs a request at the bins' owners, and again for the bins that have moved meanwhile. */
+function cover(all: Everywhere, bins: readonly number[], database: number, request: Request): Promise<Share[]> {
+  const open = new Set(bins);
+  const shares: Share[] = [];
+  return all.persist(async () => {
+    for (const part of await all.askOwners(open, database, request)) {
+      const covered = [...open].filter((bin) => (part.coverage[bin] as number) > 0);
+      for (const bin of covered) open.delete(bin);
+      shares.push({ part, bins: new Set(covered) });
+    }
+    return open.size === 0 ? shares : undefined;
+  });
+}
+
+/** Whether each bin was visible at exactly one group. */
+function isExact(bins: readonly number[], parts: readonly Part[]): boolean {
+  return bins.every((bin) => {
+    const seen = parts.map(({ coverage }) => coverage[bin] as number).filter((epoch) => epoch !== NOT_COVERED);
+    return seen.length === 1 && (seen[0] as number) > 0;
+  });
+}
+
+export function countKeys(all: Everywhere, database: number): Promise<number> {
+  const bins = binsOfDatabase(database);
+  return all.persist(async () => {
+    const parts = await all.askOwners(bins, database, ['dbsize']);
+    return isExact(bins, parts) ? parts.reduce((sum, { reply }) => sum + Number(reply), 0) : undefined;
+  });
+}
+
+/** The keys of the shares are to be filtered with `isIn`. */
+export function listKeys(all: Everywhere, database: number, pattern: Uint8Array): Promise<Share[]> {
+  return cover(all, binsOfDatabase(database), database, ['keys', pattern]);
+}
+
+export function isIn(bins: ReadonlySet<number>, database: number, key: Uint8Array): boolean {
+  return bins.has(binOf(database, slotOf(key)));
+}
+
+/** Draws among the groups' keys by the groups' sizes. `random` is at least 0 and below 1. */
+export function randomKey(all: Everywhere, database: number, random: number): Promise<Buffer | null> {
+  const bins = binsOfDatabase(database);
+  return all.persist(async () => {
+    const [parts, sizes] = await Promise.all([
+      all.askOwners(bins, database, ['randomkey']),
+      all.askOwners(bins, database, ['dbsize']),
+    ]);
+    const weights = parts.map(({ reply }, i) => (reply === null ? 0 : Math.max(Number(sizes[i]?.reply), 1)));
+    let rank = random * weights.reduce((sum, weight) => sum + weight, 0);
+    for (const [i, weight] of weights.entries()) {
+      rank -= weight;
+      if (rank < 0) return parts[i]?.reply as Buffer;
+    }
+    return isExact(bins, parts) ? null : undefined;
+  });
+}
+
+export async function flushKeys(all: Everywhere, database: number, request: Request): Promise<void> {
+  const bins = request[0] === 'flushall' ? ALL_BINS : binsOfDatabase(database);
+  // With a group down, nothing is flushed.
+  await all.askOwners(bins, 0, ['dbsize']);
+  await cover(all, bins, database, request);
+}
