@@ -4,7 +4,7 @@
  */
 
 import type { Command } from '../commands/table.js';
-import type { Failure, Value } from '../message/value.js';
+import { Failure, type Value } from '../message/value.js';
 import type { Client } from './clients/client.js';
 import type { Connection } from './connection/connection.js';
 import type { Reference } from './shards/reference.js';
@@ -40,6 +40,15 @@ export class Pieces {
   constructor(pieces: readonly (Buffer | Reference)[], isError = false) {
     this.isError = isError;
     this.pieces = pieces;
+  }
+}
+
+/** The answer of a command that has waited, and whose keys may have moved meanwhile. It is routed again with `args`. */
+export class Displaced extends Failure {
+  readonly args: readonly Uint8Array[];
+  constructor(args: readonly Uint8Array[]) {
+    super('TRYAGAIN the keys have moved to another group');
+    this.args = args;
   }
 }
 

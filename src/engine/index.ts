@@ -65,6 +65,8 @@ export { listShards } from "./lend/shards";
 export { beginGauge, endGauge, stepGauge } from "./serial/gauge";
 export { chargedGrowth, clearGrowth, limitGrowth } from "./wire/growth";
 export { setReserved } from "./wire/reserved";
+export { locateFrame, setRoutes } from "./wire/owners";
+export { takeForwarded } from "./wire/forward";
 export { routeParked } from "./wire/unpark";
 export { setMonitored } from "./wire/monitor";
 export { frameResp } from "./wire/resp-framer";

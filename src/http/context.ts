@@ -4,6 +4,8 @@ import type { User } from '../acceptor/acl/user.js';
 import type { InfoParts } from '../acceptor/commands/info/index.js';
 import type { Connection } from '../acceptor/connection/connection.js';
 import { InProcessClient } from '../acceptor/in-process/client.js';
+import { ROUTE_HERE } from '../engine/layout/bins.js';
+import { SHARDS_MAX } from '../engine/layout/placement.js';
 import { Listeners } from './channels/listeners.js';
 import { Tickets } from './channels/tickets.js';
 import { Problem } from './problem.js';
@@ -41,8 +43,11 @@ export class HttpContext {
     return client;
   }
 
-  /** A request for a reserved shard gets another client, so that those for other shards don't wait behind it. */
+  /** A request for a reserved shard or another group gets another client, so that others don't wait behind it. */
   clientForKey(key: Uint8Array, database: number, user: User): InProcessClient {
+    const { table } = this.server.routing;
+    const route = table.isDivided ? table.routeOfKey(database, key) : ROUTE_HERE;
+    if (route !== ROUTE_HERE) return this.client(`keys-${SHARDS_MAX + route}`, database, user);
     const { reserved } = this.server.dispatcher.reservations;
     const shard = reserved.isEmpty ? 0 : this.server.internal.shardOf(key);
     return this.client(reserved.has(shard) ? `keys-${shard}` : 'keys', database, user);

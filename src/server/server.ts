@@ -299,6 +299,7 @@ export class Server {
     this.parts.redirects.review();
     this.parts.sentinelEvents.review();
     this.parts.groups.review();
+    this.parts.routing.review();
     this.parts.replication()?.evictor.review();
     this.#snapshots.saves.review();
     this.#spareMemory.review();
@@ -373,6 +374,7 @@ export class Server {
     }
     clearInterval(this.#reviews);
     this.parts.groups.close();
+    this.parts.routing.close();
     this.#unwatchBudget();
     await ladder.close();
     await this.#pool.stop();

@@ -17,6 +17,12 @@ export interface LendingExports {
   setReserved(low: number, high: number, busyLow: number, busyHigh: number, hasBusy: boolean): void;
   /** Acceptor: like `frameResp`, for the request that came back with FRAMED_PARKED. Consumes no input. */
   routeParked(connection: number, id: number, start: number): number;
+  /** Acceptor: sets the block of engine/layout/routes.ts, or 0 unless the cluster is partitioned. */
+  setRoutes(routes: number): void;
+  /** Acceptor: where a frame's keys are in a cluster of several groups (PLACE_...), else 0. */
+  locateFrame(frame: number, database: number): number;
+  /** Acceptor: bundles one route's requests of those just forwarded. Returns the bundle's size, or 0 at the end. */
+  takeForwarded(): number;
   /** Allocates a part for a frame in the acceptor's memory. `flags` are BATCH_... Returns 0 if out of memory. */
   openPart(
     frame: number,

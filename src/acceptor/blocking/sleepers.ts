@@ -2,6 +2,7 @@
 import { TIMER_MAX_MS } from '../../base/timer.js';
 import { eachKey } from '../../commands/find-keys.js';
 import { FRAME_ARGC, PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
+import { PLACE_AWAY } from '../../engine/layout/routes.js';
 import { readFrame } from '../../message/frames.js';
 import { Failure } from '../../message/value.js';
 import { type BlockEnd, UNBLOCKED } from '../clients/blocked.js';
@@ -12,6 +13,7 @@ import type { SchedulingParts } from '../scheduling/parts.js';
 import type { TrackingParts } from '../tracking/parts.js';
 import { nameOf } from '../tracking/tracking.js';
 import type { Call } from './call.js';
+import { displace } from './displaced.js';
 
 export type SleeperParts = RequestParts & SchedulingParts & ClientParts & TrackingParts;
 
@@ -42,6 +44,7 @@ export class Sleepers {
     const hasLeft = client.isGone || (sender.ended && sender.socket.inProcess !== true);
     if (hasLeft && !client.isGone) sender.endAfterReply();
     if (!client.mayBlock) this.#interrupt(call, 'timeout');
+    this.#checkOwner(call);
     if (hasLeft || call.lastAnswer !== undefined) {
       this.#events.end(call, call.lastAnswer ?? NO_REPLY);
       return;
@@ -49,9 +52,21 @@ export class Sleepers {
     call.state = 'asleep';
     sender.isAsleep = true;
     sender.onAnswered?.();
-    if (!call.isBlocked) this.#server.blocked.add(client, { reason: 'keys', end: (how) => this.#interrupt(call, how) });
+    if (!call.isBlocked) {
+      const end = (how: BlockEnd): void => this.#interrupt(call, how);
+      this.#server.blocked.add(client, { reason: 'keys', end, review: () => this.#checkOwner(call) });
+    }
     call.isBlocked = true;
     if (call.timer === undefined || call.retryAt !== undefined) this.#arm(call);
+  }
+
+  /** Ends the wait if the keys are leaving this node's group. */
+  #checkOwner(call: Call): void {
+    const { engine } = this.#server.acceptor;
+    if (call.lastAnswer !== undefined || (engine.exports.locateFrame(call.frame, call.database) & PLACE_AWAY) === 0)
+      return;
+    call.lastAnswer = displace(engine, call);
+    if (call.state === 'asleep') this.#events.end(call, call.lastAnswer);
   }
 
   wake(call: Call): void {

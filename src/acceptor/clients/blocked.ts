@@ -15,6 +15,7 @@ export const UNBLOCKED = new Failure('UNBLOCKED client unblocked via CLIENT UNBL
 interface Waiting {
   readonly reason: BlockReason;
   readonly end: (end: BlockEnd) => void;
+  readonly review?: () => void;
 }
 
 export class Blocked {
@@ -82,6 +83,11 @@ export class Blocked {
   forbid(client: Client): void {
     client.mayBlock = false;
     if (this.#waiting.get(client)?.[0]?.reason === 'keys') this.end(client, 'timeout');
+  }
+
+  /** Call when keys may have moved to another group. */
+  review(): void {
+    for (const waiting of [...this.#waiting.values()].flat()) waiting.review?.();
   }
 
   /** Unblocks all clients blocked for `reason`, oldest first. */

@@ -196,9 +196,9 @@ export class Clients {
 
   /** Returns since when the client is idle, or `now` if it cannot time out or is closed. */
   #closeIfIdle(client: Client, now: number): number {
-    const { connection, isListening, isGone, idle } = client;
+    const { connection, isListening, isLink, isGone, idle } = client;
     const { timeout } = this.#config.current;
-    if (timeout === 0 || connection.socket.inProcess || isListening || isGone) return now;
+    if (timeout === 0 || connection.socket.inProcess || isListening || isLink || isGone) return now;
     const since = idleSince(idle, connection, now);
     if (now - since <= timeout * 1000) return since;
     this.idleClosed++;

@@ -2,6 +2,7 @@
 
 import type { Everywhere } from '../groups/everywhere/everywhere.js';
 import type { Groups } from '../groups/groups.js';
+import type { Routing } from '../groups/routing/routing.js';
 import type { Replication } from '../replicated/replication.js';
 import type { Cluster } from './cluster.js';
 import type { Redirects } from './redirects.js';
@@ -15,4 +16,5 @@ export interface ClusterParts {
   readonly groups: Groups;
   readonly everywhere: Everywhere;
   readonly sentinelEvents: SentinelEvents;
+  readonly routing: Routing;
 }

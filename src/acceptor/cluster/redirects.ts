@@ -1,6 +1,7 @@
 /**
  * Decides which clients are redirected to the leader (MOVED) instead of being served by this node. It sets
- * CONN_REDIRECTED, and only while another node leads. The framer tests that flag with others at no extra cost.
+ * CONN_REDIRECTED, and only while another node leads. The framer tests that flag with others at no extra cost. In a
+ * partitioned cluster the same clients are redirected to other groups (CONN_CLUSTERED, groups/routing).
  */
 
 import { endpointOf } from '../../cluster/endpoint.js';
@@ -8,16 +9,20 @@ import { slotOf } from '../../cluster/slots.js';
 import { firstKey } from '../../commands/find-keys.js';
 import type { Command } from '../../commands/table.js';
 import type { LiveConfig } from '../../config/index.js';
-import { CONN_REDIRECTED } from '../../engine/layout/connection.js';
+import { CONN_CLUSTERED, CONN_REDIRECTED, CONN_SCREENED } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
 import type { Client } from '../clients/client.js';
 import type { Clients } from '../clients/clients.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
+import type { Groups } from '../groups/groups.js';
+import { hasKeys } from '../groups/routing/route-table.js';
+import { CAREFUL_HOPS } from '../groups/routing/routing.js';
 import type { Cluster } from './cluster.js';
 
 export interface RedirectsOptions {
   readonly config: LiveConfig;
   readonly cluster: Cluster;
+  readonly groups: Pick<Groups, 'isPartitioned' | 'onChange'>;
   readonly clients: Clients;
   readonly records: ConnectionRecords;
 }
@@ -28,10 +33,16 @@ export class Redirects {
   #isElsewhere = { plain: false, secure: false };
   /** A removed node cannot serve clients, so it also redirects those that are not cluster-aware. */
   #isRemoved = false;
+  #isPartitioned = false;
 
   constructor(options: RedirectsOptions) {
     this.#options = options;
     options.config.on('cluster-redirect', () => queueMicrotask(() => this.#applyToAll()));
+    options.groups.onChange(() => {
+      if (this.#isPartitioned === options.groups.isPartitioned) return;
+      this.#isPartitioned = options.groups.isPartitioned;
+      this.#applyToAll();
+    });
   }
 
   /** Call when the leader may have changed. */
@@ -52,18 +63,22 @@ export class Redirects {
     for (const client of this.#options.clients) this.apply(client);
   }
 
-  /** Updates a client's flags. Call when it connects, becomes cluster-aware or changes its read mode. */
+  /** Updates a client's flags. Call when it connects, becomes cluster-aware or changes its read or tracking mode. */
   apply(client: Client): void {
     const { connection } = client;
     // The flag stays clear unless there is a master to redirect to.
     const isElsewhere = this.#isElsewhere[connection.socket.encrypted ? 'secure' : 'plain'];
-    const isRedirected = isElsewhere && this.#shouldRedirect(client);
-    this.#options.records.setFlag(connection, CONN_REDIRECTED, isRedirected);
-    this.#options.records.setReadsHere(connection, connection.readsStale);
+    const isRedirected = this.#shouldRedirect(client);
+    const isScreened = client.tracking !== undefined || connection.hops >= CAREFUL_HOPS;
+    const { records } = this.#options;
+    records.setFlag(connection, CONN_REDIRECTED, isElsewhere && isRedirected);
+    records.setFlag(connection, CONN_CLUSTERED, this.#isPartitioned && isRedirected);
+    records.setFlag(connection, CONN_SCREENED, this.#isPartitioned && isScreened);
+    records.setReadsHere(connection, connection.readsStale);
   }
 
-  #shouldRedirect({ connection, isClusterAware }: Client): boolean {
-    if (connection.isMemcached || connection.socket.inProcess) return false;
+  #shouldRedirect({ connection, isClusterAware, isLink }: Client): boolean {
+    if (isLink || connection.isMemcached || connection.socket.inProcess) return false;
     const { clusterRedirect } = this.#options.config.current;
     return clusterRedirect === 'always' || (clusterRedirect === 'auto' && (isClusterAware || this.#isRemoved));
   }
@@ -74,6 +89,8 @@ export class Redirects {
     const { connection } = client;
     if ((records.flags(connection) & CONN_REDIRECTED) === 0) return undefined;
     if (command.keys.length === 0 || (connection.readsStale && !command.flags.has('write'))) return undefined;
+    // This leader need not own the slot, so the client would learn a wrong map.
+    if (this.#isPartitioned && (!hasKeys(command) || records.database(connection) !== 0)) return undefined;
     const key = firstKey(command, request.args);
     const master = cluster.masterElsewhere(connection.socket);
     if (key === undefined || master === undefined) return undefined;

@@ -17,6 +17,8 @@ import { type AcceptorReply, copyToHeap } from '../turn/acceptor-requests.js';
 
 type Parts = RequestParts & ClientParts & BlockingParts;
 
+type Conclude = (call: Call) => AcceptorReply | Promise<AcceptorReply>;
+
 /** As an ordinary handler. */
 export async function runAsCall(context: CommandContext<Parts>): Promise<Answer> {
   const { server, client, connection, command } = context;
@@ -35,10 +37,10 @@ export async function runAsCall(context: CommandContext<Parts>): Promise<Answer>
 /** Without promises, for a short request that has passed the framer's checks and has none before it. */
 export class QuickCalls {
   readonly #server: Parts;
-  readonly #conclude: (call: Call) => AcceptorReply;
+  readonly #conclude: Conclude;
 
   /** `conclude` records a call's statistics and encodes its answer. */
-  constructor(server: Parts, conclude: (call: Call) => AcceptorReply) {
+  constructor(server: Parts, conclude: Conclude) {
     this.#server = server;
     this.#conclude = conclude;
   }
@@ -62,11 +64,17 @@ export class QuickCalls {
   }
 
   readonly #end = (call: Call): void => {
+    const reply = this.#conclude(call);
+    if (reply instanceof Promise) void reply.then((later) => this.#reply(call, later));
+    else this.#reply(call, reply);
+  };
+
+  #reply(call: Call, reply: AcceptorReply): void {
     const { sender } = call;
-    sender.reply(this.#conclude(call), call.isMuted);
+    sender.reply(reply, call.isMuted);
     this.#server.acceptor.engine.exports.giveRoom(call.request);
     sender.endCommand();
     sender.release();
     sender.watch(false);
-  };
+  }
 }

@@ -6,7 +6,7 @@ import type { ClientParts } from '../clients/parts.js';
 import type { Connection } from '../connection/connection.js';
 import { encodeReply } from '../connection/resp.js';
 import type { Environment } from '../environment.js';
-import { type Answer, type CommandContext, type Handler, NO_REPLY, Pieces } from '../handler.js';
+import { type Answer, type CommandContext, Displaced, type Handler, NO_REPLY, Pieces } from '../handler.js';
 import type { RequestParts } from '../internal/parts.js';
 import { isRefusal } from '../stats/command-stats.js';
 import type { StatsParts } from '../stats/parts.js';
@@ -51,6 +51,7 @@ export function measure<Parts extends MeasureParts>(
 /** Records statistics for a finished call. `outcome` is the handler's result or the value that it threw. */
 function note(context: CommandContext<MeasureParts>, start: number, outcome: unknown): void {
   const { server, command, client } = context;
+  if (outcome instanceof Displaced) return;
   if (SHOWN_AFTERWARDS.has(command.name)) showToMonitors(context);
   const failed = outcome instanceof Pieces ? outcome.isError : outcome instanceof Error || outcome instanceof Failure;
   if (outcome instanceof Failure && isRefusal(outcome.text)) {

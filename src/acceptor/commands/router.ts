@@ -19,6 +19,7 @@ import {
   LOCAL_SPREAD,
   LOCAL_SUBSCRIBED,
   LOCAL_UNKNOWN,
+  LOCAL_UNROUTED,
 } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
 import { refusalOf } from '../acl/check.js';
@@ -28,9 +29,11 @@ import type { ClientParts } from '../clients/parts.js';
 import type { ClusterParts } from '../cluster/parts.js';
 import type { Connection } from '../connection/connection.js';
 import type { Environment } from '../environment.js';
+import { hasKeys } from '../groups/routing/route-table.js';
 import {
   type Answer,
   type CommandContext,
+  Displaced,
   type Handler,
   type Handlers,
   NO_REPLY,
@@ -57,6 +60,7 @@ import { screenKeys } from './multi-shard/screen-keys.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
 import { RequestContext } from './request-context.js';
 import { noteTime, reachesSlowThreshold } from './timing.js';
+import { divertWatch } from './transaction/divert.js';
 import { confirmQueued, reject } from './transaction/queueing.js';
 import { UnknownCommands } from './unknown.js';
 
@@ -130,7 +134,9 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     return this.#calls.take(connection, frame, hasMore);
   }
 
-  #conclude({ command, client, answer, micros, request }: Call): AcceptorReply {
+  #conclude({ command, client, answer, micros, request }: Call): AcceptorReply | Promise<AcceptorReply> {
+    if (answer instanceof Displaced)
+      return this.run(client.connection, { command: command.id, args: answer.args, reason: LOCAL_UNROUTED });
     const failed = answer instanceof Failure;
     if (failed && isRefusal(answer.text)) this.#server.stats.noteRejected(command);
     else noteTime(this.#server, command, client, micros, failed, () => wordsOfFrame(this.#server, request));
@@ -206,6 +212,45 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     const isComplete = resolved.command === command || matchesArity(resolved.command, request.args.length + 1);
     const refused = isComplete ? this.#refusal(connection, resolved, isAllowed) : wrongArity(resolved.command);
     if (refused !== undefined) return reject(this.#server, connection, resolved.command, refused);
+    if (!this.#server.groups.isPartitioned || !hasKeys(resolved.command))
+      return this.#serve(connection, command, resolved, reason);
+    return this.#serveAtOwner(connection, command, resolved, reason);
+  }
+
+  /** In a partitioned cluster. After any wait, the request is routed again. */
+  #serveAtOwner(connection: Connection, named: Command, resolved: Resolved, reason: number): Answer | Promise<Answer> {
+    const { routing, clients, gate, pause } = this.#server;
+    const { command, request } = resolved;
+    const client = clients.find(connection);
+    if (client === undefined) return NO_REPLY;
+    const refuse = (error: Failure): Failure => reject(this.#server, connection, command, error);
+    const serve = () => this.#serve(connection, named, resolved, reason);
+    const again = () => this.#serveAtOwner(connection, named, resolved, reason);
+    // The routes are old ones while the log is replayed.
+    if (gate.isLoading) return serve();
+    if (reason === LOCAL_QUEUED) {
+      const refusal = routing.queueRefusal(client, command, request);
+      return refusal === undefined ? serve() : refuse(refusal);
+    }
+    if (pause.mode !== undefined && isPausable(command))
+      return pause.waitForEnd(client).then((isOver) => (isOver ? again() : NO_REPLY));
+    const diverted =
+      command.name === 'watch'
+        ? divertWatch(this.#server, client, command, request)
+        : routing.divert(client, command, request);
+    if (diverted instanceof Failure) return refuse(diverted);
+    if (diverted !== undefined) return diverted.then((answer) => (answer === undefined ? again() : answer));
+    return serve();
+  }
+
+  /** Runs a command on this node, unless a redirect to the leader or the gate prevents that. */
+  #serve(connection: Connection, command: Command, resolved: Resolved, reason: number): Answer | Promise<Answer> {
+    const { clients, gate, redirects } = this.#server;
+    const { request } = resolved;
+    const moved = redirects.moved(clients.of(connection), resolved.command, request);
+    const closed = moved === undefined ? gate.refusal(resolved.command, request) : undefined;
+    const refused = closed === undefined ? moved : new Failure(closed);
+    if (refused !== undefined) return reject(this.#server, connection, resolved.command, refused);
     const context = this.#context(connection, resolved);
     // A pause delays EXEC instead.
     if (reason === LOCAL_QUEUED) return confirmQueued(context);
@@ -218,14 +263,26 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     const handler = isSpread ? ofEngine : this.#handlers[resolved.command.name];
     if (handler === undefined) return new Failure(`ERR ${requestText(command.name, command)} is not supported`);
     const { pause } = this.#server;
-    if (pause.mode === undefined || !isPausable(resolved.command)) return measure(handler, context);
+    if (pause.mode === undefined || !isPausable(resolved.command)) return this.#measure(handler, context);
     return pause.waitForEnd(context.client).then((over) => {
       if (!over) return NO_REPLY;
       const refusal = this.#server.gate.refusal(resolved.command);
-      if (refusal === undefined) return measure(handler, context);
+      if (refusal === undefined) return this.#measure(handler, context);
       this.#server.stats.noteRejected(resolved.command);
       return new Failure(refusal);
     });
+  }
+
+  /** A command that waits may find afterwards that its keys have moved. */
+  #measure(handler: Handler<Parts>, context: CommandContext<Parts>): Answer | Promise<Answer> {
+    const answer = measure(handler, context);
+    const { connection, command } = context;
+    if (!(answer instanceof Promise) || !this.#server.cluster.isEnabled) return answer;
+    return answer.then((settled) =>
+      settled instanceof Displaced
+        ? this.#serveAtOwner(connection, command, { command, request: { args: settled.args } }, LOCAL_UNROUTED)
+        : settled,
+    );
   }
 
   /** Resolves the subcommand, if the command has any, and removes its name from the arguments. */
@@ -240,22 +297,17 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
   }
 
   /**
-   * Returns an error if ACL rules, subscriber mode, a redirect or the gate prevent the command from running.
+   * Returns an error if ACL rules, subscriber mode or MONITOR prevent the command from running.
    * `isAllowed` means that it has already passed the ACL check.
    */
   #refusal(connection: Connection, { command, request }: Resolved, isAllowed: boolean): Failure | undefined {
-    const { access, clients, gate, redirects } = this.#server;
+    const { access, clients } = this.#server;
     const isRestricted = connection.user?.isUnrestricted === false;
     const forbidden = isAllowed || !isRestricted ? undefined : access.refusal(connection, command, request.args);
     if (forbidden !== undefined) return forbidden;
     const client = clients.of(connection);
     if (isRefusedToSubscriber(this.#server, client, command.name)) return refusedToSubscriber(command);
-    const notForMonitor = client.isMonitor ? refusalToMonitor(command) : undefined;
-    if (notForMonitor !== undefined) return notForMonitor;
-    const moved = redirects.moved(client, command, request);
-    if (moved !== undefined) return moved;
-    const text = gate.refusal(command, request);
-    return text === undefined ? undefined : new Failure(text);
+    return client.isMonitor ? refusalToMonitor(command) : undefined;
   }
 
   /** Runs a multi-shard command. With a log, writes go through it and reads wait until this node is up to date. */

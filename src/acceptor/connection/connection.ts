@@ -81,6 +81,18 @@ export class Connection {
   isInCommand = false;
   /** That command waits for a key, and has read nothing yet. */
   isAsleep = false;
+  /** That command waits for a route, or for another group. */
+  isDiverted = false;
+  /** The number of acceptor commands that have ended. */
+  commands = 0;
+  /** Requests that the framer has forwarded to other groups, and that have no reply yet. */
+  forwarded = 0;
+  /** At this many, framing waits for their replies. It adapts to the size of those. */
+  forwardWindow = 32;
+  /** The connection is held until they are answered. */
+  awaitsForwarded = false;
+  /** For a relay from another node: how many nodes have passed its requests on. */
+  hops = 0;
   /** Called after each acceptor command and each exchange has been answered. */
   onAnswered: (() => void) | undefined;
   /** Called after each request is framed, and again when an acceptor command ends. Requires CONN_SINGLE. */
@@ -99,7 +111,7 @@ export class Connection {
   /** The ACL user. A connection without one is unrestricted. */
   user: User | undefined;
 
-  readonly isMemcached: boolean;
+  isMemcached: boolean;
 
   constructor(id: number, socket: ClientSocket, pool: WritePool, isMemcached = false) {
     this.isMemcached = isMemcached;
@@ -278,6 +290,7 @@ export class Connection {
   endCommand(): void {
     this.isInCommand = false;
     this.isInUnit = false;
+    this.commands++;
     this.afterRequest?.();
     this.onAnswered?.();
     if (this.exchanges.length === 0) this.#becomeIdle();

@@ -2,15 +2,19 @@
  * An exchange: the requests of one connection that were framed together, and their outstanding replies. Exchanges end
  * in the order they began, so replies that arrive early are buffered.
  */
+import { SHARDS_MAX } from '../../engine/layout/placement.js';
 import type { PlacedReference, Reference } from '../shards/reference.js';
 
 /** One shard's replies: a byte range with the payload, and the references to insert into it. */
 export interface Part {
+  /** From SHARDS_MAX on, another group of a partitioned cluster. */
   readonly shard: number;
   readonly from: Uint8Array;
   readonly start: number;
   readonly end: number;
   readonly references: readonly PlacedReference[];
+  /** Nothing else uses `from`, so it may be kept. */
+  readonly isOwn?: boolean;
 }
 
 export class Exchange {
@@ -21,6 +25,8 @@ export class Exchange {
   /** Shards whose final record is outstanding: bit k for shard k, in two words. */
   #low: number;
   #high: number;
+  /** Other groups whose final part is outstanding. */
+  #remote: number;
   /** The parts to merge. Undefined if only one shard answers. */
   readonly parts: Part[] | undefined;
   /** Output that is ready but must wait for earlier exchanges. */
@@ -42,18 +48,24 @@ export class Exchange {
   /** Some replies are array fragments. If one is lost, the reply boundaries cannot be recovered. */
   readonly hasArrays: boolean;
 
-  constructor(id: number, count: number, low: number, high: number, muted: boolean, hasArrays = false) {
+  constructor(id: number, count: number, low: number, high: number, muted: boolean, hasArrays = false, remote = 0) {
     this.id = id;
     this.count = count;
     this.#low = low;
     this.#high = high;
+    this.#remote = remote;
     this.muted = muted;
     this.hasArrays = hasArrays;
     const single = high === 0 ? (low & (low - 1)) === 0 : low === 0 && (high & (high - 1)) === 0;
-    this.parts = single ? undefined : [];
+    this.parts = single && remote === 0 ? undefined : [];
   }
 
   get isComplete(): boolean {
+    return this.isDoneHere && this.#remote === 0;
+  }
+
+  /** Whether this node's shards have answered. */
+  get isDoneHere(): boolean {
     return this.#low === 0 && this.#high === 0;
   }
 
@@ -65,7 +77,8 @@ export class Exchange {
   /** Records that a shard has sent its final record. */
   finishShard(shard: number): void {
     if (shard < 32) this.#low &= ~(1 << shard);
-    else this.#high &= ~(1 << (shard - 32));
+    else if (shard < SHARDS_MAX) this.#high &= ~(1 << (shard - 32));
+    else this.#remote--;
   }
 }
 

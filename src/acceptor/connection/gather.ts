@@ -13,7 +13,8 @@ import type { Output } from './output.js';
 /** Bytes that the gatherer needs in the acceptor's memory. */
 export const GATHER_BUFFER_BYTES = 8 * 1024 * 1024;
 const OUT_BYTES = 4 * 1024 * 1024;
-const LIST_BYTES = 512;
+/** For all shards, and all other groups. */
+const LIST_BYTES = 2048;
 /** Spare output bytes. Merging never grows the replies, except that a sum may be longer than its addends. */
 const SLACK = 64;
 
@@ -42,8 +43,8 @@ export class Gatherer {
   add(exchange: Exchange, part: Part): void {
     const size = part.end - part.start;
     let kept: Part;
-    if (this.#next + size > this.#arenaEnd) {
-      kept = ownPart(part);
+    if (part.isOwn === true || this.#next + size > this.#arenaEnd) {
+      kept = part.isOwn === true ? part : ownPart(part);
     } else {
       copyBytes(this.#engine.bytes, this.#next, part.from, part.start, size);
       kept = { ...part, from: this.#engine.bytes, start: this.#next, end: this.#next + size };
@@ -166,7 +167,7 @@ function fragmentsOf(part: Part): Fragment[] {
       content.push(copyOf(part.from, from, part.start + next.at), next);
       from = part.start + next.at;
     }
-    content.push(copyOf(part.from, from, end));
+    content.push(part.isOwn === true ? (part.from as Buffer).subarray(from, end) : copyOf(part.from, from, end));
     pieces.push({
       index: view.getUint16(at + GATHER_INDEX, true),
       join: view.getUint16(at + GATHER_JOIN, true),

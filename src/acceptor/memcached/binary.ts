@@ -1,4 +1,5 @@
 /** The memcached binary commands that the acceptor handles: flush, stat, SASL and quit. */
+import { MEMCACHED_TEXTS } from '../../commands/texts/memcached.js';
 import { MC_BITS, MC_OPAQUE, MC_OPCODE, MC_QUIET, MC_TIME } from '../../engine/layout/memcached.js';
 import {
   BINARY_FLUSH,
@@ -14,6 +15,7 @@ import {
   STATUS_NOT_FOUND,
   STATUS_OK,
   STATUS_TEMPORARY,
+  STATUS_TOO_LARGE,
 } from '../../engine/layout/memcached-binary.js';
 import type { Connection } from '../connection/connection.js';
 import type { AcceptorReply } from '../turn/acceptor-requests.js';
@@ -56,6 +58,11 @@ function reply({ opcode, opaque }: BinaryRequest, status: number, value: Uint8Ar
   // Echo the opaque field byte for byte.
   head.writeUInt32LE(opaque, 12);
   return Buffer.concat([head, Buffer.from(key, 'latin1'), value]);
+}
+
+/** The reply to a value that exceeds the item size. */
+export function tooLarge(request: BinaryRequest): Buffer {
+  return reply(request, STATUS_TOO_LARGE, Buffer.from(MEMCACHED_TEXTS.MC_BINARY_TOO_LARGE));
 }
 
 /** The reply for a RESP error such as OOM or LOADING. Quiet commands get it too. */

@@ -4,15 +4,17 @@
  */
 import { type Command, commandById, commandId } from '../../commands/table.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
-import { LOCAL_BUSY, LOCAL_PAUSED, LOCAL_REFUSED } from '../../engine/layout/connection.js';
-import { MC_BITS, MC_END, MC_QUIET } from '../../engine/layout/memcached.js';
+import { LOCAL_BUSY, LOCAL_PAUSED, LOCAL_REFUSED, LOCAL_UNROUTED } from '../../engine/layout/connection.js';
+import { MC_BITS, MC_QUIET } from '../../engine/layout/memcached.js';
 import { Failure } from '../../message/value.js';
 import { piecesOf } from '../commands/replies.js';
 import type { Connection } from '../connection/connection.js';
+import { continues } from '../groups/routing/memcached.js';
 import { Pieces } from '../handler.js';
 import type { UdpCounts } from '../stats/counters.js';
 import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../turn/acceptor-requests.js';
 import { binaryCommand, refuseBinary } from './binary.js';
+import { divertMemcached } from './divert.js';
 import { Flusher } from './flush.js';
 import { refusedReply } from './gate-errors.js';
 import { logIn, readLogin } from './login.js';
@@ -23,7 +25,6 @@ import { refuseText, textCommand } from './text.js';
 
 const AUTH = commandId('mc|auth');
 const NOT_ALLOWED = 'No permissions';
-const GETS = [commandId('mc|get'), commandId('mc|gat')];
 const LINE = commandId('mc|local');
 
 export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
@@ -51,7 +52,8 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
 
   #answer(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply> {
     if (request.reason === LOCAL_REFUSED) return this.#refuse(connection, request);
-    if (request.reason === LOCAL_PAUSED) return this.#runLater(connection, request);
+    if (request.reason === LOCAL_PAUSED || request.reason === LOCAL_UNROUTED)
+      return this.#runLater(connection, request);
     if (request.reason === LOCAL_BUSY) return this.#refuseAsBusy(connection, request);
     const { command, args } = request;
     if (command === AUTH) return [this.#login(connection, args[2] as Uint8Array)];
@@ -59,14 +61,21 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
     return textCommand(this.parts, connection, Buffer.from(args[0] as Uint8Array).toString('latin1'));
   }
 
-  /** Handles an engine command that the gate refuses, or a write delayed by CLIENT PAUSE. */
+  /** Handles an engine command that the gate refuses, that CLIENT PAUSE delays, or that needs a route. */
   async #runLater(connection: Connection, { command: id, args }: AcceptorRequest): Promise<AcceptorReply> {
-    const { internal, acceptor, gate, replication } = this.parts.server;
+    const { internal, acceptor, gate, replication, routing } = this.parts.server;
     const command = commandById(id) as Command;
     const protocol = acceptor.records.protocol(connection);
-    const early = gate.refusal(command);
+    const early = gate.isLoading || !routing.isDivided ? gate.refusal(command) : undefined;
     if (early !== undefined) return refusedReply(early, protocol, command, args);
     if (!(await pauseIsOver(this.parts, connection))) return [];
+    while (routing.isDivided) {
+      const diverted = divertMemcached(this.parts.server, connection, command, args);
+      if (diverted === undefined) break;
+      const answer = await diverted;
+      if (answer instanceof Pieces) return answer.pieces;
+      if (answer instanceof Failure) return this.#fail(connection, command, args, answer.text);
+    }
     const late = gate.refusal(command);
     if (late !== undefined) return refusedReply(late, protocol, command, args);
     this.parts.server.monitors.showMemcached(connection, command, args);
@@ -81,13 +90,18 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
   }
 
   #refuseAsBusy(connection: Connection, { command: id, args }: AcceptorRequest): AcceptorReply {
-    const { acceptor, dispatcher } = this.parts.server;
-    const command = commandById(id) as Command;
-    const protocol = acceptor.records.protocol(connection);
+    return this.#fail(
+      connection,
+      commandById(id) as Command,
+      args,
+      this.parts.server.dispatcher.reservations.busyError,
+    );
+  }
+
+  #fail(connection: Connection, command: Command, args: readonly Uint8Array[], error: string): AcceptorReply {
     // The error ends the reply to a `get`, so the client would misread the values of its further keys.
-    const isGet = protocol !== PROTOCOL_MEMCACHED_BINARY && GETS.includes(id);
-    if (isGet && (Buffer.from(args[1] as Uint8Array).readUInt32LE(MC_BITS) & MC_END) === 0) connection.endAfterReply();
-    return refusedReply(dispatcher.reservations.busyError, protocol, command, args);
+    if (continues(command, args)) connection.endAfterReply();
+    return refusedReply(error, this.parts.server.acceptor.records.protocol(connection), command, args);
   }
 
   /** The engine's ACL refusal is final here, because the acceptor sees only one key of a multi-key `get`. */

@@ -131,7 +131,7 @@ export class Tracking implements NoteReader {
     for (const id of this.#table.take(key)) {
       const client = this.#clients.get(id);
       if (client?.tracking === undefined || client.tracking.broadcast) continue;
-      if (client !== by || !client.tracking.noLoop) this.#notify(client, [key]);
+      if (client !== by || !client.tracking.noLoop) this.notify(client, [key]);
     }
   }
 
@@ -141,17 +141,18 @@ export class Tracking implements NoteReader {
     this.#scheduled = true;
     queueMicrotask(() => {
       this.#scheduled = false;
-      this.#prefixes.flush((client, keys) => this.#notify(client, keys));
+      this.#prefixes.flush((client, keys) => this.notify(client, keys));
     });
   }
 
   /** Invalidates all keys for every client. */
   invalidateAll(): void {
     this.#table.clear();
-    for (const client of this.#clients.values()) this.#notify(client, null);
+    for (const client of this.#clients.values()) this.notify(client, null);
   }
 
-  #notify(client: Client, keys: Keys): void {
+  /** Tells a tracking client to drop these keys, or all for null. */
+  notify(client: Client, keys: Keys): void {
     const state = client.tracking as TrackingState;
     const behind = client.connection.answering;
     if (state.redirect !== 0) this.#sendToRedirect(client, state, keys);

@@ -48,6 +48,8 @@ export class Watcher {
   bytes = 0;
   /** A command has written one of the keys. Up to date while their shards are lent. */
   isWritten = false;
+  /** Ends the watches that another group keeps for it. */
+  onClear: (() => void) | undefined;
 }
 
 type Parts = Pick<RequestParts & SchedulingParts, 'ports' | 'internal' | 'dispatcher' | 'slices'>;
@@ -117,9 +119,17 @@ export class Watches {
   }
 
   /** Ends a watcher, which must not be used again. */
-  clear({ keys }: Watcher): void {
+  clear({ keys, onClear }: Watcher): void {
+    onClear?.();
     if (keys.length > WATCHES_PER_STEP) void this.#server.slices.run(this.#removeInSteps(keys));
     else for (const watch of keys) this.#remove(watch);
+  }
+
+  /** Treats the keys that `isLost` accepts as written. */
+  spoil(isLost: (watch: Watch) => boolean): void {
+    for (const watchers of this.#byHash.values()) {
+      for (const [watcher, own] of watchers) watcher.isWritten ||= own.some(isLost);
+    }
   }
 
   take(notes: readonly KeyNote[]): void {

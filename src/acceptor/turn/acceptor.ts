@@ -232,7 +232,6 @@ export class Acceptor {
   /** Frames the first `length` bytes of the read buffer. Saves the rest if the connection must wait. */
   #frameAll(connection: Connection, length: number): void {
     const { exports } = this.engine;
-    const dispatcher = this.#dispatcher;
     const record = exports.recordOf(connection.id) >>> 0;
     const start = this.readBuffer.byteOffset;
     const end = start + length;
@@ -247,8 +246,7 @@ export class Acceptor {
         return;
       }
       if (connection.skips !== 0) connection.muted = true;
-      const result = this.#frameSome(connection, record, at, end);
-      if (exports.touchedCount() !== 0) dispatcher.noteStaged(connection);
+      const result = this.#stageSome(connection, record, at, end);
       this.units.confirmQueued(connection);
       if (result === FRAMED_ALL) return;
       at = exports.stoppedAt() >>> 0;
@@ -332,6 +330,17 @@ export class Acceptor {
   #yieldToOthers(connection: Connection): void {
     connection.hold();
     setImmediate(() => connection.release());
+  }
+
+  /** Like `frameSome`, and passes on what the framer has staged or forwarded. */
+  #stageSome(connection: Connection, record: number, start: number, end: number): number {
+    const dispatcher = this.#dispatcher;
+    const { forwarding } = dispatcher;
+    forwarding?.prepare(connection);
+    const result = this.#frameSome(connection, record, start, end);
+    const remote = forwarding === undefined ? 0 : forwarding.take(connection);
+    if (remote !== 0 || this.engine.exports.touchedCount() !== 0) dispatcher.noteStaged(connection, remote);
+    return result;
   }
 
   /** Frames up to the next request that the engine cannot stage. Returns FRAMED_... */

@@ -11,10 +11,12 @@
 
 import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
+import type { Exchange, Part } from '../connection/exchange.js';
 import type { Gatherer } from '../connection/gather.js';
 import type { DirectFailure, OnDirectFailure } from '../shards/direct-lane.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import { AwaitedReplies } from './awaited-replies.js';
+import type { Forwarding } from './forwarding.js';
 import type { LogRoute } from './log-route.js';
 import { type InternalReply, ReplyDelivery } from './reply-delivery.js';
 import { Reservations } from './reservations.js';
@@ -54,6 +56,8 @@ export class Dispatcher {
   readonly #handsOver: boolean;
   /** The log lane, if there is a log. */
   log: LogRoute | undefined;
+  /** Set in a partitioned cluster. */
+  forwarding: Forwarding | undefined;
   readonly awaited: AwaitedReplies;
   readonly reservations: Reservations;
   readonly #staged: StagedExchanges;
@@ -88,8 +92,8 @@ export class Dispatcher {
   }
 
   /** Notes that the framer has just staged requests of a connection; they are dispatched when the turn ends. */
-  noteStaged(connection: Connection): void {
-    const { count, changes } = this.#staged.add(connection);
+  noteStaged(connection: Connection, remote: number): void {
+    const { count, changes } = this.#staged.add(connection, remote);
     this.#volume.noteDue(count);
     if (changes && this.log !== undefined) connection.writes = true;
     this.#schedule();
@@ -291,6 +295,11 @@ export class Dispatcher {
   /** Replaces a shard's outstanding replies to a connection with an error, in all exchanges or in `only`. */
   failShard(connection: Connection, shard: number, error: Buffer, only?: number): void {
     connection.failShard(shard, error, this.#gatherer, only);
+  }
+
+  /** Delivers replies from another group. */
+  deliverRemote(connection: Connection, exchange: Exchange, part: Part, count: number, isLast: boolean): void {
+    connection.deliver(exchange, part, count, isLast, this.#gatherer);
   }
 
   /** Tells a shard which blobs it can unpin. */

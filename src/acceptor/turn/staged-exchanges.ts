@@ -18,6 +18,8 @@ export interface StagedExchange {
   shards: number;
   low: number;
   high: number;
+  /** Number of other groups that answer some of its requests. */
+  remote: number;
   hasArrays: boolean;
   /** One of its requests was split over several shards. */
   hasSplit: boolean;
@@ -49,7 +51,7 @@ export class StagedExchanges {
   }
 
   /** Records the exchange that the framer has just staged. */
-  add(connection: Connection): StagedExchange {
+  add(connection: Connection, remote = 0): StagedExchange {
     const { exports } = this.#engine;
     const entry = this.#entries[this.count] ?? this.#newEntry(connection);
     this.count++;
@@ -58,12 +60,13 @@ export class StagedExchanges {
     entry.exchange = exports.exchangeOpened() >>> 0;
     entry.count = exports.replyCount();
     entry.shards = exports.touchedCount();
+    entry.remote = remote;
     entry.hasArrays = connection.isMemcached;
     entry.changes = exports.stagedWrites() !== 0;
     entry.isLogged = false;
     entry.isParked = false;
     if (this.#shards === 1) {
-      entry.low = 1;
+      entry.low = entry.shards;
     } else {
       entry.low = exports.touchedLow();
       entry.high = exports.touchedHigh();
@@ -82,6 +85,7 @@ export class StagedExchanges {
       shards: 0,
       low: 0,
       high: 0,
+      remote: 0,
       hasArrays: false,
       hasSplit: false,
       changes: false,
@@ -103,7 +107,7 @@ export class StagedExchanges {
 
   /** Whether running the borrowed shards produces all its replies, in order. */
   #isAnsweredAtOnce(staged: StagedExchange, low: number, high: number): boolean {
-    if (staged.isLogged || staged.isParked || staged.shards > 1) return false;
+    if (staged.isLogged || staged.isParked || staged.shards > 1 || staged.remote !== 0) return false;
     const { connection } = staged;
     const isDirect = (staged.low & ~low) === 0 && (staged.high & ~high) === 0;
     // Two exchanges of one turn may be answered by two shards, the second one first.
@@ -113,8 +117,8 @@ export class StagedExchanges {
 
   #open(staged: StagedExchange): void {
     this.#awaited.count++;
-    const { connection, exchange: id, count, low, high, hasArrays } = staged;
-    const exchange = new Exchange(id, count, low, high, connection.muted, hasArrays);
+    const { connection, exchange: id, count, low, high, hasArrays, remote } = staged;
+    const exchange = new Exchange(id, count, low, high, connection.muted, hasArrays, remote);
     exchange.isLogged = staged.isLogged;
     exchange.changes = staged.changes;
     exchange.logBytes = connection.logBytes;

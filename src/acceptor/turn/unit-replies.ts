@@ -29,7 +29,7 @@ export class ReplySlot extends Exchange {
   readonly followers: Buffer[] = [];
 
   /** Only `UnitReplies` ends it. */
-  override get isComplete(): boolean {
+  override get isDoneHere(): boolean {
     return false;
   }
 }

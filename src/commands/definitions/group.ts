@@ -1,4 +1,5 @@
 /** ringshard's own GROUP: how operators and nodes talk about a partitioned cluster. */
+import { keyAt } from '../key-spec.js';
 import type { CommandFlag, CommandSpec, SubcommandSpec } from '../spec.js';
 import { ADMIN, container, help } from './subcommands.js';
 
@@ -16,10 +17,18 @@ export const GROUP: CommandSpec = container('group', 'cluster', since, 'the grou
   subcommand('accept', 5, 'source move:integer time:integer', 'Between nodes: takes over the bins of a move.'),
   subcommand('cancel', 3, 'move:integer', "Cancels this group's outgoing move, unless it is being handed over."),
   subcommand('census', 4, 'topic question', "Between nodes: counts or lists this group's subscriptions.", ADMIN),
+  {
+    ...subcommand('change', -4, 'key guard [argument...]', 'Between nodes: a conditional write for HTTP.', ['write', ...LOADED]),
+    keys: [keyAt(2, 'RW', 'access', 'update')],
+  },
   subcommand('gossip', -3, 'digest [map]', 'Between nodes: exchanges maps and reports.'),
   help(since),
   subcommand('import', -6, 'source move:integer epoch:integer bin:integer...', 'Between nodes: prepares to receive bins.'),
-  subcommand('link', 3, 'cluster', 'Between nodes: marks this connection as a link.', ADMIN),
+  {
+    ...subcommand('inspect', -4, 'key reads [word...]', 'Between nodes: reads a key for HTTP.'),
+    keys: [keyAt(2, 'RO', 'access')],
+  },
+  subcommand('link', -3, 'cluster [setting...]', 'Between nodes: marks this connection as a link.', ADMIN),
   subcommand('load', 4, 'token:integer chunk', 'Between nodes: stores keys of a move.'),
   subcommand('meet', 3, 'address', 'Makes this empty cluster a group of the partitioned cluster at host:port.'),
   subcommand('move', -4, 'target bin:integer...', "Starts to move bins from this leader's group to another."),

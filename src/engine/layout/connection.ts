@@ -62,6 +62,10 @@ export const CONN_READS_HERE: u32 = 512;
 export const CONN_MONITOR: u32 = 1024;
 /** The client is between MULTI and EXEC. */
 export const CONN_QUEUEING: u32 = 2048;
+/** In a partitioned cluster, the client gets MOVED and CROSSSLOT as from Redis Cluster. */
+export const CONN_CLUSTERED: u32 = 4096;
+/** The acceptor sees each of its requests for other groups: the framer forwards none. */
+export const CONN_SCREENED: u32 = 8192;
 
 /** Results of `frameResp` and `frameMemcached`. FRAMED_ALL: all input was consumed. */
 export const FRAMED_ALL: u32 = 0;
@@ -90,6 +94,8 @@ export const LOCAL_SUBSCRIBED: u32 = 6;
 export const LOCAL_REFUSED: u32 = 7;
 /** A command with keys from a redirected client. */
 export const LOCAL_REDIRECTED: u32 = 8;
+/** In a partitioned cluster, a request that the framer can neither stage nor forward. */
+export const LOCAL_UNROUTED: u32 = 9;
 /** A command that is in its transaction's queue, but that the acceptor must still check and answer. */
 export const LOCAL_QUEUED: u32 = 10;
 

@@ -1,21 +1,21 @@
 /**
  * Routes a complete request. Most are staged for the shard that owns the key (staging.ts), or split over several
  * (split.ts). The rest return to acceptor/turn/acceptor-requests.ts. So does a PUBLISH, unless it repeats the
- * connection's last channel and can be batched (publish.ts). After MULTI, requests are queued (queue.ts).
+ * connection's last channel and can be batched (publish.ts). After MULTI, requests are queued (queue.ts). In a
+ * partitioned cluster, the keys' owner comes first (owners.ts).
  */
 import { parsedInteger, readCursor } from "../base/decimal";
 import { argData, argLength, isExternal } from "../command/context";
 import { FRAME_EXTERNALS, FRAME_HASH, FRAME_HEADER, FRAME_INDEX, FRAME_JOIN } from "../layout/batch";
 import {
   COMMAND_ANYWHERE, COMMAND_ARITY, COMMAND_BLOCKING, COMMAND_CURSOR, COMMAND_DENY_OOM, COMMAND_FEEDS, COMMAND_FLAGS,
-  COMMAND_LOCAL, COMMAND_NO_AUTH, COMMAND_QUEUEING, COMMAND_SLOW, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK,
-  COMMAND_SPLIT_SUM, COMMAND_WRITE,
+  COMMAND_LOCAL, COMMAND_NO_AUTH, COMMAND_QUEUEING, COMMAND_SLOW, COMMAND_WRITE,
 } from "../layout/command";
 import {
   BROKEN_TOO_LARGE, CONN_ARGC, CONN_AUTHENTICATED, CONN_COMMAND, CONN_FLAGS, CONN_MONITOR, CONN_QUEUE, CONN_QUEUEING,
   CONN_READS_HERE, CONN_REDIRECTED, CONN_RESTRICTED, CONN_SUBSCRIBED, FRAMED_ALL, FRAMED_BROKEN, FRAMED_LOCAL,
   FRAMED_REMOTE, LOCAL_ARITY, LOCAL_BUSY, LOCAL_COMMAND, LOCAL_NO_AUTH, LOCAL_PAUSED, LOCAL_QUEUED, LOCAL_REDIRECTED,
-  LOCAL_REFUSED, LOCAL_SPREAD, LOCAL_SUBSCRIBED, LOCAL_UNKNOWN,
+  LOCAL_REFUSED, LOCAL_SPREAD, LOCAL_SUBSCRIBED, LOCAL_UNKNOWN, LOCAL_UNROUTED,
 } from "../layout/connection";
 import { QUEUE_UNANSWERED, QUEUEING_CHECKED, QUEUEING_NEVER } from "../layout/queue";
 import { concernsWaiters } from "../wait/route";
@@ -26,6 +26,7 @@ import { hasPatterns } from "./key-patterns";
 import { hasCompleteGroups } from "./key-run";
 import { firstKeyBy, keyArgument, KeyCursor, keysLeft, nextKey, takesKeys } from "./keys";
 import { showToMonitors } from "./monitor";
+import { checkOwner, FORWARDED, mayQueue, OWNED, SPLITTABLE } from "./owners";
 import { gatherMessage } from "./publish";
 import { addToQueue, shardsOfRequest } from "./queue";
 import { fitsBatch, forgetKept, frameAt, isInHeap, isWhole, moveToHeap, sealFrame, takeOutOfHeap } from "./request";
@@ -35,7 +36,6 @@ import { hashOfArgument, shardOfArgument } from "./sharding";
 import { splitRequest } from "./split";
 import { FRAME_MAX, Framer, framer, stage } from "./staging";
 
-const SPLITTABLE: u32 = COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK | COMMAND_SPLIT_ARRAY;
 /** Connection flags that call for extra checks. Most connections have only CONN_AUTHENTICATED. */
 const UNUSUAL: u32 =
   CONN_AUTHENTICATED | CONN_SUBSCRIBED | CONN_RESTRICTED | CONN_REDIRECTED | CONN_MONITOR | CONN_QUEUEING;
@@ -60,6 +60,10 @@ export function routeRequest(connection: usize): u32 {
     if (isToBeQueued(connection, entry)) return queueRequest(connection, id, entry, flags, argc);
     const reason = refusal(connection, id, entry, flags, argc);
     if (reason != LOCAL_COMMAND) return local(connection, id, argc - 1, reason);
+  }
+  if (f.routes != 0) {
+    const owner = checkOwner(connection, id, flags, argc - 1);
+    if (owner != OWNED) return owner == FORWARDED ? FRAMED_ALL : local(connection, id, argc - 1, LOCAL_UNROUTED);
   }
   if (isForAcceptor(f, id, flags)) {
     if (gatherMessage(connection, id)) return FRAMED_ALL;
@@ -97,6 +101,9 @@ export function routeRequest(connection: usize): u32 {
     }
   } else if ((flags & COMMAND_SLOW) != 0) {
     // The command is slow or replies in parts, so the acceptor drives it, even with one shard.
+    return localSealed(connection, id, LOCAL_SPREAD);
+  } else if (f.routes != 0 && (flags & COMMAND_ANYWHERE) == 0 && !takesKeys(entry)) {
+    // It may concern all groups.
     return localSealed(connection, id, LOCAL_SPREAD);
   } else if (f.shards > 1) {
     if ((flags & COMMAND_CURSOR) != 0) shard = shardOfCursor(f, frameAt + FRAME_HEADER);
@@ -147,12 +154,13 @@ function queueRequest(connection: usize, id: u32, entry: usize, flags: u32, argc
   if (f.hasBusy && (shardsOfRequest(entry, (flags & COMMAND_LOCAL) != 0) & f.busy) != 0) {
     return localSealed(connection, id, LOCAL_BUSY);
   }
+  const isPlaced = f.routes == 0 || mayQueue(connection);
   const frame = addToQueue(connection, entry, size);
   if (frame == 0) {
     f.brokenReason = BROKEN_TOO_LARGE;
     return FRAMED_BROKEN;
   }
-  if (isAccepted && !(f.mayBeFull && (flags & COMMAND_DENY_OOM) != 0)) {
+  if (isAccepted && isPlaced && !(f.mayBeFull && (flags & COMMAND_DENY_OOM) != 0)) {
     const queue: usize = load<u32>(connection, CONN_QUEUE);
     store<u32>(queue, load<u32>(queue, QUEUE_UNANSWERED) + 1, QUEUE_UNANSWERED);
     return FRAMED_ALL;

@@ -24,7 +24,7 @@ export const FRAME_MAX: u32 = 32768;
 /** Maximum total size of a frame after it is split by key. */
 const SPLIT_MAX: u32 = 12 * FRAME_MAX;
 /** Limit on replies per exchange, for fairness to other connections. */
-const INDEX_MAX: u32 = 2000;
+export const INDEX_MAX: u32 = 2000;
 
 @unmanaged
 export class Framer {
@@ -76,6 +76,10 @@ export class Framer {
   readBuffer: u32;
   /** Largest item that memcached's protocols may store, counted as memcached counts. */
   memcachedItemMax: u32;
+  /** wire/owners.ts */
+  routes: u32;
+  /** Requests of this call that go to other groups (wire/forward.ts). */
+  forwarded: u32;
 }
 
 const AREAS: usize = FRAMER + 160;
@@ -137,6 +141,7 @@ export function beginFraming(connection: usize, id: u32): Framer {
   f.touchedCount = 0;
   f.index = 0;
   f.splitFlags = 0;
+  f.forwarded = 0;
   f.full = 0;
   return f;
 }
@@ -171,12 +176,12 @@ export function stage(shard: u32, frame: usize, size: u32, flags: u32): void {
   if (next + SPLIT_MAX > load<u32>(a) + DIRECT_SIZE || f.index > INDEX_MAX) f.full = 1;
 }
 
-/** Writes the headers of the connection's open batches. If there are several, their replies must be gathered. */
+/** Writes the headers of the connection's open batches. Replies from several sources must be gathered. */
 export function closeBatches(): void {
   const f = framer();
-  if (f.touchedCount == 0) return;
+  if ((f.touchedCount | f.forwarded) == 0) return;
   const connection = f.connection;
-  const gather = f.touchedCount > 1;
+  const gather = f.touchedCount > 1 || f.forwarded != 0;
   const flags: u32 = (gather ? BATCH_GATHER : 0)
     | ((load<u8>(connection, CONN_FLAGS) & CONN_NO_TOUCH_FLAG) != 0 ? BATCH_NO_TOUCH : 0)
     | ((load<u8>(connection, CONN_FLAGS) & CONN_TRACKED) != 0 ? BATCH_TRACK : 0);

@@ -1,7 +1,9 @@
 /** GET and HEAD of a collection. get.ts comes here after WRONGTYPE, so a cluster has already confirmed the read. */
-import { collectionTypeOf } from '../../acceptor/commands/multi-shard/collection-types.js';
+import { type CollectionType, collectionTypeOf } from '../../acceptor/commands/multi-shard/collection-types.js';
 import { assertAllowed } from '../../acceptor/commands/multi-shard/compare-and-set.js';
 import { type CallOnKey, elementsDigest, type Held, withHeld } from '../../acceptor/commands/multi-shard/hold-keys.js';
+import { inspectKey } from '../../acceptor/commands/multi-shard/owned-key.js';
+import { InternalResult } from '../../acceptor/internal/internal-result.js';
 import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import { elementsJson } from '../json/elements.js';
 import type { Encoding } from '../json/reply-text.js';
@@ -10,13 +12,18 @@ import { sendChunks, sendEmpty } from '../send.js';
 import { acceptsJson } from './accept.js';
 import { collectionTagOf, isNotModified } from './etag.js';
 import type { KeyRequest } from './key-request.js';
-import { checkPageParameters, pageOf } from './page.js';
+import { checkPageParameters, type Page, pageOf } from './page.js';
+
+/** After this many, a page of a collection that keeps growing is placed by its length a moment ago. */
+const TRIES_MAX = 3;
 
 /** Returns false, without a response, if the key is no longer a collection. */
 export async function getCollection(request: KeyRequest, encoding: Encoding): Promise<boolean> {
   const { req, res, context, database, key } = request;
   const { server } = context;
-  const found = await withHeld(server, key, { database }, (held, call) => startReading(request, held, call));
+  const found = server.routing.isDivided
+    ? await readAtOwner(request)
+    : await withHeld(server, key, { database }, (held, call) => startReading(request, held, call));
   if (found === undefined) return false;
   const { type, expiry, length, page } = found;
   const [digest, elements] = await found.replies;
@@ -44,16 +51,45 @@ export async function getCollection(request: KeyRequest, encoding: Encoding): Pr
 
 /** The long commands pin the same version, so the hold need not last until they end. */
 async function startReading(request: KeyRequest, { type: id, expiry }: Held, call: CallOnKey) {
-  const { req, query, context } = request;
-  const type = collectionTypeOf(id);
+  const type = readableType(request, id);
   if (type === undefined) return undefined;
-  assertAllowed(context.server, request, type.read);
-  if (!acceptsJson(req.headers.accept)) throw new Problem(406, `a ${type.name} is available only as application/json`);
   const length = type.isOrdered ? (parseReply((await call(type.count.id)).payload, []) as number) : 0;
-  const page = checkPageParameters(query, type.name) ? pageOf(query, type, length) : undefined;
+  const page = requestedPage(request, type, length);
   const args = (page?.args ?? type.all).map((word) => Buffer.from(String(word)));
   // A page has no ETag, which would take reading the whole value.
   const digest = page === undefined ? elementsDigest(call) : undefined;
   const replies = Promise.allSettled([digest, call((page?.command ?? type.read).id, ...args)]);
   return { type, expiry, length, page, replies };
+}
+
+/** In a cluster of several groups. The page follows from the length, so it reads again until that has not changed. */
+async function readAtOwner(request: KeyRequest): ReturnType<typeof startReading> {
+  const { server } = request.context;
+  let seen = await inspectKey(server, request, 'type');
+  for (let tries = 1; ; tries++) {
+    const type = readableType(request, seen.type);
+    if (type === undefined) return undefined;
+    const page = requestedPage(request, type, seen.length);
+    const read = [(page?.command ?? type.read).name, ...(page?.args ?? type.all)];
+    const found = await inspectKey(server, request, page === undefined ? 'digest' : 'type', read);
+    const { expiry, length, value, elements } = found;
+    if (found.type === seen.type && (page === undefined || length === seen.length || tries >= TRIES_MAX)) {
+      const replies = Promise.allSettled([page === undefined ? value : undefined, new InternalResult([elements])]);
+      return { type, expiry, length, page, replies };
+    }
+    seen = found;
+  }
+}
+
+/** Undefined unless `id` is a collection's type. */
+function readableType(request: KeyRequest, id: number): CollectionType | undefined {
+  const type = collectionTypeOf(id);
+  if (type === undefined) return undefined;
+  assertAllowed(request.context.server, request, type.read);
+  if (acceptsJson(request.req.headers.accept)) return type;
+  throw new Problem(406, `a ${type.name} is available only as application/json`);
+}
+
+function requestedPage({ query }: KeyRequest, type: CollectionType, length: number): Page | undefined {
+  return checkPageParameters(query, type.name) ? pageOf(query, type, length) : undefined;
 }

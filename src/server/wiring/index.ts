@@ -26,6 +26,7 @@ import { copyCode } from '../../acceptor/groups/everywhere/code.js';
 import { Everywhere } from '../../acceptor/groups/everywhere/everywhere.js';
 import { Relay } from '../../acceptor/groups/everywhere/relay.js';
 import { Groups } from '../../acceptor/groups/groups.js';
+import { Routing } from '../../acceptor/groups/routing/routing.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { shardChanges } from '../../acceptor/internal/shard-changes.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
@@ -128,6 +129,7 @@ export function wire(options: WiringOptions): Wiring {
   const libraries = new Libraries();
   const groups = new Groups({ ...core, replication, data: makeBinData({ ...core, tracking, replication }) });
   const cluster = new Cluster({ config, ...lifecycle, groups, replication: options.consensus });
+  const routing = new Routing({ ...core, ...clientParts, tracking, watches, replication }, groups);
   const snapshots = new Snapshots({ ...core, libraries, counters: statsParts.counters, replication }, module);
   const unitParts = makeUnitParts({ ...core, blocking, tracking, replication, saves: snapshots.saves }, module);
   const scripts: Scripts = new Scripts(
@@ -145,9 +147,10 @@ export function wire(options: WiringOptions): Wiring {
     replication,
     cluster,
     groups,
-    redirects: new Redirects({ config, cluster, clients, records: acceptor.records }),
     everywhere: new Everywhere({ ...core, clients, groups }),
     sentinelEvents: new SentinelEvents({ config, cluster, pubsub }),
+    routing,
+    redirects: new Redirects({ config, cluster, groups, clients, records: acceptor.records }),
     scripts,
     loggedUnits: new LoggedUnits({ ...core, ...unitParts, ...statsParts, scripts, watches, replication }),
     tls: new Tls(environment),

@@ -85,7 +85,7 @@ describe('the command table', () => {
   it('runs every command with keys on a shard', () => {
     // Except internal commands that the acceptor applies from the log, WATCH and scripts.
     const asked = COMMANDS.filter(({ internal, place }) => !internal || place !== 'acceptor').filter(
-      ({ group }) => group !== 'transactions' && group !== 'scripting',
+      ({ group, container }) => group !== 'transactions' && group !== 'scripting' && container !== 'group',
     );
     for (const { name, keys, place } of asked) if (keys.some(isKey)) expect([name, place]).toEqual([name, 'shard']);
   });

@@ -7,6 +7,7 @@ import { Failure, OK, SetOf, type Value } from '../../../message/value.js';
 import type { Client } from '../../clients/client.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { TrackingMode } from '../../clients/tracking-state.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
@@ -16,7 +17,7 @@ import { nameOf } from '../../tracking/tracking.js';
 import { choice, integerOf, SYNTAX_ERROR } from '../arguments.js';
 import { inSlices } from '../in-slices.js';
 
-type Parts = RequestParts & ClientParts & TrackingParts;
+type Parts = RequestParts & ClientParts & TrackingParts & ClusterParts;
 
 const CLIENT = commandId('client');
 
@@ -89,12 +90,14 @@ function* tracking(context: CommandContext<Parts>): Steps<Answer> {
   if (client.connection.closed) return OK;
   const { prefixes, ...mode } = wanted;
   server.tracking.enable(client, mode, prefixes);
+  server.redirects.apply(client);
   updateReadTracking(server, client);
   return OK;
 }
 
 export function endTracking(server: Parts, client: Client): void {
   server.tracking.disable(client);
+  server.redirects.apply(client);
   updateReadTracking(server, client);
 }
 

@@ -1,13 +1,22 @@
 /** The GROUP command. Its handlers report a problem by throwing. */
 import { Failure } from '../../../message/value.js';
+import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
 import type { Handler, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import type { PubSubParts } from '../../pubsub/parts.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
 import { inCluster } from '../cluster/helpers.js';
 import { EVERYWHERE_HANDLERS } from './everywhere.js';
+import { KEY_HANDLERS } from './keys.js';
+import { LINK_HANDLERS } from './link.js';
 import { MAP_HANDLERS } from './map.js';
 import { MOVE_HANDLERS } from './moves.js';
 
-function reporting<Parts extends ClusterParts>(handlers: Handlers<Parts>): Handlers<Parts> {
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & ClusterParts;
+
+function reporting(handlers: Handlers<Parts>): Handlers<Parts> {
   const wrap =
     (handler: Handler<Parts>): Handler<Parts> =>
     async (context) => {
@@ -24,4 +33,6 @@ function reporting<Parts extends ClusterParts>(handlers: Handlers<Parts>): Handl
   return Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, wrap(handler)]));
 }
 
-export const GROUP_HANDLERS = inCluster(reporting({ ...MAP_HANDLERS, ...MOVE_HANDLERS, ...EVERYWHERE_HANDLERS }));
+export const GROUP_HANDLERS = inCluster(
+  reporting({ ...KEY_HANDLERS, ...LINK_HANDLERS, ...MAP_HANDLERS, ...MOVE_HANDLERS, ...EVERYWHERE_HANDLERS }),
+);

@@ -1,4 +1,4 @@
-/** GROUP SPREAD, MEET, STATUS, LINK and GOSSIP. */
+/** GROUP SPREAD, MEET, STATUS and GOSSIP. */
 import { hostPortOf } from '../../../message/client-address.js';
 import { OK, Verbatim } from '../../../message/value.js';
 import { checkMap, parseCount, REPLICAS_MAX } from '../../../partition/parse.js';
@@ -29,15 +29,6 @@ function status({ server }: Context): Answer {
   return new Verbatim(JSON.stringify(document));
 }
 
-function link({ server, client, words: [cluster] }: Context): Answer {
-  const own = server.groups.map?.cluster;
-  if (cluster !== '' && cluster !== own)
-    throw new Error(own === undefined ? 'this node is in no partitioned cluster' : 'this node is in another cluster');
-  client.isLink = true;
-  server.redirects.apply(client);
-  return OK;
-}
-
 function gossip({ server, words: [digest = '', map] }: Context): Answer {
   const heard = map === undefined ? undefined : checkMap(JSON.parse(map));
   return new Verbatim(JSON.stringify(server.groups.gossip.answer(digest, heard)));
@@ -45,7 +36,6 @@ function gossip({ server, words: [digest = '', map] }: Context): Answer {
 
 export const MAP_HANDLERS: Handlers<ClusterParts> = {
   'group|gossip': gossip,
-  'group|link': link,
   'group|meet': meet,
   'group|spread': spread,
   'group|status': status,

@@ -21,12 +21,13 @@ import type { TrackingParts } from '../../tracking/parts.js';
 import { optionsOf } from '../replies.js';
 import { type CollectionType, collectionTypeOf } from './collection-types.js';
 import { type CallOnKey, elementsDigest, type Held, withHeld } from './hold-keys.js';
+import { changeKey, inspectKey } from './owned-key.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts & ClusterParts;
 
 const PUT = commandId('_put');
 const EDIT = commandId('_edit');
-const CHANGE = commandById(commandId('_compare-and-set')) as Command;
+export const COMPARE_AND_SET = commandById(commandId('_compare-and-set')) as Command;
 const GET = commandByName('get') as Command;
 const SET = commandByName('set') as Command;
 const DEL = commandByName('del') as Command;
@@ -154,18 +155,24 @@ async function changeThroughLog(
   reads: Reads,
   decide: Decide,
 ): Promise<Outcome> {
-  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+  const read = async (): Promise<Held> => {
+    if (server.routing.isDivided) return inspectKey(server, { database, key }, reads);
     await log.confirmed().catch((error: Error) => {
       throw new ReplyError(error.message);
     });
-    const held = await withHeld(server, key, { database }, (found, call) => stateOf(found, call, reads));
+    return withHeld(server, key, { database }, (found, call) => stateOf(found, call, reads));
+  };
+  for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    const held = await read();
     const change = await decide(held);
     // Concurrent edits without a condition must not conflict.
     const guarded = reads === 'string' && collectionTypeOf(held.type) !== undefined ? 'type' : reads;
     const guard = change.kind === 'upsert' ? Buffer.of(0, change.edits.type.id) : guardOf(held, guarded);
     const args = [key, guard, ...argumentsOf(change)];
     const { connection } = client.identity;
-    const answer = await log.change({ server, client: client.identity, connection, command: CHANGE, args, words: [] });
+    const answer = server.routing.isDivided
+      ? await changeKey(server, database, args)
+      : await log.change({ server, client: client.identity, connection, command: COMPARE_AND_SET, args, words: [] });
     if (answer instanceof Failure) throw new ReplyError(answer.text);
     if (answer !== 0) return answer as Outcome;
   }

@@ -13,6 +13,7 @@ import type { InternalResult } from '../../internal/internal-result.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { PersistenceParts } from '../../persistence.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
+import { shardOfCursor } from '../../shards/scan-cursor.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { errorAmong, optionsOf, piecesOf } from '../replies.js';
 import { Division } from './division.js';
@@ -129,6 +130,16 @@ async function runDivided(context: CommandContext<Parts>, { shares, keyShards }:
   );
 }
 
+/** In a partitioned cluster, the framer leaves SCAN to the acceptor. The shard refuses an invalid cursor. */
+async function scan(context: CommandContext<Parts>): Promise<Answer> {
+  const { server, command, args, words } = context;
+  const named = /^\d{1,20}$/.test(words[0] as string) ? shardOfCursor(BigInt(words[0] as string)) : 0;
+  const shard = named < server.ports.length ? named : 0;
+  const error = context.isLogged === true ? undefined : await server.dispatcher.reservations.admit(shard);
+  if (error !== undefined) return new Failure(error);
+  return piecesOf(await server.internal.call(shard, command.id, args, optionsOf(context)));
+}
+
 const SPREAD: Handlers<Parts> = {
   dbsize,
   flushall: flush,
@@ -136,6 +147,7 @@ const SPREAD: Handlers<Parts> = {
   swapdb: allOk,
   keys,
   randomkey,
+  scan,
 };
 
 /** Runs any engine command on the shards that it involves. */

@@ -6,14 +6,15 @@ import { Failure } from '../../../message/value.js';
 import { NO_WRITES } from '../../../script/flags.js';
 import type { ScriptResult, ScriptRun } from '../../../script/run.js';
 import type { ClientParts } from '../../clients/parts.js';
-import { type Answer, type CommandContext, type Handlers, NO_REPLY, Pieces } from '../../handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { type Answer, type CommandContext, Displaced, type Handlers, NO_REPLY, Pieces } from '../../handler.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { Steps } from '../../scheduling/slices.js';
 import type { ScriptParts } from '../../scripts/scripts.js';
 import { type DebugParts, debugScript } from './debug.js';
 import { type SubmitParts, submitScript } from './submit.js';
 
-type Parts = DebugParts & SchedulingParts & ClientParts & ScriptParts & SubmitParts;
+type Parts = DebugParts & SchedulingParts & ClientParts & ClusterParts & ScriptParts & SubmitParts;
 
 export const RUN_COMMANDS: readonly string[] = ['eval', 'eval_ro', 'evalsha', 'evalsha_ro', 'fcall', 'fcall_ro'];
 const ARGS_PER_STEP = 64;
@@ -52,7 +53,8 @@ function start(context: CommandContext<Parts>, words: readonly string[], isCurre
   const since = performance.now();
   return server.pause.waitForEnd(client).then((isOver) => {
     context.waited = (context.waited ?? 0) + performance.now() - since;
-    return isOver ? start(context, words) : NO_REPLY;
+    if (!isOver) return NO_REPLY;
+    return server.routing.isDivided ? new Displaced(context.args) : start(context, words);
   });
 }
 

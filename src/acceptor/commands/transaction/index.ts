@@ -8,6 +8,7 @@ import { NO_MEMORY } from '../../internal/internal-requests.js';
 import { runWork, settled, type Work } from '../../scheduling/work.js';
 import { encodeAnswer } from '../measure.js';
 import { gateRefusal } from './conditions.js';
+import { divertExec } from './divert.js';
 import { logMixed } from './logged.js';
 import { MixedTransaction } from './mixed.js';
 import type { TransactionParts } from './parts.js';
@@ -40,7 +41,7 @@ function* exec<Parts extends TransactionParts>(
   const { server, client, connection } = context;
   const { queue } = connection;
   if (queue === undefined) return new Failure('ERR EXEC without MULTI');
-  const refusal = yield* admit(context, queue);
+  const refusal = yield* routeAndAdmit(context, queue);
   if (refusal !== undefined) {
     discardTransaction(server, client);
     return refusal;
@@ -55,6 +56,17 @@ function* exec<Parts extends TransactionParts>(
 
 function needsLog(server: TransactionParts, queue: CommandQueue): boolean {
   return server.replication() !== undefined && queue.has(COMMAND_WRITE | COMMAND_UNIT);
+}
+
+/** Like `admit`. If another group runs the transaction, returns its reply. */
+function* routeAndAdmit(context: Context, queue: CommandQueue): Work<Answer | undefined> {
+  for (let isAdmitted = false; ; ) {
+    const diverted = divertExec(context.server, context.client, queue);
+    if (diverted === undefined && isAdmitted) return undefined;
+    isAdmitted = diverted === undefined;
+    const answer = yield* diverted === undefined ? admit(context, queue) : settled<Answer | undefined>(diverted);
+    if (answer !== undefined) return answer;
+  }
 }
 
 /** Waits until the transaction may run. Returns EXEC's reply if it may not. */

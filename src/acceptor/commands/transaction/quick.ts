@@ -15,6 +15,7 @@ import { releaseReferences } from '../../shards/reference.js';
 import type { ReplySlot } from '../../turn/unit-replies.js';
 import { encodeAnswer } from '../measure.js';
 import { gateRefusal, isObserved, mayHaveLostRights } from './conditions.js';
+import { staysHere } from './divert.js';
 import { runFrames } from './frames.js';
 import { logPlain } from './logged.js';
 import type { TransactionParts } from './parts.js';
@@ -43,6 +44,7 @@ export function quickExec(server: TransactionParts, connection: Connection): boo
   const client = server.clients.of(connection);
   if (!isOrdinary(server, client, EXEC) || mayHaveLostRights(server, connection, queue)) return false;
   if (server.pause.mode !== undefined || gateRefusal(server, queue) !== undefined) return false;
+  if (!staysHere(server, client, queue)) return false;
   const hasLog = server.replication() !== undefined;
   if (hasLog && !queue.has(COMMAND_WRITE)) return false;
   const transaction = new QuickTransaction(server, client, queue);

@@ -12,17 +12,22 @@ const HANDSHAKE_MS = 2000;
 const KEEP_ALIVE_MS = 5000;
 
 /**
- * Resolves once the other node has accepted the login. `cluster` is the id that it must have, or '' for any. The caller
- * listens for data and errors at once.
+ * Resolves once the other node has accepted the login. `cluster` is the id that it must have, or '' for any.
+ * `settings` are further arguments of GROUP LINK. The caller listens for data and errors at once.
  */
-export async function dial(config: Config, { host, port }: HostPort, cluster: string): Promise<Socket> {
+export async function dial(
+  config: Config,
+  { host, port }: HostPort,
+  cluster: string,
+  settings: readonly Word[],
+): Promise<Socket> {
   const socket = config.tlsCluster ? await connectSecurely(config, host, port) : connect(port, host);
   const timer = setTimeout(() => socket.destroy(new Error('no answer')), HANDSHAKE_MS);
   socket.on('error', () => {});
   try {
     await once(socket, config.tlsCluster ? 'secureConnect' : 'connect');
     socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
-    await greet(socket, [...loginOf(config), ['GROUP', 'LINK', cluster]]);
+    await greet(socket, [...loginOf(config), ['GROUP', 'LINK', cluster, ...settings]]);
     return socket;
   } catch (error) {
     socket.destroy();

@@ -52,9 +52,9 @@ export class Links {
   }
 
   /** A new connection, logged in, for a caller that reads the replies itself. */
-  async dial(address: HostPort): Promise<Socket> {
+  async dial(address: HostPort, settings: readonly Word[] = []): Promise<Socket> {
     try {
-      return await dial(this.#environment.config.current, address, this.#map()?.cluster ?? '');
+      return await dial(this.#environment.config.current, address, this.#map()?.cluster ?? '', settings);
     } catch (error) {
       throw new Unreachable(`${hostPortText(address)}: ${(error as Error).message}`);
     }

@@ -1,18 +1,19 @@
 /** Builds and routes frames for the memcached protocols (layout/memcached.ts). */
 import { argLength } from "../../command/context";
-import { MC_AUTH, MC_BINARY_LOCAL, MC_LOCAL, MC_TEXT } from "../../generated/commands";
+import { MC_AUTH, MC_BINARY_LOCAL, MC_BINARY_REFUSED, MC_LOCAL, MC_REFUSED, MC_TEXT } from "../../generated/commands";
 import { hashOf } from "../../index/hash";
 import { shardAmong } from "../../index/placement";
 import { FRAME_HASH, FRAME_HEADER, FRAME_INDEX } from "../../layout/batch";
-import { COMMAND_FLAGS } from "../../layout/command";
+import { COMMAND_FLAGS, COMMAND_LOCAL } from "../../layout/command";
 import {
   CONN_ARGC, CONN_COMMAND, CONN_FLAGS, CONN_RESTRICTED, FRAMED_ALL, FRAMED_LOCAL, LOCAL_BUSY, LOCAL_COMMAND,
-  LOCAL_PAUSED, LOCAL_REFUSED,
+  LOCAL_PAUSED, LOCAL_REFUSED, LOCAL_UNROUTED,
 } from "../../layout/connection";
 import { MC_MODE, MC_TEXT_OPTIONS } from "../../layout/memcached";
 import { commandEntry } from "../commands";
 import { firstKeyBy, takesKeys } from "../keys";
 import { showToMonitors } from "../monitor";
+import { checkOwner, FORWARDED, OWNED } from "../owners";
 import {
   beginRequest, fitsBatch, frameAt, isInHeap, moveWrite, sealFrame, takeOutOfHeap, writeArgument, writeAt,
 } from "../request";
@@ -57,6 +58,11 @@ export function routeMemcached(connection: usize): u32 {
     return local(connection, id, argc, LOCAL_REFUSED);
   }
   const flags: u32 = load<u16>(entry, COMMAND_FLAGS);
+  if (f.routes != 0) {
+    // A refused value is gone, so its request can't be sent on as it came.
+    const owner = checkOwner(connection, id, id == MC_REFUSED || id == MC_BINARY_REFUSED ? COMMAND_LOCAL : flags, argc);
+    if (owner != OWNED) return owner == FORWARDED ? FRAMED_ALL : local(connection, id, argc, LOCAL_UNROUTED);
+  }
   if ((flags & f.paused) != 0) return local(connection, id, argc, LOCAL_PAUSED);
   if (f.checksReserved) {
     const result = checkReserved(connection, id, argc);

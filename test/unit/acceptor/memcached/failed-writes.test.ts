@@ -31,6 +31,7 @@ function serverWith(protocol: number, answer: Answer = new Failure(ERROR), gateE
     longChanges: { make: (change: () => unknown) => change() },
     replication: () => ({ run: async () => answer }),
     groups: { isPartitioned: false },
+    routing: { isDivided: false },
     now: () => PAST_SECONDS * 2000,
     toWallClock: (at: number) => at,
     elapsed: () => 0,

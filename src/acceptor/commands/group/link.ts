@@ -1,0 +1,54 @@
+/** GROUP LINK cluster [protocol database hops [user rule...]]: the receiving end of a link or a relay. */
+import { PROTOCOL_MEMCACHED, PROTOCOL_MEMCACHED_BINARY, PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
+import { CONN_MEMCACHED, CONN_RESTRICTED } from '../../../engine/layout/connection.js';
+import { Failure, OK } from '../../../message/value.js';
+import { parseCount } from '../../../partition/parse.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
+import { HOPS_MAX } from '../../groups/routing/routing.js';
+import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import type { RequestParts } from '../../internal/parts.js';
+import { LOADING } from '../../scheduling/gate.js';
+import type { SchedulingParts } from '../../scheduling/parts.js';
+import { nameOf } from '../../tracking/tracking.js';
+
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts & ClusterParts;
+type Context = CommandContext<Parts>;
+
+async function link(context: Context): Promise<Answer> {
+  const { server, client, words } = context;
+  const own = server.groups.map?.cluster;
+  if (words[0] !== '' && words[0] !== own)
+    throw new Error(own === undefined ? 'this node is in no partitioned cluster' : 'this node is in another cluster');
+  if (words.length > 1) await beginRelay(context);
+  client.isLink = true;
+  server.redirects.apply(client);
+  return OK;
+}
+
+/** From now on the connection has the requests of another node's clients, in their protocol. */
+async function beginRelay({ server, connection, words, args, isQueued }: Context): Promise<void> {
+  const { acceptor, access, config, gate, slices } = server;
+  const [protocol = 0, database = 0, hops = 0] = words.slice(1, 4).map(parseCount);
+  const isKnown = protocol >= PROTOCOL_RESP2 && protocol <= PROTOCOL_MEMCACHED_BINARY;
+  if (!isKnown || hops < 1 || hops > HOPS_MAX || isQueued) throw new Error('syntax error');
+  if (database >= config.current.databases) throw new Error('DB index is out of range');
+  if (gate.isLoading) throw new Failure(LOADING);
+  const [name, ...rules] = args.slice(4).map(nameOf);
+  if (name !== undefined) {
+    const user = await slices.run(access.users.draft(name, ['reset', 'on', ...rules]));
+    if (typeof user === 'string') throw new Error(user);
+    // This user exists only here, so it gets no block of rights: the acceptor checks each request.
+    connection.user = user;
+    acceptor.records.setFlag(connection, CONN_RESTRICTED, true);
+    acceptor.records.setRights(connection, 0);
+  }
+  connection.hops = hops;
+  connection.isMemcached = protocol >= PROTOCOL_MEMCACHED;
+  acceptor.records.setFlag(connection, CONN_MEMCACHED, connection.isMemcached);
+  acceptor.records.setProtocol(connection, protocol);
+  acceptor.records.setDatabase(connection, database);
+}
+
+export const LINK_HANDLERS: Handlers<Parts> = { 'group|link': link };

@@ -1,0 +1,90 @@
+/** An errand that the acceptor awaits: one request, or several of which only the last reply matters. */
+import { Failure } from '../../../message/value.js';
+import type { Connection } from '../../connection/connection.js';
+import { RequestWriter, type Word } from '../../in-process/request-writer.js';
+import type { Steps } from '../../scheduling/slices.js';
+import { type Errand, GROUP_DOWN, UNKNOWN_OUTCOME } from './errand.js';
+
+const WORDS_PER_STEP = 128;
+
+export interface CallOptions {
+  readonly writes: boolean;
+  readonly isPatient?: boolean;
+  /** The number of requests. */
+  readonly count?: number;
+}
+
+export class Call implements Errand {
+  readonly sender: Connection;
+  readonly writes: boolean;
+  readonly isPatient: boolean;
+  /** The last reply, as it was received. */
+  readonly reply: Promise<Buffer[] | Failure>;
+  tries = 0;
+  readonly #requests: readonly Uint8Array[];
+  readonly #count: number;
+  #left: number;
+  #pieces: Buffer[] = [];
+  #resolve: (reply: Buffer[] | Failure) => void = () => {};
+
+  constructor(
+    sender: Connection,
+    requests: readonly Uint8Array[],
+    { writes, isPatient = false, count = 1 }: CallOptions,
+  ) {
+    this.sender = sender;
+    this.writes = writes;
+    this.isPatient = isPatient;
+    this.#requests = requests;
+    this.#count = count;
+    this.#left = count;
+    this.reply = new Promise((resolve) => {
+      this.#resolve = resolve;
+    });
+  }
+
+  get isDone(): boolean {
+    return this.#left === 0;
+  }
+
+  rewind(): readonly Uint8Array[] {
+    this.#left = this.#count;
+    this.#pieces = [];
+    return this.#requests;
+  }
+
+  take(piece: Buffer): void {
+    if (this.#left === 1) this.#pieces.push(piece);
+  }
+
+  answer(bytes: Buffer, start: number, end: number): void {
+    if (--this.#left === 0) this.#resolve([...this.#pieces, bytes.subarray(start, end)]);
+  }
+
+  flush(): void {}
+
+  fail(): void {
+    this.#left = 0;
+    this.#resolve(new Failure(this.writes && this.tries !== 0 ? UNKNOWN_OUTCOME : GROUP_DOWN));
+  }
+}
+
+/** A command's full name, such as `xgroup|create`, and its arguments. */
+export type Words = readonly [name: string, args: readonly Word[]];
+
+export function* encodeRequests(requests: Iterable<Words>): Steps<Uint8Array[]> {
+  const chunks: Uint8Array[] = [];
+  const writer = new RequestWriter((chunk) => chunks.push(chunk));
+  let written = 0;
+  for (const [name, args] of requests) {
+    const names = name.split('|');
+    writer.begin(names.length + args.length);
+    for (const word of names) writer.word(word);
+    for (const arg of args) {
+      writer.word(arg);
+      if (++written % WORDS_PER_STEP === 0) yield;
+    }
+  }
+  writer.flush();
+  return chunks;
+}

@@ -1,0 +1,109 @@
+/** The framer's table of routes (engine/layout/routes.ts), and where the keys of a request are. */
+import { slotOf } from '../../../cluster/slots.js';
+import { eachKey } from '../../../commands/find-keys.js';
+import type { Command } from '../../../commands/table.js';
+import { ROUTE_ELSEWHERE, ROUTE_HERE } from '../../../engine/layout/bins.js';
+import {
+  PLACE_AWAY,
+  PLACE_CROSS,
+  PLACE_KEYED,
+  PLACE_REACHING,
+  PLACE_ROUTE_SHIFT,
+  PLACE_SCATTERED,
+  PLACE_SLOT,
+  ROUTES_BINS,
+  ROUTES_DIVIDED,
+  ROUTES_SIZE,
+} from '../../../engine/layout/routes.js';
+import { binOf, type ClusterMap, type GroupId } from '../../../partition/map.js';
+import type { Engine } from '../../../wasm/engine.js';
+import type { AcceptorRequest } from '../../turn/acceptor-requests.js';
+
+export type Request = Pick<AcceptorRequest, 'args' | 'frame'>;
+
+const MAY_REACH: readonly string[] = ['move', 'copy', 'sort', 'sort_ro'];
+
+export const routeOf = (place: number): number => place >>> PLACE_ROUTE_SHIFT;
+
+/** Shard channels have slots, but belong to no group. */
+export const hasKeys = ({ keys }: Command): boolean => keys.length !== 0 && keys[0]?.access !== 'not_key';
+
+export class RouteTable {
+  readonly #engine: Engine;
+  /** The block in the acceptor's memory; 0 until the cluster is partitioned. */
+  address = 0;
+  /** The cluster has had a second group. Until then, all keys are here and requests may mix them freely. */
+  isDivided = false;
+  #routes = Buffer.alloc(0);
+  /** By route. */
+  #owners: GroupId[] = [];
+
+  constructor(engine: Engine) {
+    this.#engine = engine;
+  }
+
+  /** Returns false if no route has changed. */
+  update(own: GroupId, map: ClusterMap, routes: Uint8Array): boolean {
+    const { exports } = this.#engine;
+    this.address ||= exports.takeRoom(ROUTES_SIZE) >>> 0;
+    if (this.address === 0) throw new Error('no memory for the routes');
+    const owners = [own, own, ...new Set(map.claims.map(({ owner }) => owner))];
+    const numbered = Buffer.from(
+      map.claims.map(({ owner }, bin) =>
+        routes[bin] === ROUTE_ELSEWHERE ? owners.indexOf(owner, ROUTE_ELSEWHERE) : (routes[bin] as number),
+      ),
+    );
+    const hasChanged = !numbered.equals(this.#routes) || owners.join() !== this.#owners.join();
+    this.#routes = numbered;
+    this.#owners = owners;
+    this.isDivided = map.groups.length > 1 || numbered.some((route) => route !== ROUTE_HERE);
+    this.#engine.bytes.set(numbered, this.address + ROUTES_BINS);
+    this.#engine.bytes[this.address + ROUTES_DIVIDED] = Number(this.isDivided);
+    exports.setRoutes(this.address);
+    return hasChanged;
+  }
+
+  /** For a node that is no longer in a partitioned cluster. */
+  clear(): void {
+    this.isDivided = false;
+    this.#engine.exports.setRoutes(0);
+  }
+
+  ownerOf(route: number): GroupId {
+    return this.#owners[route] as GroupId;
+  }
+
+  /** ROUTE_HERE, ROUTE_WAIT, or a higher number that stands for another group until the next update. */
+  routeOfSlot(database: number, slot: number): number {
+    return this.isDivided ? (this.#routes[binOf(database, slot)] as number) : ROUTE_HERE;
+  }
+
+  routeOfKey(database: number, key: Uint8Array): number {
+    return this.routeOfSlot(database, database === 0 ? slotOf(key) : 0);
+  }
+
+  /** PLACE_..., as from `locateFrame` in engine/wire/owners.ts. */
+  locate(command: Command, request: Request, database: number): number {
+    if (!this.isDivided || !hasKeys(command)) return 0;
+    if (request.frame !== undefined) return this.#engine.exports.locateFrame(request.frame, database);
+    let place = 0;
+    for (const { key } of eachKey(command, request.args)) {
+      const slot = database === 0 ? slotOf(key) : 0;
+      const route = this.routeOfSlot(database, slot);
+      place = joinPlaces(
+        place,
+        slot | PLACE_KEYED | (route << PLACE_ROUTE_SHIFT) | (route === ROUTE_HERE ? 0 : PLACE_AWAY),
+      );
+      if ((place & PLACE_SCATTERED) !== 0) break;
+    }
+    return MAY_REACH.includes(command.name) ? place | PLACE_REACHING : place;
+  }
+}
+
+/** The place of the keys of both. */
+export function joinPlaces(first: number, second: number): number {
+  if (first === 0 || second === 0) return first | second;
+  const flags = second & (PLACE_CROSS | PLACE_AWAY | PLACE_SCATTERED | PLACE_REACHING);
+  const isCross = ((first ^ second) & PLACE_SLOT) !== 0;
+  return first | flags | (isCross ? PLACE_CROSS : 0) | (routeOf(first) === routeOf(second) ? 0 : PLACE_SCATTERED);
+}

@@ -1,0 +1,205 @@
+/**
+ * Takes each request with keys to the group that owns them (docs/routing.md). The framer stages or forwards most
+ * requests by itself (route-table.ts, forwarder.ts). For the others, the acceptor asks here before it runs them.
+ */
+import { endpointOf } from '../../../cluster/endpoint.js';
+import { slotOf } from '../../../cluster/slots.js';
+import type { Command } from '../../../commands/table.js';
+import { ROUTE_ELSEWHERE, ROUTE_HERE, ROUTE_WAIT } from '../../../engine/layout/bins.js';
+import { CONN_CLUSTERED } from '../../../engine/layout/connection.js';
+import { PLACE_AWAY, PLACE_CROSS, PLACE_REACHING, PLACE_SCATTERED, PLACE_SLOT } from '../../../engine/layout/routes.js';
+import { Failure } from '../../../message/value.js';
+import { binOf, type Claim, type ClusterMap, findGroup, type GroupId } from '../../../partition/map.js';
+import type { Client } from '../../clients/client.js';
+import type { Connection } from '../../connection/connection.js';
+import type { Environment } from '../../environment.js';
+import type { Answer } from '../../handler.js';
+import type { Replication } from '../../replicated/replication.js';
+import type { WatchParts } from '../../transaction/parts.js';
+import type { Groups } from '../groups.js';
+import { type ErrandParts, Errands } from './errands.js';
+import { Forwarder } from './forwarder.js';
+import { CROSS_SLOT, reachRefusal } from './refusals.js';
+import { Relays } from './relays.js';
+import { type Request, RouteTable, routeOf } from './route-table.js';
+import { settleRequests } from './settle.js';
+
+/** A request that has been passed on this often is passed on again only by a node that is up to date with its log. */
+export const CAREFUL_HOPS = 3;
+export const HOPS_MAX = 8;
+
+export const WAIT = Symbol('wait');
+/** What to do with a request now. Undefined: run it here. A function takes it elsewhere. */
+export type Plan = undefined | typeof WAIT | Failure | (() => Promise<Answer>);
+/** Undefined: run the request here. A promise of undefined: route it again. */
+export type Diversion = undefined | Failure | Promise<Answer | undefined>;
+
+const STILL_MOVING = new Failure("CLUSTERDOWN the key's slot is moving to another group, and the move has stalled");
+const NO_OWNER = new Failure('CLUSTERDOWN the groups disagree about who owns the key');
+
+type Parts = Environment & ErrandParts & WatchParts & { readonly replication: () => Replication | undefined };
+
+export class Routing {
+  readonly table: RouteTable;
+  readonly errands: Errands;
+  readonly #server: Parts;
+  readonly #groups: Groups;
+  readonly #forwarder: Forwarder;
+  /** The requests that wait for a change of the routes. */
+  readonly #waiting = new Set<() => void>();
+  #routes: Uint8Array | undefined;
+
+  constructor(server: Parts, groups: Groups) {
+    const { engine, records } = server.acceptor;
+    const relays = new Relays({ ...server, records, links: groups.links, onReplaced: () => this.#forwarder.fence() });
+    this.#server = server;
+    this.#groups = groups;
+    this.table = new RouteTable(engine);
+    this.errands = new Errands(server, relays);
+    this.#forwarder = new Forwarder(server, this.table, relays);
+    groups.onChange(() => this.#follow());
+    groups.moves.settleRequests = () => settleRequests(server);
+  }
+
+  get isDivided(): boolean {
+    return this.table.isDivided;
+  }
+
+  #follow(): void {
+    const { dispatcher, blocked, watches, tracking } = this.#server;
+    const { state, map, routes } = this.#groups;
+    const before = this.#routes;
+    this.#routes = routes;
+    dispatcher.forwarding = routes && this.#forwarder;
+    if (state === undefined || map === undefined || routes === undefined) this.table.clear();
+    else {
+      this.errands.relays.follow(map);
+      if (!this.table.update(state.id, map, routes)) return;
+    }
+    this.#forwarder.fence();
+    for (const wake of this.#waiting) wake();
+    blocked.review();
+    watches.spoil(({ database, key }) => this.table.routeOfKey(database, key) !== ROUTE_HERE);
+    if (routes?.some((route, bin) => route === ROUTE_ELSEWHERE && before?.[bin] !== route)) tracking.invalidateAll();
+  }
+
+  /** For a command that has passed the ACL check. */
+  divert(client: Client, command: Command, request: Request): Diversion {
+    return this.carryOut(client.connection, () => this.plan(client, command, request));
+  }
+
+  plan(client: Client, command: Command, request: Request): Plan {
+    const { connection } = client;
+    const database = this.#server.acceptor.records.database(connection);
+    const place = this.table.locate(command, request, database);
+    const maySplit = command.spec.split !== undefined && !this.isRedirected(connection);
+    const refusal = this.#refusal(place, maySplit, command, request, database);
+    if (refusal !== undefined || (place & PLACE_SCATTERED) === 0)
+      return (
+        refusal ??
+        this.planFor(connection, place, (group) => this.errands.forward(group, client, command, request.args))
+      );
+    const { claims } = this.#groups.map as ClusterMap;
+    const ownerOf = (key: Uint8Array): GroupId => (claims[binOf(0, slotOf(key))] as Claim).owner;
+    const step = command.keys[0]?.step ?? 1;
+    const isMoving = (key: Uint8Array, i: number): boolean =>
+      i % step === 0 && this.table.routeOfKey(0, key) === ROUTE_WAIT;
+    if (this.#routes?.includes(ROUTE_WAIT) && request.args.some(isMoving)) return WAIT;
+    return () => this.errands.split(ownerOf, client, command, request.args);
+  }
+
+  /** The error for a command that may not join a transaction. */
+  queueRefusal({ connection }: Client, command: Command, request: Request): Failure | undefined {
+    const database = this.#server.acceptor.records.database(connection);
+    const place = this.table.locate(command, request, database);
+    return this.#refusal(place, false, command, request, database) ?? this.#moved(connection, place);
+  }
+
+  #refusal(
+    place: number,
+    maySplit: boolean,
+    command: Command,
+    request: Request,
+    database: number,
+  ): Failure | undefined {
+    if ((place & PLACE_CROSS) !== 0 && !maySplit) return CROSS_SLOT;
+    return (place & PLACE_REACHING) === 0 ? undefined : reachRefusal(command, request.args, database);
+  }
+
+  /** The plan for keys that have one route. */
+  planFor(connection: Connection, place: number, forward: (group: GroupId) => Promise<Answer>): Plan {
+    if ((place & PLACE_AWAY) === 0) return undefined;
+    if (routeOf(place) === ROUTE_WAIT) return WAIT;
+    const group = this.table.ownerOf(routeOf(place));
+    return this.#moved(connection, place) ?? (() => forward(group));
+  }
+
+  /** MOVED names a slot, which only database 0 has. */
+  isRedirected(connection: Connection): boolean {
+    const { records } = this.#server.acceptor;
+    return (records.flags(connection) & CONN_CLUSTERED) !== 0 && records.database(connection) === 0;
+  }
+
+  /** Undefined also if the client could not reach the owner's leader. */
+  #moved(connection: Connection, place: number): Failure | undefined {
+    if (routeOf(place) < ROUTE_ELSEWHERE || !this.isRedirected(connection)) return undefined;
+    const group = findGroup(this.#groups.map as ClusterMap, this.table.ownerOf(routeOf(place)));
+    const address = group?.nodes.find(({ name }) => name === group.leader)?.address;
+    const port = connection.socket.encrypted ? address?.tlsPort : address?.port;
+    if (address === undefined || port === 0) return undefined;
+    const endpoint = endpointOf(
+      { host: address.host, address },
+      this.#server.config.current.clusterPreferredEndpointType,
+    );
+    return new Failure(`MOVED ${place & PLACE_SLOT} ${endpoint}:${port}`);
+  }
+
+  /** Follows a request's plan, which is made anew after every wait. */
+  carryOut(connection: Connection, plan: () => Plan): Diversion {
+    const first = plan();
+    return first === undefined || first instanceof Failure ? first : this.#takeAway(connection, plan, first);
+  }
+
+  async #takeAway(connection: Connection, plan: () => Plan, first: Plan): Promise<Answer | undefined> {
+    const { config, elapsed, replication } = this.#server;
+    const deadline = elapsed() + config.current.clusterWriteTimeout;
+    let step = first;
+    connection.isDiverted = true;
+    try {
+      if (connection.hops >= CAREFUL_HOPS) {
+        const error = await replication()
+          ?.confirmed()
+          .catch((failed: Error) => failed);
+        step = error === undefined ? plan() : new Failure(error.message);
+      }
+      while (step === WAIT) step = (await this.#change(deadline - elapsed())) ? plan() : STILL_MOVING;
+      if (typeof step !== 'function') return step;
+      return connection.hops < HOPS_MAX ? await step() : NO_OWNER;
+    } finally {
+      connection.isDiverted = false;
+    }
+  }
+
+  /** Resolves to whether a route has changed within `ms`. */
+  #change(ms: number): Promise<boolean> {
+    return new Promise((resolve) => {
+      const end = (hasChanged: boolean): void => {
+        clearTimeout(timer);
+        this.#waiting.delete(wake);
+        resolve(hasChanged);
+      };
+      const wake = (): void => end(true);
+      const timer = setTimeout(end, Math.max(ms, 0), false).unref();
+      this.#waiting.add(wake);
+    });
+  }
+
+  /** Called periodically. */
+  review(): void {
+    this.errands.relays.review();
+  }
+
+  close(): void {
+    this.errands.relays.close();
+  }
+}

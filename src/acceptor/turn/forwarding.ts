@@ -1,0 +1,9 @@
+/** The calls that framing makes in a partitioned cluster. groups/routing/forwarder.ts implements them. */
+import type { Connection } from '../connection/connection.js';
+
+export interface Forwarding {
+  /** Call before the framer gets the connection's input. */
+  prepare(connection: Connection): void;
+  /** Sends what the framer has just set aside for other groups. Returns how many groups will answer. */
+  take(connection: Connection): number;
+}

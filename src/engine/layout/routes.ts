@@ -1,0 +1,43 @@
+/**
+ * Layout of the framer's routes in a partitioned cluster (wire/owners.ts, wire/forward.ts): one block in the acceptor's
+ * memory, which acceptor/groups/routing/route-table.ts fills.
+ *
+ * Compiled by `tsc` and by `asc`.
+ */
+/** u8 by bin: ROUTE_HERE, ROUTE_WAIT, or ROUTE_ELSEWHERE plus a number for the owner. */
+export const ROUTES_BINS: u32 = 0;
+/** u8: not 0 once the cluster has had a second group. Until then, no key needs a check. */
+export const ROUTES_DIVIDED: u32 = 192;
+/** u32: the most requests that the next call of the framer may forward. */
+export const ROUTES_WINDOW: u32 = 196;
+/** u32: the bytes used at ROUTES_RECORDS. */
+export const ROUTES_USED: u32 = 200;
+/** The requests that the last call has forwarded: u8 route, 0 once taken | u8 spare | u16 mark | u32 bytes | bytes */
+export const ROUTES_RECORDS: u32 = 256;
+export const RECORDS_SIZE: u32 = 256 * 1024;
+/** The result of `takeForwarded`: one route's requests. */
+export const ROUTES_BUNDLE: u32 = ROUTES_RECORDS + RECORDS_SIZE;
+export const ROUTES_SIZE: u32 = ROUTES_BUNDLE + RECORDS_SIZE + 64;
+
+/** A bundle: u32 route | u32 requests | for each: u32 mark, u32 where it ends in the bundle | the requests */
+export const BUNDLE_ROUTE: u32 = 0;
+export const BUNDLE_COUNT: u32 = 4;
+export const BUNDLE_ENTRIES: u32 = 8;
+export const BUNDLE_ENTRY: u32 = 8;
+
+/** A request's mark is the index of its reply, with this bit if it changes data. */
+export const MARK_WRITES: u32 = 0x8000;
+
+/** The result of `locateFrame` is 0 without keys. Else it has PLACE_KEYED, and the first key's slot in database 0. */
+export const PLACE_SLOT: u32 = 0x3fff;
+export const PLACE_KEYED: u32 = 0x4000;
+/** The keys are in several slots. */
+export const PLACE_CROSS: u32 = 0x8000;
+/** Some key's route is not ROUTE_HERE. */
+export const PLACE_AWAY: u32 = 0x10000;
+/** The keys have several routes. */
+export const PLACE_SCATTERED: u32 = 0x20000;
+/** The command may use more than its keys: a pattern, or another database. */
+export const PLACE_REACHING: u32 = 0x40000;
+/** The first key's route starts at this bit. */
+export const PLACE_ROUTE_SHIFT: u32 = 20;

@@ -1,0 +1,88 @@
+/**
+ * In a partitioned cluster, checks which group owns a request's keys (docs/routing.md). A request for another group is
+ * forwarded (forward.ts). The acceptor gets all that is not that simple (acceptor/groups/routing).
+ */
+import { COPY, MOVE } from "../generated/commands";
+import { FRAME_ARGC, FRAME_COMMAND } from "../layout/batch";
+import { ROUTE_ELSEWHERE, ROUTE_HERE, SLOT_BINS } from "../layout/bins";
+import {
+  COMMAND_BLOCKING, COMMAND_LOCAL, COMMAND_NOT_LOADING, COMMAND_PAUSABLE, COMMAND_SPLIT_ARRAY, COMMAND_SPLIT_OK,
+  COMMAND_SPLIT_SUM,
+} from "../layout/command";
+import { CONN_CLUSTERED, CONN_DATABASE, CONN_FLAGS, CONN_SCREENED } from "../layout/connection";
+import { BIN_SLOTS } from "../layout/placement";
+import {
+  PLACE_AWAY, PLACE_CROSS, PLACE_KEYED, PLACE_REACHING, PLACE_ROUTE_SHIFT, PLACE_SCATTERED, ROUTES_BINS,
+  ROUTES_DIVIDED,
+} from "../layout/routes";
+import { commandEntry } from "./commands";
+import { forward } from "./forward";
+import { hasPatterns } from "./key-patterns";
+import { firstKey, keyArgument, nextKey } from "./keys";
+import { fitsBatch, frameAt, moveWrite, sealFrame, writeAt } from "./request";
+import { slotOfArgument } from "./sharding";
+import { framer } from "./staging";
+
+/** Results of `checkOwner`. */
+export const OWNED: u32 = 0;
+export const FORWARDED: u32 = 1;
+export const UNDECIDED: u32 = 2;
+
+export const SPLITTABLE: u32 = COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK | COMMAND_SPLIT_ARRAY;
+
+/** `routes` is a block as in layout/routes.ts, or 0 unless the cluster is partitioned. */
+export function setRoutes(routes: u32): void {
+  framer().routes = routes;
+}
+
+/** Where a frame's keys are: PLACE_... Always 0 until the cluster has had a second group. */
+export function locateFrame(frame: usize, database: u32): u32 {
+  const routes: usize = framer().routes;
+  let key = routes == 0 || load<u8>(routes, ROUTES_DIVIDED) == 0 ? <u64>0 : firstKey(frame);
+  if (key == 0) return 0;
+  const slot: u32 = database == 0 ? slotOfArgument(keyArgument(key)) : 0;
+  const route: u32 = load<u8>(routes + (database == 0 ? slot / BIN_SLOTS : SLOT_BINS - 1 + database), ROUTES_BINS);
+  let place = slot | PLACE_KEYED | (route << PLACE_ROUTE_SHIFT) | (route == ROUTE_HERE ? 0 : PLACE_AWAY);
+  if (mayReach(frame)) place |= PLACE_REACHING;
+  if (database != 0) return place;
+  for (key = nextKey(frame, key); key != 0; key = nextKey(frame, key)) {
+    const other = slotOfArgument(keyArgument(key));
+    if (other != slot) place |= PLACE_CROSS;
+    if (<u32>load<u8>(routes + other / BIN_SLOTS, ROUTES_BINS) != route) return place | PLACE_SCATTERED | PLACE_AWAY;
+  }
+  return place;
+}
+
+@inline
+function mayReach(frame: usize): bool {
+  const id: u32 = load<u16>(frame, FRAME_COMMAND);
+  return id == MOVE || (id == COPY && load<u32>(frame, FRAME_ARGC) > 3) || hasPatterns(frame);
+}
+
+/** Checks the current request, and forwards it if it can. */
+export function checkOwner(connection: usize, id: u32, flags: u32, args: u32): u32 {
+  const end = writeAt;
+  const size = sealFrame(id, args);
+  // Padding would be taken for an argument if the request is parked and its connection closes.
+  moveWrite(end);
+  const place = locateFrame(frameAt, load<u8>(connection, CONN_DATABASE));
+  if ((place & (PLACE_CROSS | PLACE_AWAY | PLACE_REACHING)) == 0) return OWNED;
+  const state: u32 = load<u16>(connection, CONN_FLAGS);
+  if ((place & (PLACE_SCATTERED | PLACE_REACHING)) != 0) return UNDECIDED;
+  if ((place & PLACE_CROSS) != 0 && ((flags & SPLITTABLE) == 0 || (state & CONN_CLUSTERED) != 0)) return UNDECIDED;
+  if ((place & PLACE_AWAY) == 0) return OWNED;
+  const route = place >> PLACE_ROUTE_SHIFT;
+  if (route < ROUTE_ELSEWHERE || (state & (CONN_CLUSTERED | CONN_SCREENED)) != 0) return UNDECIDED;
+  // These would keep a shared link waiting, or must wait here.
+  const unusual = COMMAND_LOCAL | COMMAND_BLOCKING | (framer().paused & (COMMAND_PAUSABLE | COMMAND_NOT_LOADING));
+  if ((flags & unusual) != 0 || !fitsBatch(connection, size)) return UNDECIDED;
+  forward(connection, commandEntry(id), route, flags);
+  return FORWARDED;
+}
+
+/** Whether the sealed request may join a transaction unchecked. EXEC finds the transaction's group. */
+export function mayQueue(connection: usize): bool {
+  const place = locateFrame(frameAt, load<u8>(connection, CONN_DATABASE));
+  const isClustered = (<u32>load<u16>(connection, CONN_FLAGS) & CONN_CLUSTERED) != 0;
+  return (place & (PLACE_CROSS | PLACE_REACHING | (isClustered ? PLACE_AWAY : 0))) == 0;
+}
