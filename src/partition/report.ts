@@ -45,7 +45,7 @@ export interface GroupReport {
   readonly isImporting: boolean;
   /** The leader's `maxmemory`; 0 for no limit. */
   readonly maxBytes: number;
-  /** The bins that the group owns. */
+  /** The bins that the group owns; none until the leader has measured them. */
   readonly bins: readonly BinLoad[];
   readonly nodes: readonly NodeReport[];
   /** The latest moves that this leader has run, oldest first. */

@@ -67,7 +67,7 @@ export class Leader {
       isExporting: state.outgoing !== undefined,
       isImporting: state.incoming !== undefined,
       maxBytes: config.current.maxmemory,
-      bins: binsOf(state.map, state.id).map((bin) => this.meter.loadOf(bin)),
+      bins: this.meter.hasMeasured ? binsOf(state.map, state.id).map((bin) => this.meter.loadOf(bin)) : [],
       nodes: status.peers.map(({ id, lagEntries }) => ({
         name: id,
         silentMs: Math.ceil(now - (this.#missedAt.get(id) ?? now)),

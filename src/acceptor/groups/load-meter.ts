@@ -22,6 +22,10 @@ export class LoadMeter {
     this.#at = at;
   }
 
+  get hasMeasured(): boolean {
+    return this.#at !== undefined;
+  }
+
   loadOf(bin: number): BinLoad {
     const { keys, bytes } = this.#sizes;
     return { bin, keys: keys[bin] ?? 0, bytes: bytes[bin] ?? 0, requests: Math.round(this.#rates[bin] ?? 0) };

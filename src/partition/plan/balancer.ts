@@ -1,0 +1,110 @@
+/**
+ * Decides when to move bins, and between which groups (docs/scaling.md). Every leader keeps one up to date, so that
+ * any can take over as coordinator.
+ */
+import type { GroupId } from '../map.js';
+import type { BinLoad } from '../report.js';
+import { balancingMove, emptyingMove, type Move } from './choose.js';
+import { Loads } from './loads.js';
+import { combined, type Holder, Scales, type Weights } from './scales.js';
+import { evacuationOf, openSeats, spareCount } from './seats.js';
+import { Traffic } from './traffic.js';
+import { type GroupView, hasData, isComplete, upGroups, type View } from './view.js';
+
+/** How far a group may be from its share, as a part of that share, before balancing begins. */
+const TOLERANCE: Weights = [0.07, 0.1, 0.25];
+/** A difference must last this long, unless a group has less than half its share. */
+const PATIENCE_MS = 10_000;
+/** A spare that changes groups is in none for a moment. */
+const SPARE_TRANSIT_MS = 15_000;
+
+export class Balancer {
+  readonly traffic = new Traffic();
+  readonly #loads = new Loads();
+  #spareSeenAt = Number.NEGATIVE_INFINITY;
+  #unevenSince: number | undefined;
+  /** Once begun, balancing goes on until nothing is to be gained, also under another coordinator. */
+  #isBalancing = false;
+
+  /** Returns the next move to start, if any. Called about twice a second, and when the map changes. */
+  plan(view: View, now: number): Move | undefined {
+    this.#loads.note(view, now);
+    if (this.traffic.note(view, now)) this.#isBalancing = true;
+    if (spareCount(view) !== 0) this.#spareSeenAt = now;
+    const { sources, targets } = evacuationOf(view);
+    const awaitsSpare = now - this.#spareSeenAt < SPARE_TRANSIT_MS;
+    if (!awaitsSpare && targets.length !== 0 && sources.some(({ bins }) => bins.length !== 0))
+      return this.#evacuate(sources, targets, now);
+    const needsSpares = view.replicas > 1 && openSeats(view) !== 0;
+    const groups = upGroups(view).filter((group) => isComplete(view, group) && (hasData(group) || !needsSpares));
+    return view.isAutomatic ? this.#balance(groups, now) : undefined;
+  }
+
+  #evacuate(sources: readonly GroupView[], targets: readonly GroupView[], now: number): Move | undefined {
+    const holders = [...sources, ...targets].map((group) => this.#holderOf(group, sources.includes(group)));
+    const scales = this.#weigh(holders);
+    if (scales === undefined) return undefined;
+    const ranked = this.#ranked(scales, holders);
+    const givers = ranked.filter(({ id, isEmptied }) => isEmptied && this.traffic.mayGive(id));
+    const takers = ranked.filter(({ id, isEmptied }) => !isEmptied && this.traffic.mayTake(id, now)).reverse();
+    return firstMove(givers, takers, (from, to) => emptyingMove(scales, from, to));
+  }
+
+  #balance(groups: readonly GroupView[], now: number): Move | undefined {
+    const holders = groups.map((group) => this.#holderOf(group, false));
+    const scales = holders.length < 2 ? undefined : this.#weigh(holders);
+    if (scales === undefined) return undefined;
+    this.#isBalancing ||= this.#isDue(scales, holders, now);
+    if (!this.#isBalancing) return undefined;
+    const ranked = this.#ranked(scales, holders);
+    const givers = ranked.filter(({ id }) => this.traffic.mayGive(id));
+    const takers = ranked.filter(({ id }) => this.traffic.mayTake(id, now)).reverse();
+    const move = firstMove(givers, takers, (from, to) => balancingMove(scales, from, to));
+    if (move === undefined && takers.length === ranked.length) {
+      this.#isBalancing = false;
+      this.#unevenSince = undefined;
+    }
+    return move;
+  }
+
+  #isDue(scales: Scales, holders: readonly Holder[], now: number): boolean {
+    const offsets = holders.map((holder) => scales.excessOf(holder).map((excess) => excess / scales.shareOf(holder)));
+    const isUneven = offsets.some((offset) => offset.some((part, i) => Math.abs(part) > (TOLERANCE[i] as number)));
+    this.#unevenSince = isUneven ? (this.#unevenSince ?? now) : undefined;
+    const hasEmpty = offsets.some((offset) => offset.every((part) => part < -0.5));
+    return hasEmpty || now - (this.#unevenSince ?? now) >= PATIENCE_MS;
+  }
+
+  #holderOf({ id, bins, report }: GroupView, isEmptied: boolean): Holder {
+    return { id, bins: this.traffic.binsAfter(id, bins), maxBytes: report?.maxBytes ?? 0, isEmptied };
+  }
+
+  /** Undefined until all bins have been measured. */
+  #weigh(holders: readonly Holder[]): Scales | undefined {
+    const isKnown = holders.every(({ bins }) => bins.every((bin) => this.#loads.of(bin) !== undefined));
+    return isKnown ? new Scales(holders, (bin) => this.#loads.of(bin) as BinLoad) : undefined;
+  }
+
+  /** The fullest first. */
+  #ranked(scales: Scales, holders: readonly Holder[]): Holder[] {
+    const excesses = new Map<GroupId, number>(holders.map((one) => [one.id, combined(scales.excessOf(one))]));
+    return holders.toSorted((a, b) => (excesses.get(b.id) as number) - (excesses.get(a.id) as number));
+  }
+}
+
+/** Bounds the search in a large cluster: only so many of the fullest and emptiest groups are paired. */
+const CANDIDATES = 6;
+
+function firstMove(
+  givers: readonly Holder[],
+  takers: readonly Holder[],
+  between: (from: Holder, to: Holder) => Move | undefined,
+): Move | undefined {
+  for (const to of takers.slice(0, CANDIDATES)) {
+    for (const from of givers.slice(0, CANDIDATES)) {
+      const move = from === to ? undefined : between(from, to);
+      if (move !== undefined) return move;
+    }
+  }
+  return undefined;
+}
