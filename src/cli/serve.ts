@@ -4,7 +4,8 @@ import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../con
 import { formatAddress } from '../consensus/peers/address.js';
 import { Logger } from '../logger/index.js';
 import { describePersistence } from '../server/durability/stored-data.js';
-import { type Address, Server } from '../server/server.js';
+import { Node } from '../server/node.js';
+import type { Address, Server } from '../server/server.js';
 import { VERSION } from '../version.js';
 import { EXIT_RUNTIME, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';
@@ -26,14 +27,16 @@ export async function serve(config: Config, file: string | undefined, warnings: 
   for (const warning of warnings) log.warning(warning);
   const pidFile = new PidFile(config);
   const live = new LiveConfig(config, { file });
-  live.on('loglevel', (level) => {
-    log.level = level;
+  let server: Server | undefined;
+  const signals = new StopSignals({
+    config: () => (server?.parts.config ?? live).current,
+    log,
+    exit: (...how) => exit(pidFile, log, ...how),
   });
-  const signals = new StopSignals({ config: () => live.current, log, exit: (...how) => exit(pidFile, log, ...how) });
   onNpmGone(() => signals.abandoned(), true);
   try {
     pidFile.create();
-    const server = await Server.start({
+    await Node.start({
       config: live,
       log,
       preloadsLua: true,
@@ -41,20 +44,30 @@ export async function serve(config: Config, file: string | undefined, warnings: 
         if (reason !== undefined) log.warning(`The server ends: ${reason}`);
         exit(pidFile, log, exitCode);
       },
+      onServer: (started) => {
+        signals.started(started);
+        if (started === undefined) return;
+        if (server === undefined) {
+          pidFile.write(log);
+          reloadOnSignal(() => server as Server, log);
+        }
+        server = started;
+        // Log readiness last: a supervisor waiting for that line may send a signal at once.
+        logReady(started, log);
+      },
     });
-    pidFile.write(log);
-    signals.started(server);
-    reloadOnSignal(server, log);
-    // Log readiness last: a supervisor waiting for that line may send a signal at once.
-    const [memcached] = server.listeners.memcachedAddresses;
-    if (memcached !== undefined) log.notice(`memcached's protocols on port ${memcached.port}`);
-    const [secure] = server.listeners.memcachedTlsAddresses;
-    if (secure !== undefined) log.notice(`memcached's protocols over TLS on port ${secure.port}`);
-    log.notice(readyText(config, server));
   } catch (error) {
     log.warning(startFailure(error, config));
     exit(pidFile, log, EXIT_RUNTIME);
   }
+}
+
+function logReady(server: Server, log: Logger): void {
+  const [memcached] = server.listeners.memcachedAddresses;
+  if (memcached !== undefined) log.notice(`memcached's protocols on port ${memcached.port}`);
+  const [secure] = server.listeners.memcachedTlsAddresses;
+  if (secure !== undefined) log.notice(`memcached's protocols over TLS on port ${secure.port}`);
+  log.notice(readyText(server.parts.config.current, server));
 }
 
 /** The startup line: version, addresses, limits, persistence and how to connect. */
@@ -91,13 +104,14 @@ function startFailure(error: unknown, config: Config): string {
 }
 
 /** On SIGHUP, reopens the log file and reloads the certificates. On failure the old ones stay in use. */
-function reloadOnSignal(server: Server, log: Logger): void {
+function reloadOnSignal(current: () => Server, log: Logger): void {
   process.on('SIGHUP', () => {
     try {
       log.reopen();
     } catch (error) {
       log.warning(`can't open the log file again: ${(error as Error).message}`);
     }
+    const server = current();
     const { tls, config } = server.parts;
     if (!tls.isOn && !config.current.tlsCluster) return;
     try {

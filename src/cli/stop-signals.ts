@@ -28,8 +28,8 @@ export class StopSignals {
     process.on('SIGINT', (signal) => this.#onSignal(signal));
   }
 
-  /** Enables graceful shutdown. Until this is called, a signal exits at once. */
-  started(server: Server): void {
+  /** Enables graceful shutdown. Without a server, a signal exits at once. */
+  started(server: Server | undefined): void {
     this.#server = server;
   }
 

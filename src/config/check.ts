@@ -1,6 +1,7 @@
 /** Validates constraints that span several options. */
 
 import { humanBytes } from '../base/human-bytes.js';
+import { parseAddress } from '../consensus/peers/address.js';
 import { majorityOf } from '../raft/quorum.js';
 import { ConfigError } from './error.js';
 import type { Machine } from './machine/machine.js';
@@ -79,6 +80,11 @@ function checkCluster(config: Config, assignments: readonly Assignment[]): void 
   const refuse = (name: OptionName, problem: string) => {
     throw new ConfigError('INVALID_VALUE', `${sourceLabel(name, assignments)} ${problem}`);
   };
+  const stray = config.join.split(',').find((address) => address !== '' && parseAddress(address) === undefined);
+  if (stray !== undefined) refuse('join', `${config.join}: '${stray}' is no address: host:port`);
+  if (peers.length > 0 && config.join !== '') refuse('join', 'finds the peers itself: leave out peers');
+  if (peers.length > 0 && config.replicas !== 0)
+    refuse('replicas', "is for a new cluster; one with peers is partitioned by 'ringshard cluster spread'");
   if (!clusterEnabled && peers.length > 0) refuse('peers', 'needs cluster-enabled yes');
   if (!clusterEnabled && clusterJoin) refuse('cluster-join', 'needs cluster-enabled yes');
   const problem = peers.length === 0 ? undefined : problemWithPeers(peers, nodeId);

@@ -54,6 +54,8 @@ export class LiveConfig {
   readonly #listeners = new Map<OptionName, Set<ConfigListener<OptionName>>>();
 
   readonly #described = new Map<OptionName, () => Iterable<string>>();
+  /** The values that `settle` has replaced. */
+  readonly #given: Record<string, unknown> = {};
 
   constructor(config: Config, { file, machine = thisMachine() }: LiveConfigOptions = {}) {
     this.#values = { ...config };
@@ -65,6 +67,19 @@ export class LiveConfig {
   /** The config file that was read, and that CONFIG REWRITE writes. */
   get file(): string | undefined {
     return this.#file;
+  }
+
+  /** Sets options that the server has worked out as it starts. CONFIG REWRITE keeps their given values. */
+  settle(values: Partial<Config>): void {
+    for (const [property, value] of Object.entries(values)) {
+      this.#given[property] ??= this.#values[property];
+      this.#values[property] = value;
+    }
+  }
+
+  /** The options for another server in this one's stead: with what CONFIG SET has changed, and without listeners. */
+  renewed(): LiveConfig {
+    return new LiveConfig({ ...this.current, ...this.#given }, { file: this.#file, machine: this.#machine });
   }
 
   /** Overrides the lines that CONFIG REWRITE writes for an option. */
@@ -191,7 +206,7 @@ export class LiveConfig {
     const { name, type, auto } = option;
     const described = this.#described.get(name)?.();
     if (described !== undefined) return { name, lines: described, force: true };
-    const value = this.#value(option);
+    const value = this.#given[propertyOf(name)] ?? this.#value(option);
     const isDefault = same(option, value, this.#defaultOf(option));
     // A computed default is written as its `auto` value, because it would differ on another machine.
     const lines = type.lines(isDefault && auto !== undefined ? auto : value);

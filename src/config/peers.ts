@@ -1,6 +1,7 @@
-/** Parses and validates the `peers` option: `a=host:port,b=host:port`. */
+/** Parses and validates the options `peers` (`a=host:port,b=host:port`) and `join` (`host:port,host:port`). */
 import { parseAddress } from '../consensus/peers/address.js';
 import type { Peer } from '../consensus/peers/options.js';
+import { type HostPort, hostPortOf } from '../message/client-address.js';
 import { isNodeId, NODE_ID_EXPECTED } from '../raft/options.js';
 
 export function parsePeers(list: string): Peer[] {
@@ -9,6 +10,15 @@ export function parsePeers(list: string): Peer[] {
     const at = peer.indexOf('=');
     return { id: peer.slice(0, at), address: peer.slice(at + 1) };
   });
+}
+
+/** Leaves out the nodes whose address is not known. */
+export function formatPeers(peers: readonly Peer[]): string {
+  return peers.flatMap(({ id, address }) => (address === '' ? [] : `${id}=${address}`)).join(',');
+}
+
+export function parseJoin(list: string): HostPort[] {
+  return list === '' ? [] : list.split(',').map(hostPortOf);
 }
 
 /** Describes the first problem, or returns undefined if there is none. `own` is this node's id, '' if unset. */

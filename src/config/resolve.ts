@@ -47,9 +47,10 @@ export function resolveConfig(
   // The default of each of these two depends on the other's explicit value.
   const maxmemory = settle('maxmemory', { shards: 0, maxmemory: 0 }) as number;
   const shards = settle('shards', { shards: 0, maxmemory }) as number;
-  const values = Object.fromEntries(
+  const settled = Object.fromEntries(
     OPTION_LIST.map(({ name }) => [propertyOf(name), settle(name, { shards, maxmemory })]),
   ) as Config;
+  const values = settled.replicas === 0 && settled.join === '' ? settled : { ...settled, clusterEnabled: true };
   const config = hasFile && !isGiven('save') ? { ...values, save: savePointsWithFile(values.clusterEnabled) } : values;
   const warnings = checkConstraints(config, assignments, machine);
   return { config, warnings: [...warnings, ...notesOn(config, assignments), ...warningsFor(assignments)] };

@@ -30,6 +30,10 @@ export interface ConsensusSettings {
   readonly tls: NodeTls | undefined;
   /** This node waits to be added to an existing cluster instead of bootstrapping one. */
   readonly join: boolean;
+  /** This node is known to be a new group's only one, so it need not wait for peers that know it. */
+  readonly isNew: boolean;
+  /** The addresses in `peers` override those in the log. Otherwise they only fill its gaps. */
+  readonly trustsPeers: boolean;
   /** The write quorum for a cluster that has not chosen one; 0: none. */
   readonly writeQuorum: number;
   /** This node's client address, as far as it is known before listening. */

@@ -148,6 +148,8 @@ class ConsensusThread implements ThreadControl {
       applied: () => this.#driver.applier.index,
       neededLevel: () => this.#driver.neededLevel,
       writeQuorum: settings.writeQuorum,
+      isNew: settings.isNew,
+      prefersLog: !settings.trustsPeers,
       addresses: new Map(settings.peers.map(({ id, address }) => [id, address])),
       monotonic: monotonicMs,
       post,

@@ -12,9 +12,10 @@ import {
   resolveOutputPath,
   thisMachine,
 } from '../config/index.js';
-import { Logger, type LogLevel } from '../logger/index.js';
+import { Logger } from '../logger/index.js';
 import { describePersistence } from '../server/durability/stored-data.js';
-import { type Address, Server } from '../server/server.js';
+import { Node } from '../server/node.js';
+import type { Address, Server } from '../server/server.js';
 import { Client, type ClientOptions } from './client.js';
 import { KeepAlive } from './keep-alive.js';
 import { msOf, type Span } from './span.js';
@@ -71,7 +72,10 @@ const DEFAULTS = {
   shards: 1,
 } satisfies Partial<Config>;
 
-/** Starts a server. Rejects if it cannot listen, or with a `ConfigError` for invalid options. */
+/**
+ * Starts a server. Rejects if it cannot listen, or with a `ConfigError` for invalid options. With `join`, it resolves
+ * only when a member has given this node a place.
+ */
 export async function createServer(options: CreateServerOptions = {}): Promise<EmbeddedServer> {
   const { onLog, onEnd, ...given } = options;
   const { config } = configOf(given, thisMachine(), DEFAULTS);
@@ -81,10 +85,6 @@ export async function createServer(options: CreateServerOptions = {}): Promise<E
     format: config.logFormat,
     ...(onLog === undefined ? { file: resolveOutputPath(config, config.logfile) } : { write: onLog }),
   });
-  const live = new LiveConfig(config);
-  live.on('loglevel', (level: LogLevel | 'nothing') => {
-    log.level = level;
-  });
   try {
     // Do not load a dump file that merely happens to be in the host program's working directory.
     const isFresh = given.dir === undefined && given.dbfilename === undefined && given.save === undefined;
@@ -93,9 +93,13 @@ export async function createServer(options: CreateServerOptions = {}): Promise<E
       embedded?.ended();
       onEnd?.(...how);
     };
-    const server = await Server.start({ config: live, log, isFresh, onEnd: ended });
-    log.notice(`Ready: ${describePersistence(config)}`);
-    embedded = new Embedded(server, log, hasFixedAddress(config));
+    const onServer = (server: Server | undefined): void => {
+      if (server === undefined) return;
+      server.unref();
+      log.notice(`Ready: ${describePersistence(server.parts.config.current)}`);
+    };
+    const node = await Node.start({ config: new LiveConfig(config), log, isFresh, onEnd: ended, onServer });
+    embedded = new Embedded(node, log, hasFixedAddress(node.config.current));
     return embedded;
   } catch (error) {
     log.close();
@@ -111,18 +115,23 @@ function hasFixedAddress(config: Config): boolean {
 }
 
 class Embedded implements EmbeddedServer {
-  readonly #server: Server;
+  readonly #node: Node;
   readonly #log: Logger;
   readonly #alive = new KeepAlive(() => this.close());
   readonly clock: Clock;
 
-  constructor(server: Server, log: Logger, hasFixedAddress: boolean) {
-    this.#server = server;
+  constructor(node: Node, log: Logger, hasFixedAddress: boolean) {
+    this.#node = node;
     this.#log = log;
-    server.unref();
     if (hasFixedAddress) this.#alive.markExposed();
-    const { now, toWallClock } = server.clock;
-    this.clock = { now: () => Math.floor(toWallClock(now())), advance: (span) => server.advance(msOf(span)) };
+    this.clock = {
+      now: () => Math.floor(this.#server.clock.toWallClock(this.#server.clock.now())),
+      advance: (span) => this.#server.advance(msOf(span)),
+    };
+  }
+
+  get #server(): Server {
+    return this.#node.server;
   }
 
   /** Called when the server has stopped by itself. */
@@ -169,7 +178,7 @@ class Embedded implements EmbeddedServer {
 
   async close(): Promise<void> {
     this.#alive.need(true);
-    const problem = await this.#server.stop({ isForced: true });
+    const problem = await this.#node.stop();
     this.#alive.end();
     this.#log.close();
     if (problem !== undefined) process.emitWarning(`the data was not saved: ${problem}`, 'RingshardWarning');

@@ -30,12 +30,14 @@ export function readiness(server: Parts, noLeader = false): Health {
 }
 
 function statusOf(
-  { isStopping, gate, cluster }: Lifecycle & SchedulingParts & ClusterParts,
+  { isStopping, gate, cluster, groups }: Lifecycle & SchedulingParts & ClusterParts,
   noLeader: boolean,
 ): string {
   if (isStopping()) return 'stopping';
   if (gate.isBroken) return 'log failed';
   if (noLeader) return 'ok';
+  if (groups.membership.hasLeft) return 'left the cluster';
+  if (groups.membership.unplaced !== undefined) return 'joining';
   const { id, leader = '', peers = [] } = cluster.status ?? {};
   if (cluster.isEnabled && leader === '') return 'no leader';
   if (gate.isLoading) return 'loading';

@@ -20,10 +20,12 @@ import type { Engine } from '../wasm/engine.js';
 import { compileEngine } from '../wasm/load.js';
 import { limitClients } from './client-limits.js';
 import { ServerClock } from './clock.js';
+import type { Durability, LogOrigin } from './durability/durability.js';
 import { LogSwitch } from './durability/log-switch.js';
 import { StoredData } from './durability/stored-data.js';
 import { watchFullShards } from './full-shards.js';
 import { hashKey, makeMemories } from './memories.js';
+import type { Placement } from './place/placement.js';
 import { initShard } from './shard-settings.js';
 import { Shutdown } from './shutdown.js';
 import { SpareMemory } from './spare-memory.js';
@@ -52,6 +54,8 @@ export interface ServerOptions {
   readonly preloadsLua?: boolean;
   /** Uses the build of the engine that has assertions. */
   readonly checked?: boolean;
+  /** Set if the server must find its place in a cluster before it opens its log (node.ts). */
+  readonly placement?: Placement | undefined;
 }
 
 export class Server {
@@ -94,10 +98,10 @@ export class Server {
   }
 
   async #begin(): Promise<void> {
-    const { config } = this.#options;
+    const { config, placement } = this.#options;
     let began = performance.now();
-    const { durability } = this.#logSwitch;
-    const loads = durability === undefined && this.#snapshots.hasSaved;
+    let { durability } = this.#logSwitch;
+    const loads = !hasLog(config.current) && this.#snapshots.hasSaved;
     if (loads) {
       this.parts.gate.set({ isLoading: true });
       if (this.#snapshots.savedBytes <= SHORT_FILE_BYTES) this.parts.pause.start('all', SHORT_FILE_MS);
@@ -109,6 +113,13 @@ export class Server {
     await this.#startHttp();
     const http = limitClients(config, this.#options.log, this.#http !== undefined);
     if (this.#http !== undefined) this.#http.maxConnections = http;
+    if (placement !== undefined) {
+      durability = this.#openLog(await placement.find(this.parts));
+      began = performance.now();
+      durability.announce();
+      await durability.ready(true);
+      placement.release();
+    }
     if (loads) {
       began = performance.now();
       await this.#snapshots.loadLast();
@@ -122,6 +133,15 @@ export class Server {
       this.#reportUnread();
     });
     if (durability !== undefined || config.current.save.length !== 0) this.#snapshots.prepare();
+  }
+
+  #openLog(origin?: LogOrigin): Durability {
+    const durability = this.#logSwitch.open(origin);
+    void durability.replication.recovered().then(async () => {
+      if (origin !== undefined) await this.#options.placement?.complete(this.parts);
+      this.parts.gate.set({ isLoading: false });
+    });
+    return durability;
   }
 
   /** Writes the same server log line whether the data came from the saved file or from the log. */
@@ -161,7 +181,10 @@ export class Server {
       replication,
       consensus: replication,
       // The shards get their first settings before the log switch exists.
-      keepsLog: () => (this.#logSwitch === undefined ? isLogged : this.#logSwitch.durability !== undefined),
+      keepsLog: () =>
+        this.#logSwitch === undefined || config.current.clusterEnabled
+          ? isLogged
+          : this.#logSwitch.durability !== undefined,
       logControl: () => this.#logSwitch,
     });
     const { dispatcher, internal, acceptor, ports, keyNotes, gate } = parts;
@@ -208,11 +231,8 @@ export class Server {
       isSavedNewer: this.#storedData.isSavedNewer,
       fatal: (reason) => void this.#endBySelf(1, reason),
     });
-    const { durability } = this.#logSwitch;
-    if (durability !== undefined) {
-      gate.set({ isLoading: true });
-      void durability.replication.recovered().then(() => gate.set({ isLoading: false }));
-    }
+    if (isLogged) gate.set({ isLoading: true });
+    if (isLogged && options.placement === undefined) this.#openLog();
     this.#spareMemory = new SpareMemory({
       module,
       server: this.parts,
@@ -373,6 +393,7 @@ export class Server {
       return problem;
     }
     clearInterval(this.#reviews);
+    this.#options.placement?.close();
     this.parts.groups.close();
     this.parts.routing.close();
     this.#unwatchBudget();

@@ -63,7 +63,10 @@ export interface ClusterDocument {
 }
 
 /** Returns undefined without a log, or before the consensus thread's first report. */
-export function clusterDocument({ cluster, replication }: ClusterParts, asker?: Asker): ClusterDocument | undefined {
+export function clusterDocument(
+  { cluster, replication, groups }: ClusterParts,
+  asker?: Asker,
+): ClusterDocument | undefined {
   const log = replication();
   const status = log?.status;
   const topology = cluster.topology(asker);
@@ -95,7 +98,7 @@ export function clusterDocument({ cluster, replication }: ClusterParts, asker?: 
     term: status.term,
     leader: status.leader,
     missing: status.missing,
-    isReady: log.isRecovered && status.leader !== '',
+    isReady: log.isRecovered && status.leader !== '' && !groups.membership.isBeginning,
     featureLevel: status.level,
     quorum: status.quorum,
     commit: status.commitIndex,
@@ -117,8 +120,9 @@ export function clusterDocument({ cluster, replication }: ClusterParts, asker?: 
 }
 
 /** The error to report when `clusterDocument` returns undefined. */
-export function whyUnknown({ replication }: Pick<ClusterParts, 'replication'>): string {
-  return replication() === undefined ? 'ERR this server keeps no log' : 'LOADING this node is opening its log';
+export function whyUnknown({ replication, cluster }: Pick<ClusterParts, 'replication' | 'cluster'>): string {
+  if (replication() !== undefined) return 'LOADING this node is opening its log';
+  return cluster.isEnabled ? 'LOADING this node has not joined its cluster yet' : 'ERR this server keeps no log';
 }
 
 function snapshotsOf({ index: last, ...rest }: SnapshotStatus): ClusterDocument['snapshots'] {

@@ -12,6 +12,7 @@ import { DOWN_MS, type GroupsDocument, groupsDocument } from './document.js';
 import { GOSSIP_MS, Gossip, type News } from './gossip.js';
 import { Leader } from './leader.js';
 import { Links } from './links/links.js';
+import { Membership } from './membership/membership.js';
 import { Moves } from './moves.js';
 import { GroupReplica, type ReplicaParts } from './replica.js';
 
@@ -24,6 +25,7 @@ export class Groups extends GroupReplica {
   readonly links: Links;
   readonly gossip: Gossip;
   readonly moves: Moves;
+  readonly membership: Membership;
   readonly #parts: Environment & ReplicaParts;
   readonly #leader: Leader;
   #gossipedAt = Number.NEGATIVE_INFINITY;
@@ -35,6 +37,7 @@ export class Groups extends GroupReplica {
     this.links = new Links(parts, () => this.map);
     this.gossip = new Gossip(parts, this, this.links, () => this.#report());
     this.moves = new Moves(parts, this, this.links);
+    this.membership = new Membership(parts, this);
     this.#leader = new Leader(parts, this);
     this.onChange((change) => {
       if (change === undefined || !this.leads) return;
@@ -113,6 +116,7 @@ export class Groups extends GroupReplica {
     if (this.leads) {
       this.#leader.review(state, status);
       this.moves.review(state, (group) => this.gossip.heardOf(group));
+      this.membership.review();
     }
     const now = this.#parts.elapsed();
     if (now - this.#gossipedAt < GOSSIP_MS) return;

@@ -14,8 +14,11 @@ import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
 import { readAddress } from '../transfer/address.js';
 import { untilVoter } from './catch-up.js';
 import { ask, type Target, TransientError } from './connection.js';
+import { untilDrained } from './drain.js';
+import { askGroups } from './groups.js';
 import { untilReady } from './ready.js';
 import { statusText } from './show.js';
+import { count, groupsText } from './show-groups.js';
 
 const EXIT_USAGE = 2;
 const EXIT_NOT_YET = 3;
@@ -23,6 +26,7 @@ const EXIT_NOT_YET = 3;
 const CHANGE_TIMEOUT_MS = 75_000;
 /** Prefix of a reply that says the change will complete in the background. */
 const LATER = 'LATER ';
+const DONE_JSON = '{"done":true}\n';
 /** A day. */
 const LONGEST_WAIT_S = 86_400;
 
@@ -31,6 +35,10 @@ interface Options extends TlsFlags {
   readonly password?: string;
   readonly json?: boolean;
 }
+
+type ChangeOptions = Options & { readonly voter?: boolean; readonly replicas?: string };
+type WaitOptions = Options & { readonly timeout: string; readonly nodes: string; readonly settled?: boolean };
+type DrainOptions = Options & { readonly timeout: string; readonly undo?: boolean };
 
 interface Output {
   readonly out: (text: string) => void;
@@ -105,13 +113,13 @@ function createProgram(
       .description(about)
       .option('--json', 'print JSON');
   const change = (
-    wordsOf: (names: readonly string[], options: Options & { voter?: boolean }) => string[],
+    wordsOf: (names: readonly string[], options: ChangeOptions) => string[],
     timeoutMs = CHANGE_TIMEOUT_MS,
   ) => {
     return (...given: unknown[]) => {
       const self = given.pop() as Command;
       given.pop();
-      const options = self.opts<Options & { voter?: boolean }>();
+      const options = self.opts<ChangeOptions>();
       report(async ({ out, progress }) => {
         const target = targetOf(options);
         const answer = await ask(target, wordsOf(given as string[], options), timeoutMs);
@@ -120,38 +128,29 @@ function createProgram(
           await untilVoter(target, given[0] as string, (line) => progress?.(`\r${line}\x1b[K`));
           progress?.('\r\x1b[K');
         }
-        out(options.json ? `${JSON.stringify({ done: true })}\n` : 'done\n');
+        out(options.json ? DONE_JSON : 'done\n');
         return 0;
       });
     };
   };
-  command('status', 'Show nodes, roles, lag and the log').action((options: Options) =>
-    report(async ({ out }) => {
-      const text = await ask(targetOf(options), ['RAFT', 'STATUS']);
-      out(options.json ? `${text}\n` : statusText(JSON.parse(text) as ClusterDocument));
-      return 0;
-    }),
+  command('status', 'Show groups, nodes, load, moves and the log').action((options: Options) =>
+    report((output) => showStatus(options, output)),
   );
   command('wait', 'Wait until there is a leader and all nodes are ready; exit code 3: not in time')
     .option('--timeout <time>', 'time limit, such as 500ms, 30s or 2m', '60s')
-    .action((options: Options & { timeout: string }) => {
-      const waitMs = readDuration(options.timeout, 0, LONGEST_WAIT_S) * 1000;
-      report(async ({ out, error }) => {
-        try {
-          const { leader, nodes } = await untilReady(targetOf(options), waitMs);
-          out(
-            options.json
-              ? `${JSON.stringify({ leader, nodes: nodes.length })}\n`
-              : `${leader} leads, all nodes are ready\n`,
-          );
-          return 0;
-        } catch (reason) {
-          if (!(reason instanceof TransientError)) throw reason;
-          error(`ringshard cluster: not ready within ${options.timeout}: ${reason.message}\n`);
-          return EXIT_NOT_YET;
-        }
-      });
-    });
+    .option('--nodes <n>', 'wait for at least this many nodes', '1')
+    .option('--settled', 'also wait until bins have stopped moving')
+    .action((options: WaitOptions) => report((output) => wait(options, output)));
+  command('spread', 'Make this cluster a partitioned one, which grows by serve --join')
+    .option('--replicas <n>', 'nodes that have each key, 1 to 5', '3')
+    .action(change((_, { replicas = '' }) => ['GROUP', 'SPREAD', replicas]));
+  command('drain <node>', 'Let others take over from a node, and wait until it may be stopped')
+    .option('--timeout <time>', 'stop waiting after this time, with exit code 3; 0: never', '0')
+    .option('--undo', 'keep the node after all')
+    .action((node: string, options: DrainOptions) => report((output) => drain(node, options, output)));
+  command('forget <group>', 'Give up a group that is lost for good, and its keys').action(
+    (group: string, options: Options) => report((output) => forget(group, options, output)),
+  );
   command('add <node> <address>', 'Add a node, whose peers reach it at host:port')
     .option('--voter', 'promote it once it has caught up; otherwise it stays a learner')
     .action(
@@ -175,6 +174,67 @@ function createProgram(
     change(() => ['RAFT', 'SNAPSHOT'], 0),
   );
   return program;
+}
+
+async function showStatus(options: Options, { out }: Output): Promise<number> {
+  const target = targetOf(options);
+  const own: ClusterDocument = JSON.parse(await ask(target, ['RAFT', 'STATUS']));
+  const partitioning = own.isCluster ? await askGroups(target) : undefined;
+  if (options.json) out(`${JSON.stringify({ ...own, partitioning })}\n`);
+  else if (partitioning === undefined) out(statusText(own));
+  else out(`${groupsText(partitioning)}\nIn group ${partitioning.group}: ${statusText(own)}`);
+  return 0;
+}
+
+function wait(options: WaitOptions, output: Output): Promise<number> {
+  if (!/^\d{1,6}$/.test(options.nodes)) throw new UsageError(`'${options.nodes}' is no number of nodes`);
+  const wanted = { nodes: Number(options.nodes), isSettled: options.settled === true };
+  return within(options.timeout, 'ready', output, async (waitMs) => {
+    const ready = await untilReady(targetOf(options), waitMs, wanted);
+    const { leader, nodes, groups } = ready;
+    const lead = groups === undefined ? `${leader} leads` : `${count(groups, 'group')}, ${count(nodes, 'node')}`;
+    output.out(`${options.json ? JSON.stringify(ready) : `${lead}, all nodes are ready`}\n`);
+  });
+}
+
+async function drain(node: string, options: DrainOptions, output: Output): Promise<number> {
+  const { out, progress } = output;
+  const target = targetOf(options);
+  // A usage error must come before the change.
+  readDuration(options.timeout, 0, LONGEST_WAIT_S);
+  await ask(target, ['GROUP', 'DRAIN', node, ...(options.undo ? ['UNDO'] : [])]);
+  return within(options.timeout, 'drained', output, async (waitMs) => {
+    if (!options.undo) {
+      progress?.(`node ${node} is being drained, also if this command is interrupted\n`);
+      await untilDrained(target, node, waitMs, (line) => progress?.(`\r${line}\x1b[K`)).finally(() =>
+        progress?.('\r\x1b[K'),
+      );
+    }
+    out(options.json ? DONE_JSON : `node ${node} ${options.undo ? 'stays' : 'may be stopped'}\n`);
+  });
+}
+
+async function forget(group: string, options: Options, { out }: Output): Promise<number> {
+  await ask(targetOf(options), ['GROUP', 'FORGET', group], CHANGE_TIMEOUT_MS);
+  out(options.json ? DONE_JSON : `group ${group} is given up: its keys are lost, and its slots are served again\n`);
+  return 0;
+}
+
+/** Runs a wait that rejects with a `TransientError` when its time is over. */
+async function within(
+  timeout: string,
+  state: string,
+  { error }: Output,
+  run: (waitMs: number) => Promise<void>,
+): Promise<number> {
+  try {
+    await run(readDuration(timeout, 0, LONGEST_WAIT_S) * 1000);
+    return 0;
+  } catch (reason) {
+    if (!(reason instanceof TransientError)) throw reason;
+    error(`ringshard cluster: not ${state} within ${timeout}: ${reason.message}\n`);
+    return EXIT_NOT_YET;
+  }
 }
 
 function targetOf({ url, password, ...tls }: Options): Target {

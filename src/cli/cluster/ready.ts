@@ -1,30 +1,76 @@
 /** Waits until a cluster is ready: it has a leader, and every node serves data commands. */
 import { setTimeout as after } from 'node:timers/promises';
 import type { ClusterDocument } from '../../acceptor/cluster/document.js';
+import type { GroupDocument } from '../../acceptor/groups/document.js';
 import { hostPortOf } from '../../message/client-address.js';
 import { ask, type Target, TransientError } from './connection.js';
+import { askGroups, targetsOf } from './groups.js';
 
 const POLL_MS = 100;
 /** Timeout per request. It shrinks as the deadline nears, down to a minimum. */
 const ANSWER_MS = 2000;
 const MIN_ANSWER_MS = 1000;
+/** Between two moves, the balancer pauses for less than this. */
+const SETTLED_MS = 3000;
 
-/** Resolves to the node's latest status. On timeout, rejects with a `TransientError` that says what is missing. */
-export async function untilReady(target: Target, waitMs: number): Promise<ClusterDocument> {
+export interface Wanted {
+  /** The least number of nodes. */
+  readonly nodes: number;
+  /** No bins are moving, no node is being drained, and each complete group has bins. */
+  readonly isSettled: boolean;
+}
+
+export interface Ready {
+  /** Of the asked node's group. */
+  readonly leader: string;
+  readonly nodes: number;
+  /** Undefined unless the cluster is partitioned. */
+  readonly groups?: number;
+}
+
+/** On timeout, rejects with a `TransientError` that says what is missing. */
+export async function untilReady(target: Target, waitMs: number, wanted: Wanted): Promise<Ready> {
   const end = performance.now() + waitMs;
-  for (;;) {
+  for (let since = performance.now(); ; await after(POLL_MS)) {
     const left = end - performance.now();
     try {
-      return await ready(target, Math.min(Math.max(left, MIN_ANSWER_MS), ANSWER_MS));
+      const ready = await readyCluster(target, Math.min(Math.max(left, MIN_ANSWER_MS), ANSWER_MS), wanted);
+      if (ready.nodes < wanted.nodes) throw new TransientError(`there are ${ready.nodes} of ${wanted.nodes} nodes`);
+      if (!wanted.isSettled || left <= 0 || performance.now() - since > SETTLED_MS) return ready;
     } catch (error) {
       if (!(error instanceof TransientError) || performance.now() + POLL_MS > end) throw error;
+      since = performance.now();
     }
-    await after(POLL_MS);
   }
 }
 
-/** Rejects with a `TransientError` if any node is not ready. */
-async function ready(target: Target, timeoutMs: number): Promise<ClusterDocument> {
+async function readyCluster(target: Target, timeoutMs: number, { isSettled }: Wanted): Promise<Ready> {
+  const { leader, nodes, isCluster } = await readyGroup(target, timeoutMs);
+  const document = isCluster ? await askGroups(target, timeoutMs) : undefined;
+  if (document === undefined) return { leader, nodes: nodes.length };
+  for (const group of document.groups) {
+    const problem = problemWith(group) ?? (isSettled ? unrestOf(group, document.replicas) : undefined);
+    if (problem !== undefined) throw new TransientError(`group ${group.id} ${problem}`);
+  }
+  const others = targetsOf(document.groups, target);
+  await Promise.all(others.map((other) => readyNode(other, timeoutMs)));
+  return { leader, nodes: others.length, groups: document.groups.length };
+}
+
+function problemWith({ isUp, nodes }: GroupDocument): string | undefined {
+  if (!isUp || nodes.length === 0) return 'has no leader that answers';
+  const silent = nodes.find(({ isConnected }) => !isConnected);
+  return silent && `can't reach node ${silent.name}`;
+}
+
+function unrestOf({ isMoving, nodes, bins }: GroupDocument, replicas: number): string | undefined {
+  if (isMoving) return 'is moving bins';
+  if (nodes.some(({ isDraining }) => isDraining)) return 'is draining a node';
+  return bins.length === 0 && nodes.length >= replicas ? 'has no bins yet' : undefined;
+}
+
+/** Rejects with a `TransientError` if any node of the asked node's group is not ready. */
+async function readyGroup(target: Target, timeoutMs: number): Promise<ClusterDocument> {
   const document = await readyNode(target, timeoutMs);
   await Promise.all(
     document.nodes.map(async ({ name, clientAddress, isSelf, isConnected }) => {

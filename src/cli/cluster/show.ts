@@ -25,13 +25,20 @@ function rowOf(node: NodeDocument): string[] {
   ];
 }
 
-export function statusText(document: ClusterDocument): string {
-  const { leader, term, commit, applied, log, snapshots, pending, nodes, elections, missing } = document;
+export function tableLines(rows: readonly string[][]): string[] {
   const table = new Table({
     chars: { ...NO_LINES, middle: '  ' },
     style: { 'padding-left': 0, 'padding-right': 0, head: [], border: [], compact: true },
   });
-  table.push(HEAD, ...nodes.map(rowOf));
+  table.push(...rows);
+  return table
+    .toString()
+    .split('\n')
+    .map((line) => line.trimEnd());
+}
+
+export function statusText(document: ClusterDocument): string {
+  const { leader, term, commit, applied, log, snapshots, pending, nodes, elections, missing } = document;
   const lines = [
     leader === ''
       ? `no leader, term ${term}${missing === '' ? '' : `: ${missing}`}`
@@ -43,10 +50,7 @@ export function statusText(document: ClusterDocument): string {
     levelLine(document),
     ...quorumLines(document),
     '',
-    ...table
-      .toString()
-      .split('\n')
-      .map((line) => line.trimEnd()),
+    ...tableLines([HEAD, ...nodes.map(rowOf)]),
   ];
   return `${lines.join('\n')}\n`;
 }

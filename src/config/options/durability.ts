@@ -1,5 +1,6 @@
 /** Options for the Raft log and for clustering. */
 
+import { REPLICAS_MAX } from '../../partition/parse.js';
 import { INT_MAX, integer, memory } from '../types/number.js';
 import { boolean, fileName, oneOf, text } from '../types/text.js';
 import { effective } from './option.js';
@@ -25,7 +26,7 @@ export const DURABILITY = {
   }),
   appendfsync: effective(oneOf('auto', 'always', 'everysec', 'no'), {
     default: 'auto',
-    summary: 'when the log is synced to disk; auto: always with peers, otherwise everysec',
+    summary: 'when the log is synced to disk; auto: always with peers, replicas or join, otherwise everysec',
   }),
   'log-segment-size': effective(memory(MIB, 1024 * MIB), {
     default: 64 * MIB,
@@ -59,7 +60,28 @@ export const DURABILITY = {
 export const CONSENSUS = {
   'cluster-enabled': effective(boolean(), {
     default: false,
-    summary: 'run as a node of a cluster in which every node has all the data',
+    summary: 'run as a node of a cluster; replicas and join imply it',
+  }),
+  replicas: effective(integer(0, REPLICAS_MAX), {
+    default: 0,
+    defaultText: 'none; 3 with join',
+    summary: 'found a partitioned cluster in which this many nodes have each key',
+  }),
+  join: effective(text(/^$|^[^,\s]+:\d+(,[^,\s]+:\d+)*$/, 'host:port,host:port,...', '<list>'), {
+    default: '',
+    defaultText: 'none',
+    summary: 'join the cluster of the nodes at these client ports; the first of them founds it if there is none',
+  }),
+  'replace-after': effective(integer(0, INT_MAX), {
+    default: 300,
+    summary: 'time after which a partitioned cluster replaces a silent node; 0: never',
+    unit: 's',
+    live: true,
+  }),
+  'cluster-port': effective(integer(0, 65535), {
+    default: 0,
+    summary: 'peer port of a node that starts with replicas or join; 0: the client port + 10000',
+    unit: 'port',
   }),
   'cluster-name': effective(text(/^[\w.-]{1,40}$/, '1 to 40 letters, digits, dots and dashes', '<name>'), {
     default: 'ringshard',
@@ -67,8 +89,8 @@ export const CONSENSUS = {
   }),
   'node-id': effective(text(/^[A-Za-z0-9._-]{0,40}$/, '1 to 40 letters, digits, dots and dashes', '<id>'), {
     default: '',
-    defaultText: 'none',
-    summary: "this node's name among the peers",
+    defaultText: 'with replicas or join: host name and port',
+    summary: "this node's name in the cluster",
   }),
   peers: effective(text(/^$|^[^=,]+=[^=,]+(,[^=,]+=[^=,]+)*$/, 'id=host:port,id=host:port,...', '<list>'), {
     default: '',

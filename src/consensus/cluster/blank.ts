@@ -37,6 +37,8 @@ export interface BlankParts {
   readonly hadData: boolean;
   /** The `write-quorum` option. Silent voters must be too few to be writing by themselves. */
   readonly writeQuorum: number;
+  /** No peer can know this node, because it has just been told to begin a group. */
+  readonly isNew?: boolean;
   /** Called on readmission: any old data is obsolete. */
   readonly readmitted: () => void;
 }
@@ -98,6 +100,7 @@ export class Blank {
     const { voters } = raft.status.membership;
     if (hadData || !voters.includes(id)) return false;
     const others = voters.filter((voter) => voter !== id);
+    if (others.length === 0 && this.#parts.isNew === true) return true;
     const unknown = others.filter((voter) => !survey.wasEmpty(voter));
     if (others.length > 0 && unknown.length === 0) return true;
     if (this.#hasSeenLeader || survey.hasAnyLog) return false;

@@ -39,6 +39,9 @@ export interface DutiesParts {
   /** The `write-quorum` option; 0 if it is not set. */
   readonly writeQuorum: number;
   readonly addresses: ReadonlyMap<NodeId, string>;
+  /** See MembersParts and BlankParts. */
+  readonly prefersLog?: boolean;
+  readonly isNew?: boolean;
   readonly monotonic: () => number;
   readonly post: (message: FromConsensus) => void;
   readonly firstNumber: number;
@@ -69,13 +72,14 @@ export class Duties {
     this.#waits = new Waits({ id, pending, calls: this.#calls, status, applied, monotonic });
     this.#admin = new AdminJobs(raft, transport, parts.neededLevel);
     const log = (line: Omit<LogLine, 'type'>) => post({ type: 'log', ...line });
-    this.#members = new Members({ id, addresses, transport, status, log });
+    this.#members = new Members({ id, addresses, prefersLog: parts.prefersLog === true, transport, status, log });
     const ask: Calls['ask'] = (...question) => this.#calls.ask(...question);
     this.#survey = new Survey({ id, status, own: () => this.#own, ask, monotonic });
     this.#quorum = new ConfiguredQuorum({ size: writeQuorum, raft, level: parts.neededLevel, log });
     this.#blank = new Blank({
       ...{ id, raft, ask, monotonic, log, writeQuorum },
       survey: this.#survey,
+      isNew: parts.isNew === true,
       isConnected: (node) => transport.isConnected(node),
       hadData: parts.newestSnapshot !== undefined,
       readmitted: () => parts.readmitted?.(),

@@ -14,8 +14,9 @@ const REMOVED = 'removed';
 
 export interface MembersParts {
   readonly id: NodeId;
-  /** Configured addresses. They override those in the log. */
+  /** Configured addresses. They override those in the log, unless `prefersLog`. */
   readonly addresses: ReadonlyMap<NodeId, string>;
+  readonly prefersLog?: boolean;
   readonly transport: Transport;
   readonly status: () => RaftStatus;
   readonly log: (line: Omit<LogLine, 'type'>) => void;
@@ -48,10 +49,12 @@ export class Members {
 
   #connect(membership: Membership): void {
     const { voters, outgoing, learners } = membership;
-    const { id: own, addresses, transport, log } = this.#parts;
+    const { id: own, addresses, prefersLog, transport, log } = this.#parts;
+    const logged = membership.addresses;
     const peers = [...new Set([...voters, ...outgoing, ...learners])].map((id) => ({
       id,
-      address: addresses.get(id) ?? membership.addresses?.[id] ?? transport.peerAddress(id),
+      address:
+        (prefersLog ? logged?.[id] : undefined) ?? addresses.get(id) ?? logged?.[id] ?? transport.peerAddress(id),
     }));
     for (const { id, address } of peers) {
       if (address !== '' || id === own) continue;

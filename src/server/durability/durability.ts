@@ -54,7 +54,7 @@ type Parts = FunctionParts &
   PersistenceParts;
 
 /** Node id of a standalone server. */
-const STANDALONE_ID = 'single';
+export const STANDALONE_ID = 'single';
 /** Timeout for the leadership transfer at shutdown. */
 const TRANSFER_MS = 1000;
 /** Chunk size for sending snapshots to peers. */
@@ -67,7 +67,16 @@ const ANNOUNCED = [
   'cluster-announce-hostname',
 ] as const;
 
+/** How the log of a node with a place begins (../place/placement.ts). See ConsensusSettings. */
+export interface LogOrigin extends Pick<ConsensusSettings, 'isNew' | 'trustsPeers'> {
+  /** A saved file may become its first snapshot. */
+  readonly takesSaved: boolean;
+}
+
+const BY_OPTIONS: LogOrigin = { isNew: false, trustsPeers: true, takesSaved: true };
+
 export interface DurabilityOptions {
+  readonly origin?: LogOrigin | undefined;
   readonly server: Parts;
   readonly module: WebAssembly.Module;
   /** In order: the acceptor's memory, the shards' and the consensus thread's. */
@@ -234,7 +243,8 @@ function settingsOf(
     hasSaved,
     isSavedNewer,
     successor,
-  }: Pick<DurabilityOptions, 'isSavedNewer' | 'successor'> & { readonly hasSaved: boolean },
+    origin: { takesSaved, ...origin } = BY_OPTIONS,
+  }: Pick<DurabilityOptions, 'isSavedNewer' | 'successor' | 'origin'> & { readonly hasSaved: boolean },
 ): ConsensusSettings {
   const peers = config.clusterEnabled ? parsePeers(config.peers) : [];
   return {
@@ -253,13 +263,14 @@ function settingsOf(
       compareMs: config.clusterCompareInterval * 1000,
     },
     // The nodes of a new cluster may have different saved files, so none of them seeds the cluster.
-    hasSaved: hasSaved && successor === undefined && peers.length <= 1 && !config.clusterJoin,
+    hasSaved: hasSaved && takesSaved && successor === undefined && peers.length <= 1 && !config.clusterJoin,
     isSavedNewer,
     successor,
     fsync: fsyncOf(config),
     peers,
     tls: nodeTlsOf(config),
     join: config.clusterJoin,
+    ...origin,
     writeQuorum: config.writeQuorum,
     clientAddress: announcedAddress(config, ownAddress(config), { addresses: [], tlsAddresses: [] }),
     tickMs: config.clusterTick,

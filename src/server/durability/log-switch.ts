@@ -5,10 +5,10 @@
 
 import { join } from 'node:path';
 import type { LogControl } from '../../acceptor/persistence.js';
-import { hasLog, refusal } from '../../config/index.js';
+import { refusal } from '../../config/index.js';
 import type { Snapshots } from '../../snapshot/snapshots.js';
 import type { ServerClock } from '../clock.js';
-import { Durability, type DurabilityOptions } from './durability.js';
+import { Durability, type DurabilityOptions, type LogOrigin } from './durability.js';
 import { reloadData } from './reload.js';
 import { hasLogIn } from './stored-data.js';
 import { withoutChanges } from './without-changes.js';
@@ -38,12 +38,15 @@ export class LogSwitch implements LogControl {
 
   constructor(options: LogSwitchOptions) {
     this.#options = options;
-    const { config } = options.server;
     if (options.hasReadLog) this.#replaceable.add(this.#directory);
-    if (!hasLog(config.current)) return;
-    for (const { exports } of options.engines.slice(1)) exports.setReplicated(1);
-    this.#durability = new Durability(options);
+  }
+
+  /** Opens the log of a starting server. */
+  open(origin?: LogOrigin): Durability {
+    for (const { exports } of this.#options.engines.slice(1)) exports.setReplicated(1);
+    this.#durability = new Durability({ ...this.#options, origin });
     this.#durability.replication.attach();
+    return this.#durability;
   }
 
   /** Stops this log, and any later one, from keeping the process alive. */
@@ -80,6 +83,7 @@ export class LogSwitch implements LogControl {
 
   write(): Promise<void> {
     const written = this.#exclusively(async () => {
+      if (this.#options.server.config.current.clusterEnabled) throw new Error('this node has no place yet');
       // The log may have been turned on in the meantime.
       if (this.#durability === undefined) await this.#begin();
       if (!this.#options.server.config.current.appendonly) await this.#end();
@@ -94,7 +98,7 @@ export class LogSwitch implements LogControl {
 
   reload(saves: boolean): Promise<void> {
     const reloaded = this.#exclusively(async () => {
-      if (this.#durability !== undefined)
+      if (this.#durability !== undefined || this.#options.server.config.current.clusterEnabled)
         throw new Error('only the log may change the data: restart the server instead');
       await reloadData(this.#options, saves);
     });

@@ -71,7 +71,8 @@ export function describePersistence(config: Config): string {
   const ways: string[] = [];
   const { clusterEnabled, save } = config;
   if (hasLog(config)) ways.push(`in the log in ${logDirectory(config)} (appendfsync ${fsyncOf(config)})`);
-  if (clusterEnabled)
+  if (config.replicas !== 0) ways.push("on all nodes of this node's group");
+  else if (clusterEnabled)
     ways.push(`on all nodes of the cluster (${Math.max(1, parsePeers(config.peers).length)} to begin with)`);
   if (save.length !== 0) {
     const points = save.map(([seconds, changes]) => `${seconds} s with ${changes} change${changes === 1 ? '' : 's'}`);
@@ -81,10 +82,10 @@ export function describePersistence(config: Config): string {
   return "data is kept in memory only, and gone when the server ends (see 'save' and 'appendonly')";
 }
 
-/** Resolves `appendfsync auto`: `always` for a node with peers, otherwise `everysec`. */
-export function fsyncOf({ appendfsync, clusterEnabled, peers }: Config): 'always' | 'everysec' | 'no' {
+/** Resolves `appendfsync auto`: `always` for a node with peers or a place, otherwise `everysec`. */
+export function fsyncOf({ appendfsync, clusterEnabled, peers, replicas }: Config): 'always' | 'everysec' | 'no' {
   if (appendfsync !== 'auto') return appendfsync;
-  return clusterEnabled && parsePeers(peers).length > 1 ? 'always' : 'everysec';
+  return clusterEnabled && (replicas !== 0 || parsePeers(peers).length > 1) ? 'always' : 'everysec';
 }
 
 function savedFile({ dir, dbfilename }: Config): string {

@@ -53,6 +53,13 @@ function quorum(context: CommandContext<ClusterParts>): Promise<Answer> | Answer
   return administer(context, { action: 'quorum', size: word === 'majority' ? 0 : Number(word) });
 }
 
+async function remove(context: CommandContext<ClusterParts>): Promise<Answer> {
+  const id = context.words[0] as string;
+  const peers = context.server.replication()?.status?.peers ?? [];
+  if (peers.some((peer) => peer.isVoter && peer.id !== id)) await context.server.groups.membership.dismiss(id);
+  return administer(context, { action: 'remove', id });
+}
+
 function status({ server, connection }: CommandContext<ClusterParts>): Answer {
   const document = clusterDocument(server, connection.socket);
   return document === undefined ? new Failure(whyUnknown(server)) : new Verbatim(JSON.stringify(document));
@@ -73,7 +80,7 @@ export const CLUSTER_CHANGE_HANDLERS: Handlers<ClusterParts> = {
     'raft|promote': (context) => administer(context, { action: 'promote', id: context.words[0] as string }),
     'raft|quorum': quorum,
     'raft|recover': (context) => administer(context, { action: 'recover', gone: context.words }),
-    'raft|remove': (context) => administer(context, { action: 'remove', id: context.words[0] as string }),
+    'raft|remove': remove,
     'raft|transfer': (context) => administer(context, { action: 'transfer', target: context.words[0] as string }),
   }),
   'raft|status': status,

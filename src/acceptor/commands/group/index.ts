@@ -12,6 +12,7 @@ import { EVERYWHERE_HANDLERS } from './everywhere.js';
 import { KEY_HANDLERS } from './keys.js';
 import { LINK_HANDLERS } from './link.js';
 import { MAP_HANDLERS } from './map.js';
+import { MEMBER_HANDLERS } from './members.js';
 import { MOVE_HANDLERS } from './moves.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & ClusterParts;
@@ -34,5 +35,12 @@ function reporting(handlers: Handlers<Parts>): Handlers<Parts> {
 }
 
 export const GROUP_HANDLERS = inCluster(
-  reporting({ ...KEY_HANDLERS, ...LINK_HANDLERS, ...MAP_HANDLERS, ...MOVE_HANDLERS, ...EVERYWHERE_HANDLERS }),
+  reporting({
+    ...KEY_HANDLERS,
+    ...LINK_HANDLERS,
+    ...MAP_HANDLERS,
+    ...MEMBER_HANDLERS,
+    ...MOVE_HANDLERS,
+    ...EVERYWHERE_HANDLERS,
+  }),
 );

@@ -3,13 +3,15 @@ import { hostPortOf } from '../../../message/client-address.js';
 import { OK, Verbatim } from '../../../message/value.js';
 import { checkMap, parseCount, REPLICAS_MAX } from '../../../partition/parse.js';
 import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 
-type Context = CommandContext<ClusterParts>;
+type Context = CommandContext<ClusterParts & Environment>;
 
 async function spread({ server, words }: Context): Promise<Answer> {
   const replicas = parseCount(words[0] as string);
   if (replicas < 1 || replicas > REPLICAS_MAX) throw new Error(`the number of replicas is 1 to ${REPLICAS_MAX}`);
+  if (server.config.current.peers === '') throw new Error('this node has no peer port: start it with --replicas');
   await server.groups.found(replicas);
   return OK;
 }
@@ -34,7 +36,7 @@ function gossip({ server, words: [digest = '', map] }: Context): Answer {
   return new Verbatim(JSON.stringify(server.groups.gossip.answer(digest, heard)));
 }
 
-export const MAP_HANDLERS: Handlers<ClusterParts> = {
+export const MAP_HANDLERS: Handlers<ClusterParts & Environment> = {
   'group|gossip': gossip,
   'group|meet': meet,
   'group|spread': spread,

@@ -37,6 +37,11 @@ export async function dial(
   }
 }
 
+/** Whether `dial` has failed because of the two nodes' options, so that another attempt would fail too. */
+export function isRefusal({ message }: Error): boolean {
+  return /^(DENIED|NOAUTH|WRONGPASS|NOPERM|ERR(?! max number)) /.test(message);
+}
+
 /** As between peers, the certificate must be from the configured CA, and its names are not checked. */
 async function connectSecurely(config: Config, host: string, port: number): Promise<Socket> {
   const tls = await import('node:tls');

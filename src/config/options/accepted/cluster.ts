@@ -6,7 +6,6 @@ import { accepted } from '../option.js';
 
 export const CLUSTER = {
   'cluster-config-file': accepted(text(), 'nodes.conf', { fixed: true }),
-  'cluster-port': accepted(integer(0, 65535), 0, { fixed: true }),
   'cluster-node-timeout': accepted(integer(0, LONG_MAX), 15000),
   'cluster-ping-interval': accepted(integer(0, LONG_MAX), 0, { hidden: true }),
   'cluster-replica-validity-factor': accepted(integer(0, INT_MAX), 10, { alias: 'cluster-slave-validity-factor' }),

@@ -1,0 +1,39 @@
+/** What the membership's parts need of this node (../groups.ts). */
+import type { GroupId } from '../../../partition/map.js';
+import { type View, viewOf } from '../../../partition/plan/view.js';
+import type { Environment } from '../../environment.js';
+import { DOWN_MS } from '../document.js';
+import type { Gossip } from '../gossip.js';
+import type { Links } from '../links/links.js';
+import type { Moves } from '../moves.js';
+import type { GroupReplica, ReplicaParts } from '../replica.js';
+
+export interface OwnGroup extends GroupReplica {
+  readonly links: Links;
+  readonly gossip: Gossip;
+  readonly moves: Moves;
+  readonly leads: boolean;
+  move(to: GroupId, bins: readonly number[]): Promise<number>;
+}
+
+export type MembershipParts = Environment & ReplicaParts;
+
+/** Throws unless the cluster is partitioned. */
+export function currentView({ config, elapsed }: Environment, { map, gossip }: OwnGroup): View {
+  if (map === undefined) throw new Error('this cluster is not partitioned');
+  const { clusterBalance, replaceAfter } = config.current;
+  const sightOf = (group: GroupId) => {
+    const { report, at } = gossip.heardOf(group);
+    const ageMs = elapsed() - at;
+    return { report: ageMs < DOWN_MS ? report : undefined, ageMs };
+  };
+  return viewOf(map, sightOf, { isAutomatic: clusterBalance, replaceAfterMs: replaceAfter * 1000 });
+}
+
+/** Whether the map shows the group's members as they are. A leader changes them only then. */
+export function isDescribed({ replication }: ReplicaParts, { state }: OwnGroup): boolean {
+  const { peers = [], id } = replication()?.status ?? {};
+  const group = state?.map.groups.find((one) => one.id === state.id);
+  if (group === undefined || group.leader !== id || group.nodes.length !== peers.length) return false;
+  return group.nodes.every(({ name, isVoter }, i) => peers[i]?.id === name && peers[i].isVoter === isVoter);
+}

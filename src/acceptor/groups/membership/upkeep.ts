@@ -1,0 +1,55 @@
+/** Carries out a leader's steps about its group's members (partition/plan/steps.ts). */
+import { nextStep, type Step } from '../../../partition/plan/steps.js';
+import type { View } from '../../../partition/plan/view.js';
+import { isDescribed, type MembershipParts, type OwnGroup } from './own-group.js';
+
+/** A step that takes a node away must be due for this long, so that the node has learned why, and the view is fresh. */
+const SETTLE_MS = 1200;
+/** A released spare needs a few seconds to show up in the group that lacked it. */
+const RELEASE_PAUSE_MS = 6000;
+
+export class Upkeep {
+  readonly #parts: MembershipParts;
+  readonly #own: OwnGroup;
+  #due = { step: '', since: 0 };
+  #pausedUntil = 0;
+  #isRunning = false;
+
+  constructor(parts: MembershipParts, own: OwnGroup) {
+    this.#parts = parts;
+    this.#own = own;
+  }
+
+  review(view: View): void {
+    const group = view.groups.find(({ id }) => id === this.#own.state?.id);
+    const step = group && isDescribed(this.#parts, this.#own) ? nextStep(view, group) : undefined;
+    const now = this.#parts.elapsed();
+    const text = JSON.stringify(step ?? null);
+    if (text !== this.#due.step) this.#due = { step: text, since: now };
+    if (step === undefined || this.#isRunning) return;
+    if (step.type !== 'promote' && now < Math.max(this.#due.since + SETTLE_MS, this.#pausedUntil)) return;
+    this.#isRunning = true;
+    void this.#run(step)
+      .then(
+        () => step.type === 'promote' || this.#parts.log.notice('the group was changed', { ...step }),
+        ({ message }: Error) => this.#parts.log.verbose('the group was not changed', { ...step, error: message }),
+      )
+      .finally(() => {
+        this.#isRunning = false;
+        this.#due = { step: '', since: 0 };
+        if (step.type === 'release') this.#pausedUntil = this.#parts.elapsed() + RELEASE_PAUSE_MS;
+      });
+  }
+
+  async #run(step: Step): Promise<void> {
+    if (step.type === 'retire') return this.#own.propose(step);
+    if (step.type === 'abandon') return this.#own.propose({ type: 'adopt', lost: step.group });
+    const { type, node: id } = step;
+    const outcome = await this.#parts
+      .replication()
+      ?.administer(
+        type === 'transfer' ? { action: type, target: id } : { action: type === 'promote' ? type : 'remove', id },
+      );
+    if (outcome?.error !== undefined) throw new Error(outcome.error);
+  }
+}

@@ -1,0 +1,57 @@
+/** Waits until the cluster does without a node, and shows progress. Draining does not depend on this wait. */
+import { setTimeout as after } from 'node:timers/promises';
+import type { GroupDocument, GroupsDocument } from '../../acceptor/groups/document.js';
+import { type Target, TransientError } from './connection.js';
+import { askGroups, targetsOf } from './groups.js';
+import { count, isRunning, moveText } from './show-groups.js';
+
+const POLL_MS = 250;
+const ANSWER_MS = 2000;
+/** How long other nodes may take to hear that the node is being drained. */
+const HEARD_MS = 5000;
+
+/** Rejects with a `TransientError` after `waitMs`; 0 means no limit. */
+export async function untilDrained(
+  target: Target,
+  name: string,
+  waitMs: number,
+  show: (line: string) => void,
+): Promise<void> {
+  let targets: Target[] = [target];
+  let line = 'no node answers';
+  let drainingAt = performance.now();
+  for (const end = drainingAt + (waitMs || Number.POSITIVE_INFINITY); performance.now() < end; await after(POLL_MS)) {
+    const document = await firstAnswer(targets);
+    if (document === undefined) continue;
+    const group = document.groups.find(({ nodes }) => nodes.some((node) => node.name === name));
+    // The node itself may know of its group's end before the others do.
+    const isOthers = document.groups.some(({ id }) => id === document.group);
+    if (group === undefined && isOthers) return;
+    targets = [...targetsOf(document.groups, target).filter((one) => one.name !== name), target];
+    if (group === undefined) continue;
+    if (group.nodes.some((node) => node.name === name && node.isDraining)) drainingAt = performance.now();
+    else if (performance.now() - drainingAt > HEARD_MS) throw new Error(`node ${name} is no longer being drained`);
+    line = progressOf(group, document);
+    show(line);
+  }
+  throw new TransientError(line);
+}
+
+async function firstAnswer(targets: readonly Target[]): Promise<GroupsDocument | undefined> {
+  for (const target of targets) {
+    const document = await askGroups(target, ANSWER_MS).catch(() => undefined);
+    if (document !== undefined) return document;
+  }
+  return undefined;
+}
+
+function progressOf({ id, isUp, bins, nodes }: GroupDocument, { moves, replicas }: GroupsDocument): string {
+  if (!isUp) return `group ${id} has no leader`;
+  const last = moves.findLast(({ from }) => from === id);
+  const learner = nodes.find(({ role, isDraining }) => role === 'learner' && !isDraining);
+  if (last !== undefined && isRunning(last)) return `${count(bins.length, 'bin')} left; ${moveText(last)}`;
+  if (bins.length !== 0 && learner !== undefined) return `node ${learner.name} is catching up to take its place`;
+  if (bins.length === 0 || nodes.filter(({ isDraining }) => !isDraining).length >= replicas) return 'leaving its group';
+  const failure = last?.phase === 'failed' ? `; ${moveText(last)}` : '';
+  return `${count(bins.length, 'bin')} left; waiting for a spare, or a group with room${failure}`;
+}

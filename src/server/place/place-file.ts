@@ -1,0 +1,69 @@
+/** What a node remembers about its place in a partitioned cluster: `cluster/place.json` in `dir`. */
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Seat } from '../../acceptor/groups/membership/join-protocol.js';
+import { type Config, systemErrorText } from '../../config/index.js';
+import { replaceFile } from '../../files/replace-file.js';
+import { makeDirectory, syncDirectory } from '../../files/sync-directory.js';
+import type { HostPort } from '../../message/client-address.js';
+
+const ORIGINS = ['found', 'begin', 'join', 'options'] as const;
+
+/** Stored format. It is written before the log is created. */
+export interface Place {
+  /** The node has founded the cluster, begun a group, joined a group, or was put in one by the option `peers`. */
+  readonly origin: (typeof ORIGINS)[number];
+  readonly name: string;
+  /** Its group, in the syntax of the option. */
+  readonly peers: string;
+  readonly replicas: number;
+  /** '' until the cluster is partitioned. */
+  readonly cluster: string;
+  readonly seat?: Seat | undefined;
+  /** Client addresses of other nodes, for when its own group can't help. */
+  readonly members: readonly HostPort[];
+  /** The cluster's map has proved that the log is not needed. It is deleted at the next start. */
+  readonly hasLeft?: boolean;
+}
+
+export function placeDirectory({ dir }: Config): string {
+  return join(dir, 'cluster');
+}
+
+export function placePath(config: Config): string {
+  return join(placeDirectory(config), 'place.json');
+}
+
+/** Undefined if there is no such file. Throws if it can't be used. */
+export function readPlace(config: Config): Place | undefined {
+  const path = placePath(config);
+  try {
+    const place: Place = JSON.parse(readFileSync(path, 'utf8'));
+    const { origin, name, peers, cluster, replicas, members } = place;
+    const hasTexts = [name, peers, cluster].every((text) => typeof text === 'string');
+    if (hasTexts && ORIGINS.includes(origin) && Number.isInteger(replicas) && Array.isArray(members)) return place;
+    throw new Error('it is damaged, or from a later release');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+    throw new Error(`${path} can't be read: ${systemErrorText(error)}`);
+  }
+}
+
+export async function writePlace(config: Config, place: Place): Promise<void> {
+  makeDirectory(placeDirectory(config));
+  await replaceFile(placePath(config), [Buffer.from(`${JSON.stringify(place)}\n`)]);
+}
+
+export function deleteLog({ dir, appenddirname, snapshotDirname }: Config): void {
+  for (const name of [appenddirname, snapshotDirname]) {
+    const directory = join(dir, name);
+    // The directory itself may be a mount point or a link.
+    makeDirectory(directory);
+    for (const file of readdirSync(directory).filter(isOfLog)) rmSync(join(directory, file), { recursive: true });
+    syncDirectory(directory);
+  }
+}
+
+function isOfLog(file: string): boolean {
+  return !file.startsWith('lock') && file !== 'lost+found';
+}

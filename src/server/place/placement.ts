@@ -1,0 +1,123 @@
+/** Gives a starting server its place: the one that it remembers, or a new one. The server then opens its log. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as after } from 'node:timers/promises';
+import type { Config } from '../../config/index.js';
+import { parsePeers } from '../../config/peers.js';
+import type { DirectoryLock } from '../../files/lock/hold.js';
+import { lockDirectory } from '../../files/lock/lock-directory.js';
+import { makeDirectory } from '../../files/sync-directory.js';
+import type { Logger } from '../../logger/index.js';
+import { hostPortOf } from '../../message/client-address.js';
+import { type LogOrigin, STANDALONE_ID } from '../durability/durability.js';
+import { hasLogIn } from '../durability/stored-data.js';
+import type { ServerParts } from '../wiring/index.js';
+import { deleteLog, type Place, placeDirectory, placePath, readPlace, writePlace } from './place-file.js';
+import { Search } from './search.js';
+
+const RETRY_MS = 200;
+const WARN_AFTER_TRIES = 25;
+
+export class Placement {
+  place: Place | undefined;
+  /** Keeps two processes with one `dir` from finding two places, until the log has its own lock. */
+  readonly #lock: DirectoryLock;
+  readonly #stopped = new AbortController();
+
+  /** `mayRemember`: `dir` is meant to be this server's. Undefined if the server needs no place. */
+  static async open(config: Config, log: Logger, mayRemember: boolean): Promise<Placement | undefined> {
+    if (config.replicas === 0 && config.join === '' && !(mayRemember && existsSync(placePath(config))))
+      return undefined;
+    makeDirectory(placeDirectory(config));
+    const onWait = (line: string): void => log.warning(line);
+    const placement = new Placement(await lockDirectory(placeDirectory(config), { onWait }));
+    try {
+      placement.place = readPlace(config);
+      if (placement.place?.hasLeft === true) await discardLog(config, onWait);
+      return placement;
+    } catch (error) {
+      placement.close();
+      throw error;
+    }
+  }
+
+  private constructor(lock: DirectoryLock) {
+    this.#lock = lock;
+  }
+
+  /** Called once the server listens for clients. Sets the options that follow from the place. */
+  async find(server: ServerParts): Promise<LogOrigin> {
+    const { config, groups, runId } = server;
+    const former = this.place;
+    const search = new Search(server, former, this.#stopped.signal);
+    const knowsCluster = Boolean(former?.cluster);
+    groups.membership.unplaced = { type: 'unplaced', run: runId, name: search.name, knowsCluster };
+    const place = await this.#choose(config.current, search);
+    if (place !== former) await writePlace(config.current, place);
+    this.place = place;
+    const { name: nodeId, peers, origin, replicas, seat } = place;
+    await search.awaitHost(hostPortOf(parsePeers(peers).find(({ id }) => id === nodeId)?.address ?? '').host);
+    this.#stopped.signal.throwIfAborted();
+    groups.membership.unplaced = undefined;
+    config.settle({ nodeId, peers, replicas, ...(origin === 'options' ? {} : { clusterJoin: origin === 'join' }) });
+    const isNew = seat === undefined && (origin === 'found' || origin === 'begin');
+    groups.membership.isBeginning = isNew;
+    return { isNew, takesSaved: isNew && origin === 'found', trustsPeers: origin === 'options' };
+  }
+
+  async #choose(config: Config, search: Search): Promise<Place> {
+    const { dir, appenddirname, nodeId, peers } = config;
+    const { place } = this;
+    const hasLog = hasLogIn(join(dir, appenddirname));
+    if (place === undefined || place.hasLeft === true) {
+      if (!hasLog) return search.run();
+      if (config.join === '') return search.found(nodeId || STANDALONE_ID);
+      throw new Error(`${dir} has a log from before this node was to join: give it an empty dir`);
+    }
+    const isByOptions = peers !== '' && (place.origin === 'options' || place.cluster === '');
+    if (isByOptions && (hasLog || parsePeers(peers).length > 1))
+      return { ...place, origin: 'options', name: nodeId, peers };
+    if (!hasLog) return search.run();
+    if (nodeId !== '' && nodeId !== place.name) throw new Error(`${dir} belongs to node ${place.name}, not ${nodeId}`);
+    return place;
+  }
+
+  /** Called when the log is open. */
+  release(): void {
+    this.#lock.release();
+  }
+
+  /** Called when the log is recovered. Makes a new group part of the cluster. Resolves when clients may be served. */
+  async complete({ groups, log }: ServerParts): Promise<void> {
+    const { origin, replicas, members } = this.place as Place;
+    if (origin !== 'found' && origin !== 'begin') return;
+    for (let tries = 0; !groups.isPartitioned && !this.#stopped.signal.aborted; tries++) {
+      try {
+        const member = members[tries % members.length];
+        await (member === undefined ? groups.found(replicas) : groups.meet(member));
+        log.notice(`This node has begun ${origin === 'found' ? 'a cluster' : 'a group'}`, { group: groups.state?.id });
+      } catch (error) {
+        if (tries === WARN_AFTER_TRIES) log.warning(`This node can't begin its group yet: ${(error as Error).message}`);
+        await after(RETRY_MS, undefined, { ref: false });
+      }
+    }
+    groups.membership.isBeginning = false;
+  }
+
+  close(): void {
+    this.#stopped.abort(new Error('the server was stopped before it had a place'));
+    this.release();
+  }
+}
+
+/** Takes the log's lock, because a drained node's process may still run. */
+async function discardLog(config: Config, onWait: (line: string) => void): Promise<void> {
+  const directory = join(config.dir, config.appenddirname);
+  makeDirectory(directory);
+  const lock = await lockDirectory(directory, { onWait });
+  try {
+    deleteLog(config);
+  } finally {
+    lock.release();
+  }
+}

@@ -1,0 +1,193 @@
+/** Finds a place for a node that has no log, by GROUP JOIN (acceptor/groups/membership/admission.ts). */
+import { setTimeout as after } from 'node:timers/promises';
+import type { Environment } from '../../acceptor/environment.js';
+import type { JoinReply, JoinRequest } from '../../acceptor/groups/membership/join-protocol.js';
+import type { Lifecycle } from '../../acceptor/lifecycle.js';
+import { formatPeers, parseJoin, parsePeers } from '../../config/peers.js';
+import { type HostPort, hostPortOf, hostPortText } from '../../message/client-address.js';
+import { type Contact, contact, contactAll, type Setback, setback, setbackOf } from './contacts.js';
+import { defaultName, isOwnHost, peerPortOf, reachableHost } from './identity.js';
+import type { Place } from './place-file.js';
+
+const DEFAULT_REPLICAS = 3;
+const RETRY_MS = 250;
+/** A leader admits one node at a time. */
+const ANSWER_MS = 30_000;
+const REFERRALS_MAX = 4;
+/** Before it founds a cluster, a node waits this long for silent addresses, and for the others behind a shared name. */
+const SILENCE_MS = 10_000;
+const SHARED_NAME_MS = 3000;
+/** Nodes that start together wait for each other briefly, which is not worth a line. */
+const QUIET_MS = 3000;
+const REPEAT_LINE_MS = 60_000;
+
+type Parts = Environment & Lifecycle;
+type Unplaced = Extract<JoinReply, { type: 'unplaced' }> & { readonly local: string | undefined };
+/** What one round has found at the addresses of one entry, other than a place. */
+type Findings = (Setback | Unplaced)[];
+
+export class Search {
+  readonly name: string;
+  readonly #server: Parts;
+  /** The node's last place. */
+  readonly #former: Place | undefined;
+  readonly #signal: AbortSignal;
+  readonly #port: number;
+  #peerPort = 0;
+  /** When each line was last logged. */
+  readonly #said = new Map<string, number>();
+
+  constructor(server: Parts, former: Place | undefined, signal: AbortSignal) {
+    const { tlsCluster, nodeId } = server.config.current;
+    const [listening] = tlsCluster ? server.tlsAddresses() : server.addresses();
+    if (listening === undefined)
+      throw new Error(
+        tlsCluster ? 'tls-cluster needs a tls-port' : 'a node with only a TLS port needs tls-cluster yes',
+      );
+    this.#server = server;
+    this.#former = former;
+    this.#signal = signal;
+    this.#port = listening.port;
+    this.name = nodeId || former?.name || defaultName(listening.port);
+  }
+
+  /** Goes on until there is a place. Rejects if the cluster refuses this node. */
+  async run(): Promise<Place> {
+    const { config, elapsed } = this.#server;
+    const entries = [...parseJoin(config.current.join), ...(this.#former?.members ?? [])];
+    if (entries.length === 0) return this.found(this.name);
+    for (const since = elapsed(); ; await this.#pause()) {
+      const contacts = await Promise.all(entries.map((entry) => contactAll(config.current, entry)));
+      const found = await this.#askAll(contacts);
+      if (!Array.isArray(found)) return found;
+      const setbacks = found.flat().filter((one) => 'kind' in one);
+      const waiting = setbacks.find(({ kind }) => kind === 'waiting');
+      const refusal = setbacks.find(({ kind }) => kind === 'refused');
+      if (refusal !== undefined && waiting === undefined) throw new Error(`can't join ${refusal.reason}`);
+      const self = this.#founderIn(found, elapsed() - since);
+      if (self !== undefined) return this.found(this.name, self.local);
+      const reason = (refusal ?? waiting)?.reason ?? `no member answers at ${entries.map(hostPortText).join(', ')}`;
+      if (elapsed() - since > QUIET_MS) this.#say(`This node can't join yet: ${reason}`);
+    }
+  }
+
+  /** The place of a cluster's first node. */
+  async found(name: string, local?: string): Promise<Place> {
+    const peers = `${name}=${await this.#peerAddress(local)}`;
+    return { origin: 'found', name, peers, replicas: this.#replicas, cluster: '', members: [] };
+  }
+
+  /** Resolves when this machine can listen at `host`. An address that it does not have is left to fail then. */
+  async awaitHost(host: string): Promise<void> {
+    while (/^[^:]*[a-z][^:]*$/i.test(host) && !(await isOwnHost(host))) {
+      this.#say(`This node waits until the name ${host} leads to this machine`);
+      await this.#pause();
+    }
+  }
+
+  get #replicas(): number {
+    return this.#server.config.current.replicas || this.#former?.replicas || DEFAULT_REPLICAS;
+  }
+
+  /** One at a time, because two members might give two places. */
+  async #askAll(contacts: readonly (readonly (Contact | Setback)[])[]): Promise<Place | Findings[]> {
+    try {
+      const all: Findings[] = [];
+      for (const ofEntry of contacts) {
+        const findings: Findings = [];
+        all.push(findings);
+        for (const one of ofEntry) {
+          const outcome = 'link' in one ? await this.#ask(one, REFERRALS_MAX) : one;
+          if ('origin' in outcome) return outcome;
+          findings.push(outcome);
+        }
+      }
+      return all;
+    } finally {
+      for (const one of contacts.flat()) if ('link' in one) one.link.close();
+    }
+  }
+
+  async #ask({ address, link, local }: Contact, referrals: number): Promise<Place | Setback | Unplaced> {
+    const request = await this.#request(local);
+    let reply: JoinReply;
+    try {
+      reply = JSON.parse(String(await link.call(['GROUP', 'JOIN', JSON.stringify(request)], { timeoutMs: ANSWER_MS })));
+    } catch (error) {
+      return setbackOf(this.#server.config.current, address, error as Error);
+    }
+    const { name, peerAddress } = request;
+    const common = { name, replicas: this.#replicas, members: [address] };
+    switch (reply.type) {
+      case 'unplaced':
+        return { ...reply, local };
+      case 'ask':
+        return referrals === 0
+          ? setback('waiting', address, 'its groups are changing')
+          : this.#follow(reply, referrals);
+      case 'begin':
+        return { ...common, origin: 'begin', peers: `${name}=${peerAddress}`, cluster: reply.cluster };
+      case 'member': {
+        const peers = formatPeers(reply.peers);
+        return { ...common, origin: 'join', peers, cluster: reply.cluster, seat: reply.seat };
+      }
+      default:
+        return setback(reply.type === 'refused' ? 'refused' : 'waiting', address, reply.reason);
+    }
+  }
+
+  /** A member has answered, so whatever happens at the next address, there is a cluster. */
+  async #follow({ address }: { readonly address: HostPort }, referrals: number): Promise<Place | Setback> {
+    const next = await contact(this.#server.config.current, address);
+    const outcome = 'link' in next ? await this.#ask(next, referrals - 1).finally(() => next.link.close()) : next;
+    if ('type' in outcome) return setback('waiting', address, 'it has no place itself');
+    return 'kind' in outcome && outcome.kind !== 'refused' ? { ...outcome, kind: 'waiting' } : outcome;
+  }
+
+  /** This node as it has found itself at the first entry, if it is to found the cluster. */
+  #founderIn(found: readonly Findings[], waitedMs: number): Unplaced | undefined {
+    const { config, runId } = this.#server;
+    if (config.current.join === '' || this.#former?.cluster) return undefined;
+    const isNoMember = (one: Findings[number]): boolean =>
+      'kind' in one ? one.kind === 'absent' || (one.kind === 'silent' && waitedMs > SILENCE_MS) : !one.knowsCluster;
+    const first = (found[0] ?? []).filter((one) => 'type' in one);
+    const others = first.filter(({ run }) => run !== runId);
+    const isFirst = others.length === 0 || (waitedMs > SHARED_NAME_MS && others.every(({ name }) => name > this.name));
+    return isFirst && found.flat().every(isNoMember) ? first.find(({ run }) => run === runId) : undefined;
+  }
+
+  async #request(local: string | undefined): Promise<JoinRequest> {
+    const { current } = this.#server.config;
+    const { clusterName, databases, clusterAnnounceIp, clusterAnnouncePort, clusterAnnounceTlsPort } = current;
+    const peerAddress = await this.#peerAddress(local);
+    const address = {
+      host: clusterAnnounceIp || hostPortOf(peerAddress).host,
+      port: (current.tlsCluster ? clusterAnnounceTlsPort : clusterAnnouncePort) || this.#port,
+    };
+    return { name: this.name, peerAddress, address, clusterName, databases, cluster: this.#former?.cluster ?? '' };
+  }
+
+  async #peerAddress(local: string | undefined): Promise<string> {
+    const { config, addresses, tlsAddresses } = this.#server;
+    const { peers, clusterAnnounceIp: ip, clusterAnnounceHostname: hostname } = config.current;
+    const given = parsePeers(peers).find(({ id }) => id === this.name)?.address;
+    if (given !== undefined) return given;
+    this.#peerPort ||= await peerPortOf(config.current, this.#port);
+    if (ip === '') await this.awaitHost(hostname);
+    // An announced address may be a router's, where the peer port can't listen.
+    const announced = ip === '' ? hostname : (await isOwnHost(ip)) ? ip : '';
+    const host = announced || reachableHost([...addresses(), ...tlsAddresses()], local);
+    return hostPortText({ host, port: this.#peerPort });
+  }
+
+  #pause(): Promise<void> {
+    return after(RETRY_MS, undefined, { signal: this.#signal });
+  }
+
+  #say(line: string): void {
+    const now = this.#server.elapsed();
+    if (now - (this.#said.get(line) ?? Number.NEGATIVE_INFINITY) < REPEAT_LINE_MS) return;
+    this.#said.set(line, now);
+    this.#server.log.warning(line);
+  }
+}

@@ -1,0 +1,137 @@
+/**
+ * Keeps a running node's place file up to date, and finds out when the cluster no longer has the node. Its own log may
+ * never say so: a removed node gets no more entries.
+ */
+import type { News } from '../../acceptor/groups/gossip.js';
+import type { Seat } from '../../acceptor/groups/membership/join-protocol.js';
+import { formatPeers, parseJoin } from '../../config/peers.js';
+import { binsOf, type ClusterMap, findGroup, type Group, liveGroups } from '../../partition/map.js';
+import { checkMap } from '../../partition/parse.js';
+import type { ServerParts } from '../wiring/index.js';
+import { type Place, writePlace } from './place-file.js';
+
+const REVIEW_MS = 250;
+const ANSWER_MS = 2000;
+
+/** Whether `map` proves that nothing needs the log of node `name`, which had `seat`. */
+export function provesLeft(map: ClusterMap, name: string, seat: Seat): boolean {
+  const group = findGroup(map, seat.group);
+  if (group === undefined) return false;
+  if (group.isRetired) return binsOf(map, group.id).length === 0;
+  return group.version > seat.version && !lists(group, name);
+}
+
+function lists({ nodes }: Group, name: string): boolean {
+  return nodes.some((node) => node.name === name);
+}
+
+export class PlaceWatch {
+  readonly #server: ServerParts;
+  readonly #onFree: () => void;
+  readonly #timer: NodeJS.Timeout;
+  #place: Place | undefined;
+  /** The map that the place file reflects. */
+  #remembered: ClusterMap | undefined;
+  /** Whether it was being drained when this run last saw it as a member. */
+  #isDraining = false;
+  #asked = 0;
+  #review: Promise<void> | undefined;
+  #writing: Promise<unknown> | undefined;
+  #hasWarned = false;
+
+  /** `onFree` is called when the node has lost its place without being drained. */
+  constructor(server: ServerParts, place: Place | undefined, onFree: () => void) {
+    this.#server = server;
+    this.#place = place;
+    this.#onFree = onFree;
+    this.#timer = setInterval(() => {
+      this.#review ??= this.#run().finally(() => {
+        this.#review = undefined;
+      });
+    }, REVIEW_MS).unref();
+  }
+
+  /** Resolves when the file is no longer being written. */
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    await this.#writing;
+  }
+
+  async #run(): Promise<void> {
+    const { groups, replication, config, log } = this.#server;
+    const { map, state } = groups;
+    const { isRecovered = false, status } = replication() ?? {};
+    try {
+      if (isRecovered && map !== undefined && state !== undefined) {
+        const group = findGroup(map, state.id) as Group;
+        const isMember = !group.isRetired && lists(group, config.current.nodeId);
+        if (isMember) this.#isDraining = group.draining.includes(config.current.nodeId);
+        if (map !== this.#remembered) await this.#remember(map, group, isMember);
+        if (isMember && status?.leader !== '') return;
+      }
+      if (await this.#hasLeft()) await this.#leave();
+    } catch (error) {
+      if (!this.#hasWarned) log.warning(`This node's place can't be stored: ${(error as Error).message}`);
+      this.#hasWarned = true;
+    }
+  }
+
+  async #remember(map: ClusterMap, group: Group, isMember: boolean): Promise<void> {
+    const { config, groups } = this.#server;
+    const { nodeId: name, peers } = config.current;
+    const known: Place = this.#place ?? { origin: 'options', name, peers, replicas: 0, cluster: '', members: [] };
+    const others = liveGroups(map).flatMap(({ nodes }) => nodes.filter((node) => node.name !== name));
+    // Only a group's first node has a seat before the map lists it.
+    const first = known.origin === 'begin' ? { group: group.id, version: 0 } : undefined;
+    const place: Place = {
+      ...known,
+      peers: isMember && known.origin !== 'options' ? peersOf(group) : known.peers,
+      replicas: map.replicas,
+      cluster: map.cluster,
+      seat: isMember ? { group: group.id, version: group.version } : (known.seat ?? first),
+      members: others.map((node) => groups.links.addressOf(node)).filter(({ port }) => port !== 0),
+    };
+    if (JSON.stringify(place) !== JSON.stringify(this.#place)) await this.#store(place);
+    this.#remembered = map;
+  }
+
+  /** Asks one other node. Its own map is not enough: the node must not go before others know of its group's end. */
+  async #hasLeft(): Promise<boolean> {
+    const { config, groups } = this.#server;
+    if (this.#place?.seat === undefined) return false;
+    const { name, cluster, seat, members } = this.#place;
+    const addresses = [...members, ...parseJoin(config.current.join)];
+    const address = addresses[this.#asked++ % addresses.length];
+    if (address === undefined) return false;
+    try {
+      const options = { purpose: 'place', timeoutMs: ANSWER_MS };
+      const news: News = JSON.parse(String(await groups.links.callAddress(address, ['GROUP', 'GOSSIP', ''], options)));
+      const map = checkMap(news.map);
+      return map.cluster === cluster && provesLeft(map, name, seat);
+    } catch {
+      return false;
+    }
+  }
+
+  async #leave(): Promise<void> {
+    const { log, groups } = this.#server;
+    await this.#store({ ...(this.#place as Place), hasLeft: true });
+    clearInterval(this.#timer);
+    groups.membership.hasLeft = true;
+    if (this.#isDraining) log.notice('This node is drained and may be stopped. If it is started again, it joins anew');
+    else this.#onFree();
+  }
+
+  async #store(place: Place): Promise<void> {
+    // Another process may have the directory by now.
+    if (this.#server.isStopping()) return;
+    const written = writePlace(this.#server.config.current, place);
+    this.#writing = written.catch(() => {});
+    await written;
+    this.#place = place;
+  }
+}
+
+function peersOf({ nodes }: Group): string {
+  return formatPeers(nodes.map(({ name, peerAddress }) => ({ id: name, address: peerAddress })));
+}
