@@ -5,6 +5,7 @@ import { CODEC_INPUT } from '../../engine/layout/codec.js';
 import { type SnapshotKey, writeRecords } from '../../snapshot/rdb/snapshot-key.js';
 import { Engine, reserveMemory } from '../../wasm/engine.js';
 import { compileEngine } from '../../wasm/load.js';
+import { databasesOf } from './keyspace.js';
 import { readLibraries } from './libraries.js';
 import type { Link } from './link.js';
 import { expiryOf, GONE, isScanned, type KeyHead, orNull, ServerElements } from './server-elements.js';
@@ -39,16 +40,10 @@ export class ServerSource implements Source {
     return this.#keys === 0 ? undefined : Math.min(1, this.#read / this.#keys);
   }
 
-  /** The key count of each non-empty database. */
-  async #databases(): Promise<ReadonlyMap<number, number>> {
-    const info = String(await this.#link.call('INFO', 'keyspace'));
-    return new Map([...info.matchAll(/^db(\d+):keys=(\d+)/gm)].map(([, db, keys]) => [Number(db), Number(keys)]));
-  }
-
   async *#scan(): AsyncGenerator<readonly [database: number, keys: readonly Buffer[]]> {
-    const databases = await this.#databases();
-    this.#keys = [...databases.values()].reduce((sum, keys) => sum + keys, 0);
-    for (const database of databases.keys()) {
+    const databases = await databasesOf(this.#link);
+    this.#keys = databases.reduce((sum, { keys }) => sum + keys, 0);
+    for (const { number: database } of databases) {
       await this.#link.call('SELECT', database);
       let cursor = '0';
       do {

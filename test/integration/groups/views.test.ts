@@ -1,14 +1,19 @@
 /** What clients see of a partitioned cluster, and the commands that concern all groups. */
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { createConnection } from 'node:net';
+import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Cluster as IoredisCluster, Redis } from 'ioredis';
 import { createCluster } from 'redis';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { runTransfer } from '../../../dist/cli/transfer/main.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask, binOfKey, Groups, tagIn } from '../../support/groups.js';
 import { isInstalled } from '../../support/load/real-servers.js';
 import { waitFor } from '../../support/wait.js';
+import { WebClient } from '../../support/web-client.js';
 
 let cluster: Groups;
 let first: ClusterNode;
@@ -97,6 +102,55 @@ describe('commands on all keys', () => {
     expect([await plain.dbsize(), await plain.randomkey()]).toEqual([0, null]);
   });
 
+  it('find a database in the group that has it', async () => {
+    const client = connect(await cluster.leader(1));
+    await client.select(2);
+    await client.set('key', 'value');
+    const other = connect(first);
+    await other.select(2);
+    expect([await other.dbsize(), (await other.scanStream().toArray()).flat()]).toEqual([1, ['key']]);
+    expect(await other.keys('*')).toEqual(['key']);
+    await other.flushdb();
+    expect(await client.exists('key')).toBe(0);
+  });
+
+  it('scan every key while bins move behind the cursor', async () => {
+    const keys = await fill(1000);
+    const found = new Set<string>();
+    const bins = [1, 3, 5, 7, 9, 11];
+    const aware = connect(first);
+    await aware.readwrite();
+    let cursor = '0';
+    for (let page = 0; page === 0 || cursor !== '0'; page++) {
+      const [next, some] = await (page % 2 === 0 ? plain : aware).scan(cursor, 'COUNT', 100);
+      for (const key of some) found.add(key);
+      if (page === 3) await cluster.move(1, 0, bins);
+      expect(Number(next)).toBeLessThan(2 ** 53);
+      cursor = next;
+    }
+    expect([...found].sort()).toEqual(keys);
+    const moving = cluster.move(0, 1, bins).then(() => true);
+    do expect(await plain.dbsize()).toBe(1000);
+    while (!(await Promise.race([moving, false])));
+  });
+
+  it('cover the cluster over HTTP and for memcached', async () => {
+    const keys = await fill(20);
+    const listed: string[] = [];
+    for (let cursor: string | null = '0'; cursor !== null; ) {
+      const response = await fetch(`http://127.0.0.1:${first.ports.http}/v1/keys?cursor=${cursor}`);
+      const page = (await response.json()) as { keys: string[]; cursor: string | null };
+      listed.push(...page.keys);
+      cursor = page.cursor;
+    }
+    expect(listed.sort()).toEqual(keys);
+    const socket = createConnection(first.ports.memcached, '127.0.0.1');
+    onTestFinished(() => void socket.destroy());
+    socket.write('flush_all\r\n');
+    expect(String(await once(socket, 'data'))).toBe('OK\r\n');
+    expect(await plain.dbsize()).toBe(0);
+  });
+
   it.each([
     [['SCAN', 'x'], 'ERR invalid cursor'],
     [['SCAN', '0', 'COUNT', '0'], 'ERR syntax error'],
@@ -107,6 +161,34 @@ describe('commands on all keys', () => {
   ])('refuse %j', async (words, error) => {
     await expect(ask(first, ...words)).rejects.toThrow(error);
   });
+});
+
+it('exports and imports all keys through one node', async () => {
+  const keys = await fill(100);
+  const other = connect(first);
+  await other.select(2);
+  await other.hset('hash', 'field', 'value');
+  const [url, file] = [`redis://127.0.0.1:${first.ports.client}`, join(first.directory, 'all.rdb')];
+  let text = '';
+  const note = (more: string) => {
+    text += more;
+  };
+  const run = (name: 'import' | 'export', ...args: string[]) => runTransfer(name, args, {}, { out: note, error: note });
+  await run('export', url, file);
+  await plain.flushall();
+  await run('import', file, url);
+  expect(text).toMatch(/exported 101 keys.*imported 101 keys/s);
+  expect([(await plain.keys('*')).sort(), await other.hget('hash', 'field')]).toEqual([keys, 'value']);
+  await plain.config('SET', 'cluster-redirect', 'always');
+  const code = await run('export', url, file);
+  await plain.config('SET', 'cluster-redirect', 'auto');
+  expect([code, text]).toEqual([1, expect.stringContaining('serves only its own keys')]);
+});
+
+it('counts the replicas of a write that was passed on', async () => {
+  await plain.set(KEYS[1], 'value');
+  expect(await plain.wait(1, 0)).toBe(1);
+  expect(await plain.call('WAITAOF', 1, 1, 0)).toEqual([1, 1]);
 });
 
 describe('scripts and functions', () => {
@@ -158,6 +240,20 @@ describe('publish and subscribe', () => {
     await waitFor(() => inboxes.every(({ length }) => length === expected.length));
     for (const inbox of inboxes) expect(inbox).toEqual(expected);
   });
+});
+
+it('has one chat room on all nodes', async () => {
+  const enter = async ({ ports }: ClusterNode, name: string) => {
+    const url = `http://127.0.0.1:${ports.http}`;
+    const client = await WebClient.open(`${url}/chat/socket`, { origin: url });
+    onTestFinished(() => void client.close());
+    client.send({ type: 'enter', room: 'lobby', name });
+    await client.until('entered');
+    return client;
+  };
+  const [ann, bob] = [await enter(first, 'ann'), await enter(await cluster.leader(1), 'bob')];
+  bob.send({ type: 'say', text: 'hello' });
+  expect(await ann.until('message')).toMatchObject({ name: 'bob', text: 'hello' });
 });
 
 describe('CLUSTER MIGRATION and SLOT-STATS', () => {
@@ -214,4 +310,5 @@ it('names a group that is down, and flushes nothing', async () => {
   for (const words of [['DBSIZE'], ['KEYS', '*'], ['RANDOMKEY'], ['FLUSHALL'], ['SCRIPT', 'FLUSH']])
     await expect(ask(first, ...words)).rejects.toThrow(`group ${cluster.ids[1]} does not answer`);
   expect(await plain.get(KEYS[0])).toBe('kept');
+  expect(await plain.wait(1, 100)).toBe(0);
 });

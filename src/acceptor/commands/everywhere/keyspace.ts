@@ -5,6 +5,7 @@
 import { Failure, OK } from '../../../message/value.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
+import { FIRST_CURSOR } from '../../groups/everywhere/cursor.js';
 import { countKeys, flushKeys, isIn, listKeys, randomKey, type Share } from '../../groups/everywhere/keyspace.js';
 import { scanPage } from '../../groups/everywhere/scan.js';
 import type { Answer, CommandContext, Handler } from '../../handler.js';
@@ -37,9 +38,14 @@ async function keys(context: Context, database: number): Promise<Answer> {
   return slices.run(keysOf(context, database, await listKeys(everywhere, database, context.args[0] as Uint8Array)));
 }
 
-async function scan({ server, args, words: [cursor = ''] }: Context, database: number): Promise<Answer> {
-  if (!/^\d{1,20}$/.test(cursor) || BigInt(cursor) >= CURSOR_END) return new Failure('ERR invalid cursor');
-  const [next, found] = await scanPage(server.everywhere, database, BigInt(cursor), args.slice(1));
+function cursorOf({ words: [word = ''] }: Context): bigint | undefined {
+  return /^\d{1,20}$/.test(word) && BigInt(word) < CURSOR_END ? BigInt(word) : undefined;
+}
+
+async function scan(context: Context, database: number): Promise<Answer> {
+  const cursor = cursorOf(context);
+  if (cursor === undefined) return new Failure('ERR invalid cursor');
+  const [next, found] = await scanPage(context.server.everywhere, database, cursor, context.args.slice(1));
   return [String(next), found];
 }
 
@@ -63,7 +69,11 @@ export function concernsAllKeys(name: string): boolean {
 }
 
 export function isForAllGroups(context: Context): boolean {
-  return speaksToAll(context) && concernsAllKeys(context.command.name);
+  const { server, client, command } = context;
+  if (!server.groups.isPartitioned || !concernsAllKeys(command.name)) return false;
+  // A pool may go on with a scan on another connection, which has once asked for the slots.
+  const isResumed = command.name === 'scan' && !client.isLink && (cursorOf(context) ?? 0n) >= FIRST_CURSOR;
+  return isResumed || speaksToAll(context);
 }
 
 export const runOnAllGroups: Handler<Parts> = (context) => {

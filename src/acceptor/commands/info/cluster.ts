@@ -1,19 +1,21 @@
 /** INFO cluster. */
 import { binsOf, liveGroups } from '../../../partition/map.js';
 import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
 import type { Fields, Section } from './section.js';
 
-function groupFields({ groups: { map, state } }: ClusterParts): Fields {
+function groupFields({ groups: { map, state }, config }: ClusterParts & Environment): Fields {
   if (map === undefined || state === undefined) return {};
   return {
     cluster_groups: liveGroups(map).length,
     cluster_replicas: map.replicas,
     cluster_group: state.id,
     cluster_group_bins: binsOf(map, state.id).length,
+    cluster_redirect: config.current.clusterRedirect,
   };
 }
 
-export const CLUSTER: Section<ClusterParts> = {
+export const CLUSTER: Section<ClusterParts & Environment> = {
   names: ['cluster'],
   title: 'Cluster',
   isDefault: true,

@@ -6,21 +6,20 @@
 import { performance } from 'node:perf_hooks';
 import { TIMER_MAX_MS } from '../../../base/timer.js';
 import type { Topology } from '../../../cluster/topology.js';
-import type { WaitResult } from '../../../message/consensus.js';
 import { Failure, type Value } from '../../../message/value.js';
+import type { GroupId } from '../../../partition/map.js';
 import { UNBLOCKED } from '../../clients/blocked.js';
-import type { Client } from '../../clients/client.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../environment.js';
+import { type Acks, type Wait, waitInGroup } from '../../groups/everywhere/wait.js';
 import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../handler.js';
 import type { Replication } from '../../replicated/replication.js';
 import { integerOf, timeoutOf } from '../arguments.js';
 
-type Parts = ClientParts & ClusterParts;
+type Parts = Environment & ClientParts & ClusterParts;
 
-const NO_ACKS: Pick<WaitResult, 'replicas' | 'isLocal'> = { replicas: 0, isLocal: false };
-
-type Acks = Pick<WaitResult, 'replicas' | 'isLocal'>;
+const NO_ACKS: Acks = { replicas: 0, isLocal: false };
 
 /**
  * Blocks until `replicas` replicas have the writes, the timeout passes or CLIENT UNBLOCK ends the wait. Returns
@@ -36,25 +35,29 @@ async function waitForAcks(
   if (context.isQueued === true) timeout = 1;
   const since = performance.now();
   const log = server.replication();
-  const asked = log === undefined ? undefined : ask(log, server, client, replicas, timeout);
+  let isWanted = true;
+  const asked = log && ask(context, log, { replicas, timeoutMs: timeout || TIMER_MAX_MS, isWanted: () => isWanted });
   const end = await server.blocked.wait(client, 'wait', log === undefined ? timeout : 0);
+  isWanted = false;
   context.waited = performance.now() - since;
   if (end === 'closed') return undefined;
   if (end === 'error') return UNBLOCKED;
   return end === 'done' && asked !== undefined ? asked : NO_ACKS;
 }
 
-/** Asks the consensus thread to wait for the replicas, then unblocks the client. */
-async function ask(
-  log: Replication,
-  { blocked }: ClientParts,
-  client: Client,
-  replicas: number,
-  timeout: number,
-): Promise<Acks> {
-  const result = await log.wait(replicas, timeout === 0 ? TIMER_MAX_MS : timeout);
-  blocked.end(client, 'done');
-  return result;
+/** The other groups to which this node may have passed on the client's writes. */
+function otherGroups({ server: { groups, routing }, client }: CommandContext<Parts>): GroupId[] {
+  if (groups.map === undefined || client.isLink || routing.isRedirected(client.connection)) return [];
+  return [...new Set(groups.map.claims.map(({ owner }) => owner))].filter((id) => id !== groups.state?.id);
+}
+
+/** Waits for the replicas in each group concerned, then unblocks the client. The smallest count holds for all. */
+async function ask(context: CommandContext<Parts>, log: Replication, wait: Wait): Promise<Acks> {
+  const { server, client } = context;
+  const others = otherGroups(context).map((group) => waitInGroup(server, group, wait));
+  const all = await Promise.all([log.wait(wait.replicas, wait.timeoutMs), ...others]);
+  if (wait.isWanted()) server.blocked.end(client, 'done');
+  return { replicas: Math.min(...all.map(({ replicas }) => replicas)), isLocal: all.every(({ isLocal }) => isLocal) };
 }
 
 async function wait(context: CommandContext<Parts>): Promise<Answer> {

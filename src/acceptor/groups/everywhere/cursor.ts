@@ -1,11 +1,13 @@
 /**
  * The cursor of a SCAN over all groups. From the lowest digit up, it has the pass (passes.ts), the number of shards of
  * the scanned node, and that node's own cursor (engine/command/scan.ts) without its unused bits. With 8 shards it stays
- * below 2^53 up to about 2^15 index segments a shard, and it always fits 64 bits.
+ * below 2^53 up to 2^14 index segments a shard, and it always fits 64 bits.
  */
 import { SHARDS_MAX } from '../../../engine/layout/placement.js';
 
 export const PASS_IDS = 2 ** 22;
+/** All of these cursors are at least this, and all of a node's own are below it. */
+export const FIRST_CURSOR = 2n ** 49n;
 const BUCKETS = 64n;
 const PREFIX_BITS = 32n;
 
@@ -16,18 +18,17 @@ export interface Cursor {
   readonly inner: bigint;
 }
 
-/** Never 0. */
 export function encodeCursor({ pass, shards, inner }: Cursor): bigint {
   const depth = (inner >> 12n) & 31n;
   // A leading 1 marks how many bits of the prefix count.
   const segment = (1n << depth) | ((inner >> 17n) >> (PREFIX_BITS - depth));
   const position = (segment * BUCKETS + ((inner >> 6n) & 63n)) * BigInt(shards) + (inner & 63n);
-  return (position * BigInt(SHARDS_MAX) + BigInt(shards - 1)) * BigInt(PASS_IDS) + BigInt(pass);
+  return FIRST_CURSOR + (position * BigInt(SHARDS_MAX) + BigInt(shards - 1)) * BigInt(PASS_IDS) + BigInt(pass);
 }
 
 /** Undefined for 0, and for other numbers that `encodeCursor` does not return. */
 export function decodeCursor(cursor: bigint): Cursor | undefined {
-  let rest = cursor;
+  let rest = cursor - FIRST_CURSOR;
   const digit = (base: number | bigint): bigint => {
     const value = rest % BigInt(base);
     rest /= BigInt(base);
@@ -37,7 +38,7 @@ export function decodeCursor(cursor: bigint): Cursor | undefined {
   const shards = Number(digit(SHARDS_MAX)) + 1;
   const shard = digit(shards);
   const bucket = digit(BUCKETS);
-  if (rest === 0n) return undefined;
+  if (rest <= 0n) return undefined;
   const depth = BigInt(rest.toString(2).length - 1);
   const prefix = (rest - (1n << depth)) << (PREFIX_BITS - depth);
   return { pass, shards, inner: shard | (bucket << 6n) | (depth << 12n) | (prefix << 17n) };

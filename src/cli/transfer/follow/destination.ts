@@ -2,6 +2,7 @@
 
 import { ReplyError } from '../../../acceptor/in-process/reply-parser.js';
 import type { Word } from '../../../acceptor/in-process/request-writer.js';
+import { databasesOf, isPartitioned } from '../keyspace.js';
 import { readLibraries, writeLibraries } from '../libraries.js';
 import type { Link } from '../link.js';
 import { infoOf } from './info.js';
@@ -32,7 +33,7 @@ export class Destination {
   }
 
   async hasKeys(): Promise<boolean> {
-    return (await infoOf(this.#link, 'keyspace')).size !== 0;
+    return (await databasesOf(this.#link)).length !== 0;
   }
 
   async hasLibraries(): Promise<boolean> {
@@ -53,7 +54,9 @@ export class Destination {
   async load(database: string, onKeys: (keys: number) => void): Promise<void> {
     await this.#link.call('FLUSHALL');
     this.isChanged = true;
-    await this.#tryTransaction();
+    // The keys of the source's transactions may be in several groups.
+    if (await isPartitioned(this.#link)) this.#hasTransactions = false;
+    else await this.#tryTransaction();
     this.#evicted = await this.#countEvicted();
     let total = 0;
     for (const { requests, keys } of this.#file.requests()) {

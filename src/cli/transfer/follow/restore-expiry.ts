@@ -4,8 +4,8 @@
  */
 import { type Reply, ReplyError } from '../../../acceptor/in-process/reply-parser.js';
 import type { Word } from '../../../acceptor/in-process/request-writer.js';
+import { databasesOf } from '../keyspace.js';
 import type { Link } from '../link.js';
-import { infoOf } from './info.js';
 import { isPostponed, POSTPONED_MS } from './postpone.js';
 
 const PAGE = 1000;
@@ -15,10 +15,10 @@ type Page = [cursor: Buffer, names: Buffer[]];
 /** Resolves to the number of restored times. */
 export async function restoreExpiry(link: Link): Promise<number> {
   let count = 0;
-  for (const [database, counts] of await infoOf(link, 'keyspace')) {
-    await link.call('SELECT', database.slice('db'.length));
-    if (/expires=[1-9]/.test(counts)) for await (const keys of scan(link)) count += await restoreKeys(link, keys);
-    if (!/subexpiry=[1-9]/.test(counts)) continue;
+  for (const { number, hasExpiry, hasFieldExpiry } of await databasesOf(link)) {
+    await link.call('SELECT', number);
+    if (hasExpiry) for await (const keys of scan(link)) count += await restoreKeys(link, keys);
+    if (!hasFieldExpiry) continue;
     for await (const keys of scan(link, 'TYPE', 'hash')) count += await restoreFields(link, keys);
   }
   return count;

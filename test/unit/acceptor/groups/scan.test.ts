@@ -11,13 +11,13 @@ describe('the cursor of a scan over all groups', () => {
   const upTo = (max: number) => fc.integer({ min: 0, max });
 
   it('keeps what the engine needs, in 64 bits', () => {
-    const parts = fc.tuple(upTo(PASS_IDS - 1), upTo(63), upTo(63), upTo(63), upTo(23), upTo(2 ** 32 - 1));
+    const parts = fc.tuple(upTo(PASS_IDS - 1), upTo(63), upTo(63), upTo(63), upTo(22), upTo(2 ** 32 - 1));
     fc.assert(
       fc.property(parts, ([pass, last, shard, bucket, depth, bits]) => {
         const prefix = bits - (bits % 2 ** (32 - depth));
         const inner = BigInt(Math.min(shard, last) + bucket * 64 + depth * 4096) | (BigInt(prefix) << 17n);
         const cursor = encodeCursor({ pass, shards: last + 1, inner });
-        expect(cursor).toBeLessThan(last < 8 && depth <= 15 ? 2n ** 53n : 2n ** 64n);
+        expect(cursor).toBeLessThan(last < 8 && depth <= 14 ? 2n ** 53n : 2n ** 64n);
         expect(decodeCursor(cursor)).toEqual({ pass, shards: last + 1, inner });
       }),
     );

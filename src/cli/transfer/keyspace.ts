@@ -1,0 +1,46 @@
+/** Finds a server's databases. INFO keyspace is only one group's in a partitioned cluster. */
+import { ReplyError } from '../../acceptor/in-process/reply-parser.js';
+import type { Link } from './link.js';
+
+export interface Database {
+  readonly number: number;
+  readonly keys: number;
+  /** Whether it may have keys that expire, and hash fields that do. */
+  readonly hasExpiry: boolean;
+  readonly hasFieldExpiry: boolean;
+}
+
+/** Throws if the server is a node of a partitioned cluster that would show or take only its own group's keys. */
+export async function isPartitioned(link: Link): Promise<boolean> {
+  const [reply] = await link.callAll([['INFO', 'cluster']]);
+  const info = String(reply);
+  if (/^cluster_redirect:always/m.test(info))
+    throw new Error('this node of a partitioned cluster serves only its own keys: set its cluster-redirect to auto');
+  return /^cluster_groups:/m.test(info);
+}
+
+/** The databases that have keys. The link is left in database 0, or where it was. */
+export async function databasesOf(link: Link): Promise<Database[]> {
+  if (await isPartitioned(link)) return countEach(link);
+  const lines = String(await link.call('INFO', 'keyspace')).matchAll(/^db(\d+):keys=(\d+)(.*)/gm);
+  return Array.from(lines, ([, number, keys, rest = '']) => ({
+    number: Number(number),
+    keys: Number(keys),
+    hasExpiry: /expires=[1-9]/.test(rest),
+    hasFieldExpiry: /subexpiry=[1-9]/.test(rest),
+  }));
+}
+
+async function countEach(link: Link): Promise<Database[]> {
+  const found: Database[] = [];
+  for (let number = 0; ; number++) {
+    const [selected] = await link.callAll([['SELECT', number]]);
+    if (selected instanceof ReplyError) {
+      if (!selected.message.includes('out of range')) throw selected;
+      await link.call('SELECT', 0);
+      return found;
+    }
+    const keys = Number(await link.call('DBSIZE'));
+    if (keys !== 0) found.push({ number, keys, hasExpiry: true, hasFieldExpiry: true });
+  }
+}
