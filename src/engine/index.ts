@@ -59,7 +59,7 @@ export { describeKey } from "./wait/describe";
 export * from "./atomic/exports";
 
 // The acceptor's memory.
-export { recordParcels, routeRecords } from "./bins/frames";
+export { begunBytes, recordParcels, routeRecords } from "./bins/frames";
 export { setPartitioned } from "./bins/states";
 export { listShards } from "./lend/shards";
 export { beginGauge, endGauge, stepGauge } from "./serial/gauge";

@@ -18,4 +18,6 @@ export interface BinExports {
   routeRecords(at: number, end: number, token: number): number;
   /** The first parcel of those frames, or 0. Free each with `giveRoom`. */
   recordParcels(): number;
+  /** The whole length of the long strings that those frames begin. */
+  begunBytes(): number;
 }

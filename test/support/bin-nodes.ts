@@ -30,9 +30,9 @@ export class BinNodes {
       ),
     );
     const group = new BinNodes(nodes, await Promise.all(nodes.map((node) => node.open())));
-    for (const i of nodes.keys()) {
+    for (const [i, { server }] of nodes.entries()) {
       await waitFor(
-        async () => (await group.call(['DEL', 'k'], i)) === 0 && nodes[i]?.server.parts.gate.level >= GROUPS_LEVEL,
+        async () => (await group.call(['DEL', 'k'], i)) === 0 && server.parts.gate.level >= GROUPS_LEVEL,
       );
     }
     return group;
@@ -58,7 +58,7 @@ export class BinNodes {
   }
 
   async memcached(requests: string, count = 1): Promise<string> {
-    const client = await TextClient.open(this.parts.config.current.memcachedPort);
+    const client = await TextClient.open(Number(this.parts.config.current.memcachedPort));
     return client.ask(requests, count).finally(() => client.close());
   }
 

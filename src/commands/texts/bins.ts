@@ -18,5 +18,6 @@ export const BIN_TEXTS = {
 
   EXPORT_LOST: '-ERR the export has ended: its keys were flushed or reloaded, or memory is full\r\n',
   IMPORT_ENDED: '-ERR the import has ended, or its keys were flushed\r\n',
+  IMPORT_INTERRUPTED: '-ERR a hash has expired or was evicted before all its fields had arrived\r\n',
   IMPORT_MALFORMED: '-ERR the chunk is malformed, or has a key that is not being imported\r\n',
 } as const satisfies Readonly<Record<string, string>>;

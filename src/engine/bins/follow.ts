@@ -1,24 +1,24 @@
 /**
  * The state of a shard's export (export.ts), and the keys that change meanwhile. Every change passes `preserve` or
- * `linkItem`, which call `followChange`. That includes those without a note, such as XACK and expiry.
+ * `linkItem`, which call `followChange`. That includes those without a note, such as XACK.
  */
 import { equalBytes } from "../base/bytes";
 import { hashOf } from "../index/hash";
 import { rootOf, USE_LIVE } from "../keyspace/databases";
 import { databaseOf, keyLength, keyOf } from "../keyspace/item";
-import { BINS } from "../layout/bins";
+import { BIN_SEALED, BINS } from "../layout/bins";
 import { logicalOf } from "../notify";
 import { state } from "../state";
 import { KeyQueue, oldestKey, pushKey, QueuedKey, queuedName } from "./key-queue";
-import { BinCursor } from "./list";
-import { binOfItem, hasBinWith } from "./table";
+import { binOfItem, hasBinWith, stateOfBin } from "./table";
 
 const CHAINS: u32 = 64 * 1024;
 
 /** Followed in memory by two queues, the heads of the hash chains of changed keys, and a byte for each bin. */
 @unmanaged
 export class Export {
-  cursor: BinCursor;
+  /** How far the scan is: a BinCursor (list.ts). */
+  cursor: u64;
   id: u32;
   /** Keys returned so far. */
   keys: u32;
@@ -62,7 +62,9 @@ function headOf(hash: u64): usize {
 export function followChange(item: usize): void {
   if (rootOf(databaseOf(item)).use != USE_LIVE) return;
   const logical = logicalOf(databaseOf(item));
-  if (load<u8>(exportedBins() + binOfItem(logical, item)) == 0) return;
+  const bin = binOfItem(logical, item);
+  // A sealed bin changes only by expiry and eviction. Following those could keep its clients waiting for ever.
+  if (load<u8>(exportedBins() + bin) == 0 || stateOfBin(bin) == BIN_SEALED) return;
   const hash = hashOf(keyOf(item), keyLength(item));
   const isAheadOfScan = ((<u64>logical << 32) | <u32>hash) >= currentExport().cursor;
   if (!isAheadOfScan) addChanged(logical, keyOf(item), keyLength(item), hash);

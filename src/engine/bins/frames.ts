@@ -5,7 +5,8 @@ import { hashOf } from "../index/hash";
 import { shardAmong } from "../index/placement";
 import { TYPE_STRING } from "../keyspace/item";
 import {
-  BATCH_HEADER, BATCH_PROTOCOL, FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_SIZE, PROTOCOL_RESP2,
+  ARG_LENGTH, BATCH_HEADER, BATCH_PROTOCOL, EXTERNAL_MIN, FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER,
+  FRAME_SIZE, PROTOCOL_RESP2,
 } from "../layout/batch";
 import { SCRATCH_LIST, SCRATCH_TEXT } from "../layout/memory";
 import { DATABASES_MAX } from "../layout/placement";
@@ -13,14 +14,19 @@ import {
   SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES,
   SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_PAYLOAD, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
 } from "../layout/snapshot";
-import { RECORDS_MALFORMED, RECORDS_NO_MEMORY, TRANSFER_ADDS, TRANSFER_TOKEN } from "../layout/transfer";
+import {
+  RECORDS_MALFORMED, RECORDS_NO_MEMORY, TOTAL_BYTES, TRANSFER_ADDS, TRANSFER_PARTIAL, TRANSFER_TOKEN,
+} from "../layout/transfer";
 import { hasFlag, recordKey, recordType, recordValue } from "../snapshot/rdb/record";
 import { claimFrame, detachParcels, Parcels } from "../wire/parcels";
 import { framer } from "../wire/staging";
 
 const PIECE: u32 = SNAPSHOT_NOT_FIRST | SNAPSHOT_NOT_LAST;
+const OF_STRING: u32 = SNAPSHOT_EXTENDED | SNAPSHOT_RAW;
 /** The header that the batches get. */
 const BATCH: usize = SCRATCH_TEXT;
+
+let begun: u64 = 0;
 
 @inline
 function parcels(): Parcels {
@@ -34,12 +40,14 @@ function parcels(): Parcels {
 export function routeRecords(at: usize, end: usize, token: u32): usize {
   parcels().shards = framer().shards;
   detachParcels(parcels());
+  begun = 0;
   memory.fill(BATCH, 0, BATCH_HEADER);
   store<u8>(BATCH, PROTOCOL_RESP2, BATCH_PROTOCOL);
   for (; at < end; at += load<u32>(at, SNAPSHOT_SIZE)) {
     if (!isWellFormed(at, <u32>(end - at))) return RECORDS_MALFORMED;
     if (hasFlag(at, PIECE)) break;
     if (!addFrame(at, token)) return RECORDS_NO_MEMORY;
+    if (hasFlag(at, TRANSFER_PARTIAL) && !hasFlag(at, TRANSFER_ADDS)) begun += totalOf(at);
   }
   return at;
 }
@@ -47,6 +55,11 @@ export function routeRecords(at: usize, end: usize, token: u32): usize {
 /** The first parcel, or 0. The caller frees them. */
 export function recordParcels(): u32 {
   return detachParcels(parcels());
+}
+
+/** The whole length of the long strings that those frames begin. Their memory is taken at once. */
+export function begunBytes(): f64 {
+  return <f64>begun;
 }
 
 function isWellFormed(record: usize, left: u32): bool {
@@ -59,8 +72,17 @@ function isWellFormed(record: usize, left: u32): bool {
   const flags: u32 = load<u8>(record, SNAPSHOT_FLAGS);
   if ((flags & SNAPSHOT_NOT_FIRST) != 0) return (flags & ~PIECE) == 0 && keyBytes == 0;
   if (recordType(record) == 0) return flags == 0 && valueBytes == 0;
-  const allowed = (flags & SNAPSHOT_PAYLOAD) != 0 ? SNAPSHOT_PAYLOAD | TRANSFER_ADDS : SNAPSHOT_EXTENDED | SNAPSHOT_RAW;
-  return recordType(record) == TYPE_STRING && (flags & ~(allowed | SNAPSHOT_NOT_LAST)) == 0;
+  if (recordType(record) != TYPE_STRING) return false;
+  if ((flags & SNAPSHOT_PAYLOAD) != 0) return (flags & ~(SNAPSHOT_PAYLOAD | TRANSFER_ADDS | SNAPSHOT_NOT_LAST)) == 0;
+  if ((flags & TRANSFER_PARTIAL) == 0) return (flags & ~OF_STRING) == 0;
+  if ((flags & ~(OF_STRING | TRANSFER_PARTIAL | TRANSFER_ADDS)) != 0) return false;
+  if (valueBytes < TOTAL_BYTES + ((flags & TRANSFER_ADDS) != 0 ? 0 : EXTERNAL_MIN)) return false;
+  return totalOf(record) <= ARG_LENGTH && <u64>totalOf(record) >= valueBytes - TOTAL_BYTES;
+}
+
+@inline
+function totalOf(record: usize): u32 {
+  return load<u32>(recordValue(record));
 }
 
 @inline

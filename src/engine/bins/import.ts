@@ -6,15 +6,16 @@ import {
 } from "../command/context";
 import { error, outOfMemory } from "../command/errors";
 import { findKey, keyBytes, keyData } from "../command/key";
-import { IMPORT_ENDED, IMPORT_MALFORMED } from "../generated/texts";
+import { IMPORT_ENDED, IMPORT_INTERRUPTED, IMPORT_MALFORMED } from "../generated/texts";
 import { isAtOnce, tryAtOnce } from "../job/at-once";
 import { TYPE_STREAM, typeOf, valueField } from "../keyspace/item";
 import { countChange, findEvenIfExpired, lastSlot, removeItem } from "../keyspace/keys";
 import { NO_EXPIRY } from "../keyspace/link";
 import { BIN_ABSENT, BIN_IMPORTING } from "../layout/bins";
 import { NOTE_DEL } from "../layout/note";
+import { RDB_HASH_EXPIRING } from "../layout/rdb";
 import { SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_PAYLOAD } from "../layout/snapshot";
-import { TOKEN_BYTES, TRANSFER_ADDS, TRANSFER_TOKEN } from "../layout/transfer";
+import { TOKEN_BYTES, TRANSFER_ADDS, TRANSFER_PARTIAL, TRANSFER_TOKEN } from "../layout/transfer";
 import { noteTouch } from "../notify";
 import { resetRestore, restoreElements, RestoreJob, startRestoreJob } from "../serial/restore-job";
 import { RESTORE_CORRUPT, RESTORE_DONE, RESTORE_MORE, RESTORE_NO_MEMORY } from "../serial/unpack";
@@ -22,13 +23,18 @@ import { Builder, continueFrom, newBuilder, storeBuilt } from "../snapshot/build
 import { loadRecord } from "../snapshot/fill";
 import { openChunk, readByte, readPosition } from "../snapshot/rdb/read";
 import { hasFlag, recordType } from "../snapshot/rdb/record";
+import { StreamReader } from "../snapshot/rdb/stream/stream-reader";
 import { typeOfRdbType } from "../snapshot/rdb/types";
 import { openValue } from "../snapshot/rdb/value-reader";
-import { WRITTEN_PER_STEP } from "../snapshot/rdb/writer";
 import { state } from "../state";
+import { Stream, streamLength } from "../type/stream/store/stream";
 import { makeSpaceForElements } from "../value/store";
 import { ok } from "../wire/resp";
+import { importStringPart } from "./import-string";
 import { binOf, stateOfBin } from "./table";
+
+/** An outcome beside RESTORE_... */
+const INTERRUPTED: u32 = u32.MAX_VALUE;
 
 @inline
 function head(): usize {
@@ -90,16 +96,20 @@ function removeKey(): void {
 function importString(): void {
   enterKey();
   const value = valueArg();
+  if (hasFlag(head(), TRANSFER_PARTIAL)) {
+    conclude(importStringPart(head(), expiryOfHead(), argSpan(value)));
+    return;
+  }
   const isStored = isExternal(value)
     ? loadRecord(head(), keyData(), expiryOfHead(), 0, adoptBlob(value))
     : loadRecord(head(), keyData(), expiryOfHead(), argData(value), 0);
-  if (isStored) noteImported();
-  else outOfMemory();
+  conclude(isStored ? RESTORE_DONE : RESTORE_NO_MEMORY);
 }
 
 function importElements(): void {
   const job = startRestoreJob(stepImport);
-  if (job != null) tryAtOnce(job);
+  // A step that takes over the key's value cannot be repeated.
+  if (job != null && !hasFlag(head(), TRANSFER_ADDS)) tryAtOnce(job);
 }
 
 function stepImport(job: RestoreJob): bool {
@@ -117,10 +127,14 @@ function stepImport(job: RestoreJob): bool {
     if (isAtOnce(job)) resetRestore(job);
     return false;
   }
-  if (outcome == RESTORE_DONE) noteImported();
-  else if (outcome == RESTORE_CORRUPT) error(IMPORT_MALFORMED);
-  else outOfMemory();
+  conclude(outcome);
   return true;
+}
+
+function conclude(outcome: u32): void {
+  if (outcome == RESTORE_DONE) noteImported();
+  else if (outcome == RESTORE_NO_MEMORY) outOfMemory();
+  else error(outcome == INTERRUPTED ? IMPORT_INTERRUPTED : IMPORT_MALFORMED);
 }
 
 /** Returns RESTORE_MORE if the elements are to be read. */
@@ -131,19 +145,27 @@ function openElements(job: RestoreJob, payload: Span): u32 {
   openChunk(spanData(payload), reader.payloadEnd);
   const rdbType = readByte();
   if (typeOfRdbType(rdbType, false) == 0 || !openValue(reader, rdbType, false)) return RESTORE_CORRUPT;
-  job.endsWithPayload = reader.type != TYPE_STREAM;
+  job.mayEndEarly = true;
+  // All elements of this record may have expired.
+  job.hasElements = true;
   job.builder = newBuilder(reader.type);
   if (job.builder == null) return RESTORE_NO_MEMORY;
   if (!hasFlag(head(), TRANSFER_ADDS)) return RESTORE_MORE;
   const item = findKey();
-  // The earlier elements have been evicted, and so these are too.
-  if (item == 0) return RESTORE_DONE;
-  if (typeOf(item) != reader.type || reader.type == TYPE_STREAM) return RESTORE_CORRUPT;
-  return continueFrom(changetype<Builder>(job.builder), valueField(item)) ? RESTORE_MORE : RESTORE_NO_MEMORY;
+  // The earlier elements have been evicted, and so these are too; unless they may have expired instead.
+  if (item == 0) return rdbType == RDB_HASH_EXPIRING ? INTERRUPTED : RESTORE_DONE;
+  if (typeOf(item) != reader.type) return RESTORE_CORRUPT;
+  if (reader.type == TYPE_STREAM) {
+    changetype<StreamReader>(reader).length = streamLength(changetype<Stream>(valueField(item)));
+  }
+  if (!continueFrom(changetype<Builder>(job.builder), valueField(item))) return RESTORE_NO_MEMORY;
+  // As the only owner of its nodes, the draft need not copy them. The key is hidden, and the log waits for this job.
+  removeItem(root, lastSlot(), hash, item);
+  return RESTORE_MORE;
 }
 
 function storeElements(job: RestoreJob): u32 {
-  if (!makeSpaceForElements(hasFlag(head(), TRANSFER_ADDS) ? WRITTEN_PER_STEP : 1)) return RESTORE_NO_MEMORY;
+  if (!makeSpaceForElements(1)) return RESTORE_NO_MEMORY;
   const old = findEvenIfExpired(root, keyData(), keyBytes(), hash);
   const isStored = storeBuilt(old, argSpan(firstArg), hash, changetype<Builder>(job.builder).draft, expiryOfHead());
   return isStored ? RESTORE_DONE : RESTORE_NO_MEMORY;

@@ -8,31 +8,36 @@ import { Dict } from "../dict/header";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, shareBlob } from "../keyspace/blob";
 import { casOf, clientFlagsOf, hasExtension, marksOf } from "../keyspace/extension";
 import {
-  blobOfItem, flagsOf, inlineLength, RAW, SEPARATE, TYPE_HASH, TYPE_STREAM, TYPE_STRING, typeOf, valueField,
+  blobOfItem, flagsOf, inlineLength, RAW, SEPARATE, TYPE_STREAM, TYPE_STRING, typeOf, valueField,
 } from "../keyspace/item";
 import { expiryOrNone, NO_EXPIRY } from "../keyspace/link";
 import { RDB_WRITER_SIZE } from "../layout/memory";
-import { RDB_STREAM_ACTIVITY } from "../layout/rdb";
+import { RDB_HASH, RDB_STREAM_ACTIVITY } from "../layout/rdb";
 import {
   SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
   SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_PAYLOAD,
   SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
 } from "../layout/snapshot";
-import { TRANSFER_ADDS } from "../layout/transfer";
+import { TOTAL_BYTES, TRANSFER_ADDS, TRANSFER_PARTIAL } from "../layout/transfer";
 import { allocateWork, free } from "../memory/heap";
 import { addFlag, recordKey, recordValue } from "../snapshot/rdb/record";
+import { isBeforeNode, nodesLeft, StreamWriter } from "../snapshot/rdb/stream/stream-writer";
 import { beginWriter, surveySome, writeSome, writeValueHead } from "../snapshot/rdb/value-writer";
+import { writeLength } from "../snapshot/rdb/write";
 import { ValueWriter, WRITER_STEP_BYTES } from "../snapshot/rdb/writer";
 import { state } from "../state";
 import { cloneVersion, releaseVersion, versionSize } from "../value/any-version";
 import { bulkOfBlob } from "../wire/resp";
 
-/** A buffer is full at this many bytes, or at this many keys and elements. */
+/** A buffer is full at this many bytes, or at this weight. */
 const BUFFER_BYTES: u32 = 64 * 1024;
 const BUFFER_WEIGHT: u32 = 1024;
 /** What a record that begins in a buffer may need beside its key. */
 const RECORD_SLACK: u32 = WRITER_STEP_BYTES + 128;
+/** A key weighs 1. An element weighs more, because a single shard stores all those of a key. */
+const ELEMENT_WEIGHT: u32 = 2;
 const SURVEY_WEIGHT: u32 = 256;
+const STREAM_BYTES_PER_WEIGHT: u32 = 12;
 
 /** A value that is not written at once. Followed in memory by its writer, its record up to the value, and its version. */
 @unmanaged
@@ -53,7 +58,7 @@ let buffer: usize = 0;
 let at: usize = 0;
 /** The length of key that the buffer was made for. */
 let keyRoom: u32 = 0;
-/** Keys and elements in the buffer: a measure of the time that it takes to write and to store them. */
+/** A measure of the time that it takes to write the buffer's records, and to store them. */
 export let weight: u32 = 0;
 
 /** Makes a buffer with `keyBytes` to spare for a long key. Returns false if out of memory. */
@@ -178,7 +183,7 @@ export function dropLongValue(): void {
 /** Writes records of the long value until it ends or the buffer is full. At least one must fit. */
 export function writeLongValue(): void {
   do {
-    if (longValue().blob != 0) writeStringPiece();
+    if (longValue().blob != 0) writeStringPart();
     else if (longValue().isSurveyed || survey()) writeElements();
   } while (hasLongValue() && hasRoomFor(longValue().headBytes));
 }
@@ -194,21 +199,21 @@ function beginRecord(): usize {
   return recordValue(at);
 }
 
-function endPiece(end: usize, isLast: bool): void {
-  if (!isLast) addFlag(at, SNAPSHOT_NOT_LAST);
-  longValue().isInRecord = !isLast;
-  endRecord(end);
-}
-
-function writeStringPiece(): void {
+function writeStringPart(): void {
   const value = longValue();
-  const room = blobData(buffer) + BUFFER_BYTES + keyRoom + WRITER_STEP_BYTES;
-  const to = beginRecord();
-  const bytes = min(blobLength(value.blob) - value.written, <u32>(room - to));
+  const total = blobLength(value.blob);
+  let to = beginRecord();
+  const room = <u32>(blobData(buffer) + BUFFER_BYTES + keyRoom + WRITER_STEP_BYTES - to);
+  const bytes = min(total - value.written, room);
+  if (bytes != total) {
+    addFlag(at, value.written == 0 ? TRANSFER_PARTIAL : TRANSFER_PARTIAL | TRANSFER_ADDS);
+    store<u32>(to, total);
+    to += TOTAL_BYTES;
+  }
   memory.copy(to, blobData(value.blob) + value.written, bytes);
   value.written += bytes;
-  endPiece(to + bytes, value.written == blobLength(value.blob));
-  if (!value.isInRecord) dropLongValue();
+  endRecord(to + bytes);
+  if (value.written == total) dropLongValue();
 }
 
 function survey(): bool {
@@ -220,23 +225,30 @@ function survey(): bool {
   return longValue().isSurveyed;
 }
 
-/**
- * The target stores each record in one go, so a collection is divided into many where possible. A stream cannot be,
- * and the first records of a hash with expiring fields could vanish before the others arrive.
- */
+/** The target's log waits while it stores a record, so each has only one step of the writer, where possible. */
 function writeElements(): void {
   const writer = longWriter();
+  const isStream = writer.type == TYPE_STREAM;
   let to = beginRecord();
   if (!longValue().isInRecord) {
-    if (writer.hasBegun) addFlag(at, TRANSFER_ADDS);
     store<u8>(to++, writer.rdbType);
-    if (writer.hasBegun) to = writeValueHead(writer, to);
+    if (writer.hasBegun) {
+      addFlag(at, TRANSFER_ADDS);
+      to = isStream ? writeLength(to, nodesLeft(changetype<StreamWriter>(writer))) : writeValueHead(writer, to);
+    }
   }
   const rank = writer.rank;
   const end = writeSome(writer, to);
-  weight += writer.type == TYPE_STREAM ? <u32>(end - to) >> 5 : writer.rank - rank;
-  const hasExpiringFields = writer.type == TYPE_HASH && changetype<Dict>(writer.value).expiring != 0;
-  const isDivisible = writer.type != TYPE_STREAM && !hasExpiringFields;
-  endPiece(end, writer.isDone || (isDivisible && writer.offset == 0 && !writer.isInValue));
+  weight += isStream ? <u32>(end - to) / STREAM_BYTES_PER_WEIGHT : (writer.rank - rank) * ELEMENT_WEIGHT;
+  longValue().isInRecord = !writer.isDone && !mayEndRecord(writer);
+  if (longValue().isInRecord) addFlag(at, SNAPSHOT_NOT_LAST);
+  endRecord(end);
   if (writer.isDone) dropLongValue();
+}
+
+function mayEndRecord(writer: ValueWriter): bool {
+  if (writer.type == TYPE_STREAM) return isBeforeNode(changetype<StreamWriter>(writer));
+  // Expired fields can leave a first record empty, and the target expects that only of a type with expiries.
+  if (writer.rdbType == RDB_HASH && changetype<Dict>(writer.value).expiring != 0) return false;
+  return writer.offset == 0 && !writer.isInValue;
 }

@@ -17,7 +17,7 @@ import { NOTE_HEXPIRED } from "../layout/note";
 import { STAT_EXPIRED_FIELDS } from "../layout/stats";
 import { sizeOf } from "../memory/heap";
 import { noteItem } from "../notify";
-import { preserve } from "../snapshot/copy-on-write";
+import { keepOldItem } from "../snapshot/copy-on-write";
 import { state } from "../state";
 import { countMany } from "../stats";
 import { dictChanged, dictOf, hasExpired, outsideBytes } from "../value/value";
@@ -41,7 +41,7 @@ function purgeItem(item: usize, time: i64, budget: i32): i32 {
   const dict = dictOf(item);
   const fieldsBefore = dict.count;
   const bytesBefore = outsideBytes(item);
-  preserve(item);
+  keepOldItem(item);
   stopFieldTimer(item);
   budget = purgeDict(dict, time, budget);
   dictChanged(item);

@@ -5,18 +5,21 @@
  *   type                        value
  *   0                           none: the key is gone
  *   string                      its bytes
- *   string, SNAPSHOT_PAYLOAD    the RDB type and value of a collection. Except in a stream, the elements end with the
- *                               payload, whatever their count says
- *   the same, TRANSFER_ADDS     further elements of that collection
+ *   string, TRANSFER_PARTIAL    u32 the length of the whole string | its first bytes, at least EXTERNAL_MIN of them
+ *   string, SNAPSHOT_PAYLOAD    the RDB type and value of a collection. It may end early, after any element or node.
  *
- * A long record is cut into pieces, with SNAPSHOT_NOT_LAST and SNAPSHOT_NOT_FIRST. Only the first has the key.
+ * With TRANSFER_ADDS, a record of the last two kinds continues the key's value. One that cannot end in its chunk is
+ * cut into pieces, with SNAPSHOT_NOT_LAST and SNAPSHOT_NOT_FIRST. Only the first piece has the key.
  *
  * In the log a record is `_import key head value`. The head is the record up to its key, with the import's token in
  * place of its size. A head of just the token changes nothing.
  *
  * Compiled by `tsc` and by `asc`.
  */
+/** Flags of a record. No chunk has SNAPSHOT_BLOB, whose bit the first one takes. */
+export const TRANSFER_PARTIAL: u32 = 2;
 export const TRANSFER_ADDS: u32 = 128;
+export const TOTAL_BYTES: u32 = 4;
 export const TRANSFER_TOKEN: u32 = 0;
 export const TOKEN_BYTES: u32 = 4;
 

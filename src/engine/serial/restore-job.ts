@@ -5,6 +5,7 @@ import { ADDED, EXISTED } from "../dict/header";
 import { makeSpace } from "../eviction/reclaim";
 import { startSteps, SteppedJob } from "../job/job";
 import { blobData } from "../keyspace/blob";
+import { TYPE_STREAM } from "../keyspace/item";
 import { SCRATCH_LIST } from "../layout/memory";
 import { allocateWork, free } from "../memory/heap";
 import { SLAB_BLOCK_MAX } from "../memory/slab";
@@ -15,6 +16,7 @@ import {
   READ_BODY, READ_ELEMENT, READ_END, READ_OTHER, storedBody, storedName, storedValue, VALUE_READER_SIZE, ValueReader,
 } from "../snapshot/rdb/reader";
 import { StoredString } from "../snapshot/rdb/stored-string";
+import { isAmongNodes, StreamReader } from "../snapshot/rdb/stream/stream-reader";
 import { readNext } from "../snapshot/rdb/value-reader";
 import {
   dropUnpacked, RESTORE_CORRUPT, RESTORE_DONE, RESTORE_MORE, RESTORE_NO_MEMORY, unpackedSpan, unpackIfLong, unpackSome,
@@ -41,8 +43,8 @@ export class RestoreJob extends SteppedJob {
   hasElements: bool;
   /** The key's expiry. */
   expiry: i64;
-  /** The elements end with the payload, even if it has announced more. */
-  endsWithPayload: bool;
+  /** The payload may end after any element, or any node of a stream, even if it has announced more. */
+  mayEndEarly: bool;
 }
 
 /** Returns null after an error reply. */
@@ -82,8 +84,7 @@ export function restoreElements(job: RestoreJob): u32 {
   const builder = changetype<Builder>(job.builder);
   for (let budget = STEP_COST; budget > 0; budget -= ELEMENT_COST) {
     if (job.pending == READ_OTHER) {
-      if (job.endsWithPayload && readPosition() == reader.payloadEnd) reader.left = 0;
-      job.pending = readNext(reader);
+      job.pending = job.mayEndEarly && isAtEarlyEnd(reader) ? READ_END : readNext(reader);
       if (job.pending == READ_BODY) dropUnpacked(body);
     }
     if (isStopped()) return RESTORE_CORRUPT;
@@ -105,6 +106,11 @@ export function restoreElements(job: RestoreJob): u32 {
     job.pending = READ_OTHER;
   }
   return RESTORE_MORE;
+}
+
+function isAtEarlyEnd(reader: ValueReader): bool {
+  if (readPosition() != reader.payloadEnd || reader.isInContainer) return false;
+  return reader.type != TYPE_STREAM || isAmongNodes(changetype<StreamReader>(reader));
 }
 
 function openBody(reader: ValueReader, body: StoredString): u32 {

@@ -51,12 +51,14 @@ function emptyDraftOf(type: u32): usize {
   return changetype<usize>(newTrees(format));
 }
 
-/** Starts a new builder from the elements of a value of its type, which is no stream. Returns false if out of memory. */
+/** Starts a new builder from the elements of a value of its type. Returns false if out of memory. */
 export function continueFrom(builder: Builder, value: usize): bool {
   freeVersion(builder.draft);
   builder.draft = isDictType(versionType(value))
     ? changetype<usize>(newDraft(versionType(value), changetype<Dict>(value)))
     : changetype<usize>(pinTrees(changetype<TreeValue>(value)));
+  const stream = builder.stream;
+  if (stream != null) stream.stream = changetype<Stream>(builder.draft);
   return builder.draft != 0;
 }
 

@@ -82,13 +82,18 @@ export function endSnapshot(): void {
 /** Call before an item changes visibly or is freed. Tells a running snapshot, the undo journal and an export. */
 @inline
 export function preserve(item: usize): void {
-  if ((state().snapshotPhase | state().journaling | state().followsChanges) != 0) keepOldItem(item);
+  if ((state().snapshotPhase | state().journaling | state().followsChanges) != 0) reportChange(item);
 }
 
-function keepOldItem(item: usize): void {
+function reportChange(item: usize): void {
+  keepOldItem(item);
+  if (state().followsChanges != 0) followChange(item);
+}
+
+/** `preserve` for a change that an export can ignore, because the copy in the other group makes it by itself. */
+export function keepOldItem(item: usize): void {
   if (state().snapshotPhase != IDLE) saveItem(item, true);
   if (isJournaling()) journalItem(item);
-  if (state().followsChanges != 0) followChange(item);
 }
 
 /** Writes an item's record if the snapshot still needs it. `changes`: the item is about to change. */

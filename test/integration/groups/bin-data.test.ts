@@ -1,5 +1,5 @@
 /** Keys move from a group with 4 shards to one whose nodes have 1 and 3. */
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { loadFlushedImport, saveFlushedImport } from '../../../dist/acceptor/groups/data/flushed-import.js';
@@ -11,6 +11,7 @@ import { binOfKey, tagIn } from '../../support/groups.js';
 import { Random } from '../../support/random.js';
 import type { Word } from '../../support/raw-client.js';
 import { treeRead, treeWrite } from '../../support/tree-writes.js';
+import { waitFor } from '../../support/wait.js';
 
 let source: BinNodes;
 let target: BinNodes;
@@ -128,6 +129,8 @@ describe('a move', () => {
       ['HSET', 'hash', ...many, long, long],
       ['HSETEX', 'expiring', 'EX', 9000, 'FIELDS', 1500, ...many],
       ...many.map((value) => ['XADD', 'stream', '*', 'field', value]),
+      ['XADD', 'stream', '*', 'field', long],
+      ['XADD', 'stream', '*', 'field', 'last'],
       ['XGROUP', 'CREATE', 'stream', 'group', 0],
       ['XREADGROUP', 'GROUP', 'group', 'consumer', 'COUNT', 2000, 'STREAMS', 'stream', '>'],
     ]);
@@ -151,6 +154,17 @@ describe('a move', () => {
       expect([line, keys.changed, (await chunksOf(keys)).length]).toEqual([line, 1, 1]);
     }
     await source.call(['SET', HERE, 1]);
+    expect(await keys.next()).toBeUndefined();
+    keys.close();
+  });
+
+  it('ignores expiry in a sealed bin, which may never end', async () => {
+    const keys = await source.data.export([BIN]);
+    await source.call(['SET', AWAY, 1, 'PX', 100]);
+    await source.setStates([BIN], BIN_SEALED);
+    await chunksOf(keys);
+    // A shard frees keys by the time of its last write.
+    await waitFor(async () => (await source.pipeline([['DEL', tagIn(BIN + 4)], ['DBSIZE']]))[1] === 0);
     expect(await keys.next()).toBeUndefined();
     keys.close();
   });
@@ -184,8 +198,30 @@ describe('a move', () => {
     await target.call(['CONFIG', 'SET', 'notify-keyspace-events', '']);
   });
 
-  it('drops the rest of a collection whose first elements were evicted', async () => {
-    await source.call(['RPUSH', AWAY, ...range(9000)]);
+  it('completes a string while snapshots keep its first parts', async () => {
+    await source.call(['SET', AWAY, range(200_000).join()]);
+    const token = await beginImport([BIN]);
+    for (const chunk of await exportAll([BIN])) {
+      await Promise.all([target.parts.replication()?.snapshot(), target.data.load(token, chunk)]);
+    }
+    await target.setStates([], BIN_OWNED);
+    const [digest] = await source.digests();
+    expect(await target.digests()).toEqual([digest, digest]);
+  });
+
+  it('fails a WATCH of a key that arrives', async () => {
+    await source.call(['SET', AWAY, 1]);
+    await target.call(['WATCH', AWAY]);
+    await move([BIN]);
+    for (const words of [['MULTI'], ['SET', HERE, 1]]) await target.call(words);
+    expect(await target.call(['EXEC'])).toBeNull();
+  });
+
+  it.each([
+    ['RPUSH', AWAY, ...range(9000)],
+    ['SET', AWAY, 'v'.repeat(600_000)],
+  ])('drops the rest of a value from %s if its first part has gone', async (...words) => {
+    await source.call(words);
     const [first, ...rest] = await exportAll([BIN]);
     const token = await beginImport([BIN]);
     await target.data.load(token, first as Uint8Array);
@@ -304,9 +340,12 @@ describe('a bin that is not owned', () => {
     expect(info).toMatch(/^# Keyspace\r\ndb0:keys=1,expires=0[^\r]*\r\n$/);
     expect(await source.call(['SCAN', BIN % 4, 'COUNT', 4000])).toEqual([expect.any(String), []]);
     await source.call(['SAVE']);
-    const { dir, dbfilename } = source.parts.config.current;
+    const { dir, dbfilename, snapshotDirname } = source.parts.config.current;
     const file = readFileSync(join(dir, dbfilename), 'latin1');
     expect([file.includes(here), file.includes('hidden')]).toEqual([true, false]);
+    expect(await source.parts.replication()?.snapshot()).toBeUndefined();
+    const ofLog = readdirSync(join(dir, snapshotDirname)).filter((name) => name.endsWith('.rdb'));
+    expect(readFileSync(join(dir, snapshotDirname, ofLog.sort().at(-1) as string), 'latin1')).toContain('hidden2999');
     expect((await source.data.sizes()).keys[BIN]).toBe(3000);
     await source.data.purge(token === 0 ? ALL_BINS : [BIN, 128], token);
     await source.setStates([], BIN_OWNED);

@@ -12,7 +12,7 @@ export interface DataParts extends RequestParts, Pick<SchedulingParts, 'gate' | 
   readonly replication: () => Replication | undefined;
 }
 
-/** A chunk ends at this many bytes, or at this many keys and elements: the target's log waits while it is stored. */
+/** A chunk ends at this many bytes, or at the weight of this many keys: the target's log waits while it is stored. */
 export const CHUNK_BYTES = 224 * 1024;
 export const CHUNK_WEIGHT = 4096;
 

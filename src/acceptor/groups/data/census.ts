@@ -10,8 +10,8 @@ import type { BinSizes } from '../bin-data.js';
 import { callShard, type DataParts } from './calls.js';
 
 const WEIGH = commandId('_weigh');
-/** Steps of about 2000 keys that a call takes in each shard's database 0, and in any other. */
-const STEPS = { slots: 16, other: 2 };
+/** A call's steps of about 2000 keys in database 0, which the shards divide. Any other index gets one. */
+const SLOT_STEPS = 16;
 const HASHES = 2 ** 32;
 
 /** The keys that one call has weighed. `share` is their part of all hashes. */
@@ -66,7 +66,8 @@ export class Census {
 
   async #weigh(shard: number, database: number, lap: Lap): Promise<Sample> {
     const sample = { keys: new Float64Array(BINS), bytes: new Float64Array(BINS), share: 0 };
-    for (let steps = database === 0 ? STEPS.slots : STEPS.other; steps > 0 && sample.share < 1; steps--) {
+    const most = database === 0 ? Math.ceil(SLOT_STEPS / this.#laps.length) : 1;
+    for (let steps = most; steps > 0 && sample.share < 1; steps--) {
       const from = lap.prefix;
       const [next, weights] = (await callShard(this.#parts, shard, WEIGH, [from], { database })) as [number, Buffer];
       for (const bin of ALL_BINS) {

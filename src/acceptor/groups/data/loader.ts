@@ -21,10 +21,18 @@ const IMPORT = commandId('_import');
 const EMPTY = new Uint8Array(0);
 /** A collection may take this many times the bytes of its payload. */
 const GROWTH_FACTOR = 8;
+/** Admission counts memory for each element. Hardly any takes fewer bytes of a payload than this. */
+const ELEMENT_BYTES = 8;
 const MALFORMED = 'the chunk is malformed';
 const FULL = 'OOM the group has no memory for more keys';
 
 type Replies = Promise<InternalResult>[];
+
+/** Consecutive whole records of a chunk. */
+interface Frames {
+  readonly batches: readonly DeferredBatch[];
+  readonly begunBytes: number;
+}
 
 export class Loader {
   readonly #parts: DataParts;
@@ -81,24 +89,34 @@ export class Loader {
   async #propose(token: number, chunk: Uint8Array, replies: Replies): Promise<void> {
     const { internal } = this.#parts;
     for (const step of this.#route(token, chunk)) {
-      if (Array.isArray(step)) {
-        const { lane } = this.#log;
-        for (const { shard, bytes } of step) replies.push(internal.expectThroughLog(shard, bytes));
-        lane.proposeOwn(step);
+      if (Buffer.isBuffer(step)) {
+        const whole = this.#addPiece(token, step);
+        if (whole !== undefined) await this.#proposeLong(whole, replies);
         continue;
       }
-      const whole = this.#addPiece(token, step);
-      if (whole !== undefined) await this.#proposeLong(whole, replies);
+      const release = await this.#admit(step.begunBytes, 1);
+      const own = step.batches.map(({ shard, bytes }) => internal.expectThroughLog(shard, bytes));
+      void Promise.all(own).then(release);
+      replies.push(...own);
+      this.#log.lane.proposeOwn(step.batches);
     }
   }
 
+  /** Reserves memory for long values. Resolves to a function that releases it. */
+  async #admit(bytes: number, elements: number): Promise<() => void> {
+    const { admission } = this.#log;
+    const admitted = await admission.admitArguments(bytes, elements);
+    if (admitted instanceof Failure) throw new Error(admitted.text);
+    return () => admission.release(admitted);
+  }
+
   /** Checks a whole chunk, and divides it into pieces and the batches between them. */
-  #route(token: number, chunk: Uint8Array): (Buffer | DeferredBatch[])[] {
+  #route(token: number, chunk: Uint8Array): (Buffer | Frames)[] {
     const { exports, bytes, unsigned } = this.#parts.acceptor.engine;
     const start = exports.takeRoom(chunk.length) >>> 0;
     if (start === 0) throw new Error(FULL);
     const end = start + chunk.length;
-    const steps: (Buffer | DeferredBatch[])[] = [];
+    const steps: (Buffer | Frames)[] = [];
     try {
       copyBytes(bytes, start, chunk, 0, chunk.length);
       for (let at = start; at < end; ) {
@@ -106,7 +124,7 @@ export class Loader {
         const batches = this.#takeBatches();
         if (at === RECORDS_MALFORMED) throw new Error(MALFORMED);
         if (at === RECORDS_NO_MEMORY) throw new Error(FULL);
-        if (batches.length !== 0) steps.push(batches);
+        if (batches.length !== 0) steps.push({ batches, begunBytes: exports.begunBytes() });
         if (at === end) break;
         const size = unsigned[(at + SNAPSHOT_SIZE) >>> 2] as number;
         steps.push(copyOf(bytes, at, at + size));
@@ -146,12 +164,11 @@ export class Loader {
 
   async #proposeLong(record: LongRecord, replies: Replies): Promise<void> {
     const { internal, slices } = this.#parts;
-    const { admission, lane } = this.#log;
-    const admitted = await admission.admitArguments(record.bytes, record.elementsMax);
-    if (admitted instanceof Failure) throw new Error(admitted.text);
+    const { lane } = this.#log;
+    const release = await this.#admit(record.bytes, record.bytes / ELEMENT_BYTES);
     const shard = internal.shardOf(record.key);
     const { data, batch } = await slices.run(record.entry(shard, internal.hashOf(record.key)));
-    replies.push(internal.expectThroughLog(shard, batch).finally(() => admission.release(admitted)));
+    replies.push(internal.expectThroughLog(shard, batch).finally(release));
     lane.proposals.sendEntry(data);
     lane.proposals.publish();
   }

@@ -1,14 +1,11 @@
-/** Collects the pieces of a record (engine/layout/transfer.ts), and makes a log entry of them. */
+/** Collects the pieces of a collection's record (engine/layout/transfer.ts), and makes a log entry of them. */
 import { commandId } from '../../../commands/table.js';
 import { ARG_LENGTH, BATCH_HEADER, FRAME_HEADER, PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
 import {
-  SNAPSHOT_EXTENDED,
-  SNAPSHOT_EXTENSION,
   SNAPSHOT_FLAGS,
   SNAPSHOT_HEADER,
   SNAPSHOT_KEY_BYTES,
   SNAPSHOT_NOT_LAST,
-  SNAPSHOT_PAYLOAD,
   SNAPSHOT_VALUE_BYTES,
 } from '../../../engine/layout/snapshot.js';
 import { TRANSFER_TOKEN } from '../../../engine/layout/transfer.js';
@@ -18,7 +15,6 @@ import { copyInSteps } from '../../replicated/frame-copy.js';
 import type { Steps } from '../../scheduling/slices.js';
 
 const IMPORT = commandId('_import');
-const ELEMENT_BYTES = 8;
 const HEADER = { connection: 0, exchange: 0, flags: 0, database: 0, protocol: PROTOCOL_RESP2 };
 
 export interface LongEntry {
@@ -37,13 +33,12 @@ export class LongRecord {
   /** Pieces must be well-formed, and must not change later. */
   constructor(token: number, first: Buffer) {
     const flags = first[SNAPSHOT_FLAGS] as number;
-    const keyAt = SNAPSHOT_HEADER + ((flags & SNAPSHOT_EXTENDED) === 0 ? 0 : SNAPSHOT_EXTENSION);
     this.token = token;
-    this.key = first.subarray(keyAt, keyAt + first.readUInt32LE(SNAPSHOT_KEY_BYTES));
-    this.#head = Buffer.from(first.subarray(0, keyAt));
+    this.key = first.subarray(SNAPSHOT_HEADER, SNAPSHOT_HEADER + first.readUInt32LE(SNAPSHOT_KEY_BYTES));
+    this.#head = Buffer.from(first.subarray(0, SNAPSHOT_HEADER));
     this.#head[SNAPSHOT_FLAGS] = flags & ~SNAPSHOT_NOT_LAST;
     this.#head.writeUInt32LE(token, TRANSFER_TOKEN);
-    this.add(first, keyAt + this.key.length);
+    this.add(first, SNAPSHOT_HEADER + this.key.length);
   }
 
   add(piece: Buffer, valueAt: number = SNAPSHOT_HEADER): void {
@@ -51,11 +46,6 @@ export class LongRecord {
     this.bytes += length;
     if (this.bytes > ARG_LENGTH) throw new Error('a value is too large to be moved');
     this.#pieces.push(piece.subarray(valueAt, valueAt + length));
-  }
-
-  /** About the most elements that the value can have. Admission counts memory for each. */
-  get elementsMax(): number {
-    return ((this.#head[SNAPSHOT_FLAGS] as number) & SNAPSHOT_PAYLOAD) === 0 ? 1 : this.bytes / ELEMENT_BYTES;
   }
 
   *entry(shard: number, hash: bigint): Steps<LongEntry> {

@@ -39,6 +39,8 @@ export class NodeWriter extends ValueWriter {
   current: Span;
   /** Bytes of that entry's strings in the listpack; 0 if no long entry is open. `isInValue` once all are measured. */
   longBytes: u32;
+  /** Nodes begun so far. */
+  nodes: u32;
 }
 
 /** A writer's fields, with those of a subclass, are followed by a fact and an EntryReader. */
@@ -99,6 +101,7 @@ export function entriesInNode(writer: NodeWriter, first: u32): u32 {
 /** Writes the next node, or opens a long entry for `continueLongEntry`. */
 export function writeNode(writer: NodeWriter, to: usize): usize {
   const entries = entriesInNode(writer, writer.rank);
+  writer.nodes++;
   const entry = entryReaderOf(writer);
   openEntry(entry, writtenStream(writer), writer.rank);
   to = writeRawId(writeLength(to, RAW_ID_SIZE), entry.id);

@@ -58,6 +58,10 @@ export function readInStream(reader: StreamReader): u32 {
   return result;
 }
 
+export function isAmongNodes(reader: StreamReader): bool {
+  return reader.stage == IN_NODES;
+}
+
 function enter(reader: StreamReader, stage: u32, repetitions: u64): void {
   reader.stage = stage;
   reader.left = repetitions;

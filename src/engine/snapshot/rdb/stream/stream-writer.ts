@@ -98,6 +98,15 @@ export function writeStreamElements(writer: StreamWriter, to: usize): usize {
   return to;
 }
 
+/** Whether the output so far ends with a whole node, and has no counters yet. */
+export function isBeforeNode(writer: StreamWriter): bool {
+  return writer.stage == AT_NODE && writer.longBytes == 0;
+}
+
+export function nodesLeft(writer: StreamWriter): u32 {
+  return writer.live - writer.nodes;
+}
+
 /** Writes what comes between the ranges of ids. */
 function writeStructure(writer: StreamWriter, to: usize): usize {
   const s = writtenStream(writer);
