@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { Partitioning } from '../../../src/http/api/partitioning.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
-import { Groups } from '../../support/groups.js';
+import { ask, Groups, tagIn } from '../../support/groups.js';
 
 const get = (node: ClusterNode, path: string) => fetch(`http://127.0.0.1:${node.ports.http}${path}`);
 
@@ -11,6 +11,7 @@ test('HTTP shows the groups, and counts a move at its source', async () => {
   onTestFinished(() => cluster.end());
   const [source, target] = cluster.nodes as [ClusterNode, ClusterNode];
   const [from, to] = cluster.ids;
+  await ask(source, 'MSET', `${tagIn(1)}a`, '1', `${tagIn(1)}b`, '2');
   await cluster.move(0, 1, [1, 2]);
 
   for (const path of ['/v1/cluster', '/dashboard/figures']) {
@@ -20,7 +21,7 @@ test('HTTP shows the groups, and counts a move at its source', async () => {
     expect(partitioning).toMatchObject({
       group: from,
       groups: expect.arrayContaining([expect.objectContaining({ id: to, slots: [[128, 383]] })]),
-      moves: [{ from, to, bins: [1, 2], phase: 'done' }],
+      moves: [{ from, to, bins: [1, 2], phase: 'done', sentKeys: 2 }],
     });
   }
 
@@ -30,7 +31,7 @@ test('HTTP shows the groups, and counts a move at its source', async () => {
       `ringshard_groups{group="${from}"} 2`,
       `ringshard_moves_running{group="${from}"} 0`,
       `ringshard_moves_total{group="${from}",result="done"} 1`,
-      `ringshard_moved_keys_total{group="${from}"} 0`,
+      `ringshard_moved_keys_total{group="${from}"} 2`,
     ]),
   );
   expect(await metrics(target)).toEqual(

@@ -1,0 +1,28 @@
+# docs/containers.md says how to run this image.
+ARG NODE_IMAGE=node:22-slim
+
+FROM ${NODE_IMAGE} AS build
+WORKDIR /src
+COPY package.json package-lock.json ./
+RUN npm ci --ignore-scripts --no-audit --no-fund
+COPY . .
+RUN node scripts/build.mjs --to-run
+
+FROM ${NODE_IMAGE}
+# The build bundles all dependencies.
+COPY --from=build /src/package.json /src/LICENSE /opt/ringshard/
+COPY --from=build /src/dist/main.js /opt/ringshard/dist/
+COPY --from=build /src/dist/lib /opt/ringshard/dist/lib
+RUN ln -s /opt/ringshard/dist/main.js /usr/local/bin/ringshard \
+  && ln -s /opt/ringshard/dist/main.js /usr/local/bin/redis-server \
+  && install -d -o 1000 -g 1000 /data
+
+# Loopback can't be reached from outside a container. Protected mode stays on.
+ENV RINGSHARD_BIND="* -::*" RINGSHARD_HTTP_BIND="* -::*"
+# A number, so that Kubernetes can tell that it is not root.
+USER 1000:1000
+WORKDIR /data
+VOLUME /data
+# Redis, HTTP, memcached, peers
+EXPOSE 6379 8080 11211 16379
+ENTRYPOINT ["ringshard"]
