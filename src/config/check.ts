@@ -92,9 +92,11 @@ function checkCluster(config: Config, assignments: readonly Assignment[]): void 
   if (clusterJoin && peers.length < 2) refuse('cluster-join', 'yes: peers names no node of the cluster to join');
   const { writeQuorum } = config;
   if (!clusterEnabled && writeQuorum > 0) refuse('write-quorum', 'needs cluster-enabled yes');
-  const most = majorityOf(peers.length);
-  if (peers.length > 1 && !clusterJoin && writeQuorum > most) {
-    refuse('write-quorum', `${writeQuorum}: it is at most a majority, ${most} of ${peers.length} nodes`);
+  // A single or joining node does not know how many voters there will be.
+  const voters = peers.length > 1 && !clusterJoin ? peers.length : config.replicas;
+  const most = majorityOf(voters);
+  if (voters !== 0 && writeQuorum > most) {
+    refuse('write-quorum', `${writeQuorum}: it is at most a majority, ${most} of ${voters} nodes`);
   }
 }
 

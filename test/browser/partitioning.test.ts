@@ -15,7 +15,7 @@ function group(id: string, names: readonly string[], bins: readonly number[], is
     isConnected: isUp,
     isDraining: name === 'd',
   }));
-  const load = { keys: 1000 * bins.length, bytes: bins.length << 20, maxBytes: 256 << 20 };
+  const load = { keys: 1000 * bins.length, bytes: bins.length << 20, maxBytes: 256 << 20, isMoving: false };
   return { id, isUp, nodes, bins, slots: slotRanges(bins), databases: [], ...load, requestsPerSecond: 9 * bins.length };
 }
 

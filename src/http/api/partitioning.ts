@@ -15,6 +15,7 @@ const Group = z
   .object({
     id: z.string(),
     isUp: z.boolean().openapi({ description: 'Its leader has reported lately.' }),
+    isMoving: z.boolean().openapi({ description: 'It is the source or the target of a move.' }),
     nodes: z.array(GroupNode).readonly(),
     bins: z.array(z.number()).readonly().openapi({ description: '0 to 127: 128 slots each. Others: a database.' }),
     slots: z

@@ -146,6 +146,7 @@ describe('resolveConfig', () => {
       [flag('cluster-enabled', 'yes'), flag('cluster-join', 'yes'), flag('peers', 'a=h:1'), flag('node-id', 'a')],
       '--cluster-join yes: peers names no node of the cluster to join',
     ],
+    [[flag('replicas', '3'), flag('write-quorum', '3')], '--write-quorum 3: it is at most a majority, 2 of 3 nodes'],
     [[flag('write-quorum', '2')], '--write-quorum needs cluster-enabled yes'],
     [
       [flag('cluster-enabled', 'yes'), flag('peers', 'a=h:1,b=h:2'), flag('node-id', 'a'), flag('write-quorum', '3')],
