@@ -31,9 +31,7 @@ export class BinNodes {
     );
     const group = new BinNodes(nodes, await Promise.all(nodes.map((node) => node.open())));
     for (const [i, { server }] of nodes.entries()) {
-      await waitFor(
-        async () => (await group.call(['DEL', 'k'], i)) === 0 && server.parts.gate.level >= GROUPS_LEVEL,
-      );
+      await waitFor(async () => (await group.call(['DEL', 'k'], i)) === 0 && server.parts.gate.level >= GROUPS_LEVEL);
     }
     return group;
   }

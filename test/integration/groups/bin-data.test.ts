@@ -1,9 +1,11 @@
 /** Keys move from a group with 4 shards to one whose nodes have 1 and 3. */
+
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { loadFlushedImport, saveFlushedImport } from '../../../dist/acceptor/groups/data/flushed-import.js';
 import { slotOfText } from '../../../src/cluster/slots.js';
+import { commandId } from '../../../src/commands/table.js';
 import { BIN_ABSENT, BIN_IMPORTING, BIN_OWNED, BIN_SEALED } from '../../../src/engine/layout/bins.js';
 import { ALL_BINS, BinNodes, chunksOf } from '../../support/bin-nodes.js';
 import { dictWrite } from '../../support/dict-writes.js';
@@ -306,6 +308,18 @@ describe('a bin that is not owned', () => {
     await source.setStates([BIN], BIN_ABSENT);
     const requests = `set ${away} 0 0 1 noreply\r\na\r\nget ${away}\r\nms ${away} 1 q\r\na\r\nget ${here}\r\n`;
     expect(await source.memcached(requests, 3)).toMatch(/^(SERVER_ERROR .*another group.*\r\n){2}END\r\n$/);
+  });
+
+  it('refuses the steps of a conditional HTTP write', async () => {
+    await source.setStates([BIN], BIN_ABSENT);
+    const { internal } = source.parts;
+    for (const [name, ...words] of [
+      ['_hold', '1', '1', away],
+      ['_put', away, '0', 'value'],
+    ] as const) {
+      const args = words.map((word) => Buffer.from(word));
+      expect((await internal.call(BIN % 4, commandId(name), args)).error).toMatch(/^TRYAGAIN /);
+    }
   });
 
   it('makes commands that could cross bins errors', async () => {
