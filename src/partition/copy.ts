@@ -45,8 +45,11 @@ export class Copy {
 
   /** Resolves once the target has everything. The bins must be sealed. */
   async finish(): Promise<void> {
+    const before = this.bytes;
     while ((await this.#sendNext()) !== undefined);
     await this.#loading;
+    // A chunk after the seal, even an empty one, proves that the target has not flushed its copy until then.
+    if (this.bytes === before) await this.#load(new Uint8Array(0));
   }
 
   /** Resolves to the size of the chunk, if there was one. */
