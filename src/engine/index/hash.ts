@@ -31,8 +31,16 @@ function load64Partial(at: usize, bytes: u32): u64 {
 
 export function hashOf(key: usize, length: u32): u64 {
   const s = state();
-  const k0 = s.hashKey0;
-  const k1 = s.hashKey1;
+  return sipHash(key, length, s.hashKey0, s.hashKey1);
+}
+
+/** Equal on all servers, and so not safe for an index. */
+export function unkeyedHashOf(data: usize, length: u32): u64 {
+  return sipHash(data, length, 0, 0);
+}
+
+@inline
+function sipHash(key: usize, length: u32, k0: u64, k1: u64): u64 {
   let v0: u64 = k0 ^ 0x736f6d6570736575;
   let v1: u64 = k1 ^ 0x646f72616e646f6d;
   let v2: u64 = k0 ^ 0x6c7967656e657261;

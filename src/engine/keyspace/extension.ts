@@ -3,7 +3,7 @@
  * client asks for their CAS id.
  */
 import { frameVersion } from "../command/context";
-import { hashOf } from "../index/hash";
+import { hashOf, unkeyedHashOf } from "../index/hash";
 import { state } from "../state";
 import { blobData, blobLength } from "./blob";
 import {
@@ -43,11 +43,12 @@ export function casOf(item: usize): u64 {
   return state().replicated != 0 && typeOf(item) == TYPE_STRING ? casOfValue(item) : 0;
 }
 
-/** The same on all replicas, because they share the hash key. */
+/** The same on all replicas, because they share the hash key. Groups do not, and the id must survive a move. */
 function casOfValue(item: usize): u64 {
   const isSeparate = (flagsOf(item) & SEPARATE) != 0;
   const data = isSeparate ? blobData(blobOfItem(item)) : valueField(item);
-  return hashOf(data, isSeparate ? blobLength(blobOfItem(item)) : inlineLength(item)) | OF_VALUE;
+  const length = isSeparate ? blobLength(blobOfItem(item)) : inlineLength(item);
+  return (state().isPartitioned ? unkeyedHashOf(data, length) : hashOf(data, length)) | OF_VALUE;
 }
 
 @inline

@@ -182,6 +182,13 @@ describe('a move', () => {
     expect(distance > 2n ** 44n || distance < -(2n ** 44n)).toBe(true);
   });
 
+  it('keeps the CAS id of a string that was written over RESP', async () => {
+    await source.call(['SET', AWAY, 'a']);
+    const id = / c(\d+)/.exec(await source.memcached(`mg ${AWAY} c\r\n`))?.[1];
+    await move([BIN]);
+    expect(await target.memcached(`cas ${AWAY} 0 0 1 ${id}\r\nb\r\n`)).toBe('STORED\r\n');
+  });
+
   it('makes no notifications, and counts as no command', async () => {
     await source.call(['SET', AWAY, 1]);
     await target.pipeline([
