@@ -8,12 +8,14 @@ import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { measureFailOvers } from './fail-over.js';
 import { COMMAND_LINE } from './options.js';
+import { measurePartitioned } from './partitioned/index.js';
 import { measureClusters, measureSingle } from './sections.js';
 
 const ETCD_NOTE =
   'etcd is driven over gRPC by a Node.js client, which uses more CPU than a Go client would; --check-perf also measures with etcdctl. etcd has no pipelining, so each request is one put.';
 
 await runBenchmark(COMMAND_LINE, async (options) => {
+  if (options.partitioned) return measurePartitioned(options);
   const { rounds } = options;
   const peers = findPeers([
     ...(options.etcd ? ['etcd' as const] : []),

@@ -5,7 +5,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:cluster',
     about:
-      'Compares quorum-synced writes on three nodes with etcd, synced writes on one node with redis-server, and leader reads with an unreplicated server. Also measures the write outage after the leader is killed.',
+      'Compares quorum-synced writes on three nodes with etcd, synced writes on one node with redis-server, and leader reads with an unreplicated server. Also measures the write outage after the leader is killed. With --partitioned it measures a cluster of several groups instead.',
     example: '--rounds 3 --seconds 2 --fail-overs 10',
   },
   {
@@ -16,6 +16,19 @@ export const COMMAND_LINE = commandLine(
     checkPerf: {
       kind: 'flag',
       help: 'also run etcdctl check perf, 60 s (1000 clients, at most 15,000 writes per second)',
+    },
+    partitioned: { kind: 'flag', help: 'measure capacity, forwarding, moves and growth of a partitioned cluster' },
+    only: {
+      kind: 'names',
+      of: ['capacity', 'scaling', 'forwarding', 'move', 'growth'],
+      help: 'with --partitioned: the parts to run',
+    },
+    movedKeys: { kind: 'whole', help: 'with --partitioned: keys to move under load', default: 1_000_000, smoke: 2000 },
+    nodeMegabytes: {
+      kind: 'whole',
+      help: 'with --partitioned: data per node before one joins',
+      default: 1000,
+      smoke: 1,
     },
     etcd: { kind: 'unless', help: 'skip etcd' },
     redis: { kind: 'unless', help: 'skip redis-server' },

@@ -5,7 +5,7 @@ import { parseLoad } from '../../dist/load/options/parse.js';
 import type { Plan } from '../../dist/load/plan/plan.js';
 import type { LoadResult } from '../../dist/load/result/result.js';
 import { runPlan } from '../../dist/load/run/run.js';
-import { cpuSeconds } from './process-stats.js';
+import { totalCpuSeconds } from './process-stats.js';
 
 export type { LoadResult } from '../../dist/load/result/result.js';
 
@@ -57,20 +57,25 @@ function planOf(args: readonly string[]): Plan {
   return request.plan;
 }
 
-/** Throws when the run could not be done, or a request failed. `pid` is the server's. */
-export async function runLoad(args: readonly string[], pid: number, signal?: AbortSignal): Promise<LoadRun> {
+/** Throws when the run could not be done, or a request failed unless `countsErrors`. `pids` are the server's processes. */
+export async function runLoad(
+  args: readonly string[],
+  pids: number | readonly number[],
+  signal?: AbortSignal,
+  { countsErrors = false } = {},
+): Promise<LoadRun> {
   const plan = planOf(args);
-  let before = plan.warmup === 0 ? cpuSeconds(pid) : undefined;
+  let before = plan.warmup === 0 ? totalCpuSeconds(pids) : undefined;
   const { result } = await runPlan(plan, {
     signal: signal ?? new AbortController().signal,
     onProgress: ({ phase, done, total }) => {
-      if (phase === 'warm-up' && done >= total - NEAR) before = cpuSeconds(pid);
+      if (phase === 'warm-up' && done >= total - NEAR) before = totalCpuSeconds(pids);
     },
   });
-  const after = cpuSeconds(pid);
+  const after = totalCpuSeconds(pids);
   const { totals, errors, end, failure } = result;
   if (end === 'failed') throw new Error(failure);
-  if (totals.failed > 0) throw new Error(`${totals.failed} requests failed: ${errors[0]?.example}`);
+  if (totals.failed > 0 && !countsErrors) throw new Error(`${totals.failed} requests failed: ${errors[0]?.example}`);
   const requests = totals.succeeded;
   const serverCpuUs =
     before === undefined || after === undefined || requests === 0 ? undefined : ((after - before) * 1e6) / requests;

@@ -15,6 +15,11 @@ export function cpuSeconds(pid: number): number | undefined {
   }
 }
 
+export function totalCpuSeconds(pids: number | readonly number[]): number | undefined {
+  const sum = [pids].flat().reduce((total, pid) => total + (cpuSeconds(pid) ?? Number.NaN), 0);
+  return Number.isNaN(sum) ? undefined : sum;
+}
+
 /** CPU time of this process's children that have ended, in seconds; Linux only. */
 export function endedChildrenCpuSeconds(): number | undefined {
   try {

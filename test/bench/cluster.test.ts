@@ -15,6 +15,13 @@ it('bench:cluster measures writes, reads and a fail-over', { timeout: LIMIT_MS }
   expect(stdout).toContain('A smoke run');
 });
 
+it('bench:cluster --partitioned measures forwarding and a move', { timeout: LIMIT_MS }, async () => {
+  const { json } = await runBench('cluster', ['--smoke', '--no-redis', '--partitioned', '--only', 'forwarding,move']);
+  expect(json.failures).toEqual([]);
+  expect(sampled(json, 'forwarded-p16').groups).toBeGreaterThan(0);
+  expect(sampled(json, 'move/time').groups).toBeGreaterThan(0);
+});
+
 it('fields of protocol buffers are written and read', () => {
   const bytes = Buffer.concat([bytesField(1, Buffer.alloc(300, 'k')), Buffer.from([0x20, 0xac, 0x02])]);
   expect(bytes.subarray(0, 3)).toEqual(Buffer.from([0x0a, 0xac, 0x02]));

@@ -1,0 +1,62 @@
+/** `npm run bench:cluster -- --partitioned`. Every node is a process on this machine, and a group of its own. */
+import { countText, formatNumber } from '../../support/format.js';
+import { lengthText } from '../../support/load.js';
+import { Metrics } from '../../support/metrics.js';
+import { findPeers } from '../../support/peers.js';
+import { publish } from '../../support/report.js';
+import { printProgress } from '../../support/run.js';
+import { spreadOf } from '../../support/statistics.js';
+import { COMMAND_LINE, type Options } from '../options.js';
+import { measureCapacity, measureGrowth } from './capacity.js';
+import { measureMove, measureReshard } from './move.js';
+import { measureForwarding, measureScaling, SIZES } from './requests.js';
+
+export async function measurePartitioned(options: Options): Promise<void> {
+  const peers = findPeers(options.redis ? ['redis-server'] : []);
+  const metrics = new Metrics();
+  const parts = [
+    ['capacity', measureCapacity],
+    ['scaling', measureScaling],
+    ['forwarding', measureForwarding],
+    ['move', measureMove],
+    ...(peers.versions['redis-server'] === undefined ? [] : [['move', measureReshard] as const]),
+    ['growth', measureGrowth],
+  ] as const;
+  for (const [name, measure] of parts.filter(([name]) => options.only.includes(name))) {
+    printProgress(`${name}\n`);
+    await metrics.attempt(name, () => measure(options, metrics));
+  }
+  publish(
+    {
+      ...COMMAND_LINE,
+      name: 'bench:cluster --partitioned',
+      about: 'A partitioned cluster with one replica of each key.',
+    },
+    {
+      setup: `one shard a node, every write synced; CPU rows: ${countText(options.rounds, 'round')} of ${lengthText(options)}; loopback; all nodes, disks and load on this machine`,
+      peers,
+      metrics,
+      columns: [
+        { name: 'single', title: 'one node with a log', role: 'peer' },
+        { name: 'redis', title: 'Redis Cluster', role: 'peer' },
+        { name: 'groups', title: 'partitioned', role: 'ours' },
+      ],
+      notes: [
+        ...lineThrough(metrics, (size) => `get-${size}-p16`, 'CPU per GET at pipeline 16', 'us'),
+        ...lineThrough(metrics, (size) => `idle-${size}`, 'CPU of an idle node', '%'),
+      ],
+    },
+    options,
+  );
+}
+
+/** The least-squares line of a metric over the number of nodes, as a note. None if a size was not measured. */
+function lineThrough(metrics: Metrics, idOf: (size: number) => string, what: string, unit: string): string[] {
+  const values = SIZES.map((size) => spreadOf(metrics.get(idOf(size))?.samples.groups ?? [])?.median ?? Number.NaN);
+  const mean = (of: (size: number, value: number) => number) =>
+    SIZES.reduce((sum: number, size, i) => sum + of(size, values[i] as number), 0) / SIZES.length;
+  const [x, y] = [mean((size) => size), mean((_, value) => value)];
+  const slope = mean((size, value) => (size - x) * (value - y)) / mean((size) => (size - x) ** 2);
+  if (Number.isNaN(slope)) return [];
+  return [`Fitted: ${what} with N nodes is ${formatNumber(y - slope * x)} + ${formatNumber(slope)} N ${unit}.`];
+}

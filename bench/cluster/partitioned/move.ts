@@ -1,0 +1,87 @@
+/** Moves one node's keys to another in a cluster of three, under a steady load. Redis does the same by resharding. */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { sleep, waitFor } from '../../../test/support/wait.js';
+import { type LoadResult, runLoad } from '../../support/load.js';
+import type { Metrics } from '../../support/metrics.js';
+import { withClient } from '../../support/resp-client.js';
+import { type RunningServer, redisCommand, withServers } from '../../support/servers.js';
+import type { Options } from '../options.js';
+import { Fleet, LIMIT_MS } from './fleet.js';
+
+/** Requests per second, half of them writes. The load is open, so a pause counts for every request that it delays. */
+const RATE = 5000;
+const WARM_UP_MS = 1000;
+
+async function moveUnderLoad(
+  { movedKeys, seconds }: Options,
+  metrics: Metrics,
+  name: string,
+  { port, pid }: RunningServer,
+  move: () => Promise<unknown>,
+): Promise<void> {
+  const data = [`redis+cluster://127.0.0.1:${port}`, '-r', `${3 * movedKeys}`, '-d', '64'];
+  await runLoad([...data, '--preload', '-n', '100'], pid);
+  const steady = [...data, '--ratio', '1:1', '--rate', `${RATE}`, '-c', '30', '--warmup', `${WARM_UP_MS}ms`];
+  const { result: before } = await runLoad([...steady, '--duration', `${3 * seconds}s`], pid);
+  const end = new AbortController();
+  const running = runLoad([...steady, '--duration', '1h'], pid, end.signal, { countsErrors: true });
+  running.catch(() => {});
+  await sleep(1.5 * WARM_UP_MS);
+  const began = performance.now();
+  await move().finally(() => setTimeout(() => end.abort(), WARM_UP_MS / 2));
+  const ms = performance.now() - began;
+  const { result: during } = await running;
+  const group = `Moving ${movedKeys.toLocaleString('en-US')} keys of 64 B under ${RATE} requests per second`;
+  const add = (id: string, label: string, unit: 's' | 'us' | 'count' | 'times', value: number | undefined) =>
+    metrics.add({ id: `move/${id}`, group, label, unit, better: 'less' }, name, 0, value);
+  const p99 = ({ totals }: LoadResult) => totals.latency.p99 ?? Number.NaN;
+  add('time', 'time', 's', ms / 1000);
+  add('errors', 'errors that clients saw', 'count', during.totals.failed);
+  add('p99-before', 'p99 before', 'us', p99(before));
+  add('p99', 'p99 meanwhile', 'us', p99(during));
+  add('p99-rise', 'p99 against before', 'times', p99(during) / p99(before));
+  add('longest-before', 'longest wait before', 'us', before.totals.latency.max);
+  add('longest', 'longest wait meanwhile', 'us', during.totals.latency.max);
+}
+
+export function measureMove(options: Options, metrics: Metrics): Promise<void> {
+  return Fleet.with(3, [], async (fleet) => {
+    await fleet.spread();
+    for (const { port } of fleet.nodes)
+      await withClient(port, (one) => one.send('CONFIG', 'SET', 'cluster-balance', 'no'));
+    const { groups, group: own } = await fleet.status();
+    const [source, target] = [groups.find(({ id }) => id === own), groups.find(({ id }) => id !== own)];
+    await moveUnderLoad(options, metrics, 'groups', fleet.nodes[0] as RunningServer, async () => {
+      await withClient(fleet.port, (client) =>
+        client.integer('GROUP', 'MOVE', target?.id ?? '', ...(source?.bins ?? [])),
+      );
+      await fleet.until(({ moves }) => moves.every(({ endMs }) => endMs !== 0));
+      const { error } = (await fleet.status()).moves.at(-1) ?? {};
+      if (error !== '') throw new Error(`the move has failed: ${error}`);
+    });
+  });
+}
+
+/** Redis syncs its log once a second here, which is its usual setting and favours it. */
+export function measureReshard(options: Options, metrics: Metrics): Promise<void> {
+  const command = redisCommand(['--cluster-enabled', 'yes', '--cluster-port', '{port2}', '--appendonly', 'yes']);
+  const cli = (...args: string[]) =>
+    promisify(execFile)('redis-cli', ['--cluster', ...args, '--cluster-yes'], {
+      maxBuffer: 2 ** 28,
+      timeout: LIMIT_MS,
+    });
+  return withServers([command, command, command], async (servers) => {
+    const addresses = servers.map(({ port }) => `127.0.0.1:${port}`);
+    const askAll = (word: string) =>
+      Promise.all(
+        servers.map(({ port }) => withClient(port, async (client) => String(await client.send('CLUSTER', word)))),
+      );
+    await cli('create', ...addresses);
+    await waitFor(async () => (await askAll('INFO')).every((text) => text.includes('cluster_state:ok')), LIMIT_MS);
+    const [from = '', to = ''] = await askAll('MYID');
+    await moveUnderLoad(options, metrics, 'redis', servers[0] as RunningServer, () =>
+      cli('reshard', addresses[0] as string, '--cluster-from', from, '--cluster-to', to, '--cluster-slots', '5461'),
+    );
+  });
+}

@@ -1,0 +1,85 @@
+/** The CPU time of a GET over all nodes: sent to the owner, or forwarded. Also that of an idle node. */
+import { sleep } from '../../../test/support/wait.js';
+import { lengthArgs, runLoad } from '../../support/load.js';
+import type { Metrics } from '../../support/metrics.js';
+import { totalCpuSeconds } from '../../support/process-stats.js';
+import { rotated } from '../../support/rounds.js';
+import { type RunningServer, withServer } from '../../support/servers.js';
+import type { Options } from '../options.js';
+import { Fleet, singleCommand } from './fleet.js';
+
+export const SIZES = [1, 2, 3, 4, 6] as const;
+/** Divisible by every size. */
+const CONNECTIONS = 48;
+const DATA = ['--workload', 'get', '-r', '10000', '-d', '64'];
+
+interface Route {
+  readonly url: string;
+  readonly pids: readonly number[];
+}
+
+const routeTo = ({ port, pid }: RunningServer): Route => ({ url: `redis://127.0.0.1:${port}`, pids: [pid] });
+
+async function compare(
+  options: Options,
+  metrics: Metrics,
+  text: { readonly id: string; readonly group: string; readonly label: string },
+  routes: Readonly<Record<string, Route>>,
+): Promise<void> {
+  for (const { url, pids } of Object.values(routes)) await runLoad([url, ...DATA, '--preload', '-n', '100'], pids);
+  for (let round = 0; round < options.rounds; round++) {
+    for (const pipeline of [16, 1]) {
+      const metric = { ...text, id: `${text.id}-p${pipeline}`, label: `${text.label}, pipeline ${pipeline}` };
+      for (const [name, { url, pids }] of rotated(Object.entries(routes), round)) {
+        const args = [url, ...DATA, '-c', `${CONNECTIONS}`, '-P', `${pipeline}`, ...lengthArgs(options)];
+        metrics.add({ ...metric, unit: 'us' }, name, round, (await runLoad(args, pids)).serverCpuUs);
+      }
+    }
+  }
+}
+
+async function idlePercent(pids: readonly number[], seconds: number): Promise<number | undefined> {
+  const before = totalCpuSeconds(pids);
+  await sleep(1000 * seconds);
+  const after = totalCpuSeconds(pids);
+  return before === undefined || after === undefined ? undefined : (100 * (after - before)) / seconds / pids.length;
+}
+
+/** One cluster grows through all sizes. */
+export function measureScaling(options: Options, metrics: Metrics): Promise<void> {
+  const group = 'CPU per GET of a cluster client, all nodes';
+  return withServer(singleCommand(), (single) =>
+    Fleet.with(1, [], async (fleet) => {
+      for (const size of SIZES) {
+        while (fleet.nodes.length < size) await fleet.add();
+        await fleet.spread();
+        const groups = { url: `redis+cluster://127.0.0.1:${fleet.port}`, pids: fleet.pids };
+        const label = size === 1 ? '1 node' : `${size} nodes`;
+        await compare(options, metrics, { id: `get-${size}`, group, label }, { groups, single: routeTo(single) });
+        const idle = {
+          id: `idle-${size}`,
+          group: 'CPU of an idle node',
+          label,
+          unit: 'percent',
+          better: 'less',
+        } as const;
+        const [own, peer] = await Promise.all(
+          [fleet.pids, [single.pid]].map((pids) => idlePercent(pids, 3 * options.seconds)),
+        );
+        metrics.add(idle, 'groups', 0, own);
+        metrics.add(idle, 'single', 0, peer);
+      }
+    }),
+  );
+}
+
+/** The second node has no bins, so it forwards every request. */
+export function measureForwarding(options: Options, metrics: Metrics): Promise<void> {
+  const text = { id: 'forwarded', group: 'CPU per GET of a plain client, all nodes', label: 'at the wrong node' };
+  return withServer(singleCommand(), (single) =>
+    Fleet.with(2, ['--cluster-balance', 'no'], (fleet) => {
+      const groups = { ...routeTo(fleet.nodes[1] as RunningServer), pids: fleet.pids };
+      return compare(options, metrics, text, { groups, single: routeTo(single) });
+    }),
+  );
+}
