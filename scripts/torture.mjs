@@ -2,7 +2,8 @@
  * Injects faults into a real cluster (test/torture) until the time is up, and checks the clients' histories. Stops at
  * the first violation and prints the seed, the server logs and the faults. See docs/torture.md.
  *
- *   npm run torture -- [--minutes 5] [--seed N] [--rounds N] [--nodes 3|5] [--clients 6] [--fault-seconds 4]
+ *   npm run torture -- [--minutes 5] [--seed N] [--rounds N] [--nodes 3|5] [--groups 1] [--clients 6]
+ *     [--fault-seconds 4]
  */
 import { parseArgs } from 'node:util';
 import { torture } from '../test/torture/torture.ts';
@@ -16,7 +17,15 @@ function readOptions() {
   const text = { type: 'string' };
   try {
     return parseArgs({
-      options: { minutes: text, seed: text, rounds: text, nodes: text, clients: text, 'fault-seconds': text },
+      options: {
+        minutes: text,
+        seed: text,
+        rounds: text,
+        nodes: text,
+        groups: text,
+        clients: text,
+        'fault-seconds': text,
+      },
     }).values;
   } catch (error) {
     return fail(error.message);
@@ -45,6 +54,7 @@ const options = {
   rounds: values.rounds === undefined ? Number.POSITIVE_INFINITY : whole('rounds', 1, 1, 1e6),
   forMs: 60_000 * number('minutes', 5, 0.01, 1e5),
   nodes: whole('nodes', 3, 1, 5),
+  groups: whole('groups', 1, 1, 9),
   clients: whole('clients', 6, 1, 100),
   faultMs: Math.round(1000 * number('fault-seconds', 4, 0.1, 600)),
   say: (line) => console.log(line),
@@ -52,9 +62,11 @@ const options = {
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 console.log(`seed ${seed}`);
 try {
-  const { rounds, faults, known, unknown, refused, undecided, snapshots, loaded } = await torture(options);
+  const { rounds, faults, known, unknown, refused, undecided, snapshots, loaded, moves, failedMoves } =
+    await torture(options);
   console.log(
     `${rounds} rounds, ${faults} faults: ${known} operations, ${unknown} of unknown outcome, ${refused} refused; ` +
+      `${options.groups === 1 ? '' : `${moves} moves, and ${failedMoves} rolled back; `}` +
       `${snapshots} snapshots were taken, ${loaded} loaded; nothing acknowledged was lost, and every history is linearizable` +
       `${undecided === 0 ? '' : ` as far as it could be decided (${undecided} could not)`}`,
   );

@@ -10,11 +10,11 @@ const PAUSE_MS = 15;
 const TIMEOUT_MS = 2000;
 
 export class Ballast {
-  readonly #cluster: Cluster;
+  readonly #cluster: Pick<Cluster, 'nodes'>;
   readonly #ended: Promise<void>;
   #isEnding = false;
 
-  constructor(cluster: Cluster) {
+  constructor(cluster: Pick<Cluster, 'nodes'>) {
     this.#cluster = cluster;
     this.#ended = this.#write();
   }

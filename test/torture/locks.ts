@@ -6,7 +6,7 @@ import { waitFor } from '../support/wait.js';
 const LOCK_MS = 500;
 
 /** Throws if a lock outlives its time by far. */
-export async function checkLocks({ nodes }: Cluster, prefix: string): Promise<void> {
+export async function checkLocks({ nodes }: Pick<Cluster, 'nodes'>, prefix: string): Promise<void> {
   await Promise.all(
     nodes.map(async (node) => {
       const key = `${prefix}lock:${node.id}`;

@@ -4,27 +4,25 @@
  * but not the outcome, because processes and disks are real.
  */
 
-import { Cluster } from '../support/cluster/cluster.js';
-import { FAULTS, type Fault } from '../support/cluster/faults.js';
-import { unmount } from '../support/cluster/full-disk.js';
 import { Queues } from '../support/cluster/workload/queues.js';
 import { verify } from '../support/cluster/workload/verify.js';
 import { Workload } from '../support/cluster/workload/workload.js';
 import { Random } from '../support/random.js';
 import { sleep } from '../support/wait.js';
 import { Ballast } from './ballast.js';
-import { ClockFault } from './clock-fault.js';
-import { DiskFault } from './disk-fault.js';
 import { checkLocks } from './locks.js';
-import { LostDisk } from './lost-disk.js';
-import { SecondProcess } from './second-process.js';
+import { severalGroups } from './partitioned.js';
+import { oneGroup, type Subject } from './subject.js';
 
 export interface TortureOptions {
   readonly seed: number;
   readonly rounds: number;
   /** No new round starts after this time. */
   readonly forMs: number;
+  /** In each group. */
   readonly nodes: number;
+  /** More than one makes the cluster partitioned. */
+  readonly groups?: number;
   readonly clients: number;
   /** Maximum duration of a fault. */
   readonly faultMs: number;
@@ -41,6 +39,9 @@ export interface TortureResult {
   /** Numbers of snapshots taken and loaded. */
   snapshots: number;
   loaded: number;
+  /** Moves of bins that have completed, and that were rolled back. */
+  moves: number;
+  failedMoves: number;
 }
 
 const FAULTS_MAX = 3;
@@ -58,7 +59,7 @@ const MISMATCH = 'the data of two nodes differs';
 
 /** On failure, prints the nodes' output and throws an error that includes the seed. */
 export async function torture(options: TortureOptions): Promise<TortureResult> {
-  const { seed, nodes, say } = options;
+  const { seed, nodes, groups = 1, say } = options;
   const total: TortureResult = {
     rounds: 0,
     faults: 0,
@@ -68,45 +69,35 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
     undecided: 0,
     snapshots: 0,
     loaded: 0,
+    moves: 0,
+    failedMoves: 0,
   };
   const random = new Random(seed);
-  const cluster = await Cluster.make(nodes, {
-    shards: 2,
-    'cluster-write-timeout': WRITE_TIMEOUT_MS,
-    ...SHORT_LOGS,
-  });
-  const disk = new DiskFault(cluster);
-  say(disk.isPossible ? `the disk of node ${disk.node.id} can be made full` : `no full disk: ${disk.problem}`);
-  const clocks = new ClockFault(cluster);
-  const second = new SecondProcess();
-  const faults = [...FAULTS, new LostDisk(), clocks, second, ...(disk.isPossible ? [disk] : [])];
+  const settings = { shards: 2, 'cluster-write-timeout': WRITE_TIMEOUT_MS, ...SHORT_LOGS };
+  const cluster = await (groups > 1 ? severalGroups(groups, nodes, settings, say) : oneGroup(nodes, settings, say));
   const until = Date.now() + options.forMs;
   try {
-    for (const node of cluster.nodes) node.start();
-    await Promise.all(cluster.nodes.map((node) => node.ready()));
+    await cluster.heal();
     while (total.rounds < options.rounds && (total.rounds === 0 || Date.now() < until)) {
-      await playRound(cluster, faults, random, options, total);
+      await playRound(cluster, random, options, total);
     }
     const output = cluster.outputs();
     if (output.includes(MISMATCH)) throw new Error('nodes have found that their data differs');
     total.snapshots = output.split('an image was taken').length - 1;
     total.loaded = output.split('data was loaded from an image').length - 1;
+    total.moves = output.split('bins were moved').length - 1;
+    total.failedMoves = output.split('a move of bins has failed').length - 1;
     return total;
   } catch (error) {
     say(cluster.outputs());
     throw new Error(`seed ${seed}, round ${total.rounds}: ${(error as Error).message}`);
   } finally {
-    await second.end();
-    await cluster.end(() => {
-      if (disk.isPossible) unmount(disk.node.directory);
-    });
-    clocks.remove();
+    await cluster.end();
   }
 }
 
 async function playRound(
-  cluster: Cluster,
-  faults: readonly Fault[],
+  cluster: Subject,
   random: Random,
   { seed, clients, faultMs, say }: TortureOptions,
   total: TortureResult,
@@ -114,34 +105,36 @@ async function playRound(
   const round = total.rounds;
   const workload = new Workload(cluster, {
     hasGroups: true,
+    isTagged: cluster.isPartitioned,
     seed: seed + 1000 * round,
     prefix: `${round}:`,
     clients,
     keys: KEYS,
     pauseMs: PAUSE_MS,
-    queues: await Queues.create(await cluster.leader(), `${round}:`),
+    queues: await Queues.create(await cluster.leader(), cluster.isPartitioned ? `{${round}:}` : `${round}:`),
   });
   const ballast = new Ballast(cluster);
+  const endCompany = cluster.accompany(workload, new Random(seed + round));
   const done: string[] = [];
   try {
     await sleep(random.below(REST_MS));
     for (let n = random.between(1, FAULTS_MAX); n > 0; n--) {
-      const fault = random.pick(faults);
       const lasts = random.between(faultMs / 4, faultMs);
       const heals = random.chance(HEAL_PROBABILITY);
-      done.push(await fault.begin(cluster, random));
+      done.push(await cluster.disturb(random));
       total.faults++;
       await sleep(lasts);
-      if (heals || n === 1) await heal(cluster, faults);
+      if (heals || n === 1) await cluster.heal();
     }
     await cluster.leader();
     await sleep(REST_MS);
   } catch (error) {
     throw new Error(`${done.join(', ')}: ${(error as Error).message}`);
   } finally {
-    await Promise.all([workload.end(), ballast.end()]);
+    await Promise.all([workload.end(), ballast.end(), endCompany()]);
   }
   try {
+    if (cluster.isPartitioned) await cluster.settle();
     await checkLocks(cluster, `${round}:`);
     const { counts, keys, notes, undecided } = await verify(cluster, workload);
     for (const name of ['known', 'unknown', 'refused'] as const) total[name] += counts[name];
@@ -155,9 +148,4 @@ async function playRound(
   } catch (error) {
     throw new Error(`${done.join(', ')}: ${(error as Error).message}`);
   }
-}
-
-async function heal(cluster: Cluster, faults: readonly Fault[]): Promise<void> {
-  for (const fault of faults) await fault.end?.();
-  await cluster.heal();
 }

@@ -4,20 +4,30 @@ import { torture } from '../../torture/torture.js';
 
 const SEED = 20261121;
 
-it('some rounds of faults lose nothing and stay linearizable', { timeout: 180_000 }, async () => {
-  const said: string[] = [];
-  const result = await torture({
-    seed: SEED,
-    rounds: 2,
-    forMs: Number.POSITIVE_INFINITY,
-    nodes: 3,
-    clients: 5,
-    faultMs: 1500,
-    say: (line) => said.push(line),
-  }).catch((error: Error) => {
-    throw new Error(`${said.join('\n')}\n${error.message}`);
-  });
-  expect(result).toMatchObject({ rounds: 2, undecided: 0 });
-  expect(result.faults).toBeGreaterThan(0);
-  expect(result.known).toBeGreaterThan(0);
-});
+const RUNS = [
+  { what: 'one group', nodes: 3, groups: 1, rounds: 2 },
+  { what: 'bins that move between groups', nodes: 1, groups: 3, rounds: 1 },
+];
+
+it.each(RUNS)(
+  'faults lose nothing and stay linearizable: $what',
+  { timeout: 180_000 },
+  async ({ nodes, groups, rounds }) => {
+    const said: string[] = [];
+    const result = await torture({
+      seed: SEED,
+      rounds,
+      forMs: Number.POSITIVE_INFINITY,
+      nodes,
+      groups,
+      clients: 5,
+      faultMs: 1500,
+      say: (line) => said.push(line),
+    }).catch((error: Error) => {
+      throw new Error(`${said.join('\n')}\n${error.message}`);
+    });
+    expect(result).toMatchObject({ rounds, undecided: 0 });
+    expect(result.faults).toBeGreaterThan(0);
+    expect(result.known).toBeGreaterThan(0);
+  },
+);

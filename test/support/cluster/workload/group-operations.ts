@@ -1,5 +1,5 @@
 /**
- * Transactions and scripts on a group: a register whose value is stored in three keys of different slots. A read of
+ * Transactions and scripts on a group: a register whose value is stored in three keys, of different slots unless its name is a hash tag. A read of
  * unequal keys returns a value that nobody wrote, so a torn group is not linearizable.
  */
 import { createHash } from 'node:crypto';
@@ -31,9 +31,11 @@ export async function readGroup(session: Session, group: string): Promise<Outcom
   return mapped(await session.resp('MGET', ...keysOf(group)), commonValue);
 }
 
-async function runScript(session: Session, source: string, ...args: Word[]): Promise<Outcome<unknown>> {
-  const outcome = await session.resp('EVALSHA', createHash('sha1').update(source).digest('hex'), 0, ...args);
-  return outcome.kind === 'refused' ? session.resp('EVAL', source, 0, ...args) : outcome;
+/** The keys are undeclared, except one that routes the script to a tagged group. */
+async function runScript(session: Session, source: string, group: string, ...rest: Word[]): Promise<Outcome<unknown>> {
+  const args = [...(group.startsWith('{') ? [1, group] : [0]), group, ...rest];
+  const outcome = await session.resp('EVALSHA', createHash('sha1').update(source).digest('hex'), ...args);
+  return outcome.kind === 'refused' ? session.resp('EVAL', source, ...args) : outcome;
 }
 
 export async function groupOperation(

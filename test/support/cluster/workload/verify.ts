@@ -17,7 +17,10 @@ export interface Verified {
 }
 
 /** Throws on a violation. The workload must have ended and all nodes must be running. */
-export async function verify(cluster: Cluster, workload: Workload): Promise<Verified> {
+export async function verify(
+  cluster: Pick<Cluster, 'nodes' | 'settle' | 'leader'>,
+  workload: Workload,
+): Promise<Verified> {
   await cluster.settle();
   await readAll(cluster, workload);
   const { registers, groups, counters, strings, counts, noted } = workload;
@@ -35,7 +38,7 @@ export async function verify(cluster: Cluster, workload: Workload): Promise<Veri
 }
 
 /** Reads every object on every node, so that a lost acknowledged write makes the history non-linearizable. */
-async function readAll(cluster: Cluster, workload: Workload): Promise<void> {
+async function readAll(cluster: Pick<Cluster, 'nodes'>, workload: Workload): Promise<void> {
   for (const [i, node] of cluster.nodes.entries()) {
     const session = new Session(node);
     const client = workload.clients + i;
@@ -83,7 +86,7 @@ function checkTotals(workload: Workload): void {
   }
 }
 
-async function checkNotes(cluster: Cluster, noted: readonly string[]): Promise<void> {
+async function checkNotes(cluster: Pick<Cluster, 'nodes'>, noted: readonly string[]): Promise<void> {
   for (const node of cluster.nodes) {
     const session = new Session(node);
     for (const note of noted) {

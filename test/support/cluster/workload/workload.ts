@@ -38,6 +38,8 @@ export interface WorkloadOptions {
   readonly queues?: Queues;
   /** Whether half of the operations are transactions and scripts (group-operations.ts). */
   readonly hasGroups?: boolean;
+  /** Whether the three keys of a group share a hash tag, as a partitioned cluster requires. */
+  readonly isTagged?: boolean;
 }
 
 /** Probability of switching nodes after a successful operation. */
@@ -58,7 +60,7 @@ export class Workload {
   #isOver = false;
 
   /** Starts the clients. */
-  constructor(cluster: Cluster, options: WorkloadOptions) {
+  constructor(cluster: Pick<Cluster, 'nodes'>, options: WorkloadOptions) {
     this.options = options;
     this.#nodes = options.nodes ?? cluster.nodes;
     const clients = Array.from({ length: this.clients }, (_, i) => i);
@@ -82,7 +84,8 @@ export class Workload {
 
   /** The keys of the registers, groups, counters or strings. */
   keysOf(kind: 'r' | 'g' | 'c' | 's'): string[] {
-    return Array.from({ length: this.options.keys }, (_, i) => `${this.options.prefix}${kind}${i}`);
+    const keys = Array.from({ length: this.options.keys }, (_, i) => `${this.options.prefix}${kind}${i}`);
+    return kind === 'g' && this.options.isTagged === true ? keys.map((key) => `{${key}}`) : keys;
   }
 
   async end(): Promise<void> {

@@ -1,0 +1,54 @@
+/** What a torture run needs of a cluster, and the form of it that has one group. */
+import { Cluster } from '../support/cluster/cluster.js';
+import { FAULTS, type Fault } from '../support/cluster/faults.js';
+import { unmount } from '../support/cluster/full-disk.js';
+import type { Workload } from '../support/cluster/workload/workload.js';
+import type { Random } from '../support/random.js';
+import type { Options } from '../support/server-process.js';
+import { ClockFault } from './clock-fault.js';
+import { DiskFault } from './disk-fault.js';
+import { LostDisk } from './lost-disk.js';
+import { SecondProcess } from './second-process.js';
+
+export interface Subject extends Pick<Cluster, 'nodes' | 'leader' | 'settle' | 'outputs'> {
+  readonly isPartitioned: boolean;
+  /** Injects a random fault and describes it. */
+  disturb(random: Random): Promise<string>;
+  heal(): Promise<void>;
+  /** Starts what goes on beside a round's clients. The result ends it. */
+  accompany(workload: Workload, random: Random): () => Promise<void>;
+  end(): Promise<void>;
+}
+
+export function describeDisk(disk: DiskFault): string {
+  return disk.isPossible ? `the disk of node ${disk.node.id} can be made full` : `no full disk: ${disk.problem}`;
+}
+
+export async function oneGroup(nodes: number, options: Options, say: (line: string) => void): Promise<Subject> {
+  const cluster = await Cluster.make(nodes, options);
+  const disk = new DiskFault(cluster);
+  say(describeDisk(disk));
+  const clocks = new ClockFault(cluster);
+  const second = new SecondProcess();
+  const faults: Fault[] = [...FAULTS, new LostDisk(), clocks, second, ...(disk.isPossible ? [disk] : [])];
+  return {
+    isPartitioned: false,
+    nodes: cluster.nodes,
+    leader: () => cluster.leader(),
+    settle: () => cluster.settle(),
+    outputs: () => cluster.outputs(),
+    disturb: (random) => random.pick(faults).begin(cluster, random),
+    async heal() {
+      for (const fault of faults) await fault.end?.();
+      await cluster.heal();
+    },
+    accompany: () => async () => {},
+    async end() {
+      await second.end();
+      await cluster.end(() => {
+        if (disk.isPossible) unmount(disk.node.directory);
+      });
+      clocks.remove();
+    },
+  };
+}
