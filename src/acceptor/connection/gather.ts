@@ -17,12 +17,15 @@ const OUT_BYTES = 4 * 1024 * 1024;
 const LIST_BYTES = 2048;
 /** Spare output bytes. Merging never grows the replies, except that a sum may be longer than its addends. */
 const SLACK = 64;
+/** So much of the arena may stay in use between turns. Replies from other groups take a turn or two. */
+const KEPT_BYTES = 256 * 1024;
+const INSERTED_MAX = 16;
 
 export class Gatherer {
   readonly #engine: Engine;
   readonly #list: number;
   readonly #out: number;
-  /** Parts are kept here until the turn ends. */
+  /** Parts are kept here, as a rule until the turn ends. */
   readonly #arena: number;
   readonly #arenaEnd: number;
   #next: number;
@@ -47,15 +50,17 @@ export class Gatherer {
       kept = part.isOwn === true ? part : ownPart(part);
     } else {
       copyBytes(this.#engine.bytes, this.#next, part.from, part.start, size);
-      kept = { ...part, from: this.#engine.bytes, start: this.#next, end: this.#next + size };
+      const { shard, references } = part;
+      kept = { shard, from: this.#engine.bytes, start: this.#next, end: this.#next + size, references };
       this.#next += size;
       this.#open.add(exchange);
     }
     exchange.parts?.push(kept);
   }
 
-  /** Resets the arena. Parts of incomplete exchanges are copied out first. */
+  /** Resets the arena. Parts of incomplete exchanges are copied out first, unless there are only a few. */
   endTurn(): void {
+    if (this.#open.size !== 0 && this.#next - this.#arena < KEPT_BYTES) return;
     this.#next = this.#arena;
     if (this.#open.size === 0) return;
     for (const { parts } of this.#open) {
@@ -75,7 +80,7 @@ export class Gatherer {
   finish(exchange: Exchange, output: Output | undefined): (Buffer | Reference)[] | undefined {
     const parts = exchange.parts as Part[];
     this.#open.delete(exchange);
-    parts.sort((a, b) => a.shard - b.shard);
+    sortByShard(parts);
     const { failure, count } = exchange;
     if (failure !== undefined) return gatherSlowly(parts, count, failure);
     if (!fits(parts)) return gatherSlowly(parts, count);
@@ -116,6 +121,17 @@ export class Gatherer {
   }
 }
 
+/** Stable. Most exchanges have two or three parts, for which `sort` costs more than the merging. */
+function sortByShard(parts: Part[]): void {
+  if (parts.length > INSERTED_MAX) parts.sort((a, b) => a.shard - b.shard);
+  for (let i = 1; i < parts.length; i++) {
+    const part = parts[i] as Part;
+    let at = i;
+    for (; at > 0 && (parts[at - 1] as Part).shard > part.shard; at--) parts[at] = parts[at - 1] as Part;
+    parts[at] = part;
+  }
+}
+
 /** Whether the engine can merge these parts. */
 function fits(parts: readonly Part[]): boolean {
   let size = SLACK;
@@ -128,7 +144,7 @@ function fits(parts: readonly Part[]): boolean {
 
 function ownPart(part: Part): Part {
   const from = copyOf(part.from, part.start, part.end);
-  return { ...part, from, start: 0, end: from.byteLength };
+  return { shard: part.shard, from, start: 0, end: from.byteLength, references: part.references };
 }
 
 /** One numbered reply, or a fragment of one. */

@@ -3,7 +3,7 @@
  * the format that shards use, and are gathered with theirs.
  */
 import { JOIN_NONE } from '../../../engine/layout/batch.js';
-import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX } from '../../../engine/layout/reply.js';
+import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from '../../../engine/layout/reply.js';
 import { BUNDLE_COUNT, BUNDLE_ENTRIES, BUNDLE_ENTRY, MARK_WRITES } from '../../../engine/layout/routes.js';
 import type { Connection } from '../../connection/connection.js';
 import type { Part } from '../../connection/exchange.js';
@@ -11,9 +11,13 @@ import { type Errand, GROUP_DOWN, UNKNOWN_OUTCOME } from './errand.js';
 
 /** The replies since the last flush, of whichever bundle is being answered. */
 const SCRATCH = Buffer.allocUnsafeSlow(128 * 1024);
+const SCRATCH_VIEW = new DataView(SCRATCH.buffer);
 let used = 0;
-/** Up to this size, a loop over the bytes costs less than a native copy. */
-const LOOPED_MAX = 96;
+/** The chunk that the last reply came from. */
+let chunk: Buffer = SCRATCH;
+let chunkView: DataView = SCRATCH_VIEW;
+/** Up to this size, a loop costs less than a native copy. */
+const LOOPED_MAX = 256;
 const NO_REFERENCES: readonly never[] = [];
 
 export interface BundleHost {
@@ -62,7 +66,9 @@ export class Bundle implements Errand {
   }
 
   protected markOf(request: number): number {
-    return this.#bytes.readUInt32LE(BUNDLE_ENTRIES + request * BUNDLE_ENTRY);
+    const bytes = this.#bytes;
+    const at = BUNDLE_ENTRIES + request * BUNDLE_ENTRY;
+    return (bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16);
   }
 
   rewind(): readonly Uint8Array[] {
@@ -78,14 +84,17 @@ export class Bundle implements Errand {
   #keep(piece: Buffer): void {
     if (this.sender.closed) return;
     const from = Buffer.allocUnsafe(fragmentSize(piece.length));
-    this.#writeFragment(from, 0, piece, 0, piece.length);
+    this.#writeHeader(new DataView(from.buffer, from.byteOffset), 0, piece.length);
+    piece.copy(from, GATHER_HEADER);
     this.#begun ??= [];
     this.#begun.push({ shard: this.source, from, start: 0, end: from.length, references: NO_REFERENCES, isOwn: true });
   }
 
   answer(bytes: Buffer, start: number, end: number): void {
     if (this.#begun === undefined && used + fragmentSize(end - start) <= SCRATCH.length) {
-      used = this.#writeFragment(SCRATCH, used, bytes, start, end);
+      this.#writeHeader(SCRATCH_VIEW, used, end - start);
+      copyToScratch(used + GATHER_HEADER, bytes, start, end);
+      used += fragmentSize(end - start);
     } else {
       this.flush();
       this.#keep(bytes.subarray(start, end));
@@ -95,15 +104,11 @@ export class Bundle implements Errand {
     this.answered++;
   }
 
-  #writeFragment(to: Buffer, at: number, from: Buffer, start: number, end: number): number {
-    const length = end - start;
-    const text = at + GATHER_HEADER;
-    to.writeUInt32LE((this.markOf(this.answered) & (MARK_WRITES - 1)) | (JOIN_NONE << 16), at + GATHER_INDEX);
-    to.writeUInt32LE(length, at + GATHER_BYTES);
-    if (length > LOOPED_MAX) from.copy(to, text, start, end);
-    else for (let i = 0; i < length; i++) to[text + i] = from[start + i] as number;
+  #writeHeader(to: DataView, at: number, length: number): void {
+    to.setUint16(at + GATHER_INDEX, this.markOf(this.answered) & (MARK_WRITES - 1), true);
+    to.setUint16(at + GATHER_JOIN, JOIN_NONE, true);
+    to.setUint32(at + GATHER_BYTES, length, true);
     this.replyBytes += length;
-    return at + fragmentSize(length);
   }
 
   flush(): void {
@@ -112,7 +117,11 @@ export class Bundle implements Errand {
     const end = used;
     used = 0;
     this.#delivered = this.answered;
-    this.#host.deliver(this, { shard: this.source, from: SCRATCH, start: 0, end, references: NO_REFERENCES }, count);
+    this.#host.deliver(
+      this,
+      { shard: this.source, from: SCRATCH, start: 0, end, references: NO_REFERENCES, isOwn: false },
+      count,
+    );
   }
 
   fail(which: 'all' | 'writes'): void {
@@ -124,6 +133,18 @@ export class Bundle implements Errand {
     }
     this.flush();
   }
+}
+
+function copyToScratch(at: number, from: Buffer, start: number, end: number): void {
+  if (end - start > LOOPED_MAX) {
+    from.copy(SCRATCH, at, start, end);
+    return;
+  }
+  if (from !== chunk) chunkView = new DataView(from.buffer, from.byteOffset, from.length);
+  chunk = from;
+  const view = chunkView;
+  for (; start + 4 <= end; start += 4, at += 4) SCRATCH_VIEW.setInt32(at, view.getInt32(start, true), true);
+  for (; start < end; start++) SCRATCH[at++] = from[start] as number;
 }
 
 function fragmentSize(length: number): number {

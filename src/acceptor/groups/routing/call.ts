@@ -72,19 +72,29 @@ export class Call implements Errand {
 /** A command's full name, such as `xgroup|create`, and its arguments. */
 export type Words = readonly [name: string, args: readonly Word[]];
 
+/** Shared, because a writer of its own would cost a short request more than all else. It is empty at every yield. */
+const written: Uint8Array[] = [];
+const writer = new RequestWriter((chunk) => written.push(chunk));
+
+function takeWritten(): Uint8Array[] {
+  writer.flush();
+  return written.splice(0);
+}
+
 export function* encodeRequests(requests: Iterable<Words>): Steps<Uint8Array[]> {
   const chunks: Uint8Array[] = [];
-  const writer = new RequestWriter((chunk) => chunks.push(chunk));
-  let written = 0;
+  let words = 0;
   for (const [name, args] of requests) {
     const names = name.split('|');
     writer.begin(names.length + args.length);
     for (const word of names) writer.word(word);
     for (const arg of args) {
       writer.word(arg);
-      if (++written % WORDS_PER_STEP === 0) yield;
+      if (++words % WORDS_PER_STEP !== 0) continue;
+      chunks.push(...takeWritten());
+      yield;
     }
+    chunks.push(...takeWritten());
   }
-  writer.flush();
   return chunks;
 }

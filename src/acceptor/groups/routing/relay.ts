@@ -15,7 +15,11 @@ const JOINED_MAX = 16 * 1024;
 /** Others should not queue behind a reply of this size. */
 const LONG_REPLY = 4 * 1024 * 1024;
 
+/** While reads are on their way to a node that has answered within this time, later errands gather for one write. */
+const NEAR_MS = 2;
+
 export interface RelayHost {
+  readonly elapsed: () => number;
   readonly protocol: number;
   /** Resolves to undefined if no node of the group can be reached. */
   readonly connect: () => Promise<Socket | undefined>;
@@ -31,6 +35,11 @@ export class Relay {
   /** A flush is scheduled, or a connection is being opened. */
   #isFlushing = false;
   #isRetired = false;
+  /** When it last began to wait for replies, and how long it waited the time before. */
+  #sentAt = 0;
+  #roundTripMs = 0;
+  /** See NEAR_MS. A round trip costs both nodes more than a hundred requests do. */
+  #gathers = false;
   /** The bytes so far of an unfinished reply. */
   #begun = 0;
   /** The socket's traffic at the last review, and when that last changed. */
@@ -53,7 +62,7 @@ export class Relay {
   /** The errands of one turn leave in one write. */
   send(errand: Errand): void {
     this.#unsent.push(errand);
-    this.#flushSoon();
+    if (!this.#gathers) this.#flushSoon();
   }
 
   #flushSoon(): void {
@@ -94,6 +103,9 @@ export class Relay {
       this.#closeIfDone();
       return;
     }
+    if (errands.length === 0) return;
+    if (this.#sent.size === 0) this.#sentAt = this.#host.elapsed();
+    this.#gathers = this.#sent.size === 0 && this.#roundTripMs < NEAR_MS && !errands.some(({ writes }) => writes);
     const chunks: Uint8Array[] = [];
     for (const errand of errands) {
       errand.tries++;
@@ -125,12 +137,17 @@ export class Relay {
       if (errand.isDone) this.#sent.shift();
       if (errand.isDone || at === bytes.length) errand.flush();
     }
+    if (this.#sent.size !== 0) return;
+    this.#roundTripMs = this.#host.elapsed() - this.#sentAt;
+    this.#gathers = false;
+    if (this.#unsent.length !== 0) this.#flushSoon();
     this.#closeIfDone();
   }
 
   /** A read is asked again, unless it could then see a write that its client sent after it. */
   #broken(): void {
     this.#socket = undefined;
+    this.#gathers = false;
     this.isClosed ||= this.isPinned;
     const sent = Array.from({ length: this.#sent.size }, () => this.#sent.shift() as Errand);
     const writers = new Set<Connection>();

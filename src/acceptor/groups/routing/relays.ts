@@ -111,6 +111,7 @@ export class Relays {
 
   #open(group: GroupId, settings: readonly Word[], onLongReply?: () => void): Relay {
     const relay = new Relay({
+      elapsed: this.#options.elapsed,
       protocol: settings[0] as number,
       connect: async () => (this.#destination(group).isDown ? undefined : this.#connect(group, settings)),
       ...(onLongReply && { onLongReply }),
