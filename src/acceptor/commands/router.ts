@@ -214,7 +214,13 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     if (refused !== undefined) return reject(this.#server, connection, resolved.command, refused);
     if (!this.#server.groups.isPartitioned || !hasKeys(resolved.command))
       return this.#serve(connection, command, resolved, reason);
-    return this.#serveAtOwner(connection, command, resolved, reason);
+    const { routing, acceptor, slices } = this.#server;
+    if (!routing.table.isLongAndAway(resolved.request, acceptor.records.database(connection)))
+      return this.#serveAtOwner(connection, command, resolved, reason);
+    const frame = request.frame as number;
+    return Promise.resolve(slices.run(decodeArguments(acceptor.engine.bytes, frame))).then((decoded) =>
+      this.#serveAtOwner(connection, command, { command, request: { ...decoded, frame } }, reason),
+    );
   }
 
   /** In a partitioned cluster. After any wait, the request is routed again. */

@@ -223,6 +223,7 @@ export class Connection {
     if (!last) return;
     exchange.finishShard(part.shard);
     if (exchange.isComplete && this.exchanges[0] === exchange) this.#endExchanges(gatherer);
+    else if (this.deferred.length !== 0) this.onRead?.();
   }
 
   /** Inserts an exchange in id order. */
@@ -249,6 +250,7 @@ export class Connection {
       }
     }
     this.#endExchanges(gatherer);
+    if (this.deferred.length !== 0) this.onRead?.();
   }
 
   /** Ends the exchanges at the head of the queue that are complete, and sends what the next one has ready. */
@@ -316,6 +318,9 @@ export class Connection {
 
   /** Called when an exchange has ended. */
   onEnd: ((exchange: Exchange) => void) | undefined;
+
+  /** Called when a shard has answered an exchange that can't end yet, while batches are deferred. */
+  onRead: (() => void) | undefined;
 
   /** Called when the client may be read from again. */
   onReleased: (() => void) | undefined;

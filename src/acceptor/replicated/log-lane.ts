@@ -150,7 +150,7 @@ export class LogLane implements LogRoute {
       any = true;
       exchange.isLogged = true;
       connection.goesToLog = true;
-      connection.defers = connection.exchanges.length > connection.logged || connection.deferred.length !== 0;
+      connection.defers = isReading(connection) || connection.deferred.length !== 0;
     }
     if (any) {
       this.#takeBatches(staged.count <= PLACES_MAX);
@@ -202,7 +202,11 @@ export class LogLane implements LogRoute {
       this.#options.release(this.#reserved.get(exchange) ?? 0);
       this.#reserved.delete(exchange);
     }
-    if (connection.deferred.length === 0 || connection.exchanges[0]?.isLogged === false) return;
+    this.proposeDeferred(connection);
+  }
+
+  proposeDeferred(connection: Connection): void {
+    if (connection.deferred.length === 0 || isReading(connection)) return;
     this.#propose(connection.deferred);
     connection.deferred = [];
     this.proposals.publish();
@@ -300,6 +304,11 @@ export class LogLane implements LogRoute {
       });
     }
   }
+}
+
+/** Whether the shards still have reads of the connection outside the log. Other groups' keys need no order with these. */
+function isReading({ exchanges, logged }: Connection): boolean {
+  return exchanges.length > logged && exchanges.some(({ isLogged, isDoneHere }) => !isLogged && !isDoneHere);
 }
 
 /** Whether the connection's batches of this turn go to the log. */

@@ -80,6 +80,12 @@ export class Scripts {
     return script;
   }
 
+  /** Like `findScript`, for a script that another group runs. */
+  sourceOf(text: string, isSha: boolean): string | undefined {
+    const script = this.findScript(text, isSha);
+    return script instanceof Failure ? undefined : script.code.source;
+  }
+
   /** Returns the run, or the error if the program's flags forbid it now. */
   describe(
     { connection }: Client,

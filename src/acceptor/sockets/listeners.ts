@@ -80,7 +80,10 @@ export class Listeners {
       },
       ended: (connection) => {
         const client = clients.find(connection);
-        if (client !== undefined && blocked.has(client)) clients.close(client);
+        // A forwarded wait ends like a timeout, at both nodes, so that what an attempt in progress takes is delivered.
+        const isForwarded = connection.hops !== 0 || connection.isDiverted;
+        if (client !== undefined && isForwarded) blocked.forbid(client);
+        if (client !== undefined && !isForwarded && blocked.has(client)) clients.close(client);
         else acceptor.end(connection);
       },
       closed: (connection, address) => {

@@ -101,10 +101,9 @@ export class AcceptorRequests {
   }
 
   /** Handles the request at which the framer stopped. `hasMore`: further input follows it. */
-  take(connection: Connection, hasMore: boolean): void {
+  take(connection: Connection, hasMore: boolean, reason = this.#engine.exports.stoppedReason()): void {
     const { exports } = this.#engine;
     const frame = exports.stoppedFrame() >>> 0;
-    const reason = exports.stoppedReason();
     const isInHeap = exports.stoppedInHeap() !== 0;
     const isNext = connection.staged === 0 && connection.exchanges.length === 0;
     const isShort = reason === LOCAL_SPREAD && !isInHeap;

@@ -18,6 +18,7 @@ import {
   FRAMED_PARKED,
   FRAMED_REMOTE,
   LOCAL_SPREAD,
+  LOCAL_UNROUTED,
 } from '../../engine/layout/connection.js';
 import { DIRECT_IN } from '../../engine/layout/memory.js';
 import { PUBLISH_COMMAND, PUBLISH_COUNT } from '../../engine/layout/publish.js';
@@ -115,6 +116,7 @@ export class Acceptor {
     this.connections[id] = connection;
     this.engine.exports.openConnection(id, flags);
     connection.onEnd = (exchange) => this.#endExchange(connection, exchange);
+    connection.onRead = () => this.#dispatcher.log?.proposeDeferred(connection);
     connection.onReleased = () => this.#resume(connection);
     if (this.#holdsAll) {
       connection.watch(true);
@@ -295,6 +297,9 @@ export class Acceptor {
     const wasParked = this.#parked.forget(connection);
     // Each branch dispatches the connection's staged requests first.
     if (result === FRAMED_LOCAL) this.#takeRequest(connection, hasMore);
+    // Its keys may move while it waits for other groups' replies, so the acceptor routes it when they have come.
+    else if (result === FRAMED_REMOTE && connection.forwarded !== 0)
+      this.#requests.take(connection, hasMore, LOCAL_UNROUTED);
     else if (result === FRAMED_REMOTE)
       this.#large.send(connection, exports.stoppedFrame() >>> 0, exports.stoppedReason());
     else this.#dispatcher.turn();

@@ -36,5 +36,6 @@ export interface LogRoute {
   takeTurn(staged: StagedExchanges): void;
   proposeLarge(connection: Connection, write: LargeWrite): void;
   noteEnded(connection: Connection, exchange: Exchange): void;
+  proposeDeferred(connection: Connection): void;
   endTurn(): void;
 }

@@ -129,7 +129,8 @@ export function wire(options: WiringOptions): Wiring {
   const libraries = new Libraries();
   const groups = new Groups({ ...core, replication, data: makeBinData({ ...core, tracking, replication }) });
   const cluster = new Cluster({ config, ...lifecycle, groups, replication: options.consensus });
-  const routing = new Routing({ ...core, ...clientParts, tracking, watches, replication }, groups);
+  const sourceOf = (text: string, isSha: boolean): string | undefined => scripts.sourceOf(text, isSha);
+  const routing = new Routing({ ...core, ...clientParts, tracking, watches, replication, sourceOf }, groups);
   const snapshots = new Snapshots({ ...core, libraries, counters: statsParts.counters, replication }, module);
   const unitParts = makeUnitParts({ ...core, blocking, tracking, replication, saves: snapshots.saves }, module);
   const scripts: Scripts = new Scripts(

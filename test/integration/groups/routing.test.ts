@@ -1,4 +1,5 @@
 /** Requests with keys in a cluster of three groups, from each kind of client, also while bins move. */
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { Cluster as IoCluster, Redis } from 'ioredis';
@@ -106,11 +107,14 @@ describe('a plain client', () => {
       await open(),
       ['SET', `${B}long`, value],
       ['GET', `${B}long`],
-      ['STRLEN', `${B}long`],
+      ['SET', `${A}long`, value],
+      ['STRLEN', `${A}long`],
       ['MGET', `${A}none`, `${B}long`],
-      ['DEL', `${B}long`],
+      ['DEL', `${A}long`, `${B}long`],
     );
-    expect(JSON.stringify(replies).replaceAll(value, 'long')).toBe(`["OK","long",${value.length},[null,"long"],1]`);
+    expect(JSON.stringify(replies).replaceAll(value, 'long')).toBe(
+      `["OK","long","OK",${value.length},[null,"long"],2]`,
+    );
   });
 
   test('runs scripts and subcommands where their keys are, with its own rights', async () => {
@@ -127,6 +131,29 @@ describe('a plain client', () => {
         run(`'get', '${B}other'`),
       ),
     ).toEqual([1, 'int', ...Array(3).fill(expect.stringMatching(/^-.*permissions/i))]);
+  });
+
+  test('finds a script that it has sent once at every group', async () => {
+    const source = "return 'known ' .. KEYS[1]";
+    const sha = createHash('sha1').update(source).digest('hex');
+    const byDigest = (key: string) => ['EVALSHA', sha, 1, key];
+    const client = await open();
+    expect(await client.call(...byDigest(B))).toMatch(/^-NOSCRIPT/);
+    await client.call('EVAL', source, 1, C);
+    expect(await pipeline(client, byDigest(A), ['MULTI'], byDigest(B), ['EXEC'])).toEqual([
+      `known ${A}`,
+      'OK',
+      'QUEUED',
+      [`known ${B}`],
+    ]);
+  });
+
+  test('has a request with very many keys taken apart', async () => {
+    const keys = Array.from({ length: 5000 }, (_, i) => `many:${i}`);
+    const client = await open();
+    expect(await client.callWith(['MSET', ...keys.flatMap((key) => [key, key])])).toBe('OK');
+    expect(await client.callWith(['MGET', ...keys])).toEqual(keys);
+    expect(await client.callWith(['UNLINK', ...keys])).toBe(keys.length);
   });
 
   test('runs a transaction on another group, guarded by WATCH', async () => {
@@ -160,6 +187,10 @@ describe('a plain client', () => {
     await ask(a, 'CLIENT', 'UNBLOCK', String(id), 'ERROR');
     expect(await unblocked).toMatch(/^-UNBLOCKED/);
     expect(await client.call('BLPOP', `${B}queue`, 0.01)).toBe(null);
+    // A client that has closed its sending side still gets what is there.
+    await ask(c, 'RPUSH', `${B}queue`, 'last');
+    client.socket.end(request('BLPOP', `${B}queue`, 0));
+    expect(await client.closed()).toEqual([[`${B}queue`, 'last']]);
   });
 
   test('is told not to cache what another group has answered', async () => {
@@ -237,6 +268,8 @@ describe('a bin that leaves', () => {
     const ways: ((key: string) => Promise<unknown>)[] = [
       (key) => ioCluster.incr(key),
       (key) => nodeCluster.incr(key),
+      (key) => exec(ioCluster, key),
+      async (key) => (await nodeCluster.multi().incr(key).exec())[0],
       (key) => nodePlain.incr(key),
       ...ioPlain.map((client) => (key: string) => client.incr(key)),
       ...ioPlain.map((client) => (key: string) => client.eval(script, 1, key)),
@@ -249,7 +282,7 @@ describe('a bin that leaves', () => {
         const round = [1, 2, 3, 4].flatMap((n) => tags.map((tag) => ({ key: `${tag}way${way}`, value: done + n })));
         const values = await Promise.all(round.map(({ key }) => increment(key)));
         // A cluster client repeats a redirected request behind later ones.
-        const seen = way < 2 ? (values as number[]).toSorted((x, y) => x - y) : values;
+        const seen = way < 4 ? (values as number[]).toSorted((x, y) => x - y) : values;
         expect(seen).toEqual(round.map(({ value }) => value));
       }
     };
@@ -340,11 +373,15 @@ test('HTTP reads and changes values and collections of other groups', async () =
 });
 
 test('a group that breaks down fails only its own keys, and is served again when it returns', async () => {
-  const client = await open();
+  const [client, reader] = [await open(), await open()];
   await client.call('SET', `${B}kept`, 1);
   b.stop();
   const interrupted = pipeline(client, ['INCR', `${B}maybe`], ['GET', `${B}kept`], ['SET', `${C}fine`, 1]);
-  await waitFor(async () => (await ask(a, 'GET', `${C}fine`)) === '1');
+  reader.send(Buffer.concat([request('GET', `${B}kept`), request('SET', `${C}read`, 1)]));
+  await waitFor(async () => (await ask(a, 'EXISTS', `${C}fine`, `${C}read`)) === 2);
+  // A write of this node's own keys does not wait for the other group either.
+  reader.send(request('SET', `${A}own`, 1));
+  await waitFor(async () => (await ask(a, 'GET', `${A}own`)) === '1');
   await b.kill();
   const down = expect.stringMatching(/^-CLUSTERDOWN/);
   expect(await interrupted).toEqual([expect.stringMatching(/^-UNKNOWNOUTCOME/), down, 'OK']);

@@ -15,7 +15,7 @@ import type { Client } from '../../clients/client.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { CommandQueue } from '../../connection/command-queue.js';
 import type { Words } from '../../groups/routing/call.js';
-import { answerOf, mayWrite } from '../../groups/routing/errands.js';
+import { answerOf, begins, mayWrite } from '../../groups/routing/errands.js';
 import { CROSS_SLOT } from '../../groups/routing/refusals.js';
 import type { Loan } from '../../groups/routing/relays.js';
 import { hasKeys, joinPlaces, type Request, routeOf } from '../../groups/routing/route-table.js';
@@ -83,7 +83,7 @@ async function watchElsewhere(
   remote.relay.isPinned = true;
   watcher.onClear = remote.end;
   const reply = await routing.errands.ask(remote.relay, connection, [['watch', keys]], { writes: false });
-  if (reply instanceof Failure || reply[0]?.toString('latin1', 0, 1) !== '+') watcher.isWritten = true;
+  if (!begins(reply, '+')) watcher.isWritten = true;
   if (client.isGone) remote.end();
   return answerOf(reply);
 }
@@ -152,6 +152,7 @@ function isSpoiled({ routing: { table } }: Parts, watcher: Watcher, place: numbe
   }
   return (
     remote.relay.isClosed ||
+    !remote.fits() ||
     watcher.keys.length !== 0 ||
     (place !== 0 && table.ownerOf(routeOf(place)) !== remote.group)
   );
@@ -182,7 +183,7 @@ async function execElsewhere(
       const { command, args } = readQueued(server, queue, frame);
       how.writes ||= mayWrite(command) || command.group === 'pubsub';
       errands.forbidCaching(client, command, args);
-      yield [command.name, args];
+      yield errands.withSource(command, args);
     }
     yield ['exec', []];
   }

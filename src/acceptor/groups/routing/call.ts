@@ -7,6 +7,9 @@ import { type Errand, GROUP_DOWN, UNKNOWN_OUTCOME } from './errand.js';
 
 const WORDS_PER_STEP = 128;
 
+/** A reply as it was received, or why there is none. */
+export type Received = readonly Buffer[] | Failure;
+
 export interface CallOptions {
   readonly writes: boolean;
   readonly isPatient?: boolean;
@@ -18,14 +21,14 @@ export class Call implements Errand {
   readonly sender: Connection;
   readonly writes: boolean;
   readonly isPatient: boolean;
-  /** The last reply, as it was received. */
-  readonly reply: Promise<Buffer[] | Failure>;
+  /** The last reply. */
+  readonly reply: Promise<Received>;
   tries = 0;
   readonly #requests: readonly Uint8Array[];
   readonly #count: number;
   #left: number;
   #pieces: Buffer[] = [];
-  #resolve: (reply: Buffer[] | Failure) => void = () => {};
+  #resolve: (reply: Received) => void = () => {};
 
   constructor(
     sender: Connection,

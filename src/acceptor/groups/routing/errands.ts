@@ -1,10 +1,9 @@
 /** Forwards the requests that the acceptor sees one by one. Their client has nothing else in flight. */
 import { blocks } from '../../../commands/blocking.js';
-import { eachKey } from '../../../commands/find-keys.js';
+import { eachKey, isWord } from '../../../commands/find-keys.js';
 import { runsScript } from '../../../commands/queueing.js';
 import type { Command } from '../../../commands/table.js';
-import { PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
-import { Failure, Raw } from '../../../message/value.js';
+import { Failure } from '../../../message/value.js';
 import type { GroupId } from '../../../partition/map.js';
 import { type BlockEnd, UNBLOCKED } from '../../clients/blocked.js';
 import type { Client } from '../../clients/client.js';
@@ -15,7 +14,7 @@ import type { RequestParts } from '../../internal/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { nameOf } from '../../tracking/tracking.js';
-import { Call, type CallOptions, encodeRequests, type Words } from './call.js';
+import { Call, type CallOptions, encodeRequests, type Received, type Words } from './call.js';
 import type { Relay } from './relay.js';
 import type { Relays } from './relays.js';
 import { divide, join } from './split.js';
@@ -24,13 +23,28 @@ import { divide, join } from './split.js';
 const SHARED_MAX = 16 * 1024;
 /** A tracking client that has read more keys than this must drop all its keys. */
 const INVALIDATED_MAX = 1024;
+/** XREAD's and XREADGROUP's options are among their first arguments. */
+const OPTIONS_MAX = 64;
+const SCRIPT_MAX = 1024 ** 2;
 
-export type ErrandParts = RequestParts & SchedulingParts & ClientParts & Pick<TrackingParts, 'tracking'>;
+export type ErrandParts = RequestParts &
+  SchedulingParts &
+  ClientParts &
+  Pick<TrackingParts, 'tracking'> & {
+    /** Looks up a script by its digest, or else adds it to this node's cache. One byte per character. */
+    readonly sourceOf: (text: string, isSha: boolean) => string | undefined;
+  };
+
+export const begins = (reply: Received, text: string): boolean =>
+  !(reply instanceof Failure) && Buffer.concat(reply, text.length).toString('latin1') === text;
+
+const mayBlock = (command: Command, args: readonly Uint8Array[]): boolean =>
+  blocks(command) && (command.group !== 'stream' || args.slice(0, OPTIONS_MAX).some((word) => isWord(word, 'block')));
 
 export const mayWrite = (command: Command): boolean =>
   command.flags.has('write') || (runsScript(command) && !command.flags.has('readonly'));
 
-export const answerOf = (reply: Buffer[] | Failure): Answer => (reply instanceof Failure ? reply : new Pieces(reply));
+export const answerOf = (reply: Received): Answer => (reply instanceof Failure ? reply : new Pieces(reply));
 
 export class Errands {
   readonly #server: ErrandParts;
@@ -42,24 +56,14 @@ export class Errands {
   }
 
   /** Resolves to the last reply. */
-  async ask(
-    relay: Relay,
-    sender: Connection,
-    requests: Iterable<Words>,
-    how: CallOptions,
-  ): Promise<Buffer[] | Failure> {
+  async ask(relay: Relay, sender: Connection, requests: Iterable<Words>, how: CallOptions): Promise<Received> {
     const call = new Call(sender, await this.#server.slices.run(encodeRequests(requests)), how);
     relay.send(call);
     return call.reply;
   }
 
   /** Sends one encoded request, unchecked by the other node: on the shared relay, unless it is long. */
-  send(
-    group: GroupId,
-    sender: Connection,
-    request: readonly Uint8Array[],
-    writes: boolean,
-  ): Promise<Buffer[] | Failure> {
+  send(group: GroupId, sender: Connection, request: readonly Uint8Array[], writes: boolean): Promise<Received> {
     const call = new Call(sender, request, { writes });
     const isLong = request.reduce((sum, { length }) => sum + length, 0) > SHARED_MAX;
     const loan = isLong ? this.relays.borrow(group, sender) : undefined;
@@ -70,17 +74,31 @@ export class Errands {
   async forward(group: GroupId, client: Client, command: Command, args: readonly Uint8Array[]): Promise<Answer> {
     const { connection } = client;
     const { relay, end } = this.relays.borrow(group, connection, connection.user);
-    const isPatient = blocks(command);
-    const reply = this.ask(relay, connection, [[command.name, args]], { writes: mayWrite(command), isPatient });
-    const answer = isPatient ? await this.#whileBlocked(client, relay, reply) : answerOf(await reply);
+    const how = { writes: mayWrite(command), isPatient: mayBlock(command, args) };
+    const sent = this.ask(relay, connection, [[command.name, args]], how);
+    const whole = this.withSource(command, args);
+    let reply = how.isPatient ? await this.#whileBlocked(client, relay, sent) : await sent;
+    if (whole[0] !== command.name && begins(reply, '-NOSCRIPT'))
+      reply = await this.ask(relay, connection, [whole], how);
     end();
     this.forbidCaching(client, command, args);
-    return answer;
+    return answerOf(reply);
+  }
+
+  /**
+   * Turns an EVALSHA into an EVAL if this node knows the script, and remembers that of an EVAL. A client expects a script
+   * that it has once sent to be known for all keys.
+   */
+  withSource({ name }: Command, args: readonly Uint8Array[]): Words {
+    if (!name.startsWith('eval') || (args[0] as Uint8Array).length > SCRIPT_MAX) return [name, args];
+    const source = this.#server.sourceOf(nameOf(args[0] as Uint8Array), name.startsWith('evalsha'));
+    if (source === undefined || !name.startsWith('evalsha')) return [name, args];
+    return [name.replace('evalsha', 'eval'), [Buffer.from(source, 'latin1'), ...args.slice(1)]];
   }
 
   /** The client counts as blocked here too, so that a disconnect or CLIENT UNBLOCK ends the wait at the owner. */
-  async #whileBlocked(client: Client, relay: Relay, reply: Promise<Buffer[] | Failure>): Promise<Answer> {
-    const { blocked, acceptor } = this.#server;
+  async #whileBlocked(client: Client, relay: Relay, sent: Promise<Received>): Promise<Received> {
+    const { blocked } = this.#server;
     const { connection } = client;
     let ended: BlockEnd | undefined;
     const end = (how: BlockEnd): void => {
@@ -93,13 +111,11 @@ export class Errands {
     connection.watch(true);
     connection.isAsleep = true;
     connection.onAnswered?.();
-    const answer = answerOf(await reply);
+    const reply = await sent;
     connection.isAsleep = false;
     connection.watch(false);
     blocked.remove(client);
-    if (ended === undefined || !(answer instanceof Failure)) return answer;
-    const nothing = acceptor.records.protocol(connection) === PROTOCOL_RESP2 ? '*-1\r\n' : '_\r\n';
-    return ended === 'error' ? UNBLOCKED : new Raw(Buffer.from(nothing));
+    return ended === 'error' && (begins(reply, '*-1') || begins(reply, '_')) ? UNBLOCKED : reply;
   }
 
   /** This node's own share takes a relay too, and so is served like any request. */

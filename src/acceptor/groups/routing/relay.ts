@@ -35,6 +35,7 @@ export class Relay {
   /** A flush is scheduled, or a connection is being opened. */
   #isFlushing = false;
   #isRetired = false;
+  #hangsUp = false;
   /** When it last began to wait for replies, and how long it waited the time before. */
   #sentAt = 0;
   #roundTripMs = 0;
@@ -53,6 +54,10 @@ export class Relay {
   constructor(host: RelayHost) {
     this.#host = host;
     this.#ends = replyEnds(host.protocol);
+  }
+
+  get isReusable(): boolean {
+    return !this.isPinned && !this.isClosed && !this.#hangsUp;
   }
 
   get isIdle(): boolean {
@@ -114,6 +119,7 @@ export class Relay {
     }
     if (chunks.length > 1 && chunks.every(({ length }) => length < JOINED_MAX)) socket.write(Buffer.concat(chunks));
     else for (const chunk of chunks) socket.write(chunk);
+    if (this.#hangsUp) this.hangUp();
   }
 
   #read(socket: Socket, bytes: Buffer): void {
@@ -184,8 +190,10 @@ export class Relay {
     if (this.#isRetired && this.isIdle) this.close();
   }
 
-  /** Closes the sending side. The other node drops a request that waits for a key, and answers any other. */
+  /** Closes the sending side after its one errand. The other node answers it, but no longer waits for a key. */
   hangUp(): void {
+    this.#hangsUp = true;
+    if (this.#sent.size === 0) return;
     this.isClosed = true;
     this.#socket?.end();
   }

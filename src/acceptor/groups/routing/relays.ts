@@ -26,6 +26,8 @@ export interface Loan {
   readonly relay: Relay;
   /** Keeps the relay for other requests, unless it is pinned or closed. */
   readonly end: () => void;
+  /** Whether the client still has the protocol, database and rights that the relay was opened with. */
+  readonly fits: () => boolean;
 }
 
 /** What this node has open to one group. */
@@ -74,14 +76,14 @@ export class Relays {
     const { spare } = this.#destination(group);
     const relay = spare.get(key)?.pop()?.relay ?? this.#open(group, settings);
     const end = (): void => {
-      if (relay.isPinned || relay.isClosed || this.#destination(group).spare !== spare) relay.retire();
+      if (!relay.isReusable || this.#destination(group).spare !== spare) relay.retire();
       else
         spare
           .set(key, spare.get(key) ?? [])
           .get(key)
           ?.push({ relay, since: this.#options.elapsed() });
     };
-    return { relay, end };
+    return { relay, end, fits: () => [...this.#settings(sender), ...rulesOf(sender.user)].join(' ') === key };
   }
 
   /** The arguments of GROUP LINK after the cluster. */

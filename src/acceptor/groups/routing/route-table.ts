@@ -2,6 +2,7 @@
 import { slotOf } from '../../../cluster/slots.js';
 import { eachKey } from '../../../commands/find-keys.js';
 import type { Command } from '../../../commands/table.js';
+import { FRAME_ARGC } from '../../../engine/layout/batch.js';
 import { ROUTE_ELSEWHERE, ROUTE_HERE } from '../../../engine/layout/bins.js';
 import {
   PLACE_AWAY,
@@ -21,6 +22,7 @@ import type { AcceptorRequest } from '../../turn/acceptor-requests.js';
 
 export type Request = Pick<AcceptorRequest, 'args' | 'frame'>;
 
+const ARGS_AT_ONCE = 1024;
 const MAY_REACH: readonly string[] = ['move', 'copy', 'sort', 'sort_ro'];
 
 export const routeOf = (place: number): number => place >>> PLACE_ROUTE_SHIFT;
@@ -80,6 +82,13 @@ export class RouteTable {
 
   routeOfKey(database: number, key: Uint8Array): number {
     return this.routeOfSlot(database, database === 0 ? slotOf(key) : 0);
+  }
+
+  /** Whether a request is so long that it must be decoded in slices, and may have to be sent on. */
+  isLongAndAway({ frame }: Request, database: number): boolean {
+    const { unsigned, exports } = this.#engine;
+    if (frame === undefined || (unsigned[(frame + FRAME_ARGC) >>> 2] as number) <= ARGS_AT_ONCE) return false;
+    return (exports.locateFrame(frame, database) & PLACE_AWAY) !== 0;
   }
 
   /** PLACE_..., as from `locateFrame` in engine/wire/owners.ts. */

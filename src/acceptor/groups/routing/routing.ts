@@ -34,6 +34,9 @@ export type Plan = undefined | typeof WAIT | Failure | (() => Promise<Answer>);
 /** Undefined: run the request here. A promise of undefined: route it again. */
 export type Diversion = undefined | Failure | Promise<Answer | undefined>;
 
+/** A longer request is assumed to have a key in any bin that is changing hands. */
+const SEARCHED_MAX = 2048;
+
 const STILL_MOVING = new Failure("CLUSTERDOWN the key's slot is moving to another group, and the move has stalled");
 const NO_OWNER = new Failure('CLUSTERDOWN the groups disagree about who owns the key');
 
@@ -104,7 +107,8 @@ export class Routing {
     const step = command.keys[0]?.step ?? 1;
     const isMoving = (key: Uint8Array, i: number): boolean =>
       i % step === 0 && this.table.routeOfKey(0, key) === ROUTE_WAIT;
-    if (this.#routes?.includes(ROUTE_WAIT) && request.args.some(isMoving)) return WAIT;
+    if (this.#routes?.includes(ROUTE_WAIT) && (request.args.length > SEARCHED_MAX || request.args.some(isMoving)))
+      return WAIT;
     return () => this.errands.split(ownerOf, client, command, request.args);
   }
 

@@ -25,7 +25,7 @@ export async function settleRequests(server: Parts): Promise<void> {
 /** Undefined if the connection has nothing to wait for. */
 function watch(server: Parts, connection: Connection): IsSettled | undefined {
   const { waitingFrame, commands } = connection;
-  if (waitingFrame !== 0) {
+  if (waitingFrame !== 0 && connection.forwarded === 0) {
     // A large request was routed when it arrived, and gets its exchange once the earlier ones have ended.
     let next: IsSettled | undefined;
     return () => {

@@ -3,6 +3,7 @@ import type { Command } from '../../../commands/table.js';
 import { Failure, OK, type Value } from '../../../message/value.js';
 import { type Reply, ReplyError, ReplyParser } from '../../in-process/reply-parser.js';
 import type { Steps } from '../../scheduling/slices.js';
+import type { Received } from './call.js';
 
 const KEYS_PER_STEP = 128;
 
@@ -33,7 +34,7 @@ export function* divide(
 }
 
 /** Decodes one reply, with its strings as bytes. */
-export function* decodeReply(pieces: readonly Buffer[] | Failure): Steps<Reply | Failure> {
+function* decodeReply(pieces: Received): Steps<Reply | Failure> {
   if (pieces instanceof Failure) return pieces;
   const replies: Reply[] = [];
   const parser = new ReplyParser({ wantsBytes: () => true, reply: (reply) => replies.push(reply), push: () => {} });
@@ -46,15 +47,11 @@ export function* decodeReply(pieces: readonly Buffer[] | Failure): Steps<Reply |
 }
 
 /** The first error stands for the whole request, though other groups may have done their shares. */
-export function* join(
-  { spec }: Command,
-  shares: readonly Share[],
-  replies: readonly (readonly Buffer[] | Failure)[],
-): Steps<Value> {
+export function* join({ spec }: Command, shares: readonly Share[], replies: readonly Received[]): Steps<Value> {
   const values: Value[] = new Array(spec.split === 'array' ? shares.reduce((n, one) => n + one.args.length, 0) : 0);
   let sum = 0;
   for (const [i, { positions }] of shares.entries()) {
-    const reply = yield* decodeReply(replies[i] as Buffer[] | Failure);
+    const reply = yield* decodeReply(replies[i] as Received);
     if (reply instanceof Failure) return reply;
     if (typeof reply === 'number') sum += reply;
     if (Array.isArray(reply)) for (const [j, position] of positions.entries()) values[position] = reply[j] as Value;
