@@ -12,6 +12,11 @@ export function parsePeers(list: string): Peer[] {
   });
 }
 
+/** '' if the list does not have the node. */
+export function peerAddressOf(list: string, node: string): string {
+  return parsePeers(list).find(({ id }) => id === node)?.address ?? '';
+}
+
 /** Leaves out the nodes whose address is not known. */
 export function formatPeers(peers: readonly Peer[]): string {
   return peers.flatMap(({ id, address }) => (address === '' ? [] : `${id}=${address}`)).join(',');

@@ -32,6 +32,8 @@ export interface ConsensusSettings {
   readonly join: boolean;
   /** This node is known to be a new group's only one, so it need not wait for peers that know it. */
   readonly isNew: boolean;
+  /** The group whose peers it accepts until its log says which; '': any. */
+  readonly group: string;
   /** The addresses in `peers` override those in the log. Otherwise they only fill its gaps. */
   readonly trustsPeers: boolean;
   /** The write quorum for a cluster that has not chosen one; 0: none. */

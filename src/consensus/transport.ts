@@ -36,6 +36,8 @@ export interface Transport {
   askMaxLevel(id: NodeId, address: string, done: (maxLevel: number | undefined) => void): void;
   /** Sets the cluster's feature level. From now on, nodes that do not support it fail the handshake. */
   requireLevel(level: number): void;
+  /** Refuses new connections of nodes that have another log. */
+  requireGroup(group: string): void;
   clientAddress(id: NodeId): ClientAddress;
   /** host:port; '' if unknown. */
   peerAddress(id: NodeId): string;
@@ -53,6 +55,7 @@ export const ALONE: Transport = {
   maxLevelOf: () => undefined,
   askMaxLevel: (_id, _address, done) => done(undefined),
   requireLevel: () => {},
+  requireGroup: () => {},
   clientAddress: () => NOWHERE,
   peerAddress: () => '',
   close: () => {},

@@ -7,6 +7,7 @@ import { parentPort, workerData } from 'node:worker_threads';
 import { SteadyClock } from '../base/steady-clock.js';
 import { Crc64 } from '../files/crc64.js';
 import type { FromConsensus, ToConsensus } from '../message/consensus.js';
+import { groupIdOf } from '../partition/map.js';
 import { RaftNode } from '../raft/node.js';
 import { RAFT_DEFAULTS } from '../raft/options.js';
 import { monotonic, monotonicMs, systemMs } from '../ring/clocks.js';
@@ -82,6 +83,7 @@ class ConsensusThread implements ThreadControl {
   #reportedFailure: LogError | undefined;
   #reportedMissing = '';
   #reportedLevel = 1;
+  #clusterId = '';
 
   /** `early`: messages that the main thread has sent during startup. */
   constructor(log: DiskLog, snapshotDisk: Disk, early: readonly ToConsensus[], successors: Successors | undefined) {
@@ -194,11 +196,11 @@ class ConsensusThread implements ThreadControl {
       post({ type: 'listening' });
       return ALONE;
     }
-    const { id: from, clusterName: cluster, clientAddress: client, maxLevel } = settings;
+    const { id: from, clusterName: cluster, clientAddress: client, maxLevel, group } = settings;
     const wake = () => this.wake();
     const peers = new Peers(
       {
-        own: { cluster, from, address, client, level: 1, maxLevel, answers: true },
+        own: { cluster, from, address, client, level: 1, maxLevel, answers: true, group },
         random: Math.random,
         log: (level, message, fields) => post({ type: 'log', level, message, fields }),
         ...(settings.tls === undefined ? {} : { tls: settings.tls }),
@@ -233,6 +235,11 @@ class ConsensusThread implements ThreadControl {
     this.#duties.work();
     const { level } = this.#driver.applier;
     this.#transport.requireLevel(level);
+    const { genesis } = this.#driver.compaction.jobs;
+    if (genesis !== undefined && genesis.clusterId !== this.#clusterId) {
+      this.#clusterId = genesis.clusterId;
+      this.#transport.requireGroup(groupIdOf(genesis.clusterId));
+    }
     const hasChanged = this.#raft.leader !== this.#reportedLeader || this.#log.failure !== this.#reportedFailure;
     if (hasChanged || this.#missing !== this.#reportedMissing || level !== this.#reportedLevel) this.reportStatus();
   }

@@ -6,6 +6,8 @@ import { BINS, SLOT_BINS } from '../engine/layout/bins.js';
 import { BIN_SLOTS } from '../engine/layout/placement.js';
 import type { ClientAddress } from '../message/client-address.js';
 
+const ID_DIGITS = 8;
+
 export type GroupId = string;
 
 export interface GroupNode {
@@ -45,6 +47,11 @@ export interface ClusterMap {
   readonly claims: readonly Claim[];
   /** Sorted by id. */
   readonly groups: readonly Group[];
+}
+
+/** A group is named after its log's id (message/genesis.ts). */
+export function groupIdOf(logId: string): GroupId {
+  return logId.slice(0, ID_DIGITS);
 }
 
 export function binOf(database: number, slot: number): number {

@@ -4,6 +4,8 @@
  */
 import { setTimeout as after } from 'node:timers/promises';
 import type { Config, LiveConfig } from '../config/index.js';
+import { peerAddressOf } from '../config/peers.js';
+import { hostPortOf } from '../message/client-address.js';
 import { Placement } from './place/placement.js';
 import { PlaceWatch } from './place/watch.js';
 import { Server, type ServerOptions } from './server.js';
@@ -108,6 +110,7 @@ function portsOf({ listeners, httpAddresses, httpsAddresses }: Server, config: C
     tlsPort: listeners.tlsAddresses[0]?.port ?? config.tlsPort,
     memcachedPort: listeners.memcachedAddresses[0]?.port ?? config.memcachedPort,
     memcachedTlsPort: listeners.memcachedTlsAddresses[0]?.port ?? config.memcachedTlsPort,
+    clusterPort: hostPortOf(peerAddressOf(config.peers, config.nodeId)).port,
     httpPort: httpAddresses[0]?.port ?? config.httpPort,
     httpTlsPort: httpsAddresses[0]?.port ?? config.httpTlsPort,
   };

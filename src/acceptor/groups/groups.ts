@@ -2,7 +2,7 @@
 import type { HostPort } from '../../message/client-address.js';
 import type { ConsensusStatus } from '../../message/consensus.js';
 import type { Change } from '../../partition/changes.js';
-import { findGroup, type GroupId, liveGroups } from '../../partition/map.js';
+import { findGroup, type GroupId, groupIdOf, liveGroups } from '../../partition/map.js';
 import { checkMap } from '../../partition/parse.js';
 import type { GroupReport } from '../../partition/report.js';
 import type { Environment } from '../environment.js';
@@ -16,7 +16,6 @@ import { Membership } from './membership/membership.js';
 import { Moves } from './moves.js';
 import { GroupReplica, type ReplicaParts } from './replica.js';
 
-const ID_DIGITS = 8;
 /** The changes that other groups should hear of at once. */
 const ANNOUNCED: readonly Change['type'][] = ['describe', 'drain', 'retire', 'adopt', 'accept'];
 
@@ -68,7 +67,7 @@ export class Groups extends GroupReplica {
   /** Makes this group the first of a partitioned cluster. It keeps all its data. */
   async found(replicas: number): Promise<void> {
     const cluster = this.#parts.replication()?.clusterId ?? '';
-    await this.propose({ type: 'found', id: cluster.slice(0, ID_DIGITS), cluster, replicas });
+    await this.propose({ type: 'found', id: groupIdOf(cluster), cluster, replicas });
   }
 
   /** Makes this group, which must have no keys, part of the cluster of the node at `address`. */
@@ -77,7 +76,7 @@ export class Groups extends GroupReplica {
     const news: News = JSON.parse(String(reply));
     if (news.map === undefined) throw new Error("that node's cluster is not partitioned");
     const map = checkMap(news.map);
-    const id = (this.#parts.replication()?.clusterId ?? '').slice(0, ID_DIGITS);
+    const id = groupIdOf(this.#parts.replication()?.clusterId ?? '');
     const names = new Set(liveGroups(map).flatMap(({ nodes }) => nodes.map(({ name }) => name)));
     const twin = this.#status?.peers.find((peer) => names.has(peer.id));
     if (twin !== undefined) throw new Error(`that cluster already has a node named ${twin.id}`);

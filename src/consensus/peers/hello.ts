@@ -29,6 +29,11 @@ export interface Hello {
   readonly maxLevel: number;
   /** The sender answers questions (message/questions.ts). Earlier releases ignore them. */
   readonly answers?: true;
+  /**
+   * The id of the sender's log, if it knows it. A node keeps its name and address when it changes groups, and its former
+   * peers may still dial it. Earlier releases ignore this.
+   */
+  readonly group?: string;
 }
 
 /** The same syntax as the cluster-name option. */
@@ -68,6 +73,7 @@ export function readHello(body: Uint8Array): Hello {
     level,
     maxLevel,
     ...(value?.answers === true && { answers: true }),
+    ...(isWord(value?.group) && { group: value.group }),
   };
 }
 
@@ -111,6 +117,8 @@ export function problemWith(hello: Hello, own: OwnHello, expected?: NodeId): str
   if (from === own.from) return `there are two nodes with the id ${own.from}`;
   if (expected !== undefined && from !== expected) return `node ${from} is where node ${expected} should be`;
   if (to !== own.from) return `node ${from} expects node ${to} where node ${own.from} is`;
+  if (hello.group && own.group && hello.group !== own.group)
+    return `node ${from} has the log of group ${hello.group}, node ${own.from} that of ${own.group}`;
   return problemWithLevel(from, hello.maxLevel, own.level) ?? problemWithLevel(own.from, own.maxLevel, hello.level);
 }
 

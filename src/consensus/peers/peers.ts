@@ -141,6 +141,10 @@ export class Peers implements Transport {
     if (level !== this.#options.own.level) this.#options.own = { ...this.#options.own, level };
   }
 
+  requireGroup(group: string): void {
+    this.#options.own = { ...this.#options.own, group };
+  }
+
   clientAddress(id: NodeId): ClientAddress {
     const { own } = this.#options;
     return id === own.from ? own.client : (this.#hellos.get(id)?.client ?? NOWHERE);

@@ -25,7 +25,7 @@ import { TLS_OPTIONS } from '../../acceptor/tls/tls.js';
 import type { TrackingParts } from '../../acceptor/tracking/parts.js';
 import { supportedLevel } from '../../commands/levels.js';
 import type { Config } from '../../config/index.js';
-import { parsePeers } from '../../config/peers.js';
+import { parsePeers, peerAddressOf } from '../../config/peers.js';
 import type { ConsensusSettings } from '../../consensus/settings.js';
 import { Consensus } from '../../consensus/thread.js';
 import type { LogLine, ToConsensus } from '../../message/consensus.js';
@@ -68,12 +68,12 @@ const ANNOUNCED = [
 ] as const;
 
 /** How the log of a node with a place begins (../place/placement.ts). See ConsensusSettings. */
-export interface LogOrigin extends Pick<ConsensusSettings, 'isNew' | 'trustsPeers'> {
+export interface LogOrigin extends Pick<ConsensusSettings, 'isNew' | 'group' | 'trustsPeers'> {
   /** A saved file may become its first snapshot. */
   readonly takesSaved: boolean;
 }
 
-const BY_OPTIONS: LogOrigin = { isNew: false, trustsPeers: true, takesSaved: true };
+const BY_OPTIONS: LogOrigin = { isNew: false, group: '', trustsPeers: true, takesSaved: true };
 
 export interface DurabilityOptions {
   readonly origin?: LogOrigin | undefined;
@@ -290,5 +290,5 @@ function nodeTlsOf(config: Config): ConsensusSettings['tls'] {
 
 /** This node's peer address, or '' if it has none. */
 function ownAddress({ peers, nodeId }: Config): string {
-  return parsePeers(peers).find(({ id }) => id === nodeId)?.address ?? '';
+  return peerAddressOf(peers, nodeId);
 }

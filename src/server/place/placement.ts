@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import type { Config } from '../../config/index.js';
-import { parsePeers } from '../../config/peers.js';
+import { parsePeers, peerAddressOf } from '../../config/peers.js';
 import type { DirectoryLock } from '../../files/lock/hold.js';
 import { lockDirectory } from '../../files/lock/lock-directory.js';
 import { makeDirectory } from '../../files/sync-directory.js';
@@ -15,6 +15,8 @@ import type { ServerParts } from '../wiring/index.js';
 import { deleteLog, type Place, placeDirectory, placePath, readPlace, writePlace } from './place-file.js';
 import { Search } from './search.js';
 
+/** Matches no group's id. */
+const NO_GROUP = 'none';
 const RETRY_MS = 200;
 const WARN_AFTER_TRIES = 25;
 
@@ -56,13 +58,16 @@ export class Placement {
     if (place !== former) await writePlace(config.current, place);
     this.place = place;
     const { name: nodeId, peers, origin, replicas, seat } = place;
-    await search.awaitHost(hostPortOf(parsePeers(peers).find(({ id }) => id === nodeId)?.address ?? '').host);
+    await search.awaitHost(hostPortOf(peerAddressOf(peers, nodeId)).host);
     this.#stopped.signal.throwIfAborted();
     groups.membership.unplaced = undefined;
     config.settle({ nodeId, peers, replicas, ...(origin === 'options' ? {} : { clusterJoin: origin === 'join' }) });
-    const isNew = seat === undefined && (origin === 'found' || origin === 'begin');
-    groups.membership.isBeginning = isNew;
-    return { isNew, takesSaved: isNew && origin === 'found', trustsPeers: origin === 'options' };
+    // A founder may be a member that has lost its disk. It waits for peers that know it (consensus/cluster/blank.ts).
+    const isFounder = seat === undefined && origin === 'found';
+    const isNew = seat === undefined && origin === 'begin';
+    groups.membership.isBeginning = isFounder || isNew;
+    const group = seat?.group ?? (isNew ? NO_GROUP : '');
+    return { isNew, group, takesSaved: isFounder, trustsPeers: origin === 'options' };
   }
 
   async #choose(config: Config, search: Search): Promise<Place> {

@@ -3,7 +3,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import type { Environment } from '../../acceptor/environment.js';
 import type { JoinReply, JoinRequest } from '../../acceptor/groups/membership/join-protocol.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
-import { formatPeers, parseJoin, parsePeers } from '../../config/peers.js';
+import { formatPeers, parseJoin, peerAddressOf } from '../../config/peers.js';
 import { type HostPort, hostPortOf, hostPortText } from '../../message/client-address.js';
 import { type Contact, contact, contactAll, type Setback, setback, setbackOf } from './contacts.js';
 import { defaultName, isOwnHost, peerPortOf, reachableHost } from './identity.js';
@@ -170,8 +170,8 @@ export class Search {
   async #peerAddress(local: string | undefined): Promise<string> {
     const { config, addresses, tlsAddresses } = this.#server;
     const { peers, clusterAnnounceIp: ip, clusterAnnounceHostname: hostname } = config.current;
-    const given = parsePeers(peers).find(({ id }) => id === this.name)?.address;
-    if (given !== undefined) return given;
+    const given = peerAddressOf(peers, this.name);
+    if (given !== '') return given;
     this.#peerPort ||= await peerPortOf(config.current, this.#port);
     if (ip === '') await this.awaitHost(hostname);
     // An announced address may be a router's, where the peer port can't listen.

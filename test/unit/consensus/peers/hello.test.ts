@@ -45,6 +45,13 @@ describe('the handshake', () => {
     expect(problemWith(HELLO, OWN, 'a')).toBeUndefined();
   });
 
+  it('refuses a node with another log, once both know theirs', () => {
+    const own = { ...OWN, group: '00000001' };
+    for (const group of ['', own.group]) expect(problemWith({ ...HELLO, group }, own)).toBeUndefined();
+    expect(problemWith({ ...HELLO, group: '00000002' }, OWN)).toBeUndefined();
+    expect(problemWith({ ...HELLO, group: '00000002' }, own)).toMatch(/log of group 00000002, .* that of 00000001/);
+  });
+
   it.each([
     [{ cluster: 'c2' }, undefined, "node a belongs to cluster 'c2', node b to 'c1'"],
     [{ from: 'b' }, undefined, 'there are two nodes with the id b'],
