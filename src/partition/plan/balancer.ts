@@ -15,6 +15,10 @@ import { type GroupView, hasData, isComplete, upGroups, type View } from './view
 const TOLERANCE: Weights = [0.07, 0.1, 0.25];
 /** A difference must last this long, unless a group has less than half its share. */
 const PATIENCE_MS = 10_000;
+/** How often groups are weighed while nothing moves. */
+const CHECK_MS = 2000;
+/** Bounds the search in a large cluster: only so many of the fullest and emptiest groups are paired. */
+const CANDIDATES = 6;
 /** A spare that changes groups is in none for a moment. */
 const SPARE_TRANSIT_MS = 15_000;
 
@@ -22,6 +26,7 @@ export class Balancer {
   readonly traffic = new Traffic();
   readonly #loads = new Loads();
   #spareSeenAt = Number.NEGATIVE_INFINITY;
+  #checked = { members: '', at: 0 };
   #unevenSince: number | undefined;
   /** Once begun, balancing goes on until nothing is to be gained, also under another coordinator. */
   #isBalancing = false;
@@ -51,15 +56,22 @@ export class Balancer {
   }
 
   #balance(groups: readonly GroupView[], now: number): Move | undefined {
+    const members = groups.map(({ id }) => id).join();
+    if (!this.#isBalancing && members === this.#checked.members && now - this.#checked.at < CHECK_MS) return undefined;
     const holders = groups.map((group) => this.#holderOf(group, false));
     const scales = holders.length < 2 ? undefined : this.#weigh(holders);
     if (scales === undefined) return undefined;
+    this.#checked = { members, at: now };
     this.#isBalancing ||= this.#isDue(scales, holders, now);
     if (!this.#isBalancing) return undefined;
     const ranked = this.#ranked(scales, holders);
     const givers = ranked.filter(({ id }) => this.traffic.mayGive(id));
     const takers = ranked.filter(({ id }) => this.traffic.mayTake(id, now)).reverse();
-    const move = firstMove(givers, takers, (from, to) => balancingMove(scales, from, to));
+    // Bins that a busy group needs much more would otherwise move twice.
+    const lack = (holder: Holder): number => -combined(scales.excessOf(holder));
+    const busy = ranked.findLast(({ id }) => !this.traffic.mayGive(id));
+    const needy = takers.filter((taker) => busy === undefined || lack(taker) > lack(busy) / 2);
+    const move = firstMove(givers, needy, (from, to) => balancingMove(scales, from, to));
     if (move === undefined && takers.length === ranked.length) {
       this.#isBalancing = false;
       this.#unevenSince = undefined;
@@ -91,9 +103,6 @@ export class Balancer {
     return holders.toSorted((a, b) => (excesses.get(b.id) as number) - (excesses.get(a.id) as number));
   }
 }
-
-/** Bounds the search in a large cluster: only so many of the fullest and emptiest groups are paired. */
-const CANDIDATES = 6;
 
 function firstMove(
   givers: readonly Holder[],
