@@ -2,6 +2,7 @@
 
 import { hostPortText } from '../../message/client-address.js';
 import type { QuorumStatus, SnapshotProgress, SnapshotStatus } from '../../message/consensus.js';
+import { NOT_JOINED } from '../groups/membership/join-protocol.js';
 import type { Asker } from './cluster.js';
 import type { ClusterParts } from './parts.js';
 
@@ -122,7 +123,7 @@ export function clusterDocument(
 /** The error to report when `clusterDocument` returns undefined. */
 export function whyUnknown({ replication, cluster }: Pick<ClusterParts, 'replication' | 'cluster'>): string {
   if (replication() !== undefined) return 'LOADING this node is opening its log';
-  return cluster.isEnabled ? 'LOADING this node has not joined its cluster yet' : 'ERR this server keeps no log';
+  return cluster.isEnabled ? NOT_JOINED : 'ERR this server keeps no log';
 }
 
 function snapshotsOf({ index: last, ...rest }: SnapshotStatus): ClusterDocument['snapshots'] {

@@ -4,6 +4,9 @@ import type { Peer } from '../../../consensus/peers/options.js';
 import type { HostPort } from '../../../message/client-address.js';
 import { isNodeId } from '../../../raft/options.js';
 
+/** What RAFT STATUS answers on a node without a place. */
+export const NOT_JOINED = 'LOADING this node has not joined its cluster yet';
+
 export interface JoinRequest {
   readonly name: string;
   readonly peerAddress: string;

@@ -1,11 +1,12 @@
 /** GROUP DRAIN and GROUP FORGET. Any node takes them, and passes them on to the group whose log must have them. */
-import { binsOf, type ClusterMap, type GroupId, type GroupNode } from '../../../partition/map.js';
+import { binsOf, type ClusterMap, type GroupId, type GroupNode, groupIdOf } from '../../../partition/map.js';
 import { drainRefusal } from '../../../partition/plan/drain.js';
 import { coordinatorOf, isComplete, upGroups } from '../../../partition/plan/view.js';
 import { ReplyError } from '../../in-process/reply-parser.js';
 import type { Word } from '../../in-process/request-writer.js';
 import { dial } from '../links/dial.js';
 import { Link } from '../links/link.js';
+import { NOT_JOINED } from './join-protocol.js';
 import { currentView, type MembershipParts, type OwnGroup } from './own-group.js';
 
 const ANSWER_MS = 2000;
@@ -27,7 +28,7 @@ export async function forget(parts: MembershipParts, own: OwnGroup, lost: GroupI
   const view = currentView(parts, own);
   const group = view.groups.find(({ id }) => id === lost);
   if (group === undefined) throw new Error(`there is no group ${lost}`);
-  const answers = await Promise.all(group.nodes.map((node) => hasLog(parts, own, node)));
+  const answers = await Promise.all(group.nodes.map((node) => hasLog(parts, own, lost, node)));
   const survivor = group.nodes.find((_, i) => answers[i]);
   if (survivor !== undefined) {
     throw new Error(
@@ -48,15 +49,20 @@ export async function forget(parts: MembershipParts, own: OwnGroup, lost: GroupI
   parts.log.warning('a group was given up, and its keys are lost', { group: lost, bins: bins.length });
 }
 
-/** Whether the node answers and has data. One that has come back with an empty disk has none. */
-async function hasLog({ config }: MembershipParts, { links }: OwnGroup, node: GroupNode): Promise<boolean> {
+/** Whether the node answers and has the group's log. One that has come back with an empty disk has not. */
+async function hasLog(
+  { config }: MembershipParts,
+  { links }: OwnGroup,
+  group: GroupId,
+  node: GroupNode,
+): Promise<boolean> {
   let link: Link | undefined;
   try {
     link = new Link(await dial(config.current, links.addressOf(node), '', []));
     const status = JSON.parse(String(await link.call(['RAFT', 'STATUS'], { timeoutMs: ANSWER_MS })));
-    return status.node === node.name && status.log.last > 0;
+    return status.node === node.name && status.log.last > 0 && groupIdOf(status.clusterId || group) === group;
   } catch (error) {
-    return error instanceof ReplyError && error.code === 'LOADING';
+    return error instanceof ReplyError && error.code === 'LOADING' && error.message !== NOT_JOINED;
   } finally {
     link?.close();
   }
