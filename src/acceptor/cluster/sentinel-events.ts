@@ -9,13 +9,19 @@ type Parts = Pick<Environment, 'config'> & Pick<PubSubParts, 'pubsub'> & { reado
 
 export class SentinelEvents {
   /** A client has used this node as a Sentinel. Until then, patterns such as `*` get no events that nobody asked for. */
-  isWanted = false;
+  #isWanted = false;
   readonly #parts: Parts;
   /** The latest one with a leader. */
   #known: Topology | undefined;
 
   constructor(parts: Parts) {
     this.#parts = parts;
+  }
+
+  /** Call before a client is told of the master, so that the next change is announced. */
+  noteQuestion(): void {
+    this.#isWanted = true;
+    this.review();
   }
 
   /** Called periodically. */
@@ -28,7 +34,7 @@ export class SentinelEvents {
     this.#known = topology;
     for (const [channel, text] of events) {
       const message = Buffer.from(text);
-      if (this.isWanted || pubsub.subscribersOf('channel', channel) !== 0)
+      if (this.#isWanted || pubsub.subscribersOf('channel', channel) !== 0)
         pubsub.publish(channel, message, 0, message.length);
     }
   }

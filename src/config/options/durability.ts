@@ -85,7 +85,8 @@ export const CONSENSUS = {
   }),
   'cluster-name': effective(text(/^[\w.-]{1,40}$/, '1 to 40 letters, digits, dots and dashes', '<name>'), {
     default: 'ringshard',
-    summary: 'name of the cluster; nodes with a different cluster name are rejected',
+    summary:
+      'name of the cluster, and of its master for Sentinel clients; nodes with a different cluster name are rejected',
   }),
   'node-id': effective(text(/^[A-Za-z0-9._-]{0,40}$/, '1 to 40 letters, digits, dots and dashes', '<id>'), {
     default: '',

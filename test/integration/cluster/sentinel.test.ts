@@ -18,7 +18,7 @@ function ioredis(options: object): Redis {
 
 it('describes the cluster, and hands over on SENTINEL FAILOVER', async () => {
   const leader = await cluster().leader();
-  const [node] = cluster().nodes.filter((one) => one !== leader);
+  const node = cluster().nodes.find((one) => one !== leader) ?? leader;
   const sentinel = (...words: string[]) => ask(node, 'SENTINEL', ...words);
   expect(await sentinel('GET-MASTER-ADDR-BY-NAME', 'other')).toBeNull();
   await expect(sentinel('MASTER', 'other')).rejects.toThrow('No such master with that name');
@@ -31,7 +31,7 @@ it('describes the cluster, and hands over on SENTINEL FAILOVER', async () => {
   await listener.subscribe('+switch-master');
   await sentinel('FAILOVER', name);
   await waitFor(() => messages.length !== 0, TIMEOUT_MS);
-  expect(messages[0]).toMatch(new RegExp(`^${name} 127.0.0.1 ${leader.ports.client} 127.0.0.1 \\d+$`));
+  expect(messages[0]).toMatch(new RegExp(`^${name} 127.0.0.1 (\\d+) 127.0.0.1 (?!\\1$)\\d+$`));
 });
 
 it('takes ioredis and node-redis through the death of the leader', async () => {

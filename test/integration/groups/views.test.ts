@@ -29,7 +29,9 @@ afterAll(() => {
 });
 
 /** Even bins are in the first group. */
-const KEYS = [0, 1, 2, 3].map((bin) => `${tagIn(bin)}key`);
+const OWN = `${tagIn(0)}key`;
+const FOREIGN = `${tagIn(1)}key`;
+const KEYS = [OWN, FOREIGN];
 
 async function redisCli(...words: string[]): Promise<string> {
   return (await promisify(execFile)('redis-cli', words)).stdout;
@@ -96,6 +98,7 @@ describe('commands on all keys', () => {
     const own = keys.filter((key) => binOfKey(key) % 2 === 0);
     expect((await aware.keys('*')).sort()).toEqual(own);
     expect((await aware.scanStream().toArray()).flat().sort()).toEqual(own);
+    await expect(plain.multi().flushall().exec()).rejects.toThrow('not allowed in this transaction');
     await aware.flushall();
     expect(await plain.dbsize()).toBe(300 - own.length);
     await plain.flushdb();
@@ -186,7 +189,7 @@ it('exports and imports all keys through one node', async () => {
 });
 
 it('counts the replicas of a write that was passed on', async () => {
-  await plain.set(KEYS[1], 'value');
+  await plain.set(FOREIGN, 'value');
   expect(await plain.wait(1, 0)).toBe(1);
   expect(await plain.call('WAITAOF', 1, 1, 0)).toEqual([1, 1]);
 });
@@ -201,6 +204,7 @@ describe('scripts and functions', () => {
     expect(await onLeaders('EVALSHA', sha, '0')).toEqual([7, 7]);
     await plain.script('FLUSH');
     expect(await onLeaders('SCRIPT', 'EXISTS', sha)).toEqual([[0], [0]]);
+    expect(await plain.multi().script('LOAD', 'return 8').exec()).toEqual([[expect.any(Error)]]);
     expect(await onLeaders('FUNCTION', 'LOAD', library(1))).toEqual(['lib', 'lib']);
     await expect(plain.function('LOAD', library(2))).rejects.toThrow('already exists');
     const dump = (await plain.callBuffer('FUNCTION', 'DUMP')) as Buffer;
@@ -213,13 +217,13 @@ describe('scripts and functions', () => {
     const pair = await Groups.start(2, { isUnspread: true });
     onTestFinished(() => pair.end());
     // As if they had been loaded before the second group joined.
-    const link = connect(pair.nodes[0]);
+    const link = connect(await pair.leader(0));
     await link.call('GROUP', 'LINK', '');
     await link.function('LOAD', library(3));
     const sha = String(await link.script('LOAD', "return 'é'"));
     await pair.move(0, 1, [0]);
-    expect(await ask(pair.nodes[1], 'FCALL', 'f', '0')).toBe(3);
-    expect(await ask(pair.nodes[1], 'SCRIPT', 'EXISTS', sha)).toEqual([1]);
+    expect(await ask(await pair.leader(1), 'FCALL', 'f', '0')).toBe(3);
+    expect(await ask(await pair.leader(1), 'SCRIPT', 'EXISTS', sha)).toEqual([1]);
   });
 });
 
@@ -259,7 +263,7 @@ it('has one chat room on all nodes', async () => {
 describe('CLUSTER MIGRATION and SLOT-STATS', () => {
   const migration = (...words: (string | number)[]) => plain.call('CLUSTER', 'MIGRATION', ...words);
   const taskOf = async (id: unknown) => {
-    const [fields] = (await migration('STATUS', 'ID', String(id))) as unknown[][];
+    const [fields = []] = (await migration('STATUS', 'ID', String(id))) as unknown[][];
     return Object.fromEntries(fields.flatMap((name, i) => (i % 2 === 0 ? [[name, fields[i + 1]]] : [])));
   };
 
@@ -305,10 +309,10 @@ describe('CLUSTER MIGRATION and SLOT-STATS', () => {
 });
 
 it('names a group that is down, and flushes nothing', async () => {
-  await plain.set(KEYS[0], 'kept');
-  for (const node of cluster.groups[1].nodes) await node.kill();
+  await plain.set(OWN, 'kept');
+  for (const node of cluster.groups[1]?.nodes ?? []) await node.kill();
   for (const words of [['DBSIZE'], ['KEYS', '*'], ['RANDOMKEY'], ['FLUSHALL'], ['SCRIPT', 'FLUSH']])
     await expect(ask(first, ...words)).rejects.toThrow(`group ${cluster.ids[1]} does not answer`);
-  expect(await plain.get(KEYS[0])).toBe('kept');
+  expect(await plain.get(OWN)).toBe('kept');
   expect(await plain.wait(1, 100)).toBe(0);
 });

@@ -50,12 +50,12 @@ describe('a partitioned cluster as clients see it', () => {
   it('keeps the master of a group that is down, and stays usable', () => {
     const seen = shards({ down: '2' });
     expect(nodesText(seen, 5)).toContain('master,fail? - 0 0 11 disconnected 128-383');
-    expect(replicasOf(seen[1])).toEqual([]);
+    expect(seen.map((shard) => replicasOf(shard).length)).toEqual([2, 0, 0]);
     expect(infoText(seen)).toMatch(/state:ok.*slots_ok:16128.*slots_fail:256/s);
   });
 
   it('names a node that a TLS client can reach', () => {
-    expect(shards({ portOf: PORT_OF.secure })[1].master).toMatchObject({ name: 'y', port: 7001 });
+    expect(shards({ portOf: PORT_OF.secure })[1]?.master).toMatchObject({ name: 'y', port: 7001 });
   });
 
   it('lowers no epoch when a group is added', () => {

@@ -28,9 +28,9 @@ async function part(context: Context): Promise<Answer> {
   const { coverage, shards, reply } = await everywhere
     .answer(parseCount(database), [name, ...context.args.slice(2)])
     .catch((error) => Promise.reject(error instanceof ReplyError ? new Failure(error.message) : error));
-  if (name !== 'keys') return [coverage.join(' '), shards, reply as Value];
+  if (name !== 'keys') return [JSON.stringify(coverage), shards, reply as Value];
   const { pieces } = await slices.run(arrayOf(context, reply as Buffer[], (key) => key));
-  const head = [coverage.join(' '), shards].map((value) => encodeReply(value, PROTOCOL_RESP2));
+  const head = [JSON.stringify(coverage), shards].map((value) => encodeReply(value, PROTOCOL_RESP2));
   return new Pieces([Buffer.from('*3\r\n'), ...head, ...pieces]);
 }
 

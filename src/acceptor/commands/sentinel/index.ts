@@ -17,7 +17,7 @@ type Context = CommandContext<Parts>;
 
 function watchOf(context: Context): Watch {
   const { config, sentinelEvents } = context.server;
-  sentinelEvents.isWanted = true;
+  sentinelEvents.noteQuestion();
   const { clusterName: name, clusterPreferredEndpointType: endpointType } = config.current;
   return { name, endpointType, topology: topologyFor(context) };
 }

@@ -89,7 +89,7 @@ export class Everywhere {
     const options = { purpose, wantsBytes: true, timeoutMs: purpose === 'keys' ? KEYS_MS : this.timeoutMs };
     const answer = await this.#parts.groups.links.callGroup(group, ['GROUP', 'PART', database, ...request], options);
     const [coverage, shards, reply] = answer as [Buffer, number, Reply];
-    return { reply, coverage: String(coverage).split(' ').map(Number), shards };
+    return { reply, coverage: JSON.parse(String(coverage)), shards };
   }
 
   ownersOf(bins: Iterable<number>): GroupId[] {

@@ -23,14 +23,23 @@ export interface Part {
 /** The name of a command in lower case, and its arguments. */
 export type Request = readonly [name: string, ...args: Word[]];
 
-export function coverageOf(before: GroupState, after: GroupState): number[] {
-  const [first, last] = [before, after].map((state) =>
+/** States never change, and most commands meet the same one. */
+const COVERAGES = new WeakMap<GroupState, readonly number[]>();
+
+function coverageAt(state: GroupState): readonly number[] {
+  const coverage =
+    COVERAGES.get(state) ??
     Array.from(binStates(state), (one, bin) => {
       if (one === BIN_OWNED) return (state.map.claims[bin] as Claim).epoch;
       return one === BIN_SEALED ? UNCERTAIN : NOT_COVERED;
-    }),
-  ) as [number[], number[]];
-  return first.map((epoch, bin) => (epoch === last[bin] ? epoch : UNCERTAIN));
+    });
+  COVERAGES.set(state, coverage);
+  return coverage;
+}
+
+export function coverageOf(before: GroupState, after: GroupState): readonly number[] {
+  const [first, last] = [coverageAt(before), coverageAt(after)];
+  return first === last ? first : first.map((epoch, bin) => (epoch === last[bin] ? epoch : UNCERTAIN));
 }
 
 /** Runs commands on this node alone, as a link would. */

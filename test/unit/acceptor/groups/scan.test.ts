@@ -39,7 +39,11 @@ function model() {
       const bin = state.shards === 1 ? at : BINS.length - 1 - at;
       const coverage = state.map.claims.map(({ owner, epoch }) => (owner === group ? epoch : 0));
       const next = Buffer.from(String(((at + 1) % BINS.length) * 64));
-      return { reply: [next, coverage[bin] === 0 ? [] : [Buffer.from(KEYS[bin])]], coverage, shards: state.shards };
+      return {
+        reply: [next, coverage[bin] === 0 ? [] : [Buffer.from(KEYS[bin] ?? '')]],
+        coverage,
+        shards: state.shards,
+      };
     },
   };
   return state;
@@ -75,7 +79,7 @@ describe('a scan over all groups', () => {
         const found = await scanAll(state, (page) => {
           for (const [, what, bin, to] of all.filter(([when]) => when === page)) {
             const { claims } = state.map;
-            const claim = { owner: `${to}`, epoch: claims[bin].epoch + 2 };
+            const claim = { owner: `${to}`, epoch: (claims[bin]?.epoch ?? 0) + 2 };
             if (what === 'move') state.map = { ...state.map, claims: claims.with(bin, claim) };
             else if (what === 'node') state.passes = new Passes();
             else state.shards = 3 - state.shards;
