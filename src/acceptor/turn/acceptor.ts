@@ -385,7 +385,9 @@ export class Acceptor {
   /** Called when a connection's last hold is released. */
   #resume(connection: Connection): void {
     if (connection.input === undefined) this.#closeIfDone(connection);
-    else this.#pendingInput.resume(connection);
+    // A client that forwards is held after each window of requests, so framing never gets to check its output.
+    else if (this.#dispatcher.forwarding === undefined || !this.#mustPause(connection))
+      this.#pendingInput.resume(connection);
   }
 
   /** Replies with a protocol error and closes the connection. */

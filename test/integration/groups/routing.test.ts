@@ -117,6 +117,25 @@ describe('a plain client', () => {
     );
   });
 
+  test('that does not read gets only a part of its requests forwarded', async () => {
+    const count = 2000;
+    const reads = async () =>
+      Number(/cmdstat_getrange:calls=(\d+)/.exec(String(await ask(b, 'INFO', 'commandstats')))?.[1] ?? 0);
+    await ask(b, 'SET', `${B}wide`, 'x'.repeat(128 * 1024));
+    const slow = await open();
+    slow.socket.pause();
+    slow.send(Buffer.concat(Array(count).fill(request('GETRANGE', `${B}wide`, 0, -1))));
+    let last = 0;
+    // The round trip goes over the same relay, behind the slow client's requests.
+    await waitFor(async () => {
+      const before = last;
+      expect(await ask(a, 'STRLEN', `${B}wide`)).toBe(128 * 1024);
+      last = await reads();
+      return last !== 0 && last === before;
+    });
+    expect(last).toBeLessThan(count / 2);
+  });
+
   test('runs scripts and subcommands where their keys are, with its own rights', async () => {
     await ask(a, 'ACL', 'SETUSER', 'narrow', 'on', 'nopass', `~${B}mine*`, '+@all', '-del');
     const client = await open(a, 'AUTH', 'narrow', '');

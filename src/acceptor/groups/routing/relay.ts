@@ -150,7 +150,7 @@ export class Relay {
     this.#closeIfDone();
   }
 
-  /** A read is asked again, unless it could then see a write that its client sent after it. */
+  /** A read is asked again, unless it could then see a write that its client sent after it, or would wait anew. */
   #broken(): void {
     this.#socket = undefined;
     this.#gathers = false;
@@ -158,7 +158,7 @@ export class Relay {
     const sent = Array.from({ length: this.#sent.size }, () => this.#sent.shift() as Errand);
     const writers = new Set<Connection>();
     for (const errand of sent.toReversed()) {
-      const isHopeless = this.isClosed || errand.tries >= TRIES_MAX || writers.has(errand.sender);
+      const isHopeless = this.isClosed || errand.isPatient || errand.tries >= TRIES_MAX || writers.has(errand.sender);
       const { writes } = errand;
       if (writes) writers.add(errand.sender);
       if (writes || isHopeless) errand.fail(isHopeless ? 'all' : 'writes');
@@ -178,6 +178,11 @@ export class Relay {
     if (!isOwed || traffic !== this.#traffic) this.#activeAt = now;
     this.#traffic = traffic;
     return now - this.#activeAt > limitMs ? socket : undefined;
+  }
+
+  /** The socket on which an errand waits for a key, if any. */
+  get waitingSocket(): Socket | undefined {
+    return this.#sent.first?.isPatient === true ? this.#socket : undefined;
   }
 
   /** Closes it once its errands are done. */

@@ -149,6 +149,20 @@ export class Relays {
       destination.shared.clear();
       Object.assign(destination, { nodes, spare: new Map(), isDown: false });
       this.#options.onReplaced();
+      this.#checkWaiting();
+    }
+  }
+
+  /** A node that hangs would keep its waiting clients for ever, though its group has gone on without it. */
+  #checkWaiting(): void {
+    const { links } = this.#options;
+    const probes = new Map<string, Promise<unknown>>();
+    for (const { waitingSocket: socket } of this.#all) {
+      const node = socket && this.#nodes.get(socket);
+      if (node === undefined) continue;
+      const probe = probes.get(node.name) ?? links.dial(links.addressOf(node)).then((other) => other.destroy());
+      probes.set(node.name, probe);
+      probe.catch(() => socket?.destroy());
     }
   }
 
