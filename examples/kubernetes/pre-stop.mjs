@@ -46,7 +46,7 @@ for (let tries = 1; ; tries++) {
     if (pods > 0 && Number(ordinal) >= pods) drain();
     break;
   } catch (error) {
-    console.error(error.message);
+    console.error(error.name === 'AbortError' ? 'the API server does not answer' : error.message);
     // Kubernetes records the output as a FailedPreStopHook event, and stops the pod all the same.
     if (tries === TRIES) process.exit(1);
     await sleep(PAUSE_MS);
