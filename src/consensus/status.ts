@@ -15,7 +15,7 @@ export function statusOf(
   transport: Transport,
   missing: string,
 ): ConsensusStatus {
-  const { voters, learners, nominees = [], writeQuorum: chosen = 0 } = raft.membership;
+  const { voters, learners, learnersNext, nominees = [], writeQuorum: chosen = 0 } = raft.membership;
   const isLearner = learners.includes(settings.id);
   const role =
     raft.role === 'leader' || (raft.role === 'follower' && !isLearner)
@@ -45,7 +45,8 @@ export function statusOf(
     pendingEntries: driver.pending.count,
     pendingBytes: driver.pending.bytes,
     elections: driver.elections,
-    peers: [...voters, ...learners].map((id) => {
+    // A voter that is being demoted is still a member.
+    peers: [...voters, ...learners, ...learnersNext].map((id) => {
       const peer = raft.peers.find((one) => one.id === id);
       return {
         id,

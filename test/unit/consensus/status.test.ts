@@ -1,0 +1,19 @@
+/** The members in the consensus thread's status, from which a group describes itself. */
+import { expect, it } from 'vitest';
+import { statusOf } from '../../../src/consensus/status.js';
+import { ALONE } from '../../../src/consensus/transport.js';
+import { changeMembership, NO_MEMBERS } from '../../../src/raft/membership.js';
+
+type Parts = Parameters<typeof statusOf>;
+
+it('lists a node throughout its readmission', () => {
+  const changes = (['remove', 'add', 'nominate'] as const).map((type) => ({ type, node: 'c' }));
+  const membership = changeMembership({ ...NO_MEMBERS, voters: ['a', 'b', 'c'] }, changes, true);
+  const driver = { applier: {}, pending: {}, compaction: { status: () => ({}) } };
+  const parts = [{ id: 'a' }, { membership, peers: [] }, {}, driver, ALONE, ''] as unknown as Parts;
+  expect(statusOf(...parts).peers).toMatchObject([
+    { id: 'a', isVoter: true },
+    { id: 'b', isVoter: true },
+    { id: 'c', isVoter: false, isNominee: true },
+  ]);
+});
