@@ -27,7 +27,7 @@ export interface Configuration {
 }
 
 /** The new configuration and, while the membership is joint, the old one. */
-export function configurationsOf({ voters, outgoing, writeQuorum, outgoingQuorum }: Membership): Configuration[] {
+function configurationsOf({ voters, outgoing, writeQuorum, outgoingQuorum }: Membership): Configuration[] {
   const incoming = { voters, chosen: writeQuorum };
   return outgoing.length === 0 ? [incoming] : [incoming, { voters: outgoing, chosen: outgoingQuorum }];
 }

@@ -116,6 +116,7 @@ export class MiniNode {
       transport: this.peers,
       pending: this.#pending,
       neededLevel: () => 1,
+      writeQuorum: 0,
       applied: () => this.applied,
       addresses: new Map(places.map((place) => [place.id, place.address])),
       monotonic: () => performance.now(),

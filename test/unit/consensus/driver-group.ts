@@ -221,6 +221,7 @@ export class DriverGroup {
     node.duties = new Duties({
       ...{ id: node.id, raft, transport, pending: driver.pending, addresses: new Map() },
       neededLevel: () => driver.neededLevel,
+      writeQuorum: 0,
       applied: () => driver.applier.index,
       monotonic: () => this.#now,
       post: (message) => this.#take(node, message),
