@@ -371,6 +371,15 @@ describe('memcached', () => {
   });
 });
 
+test.each([
+  ['LINK', '', '9', '0', '1'],
+  ['LINK', '', '2', '99', '1'],
+  ['CHANGE', B, 'x', 'no edits', '2', '0', '0'],
+  ['INSPECT', B, 'type', 'unknown'],
+])('GROUP %s refuses bad arguments', async (...words) => {
+  await expect(ask(a, 'GROUP', ...words)).rejects.toThrow(/^ERR (syntax|DB index)/);
+});
+
 test('HTTP reads and changes values and collections of other groups', async () => {
   const send = (method: string, path: string, body?: string, headers: Record<string, string> = {}) =>
     fetch(`http://127.0.0.1:${a.ports.http}/v1/keys/${encodeURIComponent(B)}${path}`, {

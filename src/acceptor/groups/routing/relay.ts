@@ -17,6 +17,8 @@ const LONG_REPLY = 4 * 1024 * 1024;
 
 /** While reads are on their way to a node that has answered within this time, later errands gather for one write. */
 const NEAR_MS = 2;
+/** Several errands leave after a turn that has brought no more, or after this time. A single one leaves at once. */
+const LINGER_MS = 0.5;
 
 export interface RelayHost {
   readonly elapsed: () => number;
@@ -34,6 +36,9 @@ export class Relay {
   #sent = new Fifo<Errand>();
   /** A flush is scheduled, or a connection is being opened. */
   #isFlushing = false;
+  /** The errands that waited at the last turn, and when they must leave. */
+  #counted = 0;
+  #dueAt = 0;
   #isRetired = false;
   #hangsUp = false;
   /** When it last began to wait for replies, and how long it waited the time before. */
@@ -71,11 +76,19 @@ export class Relay {
   }
 
   #flushSoon(): void {
-    if (!this.#isFlushing) setImmediate(this.#flush);
+    if (this.#isFlushing) return;
     this.#isFlushing = true;
+    this.#counted = 1;
+    this.#dueAt = this.#host.elapsed() + LINGER_MS;
+    setImmediate(this.#flush);
   }
 
   readonly #flush = (): void => {
+    if (this.#unsent.length > this.#counted && this.#host.elapsed() < this.#dueAt) {
+      this.#counted = this.#unsent.length;
+      setImmediate(this.#flush);
+      return;
+    }
     if (this.#socket === undefined && !this.isClosed) {
       void this.#host.connect().then((socket) => this.#open(socket));
       return;
