@@ -124,17 +124,20 @@ export class Relays {
 
   async #connect(group: GroupId, settings: readonly Word[]): Promise<Socket | undefined> {
     const { links } = this.#options;
+    let isUp = false;
     for (const node of links.nodesOf(group)) {
       try {
         const socket = await links.dial(links.addressOf(node), settings);
         this.#nodes.set(socket, node);
         this.#destination(group).isDown = false;
         return socket;
-      } catch {
-        links.noteFailure(node);
+      } catch (error) {
+        // A node that refuses these settings, such as the database, still serves other clients.
+        if ((error as Error).message.includes(': ERR ')) isUp = true;
+        else links.noteFailure(node);
       }
     }
-    this.#destination(group).isDown = true;
+    this.#destination(group).isDown = !isUp;
     return undefined;
   }
 

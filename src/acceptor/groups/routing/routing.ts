@@ -28,7 +28,7 @@ import { settleRequests } from './settle.js';
 export const CAREFUL_HOPS = 3;
 export const HOPS_MAX = 8;
 
-export const WAIT = Symbol('wait');
+const WAIT = Symbol('wait');
 /** What to do with a request now. Undefined: run it here. A function takes it elsewhere. */
 export type Plan = undefined | typeof WAIT | Failure | (() => Promise<Answer>);
 /** Undefined: run the request here. A promise of undefined: route it again. */
