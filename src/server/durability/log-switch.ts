@@ -83,7 +83,6 @@ export class LogSwitch implements LogControl {
 
   write(): Promise<void> {
     const written = this.#exclusively(async () => {
-      if (this.#options.server.config.current.clusterEnabled) throw new Error('this node has no place yet');
       // The log may have been turned on in the meantime.
       if (this.#durability === undefined) await this.#begin();
       if (!this.#options.server.config.current.appendonly) await this.#end();

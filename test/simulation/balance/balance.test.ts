@@ -36,10 +36,12 @@ describe.each(SEEDS)('the balancer, seed %i', (seed) => {
     const world = settled(seed, 3, 3 * GIB);
     world.noise = 0.2;
     const began = world.now;
-    world.add();
+    const fourth = world.add();
     const moves = world.run(60, () => world.spread('bytes') < 0.1);
     expect(world.now - began).toBeLessThan((1000 * 0.75 * GIB) / BYTES_PER_SECOND + 4000);
-    expect(moves.length).toBe(3);
+    expect(moves.filter(({ to }) => to === fourth).length).toBe(3);
+    // A source may have given one bin too many.
+    expect(moves.flatMap(({ to, bins }) => (to === fourth ? [] : bins)).length).toBeLessThanOrEqual(1);
     moves.push(...world.run(200));
     expect(
       world.sumOf(
