@@ -1,10 +1,9 @@
 /** The name and the addresses that a node takes if its options give none. */
 import { lookup } from 'node:dns/promises';
-import { once } from 'node:events';
-import { type AddressInfo, createServer } from 'node:net';
 import { hostname, networkInterfaces } from 'node:os';
 import { isLoopback } from '../../acceptor/clients/client.js';
 import type { Address } from '../../acceptor/lifecycle.js';
+import { freePort } from '../../acceptor/sockets/free-port.js';
 import type { Config } from '../../config/index.js';
 
 /** As for Redis Cluster's bus. */
@@ -24,15 +23,7 @@ export function defaultName(port: number, host = hostname()): string {
 export async function peerPortOf(config: Config, port: number): Promise<number> {
   if (config.clusterPort !== 0) return config.clusterPort;
   const isFixed = port === config.port || port === config.tlsPort;
-  return isFixed && port + PEER_PORT_OFFSET <= PORT_MAX ? port + PEER_PORT_OFFSET : freePort(undefined);
-}
-
-async function freePort(host: string | undefined): Promise<number> {
-  const server = createServer().listen(0, host);
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  await once(server.close(), 'close');
-  return port;
+  return isFixed && port + PEER_PORT_OFFSET <= PORT_MAX ? port + PEER_PORT_OFFSET : freePort();
 }
 
 /** Whether a name or address is one of this machine now. A container's name may lag behind its address. */

@@ -1,7 +1,5 @@
 /** GROUP JOIN: a node without a place (server/place/search.ts) asks any other for one. Both sides are JSON. */
-import { parseAddress } from '../../../consensus/peers/address.js';
-import type { Peer } from '../../../consensus/peers/options.js';
-import type { HostPort } from '../../../message/client-address.js';
+import { type HostPort, hostPortOf } from '../../../message/client-address.js';
 import { isNodeId } from '../../../raft/options.js';
 
 /** What RAFT STATUS answers on a node without a place. */
@@ -25,6 +23,11 @@ export interface Seat {
   readonly version: number;
 }
 
+interface Peer {
+  readonly id: string;
+  readonly address: string;
+}
+
 export type JoinReply =
   /** The asked node has no place itself. `run` tells it from the asker. `knowsCluster`: it has been in one. */
   | { readonly type: 'unplaced'; readonly run: string; readonly name: string; readonly knowsCluster: boolean }
@@ -42,7 +45,7 @@ export function parseJoinRequest(json: string): JoinRequest {
     [name, peerAddress, address?.host, clusterName, cluster].every((text) => typeof text === 'string') &&
     [address?.port, databases].every(Number.isInteger) &&
     isNodeId(name as string) &&
-    parseAddress(peerAddress as string) !== undefined;
+    hostPortOf(peerAddress as string).port > 0;
   if (!isValid) throw new Error('this is no request to join');
   return request as JoinRequest;
 }
