@@ -123,7 +123,9 @@ export class AdminJobs {
     if (index !== 0) {
       const isSettled = status.commit >= index && status.isMembershipCommitted && !isJoint(status.membership);
       if (isSettled && isInEffect(action, status)) {
-        if (action.action === 'readmit' && status.role === 'leader') return readmission(job, status);
+        // The node needs this much of the log before it may vote again (raft/readmission.ts).
+        if (action.action === 'readmit' && status.role === 'leader')
+          return { term: status.term, lastIndex: job.lastIndex };
         const waiting = nomineeOf(action, status);
         if (waiting === undefined) return DONE;
         const isLeft = status.role !== 'leader' || now - since >= CATCH_UP_MS;
@@ -163,14 +165,6 @@ export class AdminJobs {
     if (tooOld !== undefined) return `ERR ${tooOld}`;
     return problemWith(action, this.#raft.status, (node) => this.#transport.peerAddress(node));
   }
-}
-
-/**
- * With a small write quorum, readmission can commit without a voter that is several memberships behind. So the node
- * is also told how much of the log it needs before it answers such a voter's campaign (raft/readmission.ts).
- */
-function readmission({ lastIndex }: Job, { term, membership }: RaftStatus): AdminOutcome {
-  return membership.writeQuorum === undefined ? { term } : { term, lastIndex };
 }
 
 /** New voters start as nominees, so that they cannot delay commits while they catch up (raft/change.ts). */

@@ -111,6 +111,20 @@ it('is kept by a recovery', () => {
   expect(c.status.membership).not.toHaveProperty('outgoingQuorum');
 });
 
+it.each([FOUR, TWO_OF_FOUR])('tells a readmitted node how much log it needs, with any quorum', (membership) => {
+  const { run, nodes } = groupOf(membership);
+  const [a] = nodes;
+  const { lastIndex, term } = a.status;
+  const jobs = new AdminJobs(a, ALONE, () => GROUPS_LEVEL);
+  const outcomes: AdminOutcome[] = [];
+  jobs.begin({ action: 'readmit', id: 'd' }, 0, (outcome) => outcomes.push(outcome));
+  for (let now = 0; now < 3; now++) {
+    jobs.work(now);
+    run('abc', 2);
+  }
+  expect(outcomes).toEqual([{ term, lastIndex }]);
+});
+
 it('stays out of the log below its feature level', () => {
   const [a] = groupOf(FOUR).nodes;
   const { lastIndex } = a.status;
