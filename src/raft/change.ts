@@ -90,7 +90,9 @@ export function maybePromote(core: Core, leadership: Leadership): void {
   const ready = latest.nominees.filter((node) => keepsUp(core, leadership, node));
   const changes = ready.map((node) => ({ type: 'promote', node }) as const);
   const next = changeMembership(latest, changes, true);
-  if (next !== undefined) appendMembership(core, next);
+  if (next === undefined) return;
+  for (const node of ready) (leadership.peers.all.get(node) as Progress).promotedTick = core.tick;
+  appendMembership(core, next);
 }
 
 function keepsUp({ tick, options }: Core, { peers }: Leadership, node: NodeId): boolean {

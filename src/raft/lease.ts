@@ -22,8 +22,14 @@ export function leaseTicksLeft(core: Core): number {
   return Math.max(0, rules.leaseEnd(heard, options.electionTicks, options.leaseMarginTicks) - core.tick);
 }
 
-/** Whether a quorum has replied within an election timeout, or this leadership is younger than that. */
+const contactTickOf = (peer: Progress): number => Math.max(peer.heardTick, peer.promotedTick);
+
+/**
+ * Whether a quorum has replied within an election timeout, or this leadership is younger than that. A new voter gets
+ * that long for its first reply. The lease counts only replies.
+ */
 export function hasQuorumContact(core: Core, leadership: Leadership): boolean {
-  const heard = Math.max(heardByQuorum(core, leadership), leadership.sinceTick);
+  const replied = heardByQuorum(core, leadership);
+  const heard = Math.max(replied, leadership.peers.reached(contactTickOf), leadership.sinceTick);
   return core.tick - heard < core.options.electionTicks;
 }

@@ -45,6 +45,8 @@ export class Progress {
   awaitsCommit = 0;
   /** The tick at which the latest acknowledged heartbeat was sent. */
   heardTick = NEVER;
+  /** When this leader made it a voter. It may have acknowledged entries by then, but no heartbeat yet. */
+  promotedTick = NEVER;
   /** The latest acknowledged read round. */
   heardRound = 0;
   /** State snapshot: the snapshot, the bytes acknowledged, and the tick of the outstanding chunk request or NEVER. */
