@@ -28,7 +28,7 @@ export interface BinLoad {
   readonly requests: number;
 }
 
-export interface NodeReport {
+interface NodeReport {
   readonly name: string;
   /** How long the leader has had no connection to it; 0 if it has one. */
   readonly silentMs: number;
