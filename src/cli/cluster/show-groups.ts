@@ -58,8 +58,8 @@ function stateOf({ isConnected, isDraining }: GroupNodeDocument, { isUp, bins }:
 function noteOn(group: GroupDocument, { replicas, moves }: GroupsDocument): string | undefined {
   const { id, isUp, bins, nodes } = group;
   if (!isUp) {
-    const advice = `its keys can't be reached. If they are lost for good: ringshard cluster forget ${id}`;
-    return `group ${id} has no leader that answers${bins.length === 0 ? '' : `: ${advice}`}`;
+    const loss = bins.length === 0 ? 'it has no keys. If it is gone' : "its keys can't be reached. If they are lost";
+    return `group ${id} has no leader that answers: ${loss} for good: ringshard cluster forget ${id}`;
   }
   const working = workingNodes(group);
   if (bins.length !== 0)

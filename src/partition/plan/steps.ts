@@ -1,32 +1,17 @@
 /** What a group's leader does next about its members. Each leader decides for its own group, from the same view. */
-import type { GroupId } from '../map.js';
 import { donorOf } from './seats.js';
-import {
-  coordinatorOf,
-  type GroupView,
-  hasData,
-  isComplete,
-  type NodeView,
-  staying,
-  type View,
-  workingVoters,
-} from './view.js';
+import { type GroupView, hasData, isComplete, type NodeView, staying, type View, workingVoters } from './view.js';
 
 /** A node that lags by more entries is still catching up. */
 const CAUGHT_UP_LAG = 1000;
 
 export type Step =
   /** `release` removes a spare so that it joins another group. */
-  | { readonly type: 'remove' | 'release' | 'promote' | 'transfer'; readonly node: string }
-  | { readonly type: 'retire' }
-  /** Retires another group, which has no data and no leader, so that its remaining nodes are free. */
-  | { readonly type: 'abandon'; readonly group: GroupId };
+  { readonly type: 'remove' | 'release' | 'promote' | 'transfer'; readonly node: string } | { readonly type: 'retire' };
 
+/** No step ends another group: a silent one may just be cut off, and could be accepting bins. */
 export function nextStep(view: View, own: GroupView): Step | undefined {
-  const step = hasData(own) ? stepWithData(view, own) : stepOfSpares(view, own);
-  if (step !== undefined || coordinatorOf(view) !== own) return step;
-  const gone = view.groups.find((group) => group.isGone && mayAbandon(view, group));
-  return gone && { type: 'abandon', group: gone.id };
+  return hasData(own) ? stepWithData(view, own) : stepOfSpares(view, own);
 }
 
 /** Whether a group that is down can have no keys: it owns no bins, and no group may have handed it some. */

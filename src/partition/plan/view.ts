@@ -20,8 +20,6 @@ export interface GroupView {
   readonly bins: readonly number[];
   /** Undefined while the group is down. */
   readonly report: GroupReport | undefined;
-  /** It has been down for longer than `replace-after`. */
-  readonly isGone: boolean;
 }
 
 export interface View {
@@ -32,31 +30,24 @@ export interface View {
   readonly groups: readonly GroupView[];
 }
 
-export interface Sight {
-  /** Undefined if the group is down. */
-  readonly report: GroupReport | undefined;
-  /** The time since the last report. */
-  readonly ageMs: number;
-}
-
 export interface Policy {
   readonly isAutomatic: boolean;
   /** 0: never. */
   readonly replaceAfterMs: number;
 }
 
-export function viewOf(map: ClusterMap, sightOf: (group: GroupId) => Sight, policy: Policy): View {
+/** `reportOf` returns undefined for a group that is down. */
+export function viewOf(map: ClusterMap, reportOf: (group: GroupId) => GroupReport | undefined, policy: Policy): View {
   const limitMs = policy.replaceAfterMs || Number.POSITIVE_INFINITY;
   const groups = liveGroups(map).map(({ id, leader, nodes, draining }): GroupView => {
-    const { report, ageMs } = sightOf(id);
+    const report = reportOf(id);
     const nodeView = (node: GroupNode): NodeView => {
       const { silentMs = 0, lag = 0 } = report?.nodes.find(({ name }) => name === node.name) ?? {};
       const isLost = silentMs > (node.isVoter ? limitMs : Math.min(limitMs, SILENT_LEARNER_MS));
       const isConnected = report !== undefined && silentMs === 0;
       return { ...node, isConnected, isLeaving: isLost || draining.includes(node.name), lag };
     };
-    const isGone = report === undefined && ageMs > limitMs;
-    return { id, leader, nodes: nodes.map(nodeView), bins: binsOf(map, id), report, isGone };
+    return { id, leader, nodes: nodes.map(nodeView), bins: binsOf(map, id), report };
   });
   return { replicas: map.replicas, isAutomatic: policy.isAutomatic, groups };
 }

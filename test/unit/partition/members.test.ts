@@ -4,7 +4,7 @@ import { type ClusterMap, firstMap, newGroup, withGroup } from '../../../src/par
 import { drainRefusal } from '../../../src/partition/plan/drain.js';
 import { evacuationOf, groupToJoin } from '../../../src/partition/plan/seats.js';
 import { nextStep } from '../../../src/partition/plan/steps.js';
-import { type Sight, type View, viewOf } from '../../../src/partition/plan/view.js';
+import { type View, viewOf } from '../../../src/partition/plan/view.js';
 import type { GroupReport } from '../../../src/partition/report.js';
 import { defaultName, reachableHost } from '../../../src/server/place/identity.js';
 import { provesLeft } from '../../../src/server/place/watch.js';
@@ -14,11 +14,11 @@ const SILENT_MS = { '?': 1000, '!': REPLACE_MS + 1 };
 
 /**
  * Each group is a list of nodes, the leader first. Groups are named 0, 1, ... A leading `*` gives a group a bin of 100
- * bytes, a leading `_` makes it long down. After a node's letter: `+` learner, `-` draining, `?` silent, `!` silent too long.
+ * bytes, a leading `_` makes it down. After a node's letter: `+` learner, `-` draining, `?` silent, `!` silent too long.
  */
 function cluster(replicas: number, groups: readonly string[], { maxBytes = 1000, isAutomatic = true } = {}): View {
   let map: ClusterMap = { ...firstMap('cluster', replicas, '0'), claims: [] };
-  const sights = new Map<string, Sight>();
+  const reports = new Map<string, GroupReport>();
   for (const [i, text] of groups.entries()) {
     const id = String(i);
     const words = text.match(/[a-z][-+?!]*/g) ?? [];
@@ -33,9 +33,9 @@ function cluster(replicas: number, groups: readonly string[], { maxBytes = 1000,
       ...{ group: id, leader, exports: 0, isExporting: false, isImporting: false, maxBytes, bins, moves: [] },
       nodes: words.map((word) => ({ name: nameOf(word), lag: 0, silentMs: SILENT_MS[word.at(-1) as '?'] ?? 0 })),
     };
-    sights.set(id, text.includes('_') ? { report: undefined, ageMs: REPLACE_MS + 1 } : { report, ageMs: 0 });
+    if (!text.includes('_')) reports.set(id, report);
   }
-  return viewOf(map, (id) => sights.get(id) as Sight, { isAutomatic, replaceAfterMs: REPLACE_MS });
+  return viewOf(map, (id) => reports.get(id), { isAutomatic, replaceAfterMs: REPLACE_MS });
 }
 
 function stepsOf(view: View): string {
@@ -78,7 +78,7 @@ describe('leaders', () => {
     [['*abc', 'de-f?'], 'remove f'],
     [['*abc', 'd-e+'], 'promote e'],
     [['*abc', 'd-'], 'retire'],
-    [['*abc', '_de+'], 'abandon 1'],
+    [['*abc', '_de+'], ''],
     [['*abc', '_*def'], ''],
     [['*abc', '_*def', '_g'], ''],
   ])('of %j: %s', (groups, steps) => {

@@ -118,6 +118,7 @@ export class Admission {
     return this.#own.gossip.heardOf(id).error === '';
   }
 
+  /** The group's only voter has lost its log, so the group can decide nothing more. */
   async #lost(name: string, view: View, group: GroupView): Promise<JoinReply> {
     if (group.report === undefined && mayAbandon(view, group)) {
       await this.#own.propose({ type: 'adopt', lost: group.id });

@@ -29,7 +29,8 @@ export async function forget(parts: MembershipParts, own: OwnGroup, lost: GroupI
   const group = view.groups.find(({ id }) => id === lost);
   if (group === undefined) throw new Error(`there is no group ${lost}`);
   const answers = await Promise.all(group.nodes.map((node) => hasLog(parts, own, lost, node)));
-  const survivor = group.nodes.find((_, i) => answers[i]);
+  // A learner without keys has nothing to recover.
+  const survivor = group.nodes.find(({ isVoter }, i) => answers[i] && (isVoter || group.bins.length !== 0));
   if (survivor !== undefined) {
     throw new Error(
       `group ${lost} is not lost: node ${survivor.name} answers. ` +

@@ -22,12 +22,11 @@ export type MembershipParts = Environment & ReplicaParts;
 export function currentView({ config, elapsed }: Environment, { map, gossip }: OwnGroup): View {
   if (map === undefined) throw new Error('this cluster is not partitioned');
   const { clusterBalance, replaceAfter } = config.current;
-  const sightOf = (group: GroupId) => {
+  const reportOf = (group: GroupId) => {
     const { report, at } = gossip.heardOf(group);
-    const ageMs = elapsed() - at;
-    return { report: ageMs < DOWN_MS ? report : undefined, ageMs };
+    return elapsed() - at < DOWN_MS ? report : undefined;
   };
-  return viewOf(map, sightOf, { isAutomatic: clusterBalance, replaceAfterMs: replaceAfter * 1000 });
+  return viewOf(map, reportOf, { isAutomatic: clusterBalance, replaceAfterMs: replaceAfter * 1000 });
 }
 
 /** Whether the map shows the group's members as they are. A leader changes them only then. */

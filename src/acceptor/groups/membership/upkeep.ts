@@ -43,7 +43,6 @@ export class Upkeep {
 
   async #run(step: Step): Promise<void> {
     if (step.type === 'retire') return this.#own.propose(step);
-    if (step.type === 'abandon') return this.#own.propose({ type: 'adopt', lost: step.group });
     const { type, node: id } = step;
     const outcome = await this.#parts
       .replication()
