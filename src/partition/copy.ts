@@ -5,6 +5,8 @@ import type { BinExport, Clock } from './ports.js';
 const FEW_CHANGES = 64;
 /** Or after this many chunks that did not reduce them: the writers are faster, and closing stops them. */
 const STALLED_CHUNKS = 8;
+/** For the rate, a key counts as at least this many bytes: small keys cost more CPU time than their size says. */
+const KEY_BYTES_MIN = 512;
 
 export class Copy {
   readonly #source: BinExport;
@@ -25,9 +27,9 @@ export class Copy {
   /** Copies every key once, at no more than `rate` bytes per second. */
   async scan(clock: Clock, rate: () => number): Promise<void> {
     while (!this.#source.hasScanned) {
-      const began = clock.elapsed();
-      const bytes = await this.#sendNext();
-      const early = began + (1000 * (bytes ?? 0)) / rate() - clock.elapsed();
+      const [began, keys] = [clock.elapsed(), this.keys];
+      const bytes = Math.max((await this.#sendNext()) ?? 0, KEY_BYTES_MIN * (this.keys - keys));
+      const early = began + (1000 * bytes) / rate() - clock.elapsed();
       if (early >= 1) await clock.sleep(early);
     }
   }

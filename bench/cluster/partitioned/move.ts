@@ -9,8 +9,11 @@ import { type RunningServer, redisCommand, withServers } from '../../support/ser
 import type { Options } from '../options.js';
 import { Fleet, LIMIT_MS } from './fleet.js';
 
-/** Requests per second, half of them writes. The load is open, so a pause counts for every request that it delays. */
-const RATE = 5000;
+/**
+ * Requests per second, half of them writes. The load is open, so a pause counts for every request that it delays. At
+ * 5000, single synced writes on three nodes and the generator fill two cores before any move.
+ */
+const RATE = 1000;
 const WARM_UP_MS = 1000;
 
 async function moveUnderLoad(
@@ -23,7 +26,7 @@ async function moveUnderLoad(
   const data = [`redis+cluster://127.0.0.1:${port}`, '-r', `${3 * movedKeys}`, '-d', '64'];
   await runLoad([...data, '--preload', '-n', '100'], pid);
   const steady = [...data, '--ratio', '1:1', '--rate', `${RATE}`, '-c', '30', '--warmup', `${WARM_UP_MS}ms`];
-  const { result: before } = await runLoad([...steady, '--duration', `${3 * seconds}s`], pid);
+  const { result: before } = await runLoad([...steady, '--duration', `${5 * seconds}s`], pid);
   const end = new AbortController();
   const running = runLoad([...steady, '--duration', '1h'], pid, end.signal, { countsErrors: true });
   running.catch(() => {});

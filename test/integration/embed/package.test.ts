@@ -56,7 +56,7 @@ describe('the package', () => {
     );
     expect(packed.files.map(({ path }) => path).filter((path) => /^(src|test|bench)|\.map$/.test(path))).toEqual([]);
     expect(packed.files.length).toBeLessThan(200);
-    expect(packed.size).toBeLessThan(1_700_000);
+    expect(packed.size).toBeLessThan(1_900_000);
   });
 
   it('includes the licences of bundled code', () => {

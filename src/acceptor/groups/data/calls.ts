@@ -14,7 +14,7 @@ export interface DataParts extends RequestParts, Pick<SchedulingParts, 'gate' | 
 
 /** A chunk ends at this many bytes, or at the weight of this many keys: the target's log waits while it is stored. */
 export const CHUNK_BYTES = 224 * 1024;
-export const CHUNK_WEIGHT = 4096;
+export const CHUNK_WEIGHT = 1024;
 
 /** Runs a command on a shard. Resolves to the elements of its reply, if that is an array. Rejects on an error reply. */
 export async function callShard(

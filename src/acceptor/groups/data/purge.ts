@@ -1,10 +1,13 @@
 /** Deletes the keys of some bins: this node lists its own, and has all replicas delete those. */
+import { setTimeout as after } from 'node:timers/promises';
 import { commandId } from '../../../commands/table.js';
 import { CHUNK_BYTES, CHUNK_WEIGHT, callShard, type DataParts, shardsOf, tableOf } from './calls.js';
 import type { Loader } from './loader.js';
 
 const TOMBSTONES = commandId('_tombstones');
 const BARRIER = new Uint8Array(0);
+/** Nothing waits for garbage to go, so clients get this long between its chunks. */
+const GARBAGE_PAUSE_MS = 5;
 
 export async function purge(parts: DataParts, loader: Loader, bins: readonly number[], token: number): Promise<void> {
   // Earlier entries may add keys.
@@ -23,7 +26,9 @@ export async function purge(parts: DataParts, loader: Loader, bins: readonly num
       chunk.bytes += records.length;
       chunk.keys += keys;
       cursor = next;
-      if (chunk.bytes >= CHUNK_BYTES || chunk.keys >= CHUNK_WEIGHT) await send();
+      if (chunk.bytes < CHUNK_BYTES && chunk.keys < CHUNK_WEIGHT) continue;
+      await send();
+      if (token === 0) await after(GARBAGE_PAUSE_MS);
     }
   }
   if (chunk.keys !== 0) await send();
