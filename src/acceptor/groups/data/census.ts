@@ -26,6 +26,9 @@ interface Lap {
   prefix: number;
   /** Oldest first. */
   readonly samples: Sample[];
+  /** The shard's counters at the last sample, and the share that has been weighed since they last changed. */
+  activity: string;
+  unchangedShare: number;
 }
 
 const sum = <T>(all: readonly T[], of: (each: T) => number): number => all.reduce((total, each) => total + of(each), 0);
@@ -56,10 +59,16 @@ export class Census {
     const laps = this.#laps[port.shard] as Map<number, Lap>;
     const used = new Set(ALL_BINS.filter((bin) => keysOf(port, bin) !== 0).map(databaseOf));
     for (const database of laps.keys()) if (!used.has(database)) laps.delete(database);
+    const activity = String(ALL_BINS.map((bin) => [keysOf(port, bin), port.engine.exports.requestsInBin(bin)]));
     for (const database of used) {
-      const lap = laps.get(database) ?? { prefix: 0, samples: [] };
+      const lap = laps.get(database) ?? { prefix: 0, samples: [], activity, unchangedShare: 0 };
       laps.set(database, lap);
-      lap.samples.push(await this.#weigh(port.shard, database, lap));
+      if (lap.activity !== activity) Object.assign(lap, { activity, unchangedShare: 0 });
+      // An idle shard needs only one lap.
+      if (lap.unchangedShare >= 1) continue;
+      const sample = await this.#weigh(port.shard, database, lap);
+      lap.samples.push(sample);
+      lap.unchangedShare += sample.share;
       while (sum(lap.samples.slice(1), ({ share }) => share) >= 1) lap.samples.shift();
     }
   }
