@@ -78,7 +78,7 @@ export function applyChange(state: GroupState | undefined, change: Change): Grou
     case 'import':
       return beginImport(state, change);
     default:
-      return decide(state, change, change.type === 'accept');
+      return decide(state, change, change.type === 'accept' && !ownGroup(state).isRetired);
   }
 }
 
