@@ -2,6 +2,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { User } from '../../acceptor/acl/user.js';
 import type { InProcessClient } from '../../acceptor/in-process/client.js';
+import type { Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { HttpContext } from '../context.js';
 import { databaseOf, decodeBytes, type Target } from '../target.js';
 
@@ -38,4 +39,14 @@ export function keyRequestOf(
   const key = decodeBytes(verb === undefined ? name : name.slice(0, -verb.length - 1));
   const database = query === undefined ? 0 : databaseOf(query.get('db'), context.server.config.current.databases);
   return { context, req, res, key, path, verb, query, database, client: context.clientForKey(key, database, user) };
+}
+
+/**
+ * Sends EXISTS along with a write. Its error is returned, not thrown: only the write's reply says whether the key has
+ * changed. A missing right is still thrown.
+ */
+export function existsBesideWrite({ client, key }: KeyRequest): Promise<Reply> {
+  return client
+    .call(['EXISTS', key])
+    .catch((error: ReplyError) => (error.code === 'NOPERM' ? Promise.reject(error) : error));
 }

@@ -22,7 +22,7 @@ import { sendEmpty } from '../send.js';
 import { checkParameters } from '../target.js';
 import { collectionTagOf, conditionOf, etagInSlices, jsonTagOf, matches, type TagCondition } from './etag.js';
 import { notFound } from './get.js';
-import type { KeyRequest } from './key-request.js';
+import { existsBesideWrite, type KeyRequest } from './key-request.js';
 import { locationHeader } from './location.js';
 import { refuseEncoding, requestedEncoding, requestedType } from './parameters.js';
 import { ttlMs, ttlWords } from './ttl.js';
@@ -52,9 +52,9 @@ export async function putKey(request: KeyRequest): Promise<void> {
   if (ifNone === '*') words.push('NX');
   if (ifMatch === '*') words.push('XX');
   const set: Word[] = ['SET', key, value, ...words];
-  const [existed, reply] = await Promise.all([client.call(['EXISTS', key]), client.call(set)]);
+  const [existed, reply] = await Promise.all([existsBesideWrite(request), client.call(set)]);
   if (reply === null) throw new Problem(412, FAILED);
-  sendStored(request, existed === 1, headers);
+  sendStored(request, existed !== 0, headers);
 }
 
 export function sendStored(request: KeyRequest, existed: boolean, headers: Record<string, string>): void {

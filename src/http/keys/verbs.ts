@@ -9,7 +9,7 @@ import { sendEmpty, sendJson, sendJsonText } from '../send.js';
 import { checkParameters } from '../target.js';
 import { explain } from '../validation.js';
 import { notFound } from './get.js';
-import type { KeyRequest } from './key-request.js';
+import { existsBesideWrite, type KeyRequest } from './key-request.js';
 import { ttlMs } from './ttl.js';
 
 export const Increment = z.strictObject({
@@ -68,7 +68,8 @@ export async function expire(request: KeyRequest): Promise<void> {
   if ('at' in body) {
     if ((await client.call(['PEXPIREAT', key, Date.parse(body.at)])) === 0) throw notFound();
   } else if (body.ttl === null) {
-    const [, exists] = await Promise.all([client.call(['PERSIST', key]), client.call(['EXISTS', key])]);
+    const [persisted, exists] = await Promise.all([client.call(['PERSIST', key]), existsBesideWrite(request)]);
+    if (persisted === 0 && exists instanceof Error) throw exists;
     if (exists === 0) throw notFound();
   } else if ((await client.call(['PEXPIRE', key, ttlMs(body.ttl)])) === 0) throw notFound();
   sendEmpty(res, 204);
