@@ -60,6 +60,13 @@ export type Handler<Parts = object> = (context: CommandContext<Parts>) => Answer
 /** Handlers by the full names of their commands, such as `config|get`. */
 export type Handlers<Parts = object> = Readonly<Record<string, Handler<Parts>>>;
 
+export function wrapHandlers<Parts>(
+  handlers: Handlers<Parts>,
+  wrap: (handler: Handler<Parts>) => Handler<Parts>,
+): Handlers<Parts> {
+  return Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, wrap(handler)]));
+}
+
 /**
  * Answers a request through turn/unit-replies.ts, or returns false to leave it to the handler. Only its arity and the
  * login have been checked. The frame is valid during the call.

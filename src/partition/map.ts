@@ -58,6 +58,10 @@ export function binOf(database: number, slot: number): number {
   return database === 0 ? Math.floor(slot / BIN_SLOTS) : SLOT_BINS - 1 + database;
 }
 
+export function databaseOfBin(bin: number): number {
+  return Math.max(0, bin - SLOT_BINS + 1);
+}
+
 export function binsOfDatabase(database: number): number[] {
   return database === 0 ? Array.from({ length: SLOT_BINS }, (_, bin) => bin) : [binOf(database, 0)];
 }

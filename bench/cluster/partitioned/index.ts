@@ -1,4 +1,5 @@
 /** `npm run bench:cluster -- --partitioned`. Every node is a process on this machine, and a group of its own. */
+import { leastSquares } from '../../../dist/load/model/linear.js';
 import { countText, formatNumber } from '../../support/format.js';
 import { lengthText } from '../../support/load.js';
 import { Metrics } from '../../support/metrics.js';
@@ -53,10 +54,7 @@ export async function measurePartitioned(options: Options): Promise<void> {
 /** The least-squares line of a metric over the number of nodes, as a note. None if a size was not measured. */
 function lineThrough(metrics: Metrics, idOf: (size: number) => string, what: string, unit: string): string[] {
   const values = SIZES.map((size) => spreadOf(metrics.get(idOf(size))?.samples.groups ?? [])?.median ?? Number.NaN);
-  const mean = (of: (size: number, value: number) => number) =>
-    SIZES.reduce((sum: number, size, i) => sum + of(size, values[i] as number), 0) / SIZES.length;
-  const [x, y] = [mean((size) => size), mean((_, value) => value)];
-  const slope = mean((size, value) => (size - x) * (value - y)) / mean((size) => (size - x) ** 2);
-  if (Number.isNaN(slope)) return [];
-  return [`Fitted: ${what} with N nodes is ${formatNumber(y - slope * x)} + ${formatNumber(slope)} N ${unit}.`];
+  const [base, slope] = leastSquares([SIZES.map(() => 1), SIZES], values) ?? [];
+  if (base === undefined || slope === undefined || Number.isNaN(slope)) return [];
+  return [`Fitted: ${what} with N nodes is ${formatNumber(base)} + ${formatNumber(slope)} N ${unit}.`];
 }

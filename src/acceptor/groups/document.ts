@@ -1,7 +1,14 @@
 /** The status document of a partitioned cluster, as one node sees it. Used by GROUP STATUS, HTTP and the command line. */
-import { SLOT_BINS } from '../../engine/layout/bins.js';
 import { hostPortText } from '../../message/client-address.js';
-import { binsOf, type ClusterMap, type Group, type GroupId, liveGroups, slotRanges } from '../../partition/map.js';
+import {
+  binsOf,
+  type ClusterMap,
+  databaseOfBin,
+  type Group,
+  type GroupId,
+  liveGroups,
+  slotRanges,
+} from '../../partition/map.js';
 import type { MoveReport } from '../../partition/report.js';
 import { GOSSIP_MS, type Gossip, type Heard } from './gossip.js';
 
@@ -82,7 +89,7 @@ function groupDocument(map: ClusterMap, group: Group, { report, at }: Heard, now
     nodes,
     bins,
     slots: slotRanges(bins),
-    databases: bins.filter((bin) => bin >= SLOT_BINS).map((bin) => bin - SLOT_BINS + 1),
+    databases: bins.map(databaseOfBin).filter((database) => database !== 0),
     keys: sum('keys'),
     bytes: sum('bytes'),
     maxBytes: report?.maxBytes ?? 0,

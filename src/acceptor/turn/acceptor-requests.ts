@@ -67,7 +67,7 @@ class FramedRequest implements AcceptorRequest {
 }
 
 /** Up to this many arguments are decoded in one step. */
-const ARGS_AT_ONCE = 1024;
+export const ARGS_AT_ONCE = 1024;
 
 /** Whether the router takes the request as a frame, and reads its arguments in slices or not at all. */
 function isReadInSlices(id: number, argc: number, reason: number): boolean {

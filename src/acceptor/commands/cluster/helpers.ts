@@ -5,7 +5,7 @@ import { SLOTS } from '../../../cluster/slots.js';
 import type { Topology } from '../../../cluster/topology.js';
 import { Failure } from '../../../message/value.js';
 import type { ClusterParts } from '../../cluster/parts.js';
-import type { CommandContext, Handler, Handlers } from '../../handler.js';
+import { type CommandContext, type Handler, type Handlers, wrapHandlers } from '../../handler.js';
 import { integerOf } from '../arguments.js';
 
 const DISABLED = new Failure('ERR This instance has cluster support disabled');
@@ -17,7 +17,7 @@ export function inCluster<Parts extends ClusterParts>(handlers: Handlers<Parts>)
   const guarded = (handler: Handler<Parts>): Handler<Parts> => {
     return (context) => (context.server.cluster.isEnabled ? handler(context) : DISABLED);
   };
-  return Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, guarded(handler)]));
+  return wrapHandlers(handlers, guarded);
 }
 
 /** Returns the topology with the addresses that suit this client. Throws a Failure if it is not known yet. */

@@ -6,7 +6,7 @@ import { Failure, OK } from '../../../message/value.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { FunctionParts, Libraries } from '../../functions/libraries.js';
 import { changeOthers } from '../../groups/everywhere/code.js';
-import type { Answer, CommandContext, Handler, Handlers } from '../../handler.js';
+import { type Answer, type CommandContext, type Handler, type Handlers, wrapHandlers } from '../../handler.js';
 import { waiting } from './helpers.js';
 
 type Parts = ClusterParts & FunctionParts;
@@ -43,5 +43,5 @@ export function onAllGroups<Own extends Parts>(handlers: Handlers<Own>): Handler
       if (context.isQueued) return new Failure('ERR this command concerns all groups, so a transaction cannot run it');
       return context.isLogged ? handler(context) : change(handler, context);
     };
-  return Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, wrap(handler)]));
+  return wrapHandlers(handlers, wrap);
 }

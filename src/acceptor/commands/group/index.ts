@@ -3,11 +3,12 @@ import { Failure } from '../../../message/value.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
-import type { Handler, Handlers } from '../../handler.js';
+import { type Answer, type CommandContext, type Handler, type Handlers, wrapHandlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import { inCluster } from '../cluster/helpers.js';
+import { waiting } from '../everywhere/helpers.js';
 import { EVERYWHERE_HANDLERS } from './everywhere.js';
 import { KEY_HANDLERS } from './keys.js';
 import { LINK_HANDLERS } from './link.js';
@@ -18,20 +19,15 @@ import { MOVE_HANDLERS } from './moves.js';
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & ClusterParts;
 
 function reporting(handlers: Handlers<Parts>): Handlers<Parts> {
-  const wrap =
-    (handler: Handler<Parts>): Handler<Parts> =>
-    async (context) => {
-      const began = performance.now();
-      try {
-        return await handler(context);
-      } catch (error) {
-        return error instanceof Failure ? error : new Failure(`ERR ${(error as Error).message}`);
-      } finally {
-        // They mostly wait for logs and other nodes, which does not belong in the slow log.
-        context.waited = performance.now() - began;
-      }
-    };
-  return Object.fromEntries(Object.entries(handlers).map(([name, handler]) => [name, wrap(handler)]));
+  return wrapHandlers(handlers, (handler) => (context) => waiting(context, answerOrFailure(handler, context)));
+}
+
+async function answerOrFailure(handler: Handler<Parts>, context: CommandContext<Parts>): Promise<Answer> {
+  try {
+    return await handler(context);
+  } catch (error) {
+    return error instanceof Failure ? error : new Failure(`ERR ${(error as Error).message}`);
+  }
 }
 
 export const GROUP_HANDLERS = inCluster(

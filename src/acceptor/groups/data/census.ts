@@ -3,8 +3,9 @@
  * index (engine/bins/weigh.ts), and the average of the latest lap stands for all keys of a bin.
  */
 import { commandId } from '../../../commands/table.js';
-import { BINS, SLOT_BINS } from '../../../engine/layout/bins.js';
+import { BINS } from '../../../engine/layout/bins.js';
 import { WEIGHT_ENTRY } from '../../../engine/layout/transfer.js';
+import { databaseOfBin } from '../../../partition/map.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 import type { BinSizes } from '../bin-data.js';
 import { callShard, type DataParts } from './calls.js';
@@ -32,7 +33,6 @@ interface Lap {
 }
 
 const sum = <T>(all: readonly T[], of: (each: T) => number): number => all.reduce((total, each) => total + of(each), 0);
-const databaseOf = (bin: number): number => Math.max(0, bin - SLOT_BINS + 1);
 const ALL_BINS = Array.from({ length: BINS }, (_, bin) => bin);
 
 export class Census {
@@ -57,7 +57,7 @@ export class Census {
 
   async #weighShard(port: ShardPort): Promise<void> {
     const laps = this.#laps[port.shard] as Map<number, Lap>;
-    const used = new Set(ALL_BINS.filter((bin) => keysOf(port, bin) !== 0).map(databaseOf));
+    const used = new Set(ALL_BINS.filter((bin) => keysOf(port, bin) !== 0).map(databaseOfBin));
     for (const database of laps.keys()) if (!used.has(database)) laps.delete(database);
     const activity = String(ALL_BINS.map((bin) => [keysOf(port, bin), port.engine.exports.requestsInBin(bin)]));
     for (const database of used) {
@@ -91,7 +91,7 @@ export class Census {
 
   #bytesOf(port: ShardPort, bin: number): number {
     const keys = keysOf(port, bin);
-    const samples = this.#laps[port.shard]?.get(databaseOf(bin))?.samples;
+    const samples = this.#laps[port.shard]?.get(databaseOfBin(bin))?.samples;
     if (keys === 0 || samples === undefined) return 0;
     const total = (field: 'keys' | 'bytes', bins: readonly number[]): number =>
       sum(samples, (sample) => sum(bins, (each) => sample[field][each] as number));

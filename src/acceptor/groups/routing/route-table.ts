@@ -18,11 +18,10 @@ import {
 } from '../../../engine/layout/routes.js';
 import { binOf, type ClusterMap, type GroupId } from '../../../partition/map.js';
 import type { Engine } from '../../../wasm/engine.js';
-import type { AcceptorRequest } from '../../turn/acceptor-requests.js';
+import { type AcceptorRequest, ARGS_AT_ONCE } from '../../turn/acceptor-requests.js';
 
 export type Request = Pick<AcceptorRequest, 'args' | 'frame'>;
 
-const ARGS_AT_ONCE = 1024;
 const MAY_REACH: readonly string[] = ['move', 'copy', 'sort', 'sort_ro'];
 
 export const routeOf = (place: number): number => place >>> PLACE_ROUTE_SHIFT;
