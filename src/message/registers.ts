@@ -1,0 +1,70 @@
+/**
+ * Messages about the leaderless database between the main thread and the consensus thread (docs/paxos.md). Strings
+ * have one byte per character.
+ */
+
+/** A command on one key. */
+export interface RegisterCommand {
+  /** The name, then the arguments. A script is always EVAL or EVAL_RO, with its source and one key. */
+  readonly args: readonly string[];
+  readonly protocol: number;
+  /** The ACL rules that a script's calls must obey; undefined if the user is unrestricted. */
+  readonly rules?: string | undefined;
+}
+
+export interface RegisterRequest extends RegisterCommand {
+  /** Identifies the reply. */
+  readonly number: number;
+  /** Undefined for a command on the whole database, such as SCAN. */
+  readonly key: string | undefined;
+  readonly isRead: boolean;
+}
+
+/** One turn's requests. Those for one key take effect in order. */
+export interface RegisterRequests {
+  readonly type: 'register-requests';
+  readonly requests: readonly RegisterRequest[];
+}
+
+/** Each request gets exactly one reply, in RESP, after `cluster-write-timeout` at the latest if it has a key. */
+export interface RegisterReplies {
+  readonly type: 'register-replies';
+  readonly numbers: readonly number[];
+  readonly replies: readonly string[];
+}
+
+/** Whether this node's shards have no key in the leaderless database. Only then may the cluster begin to use it. */
+export interface RegistersAllowed {
+  readonly type: 'registers-allowed';
+}
+
+/** Counts since startup. The field names are public JSON. */
+export interface PaxosCounters {
+  /** Changes that needed one round trip, and two. */
+  fastChanges: number;
+  slowChanges: number;
+  /** Reads that were answered under a lease, and by a majority. */
+  leaseReads: number;
+  quorumReads: number;
+  /** Rounds that lost against another proposer. */
+  conflicts: number;
+  /** Tombstones that this node has removed. */
+  forgotten: number;
+}
+
+/** Part of ConsensusStatus. The field names are public JSON. */
+export interface PaxosStatus extends Readonly<PaxosCounters> {
+  readonly database: number;
+  /** Counts the changes of acceptors; 0 until the cluster has begun to use the database. */
+  readonly epoch: number;
+  readonly acceptors: readonly string[];
+  /** The acceptors that are taking over; empty unless a change is under way. */
+  readonly nextAcceptors: readonly string[];
+  /** Why this node can't serve the database; '' if it can. */
+  readonly problem: string;
+  /** Stored on this node, tombstones included. */
+  readonly registers: number;
+  readonly memoryBytes: number;
+  readonly diskBytes: number;
+  readonly syncs: number;
+}
