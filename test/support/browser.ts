@@ -5,14 +5,10 @@
 import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Browser, type BrowserContext, type BrowserContextOptions, chromium, type Page } from 'playwright-core';
+import type { Browser, BrowserContext, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, afterEach, describe, expect } from 'vitest';
+import { EXECUTABLE, launchChromium, watchPage } from './chromium.js';
 
-const EXECUTABLE = process.env.CHROMIUM ?? '/usr/bin/chromium';
-const ARGS = [
-  ...['--headless', '--no-sandbox', '--disable-gpu', '--no-first-run', '--disable-background-networking'],
-  ...['--disable-component-update', '--disable-sync'],
-];
 const hasBrowser = existsSync(EXECUTABLE);
 
 /** Allows for a slow browser start on a busy machine. */
@@ -51,27 +47,15 @@ export function useBrowser(): {
   return {
     ignore: (pattern) => void ignored.push(pattern),
     async visit(url, options = {}) {
-      browser ??= chromium.launch({ executablePath: EXECUTABLE, args: ARGS });
+      browser ??= launchChromium();
       const context = await (await browser).newContext(options);
       contexts.push(context);
       const page = await context.newPage();
-      watch(page, new URL(url).host, problems);
+      watchPage(page, url, problems);
       await page.goto(url);
       return { context, page };
     },
   };
-}
-
-function watch(page: Page, host: string, problems: string[]): void {
-  page.on('console', (message) => {
-    if (message.type() === 'error') problems.push(`the page logs: ${message.text()}`);
-  });
-  page.on('pageerror', (error) => problems.push(`the page fails: ${error.message}`));
-  const note = (url: string) => {
-    if (!url.startsWith('data:') && new URL(url).host !== host) problems.push(`the page asks for ${url}`);
-  };
-  page.on('request', (request) => note(request.url()));
-  page.on('websocket', (socket) => note(socket.url()));
 }
 
 let folder: string | undefined;
