@@ -6,6 +6,7 @@ import { majorityOf } from '../raft/quorum.js';
 import { ConfigError } from './error.js';
 import type { Machine } from './machine/machine.js';
 import { memoryWhenFull, SHARD_MAX_BYTES, SHARD_MIN_BYTES } from './machine/shard-memory.js';
+import { NO_DATABASE } from './options/leaderless.js';
 import type { Config, OptionName } from './options/table.js';
 import { parsePeers, problemWithPeers } from './peers.js';
 import { type Assignment, labelOf, locationPrefix } from './sources/assignment.js';
@@ -20,6 +21,7 @@ export function checkConstraints(
   checkUsers(config, assignments);
   checkCluster(config, assignments);
   checkSockets(config, assignments);
+  checkLeaderless(config, assignments);
   const { maxmemory, shards } = config;
   const [least, most] = [shards * SHARD_MIN_BYTES, shards * SHARD_MAX_BYTES];
   const given = `${sourceLabel('maxmemory', assignments)} ${formatMemory(maxmemory)}`;
@@ -98,6 +100,23 @@ function checkCluster(config: Config, assignments: readonly Assignment[]): void 
   if (voters !== 0 && writeQuorum > most) {
     refuse('write-quorum', `${writeQuorum}: it is at most a majority, ${most} of ${voters} nodes`);
   }
+}
+
+function checkLeaderless(config: Config, assignments: readonly Assignment[]): void {
+  const { leaderlessDatabase: database, leaderlessDirname, databases } = config;
+  if (database === NO_DATABASE) return;
+  const refuse = (problem: string) => {
+    throw new ConfigError(
+      'INVALID_VALUE',
+      `${sourceLabel('leaderless-database', assignments)} ${database}: ${problem}`,
+    );
+  };
+  if (database === 0) refuse('every connection begins in database 0, so choose another');
+  if (database >= databases) refuse(`the last database is ${databases - 1}`);
+  if (config.replicas !== 0 || config.join !== '')
+    refuse('a partitioned cluster (replicas, join) has no leaderless database; list the nodes in peers instead');
+  if (leaderlessDirname === config.appenddirname || leaderlessDirname === config.snapshotDirname)
+    refuse('leaderless-dirname must differ from appenddirname and snapshot-dirname');
 }
 
 /** Names an option in a message the way it was last set: as a flag, a variable or a line of a file. */

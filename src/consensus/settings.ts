@@ -50,6 +50,8 @@ export interface ConsensusSettings {
   readonly databases: number;
   /** The highest feature level that this node supports (commands/levels.ts). */
   readonly maxLevel: number;
+  /** Undefined without `leaderless-database`. `directory` is for the registers' files, `maxBytes` for their memory. */
+  readonly leaderless: { readonly database: number; readonly directory: string; readonly maxBytes: number } | undefined;
 }
 
 /** The thread's workerData. */

@@ -13,6 +13,7 @@ import { ANNOUNCE } from './announce.js';
 import { CONSENSUS, DURABILITY } from './durability.js';
 import { ENCODING_LIMITS } from './encodings.js';
 import { HTTP } from './http.js';
+import { LEADERLESS } from './leaderless.js';
 import { LIMITS } from './limits.js';
 import { LOGGING } from './logging.js';
 import { MEMCACHED } from './memcached.js';
@@ -38,6 +39,7 @@ const GROUPS = {
   Snapshots: SNAPSHOTS,
   Durability: DURABILITY,
   Cluster: { ...CONSENSUS, ...ANNOUNCE },
+  'Leaderless database': LEADERLESS,
   Shards: SHARDING,
   'Client limits': LIMITS,
   Scripts: SCRIPTS,
@@ -60,6 +62,7 @@ const OPTIONS = {
   ...SNAPSHOTS,
   ...DURABILITY,
   ...CONSENSUS,
+  ...LEADERLESS,
   ...ANNOUNCE,
   ...LIMITS,
   ...SCRIPTS,

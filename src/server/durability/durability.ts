@@ -25,6 +25,7 @@ import { TLS_OPTIONS } from '../../acceptor/tls/tls.js';
 import type { TrackingParts } from '../../acceptor/tracking/parts.js';
 import { supportedLevel } from '../../commands/levels.js';
 import type { Config } from '../../config/index.js';
+import { NO_DATABASE } from '../../config/options/leaderless.js';
 import { parsePeers, peerAddressOf } from '../../config/peers.js';
 import type { ConsensusSettings } from '../../consensus/settings.js';
 import { Consensus } from '../../consensus/thread.js';
@@ -281,7 +282,13 @@ function settingsOf(
     acceptorRuns: config.dispatch !== 'ring',
     databases: config.databases,
     maxLevel: supportedLevel(config),
+    leaderless: leaderlessOf(config),
   };
+}
+
+function leaderlessOf(config: Config): ConsensusSettings['leaderless'] {
+  const { leaderlessDatabase: database, leaderlessMaxmemory: maxBytes, dir, leaderlessDirname } = config;
+  return database === NO_DATABASE ? undefined : { database, directory: join(dir, leaderlessDirname), maxBytes };
 }
 
 function nodeTlsOf(config: Config): ConsensusSettings['tls'] {

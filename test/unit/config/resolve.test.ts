@@ -147,6 +147,19 @@ describe('resolveConfig', () => {
       '--cluster-join yes: peers names no node of the cluster to join',
     ],
     [[flag('replicas', '3'), flag('write-quorum', '3')], '--write-quorum 3: it is at most a majority, 2 of 3 nodes'],
+    [
+      [flag('leaderless-database', '0')],
+      '--leaderless-database 0: every connection begins in database 0, so choose another',
+    ],
+    [[flag('leaderless-database', '16')], '--leaderless-database 16: the last database is 15'],
+    [
+      [flag('leaderless-database', '1'), flag('replicas', '3')],
+      '--leaderless-database 1: a partitioned cluster (replicas, join) has no leaderless database; list the nodes in peers instead',
+    ],
+    [
+      [flag('leaderless-database', '1'), flag('leaderless-dirname', 'appendonlydir')],
+      '--leaderless-database 1: leaderless-dirname must differ from appenddirname and snapshot-dirname',
+    ],
     [[flag('write-quorum', '2')], '--write-quorum needs cluster-enabled yes'],
     [
       [flag('cluster-enabled', 'yes'), flag('peers', 'a=h:1,b=h:2'), flag('node-id', 'a'), flag('write-quorum', '3')],
