@@ -37,7 +37,10 @@ export class PidFile {
         written++;
       }
     } catch (error) {
-      if (written === 0) log.warning(`can't write pidfile ${this.#name}: ${systemErrorText(error)}`);
+      if (written === 0)
+        log.warning(`can't write pidfile ${this.#name}: ${systemErrorText(error)}`, {
+          action: "set 'pidfile' to a path that this user may write",
+        });
     }
   }
 

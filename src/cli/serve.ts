@@ -98,8 +98,9 @@ function roughly(bytes: number): string {
 function startFailure(error: unknown, config: Config): string {
   const { message, cause = error } = error as Error;
   const { code, port = config.port } = cause as NodeJS.ErrnoException & { readonly port?: number };
-  if (code === 'EADDRINUSE') return `Could not listen on port ${port}: Address already in use`;
-  if (code === 'EACCES') return `Could not listen on port ${port}: Permission denied`;
+  if (code === 'EADDRINUSE')
+    return `Could not listen on port ${port}: Address already in use. Stop the program that has it, or choose another port`;
+  if (code === 'EACCES') return `Could not listen on port ${port}: Permission denied. Choose a port above 1023`;
   return `Could not start: ${message}`;
 }
 
@@ -109,7 +110,9 @@ function reloadOnSignal(current: () => Server, log: Logger): void {
     try {
       log.reopen();
     } catch (error) {
-      log.warning(`can't open the log file again: ${(error as Error).message}`);
+      log.warning(`can't open the log file again: ${(error as Error).message}`, {
+        action: "mend the path or permissions of 'logfile', then send SIGHUP",
+      });
     }
     const server = current();
     const { tls, config } = server.parts;
@@ -118,7 +121,9 @@ function reloadOnSignal(current: () => Server, log: Logger): void {
       server.reloadTls();
       log.notice('Certificates and keys were read again');
     } catch (error) {
-      log.warning(`The old certificates stay in use: ${(error as Error).message}`);
+      log.warning(`The old certificates stay in use: ${(error as Error).message}`, {
+        action: 'mend the files, then send SIGHUP',
+      });
     }
   });
 }

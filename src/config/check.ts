@@ -44,7 +44,7 @@ export function checkConstraints(
   if (isChosen && whole > memoryBytes) {
     warnings.push(
       `maxmemory ${humanBytes(maxmemory)} with ${count(shards)}: the server takes about ${humanBytes(whole)} when it is full, ` +
-        `and there are ${humanBytes(memoryBytes)} of memory`,
+        `and there are ${humanBytes(memoryBytes)} of memory: lower maxmemory or shards`,
     );
   }
   return warnings;

@@ -73,6 +73,7 @@ export class Leadership {
     const untold = this.#lines - LINES_MAX;
     this.#lines = 0;
     const message = `${leader === '' ? 'nobody' : this.#nameOf(leader)} leads, after more changes than the log has lines for`;
-    this.#post({ type: 'log', level: 'warning', message, fields: { term, untold } });
+    const action = 'look for a node that is short of CPU, or has a slow disk or network';
+    this.#post({ type: 'log', level: 'warning', message, fields: { term, untold, action } });
   }
 }

@@ -56,7 +56,8 @@ export class Outage {
     this.#since = monotonic();
     this.#tryAt = this.#since + PAUSE_MS;
     const text = 'the log can not be written: writes are refused until it can';
-    post({ type: 'log', level: 'warning', message: text, fields: { reason: message } });
+    const action = "free space in 'dir' or mend its disk; writes then resume without a restart";
+    post({ type: 'log', level: 'warning', message: text, fields: { reason: message, action } });
     if (this.isAlone) return;
     // Hand over to an up-to-date voter, to save an election timeout.
     const { role, peers, membership } = raft.status;

@@ -13,6 +13,7 @@ import { isTaken, listenOn } from '../acceptor/sockets/listen-on.js';
 import { RejectedSockets } from '../acceptor/sockets/rejected-sockets.js';
 import type { TlsHandshaker } from '../acceptor/tls/handshaker.js';
 import { TIMER_MAX_MS, timerMs } from '../base/timer.js';
+import { REPORT_BUG } from '../logger/index.js';
 import { expectBody } from './body.js';
 import type { HttpParts } from './context.js';
 import { HttpContext } from './context.js';
@@ -181,7 +182,12 @@ export class HttpService {
   #fail(error: unknown, { method, url }: IncomingMessage, res: ServerResponse): void {
     const problem = problemOf(error);
     if (problem === undefined && !this.#server.isStopping()) {
-      this.#server.log.warning('an HTTP request failed unexpectedly', { method, url, error: String(error) });
+      this.#server.log.warning('an HTTP request failed unexpectedly', {
+        method,
+        url,
+        error: String(error),
+        action: REPORT_BUG,
+      });
     }
     if (this.#server.isStopping()) sendProblem(res, problem ?? new Problem(503, ENDING));
     else sendProblem(res, problem ?? new Problem(500, 'internal error'));

@@ -1,8 +1,10 @@
 /** WebSocket upgrades. They pass the usual checks (admission.ts), and unlisted origins are refused outright. */
+
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { WebSocket, WebSocketServer } from 'ws';
 import type { User } from '../acceptor/acl/user.js';
+import { REPORT_BUG } from '../logger/index.js';
 import { admit, hostOf, isForbiddenOrigin } from './admission.js';
 import { CHANNELS_PATH, nameOfPath } from './channels/names.js';
 import { checkChannel } from './channels/permission.js';
@@ -55,7 +57,8 @@ export class Upgrades {
       library.handleUpgrade(req, socket, head, serve);
     } catch (error) {
       const problem = problemOf(error);
-      if (problem === undefined) server.log.warning('an upgrade failed unexpectedly', { error: String(error) });
+      if (problem === undefined)
+        server.log.warning('an upgrade failed unexpectedly', { error: String(error), action: REPORT_BUG });
       sendProblem(res, problem ?? new Problem(500, 'internal error'));
     }
   }

@@ -21,6 +21,9 @@ export interface LoggerOptions {
   readonly pid?: number;
 }
 
+/** The `action` of a warning about an error that the server did not expect. */
+export const REPORT_BUG = 'report this line as a bug';
+
 const ORDER: readonly LogThreshold[] = ['debug', 'verbose', 'notice', 'warning', 'nothing'];
 
 export class Logger {
@@ -66,6 +69,7 @@ export class Logger {
     this.#log('notice', message, fields);
   }
 
+  /** If an operator should do something, the message or the field `action` says what. */
   warning(message: string, fields?: LogFields): void {
     this.#log('warning', message, fields);
   }

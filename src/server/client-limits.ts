@@ -57,6 +57,7 @@ export function limitClients(config: LiveConfig, log: Logger, hasHttp: boolean):
   if (http < wanted.http) {
     log.warning(
       `There can be ${http} HTTP connections, not ${wanted.http}: the system lets the server open ${limit} files`,
+      { action: "raise 'ulimit -n' or LimitNOFILE, or lower http-max-connections" },
     );
   }
   const most = Math.max(1, available - http);

@@ -56,7 +56,10 @@ export class ServerClock extends SharedClock {
     this.#ahead = ahead;
     this.#leaderSkew = leaderSkew;
     const seconds = { secondsBehind: Math.round(ahead / 1000), secondsAheadOfLeader: Math.round(leaderSkew / 1000) };
-    log.warning("the system's clock is not the time that keys live by", seconds);
+    log.warning("the system's clock is not the time that keys live by", {
+      ...seconds,
+      action: 'synchronize the clocks of all nodes (NTP)',
+    });
   }
 
   /** Advances the clock. Keys that expire in the skipped time are gone for all later requests. */

@@ -22,6 +22,7 @@ export function watchFullShards({ config, log, ports }: Environment & RequestPar
       log.warning(
         `Shard ${shard} is nearly full: beyond ${formatMemory(capacity)} in one shard, keys are evicted or writes ` +
           'refused, whatever maxmemory says. All keys with the same hash tag lie in one shard',
+        { action: 'start with more --shards, or spread the keys over more hash tags' },
       );
     }
   };

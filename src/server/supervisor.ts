@@ -11,6 +11,7 @@ import { INTERNAL } from '../acceptor/shards/internal-connection.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import type { Dispatcher } from '../acceptor/turn/dispatcher.js';
 import type { Logger } from '../logger/index.js';
+import { REPORT_BUG } from '../logger/index.js';
 import { loseSnapshot } from '../ring/snapshot-queue.js';
 
 export interface SupervisorOptions {
@@ -56,7 +57,7 @@ export class Supervisor {
       return;
     }
     port.ownership.seize();
-    log.warning('a shard has failed', { shard, error: error.message });
+    log.warning('a shard has failed', { shard, error: error.message, action: REPORT_BUG });
     this.recover(port);
     port.ownership.release();
     if (this.#tooMany(shard)) return;
@@ -74,7 +75,7 @@ export class Supervisor {
       giveUp(`shard ${shard} has failed: ${error.message}. What it had is in the log`);
       return;
     }
-    log.warning('a shard has failed in the hands of the acceptor', { shard, error: error.message });
+    log.warning('a shard has failed in the hands of the acceptor', { shard, error: error.message, action: REPORT_BUG });
     const failed = changing ? [...port.unanswered(), ...lost] : lost;
     if (changing) {
       this.#empty(port);
@@ -118,7 +119,10 @@ export class Supervisor {
 
   #empty({ shard, engine }: ShardPort): void {
     this.emptied++;
-    this.#options.log.warning('the shard failed in the middle of a change: it has been emptied', { shard });
+    this.#options.log.warning('the shard failed in the middle of a change: it has been emptied', {
+      shard,
+      action: 'write its keys again; with --appendonly yes they survive such a failure',
+    });
     loseSnapshot(engine.words, engine.exports.snapshotNumber());
     this.#options.empty(shard);
   }

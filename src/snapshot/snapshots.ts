@@ -240,7 +240,10 @@ export class Snapshots {
     this.loadedPath = path;
     const { skipped } = snapshot;
     warnOfDuplicates(log, snapshot);
-    if (Object.keys(skipped).length !== 0) log.warning(`Not loaded: ${describeCounts(skipped)}`);
+    if (Object.keys(skipped).length !== 0)
+      log.warning(`Not loaded: ${describeCounts(skipped)}`, {
+        action: 'keep a copy of the file if you need these: the next save replaces it',
+      });
   }
 
   /** Whether the file at the save path may hold data that this server does not have. */
@@ -292,7 +295,10 @@ export class Snapshots {
     try {
       const file = await this.take({ ...this.#saveOptions(), path, onProgress, signal });
       this.#files.note(path);
-      if (kept !== undefined) this.#server.log.warning(`This server had not read ${path}: it is kept as ${kept}`);
+      if (kept !== undefined)
+        this.#server.log.warning(`This server had not read ${path}: it is kept as ${kept}`, {
+          action: "add its keys with 'ringshard import', or delete it",
+        });
       return file;
     } catch (error) {
       if (kept !== undefined) await removeBackup(path, kept);

@@ -2,6 +2,7 @@
 
 import { performance } from 'node:perf_hooks';
 import { commandId } from '../../commands/table.js';
+import { REPORT_BUG } from '../../logger/index.js';
 import type { BlockingParts } from '../blocking/blocking.js';
 import type { Environment } from '../environment.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
@@ -104,7 +105,10 @@ export class Runs {
   #fail(unit: Unit, loan: Loan, thrown: unknown): string {
     const { log, dispatcher, ports } = this.#server;
     const error = thrown instanceof Error ? thrown : new Error(JSON.stringify(thrown));
-    log.warning('a transaction or script has failed unexpectedly', { error: error.stack ?? error.message });
+    log.warning('a transaction or script has failed unexpectedly', {
+      error: error.stack ?? error.message,
+      action: REPORT_BUG,
+    });
     loan.recover(error);
     // Other nodes may have applied it, so this one must stop.
     const [port] = unit.logged === undefined ? [] : ports;

@@ -90,7 +90,9 @@ export class Clients {
     const now = this.#now();
     if (now - this.#failedAt < FAILED_EVERY_MS) return;
     this.#failedAt = now;
-    this.#log.warning(`Accepting a client connection: ${error.message}`);
+    this.#log.warning(`Accepting a client connection: ${error.message}`, {
+      action: "if files have run out, raise 'ulimit -n' or LimitNOFILE",
+    });
   }
 
   /** The initial CONN_... flags of a connection record. */

@@ -1,5 +1,7 @@
 /** Runs an acceptor command's handler with its statistics and MONITOR line, and encodes its answer. */
+
 import { performance } from 'node:perf_hooks';
+import { REPORT_BUG } from '../../logger/index.js';
 import { SLOW_FRAME_MAX } from '../../message/slow.js';
 import { Failure } from '../../message/value.js';
 import type { ClientParts } from '../clients/parts.js';
@@ -86,6 +88,6 @@ export function encodeAnswer(server: MeasureParts, connection: Connection, answe
 /** Handlers throw expected errors as a Failure. Anything else is a bug. */
 export function failureOf(server: Environment, error: unknown): Failure {
   if (error instanceof Failure) return error;
-  server.log.warning('a command failed unexpectedly', { error: String(error) });
+  server.log.warning('a command failed unexpectedly', { error: String(error), action: REPORT_BUG });
   return new Failure('ERR internal error');
 }

@@ -88,7 +88,13 @@ export class Gossip {
         await this.#exchange(node, true);
     } catch (failure) {
       const error = (failure as Error).message;
-      if (before.error === '') log.warning('a group does not answer', { group, node: node.name, error });
+      if (before.error === '')
+        log.warning('a group does not answer', {
+          group,
+          node: node.name,
+          error,
+          action: 'check that its nodes run and can be reached: ringshard cluster status',
+        });
       this.#heard.set(group, { ...this.heardOf(group), error });
     } finally {
       this.#asking.delete(group);

@@ -110,6 +110,11 @@ export class Moves {
     const { log } = this.#parts;
     const fields = { move: number, to, bins: bins.length, ms: endMs - startMs };
     if (phase === 'done') log.notice('bins were moved', { ...fields, keys: sentKeys, heldMs: Math.round(heldMs) });
-    else log.warning('a move of bins has failed', { ...fields, error });
+    else
+      log.warning('a move of bins has failed', {
+        ...fields,
+        error,
+        action: 'if this repeats, look for a group that is down or full: ringshard cluster status',
+      });
   }
 }

@@ -2,10 +2,12 @@
  * Routes the memcached requests that the engine leaves to the acceptor: server commands (text.ts, binary.ts), logins,
  * refused requests, and writes delayed by a pause.
  */
+
 import { type Command, commandById, commandId } from '../../commands/table.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
 import { LOCAL_BUSY, LOCAL_PAUSED, LOCAL_REFUSED, LOCAL_UNROUTED } from '../../engine/layout/connection.js';
 import { MC_BITS, MC_QUIET } from '../../engine/layout/memcached.js';
+import { REPORT_BUG } from '../../logger/index.js';
 import { Failure } from '../../message/value.js';
 import { piecesOf } from '../commands/replies.js';
 import type { Connection } from '../connection/connection.js';
@@ -45,7 +47,10 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
 
   /** Closes the connection after an unexpected error, which neither protocol can express. */
   #failed(connection: Connection, error: unknown): AcceptorReply {
-    this.parts.server.log.warning('a command of memcached failed unexpectedly', { error: String(error) });
+    this.parts.server.log.warning('a command of memcached failed unexpectedly', {
+      error: String(error),
+      action: REPORT_BUG,
+    });
     connection.endAfterReply();
     return [];
   }

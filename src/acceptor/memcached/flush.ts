@@ -60,7 +60,8 @@ export class Flusher {
   /** The client already has its reply, so a failure can only go to the server log. */
   async #emptyDelayed(): Promise<void> {
     const error = await this.#empty().catch(String);
-    if (error !== undefined) this.#server.log.warning('a delayed flush_all failed', { error });
+    if (error !== undefined)
+      this.#server.log.warning('a delayed flush_all failed', { error, action: 'send flush_all again' });
   }
 
   async #empty(): Promise<string | undefined> {

@@ -17,6 +17,18 @@ const REASONS = {
 export type FailureReason = keyof typeof REASONS;
 export const FAILURE_REASONS = Object.keys(REASONS) as readonly FailureReason[];
 
+/** What the operator can do. A client that leaves needs nothing. */
+const ACTIONS: Readonly<Partial<Record<FailureReason, string>>> = {
+  plain: 'turn on TLS in the client (rediss://, --tls)',
+  timeout: 'if this repeats, check the network, or raise tls-handshake-timeout',
+  version: "compare the client's settings with tls-protocols and tls-ciphers",
+  refused: "give the client the server's CA, and a host name that the certificate has",
+  certificate: 'give the client a certificate of a CA in tls-ca-cert-file, or set tls-auth-clients no',
+  full: 'raise maxclients, or close idle clients',
+  other: "if this repeats, check the client's TLS settings",
+  unwanted: 'point the client at a TLS port, or turn its TLS off',
+};
+
 /** Minimum interval between log lines with the same reason. */
 const QUIET_MS = 10_000;
 
@@ -59,6 +71,7 @@ export class TlsFailures {
       address: address ?? '?',
       ...(detail === undefined ? {} : { detail }),
       ...(state.suppressed === 0 ? {} : { 'more like this': state.suppressed }),
+      ...(reason in ACTIONS ? { action: ACTIONS[reason] } : {}),
     };
     // Health checks connect and disconnect often.
     const level = reason === 'gone' ? 'verbose' : 'warning';

@@ -76,7 +76,9 @@ export class Tls {
     const { config, log, now, toWallClock } = this.#parts;
     const settings = readTlsSettings(config.current);
     if (settings.expires < toWallClock(now())) {
-      log.warning(`the server's certificate has expired: ${config.current.tlsCertFile}`);
+      log.warning(`the server's certificate has expired: ${config.current.tlsCertFile}`, {
+        action: 'replace it, then send SIGHUP',
+      });
     }
     return settings;
   }

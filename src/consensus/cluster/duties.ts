@@ -148,7 +148,7 @@ export class Duties {
     this.#missing = isQuiet ? '' : whatIsMissing(this.#known, leaderlessMs >= WARN_AGAIN_MS);
     if (this.#missing === '' || (this.#missing === before && now - this.#warnedAt < WARN_AGAIN_MS)) return;
     this.#warnedAt = now;
-    const fields = { missing: this.#missing };
+    const fields = { missing: this.#missing, action: 'start the missing nodes, or mend the network to them' };
     this.#parts.post({ type: 'log', level: 'warning', message: 'there is no leader: this node can not serve', fields });
   }
 
@@ -164,7 +164,8 @@ export class Duties {
     if (error !== undefined) return { error };
     if (!raft.takeOver()) return { error: 'ERR this node is getting its data from another one' };
     const message = 'this node goes on without a quorum, as an operator wants it: what only others had is lost';
-    post({ type: 'log', level: 'warning', message, fields: { gone: gone.join(' ') } });
+    const action = 'never start a node that is gone with its old disk';
+    post({ type: 'log', level: 'warning', message, fields: { gone: gone.join(' '), action } });
     return {};
   }
 

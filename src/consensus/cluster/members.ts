@@ -90,6 +90,7 @@ export class Members {
     this.#isRemoved = true;
     this.#wasMember = false;
     const message = 'this node was removed from the cluster: it takes no part in it any more';
-    this.#parts.log({ level: 'warning', message, fields: {} });
+    const action = "stop it, unless 'ringshard cluster status' lists it again";
+    this.#parts.log({ level: 'warning', message, fields: { action } });
   }
 }

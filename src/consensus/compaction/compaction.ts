@@ -55,7 +55,11 @@ export class Compaction {
       ...{ id, store, chunkBytes, pace: this.#pace },
       send: (chunk) => (chunk.term === NO_TERM ? sendChunk(transport, chunk) : transport.send([chunk])),
       missing: ({ index }, error) => {
-        warn(parts, 'the image that another node needs can not be read: a new one is taken', { index, error });
+        warn(parts, 'the image that another node needs can not be read: a new one is taken', {
+          index,
+          error,
+          action: "check this node's disk",
+        });
         taking.isWanted = true;
       },
     });
@@ -68,7 +72,12 @@ export class Compaction {
       },
       failed: (chunk, error) => {
         const { from, meta, isLast } = chunk;
-        warn(parts, 'an image from another node can not be used', { node: from, index: meta.index, error });
+        warn(parts, 'an image from another node can not be used', {
+          node: from,
+          index: meta.index,
+          error,
+          action: 'if this repeats, check the disks of both nodes',
+        });
         if (isLast) wantNewer(transport, chunk);
         raft.dropSnapshot();
       },

@@ -19,7 +19,11 @@ export class Comparing {
     this.#jobs = jobs;
     this.comparison = new Comparison(intervalMs, ({ index, node, digest, ownDigest }) => {
       const fields = { index, node, digest, own: ownDigest };
-      warn(parts, 'the data of two nodes differs behind the same entry of the log', fields);
+      warn(parts, 'the data of two nodes differs behind the same entry of the log', {
+        ...fields,
+        action:
+          'find the node that differs from most, stop it, move its directories away and add it again (docs/snapshots.md)',
+      });
     });
   }
 

@@ -45,7 +45,12 @@ export class Restoring {
       others: () => this.#others(),
       least: () => log.firstIndex - 1,
       isWanted: () => this.#candidates?.length === 0,
-      failed: (node, error) => warn(parts, 'an image from another node can not be used', { node, error }),
+      failed: (node, error) =>
+        warn(parts, 'an image from another node can not be used', {
+          node,
+          error,
+          action: 'if this repeats, check the disks of both nodes',
+        }),
       done: (snapshot) => {
         this.#candidates = [snapshot];
         wake();
@@ -136,7 +141,8 @@ export class Restoring {
       const message = isDoubtful
         ? 'an image may be wrong: what was there before it is tried'
         : 'an image can not be used';
-      warn(this.#parts, message, { file, error: (failure as Error).message });
+      const action = isDoubtful ? {} : { action: "check this node's disk" };
+      warn(this.#parts, message, { file, error: (failure as Error).message, ...action });
       damaged();
       return;
     }

@@ -132,7 +132,10 @@ export class Taking {
       this.#store.retain(({ index }) => index >= (before?.index ?? 0));
       log.compact(before?.index ?? 0, this.#settings.keepBytes);
     } catch (error) {
-      warn(this.#parts, 'an old image can not be removed', { error: (error as Error).message });
+      warn(this.#parts, 'an old image can not be removed', {
+        error: (error as Error).message,
+        action: "check the permissions of 'snapshotdir'",
+      });
     }
   }
 
@@ -151,7 +154,10 @@ export class Taking {
       note(this.#parts, 'an image was taken', fields);
     } else {
       this.#retryAt = now + Math.max(RETRY_MS, this.#lastMs * RETRY_TIMES);
-      warn(this.#parts, 'no image could be taken: the log stays as it is', { error });
+      warn(this.#parts, 'no image could be taken: the log stays as it is', {
+        error,
+        action: "check free space and permissions in 'snapshotdir', and free memory; the server tries again",
+      });
     }
     for (const done of this.#waiting.splice(0)) done(error === '' ? undefined : `ERR ${error}`);
   }

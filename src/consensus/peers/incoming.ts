@@ -94,7 +94,12 @@ export class IncomingConnections {
   }
 
   #ended(connection: PeerConnection, id: NodeId, reason: string, isMalformed: boolean): void {
-    if (isMalformed) this.#options.log('warning', 'a node has sent what is no frame', { node: id, reason });
+    if (isMalformed)
+      this.#options.log('warning', 'a node has sent what is no frame', {
+        node: id,
+        reason,
+        action: 'check the network between the nodes, and that only nodes use the peer port',
+      });
     if (this.#nodes.get(id) !== connection) return;
     this.#nodes.delete(id);
     this.#hellos.delete(id);
@@ -103,7 +108,8 @@ export class IncomingConnections {
 
   #refuse(fields: Readonly<Record<string, string>>): void {
     this.#counters.refused++;
-    this.#log('warning', 'a node is not let in', fields);
+    const action = 'give that node the cluster options of this one and a compatible version, or stop it';
+    this.#log('warning', 'a node is not let in', { ...fields, action });
   }
 
   /** Suppresses repeated lines, because a refused node retries every second. */

@@ -144,7 +144,11 @@ export class Outgoing {
     // Log each reason once: the connection is retried every second.
     if (reason !== this.#logged) {
       const message = wasOpen ? 'the connection to a node has ended' : 'a node can not be reached';
-      this.#options.log('warning', message, { ...this.#fields, reason });
+      this.#options.log('warning', message, {
+        ...this.#fields,
+        reason,
+        action: 'unless that node was stopped on purpose, check that it runs and that its peer port is open',
+      });
     }
     this.#logged = reason;
     this.#timer = setTimeout(() => this.#dial(), this.#backoff.next());

@@ -58,7 +58,10 @@ export class Peers implements Transport {
     this.#server.listen({ host, port }, () => {
       this.#server.off('error', done);
       this.#server.on('error', (error) =>
-        this.#options.log('warning', 'nodes can not connect', { reason: error.message }),
+        this.#options.log('warning', 'nodes can not connect', {
+          reason: error.message,
+          action: "if files have run out, raise 'ulimit -n' or LimitNOFILE",
+        }),
       );
       done();
     });

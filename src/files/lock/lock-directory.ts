@@ -68,7 +68,7 @@ export async function lockDirectory(directory: string, options: LockOptions = {}
 function waitingText({ name, seenAt }: CurrentOwner, waitMs: number): string {
   return seenAt === undefined
     ? `the directory was in use by ${name}, which may still run: waiting ${HEARTBEAT_TIMEOUT_MS / 1000} s for a sign of it`
-    : `the directory is in use by ${name}: waiting for its end, at most ${waitMs / 1000} s`;
+    : `the directory is in use by ${name}: waiting for its end, at most ${waitMs / 1000} s. Stop it, or choose another 'dir'`;
 }
 
 /** Returns undefined if another process won the race. */

@@ -1,8 +1,10 @@
 /** WebSocket handling shared by pub/sub and the chat: heartbeats, request ordering and error replies. */
+
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import type { User } from '../../acceptor/acl/user.js';
+import { REPORT_BUG } from '../../logger/index.js';
 import type { HttpContext } from '../context.js';
 import { documentOf } from '../json/document.js';
 import { problemOf } from '../problem.js';
@@ -79,7 +81,10 @@ async function answer(context: HttpContext, listener: Listener, serve: Serve, by
   } catch (error) {
     const problem = problemOf(error);
     if (problem === undefined && !context.server.isStopping()) {
-      context.server.log.warning('a WebSocket request failed unexpectedly', { error: String(error) });
+      context.server.log.warning('a WebSocket request failed unexpectedly', {
+        error: String(error),
+        action: REPORT_BUG,
+      });
     }
     sendTo(listener, {
       type: 'error',

@@ -102,7 +102,10 @@ export class Placement {
         await (member === undefined ? groups.found(replicas) : groups.meet(member));
         log.notice(`This node has begun ${origin === 'found' ? 'a cluster' : 'a group'}`, { group: groups.state?.id });
       } catch (error) {
-        if (tries === WARN_AFTER_TRIES) log.warning(`This node can't begin its group yet: ${(error as Error).message}`);
+        if (tries === WARN_AFTER_TRIES)
+          log.warning(`This node can't begin its group yet: ${(error as Error).message}`, {
+            action: "check that the group's other nodes run and reach this one: ringshard cluster status",
+          });
         await after(RETRY_MS, undefined, { ref: false });
       }
     }

@@ -67,7 +67,9 @@ export class Search {
       const self = this.#founderIn(found, elapsed() - since);
       if (self !== undefined) return this.found(this.name, self.local);
       const reason = (refusal ?? waiting)?.reason ?? `no member answers at ${entries.map(hostPortText).join(', ')}`;
-      if (elapsed() - since > QUIET_MS) this.#say(`This node can't join yet: ${reason}`);
+      if (elapsed() - since > QUIET_MS) {
+        this.#say(`This node can't join yet: ${reason}`, "if this lasts, check 'join' and that those nodes run");
+      }
     }
   }
 
@@ -80,7 +82,7 @@ export class Search {
   /** Resolves when this machine can listen at `host`. An address that it does not have is left to fail then. */
   async awaitHost(host: string): Promise<void> {
     while (/^[^:]*[a-z][^:]*$/i.test(host) && !(await isOwnHost(host))) {
-      this.#say(`This node waits until the name ${host} leads to this machine`);
+      this.#say(`This node waits until the name ${host} leads to this machine`, 'if this lasts, check its DNS record');
       await this.#pause();
     }
   }
@@ -184,10 +186,10 @@ export class Search {
     return after(RETRY_MS, undefined, { signal: this.#signal });
   }
 
-  #say(line: string): void {
+  #say(line: string, action: string): void {
     const now = this.#server.elapsed();
     if (now - (this.#said.get(line) ?? Number.NEGATIVE_INFINITY) < REPEAT_LINE_MS) return;
     this.#said.set(line, now);
-    this.#server.log.warning(line);
+    this.#server.log.warning(line, { action });
   }
 }

@@ -71,7 +71,10 @@ export class PlaceWatch {
       }
       if (await this.#hasLeft()) await this.#leave();
     } catch (error) {
-      if (!this.#hasWarned) log.warning(`This node's place can't be stored: ${(error as Error).message}`);
+      if (!this.#hasWarned)
+        log.warning(`This node's place can't be stored: ${(error as Error).message}`, {
+          action: "free space in 'dir', or mend its permissions or its disk",
+        });
       this.#hasWarned = true;
     }
   }

@@ -113,7 +113,9 @@ export class Saves implements Saving {
     } catch (error) {
       const isStopped = error instanceof SnapshotError && error.code === 'stopped';
       this.#end(isStopped && this.isOk, since);
-      log.warning(`The data was not saved, the last file stays in force: ${(error as Error).message}`);
+      log.warning(`The data was not saved, the last file stays in force: ${(error as Error).message}`, {
+        action: "check free space and permissions in 'dir', and free memory; then BGSAVE",
+      });
       throw error;
     }
   }

@@ -63,7 +63,7 @@ it('warns if explicit settings do not fit in memory', () => {
   expect(warningsOf({})).toEqual([]);
   expect(warningsOf({ maxmemory: '300mb' })).toEqual([]);
   expect(warningsOf({ shards: 63 })).toEqual([
-    'maxmemory 256.00M with 63 shards: the server takes about 1.08G when it is full, and there are 512.00M of memory',
+    'maxmemory 256.00M with 63 shards: the server takes about 1.08G when it is full, and there are 512.00M of memory: lower maxmemory or shards',
   ]);
   expect(warningsOf({ maxmemory: '512mb' })[0]).toMatch(/^maxmemory 512.00M with 1 shard: .* and there are 512.00M/);
 });

@@ -48,7 +48,7 @@ it('rate-limits its lines during repeated elections, then logs the final leader'
   const last = { term: 100, leader: 'a' };
   for (let i = 0; i < 3; i++) leadership.review(last);
   expect(lines.slice(10)).toEqual([
-    'this node (a) leads, after more changes than the log has lines for {"term":100,"untold":189}',
+    'this node (a) leads, after more changes than the log has lines for {"term":100,"untold":189,"action":"look for a node that is short of CPU, or has a slow disk or network"}',
   ]);
   leadership.review({ term: 101, leader: 'b' });
   expect(lines.at(-1)).toBe('node b leads {"term":101}');

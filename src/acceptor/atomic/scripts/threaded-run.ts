@@ -1,7 +1,9 @@
 /** The acceptor's side of one run on a script thread: hands over the loan's shards, and gets it further ones. */
+
 import type { AbortReason } from '../../../atomic/abort.js';
 import { ShardSet } from '../../../base/shard-set.js';
 import { type Command, commandById } from '../../../commands/table.js';
+import { REPORT_BUG } from '../../../logger/index.js';
 import { Failure } from '../../../message/value.js';
 import type { Environment } from '../../environment.js';
 import type { RequestParts } from '../../internal/parts.js';
@@ -86,7 +88,10 @@ export class ThreadedRun {
   }
 
   #recover(error: Error): Failure {
-    this.#parts.server.log.warning('a script thread has failed', { error: error.stack ?? error.message });
+    this.#parts.server.log.warning('a script thread has failed', {
+      error: error.stack ?? error.message,
+      action: REPORT_BUG,
+    });
     const areIntact = [this.#loan, ...this.#further.keys()].map((loan) => loan.recover(error));
     return areIntact.includes(false) ? new Failure('ERR a shard failed and was emptied') : THREAD_DIED;
   }

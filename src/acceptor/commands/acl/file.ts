@@ -29,7 +29,10 @@ async function load(context: CommandContext<Parts>): Promise<Answer> {
   if (config.current.aclfile === '') return NO_FILE;
   const users = await access.users.readFile(slices, context);
   if (typeof users === 'string') {
-    log.warning('the ACL file was not loaded', { error: textOf(users) });
+    log.warning('the ACL file was not loaded', {
+      error: textOf(users),
+      action: 'mend the file, then ACL LOAD; the old users stay in force',
+    });
     return new Failure(`ERR ${textOf(users)}`);
   }
   return slices.run(replaceUsers(context, users), context);
@@ -52,7 +55,10 @@ async function save(context: CommandContext<Parts>): Promise<Answer> {
     await replaceFile(access.users.path, chunks);
     return OK;
   } catch (error) {
-    log.warning('the ACL file was not written', { error: systemErrorText(error) });
+    log.warning('the ACL file was not written', {
+      error: systemErrorText(error),
+      action: "check free space and permissions in the directory of 'aclfile'; then ACL SAVE",
+    });
     return new Failure(
       'ERR There was an error trying to save the ACLs. Please check the server logs for more information',
     );

@@ -71,7 +71,10 @@ export function rewriteConfig(
 async function rewrite({ server }: CommandContext<Parts>): Promise<Answer> {
   const answer = await rewriteConfig(server);
   if (answer === OK) server.log.notice('CONFIG REWRITE executed with success.');
-  else server.log.warning('CONFIG REWRITE failed');
+  else
+    server.log.warning('CONFIG REWRITE failed', {
+      action: 'start the server with a configuration file, in a directory that it may write',
+    });
   return answer;
 }
 

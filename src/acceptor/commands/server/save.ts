@@ -47,7 +47,11 @@ function bgrewriteaof({ server, isQueued }: CommandContext<Parts>): Answer {
   if (log !== undefined) {
     void log.snapshot();
   } else {
-    keeping.write().catch((error: Error) => server.log.warning(`The log was not written: ${error.message}`));
+    keeping.write().catch((error: Error) =>
+      server.log.warning(`The log was not written: ${error.message}`, {
+        action: "check free space and permissions in 'dir'; then BGREWRITEAOF",
+      }),
+    );
   }
   return new Status(`Background append only file rewriting ${isQueued ? 'scheduled' : 'started'}`);
 }

@@ -85,7 +85,10 @@ async function sync(context: CommandContext<Parts>): Promise<Answer> {
     return NO_REPLY;
   } catch (error) {
     const { message } = error as Error;
-    server.log.warning(`A snapshot was not sent: ${message}`, { address: client.address });
+    server.log.warning(`A snapshot was not sent: ${message}`, {
+      address: client.address,
+      action: "check free space in 'dir' and the client's connection; then download again",
+    });
     return new Failure(`ERR ${message}`);
   } finally {
     context.waited = server.elapsed() - began;

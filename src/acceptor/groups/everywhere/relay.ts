@@ -63,7 +63,10 @@ export class Relay {
       backlog.bytes += batch.length;
     } else if (!backlog.hasOverflowed) {
       backlog.hasOverflowed = true;
-      this.#log.warning('a group is too slow for the published messages, and misses some', { group });
+      this.#log.warning('a group is too slow for the published messages, and misses some', {
+        group,
+        action: "publish less, or check that group's load and network",
+      });
     }
   }
 

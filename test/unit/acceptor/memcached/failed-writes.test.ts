@@ -69,7 +69,9 @@ it('a binary flush reports an error even if it is quiet', async () => {
 it('a scheduled flush reports an error in the server log', async () => {
   const { line, warning } = serverWith(PROTOCOL_MEMCACHED);
   expect(await line(`flush_all ${PAST_SECONDS}`)).toBe('OK\r\n');
-  await expect.poll(() => warning.mock.calls).toEqual([['a delayed flush_all failed', { error: ERROR }]]);
+  await expect
+    .poll(() => warning.mock.calls)
+    .toEqual([['a delayed flush_all failed', { error: ERROR, action: 'send flush_all again' }]]);
 });
 
 it('a paused binary write gets a binary error', async () => {

@@ -18,6 +18,7 @@ describe('failed handshakes', () => {
     expect(failures.total).toBe(6);
     expect(lines).toHaveLength(2);
     expect(lines[0]).toContain('a client was turned away: it does not speak TLS');
+    expect(lines[0]).toContain('action="turn on TLS in the client');
     expect(lines[0]).toContain('10.0.0.1');
     clock.time += 10_000;
     failures.note('plain', '10.0.0.2');

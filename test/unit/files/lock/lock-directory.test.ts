@@ -52,7 +52,7 @@ it('waits for an owner in another container, reports that once, and times out', 
   const attempt = lock({ here: CONTAINER_B, onWait: (message) => messages.push(message) });
   await expect(attempt).rejects.toThrow(`${directory}: the directory is in use by process 1 of host pod-a`);
   expect(messages).toEqual([
-    `${directory}: the directory is in use by process 1 of host pod-a: waiting for its end, at most 35 s`,
+    `${directory}: the directory is in use by process 1 of host pod-a: waiting for its end, at most 35 s. Stop it, or choose another 'dir'`,
   ]);
   expect(clock.monotonic()).toBeGreaterThanOrEqual(35_000);
 });
