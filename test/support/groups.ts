@@ -47,6 +47,16 @@ export async function statusOf(node: ClusterNode): Promise<GroupsDocument> {
   return JSON.parse(String(await ask(node, 'GROUP', 'STATUS')));
 }
 
+/** Waits until no move is going on, every group is up, and all nodes know the same owners. */
+export async function settleMoves(nodes: readonly ClusterNode[]): Promise<void> {
+  const ownersOf = ({ groups }: GroupsDocument) => JSON.stringify(groups.map(({ bins }) => bins));
+  const isCalm = ({ groups }: GroupsDocument) => groups.every(({ isUp, isMoving }) => isUp && !isMoving);
+  await waitFor(async () => {
+    const all = await Promise.all(nodes.map(statusOf)).catch(() => []);
+    return new Set(all.map(ownersOf)).size === 1 && all.every(isCalm);
+  }, TIMEOUT_MS);
+}
+
 export class Groups {
   /** Nodes are named a1, b1, ... in the first group, a2, b2, ... in the second. */
   readonly groups: Cluster[] = [];
@@ -112,14 +122,8 @@ export class Groups {
     }
   }
 
-  /** Waits until no move is going on, every group is up, and all nodes know the same owners. */
-  async settle(): Promise<void> {
-    const ownersOf = ({ groups }: GroupsDocument) => JSON.stringify(groups.map(({ bins }) => bins));
-    const isCalm = ({ groups }: GroupsDocument) => groups.every(({ isUp, isMoving }) => isUp && !isMoving);
-    await waitFor(async () => {
-      const all = await Promise.all(this.nodes.map(statusOf)).catch(() => []);
-      return new Set(all.map(ownersOf)).size === 1 && all.every(isCalm);
-    }, TIMEOUT_MS);
+  settle(): Promise<void> {
+    return settleMoves(this.nodes);
   }
 
   /** Moves bins between groups, given by their positions. Resolves when all running nodes know the new owner. */

@@ -12,6 +12,8 @@ import { SecondProcess } from './second-process.js';
 
 export interface Subject extends Pick<Cluster, 'nodes' | 'leader' | 'settle' | 'outputs'> {
   readonly isPartitioned: boolean;
+  /** The nodes that clients try, if some of them may be outside the cluster. `nodes` are those in it after `settle`. */
+  readonly everyNode?: Cluster['nodes'];
   /** Injects a random fault and describes it. */
   disturb(random: Random): Promise<string>;
   heal(): Promise<void>;

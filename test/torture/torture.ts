@@ -10,6 +10,7 @@ import { Workload } from '../support/cluster/workload/workload.js';
 import { Random } from '../support/random.js';
 import { sleep } from '../support/wait.js';
 import { Ballast } from './ballast.js';
+import { changingCluster } from './changing.js';
 import { checkLocks } from './locks.js';
 import { severalGroups } from './partitioned.js';
 import { oneGroup, type Subject } from './subject.js';
@@ -23,6 +24,8 @@ export interface TortureOptions {
   readonly nodes: number;
   /** More than one makes the cluster partitioned. */
   readonly groups?: number;
+  /** Nodes join and are drained all the time. The cluster is partitioned. */
+  readonly hasChurn?: boolean;
   readonly clients: number;
   /** Maximum duration of a fault. */
   readonly faultMs: number;
@@ -42,6 +45,9 @@ export interface TortureResult {
   /** Moves of bins that have completed, and that were rolled back. */
   moves: number;
   failedMoves: number;
+  /** Nodes that have joined since the first round, and that were drained. */
+  joins: number;
+  drains: number;
 }
 
 const FAULTS_MAX = 3;
@@ -71,10 +77,16 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
     loaded: 0,
     moves: 0,
     failedMoves: 0,
+    joins: 0,
+    drains: 0,
   };
   const random = new Random(seed);
   const settings = { shards: 2, 'cluster-write-timeout': WRITE_TIMEOUT_MS, ...SHORT_LOGS };
-  const cluster = await (groups > 1 ? severalGroups(groups, nodes, settings, say) : oneGroup(nodes, settings, say));
+  const cluster = await (options.hasChurn === true
+    ? changingCluster(groups, nodes, settings, total)
+    : groups > 1
+      ? severalGroups(groups, nodes, settings, say)
+      : oneGroup(nodes, settings, say));
   const until = Date.now() + options.forMs;
   try {
     await cluster.heal();
@@ -104,6 +116,7 @@ async function playRound(
 ): Promise<void> {
   const round = total.rounds;
   const workload = new Workload(cluster, {
+    nodes: cluster.everyNode ?? cluster.nodes,
     hasGroups: true,
     isTagged: cluster.isPartitioned,
     seed: seed + 1000 * round,

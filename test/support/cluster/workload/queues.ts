@@ -43,7 +43,7 @@ export class Queues {
     }
     const element = `${MARK}${client}.${turn}`;
     return this.recorder.record(
-      { node: session.node.id, client, key: this.#keyOf(kind), input: { op: 'push', element }, isRead: false },
+      { session, client, key: this.#keyOf(kind), input: { op: 'push', element }, isRead: false },
       async () => mapped(await session.resp(...this.#words(kind, kind.push, element)), () => null),
     );
   }
@@ -77,7 +77,7 @@ export class Queues {
   async #pop(client: number, session: Session, kind: QueueKind, request: string): Promise<Outcome<QueueOutput>> {
     let outcome: Outcome<QueueOutput> = known(null);
     await this.recorder.record(
-      { node: session.node.id, client, key: this.#keyOf(kind), input: { op: 'pop' }, isRead: false },
+      { session, client, key: this.#keyOf(kind), input: { op: 'pop' }, isRead: false },
       async () => {
         outcome = mapped(await session.resp(...this.#words(kind, request)), (reply) => elementsIn(reply)[0] ?? null);
         return outcome;

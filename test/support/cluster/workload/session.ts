@@ -17,6 +17,8 @@ export interface HttpAnswer {
 
 export class Session {
   readonly node: ClusterNode;
+  /** The protocol and command of the latest request, and its error reply. For failure reports. */
+  last = { request: '', error: '' };
   #resp: RawClient | undefined;
   #text: TextClient | undefined;
 
@@ -26,6 +28,7 @@ export class Session {
 
   /** Runs a Redis command. */
   async resp(...words: Word[]): Promise<Outcome<string | number | null>> {
+    this.#begin(`RESP ${words[0]}`);
     try {
       if (this.#resp === undefined || this.#resp.isClosed) {
         this.#resp = await soon(RawClient.open(this.node.ports.client), OPEN_MS);
@@ -40,11 +43,11 @@ export class Session {
       this.close();
       return UNKNOWN;
     }
-    if (typeof reply === 'string' && reply.startsWith('-')) return failure(reply.slice(1), words.join(' '));
+    if (isError(reply)) return this.#failure(reply.slice(1), words.join(' '));
     return known(reply as string | number | null);
   }
 
-  /** Runs commands between MULTI and EXEC. */
+  /** Runs commands between MULTI and EXEC. Throws if some of them were refused and others were not. */
   async transaction(commands: readonly Word[][]): Promise<Outcome<unknown>> {
     for (const words of [['MULTI'], ...commands]) {
       // A new connection would have neither the watches nor the queue.
@@ -53,11 +56,17 @@ export class Session {
         return REFUSED;
       }
     }
-    return this.#resp?.isClosed === true ? REFUSED : this.resp('EXEC');
+    const outcome: Outcome<unknown> = this.#resp?.isClosed === true ? REFUSED : await this.resp('EXEC');
+    const replies = outcome.kind === 'known' && Array.isArray(outcome.value) ? outcome.value : [];
+    const errors = replies.filter(isError);
+    if (errors.length === 0) return outcome;
+    if (errors.length < replies.length) throw new Error(`a transaction was done in part: ${JSON.stringify(replies)}`);
+    return this.#failure((errors[0] as string).slice(1), 'EXEC');
   }
 
   /** Sends a memcached text request and returns the whole reply. */
   async memcached(request: string): Promise<Outcome<string>> {
+    this.#begin(`memcached ${request.split(' ')[0]}`);
     try {
       if (this.#text === undefined || this.#text.isClosed) {
         this.#text = await soon(TextClient.open(this.node.ports.memcached), OPEN_MS);
@@ -75,7 +84,7 @@ export class Session {
       this.close();
       return UNKNOWN;
     }
-    if (answer.startsWith('SERVER_ERROR ')) return failure(answer.slice('SERVER_ERROR '.length), request);
+    if (answer.startsWith('SERVER_ERROR ')) return this.#failure(answer.slice('SERVER_ERROR '.length), request);
     return known(answer);
   }
 
@@ -85,6 +94,7 @@ export class Session {
     body?: string,
     headers: Readonly<Record<string, string>> = {},
   ): Promise<Outcome<HttpAnswer>> {
+    this.#begin(['HTTP', method, ...Object.keys(headers)].join(' '));
     const url = `http://127.0.0.1:${this.node.ports.http}${path}`;
     let answer: HttpAnswer;
     try {
@@ -101,7 +111,8 @@ export class Session {
     // Node.js itself sends 408 if the process was suspended for longer than the request timeout.
     if (answer.status === 408) return UNKNOWN;
     const code = /"code":"(\w+)"/.exec(answer.body)?.[1];
-    if (![200, 201, 204, 404, 412].includes(answer.status)) return failure(code ?? answer.body, `${method} ${path}`);
+    if (![200, 201, 204, 404, 412].includes(answer.status))
+      return this.#failure(code ?? answer.body, `${method} ${path}`);
     return known(answer);
   }
 
@@ -111,12 +122,21 @@ export class Session {
     this.#resp = undefined;
     this.#text = undefined;
   }
+
+  #begin(request: string): void {
+    this.last = { request, error: 'no error reply' };
+  }
+
+  #failure(error: string, request: string): typeof UNKNOWN | typeof REFUSED {
+    const outcome = outcomeOfError(error);
+    if (outcome === undefined) throw new Error(`unexpected answer to ${request}: ${error}`);
+    this.last.error = error.trimEnd();
+    return outcome;
+  }
 }
 
-function failure(error: string, request: string): typeof UNKNOWN | typeof REFUSED {
-  const outcome = outcomeOfError(error);
-  if (outcome === undefined) throw new Error(`unexpected answer to ${request}: ${error}`);
-  return outcome;
+function isError(reply: unknown): reply is string {
+  return typeof reply === 'string' && reply.startsWith('-');
 }
 
 function isRefusedConnection(error: unknown): boolean {

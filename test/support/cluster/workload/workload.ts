@@ -115,13 +115,13 @@ export class Workload {
     if (this.options.hasGroups === true && random.chance(0.5)) {
       const key = random.pick(this.keysOf('g'));
       const { input, perform } = await groupOperation(random, session, key, `${client}.${turn}`);
-      return this.groups.record({ node: session.node.id, client, key, input, isRead: input.op === 'get' }, perform);
+      return this.groups.record({ session, client, key, input, isRead: input.op === 'get' }, perform);
     }
     const kind = random.below(8);
     if (kind < 4) {
       const key = random.pick(this.keysOf('r'));
       const { input, perform } = await registerOperation(random, session, key, `${client}.${turn}`);
-      return this.registers.record({ node: session.node.id, client, key, input, isRead: input.op === 'get' }, perform);
+      return this.registers.record({ session, client, key, input, isRead: input.op === 'get' }, perform);
     }
     if (kind < 6) {
       const key = random.pick(this.keysOf('c'));
@@ -131,9 +131,8 @@ export class Workload {
       const key = random.pick(this.keysOf('s'));
       if (random.chance(0.3)) return this.readString(client, key, session);
       const text = `${client}.${turn},`;
-      return this.strings.record(
-        { node: session.node.id, client, key, input: { op: 'append', text }, isRead: false },
-        async () => mapped(await session.resp('APPEND', key, text), Number),
+      return this.strings.record({ session, client, key, input: { op: 'append', text }, isRead: false }, async () =>
+        mapped(await session.resp('APPEND', key, text), Number),
       );
     }
     const note = `${this.options.prefix}note:${client}.${turn}`;
@@ -144,32 +143,31 @@ export class Workload {
 
   #add(client: number, key: string, random: Random, session: Session): Promise<boolean> {
     const amount = random.between(1, 5);
-    return this.counters.record(
-      { node: session.node.id, client, key, input: { op: 'add', amount }, isRead: false },
-      async () => mapped(await session.resp('INCRBY', key, amount), Number),
+    return this.counters.record({ session, client, key, input: { op: 'add', amount }, isRead: false }, async () =>
+      mapped(await session.resp('INCRBY', key, amount), Number),
     );
   }
 
   readRegister(client: number, key: string, session: Session): Promise<boolean> {
-    return this.registers.record({ node: session.node.id, client, key, input: { op: 'get' }, isRead: true }, () =>
+    return this.registers.record({ session, client, key, input: { op: 'get' }, isRead: true }, () =>
       readRegister(session, key),
     );
   }
 
   readGroup(client: number, key: string, session: Session): Promise<boolean> {
-    return this.groups.record({ node: session.node.id, client, key, input: { op: 'get' }, isRead: true }, () =>
+    return this.groups.record({ session, client, key, input: { op: 'get' }, isRead: true }, () =>
       readGroup(session, key),
     );
   }
 
   readCounter(client: number, key: string, session: Session): Promise<boolean> {
-    return this.counters.record({ node: session.node.id, client, key, input: { op: 'get' }, isRead: true }, async () =>
+    return this.counters.record({ session, client, key, input: { op: 'get' }, isRead: true }, async () =>
       mapped(await session.resp('GET', key), Number),
     );
   }
 
   readString(client: number, key: string, session: Session): Promise<boolean> {
-    return this.strings.record({ node: session.node.id, client, key, input: { op: 'get' }, isRead: true }, async () =>
+    return this.strings.record({ session, client, key, input: { op: 'get' }, isRead: true }, async () =>
       mapped(await session.resp('GET', key), (reply) => reply ?? ''),
     );
   }
