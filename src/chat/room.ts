@@ -28,6 +28,15 @@ export const SEATS = 64;
 /** The pattern of all rooms' channels. */
 const ROOMS = 'chat:{*}';
 
+/** A message is in the history, but its publication has failed. Saying it again would repeat it. */
+export class Unannounced extends Error {
+  override readonly name = 'Unannounced';
+
+  constructor(cause: unknown) {
+    super('the message is stored, but may not have reached the others', { cause });
+  }
+}
+
 export class Room {
   readonly #call: Call;
   readonly name: string;
@@ -56,7 +65,10 @@ export class Room {
     return `${this.channel}:count`;
   }
 
-  /** Stores and publishes a message. Throws a `ChatError` if the text is invalid. */
+  /**
+   * Stores and publishes a message. Throws a `ChatError` if the text is invalid, and `Unannounced` if the message is
+   * only stored. Any other error says whether it was stored: the commands before the SET merely take a number.
+   */
   async say(name: string, text: string): Promise<ChatMessage> {
     const said = textOf(text);
     const [n, , time] = (await Promise.all([
@@ -67,14 +79,20 @@ export class Room {
     const at = Number(time[0]) * 1000 + Math.floor(Number(time[1]) / 1000);
     const message: ChatMessage = { type: 'message', n, name, text: said, at };
     await this.#call(['SET', this.messageKey(n), JSON.stringify(message), 'EX', KEPT_SECONDS]);
+    // A message that is not deleted expires, and the history does not show it.
+    const [, published] = await Promise.allSettled([this.#trim(n), this.publish(message)]);
+    if (published.status === 'rejected') throw new Unannounced(published.reason);
+    return message;
+  }
+
+  /** Deletes what message `n` pushes out of the history. */
+  async #trim(n: number): Promise<void> {
     const [last] = await Promise.all([
       this.#call(['GET', this.countKey]),
       this.#call(['DEL', this.messageKey(n - KEPT)]),
-      this.publish(message),
     ]);
     // The writer of message n + KEPT may have deleted this key before it was set.
     if (Number(last) >= n + KEPT) await this.#call(['DEL', this.messageKey(n)]);
-    return message;
   }
 
   async publish(event: ChatEvent): Promise<void> {

@@ -2,7 +2,17 @@
 import { randomUUID } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { z } from 'zod';
-import { type Call, ChatError, nameOf, RateLimit, RENEW_MS, roomOf, roomsInUse, Seat } from '../../chat/index.js';
+import {
+  type Call,
+  ChatError,
+  nameOf,
+  RateLimit,
+  RENEW_MS,
+  roomOf,
+  roomsInUse,
+  Seat,
+  Unannounced,
+} from '../../chat/index.js';
 import type { Listener } from '../channels/listener.js';
 import { nameOfText } from '../channels/names.js';
 import { checkChannel } from '../channels/permission.js';
@@ -62,6 +72,7 @@ export class Session implements Member {
         else await this.#say(request.text);
       }
     } catch (error) {
+      if (error instanceof Unannounced) throw new Problem(504, error.message, {}, 'UNKNOWNOUTCOME');
       throw error instanceof ChatError ? new Problem(422, error.message) : error;
     }
   }
