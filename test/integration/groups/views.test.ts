@@ -87,6 +87,23 @@ describe('the topology', () => {
 });
 
 describe('commands on all keys', () => {
+  it('cover one group for the connections of a library that are named as a cluster client', async () => {
+    await fill(50);
+    const [name, port] = ['cluster-client:shop', first.ports.client];
+    const named = createCluster({ rootNodes: [{ url: `redis://127.0.0.1:${port}` }], defaults: { name } });
+    await named.connect();
+    onTestFinished(() => named.destroy());
+    expect(await named.dbSize()).toBe(50);
+    const ioredis = new IoredisCluster([{ host: '127.0.0.1', port }], { redisOptions: { connectionName: name } });
+    onTestFinished(() => ioredis.disconnect());
+    await once(ioredis, 'ready');
+    const replies = await Promise.all(ioredis.nodes('master').map((master) => master.keys('*')));
+    expect(replies.flat()).toHaveLength(50);
+    const hello = connect(first);
+    await hello.call('HELLO', '3', 'SETNAME', name);
+    await expect(hello.get(FOREIGN)).rejects.toThrow('MOVED');
+  });
+
   it('cover the cluster for a plain client, and one group for a client that knows the cluster', async () => {
     const keys = await fill(300);
     expect(await plain.dbsize()).toBe(300);

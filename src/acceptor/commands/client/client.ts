@@ -5,12 +5,13 @@ import { CONN_NO_TOUCH_FLAG, CONN_SINGLE } from '../../../engine/layout/connecti
 import { Failure, OK } from '../../../message/value.js';
 import type { UnitParts } from '../../atomic/parts.js';
 import type { ClientParts } from '../../clients/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import { choice, integerOf, SYNTAX_ERROR, timeoutOf, wrongArguments } from '../arguments.js';
-import { BAD_NAME, isPrintableName } from './connection.js';
+import { BAD_NAME, isPrintableName, nameClient } from './connection.js';
 
-type Parts = RequestParts & ClientParts & UnitParts;
+type Parts = RequestParts & ClientParts & ClusterParts & UnitParts;
 
 const POLL_MS = 1;
 
@@ -18,10 +19,10 @@ function getname({ client }: CommandContext<Parts>): Answer {
   return client.name === '' ? null : client.name;
 }
 
-function setname({ client, words }: CommandContext<Parts>): Answer {
-  const [name = ''] = words;
+function setname(context: CommandContext<Parts>): Answer {
+  const [name = ''] = context.words;
   if (!isPrintableName(name)) return BAD_NAME;
-  client.name = name;
+  nameClient(context, name);
   return OK;
 }
 

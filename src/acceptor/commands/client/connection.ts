@@ -18,6 +18,7 @@ import type { Steps } from '../../scheduling/slices.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import type { WatchParts } from '../../transaction/parts.js';
 import { integerOf, limitOptions, readInteger } from '../arguments.js';
+import { markClusterAware } from '../cluster/helpers.js';
 import { inSlices } from '../in-slices.js';
 import { endSubscriptions, updateSubscriber } from '../pubsub.js';
 import { discardTransaction } from '../transaction/state.js';
@@ -73,6 +74,14 @@ export function isPrintableName(name: string): boolean {
 
 export const BAD_NAME = new Failure('ERR Client names cannot contain spaces, newlines or special characters.');
 
+/** Cluster libraries greet a master exactly as plain clients do, but pass a configured name to all their connections. */
+const CLUSTER_CLIENT = 'cluster-client';
+
+export function nameClient(context: CommandContext<ClusterParts>, name: string): void {
+  context.client.name = name;
+  if (name.startsWith(CLUSTER_CLIENT)) markClusterAware(context);
+}
+
 interface HelloOptions {
   user?: string;
   password?: Uint8Array;
@@ -119,7 +128,7 @@ function hello(context: CommandContext<Parts>): Answer {
         '<pass> option can be used to authenticate the client and select the RESP protocol version at the same time',
     );
   }
-  if (options.name !== undefined) client.name = options.name;
+  if (options.name !== undefined) nameClient(context, options.name);
   if (version !== undefined) {
     acceptor.records.setProtocol(connection, version === '3' ? PROTOCOL_RESP3 : PROTOCOL_RESP2);
     updateSubscriber(server, client);
