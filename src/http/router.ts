@@ -17,6 +17,7 @@ import { documentOf } from './json/document.js';
 import { etagOf, isNotModified } from './keys/etag.js';
 import { KEYS_PATH } from './keys/key-request.js';
 import { serveKey } from './keys/resource.js';
+import { CommandTimes } from './metrics/command-times.js';
 import { metricsText } from './metrics/metrics.js';
 import { METRICS_TYPE } from './metrics/text.js';
 import { dashboardStats } from './page/stats.js';
@@ -79,6 +80,7 @@ export class Router {
   constructor(context: HttpContext) {
     this.#context = context;
     const { server } = context;
+    const times = new CommandTimes();
     this.#pages = new Map<string, Page>([
       ['/livez', (res) => sendHealth(res, liveness())],
       ['/readyz', (res, query) => sendHealth(res, readiness(server, query?.has('noleader')))],
@@ -86,7 +88,7 @@ export class Router {
       [
         '/metrics',
         async (res) => {
-          const text = await server.slices.run(metricsText(server, context.listeners));
+          const text = await server.slices.run(metricsText(server, context.listeners, times));
           sendText(res, { 'Content-Type': METRICS_TYPE }, text);
         },
       ],

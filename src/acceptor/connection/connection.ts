@@ -228,7 +228,10 @@ export class Connection {
 
   /** Inserts an exchange in id order. */
   open(exchange: Exchange): void {
-    if (exchange.isLogged) this.logged++;
+    if (exchange.isLogged) {
+      this.logged++;
+      exchange.startTimer();
+    }
     let at = this.exchanges.length;
     while (at > 0 && isAfter((this.exchanges[at - 1] as Exchange).id, exchange.id)) at--;
     this.exchanges.splice(at, 0, exchange);

@@ -5,6 +5,8 @@
 import { SHARDS_MAX } from '../../engine/layout/placement.js';
 import type { PlacedReference, Reference } from '../shards/reference.js';
 
+const TIMER_MASK = 2 ** 30 - 1;
+
 /** One shard's replies: a byte range with the payload, and the references to insert into it. */
 export interface Part {
   /** From SHARDS_MAX on, another group of a partitioned cluster. */
@@ -37,6 +39,8 @@ export class Exchange {
   frame = 0;
   /** The exchange goes through the log. */
   isLogged = false;
+  /** When a logged exchange was opened: whole microseconds modulo 2^30, which V8 stores without allocating. */
+  #openedAt = 0;
   /** Some of its requests change data. */
   changes = false;
   /** Size of its batches in the log. */
@@ -58,6 +62,15 @@ export class Exchange {
     this.hasArrays = hasArrays;
     const single = high === 0 ? (low & (low - 1)) === 0 : low === 0 && (high & (high - 1)) === 0;
     this.parts = single && remote === 0 ? undefined : [];
+  }
+
+  startTimer(): void {
+    this.#openedAt = (performance.now() * 1000) & TIMER_MASK;
+  }
+
+  /** Microseconds since `startTimer`. Wraps after 17 minutes. */
+  get ageMicros(): number {
+    return (performance.now() * 1000 - this.#openedAt) & TIMER_MASK;
   }
 
   get isComplete(): boolean {

@@ -35,6 +35,7 @@ import { runWork, settled, type Work } from '../scheduling/work.js';
 import { CATCH_UP_POLL_MS } from '../shards/committed.js';
 import { INTERNAL } from '../shards/internal-connection.js';
 import type { ShardPort } from '../shards/shard-port.js';
+import { Durations } from '../stats/durations.js';
 import type { LargeWrite, LogRoute } from '../turn/log-route.js';
 import type { StagedExchanges } from '../turn/staged-exchanges.js';
 import { eachSender, entriesOf, takeBatches } from './batches.js';
@@ -80,6 +81,8 @@ export class LogLane implements LogRoute {
   readonly proposals: Proposals;
   readonly reads: ParkedReads;
   readonly pause: LogPause;
+  /** The time of requests in the log, from their dispatch to their replies. */
+  readonly durations = new Durations();
   readonly #stagedReads: StagedReads;
   readonly #options: LogLaneOptions;
   /** What has been reserved for large writes in flight. */
@@ -198,6 +201,7 @@ export class LogLane implements LogRoute {
   /** Called when an exchange ends. Proposes the batches that were deferred for it. */
   noteEnded(connection: Connection, exchange: Exchange): void {
     this.unanswered -= exchange.logBytes;
+    if (exchange.isLogged) this.durations.note(exchange.ageMicros, exchange.count);
     if (this.#reserved.size !== 0) {
       this.#options.release(this.#reserved.get(exchange) ?? 0);
       this.#reserved.delete(exchange);

@@ -15,11 +15,15 @@ import {
 } from '../../engine/layout/stats.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { ShardPort } from '../shards/shard-port.js';
+import { bucketOf } from './durations.js';
 
 export interface CommandMetrics {
   calls: number;
   /** Total microseconds. Estimated from a sample for engine commands. */
   micros: number;
+  /** The calls that were timed, and their total microseconds. */
+  timed: number;
+  timedMicros: number;
   failed: number;
   rejected: number;
   /** Counts of timed calls, in buckets with upper bounds of 1, 1, 2, 4, 8... microseconds. */
@@ -32,7 +36,8 @@ const ERROR_CODES_MAX = 128;
 type MetricsByName = Map<string, CommandMetrics>;
 
 function none(): CommandMetrics {
-  return { calls: 0, micros: 0, failed: 0, rejected: 0, histogram: new Array<number>(STAT_SAMPLE_BUCKETS).fill(0) };
+  const histogram = new Array<number>(STAT_SAMPLE_BUCKETS).fill(0);
+  return { calls: 0, micros: 0, timed: 0, timedMicros: 0, failed: 0, rejected: 0, histogram };
 }
 
 export class CommandStats {
@@ -47,6 +52,8 @@ export class CommandStats {
   #untrackedSince: MetricsByName | undefined;
   /** Commands that the acceptor has answered since the start. */
   ownCalls = 0;
+  /** How often `reset` was called. */
+  resets = 0;
 
   /** `internalCalls` returns how often the server itself ran a command on the shards. Those calls are excluded. */
   constructor(ports: readonly ShardPort[], acceptor: Engine, internalCalls: (command: number) => number) {
@@ -61,9 +68,10 @@ export class CommandStats {
     this.ownCalls += times;
     metrics.calls += times;
     metrics.micros += micros * times;
+    metrics.timed += times;
+    metrics.timedMicros += micros * times;
     if (failed) metrics.failed += times;
-    const bucket =
-      micros < 1 ? 0 : Math.min(33 - Math.clz32(Math.min(Math.ceil(micros), 2 ** 31) - 1), STAT_SAMPLE_BUCKETS - 1);
+    const bucket = bucketOf(micros);
     metrics.histogram[bucket] = (metrics.histogram[bucket] as number) + times;
   }
 
@@ -120,6 +128,7 @@ export class CommandStats {
   }
 
   reset(): void {
+    this.resets++;
     this.#metricsBefore = this.#sum();
     this.#errors.clear();
     this.#errorsBefore = this.#sumErrors();
@@ -213,6 +222,8 @@ function addEngine(sum: MetricsByName, name: string, id: number, { memory: { buf
   metrics.calls += calls;
   metrics.failed += Number(counts[1]) - rejected;
   metrics.rejected += rejected;
+  metrics.timed += samples;
+  metrics.timedMicros += micros;
   if (samples > 0) metrics.micros += (micros / samples) * calls;
   for (const [i, n] of buckets.entries()) metrics.histogram[i] = (metrics.histogram[i] as number) + n;
 }
@@ -222,6 +233,8 @@ function subtract(metrics: CommandMetrics | undefined, before: CommandMetrics): 
   metrics.calls -= before.calls;
   // Both are estimates from samples that may have changed since.
   metrics.micros = metrics.calls === 0 ? 0 : Math.max(0, metrics.micros - before.micros);
+  metrics.timed -= before.timed;
+  metrics.timedMicros -= before.timedMicros;
   metrics.failed -= before.failed;
   metrics.rejected -= before.rejected;
   addHistogram(metrics, before.histogram, -1);

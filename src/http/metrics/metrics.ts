@@ -18,14 +18,23 @@ import { shardStats } from '../../acceptor/stats/shard-stats.js';
 import { FAILURE_REASONS } from '../../acceptor/tls/failures.js';
 import type { TlsParts } from '../../acceptor/tls/parts.js';
 import type { Listeners } from '../channels/listeners.js';
+import type { CommandTimes } from './command-times.js';
 import { addGroups } from './groups.js';
 import { COUNTERS, GAUGES } from './names.js';
 import { addRaft } from './raft.js';
-import { MetricsText } from './text.js';
+import { type Histogram, MetricsText } from './text.js';
 
 const MICROS = 1e6;
 
-export function* metricsText(server: InfoParts, listeners: Listeners): Steps<string> {
+const COMMAND_LATENCY: Histogram = {
+  name: 'redis_commands_latencies_usec',
+  help: 'Execution time by command in microseconds, estimated from a sample',
+  unit: 1,
+  first: 1,
+  last: 2 ** 20,
+};
+
+export function* metricsText(server: InfoParts, listeners: Listeners, times: CommandTimes): Steps<string> {
   const text = new MetricsText();
   text.add('gauge', 'redis_up', 'Whether the server answers', 1);
   const info: Record<string, string | number> = {};
@@ -35,9 +44,12 @@ export function* metricsText(server: InfoParts, listeners: Listeners): Steps<str
   }
   addInstance(text, server, info);
   for (const [field, name] of Object.entries(GAUGES)) addField(text, 'gauge', name, field, info);
+  for (const field of ['rdb_last_bgsave_status', 'aof_last_write_status']) {
+    text.add('gauge', `redis_${field}`, `Whether INFO's ${field} is ok`, info[field] === 'ok' ? 1 : 0);
+  }
   for (const [field, name] of Object.entries(COUNTERS)) addField(text, 'counter', name, field, info);
   yield;
-  yield* addCommands(text, server);
+  yield* addCommands(text, server, times);
   for (const add of [addKeyspace, addRingshard, addTls, addRaft, addGroups]) {
     add(text, server);
     yield;
@@ -86,18 +98,27 @@ function addInstance(
   text.add('gauge', 'redis_last_slow_execution_duration_seconds', 'How long that one took', seconds);
 }
 
-function* addCommands(text: MetricsText, { stats }: StatsParts): Steps<void> {
-  const rows = [...stats.metrics()].filter(([, { calls }]) => calls > 0);
+function* addCommands(
+  text: MetricsText,
+  { stats, config }: StatsParts & Environment,
+  times: CommandTimes,
+): Steps<void> {
+  const metrics = stats.metrics();
+  times.update(metrics, stats.resets);
+  const rows = [...metrics].filter(([, { calls }]) => calls > 0);
   const each = function* (name: string, help: string, select: (of: (typeof rows)[number][1]) => number) {
     for (const [cmd, of] of rows) text.add('counter', name, help, select(of), { cmd });
     yield;
   };
   yield* each('redis_commands_total', 'Calls by command', ({ calls }) => calls);
-  yield* each(
-    'redis_commands_duration_seconds_total',
-    'Time by command, estimated from a sample',
-    ({ micros }) => micros / MICROS,
-  );
+  for (const [cmd] of rows) {
+    const [help, micros] = ['Time by command, estimated from a sample', times.totals.get(cmd)?.micros ?? 0];
+    text.add('counter', 'redis_commands_duration_seconds_total', help, micros / MICROS, { cmd });
+  }
+  for (const [cmd, totals] of config.current.latencyTracking ? times.totals : []) {
+    text.addHistogram(COMMAND_LATENCY, totals, { cmd });
+    yield;
+  }
   yield* each('redis_commands_failed_calls_total', 'Calls that failed by command', ({ failed }) => failed);
   yield* each('redis_commands_rejected_calls_total', 'Calls that were refused by command', ({ rejected }) => rejected);
   for (const [err, count] of stats.errors()) {

@@ -2,7 +2,15 @@
 
 import { clusterDocument } from '../../acceptor/cluster/document.js';
 import type { ClusterParts } from '../../acceptor/cluster/parts.js';
-import type { MetricsText } from './text.js';
+import type { Histogram, MetricsText } from './text.js';
+
+const WRITE_DURATION: Histogram = {
+  name: 'ringshard_raft_write_duration_seconds',
+  help: "Time from the dispatch of a write of this node's clients to its reply",
+  unit: 1e6,
+  first: 2 ** 6,
+  last: 2 ** 24,
+};
 
 export function addRaft(text: MetricsText, server: ClusterParts): void {
   const document = clusterDocument(server);
@@ -36,6 +44,8 @@ export function addRaft(text: MetricsText, server: ClusterParts): void {
   add('gauge', 'last_sync_seconds', 'How long the last one took', log.lastSyncMs / 1000);
   add('gauge', 'pending_entries', "Entries of this node's clients that are not confirmed", pending.entries);
   add('gauge', 'pending_bytes', 'Bytes of these', pending.bytes);
+  const lane = server.replication()?.lane;
+  if (lane !== undefined) text.addHistogram(WRITE_DURATION, lane.durations);
   const others = nodes.filter(({ isSelf }) => !isSelf);
   for (const { name, isConnected } of others) {
     text.add('gauge', 'ringshard_raft_peer_connected', 'Whether a node is connected', isConnected ? 1 : 0, {

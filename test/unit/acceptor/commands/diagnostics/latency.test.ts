@@ -6,7 +6,7 @@ import type { CommandMetrics } from '../../../../../src/acceptor/stats/command-s
 import { LatencyMonitor } from '../../../../../src/acceptor/stats/latency-monitor.js';
 
 function metrics(calls: number, histogram: number[]): CommandMetrics {
-  return { calls, micros: 0, failed: 0, rejected: 0, histogram };
+  return { calls, micros: 0, timed: 0, timedMicros: 0, failed: 0, rejected: 0, histogram };
 }
 
 describe('LATENCY HISTOGRAM', () => {

@@ -6,7 +6,7 @@ import type { CommandMetrics } from '../../../../../src/acceptor/stats/command-s
 
 /** Fills in defaults. `histogram` lists the first buckets: up to 1, 1, 2, 4, 8... microseconds. */
 function metrics(of: Partial<CommandMetrics>): CommandMetrics {
-  return { calls: 0, micros: 0, failed: 0, rejected: 0, histogram: [], ...of };
+  return { calls: 0, micros: 0, timed: 0, timedMicros: 0, failed: 0, rejected: 0, histogram: [], ...of };
 }
 
 describe('INFO commandstats', () => {
