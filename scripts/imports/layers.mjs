@@ -4,8 +4,8 @@
  */
 export const LAYERS = {
   src: `
-    version.ts engine base lua raft chat files message partition cluster commands ring wasm atomic script logger consensus config
-    load acceptor snapshot shard http server embed cli index.ts main.ts`,
+    version.ts engine base lua raft paxos chat files message partition cluster commands ring wasm atomic script logger leaderless
+    consensus config load acceptor snapshot shard http server embed cli index.ts main.ts`,
   'src/acceptor': `
     environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal transaction pubsub
     clients functions handler.ts in-process key-events tracking stats replicated groups cluster scripts blocking atomic

@@ -10,6 +10,8 @@ export interface RegisterCommand {
   readonly protocol: number;
   /** The ACL rules that a script's calls must obey; undefined if the user is unrestricted. */
   readonly rules?: string | undefined;
+  /** Those of a script's first line (script/flags.ts). */
+  readonly flags?: number | undefined;
 }
 
 export interface RegisterRequest extends RegisterCommand {

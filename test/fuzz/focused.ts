@@ -9,7 +9,7 @@ import { type Sizes, Values } from './generate/values.js';
 import { type Expected, Model, RULES, WRONG_TYPE, WrongType } from './model/index.js';
 import type { FuzzOptions } from './options.js';
 
-function predict(model: Model, [name, ...args]: readonly Buffer[]): Expected | undefined {
+export function predict(model: Model, [name, ...args]: readonly Buffer[]): Expected | undefined {
   try {
     return RULES[String(name).toLowerCase()]?.(model, args);
   } catch (error) {

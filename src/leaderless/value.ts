@@ -1,0 +1,65 @@
+/**
+ * A key's value as a register holds it. This is a stored format (docs/registers.md); numbers are little endian.
+ *
+ *   u8 tag | the key's expiry in ms: nothing, u48 or i64 | a string's bytes, or a DUMP payload without its checksum
+ */
+import { RDB_HASH_EXPIRING } from '../engine/layout/rdb.js';
+
+const EXPIRES = 1;
+const EXPIRES_LATE = 2;
+const EXPIRY_MASK = 3;
+const DUMPED = 4;
+const EXPIRY_BYTES = [0, 6, 8];
+const LATE = 2 ** 48;
+
+/** False if a later version has written the value. */
+export function isKnown(value: Uint8Array): boolean {
+  const tag = value[0] as number;
+  return tag < 2 * DUMPED && (tag & EXPIRY_MASK) !== EXPIRY_MASK;
+}
+
+export function isDumped(value: Uint8Array): boolean {
+  return ((value[0] as number) & DUMPED) !== 0;
+}
+
+/** Where the string or the payload begins. */
+export function bodyAt(value: Uint8Array): number {
+  return 1 + (EXPIRY_BYTES[(value[0] as number) & EXPIRY_MASK] as number);
+}
+
+/** The key's expiry as exact digits; '' if it has none. */
+export function expiryText(value: Uint8Array): string {
+  const form = (value[0] as number) & EXPIRY_MASK;
+  if (form === 0) return '';
+  return String(form === EXPIRES ? u48(value, 1) : i64(value, 1));
+}
+
+/** When the key or the first of its fields expires; Infinity if none does. */
+export function firstExpiry(value: Uint8Array): number {
+  if (!isKnown(value)) return Number.POSITIVE_INFINITY;
+  const at = bodyAt(value);
+  const ofKey = at === 1 ? Number.POSITIVE_INFINITY : at === 7 ? u48(value, 1) : Number(i64(value, 1));
+  // Such a payload begins with the earliest expiry.
+  return isDumped(value) && value[at] === RDB_HASH_EXPIRING ? Math.min(ofKey, Number(i64(value, at + 1))) : ofKey;
+}
+
+/** A value whose body of `length` bytes is still to be filled in. `expiry` is as from `expiryText`. */
+export function newValue(dumped: boolean, expiry: string, length: number): Buffer {
+  const time = Number(expiry);
+  const form = expiry === '' ? 0 : time < LATE ? EXPIRES : EXPIRES_LATE;
+  const value = Buffer.allocUnsafe(1 + (EXPIRY_BYTES[form] as number) + length);
+  value[0] = form | (dumped ? DUMPED : 0);
+  if (form === EXPIRES) value.writeUIntLE(time, 1, 6);
+  if (form === EXPIRES_LATE) value.writeBigInt64LE(BigInt(expiry), 1);
+  return value;
+}
+
+function u48(bytes: Uint8Array, at: number): number {
+  let number = 0;
+  for (let i = 5; i >= 0; i--) number = number * 256 + (bytes[at + i] as number);
+  return number;
+}
+
+function i64(bytes: Uint8Array, at: number): bigint {
+  return new DataView(bytes.buffer, bytes.byteOffset).getBigInt64(at, true);
+}
