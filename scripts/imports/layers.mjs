@@ -8,7 +8,7 @@ export const LAYERS = {
     consensus config load acceptor snapshot shard http server embed cli index.ts main.ts`,
   'src/acceptor': `
     environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal transaction pubsub
-    clients functions handler.ts in-process key-events tracking stats replicated groups cluster scripts blocking atomic
-    logged-units commands memcached sockets`,
+    clients functions handler.ts in-process key-events tracking stats replicated groups cluster scripts leaderless
+    blocking atomic logged-units commands memcached sockets`,
   'src/lua': 'number runtime syntax codegen compile.ts base lib index.ts',
 };

@@ -65,6 +65,7 @@ export { listShards } from "./lend/shards";
 export { beginGauge, endGauge, stepGauge } from "./serial/gauge";
 export { chargedGrowth, clearGrowth, limitGrowth } from "./wire/growth";
 export { setReserved } from "./wire/reserved";
+export { setLeaderless } from "./wire/leaderless";
 export { locateFrame, setRoutes } from "./wire/owners";
 export { takeForwarded } from "./wire/forward";
 export { routeParked } from "./wire/unpark";

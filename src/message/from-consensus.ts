@@ -3,6 +3,7 @@ import type { Mark } from './commit.js';
 import type { ConsensusStatus } from './consensus-status.js';
 import type { Genesis } from './genesis.js';
 import type { QuestionNews } from './questions.js';
+import type { RegisterReplies } from './registers.js';
 import type { PublishedHead } from './to-consensus.js';
 
 /** A proposal has failed or its outcome is unknown. Its clients get `error`. */
@@ -193,5 +194,6 @@ export type FromConsensus =
   | ConsensusStatus
   | Listening
   | Recovered
+  | RegisterReplies
   | Fatal
   | LogLine;

@@ -1,6 +1,7 @@
 /** Messages from the main thread to the consensus thread, which handles them in consensus/main-messages.ts. */
 import type { ClientAddress } from './client-address.js';
 import type { AnswerPeer, AskPeers } from './questions.js';
+import type { RegisterRequests, RegistersAllowed } from './registers.js';
 
 /** Options for node:tls; strings and numbers only. */
 export type NodeTls = Readonly<Record<string, unknown>>;
@@ -169,4 +170,6 @@ export type ToConsensus =
   | SnapshotDone
   | SnapshotLoaded
   | FirstSnapshotDone
+  | RegisterRequests
+  | RegistersAllowed
   | StopRequest;

@@ -2,6 +2,7 @@
 
 import type { Session } from '../atomic/session.js';
 import type { Reply } from '../atomic/types.js';
+import { refusalToEnter } from '../commands/leaderless.js';
 import { levelRefusal } from '../commands/levels.js';
 import type { Command } from '../commands/table.js';
 import { TEXTS } from '../commands/texts.js';
@@ -49,9 +50,10 @@ export class Calls {
     this.session = session;
     this.host = host;
     this.#checkAccess = checkAccess;
-    const { hasLog, storeLimit, level, writeRefusal, isFull } = run.conditions;
+    const { hasLog, storeLimit, level, writeRefusal, isFull, leaderless } = run.conditions;
     this.#replicated = hasLog ? new ReplicatedCalls(session, storeLimit) : undefined;
-    this.#uncheckedLevel = hasLog || run.user !== undefined || run.isMonitored ? -1 : level;
+    const isChecked = hasLog || run.user !== undefined || run.isMonitored || leaderless !== undefined;
+    this.#uncheckedLevel = isChecked ? -1 : level;
     this.#mayWrite = (run.flags & NO_WRITES) === 0 && writeRefusal === undefined && !isFull;
   }
 
@@ -134,12 +136,19 @@ export class Calls {
     }
     if (callable.level > conditions.level)
       return levelRefusal(`'${callable.command.name}'`, callable.level, conditions.level);
-    if (!callable.hasEffects) return undefined;
+    const intrusion = this.#intrusion(callable, words);
+    if (intrusion !== undefined || !callable.hasEffects) return intrusion;
     if ((flags & NO_WRITES) !== 0) return 'ERR Write commands are not allowed from read-only scripts.';
     // A script that has begun to write must be able to finish.
     if (this.hasWritten || !callable.isWrite) return undefined;
     const lacksMemory = conditions.isFull && callable.needsMemory && (flags & ALLOW_OOM) === 0;
     return conditions.writeRefusal ?? (lacksMemory ? OOM : undefined);
+  }
+
+  #intrusion({ command, first }: Callable, words: Words): string | undefined {
+    const { leaderless } = this.run.conditions;
+    if (leaderless === undefined) return undefined;
+    return refusalToEnter(command, () => words.slice(first).map(String), leaderless, true);
   }
 
   #denial({ command, first }: Callable, words: Words): Denial | undefined {

@@ -29,6 +29,8 @@ export interface Conditions {
   readonly isFull: boolean;
   /** The number of databases that SELECT accepts. */
   readonly databases: number;
+  /** The leaderless database, which a script in another one must not reach. */
+  readonly leaderless?: number | undefined;
   readonly hasLog: boolean;
   /** Only for a run from the log: the bytes that it may store (replicated/stored-bytes.ts). */
   readonly storeLimit?: number;

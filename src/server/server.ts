@@ -140,6 +140,7 @@ export class Server {
     void durability.replication.recovered().then(async () => {
       if (origin !== undefined) await this.#options.placement?.complete(this.parts);
       this.parts.gate.set({ isLoading: false });
+      this.parts.leaderless.review();
     });
     return durability;
   }
@@ -320,6 +321,7 @@ export class Server {
     this.parts.sentinelEvents.review();
     this.parts.groups.review();
     this.parts.routing.review();
+    if (!this.parts.gate.isLoading) this.parts.leaderless.review();
     this.parts.replication()?.evictor.review();
     this.#snapshots.saves.review();
     this.#spareMemory.review();

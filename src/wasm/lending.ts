@@ -19,6 +19,8 @@ export interface LendingExports {
   routeParked(connection: number, id: number, start: number): number;
   /** Acceptor: sets the block of engine/layout/routes.ts, or 0 unless the cluster is partitioned. */
   setRoutes(routes: number): void;
+  /** Acceptor: see engine/wire/leaderless.ts. */
+  setLeaderless(): void;
   /** Acceptor: where a frame's keys are in a cluster of several groups (PLACE_...), else 0. */
   locateFrame(frame: number, database: number): number;
   /** Acceptor: bundles one route's requests of those just forwarded. Returns the bundle's size, or 0 at the end. */

@@ -40,9 +40,12 @@ import {
   type QuickHandler,
 } from '../handler.js';
 import type { RequestParts } from '../internal/parts.js';
+import type { LeaderlessParts } from '../leaderless/leaderless.js';
+import { QuickLeaderless } from '../leaderless/quick.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import { QuickPublish } from '../pubsub/quick-publish.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
+import type { ScriptParts } from '../scripts/scripts.js';
 import { isRefusal } from '../stats/command-stats.js';
 import type { StatsParts } from '../stats/parts.js';
 import type { TrackingParts } from '../tracking/parts.js';
@@ -54,6 +57,7 @@ import { QuickCalls, runAsCall } from './blocking.js';
 import { decodeArguments } from './decode-arguments.js';
 import { refusalToMonitor } from './diagnostics/monitor.js';
 import { isForAllGroups, runOnAllGroups } from './everywhere/keyspace.js';
+import { flushLeaderlessToo, isLeaderless, leaderlessRefusal, runLeaderless } from './leaderless.js';
 import { encodeAnswer, failureOf, measure, wordsOfFrame } from './measure.js';
 import { rememberKeys } from './multi-shard/remember-keys.js';
 import { screenKeys } from './multi-shard/screen-keys.js';
@@ -79,6 +83,8 @@ type RouterParts = Environment &
   StatsParts &
   WatchParts &
   BlockingParts &
+  ScriptParts &
+  LeaderlessParts &
   ClusterParts;
 
 /** `Parts` must also include the parts that the handlers use. */
@@ -88,6 +94,7 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
   readonly #spread: Handler<Parts>;
   readonly #unknown: UnknownCommands;
   readonly #calls: QuickCalls;
+  readonly #leaderless: QuickLeaderless;
   /** By command id. */
   readonly #quickHandlers = new Array<QuickHandler | undefined>(COMMANDS.length + 1).fill(undefined);
   #quick: QuickPublish | undefined;
@@ -99,6 +106,7 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     this.#spread = spread;
     this.#unknown = new UnknownCommands(server.log);
     this.#calls = new QuickCalls(server, (call) => this.#conclude(call));
+    this.#leaderless = new QuickLeaderless(server);
   }
 
   run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply> {
@@ -123,6 +131,7 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
   }
 
   runQuickly(connection: Connection, frame: number): boolean {
+    if (connection.isLeaderless) return this.#leaderless.take(connection, frame);
     const take = this.#quickHandlers[this.#server.acceptor.engine.halves[(frame + FRAME_COMMAND) >>> 1] as number];
     if (take !== undefined) return take(connection, frame);
     if (connection.units !== 0) return false;
@@ -212,6 +221,8 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     const isComplete = resolved.command === command || matchesArity(resolved.command, request.args.length + 1);
     const refused = isComplete ? this.#refusal(connection, resolved, isAllowed) : wrongArity(resolved.command);
     if (refused !== undefined) return reject(this.#server, connection, resolved.command, refused);
+    const ofLeaderless = this.#serveLeaderless(connection, resolved, reason);
+    if (ofLeaderless !== undefined) return ofLeaderless;
     if (!this.#server.groups.isPartitioned || !hasKeys(resolved.command))
       return this.#serve(connection, command, resolved, reason);
     const { routing, acceptor, slices } = this.#server;
@@ -221,6 +232,17 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     return Promise.resolve(slices.run(decodeArguments(acceptor.engine.bytes, frame))).then((decoded) =>
       this.#serveAtOwner(connection, command, { command, request: { ...decoded, frame } }, reason),
     );
+  }
+
+  /** Refuses what the leaderless database rules out, and runs its commands past the gate. Undefined for all others. */
+  #serveLeaderless(connection: Connection, resolved: Resolved, reason: number): Answer | Promise<Answer> | undefined {
+    const { database, hasRegisters } = this.#server.leaderless;
+    if (database === undefined) return undefined;
+    const context = this.#context(connection, resolved);
+    const refusal = leaderlessRefusal(context, database);
+    if (refusal !== undefined) return reject(this.#server, connection, resolved.command, refusal);
+    const isOwn = hasRegisters && connection.isLeaderless && reason !== LOCAL_SUBSCRIBED;
+    return isOwn && isLeaderless(resolved.command) ? measure(runLeaderless, context) : undefined;
   }
 
   /** In a partitioned cluster. After any wait, the request is routed again. */
@@ -322,6 +344,8 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     if (this.#server.blocking.concerns(context.command)) return runAsCall(context);
     const replication = this.#server.replication();
     if (replication === undefined) return this.#spread(context);
+    if (context.command.name === 'flushall' && this.#server.leaderless.hasRegisters)
+      return flushLeaderlessToo(context, replication.change(context));
     if (context.command.flags.has('write')) return replication.change(context);
     if (replication.hasLease && replication.lane.reads.isEmpty) return this.#spread(context);
     return replication.confirmed().then(

@@ -10,6 +10,7 @@ import {
   CONN_FRAME,
   CONN_FRAME_USED,
   CONN_HELD,
+  CONN_LEADERLESS,
   CONN_PROTOCOL,
   CONN_READS_HERE,
   CONN_RIGHTS,
@@ -19,6 +20,7 @@ import type { Connection } from './connection.js';
 
 export class ConnectionRecords {
   readonly #engine: Engine;
+  #leaderless: number | undefined;
 
   constructor(engine: Engine) {
     this.#engine = engine;
@@ -30,6 +32,14 @@ export class ConnectionRecords {
 
   setDatabase(connection: Connection, database: number): void {
     this.#engine.bytes[this.#record(connection) + CONN_DATABASE] = database;
+    connection.isLeaderless = database === this.#leaderless;
+    this.setFlag(connection, CONN_LEADERLESS, connection.isLeaderless);
+  }
+
+  /** Names the leaderless database. Call before any connection opens. */
+  useLeaderless(database: number): void {
+    this.#leaderless = database;
+    this.#engine.exports.setLeaderless();
   }
 
   protocol(connection: Connection): number {

@@ -103,6 +103,8 @@ export class Connection {
   transacts = false;
   /** Likewise for scripts, until a try fails. */
   runsScripts = false;
+  /** Its database is the leaderless one. */
+  isLeaderless = false;
   /** Replies are not sent (CLIENT REPLY OFF, or SKIP while it applies). */
   muted = false;
   /** Number of upcoming requests whose replies are dropped (CLIENT REPLY SKIP). */

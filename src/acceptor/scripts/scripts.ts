@@ -1,5 +1,7 @@
 /** The acceptor's part before and after a script: turns a request into a run, and a run's result into a reply. */
+import { GROUPS_LEVEL } from '../../commands/levels.js';
 import type { Command } from '../../commands/table.js';
+import { NO_DATABASE } from '../../config/options/leaderless.js';
 import { PAGE } from '../../engine/layout/memory.js';
 import { Failure } from '../../message/value.js';
 import { ALLOW_OOM, NO_CLUSTER, NO_WRITES, UNDECLARED } from '../../script/flags.js';
@@ -136,12 +138,16 @@ export class Scripts {
 
   #conditions(): Conditions {
     const { gate, config, replication } = this.#server;
+    const hasLog = replication() !== undefined;
+    // Nodes of earlier levels would ignore it, and so get another result from the log.
+    const leaderless = hasLog && gate.level <= GROUPS_LEVEL ? NO_DATABASE : config.current.leaderlessDatabase;
     return {
       level: gate.level,
       writeRefusal: gate.writeRefusal,
       isFull: gate.isFull,
       databases: config.current.databases,
-      hasLog: replication() !== undefined,
+      leaderless: leaderless === NO_DATABASE ? undefined : leaderless,
+      hasLog,
       allowsDebug: this.allowsDebug,
     };
   }

@@ -8,7 +8,13 @@
 import { feeds } from '../../commands/blocking.js';
 import { type Command, commandById, runsAsFrame } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
-import { LOCAL_ARITY, LOCAL_COMMAND, LOCAL_QUEUED, LOCAL_SPREAD } from '../../engine/layout/connection.js';
+import {
+  LOCAL_ARITY,
+  LOCAL_COMMAND,
+  LOCAL_LEADERLESS,
+  LOCAL_QUEUED,
+  LOCAL_SPREAD,
+} from '../../engine/layout/connection.js';
 import { type Request, readFrame } from '../../message/frames.js';
 import { copyBetween } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
@@ -109,8 +115,8 @@ export class AcceptorRequests {
     const isShort = reason === LOCAL_SPREAD && !isInHeap;
     if (isNext && isShort && this.#commands.startQuickly(connection, frame, hasMore)) return;
     const followsUnits = connection.units !== 0;
-    const isAnswered =
-      (isNext || followsUnits) && reason === LOCAL_COMMAND && this.#commands.runQuickly(connection, frame);
+    const mayBeQuick = reason === LOCAL_COMMAND || reason === LOCAL_LEADERLESS;
+    const isAnswered = (isNext || followsUnits) && mayBeQuick && this.#commands.runQuickly(connection, frame);
     const request = isAnswered ? undefined : this.#read(frame, isInHeap, reason);
     if (isInHeap && request?.frame === undefined) exports.releaseRequest(frame);
     if (request === undefined) return;

@@ -66,6 +66,8 @@ export const CONN_QUEUEING: u32 = 2048;
 export const CONN_CLUSTERED: u32 = 4096;
 /** The acceptor sees each of its requests for other groups: the framer forwards none. */
 export const CONN_SCREENED: u32 = 8192;
+/** Its database is the leaderless one: the framer stages none of its requests. */
+export const CONN_LEADERLESS: u32 = 16384;
 
 /** Results of `frameResp` and `frameMemcached`. FRAMED_ALL: all input was consumed. */
 export const FRAMED_ALL: u32 = 0;
@@ -98,6 +100,8 @@ export const LOCAL_REDIRECTED: u32 = 8;
 export const LOCAL_UNROUTED: u32 = 9;
 /** A command that is in its transaction's queue, but that the acceptor must still check and answer. */
 export const LOCAL_QUEUED: u32 = 10;
+/** An engine command in the leaderless database, or one that could reach it. */
+export const LOCAL_LEADERLESS: u32 = 11;
 
 export const BROKEN_MULTIBULK_LENGTH: u32 = 1;
 export const BROKEN_BULK_LENGTH: u32 = 2;

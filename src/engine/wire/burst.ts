@@ -29,6 +29,7 @@ import { recordOf } from "./connections";
 import { isSort } from "./key-patterns";
 import { hasCompleteGroups } from "./key-run";
 import { firstKeyBy, keyArgument, keysLeft } from "./keys";
+import { mayReachLeaderless } from "./leaderless";
 import { readLine } from "./line";
 import { hashOfArgument, shardOfArgument } from "./sharding";
 import { framer } from "./staging";
@@ -129,6 +130,7 @@ function readTransaction(end: usize, exec: u32): u32 {
     if (isCommand(entry, exec)) return length;
     const flags: u32 = load<u16>(entry, COMMAND_FLAGS);
     if ((flags & (COMMAND_LOCAL | f.paused)) != 0 || needsOwnUnit(load<u16>(entry, COMMAND_ID))) break;
+    if (mayReachLeaderless(f, load<u16>(entry, COMMAND_ID))) break;
     const keys = firstKeyBy(entry, output);
     if (keysLeft(keys) != 1) break;
     if ((flags & COMMAND_FEEDS) != 0) {

@@ -12,10 +12,10 @@ import {
   COMMAND_LOCAL, COMMAND_NO_AUTH, COMMAND_QUEUEING, COMMAND_SLOW, COMMAND_WRITE,
 } from "../layout/command";
 import {
-  BROKEN_TOO_LARGE, CONN_ARGC, CONN_AUTHENTICATED, CONN_COMMAND, CONN_FLAGS, CONN_MONITOR, CONN_QUEUE, CONN_QUEUEING,
-  CONN_READS_HERE, CONN_REDIRECTED, CONN_RESTRICTED, CONN_SUBSCRIBED, FRAMED_ALL, FRAMED_BROKEN, FRAMED_LOCAL,
-  FRAMED_REMOTE, LOCAL_ARITY, LOCAL_BUSY, LOCAL_COMMAND, LOCAL_NO_AUTH, LOCAL_PAUSED, LOCAL_QUEUED, LOCAL_REDIRECTED,
-  LOCAL_REFUSED, LOCAL_SPREAD, LOCAL_SUBSCRIBED, LOCAL_UNKNOWN, LOCAL_UNROUTED,
+  BROKEN_TOO_LARGE, CONN_ARGC, CONN_AUTHENTICATED, CONN_COMMAND, CONN_FLAGS, CONN_LEADERLESS, CONN_MONITOR, CONN_QUEUE,
+  CONN_QUEUEING, CONN_READS_HERE, CONN_REDIRECTED, CONN_RESTRICTED, CONN_SUBSCRIBED, FRAMED_ALL, FRAMED_BROKEN,
+  FRAMED_LOCAL, FRAMED_REMOTE, LOCAL_ARITY, LOCAL_BUSY, LOCAL_COMMAND, LOCAL_LEADERLESS, LOCAL_NO_AUTH, LOCAL_PAUSED,
+  LOCAL_QUEUED, LOCAL_REDIRECTED, LOCAL_REFUSED, LOCAL_SPREAD, LOCAL_SUBSCRIBED, LOCAL_UNKNOWN, LOCAL_UNROUTED,
 } from "../layout/connection";
 import { QUEUE_UNANSWERED, QUEUEING_CHECKED, QUEUEING_NEVER } from "../layout/queue";
 import { concernsWaiters } from "../wait/route";
@@ -25,6 +25,7 @@ import { admitGrowth } from "./growth";
 import { hasPatterns } from "./key-patterns";
 import { hasCompleteGroups } from "./key-run";
 import { firstKeyBy, keyArgument, KeyCursor, keysLeft, nextKey, takesKeys } from "./keys";
+import { mayReachLeaderless } from "./leaderless";
 import { showToMonitors } from "./monitor";
 import { checkOwner, FORWARDED, mayQueue, OWNED, SPLITTABLE } from "./owners";
 import { gatherMessage } from "./publish";
@@ -38,7 +39,8 @@ import { FRAME_MAX, Framer, framer, stage } from "./staging";
 
 /** Connection flags that call for extra checks. Most connections have only CONN_AUTHENTICATED. */
 const UNUSUAL: u32 =
-  CONN_AUTHENTICATED | CONN_SUBSCRIBED | CONN_RESTRICTED | CONN_REDIRECTED | CONN_MONITOR | CONN_QUEUEING;
+  CONN_AUTHENTICATED | CONN_SUBSCRIBED | CONN_RESTRICTED | CONN_REDIRECTED | CONN_MONITOR | CONN_QUEUEING
+  | CONN_LEADERLESS;
 /** The acceptor matches more keys than this against ACL patterns, in slices. Their frame is always in the heap. */
 const MATCHED_MAX: u32 = FRAME_MAX / 4;
 /** Cursors carry the shard in their low bits (command/scan.ts). */
@@ -61,6 +63,7 @@ export function routeRequest(connection: usize): u32 {
     const reason = refusal(connection, id, entry, flags, argc);
     if (reason != LOCAL_COMMAND) return local(connection, id, argc - 1, reason);
   }
+  if (mayReachLeaderless(f, id)) return local(connection, id, argc - 1, LOCAL_LEADERLESS);
   if (f.routes != 0) {
     const owner = checkOwner(connection, id, flags, argc - 1);
     if (owner != OWNED) return owner == FORWARDED ? FRAMED_ALL : local(connection, id, argc - 1, LOCAL_UNROUTED);
@@ -128,6 +131,7 @@ function refusal(connection: usize, id: u32, entry: usize, flags: u32, argc: u32
   if ((state & CONN_SUBSCRIBED) != 0) return LOCAL_SUBSCRIBED;
   // The acceptor sends a reply in one piece, so that no line of MONITOR can land inside it.
   if ((state & CONN_MONITOR) != 0) return LOCAL_REFUSED;
+  if ((state & CONN_LEADERLESS) != 0) return LOCAL_LEADERLESS;
   sealFrame(id, argc - 1);
   const keys = firstKeyBy(entry, frameAt);
   if ((state & CONN_RESTRICTED) != 0) {
@@ -154,7 +158,9 @@ function queueRequest(connection: usize, id: u32, entry: usize, flags: u32, argc
   if (f.hasBusy && (shardsOfRequest(entry, (flags & COMMAND_LOCAL) != 0) & f.busy) != 0) {
     return localSealed(connection, id, LOCAL_BUSY);
   }
-  const isPlaced = f.routes == 0 || mayQueue(connection);
+  // SELECT is among the acceptor's commands.
+  const mayReach = mayReachLeaderless(f, id) || (f.hasLeaderless && (flags & COMMAND_LOCAL) != 0);
+  const isPlaced = !mayReach && (f.routes == 0 || mayQueue(connection));
   const frame = addToQueue(connection, entry, size);
   if (frame == 0) {
     f.brokenReason = BROKEN_TOO_LARGE;

@@ -71,6 +71,8 @@ export class Framer {
   busy: u64;
   /** wire/queue.ts */
   mayBeFull: bool;
+  /** wire/leaderless.ts */
+  hasLeaderless: bool;
   /** wire/connections.ts */
   records: u32;
   readBuffer: u32;

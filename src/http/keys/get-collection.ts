@@ -1,6 +1,6 @@
 /** GET and HEAD of a collection. get.ts comes here after WRONGTYPE, so a cluster has already confirmed the read. */
 import { type CollectionType, collectionTypeOf } from '../../acceptor/commands/multi-shard/collection-types.js';
-import { assertAllowed } from '../../acceptor/commands/multi-shard/compare-and-set.js';
+import { assertAllowed, assertInShards } from '../../acceptor/commands/multi-shard/compare-and-set.js';
 import { type CallOnKey, elementsDigest, type Held, withHeld } from '../../acceptor/commands/multi-shard/hold-keys.js';
 import { inspectKey } from '../../acceptor/commands/multi-shard/owned-key.js';
 import { InternalResult } from '../../acceptor/internal/internal-result.js';
@@ -21,6 +21,7 @@ const TRIES_MAX = 3;
 export async function getCollection(request: KeyRequest, encoding: Encoding): Promise<boolean> {
   const { req, res, context, database, key } = request;
   const { server } = context;
+  assertInShards(request, 'GET of collections');
   const found = server.routing.isDivided
     ? await readAtOwner(request)
     : await withHeld(server, key, { database }, (held, call) => startReading(request, held, call));

@@ -12,6 +12,7 @@ import type { Environment } from '../../acceptor/environment.js';
 import type { FunctionParts } from '../../acceptor/functions/libraries.js';
 import type { Handler, Handlers } from '../../acceptor/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { type LeaderlessParts, NOT_PARTITIONED } from '../../acceptor/leaderless/leaderless.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { LoggedUnitParts } from '../../acceptor/logged-units/logged-units.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
@@ -40,6 +41,7 @@ import { misfitOf } from './data-fit.js';
 import { fsyncOf } from './stored-data.js';
 
 type Parts = FunctionParts &
+  LeaderlessParts &
   LoggedUnitParts &
   UnitParts &
   ScriptParts &
@@ -139,16 +141,21 @@ export class Durability {
     const shards = server.ports.map(({ engine }) => engine);
     if (current.clusterEnabled) for (const { exports } of shards) exports.countSlots();
     let isStarting = options.successor === undefined;
+    const settings = settingsOf(current, { ...options, hasSaved: snapshots.hasSaved });
+    if (settings.leaderless !== undefined) server.leaderless.attach(post);
     this.#consensus = new Consensus(
-      { settings: settingsOf(current, { ...options, hasSaved: snapshots.hasSaved }), module, memories, lane },
+      { settings, module, memories, lane },
       {
         message: (message) => {
           if (message.type === 'recovered' && isStarting) {
             const misfit = misfitOf(shards, current.databases);
             if (misfit !== undefined) return fatal(misfit);
+            if (settings.leaderless !== undefined && server.groups.isPartitioned)
+              return fatal(`${NOT_PARTITIONED}: start without leaderless-database`);
             isStarting = false;
           }
           if (message.type === 'listening') listening();
+          else if (message.type === 'register-replies') server.leaderless.take(message);
           else if (!logSnapshots.take(message)) this.replication.take(message);
         },
         failed: (error) => fatal(`the consensus thread has failed: ${error.message}`),
@@ -282,7 +289,8 @@ function settingsOf(
     acceptorRuns: config.dispatch !== 'ring',
     databases: config.databases,
     maxLevel: supportedLevel(config),
-    leaderless: leaderlessOf(config),
+    // Without a log at startup, the shards keep that database. BGREWRITEAOF may still write one.
+    leaderless: successor === undefined ? leaderlessOf(config) : undefined,
   };
 }
 

@@ -124,6 +124,8 @@ export class LogSwitch implements LogControl {
   async #switch(on: boolean): Promise<void> {
     if (this.#options.server.config.current.clusterEnabled) {
       if (!on) throw new Error('a node of a cluster always keeps a log');
+    } else if (this.#options.server.leaderless.database !== undefined) {
+      throw new Error('the log cannot be switched while there is a leaderless database');
     } else if (on) {
       await this.#begin();
     } else {

@@ -29,6 +29,7 @@ import { Groups } from '../../acceptor/groups/groups.js';
 import { Routing } from '../../acceptor/groups/routing/routing.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { shardChanges } from '../../acceptor/internal/shard-changes.js';
+import { Leaderless } from '../../acceptor/leaderless/leaderless.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import { LoggedUnits } from '../../acceptor/logged-units/logged-units.js';
 import { MemcachedCommands } from '../../acceptor/memcached/commands.js';
@@ -153,6 +154,7 @@ export function wire(options: WiringOptions): Wiring {
     routing,
     redirects: new Redirects({ config, cluster, groups, clients, records: acceptor.records }),
     scripts,
+    leaderless: new Leaderless({ ...core, groups }),
     loggedUnits: new LoggedUnits({ ...core, ...unitParts, ...statsParts, scripts, watches, replication }),
     tls: new Tls(environment),
     libraries,

@@ -5,6 +5,7 @@ import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
 import { type Answer, type CommandContext, type Handler, type Handlers, wrapHandlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
+import type { LeaderlessParts } from '../../leaderless/leaderless.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import { inCluster } from '../cluster/helpers.js';
@@ -16,7 +17,7 @@ import { MAP_HANDLERS } from './map.js';
 import { MEMBER_HANDLERS } from './members.js';
 import { MOVE_HANDLERS } from './moves.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & ClusterParts;
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & ClusterParts & LeaderlessParts;
 
 function reporting(handlers: Handlers<Parts>): Handlers<Parts> {
   return wrapHandlers(handlers, (handler) => (context) => waiting(context, answerOrFailure(handler, context)));

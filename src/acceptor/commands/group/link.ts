@@ -33,7 +33,8 @@ async function beginRelay({ server, connection, words, args, isQueued }: Context
   const [protocol = 0, database = 0, hops = 0] = words.slice(1, 4).map(parseCount);
   const isKnown = protocol >= PROTOCOL_RESP2 && protocol <= PROTOCOL_MEMCACHED_BINARY;
   if (!isKnown || hops < 1 || hops > HOPS_MAX || isQueued) throw new Error('syntax error');
-  if (database >= config.current.databases) throw new Error('DB index is out of range');
+  if (database >= config.current.databases || database === config.current.leaderlessDatabase)
+    throw new Error('DB index is out of range');
   if (gate.isLoading) throw new Failure(LOADING);
   const [name, ...rules] = args.slice(4).map(nameOf);
   if (name !== undefined) {

@@ -5,18 +5,28 @@ import { checkMap, parseCount, REPLICAS_MAX } from '../../../partition/parse.js'
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import { type LeaderlessParts, NOT_PARTITIONED } from '../../leaderless/leaderless.js';
 
-type Context = CommandContext<ClusterParts & Environment>;
+type Parts = ClusterParts & Environment & LeaderlessParts;
+type Context = CommandContext<Parts>;
+
+function refuseLeaderless({ leaderless }: Parts): void {
+  if (leaderless.database !== undefined)
+    throw new Error(`${NOT_PARTITIONED}, but this node has leaderless-database set`);
+}
 
 async function spread({ server, words }: Context): Promise<Answer> {
   const replicas = parseCount(words[0] as string);
   if (replicas < 1 || replicas > REPLICAS_MAX) throw new Error(`the number of replicas is 1 to ${REPLICAS_MAX}`);
   if (server.config.current.peers === '') throw new Error('this node has no peer port: start it with --replicas');
+  refuseLeaderless(server);
   await server.groups.found(replicas);
   return OK;
 }
 
-async function meet({ server: { groups }, words }: Context): Promise<Answer> {
+async function meet({ server, words }: Context): Promise<Answer> {
+  const { groups } = server;
+  refuseLeaderless(server);
   const address = hostPortOf(words[0] as string);
   if (address.port <= 0 || address.port > 65535) throw new Error('the address of a node is host:port');
   const { keys } = await groups.data.sizes();
@@ -36,7 +46,7 @@ function gossip({ server, words: [digest = '', map] }: Context): Answer {
   return new Verbatim(JSON.stringify(server.groups.gossip.answer(digest, heard)));
 }
 
-export const MAP_HANDLERS: Handlers<ClusterParts & Environment> = {
+export const MAP_HANDLERS: Handlers<Parts> = {
   'group|gossip': gossip,
   'group|meet': meet,
   'group|spread': spread,

@@ -9,6 +9,7 @@ import type { Environment } from '../../environment.js';
 import type { FunctionParts } from '../../functions/libraries.js';
 import type { Answer, CommandContext, Handlers } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
+import type { LeaderlessParts } from '../../leaderless/leaderless.js';
 import type { Lifecycle } from '../../lifecycle.js';
 import type { LoggedUnitParts } from '../../logged-units/logged-units.js';
 import type { PersistenceParts } from '../../persistence.js';
@@ -53,6 +54,7 @@ export type InfoParts = Environment &
   BlockingParts &
   ClusterParts &
   ScriptParts &
+  LeaderlessParts &
   LoggedUnitParts &
   TlsParts &
   UnitParts &

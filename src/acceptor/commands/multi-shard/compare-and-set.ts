@@ -75,6 +75,12 @@ export function assertAllowed(server: Parts, { client, key }: KeyAccess, command
   if (refusal !== undefined) throw new ReplyError(refusal.text);
 }
 
+/** Throws a `ReplyError` if the key is in the leaderless database. `what` needs to hold a key in its shard. */
+export function assertInShards({ client }: KeyAccess, what: string): void {
+  if (client.identity.connection.isLeaderless)
+    throw new ReplyError(`ERR the leaderless database has no ${what}: send commands or a script instead`);
+}
+
 function assertGateOpen({ gate }: Parts, command: Command): void {
   const refusal = gate.refusal(command);
   if (refusal !== undefined) throw new ReplyError(refusal);
@@ -87,6 +93,7 @@ function assertGateOpen({ gate }: Parts, command: Command): void {
 export async function compareAndSet(server: Parts, access: KeyAccess, reads: Reads, decide: Decide): Promise<Outcome> {
   const { pause, replication } = server;
   const { client, database, key } = access;
+  assertInShards(access, 'PATCH, ETag conditions, conditional DELETE or PUT of collections');
   if (reads !== 'type') assertAllowed(server, access, GET);
   const decideAllowed: Decide = async (held) => {
     const type = collectionTypeOf(held.type);
