@@ -16,6 +16,7 @@ export type {
 export type { FieldExpireOptions, HashGetOptions, HashSetOptions } from './embed/hash-methods.js';
 export type { ScanOptions, SetOptions } from './embed/key-methods.js';
 export type { ListEnd, PositionOptions } from './embed/list-methods.js';
+export { LOCK_SCRIPTS, type Lock, type LockOptions } from './embed/lock.js';
 export { type Multi, WatchError } from './embed/multi.js';
 export type { Bound, CombineOptions, RangeOptions, Scored, ScoreOptions, Scores } from './embed/sorted-set-methods.js';
 export type { Span } from './embed/span.js';

@@ -1,10 +1,11 @@
-/** The client of an embedded server. This file has its transactions; it inherits the methods of single commands. */
+/** The client of an embedded server. This file has its transactions and locks; it inherits the methods of single commands. */
 import type { Reply } from '../acceptor/in-process/reply-parser.js';
 import type { Word } from '../acceptor/in-process/request-writer.js';
 import type { Caller } from './connection.js';
 import { KeyMethods } from './key-methods.js';
+import { Lock, type LockOptions } from './lock.js';
 import { createMulti, type Multi, WatchError } from './multi.js';
-import { type Keys, keyWords } from './words.js';
+import { type Key, type Keys, keyWords } from './words.js';
 
 export interface ClientOptions {
   readonly database?: number;
@@ -31,6 +32,11 @@ export class Client extends KeyMethods {
   constructor(transport: Transactor) {
     super(transport);
     this.#transport = transport;
+  }
+
+  /** Takes the lock `key` for a lease. Null if another owner still has it after `wait`. See docs/locks.md. */
+  lock(key: Key, options: LockOptions): Promise<Lock | null> {
+    return Lock.acquire(this, key, options);
   }
 
   /** Collects commands that `exec()` then runs atomically. */
