@@ -1,4 +1,4 @@
-/** The leaderless database of a server without a log, where the shards keep its keys. See also cluster/leaderless.test.ts. */
+/** The leaderless database of a server without a log, where the shards keep its keys. */
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { expectRefusals } from '../support/leaderless-refusals.js';

@@ -23,7 +23,7 @@ const WITHIN: readonly Refusal[] = [
   ['CLIENT TRACKING ON', 'no CLIENT TRACKING'],
   ['DEBUG POPULATE 1', 'DEBUG cannot reach'],
   ['SWAPDB 15 0', 'cannot pass between'],
-  [['SET', 'a', 'x'.repeat(5 * 1024 ** 2)], 'too large'],
+  [['SET', 'a', 'x'.repeat(2 * 1024 ** 2)], 'too large'],
   [['RPUSH', 'a', ...Array.from({ length: 20_000 }, () => 'x')], 'too large'],
 ];
 

@@ -12,7 +12,7 @@ import type { RegisterCall } from './leaderless.js';
 
 /** Limits of a request. It is copied in one step, here and on the consensus thread. */
 export const ARGUMENTS_MAX = 16 * 1024;
-export const REQUEST_BYTES_MAX: number = 4 * 1024 ** 2;
+export const REQUEST_BYTES_MAX: number = 1024 ** 2;
 
 /** `args` have one byte per character, and have passed the checks of commands/leaderless.ts. */
 export function callOf(

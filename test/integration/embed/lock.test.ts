@@ -1,4 +1,4 @@
-/** The embedded client's lock and examples/lock. cluster/leaderless.test.ts uses the lock on real registers. */
+/** The embedded client's lock and examples/lock. */
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
