@@ -10,8 +10,8 @@ module.exports = {
     {
       name: 'pure-folders-import-only-each-other',
       comment: 'no clock, randomness or Node API, so they can be tested and simulated unchanged',
-      from: { path: folder('base|cluster|commands|message|partition') },
-      to: { pathNot: folder('base|cluster|commands|message|partition|engine') },
+      from: { path: folder('base|cluster|commands|message|partition|paxos') },
+      to: { pathNot: folder('base|cluster|commands|message|partition|paxos|engine') },
     },
     {
       name: 'raft-is-self-contained',

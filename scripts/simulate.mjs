@@ -3,14 +3,15 @@
  * property and prints how to reproduce it.
  *
  *   npm run simulate -- [--seconds 60] [--seed N] [--runs N] [--voters 3|5] [--operations 1000]
- *     [--plan all|assaults|naps|losses] [--write-quorum N|fixed] [--canary NAME] [--engine]
+ *     [--plan all|assaults|naps|losses|blinks] [--write-quorum N|fixed] [--canary NAME] [--engine] [--paxos]
  *   npm run simulate -- --groups [--seconds 60] [--seed N] [--runs N] [--canary NAME]
  */
 import { parseArgs } from 'node:util';
 import { CANARIES } from '../test/simulation/canaries.ts';
 import { playGroups } from '../test/simulation/groups/play.ts';
 import { GROUP_CANARIES } from '../test/simulation/groups/world.ts';
-import { optionsOf, PLANS } from '../test/simulation/options.ts';
+import { optionsOf, PLANS, paxosOptionsOf } from '../test/simulation/options.ts';
+import { PAXOS_CANARIES } from '../test/simulation/paxos/canaries.ts';
 import { play } from '../test/simulation/play.ts';
 
 const SEED_LIMIT = 2 ** 32;
@@ -32,6 +33,7 @@ function readOptions() {
         operations: { type: 'string', default: '1000' },
         plan: { type: 'string' },
         engine: { type: 'boolean' },
+        paxos: { type: 'boolean' },
         groups: { type: 'boolean' },
         canary: { type: 'string' },
       },
@@ -52,7 +54,7 @@ function number(name, text, least, most) {
 const values = readOptions();
 const { canary, plan } = values;
 if (plan !== undefined && !PLANS.includes(plan)) fail(`--plan must be one of ${PLANS.join(', ')}, not '${plan}'`);
-const canaries = values.groups ? GROUP_CANARIES : Object.keys(CANARIES);
+const canaries = values.groups ? GROUP_CANARIES : Object.keys(values.paxos ? PAXOS_CANARIES : CANARIES);
 if (canary !== undefined && !canaries.includes(canary)) {
   fail(`--canary must be one of ${canaries.join(', ')}, not '${canary}'`);
 }
@@ -63,6 +65,7 @@ const first =
   values.seed === undefined ? Math.floor(Math.random() * SEED_LIMIT) : number('seed', values.seed, 0, SEED_LIMIT - 1);
 const bug = CANARIES[canary];
 const broken = bug === undefined ? {} : { canary, plan: bug.plan, voters: bug.voters, writeQuorum: bug.writeQuorum };
+const paxos = values.paxos ? { paxosCanary: canary, ...PAXOS_CANARIES[canary] } : {};
 const size = values['write-quorum'];
 const quorum =
   size === undefined ? {} : { writeQuorum: size === 'fixed' ? undefined : number('write-quorum', size, 0, 9) };
@@ -96,12 +99,20 @@ if (values.groups) {
       `${total.retired} groups retired: every property held`,
   );
 } else {
-  const overrides = { ...broken, ...voters, ...quorum, ...planned, engine: values.engine };
-  const total = await playAll((seed) => play({ ...optionsOf(seed, operations), ...overrides }));
+  const overrides = { ...broken, ...paxos, ...voters, ...quorum, ...planned, engine: values.engine };
+  const drawn = values.paxos ? paxosOptionsOf : optionsOf;
+  const total = await playAll((seed) => play({ ...drawn(seed, operations), ...overrides }));
   const { operations: known, unknown, undecided, entries, virtualTime } = total;
   console.log(
     `${total.runs} runs from seed ${first} on: ${known} operations and ${unknown} of unknown outcome, ` +
       `${entries} entries, ${Math.round(virtualTime / 1000)} s of virtual time: every property held` +
       `${undecided === 0 ? '' : `; whether the history of ${undecided} of them is linearizable could not be decided`}`,
   );
+  if (values.paxos) {
+    console.log(
+      `Paxos: ${total.commands} commands and ${total.unknownCommands} of unknown outcome, ${total.conflicts} conflicts, ` +
+        `${total.fastChanges} changes in one round trip, ${total.leaseReads} reads under a lease, ` +
+        `${total.forgotten} tombstones forgotten, ${total.epochs} configurations; ${total.undecidedKeys} keys undecided`,
+    );
+  }
 }

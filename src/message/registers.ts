@@ -2,6 +2,7 @@
  * Messages about the leaderless database between the main thread and the consensus thread (docs/paxos.md). Strings
  * have one byte per character.
  */
+import type { PaxosCounters } from '../paxos/counters.js';
 
 /** A command on one key. */
 export interface RegisterCommand {
@@ -38,20 +39,6 @@ export interface RegisterReplies {
 /** Whether this node's shards have no key in the leaderless database. Only then may the cluster begin to use it. */
 export interface RegistersAllowed {
   readonly type: 'registers-allowed';
-}
-
-/** Counts since startup. The field names are public JSON. */
-export interface PaxosCounters {
-  /** Changes that needed one round trip, and two. */
-  fastChanges: number;
-  slowChanges: number;
-  /** Reads that were answered under a lease, and by a majority. */
-  leaseReads: number;
-  quorumReads: number;
-  /** Rounds that lost against another proposer. */
-  conflicts: number;
-  /** Tombstones that this node has removed. */
-  forgotten: number;
 }
 
 /** Part of ConsensusStatus. The field names are public JSON. */

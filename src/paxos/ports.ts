@@ -28,6 +28,8 @@ export interface Store {
   readonly written: number;
   /** How many of them are durable. */
   readonly synced: number;
+  /** The disk fails or can't keep up, so the acceptor makes no more changes. */
+  readonly isBehind: boolean;
 }
 
 export interface Outcome<Reply> {

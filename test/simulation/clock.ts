@@ -9,6 +9,7 @@ export class Clock {
   #rate = 1;
   #setAt = 0;
   #setTo = 0;
+  #jumped = 0;
   readonly #timeline: Timeline;
 
   constructor(timeline: Timeline) {
@@ -19,6 +20,11 @@ export class Clock {
     return this.#setTo + (this.#timeline.now - this.#setAt) * this.#rate;
   }
 
+  /** Without the jumps. */
+  get steady(): number {
+    return this.now - this.#jumped;
+  }
+
   drift(rate: number): void {
     this.#setTo = this.now;
     this.#setAt = this.#timeline.now;
@@ -27,6 +33,7 @@ export class Clock {
 
   jump(ms: number): void {
     this.#setTo += ms;
+    this.#jumped += ms;
   }
 
   /** Simulation time until this clock reads `time`. Never so small that rounding could make it zero. */

@@ -28,6 +28,8 @@ export class Cluster {
   readonly writeQuorums: readonly number[];
   /** Disks that were lost. */
   losses = 0;
+  /** Whether a companion can bear the loss of a disk now. */
+  mayLose = (): boolean => true;
   /** The hashes and sets after each log index. */
   readonly engineContents = new Map<number, string>();
 

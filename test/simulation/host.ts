@@ -2,7 +2,7 @@
  * One simulated machine: drives a RaftNode with a disk, clock, network and state machine, like the consensus thread.
  */
 import { ENTRY_COMMANDS, type Entry, type NodeId } from '../../src/raft/entry.js';
-import type { Message, SnapshotChunk } from '../../src/raft/message.js';
+import type { SnapshotChunk } from '../../src/raft/message.js';
 import { RaftNode } from '../../src/raft/node.js';
 import { RAFT_DEFAULTS } from '../../src/raft/options.js';
 import type { ChunkRequest, Ready, StorageAppend, StorageApply } from '../../src/raft/ready.js';
@@ -11,9 +11,11 @@ import type { Random } from '../support/random.js';
 import { type Breach, rulesOf } from './canaries.js';
 import type { SafetyChecks } from './checks.js';
 import { Clock, TICK_MS } from './clock.js';
+import type { Companion } from './companion.js';
 import { Disk } from './disk.js';
 import { Machine } from './machine.js';
-import { type ControlPacket, Newcomer } from './newcomer.js';
+import type { Packet } from './network.js';
+import { Newcomer } from './newcomer.js';
 import type { StoredLog } from './stored-log.js';
 import type { Timeline } from './timeline.js';
 
@@ -35,7 +37,7 @@ export interface World {
   /** Size of a snapshot's chunks. */
   readonly chunkBytes: number;
   newMachine(): Machine;
-  send(message: Message | ControlPacket): void;
+  send(message: Packet): void;
 }
 
 type Action = (node: RaftNode) => void;
@@ -50,6 +52,7 @@ export class Host {
   machine = new Machine();
   /** Undefined while it is down. */
   node: RaftNode | undefined = undefined;
+  companion: Companion | undefined = undefined;
   readonly #world: World;
   readonly #emptyLog: () => StoredLog;
   #newcomer: Newcomer | undefined = undefined;
@@ -106,6 +109,7 @@ export class Host {
     }
     this.#nextTick = this.clock.now + TICK_MS;
     this.#applyBusyUntil = 0;
+    this.companion?.start();
     this.#planTick();
   }
 
@@ -114,6 +118,7 @@ export class Host {
     this.#generation++;
     this.#backlog = undefined;
     this.disk.crash();
+    this.companion?.crash();
     if (this.#world.canary.losesSynced) this.disk.stored.lose(3);
     const writes = [...this.#writes.values()].flat();
     this.#writes = new Map();
@@ -126,6 +131,7 @@ export class Host {
   lose(): void {
     this.crash();
     this.disk.stored = this.#emptyLog();
+    this.companion?.lose();
   }
 
   /** The node is waiting for bootstrap or readmission. */
@@ -134,10 +140,11 @@ export class Host {
   }
 
   /** Delivers a packet. */
-  take(packet: Message | ControlPacket, isLost: () => boolean): void {
+  take(packet: Packet, isLost: () => boolean): void {
     this.run((node) => {
       if (isLost()) return;
-      if (packet.type === 'note') this.#newcomer?.take(packet);
+      if (packet.type === 'companion') this.companion?.take(packet);
+      else if (packet.type === 'note') this.#newcomer?.take(packet);
       else if (this.#newcomer?.heard(packet) !== false || this.#world.canary.forgetsLoss) node.step(packet);
     });
   }
@@ -169,6 +176,7 @@ export class Host {
     this.#catchUp(this.node);
     action(this.node);
     if (!this.#world.canary.forgetsLoss) this.#newcomer?.work();
+    this.companion?.work(this.node);
     this.#pump(this.node);
   }
 

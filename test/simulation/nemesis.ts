@@ -17,7 +17,13 @@ export class Nemesis {
 
   constructor(cluster: Cluster, plan: Plan) {
     this.#cluster = cluster;
-    const faults = { all: this.#faults, assaults: this.#assaults, naps: this.#naps, losses: this.#losses }[plan];
+    const faults = {
+      all: this.#faults,
+      assaults: this.#assaults,
+      naps: this.#naps,
+      losses: this.#losses,
+      blinks: this.#blinks,
+    }[plan];
     const changes = cluster.writeQuorums.length === 0 ? 0 : Math.ceil(faults.length / 8);
     this.#plan = [...faults, ...Array.from({ length: changes }, () => () => this.#changeWriteQuorum())];
     this.#next();
@@ -107,6 +113,23 @@ export class Nemesis {
     () => this.#transfer(),
   ];
 
+  /** Followers restart at once, again and again, while messages to their former selves are still under way. */
+  readonly #blinks: readonly (() => void)[] = [
+    () => this.#blink(),
+    () => this.#blink(),
+    () => this.#changeConditions(),
+  ];
+
+  #blink(): void {
+    const { timeline, random } = this.#cluster;
+    for (let i = 0; i < 8; i++) {
+      timeline.after(random.below(PAUSE), () => {
+        const host = this.#any;
+        if (!this.#isOver && host !== this.#cluster.leader && this.#cluster.leader !== undefined) this.#crash(host, 0);
+      });
+    }
+  }
+
   get #any(): Host {
     return this.#cluster.random.pick(this.#cluster.hosts);
   }
@@ -125,7 +148,7 @@ export class Nemesis {
     const status = leader?.node?.status;
     const isWhole = status?.isMembershipCommitted === true && status.membership.outgoing.length === 0;
     if (!isWhole || !leader?.node?.hasCommittedInTerm || voters.length < this.#cluster.size) return;
-    if (voters.some(({ isBlank, disk }) => isBlank || disk.stored.lastIndex === 0)) return;
+    if (voters.some(({ isBlank, disk }) => isBlank || disk.stored.lastIndex === 0) || !this.#cluster.mayLose()) return;
     const host = random.pick(voters);
     host.lose();
     network.disconnect(host.id);

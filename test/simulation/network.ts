@@ -2,6 +2,7 @@
 import type { NodeId } from '../../src/raft/entry.js';
 import type { Message } from '../../src/raft/message.js';
 import type { Random } from '../support/random.js';
+import type { CompanionPacket } from './companion.js';
 import type { ControlPacket } from './newcomer.js';
 import type { Timeline } from './timeline.js';
 
@@ -17,7 +18,7 @@ export interface Conditions {
 }
 
 /** A Raft message or a control frame. */
-export type Packet = Message | ControlPacket;
+export type Packet = Message | ControlPacket | CompanionPacket;
 
 export const RELIABLE: Readonly<Conditions> = { loss: 0, duplication: 0, detour: 0, delay: 2, detourDelay: 0 };
 

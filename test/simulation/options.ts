@@ -1,8 +1,9 @@
 /** The options of a run, which determine it completely. */
 import type { CanaryName } from './canaries.js';
+import type { PaxosCanary } from './paxos/canaries.js';
 
-/** Fault plans: all kinds, leader crashes, process stalls, lost disks. */
-export const PLANS = ['all', 'assaults', 'naps', 'losses'] as const;
+/** Fault plans: all kinds, leader crashes, process stalls, lost disks, instant restarts. */
+export const PLANS = ['all', 'assaults', 'naps', 'losses', 'blinks'] as const;
 
 export type Plan = (typeof PLANS)[number];
 
@@ -19,6 +20,9 @@ export interface SimulationOptions {
   readonly engine?: boolean;
   /** An injected bug that the simulation must detect. */
   readonly canary?: CanaryName;
+  /** Also runs Paxos on every machine, with clients of its own. */
+  readonly paxos?: boolean;
+  readonly paxosCanary?: PaxosCanary;
 }
 
 /** Indexed by the seed modulo the length. */
@@ -43,6 +47,11 @@ export function optionsOf(seed: number, operations: number): SimulationOptions {
   return { seed, voters, writeQuorum, operations, plan };
 }
 
+/** The same with Paxos. Its rounds are so short that only an instant restart falls within one. */
+export function paxosOptionsOf(seed: number, operations: number): SimulationOptions {
+  return { ...optionsOf(seed, operations), paxos: true, ...(seed % 7 === 0 ? { plan: 'blinks' } : {}) };
+}
+
 /** The command that reproduces a run. */
 export function replayCommand({
   seed,
@@ -50,12 +59,16 @@ export function replayCommand({
   writeQuorum,
   operations,
   plan,
-  canary,
+  canary: raftCanary,
   engine,
+  paxos,
+  paxosCanary,
 }: SimulationOptions): string {
+  const canary = raftCanary ?? paxosCanary;
   const flags =
     ` --write-quorum ${writeQuorum ?? 'fixed'}` +
     (canary === undefined ? '' : ` --canary ${canary}`) +
-    (engine ? ' --engine' : '');
+    (engine ? ' --engine' : '') +
+    (paxos ? ' --paxos' : '');
   return `npm run simulate -- --seed ${seed} --voters ${voters} --operations ${operations} --plan ${plan} --runs 1${flags}`;
 }

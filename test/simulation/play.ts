@@ -7,6 +7,7 @@ import { must, SimulationFailure } from './failure.js';
 import type { Host } from './host.js';
 import { Nemesis } from './nemesis.js';
 import type { SimulationOptions } from './options.js';
+import { type PaxosOutcome, PaxosRun } from './paxos/run.js';
 
 /** Limits in virtual milliseconds, for the fault period and for convergence. */
 const FAULTS_MAX = 60_000;
@@ -14,7 +15,7 @@ const CONVERGENCE_MAX = 10_000;
 /** Limit on the checker's search. A key usually takes a few thousand states, but millions once in a thousand runs. */
 const CHECK_MAX = 300_000;
 
-export interface Outcome {
+export interface Outcome extends Partial<PaxosOutcome> {
   /** Operations whose outcome is known. */
   readonly operations: number;
   readonly unknown: number;
@@ -37,17 +38,20 @@ export interface Outcome {
 export function play(options: SimulationOptions): Outcome {
   const cluster = new Cluster(options);
   const { timeline } = cluster;
+  const paxos = options.paxos ? new PaxosRun(cluster, options) : undefined;
   try {
     const clients = new Clients(cluster, options.operations);
     const nemesis = new Nemesis(cluster, options.plan);
     while (!clients.isDone && timeline.now < FAULTS_MAX) timeline.step();
     nemesis.stop();
+    paxos?.stop();
     converge(cluster);
     const { outcome, explanation } = checkLinearizable(register, clients.settle(cluster.checks.appliedAt), CHECK_MAX);
     must(outcome !== 'violation', () => explanation);
     const known = clients.history.filter(({ output }) => output !== undefined).length;
     const { lastCommitted } = cluster.checks;
     return {
+      ...paxos?.finish(),
       operations: known,
       unknown: clients.history.length - known,
       undecided: outcome === 'undecided' ? 1 : 0,
@@ -60,7 +64,10 @@ export function play(options: SimulationOptions): Outcome {
       engineStates: new Set(cluster.engineContents.values()).size,
     };
   } catch (error) {
-    throw new SimulationFailure(options, timeline.now, (error as Error).message, describe(cluster));
+    throw new SimulationFailure(options, timeline.now, (error as Error).message, [
+      ...describe(cluster),
+      ...(paxos?.describe() ?? []),
+    ]);
   }
 }
 

@@ -1,0 +1,150 @@
+/** Paxos within a run of the Raft simulation, and what must hold at its end. */
+import { isJoint, nodesOf } from '../../../src/paxos/configuration.js';
+import type { PaxosCounters } from '../../../src/paxos/counters.js';
+import { hasValue, readRegister } from '../../../src/paxos/register.js';
+import { checkLinearizable } from '../../support/linearizable/check.js';
+import { byKey, NEVER, type Operation } from '../../support/linearizable/history.js';
+import type { Cluster } from '../cluster.js';
+import { must } from '../failure.js';
+import type { SimulationOptions } from '../options.js';
+import { KEYS, PaxosClients, TOKENS } from './clients.js';
+import { PaxosHost } from './host.js';
+import { type Command, model, type Reply } from './machine.js';
+
+const SPEEDS = [1, 1, 4, 16];
+/** Virtual milliseconds for each step of the end. */
+const SETTLE_MAX = 30_000;
+const CHECK_MAX = 100_000;
+
+export interface PaxosOutcome extends Pick<PaxosCounters, 'fastChanges' | 'leaseReads' | 'conflicts' | 'forgotten'> {
+  readonly commands: number;
+  readonly unknownCommands: number;
+  readonly undecidedKeys: number;
+  readonly epochs: number;
+}
+
+export class PaxosRun {
+  readonly #cluster: Cluster;
+  readonly #hosts: readonly PaxosHost[];
+  readonly #clients: PaxosClients;
+  #unread = 0;
+
+  constructor(cluster: Cluster, { paxosCanary }: SimulationOptions) {
+    const speed = cluster.random.pick(SPEEDS);
+    this.#cluster = cluster;
+    this.#hosts = cluster.hosts.map((host) => {
+      const companion = new PaxosHost(cluster, host, speed, paxosCanary);
+      host.companion = companion;
+      companion.start();
+      return companion;
+    });
+    cluster.mayLose = () => this.#isSettled;
+    this.#clients = new PaxosClients(cluster, this.#hosts);
+  }
+
+  stop(): void {
+    this.#clients.isStopped = true;
+  }
+
+  /** Call once the faults have ended. */
+  finish(): PaxosOutcome {
+    const clients = this.#clients;
+    this.#await('the acceptors follow the Raft group', () => this.#isSettled && clients.running === 0);
+    for (const host of this.#members) {
+      this.#unread = KEYS.length;
+      for (const key of KEYS) this.#readAtLast(host, key);
+      this.#await('every key can be read', () => this.#unread === 0);
+    }
+    const isClean = ({ store }: PaxosHost): boolean => [...store.registers.values()].map(readRegister).every(hasValue);
+    this.#await('all tombstones go', () => this.#members.every(isClean));
+    checkTokens(clients.history);
+    let undecidedKeys = 0;
+    for (const operations of byKey(clients.history).values()) {
+      const { outcome, explanation } = checkLinearizable(model, withoutUnseen(operations), CHECK_MAX);
+      must(outcome !== 'violation', () => explanation);
+      if (outcome === 'undecided') undecidedKeys++;
+    }
+    const unknownCommands = clients.history.filter(({ returnedAt }) => returnedAt === NEVER).length;
+    const sum = (name: keyof PaxosCounters): number =>
+      this.#hosts.flatMap(({ counters }) => counters).reduce((total, counters) => total + counters[name], 0);
+    return {
+      commands: clients.history.length - unknownCommands,
+      unknownCommands,
+      undecidedKeys,
+      epochs: this.#epoch,
+      fastChanges: sum('fastChanges'),
+      leaseReads: sum('leaseReads'),
+      conflicts: sum('conflicts'),
+      forgotten: sum('forgotten'),
+    };
+  }
+
+  describe(): string[] {
+    return this.#hosts.map(
+      ({ host, node }) => `  ${host.id} in seat ${node?.seat}: ${JSON.stringify(node?.configuration)}`,
+    );
+  }
+
+  get #members(): PaxosHost[] {
+    const nodes = this.#cluster.leader?.node?.status.membership;
+    return this.#hosts.filter(({ host: { id } }) => nodes?.voters.includes(id) || nodes?.learners.includes(id));
+  }
+
+  get #epoch(): number {
+    return Math.max(...this.#hosts.map(({ node }) => node?.configuration.epoch ?? 0));
+  }
+
+  /** Each member of the Raft group has a seat in the latest configuration, and the same ones vote. */
+  get #isSettled(): boolean {
+    const members = this.#members;
+    const configuration = members[0]?.node?.configuration;
+    if (configuration?.epoch !== this.#epoch || isJoint(configuration)) return false;
+    const voters = nodesOf(configuration, configuration.voters).sort();
+    return (
+      members.every(({ node }) => node?.seat !== 0 && node?.configuration.epoch === configuration.epoch) &&
+      members.length === configuration.members.length &&
+      String(voters) === String(this.#cluster.leader?.node?.status.membership.voters.toSorted())
+    );
+  }
+
+  #readAtLast(host: PaxosHost, key: string): void {
+    this.#clients.issue(0, host, key, { op: 'get' }, (isAnswered) => {
+      if (isAnswered) this.#unread--;
+      else this.#cluster.timeline.after(10, () => this.#readAtLast(host, key));
+    });
+  }
+
+  #await(what: string, holds: () => boolean): void {
+    const { timeline } = this.#cluster;
+    const end = timeline.now + SETTLE_MAX;
+    while (!holds()) {
+      must(timeline.now < end, () => `though nothing goes wrong any more, it does not hold that ${what}`);
+      for (const until = timeline.now + 5; timeline.now < until; ) timeline.step();
+    }
+  }
+}
+
+/** Fencing tokens never repeat or fall. Unlike the search for a linearization, this always comes to an end. */
+function checkTokens(history: readonly Operation<Command, Reply>[]): void {
+  const drawn = history
+    .filter(({ key, input, output }) => key === TOKENS && input.op === 'count' && output !== undefined)
+    .sort((a, b) => Number(a.output) - Number(b.output));
+  let latestCall = 0;
+  drawn.forEach(({ output, calledAt, returnedAt }, i) => {
+    must(output !== drawn[i - 1]?.output, () => `token '${output}' was drawn twice`);
+    must(returnedAt >= latestCall, () => `a lower token was drawn after token '${output}'`);
+    latestCall = Math.max(latestCall, calledAt);
+  });
+}
+
+/**
+ * Every reply is a whole value. So a plain append of unknown outcome whose word is in no reply changes nothing that was
+ * seen, and the search can do without it.
+ */
+function withoutUnseen(operations: readonly Operation<Command, Reply>[]): Operation<Command, Reply>[] {
+  const seen = new Set(operations.flatMap(({ output }) => output?.split(/[~ ]/) ?? []));
+  return operations.filter(
+    ({ input, output }) =>
+      output !== undefined || input.op !== 'append' || input.lifeMs !== undefined || seen.has(input.word),
+  );
+}
