@@ -104,7 +104,7 @@ export class Driver {
       origins: this.origins,
       isRecovered: () => this.isRecovered,
       restored: () => this.#restored(),
-      propose: (data) => this.#append([data]),
+      propose: (data) => this.appendOwn(data),
     });
     this.#outage = new Outage({
       ...parts,
@@ -153,6 +153,11 @@ export class Driver {
   /** The acceptor has proposed an entry. */
   propose(data: Uint8Array): void {
     this.pending.add(data, this.#parts.monotonic());
+  }
+
+  /** Appends an entry without an origin, as the leader. Returns false if it is refused. */
+  appendOwn(data: Uint8Array): boolean {
+    return this.#append([data]);
   }
 
   /** Appends entries that a follower has forwarded. */

@@ -7,6 +7,7 @@ import type { FromConsensus, ToConsensus } from '../message/consensus.js';
 import type { ShardCommits } from './apply/shard-commits.js';
 import type { Duties } from './cluster/duties.js';
 import type { Driver } from './driver.js';
+import type { PaxosService } from './paxos/service.js';
 import { PUBLISHED, QUESTION, REPLY } from './peer-messages.js';
 import { Peers } from './peers/peers.js';
 import type { Succession } from './succession.js';
@@ -28,6 +29,7 @@ export interface MainMessagesParts {
   readonly thread: ThreadControl;
   readonly driver: Driver;
   readonly duties: Duties;
+  readonly paxos: PaxosService | undefined;
   readonly transport: Transport;
   readonly shards: readonly ShardCommits[];
   readonly succession: Succession | undefined;
@@ -44,13 +46,19 @@ export class MainMessages {
 
   /** Cases that end with `break` schedule a round; those that `return` need none. */
   handle(message: ToConsensus): void {
-    const { driver, duties, transport, succession, shards, post, thread } = this.#parts;
+    const { driver, duties, paxos, transport, succession, shards, post, thread } = this.#parts;
     switch (message.type) {
       case 'large':
         this.#large.set(message.number, message.data);
         return;
       case 'local-done':
         driver.applier.localDone(message.index);
+        break;
+      case 'register-requests':
+        for (const request of message.requests) paxos?.request(request);
+        break;
+      case 'registers-allowed':
+        paxos?.allow();
         break;
       case 'wait':
         // The writes that WAIT refers to may still be in the ring.

@@ -1,11 +1,13 @@
 /**
  * Routes input from other nodes. Raft messages and forwarded writes go to driver.ts, published messages and questions to the main
- * thread (acceptor/replicated/replication.ts), and other control frames to compaction or cluster/duties.ts.
+ * thread (acceptor/replicated/replication.ts), and other control frames to paxos/service.ts, compaction or
+ * cluster/duties.ts.
  */
 import type { FromConsensus, PublishedHead } from '../message/consensus.js';
 import type { RaftNode } from '../raft/node.js';
 import type { Duties } from './cluster/duties.js';
 import type { Driver } from './driver.js';
+import { PAXOS, type PaxosService } from './paxos/service.js';
 import type { ControlValue } from './peers/control.js';
 import type { TransportEvents } from './transport.js';
 
@@ -17,15 +19,16 @@ export const REPLY = 'reply';
 
 export interface PeerMessagesParts {
   readonly raft: RaftNode;
-  /** Functions, because both depend on the transport and are created after it. */
+  /** Functions, because they depend on the transport and are created after it. */
   readonly driver: () => Driver;
   readonly duties: () => Duties;
+  readonly paxos: () => PaxosService | undefined;
   readonly post: (message: FromConsensus) => void;
   /** Schedules a round. */
   readonly wake: () => void;
 }
 
-export function peerEvents({ raft, driver, duties, post, wake }: PeerMessagesParts): TransportEvents {
+export function peerEvents({ raft, driver, duties, paxos, post, wake }: PeerMessagesParts): TransportEvents {
   return {
     message: (message) => {
       if (duties().heard(message)) driver().step(message);
@@ -36,7 +39,8 @@ export function peerEvents({ raft, driver, duties, post, wake }: PeerMessagesPar
       wake();
     },
     control: (sender, value, payload) => {
-      if (value.kind === PUBLISHED) postPublished(post, value, payload);
+      if (value.kind === PAXOS) paxos()?.take(sender, payload);
+      else if (value.kind === PUBLISHED) postPublished(post, value, payload);
       else if (value.kind === QUESTION || value.kind === REPLY) postQuestion(post, sender, value, payload);
       else if (!driver().compaction.control(sender, value, payload)) duties().take(sender, value);
       wake();

@@ -6,6 +6,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { SteadyClock } from '../base/steady-clock.js';
 import { Crc64 } from '../files/crc64.js';
+import type { LockOptions } from '../files/lock/lock-directory.js';
 import type { FromConsensus, ToConsensus } from '../message/consensus.js';
 import { groupIdOf } from '../partition/map.js';
 import { RaftNode } from '../raft/node.js';
@@ -29,6 +30,8 @@ import type { LogError } from './log/log-error.js';
 import { NodeDisk } from './log/node-disk.js';
 import { finishSuccession, SuccessorDisk } from './log/successor.js';
 import { MainMessages, type ThreadControl } from './main-messages.js';
+import { type Leaderless, openLeaderless, problemWithDatabase } from './paxos/open.js';
+import { PaxosService } from './paxos/service.js';
 import { peerEvents } from './peer-messages.js';
 import { Peers } from './peers/peers.js';
 import { firstVoters, genesisOf } from './propose/first-entry.js';
@@ -64,7 +67,7 @@ class ConsensusThread implements ThreadControl {
     bell: new Doorbell(this.#lane.words, this.#lane.bell),
     work: () => this.#work(),
     hasMore: () => this.#hasProposals() || this.#lane.commitLock.isOwed,
-    untilNext: () => this.#driver.untilNext(),
+    untilNext: () => Math.min(this.#driver.untilNext(), this.#paxos?.untilNext ?? Number.POSITIVE_INFINITY),
     monotonic: monotonicMs,
   });
   readonly #shards: readonly ShardCommits[];
@@ -75,6 +78,7 @@ class ConsensusThread implements ThreadControl {
   readonly #proposals: ProposalRing;
   readonly #transport: Transport;
   readonly #duties: Duties;
+  readonly #paxos: PaxosService | undefined;
   /** Set if this log was switched on at run time and is to replace the old one. */
   readonly #succession: Succession | undefined;
   #stopping = false;
@@ -86,7 +90,13 @@ class ConsensusThread implements ThreadControl {
   #clusterId = '';
 
   /** `early`: messages that the main thread has sent during startup. */
-  constructor(log: DiskLog, snapshotDisk: Disk, early: readonly ToConsensus[], successors: Successors | undefined) {
+  constructor(
+    log: DiskLog,
+    snapshotDisk: Disk,
+    early: readonly ToConsensus[],
+    successors: Successors | undefined,
+    leaderless: Leaderless | undefined,
+  ) {
     this.#snapshotDisk = snapshotDisk;
     this.#log = log;
     const own = memories.length - 1;
@@ -142,6 +152,7 @@ class ConsensusThread implements ThreadControl {
         isBlank: () => this.#isBlank,
       },
     );
+    this.#paxos = leaderless && this.#startPaxos(leaderless);
     this.#duties = new Duties({
       id: settings.id,
       raft: this.#raft,
@@ -158,6 +169,7 @@ class ConsensusThread implements ThreadControl {
       firstNumber: firstRequest,
       newestSnapshot: this.#driver.compaction.newest,
       readmitted: () => this.#driver.compaction.forget(),
+      acceptors: this.#paxos?.membership,
     });
     const { compaction } = this.#driver;
     if (successors !== undefined) this.#succession = new Succession({ successors, log, compaction });
@@ -167,6 +179,7 @@ class ConsensusThread implements ThreadControl {
       thread: this,
       driver: this.#driver,
       duties: this.#duties,
+      paxos: this.#paxos,
       transport: this.#transport,
       shards: this.#shards,
       succession: this.#succession,
@@ -205,13 +218,38 @@ class ConsensusThread implements ThreadControl {
         log: (level, message, fields) => post({ type: 'log', level, message, fields }),
         ...(settings.tls === undefined ? {} : { tls: settings.tls }),
       },
-      peerEvents({ raft: this.#raft, driver: () => this.#driver, duties: () => this.#duties, post, wake }),
+      peerEvents({
+        raft: this.#raft,
+        driver: () => this.#driver,
+        duties: () => this.#duties,
+        paxos: () => this.#paxos,
+        post,
+        wake,
+      }),
     );
     peers.listen((error) => {
       if (error === undefined) post({ type: 'listening' });
       else post({ type: 'fatal', reason: `can't listen for other nodes: ${error.message}` });
     });
     return peers;
+  }
+
+  #startPaxos(leaderless: Leaderless): PaxosService {
+    return new PaxosService({
+      ...leaderless,
+      id: settings.id,
+      raft: this.#raft,
+      applied: () => this.#driver.applier,
+      propose: (data) => {
+        this.wake();
+        return this.#driver.appendOwn(data);
+      },
+      transport: this.#transport,
+      post,
+      monotonic: monotonicMs,
+      random: Math.random,
+      timeoutMs: settings.writeTimeoutMs,
+    });
   }
 
   wake(): void {
@@ -232,8 +270,15 @@ class ConsensusThread implements ThreadControl {
   #work(): void {
     this.drainProposals();
     this.#driver.work();
+    const { level, acceptors } = this.#driver.applier;
+    const problem = problemWithDatabase(acceptors?.database, settings);
+    if (problem !== undefined) {
+      this.#rounds.stop();
+      post({ type: 'fatal', reason: problem });
+      return;
+    }
+    this.#paxos?.work();
     this.#duties.work();
-    const { level } = this.#driver.applier;
     this.#transport.requireLevel(level);
     const { genesis } = this.#driver.compaction.jobs;
     if (genesis !== undefined && genesis.clusterId !== this.#clusterId) {
@@ -258,7 +303,8 @@ class ConsensusThread implements ThreadControl {
     this.#reportedFailure = this.#log.failure;
     this.#reportedMissing = this.#missing;
     this.#reportedLevel = this.#driver.applier.level;
-    post(statusOf(settings, this.#raft.status, this.#log, this.#driver, this.#transport, this.#missing));
+    const status = statusOf(settings, this.#raft.status, this.#log, this.#driver, this.#transport, this.#missing);
+    post({ ...status, paxos: this.#paxos?.status });
   }
 
   get #missing(): string {
@@ -286,7 +332,8 @@ class ConsensusThread implements ThreadControl {
       }
       if (goesOn && error === undefined) noteEnd(this.#snapshotDisk, lastIndex);
       this.#snapshotDisk.close();
-      process.exit(0);
+      if (this.#paxos === undefined) process.exit(0);
+      this.#paxos.close(() => process.exit(0));
     });
   }
 }
@@ -304,19 +351,29 @@ function logClock(): SteadyClock {
 
 const fatal = (error: Error) => post({ type: 'fatal', reason: error.message });
 
-/** Opens and locks the log and snapshot directories. */
-async function openDisks(): Promise<readonly [log: NodeDisk, snapshotDisk: NodeDisk]> {
-  const onWait = (message: string) => post({ type: 'log', level: 'warning', message, fields: {} });
-  const disk = await NodeDisk.open(settings.directory, { onWait, onLost: fatal });
+const lock: LockOptions = {
+  onWait: (message) => post({ type: 'log', level: 'warning', message, fields: {} }),
+  onLost: fatal,
+};
+let thread: ConsensusThread | undefined;
+
+type Directories = readonly [log: NodeDisk, snapshotDisk: NodeDisk];
+
+/** Opens and locks the directories, and loads the leaderless database if there is one. */
+async function openDisks(): Promise<readonly [Directories, Leaderless | undefined]> {
+  const disk = await NodeDisk.open(settings.directory, lock);
+  let snapshotDisk: NodeDisk | undefined;
   try {
-    return [disk, await NodeDisk.open(settings.snapshotDirectory, { onWait, onLost: fatal })];
+    snapshotDisk = await NodeDisk.open(settings.snapshotDirectory, lock);
+    return [[disk, snapshotDisk], await openLeaderless({ settings, module }, lock, sharedClock, () => thread?.wake())];
   } catch (error) {
     disk.close();
+    snapshotDisk?.close();
     throw error;
   }
 }
 
-function start(directories: readonly [NodeDisk, NodeDisk]): void {
+function start(directories: Directories, leaderless: Leaderless | undefined): void {
   finishSuccession(...directories);
   const successors: Successors | undefined = settings.successor && [
     new SuccessorDisk(directories[0]),
@@ -336,7 +393,6 @@ function start(directories: readonly [NodeDisk, NodeDisk]): void {
   };
   const { clusterName: clusterId, segmentBytes, cacheBytes, fsync } = settings;
   const sync = fsync === 'always' ? 'always' : 'later';
-  let thread: ConsensusThread | undefined;
   const onFailure = (failure: LogError) => thread?.logFailed(failure);
   openLog(
     disk,
@@ -350,7 +406,7 @@ function start(directories: readonly [NodeDisk, NodeDisk]): void {
       }
       const begin = (early: readonly ToConsensus[]) => {
         forgetEnds(snapshotDisk);
-        thread = new ConsensusThread(log, snapshotDisk, early, successors);
+        thread = new ConsensusThread(log, snapshotDisk, early, successors, leaderless);
       };
       const giveUp = (error: string) => {
         if (error !== '') fatal(new Error(error));
@@ -365,4 +421,4 @@ function start(directories: readonly [NodeDisk, NodeDisk]): void {
   );
 }
 
-openDisks().then(start, fatal);
+openDisks().then((opened) => start(...opened), fatal);

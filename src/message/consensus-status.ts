@@ -1,5 +1,6 @@
 /** The status report that the consensus thread posts periodically and on important changes. */
 import type { ClientAddress } from './client-address.js';
+import type { PaxosStatus } from './registers.js';
 
 type ConsensusRole = 'leader' | 'follower' | 'candidate' | 'learner';
 
@@ -93,4 +94,6 @@ export interface ConsensusStatus {
   readonly pendingBytes: number;
   readonly elections: number;
   readonly peers: readonly PeerStatus[];
+  /** Of the leaderless database, if there is one. */
+  readonly paxos?: PaxosStatus | undefined;
 }

@@ -18,6 +18,7 @@
  *   LOG_COMPARE   u8 0: prepare for a digest of the state; 1: compute the digest as of this entry
  *   LOG_LEVEL     u8 the feature level from this entry on (commands/levels.ts); never lowers it
  *   LOG_UNITS     transactions and scripts: see acceptor/logged-units/entry.ts
+ *   LOG_ACCEPTORS who keeps the leaderless database: see acceptors.ts
  *
  * Entries of writes also record a limit of their origin: see string-max.ts.
  *
@@ -32,6 +33,7 @@ export const LOG_GENESIS = 4;
 export const LOG_COMPARE = 5;
 export const LOG_LEVEL = 6;
 export const LOG_UNITS = 7;
+export const LOG_ACCEPTORS = 8;
 /** First payload byte of a LOG_COMPARE entry: compute the digest now. */
 export const COMPARE_MAKE = 1;
 

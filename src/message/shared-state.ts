@@ -3,6 +3,7 @@
  * continue with the entry after the snapshot as if it had applied all earlier ones.
  */
 import type { Membership } from '../raft/entry.js';
+import type { Acceptors } from './acceptors.js';
 import type { Genesis } from './consensus.js';
 
 /** Name of the AUX field. */
@@ -25,6 +26,7 @@ export interface SharedState {
   readonly timeMs: number;
   readonly genesis: Genesis;
   readonly origins: ReadonlyMap<string, OriginState>;
+  readonly acceptors?: Acceptors | undefined;
 }
 
 export function writeSharedState({ origins, genesis, ...rest }: SharedState): string {
@@ -38,7 +40,7 @@ export function writeSharedState({ origins, genesis, ...rest }: SharedState): st
 /** Throws a one-line Error if `text` is invalid. */
 export function readSharedState(text: string): SharedState {
   try {
-    const { index, term, membership, timeMs, genesis, origins } = JSON.parse(text);
+    const { index, term, membership, timeMs, genesis, origins, acceptors } = JSON.parse(text);
     const [first, second] = genesis.hashKey.map(BigInt);
     if (!Number.isSafeInteger(index) || !Number.isSafeInteger(term) || !Array.isArray(membership.voters)) throw Error();
     return {
@@ -46,6 +48,7 @@ export function readSharedState(text: string): SharedState {
       term,
       membership,
       timeMs,
+      acceptors,
       genesis: { level: 1, ...genesis, hashKey: [first, second] },
       origins: new Map(
         origins.map(([id, boot, sequence]: [string, string, number]) => [id, { boot: BigInt(boot), sequence }]),

@@ -4,6 +4,7 @@
  * Batches that were written for other shards go through rerouter.ts first.
  */
 
+import { type Acceptors, applyAcceptors } from '../../message/acceptors.js';
 import type { Mark } from '../../message/commit.js';
 import type { Genesis, LevelNext, LocalNext, UnitsEntry, UnitsNext } from '../../message/consensus.js';
 import { readGenesis } from '../../message/genesis.js';
@@ -12,6 +13,7 @@ import {
   ENTRY_HEADER,
   ENTRY_KIND,
   type EntryHead,
+  LOG_ACCEPTORS,
   LOG_BATCHES,
   LOG_COMPARE,
   LOG_GENESIS,
@@ -97,6 +99,8 @@ export class Applier {
   index = 0;
   /** The feature level as of the latest entry. */
   level = 1;
+  /** Those of the leaderless database, as of the latest entry. */
+  acceptors: Acceptors | undefined;
   /** Entry bytes dispatched since startup. */
   bytes = 0;
   /** Entry bytes that may be dispatched now. Negative after an entry that overdrew the budget. */
@@ -240,6 +244,7 @@ export class Applier {
       this.#markAll(index);
       this.index = index;
       if (head.kind === LOG_COMPARE) this.#options.compare(data);
+      if (head.kind === LOG_ACCEPTORS) this.acceptors = applyAcceptors(this.acceptors, data);
       return;
     }
     if (this.#options.origins.accept(head)) this.#applyWrites(entry, head);

@@ -18,6 +18,8 @@ const CHANGE_MS = 60_000;
 const TRANSFER_MS = 15_000;
 /** A request for a new voter is answered after this time even if the node is still catching up. */
 const CATCH_UP_MS = 5000;
+/** So is a removal, if the leaderless database has not been copied to the remaining nodes by then. */
+const HAND_OVER_MS = 30_000;
 
 /** Errors are formatted as client error replies. */
 export type AdminAnswer = (outcome: AdminOutcome) => void;
@@ -56,12 +58,14 @@ export class AdminJobs {
   readonly #raft: RaftNode;
   readonly #transport: Transport;
   readonly #neededLevel: () => number;
+  readonly #areAcceptorsSettled: () => boolean;
   #jobs: Job[] = [];
 
-  constructor(raft: RaftNode, transport: Transport, neededLevel: () => number) {
+  constructor(raft: RaftNode, transport: Transport, neededLevel: () => number, areAcceptorsSettled = () => true) {
     this.#raft = raft;
     this.#transport = transport;
     this.#neededLevel = neededLevel;
+    this.#areAcceptorsSettled = areAcceptorsSettled;
   }
 
   /** Starts an action. Answers with an error unless this node is the leader. */
@@ -119,21 +123,26 @@ export class AdminJobs {
 
   #change(job: Job, now: number): AdminOutcome | undefined {
     const { status } = this.#raft;
-    const { action, index, since } = job;
+    const { action, index } = job;
     if (index !== 0) {
       const isSettled = status.commit >= index && status.isMembershipCommitted && !isJoint(status.membership);
-      if (isSettled && isInEffect(action, status)) {
-        // The node needs this much of the log before it may vote again (raft/readmission.ts).
-        if (action.action === 'readmit' && status.role === 'leader')
-          return { term: status.term, lastIndex: job.lastIndex };
-        const waiting = nomineeOf(action, status);
-        if (waiting === undefined) return DONE;
-        const isLeft = status.role !== 'leader' || now - since >= CATCH_UP_MS;
-        return isLeft ? { later: `node ${waiting} votes as soon as it has caught up` } : undefined;
-      }
+      if (isSettled && isInEffect(action, status)) return this.#outcomeOf(job, status, now);
     }
     if (status.role !== 'leader') return { error: 'ERR leadership has changed meanwhile: see what has become of it' };
     return index === 0 ? this.#propose(job, status) : undefined;
+  }
+
+  /** The change is committed. Returns undefined while the answer waits for what follows from it. */
+  #outcomeOf(job: Job, status: RaftStatus, now: number): AdminOutcome | undefined {
+    const { action, since } = job;
+    // The node needs this much of the log before it may vote again (raft/readmission.ts).
+    if (action.action === 'readmit' && status.role === 'leader') return { term: status.term, lastIndex: job.lastIndex };
+    if (action.action === 'remove' && !this.#areAcceptorsSettled())
+      return now - since < HAND_OVER_MS ? undefined : { later: stillAccepts(action.id) };
+    const waiting = nomineeOf(action, status);
+    if (waiting === undefined) return DONE;
+    const isLeft = status.role !== 'leader' || now - since >= CATCH_UP_MS;
+    return isLeft ? { later: `node ${waiting} votes as soon as it has caught up` } : undefined;
   }
 
   /** Proposes the change if that is possible now. Returns an outcome only if it has failed for good. */
@@ -214,6 +223,10 @@ function isInEffect(action: AdminAction, { membership }: RaftStatus): boolean {
 function nomineeOf(action: AdminAction, { membership }: RaftStatus): string | undefined {
   const isWanted = action.action === 'promote' || (action.action === 'add' && action.asVoter);
   return isWanted && membership.nominees?.includes(action.id) === true ? action.id : undefined;
+}
+
+function stillAccepts(id: string): string {
+  return `keep node ${id} running until the status no longer lists it as an acceptor of the leaderless database`;
 }
 
 function notTakenOver(target: string): string {

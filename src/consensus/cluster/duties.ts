@@ -3,6 +3,7 @@ import type { AdminOutcome, AdminRequest, FromConsensus, LogLine, WaitRequest } 
 import type { NodeId } from '../../raft/entry.js';
 import type { Message } from '../../raft/message.js';
 import type { RaftNode } from '../../raft/node.js';
+import type { Membership } from '../paxos/membership.js';
 import type { ControlValue } from '../peers/control.js';
 import type { Pending } from '../propose/pending.js';
 import type { Transport } from '../transport.js';
@@ -49,6 +50,8 @@ export interface DutiesParts {
   readonly newestSnapshot?: { readonly index: number; readonly term: number } | undefined;
   /** Called on readmission: the local snapshots are obsolete. */
   readonly readmitted?: () => void;
+  /** Of the leaderless database, if there is one. */
+  readonly acceptors?: Pick<Membership, 'isSettled' | 'lacksQuorum' | 'recover'> | undefined;
 }
 
 export class Duties {
@@ -70,7 +73,7 @@ export class Duties {
     this.#parts = parts;
     this.#calls = new Calls(transport, firstNumber, (from, body, answer) => this.#asked(from, body, answer));
     this.#waits = new Waits({ id, pending, calls: this.#calls, status, applied, monotonic });
-    this.#admin = new AdminJobs(raft, transport, parts.neededLevel);
+    this.#admin = new AdminJobs(raft, transport, parts.neededLevel, () => parts.acceptors?.isSettled ?? true);
     const log = (line: Omit<LogLine, 'type'>) => post({ type: 'log', ...line });
     this.#members = new Members({ id, addresses, prefersLog: parts.prefersLog === true, transport, status, log });
     const ask: Calls['ask'] = (...question) => this.#calls.ask(...question);
@@ -159,10 +162,12 @@ export class Duties {
 
   /** Takes over without a quorum, after an operator has declared the other nodes' data lost. */
   #recover(gone: readonly NodeId[]): AdminOutcome {
-    const { raft, post } = this.#parts;
-    const error = problemWithRecovery(this.#known, gone);
+    const { raft, post, acceptors } = this.#parts;
+    const isOnlyPaxos = raft.role === 'leader' && acceptors?.lacksQuorum(gone) === true;
+    const error = isOnlyPaxos ? undefined : problemWithRecovery(this.#known, gone);
     if (error !== undefined) return { error };
-    if (!raft.takeOver()) return { error: 'ERR this node is getting its data from another one' };
+    if (!isOnlyPaxos && !raft.takeOver()) return { error: 'ERR this node is getting its data from another one' };
+    acceptors?.recover(gone);
     const message = 'this node goes on without a quorum, as an operator wants it: what only others had is lost';
     const action = 'never start a node that is gone with its old disk';
     post({ type: 'log', level: 'warning', message, fields: { gone: gone.join(' '), action } });

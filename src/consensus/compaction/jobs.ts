@@ -110,9 +110,10 @@ export class Jobs {
   #cut(number: number, batches: readonly Uint8Array[], waits = false): SnapshotMeta | undefined {
     const { applier, origins, raft, post } = this.#parts;
     if (this.genesis === undefined || !applier.cut(batches, waits)) return undefined;
-    const { index, timeMs, level } = applier;
+    const { index, timeMs, level, acceptors } = applier;
     const meta = raft.snapshotMeta(index);
-    const state = writeSharedState({ ...meta, timeMs, genesis: { ...this.genesis, level }, origins: origins.state });
+    const genesis = { ...this.genesis, level };
+    const state = writeSharedState({ ...meta, timeMs, genesis, origins: origins.state, acceptors });
     post({ type: 'cut-made', number, state });
     return meta;
   }

@@ -162,6 +162,7 @@ export class Restoring {
       origins.restore(state.origins);
       jobs.genesis = state.genesis;
       applier.level = state.genesis.level;
+      applier.acceptors = state.acceptors;
       restored(state);
       raft.skipTo(state.index);
     }

@@ -1,0 +1,149 @@
+/** Connects the Paxos core (src/paxos) to the main thread's requests, the peers, the registers' files and Raft. */
+import type { FromConsensus } from '../../message/consensus.js';
+import type { PaxosStatus, RegisterCommand, RegisterRequest } from '../../message/registers.js';
+import type { Failure } from '../../paxos/batch.js';
+import { nodesOf } from '../../paxos/configuration.js';
+import type { Packet } from '../../paxos/message.js';
+import { PaxosNode } from '../../paxos/node.js';
+import type { Machine } from '../../paxos/ports.js';
+import { readPacket, writePacket } from '../../paxos/wire.js';
+import { Malformed } from '../peers/frame.js';
+import type { Transport } from '../transport.js';
+import type { Registers } from './files/registers.js';
+import { Membership, type MembershipParts } from './membership.js';
+
+/** Kind of the control frames that carry packets. */
+export const PAXOS = 'paxos';
+const FRAME = { kind: PAXOS };
+
+const UNKNOWN =
+  '-UNKNOWNOUTCOME most nodes of the leaderless database have not answered: the write may or may not take effect\r\n';
+
+export interface ServiceParts extends Omit<MembershipParts, 'node' | 'isConnected'> {
+  readonly registers: Registers;
+  readonly machine: Machine<RegisterCommand, string>;
+  readonly transport: Transport;
+  readonly post: (message: FromConsensus) => void;
+  readonly monotonic: () => number;
+  readonly random: () => number;
+  readonly timeoutMs: number;
+}
+
+export class PaxosService {
+  readonly #parts: ServiceParts;
+  readonly #node: PaxosNode<RegisterCommand, string>;
+  readonly membership: Membership;
+  #numbers: number[] = [];
+  #replies: string[] = [];
+  #reportedEpoch: number;
+  #reportedFailure: Error | undefined;
+
+  constructor(parts: ServiceParts) {
+    const { registers: store, transport } = parts;
+    const send = (to: string, packet: Packet): void => {
+      for (const bytes of writePacket(packet)) transport.control(to, FRAME, bytes);
+    };
+    this.#parts = parts;
+    this.#node = new PaxosNode({ ...parts, store, send });
+    this.membership = new Membership({ ...parts, node: this.#node, isConnected: (id) => transport.isConnected(id) });
+    this.#reportedEpoch = this.#node.configuration.epoch;
+  }
+
+  get status(): PaxosStatus {
+    const { database, registers } = this.#parts;
+    const { configuration, counters } = this.#node;
+    return {
+      ...counters,
+      database,
+      epoch: configuration.epoch,
+      acceptors: nodesOf(configuration, configuration.voters),
+      nextAcceptors: nodesOf(configuration, configuration.nextVoters),
+      problem: this.membership.problem || (registers.failure?.message ?? ''),
+      registers: registers.count,
+      memoryBytes: registers.memoryBytes,
+      diskBytes: registers.diskBytes,
+      syncs: registers.syncs,
+    };
+  }
+
+  /** Milliseconds until work() is due if no input arrives. */
+  get untilNext(): number {
+    return Math.max(0, this.#node.dueAt - this.#parts.monotonic());
+  }
+
+  /** The shards have no key in the database. */
+  allow(): void {
+    this.#node.isWilling = true;
+  }
+
+  request({ number, key, isRead, args, protocol, rules }: RegisterRequest): void {
+    if (key === undefined) {
+      this.#reply(number, '-ERR this command is not available in the leaderless database\r\n');
+      return;
+    }
+    this.#node.submit(key, { args, protocol, rules }, isRead, (failure, reply) =>
+      this.#reply(number, failure === undefined ? (reply as string) : this.#errorFor(failure)),
+    );
+  }
+
+  /** Takes a peer's packet. Throws Malformed, which closes its connection, if that is none. */
+  take(from: string, bytes: Uint8Array): void {
+    let packet: Packet;
+    try {
+      packet = readPacket(bytes);
+    } catch (error) {
+      throw new Malformed(`a Paxos packet can't be read: ${(error as Error).message}`);
+    }
+    this.#node.take(from, packet);
+  }
+
+  /** Runs one round. Packets and replies leave before the sync, which may block this thread. */
+  work(): void {
+    const { registers, monotonic, post } = this.#parts;
+    this.membership.work(monotonic());
+    this.#node.work();
+    if (this.#numbers.length !== 0) {
+      post({ type: 'register-replies', numbers: this.#numbers, replies: this.#replies });
+      this.#numbers = [];
+      this.#replies = [];
+    }
+    registers.work();
+    if (this.#node.configuration.epoch !== this.#reportedEpoch) this.#reportEpoch();
+    if (registers.failure !== this.#reportedFailure) this.#reportFailure(registers.failure);
+  }
+
+  close(done: () => void): void {
+    this.#parts.registers.close(done);
+  }
+
+  #reply(number: number, reply: string): void {
+    this.#numbers.push(number);
+    this.#replies.push(reply);
+  }
+
+  #errorFor(failure: Failure): string {
+    if (failure === 'unknown') return UNKNOWN;
+    const reason = this.membership.problem || 'most of its nodes do not answer';
+    return `-CLUSTERDOWN the leaderless database is not available: ${reason}\r\n`;
+  }
+
+  #reportEpoch(): void {
+    const { epoch, acceptors, nextAcceptors } = this.status;
+    const isJoint = nextAcceptors.length !== 0;
+    const message = `the leaderless database ${isJoint ? 'is being copied to other acceptors' : 'has its acceptors'}`;
+    const fields = { epoch, acceptors: (isJoint ? nextAcceptors : acceptors).join(' ') };
+    this.#reportedEpoch = epoch;
+    this.#parts.post({ type: 'log', level: 'notice', message, fields });
+  }
+
+  #reportFailure(failure: Error | undefined): void {
+    const { post } = this.#parts;
+    this.#reportedFailure = failure;
+    if (failure === undefined) {
+      post({ type: 'log', level: 'notice', message: 'the leaderless database can be written again', fields: {} });
+      return;
+    }
+    const fields = { reason: failure.message, action: "make room on this node's disk, or check it" };
+    post({ type: 'log', level: 'warning', message: 'this node does not count for the leaderless database', fields });
+  }
+}
