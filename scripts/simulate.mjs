@@ -5,6 +5,7 @@
  *   npm run simulate -- [--seconds 60] [--seed N] [--runs N] [--voters 3|5] [--operations 1000]
  *     [--plan all|assaults|naps|losses|blinks] [--write-quorum N|fixed] [--canary NAME] [--engine] [--paxos]
  *   npm run simulate -- --groups [--seconds 60] [--seed N] [--runs N] [--canary NAME]
+ *   npm run simulate -- --tangle [--seconds 60] [--seed N] [--runs N]
  */
 import { parseArgs } from 'node:util';
 import { CANARIES } from '../test/simulation/canaries.ts';
@@ -12,6 +13,7 @@ import { playGroups } from '../test/simulation/groups/play.ts';
 import { GROUP_CANARIES } from '../test/simulation/groups/world.ts';
 import { optionsOf, PLANS, paxosOptionsOf } from '../test/simulation/options.ts';
 import { PAXOS_CANARIES } from '../test/simulation/paxos/canaries.ts';
+import { playTangle } from '../test/simulation/paxos/tangle.ts';
 import { play } from '../test/simulation/play.ts';
 
 const SEED_LIMIT = 2 ** 32;
@@ -34,6 +36,7 @@ function readOptions() {
         plan: { type: 'string' },
         engine: { type: 'boolean' },
         paxos: { type: 'boolean' },
+        tangle: { type: 'boolean' },
         groups: { type: 'boolean' },
         canary: { type: 'string' },
       },
@@ -92,7 +95,13 @@ async function playAll(playOne) {
   return total;
 }
 
-if (values.groups) {
+if (values.tangle) {
+  const total = await playAll(playTangle);
+  console.log(
+    `${total.runs} runs from seed ${first} on: ${total.commands} commands, ${total.forgotten} tombstones forgotten, ` +
+      `${total.epochs} configurations: linearizable, but for ${total.undecidedKeys} keys that could not be decided`,
+  );
+} else if (values.groups) {
   const total = await playAll((seed) => playGroups(seed, canary));
   console.log(
     `${total.runs} runs from seed ${first} on: ${total.writes} writes, ${total.done} moves and ${total.failed} rolled back, ` +

@@ -10,7 +10,7 @@ const PAUSE = 12;
 const HOT = 'hot';
 /** Read again and again, so that it is leased. */
 const FLAG = 'flag';
-export const TOKENS = 'tokens';
+const TOKENS = 'tokens';
 /** Rarely used, so that their tombstones go, and that they depend on the transfer to new voters. */
 const COLD = Array.from({ length: 24 }, (_, i) => `cold${i}`);
 export const KEYS = [HOT, FLAG, TOKENS, ...COLD];

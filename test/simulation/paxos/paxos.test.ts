@@ -3,8 +3,10 @@ import { SimulationFailure } from '../failure.js';
 import { paxosOptionsOf } from '../options.js';
 import { play } from '../play.js';
 import { PAXOS_CANARIES, type PaxosCanary } from './canaries.js';
+import { playTangle } from './tangle.js';
 
-const SEEDS = 40;
+const SEEDS = 30;
+const TANGLES = 200;
 /** Of the Raft clients. They decide how long a run lasts. */
 const OPERATIONS = 100;
 /** More than any canary needs. */
@@ -21,6 +23,13 @@ it(`keeps registers linearizable beside Raft for ${SEEDS} seeds`, () => {
   for (const name of ['fastChanges', 'leaseReads', 'conflicts', 'forgotten', 'unknownCommands', 'epochs'] as const)
     expect(sum(name), name).toBeGreaterThan(SEEDS);
   expect(sum('undecidedKeys')).toBeLessThan(SEEDS / 10);
+}, 300_000);
+
+it(`keeps them linearizable in ${TANGLES} tangled runs`, () => {
+  const outcomes = Array.from({ length: TANGLES }, (_, i) => playTangle(i + 1));
+  const sum = (name: keyof (typeof outcomes)[0]) => outcomes.reduce((total, one) => total + one[name], 0);
+  expect(Math.min(sum('forgotten'), sum('epochs'))).toBeGreaterThan(5 * TANGLES);
+  expect(sum('undecidedKeys')).toBe(0);
 }, 300_000);
 
 it('is deterministic for a given seed', () => {

@@ -2,19 +2,17 @@
 import { isJoint, nodesOf } from '../../../src/paxos/configuration.js';
 import type { PaxosCounters } from '../../../src/paxos/counters.js';
 import { hasValue, readRegister } from '../../../src/paxos/register.js';
-import { checkLinearizable } from '../../support/linearizable/check.js';
-import { byKey, NEVER, type Operation } from '../../support/linearizable/history.js';
+import { NEVER } from '../../support/linearizable/history.js';
 import type { Cluster } from '../cluster.js';
 import { must } from '../failure.js';
 import type { SimulationOptions } from '../options.js';
-import { KEYS, PaxosClients, TOKENS } from './clients.js';
+import { KEYS, PaxosClients } from './clients.js';
+import { checkHistory } from './history.js';
 import { PaxosHost } from './host.js';
-import { type Command, model, type Reply } from './machine.js';
 
 const SPEEDS = [1, 1, 4, 16];
 /** Virtual milliseconds for each step of the end. */
 const SETTLE_MAX = 30_000;
-const CHECK_MAX = 100_000;
 
 export interface PaxosOutcome extends Pick<PaxosCounters, 'fastChanges' | 'leaseReads' | 'conflicts' | 'forgotten'> {
   readonly commands: number;
@@ -57,13 +55,7 @@ export class PaxosRun {
     }
     const isClean = ({ store }: PaxosHost): boolean => [...store.registers.values()].map(readRegister).every(hasValue);
     this.#await('all tombstones go', () => this.#members.every(isClean));
-    checkTokens(clients.history);
-    let undecidedKeys = 0;
-    for (const operations of byKey(clients.history).values()) {
-      const { outcome, explanation } = checkLinearizable(model, withoutUnseen(operations), CHECK_MAX);
-      must(outcome !== 'violation', () => explanation);
-      if (outcome === 'undecided') undecidedKeys++;
-    }
+    const undecidedKeys = checkHistory(clients.history);
     const unknownCommands = clients.history.filter(({ returnedAt }) => returnedAt === NEVER).length;
     const sum = (name: keyof PaxosCounters): number =>
       this.#hosts.flatMap(({ counters }) => counters).reduce((total, counters) => total + counters[name], 0);
@@ -122,29 +114,4 @@ export class PaxosRun {
       for (const until = timeline.now + 5; timeline.now < until; ) timeline.step();
     }
   }
-}
-
-/** Fencing tokens never repeat or fall. Unlike the search for a linearization, this always comes to an end. */
-function checkTokens(history: readonly Operation<Command, Reply>[]): void {
-  const drawn = history
-    .filter(({ key, input, output }) => key === TOKENS && input.op === 'count' && output !== undefined)
-    .sort((a, b) => Number(a.output) - Number(b.output));
-  let latestCall = 0;
-  drawn.forEach(({ output, calledAt, returnedAt }, i) => {
-    must(output !== drawn[i - 1]?.output, () => `token '${output}' was drawn twice`);
-    must(returnedAt >= latestCall, () => `a lower token was drawn after token '${output}'`);
-    latestCall = Math.max(latestCall, calledAt);
-  });
-}
-
-/**
- * Every reply is a whole value. So a plain append of unknown outcome whose word is in no reply changes nothing that was
- * seen, and the search can do without it.
- */
-function withoutUnseen(operations: readonly Operation<Command, Reply>[]): Operation<Command, Reply>[] {
-  const seen = new Set(operations.flatMap(({ output }) => output?.split(/[~ ]/) ?? []));
-  return operations.filter(
-    ({ input, output }) =>
-      output !== undefined || input.op !== 'append' || input.lifeMs !== undefined || seen.has(input.word),
-  );
 }
