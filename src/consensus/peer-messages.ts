@@ -7,7 +7,7 @@ import type { FromConsensus, PublishedHead } from '../message/consensus.js';
 import type { RaftNode } from '../raft/node.js';
 import type { Duties } from './cluster/duties.js';
 import type { Driver } from './driver.js';
-import { PAXOS, type PaxosService } from './paxos/service.js';
+import { AUDIT, PAXOS, type PaxosService } from './paxos/service.js';
 import type { ControlValue } from './peers/control.js';
 import type { TransportEvents } from './transport.js';
 
@@ -40,6 +40,7 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake }: PeerMess
     },
     control: (sender, value, payload) => {
       if (value.kind === PAXOS) paxos()?.take(sender, payload);
+      else if (value.kind === AUDIT) paxos()?.compare(sender, payload);
       else if (value.kind === PUBLISHED) postPublished(post, value, payload);
       else if (value.kind === QUESTION || value.kind === REPLY) postQuestion(post, sender, value, payload);
       else if (!driver().compaction.control(sender, value, payload)) duties().take(sender, value);

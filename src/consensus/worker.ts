@@ -249,6 +249,8 @@ class ConsensusThread implements ThreadControl {
       monotonic: monotonicMs,
       random: Math.random,
       timeoutMs: settings.writeTimeoutMs,
+      compareMs: settings.snapshots.compareMs,
+      noteMismatch: (text) => this.#driver.compaction.noteMismatch(text),
     });
   }
 

@@ -1,5 +1,6 @@
 /** Runs commands on a register's value: loads it into a scratch database, calls the engine, and reads it back. */
 import { Abort } from '../atomic/abort.js';
+import { type Command, commandById, commandId } from '../commands/table.js';
 import { WRONG_ARITY } from '../commands/texts/templates.js';
 import { TEXTS } from '../commands/texts.js';
 import type { RegisterCommand } from '../message/registers.js';
@@ -20,6 +21,11 @@ export interface MachineParts {
 }
 
 const SCRIPTS = new Set(['eval', 'eval_ro'].map(named));
+/** For DEBUG DIGEST. It is called like TYPE, but clients and scripts can't name it. */
+const DIGEST: Callable = {
+  ...(findCallable(['type']) as Callable),
+  command: commandById(commandId('_digest')) as Command,
+};
 /** What an argument counts for beside its bytes. */
 const ARGUMENT_BYTES = 8;
 const UNREADABLE = '-ERR this value was written by a later version of the server\r\n';
@@ -77,7 +83,7 @@ export class ValueMachine implements Machine<RegisterCommand, string> {
 
   #runOne(request: RegisterCommand): string {
     const { args } = request;
-    const callable = findCallable(args);
+    const callable = findCallable(args) ?? (args[0] === DIGEST.command.name ? DIGEST : undefined);
     if (callable === undefined) return UNSUPPORTED;
     if (callable.isContainer || !matchesArity(callable, args.length)) return WRONG_ARITY(callable.command.name);
     const isScript = SCRIPTS.has(callable.command);

@@ -1,16 +1,16 @@
 /** EVAL and EVAL_RO on a register's value. */
 import { createHash } from 'node:crypto';
+import { eachKey } from '../commands/find-keys.js';
+import { keyAccess } from '../commands/key-spec.js';
 import type { Command } from '../commands/table.js';
 import { TEXTS } from '../commands/texts.js';
-import type { RegisterCommand } from '../message/registers.js';
+import type { KeyRules, RegisterCommand } from '../message/registers.js';
 import { fail } from '../script/convert/errors.js';
 import { ALLOW_OOM, NO_WRITES, UNDECLARED } from '../script/flags.js';
-import type { ScriptHost, ScriptResult, ScriptRun } from '../script/run.js';
+import type { Denial, ScriptHost, ScriptResult, ScriptRun } from '../script/run.js';
 import { runScript } from '../script/runner.js';
 import type { Budget } from './limits.js';
 import type { Scratch } from './scratch.js';
-
-const RESTRICTED = '-NOPERM only users without restrictions can run scripts in the leaderless database\r\n';
 
 const refusal = (reply: string): ScriptResult => ({ reply, failure: undefined, effects: undefined });
 
@@ -22,7 +22,6 @@ export function evaluate(
   isFull: boolean,
   wallClockMs: number,
 ): ScriptResult {
-  if (rules !== undefined) return refusal(RESTRICTED);
   if (isFull && (flags & (UNDECLARED | NO_WRITES | ALLOW_OOM)) === 0) return refusal(TEXTS.OUT_OF_MEMORY);
   const [name = '', source = ''] = args;
   const run: ScriptRun = {
@@ -33,14 +32,28 @@ export function evaluate(
     args: args.slice(4),
     database: 0,
     protocol,
-    user: undefined,
+    user: rules && { name: rules.user, selectors: [] },
     // Without databases, every SELECT fails.
     conditions: { level: 255, writeRefusal: undefined, isFull, databases: 0, hasLog: false, allowsDebug: false },
     seed: (Math.random() * 2 ** 30) | 0,
     isMonitored: false,
   };
   const host: ScriptHost = { ask: (command) => answer(command, wallClockMs), beforeCompile: budget.beforeCompile };
-  return runScript(run, scratch, host, budget, () => undefined);
+  return runScript(run, scratch, host, budget, (_user, command, words) => denialOf(rules as KeyRules, command, words));
+}
+
+/** Other keys than the script's own are refused later, whatever the rules are. */
+function denialOf({ user, selectors }: KeyRules, command: Command, args: readonly string[]): Denial | undefined {
+  const { id, name } = command;
+  const able = selectors.filter(({ commands }) => (((commands[id >> 5] as number) >>> (id & 31)) & 1) !== 0);
+  const needed = [...eachKey(command, args)].map(({ spec }) => keyAccess(spec.uses));
+  if (able.some(({ allows }) => needed.every((access) => allows[access]))) return undefined;
+  const reason = able.length === 0 ? 'command' : 'key';
+  const text =
+    reason === 'key'
+      ? 'No permissions to access a key'
+      : `User ${user} has no permissions to run the '${name}' command`;
+  return { reason, object: name, error: `ERR ACL failure in script: ${text}` };
 }
 
 /** A script may run several times before its result is chosen, so it must have no effect but on its key. */

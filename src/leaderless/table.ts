@@ -1,6 +1,7 @@
 /** An acceptor's registers in memory: plain strings in a private shard. */
 import { Session } from '../atomic/session.js';
 import { SHARD_MAX_PAGES } from '../engine/layout/budget.js';
+import { REQUESTS } from '../engine/layout/memory.js';
 import type { StoredPage } from '../paxos/ports.js';
 import { copyOf } from '../wasm/copy.js';
 import type { Engine } from '../wasm/engine.js';
@@ -13,6 +14,17 @@ const PAGE_KEYS = 64;
 const PAGE_BYTES = 64 * 1024;
 /** Leaves room for the registers that other nodes go on sending, which can't be refused. */
 const BYTES_MAX = 3024 * 1024 ** 2;
+
+/** The place of the rank in SCAN's cursor (engine/command/scan.ts). */
+const RANK_IN_CURSOR = 2 ** 17;
+/** A key's rank is a hash below this, and the same until the process ends. A walk by rank meets no key twice. */
+export const RANKS: number = 2 ** 32;
+
+export interface RankedKeys {
+  readonly keys: { readonly key: string; readonly rank: number }[];
+  /** All keys below this rank have been listed. */
+  readonly end: number;
+}
 
 export class RegisterTable {
   readonly #engine: Engine;
@@ -79,6 +91,24 @@ export class RegisterTable {
       }
     } while (cursor !== 0 && entries.length < PAGE_KEYS && size < PAGE_BYTES);
     return { cursor, entries };
+  }
+
+  /** The keys whose rank is at least `from`, up to the end of its part of the index: some hundreds, in no order. */
+  keysFrom(from: number): RankedKeys {
+    const { exports, fixed } = this.#engine;
+    const listed: string[] = [];
+    let cursor = from * RANK_IN_CURSOR;
+    do {
+      const [next, ...keys] = stringsOf(textOf(this.#session.call(SCAN, [String(cursor), 'COUNT', PAGE_KEYS], 0)));
+      cursor = Number(next);
+      listed.push(...keys);
+    } while (cursor !== 0 && Math.floor(cursor / RANK_IN_CURSOR) === from);
+    const end = cursor === 0 ? RANKS : Math.floor(cursor / RANK_IN_CURSOR);
+    // This shard has no request ring.
+    const rankOf = (key: string) =>
+      Number(exports.hashOf(REQUESTS, fixed.write(key, REQUESTS, 'latin1')) & 0xffffffffn);
+    const keys = listed.map((key) => ({ key, rank: rankOf(key) }));
+    return { keys: keys.filter(({ rank }) => rank >= from && rank < end), end };
   }
 
   /** One short step of freeing and compacting memory. Returns false if there was nothing to do. */

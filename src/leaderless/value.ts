@@ -3,7 +3,7 @@
  *
  *   u8 tag | the key's expiry in ms: nothing, u48 or i64 | a string's bytes, or a DUMP payload without its checksum
  */
-import { RDB_HASH_EXPIRING } from '../engine/layout/rdb.js';
+import { RDB_HASH, RDB_HASH_EXPIRING, RDB_LIST, RDB_SET, RDB_ZSET } from '../engine/layout/rdb.js';
 
 const EXPIRES = 1;
 const EXPIRES_LATE = 2;
@@ -11,6 +11,16 @@ const EXPIRY_MASK = 3;
 const DUMPED = 4;
 const EXPIRY_BYTES = [0, 6, 8];
 const LATE = 2 ** 48;
+/** What DUMP writes, apart from the forms of streams. */
+const TYPES = new Map([
+  [RDB_LIST, 'list'],
+  [RDB_SET, 'set'],
+  [RDB_ZSET, 'zset'],
+  [RDB_HASH, 'hash'],
+  [RDB_HASH_EXPIRING, 'hash'],
+]);
+/** The RDB version at the end of a payload. */
+const VERSION_BYTES = 2;
 
 /** False if a later version has written the value. */
 export function isKnown(value: Uint8Array): boolean {
@@ -20,6 +30,11 @@ export function isKnown(value: Uint8Array): boolean {
 
 export function isDumped(value: Uint8Array): boolean {
   return ((value[0] as number) & DUMPED) !== 0;
+}
+
+/** As TYPE names it. */
+export function typeOf(value: Uint8Array): string {
+  return isDumped(value) ? (TYPES.get(value[bodyAt(value)] as number) ?? 'stream') : 'string';
 }
 
 /** Where the string or the payload begins. */
@@ -41,6 +56,13 @@ export function firstExpiry(value: Uint8Array): number {
   const ofKey = at === 1 ? Number.POSITIVE_INFINITY : at === 7 ? u48(value, 1) : Number(i64(value, 1));
   // Such a payload begins with the earliest expiry.
   return isDumped(value) && value[at] === RDB_HASH_EXPIRING ? Math.min(ofKey, Number(i64(value, at + 1))) : ofKey;
+}
+
+/** A copy of the string, or of the payload as an RDB file has it: with its times `aheadMs` earlier. */
+export function bodyForFile(value: Uint8Array, aheadMs: number): Buffer {
+  const body = Buffer.from(value.subarray(bodyAt(value), value.length - (isDumped(value) ? VERSION_BYTES : 0)));
+  if (isDumped(value) && body[0] === RDB_HASH_EXPIRING) body.writeBigInt64LE(i64(body, 1) - BigInt(aheadMs), 1);
+  return body;
 }
 
 /** A value whose body of `length` bytes is still to be filled in. `expiry` is as from `expiryText`. */

@@ -4,13 +4,25 @@
  */
 import type { PaxosCounters } from '../paxos/counters.js';
 
+/** A user's ACL rules as they apply to one key. */
+export interface KeyRules {
+  readonly user: string;
+  /** A call needs one selector that allows it whole. */
+  readonly selectors: readonly {
+    /** A bit for each allowed command id. */
+    readonly commands: Uint32Array;
+    /** Whether the key may be used, by the access that is needed (`keyAccess` of commands/key-spec.ts). */
+    readonly allows: readonly boolean[];
+  }[];
+}
+
 /** A command on one key. */
 export interface RegisterCommand {
   /** The name, then the arguments. A script is always EVAL or EVAL_RO, with its source and one key. */
   readonly args: readonly string[];
   readonly protocol: number;
-  /** The ACL rules that a script's calls must obey; undefined if the user is unrestricted. */
-  readonly rules?: string | undefined;
+  /** What a script's calls may do; undefined if the user is unrestricted. */
+  readonly rules?: KeyRules | undefined;
   /** Those of a script's first line (script/flags.ts). */
   readonly flags?: number | undefined;
 }

@@ -26,6 +26,7 @@ import type { ClusterParts } from '../acceptor/cluster/parts.js';
 import type { Environment } from '../acceptor/environment.js';
 import type { FunctionParts } from '../acceptor/functions/libraries.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { LeaderlessParts } from '../acceptor/leaderless/leaderless.js';
 import type { Cut } from '../acceptor/persistence.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { StatsParts } from '../acceptor/stats/parts.js';
@@ -43,6 +44,7 @@ import { emptyShards, type LoadedSnapshot, type LoadOptions, type LoadParts, loa
 import { Loads } from './load/loads.js';
 import { describeCounts } from './rdb/types.js';
 import type { Aux, Progress } from './save/messages.js';
+import { registerPages } from './save/registers.js';
 import { assertBegun, type SaveOptions, type SaveParts, saveSnapshot } from './save/save.js';
 import { backUpFile, hasBegunWith, noteBegunWith, removeBackup, SavedFiles } from './save/saved-files.js';
 import { Saves } from './save/saves.js';
@@ -68,7 +70,8 @@ type Parts = Pick<
   | 'toWallClock'
   | 'replication'
 > &
-  FunctionParts;
+  FunctionParts &
+  LeaderlessParts;
 
 export class Snapshots {
   readonly saves: Saves;
@@ -214,6 +217,13 @@ export class Snapshots {
   /** At startup: loads the saved file and writes it to `path`, with these aux fields, as the log's first snapshot. */
   async convertLast(path: string, aux: Aux): Promise<void> {
     await this.loadLast();
+    const { leaderless, ports } = this.#server;
+    const { database } = leaderless;
+    // The log's snapshots can't hold these keys.
+    if (database !== undefined && ports.some(({ engine }) => engine.exports.keysIn(database) !== 0)) {
+      const advice = `Move the file away, start the server, and add all its keys with 'ringshard import'`;
+      throw new Error(`${this.path} has keys of the leaderless database ${database}. ${advice}`);
+    }
     await this.take({ path, aux, cut: (args) => this.#cutNow(args) });
     noteBegunWith(this.path, dirname(path));
     this.#server.log.notice(`The log begins with the data of ${this.path}`);
@@ -273,8 +283,8 @@ export class Snapshots {
     return this.take({ ...this.#saveOptions(), path, temporary: path, signal });
   }
 
-  #saveOptions(): Pick<SaveOptions, 'aux' | 'ahead' | 'cut'> {
-    const { now, toWallClock } = this.#server;
+  #saveOptions(): Pick<SaveOptions, 'aux' | 'ahead' | 'cut' | 'registers'> {
+    const { now, toWallClock, leaderless, log } = this.#server;
     const time = now();
     const ahead = time - toWallClock(time);
     const aux = {
@@ -286,7 +296,7 @@ export class Snapshots {
       'ringshard-ver': VERSION,
       ...(this.isFresh ? { [FRESH_FIELD]: '1' } : {}),
     };
-    return { aux, ahead, cut: (args) => this.#cut([...args, ONLY_VISIBLE]) };
+    return { aux, ahead, registers: registerPages(leaderless, log), cut: (args) => this.#cut([...args, ONLY_VISIBLE]) };
   }
 
   async #write(onProgress: (progress: Progress) => void, signal: AbortSignal): Promise<SnapshotFile> {

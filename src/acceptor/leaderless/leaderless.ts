@@ -51,10 +51,10 @@ export class Leaderless {
     this.#post = post;
   }
 
-  submit({ key, args, protocol, isRead, rules }: RegisterCall, onReply: OnReply): void {
+  submit({ key, args, protocol, isRead, rules, flags }: RegisterCall, onReply: OnReply): void {
     const number = this.#nextNumber++;
     this.#waiting.set(number, onReply);
-    if (this.#unsent.push({ number, key, args, protocol, isRead, rules }) === 1) setImmediate(this.#send);
+    if (this.#unsent.push({ number, key, args, protocol, isRead, rules, flags }) === 1) setImmediate(this.#send);
   }
 
   readonly #send = (): void => {

@@ -23,12 +23,24 @@ export async function isPartitioned(link: Link): Promise<boolean> {
 export async function databasesOf(link: Link): Promise<Database[]> {
   if (await isPartitioned(link)) return countEach(link);
   const lines = String(await link.call('INFO', 'keyspace')).matchAll(/^db(\d+):keys=(\d+)(.*)/gm);
-  return Array.from(lines, ([, number, keys, rest = '']) => ({
+  const ordinary = Array.from(lines, ([, number, keys, rest = '']) => ({
     number: Number(number),
     keys: Number(keys),
     hasExpiry: /expires=[1-9]/.test(rest),
     hasFieldExpiry: /subexpiry=[1-9]/.test(rest),
   }));
+  return [...ordinary, ...(await leaderlessOf(link))];
+}
+
+/** No node knows the size of that database without asking the others, so INFO keyspace leaves it out. */
+async function leaderlessOf(link: Link): Promise<Database[]> {
+  const [info] = await link.callAll([['INFO', 'ringshard']]);
+  const number = Number(/^leaderless_database:(\d+)/m.exec(String(info))?.[1] ?? 0);
+  if (number === 0) return [];
+  await link.call('SELECT', number);
+  const keys = Number(await link.call('DBSIZE'));
+  await link.call('SELECT', 0);
+  return keys === 0 ? [] : [{ number, keys, hasExpiry: true, hasFieldExpiry: true }];
 }
 
 async function countEach(link: Link): Promise<Database[]> {

@@ -120,6 +120,11 @@ export class Compaction {
     this.#comparing.entry(data);
   }
 
+  /** Counts a difference between replicas that was found elsewhere. */
+  noteMismatch(text: string): void {
+    this.#comparing.comparison.note(text);
+  }
+
   receive(chunk: SnapshotChunk): void {
     const { raft, transport, monotonic } = this.#parts;
     // Do not store a chunk that is obsolete or from another term; the core only replies to it.

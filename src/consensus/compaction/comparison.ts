@@ -43,7 +43,7 @@ export class Comparison {
     const [oldest] = this.#own.keys();
     if (this.#own.size > REMEMBERED && oldest !== undefined) this.#own.delete(oldest);
     // Unreachable keys count as a mismatch even without peers.
-    if (digest === UNFOUND_KEYS) this.#note(`index=${index},own=${digest}`);
+    if (digest === UNFOUND_KEYS) this.note(`index=${index},own=${digest}`);
     for (const other of this.#others) if (other.index === index) this.#compare(other.node, index, other.digest);
   }
 
@@ -73,11 +73,11 @@ export class Comparison {
       this.agreedIndex = Math.max(this.agreedIndex, index);
       return;
     }
-    this.#note(`index=${index},own=${ownDigest},${node}=${digest}`);
+    this.note(`index=${index},own=${ownDigest},${node}=${digest}`);
     this.#alarm({ index, node, digest, ownDigest });
   }
 
-  #note(text: string): void {
+  note(text: string): void {
     this.mismatches++;
     this.lastText = text;
   }

@@ -1,4 +1,5 @@
 /** Connects the Paxos core (src/paxos) to the main thread's requests, the peers, the registers' files and Raft. */
+import { WholeDatabase } from '../../leaderless/database.js';
 import type { FromConsensus } from '../../message/consensus.js';
 import type { PaxosStatus, RegisterCommand, RegisterRequest } from '../../message/registers.js';
 import type { Failure } from '../../paxos/batch.js';
@@ -6,15 +7,21 @@ import { nodesOf } from '../../paxos/configuration.js';
 import type { Packet } from '../../paxos/message.js';
 import { PaxosNode } from '../../paxos/node.js';
 import type { Machine } from '../../paxos/ports.js';
+import { readContent, readRegister } from '../../paxos/register.js';
 import { readPacket, writePacket } from '../../paxos/wire.js';
 import { Malformed } from '../peers/frame.js';
 import type { Transport } from '../transport.js';
+import { Audit } from './audit.js';
 import type { Registers } from './files/registers.js';
 import { Membership, type MembershipParts } from './membership.js';
 
 /** Kind of the control frames that carry packets. */
 export const PAXOS = 'paxos';
 const FRAME = { kind: PAXOS };
+/** And of those that carry the pages of audit.ts. */
+export const AUDIT = 'audit';
+/** A longer key is shortened in reports. */
+const SHOWN_KEY = 100;
 
 const UNKNOWN =
   '-UNKNOWNOUTCOME most nodes of the leaderless database have not answered: the write may or may not take effect\r\n';
@@ -27,12 +34,17 @@ export interface ServiceParts extends Omit<MembershipParts, 'node' | 'isConnecte
   readonly monotonic: () => number;
   readonly random: () => number;
   readonly timeoutMs: number;
+  /** Interval between comparisons of the registers; 0 disables them. */
+  readonly compareMs: number;
+  readonly noteMismatch: (text: string) => void;
 }
 
 export class PaxosService {
   readonly #parts: ServiceParts;
   readonly #node: PaxosNode<RegisterCommand, string>;
   readonly membership: Membership;
+  readonly #whole: WholeDatabase;
+  readonly #audit: Audit;
   #numbers: number[] = [];
   #replies: string[] = [];
   #reportedEpoch: number;
@@ -47,6 +59,18 @@ export class PaxosService {
     this.#node = new PaxosNode({ ...parts, store, send });
     this.membership = new Membership({ ...parts, node: this.#node, isConnected: (id) => transport.isConnected(id) });
     this.#reportedEpoch = this.#node.configuration.epoch;
+    this.#audit = new Audit(store, parts.compareMs, parts.monotonic());
+    this.#whole = new WholeDatabase({
+      machine: parts.machine,
+      random: parts.random,
+      keysFrom: (rank) => store.keysFrom(rank),
+      storedValue: (key) => {
+        const bytes = store.get(key);
+        return bytes && readContent(readRegister(bytes)).value;
+      },
+      catchUp: (done) => this.#node.catchUp((isDone) => done(isDone ? undefined : this.#errorFor('unavailable'))),
+      change: (key, command, done) => this.#submit(key, command, false, done),
+    });
   }
 
   get status(): PaxosStatus {
@@ -68,7 +92,8 @@ export class PaxosService {
 
   /** Milliseconds until work() is due if no input arrives. */
   get untilNext(): number {
-    return Math.max(0, this.#node.dueAt - this.#parts.monotonic());
+    if (this.#whole.isReady) return 0;
+    return Math.max(0, Math.min(this.#node.dueAt, this.#audit.dueAt) - this.#parts.monotonic());
   }
 
   /** The shards have no key in the database. */
@@ -76,14 +101,43 @@ export class PaxosService {
     this.#node.isWilling = true;
   }
 
-  request({ number, key, isRead, args, protocol, rules }: RegisterRequest): void {
-    if (key === undefined) {
-      this.#reply(number, '-ERR this command is not available in the leaderless database\r\n');
-      return;
-    }
-    this.#node.submit(key, { args, protocol, rules }, isRead, (failure, reply) =>
-      this.#reply(number, failure === undefined ? (reply as string) : this.#errorFor(failure)),
+  request(request: RegisterRequest): void {
+    const done = (reply: string): void => this.#reply(request.number, reply);
+    if (request.key === undefined) this.#whole.run(request, done);
+    else this.#submit(request.key, request, request.isRead, done);
+  }
+
+  #submit(key: string, command: RegisterCommand, isRead: boolean, done: (reply: string) => void): void {
+    this.#node.submit(key, command, isRead, (failure, reply) =>
+      done(failure === undefined ? (reply as string) : this.#errorFor(failure)),
     );
+  }
+
+  /** Compares a peer's page of checksums. Throws Malformed if that is none. */
+  compare(node: string, page: Uint8Array): void {
+    let keys: string[];
+    try {
+      keys = this.#audit.differences(page);
+    } catch (error) {
+      throw new Malformed(`checksums of registers can't be read: ${(error as Error).message}`);
+    }
+    if (keys[0] === undefined) return;
+    const key = keys[0].slice(0, SHOWN_KEY).replace(/[^!-+\--~]/g, '?');
+    const action = 'see "Comparing nodes" in docs/registers.md';
+    const message = 'two nodes have different values for one ballot in the leaderless database';
+    this.#parts.noteMismatch(`register=${key},node=${node}`);
+    this.#parts.post({ type: 'log', level: 'warning', message, fields: { key, node, keys: keys.length, action } });
+  }
+
+  #sendChecksums(now: number): void {
+    const { id, transport } = this.#parts;
+    const { configuration } = this.#node;
+    const nodes = nodesOf(configuration, configuration.voters)
+      .filter((node) => transport.isConnected(node) && node !== id)
+      .sort();
+    const next = nodes.find((node) => node > id) ?? nodes[0];
+    const page = this.#audit.nextPage(now);
+    if (next !== undefined && page.length !== 0) transport.control(next, { kind: AUDIT }, page);
   }
 
   /** Takes a peer's packet. Throws Malformed, which closes its connection, if that is none. */
@@ -100,7 +154,10 @@ export class PaxosService {
   /** Runs one round. Packets and replies leave before the sync, which may block this thread. */
   work(): void {
     const { registers, monotonic, post } = this.#parts;
-    this.membership.work(monotonic());
+    const now = monotonic();
+    this.membership.work(now);
+    if (now >= this.#audit.dueAt) this.#sendChecksums(now);
+    this.#whole.work();
     this.#node.work();
     if (this.#numbers.length !== 0) {
       post({ type: 'register-replies', numbers: this.#numbers, replies: this.#replies });

@@ -132,7 +132,11 @@ export function wire(options: WiringOptions): Wiring {
   const cluster = new Cluster({ config, ...lifecycle, groups, replication: options.consensus });
   const sourceOf = (text: string, isSha: boolean): string | undefined => scripts.sourceOf(text, isSha);
   const routing = new Routing({ ...core, ...clientParts, tracking, watches, replication, sourceOf }, groups);
-  const snapshots = new Snapshots({ ...core, libraries, counters: statsParts.counters, replication }, module);
+  const leaderless = new Leaderless({ ...core, groups });
+  const snapshots = new Snapshots(
+    { ...core, libraries, leaderless, counters: statsParts.counters, replication },
+    module,
+  );
   const unitParts = makeUnitParts({ ...core, blocking, tracking, replication, saves: snapshots.saves }, module);
   const scripts: Scripts = new Scripts(
     { ...core, ...clientParts, ...messageParts, ...statsParts, cluster, groups, replication },
@@ -154,7 +158,7 @@ export function wire(options: WiringOptions): Wiring {
     routing,
     redirects: new Redirects({ config, cluster, groups, clients, records: acceptor.records }),
     scripts,
-    leaderless: new Leaderless({ ...core, groups }),
+    leaderless,
     loggedUnits: new LoggedUnits({ ...core, ...unitParts, ...statsParts, scripts, watches, replication }),
     tls: new Tls(environment),
     libraries,

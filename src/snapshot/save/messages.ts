@@ -13,6 +13,14 @@ export interface SaveTask {
   /** Milliseconds to subtract from expiry times. */
   readonly ahead: number;
   readonly sizes: readonly DatabaseSize[];
+  /** The number of the leaderless database, if its keys are to follow those of the shards. */
+  readonly leaderless?: number | undefined;
+}
+
+/** The keys of the leaderless database, as pages of leaderless/saved-page.ts. */
+export interface RegisterPages {
+  readonly database: number;
+  next(): Promise<string>;
 }
 
 /** An RDB file's aux fields (metadata). */
@@ -32,6 +40,8 @@ export interface Progress {
 export type FromSnapshot =
   /** The thread is ready for the cut. */
   | { readonly type: 'ready' }
+  /** It waits for the next of the RegisterPages, or for an Error. */
+  | { readonly type: 'wants-page' }
   | ({ readonly type: 'progress' } & Progress)
   | ({ readonly type: 'done'; readonly digest: string } & Progress)
   | { readonly type: 'failed'; readonly code: SnapshotError['code']; readonly message: string };

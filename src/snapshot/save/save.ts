@@ -9,7 +9,7 @@ import { temporaryName } from '../../files/new-file.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { TakenSnapshot } from '../file.js';
 import type { DatabaseSize } from '../rdb/encoder.js';
-import type { Aux, Progress } from './messages.js';
+import type { Aux, Progress, RegisterPages } from './messages.js';
 import type { SnapshotThread } from './thread.js';
 
 const END_SNAPSHOT = commandId('_end-snapshot');
@@ -43,6 +43,7 @@ export interface SaveOptions {
    * requests. Called once the shards are ready.
    */
   readonly cut: (args: readonly Uint8Array[]) => Promise<Cut>;
+  readonly registers?: RegisterPages | undefined;
   readonly onProgress?: (progress: Progress) => void;
   readonly signal?: AbortSignal;
 }
@@ -55,7 +56,7 @@ let lastSnapshot = 0;
 /** Only one call may run at a time. On failure, rejects with a SnapshotError and leaves the previous file intact. */
 export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Promise<TakenSnapshot> {
   const { thread, module, engines, call } = parts;
-  const { path, aux, ahead = 0, cut, onProgress = () => {}, signal } = options;
+  const { path, aux, ahead = 0, cut, registers, onProgress = () => {}, signal } = options;
   const began = performance.now();
   const snapshot = ++lastSnapshot;
   const memories = engines.map(({ memory }) => memory);
@@ -66,8 +67,9 @@ export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Prom
   signal?.addEventListener('abort', stop);
   try {
     const { ready, done } = thread.write(
-      { module, memories, snapshot, file, ahead, sizes: sizesOf(parts) },
+      { module, memories, snapshot, file, ahead, sizes: sizesOf(parts), leaderless: registers?.database },
       onProgress,
+      registers,
     );
     if (signal?.aborted === true) stop();
     await Promise.race([ready, done]);

@@ -5,7 +5,7 @@
 
 import { Worker } from 'node:worker_threads';
 import { SnapshotError } from '../file.js';
-import type { FromSnapshot, Progress, SaveTask, ToSnapshot } from './messages.js';
+import type { FromSnapshot, Progress, RegisterPages, SaveTask, ToSnapshot } from './messages.js';
 
 type Done = Extract<FromSnapshot, { type: 'done' }>;
 
@@ -51,15 +51,17 @@ export class SnapshotThread {
   }
 
   /** Begins a snapshot; one at a time. */
-  write(task: SaveTask, onProgress: (progress: Progress) => void): Writing {
+  write(task: SaveTask, onProgress: (progress: Progress) => void, pages?: RegisterPages): Writing {
     const worker = this.start();
     let isReady = () => {};
     const ready = new Promise<void>((resolve) => {
       isReady = resolve;
     });
+    const answer = (page: string | Error): void => worker.postMessage(page);
     const done = new Promise<Done>((resolve, reject) => {
       const take = (message: FromSnapshot) => {
         if (message.type === 'ready') isReady();
+        else if (message.type === 'wants-page') pages?.next().then(answer, answer);
         else if (message.type === 'progress') onProgress(message);
         else if (message.type === 'done') resolve(message);
         else reject(new SnapshotError(message.code, message.message));

@@ -6,10 +6,13 @@
 import { performance } from 'node:perf_hooks';
 import { type MessagePort, parentPort, receiveMessageOnPort } from 'node:worker_threads';
 import { NewFile } from '../../files/new-file.js';
+import { entriesOfPage, headOfPage } from '../../leaderless/saved-page.js';
+import { bodyForFile, expiryText, isDumped } from '../../leaderless/value.js';
 import { sleepThread } from '../../ring/sleep.js';
 import { Engine, reserveMemory } from '../../wasm/engine.js';
 import { SnapshotError } from '../file.js';
 import { Encoder } from '../rdb/encoder.js';
+import { writeRecords } from '../rdb/snapshot-key.js';
 import type { FromSnapshot, SaveTask, ToSnapshot } from './messages.js';
 import { ShardChunks } from './shard-chunks.js';
 
@@ -24,7 +27,7 @@ function post(message: FromSnapshot): void {
   parentPort?.postMessage(message);
 }
 
-function waitForCut(): ToSnapshot {
+function receive<Message>(): Message {
   for (;;) {
     const received = receiveMessageOnPort(parentPort as MessagePort);
     if (received !== undefined) return received.message;
@@ -32,7 +35,7 @@ function waitForCut(): ToSnapshot {
   }
 }
 
-function save({ module, memories, snapshot, file: names, ahead, sizes }: SaveTask): void {
+function save({ module, memories, snapshot, file: names, ahead, sizes, leaderless }: SaveTask): void {
   codec ??= new Engine(module, reserveMemory());
   const file = names && new NewFile(names.path, names);
   try {
@@ -40,10 +43,11 @@ function save({ module, memories, snapshot, file: names, ahead, sizes }: SaveTas
     const encoder = new Encoder(codec, file && ((chunk, position) => file.write(chunk, position)));
     const shards = memories.map((memory) => new Engine(module, memory));
     post({ type: 'ready' });
-    const { aux, libraries } = waitForCut();
+    const { aux, libraries } = receive<ToSnapshot>();
     encoder.begin(aux, sizes, ahead);
     encoder.addLibraries(libraries);
     collect(new ShardChunks(shards, snapshot), encoder);
+    if (leaderless !== undefined) addRegisters(encoder, leaderless, ahead);
     encoder.end();
     file?.finish();
     post({ type: 'done', keys: encoder.keys, bytes: encoder.bytes, digest: encoder.digest });
@@ -61,6 +65,25 @@ function collect(chunks: ShardChunks, encoder: Encoder): void {
     if (performance.now() - reportedAt < PROGRESS_MS) continue;
     reportedAt = performance.now();
     post({ type: 'progress', keys: encoder.keys, bytes: encoder.bytes });
+  }
+}
+
+function addRegisters(encoder: Encoder, database: number, ahead: number): void {
+  for (let isLast = false; !isLast; ) {
+    post({ type: 'wants-page' });
+    const page = receive<string | Error>();
+    if (typeof page !== 'string') throw page;
+    const keys = Array.from(entriesOfPage(page), ([key, value]) => ({
+      database,
+      key,
+      value: bodyForFile(value, ahead),
+      isPayload: isDumped(value),
+      // The largest expiry would round up to 2^63.
+      expiry: Math.min(Number(expiryText(value)), 2 ** 63 - 1024),
+    }));
+    const records = writeRecords(keys);
+    encoder.add(records, 0, records.length);
+    isLast = headOfPage(page).next === 0;
   }
 }
 

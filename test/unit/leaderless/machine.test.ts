@@ -176,9 +176,4 @@ describe('scripts', () => {
     const slow = ['eval', "for i = 1, 2000 do redis.call('get', KEYS[1]) end", '1', 'k'];
     expect(test.run('k', [slow, slow, slow])).toEqual([TOO_LONG, TOO_LONG, TOO_MANY]);
   });
-
-  it('are refused to restricted users', () => {
-    const { replies } = machine.run('k', undefined, [{ args: ['eval', 'return 1', '1', 'k'], protocol: 2, rules: '' }]);
-    expect(replies[0]).toMatch(/^-NOPERM/);
-  });
 });

@@ -7,13 +7,14 @@ import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext } from '../../handler.js';
 import { parseReply } from '../../internal/parse-reply.js';
 import type { RequestParts } from '../../internal/parts.js';
+import type { Leaderless, LeaderlessParts } from '../../leaderless/leaderless.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { PlacedReference } from '../../shards/reference.js';
 import { takeBytes } from '../../shards/reference.js';
 import type { TrackingParts } from '../../tracking/parts.js';
 import { optionsOf } from '../replies.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & TrackingParts;
+type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & LeaderlessParts;
 
 const KEYS = commandId('keys');
 const DIGEST = commandId('_digest');
@@ -59,7 +60,25 @@ export async function digest(context: CommandContext<Parts>): Promise<Answer> {
       for await (const found of describeAll(context, keys, database)) addDigest(sum, keyDigest(database, found));
     }
   }
+  const { leaderless } = context.server;
+  if (leaderless.hasRegisters) await addRegisters(sum, leaderless);
   return new Status(sum.toString('hex'));
+}
+
+async function addRegisters(sum: Buffer, leaderless: Leaderless): Promise<void> {
+  const ask = async (key: string | undefined, ...args: string[]): Promise<unknown> => {
+    const text = await new Promise<string>((done) => leaderless.submit({ key, args, protocol: 2, isRead: true }, done));
+    const reply = parseReply(Buffer.from(text, 'latin1'), []);
+    if (reply instanceof Error) throw new Failure(reply.message);
+    return reply;
+  };
+  const add = async (key: Buffer): Promise<void> => {
+    const name = key.toString('latin1');
+    const [type, expiry, value] = ((await ask(name, '_digest', name)) ?? [0]) as [number, number, Buffer];
+    addDigest(sum, keyDigest(leaderless.database as number, { key, type, expiry, value }));
+  };
+  const keys = (await ask(undefined, 'keys', '*')) as Buffer[];
+  for (let at = 0; at < keys.length; at += KEYS_AT_ONCE) await Promise.all(keys.slice(at, at + KEYS_AT_ONCE).map(add));
 }
 
 export async function digestValue(context: CommandContext<Parts>, keys: readonly Uint8Array[]): Promise<Answer> {

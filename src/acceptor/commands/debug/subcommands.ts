@@ -7,6 +7,7 @@ import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../environment.js';
 import type { Answer, CommandContext } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
+import type { LeaderlessParts } from '../../leaderless/leaderless.js';
 import type { PersistenceParts } from '../../persistence.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
 import type { ScriptParts } from '../../scripts/scripts.js';
@@ -25,7 +26,8 @@ export type Parts = Environment &
   ClientParts &
   TrackingParts &
   PersistenceParts &
-  ScriptParts;
+  ScriptParts &
+  LeaderlessParts;
 
 /** Runs a subcommand. Returning undefined replies OK. */
 type Run = (

@@ -7,15 +7,16 @@ import { performance } from 'node:perf_hooks';
 import type { UnitParts } from '../../atomic/parts.js';
 import type { Environment } from '../../environment.js';
 import type { RequestParts } from '../../internal/parts.js';
+import type { LeaderlessParts } from '../../leaderless/leaderless.js';
 import type { Lifecycle } from '../../lifecycle.js';
 import { type ShardStats, shardStats } from '../../stats/shard-stats.js';
 import { FAILURE_REASONS } from '../../tls/failures.js';
 import type { TlsParts } from '../../tls/parts.js';
 import type { Fields, Section } from './section.js';
 
-type Parts = Environment & Lifecycle & RequestParts & TlsParts & UnitParts;
+type Parts = Environment & Lifecycle & RequestParts & TlsParts & UnitParts & LeaderlessParts;
 
-function fields({ config, dispatcher, ports, recoveries, tls, units, ladder }: Parts): Fields {
+function fields({ config, dispatcher, ports, recoveries, tls, units, ladder, leaderless }: Parts): Fields {
   const { restarts, emptied } = recoveries();
   const { databases, shards } = config.current;
   const stats = ports.map((port) => [port.shard, shardStats(port, databases)] as const);
@@ -42,6 +43,8 @@ function fields({ config, dispatcher, ports, recoveries, tls, units, ladder }: P
     tls_handshakes: tls.handshakes,
     tls_sessions_resumed: tls.resumed,
     tls_failures: FAILURE_REASONS.map((reason) => `${reason}=${tls.failures.count(reason)}`).join(','),
+    // INFO keyspace can't list that database, so `export` looks for it here.
+    ...(leaderless.hasRegisters ? { leaderless_database: leaderless.database as number } : {}),
     ...Object.fromEntries(stats.map(([shard, one]) => [`shard${shard}`, lineOf(one)])),
   };
 }

@@ -4,7 +4,7 @@
  * Compaction appends all live registers to the ordinary stream of changes, a few at a time. A copy has the value that
  * the changes before it give, so every prefix of the stream stays valid. Then the older segments go.
  */
-import { RegisterTable } from '../../../leaderless/table.js';
+import { type RankedKeys, RegisterTable } from '../../../leaderless/table.js';
 import type { Store, StoredPage } from '../../../paxos/ports.js';
 import type { Disk } from '../../log/disk.js';
 import { LogError, systemMessage } from '../../log/log-error.js';
@@ -148,6 +148,10 @@ export class Registers implements Store {
 
   scan(cursor: number): StoredPage {
     return this.#table.scan(cursor);
+  }
+
+  keysFrom(rank: number): RankedKeys {
+    return this.#table.keysFrom(rank);
   }
 
   set(key: string, bytes: Uint8Array): void {
