@@ -45,11 +45,16 @@ export class Copy {
     await this.#loading;
   }
 
+  /** Resolves once the target has all changes up to some moment of this call. */
+  async drain(): Promise<void> {
+    while ((await this.#sendNext()) !== undefined);
+    await this.#loading;
+  }
+
   /** Resolves once the target has everything. The bins must be sealed. */
   async finish(): Promise<void> {
     const before = this.bytes;
-    while ((await this.#sendNext()) !== undefined);
-    await this.#loading;
+    await this.drain();
     // A chunk after the seal, even an empty one, proves that the target has not flushed its copy until then.
     if (this.bytes === before) await this.#load(new Uint8Array(0));
   }

@@ -121,7 +121,8 @@ export class Mover {
       run.closedAt = clock.elapsed();
       await log.propose({ type: 'close', number });
       await settle(number);
-      await log.propose({ type: 'seal', number });
+      // Few keys change from now on, or none. So the target stores the rest while this group commits the seal.
+      await Promise.all([log.propose({ type: 'seal', number }), run.copy.drain()]);
       await run.copy.finish();
     } finally {
       source.close();

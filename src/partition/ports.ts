@@ -25,6 +25,7 @@ export interface BinExport {
 export interface Target {
   /** Resolves to the import's token once the target's copy of the bins is empty. */
   begin(move: MoveId & Pick<Outgoing, 'bins' | 'epoch'>): Promise<number>;
+  /** An empty chunk only checks the token, as a linearizable read. */
   load(token: number, chunk: Uint8Array): Promise<void>;
   /** Resolves to the target's map from after the move's first decision. */
   decide(move: MoveId, accepts: boolean): Promise<ClusterMap>;

@@ -88,7 +88,7 @@ export class Node implements GroupLog {
     });
     this.importer = new Importer({
       log: this,
-      load: (token, chunk) => this.run({ kind: 'load', token, chunk }),
+      load: (token, chunk) => (chunk.length === 0 ? this.#check(token) : this.run({ kind: 'load', token, chunk })),
       purge: (bins, token) => this.run({ kind: 'purge', bins, token }),
     });
     this.catchUp(group.log.length);
@@ -129,6 +129,18 @@ export class Node implements GroupLog {
       this.#proposed.set(entry, (error) => (error === undefined ? resolve() : reject(new Error(error))));
       this.#world.send(() => this.#group.commit(entry));
     });
+  }
+
+  /** A linearizable read: it sees the commit index of some moment, and needs a quorum. */
+  #check(token: number): Promise<void> {
+    const group = this.#group;
+    return this.#world.timed((resolve, reject) =>
+      this.#world.send(() => {
+        if (this.isDead || group.isDown) return;
+        if (group.truth.state?.incoming?.token === token) resolve();
+        else reject(new Error('an old token'));
+      }),
+    );
   }
 
   /** A leader's periodic work, as in src/acceptor/groups. */

@@ -4,6 +4,7 @@ import { commandId } from '../../../commands/table.js';
 import { EXPORT_IN_RECORD, EXPORT_SCANNED } from '../../../engine/layout/transfer.js';
 import type { BinExport } from '../bin-data.js';
 import { CHUNK_BYTES, CHUNK_WEIGHT, callShard, type DataParts, shardsOf, tableOf } from './calls.js';
+import { Litter } from './litter.js';
 
 const BEGIN = commandId('_begin-export');
 const STEP = commandId('_export');
@@ -37,6 +38,7 @@ export class ShardExports implements BinExport {
   readonly #id: number;
   /** The shard whose turn it is comes first. */
   readonly #sources: Source[];
+  readonly #litter = new Litter();
 
   private constructor(parts: DataParts, id: number, shards: readonly number[]) {
     this.#parts = parts;
@@ -78,6 +80,7 @@ export class ShardExports implements BinExport {
       const chunk: Chunk = { records: [], bytes: 0, weight: 0 };
       const wasScanned = this.hasScanned;
       await (wasScanned ? this.#collectChanges(chunk) : this.#scan(chunk));
+      this.#litter.add(chunk.bytes);
       if (chunk.bytes !== 0) return Buffer.concat(chunk.records);
       // The survey of a long value has weight, but no records.
       if (!wasScanned || chunk.weight !== 0) continue;

@@ -14,7 +14,8 @@ import type { DeferredBatch } from '../../connection/exchange.js';
 import type { InternalResult } from '../../internal/internal-result.js';
 import type { Replication } from '../../replicated/replication.js';
 import { SerialQueue } from '../../scheduling/serial-queue.js';
-import { assertNoError, type DataParts } from './calls.js';
+import { assertNoError, callShard, type DataParts } from './calls.js';
+import { Litter } from './litter.js';
 import { LongRecord } from './long-record.js';
 
 const IMPORT = commandId('_import');
@@ -34,9 +35,17 @@ interface Frames {
   readonly begunBytes: number;
 }
 
+/** The arguments of an `_import` that changes nothing. */
+function checkOf(token: number): Uint8Array[] {
+  const head = Buffer.alloc(TOKEN_BYTES);
+  head.writeUInt32LE(token);
+  return [EMPTY, head, EMPTY];
+}
+
 export class Loader {
   readonly #parts: DataParts;
   readonly #queue = new SerialQueue();
+  readonly #litter = new Litter();
   /** The record whose pieces are arriving. */
   #long: LongRecord | undefined;
 
@@ -55,32 +64,38 @@ export class Loader {
     if (this.#long?.token !== token) this.#long = undefined;
   }
 
-  /** An empty chunk resolves once all shards have run the entries before it, and found the token valid. */
+  /** An empty chunk only checks the token. Clients wait for that, so it is a read and not a commit. */
   async load(token: number, chunk: Uint8Array): Promise<void> {
-    const { gate } = this.#parts;
-    if (chunk.length !== 0 && (gate.isFull || chunk.length * GROWTH_FACTOR > this.#log.admission.room))
-      throw new Error(FULL);
+    const { gate, ports } = this.#parts;
+    if (chunk.length === 0) {
+      await this.#log.confirmed();
+      await Promise.all(ports.map(({ shard }) => callShard(this.#parts, shard, IMPORT, checkOf(token))));
+      return;
+    }
+    if (gate.isFull || chunk.length * GROWTH_FACTOR > this.#log.admission.room) throw new Error(FULL);
     await this.delete(token, chunk);
   }
 
-  /** Like `load`, for records that need no memory. */
+  /**
+   * Like `load`, for records that need no memory. An empty chunk resolves once all shards have run the entries before
+   * it, and found the token valid.
+   */
   async delete(token: number, chunk: Uint8Array): Promise<void> {
     const replies: Replies = [];
     await this.#queue.run(() =>
       chunk.length === 0 ? this.#check(token, replies) : this.#propose(token, chunk, replies),
     );
     for (const result of await Promise.all(replies)) assertNoError(result);
+    this.#litter.add(chunk.length);
   }
 
   #check(token: number, replies: Replies): void {
     const { internal, ports } = this.#parts;
     const { lane } = this.#log;
-    const head = Buffer.alloc(TOKEN_BYTES);
-    head.writeUInt32LE(token);
     const batches: DeferredBatch[] = [];
     for (const { shard } of ports) {
       replies.push(
-        internal.callThroughLog(shard, IMPORT, [EMPTY, head, EMPTY], {}, (bytes) => batches.push({ shard, bytes })),
+        internal.callThroughLog(shard, IMPORT, checkOf(token), {}, (bytes) => batches.push({ shard, bytes })),
       );
     }
     lane.proposeOwn(batches);
