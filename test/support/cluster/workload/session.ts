@@ -19,6 +19,8 @@ export class Session {
   readonly node: ClusterNode;
   /** The protocol and command of the latest request, and its error reply. For failure reports. */
   last = { request: '', error: '' };
+  /** The latest error reply to any request. */
+  lastError = 'no error reply';
   #resp: RawClient | undefined;
   #text: TextClient | undefined;
 
@@ -130,7 +132,8 @@ export class Session {
   #failure(error: string, request: string): typeof UNKNOWN | typeof REFUSED {
     const outcome = outcomeOfError(error);
     if (outcome === undefined) throw new Error(`unexpected answer to ${request}: ${error}`);
-    this.last.error = error.trimEnd();
+    this.lastError = error.trimEnd();
+    this.last.error = this.lastError;
     return outcome;
   }
 }

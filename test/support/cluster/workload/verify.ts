@@ -3,6 +3,7 @@ import { checkLinearizable } from '../../linearizable/check.js';
 import type { Model } from '../../linearizable/model.js';
 import type { Cluster } from '../cluster.js';
 import { compareContents } from '../contents.js';
+import { ask } from '../retry.js';
 import type { Recorder } from './recorder.js';
 import { Session } from './session.js';
 import { MODELS, type Workload } from './workload.js';
@@ -49,7 +50,8 @@ async function readAll(cluster: Pick<Cluster, 'nodes'>, workload: Workload): Pro
       ...(await inTurn(workload.keysOf('s'), (key) => workload.readString(client, key, session))),
     ];
     session.close();
-    if (answered.includes(false)) throw new Error(`node ${node.id} does not answer although all is well`);
+    if (answered.includes(false))
+      throw new Error(`node ${node.id} does not answer although all is well: ${session.lastError}`);
   }
 }
 
@@ -91,9 +93,9 @@ async function checkNotes(cluster: Pick<Cluster, 'nodes'>, noted: readonly strin
     const session = new Session(node);
     for (const note of noted) {
       const outcome = await session.resp('GET', note);
-      if (outcome.kind !== 'known' || outcome.value !== 'noted') {
-        throw new Error(`node ${node.id} has lost the acknowledged ${note}: ${JSON.stringify(outcome)}`);
-      }
+      // A refusal shows no loss, and a busy machine can cause one at any time.
+      const value = outcome.kind === 'known' ? outcome.value : await ask(node, 'GET', note);
+      if (value !== 'noted') throw new Error(`node ${node.id} has lost the acknowledged ${note}: ${value}`);
     }
     session.close();
   }
