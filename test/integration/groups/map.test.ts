@@ -1,6 +1,8 @@
 /** How groups find each other and keep their state. */
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { Cluster } from '../../support/cluster/cluster.js';
 import { ask, Groups, statusOf } from '../../support/groups.js';
+import { addressOf, untilStatus } from '../../support/growing.js';
 
 let cluster: Groups;
 beforeAll(async () => {
@@ -41,4 +43,20 @@ test.each([
   [['LINK', 'other'], 'this node is in another cluster'],
 ])('GROUP %j is refused', async (words, error) => {
   await expect(ask(await cluster.leader(0), 'GROUP', ...words)).rejects.toThrow(error);
+});
+
+test('a transaction that began before the second group is aborted, not refused', async () => {
+  const [old, added] = await Promise.all([Cluster.start(1, {}, false, '8'), Cluster.start(1, {}, false, '9')]);
+  onTestFinished(() => Promise.all([old.end(), added.end()]).then(() => {}));
+  const node = await old.leader();
+  await ask(node, 'GROUP', 'SPREAD', '1');
+  await untilStatus(node, ({ groups }) => groups[0]?.nodes.length === 1);
+  const client = await node.open();
+  onTestFinished(() => client.close());
+  await client.call('WATCH', 'key');
+  await ask(await added.leader(), 'GROUP', 'MEET', addressOf(node));
+  await untilStatus(node, ({ groups }) => groups.length === 2);
+  await client.call('MULTI');
+  await client.call('SET', 'key', 'value');
+  expect(await client.call('EXEC')).toBeNull();
 });

@@ -47,7 +47,7 @@ export function divertWatch(server: Parts, client: Client, command: Command, req
   const diverted = routing.carryOut(connection, () => {
     const place = routing.table.locate(command, request, database);
     if ((place & PLACE_CROSS) !== 0) return CROSS_SLOT;
-    if (!routing.isRedirected(connection)) {
+    if (routing.isDivided && !routing.isRedirected(connection)) {
       client.watcher ??= new Watcher();
       if (!isAtHome(client.watcher, database, place)) return CROSS_SLOT;
       HOMES.set(client.watcher, { database, slot: place & PLACE_SLOT });

@@ -77,7 +77,11 @@ export class Routing {
     if (state === undefined || map === undefined || routes === undefined) this.table.clear();
     else {
       this.errands.relays.follow(map);
-      if (!this.table.update(state.id, map, routes)) return;
+      const wasDivided = this.isDivided;
+      const hasChanged = this.table.update(state.id, map, routes);
+      // Earlier watches were not held to one slot, so their transaction could run in another group, unguarded.
+      if (this.isDivided && !wasDivided) watches.spoil(() => true);
+      if (!hasChanged) return;
     }
     this.#forwarder.fence();
     for (const wake of this.#waiting) wake();
