@@ -28,6 +28,8 @@ import { TickClock } from './tick-clock.js';
 const FRESHNESS_CHECKS = 4;
 /** A read index request is retried after this many ticks. */
 const RETRY_TICKS = 5;
+/** An idle node without peers sleeps through this many ticks. Its lease must outlast them. */
+const SKIPPED_TICKS = 4;
 /** Write timeout on a removed node: enough to apply what was committed, and nothing more will arrive. */
 const REMOVED_MS = 500;
 
@@ -204,10 +206,17 @@ export class Driver {
     if (!this.isRecovered) this.#maybeRecover();
   }
 
-  /** Milliseconds until the next round is due if no input arrives. */
-  untilNext(): number {
+  /** Milliseconds until the next round is due if no input arrives. `mayRest`: nothing else needs every tick. */
+  untilNext(mayRest = false): number {
     if (this.applier.isWaiting) return 1;
-    return Math.min(this.compaction.untilNext, this.#clock.untilNext(this.#parts.monotonic()));
+    const restMs = mayRest && this.#isIdleAlone ? SKIPPED_TICKS * this.#settings.tickMs : 0;
+    return Math.min(this.compaction.untilNext, this.#clock.untilNext(this.#parts.monotonic()) + restMs);
+  }
+
+  /** Such a node owes no heartbeats, and is its own quorum after any pause. */
+  get #isIdleAlone(): boolean {
+    const isIdle = this.pending.count === 0 && this.reads.isEmpty && this.compaction.jobs.isFree;
+    return isIdle && this.isRecovered && !this.#outage.isOn && this.#parts.raft.leadsAlone;
   }
 
   #tick(now: number): void {

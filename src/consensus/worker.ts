@@ -44,7 +44,9 @@ import { ALONE, type Transport } from './transport.js';
 
 /** Sync interval of `everysec`. */
 const SYNC_MS = 1000;
-const STATUS_MS = 200;
+/** The status goes with the first round after this time, so that it costs no wake-up. Rounds have a longest pause. */
+const STATUS_MS = 190;
+const PAUSE_MAX_MS = 250;
 /** Capacity of this thread's memory for large batches that shards fetch, and for rerouting. */
 const LARGE_BATCH_BYTES = 3 * 1024 ** 3;
 const PAGE = 4096;
@@ -67,7 +69,12 @@ class ConsensusThread implements ThreadControl {
     bell: new Doorbell(this.#lane.words, this.#lane.bell),
     work: () => this.#work(),
     hasMore: () => this.#hasProposals() || this.#lane.commitLock.isOwed,
-    untilNext: () => Math.min(this.#driver.untilNext(), this.#paxos?.untilNext ?? Number.POSITIVE_INFINITY),
+    untilNext: () =>
+      Math.min(
+        this.#driver.untilNext(!this.#duties.isAwaited),
+        this.#paxos?.untilNext ?? Number.POSITIVE_INFINITY,
+        PAUSE_MAX_MS,
+      ),
     monotonic: monotonicMs,
   });
   readonly #shards: readonly ShardCommits[];
@@ -87,6 +94,7 @@ class ConsensusThread implements ThreadControl {
   #reportedFailure: LogError | undefined;
   #reportedMissing = '';
   #reportedLevel = 1;
+  #reportedAt = monotonicMs();
   #clusterId = '';
 
   /** `early`: messages that the main thread has sent during startup. */
@@ -192,7 +200,6 @@ class ConsensusThread implements ThreadControl {
     port.on('message', (message: ToConsensus) => messages.handle(message));
     for (const message of early) messages.handle(message);
     if (settings.fsync === 'everysec') setInterval(() => this.#flush(), SYNC_MS);
-    setInterval(() => this.reportStatus(), STATUS_MS);
     if (settings.peers.length <= 1 && !this.#isBlank) this.#raft.campaign();
     this.wake();
   }
@@ -288,7 +295,9 @@ class ConsensusThread implements ThreadControl {
       this.#transport.requireGroup(groupIdOf(genesis.clusterId));
     }
     const hasChanged = this.#raft.leader !== this.#reportedLeader || this.#log.failure !== this.#reportedFailure;
-    if (hasChanged || this.#missing !== this.#reportedMissing || level !== this.#reportedLevel) this.reportStatus();
+    const isDue = monotonicMs() - this.#reportedAt >= STATUS_MS;
+    if (isDue || hasChanged || this.#missing !== this.#reportedMissing || level !== this.#reportedLevel)
+      this.reportStatus();
   }
 
   #hasProposals(): boolean {
@@ -301,6 +310,7 @@ class ConsensusThread implements ThreadControl {
   }
 
   reportStatus(): void {
+    this.#reportedAt = monotonicMs();
     this.#reportedLeader = this.#raft.leader;
     this.#reportedFailure = this.#log.failure;
     this.#reportedMissing = this.#missing;

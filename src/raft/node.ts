@@ -121,6 +121,12 @@ export class RaftNode {
     readIndex(this.#core, request);
   }
 
+  /** Whether this node leads and is the only member. */
+  get leadsAlone(): boolean {
+    const { leadership } = this.#core;
+    return leadership?.own !== undefined && leadership.peers.all.size === 1;
+  }
+
   /** For how many ticks, this one included, a leader may answer reads from what is committed; 0: use readIndex. */
   get leaseTicksLeft(): number {
     return leaseTicksLeft(this.#core);

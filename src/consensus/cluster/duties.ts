@@ -109,6 +109,11 @@ export class Duties {
     return this.#missing;
   }
 
+  /** A client's WAIT is open, and only a round notices its timeout. */
+  get isAwaited(): boolean {
+    return !this.#waits.isEmpty;
+  }
+
   /** This node must not campaign. */
   get isRemoved(): boolean {
     return this.#members.isRemoved;

@@ -69,6 +69,10 @@ export class Waits {
     return true;
   }
 
+  get isEmpty(): boolean {
+    return this.#waits.length === 0;
+  }
+
   /** Completes the waits that are satisfied or have timed out. */
   work(): void {
     if (this.#waits.length === 0) return;

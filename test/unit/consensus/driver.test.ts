@@ -1,5 +1,7 @@
 /** Randomised runs of driver groups: proposals apply once and in order on all nodes, and acknowledged ones survive. */
 import { describe, expect, it } from 'vitest';
+import type { Driver } from '../../../src/consensus/driver.js';
+import { RAFT_DEFAULTS } from '../../../src/raft/options.js';
 import { DriverGroup, type GroupOptions } from './driver-group.js';
 
 const SEEDS = 8;
@@ -71,6 +73,20 @@ describe('a driver', () => {
     expect(done).toBeGreaterThan(SEEDS * 100);
     expect(starts).toBeGreaterThan(SEEDS);
     expect(outages).toBeGreaterThan(SEEDS);
+  });
+
+  it.each([
+    [1, 250],
+    [3, 50],
+  ])('of %i idle nodes sleeps for up to %i ms, which its lease outlasts', (nodes, ms) => {
+    const drivers: Driver[] = [];
+    const group = new DriverGroup({ seed: 1, nodes, change: (driver) => drivers.push(driver) });
+    const pauses = Array.from({ length: 300 }, () => {
+      group.step();
+      return drivers.map((driver) => driver.untilNext(true));
+    });
+    expect(Math.max(...pauses.flat())).toBe(ms);
+    expect(ms).toBeLessThan(50 * (RAFT_DEFAULTS.electionTicks - RAFT_DEFAULTS.leaseMarginTicks));
   });
 
   it('applies each proposal once and in order on three nodes', { timeout: LIMIT_MS }, () => {
