@@ -10,7 +10,7 @@ import { spreadOf } from '../../support/statistics.js';
 import { COMMAND_LINE, type Options } from '../options.js';
 import { measureCapacity, measureGrowth } from './capacity.js';
 import { measureMove, measureReshard } from './move.js';
-import { measureForwarding, measureScaling, SIZES } from './requests.js';
+import { measureDivision, measureForwarding, measureScaling, SIZES } from './requests.js';
 
 export async function measurePartitioned(options: Options): Promise<void> {
   const peers = findPeers(options.redis ? ['redis-server'] : []);
@@ -18,6 +18,7 @@ export async function measurePartitioned(options: Options): Promise<void> {
   const parts = [
     ['capacity', measureCapacity],
     ['scaling', measureScaling],
+    ['division', measureDivision],
     ['forwarding', measureForwarding],
     ['move', measureMove],
     ...(peers.versions['redis-server'] === undefined ? [] : [['move', measureReshard] as const]),
@@ -39,6 +40,7 @@ export async function measurePartitioned(options: Options): Promise<void> {
       metrics,
       columns: [
         { name: 'single', title: 'one node with a log', role: 'peer' },
+        { name: 'unrelated', title: 'unrelated servers', role: 'peer' },
         { name: 'redis', title: 'Redis Cluster', role: 'peer' },
         { name: 'groups', title: 'partitioned', role: 'ours' },
       ],

@@ -7,6 +7,7 @@ import { rotated } from '../../support/rounds.js';
 import { type RunningServer, withServer } from '../../support/servers.js';
 import type { Options } from '../options.js';
 import { Fleet, singleCommand } from './fleet.js';
+import { withUnrelated } from './unrelated.js';
 
 export const SIZES = [1, 2, 3, 4, 6] as const;
 /** Divisible by every size. */
@@ -19,6 +20,10 @@ interface Route {
 }
 
 const routeTo = ({ port, pid }: RunningServer): Route => ({ url: `redis://127.0.0.1:${port}`, pids: [pid] });
+const clusterRoute = ({ port, pids }: Pick<Fleet, 'port' | 'pids'>): Route => ({
+  url: `redis+cluster://127.0.0.1:${port}`,
+  pids,
+});
 
 async function compare(
   options: Options,
@@ -53,7 +58,7 @@ export function measureScaling(options: Options, metrics: Metrics): Promise<void
       for (const size of SIZES) {
         while (fleet.nodes.length < size) await fleet.add();
         await fleet.spread();
-        const groups = { url: `redis+cluster://127.0.0.1:${fleet.port}`, pids: fleet.pids };
+        const groups = clusterRoute(fleet);
         const label = size === 1 ? '1 node' : `${size} nodes`;
         await compare(options, metrics, { id: `get-${size}`, group, label }, { groups, single: routeTo(single) });
         const idle = {
@@ -70,6 +75,20 @@ export function measureScaling(options: Options, metrics: Metrics): Promise<void
         metrics.add(idle, 'single', 0, peer);
       }
     }),
+  );
+}
+
+/** Separates the cost of being a cluster from that of dividing one load among three processes on the same cores. */
+export function measureDivision(options: Options, metrics: Metrics): Promise<void> {
+  const text = { id: 'divided', group: 'CPU per GET of a cluster client, against unrelated servers', label: '3 nodes' };
+  return withServer(singleCommand(), (single) =>
+    withUnrelated(3, (port, pids) =>
+      Fleet.with(3, [], async (fleet) => {
+        await fleet.spread();
+        const [groups, unrelated] = [clusterRoute(fleet), clusterRoute({ port, pids })];
+        await compare(options, metrics, text, { groups, unrelated, single: routeTo(single) });
+      }),
+    ),
   );
 }
 
