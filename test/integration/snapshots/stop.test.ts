@@ -80,11 +80,10 @@ it.each(['direct', 'ring'])('saves every acknowledged write under load (dispatch
     i % 10 === 9 ? request('RENAME', `${who}:${i - 1}`, `${who}:${i}`) : request('SET', `${who}:${i}`, i);
   for (const [who, client] of clients.entries()) {
     let next = 0;
+    // One write per turn: a loop would not end while the server keeps up.
     const go = () => {
-      while (
-        !client.isClosed &&
-        client.socket.write(Buffer.concat(Array.from({ length: 50 }, () => change(who, next++))))
-      );
+      if (client.isClosed) return;
+      if (client.socket.write(Buffer.concat(Array.from({ length: 500 }, () => change(who, next++))))) setImmediate(go);
     };
     client.socket.on('drain', go);
     go();
