@@ -72,7 +72,10 @@ export class Walk<Command, Reply> {
     const { post } = this.#shared;
     post.close(source.number);
     source.retryAt = now + RETRY_MS * 2 ** Math.min(source.retries++, 4);
-    source.number = post.open((_seat, page: Page) => this.#take(source, page));
+    source.number = post.open((seat, page: Page) => {
+      // The node may have a new disk, and answer from another seat.
+      if (seat === source.seat) this.#take(source, page);
+    });
     post.send(source.seat, { type: 'list', number: source.number, cursor: source.cursor });
   }
 

@@ -1,6 +1,6 @@
 /**
  * Paxos alone, in orders that no plausible network gives. Links and disks stop and start in phases, and what has waited
- * for them arrives seconds later. With two keys and ever new voters, this reaches the races of deletion and
+ * for them arrives seconds later. With two keys, lost disks and ever new voters, this reaches the races of deletion and
  * membership, which are too rare beside Raft. An oracle stands in for the Raft log.
  */
 import { type Configuration, NO_CONFIGURATION } from '../../../src/paxos/configuration.js';
@@ -22,7 +22,7 @@ const TIMEOUT_MS = 20_000;
 
 interface Host {
   readonly id: string;
-  readonly store: SimulatedStore;
+  store: SimulatedStore;
   node: PaxosNode<Command, Reply>;
 }
 
@@ -60,10 +60,12 @@ class Tangle {
   play(): TangleOutcome {
     const random = this.#random;
     const changes = random.pick([0, 0.03, 0.15]);
+    const losses = random.pick([0, 0.015]);
     const commands = random.pick([0.15, 0.4]);
     for (let phase = 0; phase < PHASES; phase++) {
       if (random.chance(changes)) this.#drawWanted();
       if (random.chance(0.03)) this.#restart(random.pick(this.#hosts));
+      if (random.chance(losses)) this.#restart(random.pick(this.#hosts), true);
       while (random.chance(commands)) this.#submit();
       this.#phase();
       this.#now += random.pick(PAUSES_MS);
@@ -91,9 +93,11 @@ class Tangle {
     return node;
   }
 
-  #restart(host: Host): void {
+  /** The loss of too many disks may stop the cluster, but never make it forget. */
+  #restart(host: Host, losesDisk = false): void {
     this.#forgotten += host.node.counters.forgotten;
     host.store.crash(this.#random.below(host.store.unsynced + 1));
+    if (losesDisk) host.store = new SimulatedStore();
     host.node = this.#start(host.id, host.store);
   }
 

@@ -174,6 +174,14 @@ describe('the voters', () => {
     expect([group.node('b').seat, group.run('c', 'k', GET).reply]).toEqual([4, '1']);
   });
 
+  it("are not replaced on the word of a node that has lost its seat's registers", () => {
+    const group = new PaxosGroup(ABC);
+    group.start('b');
+    group.start('c');
+    group.changeTo({ voters: ABC, learners: [] });
+    expect(group.configuration).toMatchObject({ voters: [1, 2, 3], nextVoters: [1, 4, 5] });
+  });
+
   it('stay when a learner comes, which can propose and catch up', () => {
     const group = new PaxosGroup(ABC, ['d']);
     group.run('a', 'old', COUNT);
