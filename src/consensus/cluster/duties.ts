@@ -51,7 +51,7 @@ export interface DutiesParts {
   /** Called on readmission: the local snapshots are obsolete. */
   readonly readmitted?: () => void;
   /** Of the leaderless database, if there is one. */
-  readonly acceptors?: Pick<Membership, 'isSettled' | 'lacksQuorum' | 'recover'> | undefined;
+  readonly acceptors?: Pick<Membership, 'isSettled' | 'lacksQuorum' | 'betterNode' | 'recover'> | undefined;
 }
 
 export class Duties {
@@ -169,6 +169,9 @@ export class Duties {
   #recover(gone: readonly NodeId[]): AdminOutcome {
     const { raft, post, acceptors } = this.#parts;
     const isOnlyPaxos = raft.role === 'leader' && acceptors?.lacksQuorum(gone) === true;
+    const better = isOnlyPaxos ? acceptors.betterNode(gone) : undefined;
+    if (better !== undefined)
+      return { error: `ERR node ${better} has the leaderless database: transfer the leadership and recover that one` };
     const error = isOnlyPaxos ? undefined : problemWithRecovery(this.#known, gone);
     if (error !== undefined) return { error };
     if (!isOnlyPaxos && !raft.takeOver()) return { error: 'ERR this node is getting its data from another one' };

@@ -2,7 +2,7 @@
 import { LEADERLESS_LEVEL } from '../../commands/levels.js';
 import { type Acceptors, writeAcceptors } from '../../message/acceptors.js';
 import type { RegisterCommand } from '../../message/registers.js';
-import { isMajority } from '../../paxos/configuration.js';
+import { isMajority, type Member } from '../../paxos/configuration.js';
 import type { PaxosNode } from '../../paxos/node.js';
 import { isSettled } from '../../paxos/plan.js';
 import type { NodeId } from '../../raft/entry.js';
@@ -56,15 +56,26 @@ export class Membership {
 
   /** Whether most voters of Paxos are among the nodes `gone`, or have lost their registers. */
   lacksQuorum(gone: readonly NodeId[]): boolean {
+    const { voters } = this.#parts.node.configuration;
+    const seats = this.#survivors(gone).map(({ seat }) => seat);
+    return voters.length !== 0 && !isMajority(voters, seats);
+  }
+
+  /** A voter that still has its registers, if this node is none. Taking over here would discard them. */
+  betterNode(gone: readonly NodeId[]): NodeId | undefined {
+    const survivors = this.#survivors(gone);
+    return survivors.some(({ seat }) => seat === this.#parts.node.seat) ? undefined : survivors[0]?.node;
+  }
+
+  #survivors(gone: readonly NodeId[]): Member[] {
     const { id, node, isConnected } = this.#parts;
     const { members, voters } = node.configuration;
-    const left = members.filter(
+    return members.filter(
       (member) =>
+        voters.includes(member.seat) &&
         (!gone.includes(member.node) || member.node === id || isConnected(member.node)) &&
         members.findLast((other) => other.node === member.node) === member,
     );
-    const seats = left.map(({ seat }) => seat);
-    return voters.length !== 0 && !isMajority(voters, seats);
   }
 
   /** Makes this node the only voter if it leads Raft and the present voters turn out to lack a quorum. */
@@ -87,7 +98,8 @@ export class Membership {
     const { membership, isMembershipCommitted } = raft.status;
     if (!isMembershipCommitted) return;
     if (this.#loss?.voters !== String(node.configuration.voters)) this.#loss = undefined;
-    const isTakingOver = this.#loss !== undefined && node.seat !== 0 && this.lacksQuorum(this.#loss.gone);
+    const gone = node.seat === 0 ? undefined : this.#loss?.gone;
+    const isTakingOver = gone !== undefined && this.lacksQuorum(gone) && this.betterNode(gone) === undefined;
     const configuration = isTakingOver ? node.planTakeOver() : node.lead(membership);
     if (configuration === undefined) return;
     const { epoch } = configuration;
