@@ -13,7 +13,8 @@ import {
   writeReport,
 } from './report/index.js';
 import { DocumentError, parseDocument } from './result/document.js';
-import type { LoadResult } from './result/result.js';
+import type { LoadResult, Subject } from './result/result.js';
+import { identify } from './run/identify.js';
 import { runPlan } from './run/run.js';
 import { compareText, finalText, hasColors, headline, LiveView } from './show/index.js';
 import { runSweep } from './sweep/sweep.js';
@@ -55,20 +56,31 @@ async function interruptible<T>(work: (signal: AbortSignal) => Promise<T>): Prom
   }
 }
 
-async function run({ plan, output }: Request<'run'>): Promise<number> {
+async function subjectOf({ plan, command }: Request<'run' | 'sweep'>, signal: AbortSignal): Promise<Subject> {
+  const server = await identify(plan.target, signal);
+  return server === undefined ? { command } : { server, command };
+}
+
+async function run(request: Request<'run'>): Promise<number> {
+  const { plan, output } = request;
+  // Read first: a bad file should not cost a run, and --json may replace this one.
+  const baseline = request.baseline === undefined ? undefined : readResult(request.baseline);
   const view = output.quiet ? undefined : new LiveView(process.stderr);
   const { result, intervals } = await interruptible(async (signal) => {
     try {
-      return await runPlan(plan, { signal, ...(view === undefined ? {} : { onProgress: view.show }) });
+      const subject = await subjectOf(request, signal);
+      const outcome = await runPlan(plan, { signal, ...(view === undefined ? {} : { onProgress: view.show }) });
+      return { ...outcome, result: { ...outcome.result, ...subject } };
     } finally {
       view?.stop();
     }
   });
   const colors = hasColors(process.stdout);
   process.stdout.write(output.quiet ? `${headline(result)}\n` : finalText(result, { colors }));
+  if (baseline !== undefined && !output.quiet) process.stdout.write(`\n${compareText(baseline, result, { colors })}`);
   writeJson(output, result);
   if (output.hlog !== undefined) writeReport(output.hlog, histogramLog(intervals, result.startedAt));
-  if (output.html !== undefined) writeReport(output.html, runPage(result));
+  if (output.html !== undefined) writeReport(output.html, runPage(result, baseline));
   return exitCodeOf(result);
 }
 
@@ -84,13 +96,16 @@ function writeJson({ json }: Output, result: object): void {
   if (json !== undefined) writeReport(json, `${JSON.stringify(result, undefined, 1)}\n`);
 }
 
-async function sweep({ plan, sweep: settings, output }: Request<'sweep'>): Promise<number> {
+async function sweep(request: Request<'sweep'>): Promise<number> {
+  const { plan, sweep: settings, output } = request;
   const say = (line: string) => {
     if (!output.quiet) process.stderr.write(`${line}\n`);
   };
-  const { result } = await interruptible((signal) =>
-    runSweep(plan, settings, runPlan, { signal, onStep: (step) => say(stepLine(step)) }),
-  );
+  const result = await interruptible(async (signal) => {
+    const subject = await subjectOf(request, signal);
+    const outcome = await runSweep(plan, settings, runPlan, { signal, onStep: (step) => say(stepLine(step)) });
+    return { ...outcome.result, ...subject };
+  });
   process.stdout.write(sweepText(result, { colors: hasColors(process.stdout) }));
   writeJson(output, result);
   if (output.html !== undefined) writeReport(output.html, sweepPage(result));

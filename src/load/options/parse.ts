@@ -19,6 +19,7 @@ import {
   type SweepValues,
 } from './table.js';
 import { targetOf } from './target-of.js';
+import { typedCommand } from './typed-command.js';
 import { valuesOf } from './values.js';
 import { workloadOf } from './workload-of.js';
 
@@ -57,7 +58,9 @@ function parseRun(args: readonly string[], environment: LoadEnvironment): LoadRe
     pipeline: pipelineOf(values, extent.load.kind, common.target.protocol, connections),
   };
   checkPlan(plan, values);
-  return { kind: 'run', plan, output: outputOf(values) };
+  const { baseline } = values;
+  const command = typedCommand(args, line.options);
+  return { kind: 'run', plan, output: outputOf(values), command, ...(baseline === undefined ? {} : { baseline }) };
 }
 
 /**
@@ -86,7 +89,13 @@ function parseSweep(args: readonly string[], environment: LoadEnvironment): Load
   checkPlan(plan, values);
   const { rates } = values;
   const sweep = { connections, ...(rates === undefined ? {} : { rates }), stepSeconds };
-  return { kind: 'sweep', plan, sweep, output: outputOf(values) };
+  return {
+    kind: 'sweep',
+    plan,
+    sweep,
+    output: outputOf(values),
+    command: typedCommand(['sweep', ...args], line.options),
+  };
 }
 
 function parseCompare(args: readonly string[]): LoadRequest {

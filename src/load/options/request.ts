@@ -18,9 +18,16 @@ export interface SweepSettings {
   readonly stepSeconds: number;
 }
 
+interface Measurement {
+  readonly plan: Plan;
+  readonly output: Output;
+  /** The command line, for reports. */
+  readonly command: string;
+}
+
 export type LoadRequest =
-  | { readonly kind: 'run'; readonly plan: Plan; readonly output: Output }
-  | { readonly kind: 'sweep'; readonly plan: Plan; readonly sweep: SweepSettings; readonly output: Output }
+  | (Measurement & { readonly kind: 'run'; readonly baseline?: string })
+  | (Measurement & { readonly kind: 'sweep'; readonly sweep: SweepSettings })
   | { readonly kind: 'compare'; readonly before: string; readonly after: string; readonly output: Output }
   | { readonly kind: 'help'; readonly text: string }
   /** A usage error (exit code 2): one line, prefixed with the command's name. */

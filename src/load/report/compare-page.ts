@@ -1,35 +1,52 @@
-/** The HTML report that compares two runs. */
+/** Two runs compared: as an HTML report of its own, or as a section of one. */
 import { type Comparison, compareResults, type Verdict } from '../result/differences.js';
 import { decodeHistogram } from '../result/histogram.js';
 import type { LoadResult, SeriesPoint } from '../result/result.js';
 import { metricText, NOISE_NOTE, VERDICTS } from '../show/compare.js';
 import { durationText, ratioText } from '../show/numbers.js';
-import { latencyMeaning, machinePairs, type Pair, settingsPairs } from '../show/settings.js';
+import { latencyMeaning, machinePairs, type Pair, serverText, settingsPairs } from '../show/settings.js';
 import type { Chart, Colour, Line } from './page/chart.js';
 import { type Html, html } from './page/html.js';
 import { figures, pageText } from './page/shell.js';
-import { achieved, latencies, percentileCurve, seconds } from './run-charts.js';
-import { badge } from './run-page.js';
-import { dateText, notices, table } from './tables.js';
+import { achieved, latencies, percentileCurve } from './run-charts.js';
+import { badge } from './run-notices.js';
+import { commandBox, dateText, notices, table } from './tables.js';
 
 export function comparePage(before: LoadResult, after: LoadResult): string {
   const comparison = compareResults(before, after);
   const charts = compareCharts(before, after);
-  const run = (name: string, { settings, startedAt, seconds: length }: LoadResult, mark: Html) =>
-    html`<p class="lead"><strong>${name}</strong> ${mark} ${settings.target}, ${settings.load}, ${dateText(startedAt)}, ${durationText(length)} measured</p>`;
-  const meanings = [...new Set([before, after].map(({ settings }) => latencyMeaning(settings)))];
-  const remarks = comparison.remarks;
   return pageText({
     title: `Two load tests of ${after.settings.target}`,
     charts,
-    header: html`<h1>Before and after: ${after.settings.target}</h1>${run('Before', before, badge(before))}${run('After', after, badge(after))}
-${notices(remarks.length === 0 ? [] : [{ mood: 'warn', title: 'To be compared with care', lines: remarks }])}`,
-    body: html`<h2>Differences</h2>${differencesTable(comparison)}<p class="note">${NOISE_NOTE} Latency: ${meanings.join('; ')}.</p>
+    header: html`<h1>Before and after: ${after.settings.target}</h1>${runLines('Before', before)}${runLines('After', after)}
+${caveats(comparison)}`,
+    body: html`<h2>Differences</h2>${differencesTable(comparison)}${noiseNote(before, after)}
 <h2>Charts</h2>${figures(charts)}
 <h2>Settings</h2>${sideBySide('Settings', settingsPairs(before.settings), settingsPairs(after.settings))}
 <h2>Machines</h2>${sideBySide('Machines', machinePairs(before.machine), machinePairs(after.machine))}`,
     footer: html`<p>Made by ringshard load compare. The page is complete in itself and asks no network.</p>`,
   });
+}
+
+/** The comparison with `--baseline`, within the page of the later run. */
+export function baselineSection(before: LoadResult, after: LoadResult, charts: readonly Chart[]): Html {
+  const comparison = compareResults(before, after);
+  return html`<h2>Against the earlier run</h2>${runLines('Before', before)}${caveats(comparison)}
+${differencesTable(comparison)}${noiseNote(before, after)}${figures(charts)}`;
+}
+
+function runLines(name: string, result: LoadResult): Html {
+  const { settings, startedAt, seconds: length } = result;
+  return html`<p class="lead"><strong>${name}</strong> ${badge(result)} ${serverText(result)}, ${settings.load}, ${dateText(startedAt)}, ${durationText(length)} measured</p>${commandBox(result)}`;
+}
+
+function caveats({ remarks }: Comparison): Html {
+  return notices(remarks.length === 0 ? [] : [{ mood: 'warn', title: 'To be compared with care', lines: remarks }]);
+}
+
+function noiseNote(...results: readonly LoadResult[]): Html {
+  const meanings = new Set(results.map(({ settings }) => latencyMeaning(settings)));
+  return html`<p class="note">${NOISE_NOTE} Latency: ${[...meanings].join('; ')}.</p>`;
 }
 
 const MOODS: { readonly [verdict in Verdict]: string } = { better: 'good', worse: 'bad', noise: '', unknown: '' };
@@ -62,14 +79,15 @@ const RUNS: readonly { readonly name: string; readonly colour: Colour }[] = [
   { name: 'after', colour: 'blue' },
 ];
 
-function compareCharts(before: LoadResult, after: LoadResult): Chart[] {
+export function compareCharts(before: LoadResult, after: LoadResult): Chart[] {
   const results = [before, after];
   const overlay = (of: (series: readonly SeriesPoint[]) => readonly (number | undefined)[], suffix = ''): Line[] =>
     results.map(({ series }, at) => ({
       label: `${RUNS[at]?.name ?? ''}${suffix}`,
       colour: RUNS[at]?.colour ?? 'grey',
       form: 'line',
-      x: seconds(series),
+      // Two runs' seconds end a few milliseconds apart, and a line has a gap at each x that only the other one has.
+      x: series.map((_, second) => second + 1),
       y: of(series),
     }));
   const time = { label: 'time', unit: 'seconds' } as const;

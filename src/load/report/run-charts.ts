@@ -13,7 +13,7 @@ export function runCharts(result: LoadResult): Chart[] {
   return [throughputChart(result), latencyChart(result), percentileChart(result), errorChart(result)];
 }
 
-export function seconds(series: readonly SeriesPoint[]): number[] {
+function seconds(series: readonly SeriesPoint[]): number[] {
   return series.map(({ at }) => at);
 }
 

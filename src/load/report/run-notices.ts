@@ -1,8 +1,21 @@
-/** The errors and warnings at the top of a run's HTML report. */
+/** The status, errors and warnings at the top of a run's HTML report. */
 import type { LoadResult } from '../result/result.js';
+import { unsteadiness } from '../result/steadiness.js';
 import { durationText, plural } from '../show/numbers.js';
 import { measuredText } from '../show/objective.js';
+import { type Html, html } from './page/html.js';
 import type { Notice } from './tables.js';
+
+/** The run's status badge. */
+export function badge({ end, totals, generator, verification, objectives }: LoadResult): Html {
+  if (end === 'failed') return html`<span class="badge bad">failed</span>`;
+  if (totals.succeeded === 0) return html`<span class="badge bad">no successful reply</span>`;
+  if (!generator.valid) return html`<span class="badge bad">invalid</span>`;
+  if (verification?.passed === false) return html`<span class="badge bad">wrong replies</span>`;
+  if (objectives.some(({ met }) => !met)) return html`<span class="badge bad">objective missed</span>`;
+  if (end === 'interrupted') return html`<span class="badge warn">interrupted</span>`;
+  return html`<span class="badge good">${objectives.length === 0 ? 'complete' : 'objectives met'}</span>`;
+}
 
 export function runNotices(result: LoadResult): Notice[] {
   const { end, failure, totals, generator, verification, objectives, seconds } = result;
@@ -27,6 +40,9 @@ export function runNotices(result: LoadResult): Notice[] {
     );
   }
   if (generator.valid && generator.warnings.length > 0) warn('The generator gives a warning', generator.warnings);
+  const unsteady = unsteadiness(result);
+  if (unsteady.length > 0)
+    warn('The run was not steady: try a longer warm-up, a lower rate or a quieter machine', unsteady);
   if (end === 'interrupted') warn(`The run was interrupted after ${durationText(seconds)}`, []);
   return list;
 }

@@ -3,42 +3,37 @@ import { errorShare } from '../result/objectives.js';
 import type { ErrorCount, Latency, LoadResult, OperationResult } from '../result/result.js';
 import { bytesText, countText, durationText, latencyText, NONE, plural, rateText, shareText } from '../show/numbers.js';
 import { measuredText } from '../show/objective.js';
-import { generatorPairs, latencyMeaning, machinePairs, settingsPairs } from '../show/settings.js';
+import { generatorPairs, latencyMeaning, machinePairs, serverText, settingsPairs } from '../show/settings.js';
+import { baselineSection, compareCharts } from './compare-page.js';
 import { type Html, html } from './page/html.js';
 import { figures, pageText } from './page/shell.js';
 import { runCharts } from './run-charts.js';
-import { runNotices } from './run-notices.js';
-import { type Column, dateText, notices, pairsTable, type Row, type Tile, table, tiles } from './tables.js';
+import { badge, runNotices } from './run-notices.js';
+import { type Column, commandBox, dateText, notices, pairsTable, type Row, type Tile, table, tiles } from './tables.js';
 
-export function runPage(result: LoadResult): string {
+export function runPage(result: LoadResult, baseline?: LoadResult): string {
   const charts = runCharts(result);
+  const overlays =
+    baseline === undefined
+      ? []
+      : compareCharts(baseline, result).map((chart) => ({ ...chart, id: `both-${chart.id}` }));
   const { settings, startedAt, seconds, generator, machine } = result;
   return pageText({
-    title: `Load test of ${settings.target}`,
-    charts,
-    header: html`<h1>Load test of ${settings.target}</h1>
+    title: `Load test of ${serverText(result)}`,
+    charts: [...charts, ...overlays],
+    header: html`<h1>Load test of ${serverText(result)}</h1>
 <p class="lead">${badge(result)} ${dateText(startedAt)}, ${durationText(seconds)} measured. ${capital(latencyMeaning(settings))}.</p>
-${notices(runNotices(result))}${tiles(summaryTiles(result))}`,
-    body: html`<h2>Charts</h2>${figures(charts)}
+${commandBox(result)}${notices(runNotices(result))}${tiles(summaryTiles(result))}`,
+    body: html`${objectivesSection(result)}${baseline && baselineSection(baseline, result, overlays)}
+<h2>Charts</h2>${figures(charts)}
 <h2>Latency</h2>${latencyTable(result)}
 <h2>Operations</h2>${countsTable(result)}
-${objectivesSection(result)}${errorsSection(result)}${datagramsSection(result)}${verificationSection(result)}
+${errorsSection(result)}${datagramsSection(result)}${verificationSection(result)}
 <div class="columns"><section><h2>Settings</h2>${pairsTable('Settings', settingsPairs(settings))}</section>
 <section><h2>Machine of the generator</h2>${pairsTable('Machine', machinePairs(machine))}
 <h2>Generator</h2>${pairsTable('Generator', [...generatorPairs(result), ['trusted', generator.valid ? 'yes' : 'no']])}</section></div>`,
     footer: html`<p>Made by ringshard load. The page is complete in itself and asks no network.</p>`,
   });
-}
-
-/** The run's status badge. */
-export function badge({ end, totals, generator, verification, objectives }: LoadResult): Html {
-  if (end === 'failed') return html`<span class="badge bad">failed</span>`;
-  if (totals.succeeded === 0) return html`<span class="badge bad">no successful reply</span>`;
-  if (!generator.valid) return html`<span class="badge bad">invalid</span>`;
-  if (verification?.passed === false) return html`<span class="badge bad">wrong replies</span>`;
-  if (objectives.some(({ met }) => !met)) return html`<span class="badge bad">objective missed</span>`;
-  if (end === 'interrupted') return html`<span class="badge warn">interrupted</span>`;
-  return html`<span class="badge good">complete</span>`;
 }
 
 function summaryTiles(result: LoadResult): Tile[] {
@@ -109,7 +104,7 @@ function objectivesSection({ objectives, totals }: LoadResult): Html | undefined
     const verdict = objective.met ? html`<span class="good">met</span>` : html`<span class="bad">missed</span>`;
     return { cells: [html`<code>${objective.text}</code>`, measuredText(objective, totals), verdict] };
   });
-  return html`<h2>Objectives</h2>${table('Objectives', [{ name: '' }, { name: 'measured' }, { name: '' }], rows)}`;
+  return html`<h2>Objectives</h2>${table('Objectives', ['objective', 'measured', 'verdict'].map(named), rows)}`;
 }
 
 function errorsSection({ errors }: LoadResult): Html | undefined {

@@ -1,22 +1,22 @@
 /** The HTML report of a sweep: scaling, latency against load, and the knee. */
 import { countText, latencyText, NONE, rateText, shareText } from '../show/numbers.js';
-import { machinePairs, type Pair, settingsPairs } from '../show/settings.js';
+import { machinePairs, type Pair, serverText, settingsPairs } from '../show/settings.js';
 import type { RateStep, ScalingPoint, SweepResult } from '../sweep/result.js';
 import { type Html, html } from './page/html.js';
 import { figures, pageText } from './page/shell.js';
 import { sweepCharts } from './sweep-charts.js';
-import { dateText, type Notice, notices, pairsTable, type Tile, table, tiles } from './tables.js';
+import { commandBox, dateText, type Notice, notices, pairsTable, type Tile, table, tiles } from './tables.js';
 
 export function sweepPage(sweep: SweepResult): string {
   const charts = sweepCharts(sweep);
-  const { settings, startedAt, objectives, machine } = sweep;
+  const { startedAt, objectives, machine } = sweep;
   const goal = objectives.length === 0 ? 'no objective' : html`the objective <code>${objectives.join(', ')}</code>`;
   return pageText({
-    title: `Limits of ${settings.target}`,
+    title: `Limits of ${serverText(sweep)}`,
     charts,
-    header: html`<h1>Limits of ${settings.target}</h1>
+    header: html`<h1>Limits of ${serverText(sweep)}</h1>
 <p class="lead">${endBadge(sweep)} ${dateText(startedAt)}, with ${goal}. Times of the steps count from the intended send time.</p>
-${notices(sweepNotices(sweep))}${tiles(sweepTiles(sweep))}`,
+${commandBox(sweep)}${notices(sweepNotices(sweep))}${tiles(sweepTiles(sweep))}`,
     body: html`<h2>Charts</h2>${figures(charts)}
 ${modelSection(sweep)}${stepsSection(sweep)}${scalingSection(sweep)}
 <div class="columns"><section><h2>Settings</h2>${pairsTable('Settings', sweepSettings(sweep))}</section>

@@ -1,4 +1,5 @@
 /** Tables, tiles and notices shared by the HTML reports. */
+import type { Subject } from '../result/result.js';
 import type { Pair } from '../show/settings.js';
 import { type Html, html } from './page/html.js';
 
@@ -32,6 +33,10 @@ export function table(caption: string, columns: readonly Column[], rows: readonl
 export function pairsTable(caption: string, pairs: readonly Pair[]): Html {
   const rows = pairs.map(([name, text]) => html`<tr><th scope="row">${name}</th><td>${text}</td></tr>`);
   return html`<div class="table" role="region" aria-label="${caption}"><table class="pairs"><tbody>${rows}</tbody></table></div>`;
+}
+
+export function commandBox({ command }: Subject): Html | undefined {
+  return command === undefined ? undefined : html`<pre class="command"><code>${command}</code></pre>`;
 }
 
 export interface Tile {

@@ -2,6 +2,7 @@
 import { changeOf, SECONDS_MIN } from './noise.js';
 import { errorShare } from './objectives.js';
 import type { Latency, LoadResult, SeriesPoint, Settings } from './result.js';
+import { unsteadiness } from './steadiness.js';
 
 export type Verdict = 'better' | 'worse' | 'noise' | 'unknown';
 
@@ -123,6 +124,7 @@ function remarksOn(before: LoadResult, after: LoadResult): string[] {
     if (run.totals.succeeded === 0) remarks.push(`The ${which} run has no successful reply`);
     if (!run.generator.valid) remarks.push(`The ${which} run is invalid: ${run.generator.warnings.join('; ')}`);
     if (run.verification?.passed === false) remarks.push(`The ${which} run failed its verification`);
+    for (const line of unsteadiness(run)) remarks.push(`The ${which} run was not steady: ${line}`);
     if (run.series.length < SECONDS_MIN) {
       remarks.push(`The ${which} run is shorter than ${SECONDS_MIN} s: too short to tell a change from noise`);
     }

@@ -78,6 +78,8 @@ const document = z.object({
   startedAt: z.iso.datetime(),
   end: z.enum(['complete', 'interrupted', 'failed']),
   failure: z.string().exactOptional(),
+  server: z.string().exactOptional(),
+  command: z.string().exactOptional(),
   settings,
   machine: z.object({
     cpu: z.string(),

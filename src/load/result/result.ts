@@ -4,7 +4,15 @@
  */
 import type { Machine } from './machine.js';
 
-export interface LoadResult {
+/** What was measured, and how. Older documents have neither. */
+export interface Subject {
+  /** Name and version, if the server gave them. */
+  readonly server?: string;
+  /** The command line, with passwords hidden. */
+  readonly command?: string;
+}
+
+export interface LoadResult extends Subject {
   readonly format: 'ringshard-load';
   readonly version: 1;
   /** ISO 8601. */

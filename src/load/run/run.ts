@@ -90,7 +90,8 @@ class Run {
     this.#observer.signal.addEventListener('abort', stop, { once: true });
     let failure: string | undefined;
     try {
-      if (this.#observer.signal.aborted) throw new CannotRun(INTERRUPTED);
+      this.#isInterrupted = this.#observer.signal.aborted;
+      if (this.#isInterrupted) throw new CannotRun(INTERRUPTED);
       await Promise.race([this.#getReady(), interrupted]);
       await this.#measure();
     } catch (error) {

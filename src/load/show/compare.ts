@@ -3,6 +3,7 @@ import { compareResults, type Difference, type Verdict } from '../result/differe
 import type { LoadResult } from '../result/result.js';
 import type { TextOptions } from './final.js';
 import { latencyText, NONE, rateText, ratioText, shareText } from './numbers.js';
+import { serverText } from './settings.js';
 import { type Colors, colorsOf, columns, printable } from './table.js';
 
 export const VERDICTS: { readonly [verdict in Verdict]: string } = {
@@ -29,8 +30,8 @@ export function compareText(before: LoadResult, after: LoadResult, options: Text
     verdictText(difference.verdict, colors),
   ]);
   const runs = [
-    ['before', before.startedAt, printable(before.settings.target)],
-    ['after', after.startedAt, printable(after.settings.target)],
+    ['before', before.startedAt, printable(serverText(before))],
+    ['after', after.startedAt, printable(serverText(after))],
   ];
   const parts = [
     columns(runs, [0, 1, 2]),

@@ -1,6 +1,7 @@
 /** The report of a run on the terminal. */
 import { errorShare } from '../result/objectives.js';
 import type { ErrorCount, Latency, LoadResult, OperationResult } from '../result/result.js';
+import { unsteadiness } from '../result/steadiness.js';
 import { countText, durationText, latencyText, NONE, plural, rateText, shareText } from './numbers.js';
 import { measuredText } from './objective.js';
 import { generatorPairs, latencyMeaning, type Pair, settingsPairs } from './settings.js';
@@ -20,6 +21,7 @@ export function finalText(result: LoadResult, options: TextOptions): string {
     errors(result, colors),
     datagrams(result, colors),
     verification(result, colors),
+    steadiness(result, colors),
     generator(result, colors),
     objectives(result, colors),
   ]
@@ -54,8 +56,14 @@ function measuredBefore({ totals, seconds }: LoadResult): string {
   return ` (the figures are of the ${durationText(seconds)} before; they are no result)`;
 }
 
-function settings({ settings: given }: LoadResult, colors: Colors): string {
-  return section(colors, 'settings', pairs(settingsPairs(given)));
+function settings({ settings: given, server }: LoadResult, colors: Colors): string {
+  const named: Pair[] = server === undefined ? [] : [['server', server]];
+  return section(colors, 'settings', pairs([...named, ...settingsPairs(given)]));
+}
+
+function steadiness(result: LoadResult, colors: Colors): string {
+  const lines = unsteadiness(result).map((line) => `  ${colors.yellow(`warning: ${line}`)}`);
+  return lines.length === 0 ? '' : section(colors, 'not steady', lines.join('\n'));
 }
 
 function counts({ totals, operations }: LoadResult, colors: Colors): string {

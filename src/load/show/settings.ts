@@ -5,6 +5,11 @@ import { bytesText, countText, durationText, latencyText, plural, rateText, shar
 
 export type Pair = readonly [name: string, text: string];
 
+/** `Redis 7.0.15 at redis://cache:6379`, or only the address. */
+export function serverText({ server, settings }: Pick<LoadResult, 'server' | 'settings'>): string {
+  return server === undefined ? settings.target : `${server} at ${settings.target}`;
+}
+
 export function settingsPairs(settings: Settings): Pair[] {
   return [
     ['target', `${settings.target} (${settings.protocol})`],

@@ -1,8 +1,8 @@
 /** The result of a sweep: the JSON document of `ringshard load sweep`. Times are microseconds. */
 import type { Machine } from '../result/machine.js';
-import type { LoadResult, Settings } from '../result/result.js';
+import type { LoadResult, Settings, Subject } from '../result/result.js';
 
-export interface SweepResult {
+export interface SweepResult extends Subject {
   readonly format: 'ringshard-sweep';
   readonly version: 1;
   readonly startedAt: string;

@@ -11,8 +11,8 @@ const GET: Word = [{ kind: 'text', text: 'GET' }];
 const PUT: Word = [{ kind: 'text', text: 'PUT' }];
 const VALUE: Word = [{ kind: 'value' }];
 
-export function httpWire(target: Target, ttl: number | undefined): Wire {
-  const { host, port, username, password, tls } = target;
+/** The header lines that every request has. */
+export function headerLines({ host, port, username, password, tls }: Target): string {
   const name = host.includes(':') ? `[${host}]` : host;
   const fields = [
     `Host: ${port === (tls === undefined ? 80 : 443) ? name : `${name}:${port}`}`,
@@ -23,7 +23,11 @@ export function httpWire(target: Target, ttl: number | undefined): Wire {
     const credentials = bytesOfText(`${username ?? ''}:${password ?? ''}`).toString('base64');
     fields.push(`Authorization: Basic ${credentials}`);
   }
-  const head = fields.map((field) => `${field}\r\n`).join('');
+  return fields.map((field) => `${field}\r\n`).join('');
+}
+
+export function httpWire(target: Target, ttl: number | undefined): Wire {
+  const head = headerLines(target);
   const path = pathOf(target.path);
   const writePath: Word =
     ttl === undefined ? path : [...path, { kind: 'text', text: `${querySeparator(target.path)}ttl=${ttl}` }];

@@ -28,9 +28,20 @@ describe('exit codes', () => {
     const result = parseDocument(readFileSync(file('good.json'), 'utf8'), 'good.json');
     expect(result.totals).toMatchObject({ sent: 500, succeeded: 500 });
     expect(result.objectives).toMatchObject([{ met: true }]);
+    expect(result).toMatchObject({ server: 'Redis 0.0.1', command: expect.stringContaining("-c 4 --slo 'errors<1%'") });
     expect(readFileSync(file('good.hlog'), 'utf8')).toContain('[Histogram log format version 1.3]');
     expect(readFileSync(file('good.html'), 'utf8')).toContain('</html>');
     expect(existsSync(file('good.json.tmp'))).toBe(false);
+  });
+
+  it('0 with a baseline, which the new result may replace; 1 before any request if it is missing', async () => {
+    const server = await started(new RespServer());
+    const args = [urlOf(server), '-n', '50', '-c', '2', '--json', file('good.json'), '--baseline'];
+    const { code, output } = await run(...args, file('good.json'), '--html', file('both.html'));
+    expect(code).toBe(0);
+    expect(output).toMatch(/before +after +ratio/);
+    expect(readFileSync(file('both.html'), 'utf8')).toMatch(/ -n 50 .*Against the earlier run.* -n 500 /s);
+    expect(await run(...args, file('none.json'))).toMatchObject({ code: 1, output: '' });
   });
 
   it('99 when an objective is missed', async () => {
@@ -155,7 +166,7 @@ describe('Ctrl-C', () => {
     const server = await started(new RespServer());
     server.ignoresSetup = true;
     const args = [urlOf(server), '--resp', '3', '-c', '2', '-q'];
-    const { code } = await interrupted(args, () => server.accepted >= 3);
+    const { code } = await interrupted(args, () => server.accepted >= 4);
     expect(code).toBe(130);
   });
 
@@ -163,7 +174,7 @@ describe('Ctrl-C', () => {
     const server = await started(new RespServer());
     server.faults.silent = true;
     const args = [`redis+cluster://127.0.0.1:${server.port}`, '-q'];
-    const { code } = await interrupted(args, () => server.accepted >= 2);
+    const { code } = await interrupted(args, () => server.accepted >= 3);
     expect(code).toBe(130);
   });
 });

@@ -46,6 +46,10 @@ export class RespServer extends TcpServer<Buffer[]> {
     return SETUP.has(String(name).toUpperCase());
   }
 
+  protected override asksForName([name]: Buffer[]): boolean {
+    return String(name) === 'INFO';
+  }
+
   protected error(): string {
     return '-ERR injected failure\r\n';
   }
@@ -60,6 +64,8 @@ export class RespServer extends TcpServer<Buffer[]> {
         return this.#moved(key) ?? this.#set(key, words[2] as Buffer);
       case 'MGET':
         return Buffer.concat([Buffer.from(`*${args.length}\r\n`), ...args.map((one) => bulk(this.store.get(one)))]);
+      case 'INFO':
+        return bulk(Buffer.from('redis_version:0.0.1\r\n'));
       case 'PING':
         return '+PONG\r\n';
       case 'AUTH':

@@ -72,6 +72,11 @@ export abstract class TcpServer<R> {
     for (const { socket } of this.#peers) socket.destroy();
   }
 
+  /** The question for the server's name, which precedes a run and suffers no faults. */
+  protected asksForName(_request: R): boolean {
+    return false;
+  }
+
   #onConnection(socket: Socket): void {
     this.accepted++;
     socket.on('error', () => {});
@@ -127,6 +132,7 @@ export abstract class TcpServer<R> {
 
   #answer(peer: Peer, request: R): Buffer | string | undefined {
     const { silent, resetAfter, closeAfter, garbageAfter, errorEvery } = this.faults;
+    if (this.asksForName(request)) return this.reply(request);
     if (this.isSetup(request)) return silent === true ? undefined : this.reply(request);
     this.requests++;
     peer.requests++;

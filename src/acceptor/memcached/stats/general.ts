@@ -1,5 +1,7 @@
 /** The reply to memcached's `stats` without arguments. */
+
 import { MEMCACHED_VERSION } from '../../../commands/texts/memcached.js';
+import { VERSION } from '../../../version.js';
 import type { MemcachedParts } from '../parts.js';
 import type { Stat } from './baseline.js';
 
@@ -28,6 +30,7 @@ export function general({ server, baseline, flusher, udp }: MemcachedParts): rea
     ['uptime', Math.floor((elapsed() - since) / 1000)],
     ['time', Math.floor(toWallClock(now()) / 1000)],
     ['version', MEMCACHED_VERSION],
+    ['ringshard_version', VERSION],
     ['pointer_size', 32],
     ['rusage_user', (cpu.user / MICROS_PER_SECOND).toFixed(6)],
     ['rusage_system', (cpu.system / MICROS_PER_SECOND).toFixed(6)],

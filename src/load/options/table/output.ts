@@ -33,6 +33,17 @@ export const HTML_FILE = {
   ),
 };
 
+export const BASELINE = {
+  baseline: single(
+    {
+      names: ['baseline'],
+      argument: '<file>',
+      summary: 'compare with an earlier result of --json, in the same report',
+    },
+    readPath,
+  ),
+};
+
 export const QUIET = {
   quiet: flag({ names: ['quiet'], short: 'q', summary: 'print only the summary line' }),
 };

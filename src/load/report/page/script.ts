@@ -176,7 +176,31 @@ function draw(drawing) {
     hooks: { draw: [(plot) => drawMarks(plot, marks)] },
   };
   place.replaceChildren();
-  return new uPlot(options, [data.x, ...data.y], place);
+  const plot = new uPlot(options, [data.x, ...data.y], place);
+  addKeys(plot, place);
+  return plot;
+}
+
+/** What uPlot offers the mouse: the legend's entries hide their lines, and the arrow keys move the cursor. */
+function addKeys(plot, place) {
+  for (const [at, entry] of place.querySelectorAll('.u-legend th').entries()) {
+    if (at === 0) continue;
+    entry.tabIndex = 0;
+    entry.setAttribute('role', 'button');
+    entry.onkeydown = (event) => {
+      if (event.key !== 'Enter' && event.key !== ' ') return;
+      event.preventDefault();
+      plot.setSeries(at, { show: !plot.series[at].show });
+    };
+  }
+  place.onkeydown = (event) => {
+    const step = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
+    if (step === undefined || event.altKey) return;
+    event.preventDefault();
+    const xs = plot.data[0];
+    const at = Math.max(0, Math.min(xs.length - 1, (plot.cursor.idx ?? -1) + step));
+    plot.setCursor({ left: plot.valToPos(xs[at], 'x'), top: 0 });
+  };
 }
 
 const plots = new Map();

@@ -1,4 +1,4 @@
-/** The style sheet of all reports: light and dark, for widths from 400 pixels. */
+/** The style sheet of all reports: light and dark, for widths from 390 pixels. */
 export const STYLE = `
 :root {
   color-scheme: light dark;
@@ -65,6 +65,8 @@ tr.total > * { font-weight: 650; }
 .pairs td { text-align: left; white-space: normal; }
 .pairs tr:first-child > * { border-top: 0; }
 code { font: 13px/1.5 ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mono", monospace; }
+.command { margin: 10px 0; padding: 8px 14px; white-space: pre-wrap; background: var(--card); border: 1px solid var(--edge); border-radius: 10px; }
+.alert + .table, .table + .note + .charts { margin-top: 16px; }
 .uplot { font-family: inherit; width: 100%; }
 .u-legend { font-size: 13px; text-align: left; margin: 8px 0 0; color: var(--ink); font-variant-numeric: tabular-nums; }
 .u-legend tbody { display: flex; flex-wrap: wrap; }
@@ -75,7 +77,7 @@ code { font: 13px/1.5 ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu San
 .u-legend .u-value { min-width: 5em; padding-left: 6px !important; color: var(--muted); }
 .u-legend th { font-weight: 500; }
 .u-legend tr:first-child { order: 1; color: var(--muted); visibility: hidden; }
-.plot:hover .u-legend tr:first-child { visibility: visible; }
+.plot:is(:hover, :focus-within) .u-legend tr:first-child { visibility: visible; }
 .u-cursor-x, .u-cursor-y { border-color: var(--grey) !important; }
 .u-select { background: color-mix(in srgb, var(--blue) 16%, transparent); }
 @media (max-width: 860px) { .charts, .columns { grid-template-columns: minmax(0, 1fr); } }
@@ -87,6 +89,8 @@ code { font: 13px/1.5 ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu San
   .tiles { grid-template-columns: repeat(2, minmax(0, 1fr)); gap: 10px; }
   .tiles dd { font-size: 20px; }
   th, td { padding: 7px 10px; }
+  [aria-label=Differences] :is(th, td) { padding: 7px 6px; font-size: 13px; }
+  [aria-label=Differences] td:last-child { white-space: normal; overflow-wrap: normal; }
 }
 @media print { body { background: #fff; } figure, .table { break-inside: avoid; } }
 `;

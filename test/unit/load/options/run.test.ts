@@ -4,6 +4,7 @@ import { parse, planOf, SEED, URL } from './parse.js';
 it('has defaults for everything but the target', () => {
   expect(parse([URL])).toEqual({
     kind: 'run',
+    command: `ringshard load ${URL}`,
     output: { quiet: false },
     plan: {
       target: {

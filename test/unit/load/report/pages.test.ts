@@ -123,3 +123,11 @@ describe('pages', () => {
     expect(page).toContain('no peak; it approaches');
   });
 });
+
+it('draws unbroken lines for two runs whose seconds end at slightly different times', () => {
+  const before = sampleResult({ seconds: 3 });
+  const after = { ...before, series: before.series.map((point) => ({ ...point, at: point.at + 0.002 })) };
+  const { data } = drawings(runPage(after, before)).find(({ id }) => id === 'both-throughput') as Drawing;
+  expect(data.x).toEqual([1, 2, 3]);
+  expect(data.y.flat()).not.toContain(null);
+});
