@@ -17,7 +17,7 @@ const Topics = z.object({
 });
 
 const EVENTS = { 'text/event-stream': { schema: { type: 'string' } } } as const;
-const SOCKET = { 101: { description: 'A WebSocket, for a request with `Upgrade: websocket`.' } } as const;
+const SOCKET = { 101: { description: 'A WebSocket, for a request with the header Upgrade: websocket.' } } as const;
 
 function json<S extends z.ZodType>(schema: S) {
   return { 'application/json': { schema } } as const;
