@@ -40,7 +40,8 @@ function end(code, text) {
 }
 
 const visit = await Visit.begin(url, room, options.positionals[0], {
-  message: ({ at, name, text }) => print(`${dim(timeOf(at))} ${name}: ${text}`),
+  // Further lines are marked, so that none can pass for somebody else's message.
+  message: ({ at, name, text }) => print(`${dim(timeOf(at))} ${name}: ${text.replaceAll('\n', '\n    | ')}`),
   moves: ({ come, gone }) => {
     for (const name of come) print(dim(`${name} has come.`));
     for (const name of gone) print(dim(`${name} is gone.`));

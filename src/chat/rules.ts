@@ -1,6 +1,7 @@
 /** Validation of room names, user names and messages. */
 export const MAX_NAME_LENGTH = 24;
 export const MAX_TEXT_LENGTH = 1000;
+const MAX_LINES = 20;
 export const MAX_ROOM_LENGTH = 32;
 
 /** An error whose message is shown to the user. */
@@ -28,15 +29,19 @@ export function identityOf(name: string): string {
 }
 
 /**
- * Sanitises a message, or throws a `ChatError` if it is invalid. Control characters and bidirectional overrides become
- * spaces, because they could alter the text displayed around the message.
+ * Sanitises a message, or throws a `ChatError` if it is invalid. Control characters other than line breaks, and
+ * bidirectional overrides, become spaces, because they could alter the text displayed around the message.
  */
 export function textOf(text: string): string {
-  const clean = text.replace(/[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu, ' ').trim();
+  const clean = text
+    .replace(/\r\n/g, '\n')
+    .replace(/(?!\n)[\p{Cc}\u2028\u2029\u202a-\u202e\u2066-\u2069]/gu, ' ')
+    .trim();
   if (clean === '') throw new ChatError('the message is empty');
   const length = lengthOf(clean);
   if (length > MAX_TEXT_LENGTH)
     throw new ChatError(`the message has ${length} characters, and at most ${MAX_TEXT_LENGTH} are allowed`);
+  if (clean.split('\n').length > MAX_LINES) throw new ChatError(`a message has at most ${MAX_LINES} lines`);
   return clean;
 }
 

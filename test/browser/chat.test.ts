@@ -3,9 +3,9 @@ import type { Page } from 'playwright-core';
 import { afterEach, expect, it } from 'vitest';
 import { describeBrowser, takePicture, useBrowser, type Visitor } from '../support/browser.js';
 import { type HttpOptions, type HttpServer, startHttpServer } from '../support/http-server.js';
+import { auditPage } from '../support/page-audit.js';
 
 const WIDE = { width: 1000, height: 700 };
-const NARROW = { width: 400, height: 720 };
 
 describeBrowser('the chat room', () => {
   let http: HttpServer | undefined;
@@ -19,10 +19,7 @@ describeBrowser('the chat room', () => {
   }
 
   async function enter(name: string, room = 'lobby', options = {}): Promise<Visitor> {
-    return enterBy(await browser.visit(`${http?.url}/chat#${room}`, { viewport: WIDE, ...options }), name);
-  }
-
-  async function enterBy(visitor: Visitor, name: string): Promise<Visitor> {
+    const visitor = await browser.visit(`${http?.url}/chat#${room}`, { viewport: WIDE, ...options });
     await visitor.page.fill('#name', name);
     await visitor.page.press('#name', 'Enter');
     await visitor.page.locator('#door').waitFor({ state: 'hidden' });
@@ -112,35 +109,53 @@ describeBrowser('the chat room', () => {
     await message(page, 'let in').waitFor();
   });
 
-  it('fits the viewport in light, dark and narrow layouts', async () => {
+  it('has rooms, links, several lines, an unread count and a way back, and passes the audit', async () => {
     await start();
-    const forms = [
-      { name: 'light', colorScheme: 'light', viewport: WIDE },
-      { name: 'dark', colorScheme: 'dark', viewport: WIDE },
-      { name: 'narrow', colorScheme: 'light', viewport: NARROW },
-    ] as const;
-    const visitors: Visitor[] = [];
-    for (const { name, ...options } of forms) {
-      const door = await browser.visit(`${http?.url}/chat`, options);
-      await takePicture(door.page, `chat-door-${name}`);
-      visitors.push(await enterBy(door, `Reader ${name}`));
-    }
-    const [ada, bob] = [await enter('Ada Lovelace'), await enter('Bob', 'another-room')];
-    await bob.page.close();
-    await say(ada.page, 'Good morning! Has anybody tried the new build?');
-    await say(visitors[0]?.page as Page, `A long word: ${'x'.repeat(120)}`);
+    const bob = (await enter('Bob', 'tea')).page;
+    const { page } = await browser.visit(`${http?.url}/chat`);
+    await page.getByRole('button', { name: 'tea' }).press('Enter');
+    expect(await auditPage(page, (form) => takePicture(page, `chat-door-${form}`))).toEqual([]);
+    await page.fill('#name', 'Ada Lovelace');
+    await page.press('#name', 'Enter');
+    await page.locator('#text:enabled').waitFor();
+    await page.keyboard.type('one');
+    await page.keyboard.press('Shift+Enter');
+    await page.keyboard.type('two\n');
+    expect(await message(bob, 'two').locator('p').innerText()).toBe('one\ntwo');
+
+    const hide = (isHidden: boolean) =>
+      page.evaluate(`Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true });
+        document.dispatchEvent(new Event('visibilitychange'))`);
+    await hide(true);
+    await say(bob, `A long word: ${'x'.repeat(120)}`);
     await say(
-      visitors[1]?.page as Page,
-      'It starts in some tens of milliseconds here, and the dashboard shows it. '.repeat(3),
+      bob,
+      'See (https://example.org/a?b=1), https://example.org/c_(d). Not javascript:alert(1) or http://[. Try #garden!',
     );
-    for (const [i, { name }] of forms.entries()) {
-      const { page } = visitors[i] as Visitor;
-      await message(page, 'It starts in').waitFor();
-      await takePicture(page, `chat-${name}`);
-      const { innerHeight, bottom } = await page.evaluate<{ innerHeight: number; bottom: number }>(
-        '({ innerHeight, bottom: document.querySelector("#say").getBoundingClientRect().bottom })',
+    await expect.poll(() => page.title()).toBe('(2) tea - ringshard chat');
+    await hide(false);
+    expect(await page.title()).toBe('tea - ringshard chat');
+    const links = await page.evaluate("[...document.querySelectorAll('#log a')].map((a) => a.getAttribute('href'))");
+    expect(links).toEqual(['https://example.org/a?b=1', 'https://example.org/c_(d)', '#garden']);
+    const inEachForm = async (form: string) => {
+      await takePicture(page, `chat-${form}`);
+      expect(await page.evaluate("document.querySelector('#say').getBoundingClientRect().bottom <= innerHeight")).toBe(
+        true,
       );
-      expect(bottom).toBeLessThanOrEqual(innerHeight);
-    }
+    };
+    expect(await auditPage(page, inEachForm)).toEqual([]);
+
+    await page.locator('#log a', { hasText: '#garden' }).press('Enter');
+    await page.locator('#rooms [aria-current]', { hasText: 'garden' }).waitFor();
+    expect(await page.locator('#rooms a').allTextContents()).toEqual(['lobby', 'garden', 'tea']);
+    await page.goBack();
+    await message(page, 'two').waitFor();
+    await page.goBack();
+    await page.locator('#door').waitFor();
+    await expect.poll(() => names(bob)).toEqual(['Bob']);
+    expect([await page.title(), await page.getByText('Dashboard').getAttribute('href')]).toEqual([
+      'ringshard chat',
+      './',
+    ]);
   });
 });

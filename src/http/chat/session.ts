@@ -1,4 +1,4 @@
-/** One browser's chat session: enter a room, send messages, leave. Closing the page leaves the room. */
+/** One browser's chat session: list the rooms, enter one, send messages, leave. Closing the page leaves the room. */
 import { randomUUID } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { z } from 'zod';
@@ -8,6 +8,7 @@ import {
   nameOf,
   RateLimit,
   RENEW_MS,
+  Room,
   roomOf,
   roomsInUse,
   Seat,
@@ -28,8 +29,9 @@ const Request = z.discriminatedUnion(
     z.strictObject({ type: z.literal('enter'), room: z.string(), name: z.string() }),
     z.strictObject({ type: z.literal('say'), text: z.string() }),
     z.strictObject({ type: z.literal('leave') }),
+    z.strictObject({ type: z.literal('rooms') }),
   ],
-  { error: 'type must be enter, say or leave' },
+  { error: 'type must be enter, say, leave or rooms' },
 );
 
 /** The part of Chat that a session needs. */
@@ -44,6 +46,7 @@ export class Session implements Member {
   readonly #chat: Hubs;
   readonly #listener: Listener;
   readonly #rate = new RateLimit();
+  readonly #listRate = new RateLimit();
   #hub: Hub | undefined;
   #seat: Seat | undefined;
   #renewals: NodeJS.Timeout | undefined;
@@ -66,6 +69,7 @@ export class Session implements Member {
     const request = parsed.data;
     try {
       if (request.type === 'leave') await this.#leave();
+      else if (request.type === 'rooms') await this.#sendRooms();
       else {
         this.#rate.check(performance.now());
         if (request.type === 'enter') await this.#enter(roomOf(request.room), nameOf(request.name));
@@ -89,7 +93,7 @@ export class Session implements Member {
     hub.add(this);
     try {
       this.#seat = await Seat.take(this.#chat.call, hub.room, name, randomUUID());
-      const [messages, rooms] = await Promise.all([hub.room.recent(), roomsInUse(this.#chat.call), hub.refresh()]);
+      const [messages, rooms] = await Promise.all([hub.room.recent(), this.#rooms(), hub.refresh()]);
       this.send({ type: 'entered', room, name, people: hub.people, messages, rooms });
     } catch (error) {
       await this.#leave();
@@ -98,6 +102,29 @@ export class Session implements Member {
     this.#renewals = setInterval(() => void this.#renew(), RENEW_MS);
     // The socket may have closed during the awaits.
     if (this.#hasEnded) await this.#leave();
+  }
+
+  /** The rooms in use that this user may read. */
+  async #rooms(): Promise<string[]> {
+    return (await roomsInUse(this.#chat.call)).filter((room) => {
+      const channel = nameOfText(new Room(this.#chat.call, room).channel);
+      try {
+        checkChannel(this.#context, 'subscribe', 'channel', channel, this.#listener.user);
+        return true;
+      } catch {
+        return false;
+      }
+    });
+  }
+
+  /** The page asks every few seconds. A failure gets no answer, which the page would take for that of a message. */
+  async #sendRooms(): Promise<void> {
+    try {
+      this.#listRate.check(performance.now());
+      this.send({ type: 'rooms', rooms: await this.#rooms() });
+    } catch {
+      // The next request tries again.
+    }
   }
 
   async #say(text: string): Promise<void> {

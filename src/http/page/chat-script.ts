@@ -1,5 +1,5 @@
 /** The chat page's script. User content is always inserted as text, never as HTML. */
-export const CHAT_SCRIPT = `
+export const CHAT_SCRIPT = String.raw`
 const $ = (id) => document.getElementById(id);
 const make = (name, text, className) => {
   const element = document.createElement(name);
@@ -9,6 +9,12 @@ const make = (name, text, className) => {
 };
 const RETRY_MOST_MS = 10000;
 const SHOWN_MOST = 500;
+const ROOMS_MOST = 50;
+const ROOMS_EVERY_MS = 5000;
+/** A web address, or a room as #name. */
+const LINK = /(\bhttps?:\/\/[^\s<>"]+|(?<!\S)#[a-z][a-z0-9-]{0,31}(?![\w-]))/;
+/** A phone's keyboard has no Shift+Enter, so there Enter begins a line. */
+const ENTER_SENDS = !matchMedia('(pointer: coarse)').matches;
 
 let socket;
 let me = { room: '', name: '' };
@@ -17,6 +23,9 @@ let wantsIn = false;
 let retryMs = 500;
 let shown = new Map();
 let said = '';
+let unread = 0;
+let isConnecting = false;
+let listed = '';
 
 const status = (text) => { $('status').textContent = text; };
 const trouble = (text) => { $('trouble').textContent = text; };
@@ -34,6 +43,36 @@ function timeOf(at) {
   element.dateTime = date.toISOString();
   element.title = date.toLocaleString();
   return element;
+}
+
+function showTitle() {
+  document.title = (unread > 0 ? '(' + unread + ') ' : '') + (isInside ? me.room + ' - ' : '') + 'ringshard chat';
+}
+
+const isWatching = () => !document.hidden && document.hasFocus();
+
+function withLinks(text) {
+  const paragraph = make('p', '');
+  for (const [i, part] of text.split(LINK).entries()) {
+    // Punctuation at the end belongs to the sentence, and so does a bracket that the address did not open.
+    const address = part.replace(part.includes('(') ? /[.,;:!?']+$/ : /[.,;:!?')\]]+$/, '');
+    if (i % 2 === 0 || !URL.canParse(address, location.href)) {
+      paragraph.append(part);
+      continue;
+    }
+    const link = Object.assign(make('a', address), { href: address });
+    if (address[0] !== '#') Object.assign(link, { target: '_blank', rel: 'noopener noreferrer' });
+    paragraph.append(link, part.slice(address.length));
+  }
+  return paragraph;
+}
+
+/** Makes the box as high as its text. */
+function fitText() {
+  const follows = isAtEnd();
+  $('text').style.height = 'auto';
+  if ($('text').value !== '') $('text').style.height = $('text').scrollHeight + 2 + 'px';
+  if (follows) toEnd();
 }
 
 const isAtEnd = () => $('log').scrollHeight - $('log').scrollTop - $('log').clientHeight < 60;
@@ -57,7 +96,7 @@ function show(message) {
   if (shown.has(id)) return;
   const isMine = message.name === me.name;
   const element = make('li', '', isMine ? 'message own' : 'message');
-  element.append(make('b', message.name, colorOf(message.name)), timeOf(message.at), make('p', message.text));
+  element.append(make('b', message.name, colorOf(message.name)), timeOf(message.at), withLinks(message.text));
   const isLater = (a, b) => a.at > b.at || (a.at === b.at && a.n > b.n);
   let next = null;
   for (const other of shown.values()) {
@@ -66,6 +105,8 @@ function show(message) {
   if (shown.size === 0) [...$('log').children].find((line) => line.textContent === SILENCE)?.remove();
   shown.set(id, { n: message.n, at: message.at, element });
   place(element, next && next.element, isMine);
+  if (!isMine && !isWatching()) unread++;
+  showTitle();
 }
 
 const notice = (text) => place(make('li', text, 'notice'), null, false);
@@ -76,16 +117,26 @@ function showPeople(people) {
   $('count').textContent = people.length;
 }
 
-function showRooms(rooms) {
-  const others = rooms.filter((room) => room !== me.room).slice(0, 20);
-  $('others').hidden = others.length === 0;
-  $('rooms').replaceChildren(...others.map((room) => {
-    const link = make('a', room);
-    link.href = '#' + room;
+function showRooms(inUse) {
+  const own = isInside ? [me.room] : [];
+  const rooms = [...new Set(['lobby', ...[...own, ...inUse.slice(0, ROOMS_MOST)].sort()])];
+  // Replacing the elements would take the keyboard's focus from them.
+  if (listed === own + ' ' + rooms) return;
+  listed = own + ' ' + rooms;
+  $('rooms').replaceChildren(...rooms.map((room) => {
+    const link = Object.assign(make('a', room), { href: '#' + room });
+    if (room === own[0]) link.setAttribute('aria-current', 'true');
     const item = make('li', '');
     item.append(link);
     return item;
   }));
+  $('choices').replaceChildren(...rooms.map((room) => Object.assign(make('button', room, 'quiet'), {
+    type: 'button',
+    onclick: () => {
+      $('room').value = room;
+      $($('name').value === '' ? 'name' : 'enter').focus();
+    },
+  })));
 }
 
 const ON = {
@@ -99,8 +150,8 @@ const ON = {
     isInside = true;
     retryMs = 500;
     localStorage.setItem('chat-name', name);
-    history.replaceState(null, '', '#' + room);
-    document.title = room + ' - ringshard chat';
+    // From the door, a new entry of the history lets the browser's Back return there.
+    history[location.hash === '' ? 'pushState' : 'replaceState'](null, '', '#' + room);
     $('title').textContent = room;
     $('door').hidden = true;
     $('leave').hidden = false;
@@ -109,12 +160,15 @@ const ON = {
     showPeople(people);
     showRooms(rooms);
     messages.forEach(show);
+    if (isNew) unread = 0;
+    showTitle();
     if (isNew) notice(messages.length === 0 ? SILENCE : 'You are here now.');
     toEnd();
     $('text').disabled = $('send').disabled = false;
     $('text').focus();
   },
-  message: show,
+  message: (message) => isInside && show(message),
+  rooms: ({ rooms }) => showRooms(rooms),
   people({ people, come, gone }) {
     if (!isInside) return;
     showPeople(people);
@@ -125,6 +179,7 @@ const ON = {
     if (isInside && !$('text').disabled) {
       status(detail[0].toUpperCase() + detail.slice(1) + '.');
       if ($('text').value === '') $('text').value = said;
+      fitText();
       if (code === 409) out(detail);
     } else if (isInside) {
       status('Trying again: ' + detail + '.');
@@ -142,6 +197,8 @@ function out(detail) {
   $('door').hidden = false;
   $('leave').hidden = true;
   $('title').textContent = 'ringshard chat';
+  unread = 0;
+  showTitle();
   status('');
   trouble(detail ? detail[0].toUpperCase() + detail.slice(1) + '.' : '');
   $('enter').disabled = false;
@@ -157,6 +214,8 @@ function again(action) {
 
 const send = (document) => socket.send(JSON.stringify(document));
 const enter = () => send({ type: 'enter', ...me });
+const isOpen = () => socket?.readyState === WebSocket.OPEN;
+const askRooms = () => isOpen() && !document.hidden && send({ type: 'rooms' });
 
 /** A page cannot set WebSocket headers, so it authenticates with a ticket. */
 async function connect() {
@@ -168,12 +227,17 @@ async function connect() {
   url.search = '?ticket=' + body.ticket;
   url.hash = '';
   socket = new WebSocket(url);
-  socket.onopen = enter;
+  socket.onopen = () => {
+    isConnecting = false;
+    if (wantsIn) enter();
+    else askRooms();
+  };
   socket.onmessage = ({ data }) => {
     const document = JSON.parse(data);
     ON[document.type]?.(document);
   };
   socket.onclose = () => {
+    isConnecting = false;
     if (!wantsIn) return;
     $('text').disabled = $('send').disabled = true;
     status('The connection is lost. Trying again ...');
@@ -182,8 +246,10 @@ async function connect() {
 }
 
 function start() {
-  wantsIn = true;
+  if (isConnecting || isOpen()) return;
+  isConnecting = true;
   connect().catch((error) => {
+    isConnecting = false;
     if (!isInside) out(error.message);
     else {
       status('No connection. Trying again ...');
@@ -198,7 +264,7 @@ $('door').onsubmit = (event) => {
   me = { room: $('room').value, name: $('name').value };
   $('enter').disabled = true;
   wantsIn = true;
-  if (socket && socket.readyState === WebSocket.OPEN) enter();
+  if (isOpen()) enter();
   else start();
 };
 $('say').onsubmit = (event) => {
@@ -207,24 +273,43 @@ $('say').onsubmit = (event) => {
   if (said.trim() === '') return;
   send({ type: 'say', text: said });
   $('text').value = '';
+  fitText();
   status('You are ' + me.name + '.');
 };
-$('leave').onclick = () => {
-  if (socket.readyState === WebSocket.OPEN) send({ type: 'leave' });
+$('text').oninput = fitText;
+$('text').onkeydown = (event) => {
+  if (event.key !== 'Enter' || event.shiftKey || event.isComposing || !ENTER_SENDS) return;
+  event.preventDefault();
+  $('say').requestSubmit();
+};
+function leave() {
+  clearTimeout(retry);
+  if (isOpen()) send({ type: 'leave' });
   out('');
+}
+$('leave').onclick = leave;
+document.onvisibilitychange = onfocus = () => {
+  if (isWatching()) unread = 0;
+  showTitle();
 };
 $('newer').onclick = toEnd;
 $('log').onscroll = () => { if (isAtEnd()) $('newer').hidden = true; };
 onhashchange = () => {
   const room = location.hash.slice(1);
+  if (room === '') return leave();
   $('room').value = room;
   if (!isInside || room === me.room) return;
   isInside = false;
   wantsIn = true;
   me = { ...me, room };
-  enter();
+  // Otherwise the next connection enters it.
+  if (isOpen()) enter();
 };
 $('name').value = localStorage.getItem('chat-name') || '';
 $('room').value = location.hash.slice(1) || 'lobby';
 $('enter').disabled = false;
+if (ENTER_SENDS) $('text').placeholder = 'Say something (Shift+Enter: new line)';
+showRooms([]);
+start();
+setInterval(askRooms, ROOMS_EVERY_MS);
 `;

@@ -19,7 +19,7 @@ header { display: flex; align-items: baseline; flex-wrap: wrap; gap: 2px 12px; p
 h1 { font-size: 18px; margin: 0; overflow-wrap: anywhere; } h2 { font-size: 13px; font-weight: 600; color: var(--muted); margin: 0 0 6px; }
 .muted, #status { color: var(--muted); font-size: 13.5px; } #status { flex: 1; min-width: 0; }
 a { color: var(--blue); }
-input, button { font: inherit; color: inherit; background: var(--card); border: 1px solid var(--edge); border-radius: 8px; padding: 8px 12px; min-width: 0; }
+input, textarea, button { font: inherit; color: inherit; background: var(--card); border: 1px solid var(--edge); border-radius: 8px; padding: 8px 12px; min-width: 0; }
 input { width: 100%; } button { cursor: pointer; } button:hover { border-color: var(--blue); } button:disabled { opacity: 0.5; cursor: default; }
 .main { background: var(--blue); border-color: var(--blue); color: var(--card); font-weight: 600; }
 .quiet { font-size: 13.5px; padding: 3px 10px; }
@@ -43,11 +43,15 @@ main { flex: 1; min-height: 0; display: grid; grid-template: minmax(0, 1fr) auto
 aside { border-left: 1px solid var(--edge); padding: 12px 16px; overflow-y: auto; min-height: 0; }
 aside ul { list-style: none; margin: 0 0 18px; padding: 0; display: grid; gap: 4px; } aside li { overflow-wrap: anywhere; }
 #say { grid-column: 1 / -1; display: flex; gap: 8px; padding: 10px 16px; padding-bottom: max(10px, env(safe-area-inset-bottom)); border-top: 1px solid var(--edge); background: var(--card); }
-#say input { flex: 1; }
+#say textarea { flex: 1; resize: none; max-height: 30dvh; } #send { align-self: end; flex: none; }
+input, textarea { border-color: var(--muted); }
+::placeholder { color: var(--muted); white-space: nowrap; overflow: hidden; text-overflow: ellipsis; } header a { font-size: 13.5px; }
+#choices { display: flex; flex-wrap: wrap; gap: 6px; } #choices button { overflow-wrap: anywhere; }
+#rooms [aria-current] { color: var(--ink); font-weight: 600; text-decoration: none; }
 @media (max-width: 640px) {
   main { grid-template: auto minmax(0, 1fr) auto / minmax(0, 1fr); }
   aside { grid-row: 1; border-left: 0; border-bottom: 1px solid var(--edge); padding: 8px 16px; max-height: 5.6em; display: flex; flex-wrap: wrap; gap: 4px 16px; }
-  aside section { display: flex; flex-wrap: wrap; align-items: baseline; gap: 2px 8px; } aside h2 { margin: 0; }
+  aside section, aside nav { display: flex; flex-wrap: wrap; align-items: baseline; gap: 2px 8px; } aside h2 { margin: 0; }
   aside ul { display: flex; flex-wrap: wrap; gap: 2px 10px; margin: 0; }
 }
 `;

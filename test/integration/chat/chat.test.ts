@@ -108,13 +108,32 @@ describe('browsers', () => {
     [{ type: 'enter', room: 'lobby', name: 'Taken' }, 422, /^somebody in lobby is called Taken already$/],
     [{ type: 'enter', room: 'lobby' }, 400, /^name: /],
     [{ type: 'say', text: 'x' }, 422, /^enter a room first$/],
-    [{ type: 'shout' }, 400, /^type: type must be enter, say or leave$/],
+    [{ type: 'shout' }, 400, /^type: type must be enter, say, leave or rooms$/],
   ])('get an error for %j', async (document, status, detail) => {
     const http = await start();
     await enter(http, 'Taken');
     const client = await browser(http);
     client.send(document);
     expect(await client.until('error')).toMatchObject({ status, detail: expect.stringMatching(detail) });
+  });
+
+  it('can list the rooms that their user may read, without entering one', async () => {
+    const http = await start();
+    await http.server.client().call('ACL', 'SETUSER', 'guest', 'on', '>pw', '&chat:{tea}', '+@pubsub');
+    for (const room of ['tea', 'staff']) await enter(http, 'Ada', room);
+    const { url } = http;
+    const guest = await WebClient.open(`${url}/chat/socket`, {
+      origin: url,
+      headers: { Authorization: `Basic ${btoa('guest:pw')}` },
+    });
+    undo.push(() => guest.close());
+    for (const [client, rooms] of [
+      [await browser(http), ['staff', 'tea']],
+      [guest, ['tea']],
+    ] as const) {
+      client.send({ type: 'rooms' });
+      expect(await client.until('rooms')).toMatchObject({ rooms });
+    }
   });
 
   it('are limited in message length and rate', async () => {

@@ -45,7 +45,9 @@ describe('names', () => {
 
 describe('messages', () => {
   it('are stripped of control characters and limited in length', () => {
-    expect(textOf(' a\x1b[2Jb\r\nc\u202ed ')).toBe('a [2Jb  c d');
+    expect(textOf(' a\x1b[2Jb\r\nc\u202ed ')).toBe('a [2Jb\nc d');
+    expect(textOf('a\rb\n\n c\n')).toBe('a b\n\n c');
+    expect(() => textOf('a\n'.repeat(21))).toThrow('a message has at most 20 lines');
     expect(textOf('<b>&amp;')).toBe('<b>&amp;');
     expect(textOf('𝒜'.repeat(1000))).toHaveLength(2000);
     expect(() => textOf('a'.repeat(1001))).toThrow('the message has 1001 characters, and at most 1000 are allowed');
@@ -62,7 +64,7 @@ describe('messages', () => {
           return;
         }
         expect(textOf(clean)).toBe(clean);
-        expect(clean).not.toMatch(/[\p{Cc}\u202a-\u202e\u2066-\u2069]/u);
+        expect(clean.replaceAll('\n', '')).not.toMatch(/[\p{Cc}\u202a-\u202e\u2066-\u2069]/u);
       }),
     );
   });
