@@ -2,6 +2,7 @@
 
 import { hostPortText } from '../../message/client-address.js';
 import type { QuorumStatus, SnapshotProgress, SnapshotStatus } from '../../message/consensus.js';
+import type { PaxosStatus } from '../../message/registers.js';
 import { NOT_JOINED } from '../groups/membership/join-protocol.js';
 import type { Asker } from './cluster.js';
 import type { ClusterParts } from './parts.js';
@@ -61,6 +62,8 @@ export interface ClusterDocument {
   readonly pending: { readonly entries: number; readonly bytes: number };
   readonly elections: number;
   readonly nodes: readonly NodeDocument[];
+  /** Only with a leaderless database. All other fields are Raft's. */
+  readonly paxos?: PaxosStatus | undefined;
 }
 
 /** Returns undefined without a log, or before the consensus thread's first report. */
@@ -117,6 +120,7 @@ export function clusterDocument(
     pending: { entries: status.pendingEntries, bytes: status.pendingBytes },
     elections: status.elections,
     nodes,
+    paxos: status.paxos,
   };
 }
 

@@ -49,6 +49,7 @@ export function statusText(document: ClusterDocument): string {
     ...snapshotLines(snapshots),
     levelLine(document),
     ...quorumLines(document),
+    ...paxosLines(document),
     '',
     ...tableLines([HEAD, ...nodes.map(rowOf)]),
   ];
@@ -59,6 +60,17 @@ export function statusText(document: ClusterDocument): string {
 function quorumLines({ quorum }: Partial<ClusterDocument>): string[] {
   if (!quorum?.chosen) return [];
   return [`write quorum ${quorum.chosen}: a write needs ${quorum.write} of the voters, an election ${quorum.election}`];
+}
+
+function paxosLines({ paxos }: ClusterDocument): string[] {
+  if (paxos === undefined) return [];
+  const { database, acceptors, nextAcceptors, registers, memoryBytes, problem } = paxos;
+  return [
+    `database ${database} is leaderless (Paxos): acceptors ${acceptors.join(' ') || 'none yet'}` +
+      (nextAcceptors.length === 0 ? '' : `, changing to ${nextAcceptors.join(' ')}`) +
+      `; ${registers} registers in ${humanBytes(memoryBytes)} here`,
+    ...(problem === '' ? [] : [`WARNING: this node can't serve it: ${problem}`]),
+  ];
 }
 
 /** Names the nodes that keep the feature level from rising. */

@@ -28,6 +28,27 @@ const Node = z.object({
     .openapi({ description: 'Progress of a snapshot transfer to it, in bytes; leader only.' }),
 });
 
+const Paxos = z
+  .object({
+    database: z.number(),
+    epoch: z.number().openapi({ description: 'Counts the changes of acceptors; 0 until the database is in use.' }),
+    acceptors: z.array(z.string()).readonly(),
+    nextAcceptors: z.array(z.string()).readonly().openapi({ description: 'Empty unless they are taking over.' }),
+    problem: z.string().openapi({ description: "Why this node can't serve the database; empty if it can." }),
+    registers: z.number().openapi({ description: 'Keys on this node, tombstones included.' }),
+    memoryBytes: z.number(),
+    diskBytes: z.number(),
+    syncs: z.number(),
+    fastChanges: z.number().openapi({ description: 'Changes that needed one round trip.' }),
+    slowChanges: z.number().openapi({ description: 'Changes that needed two.' }),
+    leaseReads: z.number(),
+    quorumReads: z.number(),
+    conflicts: z.number(),
+    forgotten: z.number().openapi({ description: 'Tombstones that were removed.' }),
+  })
+  .optional()
+  .openapi({ description: 'The leaderless database, if there is one.' });
+
 const ClusterDocument = z
   .object({
     isCluster: z.boolean(),
@@ -71,6 +92,7 @@ const ClusterDocument = z
     pending: z.object({ entries: z.number(), bytes: z.number() }),
     elections: z.number(),
     nodes: z.array(Node),
+    paxos: Paxos,
     partitioning: Partitioning,
   })
   .openapi('Cluster');

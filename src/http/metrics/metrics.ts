@@ -10,7 +10,6 @@ import type { Fields } from '../../acceptor/commands/info/section.js';
 import { SERVER } from '../../acceptor/commands/info/server.js';
 import { STATS } from '../../acceptor/commands/info/stats.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';
@@ -21,6 +20,7 @@ import type { Listeners } from '../channels/listeners.js';
 import type { CommandTimes } from './command-times.js';
 import { addGroups } from './groups.js';
 import { COUNTERS, GAUGES } from './names.js';
+import { addPaxos } from './paxos.js';
 import { addRaft } from './raft.js';
 import { type Histogram, MetricsText } from './text.js';
 
@@ -50,7 +50,7 @@ export function* metricsText(server: InfoParts, listeners: Listeners, times: Com
   for (const [field, name] of Object.entries(COUNTERS)) addField(text, 'counter', name, field, info);
   yield;
   yield* addCommands(text, server, times);
-  for (const add of [addKeyspace, addRingshard, addTls, addRaft, addGroups]) {
+  for (const add of [addKeyspace, addRingshard, addTls, addRaft, addPaxos, addGroups]) {
     add(text, server);
     yield;
   }
@@ -126,7 +126,8 @@ function* addCommands(
   }
 }
 
-function addKeyspace(text: MetricsText, { config, ports }: Environment & RequestParts): void {
+function addKeyspace(text: MetricsText, { config, ports, replication }: InfoParts): void {
+  const paxos = replication()?.status?.paxos;
   const sum = (of: (exports: (typeof ports)[number]['engine']['exports']) => number) =>
     ports.reduce((total, { engine }) => total + (of(engine.exports) >>> 0), 0);
   const databases = Array.from({ length: config.current.databases }, (_, i) => i);
@@ -135,7 +136,7 @@ function addKeyspace(text: MetricsText, { config, ports }: Environment & Request
       'gauge',
       'redis_db_keys',
       'Keys by database',
-      sum((exports) => exports.keysIn(db)),
+      sum((exports) => exports.keysIn(db)) + (db === paxos?.database ? paxos.registers : 0),
       { db: `db${db}` },
     );
   }

@@ -32,6 +32,7 @@ import { KEYSPACE } from './keyspace.js';
 import { LATENCYSTATS } from './latencystats.js';
 import { MEMORY } from './memory.js';
 import { MODULES } from './modules.js';
+import { PAXOS } from './paxos.js';
 import { PERSISTENCE } from './persistence.js';
 import { RAFT } from './raft.js';
 import { REPLICATION } from './replication.js';
@@ -77,6 +78,7 @@ export const SECTIONS: readonly Section<InfoParts>[] = [
   KEYSPACE,
   RINGSHARD,
   RAFT,
+  PAXOS,
 ];
 
 function* info({ server, connection: { socket }, words }: CommandContext<InfoParts>): Steps<Answer> {

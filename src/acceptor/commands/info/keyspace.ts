@@ -1,13 +1,18 @@
 /** INFO keyspace: the non-empty databases. The average TTL is not tracked and is reported as 0. */
 
+import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
 import type { RequestParts } from '../../internal/parts.js';
 import type { Fields, Section } from './section.js';
 
-function fields({ config, ports }: Environment & RequestParts): Fields {
+type Parts = Environment & RequestParts & Pick<ClusterParts, 'replication'>;
+
+function fields({ config, ports, replication }: Parts): Fields {
+  const paxos = replication()?.status?.paxos;
   const found: Record<string, string> = {};
   for (let database = 0; database < config.current.databases; database++) {
-    let keys = 0;
+    // This node's registers, tombstones included. Their expiries are not counted.
+    let keys = database === paxos?.database ? paxos.registers : 0;
     let expires = 0;
     let hashes = 0;
     for (const { exports } of ports.map(({ engine }) => engine)) {
@@ -22,7 +27,7 @@ function fields({ config, ports }: Environment & RequestParts): Fields {
   return found;
 }
 
-export const KEYSPACE: Section<Environment & RequestParts> = {
+export const KEYSPACE: Section<Parts> = {
   names: ['keyspace'],
   title: 'Keyspace',
   isDefault: true,
