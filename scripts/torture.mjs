@@ -3,7 +3,7 @@
  * the first violation and prints the seed, the server logs and the faults. See docs/torture.md.
  *
  *   npm run torture -- [--minutes 5] [--seed N] [--rounds N] [--nodes 3|5] [--groups 1] [--clients 6]
- *     [--fault-seconds 4] [--churn]
+ *     [--fault-seconds 4] [--churn] [--leaderless]
  */
 import { parseArgs } from 'node:util';
 import { torture } from '../test/torture/torture.ts';
@@ -26,6 +26,7 @@ function readOptions() {
         clients: text,
         'fault-seconds': text,
         churn: { type: 'boolean' },
+        leaderless: { type: 'boolean' },
       },
     }).values;
   } catch (error) {
@@ -57,19 +58,36 @@ const options = {
   nodes: whole('nodes', 3, 1, 5),
   groups: whole('groups', 1, 1, 9),
   hasChurn: values.churn === true,
+  hasLeaderless: values.leaderless === true,
   clients: whole('clients', 6, 1, 100),
   faultMs: Math.round(1000 * number('fault-seconds', 4, 0.1, 600)),
   say: (line) => console.log(line),
 };
+if (options.hasLeaderless && (options.groups > 1 || options.hasChurn))
+  fail('--leaderless needs a cluster of one group');
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 console.log(`seed ${seed}`);
 try {
-  const { rounds, faults, known, unknown, refused, undecided, snapshots, loaded, moves, failedMoves, joins, drains } =
-    await torture(options);
+  const {
+    rounds,
+    faults,
+    known,
+    unknown,
+    refused,
+    undecided,
+    snapshots,
+    loaded,
+    moves,
+    failedMoves,
+    joins,
+    drains,
+    tokens,
+  } = await torture(options);
   console.log(
     `${rounds} rounds, ${faults} faults: ${known} operations, ${unknown} of unknown outcome, ${refused} refused; ` +
       `${options.groups === 1 && !options.hasChurn ? '' : `${moves} moves, and ${failedMoves} rolled back; `}` +
       `${options.hasChurn ? `${joins} joins and ${drains} drains; ` : ''}` +
+      `${options.hasLeaderless ? `${tokens} fencing tokens, of which none repeated or fell; ` : ''}` +
       `${snapshots} snapshots were taken, ${loaded} loaded; nothing acknowledged was lost, and every history is linearizable` +
       `${undecided === 0 ? '' : ` as far as it could be decided (${undecided} could not)`}`,
   );

@@ -4,6 +4,7 @@
  * but not the outcome, because processes and disks are real.
  */
 
+import { LEADERLESS, servesLeaderless } from '../support/cluster/leaderless.js';
 import { Queues } from '../support/cluster/workload/queues.js';
 import { verify } from '../support/cluster/workload/verify.js';
 import { Workload } from '../support/cluster/workload/workload.js';
@@ -11,6 +12,7 @@ import { Random } from '../support/random.js';
 import { sleep } from '../support/wait.js';
 import { Ballast } from './ballast.js';
 import { changingCluster } from './changing.js';
+import { LeaderlessClients } from './leaderless.js';
 import { checkLocks } from './locks.js';
 import { severalGroups } from './partitioned.js';
 import { oneGroup, type Subject } from './subject.js';
@@ -26,6 +28,8 @@ export interface TortureOptions {
   readonly groups?: number;
   /** Nodes join and are drained all the time. The cluster is partitioned. */
   readonly hasChurn?: boolean;
+  /** Further clients use a leaderless database. The cluster has one group. */
+  readonly hasLeaderless?: boolean;
   readonly clients: number;
   /** Maximum duration of a fault. */
   readonly faultMs: number;
@@ -48,6 +52,8 @@ export interface TortureResult {
   /** Nodes that have joined since the first round, and that were drained. */
   joins: number;
   drains: number;
+  /** Fencing tokens that clients got in the leaderless database. */
+  tokens: number;
 }
 
 const FAULTS_MAX = 3;
@@ -79,9 +85,11 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
     failedMoves: 0,
     joins: 0,
     drains: 0,
+    tokens: 0,
   };
   const random = new Random(seed);
-  const settings = { shards: 2, 'cluster-write-timeout': WRITE_TIMEOUT_MS, ...SHORT_LOGS };
+  const leaderless = options.hasLeaderless === true ? { 'leaderless-database': LEADERLESS } : {};
+  const settings = { shards: 2, 'cluster-write-timeout': WRITE_TIMEOUT_MS, ...SHORT_LOGS, ...leaderless };
   const cluster = await (options.hasChurn === true
     ? changingCluster(groups, nodes, settings, total)
     : groups > 1
@@ -90,6 +98,7 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
   const until = Date.now() + options.forMs;
   try {
     await cluster.heal();
+    if (options.hasLeaderless === true) await servesLeaderless(cluster.nodes);
     while (total.rounds < options.rounds && (total.rounds === 0 || Date.now() < until)) {
       await playRound(cluster, random, options, total);
     }
@@ -111,21 +120,19 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
 async function playRound(
   cluster: Subject,
   random: Random,
-  { seed, clients, faultMs, say }: TortureOptions,
+  { seed, clients, faultMs, hasLeaderless, say }: TortureOptions,
   total: TortureResult,
 ): Promise<void> {
   const round = total.rounds;
+  const common = { seed: seed + 1000 * round, prefix: `${round}:`, clients, keys: KEYS, pauseMs: PAUSE_MS };
   const workload = new Workload(cluster, {
+    ...common,
     nodes: cluster.everyNode ?? cluster.nodes,
     hasGroups: true,
     isTagged: cluster.isPartitioned,
-    seed: seed + 1000 * round,
-    prefix: `${round}:`,
-    clients,
-    keys: KEYS,
-    pauseMs: PAUSE_MS,
     queues: await Queues.create(await cluster.leader(), cluster.isPartitioned ? `{${round}:}` : `${round}:`),
   });
+  const leaderless = hasLeaderless ? new LeaderlessClients(cluster, { ...common, database: LEADERLESS }) : undefined;
   const ballast = new Ballast(cluster);
   const endCompany = cluster.accompany(workload, new Random(seed + round));
   const done: string[] = [];
@@ -144,20 +151,29 @@ async function playRound(
   } catch (error) {
     throw new Error(`${done.join(', ')}: ${(error as Error).message}`);
   } finally {
-    await Promise.all([workload.end(), ballast.end(), endCompany()]);
+    await Promise.all([workload.end(), ballast.end(), leaderless?.end(), endCompany()]);
   }
   try {
     if (cluster.isPartitioned) await cluster.settle();
     await checkLocks(cluster, `${round}:`);
     const { counts, keys, notes, undecided } = await verify(cluster, workload);
-    for (const name of ['known', 'unknown', 'refused'] as const) total[name] += counts[name];
-    total.undecided += undecided.length;
+    const other = await leaderless?.verify();
+    for (const name of ['known', 'unknown', 'refused'] as const)
+      total[name] += counts[name] + (other?.counts[name] ?? 0);
+    total.undecided += undecided.length + (other?.undecided.length ?? 0);
+    total.tokens += other?.tokens ?? 0;
     total.rounds++;
     say(
       `round ${round}: ${done.join(', ')}: ${counts.known} operations, ${counts.unknown} of unknown outcome, ` +
         `${counts.refused} refused; ${notes} notes and ${keys} keys are on all nodes`,
     );
-    for (const line of undecided) say(line);
+    if (other !== undefined) {
+      const { known, unknown, refused } = other.counts;
+      say(
+        `  leaderless: ${known} operations, ${unknown} of unknown outcome, ${refused} refused; ${other.tokens} tokens`,
+      );
+    }
+    for (const line of [...undecided, ...(other?.undecided ?? [])]) say(line);
   } catch (error) {
     throw new Error(`${done.join(', ')}: ${(error as Error).message}`);
   }

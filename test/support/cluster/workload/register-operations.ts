@@ -69,8 +69,9 @@ const httpCas: Make = async (session, key, value) => {
   };
 };
 
+const BY_RESP: readonly Make[] = [respGet, respGet, respSet, respDelete, respSwap, respSetNew];
 const ALL: readonly Make[] = [
-  ...[respGet, respGet, respSet, respDelete, respSwap, respSetNew],
+  ...BY_RESP,
   ...[memcachedGet, memcachedSet, memcachedCas, memcachedCas],
   ...[httpGet, httpSet, httpCas],
 ];
@@ -81,7 +82,7 @@ export function registerOperation(
   key: string,
   value: string,
 ): Promise<RegisterOperation> | RegisterOperation {
-  return random.pick(ALL)(session, key, value);
+  return random.pick(session.database === 0 ? ALL : BY_RESP)(session, key, value);
 }
 
 /** A plain GET. */

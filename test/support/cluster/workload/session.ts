@@ -17,6 +17,8 @@ export interface HttpAnswer {
 
 export class Session {
   readonly node: ClusterNode;
+  /** Of its RESP connection. */
+  readonly database: number;
   /** The protocol and command of the latest request, and its error reply. For failure reports. */
   last = { request: '', error: '' };
   /** The latest error reply to any request. */
@@ -24,8 +26,9 @@ export class Session {
   #resp: RawClient | undefined;
   #text: TextClient | undefined;
 
-  constructor(node: ClusterNode) {
+  constructor(node: ClusterNode, database = 0) {
     this.node = node;
+    this.database = database;
   }
 
   /** Runs a Redis command. */
@@ -34,8 +37,10 @@ export class Session {
     try {
       if (this.#resp === undefined || this.#resp.isClosed) {
         this.#resp = await soon(RawClient.open(this.node.ports.client), OPEN_MS);
+        if (this.database !== 0) await soon(this.#resp.call('SELECT', this.database), OPEN_MS);
       }
     } catch {
+      this.close();
       return REFUSED;
     }
     let reply: unknown;

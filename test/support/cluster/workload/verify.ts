@@ -33,7 +33,7 @@ export async function verify(
     ...((await workload.options.queues?.verify(workload.clients, await cluster.leader())) ?? []),
   ];
   checkTotals(workload);
-  await checkNotes(cluster, noted);
+  await checkNotes(cluster, workload);
   await cluster.settle();
   return { counts, notes: noted.length, keys: await compareContents(cluster.nodes), undecided };
 }
@@ -41,7 +41,7 @@ export async function verify(
 /** Reads every object on every node, so that a lost acknowledged write makes the history non-linearizable. */
 async function readAll(cluster: Pick<Cluster, 'nodes'>, workload: Workload): Promise<void> {
   for (const [i, node] of cluster.nodes.entries()) {
-    const session = new Session(node);
+    const session = new Session(node, workload.options.database);
     const client = workload.clients + i;
     const answered = [
       ...(await inTurn(workload.keysOf('r'), (key) => workload.readRegister(client, key, session))),
@@ -88,10 +88,10 @@ function checkTotals(workload: Workload): void {
   }
 }
 
-async function checkNotes(cluster: Pick<Cluster, 'nodes'>, noted: readonly string[]): Promise<void> {
+async function checkNotes(cluster: Pick<Cluster, 'nodes'>, workload: Workload): Promise<void> {
   for (const node of cluster.nodes) {
-    const session = new Session(node);
-    for (const note of noted) {
+    const session = new Session(node, workload.options.database);
+    for (const note of workload.noted) {
       const outcome = await session.resp('GET', note);
       // A refusal shows no loss, and a busy machine can cause one at any time.
       const value = outcome.kind === 'known' ? outcome.value : await ask(node, 'GET', note);

@@ -34,6 +34,8 @@ export interface WorkloadOptions {
   readonly pauseMs: number;
   /** The nodes to use. Default: all. */
   readonly nodes?: readonly ClusterNode[];
+  /** Default: 0. In any other, the clients speak only RESP. */
+  readonly database?: number;
   /** If given, as many clients again push and pop. */
   readonly queues?: Queues;
   /** Whether half of the operations are transactions and scripts (group-operations.ts). */
@@ -84,6 +86,7 @@ export class Workload {
 
   /** The keys of the registers, groups, counters or strings. */
   keysOf(kind: 'r' | 'g' | 'c' | 's'): string[] {
+    if (kind === 'g' && this.options.hasGroups !== true) return [];
     const keys = Array.from({ length: this.options.keys }, (_, i) => `${this.options.prefix}${kind}${i}`);
     return kind === 'g' && this.options.isTagged === true ? keys.map((key) => `{${key}}`) : keys;
   }
@@ -94,13 +97,13 @@ export class Workload {
   }
 
   async #run(client: number, random: Random): Promise<void> {
-    let session = new Session(random.pick(this.#nodes));
+    let session = new Session(random.pick(this.#nodes), this.options.database);
     try {
       for (let turn = 0; !this.#isOver; turn++) {
         const wasAnswered = await this.#step(client, turn, random, session);
         if (!wasAnswered || random.chance(SWITCH_PROBABILITY)) {
           session.close();
-          session = new Session(random.pick(this.#nodes));
+          session = new Session(random.pick(this.#nodes), this.options.database);
         }
         await sleep(wasAnswered ? random.below(this.options.pauseMs + 1) : BACKOFF_MS);
       }
