@@ -1,0 +1,56 @@
+/** `npm run bench:paxos`: the leaderless database against the Raft database of the same cluster. See `--help`. */
+
+import { Cluster } from '../../test/support/cluster/cluster.js';
+import { LEADERLESS, servesLeaderless } from '../../test/support/cluster/leaderless.js';
+import { countText } from '../support/format.js';
+import { lengthText } from '../support/load.js';
+import { Metrics } from '../support/metrics.js';
+import { publish } from '../support/report.js';
+import { printProgress, runBenchmark } from '../support/run.js';
+import { measureMemory } from './memory.js';
+import { COMMAND_LINE } from './options.js';
+import { measureOutages } from './outage.js';
+import { measureContention, measureLocks } from './throughput.js';
+
+/** The outages come last, because they leave a node dead. */
+const PARTS = { locks: measureLocks, contention: measureContention, memory: measureMemory, outage: measureOutages };
+
+await runBenchmark(COMMAND_LINE, async (options) => {
+  const metrics = new Metrics();
+  const settings = { shards: 1, 'log-segment-size': '64mb', 'leaderless-database': LEADERLESS };
+  const cluster = await Cluster.start(3, settings, false);
+  try {
+    await servesLeaderless(cluster.nodes);
+    for (const [name, measure] of Object.entries(PARTS)) {
+      if (!options.only.some((part) => part === name)) continue;
+      printProgress(`${name} `);
+      await metrics.attempt(name, () => measure(cluster, options, metrics));
+      printProgress('\n');
+    }
+  } finally {
+    await cluster.end();
+  }
+  publish(
+    COMMAND_LINE,
+    {
+      setup: `${countText(options.rounds, 'round')} of ${lengthText(options)}, ${countText(options.kills, 'kill')}; closed loop, clients spread over three nodes; every write synced by a majority; loopback; all nodes, disks and load on this machine`,
+      metrics,
+      columns: [
+        { name: 'raft', title: 'Raft database', role: 'peer' },
+        { name: 'paxos', title: 'leaderless database', role: 'ours' },
+      ],
+      notes: outageNotes(metrics),
+    },
+    options,
+  );
+});
+
+function outageNotes(metrics: Metrics): string[] {
+  const outages = metrics.all().filter(({ id }) => id.startsWith('outage/'));
+  const longest = (name: string) =>
+    Math.max(...outages.flatMap(({ samples }) => samples[name] ?? []).map((ms) => ms ?? 0)).toFixed(0);
+  if (outages.length === 0) return [];
+  return [
+    `The longest outage of all: ${longest('paxos')} ms in the leaderless database, ${longest('raft')} ms with Raft.`,
+  ];
+}
