@@ -32,8 +32,8 @@ export class Leaderless {
   #unsent: RegisterRequest[] = [];
   #nextNumber = 1;
   #isAllowed = false;
-  /** Why this node does not allow the registers; '' if it does, or has not recovered yet. */
-  obstacle = '';
+  /** The last reported reason not to allow the registers. */
+  #obstacle = '';
 
   constructor(server: Parts) {
     const { leaderlessDatabase } = server.config.current;
@@ -76,9 +76,9 @@ export class Leaderless {
   review(): void {
     if (this.#post === undefined || this.#isAllowed) return;
     const obstacle = this.#findObstacle(this.database as number);
-    if (obstacle !== '' && obstacle !== this.obstacle)
+    if (obstacle !== '' && obstacle !== this.#obstacle)
       this.#server.log.warning(`The leaderless database can't be used: ${obstacle}`);
-    this.obstacle = obstacle;
+    this.#obstacle = obstacle;
     this.#isAllowed = obstacle === '';
     if (this.#isAllowed) this.#post({ type: 'registers-allowed' });
   }

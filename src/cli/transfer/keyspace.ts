@@ -29,14 +29,14 @@ export async function databasesOf(link: Link): Promise<Database[]> {
     hasExpiry: /expires=[1-9]/.test(rest),
     hasFieldExpiry: /subexpiry=[1-9]/.test(rest),
   }));
-  return [...ordinary, ...(await leaderlessOf(link))];
+  const [info] = await link.callAll([['INFO', 'ringshard']]);
+  const leaderless = Number(/^leaderless_database:(\d+)/m.exec(String(info))?.[1] ?? 0);
+  if (leaderless === 0) return ordinary;
+  return [...ordinary.filter(({ number }) => number !== leaderless), ...(await countLeaderless(link, leaderless))];
 }
 
-/** No node knows the size of that database without asking the others, so INFO keyspace leaves it out. */
-async function leaderlessOf(link: Link): Promise<Database[]> {
-  const [info] = await link.callAll([['INFO', 'ringshard']]);
-  const number = Number(/^leaderless_database:(\d+)/m.exec(String(info))?.[1] ?? 0);
-  if (number === 0) return [];
+/** INFO keyspace has only what one node stores of that database, and none of its expiries. */
+async function countLeaderless(link: Link, number: number): Promise<Database[]> {
   await link.call('SELECT', number);
   const keys = Number(await link.call('DBSIZE'));
   await link.call('SELECT', 0);

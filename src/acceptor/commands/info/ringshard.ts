@@ -43,7 +43,7 @@ function fields({ config, dispatcher, ports, recoveries, tls, units, ladder, lea
     tls_handshakes: tls.handshakes,
     tls_sessions_resumed: tls.resumed,
     tls_failures: FAILURE_REASONS.map((reason) => `${reason}=${tls.failures.count(reason)}`).join(','),
-    // INFO keyspace can't list that database, so `export` looks for it here.
+    // INFO keyspace is not exact for that database, so `export` must know it.
     ...(leaderless.hasRegisters ? { leaderless_database: leaderless.database as number } : {}),
     ...Object.fromEntries(stats.map(([shard, one]) => [`shard${shard}`, lineOf(one)])),
   };
