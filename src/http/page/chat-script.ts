@@ -308,7 +308,7 @@ onhashchange = () => {
 $('name').value = localStorage.getItem('chat-name') || '';
 $('room').value = location.hash.slice(1) || 'lobby';
 $('enter').disabled = false;
-if (ENTER_SENDS) $('text').placeholder = 'Say something (Shift+Enter: new line)';
+if (ENTER_SENDS && innerWidth > 640) $('text').placeholder = 'Say something (Shift+Enter: new line)';
 showRooms([]);
 start();
 setInterval(askRooms, ROOMS_EVERY_MS);
