@@ -2,8 +2,7 @@
  * Headless Chromium for page tests, one instance per file. The variable CHROMIUM names its executable. If it is
  * missing, `describeBrowser` skips its tests and prints why.
  */
-import { existsSync, mkdirSync, mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Browser, BrowserContext, BrowserContextOptions, Page } from 'playwright-core';
 import { afterAll, afterEach, describe, expect } from 'vitest';
@@ -58,18 +57,15 @@ export function useBrowser(): {
   };
 }
 
-let folder: string | undefined;
-
 /**
- * Saves a screenshot in the folder PICTURES, or in a temporary one. Fails if the page is wider than its window. If
- * PICTURES is set, first waits `richerAfterMs` so that the charts have more data.
+ * Fails if the page is wider than its window. If PICTURES names a folder, also saves a screenshot there, after waiting
+ * `richerAfterMs` so that the charts have more data.
  */
-export async function takePicture(page: Page, name: string, richerAfterMs = 0): Promise<string> {
-  if (process.env.PICTURES !== undefined) await page.waitForTimeout(richerAfterMs);
-  folder ??= process.env.PICTURES ?? mkdtempSync(join(tmpdir(), 'ringshard-pictures-'));
-  mkdirSync(folder, { recursive: true });
-  const path = join(folder, `${name}.png`);
-  await page.screenshot({ path });
+export async function takePicture(page: Page, name: string, richerAfterMs = 0): Promise<void> {
+  const folder = process.env.PICTURES;
+  if (folder !== undefined) {
+    await page.waitForTimeout(richerAfterMs);
+    await page.screenshot({ path: join(folder, `${name}.png`) });
+  }
   expect(await page.evaluate('document.documentElement.scrollWidth - document.documentElement.clientWidth')).toBe(0);
-  return path;
 }
