@@ -4,16 +4,19 @@
  */
 import { COMMANDS, type Command, commandId } from '../../commands/table.js';
 import { TEXTS } from '../../commands/texts.js';
+import { COMMAND_MAX } from '../../engine/layout/command.js';
 import { STATS } from '../../engine/layout/memory.js';
 import {
   STAT_CALLS,
   STAT_CALLS_ENTRY,
+  STAT_ERRORS,
   STAT_ERRORS_BY_TEXT,
   STAT_SAMPLE_BUCKETS,
   STAT_SAMPLE_ENTRY,
   STAT_SAMPLES,
 } from '../../engine/layout/stats.js';
 import type { Engine } from '../../wasm/engine.js';
+import { atOnce, type Steps } from '../scheduling/slices.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import { bucketOf } from './durations.js';
 
@@ -33,7 +36,15 @@ export interface CommandMetrics {
 /** Scripts can invent error codes. Beyond this many, new ones count as ERR. */
 const ERROR_CODES_MAX = 128;
 
+const REPLY_TEXTS: readonly string[] = Object.values(TEXTS);
+
 type MetricsByName = Map<string, CommandMetrics>;
+
+/** The commands that shards run, each with the number under which they count the parts of a split request. */
+const IN_ENGINE = COMMANDS.filter(({ place, internal }) => place !== 'acceptor' && !internal).map((command) => ({
+  command,
+  part: command.spec.part === undefined ? command.id : commandId(command.spec.part),
+}));
 
 function none(): CommandMetrics {
   const histogram = new Array<number>(STAT_SAMPLE_BUCKETS).fill(0);
@@ -159,15 +170,21 @@ export class CommandStats {
   }
 
   #sum(): MetricsByName {
+    return atOnce(this.sinceStart());
+  }
+
+  /** Like `metrics`, but regardless of resets and of `latency-tracking`. */
+  *sinceStart(): Steps<MetricsByName> {
     const sum: MetricsByName = new Map();
     for (const [name, own] of this.#own) sum.set(name, { ...own, histogram: [...own.histogram] });
-    for (const command of COMMANDS) {
-      if (command.place === 'acceptor' || command.internal) continue;
+    const used = usedCommands(this.#ports);
+    for (const { command, part } of IN_ENGINE) {
+      if (used[command.id] === 0 && used[part] === 0 && !sum.has(command.name)) continue;
+      yield;
       const before = { ...(sum.get(command.name) ?? none()) };
       for (const { engine } of this.#ports) {
         addEngine(sum, command.name, command.id, engine);
-        const { part = command.name } = command.spec;
-        if (part !== command.name) addEngine(sum, command.name, commandId(part), engine);
+        if (part !== command.id) addEngine(sum, command.name, part, engine);
       }
       this.#correctSplit(sum.get(command.name), command);
       const metrics = sum.get(command.name);
@@ -198,14 +215,25 @@ export class CommandStats {
   #sumErrors(): Map<string, number> {
     const sum = new Map(this.#errors);
     for (const { engine } of this.#ports) {
-      const counts = new BigUint64Array(engine.memory.buffer, STATS + STAT_ERRORS_BY_TEXT, Object.keys(TEXTS).length);
-      for (const [i, text] of Object.values(TEXTS).entries()) {
-        const n = Number(counts[i]);
-        if (n !== 0) count(sum, errorCode(text.slice(1)), n);
-      }
+      const { buffer } = engine.memory;
+      if (new BigUint64Array(buffer, STATS + STAT_ERRORS, 1)[0] === 0n) continue;
+      new BigUint64Array(buffer, STATS + STAT_ERRORS_BY_TEXT, REPLY_TEXTS.length).forEach((n, i) => {
+        if (n !== 0n) count(sum, errorCode((REPLY_TEXTS[i] as string).slice(1)), Number(n));
+      });
     }
     return sum;
   }
+}
+
+/** By command number: not 0 if a shard has counted a call or a failure. Most commands are never used. */
+function usedCommands(ports: readonly ShardPort[]): Uint32Array {
+  const used = new Uint32Array(COMMAND_MAX);
+  const words = STAT_CALLS_ENTRY >> 2;
+  for (const { engine } of ports) {
+    const counts = new Uint32Array(engine.memory.buffer, STATS + STAT_CALLS, COMMAND_MAX * words);
+    for (let i = 0; i < counts.length; i++) if (counts[i] !== 0) used[Math.floor(i / words)] = 1;
+  }
+  return used;
 }
 
 function addEngine(sum: MetricsByName, name: string, id: number, { memory: { buffer } }: Engine): void {
