@@ -8,6 +8,7 @@ import { ROUTE_HERE } from '../engine/layout/bins.js';
 import { SHARDS_MAX } from '../engine/layout/placement.js';
 import { Listeners } from './channels/listeners.js';
 import { Tickets } from './channels/tickets.js';
+import { History } from './history/history.js';
 import { Problem } from './problem.js';
 
 /** /metrics and the dashboard report on every part of the server. */
@@ -19,6 +20,7 @@ export type Purpose = 'keys' | `keys-${number}` | 'commands' | 'channels';
 export class HttpContext {
   readonly server: HttpParts;
   readonly listeners: Listeners;
+  readonly history: History;
   readonly tickets = new Tickets();
   readonly #clients = new Map<string, InProcessClient>();
   readonly #dedicated = new Set<InProcessClient>();
@@ -26,6 +28,7 @@ export class HttpContext {
   constructor(server: HttpParts) {
     this.server = server;
     this.listeners = new Listeners(server);
+    this.history = new History(server);
     server.access.onChanged((user, isGone) => isGone && this.tickets.forget(user));
   }
 

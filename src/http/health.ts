@@ -29,9 +29,9 @@ export function readiness(server: Parts, noLeader = false): Health {
   return { status: status === 'ok' ? 200 : 503, body: { status, ...reason } };
 }
 
-function statusOf(
+export function statusOf(
   { isStopping, gate, cluster, groups }: Lifecycle & SchedulingParts & ClusterParts,
-  noLeader: boolean,
+  noLeader = false,
 ): string {
   if (isStopping()) return 'stopping';
   if (gate.isBroken) return 'log failed';

@@ -57,12 +57,14 @@ const API_METHODS: Readonly<Record<string, string>> = {
 };
 /** The dashboard's endpoints. */
 const STATS_PATH = '/dashboard/figures';
+const HISTORY_PATH = '/dashboard/history';
 const TOP_KEYS_PATH = '/dashboard/keys';
 const COMMANDS_PATH = '/dashboard/commands';
 /** Commands that the user must be allowed to run to see each page. */
 const PAGE_NEEDS: Readonly<Record<string, readonly string[]>> = {
   '/metrics': ['info'],
   [STATS_PATH]: ['info', 'slowlog|get'],
+  [HISTORY_PATH]: ['info', 'slowlog|get'],
   [TOP_KEYS_PATH]: ['hotkeys', 'bigkeys'],
 };
 /** Served by api/bulk.ts. */
@@ -95,10 +97,17 @@ export class Router {
       ['/openapi.json', (res) => this.#sendDescription(res)],
       ['/', async (res) => sendConstant(res, PAGE_HEADERS, (await import('./page/dashboard.js')).dashboardPage())],
       [STATS_PATH, async (res) => sendUncached(res, await server.slices.run(dashboardStats(server)))],
+      [HISTORY_PATH, (res, query) => this.#sendHistory(res, query)],
       [TOP_KEYS_PATH, async (res) => sendUncached(res, await topKeys(server))],
       ['/chat', (res) => this.#sendChat(res)],
       ['/docs', async (res) => sendConstant(res, PAGE_HEADERS, (await import('./page/docs.js')).DOCS_PAGE)],
     ]);
+  }
+
+  async #sendHistory(res: ServerResponse, query: Target['query']): Promise<void> {
+    const { history, server } = this.#context;
+    const text = await server.slices.run(history.document(query?.get('from')));
+    await server.slices.run(sendChunks(res, text, { 'Cache-Control': 'no-store' }));
   }
 
   async #sendChat(res: ServerResponse): Promise<void> {
@@ -205,7 +214,7 @@ export class Router {
       return;
     }
     if (!READS.has(method)) throw new Problem(405, `there is no ${method} here`, { Allow: PAGE_METHODS });
-    if (path !== '/readyz') checkParameters(query);
+    if (path !== '/readyz') checkParameters(query, ...(path === HISTORY_PATH ? ['from'] : []));
     assertMayRun(this.#context.server.access, user, req, ...(PAGE_NEEDS[path] ?? []));
     await page(res, query);
   }

@@ -193,6 +193,11 @@ export class HttpService {
     else sendProblem(res, problem ?? new Problem(500, 'internal error'));
   }
 
+  /** See `History.review`. */
+  review(lateMs: number): void {
+    this.#context.history.review(lateMs);
+  }
+
   /** The in-process connections that carry requests to the acceptor. */
   get internalConnections(): ReadonlySet<Connection> {
     return this.#context.connections;

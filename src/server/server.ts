@@ -64,6 +64,8 @@ export class Server {
   readonly #memcached: MemcachedCommands;
   readonly #reviews: NodeJS.Timeout;
   #isReviewing = false;
+  /** By the machine's clock, so that advancing the server's is no stall. */
+  #reviewedAt = performance.now();
   readonly clock: ServerClock;
   readonly parts: ServerParts;
   readonly supervisor: Supervisor;
@@ -326,6 +328,9 @@ export class Server {
     this.#snapshots.saves.review();
     this.#spareMemory.review();
     this.#reviewFullShards();
+    const before = this.#reviewedAt;
+    this.#reviewedAt = performance.now();
+    this.#http?.review(Math.max(0, this.#reviewedAt - before - REVIEW_MS));
   }
 
   /** Runs in slices, because there may be very many clients. */

@@ -54,12 +54,13 @@ describeBrowser('dashboard', () => {
     const { page } = await visit(url, { viewport: { width: 1400, height: 900 } });
     load(server);
     await showsSoon(page, '#tile-commands').toMatch(/^[1-9][\d.,]* ?k?\/s/);
-    const total = () => shown(page, '#tile-commands small');
+    const total = () => shown(page, '#costly');
     const before = await total();
     await expect.poll(total).not.toBe(before);
-    expect(await page.locator('.plot canvas').count()).toBe(9);
-    await showsSoon(page, '#throughput .u-legend').toMatch(/get[\s\S]*\/s/);
-    await showsSoon(page, '#latency .u-legend').toMatch(/p99[\s\S]*\d ?(µs|ms|s)/);
+    await page.locator('#speed').scrollIntoViewIfNeeded();
+    await showsSoon(page, '#throughput .legend').toMatch(/get[\s\S]*\/s/);
+    await showsSoon(page, '#latency .legend').toMatch(/p99[\s\S]*\d ?(µs|ms|s)/);
+    expect(await page.locator('#speed canvas').count()).toBe(5);
     await showsSoon(page, '#hottest tr:first-child').toMatch(/user:1[\s\S]*\/s[\s\S]*%/);
     await showsSoon(page, '#biggest tr:first-child').toMatch(/document[\s\S]*KiB/);
     expect(await page.locator('#shards tr').count()).toBe(2);
@@ -74,8 +75,13 @@ describeBrowser('dashboard', () => {
   });
 
   it('finds keys and picks a suitable view for each value', async () => {
-    const { url } = await start();
-    const { page } = await visit(url);
+    const { server, url } = await start();
+    const client = server.client();
+    await client.call('PFADD', 'visitors', 'a', 'b', 'c');
+    await client.call('GEOADD', 'cities', -58.38, -34.6, 'Buenos Aires');
+    await client.call('ZADD', 'due', Date.UTC(2030, 0, 2), 'job');
+    const registers = await client.call('DUMP', 'visitors');
+    const { page } = await visit(url, { timezoneId: 'UTC' });
     await page.fill('#pattern', 'user:*');
     await page.press('#pattern', 'Enter');
     await expect.poll(() => page.locator('#keys button').allInnerTexts()).toEqual(['user:1']);
@@ -86,16 +92,23 @@ describeBrowser('dashboard', () => {
     );
     await page.fill('#pattern', '');
     await page.press('#pattern', 'Enter');
-    const views = { visits: ['number', '1,234,567'], bytes: ['hex', '00 ff 80 41'], text: ['text', 'plain words'] };
+    const views = {
+      visitors: ['distinct', 'about 3 distinct'],
+      visits: ['number', '1,234,567'],
+      bytes: ['hex', '00 ff 80 41'],
+      text: ['text', 'plain words'],
+    };
     for (const [key, [view, text]] of Object.entries(views)) {
       await choose(page, key);
       await showsSoon(page, '#facts').toContain(key);
       await showsSoon(page, '#value').toContain(text);
       expect(await page.locator('#views input:checked').inputValue()).toBe(view);
     }
-    expect(await page.locator('#views input[value=json]').isDisabled()).toBe(true);
+    expect(await page.locator('#views input[value=json]').isHidden()).toBe(true);
     await choose(page, 'bytes');
     await showsSoon(page, '#facts').toContain('bytes');
+    await page.check('#views input[value=text]');
+    expect(await shown(page, '#value')).toBe(String.raw`\x00\xff\x80A`);
     await page.check('#views input[value=bits]');
     expect(await shown(page, '#value')).toMatch(/^11 of 32 bits are set\s+0 {2}········ ■■■■■■■■ ■······· ·■·····■/);
     // A binary key.
@@ -104,6 +117,11 @@ describeBrowser('dashboard', () => {
     // A long value is shown in part.
     await choose(page, 'document');
     await showsSoon(page, '#value').toContain('293 KiB in all');
+    await choose(page, 'cities');
+    await showsSoon(page, '#ordered-rows').toContain('as a place: 34.60000 S, 58.38000 W');
+    await choose(page, 'due');
+    await showsSoon(page, '#ordered-rows').toContain('as a time: 2030-01-02 00:00:00');
+    expect(await client.call('DUMP', 'visitors')).toEqual(registers);
   });
 
   it('ignores stale responses that arrive late', async () => {
@@ -161,7 +179,7 @@ describeBrowser('dashboard', () => {
       [String.raw`ECHO "a\x41\n\"b\""`, 'aA\n"b"'],
       [String.raw`ECHO 'it\'s \n'`, String.raw`it's \n`],
       ['ECHO "open', 'a quote is missing'],
-      [String.raw`ECHO "\xff"`, String.raw`\xff is no text`],
+      [String.raw`ECHO "\xff\x00z"`, String.raw`\xff\x00z`],
     ] as const;
     for (const [line, answer] of answers) {
       await page.fill('#line', line);
@@ -302,6 +320,7 @@ describeBrowser('dashboard', () => {
     }
     await phone.page.tap('#new');
     await takePicture(phone.page, 'dashboard-phone-editor');
+    await phone.page.tap('#inside summary');
     await phone.page.locator('#shards').scrollIntoViewIfNeeded();
     await takePicture(phone.page, 'dashboard-phone-shards');
   });
@@ -309,7 +328,7 @@ describeBrowser('dashboard', () => {
   it('stops polling while hidden', async () => {
     const { url } = await start();
     const { page } = await visit(url);
-    await showsSoon(page, '#tile-keys').toMatch(/^\d/);
+    await showsSoon(page, '#tile-memory').toMatch(/^\d/);
     await page.evaluate(
       "Object.defineProperty(document, 'hidden', { get: () => true, configurable: true }); document.dispatchEvent(new Event('visibilitychange'))",
     );

@@ -3,8 +3,9 @@ import { expect, it, onTestFinished } from 'vitest';
 import type { GroupDocument, GroupsDocument } from '../../src/acceptor/groups/document.js';
 import { slotRanges } from '../../src/partition/map.js';
 import type { MoveReport } from '../../src/partition/report.js';
-import { describeBrowser, takePicture, useBrowser } from '../support/browser.js';
+import { describeBrowser, useBrowser } from '../support/browser.js';
 import { startHttpServer } from '../support/http-server.js';
+import { auditPage } from '../support/page-audit.js';
 
 const range = (first: number, count: number) => Array.from({ length: count }, (_, i) => first + i);
 
@@ -38,40 +39,42 @@ const CLUSTER: GroupsDocument = {
 describeBrowser('dashboard of a partitioned cluster', () => {
   const { visit } = useBrowser();
 
-  it('shows owners, loads and moves', async () => {
+  it('draws groups, nodes and moves', async () => {
     const { server, url } = await startHttpServer({ shards: 1 });
     onTestFinished(() => server.close());
     const { page } = await visit(url, { viewport: { width: 1400, height: 1000 } });
     await expect.poll(() => page.locator('#version').innerText()).not.toBe('');
-    expect(await page.locator('#partitioning').isHidden()).toBe(true);
+    expect(await page.locator('#cluster').isHidden()).toBe(true);
 
     const figures = (await (await fetch(`${url}/dashboard/figures`)).json()) as object;
     await page.route('**/dashboard/figures', (route) => route.fulfill({ json: { ...figures, partitioning: CLUSTER } }));
     const rows = async (id: string) =>
       (await page.locator(`#${id} tr`).allInnerTexts()).map((text) => text.replaceAll('\t', '|'));
+    const boxes = async (selector: string) =>
+      (await page.locator(selector).allInnerTexts()).map((text) => text.trim().replace(/\n+/g, '|'));
     await expect
-      .poll(() => rows('owners'))
+      .poll(() => boxes('#owners > li > div'))
       .toEqual([
-        'aaaaaaaa|up|a, <b>|0–8191|64|0',
-        'bbbbbbbb|up|c, d|8192–12287|32|0',
-        'cccccccc|down|e, f|12288–16383|32|0',
-        'dddddddd|1 of 2 replicas|g|none|0|0',
+        'Group aaaaaaaa|up|slots 0–8191|64 k keys, 64 MiB, 25 % full|576/s at its leader|gives 8 bins to bbbbbbbb: 25 %',
+        'Group bbbbbbbb|up|slots 8192–12287|32 k keys, 32 MiB, 13 % full|288/s at its leader|takes 8 bins from aaaaaaaa: 25 %',
+        'Group cccccccc|down; figures of its last report|slots 12288–16383|32 k keys, 32 MiB, 13 % full',
+        'Group dddddddd|1 of 2 replicas|no slots|0 keys, 0 B, 0 % full|0/s at its leader',
       ]);
+    expect((await boxes('.nodes li')).slice(0, 5)).toEqual([
+      'a|leader',
+      '<b>|follower|up to date',
+      'c|leader',
+      'd|follower, draining|up to date',
+      'e|leader, unreachable',
+    ]);
+    expect(await page.locator('#arrows path').count()).toBe(1);
     const counts = ['i', '.moving', '.down'].map((cells) => page.locator(`#strip ${cells}`).count());
     expect(await Promise.all(counts)).toEqual([128, 8, 32]);
-    expect((await rows('loads')).slice(2, 4)).toEqual([
-      'c|bbbbbbbb|leader|32 k|32 MiB, 13 % full|288/s',
-      'd|bbbbbbbb|follower, draining|32 k|32 MiB, 13 % full|–',
-    ]);
-    expect(await page.locator('#loads tr:nth-child(3) .bar').first().getAttribute('style')).toContain('--share: 50%');
+    expect(await page.locator('#owners > li:nth-child(2) .bar').last().getAttribute('style')).toContain('--share: 50%');
     expect(await rows('moves')).toEqual([
       'aaaaaaaa|bbbbbbbb|copying|25 %|8|2,000|2 MiB|–|–',
       'aaaaaaaa|cccccccc|failed: no answer|25 %|8|2,000|2 MiB|4 s|–',
     ]);
-    await takePicture(page, 'partitioning');
-    await page.setViewportSize({ width: 360, height: 900 });
-    await page.emulateMedia({ colorScheme: 'dark' });
-    await expect.poll(() => page.evaluate('document.documentElement.scrollWidth')).toBe(360);
-    await takePicture(page, 'partitioning-phone');
+    expect(await auditPage(page)).toEqual([]);
   });
 });

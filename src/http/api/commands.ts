@@ -8,7 +8,7 @@ import { transactionOutcome } from '../../acceptor/in-process/transaction.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { HttpContext } from '../context.js';
 import { documentOf, RawNumber } from '../json/document.js';
-import { type Encoding, JsonText } from '../json/reply-text.js';
+import { type Encoding, JsonText, type ReplyEncoding } from '../json/reply-text.js';
 import { wordOf } from '../json/values.js';
 import { Problem } from '../problem.js';
 import { databaseOf } from '../target.js';
@@ -19,6 +19,8 @@ import { CommandsEnvelope } from './schemas.js';
 
 export interface CommandOptions {
   readonly encoding: Encoding;
+  /** For the replies, if it differs. */
+  readonly replyEncoding?: ReplyEncoding;
   readonly db: string | undefined;
   readonly mayWrite: boolean;
 }
@@ -46,21 +48,21 @@ export async function runCommands(
   context: HttpContext,
   user: User,
   { commands, isOne, isAtomic }: ParsedCommands,
-  { encoding, db, mayWrite }: CommandOptions,
+  { encoding, replyEncoding = encoding, db, mayWrite }: CommandOptions,
 ): Promise<JsonText> {
   const { slices, config } = context.server;
   const { databases, httpBatchLimit } = config.current;
   if (commands.length > httpBatchLimit) throw new Problem(413, `at most ${httpBatchLimit} commands in one request`);
   const database = databaseOf(db, databases);
   const requests = await slices.run(wordsOf(commands, encoding, mayWrite));
-  const wantsBytes = encoding === 'base64' || requests.some(isElementCommand);
+  const wantsBytes = replyEncoding !== 'utf8' || requests.some(isElementCommand);
   const call = (client: InProcessClient) =>
     (isAtomic ? callAtomically : callAll)(context, client, requests, wantsBytes);
   const settled =
     isAtomic || requests.some(({ length }) => length > WORDS_AT_ONCE)
       ? await context.withDedicatedClient(database, user, call)
       : await call(context.client('commands', database, user));
-  return slices.run(responseOf(requests, settled, isOne, encoding));
+  return slices.run(responseOf(requests, settled, isOne, replyEncoding));
 }
 
 async function callAll(
@@ -145,7 +147,7 @@ function* responseOf(
   requests: readonly Word[][],
   settled: readonly PromiseSettledResult<Reply>[],
   isOne: boolean,
-  encoding: Encoding,
+  encoding: ReplyEncoding,
 ): Steps<JsonText> {
   const text = new JsonText();
   const one = function* ([i, outcome]: [number, PromiseSettledResult<Reply>]): Steps<void> {
@@ -155,7 +157,8 @@ function* responseOf(
       return;
     }
     text.add('{"result":');
-    if (isElementCommand(requests[i] as Word[])) yield* writeElements(text, outcome.value, encoding);
+    if (encoding !== 'escapes' && isElementCommand(requests[i] as Word[]))
+      yield* writeElements(text, outcome.value, encoding);
     else yield* text.reply(outcome.value, encoding);
     text.add('}');
   };

@@ -1,4 +1,7 @@
-/** `POST /dashboard/commands?db=&encoding=`: the dashboard's commands. Read-only unless `http-writes` is set. */
+/**
+ * `POST /dashboard/commands?db=&encoding=`: the dashboard's commands. Read-only unless `http-writes` is set. With the
+ * encoding `escapes`, arguments are base64 and replies are text with escapes.
+ */
 import type { User } from '../../acceptor/acl/user.js';
 import type { HttpContext } from '../context.js';
 import { JsonText } from '../json/reply-text.js';
@@ -14,12 +17,14 @@ export async function runDashboardCommands(
   query: URLSearchParams | undefined,
 ): Promise<JsonText> {
   const commands = await readCommands(context, body);
-  const encoding = Encoding.safeParse(query?.get('encoding') ?? undefined);
+  const asked = query?.get('encoding') ?? undefined;
+  const encoding = Encoding.safeParse(asked === 'escapes' ? 'base64' : asked);
   if (!encoding.success) throw new Problem(400, explain(encoding.error));
   const db = query?.get('db') ?? undefined;
   const mayWrite = context.server.config.current.httpWrites;
+  const replyEncoding = asked === 'escapes' ? asked : encoding.data;
   try {
-    return await runCommands(context, user, commands, { encoding: encoding.data, db, mayWrite });
+    return await runCommands(context, user, commands, { encoding: encoding.data, replyEncoding, db, mayWrite });
   } catch (error) {
     // The dashboard shows a refusal as an ordinary error reply.
     if (!(error instanceof Problem)) throw error;

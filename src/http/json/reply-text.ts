@@ -1,8 +1,11 @@
 /** Serializes command replies to JSON in slices. Unsafe integers become strings, and maps become objects. */
 import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { withEscapes } from './escapes.js';
 
 export type Encoding = 'utf8' | 'base64';
+/** `escapes` is for people to read: it cannot always be turned back into the bytes. */
+export type ReplyEncoding = Encoding | 'escapes';
 
 /** Output chunk size, and bytes of a long value encoded between yields. A multiple of three, for base64. */
 const CHUNK = 12 * 1024;
@@ -30,7 +33,7 @@ export class JsonText {
     return this.#parts;
   }
 
-  *reply(reply: Reply, encoding: Encoding): Steps<void> {
+  *reply(reply: Reply, encoding: ReplyEncoding): Steps<void> {
     if (Buffer.isBuffer(reply)) yield* this.#string(reply, encoding);
     else if (Array.isArray(reply)) yield* this.list(reply, (item) => this.reply(item, encoding));
     else if (reply instanceof Set) yield* this.list(reply, (item) => this.reply(item, encoding));
@@ -53,10 +56,10 @@ export class JsonText {
     this.add(before === '[' ? '[]' : ']');
   }
 
-  *#map(map: ReadonlyMap<Reply, Reply>, encoding: Encoding): Steps<void> {
+  *#map(map: ReadonlyMap<Reply, Reply>, encoding: ReplyEncoding): Steps<void> {
     let before = '{';
     for (const [name, value] of map) {
-      const text = Buffer.isBuffer(name) ? name.toString(encoding) : String(name);
+      const text = Buffer.isBuffer(name) ? decode(name, encoding) : String(name);
       this.add(`${before}${JSON.stringify(text)}:`);
       before = ',';
       yield* this.reply(value, encoding);
@@ -65,19 +68,19 @@ export class JsonText {
     this.add(before === '{' ? '{}' : '}');
   }
 
-  *#string(bytes: Buffer, encoding: Encoding): Steps<void> {
-    if (bytes.length <= CHUNK) this.add(JSON.stringify(bytes.toString(encoding)));
+  *#string(bytes: Buffer, encoding: ReplyEncoding): Steps<void> {
+    if (bytes.length <= CHUNK) this.add(JSON.stringify(decode(bytes, encoding)));
     else yield* this.long(bytes, encoding);
   }
 
   /** Writes a long string in chunks. */
-  *long(bytes: Buffer, encoding: Encoding): Steps<void> {
+  *long(bytes: Buffer, encoding: ReplyEncoding): Steps<void> {
     this.add('"');
     for (let at = 0; at < bytes.length; ) {
       let end = Math.min(at + CHUNK, bytes.length);
       // Do not split a UTF-8 sequence.
-      if (encoding === 'utf8') for (let i = 0; i < 3 && ((bytes[end] ?? 0) & 0xc0) === 0x80; i++) end--;
-      this.add(JSON.stringify(bytes.toString(encoding, at, end)).slice(1, -1));
+      if (encoding !== 'base64') for (let i = 0; i < 3 && ((bytes[end] ?? 0) & 0xc0) === 0x80; i++) end--;
+      this.add(JSON.stringify(decode(bytes.subarray(at, end), encoding)).slice(1, -1));
       at = end;
       yield;
     }
@@ -87,4 +90,8 @@ export class JsonText {
   error({ code, message }: ReplyError): void {
     this.add(JSON.stringify({ error: { code, message } }));
   }
+}
+
+function decode(bytes: Buffer, encoding: ReplyEncoding): string {
+  return encoding === 'escapes' ? withEscapes(bytes) : bytes.toString(encoding);
 }

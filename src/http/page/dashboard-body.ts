@@ -1,145 +1,105 @@
-/** The dashboard's static HTML, which its script fills in. */
+/** The dashboard's static HTML, which its script fills in. The sections follow the questions that an operator asks. */
+import { KEYS_SECTION } from './dashboard-keys.js';
+import { card, table } from './dashboard-markup.js';
+
+const SECTIONS = [
+  ['health', 'Health'],
+  ['speed', 'Speed'],
+  ['fullness', 'Memory'],
+  ['slowness', 'Slow'],
+  ['cluster', 'Cluster'],
+  ['data', 'Keys'],
+];
+
 const TILES = [
   ['commands', 'Commands'],
-  ['keys', 'Keys'],
+  ['latency', 'Engine time, p99'],
   ['memory', 'Memory'],
   ['hits', 'Hit ratio'],
+  ['errors', 'Errors'],
   ['clients', 'Clients'],
-  ['traffic', 'Traffic'],
 ];
 
-const CHARTS = [
-  ['throughput', 'Commands a second', 'the five most called'],
-  ['latency', 'Time in the engine', 'percentiles of a sample, up to the next power of two'],
-  ['memory', 'Memory', 'data, and its limit'],
-  ['hits', 'Hit ratio', 'look-ups that found their key'],
-  ['gone', 'Keys gone', 'evicted and expired, a second'],
-  ['clients', 'Clients', 'connections, and those that wait'],
-  ['lanes', 'Ways to the shards', 'commands a second: run at once, or through the ring'],
-  ['queues', 'Request rings', 'bytes that wait for the shards'],
-  ['bells', 'Doorbells', 'how often a thread had to be woken, a second'],
-];
-
-const VIEWS = [
-  ['text', 'Text'],
-  ['json', 'JSON'],
-  ['number', 'Number'],
-  ['bits', 'Bits'],
-  ['hex', 'Bytes'],
-];
-
-const NODE_COLUMNS = ['Node', 'Role', 'State', 'Clients', 'Log', 'Lag'];
+const RANGES = [
+  [60, '1 min'],
+  [300, '5 min'],
+  [900, '15 min'],
+  [3600, '1 hour'],
+] as const;
+const USUAL_RANGE = 900;
 
 const SHARD_COLUMNS = [
-  'Shard',
-  'Keys',
-  'Data',
-  'Direct/s',
-  'Ring/s',
-  'Queued',
-  'At most',
-  'Woken/s',
-  'Wakes/s',
-  'In slices',
-  'Busy',
+  ...['Shard', 'Keys', 'Data', 'Direct/s', 'Ring/s', 'Queued'],
+  ...['At most', 'Woken/s', 'Wakes/s', 'In slices', 'Busy'],
 ];
+const MOVE_COLUMNS = ['From', 'To', 'State', 'Progress', 'Bins', 'Keys sent', 'Data sent', 'Took', 'Requests held'];
 
-const TEXT_COLUMNS = ['Key', 'Value', 'Command', 'Node', 'Role', 'State', 'Clients', 'Consumer'];
-
-/** The first `leftAligned` columns are aligned as text, whatever their names. */
-function table(id: string, columns: readonly string[], leftAligned = 0): string {
-  const isText = (column: string, i: number) => i < leftAligned || TEXT_COLUMNS.includes(column);
-  const head = columns.map((column, i) => `<th scope="col"${isText(column, i) ? ' class="text"' : ''}>${column}</th>`);
-  return `<div class="scroll"><table><thead><tr>${head.join('')}</tr></thead><tbody id="${id}"></tbody></table></div>`;
+/** script/charts.ts has each chart's lines. */
+function chart(id: string, title: string, note: string): string {
+  return `<section class="card chart" id="${id}"><h3>${title}</h3><p class="muted">${note}</p>
+<div class="plot" tabindex="0" role="img" aria-label="${title}: chart" aria-describedby="${id}-legend chart-help"></div><ul class="legend" id="${id}-legend"></ul></section>`;
 }
 
+const links = SECTIONS.map(([id, title]) => `<a href="#${id}" id="to-${id}">${title}</a>`);
 const tiles = TILES.map(([id, title]) => `<div><dt>${title}</dt><dd id="tile-${id}">&ndash;</dd></div>`);
-const charts = CHARTS.map(
-  ([id, title, note]) =>
-    `<section class="card"><h3>${title}</h3><span class="muted">${note}</span><div class="plot" id="${id}" role="img" aria-label="${title}: ${note}"></div></section>`,
+const ranges = RANGES.map(
+  ([seconds, title]) =>
+    `<label><input type="radio" name="range" value="${seconds}" autocomplete="off"${seconds === USUAL_RANGE ? ' checked' : ''}>${title}</label>`,
 );
-const views = VIEWS.map(([id, title]) => `<label><input type="radio" name="view" value="${id}">${title}</label>`);
 
-const BROWSER = `<div><h2>Keys</h2><section class="card">
-<form id="browse"><input id="pattern" aria-label="Pattern" aria-keyshortcuts="/" placeholder="pattern, such as user:*" autocomplete="off" autocapitalize="off" spellcheck="false">
-<input id="db" class="db" aria-label="Database" title="Database" type="number" min="0" value="0"><button>Search</button></form>
-<div class="scroll"><ul class="keys" id="keys"></ul></div>
-<p class="buttons"><button id="more" type="button" disabled>More</button><button id="new" type="button" hidden>New string</button>
-<button id="new-hash" type="button" hidden>New hash</button><button id="new-set" type="button" hidden>New set</button>
-<button id="new-list" type="button" hidden>New list</button><button id="new-zset" type="button" hidden>New sorted set</button>
-<button id="new-stream" type="button" hidden>New stream</button></p>
-</section></div>`;
+const SUMMARY = `<section id="health" aria-label="Health at a glance">
+<div id="verdict"><div role="status"><h2 id="verdict-title">Asking the server</h2><ul id="findings"></ul></div><p id="trouble" role="alert"></p><p id="lately"></p></div>
+<dl class="tiles">${tiles.join('')}</dl></section>`;
 
-const ELEMENTS = `<div id="elements" hidden>
-<form id="element-search"><input id="element-pattern" aria-label="Pattern of fields or members" placeholder="pattern, such as a*" autocomplete="off" autocapitalize="off" spellcheck="false"><button>Filter</button></form>
-${table('element-rows', ['Field', 'Value', 'TTL'])}
-<p class="buttons"><button id="element-previous" type="button">Previous</button><button id="element-next" type="button">Next</button><span class="muted" id="element-range" aria-live="polite"></span></p></div>`;
+const TOOLBAR = `<div id="toolbar"><nav aria-label="Sections">${links.join('')}</nav><span id="moment"></span>
+<fieldset id="ranges"><legend>Charts</legend>${ranges.join('')}</fieldset></div>`;
 
-const ELEMENT = `<form id="element" class="edit" hidden><label>Key <input id="element-key" autocomplete="off" autocapitalize="off" spellcheck="false"></label>
-<label><span id="element-title"></span><textarea id="element-name" rows="1" autocapitalize="off" spellcheck="false"></textarea></label>
-<label class="line"><input id="element-name-hex" type="checkbox"> written as hexadecimal bytes</label>
-<label>Value <textarea id="element-value" rows="4" autocapitalize="off" spellcheck="false"></textarea></label>
-<label class="line"><input id="element-value-hex" type="checkbox"> written as hexadecimal bytes</label>
-<label>Seconds to live of the field <input id="element-ttl" inputmode="decimal" placeholder="for ever" autocomplete="off"></label>
-<p class="buttons"><button id="element-save">Save</button><button id="element-remove" type="button">Remove</button><button id="element-cancel" type="button">Close</button></p></form>`;
+const HEALTH = `<section><h2>Is it healthy?</h2>
+${card('The last hour', 'recorded', '<ul id="incidents"></ul>')}
+<div class="three">${chart('errors', 'Errors', 'error replies a second, without redirects')}
+${chart('clients', 'Clients', 'connections, and those that wait for a key')}
+${chart('stalls', 'Stalls', 'longest delay of the main thread, checked every 100 ms')}</div>
+<p class="muted" id="chart-help">Point at a chart, or use the arrow keys in it, to read all charts at one moment. Drag, or press Enter, to zoom in; Escape returns.</p></section>`;
 
-const ORDERED = `<div id="ordered" hidden>
-<form id="ordered-search"><input id="ordered-target" autocomplete="off" autocapitalize="off" spellcheck="false"><button>Go</button>
-<select id="ordered-order" aria-label="Order"><option></option><option></option></select></form>
-${table('ordered-rows', [])}
-<p class="buttons"><button id="ordered-previous" type="button">Previous</button><button id="ordered-next" type="button">Next</button><button id="ordered-refresh" type="button">Refresh</button><span class="muted" id="ordered-range" aria-live="polite"></span></p></div>`;
+const SPEED = `<section id="speed"><h2>How fast is it?</h2>
+<div class="two">${chart('throughput', 'Commands a second', 'all, and the most called')}
+${chart('latency', 'Time in the engine', 'sampled, rounded up to a power of two; without queues, log and network')}</div>
+<div class="three">${chart('hits', 'Hit ratio', 'look-ups that found their key')}
+${chart('cpu', 'CPU', 'all threads of the process; 100 % is one core')}
+${chart('traffic', 'Traffic', 'bytes a second, without HTTP')}</div></section>`;
 
-const ITEM = `<form id="item" class="edit" hidden><h3 id="item-title"></h3><div id="item-inputs"></div>
-<p class="buttons"><button id="item-save">Save</button><button id="item-more" type="button">Add field</button><button id="item-remove" type="button">Remove</button><button id="item-cancel" type="button">Close</button></p></form>`;
+const FULLNESS = `<section id="fullness"><h2>How full is it?</h2>
+<div class="two">${chart('memory', 'Memory', 'keys and values; on the right, their share of the present limit')}
+${card('Biggest keys', 'big-note', table('biggest', ['Key', 'Memory']))}
+${chart('count', 'Number of keys', 'in all databases of this node')}
+${chart('gone', 'Keys gone', 'evicted and expired, a second')}</div></section>`;
 
-const GROUPS = `<div id="groups" hidden><h3>Consumer groups</h3>
-${table('group-rows', ['Group', 'Consumers', 'Pending', 'Lag', 'Last delivered'])}
-<div id="group" hidden><h3 id="group-title"></h3>${table('consumer-rows', ['Consumer', 'Pending', 'Idle'])}
-${table('pending-rows', ['Oldest pending', 'Consumer', 'Idle', 'Deliveries'])}</div>
-<p class="buttons" id="group-actions"><button id="group-add" type="button">Add group</button><button id="group-edit" type="button">Edit group</button></p></div>`;
+const SLOWNESS = `<section id="slowness"><h2>Who is slow?</h2>
+${card('Slow log', 'slow-note', table('slow', ['At', 'Took', 'Client', 'Command']))}
+<div class="two">${card('Commands that take the most time', 'costly-note', table('costly', ['Command', 'Share', 'Calls', 'Mean', 'Failed']))}
+${card('Hottest keys', 'hot-note', table('hottest', ['Key', 'Accesses', 'Writes', 'Share']))}</div></section>`;
 
-const VALUE = `<div><h2>Value</h2><section class="card">
-<p class="muted" id="facts" aria-live="polite">Choose a key.</p>
-<fieldset id="views" hidden><legend>Shown as</legend>${views.join('')}</fieldset>
-<pre id="value" tabindex="0" role="region" aria-label="Value"></pre>
-${ELEMENTS}${ORDERED}
-<p class="buttons" id="actions" hidden><button id="element-add" type="button"></button><button id="edit-button" type="button">Edit</button><button id="delete" type="button">Delete</button></p>
-<form id="edit" class="edit" hidden><label>Key <input id="edit-key" autocomplete="off" autocapitalize="off" spellcheck="false"></label>
-<label>Value <textarea id="edit-value" rows="8" autocapitalize="off" spellcheck="false"></textarea></label>
-<label class="line"><input id="edit-hex" type="checkbox"> written as hexadecimal bytes</label>
-<label>Seconds to live <input id="edit-ttl" inputmode="decimal" placeholder="for ever" autocomplete="off"></label>
-<p class="buttons"><button>Save</button><button id="cancel" type="button">Cancel</button></p></form>
-${ELEMENT}${ITEM}
-<p id="outcome" role="status"></p>${GROUPS}</section></div>`;
+const CLUSTER = `<section id="cluster" hidden><h2 id="cluster-title">Cluster</h2>
+${card(
+  'Nodes',
+  'cluster-note',
+  `<div id="slots"><div id="strip" role="img" aria-label="The slots, colored by the group that owns them"></div>
+<div class="scale muted"><span>slot 0</span><span>16383</span></div></div>
+<div id="map"><svg id="arrows" aria-hidden="true"></svg><ul id="owners"></ul></div>`,
+)}
+<div id="moving">${card('Moves', 'moves-note', table('moves', MOVE_COLUMNS, 4))}</div>
+${card('Raft log of this node', 'log-note', '<dl class="facts" id="log"></dl>')}
+<div class="three">${chart('commits', 'Commits', 'log entries a second; an entry holds many writes')}
+${chart('backlog', 'Backlog', 'entries; only the leader knows the lag')}
+${chart('sync', 'Disk', 'time of the latest sync of the log')}</div></section>`;
 
-const COMMAND = `<h2>Command</h2>
-<section class="card"><form id="command"><input id="line" aria-label="Command" placeholder="GET key, INFO memory, SLOWLOG GET" autocomplete="off" autocapitalize="off" spellcheck="false">
-<input id="command-db" class="db" aria-label="Database of the command" title="Database of the command" type="number" min="0" value="0"><button>Run</button></form>
-<p class="muted" id="writes"></p><pre id="output" tabindex="0" role="region" aria-label="Reply" aria-live="polite"></pre></section>`;
+const INSIDE = `<details id="inside"><summary><h2>The inside: shards, rings and doorbells</h2></summary>
+<div class="three">${chart('lanes', 'Ways to the shards', 'commands a second: run at once, or through a ring')}
+${chart('queues', 'Request rings', 'bytes that wait for the shards')}
+${chart('bells', 'Doorbells', 'how often a thread had to be woken, a second')}</div>
+${card('Shards', 'shards-note', table('shards', SHARD_COLUMNS))}</details>`;
 
-const PARTITIONING = `<div id="partitioning" hidden><h2>Groups</h2><section class="card"><p class="muted" id="partitioning-note"></p>
-<div id="strip" role="img" aria-label="The slots, colored by the group that owns them"></div>
-<div class="scale muted"><span>slot 0</span><span>16383</span></div>
-${table('owners', ['Group', 'State', 'Nodes', 'Slots', 'Bins', 'Other databases'], 4)}</section>
-<h2>Load per node</h2><section class="card">${table('loads', ['Node', 'Group', 'Role', 'Keys', 'Data', 'Requests'], 6)}</section>
-<h2>Moves</h2><section class="card">${table('moves', ['From', 'To', 'State', 'Progress', 'Bins', 'Keys sent', 'Data sent', 'Took', 'Requests held'], 4)}</section>
-<h2>This node</h2></div>`;
-
-export const DASHBOARD_BODY = `<div id="trouble" role="alert"></div>
-<header><h1>ringshard</h1><span class="muted"><span id="version"></span>, <span id="uptime"></span></span>
-<nav><a href="chat">Chat</a><a href="docs">API</a><a href="metrics">Metrics</a></nav></header>
-<main>
-${PARTITIONING}
-<dl class="tiles">${tiles.join('')}</dl>
-<div class="charts">${charts.join('')}</div>
-<div class="two">
-<div><h2>Hottest keys</h2><section class="card"><p class="muted" id="hot-note"></p>${table('hottest', ['Key', 'Accesses', 'Writes', 'Share'])}</section></div>
-<div><h2>Biggest keys</h2><section class="card"><p class="muted" id="big-note"></p>${table('biggest', ['Key', 'Memory'])}</section></div>
-</div>
-<div class="two">${BROWSER}${VALUE}</div>
-${COMMAND}
-<div id="cluster" hidden><h2>Log and cluster</h2><section class="card"><p class="muted" id="log"></p>${table('nodes', NODE_COLUMNS)}</section></div>
-<h2>Shards</h2><section class="card">${table('shards', SHARD_COLUMNS)}</section>
-<h2>Slow log</h2><section class="card">${table('slow', ['At', 'Took', 'Command'])}</section>
-</main>
+export const DASHBOARD_BODY = `<header><h1>ringshard</h1><span class="muted" id="version"></span>
+<nav aria-label="Other pages"><a href="chat">Chat</a><a href="docs">API</a><a href="metrics">Metrics</a></nav></header>
+<main>${SUMMARY}${TOOLBAR}${HEALTH}${SPEED}${FULLNESS}${SLOWNESS}${CLUSTER}${KEYS_SECTION}${INSIDE}</main>
 <footer></footer>`;

@@ -1,4 +1,4 @@
-/** `/dashboard/figures`: current statistics for the dashboard, which computes the rates itself. */
+/** `/dashboard/figures`: the present state, for the dashboard. The past is in history/. */
 
 import type { ClientParts } from '../../acceptor/clients/parts.js';
 import { clusterDocument } from '../../acceptor/cluster/document.js';
@@ -12,6 +12,7 @@ import { memoryStats } from '../../acceptor/stats/memory-stats.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';
 import { shardStats } from '../../acceptor/stats/shard-stats.js';
 import { VERSION } from '../../version.js';
+import { withEscapes } from '../json/escapes.js';
 
 type Parts = Environment & Lifecycle & RequestParts & ClientParts & StatsParts & ClusterParts;
 
@@ -19,8 +20,7 @@ const SLOW_ENTRIES = 12;
 const WORD_MAX = 60;
 
 export function* dashboardStats(server: Parts): Steps<object> {
-  const { config, counters, clients, blocked, dispatcher, ports, stats, slowLog, since, now, toWallClock, elapsed } =
-    server;
+  const { config, counters, clients, blocked, ports, stats, slowLog, since, now, toWallClock, elapsed } = server;
   const { databases, maxmemory, maxmemoryPolicy, httpWrites } = config.current;
   const time = now();
   const { hits, misses, expired, evicted, commands, rejected, bytesIn, bytesOut } = counters.totals();
@@ -41,31 +41,29 @@ export function* dashboardStats(server: Parts): Steps<object> {
     totals: { hits, misses, expired, evicted, commands, rejected, bytesIn, bytesOut },
     memory: { used, resident, max: maxmemory, policy: maxmemoryPolicy },
     clients: { connected: clients.size, blocked: blocked.size, max: config.current.maxclients },
-    lanes: {
-      direct: shards.reduce((sum, { direct }) => sum + direct, 0),
-      ring: shards.reduce((sum, one) => sum + one.commands - one.direct, 0),
-      outstanding: dispatcher.awaited.count,
-    },
     shards,
     keys: shards.reduce((sum, { keys }) => sum + keys, 0),
     databases,
     commands: Object.fromEntries(
-      [...stats.metrics()].map(([name, { calls, micros, failed, histogram }]) => [
-        name,
-        { calls, micros, failed, histogram },
-      ]),
+      [...stats.metrics()].map(([name, { calls, micros, failed }]) => [name, { calls, micros, failed }]),
     ),
-    slow: slowLog.newest(SLOW_ENTRIES).map(({ id, at, micros, words, address }) => ({
+    slow: slowLog.newest(SLOW_ENTRIES).map(({ id, at, micros, words, address, name }) => ({
       id,
       at,
       micros,
       address,
-      words: words.map((word) => Buffer.from(word).toString('utf8').slice(0, WORD_MAX)).join(' '),
+      name,
+      words: words.map((word) => shortened(withEscapes(Buffer.from(word)))).join(' '),
     })),
+    slowMicros: config.current.slowlogLogSlowerThan,
     cluster,
     partitioning,
     mayWrite: httpWrites,
   };
+}
+
+function shortened(word: string): string {
+  return word.length > WORD_MAX ? `${word.slice(0, WORD_MAX)}…` : word;
 }
 
 function statsOf(port: ShardPort, databases: number) {

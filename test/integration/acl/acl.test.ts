@@ -214,7 +214,7 @@ describe('HTTP', () => {
     expect((await run('alice:pw', ['GET', 'bar'])).text).toContain('NOPERM');
     const batch = JSON.stringify({ operations: [{ op: 'get', key: 'bar' }] });
     expect((await ask(server, 'POST', '/v1/keys:batch', json(basic('alice:pw')), batch)).text).toContain('NOPERM');
-    for (const path of ['/metrics', '/dashboard/figures']) {
+    for (const path of ['/metrics', '/dashboard/figures', '/dashboard/history']) {
       expect((await ask(server, 'GET', path, basic('alice:pw'))).status).toBe(200);
       expect((await ask(server, 'GET', path, basic('bob:b'))).status).toBe(403);
     }

@@ -1,6 +1,7 @@
 /** The dashboard's key browser: finds keys by pattern, page by page. */
 export const BROWSER = `
-const WANTED = 50, PATIENCE_MS = 2000, COUNT_MOST = 4096;
+/** A search pauses after PATIENCE_MS, but not before LEAST_ROUNDS: one slow answer must not hide the other shards' keys. */
+const WANTED = 50, PATIENCE_MS = 2000, LEAST_ROUNDS = 8, COUNT_MOST = 4096;
 /** The current search. More continues it even if the form has changed since. */
 let sought, cursor, searches = 0;
 async function browse(again) {
@@ -13,7 +14,7 @@ async function browse(again) {
   }
   const { pattern, db } = sought, end = performance.now() + PATIENCE_MS;
   try {
-    for (let found = 0, count = 200; found < WANTED && performance.now() < end; count = Math.min(COUNT_MOST, count * 2)) {
+    for (let found = 0, round = 0, count = 200; found < WANTED && (round++ < LEAST_ROUNDS || performance.now() < end); count = Math.min(COUNT_MOST, count * 2)) {
       const [[next, keys]] = await askBytes([['SCAN', cursor, 'MATCH', pattern, 'COUNT', count]], db);
       /* Discard the results of a superseded search. */
       if (search !== searches) return;

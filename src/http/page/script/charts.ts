@@ -1,92 +1,120 @@
-/** The dashboard's charts: points of the last minutes, drawn by uPlot. */
-export const CHARTS = String.raw`
-const KEPT = 300, TOP = 5;
-const COLOURS = ['blue', 'amber', 'green', 'violet', 'red', 'grey'];
-const colour = (name) => getComputedStyle(document.documentElement).getPropertyValue('--' + name).trim();
+/** Draws the charts with uPlot, all over the same span of time, with the incidents as bands behind the lines. */
+export const CHARTS = `
+const HEIGHT = 160, NEAR = 300, WORST_STEPS = 120;
+const color = (name) => getComputedStyle(document.documentElement).getPropertyValue('--' + name).trim();
+/** Axis increments: powers of two for bytes, round times for time. */
+const POWERS = Array.from({ length: 50 }, (_, i) => 2 ** i);
+const SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1200, 1800];
+/** The points that are drawn, and their span. */
+let drawn = [], span;
 
-/** Series are created on demand, because the set of commands changes. */
-const CHARTS = [
-  { id: 'throughput', write: 'rate', top: TOP }, { id: 'latency', write: 'micros' }, { id: 'memory', write: 'bytes' },
-  { id: 'hits', write: 'share', max: 1 }, { id: 'gone', write: 'rate' }, { id: 'clients', write: 'count' },
-  { id: 'lanes', write: 'rate' }, { id: 'queues', write: 'bytes' }, { id: 'bells', write: 'rate' },
-];
-for (const chart of CHARTS) chart.points = [];
-/** Axis increments: powers of two for bytes, whole seconds for time. */
-const STEPS = { bytes: Array.from({ length: 50 }, (_, i) => 2 ** i) };
-const SECONDS = [1, 2, 5, 10, 15, 30, 60, 120, 300];
-const clock = (time) => new Date(time * 1000).toLocaleTimeString();
-
-function addPoint(id, time, values) {
-  const chart = CHARTS.find((one) => one.id === id);
-  chart.points.push({ time, values });
-  if (chart.points.length > KEPT) chart.points.shift();
+/** With isLazy, charts that are far off the screen wait until they are scrolled to. */
+function drawAll(isLazy = false) {
+  if (points.length === 0) return;
+  span = shownSpan();
+  drawn = points.filter(({ time }) => time >= span[0] && time <= span[1]);
+  for (const chart of CHARTS) chart.isCurrent = false;
+  drawOutdated(isLazy);
+  showMoment();
 }
 
-function draw(chart) {
-  const points = chart.top === undefined ? chart.points.map(({ values }) => values) : largest(chart.points, chart.top);
-  const names = [...new Set(points.flatMap(Object.keys))];
-  const data = [chart.points.map(({ time }) => time / 1000), ...names.map((name) => points.map((values) => values[name] ?? null))];
-  const box = document.getElementById(chart.id), theme = colour('ink') + box.clientWidth, key = theme + names.join();
-  if (chart.plot && chart.key === key) { chart.plot.setData(data); showLatest(chart.plot); return; }
-  chart.plot?.destroy();
-  chart.key = key;
-  const axis = { stroke: colour('muted'), grid: { stroke: colour('grid'), width: 1 }, ticks: { stroke: colour('grid'), width: 1 }, font: '12px system-ui' };
-  chart.plot = new uPlot({
-    width: box.clientWidth, height: 200, pxAlign: 1,
-    cursor: { points: { size: 6 }, drag: { x: false, y: false } },
-    scales: { y: { range: (plot, low, high) => [0, chart.max ?? Math.max(high * 1.08, 1)] } },
-    axes: [{ ...axis, size: 30, space: 90, incrs: SECONDS, values: (plot, splits) => splits.map(clock) }, { ...axis, size: 74, incrs: STEPS[chart.write], values: (plot, splits) => splits.map((value) => WRITE[chart.write](value)) }],
-    series: [{ value: (plot, time) => time == null ? '\u2013' : clock(time) },
-      ...names.map((name, i) => ({ label: name, stroke: colour(COLOURS[i % COLOURS.length]), width: 1.6, points: { show: false }, value: (plot, value) => shown(chart.write)(value) }))],
-  }, data, box);
-  showLatest(chart.plot);
-}
-/** Keeps the series with the largest totals and sums the rest as "others". */
-function largest(points, count) {
-  const sums = {};
-  for (const { values } of points) for (const [name, value] of Object.entries(values)) sums[name] = (sums[name] ?? 0) + value;
-  const order = Object.keys(sums).sort((a, b) => sums[b] - sums[a]), kept = order.slice(0, count), rest = order.slice(count);
-  return points.map(({ values }) => {
-    const lines = Object.fromEntries(kept.map((name) => [name, values[name] ?? 0]));
-    if (rest.length > 0) lines.others = rest.reduce((sum, name) => sum + (values[name] ?? 0), 0);
-    return lines;
+/** Returns whether it drew any. All boxes are measured first, so that the page is laid out once. */
+function drawOutdated(isLazy) {
+  const due = CHARTS.filter(({ isCurrent }) => isCurrent === false).flatMap((chart) => {
+    const box = $('#' + chart.id + ' .plot'), { top, bottom } = box.getBoundingClientRect();
+    return box.checkVisibility() && (!isLazy || (bottom > -NEAR && top < innerHeight + NEAR)) ? [[chart, box.clientWidth]] : [];
   });
+  for (const [chart, width] of due) draw(chart, width);
+  return due.length > 0;
 }
-/** Unless the chart is hovered, the legend shows the latest values. */
-function showLatest(plot) {
-  if (plot.cursor.idx == null) plot.setLegend({ idx: plot.data[0].length - 1 });
-}
-const drawAll = () => { for (const chart of CHARTS) draw(chart); };
 
-/** Bucket upper bounds are 1, 1, 2, 4, 8 ... microseconds. */
-function percentile(buckets, share) {
-  const total = buckets.reduce((sum, count) => sum + count, 0);
-  if (total === 0) return null;
-  let seen = 0;
-  for (let i = 0; i < buckets.length; i++) {
-    seen += buckets[i];
-    if (seen >= total * share) return i === 0 ? 1 : 2 ** (i - 1);
+const valueOf = ([, , of], point) => (typeof of === 'string' ? point[of] : of(point)) ?? null;
+
+/** Percentiles jump from second to second and cannot be averaged. So each step of a long span shows its highest. */
+function worstOfEach(step, values) {
+  if (step === 1) return values;
+  const worst = new Map(), stepOf = (i) => Math.floor(drawn[i].time / step);
+  values.forEach((value, i) => { if (value !== null) worst.set(stepOf(i), Math.max(value, worst.get(stepOf(i)) ?? 0)); });
+  return values.map((_, i) => drawn[i].isGap ? null : worst.get(stepOf(i)) ?? null);
+}
+
+function draw(chart, width) {
+  chart.isCurrent = true;
+  chart.lines = chart.linesOf?.(drawn) ?? chart.lines;
+  chart.step = chart.showsWorst ? SECONDS.find((step) => step * WORST_STEPS >= span[1] - span[0]) : 1;
+  chart.values = chart.lines.map((line) => worstOfEach(chart.step, drawn.map((point) => valueOf(line, point))));
+  const data = [drawn.map(({ time }) => time), ...chart.values];
+  const key = color('ink') + chart.lines.map(([label, name]) => label + name).join();
+  if (chart.key !== key) {
+    chart.plot?.destroy();
+    chart.key = key;
+    chart.plot = new uPlot(optionsOf(chart, width), data, $('#' + chart.id + ' .plot'));
+  } else {
+    if (chart.plot.width !== width) chart.plot.setSize({ width, height: HEIGHT });
+    chart.plot.setData(data);
   }
-  return null;
 }
 
-/** Adds a point to each chart for the interval between two polls. */
-function addPoints(now, before, seconds, rate) {
-  const calls = Object.entries(now.commands).map(([name, { calls }]) => [name, (calls - (before.commands[name]?.calls ?? 0)) / seconds]);
-  addPoint('throughput', now.time, Object.fromEntries(calls.filter(([, value]) => value > 0)));
-  const buckets = [];
-  for (const [name, { histogram }] of Object.entries(now.commands)) histogram.forEach((count, i) => { buckets[i] = (buckets[i] ?? 0) + Math.max(0, count - (before.commands[name]?.histogram[i] ?? 0)); });
-  addPoint('latency', now.time, { p50: percentile(buckets, 0.5), p99: percentile(buckets, 0.99), 'p99.9': percentile(buckets, 0.999) });
-  addPoint('memory', now.time, { data: now.memory.used, limit: now.memory.max });
-  const hits = rate(({ totals }) => totals.hits), misses = rate(({ totals }) => totals.misses);
-  addPoint('hits', now.time, { 'hit ratio': hits + misses > 0 ? hits / (hits + misses) : null });
-  addPoint('gone', now.time, { evicted: rate(({ totals }) => totals.evicted), expired: rate(({ totals }) => totals.expired) });
-  addPoint('clients', now.time, { connected: now.clients.connected, blocked: now.clients.blocked });
-  addPoint('lanes', now.time, { direct: rate(({ lanes }) => lanes.direct), ring: rate(({ lanes }) => lanes.ring) });
-  const byShard = (of) => Object.fromEntries(now.shards.slice(0, COLOURS.length).map((one, i) => ['shard ' + one.shard, of(one, i)]));
-  addPoint('queues', now.time, byShard(({ queuedBytes }) => queuedBytes));
-  addPoint('bells', now.time, byShard((one, i) => rate(({ shards }) => shards[i].rings + shards[i].ringsBack)));
+const shownLimit = () => drawn.findLast(({ limit }) => limit > 0)?.limit ?? Infinity;
+
+/** The axis of memory fits the data. It reaches the limit only once that leaves the line half of the height. */
+function rangeOf({ isLog, most, least = 1, hasLimit }, high) {
+  if (isLog) return [1, 10 ** Math.max(2, Math.ceil(Math.log10(high || 1)))];
+  const top = hasLimit && high >= shownLimit() / 2 ? Math.max(high, shownLimit()) : high;
+  return [0, most ?? Math.max(top * 1.08, least)];
 }
-addEventListener('resize', drawAll);
-matchMedia('(prefers-color-scheme: dark)').addEventListener('change', drawAll);
+
+function optionsOf(chart, width) {
+  const write = WRITE[chart.write], faint = { stroke: color('grid'), width: 1 };
+  const axis = { stroke: color('muted'), grid: faint, ticks: { show: false }, font: '12px system-ui' };
+  const axes = [
+    { ...axis, size: 24, space: 75, incrs: SECONDS, values: (plot, splits, i, space, step) => splits.map((time) => clock(time).slice(0, step < 60 ? 8 : 5)) },
+    { ...axis, size: 72, space: 28, incrs: ['bytes', 'flow'].includes(chart.write) ? POWERS : undefined, values: (plot, splits) => splits.map(write) },
+  ];
+  if (chart.isLog) Object.assign(axes[1], { filter: (plot, splits) => splits, splits: (plot, i, low, high) => POWERS.map((_, n) => 10 ** n).filter((value) => value <= high) });
+  if (chart.hasLimit) axes.push({ ...axes[1], side: 1, scale: 'y', size: 64, grid: { show: false }, values: (plot, splits) => splits.map((value) => WRITE.share(value / shownLimit())) });
+  const lineOf = ([label, name, of], i) => ({
+    label, stroke: color(name), width: 1.5, points: { show: false, size: 3, fill: color(name), filter: lonePoints },
+    ...of === 'limit' ? { auto: false, dash: [6, 4] } : i === 0 && (chart.lines.length === 1 || chart.hasLimit) ? { fill: color(name) + '18' } : {},
+  });
+  return {
+    width, height: HEIGHT, padding: [10, chart.hasLimit ? 0 : 24, 0, 0], legend: { show: false }, axes, series: [{}, ...chart.lines.map(lineOf)],
+    cursor: { y: false, points: { size: 6 }, drag: { x: true, y: false, setScale: false, dist: 6 }, bind: { dblclick: () => () => setZoom(undefined) } },
+    scales: { x: { range: () => span }, y: { distr: chart.isLog ? 3 : 1, range: (plot, low, high) => rangeOf(chart, high) } },
+    hooks: { drawClear: [drawBands], setSelect: [zoomToSelection] },
+  };
+}
+
+/** A value between two gaps has no line, so it gets a dot. */
+function lonePoints({ data }, series) {
+  const values = data[series];
+  return values.flatMap((value, i) => value !== null && values[i - 1] == null && values[i + 1] == null ? [i] : []);
+}
+
+/** Bands replace what is under them, so that several incidents at once do not darken the chart. */
+function drawBands(plot) {
+  const { ctx, bbox } = plot;
+  ctx.save();
+  for (const { level, from, to } of incidents.toSorted(byLevel).reverse()) {
+    if (level === 'note' || to / 1000 < span[0] || from / 1000 > span[1]) continue;
+    const [left, right] = [Math.max(from / 1000, span[0]), Math.min(to / 1000, span[1])].map((time) => Math.round(plot.valToPos(time, 'x', true)));
+    const band = [left, bbox.top, Math.max(2, right - left), bbox.height];
+    ctx.fillStyle = level === 'bad' ? color('red') + '30' : color('amber') + '1c';
+    ctx.clearRect(...band);
+    ctx.fillRect(...band);
+  }
+  ctx.restore();
+}
+
+function zoomToSelection(plot) {
+  const { left, width } = plot.select, [from, to] = [left, left + width].map((x) => plot.posToVal(x, 'x'));
+  plot.setSelect({ width: 0, height: 0 }, false);
+  if (width > 0 && to - from >= 3) setZoom([from, to]);
+}
+
+addEventListener('scroll', () => { if (drawOutdated(true)) showMoment(); });
+addEventListener('resize', () => drawAll());
+addEventListener('beforeprint', () => drawAll());
+matchMedia('(prefers-color-scheme: dark)').addEventListener('change', () => drawAll());
+$('#inside').addEventListener('toggle', () => drawAll(true));
 `;

@@ -2,17 +2,16 @@
 export const COMMAND = String.raw`
 const WORD = /"(?:\\.|[^"\\])*"(?!\S)|'(?:\\'|[^'])*'(?!\S)|[^\s"']\S*/g;
 const ESCAPES = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
-/** Decodes one escape. Commands are sent as text, so bytes above 127 are refused. */
-function unescaped(all, what) {
-  const code = what.length > 1 ? parseInt(what.slice(1), 16) : 0;
-  if (code > 127) throw new Error(all + ' is no text: edit the key, where bytes can be written');
-  return what.length > 1 ? String.fromCharCode(code) : ESCAPES[what] ?? what;
+/** The bytes of a word in double quotes. The split leaves the escapes at the odd positions. */
+function unescaped(text) {
+  return Uint8Array.from(text.split(/\\(x[0-9a-f]{2}|.)/iu).flatMap((part, i) =>
+    i % 2 === 1 && part.length === 3 ? [parseInt(part.slice(1), 16)] : [...toBytes(i % 2 === 1 ? ESCAPES[part] ?? part : part)]));
 }
 /** Splits a line as redis-cli does: quotes group words, and double quotes allow escapes. */
 function wordsOf(line) {
   if (line.replace(WORD, '').trim() !== '') throw new Error('a quote is missing');
   return (line.match(WORD) ?? []).map((word) => {
-    if (word[0] === '"') return word.slice(1, -1).replace(/\\(x[0-9a-f]{2}|.)/gi, unescaped);
+    if (word[0] === '"') return unescaped(word.slice(1, -1));
     return word[0] === "'" ? word.slice(1, -1).replaceAll("\\'", "'") : word;
   });
 }
@@ -22,8 +21,10 @@ async function command(line) {
   const output = $('#output');
   output.classList.remove('bad');
   try {
-    const result = resultOf(await ask(wordsOf(line), $('#command-db').value, 'utf8'));
-    output.textContent = typeof result === 'string' ? result : JSON.stringify(result, null, 2);
+    const [name, ...words] = wordsOf(line);
+    const [result] = await askBytes([[typeof name === 'string' ? name : nameOf(name), ...words]], $('#command-db').value, 'escapes');
+    /* JSON would double the backslash of each escape. */
+    output.textContent = typeof result === 'string' ? result : JSON.stringify(result, null, 2).replace(/\\\\(?=x[0-9a-f]{2})/g, '\\');
   } catch (error) { output.classList.add('bad'); output.textContent = error.message; }
 }
 $('#command').addEventListener('submit', (event) => {

@@ -68,13 +68,6 @@ function preview(bytes) {
   return text.length > PREVIEW_CHARACTERS ? text.slice(0, PREVIEW_CHARACTERS) + '\u2026' : text;
 }
 
-function linkButton(text, act) {
-  const button = make('button', text);
-  button.className = 'key';
-  button.addEventListener('click', act);
-  return button;
-}
-
 function elementRow(list, element) {
   const { name, bytes, length, ttl } = element, button = linkButton(preview(name), () => openElement(list, element));
   if (list.type === 'set') return row(textCell(button));

@@ -17,7 +17,8 @@ async function showOrdered({ key, db, type }, keepsPage) {
     $('#ordered-rows').replaceChildren();
     $('#group-rows').replaceChildren();
     $('#group').hidden = $('#group-edit').hidden = true;
-    Object.assign($('#ordered-target'), { value: '', placeholder: kind.target, ariaLabel: 'Go to ' + kind.target });
+    $('#ordered-target').value = '';
+    $('#ordered-aim').textContent = 'Go to ' + kind.target;
     kind.orders.forEach((title, i) => { $('#ordered-order').options[i].text = title; });
     $('#ordered-order').selectedIndex = Number(pager.isReversed);
     $('#element-add').textContent = 'Add ' + kind.noun;

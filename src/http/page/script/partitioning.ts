@@ -1,11 +1,11 @@
-/** A partitioned cluster on the dashboard: who owns which slots, the load of each node, and the moves. */
+/** A partitioned cluster on the dashboard: who owns which slots, each group's load, and the moves as arrows. */
 
 import { SLOT_BINS } from '../../../engine/layout/bins.js';
 import { BIN_SLOTS } from '../../../engine/layout/placement.js';
 
 export const PARTITIONING = String.raw`
 const BIN_SLOTS = ${BIN_SLOTS}, SLOT_BINS = ${SLOT_BINS}, ENDED_MOVES_SHOWN = 6, RANGES_SHOWN = 4;
-const GROUP_COLORS = ['blue', 'amber', 'green', 'violet', 'red', 'grey'];
+const GROUP_COLORS = ['blue', 'green', 'violet', 'teal', 'pink', 'grey'];
 /** By group id. A group keeps its color while others come and go. */
 const groupColors = new Map();
 function colorOf(id) {
@@ -13,42 +13,22 @@ function colorOf(id) {
   if (!groupColors.has(id)) groupColors.set(id, i < GROUP_COLORS.length ? 'var(--' + GROUP_COLORS[i] + ')' : 'hsl(' + i * 137.5 % 360 + ' 55% 50%)');
   return groupColors.get(id);
 }
-function painted(name, className, id) {
-  const element = make(name);
-  element.className = className;
-  element.style.setProperty('--group', colorOf(id));
-  return element;
-}
-function groupCell(id) {
-  const cell = make('td', '', painted('i', 'swatch', id), id);
-  cell.className = 'left';
-  return cell;
-}
-const counted = (count, word) => count + ' ' + word + (count === 1 ? '' : 's');
-function flagged(cell, isBad) {
-  cell.classList.toggle('bad', isBad);
-  return cell;
-}
-function barCell(id, share, text) {
-  const bar = painted('span', 'bar', id);
-  bar.style.setProperty('--share', Math.min(1, share || 0) * 100 + '%');
-  const cell = make('td', '', bar, make('span', text));
-  cell.className = 'measured';
-  return cell;
-}
+const painted = (name, className, id) => tinted(name, className, colorOf(id));
+const groupCell = (id) => classed('left', make('td', '', painted('i', 'swatch', id), id));
 
-function fillPartitioning(cluster, self) {
-  $('#partitioning').hidden = cluster === null;
-  if (cluster === null) return;
-  const { groups, moves, replicas } = cluster;
-  const sum = (of) => groups.reduce((total, group) => total + of(group), 0);
-  $('#partitioning-note').textContent = [counted(groups.length, 'group'), counted(sum(({ nodes }) => nodes.length), 'node'), counted(replicas, 'replica') + ' of each key',
-    scaled(sum(({ keys }) => keys)) + ' keys', WRITE.bytes(sum(({ bytes }) => bytes))].join(' \u00b7 ');
+function fillPartitioning({ groups, moves, replicas }, own) {
+  for (const { id } of groups) colorOf(id);
+  $('#cluster-note').textContent = [counted(groups.length, 'Raft group'), counted(sumOf(groups, ({ nodes }) => nodes.length), 'node'), counted(replicas, 'replica') + ' of each key',
+    scaled(sumOf(groups, ({ keys }) => keys)) + ' keys', WRITE.bytes(sumOf(groups, ({ bytes }) => bytes))].join(' \u00b7 ');
   const running = moves.filter(({ endMs }) => endMs === 0);
   fillStrip(groups, running);
-  fillTable('#owners', groups.map((group) => ownerRow(group, replicas)), 'none');
-  fillLoads(groups, self);
+  const busiest = mostOf(groups, ({ requestsPerSecond }) => requestsPerSecond);
+  replaceIfChanged($('#owners'), groups.map((group) =>
+    groupBox(colorOf(group.id), 'Group ' + group.id, [...groupFacts(group, replicas, busiest), ...moveFacts(group, running)], group.nodes, own?.node)));
+  const place = (id) => groups.findIndex((group) => group.id === id);
+  drawArrows(running.map(({ from, to }) => [place(from), place(to), colorOf(to)]).filter((arrow) => !arrow.includes(-1)));
   const ended = moves.filter(({ endMs }) => endMs !== 0).slice(-ENDED_MOVES_SHOWN).reverse();
+  $('#moves-note').textContent = 'Running and recent. A bin is ' + BIN_SLOTS + ' slots, or a database other than 0.';
   fillTable('#moves', [...running, ...ended].map(moveRow), 'none lately');
 }
 
@@ -63,37 +43,52 @@ function fillStrip(groups, running) {
     cell.title = 'slots ' + bin * BIN_SLOTS + '\u2013' + ((bin + 1) * BIN_SLOTS - 1) + ': group ' + owner.id + (move ? ', moving to ' + move.to : '');
     return cell;
   });
-  // Replacing unchanged cells would close a tooltip.
-  const strip = $('#strip');
-  if (!cells.every((cell, bin) => cell.isEqualNode(strip.children[bin] ?? null))) strip.replaceChildren(...cells);
+  replaceIfChanged($('#strip'), cells);
 }
 
-function ownerRow({ id, isUp, nodes, bins, slots, databases }, replicas) {
+/** The bar of requests compares the groups. Only leaders count them. */
+function groupFacts({ isUp, nodes, slots, databases, keys, bytes, maxBytes, requestsPerSecond }, replicas, busiest) {
   const voters = nodes.filter(({ role }) => role !== 'learner').length;
-  const state = !isUp ? 'down' : voters < replicas ? voters + ' of ' + replicas + ' replicas' : 'up';
+  const state = !isUp ? 'down; figures of its last report' : voters < replicas ? voters + ' of ' + replicas + ' replicas' : 'up';
   const ranges = slots.slice(0, RANGES_SHOWN).map((range) => range.join('\u2013')).join(', ');
-  const more = slots.length > RANGES_SHOWN ? ' and ' + (slots.length - RANGES_SHOWN) + ' more' : '';
-  return row(groupCell(id), flagged(textCell(state), !isUp), textCell(nodes.map(({ name }) => name).join(', ')), textCell(ranges + more || 'none'), bins.length, databases.length);
+  const more = slots.length > RANGES_SHOWN ? ' and ' + (slots.length - RANGES_SHOWN) + ' more ranges' : '';
+  const owned = (slots.length === 0 ? 'no slots' : 'slots ' + ranges + more) + (databases.length === 0 ? '' : '; ' + counted(databases.length, 'other database'));
+  const memory = scaled(keys) + ' keys, ' + WRITE.bytes(bytes) + (maxBytes > 0 ? ', ' + Math.round(100 * bytes / maxBytes) + ' % full' : '');
+  const requests = isUp ? [make('p', WRITE.rate(requestsPerSecond) + ' at its leader', bar(requestsPerSecond / busiest))] : [];
+  return [flagged(make('p', state), !isUp), muted('p', owned), make('p', memory, maxBytes > 0 ? bar(bytes / maxBytes) : ''), ...requests];
 }
 
-/** Bars compare the nodes: the fullest or busiest one has the whole width. Only leaders report requests. */
-function fillLoads(groups, self) {
-  const most = (field) => Math.max(...groups.map((group) => group[field]));
-  fillTable('#loads', groups.flatMap((group) => group.nodes.map(({ name, role, isConnected, isDraining }) => {
-    const { id, keys, bytes, maxBytes, requestsPerSecond } = group;
-    const state = [role, isDraining && 'draining', !isConnected && 'unreachable'].filter(Boolean).join(', ');
-    const memory = WRITE.bytes(bytes) + (maxBytes > 0 ? ', ' + Math.round(100 * bytes / maxBytes) + ' % full' : '');
-    return row(textCell(name === self ? name + ' (this one)' : name), groupCell(id), flagged(textCell(state), !isConnected),
-      barCell(id, keys / most('keys'), scaled(keys)), barCell(id, bytes / most('bytes'), memory),
-      role === 'leader' && group.isUp ? barCell(id, requestsPerSecond / most('requestsPerSecond'), WRITE.rate(requestsPerSecond)) : barCell(id, 0, '\u2013'));
-  })), 'none');
+/* Keys that change are sent again, so the count can pass the total before the move ends. */
+const progressOf = ({ phase, sentKeys, keys }) => phase === 'done' ? 1 : Math.min(0.99, sentKeys / Math.max(1, keys));
+const percentOf = (move) => Math.floor(progressOf(move) * 100) + ' %';
+
+function moveFacts({ id }, running) {
+  return running.filter(({ from, to }) => from === id || to === id).map((move) =>
+    classed('move', make('p', (move.from === id ? 'gives ' : 'takes ') + counted(move.bins.length, 'bin') + (move.from === id ? ' to ' + move.to : ' from ' + move.from) + ': ' + percentOf(move))));
 }
 
-function moveRow({ from, to, bins, phase, error, keys, sentKeys, sentBytes, startMs, endMs, heldMs }) {
-  // Keys that change are sent again, so the count can pass the total before the move ends.
-  const share = phase === 'done' ? 1 : Math.min(0.99, sentKeys / Math.max(1, keys));
+/** An arrow is the positions of two groups and a color. Each has a lane of its own to the left of the groups. */
+let arrows = [];
+function drawArrows(all) {
+  arrows = all;
+  const LANE = 10, edge = arrows.length === 0 ? 0 : 14 + LANE * Math.min(arrows.length, 6), boxes = $('#owners').children;
+  $('#owners').style.marginLeft = edge + 'px';
+  $('#arrows').replaceChildren(...arrows.map(([from, to, tint], i) => {
+    const [start, end] = [from, to].map((place) => boxes[place].offsetTop + 22), lane = 2 + LANE * (i % 6);
+    const path = document.createElementNS('http://www.w3.org/2000/svg', 'path');
+    path.setAttribute('d', ['M', edge, start, 'H', lane, 'V', end, 'H', edge - 2, 'm -7 -6 l 7 6 l -7 6'].join(' '));
+    path.style.stroke = tint;
+    return path;
+  }));
+}
+addEventListener('resize', () => drawArrows(arrows));
+
+function moveRow(move) {
+  const { from, to, bins, phase, error, sentKeys, sentBytes, startMs, endMs, heldMs } = move;
+  const progress = tinted('td', 'left', colorOf(to));
+  progress.append(bar(progressOf(move)), percentOf(move));
   return row(groupCell(from), groupCell(to), flagged(textCell(error === '' ? phase : phase + ': ' + error), phase === 'failed'),
-    barCell(to, share, Math.floor(share * 100) + ' %'), bins.length, scaled(sentKeys), WRITE.bytes(sentBytes),
+    progress, bins.length, scaled(sentKeys), WRITE.bytes(sentBytes),
     endMs === 0 ? '\u2013' : WRITE.micros((endMs - startMs) * 1000), heldMs === 0 ? '\u2013' : WRITE.micros(heldMs * 1000));
 }
 `;

@@ -1,43 +1,39 @@
-/** Polls the statistics once a second while the page is visible, and turns counters into rates. */
-export const POLL = `
+/** Polls the figures and the history once a second while the page is visible. */
+export const POLL = String.raw`
 const EVERY_MS = 1000, TOP_KEYS_EVERY = 2;
-let last, polls = 0, timer;
+let last, polls = 0, timer, isPolling = false;
 
 function take(now) {
-  $('#version').textContent = now.version;
-  $('#uptime').textContent = 'up ' + duration(now.uptimeMs);
+  $('#version').textContent = [now.cluster?.isCluster && 'node ' + now.cluster.node, location.host, now.version, 'up ' + duration(now.uptimeMs)].filter(Boolean).join(' \u00b7 ');
   if (now.mayWrite !== mayWrite || last === undefined) setMayWrite(now.mayWrite);
   const before = last;
   last = now;
-  const seconds = before === undefined ? 0 : (now.time - before.time) / 1000;
-  const isSame = seconds > 0 && now.totals.commands >= before.totals.commands && now.shards.length === before.shards.length;
-  const rate = isSame ? (of) => Math.max(0, (of(now) - of(before)) / seconds) : undefined;
-  fillTiles(now, rate);
-  fillSlow(now.slow);
-  fillShards(now.shards, rate);
-  fillCluster(now.cluster);
-  fillPartitioning(now.partitioning, now.cluster?.node);
-  if (rate === undefined) return;
-  addPoints(now, before, seconds, rate);
-  drawAll();
+  fillVerdict(now);
+  fillTiles(now);
+  fillIncidents();
+  fillSlow(now);
+  fillCostly(now.commands);
+  fillShards(now, before);
+  fillCluster(now);
+  drawAll(moment === undefined);
 }
 
-async function fetchJson(path) {
-  const answer = await fetch(path);
-  if (answer.ok) return answer.json();
-  const problem = await answer.json().catch(() => ({}));
-  throw new Error(problem.detail ?? 'the server answers with ' + answer.status);
-}
-
+/** The top keys need other permissions and a shard that answers, so nothing else waits for them or fails with them. */
 async function poll() {
-  try {
-    take(await fetchJson('dashboard/figures'));
-    if (polls++ % TOP_KEYS_EVERY === 0) fillTopKeys(await fetchJson('dashboard/keys'));
-    $('#trouble').textContent = '';
-  } catch (error) { $('#trouble').textContent = 'No figures: ' + error.message; }
-  timer = document.hidden ? undefined : setTimeout(poll, EVERY_MS);
+  isPolling = true;
+  const answers = await Promise.allSettled([fetchJson('dashboard/figures'), fetchHistory()]);
+  const failed = answers.find(({ status }) => status === 'rejected');
+  isPolling = false;
+  timer = setTimeout(() => { if (!document.hidden) poll(); }, EVERY_MS);
+  if (failed !== undefined) return showSilence(failed.reason, last);
+  take(answers[0].value);
+  if (polls++ % TOP_KEYS_EVERY === 0) fetchJson('dashboard/keys').then(fillTopKeys, showNoTopKeys);
 }
-document.addEventListener('visibilitychange', () => { if (!document.hidden && timer === undefined) poll(); });
+document.addEventListener('visibilitychange', () => {
+  if (document.hidden || isPolling) return;
+  clearTimeout(timer);
+  poll();
+});
 poll();
 browse(false);
 `;

@@ -34,10 +34,9 @@ const STREAM = {
 /** Local time. Empty for an ID that is evidently a counter. */
 function entryTime(id) {
   const ms = parseInt(id, 10);
-  if (ms < 1e11 || ms >= 1e13) return '';
-  return new Date(ms - new Date(ms).getTimezoneOffset() * 60000).toISOString().slice(0, -1).replace('T', ' ');
+  return ms < 1e11 || ms >= 1e13 ? '' : localTime(ms);
 }
-const muted = (name, text) => Object.assign(make(name, text), { className: 'muted' });
+const localTime = (ms) => new Date(ms - new Date(ms).getTimezoneOffset() * 60000).toISOString().slice(0, -1).replace('T', ' ');
 
 /** The first fields, each as a label and bytes. */
 function fieldsOf(strings, most) {

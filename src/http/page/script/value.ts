@@ -1,20 +1,32 @@
-/** Shows the selected key, and a string value as text, JSON, bytes, bits or a number. */
+/** Shows the selected key, and a string value as text, JSON, a number, a HyperLogLog, bits or bytes. */
 export const VALUE = String.raw`
 const SHOWN_BYTES = 65536, SHOWN_BITS = 8192;
 /** The selected key, and a counter used to discard stale responses. */
 let chosen, viewRequests = 0;
 
 const VIEWS = {
-  text: ({ bytes }) => textOf(bytes),
+  text: (one) => plainText(one) ?? nameOf(one.bytes),
   json: ({ bytes, isCut }) => {
     const text = isCut ? undefined : textOf(bytes);
     if (text === undefined || !/^\s*[\[{"]/.test(text)) return undefined;
     try { JSON.parse(text); return indented(text); } catch { return undefined; }
   },
   number: ({ bytes, isCut }) => isCut || bytes.length > 20 ? undefined : numberText(textOf(bytes) ?? ''),
+  distinct: hyperLogLogText,
   bits: bitsText,
   hex: ({ bytes }) => hexText(bytes),
 };
+
+/** Undefined if the value needs escapes. A cut may have split the last character, which a streaming decoder holds back. */
+function plainText({ bytes, isCut }) {
+  const text = textOf(bytes, isCut);
+  return text === undefined || /[\x00-\x08\x0e-\x1f]/.test(text) ? undefined : text;
+}
+
+function hyperLogLogText({ distinct, bytes }) {
+  if (distinct === undefined) return undefined;
+  return 'about ' + distinct.toLocaleString('en-US') + ' distinct elements\nstandard error 0.81 %\n' + (bytes[4] === 0 ? 'dense' : 'sparse') + ' registers';
+}
 
 /** Pretty-prints JSON token by token, because parsing it would alter numbers. */
 function indented(text) {
@@ -88,7 +100,9 @@ async function readKey(key, db) {
   if (type !== 'string') return one;
   const [length, value, set] = await askBytes([['STRLEN', key], ['GETRANGE', key, 0, SHOWN_BYTES - 1], ['BITCOUNT', key]], db);
   const bytes = fromBase64(value);
-  return { ...one, bytes, length, set, isCut: length > bytes.length };
+  /* With the key named twice, PFCOUNT does not store its result in the value. */
+  const [distinct] = textOf(bytes.slice(0, 4)) === 'HYLL' ? await askBytes([['PFCOUNT', key, key]], db).catch(() => []) : [];
+  return { ...one, bytes, length, set, distinct, isCut: length > bytes.length };
 }
 
 /** In a narrow window the value is below the key list and may be off screen. */
@@ -101,8 +115,7 @@ function showNothing(why) {
   viewRequests++;
   chosen = undefined;
   $('#facts').textContent = why;
-  $('#value').textContent = '';
-  $('#views').hidden = $('#elements').hidden = $('#ordered').hidden = $('#groups').hidden = $('#actions').hidden = true;
+  $('#value').hidden = $('#views').hidden = $('#elements').hidden = $('#ordered').hidden = $('#groups').hidden = $('#actions').hidden = true;
 }
 
 function showChosen(one) {
@@ -122,17 +135,14 @@ function showChosen(one) {
   if (bytes === undefined) return;
   const texts = Object.fromEntries(Object.entries(VIEWS).map(([name, of]) => [name, of(one)]));
   for (const input of document.querySelectorAll('#views input')) {
-    input.disabled = texts[input.value] === undefined;
-    input.parentElement.classList.toggle('off', input.disabled);
+    input.disabled = input.parentElement.hidden = texts[input.value] === undefined;
   }
-  showAs(usualView(texts));
+  showAs(usualView(one, texts));
 }
 
 /** Picks the default view. */
-function usualView(texts) {
-  if (texts.number !== undefined) return 'number';
-  if (texts.json !== undefined) return 'json';
-  return texts.text === undefined || /[\x00-\x08\x0e-\x1f]/.test(texts.text) ? 'hex' : 'text';
+function usualView(one, texts) {
+  return ['distinct', 'number', 'json'].find((name) => texts[name] !== undefined) ?? (plainText(one) === undefined ? 'hex' : 'text');
 }
 
 function showAs(name) {

@@ -1,0 +1,121 @@
+/** The rules behind the dashboard's answer to "is it well?". docs/dashboard.md lists them. */
+import type { HttpParts } from '../context.js';
+import { statusOf } from '../health.js';
+import type { Finding } from './incidents.js';
+import { errorsBetween, increase, type Reading } from './reading.js';
+import type { Point } from './series.js';
+
+/** The share of `maxmemory` or `maxclients` from which on there is a warning. */
+const NEARLY_FULL = 0.9;
+/** Errors are worth a warning from this rate per second and this share of the commands on. */
+const MANY_ERRORS = 10;
+const ERROR_SHARE = 0.05;
+const STALL_MICROS = 1e6;
+const START_MS = 10_000;
+
+const bad = (title: string, detail: string): Finding => ({ level: 'bad', title, detail });
+const warning = (title: string, detail: string): Finding => ({ level: 'warning', title, detail });
+const lingering = (finding: Finding): Finding => ({ ...finding, lingers: true });
+
+const STARTING: Finding = { level: 'note', title: 'Starting', detail: 'It loads its data or waits for other nodes.' };
+
+/** By the status of /readyz. */
+const NOT_READY: Readonly<Record<string, Finding>> = {
+  stopping: warning('Shutting down', 'The server finishes its requests and ends.'),
+  loading: warning('Loading data', 'Most commands are refused until the data is loaded.'),
+  joining: warning('Joining the cluster', 'This node has no place in a group yet.'),
+  'catching up': warning('Catching up', 'This node becomes a voter once it has the whole log.'),
+  'left the cluster': warning('Left the cluster', 'This node has no keys any more and can be stopped.'),
+};
+
+/** What is wrong at this moment. */
+export function findStates(server: HttpParts, point: Point): Finding[] {
+  const absences = [...findAbsences(server)];
+  // Every start has some of these, and should not be remembered as an incident.
+  const isStarting = absences.length !== 0 && server.elapsed() - server.since < START_MS;
+  return [...(isStarting ? [STARTING] : absences), ...findFaults(server, point)];
+}
+
+function* findAbsences(server: HttpParts): Generator<Finding> {
+  const { cluster } = server;
+  const status = statusOf(server);
+  if (status in NOT_READY) yield NOT_READY[status] as Finding;
+  if (status === 'no leader') {
+    const why = cluster.status?.missing || 'no election has succeeded yet';
+    yield bad('No leader', `Requests wait or fail: ${why}. If it lasts, check the other nodes and the network.`);
+  }
+  yield* findUnreachable(server);
+}
+
+function* findFaults({ config, gate, saves, pause, cluster }: HttpParts, { figures }: Point): Generator<Finding> {
+  const { maxmemory, maxmemoryPolicy, maxclients } = config.current;
+  if (gate.isBroken) {
+    yield bad('The log cannot be written', `Writes are refused. Check the disk: ${cluster.status?.logError}`);
+  } else if (!saves.isOk) {
+    const advice = 'The server log says why. Check the disk, then run BGSAVE.';
+    const isRefusing = gate.writeRefusal !== undefined;
+    yield isRefusing ? bad('Saving failed, writes are refused', advice) : warning('Saving failed', advice);
+  }
+  if (maxmemoryPolicy === 'noeviction' && (figures.used ?? 0) >= maxmemory * NEARLY_FULL) {
+    yield warning('Memory is nearly full', 'At the limit writes are refused. Raise maxmemory or delete keys.');
+  }
+  if ((figures.clients ?? 0) >= maxclients * NEARLY_FULL) {
+    yield warning('Nearly too many clients', 'Raise maxclients, or find the source with CLIENT LIST.');
+  }
+  if (pause.mode !== undefined && !gate.isLoading) {
+    const title = pause.mode === 'all' ? 'Clients are paused' : 'Writes are paused';
+    yield warning(title, 'Requests wait until the pause ends. CLIENT PAUSE and some maintenance cause one.');
+  }
+  const { mismatch = '', error = '' } = cluster.status?.snapshots ?? {};
+  if (mismatch !== '') yield bad('Replicas differ', `${mismatch}. See the server log.`);
+  if (error !== '') yield warning('The log cannot be compacted', `It keeps growing. Check the disk: ${error}`);
+}
+
+function* findUnreachable({ cluster, groups }: HttpParts): Generator<Finding> {
+  const { groups: all = [], group: own } = groups.document() ?? {};
+  for (const { id, isUp, bins } of all) {
+    // Without a leader this node hears of no group, so it cannot tell.
+    if (isUp || id === own || cluster.status?.leader === '') continue;
+    const title = `Group ${id} does not answer`;
+    yield bins.length === 0
+      ? warning(title, 'It has no keys. Check its nodes.')
+      : bad(title, 'Requests for its keys fail. Bring back most of its nodes.');
+  }
+  const others = all.filter(({ id, isUp }) => isUp && id !== own).flatMap(({ nodes }) => nodes);
+  for (const { name, isConnected } of [...(cluster.topology()?.nodes ?? []), ...others]) {
+    if (isConnected) continue;
+    yield warning(`Node ${name} is unreachable`, 'There is one replica fewer. Check its process and the network.');
+  }
+}
+
+/** What went wrong between two readings. */
+export function* findEvents(before: Reading, now: Reading, { figures }: Point): Generator<Finding> {
+  const { errors = 0, commands = 0, late = 0 } = figures;
+  const codes = errorsBetween(before, now).map(([code]) => code);
+  if (codes.includes('OOM')) {
+    const advice = 'Raise maxmemory, delete keys, or choose a maxmemory-policy that evicts.';
+    yield lingering(bad('Writes are refused for lack of memory', advice));
+  }
+  if (errors >= MANY_ERRORS && errors >= commands * ERROR_SHARE && codes[0] !== 'OOM') {
+    yield lingering(warning('Many commands fail', `Most errors are ${codes[0]}. INFO errorstats counts them all.`));
+  }
+  if (increase(before.totals.rejected, now.totals.rejected) > 0) {
+    const causes = 'The cause is maxclients, protected-mode or the limit of open files.';
+    yield lingering(warning('Connections are turned away', causes));
+  }
+  if (now.emptied > before.emptied) {
+    yield lingering(bad('A shard crashed and lost its keys', 'The server log has the cause.'));
+  } else if (now.restarts > before.restarts) {
+    yield lingering(warning('A shard crashed and was restarted', 'It kept its keys. The server log has the cause.'));
+  }
+  if (late >= STALL_MICROS) {
+    const advice = 'Look at the slow log, and at the CPU and swap of the machine.';
+    yield lingering(warning('The server stood still for a second or more', advice));
+  }
+}
+
+/** A change of leader. An election can be over between two readings, so "No leader" may miss it. */
+export function findElection({ leader: old }: Reading, { leader }: Reading): Finding[] {
+  if (old === undefined || leader === undefined || leader.term === old.term) return [];
+  return [{ level: 'note', title: `Node ${leader.name} became the leader`, detail: `Term ${leader.term}.` }];
+}
