@@ -1,5 +1,5 @@
 /** The rules behind the dashboard's answer to "is it well?". docs/dashboard.md lists them. */
-import type { HttpParts } from '../context.js';
+import type { InfoParts } from '../../acceptor/commands/info/index.js';
 import { statusOf } from '../health.js';
 import type { Finding } from './incidents.js';
 import { errorsBetween, increase, type Reading } from './reading.js';
@@ -29,14 +29,14 @@ const NOT_READY: Readonly<Record<string, Finding>> = {
 };
 
 /** What is wrong at this moment. */
-export function findStates(server: HttpParts, point: Point): Finding[] {
+export function findStates(server: InfoParts, point: Point): Finding[] {
   const absences = [...findAbsences(server)];
   // Every start has some of these, and should not be remembered as an incident.
   const isStarting = absences.length !== 0 && server.elapsed() - server.since < START_MS;
   return [...(isStarting ? [STARTING] : absences), ...findFaults(server, point)];
 }
 
-function* findAbsences(server: HttpParts): Generator<Finding> {
+function* findAbsences(server: InfoParts): Generator<Finding> {
   const { cluster } = server;
   const status = statusOf(server);
   if (status in NOT_READY) yield NOT_READY[status] as Finding;
@@ -47,7 +47,7 @@ function* findAbsences(server: HttpParts): Generator<Finding> {
   yield* findUnreachable(server);
 }
 
-function* findFaults({ config, gate, saves, pause, cluster }: HttpParts, { figures }: Point): Generator<Finding> {
+function* findFaults({ config, gate, saves, pause, cluster }: InfoParts, { figures }: Point): Generator<Finding> {
   const { maxmemory, maxmemoryPolicy, maxclients } = config.current;
   if (gate.isBroken) {
     yield bad('The log cannot be written', `Writes are refused. Check the disk: ${cluster.status?.logError}`);
@@ -71,7 +71,7 @@ function* findFaults({ config, gate, saves, pause, cluster }: HttpParts, { figur
   if (error !== '') yield warning('The log cannot be compacted', `It keeps growing. Check the disk: ${error}`);
 }
 
-function* findUnreachable({ cluster, groups }: HttpParts): Generator<Finding> {
+function* findUnreachable({ cluster, groups }: InfoParts): Generator<Finding> {
   const { groups: all = [], group: own } = groups.document() ?? {};
   for (const { id, isUp, bins } of all) {
     // Without a leader this node hears of no group, so it cannot tell.

@@ -2,8 +2,9 @@
  * The last hour, for the dashboard: a point of figures for each second, and the incidents. It is recorded whenever HTTP
  * is on, so that someone who comes after an incident can still see it.
  */
+
+import type { InfoParts } from '../../acceptor/commands/info/index.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import type { HttpParts } from '../context.js';
 import { JsonText } from '../json/reply-text.js';
 import { Problem } from '../problem.js';
 import { findElection, findEvents, findStates } from './findings.js';
@@ -16,7 +17,7 @@ const POINT_MS = 1000;
 const POINTS = 3600;
 
 export class History {
-  readonly #server: HttpParts;
+  readonly #server: InfoParts;
   /** Both have times of `elapsed()`, which a change of the wall clock does not disturb. */
   readonly #points = new Points(POINTS);
   readonly #incidents = new Incidents(POINTS * POINT_MS);
@@ -25,7 +26,7 @@ export class History {
   #isRecording = false;
   #lateMs = 0;
 
-  constructor(server: HttpParts) {
+  constructor(server: InfoParts) {
     this.#server = server;
   }
 

@@ -1,8 +1,9 @@
 /** Reads the server's counters and gauges, and makes a point of the history from two such readings. */
+
+import type { InfoParts } from '../../acceptor/commands/info/index.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { Totals } from '../../acceptor/stats/counters.js';
 import { type ShardStats, shardStats } from '../../acceptor/stats/shard-stats.js';
-import type { HttpParts } from '../context.js';
 import { activityBetween, type Metrics } from './activity.js';
 import type { Point } from './series.js';
 
@@ -25,7 +26,7 @@ export interface Reading {
   readonly leader: { readonly name: string; readonly term: number } | undefined;
 }
 
-export function* read(server: HttpParts, before: Reading | undefined): Steps<Reading> {
+export function* read(server: InfoParts, before: Reading | undefined): Steps<Reading> {
   const { counters, stats, ports, config, cluster, gate } = server;
   const at = server.elapsed();
   const totals = counters.totals();
@@ -58,7 +59,7 @@ export function errorsBetween(before: Reading, now: Reading): [code: string, cou
     .sort((a, b) => b[1] - a[1]);
 }
 
-export function pointBetween(server: HttpParts, before: Reading, now: Reading, lateMs: number): Point {
+export function pointBetween(server: InfoParts, before: Reading, now: Reading, lateMs: number): Point {
   const { config, clients, blocked, cluster } = server;
   const seconds = (now.at - before.at) / 1000;
   const rate = (name: keyof Totals) => increase(before.totals[name], now.totals[name]) / seconds;
