@@ -20,7 +20,7 @@ export interface Register {
  * The ballot of a proposer's latest change that the value includes. Another proposer may finish a change that seemed to
  * fail, so its own proposer looks for the mark before it runs the commands again.
  */
-export interface Mark {
+interface Mark {
   readonly seat: number;
   readonly ballot: number;
 }
