@@ -13,7 +13,7 @@ import { Peers } from './peers/peers.js';
 import type { Succession } from './succession.js';
 import { ALONE, type Transport } from './transport.js';
 
-/** Operations on the thread as a whole (worker.ts). */
+/** Operations on the thread as a whole (node.ts). */
 export interface ThreadControl {
   /** Schedules a round. */
   wake(): void;

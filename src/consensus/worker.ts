@@ -1,365 +1,17 @@
-/**
- * Entry point of the consensus thread: opens the log, wires up the node, and runs rounds until it is stopped. Writes
- * arrive in propose/proposal-ring.ts and go on to driver.ts. Other input is handled in main-messages.ts and
- * peer-messages.ts.
- */
-import { parentPort, workerData } from 'node:worker_threads';
-import { SteadyClock } from '../base/steady-clock.js';
-import { Crc64 } from '../files/crc64.js';
+/** Entry point of the consensus thread: opens the log and the registers, and starts the node (node.ts). */
 import type { LockOptions } from '../files/lock/lock-directory.js';
-import type { FromConsensus, ToConsensus } from '../message/consensus.js';
-import { groupIdOf } from '../partition/map.js';
-import { RaftNode } from '../raft/node.js';
-import { RAFT_DEFAULTS } from '../raft/options.js';
-import { monotonic, monotonicMs, systemMs } from '../ring/clocks.js';
-import { Doorbell } from '../ring/doorbell.js';
-import { LaneMemory } from '../ring/lane-memory.js';
-import { DOORBELL } from '../ring/shard-rings.js';
-import { SharedClock } from '../ring/shared-clock.js';
-import { collectGarbage } from '../wasm/collect-garbage.js';
-import { Engine } from '../wasm/engine.js';
-import { Rerouter } from './apply/rerouter.js';
-import { ShardCommits } from './apply/shard-commits.js';
-import { Duties } from './cluster/duties.js';
-import { finishFirstSnapshot, forgetEnds, noteEnd } from './compaction/first-snapshot.js';
+import type { ToConsensus } from '../message/consensus.js';
+import { finishFirstSnapshot, forgetEnds } from './compaction/first-snapshot.js';
 import { takeSaved } from './compaction/take-saved.js';
-import { Driver } from './driver.js';
-import type { Disk } from './log/disk.js';
-import { type DiskLog, openLog } from './log/disk-log.js';
+import { openLog } from './log/disk-log.js';
 import type { LogError } from './log/log-error.js';
 import { NodeDisk } from './log/node-disk.js';
 import { finishSuccession, SuccessorDisk } from './log/successor.js';
-import { MainMessages, type ThreadControl } from './main-messages.js';
-import { type Leaderless, openLeaderless, problemWithDatabase } from './paxos/open.js';
-import { PaxosService } from './paxos/service.js';
-import { peerEvents } from './peer-messages.js';
-import { Peers } from './peers/peers.js';
-import { firstVoters, genesisOf } from './propose/first-entry.js';
-import { ProposalRing } from './propose/proposal-ring.js';
-import { Rounds } from './rounds.js';
-import type { ConsensusTask } from './settings.js';
-import { statusOf } from './status.js';
-import { Succession, type Successors } from './succession.js';
-import { ALONE, type Transport } from './transport.js';
-
-/** Sync interval of `everysec`. */
-const SYNC_MS = 1000;
-/** The status goes with the first round after this time, so that it costs no wake-up. Rounds have a longest pause. */
-const STATUS_MS = 190;
-const PAUSE_MAX_MS = 250;
-/** Capacity of this thread's memory for large batches that shards fetch, and for rerouting. */
-const LARGE_BATCH_BYTES = 3 * 1024 ** 3;
-const PAGE = 4096;
-
-const { settings, module, lane: buffer } = workerData as ConsensusTask;
-/** A shard's entry is replaced when it moves to a new memory. */
-const memories = (workerData as ConsensusTask).memories as WebAssembly.Memory[];
-const sharedClock = new SharedClock(memories.slice(0, -1));
-const port = parentPort as NonNullable<typeof parentPort>;
-const post = (message: FromConsensus) =>
-  port.postMessage(
-    message,
-    message.type === 'local' || message.type === 'units' ? [message.data.buffer as ArrayBuffer] : [],
-  );
-const genesis = (level = settings.maxLevel) => genesisOf(settings, level);
-
-class ConsensusThread implements ThreadControl {
-  readonly #lane = new LaneMemory(buffer);
-  readonly #rounds = new Rounds({
-    bell: new Doorbell(this.#lane.words, this.#lane.bell),
-    work: () => this.#work(),
-    hasMore: () => this.#hasProposals() || this.#lane.commitLock.isOwed,
-    untilNext: () =>
-      Math.min(
-        this.#driver.untilNext(!this.#duties.isAwaited),
-        this.#paxos?.untilNext ?? Number.POSITIVE_INFINITY,
-        PAUSE_MAX_MS,
-      ),
-    monotonic: monotonicMs,
-  });
-  readonly #shards: readonly ShardCommits[];
-  readonly #log: DiskLog;
-  readonly #snapshotDisk: Disk;
-  readonly #raft: RaftNode;
-  readonly #driver: Driver;
-  readonly #proposals: ProposalRing;
-  readonly #transport: Transport;
-  readonly #duties: Duties;
-  readonly #paxos: PaxosService | undefined;
-  /** Set if this log was switched on at run time and is to replace the old one. */
-  readonly #succession: Succession | undefined;
-  #stopping = false;
-  /** Values in the last status report. A change is reported at once, so that redirects name the current leader. */
-  #reportedLeader = '';
-  #reportedFailure: LogError | undefined;
-  #reportedMissing = '';
-  #reportedLevel = 1;
-  #reportedAt = monotonicMs();
-  #clusterId = '';
-
-  /** `early`: messages that the main thread has sent during startup. */
-  constructor(
-    log: DiskLog,
-    snapshotDisk: Disk,
-    early: readonly ToConsensus[],
-    successors: Successors | undefined,
-    leaderless: Leaderless | undefined,
-  ) {
-    this.#snapshotDisk = snapshotDisk;
-    this.#log = log;
-    const own = memories.length - 1;
-    const allocator = new Engine(module, memories[own] as WebAssembly.Memory);
-    allocator.exports.initRooms(LARGE_BATCH_BYTES / PAGE);
-    allocator.writeTables();
-    const acceptorBell = new Doorbell(new Int32Array((memories[0] as WebAssembly.Memory).buffer), DOORBELL);
-    const runner = settings.acceptorRuns ? acceptorBell : undefined;
-    this.#shards = memories.slice(1, own).map((memory, i) => new ShardCommits(i, memory, allocator, own, runner));
-    this.#raft = new RaftNode({
-      ...RAFT_DEFAULTS,
-      id: settings.id,
-      log,
-      hardState: log.hardState,
-      applied: log.firstIndex - 1,
-      random: Math.random,
-    });
-    // Random, so that late replies to an earlier run match no request of this one.
-    const firstRequest = Math.floor(Math.random() * 2 ** 40) * 4096;
-    this.#transport = this.#connect();
-    this.#driver = new Driver(
-      {
-        id: settings.id,
-        shards: settings.shards,
-        databases: settings.databases,
-        tickMs: settings.tickMs,
-        leaseTicks: RAFT_DEFAULTS.electionTicks - RAFT_DEFAULTS.leaseMarginTicks,
-        writeTimeoutMs: settings.writeTimeoutMs,
-        stalenessMs: settings.stalenessMs,
-        maxPendingBytes: settings.maxPendingBytes,
-        idleTickMs: 1000,
-        maxLevel: settings.maxLevel,
-        snapshots: { id: settings.id, ...settings.snapshots },
-        firstRequest,
-        isAlone: this.#transport === ALONE,
-      },
-      {
-        raft: this.#raft,
-        log,
-        snapshotDisk,
-        checksum: () => new Crc64(),
-        lane: this.#lane,
-        shards: this.#shards,
-        rerouter: new Rerouter(allocator, this.#shards),
-        transport: this.#transport,
-        post,
-        monotonic: monotonicMs,
-        now: Date.now,
-        clock: logClock(),
-        genesis,
-        wake: () => this.wake(),
-        isRemoved: () => this.#duties.isRemoved,
-        isBlank: () => this.#isBlank,
-      },
-    );
-    this.#paxos = leaderless && this.#startPaxos(leaderless);
-    this.#duties = new Duties({
-      id: settings.id,
-      raft: this.#raft,
-      transport: this.#transport,
-      pending: this.#driver.pending,
-      applied: () => this.#driver.applier.index,
-      neededLevel: () => this.#driver.neededLevel,
-      writeQuorum: settings.writeQuorum,
-      isNew: settings.isNew,
-      prefersLog: !settings.trustsPeers,
-      addresses: new Map(settings.peers.map(({ id, address }) => [id, address])),
-      monotonic: monotonicMs,
-      post,
-      firstNumber: firstRequest,
-      newestSnapshot: this.#driver.compaction.newest,
-      readmitted: () => this.#driver.compaction.forget(),
-      acceptors: this.#paxos?.membership,
-    });
-    const { compaction } = this.#driver;
-    if (successors !== undefined) this.#succession = new Succession({ successors, log, compaction });
-    const messages = new MainMessages({
-      port,
-      post,
-      thread: this,
-      driver: this.#driver,
-      duties: this.#duties,
-      paxos: this.#paxos,
-      transport: this.#transport,
-      shards: this.#shards,
-      succession: this.#succession,
-    });
-    this.#proposals = new ProposalRing(this.#lane, acceptorBell, {
-      entry: (data) => this.#driver.propose(data),
-      read: (number) => this.#driver.reads.add(number),
-      large: (number) => messages.takeLarge(number),
-    });
-    port.on('message', (message: ToConsensus) => messages.handle(message));
-    for (const message of early) messages.handle(message);
-    if (settings.fsync === 'everysec') setInterval(() => this.#flush(), SYNC_MS);
-    if (settings.peers.length <= 1 && !this.#isBlank) this.#raft.campaign();
-    this.wake();
-  }
-
-  /** A standalone node has made no promises to others, so it never counts as blank. */
-  get #isBlank(): boolean {
-    return this.#transport !== ALONE && this.#duties.isBlank;
-  }
-
-  /** Creates the transport and starts listening for peers. */
-  #connect(): Transport {
-    const address = settings.peers.find(({ id }) => id === settings.id)?.address;
-    if (address === undefined) {
-      post({ type: 'listening' });
-      return ALONE;
-    }
-    const { id: from, clusterName: cluster, clientAddress: client, maxLevel, group } = settings;
-    const wake = () => this.wake();
-    const peers = new Peers(
-      {
-        own: { cluster, from, address, client, level: 1, maxLevel, answers: true, group },
-        random: Math.random,
-        log: (level, message, fields) => post({ type: 'log', level, message, fields }),
-        ...(settings.tls === undefined ? {} : { tls: settings.tls }),
-      },
-      peerEvents({
-        raft: this.#raft,
-        driver: () => this.#driver,
-        duties: () => this.#duties,
-        paxos: () => this.#paxos,
-        post,
-        wake,
-      }),
-    );
-    peers.listen((error) => {
-      if (error === undefined) post({ type: 'listening' });
-      else post({ type: 'fatal', reason: `can't listen for other nodes: ${error.message}` });
-    });
-    return peers;
-  }
-
-  #startPaxos(leaderless: Leaderless): PaxosService {
-    return new PaxosService({
-      ...leaderless,
-      id: settings.id,
-      raft: this.#raft,
-      applied: () => this.#driver.applier,
-      propose: (data) => {
-        this.wake();
-        return this.#driver.appendOwn(data);
-      },
-      transport: this.#transport,
-      post,
-      monotonic: monotonicMs,
-      random: Math.random,
-      timeoutMs: settings.writeTimeoutMs,
-      compareMs: settings.snapshots.compareMs,
-      noteMismatch: (text) => this.#driver.compaction.noteMismatch(text),
-    });
-  }
-
-  wake(): void {
-    this.#rounds.soon();
-  }
-
-  drainProposals(): void {
-    this.#proposals.drain(() => this.#driver.wantsProposals);
-  }
-
-  shardMoved(shard: number, memory: WebAssembly.Memory): void {
-    memories[shard + 1] = memory;
-    sharedClock.replace(shard + 1, memory);
-    this.#shards[shard]?.use(memory);
-    setImmediate(collectGarbage);
-  }
-
-  #work(): void {
-    this.drainProposals();
-    this.#driver.work();
-    const { level, acceptors } = this.#driver.applier;
-    const problem = problemWithDatabase(acceptors?.database, settings);
-    if (problem !== undefined) {
-      this.#rounds.stop();
-      post({ type: 'fatal', reason: problem });
-      return;
-    }
-    this.#paxos?.work();
-    this.#duties.work();
-    this.#transport.requireLevel(level);
-    const { genesis } = this.#driver.compaction.jobs;
-    if (genesis !== undefined && genesis.clusterId !== this.#clusterId) {
-      this.#clusterId = genesis.clusterId;
-      this.#transport.requireGroup(groupIdOf(genesis.clusterId));
-    }
-    const hasChanged = this.#raft.leader !== this.#reportedLeader || this.#log.failure !== this.#reportedFailure;
-    const isDue = monotonicMs() - this.#reportedAt >= STATUS_MS;
-    if (isDue || hasChanged || this.#missing !== this.#reportedMissing || level !== this.#reportedLevel)
-      this.reportStatus();
-  }
-
-  #hasProposals(): boolean {
-    return this.#driver.wantsProposals && this.#proposals.hasMore();
-  }
-
-  #flush(): void {
-    // The log reports a failure through onFailure.
-    if (this.#log.failure === undefined) this.#log.flush(() => {});
-  }
-
-  reportStatus(): void {
-    this.#reportedAt = monotonicMs();
-    this.#reportedLeader = this.#raft.leader;
-    this.#reportedFailure = this.#log.failure;
-    this.#reportedMissing = this.#missing;
-    this.#reportedLevel = this.#driver.applier.level;
-    const status = statusOf(settings, this.#raft.status, this.#log, this.#driver, this.#transport, this.#missing);
-    post({ ...status, paxos: this.#paxos?.status });
-  }
-
-  get #missing(): string {
-    return this.#transport === ALONE ? '' : this.#duties.missing;
-  }
-
-  logFailed(failure: LogError): void {
-    if (this.#stopping) return;
-    this.#succession?.end(failure.message);
-    // A standalone node that cannot finish starting exits. A cluster node stays up and retries.
-    if (this.#transport === ALONE && !this.#driver.isRecovered) post({ type: 'fatal', reason: failure.message });
-    else this.#driver.logFailed(failure);
-  }
-
-  stop(goesOn: boolean): void {
-    this.#stopping = true;
-    this.#rounds.stop();
-    this.#transport.close();
-    const { failure, lastIndex } = this.#log;
-    this.#log.close((error) => {
-      // An earlier failure has already been reported.
-      if (failure === undefined && error !== undefined) {
-        const message = 'the log could not be synced at the end';
-        post({ type: 'log', level: 'warning', message, fields: { reason: error.message } });
-      }
-      if (goesOn && error === undefined) noteEnd(this.#snapshotDisk, lastIndex);
-      this.#snapshotDisk.close();
-      if (this.#paxos === undefined) process.exit(0);
-      this.#paxos.close(() => process.exit(0));
-    });
-  }
-}
-
-/** The log's clock, shared with all threads. Time that an embedding program has skipped counts as elapsed. */
-function logClock(): SteadyClock {
-  const clock = new SteadyClock({
-    monotonic: () => monotonic() + sharedClock.moved,
-    system: () => systemMs() + sharedClock.moved,
-    publish: (offset, ahead) => sharedClock.set(offset, ahead),
-  });
-  if (settings.successor !== undefined) clock.advanceTo(settings.successor.timeMs);
-  return clock;
-}
+import { ConsensusNode } from './node.js';
+import { type Leaderless, openLeaderless } from './paxos/open.js';
+import { firstVoters } from './propose/first-entry.js';
+import type { Successors } from './succession.js';
+import { genesis, module, port, post, settings, sharedClock } from './task.js';
 
 const fatal = (error: Error) => post({ type: 'fatal', reason: error.message });
 
@@ -367,7 +19,7 @@ const lock: LockOptions = {
   onWait: (message) => post({ type: 'log', level: 'warning', message, fields: {} }),
   onLost: fatal,
 };
-let thread: ConsensusThread | undefined;
+let node: ConsensusNode | undefined;
 
 type Directories = readonly [log: NodeDisk, snapshotDisk: NodeDisk];
 
@@ -377,7 +29,7 @@ async function openDisks(): Promise<readonly [Directories, Leaderless | undefine
   let snapshotDisk: NodeDisk | undefined;
   try {
     snapshotDisk = await NodeDisk.open(settings.snapshotDirectory, lock);
-    return [[disk, snapshotDisk], await openLeaderless({ settings, module }, lock, sharedClock, () => thread?.wake())];
+    return [[disk, snapshotDisk], await openLeaderless({ settings, module }, lock, sharedClock, () => node?.wake())];
   } catch (error) {
     disk.close();
     snapshotDisk?.close();
@@ -405,7 +57,7 @@ function start(directories: Directories, leaderless: Leaderless | undefined): vo
   };
   const { clusterName: clusterId, segmentBytes, cacheBytes, fsync } = settings;
   const sync = fsync === 'always' ? 'always' : 'later';
-  const onFailure = (failure: LogError) => thread?.logFailed(failure);
+  const onFailure = (failure: LogError) => node?.logFailed(failure);
   openLog(
     disk,
     { clusterId, initial, segmentBytes, cacheBytes, sync, onFailure, later: setImmediate },
@@ -418,7 +70,7 @@ function start(directories: Directories, leaderless: Leaderless | undefined): vo
       }
       const begin = (early: readonly ToConsensus[]) => {
         forgetEnds(snapshotDisk);
-        thread = new ConsensusThread(log, snapshotDisk, early, successors, leaderless);
+        node = new ConsensusNode(log, snapshotDisk, early, successors, leaderless);
       };
       const giveUp = (error: string) => {
         if (error !== '') fatal(new Error(error));

@@ -1,0 +1,21 @@
+/** What the main thread has given the consensus thread, and the way back to it. Only that thread imports this. */
+import { parentPort, workerData } from 'node:worker_threads';
+import type { FromConsensus } from '../message/consensus.js';
+import { SharedClock } from '../ring/shared-clock.js';
+import { genesisOf } from './propose/first-entry.js';
+import type { ConsensusSettings, ConsensusTask } from './settings.js';
+
+const task = workerData as ConsensusTask;
+export const settings: ConsensusSettings = task.settings;
+export const module: WebAssembly.Module = task.module;
+export const lane: SharedArrayBuffer = task.lane;
+/** A shard's entry is replaced when it moves to a new memory. */
+export const memories = task.memories as WebAssembly.Memory[];
+export const sharedClock: SharedClock = new SharedClock(memories.slice(0, -1));
+export const port = parentPort as NonNullable<typeof parentPort>;
+export const post = (message: FromConsensus): void =>
+  port.postMessage(
+    message,
+    message.type === 'local' || message.type === 'units' ? [message.data.buffer as ArrayBuffer] : [],
+  );
+export const genesis = (level: number = settings.maxLevel): Uint8Array => genesisOf(settings, level);
