@@ -1,6 +1,9 @@
-/** The leaderless database of a server without a log, where the shards keep its keys. */
+/** The leaderless database of a single server. Without a log, the shards keep its keys. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { createServer, type EmbeddedServer } from 'ringshard';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { expectRefusals } from '../support/leaderless-refusals.js';
 import { RawClient } from '../support/raw-client.js';
 
@@ -55,4 +58,28 @@ it("refuses HTTP's requests that hold a key", async () => {
   expect(await send('text?db=15', { method: 'PUT', body: 'y', headers: { 'If-Match': '"1"' } })).toMatch(refused);
   expect(await send('set?db=15&type=set', { method: 'PUT', body: '["a"]' })).toMatch(refused);
   expect(await send('hash?db=15')).toMatch(refused);
+});
+
+it('with a log, begins when it would hide no ordinary key', async () => {
+  const dir = mkdtempSync(join(tmpdir(), 'ringshard-leaderless-'));
+  let logged = await createServer({ dir, appendonly: true });
+  onTestFinished(() => logged.close().then(() => rmSync(dir, { recursive: true })));
+  await logged.client({ database: 15 }).set('old', 1);
+  await logged.close();
+  let log = '';
+  const onLog = (line: string) => {
+    log += line;
+  };
+  logged = await createServer({ dir, appendonly: true, leaderlessDatabase: 15, clusterWriteTimeout: 60_000, onLog });
+  await expect.poll(() => log).toContain('database 15 has ordinary keys');
+  const client = logged.client({ database: 15 });
+  expect(await client.info('paxos')).not.toContain('paxos_status:ok');
+  await logged.client().flushAll();
+  const first = await client.lock('lock', { lease: '1h' });
+  logged.clock.advance('2h');
+  expect([first?.token, (await client.lock('lock', { lease: '1h' }))?.token, await first?.renew()]).toEqual([
+    1,
+    2,
+    false,
+  ]);
 });
