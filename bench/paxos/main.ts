@@ -12,23 +12,26 @@ import { COMMAND_LINE } from './options.js';
 import { measureOutages } from './outage.js';
 import { measureContention, measureLocks } from './throughput.js';
 
-/** The outages come last, because they leave a node dead. */
-const PARTS = { locks: measureLocks, contention: measureContention, memory: measureMemory, outage: measureOutages };
+/** The memory needs empty databases, and the outages leave a node dead. */
+const PARTS = { memory: measureMemory, locks: measureLocks, contention: measureContention, outage: measureOutages };
+const SETTINGS = { shards: 1, 'log-segment-size': '64mb', 'leaderless-database': LEADERLESS };
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   const metrics = new Metrics();
-  const settings = { shards: 1, 'log-segment-size': '64mb', 'leaderless-database': LEADERLESS };
-  const cluster = await Cluster.start(3, settings, false);
-  try {
-    await servesLeaderless(cluster.nodes);
-    for (const [name, measure] of Object.entries(PARTS)) {
-      if (!options.only.some((part) => part === name)) continue;
-      printProgress(`${name} `);
-      await metrics.attempt(name, () => measure(cluster, options, metrics));
-      printProgress('\n');
+  const parts = Object.entries(PARTS).filter(([name]) => options.only.some((part) => part === name));
+  // Each part gets a new cluster, free of the others' keys and tombstones. A smoke run saves that time.
+  for (const together of options.smoke ? [parts] : parts.map((part) => [part])) {
+    const cluster = await Cluster.start(3, SETTINGS, false);
+    try {
+      await servesLeaderless(cluster.nodes);
+      for (const [name, measure] of together) {
+        printProgress(`${name} `);
+        await metrics.attempt(name, () => measure(cluster, options, metrics));
+        printProgress('\n');
+      }
+    } finally {
+      await cluster.end();
     }
-  } finally {
-    await cluster.end();
   }
   publish(
     COMMAND_LINE,

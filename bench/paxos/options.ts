@@ -14,7 +14,7 @@ export const COMMAND_LINE = commandLine(
     seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 2, smoke: 0.05 },
     warmup: { kind: 'number', value: '<seconds>', help: 'warm-up before each measurement', default: 0.5, smoke: 0.01 },
     kills: { kind: 'whole', help: 'nodes to kill; every other one is the Raft leader', default: 20, smoke: 1 },
-    keys: { kind: 'whole', help: 'keys for the memory', default: 200_000, smoke: 500 },
+    keys: { kind: 'whole', help: 'keys for the memory', default: 50_000, smoke: 500 },
   },
 );
 
