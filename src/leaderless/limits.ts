@@ -16,6 +16,8 @@ export const READ_ALLOWANCE = 12;
 const JOB_STEPS = 4000;
 /** A script ends after this time too, because steps do not reflect what its commands cost. */
 const SCRIPT_MS = 20;
+/** Once commands have taken this long in a round of the thread, those on further keys wait for the next. */
+export const ROUND_MS = 5;
 const SCRIPT_BYTES = 8 * 1024 ** 2;
 const SOURCE_MAX = 64 * 1024;
 

@@ -6,7 +6,7 @@ import { TEXTS } from '../commands/texts.js';
 import type { RegisterCommand } from '../message/registers.js';
 import type { Machine, Outcome, Value } from '../paxos/ports.js';
 import { type Callable, findCallable, matchesArity } from '../script/callable.js';
-import { Budget, ENCODED_MAX, READ_ALLOWANCE, TOO_LARGE, TOO_LONG, TOO_MANY } from './limits.js';
+import { Budget, ENCODED_MAX, READ_ALLOWANCE, ROUND_MS, TOO_LARGE, TOO_LONG, TOO_MANY } from './limits.js';
 import { named, textOf } from './private-shard.js';
 import { Scratch } from './scratch.js';
 import { evaluate } from './scripts.js';
@@ -35,6 +35,7 @@ export class ValueMachine implements Machine<RegisterCommand, string> {
   readonly #parts: MachineParts;
   readonly #budget: Budget;
   readonly #scratch: Scratch;
+  #spentMs = 0;
   /** These describe the current `run`. */
   #mayHaveChanged = false;
   #wallClockMs = 0;
@@ -53,7 +54,25 @@ export class ValueMachine implements Machine<RegisterCommand, string> {
     return firstExpiry(value);
   }
 
+  isSpent(): boolean {
+    return this.#spentMs >= ROUND_MS;
+  }
+
+  /** The host has done its other work. */
+  nextRound(): void {
+    this.#spentMs = 0;
+  }
+
   run(key: string, value: Value, commands: readonly RegisterCommand[]): Outcome<string> {
+    const { clock } = this.#parts;
+    const began = clock.elapsed();
+    const outcome = this.#run(key, value, commands);
+    // The clock counts whole milliseconds, which is right on average.
+    this.#spentMs += clock.elapsed() - began;
+    return outcome;
+  }
+
+  #run(key: string, value: Value, commands: readonly RegisterCommand[]): Outcome<string> {
     const now = this.now();
     this.#mayHaveChanged = value !== undefined && firstExpiry(value) <= now;
     if (commands.length === 0 && !this.#mayHaveChanged) return { value, replies: [] };

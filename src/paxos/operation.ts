@@ -40,6 +40,8 @@ export class Operation<Command, Reply> {
   #isYielding = false;
   /** A read has not been enough. */
   #mustChange = false;
+  /** The round's next step, if that waits for the machine. It is like a message that is still on its way. */
+  #putOff: (() => void) | undefined;
   /** Of this batch: rounds that gave way, rounds that were refused, rounds without enough answers. */
   #losses = 0;
   #refusals = 0;
@@ -59,8 +61,20 @@ export class Operation<Command, Reply> {
     this.#waiting.push(task);
   }
 
-  /** Starts a new round, and abandons the current one. */
+  /** Starts a new round and abandons the current one, unless that has only waited for the machine. */
   work(): void {
+    const step = this.#putOff;
+    this.#putOff = undefined;
+    if (step === undefined) this.#start();
+    else step();
+  }
+
+  /** The epoch has changed. */
+  restart(): void {
+    this.#putOff = undefined;
+  }
+
+  #start(): void {
     const { shared, idle } = this.#parts;
     const now = shared.monotonic();
     if (this.#round !== 0 && now - this.#askedAt >= RETRY_MS) this.#timeouts++;
@@ -148,6 +162,10 @@ export class Operation<Command, Reply> {
   /** A value that has expired must be removed for all first: a node with a slower clock would still return it. */
   #answerReads(value: Value, counter: 'leaseReads' | 'quorumReads'): void {
     const { machine, counters } = this.#parts.shared;
+    if (machine.isSpent()) {
+      this.#later(() => this.#answerReads(value, counter));
+      return;
+    }
     const outcome = this.#batch.run(machine, this.#key, value);
     if (outcome.value === value) {
       counters[counter] += outcome.replies.length;
@@ -190,6 +208,10 @@ export class Operation<Command, Reply> {
 
   #accept(ballot: number, latest: Register, counter: 'fastChanges' | 'slowChanges'): void {
     const { shared, privileges } = this.#parts;
+    if (shared.machine.isSpent()) {
+      this.#later(() => this.#accept(ballot, latest, counter));
+      return;
+    }
     this.#fill();
     const { content, replies } = this.#batch.propose(
       shared.machine,
@@ -238,6 +260,12 @@ export class Operation<Command, Reply> {
     this.#round = post.open(on);
     post.broadcast({ type, number: this.#round, key: this.#key, ballot, content });
     this.#retryIn(RETRY_MS * 2 ** this.#timeouts);
+  }
+
+  #later(step: () => void): void {
+    this.#endRound();
+    this.#putOff = step;
+    this.#retryIn(0);
   }
 
   #endRound(): void {

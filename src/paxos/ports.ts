@@ -46,4 +46,6 @@ export interface Machine<Command, Reply> {
   /** When running no command would change the value, in the machine's own clock; Infinity if never. */
   expiryOf(value: Uint8Array): number;
   now(): number;
+  /** Commands have taken so long that the host must get on with other work before more of them run. */
+  isSpent(): boolean;
 }

@@ -60,6 +60,7 @@ export class Proposer<Command, Reply> {
   restart(hasNewSeat: boolean): void {
     this.#parts.privileges.clear();
     for (const operation of this.#operations.values()) {
+      operation.restart();
       if (hasNewSeat) operation.fail();
       this.#ready.add(operation);
     }
@@ -75,6 +76,7 @@ export class Proposer<Command, Reply> {
       }
     }
     for (const operation of this.#ready) {
+      if (this.#shared.machine.isSpent()) return;
       this.#ready.delete(operation);
       operation.work();
     }

@@ -12,6 +12,8 @@ export const TIMEOUT_MS = 3000;
 
 export class PaxosGroup {
   now = 1;
+  /** No commands run meanwhile. */
+  isSpent = false;
   readonly stores = new Map<string, SimulatedStore>();
   /** Nodes that take no steps, and whose packets are lost. */
   readonly down = new Set<string>();
@@ -32,7 +34,10 @@ export class PaxosGroup {
     const node = new PaxosNode({
       id,
       store,
-      machine: new TextMachine(() => this.now),
+      machine: new TextMachine(
+        () => this.now,
+        () => this.isSpent,
+      ),
       monotonic: () => this.now,
       random: () => this.#random.word() / 2 ** 32,
       timeoutMs: TIMEOUT_MS,

@@ -1,7 +1,6 @@
 /** Opens the leaderless database of a node that has one. */
 
 import type { LockOptions } from '../../files/lock/lock-directory.js';
-import { ValueMachine } from '../../leaderless/machine.js';
 import type { SharedClock } from '../../ring/shared-clock.js';
 import { NodeDisk } from '../log/node-disk.js';
 import type { ConsensusTask } from '../settings.js';
@@ -18,6 +17,8 @@ export async function openLeaderless(
 ): Promise<Leaderless | undefined> {
   if (leaderless === undefined) return undefined;
   const { database, directory, maxBytes } = leaderless;
+  // It brings the Lua compiler, which would slow down the start of all other servers.
+  const { ValueMachine } = await import('../../leaderless/machine.js');
   const disk = await NodeDisk.open(directory, lock);
   return new Promise((resolve, reject) => {
     openRegisters(disk, { module, maxBytes, wake }, (failure, registers) => {

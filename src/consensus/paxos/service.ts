@@ -1,12 +1,12 @@
 /** Connects the Paxos core (src/paxos) to the main thread's requests, the peers, the registers' files and Raft. */
 import { WholeDatabase } from '../../leaderless/database.js';
+import type { ValueMachine } from '../../leaderless/machine.js';
 import type { FromConsensus } from '../../message/consensus.js';
 import type { PaxosStatus, RegisterCommand, RegisterRequest } from '../../message/registers.js';
 import type { Failure } from '../../paxos/batch.js';
 import { nodesOf } from '../../paxos/configuration.js';
 import type { Packet } from '../../paxos/message.js';
 import { PaxosNode } from '../../paxos/node.js';
-import type { Machine } from '../../paxos/ports.js';
 import { readContent, readRegister } from '../../paxos/register.js';
 import { readPacket, writePacket } from '../../paxos/wire.js';
 import { Malformed } from '../peers/frame.js';
@@ -28,7 +28,7 @@ const UNKNOWN =
 
 export interface ServiceParts extends Omit<MembershipParts, 'node' | 'isConnected'> {
   readonly registers: Registers;
-  readonly machine: Machine<RegisterCommand, string>;
+  readonly machine: ValueMachine;
   readonly transport: Transport;
   readonly post: (message: FromConsensus) => void;
   readonly monotonic: () => number;
@@ -155,6 +155,7 @@ export class PaxosService {
   work(): void {
     const { registers, monotonic, post } = this.#parts;
     const now = monotonic();
+    this.#parts.machine.nextRound();
     this.membership.work(now);
     if (now >= this.#audit.dueAt) this.#sendChecksums(now);
     this.#whole.work();

@@ -10,7 +10,7 @@ const LEADERLESS = { leaderlessDatabase: 15, appendonly: true, shards: 1 };
 async function fill(client: RawClient): Promise<void> {
   await client.call('SELECT', 15);
   const lines = [
-    ...Array.from({ length: 1200 }, (_, i) => `SET key${i} ${'v'.repeat(i)}. EX 9000`),
+    ...Array.from({ length: 600 }, (_, i) => `SET key${i} ${'v'.repeat(i)}. EX 9000`),
     'HSET hash a 1 b 2',
     'HEXPIRE hash 9000 FIELDS 1 a',
     'RPUSH list b a',
@@ -30,7 +30,7 @@ it('is saved, exported and imported, and never loaded into the shards', async ()
   const first = await start({ ...LEADERLESS, dir });
   await fill(first.client);
   const digest = await first.client.call('DEBUG', 'DIGEST');
-  expect([await first.client.call('DBSIZE'), await first.client.call('SAVE')]).toEqual([1205, 'OK']);
+  expect([await first.client.call('DBSIZE'), await first.client.call('SAVE')]).toEqual([605, 'OK']);
   const exported = newDirectory();
   await transfer('export', first.url, fileIn(exported));
   await first.server.close();

@@ -41,9 +41,11 @@ function read(value: Value): Stored {
 
 export class TextMachine implements Machine<Command, Reply> {
   readonly now: () => number;
+  readonly isSpent: () => boolean;
 
-  constructor(now: () => number) {
+  constructor(now: () => number, isSpent = () => false) {
     this.now = now;
+    this.isSpent = isSpent;
   }
 
   expiryOf(value: Uint8Array): number {

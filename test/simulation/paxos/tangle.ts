@@ -83,7 +83,10 @@ class Tangle {
     const node = new PaxosNode({
       id,
       store,
-      machine: new TextMachine(() => this.#now),
+      machine: new TextMachine(
+        () => this.#now,
+        () => this.#random.chance(0.1),
+      ),
       monotonic: () => this.#now,
       random: () => this.#random.word() / 2 ** 32,
       timeoutMs: TIMEOUT_MS,

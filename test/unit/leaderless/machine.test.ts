@@ -92,14 +92,15 @@ describe('limits', () => {
     expect(test.ask('getrange', 'k', 0, 1)).toBe('$2\r\nzx\r\n');
   });
 
-  it.each(['setbit k 4000000000 1', 'setrange k 50000000 x', 'setrange k 600000 x'])('refuse %s', (line) => {
+  it.each(['setbit k 4000000000 1', 'setrange k 20000000 x', 'setrange k 600000 x'])('refuse %s', (line) => {
     expect([TOO_LARGE, TOO_LONG]).toContain(test.ask(...line.split(' ')));
     expect(values.get('k')).toBeUndefined();
   });
 
   it('let a full collection shrink', () => {
     let count = 0;
-    for (const step of [5000, 500, 50, 5]) while (test.ask('rpush', 'k', ...numbers(step)) !== TOO_LARGE) count += step;
+    for (const step of [5000, 1000, 200, 20])
+      while (test.ask('rpush', 'k', ...numbers(step)) !== TOO_LARGE) count += step;
     expect(test.ask('lpop', 'k')).toBe('$2\r\nm0\r\n');
     expect(script("redis.call('lpop', KEYS[1]) return redis.call('llen', KEYS[1])")).toBe(`:${count - 2}\r\n`);
   });
@@ -115,6 +116,14 @@ describe('limits', () => {
     test.ask('sadd', 'k', 'a');
     expect(test.ask('srandmember', 'k', -10_000_000)).toBe(TOO_LONG);
     expect(test.ask('scard', 'k')).toBe(':1\r\n');
+  });
+
+  it('end a round of long commands', () => {
+    test.stepMs = 3;
+    machine.nextRound();
+    expect([1, 2].map(() => test.ask('get', 'k') && machine.isSpent())).toEqual([false, true]);
+    machine.nextRound();
+    expect(machine.isSpent()).toBe(false);
   });
 
   it('refuse what needs memory while the store is full', () => {

@@ -29,6 +29,21 @@ describe('a change', () => {
     ]);
   });
 
+  it.each([COUNT, GET])('keeps its round while the machine is spent, as does a read: %j', (command) => {
+    const group = new PaxosGroup(ABC);
+    const replies: unknown[] = [];
+    group.node('a').submit('k', command, command === GET, (_failure, reply) => replies.push(reply));
+    group.step();
+    group.isSpent = true;
+    group.step(5);
+    expect(replies).toEqual([]);
+    group.isSpent = false;
+    group.sent.length = 0;
+    group.step(5);
+    expect(replies).toEqual(['']);
+    expect(group.sent.filter(({ type }) => type === 'prepare' || type === 'read')).toEqual([]);
+  });
+
   it('waits only briefly for a proposer that dies between its phases', () => {
     const group = new PaxosGroup(ABC);
     group.node('a').submit('k', COUNT, false, () => {});
