@@ -90,7 +90,8 @@ export function execute(batches: usize, end: usize, area: usize, areaEnd: usize,
       }
     }
     if ((load<u8>(batch, BATCH_FLAGS) & BATCH_REMOTE) != 0) break;
-    if (prefetched == 0 && s.resumeFrame == 0) prefetched = prefetchBatches(batch, end);
+    // A command that is timed must not pay for the cache misses of the next ones.
+    if (prefetched == 0 && (s.resumeFrame | s.single) == 0) prefetched = prefetchBatches(batch, end);
     s.currentBatch = <u32>batch;
     record += runBatch(batch, record, areaEnd, prefetched != 0);
     if (prefetched != 0) prefetched--;
@@ -175,7 +176,7 @@ export function runFrames(frame: usize, frames: u32, flags: u32, isPrefetched: b
   let cause = ENDED;
   let untilPrefetch: u32 = isPrefetched ? frames : 0;
   while (frames != 0) {
-    if (untilPrefetch == 0 && frames > 1) {
+    if (untilPrefetch == 0 && frames > 1 && s.single == 0) {
       prefetchFrames(root, frame, frames);
       untilPrefetch = AHEAD;
     }
