@@ -4,6 +4,7 @@
  */
 import { FRAME_HEADER } from '../engine/layout/batch.js';
 import { DIRECT_IN } from '../engine/layout/memory.js';
+import { CONTEXT_SAME_FIRST } from '../engine/layout/unit.js';
 import type { Engine } from '../wasm/engine.js';
 import type { Argument } from './types.js';
 import { LOOPED_MAX, writeArgument } from './write-frame.js';
@@ -21,6 +22,8 @@ export class CallArguments {
   #long = '';
   #longAt = 0;
   #longEnd = 0;
+  /** The CONTEXT_... flags that describe the last `write`. */
+  context = 0;
 
   /** Call when anything else may write to the frame. */
   forget(): void {
@@ -37,7 +40,9 @@ export class CallArguments {
       this.#longAt = 0;
     }
     const key = args[first] as Argument;
+    this.context = CONTEXT_SAME_FIRST;
     if (this.#firstEnd === 0 || key !== this.#first) {
+      this.context = 0;
       this.#firstEnd = writeArgument(engine, FIRST, key);
       this.#first = key;
     }

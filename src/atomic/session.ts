@@ -37,8 +37,8 @@ export class Session extends UnitShards {
     if (grows && !this.allowsOom && !this.hasRoom(shard)) return this.#refuse(command, shard);
     if (writes) this.allowsOom = true;
     const end = this.#arguments.write(engine, shard, args, first);
-    const result =
-      end === 0 ? CALLS_COMPLEX : engine.exports.runCall(command.id, count, end, this.context, this.sequence);
+    const context = this.context | this.#arguments.context;
+    const result = end === 0 ? CALLS_COMPLEX : engine.exports.runCall(command.id, count, end, context, this.sequence);
     if (result < PAYLOAD) {
       return result === CALLS_COMPLEX ? this.#callInSteps(command, args, first) : this.#finishCall(shard, result);
     }

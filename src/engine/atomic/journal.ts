@@ -38,6 +38,7 @@ export function savedItem(record: KeyRecord): usize {
 
 /** Call before an item changes or is freed. */
 export function journalItem(item: usize): void {
+  if (journal().lastSaved != 0 && isSameKey(journal().lastSaved, item, databaseOf(item))) return;
   const keyHash = hashOf(keyOf(item), keyLength(item));
   const link = findLink(item, databaseOf(item), keyHash);
   if (link == 0) return;
@@ -83,9 +84,11 @@ function addKeyRecord(link: usize, keyHash: u64, bytes: u32): usize {
   record.right = 0;
   record.keyHash = keyHash;
   record.blockBytes = bytes;
+  journal().lastSaved = savedItem(record);
   return savedItem(record);
 }
 
+@inline
 function isSameKey(saved: usize, item: usize, physical: u32): bool {
   const length = keyLength(item);
   return databaseOf(saved) == physical && keyLength(saved) == length && equalBytes(keyOf(saved), keyOf(item), length);

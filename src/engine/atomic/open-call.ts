@@ -23,7 +23,7 @@ import { abandonEdit, EditJob } from "../type/string/edit";
 import { hasPatterns } from "../wire/key-patterns";
 import { firstKey } from "../wire/keys";
 import { journalCallCounters } from "./records";
-import { claimKeys, hasHolds, setCallContext, stampFrame, unitBatch, unitPart } from "./unit";
+import { claimKeys, hashOfFirstKey, hasHolds, setCallContext, stampFrame, unitBatch, unitPart } from "./unit";
 
 export function beginCall(own: usize): Part {
   const part = unitPart();
@@ -70,7 +70,7 @@ export function prepareCall(context: u32, sequence: u32): bool {
   part.isDivided = (context & CONTEXT_DIVIDED) != 0;
   state().currentBatch = <u32>unitBatch();
   setCallContext(context, sequence);
-  stampFrame(own, firstKey(own), sequence);
+  stampFrame(own, hashOfFirstKey(firstKey(own)), sequence);
   const isFree = !hasHolds() || claimKeys(own);
   state().currentBatch = 0;
   return isFree;

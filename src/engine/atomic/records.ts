@@ -61,6 +61,8 @@ export class Journal {
   isPartial: bool;
   /** The database map has been saved, and NEW_DATABASES is valid. */
   hasDatabases: bool;
+  /** The copy in the newest key record, or 0. */
+  lastSaved: usize;
 }
 
 /** A bit for each command and then each error text whose counters have been saved. */

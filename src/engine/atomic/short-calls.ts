@@ -4,13 +4,15 @@ import { closeRecord, framesLeft, openRecord, runAlone, runFrames, stopFrame } f
 import { shardAmong } from "../index/placement";
 import { KEYS_AT_ONCE } from "../job/many-keys";
 import {
-  BATCH_FLAGS, BATCH_FORCE, FRAME_ARGC, FRAME_COMMAND, FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE,
+  BATCH_FLAGS, BATCH_FORCE, FRAME_ARGC, FRAME_COMMAND, FRAME_EXTERNALS, FRAME_HEADER, FRAME_JOIN, FRAME_SIZE,
 } from "../layout/batch";
 import { COMMAND_ANYWHERE, COMMAND_FLAGS, COMMAND_KEYS, COMMAND_LOCAL, KEYS_ONE } from "../layout/command";
 import { DIRECT_IN, DIRECT_OUT, DIRECT_OUT_SIZE } from "../layout/memory";
 import { REPLY_HEADER } from "../layout/reply";
 import { STAT_COMMANDS, STAT_JOBS } from "../layout/stats";
-import { CALLS_COMPLEX, CALLS_DONE, CALLS_FULL, CALLS_HELD, CALLS_JOB, CONTEXT_UNCOUNTED } from "../layout/unit";
+import {
+  CALLS_COMPLEX, CALLS_DONE, CALLS_FULL, CALLS_HELD, CALLS_JOB, CONTEXT_SAME_FIRST, CONTEXT_UNCOUNTED,
+} from "../layout/unit";
 import { thisShard } from "../lend/remote";
 import { state } from "../state";
 import { count } from "../stats";
@@ -20,7 +22,10 @@ import { firstKeyBy, keyArgument, KeyCursor, keysLeft, nextKey } from "../wire/k
 import { payloadBytes, references } from "../wire/reply";
 import { beginCall, countUnitCalls } from "./open-call";
 import { isJournalFull } from "./records";
-import { claimKeys, hasHolds, setCallContext, stampFrame, unitBatch } from "./unit";
+import { claimKeys, hashOfFirstKey, hasHolds, setCallContext, stampFrame, unitBatch } from "./unit";
+
+/** The hash of the first argument of the last `runCall`, or 0 if unknown. Scripts often use one key several times. */
+let firstHash: u64 = 0;
 
 /**
  * Runs the frames from `first` on, at most up to `end`, and writes one reply record at DIRECT_OUT. Returns CALLS_... or
@@ -34,7 +39,7 @@ export function runCalls(first: usize, end: usize, context: u32, sequence: u32, 
   let result = CALLS_DONE;
   let frames: u32 = 0;
   for (let at = first; at < end; at += load<u32>(at, FRAME_SIZE)) {
-    result = admitFrame(at, sequence + frames, isRouted && at == first);
+    result = admitFrame(at, sequence + frames, isRouted && at == first, false);
     // FRAME_INDEX has 16 bits. The batch header has the rest of the sequence number.
     if (result != CALLS_DONE || <u16>(sequence + ++frames) == 0) break;
   }
@@ -59,7 +64,8 @@ export function runCall(id: u32, count: u32, end: usize, context: u32, sequence:
   store<u64>(DIRECT_IN, count, FRAME_ARGC);
   s.currentBatch = <u32>batch;
   setCallContext(context, sequence);
-  let result = admitFrame(DIRECT_IN, sequence, true);
+  if ((context & CONTEXT_SAME_FIRST) == 0) firstHash = 0;
+  let result = admitFrame(DIRECT_IN, sequence, true, true);
   if (result == CALLS_DONE) {
     openRecord(batch, DIRECT_OUT, DIRECT_OUT + DIRECT_OUT_SIZE);
     if (!runAlone(DIRECT_IN, load<u8>(batch, BATCH_FLAGS))) result = adoptJob(DIRECT_IN);
@@ -71,9 +77,9 @@ export function runCall(id: u32, count: u32, end: usize, context: u32, sequence:
   return result;
 }
 
-/** Returns CALLS_DONE if the frame is ready to run here. */
+/** Returns CALLS_DONE if the frame is ready to run here. `isAlone`: for `runCall`. */
 @inline
-function admitFrame(at: usize, sequence: u32, isRouted: bool): u32 {
+function admitFrame(at: usize, sequence: u32, isRouted: bool, isAlone: bool): u32 {
   const entry = commandEntry(load<u16>(at, FRAME_COMMAND));
   const flags: u32 = load<u16>(entry, COMMAND_FLAGS);
   if (((flags & COMMAND_LOCAL) | (load<u32>(at, FRAME_JOIN) & FRAME_EXTERNALS)) != 0) return CALLS_COMPLEX;
@@ -87,7 +93,9 @@ function admitFrame(at: usize, sequence: u32, isRouted: bool): u32 {
     if (<u32>load<u8>(entry, COMMAND_KEYS) != KEYS_ONE && hasOtherShards(at, key)) return CALLS_COMPLEX;
     if (state().shards != 1 && hasPatterns(at)) return CALLS_COMPLEX;
   }
-  stampFrame(at, key, sequence);
+  const isRemembered = isAlone && keyArgument(key) == at + FRAME_HEADER;
+  if (isRemembered && firstHash == 0) firstHash = hashOfFirstKey(key);
+  stampFrame(at, isRemembered ? firstHash : hashOfFirstKey(key), sequence);
   return hasHolds() && !claimKeys(at) ? CALLS_HELD : CALLS_DONE;
 }
 

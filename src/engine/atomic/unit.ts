@@ -139,10 +139,16 @@ export function setCallContext(context: u32, sequence: u32): void {
   store<u64>(batch, state().logVersion | <u64>(sequence & 0x0fff0000), BATCH_VERSION);
 }
 
-/** Completes a frame's header. `key` is its first key. */
+/** FRAME_HASH of a frame with this first key. */
 @inline
-export function stampFrame(own: usize, key: KeyCursor, sequence: u32): void {
+export function hashOfFirstKey(key: KeyCursor): u64 {
+  return key == 0 ? 0 : hashOf(argData(keyArgument(key)), argLength(keyArgument(key)));
+}
+
+/** Completes a frame's header. */
+@inline
+export function stampFrame(own: usize, keyHash: u64, sequence: u32): void {
   store<u16>(own, sequence, FRAME_INDEX);
-  store<u64>(own, key == 0 ? 0 : hashOf(argData(keyArgument(key)), argLength(keyArgument(key))), FRAME_HASH);
+  store<u64>(own, keyHash, FRAME_HASH);
   journalCallCounters(load<u16>(own, FRAME_COMMAND));
 }

@@ -68,6 +68,7 @@ export function findEvenIfExpired(root: Root, key: usize, keyBytes: u32, keyHash
 }
 
 /** `find` for introspection: counts a hit or a miss. */
+@inline
 export function findToInspect(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize {
   const item = find(root, key, keyBytes, keyHash);
   count(item == 0 ? STAT_MISSES : STAT_HITS);
@@ -75,6 +76,7 @@ export function findToInspect(root: Root, key: usize, keyBytes: u32, keyHash: u6
 }
 
 /** Like `findToInspect`, and also emits a note on a miss. */
+@inline
 export function findToPeek(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize {
   const item = findToInspect(root, key, keyBytes, keyHash);
   if (item == 0 && wanted(NOTE_MISS)) noteBytes(NOTE_MISS, database, key, keyBytes);

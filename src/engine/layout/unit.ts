@@ -17,6 +17,8 @@ export const CONTEXT_UNCOUNTED: u32 = 0x10000;
 export const CONTEXT_LENT: u32 = 0x20000;
 /** The frame has only this shard's keys. */
 export const CONTEXT_DIVIDED: u32 = 0x40000;
+/** For `runCall`: the first argument is that of its last call. */
+export const CONTEXT_SAME_FIRST: u32 = 0x80000;
 
 /** Results of `runCalls`, unless it is the shard of the next frame. */
 export const CALLS_DONE: u32 = 64;

@@ -44,6 +44,16 @@ describe.each([1, 4])('a session on %i shard(s)', (shards) => {
     session.keep();
   });
 
+  it('tells a repeated first argument from a repeated key', () => {
+    const { session } = setUp();
+    session.start().ask('SET', '{not}source', 'a');
+    session.ask('SET', 'not', 'word');
+    session.ask('BITOP', 'not', '{not}target', '{not}source');
+    expect(session.ask('GET', 'not')).toBe('$4\r\nword\r\n');
+    expect(session.ask('STRLEN', '{not}target')).toBe(':1\r\n');
+    session.keep();
+  });
+
   it('asks once for each shard that it uses, and counts each command once', async () => {
     const { stack, session } = setUp();
     const keys = stack.keyOfEach();
