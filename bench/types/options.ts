@@ -50,7 +50,7 @@ export const COMMAND_LINE = commandLine(
     },
     shards: { kind: 'whole', help: 'shards, except in the parts strings and shards', default: 1 },
     baseline: { kind: 'text', value: '<directory>', help: 'a built checkout to compare GET, SET and COPY with' },
-    floor: { kind: 'flag', help: 'in ordered-large, also measure a server that only sends canned replies' },
+    floor: { kind: 'flag', help: 'in large and ordered-large, also measure a server that only sends canned replies' },
     redis: { kind: 'unless', help: 'do not measure redis-server' },
   },
 );

@@ -4,6 +4,7 @@ import type { Random } from '../support/requests.js';
 import { compare, type Workload } from './compare.js';
 import { buildCommands, type Context } from './context.js';
 import { elementName, type Fill, OK, ONE, SMALL, store, storeStrings, stringKey, VALUE, VALUE_REPLY } from './data.js';
+import { floorCommand } from './floor.js';
 
 const FIELD_BYTES = 16;
 const MEMBER_BYTES = VALUE.length;
@@ -15,6 +16,7 @@ export function getWorkload(keys: number): Workload {
     fill: (server) => storeStrings(server, keys),
     request: (random) => ['GET', stringKey(random.below(keys))],
     reply: VALUE_REPLY,
+    canned: VALUE_REPLY,
   };
 }
 
@@ -39,6 +41,7 @@ function collectionWorkloads(keys: number, size: number): Workload[] {
       fill: hashes,
       request: (random) => ['HGET', key('hash:', random), ...fields(1, random)],
       reply: VALUE_REPLY,
+      canned: VALUE_REPLY,
     },
     {
       name: 'HMGET',
@@ -51,12 +54,14 @@ function collectionWorkloads(keys: number, size: number): Workload[] {
       fill: (server) => store(server, { prefix: 'set:', keys, size, nameBytes: MEMBER_BYTES }),
       request: (random) => ['SISMEMBER', key('set:', random), elementName(random.below(size), MEMBER_BYTES)],
       reply: ONE,
+      canned: ONE,
     },
     {
       name: 'SADD',
       fill: (server) => store(server, { prefix: 'pool:', keys, size, nameBytes: MEMBER_BYTES }),
       request: (random, serial) => ['SADD', key('pool:', random), elementName(size + serial, MEMBER_BYTES)],
       reply: ONE,
+      canned: ONE,
       isFresh: true,
     },
     // Draws the same keys as SADD, so every set returns to `size` members and none runs dry.
@@ -75,7 +80,9 @@ export async function measureCollections(context: Context, id: 'small' | 'large'
   const keys = Math.ceil(elements / size);
   const title = `${countText(keys, 'key')} of ${countText(size, 'element')}`;
   const workloads = [getWorkload(elements), ...collectionWorkloads(keys, size)];
-  await compare(context, context.contestants, { id, title, workloads, pipelined: requests, single: requests / 5 });
+  const floor = context.options.floor && id === 'large' ? [floorCommand(workloads)] : [];
+  const servers = [...context.contestants, ...floor];
+  await compare(context, servers, { id, title, workloads, pipelined: requests, single: requests / 5 });
 }
 
 export async function measureStrings(context: Context): Promise<void> {
