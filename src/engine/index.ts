@@ -71,7 +71,7 @@ export { takeForwarded } from "./wire/forward";
 export { routeParked } from "./wire/unpark";
 export { setMonitored } from "./wire/monitor";
 export { frameResp } from "./wire/resp-framer";
-export { frameBurst, peekScripts } from "./wire/burst";
+export { beginScripts, frameBurst, peekScripts, scriptsEnd } from "./wire/burst";
 export { beginQueue, freeQueue, setMayBeFull } from "./wire/queue";
 export { continuesUnits } from "./wire/units";
 export { frameMemcached } from "./wire/memcached/framer";

@@ -143,6 +143,7 @@ export class Shutdown {
 
   /** Exempts HTTP's in-process connections, which carry requests that HTTP has already received. */
   #stopReading(): void {
+    this.#parts.server.acceptor.shortReads.run();
     const lanes = this.#parts.http()?.internalConnections;
     for (const { connection } of this.#parts.server.clients) {
       if (lanes?.has(connection) !== true) connection.stopReading();

@@ -5,7 +5,9 @@ export interface TransactionExports {
   continuesUnits(record: number, start: number, end: number): number;
   /** Acceptor: see engine/wire/burst.ts. */
   frameBurst(connection: number, start: number, end: number, multi: number, exec: number): number;
-  peekScripts(connection: number, start: number, end: number, command: number, most: number): number;
+  beginScripts(most: number): void;
+  peekScripts(connection: number, start: number, end: number, command: number): number;
+  scriptsEnd(): number;
   /** Acceptor: see engine/wire/queue.ts. */
   beginQueue(connection: number): number;
   freeQueue(queue: number): number;

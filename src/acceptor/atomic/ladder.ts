@@ -4,7 +4,6 @@
  *
  * Next: scripts/script-unit.ts.
  */
-import type { Client } from '../clients/client.js';
 import type { Environment } from '../environment.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { Loan } from './loan.js';
@@ -56,13 +55,9 @@ export class Ladder implements LadderParts {
     this.units.submit(new ScriptUnit(this, request));
   }
 
-  /** Runs as many of the scripts as can end at once. Call only if `units.mayRunAtOnce`. */
-  runBurst(
-    client: Client,
-    requests: readonly ScriptRequest[],
-    keys: UpcomingKeys,
-  ): Pick<ScriptBurst, 'answered' | 'ms'> {
-    const burst = new ScriptBurst(this, client, requests, keys);
+  /** Runs as many of the scripts as can end at once. Call only if `units.mayRunAtOnce` for all their clients. */
+  runBurst(requests: readonly ScriptRequest[], keys: UpcomingKeys): Pick<ScriptBurst, 'answered' | 'ms'> {
+    const burst = new ScriptBurst(this, requests, keys);
     this.units.submit(burst);
     return burst;
   }

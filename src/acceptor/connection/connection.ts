@@ -103,6 +103,8 @@ export class Connection {
   transacts = false;
   /** Likewise for scripts, until a try fails. */
   runsScripts = false;
+  /** Its last read was answered at the end of the turn, so the next loses nothing by waiting (turn/short-reads.ts). */
+  readsMayWait = false;
   /** Its database is the leaderless one. */
   isLeaderless = false;
   /** Replies are not sent (CLIENT REPLY OFF, or SKIP while it applies). */

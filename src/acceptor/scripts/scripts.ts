@@ -168,7 +168,7 @@ export class Scripts {
   }
 }
 
-/** Another run of the same program, by the same client at the same time. Spreading `run` would be slower. */
+/** Another run of the same program, at the same time and for a client in the same state. Spreading `run` would be slower. */
 export function repeat(run: ScriptRun, keys: readonly string[], args: readonly string[]): ScriptRun {
   const { code, functionName, flags, database, protocol, user, conditions, isMonitored } = run;
   return { code, functionName, flags, keys, args, database, protocol, user, conditions, seed: drawSeed(), isMonitored };

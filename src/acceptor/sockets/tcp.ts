@@ -146,8 +146,12 @@ export class TcpListener {
       if (connection !== undefined) this.#received(connection, length);
     };
     const callback = (length: number): boolean => {
-      this.#window.pass(length);
-      received(length);
+      if (connection !== undefined && this.#acceptor.shortReads.offer(connection, this.#window.words, length)) {
+        this.#countRead(length);
+      } else {
+        this.#window.pass(length);
+        received(length);
+      }
       return true;
     };
     const socket = takeOver(accepted, { buffer: this.#window.bytes, callback }) ?? accepted;
@@ -162,16 +166,23 @@ export class TcpListener {
 
   /** Starts reading. A socket with `onread` emits no 'data' events. */
   #read(socket: Socket, connection: Connection, received: (length: number) => void): void {
-    socket.on('data', (bytes: Buffer) => this.#window.passAll(bytes, received));
+    socket.on('data', (bytes: Buffer) => {
+      this.#acceptor.shortReads.run();
+      this.#window.passAll(bytes, received);
+    });
     if (connection.isHeld && !connection.isWatched) socket.pause();
     else socket.resume();
   }
 
   /** Called with `length` new bytes in the engine's read buffer. */
   #received(connection: Connection, length: number): void {
+    this.#countRead(length);
+    this.#acceptor.received(connection, length);
+  }
+
+  #countRead(length: number): void {
     this.bytesRead += length;
     this.reads++;
-    this.#acceptor.received(connection, length);
   }
 
   #open(socket: Socket, client: ClientSocket): Connection {
@@ -180,7 +191,10 @@ export class TcpListener {
     const address = socket.remoteAddress;
     this.#options.opened(connection);
     socket.on('error', () => socket.destroy());
-    socket.on('end', () => this.#options.ended(connection));
+    socket.on('end', () => {
+      this.#acceptor.shortReads.run();
+      this.#options.ended(connection);
+    });
     this.#counted.set(connection, 0);
     socket.on('close', () => {
       this.count(connection);

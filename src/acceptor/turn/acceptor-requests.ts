@@ -31,6 +31,13 @@ export interface AcceptorRequest extends Request {
   readonly words?: readonly string[] | undefined;
 }
 
+/** A connection's input in the acceptor's memory. */
+export interface ScriptInput {
+  connection: Connection;
+  at: number;
+  end: number;
+}
+
 /** Runs acceptor requests. If `run` returns a promise, the connection is held until it settles. */
 export interface AcceptorCommands {
   run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply>;
@@ -40,8 +47,8 @@ export interface AcceptorCommands {
   startQuickly(connection: Connection, frame: number, hasMore: boolean): boolean;
   /** Takes whole transactions from the start of the input. Returns where the rest begins. Only units may be in flight. */
   takeBursts(connection: Connection, start: number, end: number): number;
-  /** Likewise for scripts. Nothing may be in flight. */
-  takeScripts(connection: Connection, start: number, end: number): number;
+  /** Runs scripts from the first `count` inputs in their order, and advances those. Nothing of theirs may be in flight. */
+  takeScripts(inputs: readonly ScriptInput[], count: number): void;
   /** Id of the command whose requests the framer may gather into a run (engine/layout/publish.ts), or 0. */
   gathered(connection: Connection): number;
   /** Answers a gathered run. `isLast`: no further input of the client is waiting. */

@@ -29,11 +29,12 @@ import { ConnectionRecords } from '../connection/connection-records.js';
 import type { Exchange } from '../connection/exchange.js';
 import { PendingInput } from '../connection/pending-input.js';
 import { WritePool } from '../connection/write-pool.js';
-import { type AcceptorCommands, AcceptorRequests } from './acceptor-requests.js';
+import { type AcceptorCommands, AcceptorRequests, type ScriptInput } from './acceptor-requests.js';
 import type { Dispatcher } from './dispatcher.js';
 import { LargeRequests } from './large-requests.js';
 import { ParkedRequests } from './parked-requests.js';
 import { protocolErrorReply } from './protocol-errors.js';
+import { ShortReads } from './short-reads.js';
 import { UnitReplies } from './unit-replies.js';
 
 export interface AcceptorOptions {
@@ -62,12 +63,15 @@ export class Acceptor {
   readonly engine: Engine;
   readonly records: ConnectionRecords;
   readonly units: UnitReplies;
+  readonly shortReads: ShortReads;
   readonly pool = new WritePool();
   /** Indexed by connection id. Id 0 is reserved for internal requests. */
   readonly connections: (Connection | undefined)[] = [undefined];
   readonly #freeIds: number[] = [];
   /** The shared input buffer in the engine's memory. It is free again when `received` returns. */
   readonly readBuffer: Uint8Array;
+  /** Its address. V8 does not inline `byteOffset`. */
+  readonly #readStart: number;
   readonly #dispatcher: Dispatcher;
   readonly #commands: AcceptorCommands;
   readonly #requests: AcceptorRequests;
@@ -92,7 +96,8 @@ export class Acceptor {
     this.engine = engine;
     this.records = new ConnectionRecords(engine);
     this.units = new UnitReplies(this.records, dispatcher.awaited);
-    this.readBuffer = new Uint8Array(engine.memory.buffer, engine.exports.readBuffer() >>> 0, READ_BYTES);
+    this.#readStart = engine.exports.readBuffer() >>> 0;
+    this.readBuffer = new Uint8Array(engine.memory.buffer, this.#readStart, READ_BYTES);
     this.#dispatcher = dispatcher;
     this.#commands = commands;
     this.#requests = new AcceptorRequests(engine, dispatcher, commands);
@@ -102,6 +107,14 @@ export class Acceptor {
       readBuffer: this.readBuffer,
       frame: (connection, length) => this.#frame(connection, length),
       tried: (connection) => connection.ended && this.end(connection),
+    });
+    this.shortReads = new ShortReads({
+      engine,
+      dispatcher,
+      units: this.units,
+      readBuffer: this.readBuffer,
+      burst: (inputs, count) => this.#takeFirstScripts(inputs, count),
+      received: (connection, length) => this.received(connection, length),
     });
     this.#outputPause = outputPause;
     this.#onBroken = onBroken;
@@ -208,6 +221,7 @@ export class Acceptor {
     this.units.isFraming = true;
     this.#frameAll(connection, length);
     this.units.endRead();
+    connection.readsMayWait = connection.staged !== 0 || connection.runsScripts;
     if (this.#isCorked) connection.socket.uncork?.();
     this.#isCorked = false;
     this.#framed = undefined;
@@ -235,7 +249,7 @@ export class Acceptor {
   #frameAll(connection: Connection, length: number): void {
     const { exports } = this.engine;
     const record = exports.recordOf(connection.id) >>> 0;
-    const start = this.readBuffer.byteOffset;
+    const start = this.#readStart;
     const end = start + length;
     this.#stops = 0;
     let at = this.#takeScripts(connection, start, end);
@@ -283,12 +297,30 @@ export class Acceptor {
   }
 
   #takeScripts(connection: Connection, at: number, end: number): number {
-    if (!connection.runsScripts || at === end) return at;
+    if (!connection.runsScripts || at === end || !this.#mayRunScripts(connection)) return at;
+    const input = { connection, at, end };
+    this.#commands.takeScripts([input], 1);
+    connection.runsScripts = input.at !== at;
+    return input.at;
+  }
+
+  #mayRunScripts(connection: Connection): boolean {
     const isNext = connection.staged === 0 && connection.exchanges.length === 0 && !this.#parked.has(connection);
-    if (!isNext || connection.closed || connection.isHeld || this.#mustPause(connection)) return at;
-    const rest = this.#commands.takeScripts(connection, at, end);
-    connection.runsScripts = rest !== at;
-    return rest;
+    return isNext && !connection.closed && !connection.isHeld && !this.#mustPause(connection);
+  }
+
+  #takeFirstScripts(inputs: readonly ScriptInput[], count: number): void {
+    let ready = 0;
+    for (; ready < count; ready++) {
+      const { connection } = inputs[ready] as ScriptInput;
+      if (!connection.runsScripts || connection.input !== undefined || !this.#mayRunScripts(connection)) break;
+      connection.lastActive = this.time;
+      connection.noteActivity();
+    }
+    if (ready === 0) return;
+    this.units.isFraming = true;
+    this.#commands.takeScripts(inputs, ready);
+    this.units.endRead();
   }
 
   #handleStop(connection: Connection, result: number, hasMore: boolean): void {

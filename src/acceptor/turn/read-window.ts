@@ -11,7 +11,7 @@ const BLOCKS_MOST = 32;
 export class ReadWindow {
   /** For Node.js to read into. */
   readonly bytes: Buffer;
-  readonly #words: BigInt64Array;
+  readonly words: BigInt64Array;
   /** Views of the first n blocks. */
   readonly #blocks: readonly Uint8Array[];
   readonly #target: Uint8Array;
@@ -20,7 +20,7 @@ export class ReadWindow {
   /** `target` is the engine's read buffer. Its offset and length must be multiples of 8. */
   constructor(target: Uint8Array) {
     this.bytes = Buffer.allocUnsafeSlow(target.length);
-    this.#words = new BigInt64Array(this.bytes.buffer);
+    this.words = new BigInt64Array(this.bytes.buffer);
     this.#blocks = Array.from({ length: BLOCKS_MOST + 1 }, (_, blocks) => this.bytes.subarray(0, blocks * BLOCK));
     this.#target = target;
     this.#targetWords = new BigInt64Array(target.buffer, target.byteOffset, target.length / 8);
@@ -29,7 +29,7 @@ export class ReadWindow {
   /** Copies the first `length` bytes to the engine. */
   pass(length: number): void {
     // May copy extra bytes, which are ignored.
-    if (length <= BLOCK) copyWords(this.#targetWords, 0, this.#words, 0, (length + 7) >> 3);
+    if (length <= BLOCK) copyWords(this.#targetWords, 0, this.words, 0, (length + 7) >> 3);
     else if (length <= BLOCK * BLOCKS_MOST) this.#target.set(this.#blocks[Math.ceil(length / BLOCK)] as Uint8Array);
     else copyBytes(this.#target, 0, this.bytes, 0, length);
   }

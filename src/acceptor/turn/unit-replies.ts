@@ -16,6 +16,10 @@ const LOOPED_MAX = 64;
 
 /** Roughly the bytes of replies that a connection's outstanding units may add to its output. */
 const WINDOW_BYTES = 4 * 1024 ** 2;
+/** Replies wait for no more than this much run time of bursts. */
+const WAITING_MS = 0.5;
+/** By length. A connection's replies begin at a multiple of 8 bytes, from where they are copied faster. */
+const PADDINGS = Array.from({ length: 8 }, (_, length) => ' '.repeat(length));
 const QUEUED = '+QUEUED\r\n';
 const QUEUED_MAX = 32;
 const MANY_QUEUED = new Uint8Array(Buffer.from(QUEUED.repeat(QUEUED_MAX)));
@@ -44,12 +48,16 @@ export class UnitReplies {
   #text = '';
   /** The connection whose replies are last in the buffer. */
   #owner: Connection | undefined;
-  /** The connections before it, and where their replies end. */
-  #earlier: { readonly connection: Connection; readonly end: number }[] = [];
+  /** Where its replies begin. */
+  #start = 0;
+  /** The connections before it, and where their replies are. */
+  #earlier: { readonly connection: Connection; readonly start: number; readonly end: number }[] = [];
   /** The acceptor is framing a read, and calls `endRead` afterwards. */
   isFraming = false;
-  /** The last replies were so quick to compute that they may wait for those of the turn's other reads. */
-  mayWait = false;
+  /** The last replies may wait for those of the turn's other reads. */
+  #mayWait = false;
+  /** The run time of the units whose replies wait. */
+  #waitedMs = 0;
   #isScheduled = false;
 
   constructor(records: ConnectionRecords, awaited: AwaitedReplies) {
@@ -133,21 +141,41 @@ export class UnitReplies {
 
   #makeRoom(connection: Connection, length: number): void {
     const end = this.#used + this.#text.length;
-    this.mayWait = false;
-    if (end + length > BUFFER_BYTES) this.flush();
+    const padding = PADDINGS[-end & 7] as string;
+    this.#mayWait = false;
+    if (end + padding.length + length > BUFFER_BYTES) this.flush();
     if (this.#owner === connection) return;
-    if (this.#owner !== undefined) this.#earlier.push({ connection: this.#owner, end });
+    if (this.#owner !== undefined) {
+      this.#earlier.push({ connection: this.#owner, start: this.#start, end });
+      this.#text += padding;
+      this.#start = end + padding.length;
+    }
     this.#owner = connection;
     connection.beforeSend = this.flush;
     if (!this.isFraming) queueMicrotask(this.flush);
   }
 
-  /** A write evicts the code of scripts from the CPU's caches, so writing a turn's short replies together is faster. */
+  /**
+   * Lets the replies of a burst that has run for `ms` wait for the end of the turn. Between writes that are far apart, a
+   * process with many connections goes to sleep, and waking it costs more than the write.
+   */
+  letWait(ms: number): void {
+    this.#waitedMs += ms;
+    this.#mayWait = this.#owner !== undefined && this.#waitedMs < WAITING_MS;
+  }
+
   endRead(): void {
     this.isFraming = false;
-    if (!this.mayWait) this.flush();
+    if (!this.#mayWait) this.flush();
     else if (!this.#isScheduled) setImmediate(this.#endTurn);
-    this.#isScheduled ||= this.mayWait;
+    this.#isScheduled ||= this.#mayWait;
+  }
+
+  /** Calls `frame` for the last reads of a turn, and then sends all replies. */
+  endTurnWith(frame: () => void): void {
+    this.#isScheduled = true;
+    frame();
+    this.#endTurn();
   }
 
   readonly #endTurn = (): void => {
@@ -165,18 +193,17 @@ export class UnitReplies {
     const owner = this.#owner;
     if (owner === undefined) return;
     this.#encodeText();
+    const lastStart = this.#start;
     const used = this.#used;
     const earlier = this.#earlier;
     this.#owner = undefined;
+    this.#start = 0;
     this.#used = 0;
-    this.mayWait = false;
+    this.#mayWait = false;
+    this.#waitedMs = 0;
     if (earlier.length !== 0) this.#earlier = [];
-    let start = 0;
-    for (const { connection, end } of earlier) {
-      this.#send(connection, start, end);
-      start = end;
-    }
-    this.#send(owner, start, used);
+    for (const { connection, start, end } of earlier) this.#send(connection, start, end);
+    this.#send(owner, lastStart, used);
   };
 
   #send(connection: Connection, start: number, end: number): void {

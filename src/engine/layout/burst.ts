@@ -29,5 +29,5 @@ export const SCRIPT_INPUT_END: u32 = 12;
 /** u8: the shard of that key, or SCRIPT_NO_KEY. */
 export const SCRIPT_SHARD: u32 = 6;
 export const SCRIPT_NO_KEY: u32 = 255;
-/** u8: the first argument is that of the frame before. */
+/** u8: the first argument, the database and the protocol are those of the frame before. */
 export const SCRIPT_IS_REPEATED: u32 = 7;

@@ -18,7 +18,7 @@ import {
   COMMAND_ARITY, COMMAND_DENY_OOM, COMMAND_FEEDS, COMMAND_FLAGS, COMMAND_ID, COMMAND_LOCAL,
 } from "../layout/command";
 import {
-  CONN_ARGS_LEFT, CONN_AUTHENTICATED, CONN_CARRY, CONN_COMMAND, CONN_FLAGS, CONN_FRAME,
+  CONN_ARGS_LEFT, CONN_AUTHENTICATED, CONN_CARRY, CONN_COMMAND, CONN_DATABASE, CONN_FLAGS, CONN_FRAME, CONN_PROTOCOL,
 } from "../layout/connection";
 import { SCRATCH_LIST } from "../layout/memory";
 import { SHARDS_MAX } from "../layout/placement";
@@ -76,24 +76,42 @@ export function frameBurst(id: u32, start: usize, end: usize, multi: u32, exec: 
   return burst;
 }
 
-/**
- * Frames up to `most` whole requests of `command` at SCRATCH_LIST, for a burst of scripts. Returns where the frames end.
- * The input is not consumed.
- */
-export function peekScripts(id: u32, start: usize, end: usize, command: u32, most: u32): usize {
+/** The end of the list of scripts, and how many more it may get. */
+let listEnd: usize = 0;
+let scriptsLeft: u32 = 0;
+/** The frame that the next may repeat, or 0, and the database and protocol of its connection. */
+let lastScript: usize = 0;
+let lastContext: u32 = 0;
+
+/** Begins a list of up to `most` frames at SCRATCH_LIST, for a burst of scripts. */
+export function beginScripts(most: u32): void {
+  lastScript = 0;
+  listEnd = SCRATCH_LIST;
+  scriptsLeft = most;
+}
+
+export function scriptsEnd(): usize {
+  return listEnd;
+}
+
+/** Lists the whole requests of `command` at the start of the input, without consuming it. True if nothing follows them. */
+export function peekScripts(id: u32, start: usize, end: usize, command: u32): bool {
   const connection = recordOf(id);
-  input = start;
-  output = SCRATCH_LIST;
-  if (!mayBeginBurst(connection) || (load<u16>(commandEntry(command), COMMAND_FLAGS) & framer().paused) != 0) return output;
-  for (let previous: usize = 0; most != 0 && isCommand(readRequest(end), command); most--) {
+  if (!mayBeginBurst(connection) || (load<u16>(commandEntry(command), COMMAND_FLAGS) & framer().paused) != 0) return false;
+  const context = <u32>load<u8>(connection, CONN_DATABASE) | (<u32>load<u8>(connection, CONN_PROTOCOL) << 8);
+  if (context != lastContext) lastScript = 0;
+  lastContext = context;
+  for (input = start; input != end; scriptsLeft--) {
+    output = listEnd;
+    if (scriptsLeft == 0 || !isCommand(readRequest(end), command)) return false;
     store<u32>(output, <u32>input, SCRIPT_INPUT_END);
-    store<bool>(output, previous != 0 && hasSameScript(previous, output), SCRIPT_IS_REPEATED);
+    store<bool>(output, lastScript != 0 && hasSameScript(lastScript, output), SCRIPT_IS_REPEATED);
     locateFirstKey(output);
     store<u16>(connection, command, CONN_COMMAND);
-    previous = output;
-    output += load<u32>(output, FRAME_SIZE);
+    lastScript = output;
+    listEnd += load<u32>(output, FRAME_SIZE);
   }
-  return output;
+  return true;
 }
 
 function locateFirstKey(frame: usize): void {

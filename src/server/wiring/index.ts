@@ -95,7 +95,7 @@ export function wire(options: WiringOptions): Wiring {
       runQuickly: (connection, frame) => router.runQuickly(connection, frame),
       startQuickly: (connection, frame, hasMore) => router.startQuickly(connection, frame, hasMore),
       takeBursts: (connection, start, end) => takeBursts(parts, connection, start, end),
-      takeScripts: (connection, start, end) => quickScripts.takeScripts(connection, start, end),
+      takeScripts: (inputs, count) => quickScripts.takeScripts(inputs, count),
       gathered: (connection) => router.gathered(connection),
       runGathered: (connection, isLast) => router.runGathered(connection, isLast),
     },

@@ -119,4 +119,78 @@ describe.each([1, 4])('a burst of scripts on %i shard(s)', (shards) => {
     stack.parts.clients.close(stack.parts.clients.of(second.connection));
     expect(textOf(second)).toBe(':2\r\n:3\r\n');
   });
+
+  describe('from the short reads of a turn', () => {
+    /** As sockets/tcp.ts does it. */
+    function read({ acceptor }: Stack, client: TestClient, ...requests: (Arg[] | Buffer)[]): void {
+      const bytes = Buffer.concat(requests.map((words) => (Buffer.isBuffer(words) ? words : request(...words))));
+      const words = new BigInt64Array(Math.ceil(bytes.length / 8));
+      bytes.copy(new Uint8Array(words.buffer));
+      if (!acceptor.shortReads.offer(client.connection, words, bytes.length)) client.send(bytes);
+    }
+
+    it("is one unit, in which each script has its client's database and protocol", async () => {
+      const { stack, clients, ask, units } = await setUp();
+      const [first, second] = clients;
+      const nothing: Arg[] = ['EVAL', 'return nil', 0];
+      await ask(['SELECT', 1], ['HELLO', 3], nothing);
+      units.mockClear();
+      read(stack, first, add('n', 5));
+      read(stack, second, add('n'), nothing);
+      read(stack, first, nothing);
+      await stack.settle();
+      expect(clients.map(textOf)).toEqual([':5\r\n_\r\n', ':1\r\n$-1\r\n']);
+      expect(units).toHaveBeenCalledTimes(1);
+    });
+
+    it.each([
+      ['another command', ['INCR', 'n']],
+      ['a long request', ['EVAL', ADD, 1, 'n', 1, 'x'.repeat(600)]],
+      ['a script that publishes', ['EVAL', `redis.call('publish', 'c', 'm') ${ADD}`, 1, 'n', 1]],
+    ])('keeps the order of arrival around %s', async (_, odd) => {
+      const { stack, clients } = await setUp();
+      const [first, second] = clients;
+      read(stack, first, add('n'));
+      read(stack, second, odd);
+      read(stack, first, add('n'));
+      await stack.settle();
+      expect(clients.map(textOf)).toEqual([':1\r\n:3\r\n', ':2\r\n']);
+    });
+
+    it('takes more reads than a burst has, and requests that are cut anywhere', async () => {
+      const { stack, clients } = await setUp();
+      const whole = request(...add('n'));
+      const expected = ['', ''];
+      for (let cut = 1; cut < whole.length; cut++) {
+        read(stack, clients[0], whole, whole.subarray(0, cut));
+        read(stack, clients[1], add('m'));
+        read(stack, clients[0], whole.subarray(cut));
+        expected[0] += `:${2 * cut - 1}\r\n:${2 * cut}\r\n`;
+        expected[1] += `:${cut}\r\n`;
+      }
+      await stack.settle();
+      expect(clients.map(textOf)).toEqual(expected);
+    });
+
+    it('runs nothing of a client that an earlier read has killed', async () => {
+      const { stack, clients } = await setUp();
+      const [first, second] = clients;
+      read(stack, first, ['CLIENT', 'KILL', 'ID', stack.parts.clients.of(second.connection).id]);
+      read(stack, second, add('n'));
+      await stack.settle();
+      expect(clients.map(textOf)).toEqual([':1\r\n', '']);
+      expect(await stack.line('EXISTS n')).toMatch(/^:?0/);
+    });
+
+    it('waits for the end of a pause', async () => {
+      const { stack, clients } = await setUp();
+      read(stack, clients[1], add('n'));
+      stack.parts.pause.hold(true);
+      stack.dispatcher.readFeeds();
+      expect(textOf(clients[1])).toBe('');
+      stack.parts.pause.hold(false);
+      await stack.settle();
+      expect(textOf(clients[1])).toBe(':1\r\n');
+    });
+  });
 });

@@ -1,6 +1,6 @@
 /**
- * Runs consecutive short scripts of one pipeline as one unit, so that they borrow their shards once. Each has its own
- * journal. An aborted script ends the burst, and is left to the ladder.
+ * Runs consecutive short scripts, of one client or several, as one unit, so that they borrow their shards once. Each
+ * has its own journal. An aborted script ends the burst, and is left to the ladder.
  */
 import { performance } from 'node:perf_hooks';
 import { ShardSet } from '../../../base/shard-set.js';
@@ -16,7 +16,8 @@ import type { UpcomingKeys } from './upcoming-keys.js';
 const SLICE_MS = 0.3;
 
 export class ScriptBurst implements Unit {
-  readonly client: Client;
+  /** The first script's. Shards could tell the clients apart only if they tracked keys or did not touch them. */
+  readonly client: Client | undefined;
   readonly shards = new ShardSet();
   readonly #parts: LadderParts;
   readonly #requests: readonly ScriptRequest[];
@@ -25,11 +26,12 @@ export class ScriptBurst implements Unit {
   readonly #micros: number[] = [];
   /** The number of requests that have been answered, from the first on. */
   answered = 0;
+  /** The run time of all of them. */
   ms = 0;
 
-  constructor(parts: LadderParts, client: Client, requests: readonly ScriptRequest[], keys: UpcomingKeys) {
+  constructor(parts: LadderParts, requests: readonly ScriptRequest[], keys: UpcomingKeys) {
     this.#parts = parts;
-    this.client = client;
+    this.client = requests[0]?.client;
     this.#requests = requests;
     this.#keys = keys;
   }
@@ -58,8 +60,10 @@ export class ScriptBurst implements Unit {
   end(error: string | undefined, micros: number): void {
     this.ms = micros / 1000;
     const requests = this.#requests;
-    for (const result of this.#results)
-      (requests[this.answered] as ScriptRequest).done(result, this.#micros[this.answered++] as number);
+    const results = this.#results;
+    for (let i = 0; i < results.length; i++)
+      (requests[i] as ScriptRequest).done(results[i] as ScriptResult, this.#micros[i] as number);
+    this.answered = results.length;
     if (error !== undefined) requests[this.answered++]?.done(new Failure(error), 0);
   }
 }

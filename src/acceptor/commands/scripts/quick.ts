@@ -16,6 +16,7 @@ import { UpcomingKeys } from '../../atomic/scripts/upcoming-keys.js';
 import type { Client } from '../../clients/client.js';
 import type { Connection } from '../../connection/connection.js';
 import { type Program, repeat } from '../../scripts/scripts.js';
+import type { ScriptInput } from '../../turn/acceptor-requests.js';
 import { type QuickParts, QuickRequest } from './quick-request.js';
 import { RecentScripts } from './recent-scripts.js';
 import { ScriptFrames } from './script-frames.js';
@@ -23,8 +24,6 @@ import { ScriptFrames } from './script-frames.js';
 const UNUSUAL = CONN_REDIRECTED | CONN_SINGLE | CONN_SUBSCRIBED;
 /** Bounds the replies that bypass the check for a slow reader. */
 const BURST_MAX = 32;
-/** The replies of a burst that took less leave at the end of the turn. */
-const WAITING_MS = 0.02;
 
 /** One of the commands that run a script. */
 interface Kind {
@@ -76,19 +75,22 @@ export class QuickScripts {
     };
   }
 
-  /** Runs the scripts at the start of the input as a burst. Returns where the rest begins. Nothing may be in flight. */
-  takeScripts(connection: Connection, start: number, end: number): number {
-    const { acceptor, clients, ladder, units, replication } = this.#server;
-    const client = clients.of(connection);
-    if (replication() !== undefined || !this.#isOrdinary(client) || !units.mayRunAtOnce(client)) return start;
+  /** Runs scripts from the first `count` inputs as one burst, and advances those. Nothing of theirs may be in flight. */
+  takeScripts(inputs: readonly ScriptInput[], count: number): void {
+    const { acceptor, ladder, replication } = this.#server;
+    if (replication() !== undefined) return;
     const kind = this.#kind as Kind;
-    const requests = this.#readBurst(client, start, end, kind);
-    if (requests.length === 0) return start;
-    client.lastLocal = kind.command;
-    const { answered, ms } = ladder.runBurst(client, requests, this.#keys);
-    if (answered !== 0) acceptor.units.mayWait = ms < WAITING_MS;
-    this.#burstSize = answered < requests.length ? Math.max(answered, 1) : Math.min(2 * this.#burstSize, BURST_MAX);
-    return answered === 0 ? start : (this.#inputEnds[answered - 1] as number);
+    const requests = this.#readBurst(inputs, this.#frameBurst(inputs, count, kind), kind);
+    if (requests.length === 0) return;
+    const { answered, ms } = ladder.runBurst(requests, this.#keys);
+    if (answered !== 0) acceptor.units.letWait(ms);
+    if (answered < requests.length) this.#burstSize = Math.max(answered, 1);
+    else if (answered === this.#burstSize) this.#burstSize = Math.min(2 * answered, BURST_MAX);
+    for (let i = 0, from = 0; i < answered; i++) {
+      const input = inputs[from] as ScriptInput;
+      input.at = this.#inputEnds[i] as number;
+      if (input.at === input.end) from++;
+    }
   }
 
   #isOrdinary({ connection, debugMode }: Client): boolean {
@@ -111,21 +113,38 @@ export class QuickScripts {
     return refusalOf(user, command, [this.#frames.nameOf(frame), `${keys.length}`, ...keys]) === undefined;
   }
 
-  /** The engine frames no burst for a restricted user. */
-  #readBurst(client: Client, start: number, end: number, kind: Kind): QuickRequest[] {
+  /** Returns where the frames end. The engine frames no burst for a restricted user, or one that tracks keys. */
+  #frameBurst(inputs: readonly ScriptInput[], count: number, { command }: Kind): number {
+    const { acceptor, clients, units } = this.#server;
+    const { exports } = acceptor.engine;
+    exports.beginScripts(this.#burstSize);
+    for (let i = 0; i < count; i++) {
+      const { connection, at, end } = inputs[i] as ScriptInput;
+      const client = clients.of(connection);
+      if (!this.#isOrdinary(client) || !units.mayRunAtOnce(client)) break;
+      if (exports.peekScripts(connection.id, at, end, command.id) === 0) break;
+    }
+    return exports.scriptsEnd();
+  }
+
+  #readBurst(inputs: readonly ScriptInput[], last: number, kind: Kind): QuickRequest[] {
     const server = this.#server;
     const frames = this.#frames;
-    const { exports, bytes, words, unsigned } = server.acceptor.engine;
-    const last = exports.peekScripts(client.connection.id, start, end, kind.command.id, this.#burstSize);
+    const { bytes, words, unsigned } = server.acceptor.engine;
     const requests: QuickRequest[] = [];
     if (last === SCRATCH_LIST || !frames.open(SCRATCH_LIST, last)) return requests;
     let run: ScriptRun | undefined;
     this.#keys.clear();
-    for (let frame = SCRATCH_LIST; frame < last && frames.read(frame); frame = frames.endOf(frame)) {
+    for (let frame = SCRATCH_LIST, from = 0; frame < last && frames.read(frame); frame = frames.endOf(frame)) {
+      const { connection, end } = inputs[from] as ScriptInput;
+      const client = server.clients.of(connection);
       const isRepeated = bytes[frame + SCRIPT_IS_REPEATED] !== 0;
       run = isRepeated ? repeat(run as ScriptRun, frames.keys, frames.args) : this.#describe(client, frame, kind);
       if (run === undefined) break;
-      this.#inputEnds[requests.length] = unsigned[(frame + SCRIPT_INPUT_END) >>> 2] as number;
+      client.lastLocal = kind.command;
+      const inputEnd = unsigned[(frame + SCRIPT_INPUT_END) >>> 2] as number;
+      this.#inputEnds[requests.length] = inputEnd;
+      if (inputEnd === end) from++;
       const shard = bytes[frame + SCRIPT_SHARD] as number;
       if (shard !== SCRIPT_NO_KEY) this.#keys.add(shard, words, (frame + FRAME_HASH) >>> 2);
       requests.push(new QuickRequest(server, client, kind.command, run));

@@ -97,6 +97,7 @@ class Burst implements Unit {
     acceptor.engine.exports.giveRoom(this.#address);
     this.hasEnded = true;
     this.reply.send(acceptor.units, connection, this.slot);
+    if (this.slot === undefined) acceptor.units.letWait(micros / 1000);
   }
 
   *#run(loan: Loan, start: number, end: number): Work<Progress> {
