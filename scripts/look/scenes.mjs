@@ -66,16 +66,22 @@ function values(camera) {
   );
 }
 
-/** Three nodes: well, then without their first leader, then without a majority. */
+/** Three nodes with a leaderless database: well, then without their first leader, then without a majority. */
 async function cluster(camera) {
-  const nodes = await Cluster.start(3, { shards: 1 }, false);
+  const nodes = await Cluster.start(3, { shards: 1, 'leaderless-database': 15 }, false);
   try {
     const leader = await nodes.leader();
     const [watched, other] = nodes.others(leader.id);
     await underLoad(watched.ports.client, async () => {
       await sleep(WARM_MS);
       await camera.visit(urlOf(watched), async (page, shoot) => {
-        await page.waitForSelector('.nodes li');
+        await page.waitForSelector('#owners :text("needs no leader")');
+        for (let i = 0; i < 50; i++)
+          await fetch(`${urlOf(watched)}/v1/keys/lock:${i % 5}?db=15`, { method: 'PUT', body: 'held' });
+        await page.fill('#db', '15');
+        await page.press('#db', 'Enter');
+        await page.click('#keys button:text-is("lock:0")');
+        await page.waitForSelector('#value:text-is("held")');
         await shoot('cluster');
         await leader.kill();
         await page.waitForSelector('#incidents :text("became the leader")');

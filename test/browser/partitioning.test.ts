@@ -1,4 +1,4 @@
-/** How the dashboard draws a partitioned cluster. The figures are made up, so that every state appears. */
+/** How the dashboard draws a cluster. The figures are made up, so that every state appears. */
 import { expect, it, onTestFinished } from 'vitest';
 import type { GroupDocument, GroupsDocument } from '../../src/acceptor/groups/document.js';
 import { slotRanges } from '../../src/partition/map.js';
@@ -36,7 +36,7 @@ const CLUSTER: GroupsDocument = {
   moves: [{ ...MOVE, number: 1, to: 'cccccccc', phase: 'failed', error: 'no answer', startMs: 1, endMs: 4001 }, MOVE],
 };
 
-describeBrowser('dashboard of a partitioned cluster', () => {
+describeBrowser('dashboard of a cluster', () => {
   const { visit } = useBrowser();
 
   it('draws groups, nodes and moves', async () => {
@@ -76,5 +76,24 @@ describeBrowser('dashboard of a partitioned cluster', () => {
       'aaaaaaaa|cccccccc|failed: no answer|25 %|8|2,000|2 MiB|4 s|–',
     ]);
     expect(await auditPage(page)).toEqual([]);
+
+    // Paxos is drawn apart from Raft, here while one acceptor takes over from another.
+    const paxos = {
+      ...{ database: 15, epoch: 2, acceptors: ['a', 'b'], nextAcceptors: ['a', 'c'], problem: '', registers: 7 },
+      ...{ memoryBytes: 0, diskBytes: 0, fastChanges: 3, slowChanges: 1, leaseReads: 0, quorumReads: 0 },
+    };
+    const cluster = {
+      ...{ isCluster: true, node: 'a', role: 'leader', leader: 'a', term: 1, elections: 1, commit: 9, applied: 9 },
+      ...{ quorum: { write: 2 }, log: { bytes: 0, segments: 1 }, snapshots: { last: 0 }, paxos },
+      nodes: group('', ['a', 'c'], []).nodes,
+    };
+    await page.route('**/dashboard/figures', (route) => route.fulfill({ json: { ...figures, cluster } }));
+    await expect
+      .poll(() => boxes('#owners > li'))
+      .toEqual([
+        'Raft: all databases but 15|a leads|2 of 2 voters reachable; a write needs 2|a (this one)|leader|c|follower|up to date',
+        'Paxos: database 15|needs no leader|1 of 2 acceptors reachable; a write needs 2|a (this one)|acceptor|b|leaving, unreachable|c|joining',
+      ]);
+    expect(await page.locator('#paxos').innerText()).toMatch(/Registers\s7[\s\S]*one round\s75 %/);
   });
 });

@@ -42,9 +42,24 @@ function* findAbsences(server: InfoParts): Generator<Finding> {
   if (status in NOT_READY) yield NOT_READY[status] as Finding;
   if (status === 'no leader') {
     const why = cluster.status?.missing || 'no election has succeeded yet';
-    yield bad('No leader', `Requests wait or fail: ${why}. If it lasts, check the other nodes and the network.`);
+    const which = cluster.status?.paxos === undefined ? 'Requests' : 'Requests outside the leaderless database';
+    yield bad('No leader', `${which} wait or fail: ${why}. If it lasts, check the other nodes and the network.`);
   }
   yield* findUnreachable(server);
+  yield* findInPaxos(server);
+}
+
+function* findInPaxos({ cluster, config }: InfoParts): Generator<Finding> {
+  const paxos = cluster.status?.paxos;
+  if (paxos === undefined) return;
+  const { problem, epoch, acceptors, memoryBytes } = paxos;
+  const reached = cluster.topology()?.nodes.filter(({ name, isConnected }) => isConnected && acceptors.includes(name));
+  const title = 'The leaderless database is not served';
+  if (problem !== '') yield (epoch === 0 ? warning : bad)(title, `Paxos reports: ${problem}.`);
+  else if ((reached?.length ?? 0) * 2 <= acceptors.length) yield bad(title, 'Bring back most of its acceptors.');
+  if (memoryBytes >= config.current.leaderlessMaxmemory * NEARLY_FULL) {
+    yield warning('The leaderless database is nearly full', 'Raise leaderless-maxmemory or delete keys.');
+  }
 }
 
 function* findFaults({ config, gate, saves, pause, cluster }: InfoParts, { figures }: Point): Generator<Finding> {

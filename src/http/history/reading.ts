@@ -4,6 +4,7 @@ import type { InfoParts } from '../../acceptor/commands/info/index.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { Totals } from '../../acceptor/stats/counters.js';
 import { type ShardStats, shardStats } from '../../acceptor/stats/shard-stats.js';
+import type { PaxosStatus } from '../../message/registers.js';
 import { activityBetween, type Metrics } from './activity.js';
 import type { Point } from './series.js';
 
@@ -22,6 +23,7 @@ export interface Reading {
   readonly emptied: number;
   /** Undefined without a log, and while it is replayed. */
   readonly commit: number | undefined;
+  readonly paxos: PaxosStatus | undefined;
   /** The last leader that this node of a cluster knew. */
   readonly leader: { readonly name: string; readonly term: number } | undefined;
 }
@@ -33,7 +35,7 @@ export function* read(server: InfoParts, before: Reading | undefined): Steps<Rea
   const { user, system } = process.cpuUsage();
   const { restarts, emptied } = server.recoveries();
   const commit = gate.isLoading ? undefined : cluster.status?.commitIndex;
-  const { leader: name = '', term = 0 } = cluster.status ?? {};
+  const { leader: name = '', term = 0, paxos } = cluster.status ?? {};
   const leader = cluster.isEnabled && name !== '' ? { name, term } : before?.leader;
   const shards: ShardStats[] = [];
   for (const port of ports) {
@@ -43,7 +45,7 @@ export function* read(server: InfoParts, before: Reading | undefined): Steps<Rea
   yield;
   const errors = stats.errors();
   const metrics = before?.totals.commands === totals.commands ? before.metrics : yield* stats.sinceStart();
-  return { at, totals, errors, metrics, shards, cpuMicros: user + system, restarts, emptied, commit, leader };
+  return { at, totals, errors, metrics, shards, cpuMicros: user + system, restarts, emptied, commit, paxos, leader };
 }
 
 /** A counter that has fallen was reset, and has counted from 0 since. */
@@ -65,6 +67,8 @@ export function pointBetween(server: InfoParts, before: Reading, now: Reading, l
   const rate = (name: keyof Totals) => increase(before.totals[name], now.totals[name]) / seconds;
   const sum = (name: keyof ShardStats, { shards } = now) => shards.reduce((total, shard) => total + shard[name], 0);
   const shardRate = (name: keyof ShardStats) => Math.max(0, sum(name) - sum(name, before)) / seconds;
+  const paxosRate = (of: (paxos: PaxosStatus) => number) =>
+    before.paxos && now.paxos && increase(of(before.paxos), of(now.paxos)) / seconds;
   const { top, latency } = activityBetween(before.metrics, now.metrics, seconds);
   const { status } = cluster;
   const figures: Point['figures'] = {
@@ -93,6 +97,9 @@ export function pointBetween(server: InfoParts, before: Reading, now: Reading, l
     lag:
       status?.role === 'leader' ? Math.max(0, ...(cluster.topology()?.nodes ?? []).map(({ lag }) => lag)) : undefined,
     sync: status && status.lastSyncMs * 1000,
+    paxosChanges: paxosRate(({ fastChanges, slowChanges }) => fastChanges + slowChanges),
+    paxosReads: paxosRate(({ leaseReads, quorumReads }) => leaseReads + quorumReads),
+    paxosConflicts: paxosRate(({ conflicts }) => conflicts),
   };
   return { figures: config.current.latencyTracking ? Object.assign(figures, latency) : figures, top };
 }

@@ -13,6 +13,8 @@ export const SERIES = [
   ...['direct', 'ring', 'queued', 'rings', 'ringsBack'],
   // Entries of the Raft log, and the microseconds of its last sync.
   ...['commits', 'pending', 'lag', 'sync'],
+  // What this node has proposed in the leaderless database.
+  ...['paxosChanges', 'paxosReads', 'paxosConflicts'],
 ] as const;
 
 /** One second. A figure that is missing is unknown, which is not the same as 0. */

@@ -71,7 +71,7 @@ ${chart('traffic', 'Traffic', 'bytes a second, without HTTP')}</div></section>`;
 const FULLNESS = `<section id="fullness"><h2>How full is it?</h2>
 <div class="two">${chart('memory', 'Memory', 'keys and values; on the right, their share of the present limit')}
 ${card('Biggest keys', 'big-note', table('biggest', ['Key', 'Memory']))}
-${chart('count', 'Number of keys', 'in all databases of this node')}
+${chart('count', 'Number of keys', 'on this node, without a leaderless database')}
 ${chart('gone', 'Keys gone', 'evicted and expired, a second')}</div></section>`;
 
 const SLOWNESS = `<section id="slowness"><h2>Who is slow?</h2>
@@ -89,9 +89,11 @@ ${card(
 )}
 <div id="moving">${card('Moves', 'moves-note', table('moves', MOVE_COLUMNS, 4))}</div>
 ${card('Raft log of this node', 'log-note', '<dl class="facts" id="log"></dl>')}
-<div class="three">${chart('commits', 'Commits', 'log entries a second; an entry holds many writes')}
-${chart('backlog', 'Backlog', 'entries; only the leader knows the lag')}
-${chart('sync', 'Disk', 'time of the latest sync of the log')}</div></section>`;
+<div class="three">${chart('commits', 'Raft commits', 'log entries a second; an entry holds many writes')}
+${chart('backlog', 'Raft backlog', 'entries; only the leader knows the lag')}
+${chart('sync', 'Raft disk', 'time of the latest sync of the log')}</div>
+<div class="two" id="leaderless">${card('Paxos registers of this node', 'paxos-note', '<dl class="facts" id="paxos"></dl>')}
+${chart('proposals', 'Paxos requests', 'those that this node proposes, a second')}</div></section>`;
 
 const INSIDE = `<details id="inside"><summary><h2>The inside: shards, rings and doorbells</h2></summary>
 <div class="three">${chart('lanes', 'Ways to the shards', 'commands a second: run at once, or through a ring')}

@@ -58,12 +58,12 @@ const CLUSTER = `
 #strip .moving { background: repeating-linear-gradient(var(--group) 0 4px, var(--target) 4px 8px); } #strip .down { opacity: 0.3; }
 .scale { display: flex; justify-content: space-between; margin-bottom: 6px; }
 #map { position: relative; } #arrows { position: absolute; inset: 0; width: 100%; height: 100%; pointer-events: none; fill: none; stroke-width: 2.5; stroke-linejoin: round; stroke-linecap: round; }
-#owners > li { display: grid; grid-template-columns: 300px minmax(0, 1fr); gap: 8px 20px; margin-top: 8px; padding: 10px 12px; border: 1px solid var(--edge); border-left: 5px solid var(--group); border-radius: 8px; background: var(--ground); font-size: 13.5px; overflow-wrap: anywhere; }
+#owners > li { display: grid; grid-template-columns: 330px minmax(0, 1fr); gap: 8px 20px; margin-top: 8px; padding: 10px 12px; border: 1px solid var(--edge); border-left: 5px solid var(--group); border-radius: 8px; background: var(--ground); font-size: 13.5px; overflow-wrap: anywhere; }
 #owners h4 { margin: 0; font-size: 14px; } #owners p { margin: 0; } #owners .move { font-weight: 600; }
 .nodes { display: grid; grid-template-columns: repeat(auto-fill, minmax(190px, 1fr)); gap: 8px; align-content: center; }
 .nodes li { padding: 8px 12px; border: 1px solid var(--field); border-radius: 10px; background: var(--card); } .nodes .leader { border-color: var(--group); box-shadow: inset 0 0 0 2px var(--group); } .nodes .lost { border: 2px dashed var(--red); box-shadow: none; }
 td .bar { display: inline-block; width: clamp(60px, 11vw, 170px); margin: 0 8px 2px 0; }
-.facts { display: grid; grid-template-columns: repeat(auto-fill, minmax(140px, 1fr)); gap: 6px 12px; margin: 0; } .facts dt { color: var(--muted); font-size: 13px; } .facts dd { margin: 0; font-variant-numeric: tabular-nums; overflow-wrap: anywhere; }
+.facts { display: grid; grid-template-columns: repeat(auto-fill, minmax(150px, 1fr)); gap: 6px 12px; margin: 0; } .facts dt { color: var(--muted); font-size: 13px; } .facts dd { margin: 0; font-variant-numeric: tabular-nums; overflow-wrap: anywhere; }
 `;
 
 const KEYS = `

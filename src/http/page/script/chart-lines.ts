@@ -20,6 +20,7 @@ const CHARTS = [
   { id: 'commits', write: 'rate', lines: [['committed', 'blue', 'commits']] },
   { id: 'backlog', write: 'count', least: 4, lines: [['not yet committed', 'blue', 'pending'], ['largest lag', 'violet', 'lag']] },
   { id: 'sync', write: 'micros', least: 1000, lines: [['sync', 'blue', 'sync']] },
+  { id: 'proposals', write: 'rate', lines: [['changes', 'violet', 'paxosChanges'], ['reads', 'blue', 'paxosReads'], ['conflicts', 'pink', 'paxosConflicts']] },
   { id: 'lanes', write: 'rate', lines: [['direct', 'blue', 'direct'], ['ring', 'violet', 'ring']] },
   { id: 'queues', write: 'bytes', least: 1024, lines: [['queued', 'blue', 'queued']] },
   { id: 'bells', write: 'rate', lines: [['shards woken', 'blue', 'rings'], ['main thread woken', 'violet', 'ringsBack']] },

@@ -4,18 +4,39 @@ function fillCluster({ cluster, partitioning }) {
   $('#cluster').hidden = $('#to-cluster').hidden = cluster === null && partitioning === null;
   $('#slots').hidden = $('#moving').hidden = partitioning === null;
   $('#cluster-title').textContent = $('#to-cluster').textContent = cluster?.isCluster === false ? 'Log' : 'Cluster';
+  $('#leaderless').hidden = cluster?.paxos === undefined;
   if (cluster !== null) fillLog(cluster);
+  if (cluster?.paxos !== undefined) fillPaxos(cluster.paxos);
   if (partitioning !== null) fillPartitioning(partitioning, cluster);
   else if (cluster !== null) fillSoleGroup(cluster);
 }
 
-function fillSoleGroup({ isCluster, node, nodes, leader, quorum }) {
+function fillSoleGroup({ isCluster, node, nodes, leader, quorum, paxos }) {
   const voters = nodes.filter(({ role }) => role !== 'learner'), reached = voters.filter(({ isConnected }) => isConnected).length;
   $('#cluster-note').textContent = isCluster ? 'As node ' + node + ' sees them. Each has all keys.' : 'A single server that keeps a log.';
   const facts = [flagged(make('p', leader === '' ? 'no leader' : leader + ' leads'), leader === ''),
     flagged(make('p', reached + ' of ' + counted(voters.length, 'voter') + ' reachable; a write needs ' + quorum.write), reached < quorum.write)];
-  replaceIfChanged($('#owners'), [groupBox('var(--blue)', 'Raft group', facts, nodes, node)]);
+  const raft = groupBox('var(--blue)', paxos ? 'Raft: all databases but ' + paxos.database : 'Raft group', facts, nodes, node);
+  replaceIfChanged($('#owners'), paxos ? [raft, paxosBox(paxos, nodes, node)] : [raft]);
   drawArrows([]);
+}
+
+/** The same nodes, in their other role. An acceptor that Raft has removed already counts as unreachable. */
+function paxosBox({ database, acceptors, nextAcceptors, problem }, nodes, self) {
+  const isConnected = (name) => nodes.some((node) => node.name === name && node.isConnected);
+  const roleOf = (name) => !acceptors.includes(name) ? 'joining' : nextAcceptors.length === 0 || nextAcceptors.includes(name) ? 'acceptor' : 'leaving';
+  const all = [...new Set([...acceptors, ...nextAcceptors])].sort().map((name) => ({ name, role: roleOf(name), isConnected: isConnected(name), lag: null }));
+  const reached = acceptors.filter(isConnected).length, needed = Math.floor(acceptors.length / 2) + 1;
+  const facts = [flagged(make('p', problem || 'needs no leader'), problem !== '')];
+  if (acceptors.length > 0) facts.push(flagged(make('p', reached + ' of ' + counted(acceptors.length, 'acceptor') + ' reachable; a write needs ' + needed), reached < needed));
+  return groupBox('var(--violet)', 'Paxos: database ' + database, facts, all, self);
+}
+
+function fillPaxos({ epoch, registers, memoryBytes, diskBytes, fastChanges, slowChanges, leaseReads, quorumReads }) {
+  const part = (some, others) => shown('share')(some + others === 0 ? null : some / (some + others));
+  $('#paxos-note').textContent = 'Deleted keys count until all nodes know of it. Shares are since the start.';
+  fillFacts('#paxos', { Registers: digits(registers), 'In memory': WRITE.bytes(memoryBytes), 'On disk': WRITE.bytes(diskBytes), Epoch: digits(epoch),
+    'Changes in one round': part(fastChanges, slowChanges), 'Reads under a lease': part(leaseReads, quorumReads) });
 }
 
 function groupBox(tint, title, facts, nodes, self) {

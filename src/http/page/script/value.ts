@@ -100,8 +100,8 @@ async function readKey(key, db) {
   if (type !== 'string') return one;
   const [length, value, set] = await askBytes([['STRLEN', key], ['GETRANGE', key, 0, SHOWN_BYTES - 1], ['BITCOUNT', key]], db);
   const bytes = fromBase64(value);
-  /* With the key named twice, PFCOUNT does not store its result in the value. */
-  const [distinct] = textOf(bytes.slice(0, 4)) === 'HYLL' ? await askBytes([['PFCOUNT', key, key]], db).catch(() => []) : [];
+  /* With the key named twice, PFCOUNT does not store its result in the value. The leaderless database takes only one key. */
+  const [distinct] = textOf(bytes.slice(0, 4)) === 'HYLL' ? await askBytes([['PFCOUNT', key, key]], db).catch(() => askBytes([['PFCOUNT', key]], db)).catch(() => []) : [];
   return { ...one, bytes, length, set, distinct, isCut: length > bytes.length };
 }
 
