@@ -118,7 +118,7 @@ describeBrowser('dashboard', () => {
     await choose(page, 'document');
     await showsSoon(page, '#value').toContain('293 KiB in all');
     await choose(page, 'cities');
-    await showsSoon(page, '#ordered-rows').toContain('as a place: 34.60000 S, 58.38000 W');
+    await showsSoon(page, '#ordered-rows').toMatch(/as a place: 34.60000\sS, 58.38000\sW/);
     await choose(page, 'due');
     await showsSoon(page, '#ordered-rows').toContain('as a time: 2030-01-02 00:00:00');
     expect(await client.call('DUMP', 'visitors')).toEqual(registers);

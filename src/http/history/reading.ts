@@ -17,6 +17,8 @@ export interface Reading {
   readonly totals: Totals;
   readonly errors: ReadonlyMap<string, number>;
   readonly metrics: Metrics;
+  /** On a busy server the metrics are read some slices later than the totals. */
+  readonly metricsAt: number;
   readonly shards: readonly ShardStats[];
   readonly cpuMicros: number;
   readonly restarts: number;
@@ -45,7 +47,21 @@ export function* read(server: InfoParts, before: Reading | undefined): Steps<Rea
   yield;
   const errors = stats.errors();
   const metrics = before?.totals.commands === totals.commands ? before.metrics : yield* stats.sinceStart();
-  return { at, totals, errors, metrics, shards, cpuMicros: user + system, restarts, emptied, commit, paxos, leader };
+  const metricsAt = server.elapsed();
+  return {
+    at,
+    totals,
+    errors,
+    metrics,
+    metricsAt,
+    shards,
+    cpuMicros: user + system,
+    restarts,
+    emptied,
+    commit,
+    paxos,
+    leader,
+  };
 }
 
 /** A counter that has fallen was reset, and has counted from 0 since. */
@@ -69,7 +85,11 @@ export function pointBetween(server: InfoParts, before: Reading, now: Reading, l
   const shardRate = (name: keyof ShardStats) => Math.max(0, sum(name) - sum(name, before)) / seconds;
   const paxosRate = (of: (paxos: PaxosStatus) => number) =>
     before.paxos && now.paxos && increase(of(before.paxos), of(now.paxos)) / seconds;
-  const { top, latency } = activityBetween(before.metrics, now.metrics, seconds);
+  const { top, latency } = activityBetween(
+    before.metrics,
+    now.metrics,
+    Math.max(1, now.metricsAt - before.metricsAt) / 1000,
+  );
   const { status } = cluster;
   const figures: Point['figures'] = {
     commands: rate('commands'),

@@ -80,7 +80,7 @@ legend { float: left; padding: 0; color: var(--muted); } input[type=radio], inpu
 .buttons { display: flex; flex-wrap: wrap; gap: 8px; margin: 8px 0 0; }
 .edit { flex-direction: column; align-items: stretch; margin-top: 12px; } .edit label { display: flex; flex-direction: column; color: var(--muted); font-size: 13px; }
 .edit label.line { flex-direction: row; align-items: center; } .edit input, textarea { flex: none; color: var(--ink); }
-textarea { font: 13px/1.5 ui-monospace, Menlo, Consolas, monospace; background: var(--ground); border: 1px solid var(--edge); border-radius: 6px; padding: 6px 10px; resize: vertical; }
+textarea { font: 13px/1.5 ui-monospace, Menlo, Consolas, monospace; background: var(--ground); border: 1px solid var(--field); border-radius: 6px; padding: 6px 10px; resize: vertical; }
 .edit .buttons { margin: 0; } #outcome { margin: 8px 0 0; color: var(--muted); } #outcome:empty { display: none; }
 td .key, #incidents .key { border: 0; background: none; padding: 0; color: var(--blue); text-align: left; overflow-wrap: anywhere; } td .key:hover { text-decoration: underline; }
 #elements.set th + th { display: none; } #element-range, #ordered-range { align-self: center; }
@@ -99,6 +99,7 @@ const NARROW = `
   .tiles { grid-template-columns: repeat(2, minmax(0, 1fr)); gap: 8px; margin: 8px 0; } .tiles > div, .card { padding: 8px 12px; }
   #toolbar nav, #ranges { width: 100%; justify-content: space-between; gap: 4px; } #toolbar nav a { padding: 2px 0; }
   #moment { position: absolute; top: 100%; right: 0; padding: 2px 8px; background: var(--ground); border: 1px solid var(--edge); } #moment:empty { display: none; }
+  #ordered div.muted { white-space: normal; }
   #incidents li { grid-template-columns: minmax(0, 1fr) auto; } #incidents span { grid-column: span 2; }
   #slow tr { display: flex; flex-wrap: wrap; gap: 0 4px; padding: 4px 0; border-top: 1px solid var(--edge); } #slow td { border: 0; padding-block: 0; } #slow td:last-child { width: 100%; min-width: 0; } #slowness > .card thead { display: none; }
 }

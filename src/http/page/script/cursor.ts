@@ -12,7 +12,7 @@ function setMoment(time, byPointer = false) {
 
 function indexOfMoment() {
   if (moment === undefined) return drawn.length - 1;
-  return drawn.reduce((best, { time }, i) => Math.abs(time - moment) < Math.abs(drawn[best].time - moment) ? i : best, 0);
+  return drawn.reduce((best, { time, isGap }, i) => !isGap && Math.abs(time - moment) < Math.abs(drawn[best].time - moment) ? i : best, 0);
 }
 
 function showMoment() {
@@ -46,7 +46,7 @@ for (const chart of CHARTS) {
     else if (drawn.length === 0 || event.altKey || event.metaKey) return;
     else if (event.key === 'Enter') zoomAround(drawn[at].time, drawn[at].time);
     else if (to === undefined) return;
-    else setMoment(drawn[Math.max(0, Math.min(to, drawn.length - 1))].time);
+    else setMoment(drawn[Math.max(0, Math.min(drawn[to]?.isGap ? to + Math.sign(to - at) : to, drawn.length - 1))].time);
     event.preventDefault();
   });
 }

@@ -21,7 +21,7 @@ function fillVerdict(now) {
   if (open.length > 0) setVerdict(open[0].level, open[0].level === 'bad' ? 'In trouble' : 'Needs attention', lines);
   else if (nextPoint === 0 || incidents.some(({ title, isOver }) => title === 'Starting' && !isOver)) setVerdict('note', 'Starting', []);
   else setVerdict('ok', over.length === 0 ? 'Healthy' : 'Healthy now', []);
-  const period = now.uptimeMs < HOUR * 1000 ? 'since the start ' + duration(now.uptimeMs) + ' ago' : 'in the last hour';
+  const period = now.uptimeMs < HOUR * 1000 && remembered.length === 0 ? 'since the start ' + duration(now.uptimeMs) + ' ago' : 'in the last hour';
   const worst = over.toSorted((a, b) => byLevel(a, b) || b.to - a.to)[0];
   $('#lately').textContent = worst === undefined ? (open.length === 0 ? 'No' : 'No other') + ' incident ' + period + '.'
     : counted(over.length, 'earlier incident') + ' ' + period + '. Until ' + duration(now.time - worst.to) + ' ago: ' + worst.title + '.';
@@ -40,7 +40,7 @@ function showSilence(error, last) {
 const lengthOf = (seconds) => duration(seconds * 1000) + (seconds > 60 && seconds < 600 && seconds % 60 !== 0 ? ' ' + seconds % 60 + ' s' : '');
 
 function fillIncidents() {
-  $('#recorded').textContent = nextPoint === 0 ? '' : (incidents.length === 0 ? 'Nothing to report since ' : 'Choose a time to see it in the charts. Recorded since ') + clock(latest(HOUR)[0].time) + '.';
+  $('#recorded').textContent = nextPoint === 0 ? '' : (incidents.length === 0 ? 'Nothing to report since ' : 'Choose a time to see it in the charts. Recorded since ') + clock(points[0].time) + '.';
   refill($('#incidents'), incidents.toReversed().map(({ level, title, detail, from, to, isOver }) => {
     const length = level === 'note' ? '' : isOver ? ', for ' + lengthOf(Math.max(1, Math.round((to - from) / 1000))) : ' until now';
     const button = linkButton(clock(from / 1000) + length, () => zoomAround(from / 1000, to / 1000));

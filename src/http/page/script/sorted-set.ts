@@ -32,7 +32,7 @@ async function meaningsOf({ key, db }, members) {
   if (toMs !== undefined) return members.map(([, score]) => 'as a time: ' + localTime(score * toMs).slice(0, 19));
   if (!areAll((score) => Number.isInteger(score) && score >= 2 ** 44 && score < 2 ** 52)) return [];
   const [places] = await askBytes([['GEOPOS', key, ...members.map(([name]) => fromBase64(name))]], db).catch(() => [[]]);
-  const degrees = (value, signs) => Math.abs(value).toFixed(5) + ' ' + signs[Number(value < 0)];
+  const degrees = (value, signs) => Math.abs(value).toFixed(5) + '\\u00a0' + signs[Number(value < 0)];
   return places.map((place) => place && 'as a place: ' + degrees(place[1], 'NS') + ', ' + degrees(place[0], 'EW'));
 }
 

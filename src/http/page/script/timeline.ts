@@ -3,20 +3,29 @@ export const TIMELINE = `
 const HOUR = 3600, LEAST_SPAN = 60;
 /** A point has its time in Unix seconds, the figures by name, and the most called commands as top. */
 let points = [], incidents = [], runId, nextPoint = 0;
+/** The incidents of earlier runs of the server, which only this page still knows. */
+let remembered = [];
 /** The times that the user has zoomed in on. While it is undefined, the charts follow the present. */
 let zoom;
 
-/** The points from before a restart stay for as long as the page is open, with a gap after them. */
+/** The points and incidents from before a restart stay for as long as the page is open, with a gap after them. */
 async function fetchHistory() {
   let history = await fetchJson('dashboard/history?from=' + nextPoint);
   const hasRestarted = runId !== undefined && history.runId !== runId;
   if (hasRestarted) history = await fetchJson('dashboard/history');
+  if (hasRestarted && points.length > 0) {
+    const from = points.at(-1).time * 1000, to = Math.max(from, history.points[0]?.[0] ?? from);
+    const restart = { level: 'warning', title: 'The server was restarted', detail: 'What came before is known only to this page, until it is reloaded.', from, to };
+    remembered = [...incidents, restart].map((incident) => ({ ...incident, isOver: true }));
+  }
   const isBroken = hasRestarted || history.next - history.points.length > nextPoint;
   if (isBroken && points.length > 0) points.push({ time: points.at(-1).time + 0.001, top: {}, isGap: true });
   const fresh = history.points.map(([ms, figures, top]) => ({ time: ms / 1000, top, ...Object.fromEntries(history.series.map((name, i) => [name, figures[i]])) }));
   /* Times must ascend, also if the server's clock was set back. */
   if (fresh.length > 0) points = points.filter(({ time }) => time < fresh[0].time && time >= fresh.at(-1).time - HOUR).concat(fresh);
-  ({ runId, next: nextPoint, incidents } = history);
+  ({ runId, next: nextPoint } = history);
+  remembered = remembered.filter(({ to }) => to / 1000 >= points.at(-1).time - HOUR);
+  incidents = [...remembered, ...history.incidents];
 }
 
 /** The points of the last seconds, since the last gap. */
