@@ -18,6 +18,8 @@ import { GroupReplica, type ReplicaParts } from './replica.js';
 
 /** The changes that other groups should hear of at once. */
 const ANNOUNCED: readonly Change['type'][] = ['describe', 'drain', 'retire', 'adopt', 'accept'];
+/** Weighing new bins takes some 10 ms of CPU time. The clients that were held for them go first. */
+const RESUME_MS = 30;
 
 export class Groups extends GroupReplica {
   readonly data: BinData;
@@ -41,7 +43,7 @@ export class Groups extends GroupReplica {
     this.onChange((change) => {
       if (change === undefined || !this.leads) return;
       if (ANNOUNCED.includes(change.type)) void this.gossip.push();
-      if (change.type === 'accept') this.#measure();
+      if (change.type === 'accept') setTimeout(() => this.#measure(), RESUME_MS).unref();
     });
   }
 
