@@ -16,12 +16,13 @@ import { Fleet, LIMIT_MS } from './fleet.js';
 const RATE = 1000;
 const WARM_UP_MS = 1000;
 
+/** `move` resolves to the milliseconds for which the server says that it has held requests, if it does. */
 async function moveUnderLoad(
   { movedKeys, seconds }: Options,
   metrics: Metrics,
   name: string,
   { port, pid }: RunningServer,
-  move: () => Promise<unknown>,
+  move: () => Promise<number | undefined>,
 ): Promise<void> {
   const data = [`redis+cluster://127.0.0.1:${port}`, '-r', `${3 * movedKeys}`, '-d', '64'];
   await runLoad([...data, '--preload', '-n', '100'], pid);
@@ -32,7 +33,7 @@ async function moveUnderLoad(
   running.catch(() => {});
   await sleep(1.5 * WARM_UP_MS);
   const began = performance.now();
-  await move().finally(() => setTimeout(() => end.abort(), WARM_UP_MS / 2));
+  const heldMs = await move().finally(() => setTimeout(() => end.abort(), WARM_UP_MS / 2));
   const ms = performance.now() - began;
   const { result: during } = await running;
   const group = `Moving ${movedKeys.toLocaleString('en-US')} keys of 64 B under ${RATE} requests per second`;
@@ -46,6 +47,7 @@ async function moveUnderLoad(
   add('p99-rise', 'p99 against before', 'times', p99(during) / p99(before));
   add('longest-before', 'longest wait before', 'us', before.totals.latency.max);
   add('longest', 'longest wait meanwhile', 'us', during.totals.latency.max);
+  if (heldMs !== undefined) add('held', 'from close to finish, as the source reports it', 'us', 1000 * heldMs);
 }
 
 export function measureMove(options: Options, metrics: Metrics): Promise<void> {
@@ -60,8 +62,9 @@ export function measureMove(options: Options, metrics: Metrics): Promise<void> {
         client.integer('GROUP', 'MOVE', target?.id ?? '', ...(source?.bins ?? [])),
       );
       await fleet.until(({ moves }) => moves.every(({ endMs }) => endMs !== 0));
-      const { error } = (await fleet.status()).moves.at(-1) ?? {};
+      const { error, heldMs } = (await fleet.status()).moves.at(-1) ?? {};
       if (error !== '') throw new Error(`the move has failed: ${error}`);
+      return heldMs;
     });
   });
 }
@@ -83,8 +86,18 @@ export function measureReshard(options: Options, metrics: Metrics): Promise<void
     await cli('create', ...addresses);
     await waitFor(async () => (await askAll('INFO')).every((text) => text.includes('cluster_state:ok')), LIMIT_MS);
     const [from = '', to = ''] = await askAll('MYID');
-    await moveUnderLoad(options, metrics, 'redis', servers[0] as RunningServer, () =>
-      cli('reshard', addresses[0] as string, '--cluster-from', from, '--cluster-to', to, '--cluster-slots', '5461'),
-    );
+    await moveUnderLoad(options, metrics, 'redis', servers[0] as RunningServer, async () => {
+      await cli(
+        'reshard',
+        addresses[0] as string,
+        '--cluster-from',
+        from,
+        '--cluster-to',
+        to,
+        '--cluster-slots',
+        '5461',
+      );
+      return undefined;
+    });
   });
 }

@@ -2,15 +2,20 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CreateServerOptions, createServer, type EmbeddedServer } from 'ringshard';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFailed } from 'vitest';
 import type { GroupsDocument } from '../../../src/acceptor/groups/document.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'ringshard-spares-'));
 const servers: EmbeddedServer[] = [];
+const lines: string[] = [];
 
 async function start(nodeId: string, options: CreateServerOptions): Promise<EmbeddedServer> {
   const common = { nodeId, dir: join(directory, nodeId), logSegmentSize: '1mb', requirepass: 'secret' };
-  const server = await createServer({ ...common, ...options });
+  const server = await createServer({
+    ...common,
+    ...options,
+    onLog: (line) => lines.push(`${nodeId} ${line.trimEnd()}`),
+  });
   servers.push(server);
   return server;
 }
@@ -36,6 +41,7 @@ afterAll(async () => {
 });
 
 it('an embedded spare takes the place of a drained node, on its old port', async () => {
+  onTestFailed(() => console.log(lines.join('\n')));
   const first = await start('a', { replicas: 2 });
   const options = { join: `127.0.0.1:${first.port}` };
   await expect(start('x', { ...options, requirepass: 'wrong' })).rejects.toThrow(/can't join .* the password is wrong/);
