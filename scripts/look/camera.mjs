@@ -47,7 +47,7 @@ function blankCharts() {
       ?.getContext('2d')
       .getImageData(0, 0, canvas.width, canvas.height)
       .data.some((byte) => byte !== 0);
-  return [...document.querySelectorAll('.plot')]
+  return [...document.querySelectorAll('.plot[id], .chart[id] > .plot')]
     .filter((plot) => plot.checkVisibility() && !isDrawn(plot.querySelector('canvas')))
-    .map((plot) => plot.closest('[id]')?.id);
+    .map((plot) => plot.closest('[id]').id);
 }
