@@ -49,7 +49,13 @@ function noiseNote(...results: readonly LoadResult[]): Html {
   return html`<p class="note">${NOISE_NOTE} Latency: ${[...meanings].join('; ')}.</p>`;
 }
 
-const MOODS: { readonly [verdict in Verdict]: string } = { better: 'good', worse: 'bad', noise: '', unknown: '' };
+const MOODS: { readonly [verdict in Verdict]: string } = {
+  better: 'good',
+  worse: 'bad',
+  noise: '',
+  uneven: '',
+  unknown: '',
+};
 
 function differencesTable({ differences }: Comparison): Html {
   const columns = ['', 'before', 'after', 'ratio', 'verdict'].map((name) => ({ name }));

@@ -4,7 +4,11 @@ import { errorShare } from './objectives.js';
 import type { Latency, LoadResult, SeriesPoint, Settings } from './result.js';
 import { unsteadiness } from './steadiness.js';
 
-export type Verdict = 'better' | 'worse' | 'noise' | 'unknown';
+/** `uneven`: the whole runs differ by far, but most of their seconds do not. */
+export type Verdict = 'better' | 'worse' | 'noise' | 'uneven' | 'unknown';
+
+/** No change by this factor is called noise. */
+const LARGE_FACTOR = 2;
 
 export interface Difference {
   readonly name: string;
@@ -98,16 +102,22 @@ function difference(metric: ComparedMetric, before: LoadResult, after: LoadResul
     ...(a !== undefined && { before: a }),
     ...(b !== undefined && { after: b }),
     ...(a !== undefined && b !== undefined && a > 0 && { ratio: b / a }),
-    verdict: judgeable && a !== undefined && b !== undefined ? verdict(metric, before, after, b - a) : 'unknown',
+    verdict: judgeable && a !== undefined && b !== undefined ? verdict(metric, before, after, [a, b]) : 'unknown',
   };
 }
 
-function verdict({ second, better }: ComparedMetric, before: LoadResult, after: LoadResult, total: number): Verdict {
+function verdict(
+  { second, better }: ComparedMetric,
+  before: LoadResult,
+  after: LoadResult,
+  [a, b]: [number, number],
+): Verdict {
   if (second === undefined) return 'unknown';
   const change = changeOf(secondsOf(before, second), secondsOf(after, second));
   if (change === 'unknown') return 'unknown';
   // The result is inconclusive if the per-second mean and the whole run's value move in opposite directions.
-  if (change === 'none' || total > 0 !== (change === 'more')) return 'noise';
+  if (change === 'none' || b > a !== (change === 'more'))
+    return Math.max(a, b) > LARGE_FACTOR * Math.min(a, b) ? 'uneven' : 'noise';
   return change === better ? 'better' : 'worse';
 }
 

@@ -10,6 +10,7 @@ export const VERDICTS: { readonly [verdict in Verdict]: string } = {
   better: 'better',
   worse: 'worse',
   noise: 'within noise',
+  uneven: 'in a few seconds only',
   unknown: NONE,
 };
 

@@ -71,6 +71,12 @@ describe('two results', () => {
     expect(compareResults(before, before).remarks).toEqual([]);
   });
 
+  it('are not within noise if a few seconds make the whole run ten times as slow', () => {
+    const { latency } = before.totals;
+    const after = { ...before, totals: { ...before.totals, latency: { ...latency, p99: 10 * latency.p99 } } };
+    expect([verdicts(before, after).get('p99'), verdicts(after, before).get('p99')]).toEqual(['uneven', 'uneven']);
+  });
+
   it('get no verdict if one run failed', () => {
     const { differences, remarks } = compareResults(before, deadResult());
     expect(differences.every(({ verdict }) => verdict === 'unknown')).toBe(true);
