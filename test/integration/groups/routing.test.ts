@@ -54,6 +54,18 @@ async function moveAway(bin: number): Promise<void> {
 }
 
 describe('a plain client', () => {
+  test('shares a link for simple requests that the acceptor routes, as it does those that a move has held', async () => {
+    const clients = await Promise.all(Array.from({ length: 20 }, () => open(a, 'CLIENT', 'TRACKING', 'ON')));
+    const observer = await open(b);
+    const opened = async () =>
+      Number(/total_connections_received:(\d+)/.exec(String(await observer.call('INFO', 'stats')))?.[1]);
+    const before = await opened();
+    expect(await Promise.all(clients.map((client) => client.call('SET', `${B}shared`, '1')))).toEqual(
+      clients.map(() => 'OK'),
+    );
+    expect((await opened()) - before).toBeLessThan(5);
+  });
+
   test('gets the replies of a mixed pipeline in order, and its keys are at their owners', async () => {
     const keys = Array.from({ length: 3000 }, (_, i) => `mixed:${i}`);
     const requests = keys.flatMap((key) => [

@@ -71,6 +71,14 @@ export class Errands {
     return loan === undefined ? call.reply : call.reply.finally(loan.end);
   }
 
+  /** For a command that never waits, and uses no keys besides those that this node has checked. */
+  async forwardShared(group: GroupId, client: Client, command: Command, args: readonly Uint8Array[]): Promise<Answer> {
+    const request = await this.#server.slices.run(encodeRequests([[command.name, args]]));
+    const reply = await this.send(group, client.connection, request, mayWrite(command));
+    this.forbidCaching(client, command, args);
+    return answerOf(reply);
+  }
+
   async forward(group: GroupId, client: Client, command: Command, args: readonly Uint8Array[]): Promise<Answer> {
     const { connection } = client;
     const { relay, end } = this.relays.borrow(group, connection, connection.user);

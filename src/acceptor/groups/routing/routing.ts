@@ -4,6 +4,7 @@
  */
 import { endpointOf } from '../../../cluster/endpoint.js';
 import { slotOf } from '../../../cluster/slots.js';
+import { blocks } from '../../../commands/blocking.js';
 import type { Command } from '../../../commands/table.js';
 import { ROUTE_ELSEWHERE, ROUTE_HERE, ROUTE_WAIT } from '../../../engine/layout/bins.js';
 import { CONN_CLUSTERED } from '../../../engine/layout/connection.js';
@@ -101,11 +102,14 @@ export class Routing {
     const place = this.table.locate(command, request, database);
     const maySplit = command.spec.split !== undefined && !this.isRedirected(connection);
     const refusal = this.#refusal(place, maySplit, command, request, database);
-    if (refusal !== undefined || (place & PLACE_SCATTERED) === 0)
-      return (
-        refusal ??
-        this.planFor(connection, place, (group) => this.errands.forward(group, client, command, request.args))
+    if (refusal !== undefined) return refusal;
+    if ((place & PLACE_SCATTERED) === 0) {
+      // As in the framer. Otherwise the end of a move would open a link for every client that it has held.
+      const mayShare = command.place === 'shard' && !blocks(command) && (place & PLACE_REACHING) === 0;
+      return this.planFor(connection, place, (group) =>
+        this.errands[mayShare ? 'forwardShared' : 'forward'](group, client, command, request.args),
       );
+    }
     const { claims } = this.#groups.map as ClusterMap;
     const ownerOf = (key: Uint8Array): GroupId => (claims[binOf(0, slotOf(key))] as Claim).owner;
     const step = command.keys[0]?.step ?? 1;
