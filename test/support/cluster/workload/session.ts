@@ -117,6 +117,8 @@ export class Session {
     }
     // Node.js itself sends 408 if the process was suspended for longer than the request timeout.
     if (answer.status === 408) return UNKNOWN;
+    // A request that shutdown cuts off gets no reply at all, so this one has not begun.
+    if (answer.status === 503 && answer.body.includes('the server is ending')) return REFUSED;
     const code = /"code":"(\w+)"/.exec(answer.body)?.[1];
     if (![200, 201, 204, 404, 412].includes(answer.status))
       return this.#failure(code ?? answer.body, `${method} ${path}`);
