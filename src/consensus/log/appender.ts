@@ -71,6 +71,8 @@ export class Appender {
   #buffer = Buffer.alloc(0);
   #isSyncing = false;
   #isRotating = false;
+  /** The rotation has passed its sync. An answer's callback may have got it that far by appending. */
+  #isBeginning = false;
   /** Disk calls in flight, including those from before a failure. */
   #outstanding = 0;
   /** Incremented on each failure, to recognise callbacks from before it. */
@@ -108,6 +110,7 @@ export class Appender {
     this.#isWriting = false;
     this.#isSyncing = false;
     this.#isRotating = false;
+    this.#isBeginning = false;
     const pending = [...this.#handed, ...this.#waiting];
     this.#handed = [];
     this.#waiting = [];
@@ -298,7 +301,8 @@ export class Appender {
   }
 
   #beginSegment(): void {
-    if (this.#isSyncing || this.#syncedEnd < this.#writtenEnd) return;
+    if (this.#isBeginning || this.#isSyncing || this.#syncedEnd < this.#writtenEnd) return;
+    this.#isBeginning = true;
     const { clusterId } = this.#settings;
     this.#call(
       (done) => this.#spare.prepare(done),
@@ -317,6 +321,7 @@ export class Appender {
             this.#syncedEnd = segment.end;
             this.#freshEnd = segment.end;
             this.#isRotating = false;
+            this.#isBeginning = false;
             this.#pump();
           },
         );

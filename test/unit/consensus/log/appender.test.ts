@@ -273,3 +273,14 @@ it('reuses its write buffer without corrupting batches', () => {
   bench.log.release(100);
   expect(textsOf(bench.log)).toEqual(['one', ...texts]);
 });
+
+it.each([100, 9000])('begins one segment when an answer appends what does not fit, after %i bytes', async (bytes) => {
+  const bench = new Bench();
+  const [first, second] = ['a'.repeat(bytes), 'b'.repeat(16_200)];
+  bench.log.append({ ...NOTHING, entries: [entry(2, first)] }, () =>
+    bench.append('b', { entries: [entry(3, second)] }),
+  );
+  bench.runAll();
+  expect([bench.answers, bench.failures, bench.log.segmentCount]).toEqual([['b'], [], 2]);
+  expect(textsOf(await opened(diskAtOnce(bench.disk.files)))).toEqual(['one', first, second]);
+});
