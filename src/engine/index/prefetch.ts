@@ -16,14 +16,14 @@ import {
 } from "../layout/batch";
 import { SCRATCH_UPCOMING } from "../layout/memory";
 import { RING_PAD } from "../layout/ring";
-import { entryOf, pageOf } from "../memory/pages";
+import { addressOf, entryOf, pageOf } from "../memory/pages";
 import { treeOf } from "../tree/header";
 import { prefetchRoots, queueRoot } from "../tree/prefetch";
 import { prefetchPops, queuePop } from "../type/set/prefetch";
 import { prefetchMembers, queueMember } from "../type/zset/prefetch";
 import { dictOf, hasTrees, isDict, treesOf } from "../value/value";
-import { matches, slotAt, usedSlots } from "./bucket";
-import { bucketAt, fingerprintOf, homeIndex } from "./segment";
+import { matches, slotAt, stashed, usedSlots } from "./bucket";
+import { bucketAt, fingerprintOf, HOME_BUCKETS, homeIndex, SEGMENT_BUCKETS } from "./segment";
 import { entryOfPrefix, highOf, Root, segmentOf } from "./table";
 
 /** Commands to prefetch: about as many loads as a core keeps in flight. */
@@ -50,8 +50,9 @@ function prefetchUpcoming(end: usize): void {
   for (let at: usize = SCRATCH_UPCOMING; at < end; at += UPCOMING_SIZE) sum += load<u32>(load<u32>(at, 4));
   for (let at: usize = SCRATCH_UPCOMING; at < end; at += UPCOMING_SIZE) {
     const bucket: usize = load<u32>(at, 4);
-    const bits = matches(bucket, fingerprintOf(highOf(load<u64>(load<u32>(at), FRAME_HASH))));
-    store<u32>(at, bits == 0 ? <u32>NO_ITEM : load<u32>(slotAt(bucket, ctz<u32>(bits))), 4);
+    const fingerprint = fingerprintOf(highOf(load<u64>(load<u32>(at), FRAME_HASH)));
+    const bits = matches(bucket, fingerprint);
+    store<u32>(at, bits == 0 ? <u32>stashedItem(bucket, fingerprint) : load<u32>(slotAt(bucket, ctz<u32>(bits))), 4);
   }
   let types: u32 = 0;
   for (let at: usize = SCRATCH_UPCOMING; at < end; at += UPCOMING_SIZE) {
@@ -68,6 +69,17 @@ function prefetchUpcoming(end: usize): void {
   prefetchQueued();
   prefetchPops();
   prefetchMembers();
+}
+
+/** The first item with this fingerprint that may have overflowed from the bucket, or NO_ITEM. A segment is one page. */
+function stashedItem(home: usize, fingerprint: u32): usize {
+  if (stashed(home) == 0) return NO_ITEM;
+  for (let i = HOME_BUCKETS; i < SEGMENT_BUCKETS; i++) {
+    const bucket = bucketAt(addressOf(pageOf(home)), i);
+    const bits = matches(bucket, fingerprint);
+    if (bits != 0) return load<u32>(slotAt(bucket, ctz<u32>(bits)));
+  }
+  return NO_ITEM;
 }
 
 /** In most commands on a hash or set, the second argument names an element. */
