@@ -39,12 +39,10 @@ class Writer {
     return (this.#acknowledged.at(-2) ?? 0) > time;
   }
 
-  /** The longest time between two acknowledgements, of which the later came after `time`. */
-  longestGapAfter(time: number): number {
-    return this.#acknowledged.reduce(
-      (most, at, i, all) => (at > time ? Math.max(most, at - (all[i - 1] ?? at)) : most),
-      0,
-    );
+  /** The longest time between two acknowledgements, of which the later came between `from` and `to`. */
+  longestGap(from: number, to: number): number {
+    const gaps = this.#acknowledged.map((at, i, all) => (at > from && at <= to ? at - (all[i - 1] ?? at) : 0));
+    return gaps.reduce((most, gap) => Math.max(most, gap), 0);
   }
 
   end(): Promise<void> {
@@ -61,10 +59,17 @@ export async function measureOutages(cluster: Cluster, options: Options, metrics
     const leader = await cluster.leader();
     const victim = kill % 2 === 0 ? leader : (cluster.others(leader.id)[(kill >> 1) % 2] as ClusterNode);
     const role = victim === leader ? 'leader' : 'follower';
-    for (const { database, keys, ms } of await measureOne(cluster, victim, options)) {
+    for (const { database, keys, calmMs, ms } of await measureOne(cluster, victim, options)) {
       const group = 'Longest time without an acknowledged write after kill -9, for a client of another node';
-      const label = `the Raft ${role} is killed; ${keys.label}`;
-      metrics.add({ id: `outage/${role}/${keys.id}`, group, label, unit: 'ms' }, database.name, kill >> 1, ms);
+      const add = (id: string, what: string, round: number, value: number) =>
+        metrics.add(
+          { id: `${id}/${keys.id}`, group, label: `${what}; ${keys.label}`, unit: 'ms' },
+          database.name,
+          round,
+          value,
+        );
+      add(`outage/${role}`, `the Raft ${role} is killed`, kill >> 1, ms);
+      add('calm', 'for comparison, as long before the kill', kill, calmMs);
     }
     printProgress('.');
   }
@@ -82,16 +87,19 @@ async function measureOne({ nodes }: Cluster, victim: ClusterNode, { warmup, sec
   const all = cases.flatMap(({ writers }) => writers);
   try {
     await waitFor(() => all.every((writer) => writer.hasWrittenSince(0)));
-    await sleep(1000 * warmup);
+    await sleep(1000 * (warmup + seconds));
     const killedAt = performance.now();
     await victim.kill();
     const goneAt = performance.now();
     await waitFor(() => cases.every(({ writers }) => surviving(writers).every((one) => one.hasWrittenSince(goneAt))));
     await sleep(killedAt + 1000 * seconds - performance.now());
+    const longest = (writers: readonly Writer[], from: number, to: number) =>
+      Math.max(...surviving(writers).map((writer) => writer.longestGap(from, to)));
     return cases.map(({ database, keys, writers }) => ({
       database,
       keys,
-      ms: Math.max(...surviving(writers).map((writer) => writer.longestGapAfter(killedAt))),
+      calmMs: longest(writers, killedAt - 1000 * seconds, killedAt),
+      ms: longest(writers, killedAt, Number.POSITIVE_INFINITY),
     }));
   } finally {
     await Promise.all(all.map((writer) => writer.end()));
