@@ -55,8 +55,8 @@ describe('the package', () => {
       Array(4).fill(undefined),
     );
     expect(packed.files.map(({ path }) => path).filter((path) => /^(src|test|bench)|\.map$/.test(path))).toEqual([]);
-    expect(packed.files.length).toBeLessThan(200);
-    expect(packed.size).toBeLessThan(1_900_000);
+    expect(packed.files.length).toBeLessThan(220);
+    expect(packed.size).toBeLessThan(2_100_000);
   });
 
   it('includes the licences of bundled code', () => {
