@@ -4,7 +4,7 @@ import { defineConfig } from 'vitest/config';
 /** Generous, because the machine may be busy. They only catch hangs. */
 const LIMITS = { testTimeout: 120_000, hookTimeout: 120_000, expect: { poll: { timeout: 60_000 } } };
 const SHARED_THREADS = { ...LIMITS, pool: 'threads', isolate: false, maxWorkers: 2 } as const;
-const MANY_MEMORIES = 'test/unit/load/engine/*.test.ts';
+const MUCH_GARBAGE = ['test/unit/load/engine/*.test.ts', 'test/simulation/**/*.test.ts'];
 
 export default defineConfig({
   test: {
@@ -14,14 +14,14 @@ export default defineConfig({
         test: {
           ...SHARED_THREADS,
           name: 'inside',
-          include: ['test/{unit,golden,fuzz,simulation}/**/*.test.ts'],
-          exclude: [MANY_MEMORIES],
+          include: ['test/{unit,golden,fuzz}/**/*.test.ts'],
+          exclude: MUCH_GARBAGE,
           sequence: { groupOrder: 0 },
         },
       },
       {
-        // Each new WebAssembly memory causes a full garbage collection, which is slow in a thread with many modules.
-        test: { ...SHARED_THREADS, name: 'memories', include: [MANY_MEMORIES], sequence: { groupOrder: 1 } },
+        // These cause many full garbage collections, which are slow in a thread that has loaded all other modules.
+        test: { ...SHARED_THREADS, name: 'garbage', include: MUCH_GARBAGE, sequence: { groupOrder: 1 } },
       },
       {
         // These tests mostly wait for the servers, browsers and load generators that they spawn.
@@ -29,7 +29,7 @@ export default defineConfig({
           ...LIMITS,
           name: 'outside',
           include: ['test/{integration,ecosystem,browser,bench,released}/**/*.test.ts'],
-          maxWorkers: 3,
+          maxWorkers: 4,
           sequence: { groupOrder: 2 },
         },
       },

@@ -14,7 +14,7 @@ import { fileURLToPath } from 'node:url';
 import { filesToRepeat, judge, readReport } from './ci/outcome.mjs';
 
 /** Time limit for the whole run. */
-const LIMIT_MS = 24 * 60_000;
+const LIMIT_MS = 24.75 * 60_000;
 /** Time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5000;
 
