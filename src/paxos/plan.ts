@@ -53,7 +53,7 @@ export function planTakeOver(current: Configuration, seat: number): Configuratio
   return { ...current, epoch: current.epoch + 1, members, voters: [seat], nextVoters: [] };
 }
 
-/** Whether the voters are the wanted ones, and no other node is needed any more. */
+/** Whether no change of voters is under way, and every member is still in the Raft group. */
 export function isSettled(current: Configuration, { voters, learners }: Wanted): boolean {
   return !isJoint(current) && current.members.every(({ node }) => voters.includes(node) || learners.includes(node));
 }

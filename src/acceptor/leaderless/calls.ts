@@ -1,4 +1,4 @@
-/** Turns a client's command into a call on a register, and counts its reply. */
+/** Turns a client's command into a call on a register. */
 import { firstKey } from '../../commands/find-keys.js';
 import { runsScript } from '../../commands/queueing.js';
 import type { Command } from '../../commands/table.js';

@@ -17,7 +17,7 @@ const SEGMENT_BYTES = 4 * 1024 ** 2;
 const RETRY_MS = 500;
 /** Background work pauses for this long between its steps. */
 const PAUSE_MS = 1;
-/** How soon after a sync it is looked for. */
+/** How soon after a sync the store looks for background work. */
 const TIDY_MS = 20;
 /** Compaction copies this much in a step, and twice what is changed meanwhile, so that it ends under any load. */
 const COPY_BYTES = 8 * 1024;
