@@ -59,22 +59,22 @@ export function refusalToEnter(
 
 /** The error for a command with keys, sent in the leaderless database. Without one, it has exactly one key. */
 export function refusalOfKeyed(command: Command, args: readonly Word[]): string | undefined {
-  const { name, spec } = command;
+  const { name } = command;
   if (name === 'move' || name === 'copy') return refusal(`there is no ${name.toUpperCase()}`, ONE_KEY);
   if (name === 'watch') return NO_TRANSACTIONS;
   if (name.startsWith('fcall'))
     return refusal('there is no FCALL', 'functions are kept in the Raft log; use EVAL or EVALSHA');
   if (command.container === 'group') return refusal('there is no GROUP', 'it is not partitioned');
   if (blocks(command) && mayBlock(command, args)) return refusal('no command blocks', NO_NEWS);
-  if (spec.keyPatterns === true && args.some((word, i) => i > 1 && isKeyPattern(args[i - 1], word)))
-    return SEVERAL_KEYS;
+  if (readsByPattern(command, args)) return SEVERAL_KEYS;
   if (hasOneKey(command)) return undefined;
   const [first, second] = eachKey(command, args);
   if (first === undefined) return refusal(`'${name}' needs exactly one key`, ONE_KEY);
   return second === undefined ? undefined : SEVERAL_KEYS;
 }
 
-function hasOneKey({ keys }: Command): boolean {
+/** Whether every request of a command with keys has exactly one, at a fixed place. */
+export function hasOneKey({ keys }: Command): boolean {
   const { last, counted, keyword } = keys[0] as KeySpec;
   return keys.length === 1 && last === 0 && !counted && keyword === undefined;
 }
@@ -87,7 +87,11 @@ function mayBlock(command: Command, args: readonly Word[]): boolean {
   return args.slice(firstOption, firstKey).some((word) => isWord(word, 'block'));
 }
 
-/** SORT's BY and GET. */
+/** Whether a SORT reads other keys, through BY or GET. */
+export function readsByPattern({ spec }: Command, args: readonly Word[]): boolean {
+  return spec.keyPatterns === true && args.some((word, i) => i > 1 && isKeyPattern(args[i - 1], word));
+}
+
 function isKeyPattern(option: Word | undefined, word: Word): boolean {
   if (!isWord(option, 'by') && !isWord(option, 'get')) return false;
   return typeof word === 'string' ? word.includes('*') : word.includes(0x2a);

@@ -9,6 +9,7 @@ import { TEXTS } from '../commands/texts.js';
 import type { RegisterCommand } from '../message/registers.js';
 import type { Machine, Value } from '../paxos/ports.js';
 import { findCallable, matchesArity } from '../script/callable.js';
+import { bulk } from '../script/replicated/replies.js';
 import { SAVED_PAGE, writeSavedPage } from './saved-page.js';
 import { RANKS, type RankedKeys } from './table.js';
 import { isKnown, typeOf } from './value.js';
@@ -272,8 +273,4 @@ function matches(pattern: string, key: string): boolean {
   if (pattern === '*') return true;
   if (pattern.length > 32 && pattern.length * key.length > MATCH_MAX) throw new Refusal(TOO_LONG_MATCH);
   return matchesGlob(pattern, key);
-}
-
-function bulk(text: string): string {
-  return `$${text.length}\r\n${text}\r\n`;
 }

@@ -2,7 +2,8 @@
 import { routeOf } from '../atomic/routes.js';
 import { Session } from '../atomic/session.js';
 import type { Argument, Reply } from '../atomic/types.js';
-import { eachKey, isWord } from '../commands/find-keys.js';
+import { eachKey } from '../commands/find-keys.js';
+import { hasOneKey, readsByPattern } from '../commands/leaderless.js';
 import type { Command } from '../commands/table.js';
 import { CLOCK_AHEAD } from '../engine/layout/control.js';
 import { CONTROL, PAGE } from '../engine/layout/memory.js';
@@ -74,14 +75,12 @@ export class Scratch extends Session {
   }
 
   #staysWithKey(command: Command, args: readonly Argument[], first: number): boolean {
-    const { keys } = command;
-    const [spec] = keys;
+    const [spec] = command.keys;
     if (spec === undefined) return HARMLESS.has(command);
     if (BETWEEN_DATABASES.has(command)) return false;
-    const hasOne = keys.length === 1 && spec.last === 0 && !spec.counted && spec.keyword === undefined;
-    if (hasOne && command.spec.keyPatterns !== true) return String(args[spec.first]) === this.#key;
+    if (hasOneKey(command) && command.spec.keyPatterns !== true) return String(args[spec.first]) === this.#key;
     const words = args.slice(first).map(String);
-    if (command.spec.keyPatterns === true && hasPattern(words)) return false;
+    if (readsByPattern(command, words)) return false;
     return [...eachKey(command, words)].every(({ key }) => key === this.#key);
   }
 
@@ -117,9 +116,4 @@ export class Scratch extends Session {
     this.end();
     while (exports.housekeep() !== 0);
   }
-}
-
-/** Whether a SORT reads other keys. */
-function hasPattern(words: readonly string[]): boolean {
-  return words.some((word, i) => i > 0 && (isWord(word, 'by') || isWord(word, 'get')) && words[i + 1]?.includes('*'));
 }

@@ -7,6 +7,7 @@ import { TEXTS } from '../commands/texts.js';
 import type { KeyRules, RegisterCommand } from '../message/registers.js';
 import { fail } from '../script/convert/errors.js';
 import { ALLOW_OOM, NO_WRITES, UNDECLARED } from '../script/flags.js';
+import { bulk } from '../script/replicated/replies.js';
 import type { Denial, ScriptHost, ScriptResult, ScriptRun } from '../script/run.js';
 import { runScript } from '../script/runner.js';
 import type { Budget } from './limits.js';
@@ -60,5 +61,5 @@ function denialOf({ user, selectors }: KeyRules, command: Command, args: readonl
 function answer({ name }: Command, nowMs: number): string {
   if (name !== 'time') fail(`a script in the leaderless database can't call '${name}'`);
   const parts = [Math.floor(nowMs / 1000), (nowMs % 1000) * 1000].map(String);
-  return `*2\r\n${parts.map((part) => `$${part.length}\r\n${part}\r\n`).join('')}`;
+  return `*2\r\n${parts.map(bulk).join('')}`;
 }

@@ -92,7 +92,7 @@ async function submit(context: Context, call: RegisterCall): Promise<Answer> {
   const { server, client } = context;
   const since = performance.now();
   if (!call.isRead && server.pause.mode !== undefined && !(await server.pause.waitForEnd(client))) return NO_REPLY;
-  const reply = await new Promise<string>((resolve) => server.leaderless.submit(call, resolve));
+  const reply = await server.leaderless.ask(call);
   context.waited = (context.waited ?? 0) + performance.now() - since;
   const error = errorOf(reply);
   return error === undefined ? new Pieces([Buffer.from(reply, 'latin1')]) : new Failure(textOf(error));

@@ -57,6 +57,11 @@ export class Leaderless {
     if (this.#unsent.push({ number, key, args, protocol, isRead, rules, flags }) === 1) setImmediate(this.#send);
   }
 
+  /** Like `submit`, for callers that wait. */
+  ask(call: RegisterCall): Promise<string> {
+    return new Promise((resolve) => this.submit(call, resolve));
+  }
+
   readonly #send = (): void => {
     const requests = this.#unsent;
     this.#unsent = [];

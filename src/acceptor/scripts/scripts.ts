@@ -1,5 +1,5 @@
 /** The acceptor's part before and after a script: turns a request into a run, and a run's result into a reply. */
-import { GROUPS_LEVEL } from '../../commands/levels.js';
+import { LEADERLESS_LEVEL } from '../../commands/levels.js';
 import type { Command } from '../../commands/table.js';
 import { NO_DATABASE } from '../../config/options/leaderless.js';
 import { PAGE } from '../../engine/layout/memory.js';
@@ -140,7 +140,7 @@ export class Scripts {
     const { gate, config, replication } = this.#server;
     const hasLog = replication() !== undefined;
     // Nodes of earlier levels would ignore it, and so get another result from the log.
-    const leaderless = hasLog && gate.level <= GROUPS_LEVEL ? NO_DATABASE : config.current.leaderlessDatabase;
+    const leaderless = hasLog && gate.level < LEADERLESS_LEVEL ? NO_DATABASE : config.current.leaderlessDatabase;
     return {
       level: gate.level,
       writeRefusal: gate.writeRefusal,

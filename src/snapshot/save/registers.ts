@@ -9,8 +9,7 @@ export function registerPages(leaderless: Leaderless, log: Pick<Logger, 'warning
   if (!leaderless.hasRegisters) return undefined;
   let rank = 0;
   const next = async () => {
-    const call = { key: undefined, args: [SAVED_PAGE, String(rank)], protocol: 2, isRead: true };
-    const page = await new Promise<string>((resolve) => leaderless.submit(call, resolve));
+    const page = await leaderless.ask({ key: undefined, args: [SAVED_PAGE, String(rank)], protocol: 2, isRead: true });
     if (page[0] === '-') throw new Error(page.slice(1, -2));
     const head = headOfPage(page);
     if (head.isStale) {

@@ -67,7 +67,7 @@ export async function digest(context: CommandContext<Parts>): Promise<Answer> {
 
 async function addRegisters(sum: Buffer, leaderless: Leaderless): Promise<void> {
   const ask = async (key: string | undefined, ...args: string[]): Promise<unknown> => {
-    const text = await new Promise<string>((done) => leaderless.submit({ key, args, protocol: 2, isRead: true }, done));
+    const text = await leaderless.ask({ key, args, protocol: 2, isRead: true });
     const reply = parseReply(Buffer.from(text, 'latin1'), []);
     if (reply instanceof Error) throw new Failure(reply.message);
     return reply;
