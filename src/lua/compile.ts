@@ -16,11 +16,13 @@ export interface CompileOptions {
   readonly watched?: boolean;
   /** Supports coroutines and environments even if the chunk names no global that leads to them. */
   readonly dynamic?: boolean;
+  /** The host calls the main function once a run, and keeps no value beyond the run. Its functions are then made once. */
+  readonly once?: boolean;
   readonly debug?: DebugHook | undefined;
   readonly onSize?: SizeHook | undefined;
 }
 
-/** Compiled code. It holds no state, so any number of runs can use it. */
+/** Compiled code. It holds no state between runs, so any number of runs can use it. */
 export interface Chunk {
   /** The main function for the current run. */
   load(): LuaFunction;
@@ -44,14 +46,16 @@ export function compile(source: string, chunkName: string, options: CompileOptio
     isDynamic,
     isWatched: options.watched === true,
     isDebugged: options.debug !== undefined,
+    isHoisted: options.once === true && !isDynamic,
   });
   const creation = generate(data, main);
   // The parentheses make V8 compile the function at once instead of parsing it twice.
-  const loader = isDynamic ? `return()=>${creation}` : `const main=(${creation});return()=>main`;
-  const link = new Function(PARAMETERS, `"use strict";${data.prologue}${loader}`);
+  const loader = isDynamic ? `return()=>${creation}` : `const main=(${creation});${data.loader}`;
+  const text = data.prologue + loader;
+  const link = new Function(PARAMETERS, `"use strict";${text}`);
   const code: Code = { source: chunkName, shortSource: shortSourceOf(chunkName, 60), sites: data.sites };
   const load = link(code, data.constants, options.debug && adapt(options.debug), ...Object.values(SUPPORT));
-  return { load, bytes: source.length + BYTES_PER_CHARACTER * loader.length + SITE_BYTES * data.sites.length };
+  return { load, bytes: source.length + BYTES_PER_CHARACTER * text.length + SITE_BYTES * data.sites.length };
 }
 
 function adapt(hook: DebugHook): (line: number, depth: number, names: string[], values: LuaValue[]) => void {

@@ -19,7 +19,7 @@ export function chunkOf(code: Code, host: Pick<ScriptHost, 'beforeCompile'>): Ch
   }
   const onSize = host.beforeCompile?.bind(host);
   try {
-    return keep(code, compile(withoutShebang(code.source), '@user_script', { onSize }));
+    return keep(code, compile(withoutShebang(code.source), '@user_script', { onSize, once: true }));
   } catch (error) {
     if (error instanceof LuaSyntaxError) return `ERR Error compiling script (new function): ${error.message}`;
     throw error;

@@ -11,6 +11,8 @@ export interface Mode {
   readonly isDynamic: boolean;
   readonly isWatched: boolean;
   readonly isDebugged: boolean;
+  /** The functions and captured variables of the outermost block are declared once, outside the main function. */
+  readonly isHoisted: boolean;
 }
 
 export class ChunkData {
@@ -22,6 +24,8 @@ export class ChunkData {
   prologue = '';
   readonly #fields = new Map<string, string>();
   readonly #keyLists = new Map<string, string>();
+  #functions = 0;
+  readonly #variables: string[] = [];
 
   constructor(mode: Mode) {
     this.mode = mode;
@@ -45,6 +49,24 @@ export class ChunkData {
   keyList(keys: readonly string[]): string {
     const code = `[${keys.map((key) => this.string(key))}]`;
     return this.#keyLists.get(code) ?? this.#define(this.#keyLists, code, 'k', code);
+  }
+
+  /** Returns the name of a function that is created once. */
+  hoistFunction(code: string): string {
+    const name = `h${this.#functions++}`;
+    this.prologue += `const ${name}=${code};`;
+    return name;
+  }
+
+  hoistVariable(name: string): void {
+    this.prologue += `var ${name};`;
+    this.#variables.push(name);
+  }
+
+  /** The statements that return `Chunk.load`, given the constant `main`. */
+  get loader(): string {
+    if (this.#variables.length === 0) return 'return()=>main';
+    return `const clear=()=>{${this.#variables.join('=')}=void 0};return()=>(state.clearVariables=clear,main)`;
   }
 
   #define(names: Map<string, string>, key: string, prefix: string, code: string): string {

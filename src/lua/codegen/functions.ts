@@ -54,7 +54,8 @@ class FunctionWriter extends Writer {
     this.emit(
       `allocate(${FUNCTION_BYTES + UPVALUE_BYTES * body.upvalues.size + CAPTURED_BYTES * this.body.captured});`,
     );
-    return pending(generate(this.chunk, body));
+    const code = generate(this.chunk, body);
+    return pending(this.isHoisting ? this.chunk.hoistFunction(code) : code);
   }
 
   #declare(variables: readonly Variable[], values: readonly Value[]): void {
@@ -65,12 +66,14 @@ class FunctionWriter extends Writer {
   #block(statements: readonly Statement[]): void {
     const { top } = this;
     const visible = this.#visible.length;
+    this.blocks++;
     for (let i = 0; i < statements.length; i++) {
       const statement = statements[i] as Statement;
       this.#debugHook(statement.startLine);
       this.#statement(statement);
       this.top = top;
     }
+    this.blocks--;
     if (this.#visible.length > visible) this.#visible.length = visible;
   }
 

@@ -1,6 +1,6 @@
 /**
- * Code for local variables. Captured ones are declared with `let`, so each iteration has its own. The others reuse a
- * `var` per slot, which bounds the size of a JavaScript frame.
+ * Code for local variables. Captured ones are declared with `let`, so each iteration has its own, unless they are
+ * hoisted. The others reuse a `var` per slot, which bounds the size of a JavaScript frame.
  */
 import type { Variable } from '../syntax/tree.js';
 import { stable, type Value, type Writer } from './writer.js';
@@ -17,7 +17,9 @@ export function unpaidFlag(out: Writer, variable: Variable): string | undefined 
 
 function bind(out: Writer, variable: Variable, name: string, code: string): void {
   if (!variable.isCaptured) out.names.add(name);
-  out.emit(`${variable.isCaptured ? 'let ' : ''}${name}=${code};`);
+  else if (out.isHoisting) out.chunk.hoistVariable(name);
+  else out.emit('let ');
+  out.emit(`${name}=${code};`);
 }
 
 /** A parameter is declared without a value. */

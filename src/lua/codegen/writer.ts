@@ -3,7 +3,7 @@
  * deeper than Lua's syntax levels. Names in it:
  *
  *   c   the function's Code        d      its depth           va   its varargs        x   scratch
- *   t3  a temporary                v3     the local in slot 3
+ *   t3  a temporary                v3     the local in slot 3                        h2  a hoisted function
  *   u1_3  the same, captured, of a function at level 1        w1   whether that function's variables are watched
  */
 import type { Site, ValueName } from '../runtime/frames.js';
@@ -57,6 +57,8 @@ export abstract class Writer {
   top = 0;
   /** The loops around the current statement. */
   loops = 0;
+  /** The blocks around it, including the function's body. */
+  blocks = 0;
   /** Names to declare with `var`. */
   readonly names = new Set<string>();
   /** By slot: the types of variables that are never assigned. */
@@ -66,6 +68,11 @@ export abstract class Writer {
     this.chunk = chunk;
     this.isGenerator = isGenerator;
     this.body = body;
+  }
+
+  /** Whether the current statement runs at most once a run, and sees only variables that are hoisted. */
+  get isHoisting(): boolean {
+    return this.chunk.mode.isHoisted && this.body.level === 0 && this.blocks <= 1 && this.loops === 0;
   }
 
   /** Emits the code that leads up to an expression's value, or to all its results. */

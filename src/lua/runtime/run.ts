@@ -28,6 +28,8 @@ export function endRun(): void {
   state.coroutine = undefined;
   state.ids = undefined;
   state.partialText = '';
+  state.clearVariables?.();
+  state.clearVariables = undefined;
   // V8 keeps the last subject of a regular expression alive, which would count towards the next run's memory.
   if (meter.bytes > LARGE_RUN_BYTES) /^/.test('');
   stack.depth = 0;

@@ -3,6 +3,9 @@ import { step } from './meter.js';
 
 export const MAX_ARRAY_SIZE = 2 ** 26;
 
+/** A count for each power of two up to MAX_ARRAY_SIZE. */
+const NO_KEYS: readonly number[] = Array.from({ length: 27 }, () => 0);
+
 /** Whether a key could be stored in an array part. */
 export function isIndex(key: unknown): key is number {
   return typeof key === 'number' && (key | 0) === key && key > 0 && key <= MAX_ARRAY_SIZE;
@@ -15,11 +18,16 @@ export function capacityFor(count: number): number {
 
 /** The largest power of two n for which more than half of the keys 1 to n are in use; 0 if there is none. */
 export function bestArraySize(array: readonly unknown[], holes: number, otherKeys: readonly unknown[]): number {
-  const perPower = new Array<number>(27).fill(0);
-  for (const key of otherKeys) if (isIndex(key)) (perPower[32 - Math.clz32(key - 1)] as number)++;
+  const perPower = NO_KEYS.slice();
+  let candidates = array.length - holes;
+  for (const key of otherKeys) {
+    if (!isIndex(key)) continue;
+    (perPower[32 - Math.clz32(key - 1)] as number)++;
+    candidates++;
+  }
   let best = 0;
   let used = 0;
-  for (let power = 0; power < perPower.length; power++) {
+  for (let power = 0; power < perPower.length && 1 << power < 2 * candidates; power++) {
     const size = 1 << power;
     const end = Math.min(size, array.length);
     used += perPower[power] as number;

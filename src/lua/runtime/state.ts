@@ -19,6 +19,8 @@ interface State {
   coroutine: LuaOpaque | undefined;
   /** The numbers that `tostring` has shown in place of addresses. */
   ids: Map<object, number> | undefined;
+  /** Clears the hoisted variables of the run's chunk, which would keep its data alive. */
+  clearVariables: (() => void) | undefined;
 }
 
 export const state: State = {
@@ -29,4 +31,5 @@ export const state: State = {
   threadGlobals: undefined,
   coroutine: undefined,
   ids: undefined,
+  clearVariables: undefined,
 };

@@ -28,8 +28,10 @@ const READONLY = 2;
 const TABLE_BYTES = 128;
 const ELEMENT_BYTES = 16;
 const ENTRY_BYTES = 48;
-/** Hash parts up to this size are searched linearly. */
+/** Hash parts up to this size are searched linearly. So are somewhat larger ones, until that has cost as much as a Map. */
 const SMALL = 8;
+const MEDIUM = 24;
+const LINEAR_SEARCHES = 32;
 /** A Map holds fewer than 2^24 entries. */
 const MAX_HASH_SIZE = 2 ** 23;
 
@@ -53,6 +55,7 @@ export class LuaTable {
   declare private hashSize: number;
   declare private hashHasIndex: boolean;
   declare private slots: Map<LuaValue, number> | undefined;
+  declare private searches: number;
 
   /** Takes over `array` and `values`. `keys` are distinct strings; it is never changed, so tables can share it. */
   constructor(array: LuaValue[] = EMPTY, keys: LuaValue[] = EMPTY, values: LuaValue[] = EMPTY) {
@@ -69,6 +72,7 @@ export class LuaTable {
     this.hashSize = -1;
     this.hashHasIndex = false;
     this.slots = undefined;
+    this.searches = 0;
   }
 
   get readonly(): boolean {
@@ -169,7 +173,10 @@ export class LuaTable {
       if (!isHashable(key)) return findLongKey(keys, key);
       step(key.length >> 6);
     }
-    if (keys.length > SMALL) return (this.slots ?? this.indexKeys()).get(key) ?? -1;
+    if (keys.length > SMALL) {
+      if (this.slots !== undefined) return this.slots.get(key) ?? -1;
+      if (keys.length > MEDIUM || ++this.searches > LINEAR_SEARCHES) return this.indexKeys().get(key) ?? -1;
+    }
     for (let slot = 0; slot < keys.length; slot++) if (keys[slot] === key) return slot;
     return -1;
   }

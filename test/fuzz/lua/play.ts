@@ -44,7 +44,7 @@ export function playLua({ seed, rounds, goOn = () => true }: Options): number {
 
 function tryEvaluate(source: string): Outcome | undefined {
   try {
-    return evaluate(source, { supervisor: SUPERVISOR });
+    return evaluate(source, { supervisor: SUPERVISOR, once: true });
   } catch (error) {
     if (error instanceof OverBudget) return undefined;
     return { error: inspect(error) };

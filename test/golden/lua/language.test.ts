@@ -28,7 +28,7 @@ const PROGRAMS = {
 
 it('keeps results, steps and bytes, whatever ran before and however often the host checks', async () => {
   const records = Object.entries(PROGRAMS).map(([name, source]) => {
-    const { load } = compile(source, '@user_script');
+    const { load } = compile(source, '@user_script', { once: true });
     const runs = [1e6, 7, 1].map((interval) => {
       const outcome = execute(load, { supervisor: { interval, maxBytes: interval, check(): void {} } });
       return `${name}: ${stepsUsed()} steps, ${bytesUsed()} bytes, ${JSON.stringify(outcome)}\n`;

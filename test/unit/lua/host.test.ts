@@ -107,6 +107,29 @@ it.each(['x = 1', 'string.len = 1', 'rawset(_G, 1, 1)', 'setmetatable(math, {})'
   expect(evaluate(source, { realm })).toEqual({ error: expect.stringContaining('Attempt to modify a readonly table') });
 });
 
+describe('a chunk with hoisted functions', () => {
+  it('starts each run with new variables', () => {
+    const source = `local n, s, unset = 0, ''
+      local function add() n = n + 1 s = s .. n unset = (unset or 0) + 1 end
+      local made = {}
+      for i = 1, 2 do local own = i made[i] = function() add() return own end end
+      return made[1](), made[2](), s, unset`;
+    const { load } = compile(source, '@s', { once: true });
+    for (let run = 0; run < 2; run++) expect(execute(load)).toEqual({ values: [1, 2, '12', 2] });
+  });
+
+  it('keeps its variables until the run ends, and no longer', () => {
+    const { load } = compile('local t = 7 return function() return t end', '@s', { once: true });
+    let read: LuaFunction;
+    const first = execute(() => () => {
+      read = call(load()) as LuaFunction;
+      return call(read);
+    });
+    expect(first).toEqual({ values: [7] });
+    expect(execute(() => read)).toEqual({ values: [undefined] });
+  });
+});
+
 it('gives each run of a chunk a new environment', () => {
   const { load } = compile('local before = x setfenv(1, {x = 1}) return before, x', '@s');
   for (let run = 0; run < 2; run++) expect(execute(load)).toEqual({ values: [undefined, 1] });

@@ -1,4 +1,4 @@
-/** The language and its limits, against the reference Lua, in both forms of generated code. */
+/** The language and its limits, against the reference Lua, in all forms of generated code. */
 import { describe, expect, it } from 'vitest';
 import { LANGUAGE_CASES } from '../../support/lua/language/cases.js';
 import { evaluate } from '../../support/lua/language/evaluate.js';
@@ -7,6 +7,7 @@ import { runOracle } from '../../support/lua/oracle.js';
 function compare(source: string): void {
   const expected = runOracle(source);
   expect(evaluate(source)).toEqual(expected);
+  expect(evaluate(source, { once: true })).toEqual(expected);
   expect(evaluate(source, { dynamic: true })).toEqual(expected);
 }
 
