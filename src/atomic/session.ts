@@ -110,6 +110,11 @@ export class Session extends UnitShards {
     super.openJournal();
   }
 
+  override shareJournal(): void {
+    this.#arguments.forget();
+    super.shareJournal();
+  }
+
   override rollback(): void {
     this.#frames.abandon();
     this.#call.reply.clear();

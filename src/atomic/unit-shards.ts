@@ -30,6 +30,8 @@ export class UnitShards {
   readonly #noteTakers: OnNote[];
   readonly #notes = new UnitNotes();
   #hasJournal = false;
+  /** The journal also has the changes of scripts that have ended. */
+  #isJournalShared = false;
   /** What `rollback` restores. */
   readonly #saved = { sequence: 0, allowsOom: false, flushed: undefined as UnitShards['flushed'] };
 
@@ -91,7 +93,10 @@ export class UnitShards {
 
   /** False if the shard's memory is full and nothing can be evicted. */
   hasRoom(shard: number): boolean {
-    return this.use(shard).exports.unitHasRoom() !== 0;
+    if (this.use(shard).exports.unitHasRoom() !== 0) return true;
+    // The journal may keep what an earlier script has deleted.
+    if (this.#isJournalShared) throw new Abort('full');
+    return false;
   }
 
   /** Call after a command or a step of it. */
@@ -120,11 +125,17 @@ export class UnitShards {
     for (let i = 0; i < this.#count; i++) this.#usedEngine(i).exports.openJournal();
   }
 
+  /** Begins a further script under the open journal. A rollback then undoes the earlier ones too. */
+  shareJournal(): void {
+    this.#isJournalShared = true;
+  }
+
   /** Closes the journal, if there is one, and keeps the changes. */
   commit(): void {
     if (!this.#hasJournal) return;
     for (let i = 0; i < this.#count; i++) this.#usedEngine(i).exports.closeJournal(false);
     this.#hasJournal = false;
+    this.#isJournalShared = false;
     this.#notes.keep();
   }
 
@@ -134,6 +145,7 @@ export class UnitShards {
     if (!this.#hasJournal) return;
     const saved = this.#saved;
     this.#hasJournal = false;
+    this.#isJournalShared = false;
     this.#notes.restore();
     this.sequence = saved.sequence;
     this.allowsOom = saved.allowsOom;

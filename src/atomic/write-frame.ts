@@ -17,8 +17,8 @@ import type { Argument, Steps } from './types.js';
 export const SHORT_MAX = 32 * 1024;
 /** Bytes copied in one step. Their pages may have to be faulted in. */
 export const COPY_STEP = 128 * 1024;
-/** A longer string may be linked from others. A call into Node.js copies those faster than a loop over the characters. */
-export const LOOPED_MAX = 12;
+/** A call into Node.js copies a longer string faster than a loop over its characters. */
+export const LOOPED_MAX = 26;
 
 /** Node.js has this method, but does not declare it. It skips the argument checks of `write`. */
 const latin1Write: (this: Buffer, text: string, at: number, length: number) => number = Buffer.prototype.latin1Write;

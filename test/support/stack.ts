@@ -238,6 +238,8 @@ function isBusy({ connection, socket, hasUnsent }: TestClient): boolean {
   if (socket.isEnded) return false;
   if (connection.isAsleep) return !socket.isSlow && connection.output.pending !== 0;
   if (connection.staged !== 0 || connection.exchanges.length !== 0) return true;
+  // Its replies wait for the end of the turn.
+  if (connection.beforeSend !== undefined) return true;
   // Do not wait for a slow client whose input is held by backpressure.
   if (socket.isSlow && connection.isHeld) return false;
   if (hasUnsent || connection.input !== undefined) return true;

@@ -56,7 +56,10 @@ export class Ladder implements LadderParts {
   }
 
   /** Runs as many of the scripts as can end at once. Call only if `units.mayRunAtOnce` for all their clients. */
-  runBurst(requests: readonly ScriptRequest[], keys: UpcomingKeys): Pick<ScriptBurst, 'answered' | 'ms'> {
+  runBurst(
+    requests: readonly ScriptRequest[],
+    keys: UpcomingKeys,
+  ): Pick<ScriptBurst, 'answered' | 'ms' | 'hasAborted'> {
     const burst = new ScriptBurst(this, requests, keys);
     this.units.submit(burst);
     return burst;

@@ -43,6 +43,7 @@ export class Units implements Borrower {
   #isRunning = false;
   /** The connection of the last unit that ran at once. */
   #lastSender: number | undefined;
+  #isRenewing = false;
 
   constructor(server: RunParts) {
     this.#server = server;
@@ -77,6 +78,11 @@ export class Units implements Borrower {
     return (this.#lines.size === 0 || !this.#lines.has(client)) && this.#mayRunNow(client);
   }
 
+  /** Whether the connection's units run at once again only from the next turn on. */
+  hasUsedSlice(sender: number): boolean {
+    return sender === this.#lastSender && this.#isRenewing && this.#runs.spentMs >= this.#sliceMs;
+  }
+
   /** Staged requests and waiters go first. Other lines do not, or a busy server would never return to this path. */
   #mayRunNow(client: Client | undefined): boolean {
     const { dispatcher, blocking } = this.#server;
@@ -95,8 +101,18 @@ export class Units implements Borrower {
     owned.giveBack();
     this.#pause.leave();
     this.#isRunning = false;
+    if (!this.#isRenewing && this.#runs.spentMs >= this.#sliceMs / 2) this.#renewSlice();
     if (progress === DONE) this.#server.blocking.serveNow();
     else this.#postpone(this.#open(unit), progress);
+  }
+
+  /** Other clients get their turn before this takes effect. */
+  #renewSlice(): void {
+    this.#isRenewing = true;
+    setImmediate(() => {
+      this.#isRenewing = false;
+      this.#runs.spentMs = 0;
+    });
   }
 
   #open(unit: Unit): Line {

@@ -143,6 +143,12 @@ export class Connection {
     if (this.#holds++ === 0 && !this.closed && this.#watches === 0) this.socket.pause();
   }
 
+  /** Holds it until the next event-loop iteration, so that a long pipeline or request cannot starve others. */
+  yieldToOthers(): void {
+    this.hold();
+    setImmediate(() => this.release());
+  }
+
   get isWatched(): boolean {
     return this.#watches !== 0;
   }

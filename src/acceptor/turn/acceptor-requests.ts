@@ -38,6 +38,9 @@ export interface ScriptInput {
   end: number;
 }
 
+/** What takes the first input's next request: another burst, one in the next turn, or the framer. */
+export type AfterBurst = 'burst' | 'next turn' | 'framer';
+
 /** Runs acceptor requests. If `run` returns a promise, the connection is held until it settles. */
 export interface AcceptorCommands {
   run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply>;
@@ -48,7 +51,7 @@ export interface AcceptorCommands {
   /** Takes whole transactions from the start of the input. Returns where the rest begins. Only units may be in flight. */
   takeBursts(connection: Connection, start: number, end: number): number;
   /** Runs scripts from the first `count` inputs in their order, and advances those. Nothing of theirs may be in flight. */
-  takeScripts(inputs: readonly ScriptInput[], count: number): void;
+  takeScripts(inputs: readonly ScriptInput[], count: number): AfterBurst;
   /** Id of the command whose requests the framer may gather into a run (engine/layout/publish.ts), or 0. */
   gathered(connection: Connection): number;
   /** Answers a gathered run. `isLast`: no further input of the client is waiting. */

@@ -29,11 +29,12 @@ import { ConnectionRecords } from '../connection/connection-records.js';
 import type { Exchange } from '../connection/exchange.js';
 import { PendingInput } from '../connection/pending-input.js';
 import { WritePool } from '../connection/write-pool.js';
-import { type AcceptorCommands, AcceptorRequests, type ScriptInput } from './acceptor-requests.js';
+import { type AcceptorCommands, AcceptorRequests } from './acceptor-requests.js';
 import type { Dispatcher } from './dispatcher.js';
 import { LargeRequests } from './large-requests.js';
 import { ParkedRequests } from './parked-requests.js';
 import { protocolErrorReply } from './protocol-errors.js';
+import { ScriptIntake } from './script-intake.js';
 import { ShortReads } from './short-reads.js';
 import { UnitReplies } from './unit-replies.js';
 
@@ -77,6 +78,7 @@ export class Acceptor {
   readonly #requests: AcceptorRequests;
   readonly #large: LargeRequests;
   readonly #parked: ParkedRequests;
+  readonly #scripts: ScriptIntake;
   readonly #pendingInput: PendingInput;
   readonly #outputPause: () => number;
   readonly #onBroken: AcceptorOptions['onBroken'];
@@ -108,12 +110,18 @@ export class Acceptor {
       frame: (connection, length) => this.#frame(connection, length),
       tried: (connection) => connection.ended && this.end(connection),
     });
+    this.#scripts = new ScriptIntake({
+      commands,
+      units: this.units,
+      mustWait: (connection) => this.#parked.has(connection) || this.#mustPause(connection),
+      noteRead: (connection) => this.#noteRead(connection),
+    });
     this.shortReads = new ShortReads({
       engine,
       dispatcher,
       units: this.units,
       readBuffer: this.readBuffer,
-      burst: (inputs, count) => this.#takeFirstScripts(inputs, count),
+      burst: (inputs, count) => this.#scripts.takeFromMany(inputs, count),
       received: (connection, length) => this.received(connection, length),
     });
     this.#outputPause = outputPause;
@@ -206,13 +214,17 @@ export class Acceptor {
 
   /** Handles `length` bytes that a client's socket has put in the read buffer. */
   received(connection: Connection, length: number): void {
-    connection.lastActive = this.time;
-    connection.noteActivity();
+    this.#noteRead(connection);
     if (connection.isHeld || connection.input !== undefined || this.#mustPause(connection)) {
       this.#pendingInput.keep(connection, 0, length);
       return;
     }
     this.#frame(connection, length);
+  }
+
+  #noteRead(connection: Connection): void {
+    connection.lastActive = this.time;
+    connection.noteActivity();
   }
 
   #frame(connection: Connection, length: number): void {
@@ -238,7 +250,7 @@ export class Acceptor {
       connection.unanswered = 0;
       // Node.js reads a stream (TCP, TLS) up to 32 times in a row. Framing 2 MiB of short arguments takes milliseconds.
       const isStream = connection.socket.cork !== undefined;
-      if (isStream && this.records.partialFrame(connection) >= READ_BYTES) this.#yieldToOthers(connection);
+      if (isStream && this.records.partialFrame(connection) >= READ_BYTES) connection.yieldToOthers();
     } else if (!connection.awaitsAnswers) {
       connection.awaitsAnswers = true;
       connection.hold();
@@ -252,8 +264,9 @@ export class Acceptor {
     const start = this.#readStart;
     const end = start + length;
     this.#stops = 0;
-    let at = this.#takeScripts(connection, start, end);
-    if (at !== start && (at === end || this.#stopsAt(connection, at - start, length))) return;
+    let at = this.#scripts.take(connection, start, end);
+    const hasBegun = at !== start || connection.isHeld;
+    if (hasBegun && (at === end || this.#stopsAt(connection, at - start, length))) return;
     for (;;) {
       at = this.#takeBursts(connection, at, end);
       if (connection.units !== 0 && this.#awaitsUnits(connection, record, at, end)) {
@@ -272,7 +285,7 @@ export class Acceptor {
       }
       if (result === FRAMED_PARKED) this.#parked.park(connection, exports.stoppedReason());
       else this.#handleStop(connection, result, at < end);
-      at = this.#takeScripts(connection, at, end);
+      at = this.#scripts.take(connection, at, end);
       if (this.#stopsAt(connection, at - start, length)) return;
     }
   }
@@ -296,33 +309,6 @@ export class Acceptor {
     return connection.exchanges.length === connection.units ? this.#commands.takeBursts(connection, at, end) : at;
   }
 
-  #takeScripts(connection: Connection, at: number, end: number): number {
-    if (!connection.runsScripts || at === end || !this.#mayRunScripts(connection)) return at;
-    const input = { connection, at, end };
-    this.#commands.takeScripts([input], 1);
-    connection.runsScripts = input.at !== at;
-    return input.at;
-  }
-
-  #mayRunScripts(connection: Connection): boolean {
-    const isNext = connection.staged === 0 && connection.exchanges.length === 0 && !this.#parked.has(connection);
-    return isNext && !connection.closed && !connection.isHeld && !this.#mustPause(connection);
-  }
-
-  #takeFirstScripts(inputs: readonly ScriptInput[], count: number): void {
-    let ready = 0;
-    for (; ready < count; ready++) {
-      const { connection } = inputs[ready] as ScriptInput;
-      if (!connection.runsScripts || connection.input !== undefined || !this.#mayRunScripts(connection)) break;
-      connection.lastActive = this.time;
-      connection.noteActivity();
-    }
-    if (ready === 0) return;
-    this.units.isFraming = true;
-    this.#commands.takeScripts(inputs, ready);
-    this.units.endRead();
-  }
-
   #handleStop(connection: Connection, result: number, hasMore: boolean): void {
     const { exports } = this.engine;
     const { afterRequest, skips } = connection;
@@ -338,7 +324,7 @@ export class Acceptor {
     if (skips !== 0) this.#endSkip(connection);
     afterRequest?.();
     // Yielding after a parked request would let only one request pass between two long scripts.
-    if (!wasParked && !connection.closed && this.#isLong(connection, result, hasMore)) this.#yieldToOthers(connection);
+    if (!wasParked && !connection.closed && this.#isLong(connection, result, hasMore)) connection.yieldToOthers();
   }
 
   #takeRequest(connection: Connection, hasMore: boolean): void {
@@ -361,12 +347,6 @@ export class Acceptor {
     if (this.#stops >= CORK_FROM && connection.beforeSend === undefined && connection.units === 0)
       this.#cork(connection);
     return this.#stops % CHECK_EVERY === 0 && performance.now() - this.#firstStop >= BUDGET_MS;
-  }
-
-  /** Holds a client until the next event-loop iteration, so that a long pipeline or request cannot starve others. */
-  #yieldToOthers(connection: Connection): void {
-    connection.hold();
-    setImmediate(() => connection.release());
   }
 
   /** Like `frameSome`, and passes on what the framer has staged or forwarded. */

@@ -81,19 +81,20 @@ describe.each([
   it('share loans, but only for a slice', async () => {
     const { units } = s.server.parts;
     const scripts = Array.from({ length: 30 }, (_, i) => ['EVAL', "return redis.call('incr', KEYS[1])", 1, `k${i}`]);
-    const loansIf = async (msPerReading: number): Promise<number> => {
+    const loansIf = async (msPerReading: number, ...first: string[][]): Promise<number> => {
       let now = performance.now();
       const clock = vi.spyOn(performance, 'now').mockImplementation(() => {
         now += msPerReading;
         return now;
       });
       const before = units.loans;
-      await pipeline(scripts).finally(() => clock.mockRestore());
+      await pipeline([...first, ...scripts]).finally(() => clock.mockRestore());
       return units.loans - before;
     };
     await pipeline(scripts);
     expect(await loansIf(0)).toBeLessThanOrEqual(1);
-    expect(await loansIf(0.2)).toBeGreaterThanOrEqual(14);
+    // Behind a staged request, they cannot run in bursts.
+    expect(await loansIf(0.2, ['SET', 'first', '1'])).toBeGreaterThanOrEqual(14);
   });
 
   it('wait for a held key, and leave no trace meanwhile', async () => {

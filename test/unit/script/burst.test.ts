@@ -1,7 +1,7 @@
 import { performance } from 'node:perf_hooks';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Arg, request } from '../../support/resp.js';
-import { Stack } from '../../support/stack.js';
+import { Stack, type StackOptions } from '../../support/stack.js';
 import type { TestClient } from '../../support/test-client.js';
 
 const ADD = "return redis.call('incrby', KEYS[1], ARGV[1])";
@@ -17,8 +17,8 @@ function send(client: TestClient, ...requests: Arg[][]): void {
 
 describe.each([1, 4])('a burst of scripts on %i shard(s)', (shards) => {
   /** Its clients have run a script, so their next read begins with a burst. No slice ends one. */
-  async function setUp() {
-    const stack = new Stack({ shards });
+  async function setUp(options: StackOptions = {}) {
+    const stack = new Stack({ shards, ...options });
     const clients = [stack.connect(), stack.connect()] as const;
     for (const client of clients) {
       send(client, ['EVAL', 'return 1', 0]);
@@ -32,7 +32,7 @@ describe.each([1, 4])('a burst of scripts on %i shard(s)', (shards) => {
       await stack.settle();
       return textOf(clients[0]);
     };
-    return { stack, clients, ask, units: vi.spyOn(stack.parts.units, 'submit') };
+    return { stack, clients, clock, ask, units: vi.spyOn(stack.parts.units, 'submit') };
   }
 
   it('is one unit, in which each script has its own source and arguments', async () => {
@@ -46,6 +46,48 @@ describe.each([1, 4])('a burst of scripts on %i shard(s)', (shards) => {
     );
     expect(replies).toBe(':5\r\n'.repeat(shards) + bulk('|') + bulk(`a,|${long},b`) + bulk('/c'));
     expect(units).toHaveBeenCalledTimes(1);
+  });
+
+  it('runs the scripts before an aborted one again, and counts them once', async () => {
+    const { stack, ask } = await setUp();
+    const push: Arg[] = ['EVAL', "return redis.call('rpush', KEYS[1], 'x')", 1, 'list'];
+    const tooLarge = `${push[1]} + #string.rep('x', 5e6)`;
+    expect(await ask(push, push, ['EVAL', tooLarge, 1, 'list'], push)).toBe(':1\r\n:2\r\n:5000003\r\n:4\r\n');
+    expect(stack.stats.metrics().get('rpush')?.calls).toBe(4);
+  });
+
+  it('gives a pipeline one slice a turn, without a loan', async () => {
+    const { stack, clients, clock } = await setUp();
+    let now = performance.now();
+    clock.mockImplementation(() => {
+      now += 0.02;
+      return now;
+    });
+    const { loans } = stack.parts.units;
+    const total = 100;
+    send(clients[0], ...Array.from({ length: total }, () => add('n')));
+    send(clients[1], add('n', 0));
+    await stack.settle();
+    expect(Number(textOf(clients[1]).slice(1))).toBeLessThan(total / 2);
+    expect(textOf(clients[0])).toBe(Array.from({ length: total }, (_, i) => `:${i + 1}\r\n`).join(''));
+    expect(stack.parts.units.loans).toBe(loans);
+  });
+
+  it('leaves a script to the ladder that uses up the slice before it is aborted', async () => {
+    const { ask, clock } = await setUp();
+    let now = performance.now();
+    clock.mockImplementation(() => ++now);
+    expect(await ask(['EVAL', "return #string.rep('x', 5e6)", 0], add('n'))).toBe(':5000000\r\n:1\r\n');
+  });
+
+  it('has the memory that an earlier script has freed', async () => {
+    const { ask } = await setUp({ maxmemory: `${8 * shards}mb`, maxmemoryPolicy: 'noeviction' });
+    const value = 'x'.repeat(100_000);
+    // The second one keeps the slab of their items in use.
+    await ask(['SET', '{a}large', value.repeat(10)], ['SET', '{a}other', value]);
+    for (let i = 0, reply = '+'; reply.startsWith('+'); i++) reply = await ask(['SET', `{a}${i}`, value.slice(-8000)]);
+    expect(await ask(add('{a}n'))).toMatch(/^-OOM/);
+    expect(await ask(['EVAL', "return redis.call('del', KEYS[1])", 1, '{a}large'], add('{a}n'))).toBe(':1\r\n:1\r\n');
   });
 
   it('seeds each run anew', async () => {

@@ -8,21 +8,34 @@ import { checkAccess } from '../../acl/script-user.js';
 import type { ScriptTask } from '../script-task.js';
 import { checkLimits } from './limits.js';
 
+type Task = Pick<ScriptTask, 'run' | 'limits'>;
+
 /** Commits and returns the result, or rolls back and returns why. Other errors are bugs, and leave the journal open. */
 export function attempt(
-  { run, limits }: Pick<ScriptTask, 'run' | 'limits'>,
+  task: Task,
+  session: Session,
+  host: ScriptHost & Supervisor,
+  runner: typeof runScript = runScript,
+): ScriptResult | AbortReason {
+  session.openJournal();
+  const result = attemptInJournal(task, session, host, runner);
+  if (typeof result !== 'string') session.commit();
+  return result;
+}
+
+/** Like `attempt`, but the caller opens the journal, and commits it after a result. */
+export function attemptInJournal(
+  { run, limits }: Task,
   session: Session,
   host: ScriptHost & Supervisor,
   runner: typeof runScript = runScript,
 ): ScriptResult | AbortReason {
   // A script with a syntax error never starts, and would leave the last one's counts.
   if (limits !== undefined) startMeter(host);
-  session.openJournal();
   try {
     const result = runner(run, session, host, host, checkAccess);
     // Threads check at different intervals, so only the totals are the same on all nodes.
     if (limits !== undefined) checkLimits(limits, stepsUsed(), bytesUsed());
-    session.commit();
     return result;
   } catch (error) {
     const reason = reasonOf(error);

@@ -1,6 +1,7 @@
 /**
- * Runs consecutive short scripts, of one client or several, as one unit, so that they borrow their shards once. Each
- * has its own journal. An aborted script ends the burst, and is left to the ladder.
+ * Runs consecutive short scripts, of one client or several, as one unit, so that they borrow their shards once. They
+ * share a journal, so a key that all of them write is saved once. An abort therefore undoes them all: the scripts before
+ * the aborted one run again, and it is left to the ladder.
  */
 import { performance } from 'node:perf_hooks';
 import { ShardSet } from '../../../base/shard-set.js';
@@ -10,6 +11,7 @@ import type { Client } from '../../clients/client.js';
 import type { Loan } from '../loan.js';
 import type { ScriptRequest } from '../script-task.js';
 import { DONE, type Progress, type Unit } from '../unit.js';
+import type { Inline } from './inline.js';
 import type { LadderParts } from './script-unit.js';
 import type { UpcomingKeys } from './upcoming-keys.js';
 
@@ -22,12 +24,13 @@ export class ScriptBurst implements Unit {
   readonly #parts: LadderParts;
   readonly #requests: readonly ScriptRequest[];
   readonly #keys: UpcomingKeys;
-  readonly #results: ScriptResult[] = [];
+  #results: ScriptResult[] = [];
   readonly #micros: number[] = [];
   /** The number of requests that have been answered, from the first on. */
   answered = 0;
   /** The run time of all of them. */
   ms = 0;
+  hasAborted = false;
 
   constructor(parts: LadderParts, requests: readonly ScriptRequest[], keys: UpcomingKeys) {
     this.#parts = parts;
@@ -37,33 +40,51 @@ export class ScriptBurst implements Unit {
   }
 
   run(loan: Loan): Progress {
-    const { inline, needs, server } = this.#parts;
-    const { scriptMaxMemory } = server.config.current;
+    const { inline } = this.#parts;
     this.#keys.prefetch(loan);
-    const began = performance.now();
-    let since = began;
-    for (const request of this.#requests) {
-      if (inline === undefined || needs.find(request.run)?.wasLong === true) break;
-      const result = inline.run(request, loan, scriptMaxMemory);
-      if (typeof result === 'string') break;
-      const now = performance.now();
-      this.#results.push(result);
-      this.#micros.push((now - since) * 1000);
-      since = now;
-      // Waiters, watchers and subscribers must hear of a script before the next one runs.
-      if (loan.session.hasNews || result.effects !== undefined || result.failure !== undefined) break;
-      if (now - began >= SLICE_MS || typeof result.reply !== 'string') break;
+    let most = this.#requests.length;
+    while (inline !== undefined && most !== 0 && !this.#runFirst(most, inline, loan)) {
+      this.hasAborted = true;
+      most = this.#results.length;
     }
     return DONE;
   }
 
+  /** Runs and commits up to `most` scripts. Returns false if the one after the results has been aborted. */
+  #runFirst(most: number, inline: Inline, loan: Loan): boolean {
+    const { needs, server } = this.#parts;
+    const { scriptMaxMemory } = server.config.current;
+    const { session } = loan;
+    const began = performance.now();
+    let since = began;
+    if (this.#results.length !== 0) this.#results = [];
+    session.openJournal();
+    for (let i = 0; i < most; i++) {
+      const request = this.#requests[i] as ScriptRequest;
+      if (needs.find(request.run)?.wasLong === true) break;
+      if (i !== 0) session.shareJournal();
+      const result = inline.runInJournal(request, loan, scriptMaxMemory);
+      if (typeof result === 'string') return false;
+      const now = performance.now();
+      this.#results.push(result);
+      this.#micros[i] = (now - since) * 1000;
+      since = now;
+      // Waiters, watchers and subscribers must hear of a script before the next one runs.
+      if (session.hasNews || result.effects !== undefined || result.failure !== undefined) break;
+      if (now - began >= SLICE_MS || typeof result.reply !== 'string') break;
+    }
+    session.commit();
+    return true;
+  }
+
+  /** An error has undone all scripts that have begun, so each of them gets it. */
   end(error: string | undefined, micros: number): void {
     this.ms = micros / 1000;
-    const requests = this.#requests;
     const results = this.#results;
-    for (let i = 0; i < results.length; i++)
-      (requests[i] as ScriptRequest).done(results[i] as ScriptResult, this.#micros[i] as number);
-    this.answered = results.length;
-    if (error !== undefined) requests[this.answered++]?.done(new Failure(error), 0);
+    this.answered = results.length + Number(error !== undefined);
+    for (let i = 0; i < this.answered; i++) {
+      const outcome = error === undefined ? (results[i] as ScriptResult) : new Failure(error);
+      this.#requests[i]?.done(outcome, this.#micros[i] ?? 0);
+    }
   }
 }

@@ -16,7 +16,7 @@ import { UpcomingKeys } from '../../atomic/scripts/upcoming-keys.js';
 import type { Client } from '../../clients/client.js';
 import type { Connection } from '../../connection/connection.js';
 import { type Program, repeat } from '../../scripts/scripts.js';
-import type { ScriptInput } from '../../turn/acceptor-requests.js';
+import type { AfterBurst, ScriptInput } from '../../turn/acceptor-requests.js';
 import { type QuickParts, QuickRequest } from './quick-request.js';
 import { RecentScripts } from './recent-scripts.js';
 import { ScriptFrames } from './script-frames.js';
@@ -76,13 +76,14 @@ export class QuickScripts {
   }
 
   /** Runs scripts from the first `count` inputs as one burst, and advances those. Nothing of theirs may be in flight. */
-  takeScripts(inputs: readonly ScriptInput[], count: number): void {
-    const { acceptor, ladder, replication } = this.#server;
-    if (replication() !== undefined) return;
+  takeScripts(inputs: readonly ScriptInput[], count: number): AfterBurst {
+    const { acceptor, ladder, units, replication } = this.#server;
+    if (replication() !== undefined) return 'framer';
+    if (units.hasUsedSlice((inputs[0] as ScriptInput).connection.id)) return 'next turn';
     const kind = this.#kind as Kind;
     const requests = this.#readBurst(inputs, this.#frameBurst(inputs, count, kind), kind);
-    if (requests.length === 0) return;
-    const { answered, ms } = ladder.runBurst(requests, this.#keys);
+    if (requests.length === 0) return 'framer';
+    const { answered, ms, hasAborted } = ladder.runBurst(requests, this.#keys);
     if (answered !== 0) acceptor.units.letWait(ms);
     if (answered < requests.length) this.#burstSize = Math.max(answered, 1);
     else if (answered === this.#burstSize) this.#burstSize = Math.min(2 * answered, BURST_MAX);
@@ -91,6 +92,7 @@ export class QuickScripts {
       input.at = this.#inputEnds[i] as number;
       if (input.at === input.end) from++;
     }
+    return answered === 0 || hasAborted ? 'framer' : 'burst';
   }
 
   #isOrdinary({ connection, debugMode }: Client): boolean {

@@ -1,0 +1,58 @@
+/**
+ * Takes scripts from the start of a client's input and runs them in bursts, bypassing the framer.
+ *
+ * Next: ../commands/scripts/quick.ts.
+ */
+import type { Connection } from '../connection/connection.js';
+import type { AcceptorCommands, AfterBurst, ScriptInput } from './acceptor-requests.js';
+import type { UnitReplies } from './unit-replies.js';
+
+export interface ScriptIntakeOptions {
+  readonly commands: Pick<AcceptorCommands, 'takeScripts'>;
+  readonly units: UnitReplies;
+  /** Whether a request of the connection is parked, or its output has to drain first. */
+  readonly mustWait: (connection: Connection) => boolean;
+  /** Records that the connection has sent something. */
+  readonly noteRead: (connection: Connection) => void;
+}
+
+export class ScriptIntake {
+  readonly #options: ScriptIntakeOptions;
+
+  constructor(options: ScriptIntakeOptions) {
+    this.#options = options;
+  }
+
+  /** Returns where the rest begins. A client that has used up its slice is held until the next turn. */
+  take(connection: Connection, at: number, end: number): number {
+    if (!connection.runsScripts || at === end || !this.#isNext(connection)) return at;
+    const input = { connection, at, end };
+    const inputs = [input];
+    let next: AfterBurst;
+    do next = this.#options.commands.takeScripts(inputs, 1);
+    while (next === 'burst' && input.at !== end && this.#isNext(connection));
+    if (next === 'next turn' && input.at !== end) connection.yieldToOthers();
+    else connection.runsScripts = input.at !== at;
+    return input.at;
+  }
+
+  /** Tries one burst from the first `count` of several clients' inputs, and advances those. */
+  takeFromMany(inputs: readonly ScriptInput[], count: number): void {
+    const { commands, units, noteRead } = this.#options;
+    let ready = 0;
+    for (; ready < count; ready++) {
+      const { connection } = inputs[ready] as ScriptInput;
+      if (!connection.runsScripts || connection.input !== undefined || !this.#isNext(connection)) break;
+      noteRead(connection);
+    }
+    if (ready === 0) return;
+    units.isFraming = true;
+    commands.takeScripts(inputs, ready);
+    units.endRead();
+  }
+
+  #isNext(connection: Connection): boolean {
+    const isIdle = connection.staged === 0 && connection.exchanges.length === 0;
+    return isIdle && !connection.closed && !connection.isHeld && !this.#options.mustWait(connection);
+  }
+}
