@@ -29,7 +29,7 @@ export class Exchange {
   #high: number;
   /** Other groups whose final part is outstanding. */
   #remote: number;
-  /** The parts to merge. Undefined if only one shard answers. */
+  /** The parts to merge. Undefined if only one shard answers, or only one other group and in RESP. */
   readonly parts: Part[] | undefined;
   /** Output that is ready but must wait for earlier exchanges. */
   ready: (Buffer | Reference)[] = [];
@@ -61,7 +61,8 @@ export class Exchange {
     this.muted = muted;
     this.hasArrays = hasArrays;
     const single = high === 0 ? (low & (low - 1)) === 0 : low === 0 && (high & (high - 1)) === 0;
-    this.parts = single && remote === 0 ? undefined : [];
+    const isOneGroup = remote === 1 && (low | high) === 0 && !hasArrays;
+    this.parts = (single && remote === 0) || isOneGroup ? undefined : [];
   }
 
   startTimer(): void {

@@ -1,6 +1,6 @@
 /** Opens a connection to another node's client port and logs in. */
 import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
+import { connect, type OnReadOpts, type Socket } from 'node:net';
 import type { Config } from '../../../config/index.js';
 import { bytesOfText } from '../../../config/text/byte-text.js';
 import type { HostPort } from '../../../message/client-address.js';
@@ -10,18 +10,24 @@ import { readNodeTls } from '../../tls/settings.js';
 
 const HANDSHAKE_MS = 2000;
 const KEEP_ALIVE_MS = 5000;
+const READ_BYTES = 64 * 1024;
+/** For all sockets that lend their data. A new buffer for each read causes full garbage collections under load. */
+let readBuffer: Buffer | undefined;
 
 /**
  * Resolves once the other node has accepted the login. `cluster` is the id that it must have, or '' for any.
  * `settings` are further arguments of GROUP LINK. The caller listens for data and errors at once.
+ * With `lendsData`, the bytes of a `data` event are valid only during the event.
  */
 export async function dial(
   config: Config,
   { host, port }: HostPort,
   cluster: string,
   settings: readonly Word[],
+  lendsData = false,
 ): Promise<Socket> {
-  const socket = config.tlsCluster ? await connectSecurely(config, host, port) : connect(port, host);
+  const target = { host, port, ...(lendsData && { onread: lentReads((bytes) => socket.emit('data', bytes)) }) };
+  const socket: Socket = config.tlsCluster ? await connectSecurely(config, target) : connect(target);
   const timer = setTimeout(() => socket.destroy(new Error('no answer')), HANDSHAKE_MS);
   socket.on('error', () => {});
   try {
@@ -42,10 +48,20 @@ export function isRefusal({ message }: Error): boolean {
   return /^(DENIED|NOAUTH|WRONGPASS|NOPERM|ERR(?! max number)) /.test(message);
 }
 
+function lentReads(onData: (bytes: Buffer) => void): OnReadOpts {
+  readBuffer ??= Buffer.allocUnsafeSlow(READ_BYTES);
+  const buffer = readBuffer;
+  const callback = (length: number): boolean => {
+    onData(buffer.subarray(0, length));
+    return true;
+  };
+  return { buffer, callback };
+}
+
 /** As between peers, the certificate must be from the configured CA, and its names are not checked. */
-async function connectSecurely(config: Config, host: string, port: number): Promise<Socket> {
+async function connectSecurely(config: Config, target: HostPort): Promise<Socket> {
   const tls = await import('node:tls');
-  return tls.connect({ ...readNodeTls(config), host, port, checkServerIdentity: () => undefined });
+  return tls.connect({ ...readNodeTls(config), ...target, checkServerIdentity: () => undefined });
 }
 
 function loginOf({ masteruser, masterauth, requirepass }: Config): Word[][] {

@@ -51,10 +51,10 @@ export class Links {
     this.#failedAt.set(name, this.#environment.elapsed());
   }
 
-  /** A new connection, logged in, for a caller that reads the replies itself. */
-  async dial(address: HostPort, settings: readonly Word[] = []): Promise<Socket> {
+  /** A new connection, logged in, for a caller that reads the replies itself. See `dial` for `lendsData`. */
+  async dial(address: HostPort, settings: readonly Word[] = [], lendsData = false): Promise<Socket> {
     try {
-      return await dial(this.#environment.config.current, address, this.#map()?.cluster ?? '', settings);
+      return await dial(this.#environment.config.current, address, this.#map()?.cluster ?? '', settings, lendsData);
     } catch (error) {
       throw new Unreachable(`${hostPortText(address)}: ${(error as Error).message}`);
     }

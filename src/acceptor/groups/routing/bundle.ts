@@ -18,7 +18,7 @@ let chunk: Buffer = SCRATCH;
 let chunkView: DataView = SCRATCH_VIEW;
 /** Up to this size, a loop costs less than a native copy. */
 const LOOPED_MAX = 256;
-const NO_REFERENCES: readonly never[] = [];
+export const NO_REFERENCES: readonly never[] = [];
 
 export interface BundleHost {
   /** `count` is the number of replies that the part completes. */
@@ -35,20 +35,21 @@ export class Bundle implements Errand {
   tries = 0;
   /** The size of its replies so far. */
   replyBytes = 0;
-  readonly #host: BundleHost;
+  protected readonly host: BundleHost;
   protected answered = 0;
-  readonly #bytes: Buffer;
+  /** One byte a character. Buffers at this rate would cause full garbage collections. */
+  readonly #text: string;
   #delivered = 0;
   /** What has arrived of a reply that spans chunks. */
   #begun: Part[] | undefined;
 
-  constructor(host: BundleHost, sender: Connection, exchange: number, source: number, bytes: Buffer) {
-    this.#host = host;
+  constructor(host: BundleHost, sender: Connection, exchange: number, source: number, text: string) {
+    this.host = host;
     this.sender = sender;
     this.exchange = exchange;
     this.source = source;
-    this.#bytes = bytes;
-    this.count = bytes.readUInt32LE(BUNDLE_COUNT);
+    this.#text = text;
+    this.count = wordAt(text, BUNDLE_COUNT);
   }
 
   get isDone(): boolean {
@@ -66,15 +67,13 @@ export class Bundle implements Errand {
   }
 
   protected markOf(request: number): number {
-    const bytes = this.#bytes;
-    const at = BUNDLE_ENTRIES + request * BUNDLE_ENTRY;
-    return (bytes[at] as number) | ((bytes[at + 1] as number) << 8) | ((bytes[at + 2] as number) << 16);
+    return wordAt(this.#text, BUNDLE_ENTRIES + request * BUNDLE_ENTRY);
   }
 
-  rewind(): readonly Uint8Array[] {
+  rewind(): string {
     this.#begun = undefined;
     const entry = BUNDLE_ENTRIES + (this.answered === 0 ? this.count : this.answered) * BUNDLE_ENTRY;
-    return [this.#bytes.subarray(this.answered === 0 ? entry : this.#bytes.readUInt32LE(entry - 4))];
+    return this.#text.slice(this.answered === 0 ? entry : wordAt(this.#text, entry - 4));
   }
 
   take(piece: Buffer): void {
@@ -98,7 +97,7 @@ export class Bundle implements Errand {
     } else {
       this.flush();
       this.#keep(bytes.subarray(start, end));
-      for (const part of this.#begun ?? []) this.#host.deliver(this, part, 0);
+      for (const part of this.#begun ?? []) this.host.deliver(this, part, 0);
       this.#begun = undefined;
     }
     this.answered++;
@@ -117,7 +116,7 @@ export class Bundle implements Errand {
     const end = used;
     used = 0;
     this.#delivered = this.answered;
-    this.#host.deliver(
+    this.host.deliver(
       this,
       { shard: this.source, from: SCRATCH, start: 0, end, references: NO_REFERENCES, isOwn: false },
       count,
@@ -133,6 +132,11 @@ export class Bundle implements Errand {
     }
     this.flush();
   }
+}
+
+/** Reads a u32 that is below 2^24. */
+function wordAt(text: string, at: number): number {
+  return text.charCodeAt(at) | (text.charCodeAt(at + 1) << 8) | (text.charCodeAt(at + 2) << 16);
 }
 
 function copyToScratch(at: number, from: Buffer, start: number, end: number): void {

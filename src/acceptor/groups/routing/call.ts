@@ -1,5 +1,6 @@
 /** An errand that the acceptor awaits: one request, or several of which only the last reply matters. */
 import { Failure } from '../../../message/value.js';
+import { copyOf } from '../../../wasm/copy.js';
 import type { Connection } from '../../connection/connection.js';
 import { RequestWriter, type Word } from '../../in-process/request-writer.js';
 import type { Steps } from '../../scheduling/slices.js';
@@ -57,11 +58,11 @@ export class Call implements Errand {
   }
 
   take(piece: Buffer): void {
-    if (this.#left === 1) this.#pieces.push(piece);
+    if (this.#left === 1) this.#pieces.push(copyOf(piece, 0, piece.length));
   }
 
   answer(bytes: Buffer, start: number, end: number): void {
-    if (--this.#left === 0) this.#resolve([...this.#pieces, bytes.subarray(start, end)]);
+    if (--this.#left === 0) this.#resolve([...this.#pieces, copyOf(bytes, start, end)]);
   }
 
   flush(): void {}

@@ -13,11 +13,11 @@ export interface Errand {
   readonly writes: boolean;
   /** It may wait for a key, so silence is no failure. */
   readonly isPatient: boolean;
-  /** Returns the unanswered requests, and forgets what has arrived of a reply. */
-  rewind(): readonly Uint8Array[];
-  /** A part of the next reply that is not its last. The bytes may be kept. */
+  /** Returns the unanswered requests, as chunks or as Latin-1 text, and forgets what has arrived of a reply. */
+  rewind(): readonly Uint8Array[] | string;
+  /** A part of the next reply that is not its last. The bytes are valid only during the call. */
   take(piece: Buffer): void;
-  /** The next reply, or its last part. */
+  /** The next reply, or its last part. The bytes are valid until `flush`. */
   answer(bytes: Buffer, start: number, end: number): void;
   /** Passes the replies so far on. Must follow `answer` before another errand is answered. */
   flush(): void;

@@ -6,8 +6,7 @@
  * in flight, which follows the size of its replies.
  */
 import { SHARDS_MAX } from '../../../engine/layout/placement.js';
-import { BUNDLE_ROUTE, ROUTES_BUNDLE, ROUTES_WINDOW } from '../../../engine/layout/routes.js';
-import { copyOf } from '../../../wasm/copy.js';
+import { BUNDLE_COUNT, BUNDLE_ROUTE, ROUTES_BUNDLE, ROUTES_WINDOW } from '../../../engine/layout/routes.js';
 import { type Connection, memcachedError } from '../../connection/connection.js';
 import type { Exchange, Part } from '../../connection/exchange.js';
 import type { RequestParts } from '../../internal/parts.js';
@@ -17,6 +16,7 @@ import { encodeBundle } from './memcached.js';
 import { MemcachedBundle } from './memcached-bundle.js';
 import type { Relays } from './relays.js';
 import type { RouteTable } from './route-table.js';
+import { WholeBundle } from './whole-bundle.js';
 
 const WINDOW_MAX = 2048;
 /** Roughly the bytes of replies that a window should bring. */
@@ -28,11 +28,15 @@ export class Forwarder implements Forwarding, BundleHost {
   readonly #server: RequestParts;
   readonly #table: RouteTable;
   readonly #relays: Relays;
+  /** The acceptor's. */
+  readonly #memory: Buffer;
 
   constructor(server: RequestParts, table: RouteTable, relays: Relays) {
     this.#server = server;
     this.#table = table;
     this.#relays = relays;
+    const { bytes } = server.acceptor.engine;
+    this.#memory = Buffer.from(bytes.buffer, 0, bytes.length);
   }
 
   prepare({ forwardWindow, forwarded }: Connection): void {
@@ -41,11 +45,11 @@ export class Forwarder implements Forwarding, BundleHost {
   }
 
   take(connection: Connection): number {
-    const { exports, bytes, unsigned } = this.#server.acceptor.engine;
+    const { exports, unsigned } = this.#server.acceptor.engine;
     const start = this.#table.address + ROUTES_BUNDLE;
     let bundles = 0;
     for (let size = exports.takeForwarded(); size !== 0; size = exports.takeForwarded()) {
-      const bundle = this.#bundle(connection, SHARDS_MAX + bundles++, copyOf(bytes, start, start + size));
+      const bundle = this.#bundle(connection, SHARDS_MAX + bundles++, start, start + size);
       const group = this.#table.ownerOf(unsigned[(start + BUNDLE_ROUTE) >>> 2] as number);
       connection.forwarded += bundle.count;
       this.#relays.shared(group, connection).send(bundle);
@@ -57,11 +61,16 @@ export class Forwarder implements Forwarding, BundleHost {
     return bundles;
   }
 
-  #bundle(connection: Connection, source: number, bytes: Buffer): Bundle {
+  #bundle(connection: Connection, source: number, start: number, end: number): Bundle {
     const { engine, records } = this.#server.acceptor;
     const exchange = engine.exports.exchangeOpened() >>> 0;
-    if (!connection.isMemcached) return new Bundle(this, connection, exchange, source, bytes);
-    const bundle = new MemcachedBundle(this, connection, exchange, source, encodeBundle(bytes));
+    if (!connection.isMemcached) {
+      const isWhole = engine.unsigned[(start + BUNDLE_COUNT) >>> 2] === engine.exports.replyCount();
+      const text = this.#memory.toString('latin1', start, end);
+      return new (isWhole ? WholeBundle : Bundle)(this, connection, exchange, source, text);
+    }
+    const text = encodeBundle(this.#memory.subarray(start, end)).toString('latin1');
+    const bundle = new MemcachedBundle(this, connection, exchange, source, text);
     bundle.protocol = records.protocol(connection);
     return bundle;
   }

@@ -11,13 +11,13 @@ export class MemcachedBundle extends Bundle {
   failure: string | undefined;
   #pieces: Buffer[] = [];
 
-  override rewind(): readonly Uint8Array[] {
+  override rewind(): string {
     this.#pieces = [];
     return super.rewind();
   }
 
   override take(piece: Buffer): void {
-    this.#pieces.push(piece);
+    this.#pieces.push(Buffer.from(piece));
   }
 
   override answer(bytes: Buffer, start: number, end: number): void {

@@ -7,11 +7,10 @@ import { Fifo } from '../../../base/fifo.js';
 import type { Connection } from '../../connection/connection.js';
 import type { Errand } from './errand.js';
 import { type ReplyEnds, replyEnds } from './reply-ends.js';
+import { writeRequests } from './write-requests.js';
 
 /** A read is sent at most this often. */
 const TRIES_MAX = 3;
-/** Shorter chunks are joined for one write. */
-const JOINED_MAX = 16 * 1024;
 /** Others should not queue behind a reply of this size. */
 const LONG_REPLY = 4 * 1024 * 1024;
 
@@ -124,14 +123,11 @@ export class Relay {
     if (errands.length === 0) return;
     if (this.#sent.size === 0) this.#sentAt = this.#host.elapsed();
     this.#gathers = this.#sent.size === 0 && this.#roundTripMs < NEAR_MS && !errands.some(({ writes }) => writes);
-    const chunks: Uint8Array[] = [];
     for (const errand of errands) {
       errand.tries++;
       this.#sent.push(errand);
-      for (const chunk of errand.rewind()) chunks.push(chunk);
     }
-    if (chunks.length > 1 && chunks.every(({ length }) => length < JOINED_MAX)) socket.write(Buffer.concat(chunks));
-    else for (const chunk of chunks) socket.write(chunk);
+    writeRequests(socket, errands);
     if (this.#hangsUp) this.hangUp();
   }
 

@@ -127,7 +127,7 @@ export class Relays {
     let isUp = false;
     for (const node of links.nodesOf(group)) {
       try {
-        const socket = await links.dial(links.addressOf(node), settings);
+        const socket = await links.dial(links.addressOf(node), settings, true);
         this.#nodes.set(socket, node);
         this.#destination(group).isDown = false;
         return socket;

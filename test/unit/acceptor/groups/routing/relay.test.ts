@@ -5,7 +5,10 @@ import { expect, test, vi } from 'vitest';
 import type { Connection } from '../../../../../src/acceptor/connection/connection.js';
 import type { Part } from '../../../../../src/acceptor/connection/exchange.js';
 import { Bundle } from '../../../../../src/acceptor/groups/routing/bundle.js';
+import { Call } from '../../../../../src/acceptor/groups/routing/call.js';
+import { GROUP_DOWN, UNKNOWN_OUTCOME } from '../../../../../src/acceptor/groups/routing/errand.js';
 import { Relay } from '../../../../../src/acceptor/groups/routing/relay.js';
+import { WholeBundle } from '../../../../../src/acceptor/groups/routing/whole-bundle.js';
 import { PROTOCOL_RESP2 } from '../../../../../src/engine/layout/batch.js';
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX } from '../../../../../src/engine/layout/reply.js';
 import { BUNDLE_COUNT, BUNDLE_ENTRIES, BUNDLE_ENTRY, MARK_WRITES } from '../../../../../src/engine/layout/routes.js';
@@ -17,18 +20,31 @@ class Peer extends EventEmitter {
   bytesRead = 0;
   bytesWritten = 0;
   writableLength = 0;
-  write(bytes: Buffer): void {
+  write(bytes: Buffer | string): void {
     this.received += bytes;
   }
   unref(): void {}
   say(text: string): void {
     this.bytesRead += text.length;
-    this.emit('data', Buffer.from(text));
+    const lent = Buffer.from(text);
+    this.emit('data', lent);
+    lent.fill('?');
   }
   destroy(): void {
     this.writable = false;
     this.emit('close');
   }
+}
+
+/** Each letter is a request, and capitals write. */
+function bundleOf(requests: string): string {
+  const head = Buffer.alloc(BUNDLE_ENTRIES + requests.length * BUNDLE_ENTRY);
+  head.writeUInt32LE(requests.length, BUNDLE_COUNT);
+  for (const [i, letter] of [...requests].entries()) {
+    head.writeUInt32LE(i | (letter < 'a' ? MARK_WRITES : 0), BUNDLE_ENTRIES + i * BUNDLE_ENTRY);
+    head.writeUInt32LE(head.length + i + 1, BUNDLE_ENTRIES + i * BUNDLE_ENTRY + 4);
+  }
+  return head.toString('latin1') + requests;
 }
 
 function setUp(reachable = Number.POSITIVE_INFINITY) {
@@ -37,14 +53,8 @@ function setUp(reachable = Number.POSITIVE_INFINITY) {
   const connect = async () =>
     peers.length < reachable ? (peers[peers.push(new Peer()) - 1] as unknown as Socket) : undefined;
   const relay = new Relay({ protocol: PROTOCOL_RESP2, elapsed: () => 0, connect, onLongReply });
-  /** Each letter is a request, and capitals write. Returns the replies, which fill in as they arrive. */
+  /** Returns the replies, which fill in as they arrive. */
   const send = (requests: string, sender = {} as Connection): string[] => {
-    const head = Buffer.alloc(BUNDLE_ENTRIES + requests.length * BUNDLE_ENTRY);
-    head.writeUInt32LE(requests.length, BUNDLE_COUNT);
-    for (const [i, letter] of [...requests].entries()) {
-      head.writeUInt32LE(i | (letter < 'a' ? MARK_WRITES : 0), BUNDLE_ENTRIES + i * BUNDLE_ENTRY);
-      head.writeUInt32LE(head.length + i + 1, BUNDLE_ENTRIES + i * BUNDLE_ENTRY + 4);
-    }
     const replies: string[] = [];
     const deliver = (_: Bundle, { from, start, end }: Part): void => {
       const bytes = from as Buffer;
@@ -55,7 +65,7 @@ function setUp(reachable = Number.POSITIVE_INFINITY) {
         at = (next + 3) & ~3;
       }
     };
-    relay.send(new Bundle({ deliver }, sender, 0, 0, Buffer.concat([head, Buffer.from(requests)])));
+    relay.send(new Bundle({ deliver }, sender, 0, 0, bundleOf(requests)));
     return replies;
   };
   const peer = async (number: number): Promise<Peer> => {
@@ -81,6 +91,42 @@ test('after a break, asks again only the reads that no write of their client fol
   second.say('$2\r\no');
   second.say('k\r\n:3\r\n:7\r\n');
   expect([reads, before, writes]).toEqual([[':1\r\n', '$2\r\nok\r\n', ':3\r\n'], [DOWN], [DOWN, UNKNOWN, ':7\r\n']]);
+});
+
+test('passes on only whole replies of a whole exchange, wherever the link breaks', async () => {
+  const replies = [':1\r\n', '$4\r\nhalf\r\n', '+OK\r\n', '*1\r\n:4\r\n'];
+  const all = replies.join('');
+  for (let cut = 0; cut < all.length; cut++) {
+    const { relay, peer } = setUp();
+    const got = { text: '', replies: 0, ends: 0 };
+    const deliver = (bundle: Bundle, { from, start, end }: Part, count: number): void => {
+      got.text += (from as Buffer).toString('latin1', start, end);
+      got.replies += count;
+      if (bundle.isDone && count !== 0) got.ends++;
+    };
+    relay.send(new WholeBundle({ deliver }, {} as Connection, 0, 0, bundleOf('abCd')));
+    const first = await peer(0);
+    first.say(all.slice(0, cut >> 1));
+    first.say(all.slice(cut >> 1, cut));
+    const answered = got.replies;
+    expect(got.text).toBe(replies.slice(0, answered).join(''));
+    first.destroy();
+    (await peer(1)).say(replies[3] as string);
+    const failures = [`-${GROUP_DOWN}\r\n`, `-${GROUP_DOWN}\r\n`, `-${UNKNOWN_OUTCOME}\r\n`];
+    const text = replies.map((reply, i) => (i < answered ? reply : (failures[i] ?? reply))).join('');
+    expect(got, `cut at ${cut}`).toEqual({ text, replies: 4, ends: 1 });
+  }
+});
+
+test('keeps copies of the pieces of a reply that is awaited', async () => {
+  const { relay, peer } = setUp();
+  const call = new Call({} as Connection, [Buffer.from('a'), Buffer.alloc(20_000, 'b')], { writes: false });
+  relay.send(call);
+  const socket = await peer(0);
+  expect(socket.received).toBe(`a${'b'.repeat(20_000)}`);
+  socket.say('$4\r\nha');
+  socket.say('lf\r\n');
+  expect(Buffer.concat((await call.reply) as Buffer[]).toString()).toBe('$4\r\nhalf\r\n');
 });
 
 test('a write that was never sent has no unknown outcome', async () => {
