@@ -5,7 +5,7 @@ import { shardOfSlot, slotOf } from '../support/built.js';
 import { burn } from '../support/burner.js';
 import { withClient } from '../support/resp-client.js';
 import { rotated } from '../support/rounds.js';
-import { type RunningServer, withServers } from '../support/servers.js';
+import { type RunningServer, withLog, withServers } from '../support/servers.js';
 import { OURS, ourCommand } from '../types/context.js';
 import type { Context } from './options.js';
 
@@ -38,7 +38,8 @@ export async function measureLong({ options, metrics, contestants }: Context): P
     return (await gets.stop()).latency?.p999 ?? Number.NaN;
   }
 
-  const commands = contestants.map((command) => (command.name === OURS ? ourCommand(shards) : command));
+  const ours = options.log ? withLog(ourCommand(shards)) : ourCommand(shards);
+  const commands = contestants.map((command) => (command.name === OURS ? ours : command));
   await withServers(commands, async (servers) => {
     for (const server of servers) {
       await generator.run({ kind: 'fill', port: server.port, ...STRINGS, options: [] });

@@ -4,7 +4,7 @@ import { Metrics } from '../support/metrics.js';
 import { findPeers } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
-import { redisCommand } from '../support/servers.js';
+import { redisCommand, withLog } from '../support/servers.js';
 import { ratios, spreadOf } from '../support/statistics.js';
 import { below, judge, type Limits, type Target, targetTable, timesFaster } from '../support/targets.js';
 import { COLUMNS, OURS, ourCommand, PEER } from '../types/context.js';
@@ -48,14 +48,15 @@ function targetsOf(metrics: Metrics): Target[] {
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { only, rounds, jobs, shards } = options;
   const peers = findPeers(options.redis ? ['redis-server'] : []);
-  const contestants = [...(peers.versions['redis-server'] === undefined ? [] : [redisCommand()]), ourCommand(shards)];
+  const commands = [...(peers.versions['redis-server'] === undefined ? [] : [redisCommand()]), ourCommand(shards)];
+  const contestants = options.log ? commands.map(withLog) : commands;
   const metrics = new Metrics();
   for (const part of PARTS.filter((one) => only.includes(one))) {
     printProgress(`${part}\n`);
     await metrics.attempt(part, () => MEASURE[part]({ options, metrics, contestants }));
   }
   const targets = judge(metrics, targetsOf(metrics), PEER);
-  const setup = `${countText(rounds, 'round')} after a warm-up; ${countText(jobs, 'job')}; ${countText(shards, 'shard')}`;
+  const setup = `${countText(rounds, 'round')} after a warm-up; ${countText(jobs, 'job')}; ${countText(shards, 'shard')}${options.log ? '; with a log' : ''}`;
   const tables = [targetTable(targets.filter(({ figure }) => metrics.get(figure) !== undefined))];
   publish(COMMAND_LINE, { setup, peers, metrics, columns: COLUMNS, notes: NOTES, tables, more: { targets } }, options);
 });

@@ -18,6 +18,7 @@ export const COMMAND_LINE = commandLine(
     requests: { kind: 'whole', help: 'requests per run; fewer of the slow ones', default: 200_000, smoke: 1000 },
     jobs: { kind: 'whole', help: 'BullMQ jobs per run', default: 20_000, smoke: 100 },
     shards: { kind: 'whole', help: 'shards; the part long has at least 2', default: 1 },
+    log: { kind: 'flag', help: 'both servers keep a log and sync it once a second; the targets are for runs without' },
     redis: { kind: 'unless', help: 'do not measure redis-server' },
   },
 );

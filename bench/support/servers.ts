@@ -49,6 +49,11 @@ export function ringshardCommand(name: string, options: readonly string[], nodeO
   return { name, file: process.execPath, args } satisfies ServerCommand;
 }
 
+/** The same redis-server or ringshard, with a log that it syncs once a second. */
+export function withLog(command: ServerCommand): ServerCommand {
+  return { ...command, args: [...command.args, '--appendonly', 'yes', '--appendfsync', 'everysec'] };
+}
+
 /** memcached with a memory limit of `mebibytes` and values of up to 2 MiB. */
 export function memcachedCommand(mebibytes: number): ServerCommand {
   // memcached refuses to run as root without `-u`.

@@ -19,6 +19,8 @@ import type { UpcomingKeys } from './scripts/upcoming-keys.js';
 import { ThreadPool } from './thread/pool.js';
 import type { Units } from './units.js';
 
+type BurstOutcome = Pick<ScriptBurst, 'answered' | 'ms' | 'hasAborted'>;
+
 export class Ladder implements LadderParts {
   readonly server: Environment & RequestParts;
   readonly units: Units;
@@ -56,13 +58,16 @@ export class Ladder implements LadderParts {
   }
 
   /** Runs as many of the scripts as can end at once. Call only if `units.mayRunAtOnce` for all their clients. */
-  runBurst(
-    requests: readonly ScriptRequest[],
-    keys: UpcomingKeys,
-  ): Pick<ScriptBurst, 'answered' | 'ms' | 'hasAborted'> {
+  runBurst(requests: readonly ScriptRequest[], keys: UpcomingKeys): BurstOutcome {
     const burst = new ScriptBurst(this, requests, keys);
     this.units.submit(burst);
     return burst;
+  }
+
+  /** Likewise for scripts of one entry, which may store `room` bytes together. Undefined if they would have to wait. */
+  tryLoggedBurst(requests: readonly ScriptRequest[], room: number): BurstOutcome | undefined {
+    const burst = new ScriptBurst(this, requests, undefined, room);
+    return this.units.tryNow(burst) ? burst : undefined;
   }
 
   /** Runs a script within a unit that has all shards and no `hasHeldKeys`. The unit must await a promise. */

@@ -67,10 +67,16 @@ export class Units implements Borrower {
       line.push(unit, this.loans);
       this.#want(unit);
     } else if (this.#mayRunNow(unit.client) && unit.isLong !== true) {
-      this.#runNow(unit);
+      const progress = this.#runNow(unit);
+      if (progress !== DONE) this.#postpone(this.#open(unit), progress);
     } else {
       this.#wake(this.#open(unit));
     }
+  }
+
+  /** Runs a unit that always returns DONE, unless it would have to wait. Returns whether it has. */
+  tryNow(unit: Unit): boolean {
+    return !this.#lines.has(ownerOf(unit)) && this.#mayRunNow(unit.client) && this.#runNow(unit) === DONE;
   }
 
   /** Whether a unit of the client would end within `submit`, if it starts with no shard and returns DONE. Not with a log. */
@@ -93,7 +99,7 @@ export class Units implements Borrower {
     return this.#runs.spentMs < this.#sliceMs;
   }
 
-  #runNow(unit: Unit): void {
+  #runNow(unit: Unit): Progress | Promise<Progress> {
     const owned = this.#owned;
     this.#isRunning = true;
     const canRun = (unit.logged !== undefined || this.#pause.tryEnter()) && owned.takeAll(unit.shards);
@@ -103,7 +109,7 @@ export class Units implements Borrower {
     this.#isRunning = false;
     if (!this.#isRenewing && this.#runs.spentMs >= this.#sliceMs / 2) this.#renewSlice();
     if (progress === DONE) this.#server.blocking.serveNow();
-    else this.#postpone(this.#open(unit), progress);
+    return progress;
   }
 
   /** Other clients get their turn before this takes effect. */

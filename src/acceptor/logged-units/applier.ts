@@ -4,6 +4,7 @@ import type { UnitsEntry, UnitsNext } from '../../message/consensus.js';
 import { ENTRY_KIND, LOG_UNITS } from '../../message/log-entry.js';
 import { Failure } from '../../message/value.js';
 import type { ScriptHost, ScriptResult } from '../../script/run.js';
+import type { ScriptRequest } from '../atomic/script-task.js';
 import { SHUT_DOWN } from '../atomic/scripts/limits.js';
 import { AGAIN, type Logged } from '../atomic/unit.js';
 import type { Steps } from '../scheduling/slices.js';
@@ -16,6 +17,7 @@ import { BODY, FRAMES, FUNCTION, GUARD, ROOM, readUnits, type ScriptRecord, SETT
 import type { Guard, Guards } from './guards.js';
 import type { Proposer } from './proposer.js';
 import { replayOf } from './replayed-batches.js';
+import { ScriptBatch } from './script-batch.js';
 import { ScriptRoom } from './script-room.js';
 import type { Awaited, Outcome, Parts, Settings } from './types.js';
 
@@ -48,7 +50,9 @@ export class UnitApplier {
   *apply({ entries, data }: UnitsNext, onFinished: () => void): Steps<void> {
     this.#onFinished = onFinished;
     this.#unfinished++;
+    this.#server.acceptor.units.expectsMore = true;
     for (const entry of entries) yield* this.#applyEntry(entry, data.subarray(entry.start, entry.end));
+    this.#server.acceptor.units.expectsMore = false;
     if (--this.#unfinished === 0) this.#onFinished?.();
   }
 
@@ -63,6 +67,7 @@ export class UnitApplier {
     const awaited = (number: number) => (entry.isOwn ? this.#proposer.take(number) : undefined);
     let parts: CommittedPart[] = [];
     let room = new ScriptRoom(Number.POSITIVE_INFINITY);
+    const scripts = new ScriptBatch(this.#server.ladder);
     this.#bodies.age();
     const records = yield* readUnits(data);
     const settings = records.find((record) => record[0] === SETTINGS);
@@ -76,17 +81,23 @@ export class UnitApplier {
           this.#adopt(record[1]);
           break;
         case ROOM:
+          yield* scripts.submit(room);
           room = new ScriptRoom(record[1]);
           break;
         case FRAMES:
           parts.push({ database: record[1], protocol: record[2], frames: record[3] });
           break;
-        case UNIT:
-          this.#submitUnit(parts, record[2], logged, awaited(record[1]));
+        case UNIT: {
+          const unit = this.#unitOf(parts, record[2], logged, awaited(record[1]));
+          if (typeof unit === 'function' || !scripts.takes(unit)) yield* scripts.submit(room);
+          if (typeof unit === 'function') unit();
+          else scripts.add(unit);
           parts = [];
           break;
+        }
         case GUARD: {
           const [, number, id, deadline, keys] = record;
+          yield* scripts.submit(room);
           this.#submitGuard({ id, since: logged.timeMs, deadline: Number(deadline), keys }, logged, awaited(number));
           break;
         }
@@ -95,6 +106,7 @@ export class UnitApplier {
       }
       yield;
     }
+    yield* scripts.submit(room);
   }
 
   #adopt(json: string): Settings {
@@ -135,7 +147,8 @@ export class UnitApplier {
     return { code, flags };
   }
 
-  #submitUnit(parts: CommittedPart[], guard: string, logged: Logged, awaited: Awaited | undefined): void {
+  /** Returns a lone script's request, or else a function that submits the unit. */
+  #unitOf(parts: CommittedPart[], guard: string, logged: Logged, awaited?: Awaited): ScriptRequest | (() => void) {
     const server = this.#server;
     const client = awaited?.client.connection.closed === false ? awaited.client : undefined;
     const done = this.#begin(awaited);
@@ -143,17 +156,17 @@ export class UnitApplier {
     const [only] = all;
     if (only !== undefined && 'run' in only && all.length === 1 && guard === '') {
       const { run, limits, ask, room } = only;
-      server.ladder.submit({
+      return {
         client,
         run,
         logged,
         limits,
         ask,
         done: (result, micros) => done([room.charge(result as ScriptResult | Failure)], micros),
-      });
-    } else {
-      submitWork(server, { client, logged }, (loan) => runParts(server, loan, all, this.#guards, guard, client), done);
+      };
     }
+    return () =>
+      submitWork(server, { client, logged }, (loan) => runParts(server, loan, all, this.#guards, guard, client), done);
   }
 
   #submitGuard(guard: Guard, logged: Logged, awaited: Awaited | undefined): void {

@@ -3,6 +3,7 @@
  * leave in one write. A unit that must wait gets a slot instead of holding its connection: the units behind it in the
  * pipeline are then read too, and can share its log entry.
  */
+import { performance } from 'node:perf_hooks';
 import { copyOf } from '../../wasm/copy.js';
 import type { Connection } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
@@ -18,6 +19,8 @@ const LOOPED_MAX = 64;
 const WINDOW_BYTES = 4 * 1024 ** 2;
 /** Replies wait for no more than this much run time of bursts. */
 const WAITING_MS = 0.5;
+/** Replies from the log wait this long for those of the same entries. */
+const EXPECTING_MS = 1;
 /** By length. A connection's replies begin at a multiple of 8 bytes, from where they are copied faster. */
 const PADDINGS = Array.from({ length: 8 }, (_, length) => ' '.repeat(length));
 const QUEUED = '+QUEUED\r\n';
@@ -54,6 +57,10 @@ export class UnitReplies {
   #earlier: { readonly connection: Connection; readonly start: number; readonly end: number }[] = [];
   /** The acceptor is framing a read, and calls `endRead` afterwards. */
   isFraming = false;
+  /** Units from the log are being applied, so further replies will follow within a few turns. */
+  expectsMore = false;
+  /** When the buffer got the first reply of those. Undefined if it has another, which must not wait for them. */
+  #expectingSince: number | undefined;
   /** The last replies may wait for those of the turn's other reads. */
   #mayWait = false;
   /** The run time of the units whose replies wait. */
@@ -144,6 +151,8 @@ export class UnitReplies {
     const padding = PADDINGS[-end & 7] as string;
     this.#mayWait = false;
     if (end + padding.length + length > BUFFER_BYTES) this.flush();
+    if (this.isFraming || !this.expectsMore) this.#expectingSince = undefined;
+    else if (this.#owner === undefined) this.#expectingSince = performance.now();
     if (this.#owner === connection) return;
     if (this.#owner !== undefined) {
       this.#earlier.push({ connection: this.#owner, start: this.#start, end });
@@ -152,7 +161,7 @@ export class UnitReplies {
     }
     this.#owner = connection;
     connection.beforeSend = this.flush;
-    if (!this.isFraming) queueMicrotask(this.flush);
+    if (!this.isFraming) queueMicrotask(this.#flushIfDue);
   }
 
   /**
@@ -166,7 +175,7 @@ export class UnitReplies {
 
   endRead(): void {
     this.isFraming = false;
-    if (!this.#mayWait) this.flush();
+    if (!this.#mayWait) this.#flushIfDue();
     else if (!this.#isScheduled) setImmediate(this.#endTurn);
     this.#isScheduled ||= this.#mayWait;
   }
@@ -180,7 +189,16 @@ export class UnitReplies {
 
   readonly #endTurn = (): void => {
     this.#isScheduled = false;
-    this.flush();
+    this.#flushIfDue();
+  };
+
+  readonly #flushIfDue = (): void => {
+    const since = this.#expectingSince;
+    if (since === undefined || !this.expectsMore || performance.now() - since >= EXPECTING_MS) this.flush();
+    else if (!this.#isScheduled) {
+      this.#isScheduled = true;
+      setImmediate(this.#endTurn);
+    }
   };
 
   #encodeText(): void {
@@ -201,6 +219,7 @@ export class UnitReplies {
     this.#used = 0;
     this.#mayWait = false;
     this.#waitedMs = 0;
+    this.#expectingSince = undefined;
     if (earlier.length !== 0) this.#earlier = [];
     for (const { connection, start, end } of earlier) this.#send(connection, start, end);
     this.#send(owner, lastStart, used);

@@ -5,6 +5,7 @@ import { replyOf } from '../convert/from-resp.js';
 const BULK = 0x24;
 const NULL = 0x5f;
 const LF = 0x0a;
+const WHOLE_MAX = 16 * 1024;
 
 /** A reply is valid only until the session's next call. Its copy stays valid. */
 export function copyReply({ bytes, start, end }: Reply): Reply {
@@ -14,12 +15,14 @@ export function copyReply({ bytes, start, end }: Reply): Reply {
 /** All bulk strings of a reply, at any depth. */
 export function stringsOf({ bytes, start, end }: Reply): string[] {
   const strings: string[] = [];
+  // Substrings are cheaper than new strings, but a long reply may exceed the longest string.
+  const text = end - start <= WHOLE_MAX ? bytes.toString('latin1', start, end) : undefined;
   for (let at = start; at < end; ) {
     const isBulk = bytes[at] === BULK;
     const length = isBulk ? numberAt(bytes, at) : -1;
     while (bytes[at++] !== LF);
     if (length < 0) continue;
-    strings.push(bytes.toString('latin1', at, at + length));
+    strings.push(text?.substring(at - start, at - start + length) ?? bytes.toString('latin1', at, at + length));
     at += length + 2;
   }
   return strings;

@@ -10,7 +10,7 @@ import type { ScriptResult } from '../../../script/run.js';
 import type { Client } from '../../clients/client.js';
 import type { Loan } from '../loan.js';
 import type { ScriptRequest } from '../script-task.js';
-import { DONE, type Progress, type Unit } from '../unit.js';
+import { DONE, type Logged, type Progress, type Unit } from '../unit.js';
 import type { Inline } from './inline.js';
 import type { LadderParts } from './script-unit.js';
 import type { UpcomingKeys } from './upcoming-keys.js';
@@ -20,10 +20,12 @@ const SLICE_MS = 0.3;
 export class ScriptBurst implements Unit {
   /** The first script's. Shards could tell the clients apart only if they tracked keys or did not touch them. */
   readonly client: Client | undefined;
+  readonly logged: Logged | undefined;
   readonly shards = new ShardSet();
   readonly #parts: LadderParts;
   readonly #requests: readonly ScriptRequest[];
-  readonly #keys: UpcomingKeys;
+  readonly #keys: UpcomingKeys | undefined;
+  readonly #room: number;
   #results: ScriptResult[] = [];
   readonly #micros: number[] = [];
   /** The number of requests that have been answered, from the first on. */
@@ -32,16 +34,20 @@ export class ScriptBurst implements Unit {
   ms = 0;
   hasAborted = false;
 
-  constructor(parts: LadderParts, requests: readonly ScriptRequest[], keys: UpcomingKeys) {
+  /** `room`: the bytes that logged scripts may store together. */
+  constructor(parts: LadderParts, requests: readonly ScriptRequest[], keys: UpcomingKeys | undefined, room = 0) {
     this.#parts = parts;
     this.client = requests[0]?.client;
     this.#requests = requests;
     this.#keys = keys;
+    this.#room = room;
+    this.logged = requests[0]?.logged;
+    if (this.logged !== undefined) this.shards.fill(parts.server.ports.length);
   }
 
   run(loan: Loan): Progress {
     const { inline } = this.#parts;
-    this.#keys.prefetch(loan);
+    this.#keys?.prefetch(loan);
     let most = this.#requests.length;
     while (inline !== undefined && most !== 0 && !this.#runFirst(most, inline, loan)) {
       this.hasAborted = true;
@@ -57,6 +63,7 @@ export class ScriptBurst implements Unit {
     const { session } = loan;
     const began = performance.now();
     let since = began;
+    let room = this.#room;
     if (this.#results.length !== 0) this.#results = [];
     session.openJournal();
     for (let i = 0; i < most; i++) {
@@ -65,6 +72,12 @@ export class ScriptBurst implements Unit {
       if (i !== 0) session.shareJournal();
       const result = inline.runInJournal(request, loan, scriptMaxMemory);
       if (typeof result === 'string') return false;
+      // Its own limit did not yet reflect what the earlier ones have stored.
+      room -= result.storedBytes ?? 0;
+      if (room < 0) {
+        session.rollback();
+        return false;
+      }
       const now = performance.now();
       this.#results.push(result);
       this.#micros[i] = (now - since) * 1000;
