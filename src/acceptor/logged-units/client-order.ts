@@ -14,13 +14,13 @@ export interface Ordered {
 
 export class Pipeline {
   readonly #waiting = new Fifo<Ordered>();
-  readonly #onEmpty: () => void;
+  readonly #onAnswered: () => void;
   #unanswered = 0;
   #isTaken = false;
   #isAdvancing = false;
 
-  constructor(onEmpty: () => void) {
-    this.#onEmpty = onEmpty;
+  constructor(onAnswered: () => void) {
+    this.#onAnswered = onAnswered;
   }
 
   add(unit: Ordered): void {
@@ -35,6 +35,7 @@ export class Pipeline {
 
   end(): void {
     this.#unanswered--;
+    this.#onAnswered();
     this.#advance();
   }
 
@@ -50,20 +51,25 @@ export class Pipeline {
       next.start(this, isDirect);
     }
     this.#isAdvancing = false;
-    if (this.#unanswered === 0 && !this.#isTaken) this.#onEmpty();
   }
 }
 
 export class ClientOrder {
-  readonly #pipelines = new Map<Client, Pipeline>();
+  readonly #pipelines = new WeakMap<Client, Pipeline>();
+  /** Units that have been added and not answered. */
+  #open = 0;
 
   get isIdle(): boolean {
-    return this.#pipelines.size === 0;
+    return this.#open === 0;
   }
 
   add(client: Client, unit: Ordered): void {
-    const pipeline = this.#pipelines.get(client) ?? new Pipeline(() => this.#pipelines.delete(client));
-    this.#pipelines.set(client, pipeline);
+    let pipeline = this.#pipelines.get(client);
+    if (pipeline === undefined) {
+      pipeline = new Pipeline(() => this.#open--);
+      this.#pipelines.set(client, pipeline);
+    }
+    this.#open++;
     pipeline.add(unit);
   }
 }

@@ -1,6 +1,7 @@
 /** Collects the units of a turn in one entry (entry.ts), and remembers who waits for them. Next: applier.ts. */
 
 import { Fifo } from '../../base/fifo.js';
+import { Numbered } from '../../base/numbered.js';
 import { longestString } from '../../config/index.js';
 import { Failure } from '../../message/value.js';
 import type { ScriptRun } from '../../script/run.js';
@@ -51,7 +52,7 @@ class Draft {
 export class Proposer {
   readonly #server: Parts;
   readonly #bodies: Bodies;
-  readonly #awaited = new Map<number, { awaited: Awaited; bytes: number; bodyWeight: number }>();
+  readonly #awaited = new Numbered<{ awaited: Awaited; bytes: number; bodyWeight: number }>();
   readonly #drafts = new Fifo<Draft>();
   /** The last of `#drafts`, while it takes more units. */
   #draft: Draft | undefined;
@@ -94,9 +95,8 @@ export class Proposer {
 
   /** The caller must settle it. */
   take(number: number): Awaited | undefined {
-    const found = this.#awaited.get(number);
+    const found = this.#awaited.take(number);
     if (found === undefined) return undefined;
-    this.#awaited.delete(number);
     this.#log.lane.unanswered -= found.bytes;
     this.#bodyWeight -= found.bodyWeight;
     return found.awaited;
@@ -121,7 +121,7 @@ export class Proposer {
     this.#number = (this.#number + 1) >>> 0;
     write(draft, this.#number);
     draft.lastNumber = this.#number;
-    this.#awaited.set(this.#number, { awaited, bytes: draft.bytes - bytes, bodyWeight: draft.bodyWeight - bodyWeight });
+    this.#awaited.add(this.#number, { awaited, bytes: draft.bytes - bytes, bodyWeight: draft.bodyWeight - bodyWeight });
     this.#log.lane.unanswered += draft.bytes - bytes;
   }
 
