@@ -14,9 +14,11 @@ export function known<T>(value: T): Outcome<T> {
   return { kind: 'known', value };
 }
 
-/** Classifies a cluster error by its first word. Undefined for any other error. */
+/** Classifies a cluster error. Undefined for any other error. */
 export function outcomeOfError(text: string): typeof UNKNOWN | typeof REFUSED | undefined {
   if (/^UNKNOWNOUTCOME\b/.test(text)) return UNKNOWN;
+  // Memcached's form of TRYAGAIN has no code.
+  if (text.startsWith('the key is in another group')) return REFUSED;
   return /^(CLUSTERDOWN|LOADING|MOVED|MISCONF|TRYAGAIN|NOSCRIPT|EXECABORT)\b/.test(text) ? REFUSED : undefined;
 }
 
