@@ -7,7 +7,7 @@ import type { Supervisor } from '../../../lua/index.js';
 import type { ScriptHost, ScriptResult } from '../../../script/run.js';
 import type { Loan } from '../loan.js';
 import type { ScriptTask } from '../script-task.js';
-import { attemptInJournal } from './attempt.js';
+import { attempt, attemptInJournal } from './attempt.js';
 import { checkSourceSize } from './source-size.js';
 
 /** A script is long once it has exceeded both. Time alone would make any script long that V8 has not optimized yet. */
@@ -32,14 +32,15 @@ export class Inline implements ScriptHost, Supervisor {
   #jobSteps = 0;
 
   run(task: ScriptTask, loan: Loan, maxMemory: number): ScriptResult | AbortReason {
-    loan.session.openJournal();
-    const result = this.runInJournal(task, loan, maxMemory);
-    if (typeof result !== 'string') loan.session.commit();
-    return result;
+    return this.#supervise(attempt, task, loan, maxMemory);
   }
 
   /** See `attemptInJournal`. */
   runInJournal(task: ScriptTask, loan: Loan, maxMemory: number): ScriptResult | AbortReason {
+    return this.#supervise(attemptInJournal, task, loan, maxMemory);
+  }
+
+  #supervise(run: typeof attempt, task: ScriptTask, loan: Loan, maxMemory: number): ScriptResult | AbortReason {
     this.#task = task;
     this.#since = 0;
     this.#longestMs = 0;
@@ -47,7 +48,7 @@ export class Inline implements ScriptHost, Supervisor {
     this.#jobSteps = 0;
     this.maxBytes = Math.min(BYTES_MAX, maxMemory);
     loan.onStep = this.#onJobStep;
-    const result = attemptInJournal(task, loan.session, this);
+    const result = run(task, loan.session, this);
     loan.onStep = undefined;
     this.#task = undefined;
     // Other nodes may have more room, so only a rehearsal can tell how it ends.

@@ -1,4 +1,5 @@
 /** A bundle of memcached requests (memcached.ts). */
+import { copyOf } from '../../../wasm/copy.js';
 import { Bundle } from './bundle.js';
 import { GROUP_DOWN, UNKNOWN_OUTCOME } from './errand.js';
 import { MARK_CONTINUES, trimReply } from './memcached.js';
@@ -17,7 +18,7 @@ export class MemcachedBundle extends Bundle {
   }
 
   override take(piece: Buffer): void {
-    this.#pieces.push(Buffer.from(piece));
+    this.#pieces.push(copyOf(piece, 0, piece.length));
   }
 
   override answer(bytes: Buffer, start: number, end: number): void {
