@@ -20,7 +20,7 @@ export const COMMAND_LINE = commandLine(
     partitioned: { kind: 'flag', help: 'measure capacity, forwarding, moves and growth of a partitioned cluster' },
     only: {
       kind: 'names',
-      of: ['capacity', 'scaling', 'division', 'forwarding', 'move', 'growth'],
+      of: ['capacity', 'scaling', 'division', 'forwarding', 'guests', 'move', 'growth'],
       help: 'with --partitioned: the parts to run',
     },
     movedKeys: { kind: 'whole', help: 'with --partitioned: keys to move under load', default: 1_000_000, smoke: 2000 },

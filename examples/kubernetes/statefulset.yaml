@@ -3,7 +3,7 @@ kind: StatefulSet
 metadata:
   name: ringshard
 spec:
-  # Pods. A multiple of --replicas below; others are spares.
+  # Pods: at least --replicas below.
   replicas: 3
   serviceName: ringshard-nodes
   # A node is not ready without its group, so the pods must not wait for each other.

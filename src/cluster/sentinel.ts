@@ -41,7 +41,7 @@ export function masterFields(watch: Watch): Map<string, string> {
   return describe(master, watch, watch.name, 'master', {
     'role-reported': 'master',
     'config-epoch': term,
-    'num-slaves': nodes.length - 1,
+    'num-slaves': nodes.filter((node) => node !== master && !node.isGuest).length,
     'num-other-sentinels': nodes.length - 1,
     quorum: Math.floor(nodes.filter(({ isVoter }) => isVoter).length / 2) + 1,
   });
@@ -72,7 +72,7 @@ export function eventsBetween(before: Topology, watch: Watch): SentinelEvent[] {
   const isSwitched = before.master.name !== master.name;
   const events: SentinelEvent[] = [];
   if (isSwitched) events.push(['+switch-master', `${watch.name} ${at(before.master)} ${at(master)}`]);
-  for (const node of nodes.filter((one) => one !== master && one.port !== 0)) {
+  for (const node of nodes.filter((one) => one !== master && !one.isGuest && one.port !== 0)) {
     const text = `slave ${sentinelHostOf(node, watch)}:${node.port} ${at(node)} @ ${watch.name} ${at(master)}`;
     const old = before.nodes.find(({ name, port }) => name === node.name && port !== 0);
     if (isSwitched || old === undefined) events.push(['+slave', text]);

@@ -1,5 +1,6 @@
-/** The cluster as Redis Cluster shards: one for an unpartitioned cluster, otherwise one for each group. */
+/** The cluster as Redis Cluster shards: one for an unpartitioned cluster, otherwise one for each node that leads. */
 import { hostPortOf } from '../message/client-address.js';
+import { isGuest } from '../message/guest-address.js';
 import { binsOf, type ClusterMap, type Group, type GroupId, slotRanges } from '../partition/map.js';
 import type { GroupReport } from '../partition/report.js';
 import { SLOTS } from './slots.js';
@@ -7,7 +8,7 @@ import type { ClusterNode, PortOf, Topology } from './topology.js';
 
 export type ShardNode = Pick<
   ClusterNode,
-  'name' | 'id' | 'host' | 'port' | 'address' | 'busPort' | 'isSelf' | 'isMember' | 'isConnected' | 'offset'
+  'name' | 'id' | 'host' | 'port' | 'address' | 'busPort' | 'isSelf' | 'isMember' | 'isGuest' | 'isConnected' | 'offset'
 >;
 
 export interface ClusterShard {
@@ -36,14 +37,25 @@ export function soleShard({ nodes, master, leader, term }: Topology): ClusterSha
   return { nodes, master, slots: [[0, SLOTS - 1]], epoch: term, isUp: leader !== undefined };
 }
 
-/** This node's group is described by `topology`, which is newer than the map. */
+/**
+ * This node's group is described by `topology`, which is newer than the map. Clients fail on a node that has two roles.
+ * So a node that leads anything is only a master, and a guest that does not lead is left out.
+ */
 export function shardsOfGroups(topology: Topology, parts: Partitioning): ClusterShard[] {
   const { map, own } = parts;
   const newest = epochOfMap(map);
-  return map.groups.flatMap((group, position) => {
-    const members = group.id === own ? soleShard(topology) : otherGroup(group, parts);
+  const groups = map.groups.flatMap((group, position) => {
+    const members = group.id === own ? soleShard(topology) : otherGroup(group, parts, topology.self.name);
     // Tools take equal epochs of two masters for a conflict.
-    return members ? [{ ...members, slots: slotRanges(binsOf(map, group.id)), epoch: newest - position }] : [];
+    return members ? [{ ...members, bins: binsOf(map, group.id), epoch: newest - position }] : [];
+  });
+  const masters = new Set(groups.map(({ master }) => master.name));
+  return [...masters].map((name) => {
+    const led = groups.filter(({ master }) => master.name === name);
+    const { master, epoch, isUp } = led.find((one) => !one.master.isGuest) ?? (led[0] as (typeof led)[number]);
+    const isShown = (node: ShardNode): boolean => node === master || !(node.isGuest || masters.has(node.name));
+    const nodes = led.flatMap((one) => one.nodes).filter(isShown);
+    return { nodes, master, slots: slotRanges(led.flatMap(({ bins }) => bins)), epoch, isUp };
   });
 }
 
@@ -54,7 +66,11 @@ function epochOfMap({ claims, groups }: ClusterMap): number {
 }
 
 /** Undefined for a group that has retired, or has not described itself yet. */
-function otherGroup(group: Group, parts: Partitioning): Pick<ClusterShard, 'nodes' | 'master' | 'isUp'> | undefined {
+function otherGroup(
+  group: Group,
+  parts: Partitioning,
+  self: string,
+): Pick<ClusterShard, 'nodes' | 'master' | 'isUp'> | undefined {
   const { isUp, report } = parts.healthOf(group.id);
   const nodes = group.nodes.map(
     ({ name, address, peerAddress }): ShardNode => ({
@@ -64,8 +80,9 @@ function otherGroup(group: Group, parts: Partitioning): Pick<ClusterShard, 'node
       port: parts.portOf(address),
       address,
       busPort: hostPortOf(peerAddress).port,
-      isSelf: false,
+      isSelf: name === self,
       isMember: true,
+      isGuest: isGuest({ peerAddress }),
       isConnected: isUp && (report?.nodes.find((node) => node.name === name)?.silentMs ?? 0) === 0,
       offset: 0,
     }),
@@ -77,5 +94,7 @@ function otherGroup(group: Group, parts: Partitioning): Pick<ClusterShard, 'node
 
 /** The nodes other than the master that can serve reads. */
 export function replicasOf({ nodes, master }: Pick<ClusterShard, 'nodes' | 'master'>): ShardNode[] {
-  return nodes.filter((node) => node !== master && node.isMember && node.isConnected && node.port !== 0);
+  return nodes.filter(
+    (node) => node !== master && !node.isGuest && node.isMember && node.isConnected && node.port !== 0,
+  );
 }

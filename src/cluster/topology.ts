@@ -4,6 +4,7 @@
  */
 import { type ClientAddress, hostPortOf, NOWHERE } from '../message/client-address.js';
 import type { ConsensusStatus, PeerStatus, SnapshotProgress } from '../message/consensus.js';
+import { isGuest } from '../message/guest-address.js';
 
 export interface ClusterNode {
   /** The node's `node-id` option. */
@@ -22,6 +23,8 @@ export interface ClusterNode {
   /** False only for this node, if it was removed or is not added yet. Its data is then going stale. */
   readonly isMember: boolean;
   readonly isVoter: boolean;
+  /** The node is at home in another group. Its clients do not read from this copy. */
+  readonly isGuest: boolean;
   readonly isConnected: boolean;
   /** Its last log index, as far as this node knows. */
   readonly offset: number;
@@ -79,6 +82,7 @@ export function topologyOf({ status, own, idOf, portOf }: TopologyParts): Topolo
       isLeader,
       isMember: status.peers.includes(peer),
       isVoter: peer.isVoter,
+      isGuest: isGuest(peer),
       isConnected: isSelf || peer.isConnected,
       offset: isSelf ? status.lastIndex : peer.matchIndex,
       lag: peer.lagEntries,

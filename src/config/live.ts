@@ -57,6 +57,9 @@ export class LiveConfig {
   /** The values that `settle` has replaced. */
   readonly #given: Record<string, unknown> = {};
 
+  /** The part of `maxmemory` that other servers of this process leave to this one (server/guests). */
+  memoryShare = Number.POSITIVE_INFINITY;
+
   constructor(config: Config, { file, machine = thisMachine() }: LiveConfigOptions = {}) {
     this.#values = { ...config };
     this.current = this.#values as Config;
@@ -67,6 +70,21 @@ export class LiveConfig {
   /** The config file that was read, and that CONFIG REWRITE writes. */
   get file(): string | undefined {
     return this.#file;
+  }
+
+  /** The bytes that this server's data may take. */
+  get memoryLimit(): number {
+    return Math.min(this.current.maxmemory, this.memoryShare);
+  }
+
+  /** Takes the live options of `config`, as CONFIG SET would. */
+  follow(config: Config): void {
+    const changes = OPTION_LIST.flatMap((option): Change[] => {
+      const [previous, value] = [this.#value(option), config[propertyOf(option.name) as keyof Config]];
+      const hasChanged = option.live && value !== previous && !same(option, value, previous);
+      return hasChanged ? [{ option, name: option.name, value, previous }] : [];
+    });
+    this.#apply(changes);
   }
 
   /** Sets options that the server has worked out as it starts. CONFIG REWRITE keeps their given values. */

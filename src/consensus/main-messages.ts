@@ -115,6 +115,9 @@ export class MainMessages {
       case 'tls':
         if (transport instanceof Peers) transport.useTls(message.tls);
         return;
+      case 'guest-channel':
+        if (transport instanceof Peers) transport.connectThreads(message.group, message.port as MessagePort);
+        return;
       case 'clients':
         if (transport instanceof Peers) transport.serveClientsAt(message.address);
         return;

@@ -1,6 +1,6 @@
 /** The main thread's handle on the consensus thread (worker.ts). */
 
-import { Worker } from 'node:worker_threads';
+import { type MessagePort, Worker } from 'node:worker_threads';
 import type { FromConsensus, ToConsensus } from '../message/consensus.js';
 import type { ConsensusTask } from './settings.js';
 
@@ -31,7 +31,8 @@ export class Consensus {
   }
 
   post(message: ToConsensus): void {
-    this.#worker.postMessage(message, message.type === 'large' ? [message.data.buffer as ArrayBuffer] : []);
+    if (message.type === 'guest-channel') this.#worker.postMessage(message, [message.port as MessagePort]);
+    else this.#worker.postMessage(message, message.type === 'large' ? [message.data.buffer as ArrayBuffer] : []);
   }
 
   /** Stops the thread from keeping the process alive. */

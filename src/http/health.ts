@@ -41,8 +41,9 @@ export function statusOf(
   const { id, leader = '', peers = [] } = cluster.status ?? {};
   if (cluster.isEnabled && leader === '') return 'no leader';
   if (gate.isLoading) return 'loading';
-  // A rolling replacement must wait until this node is a voter.
-  return peers.some((peer) => peer.id === id && peer.isNominee) ? 'catching up' : 'ok';
+  // A rolling replacement must wait until this node is a voter in all its groups.
+  const isNominee = peers.some((peer) => peer.id === id && peer.isNominee);
+  return isNominee || !groups.guests.haveCaughtUp ? 'catching up' : 'ok';
 }
 
 /** Readiness plus a few statistics. */

@@ -32,6 +32,8 @@ export class Logger {
   readonly #lineOf: typeof redisLine;
   readonly #now: () => number;
   readonly #pid: number;
+  /** Added to every line. */
+  #fields: LogFields = {};
   /** May be changed at any time. */
   level: LogThreshold;
 
@@ -50,6 +52,14 @@ export class Logger {
     this.#lineOf = format === 'json' ? jsonLine : redisLine;
     this.#now = now;
     this.#pid = pid;
+  }
+
+  /** A logger with the same output, which adds `fields` to every line. */
+  child(fields: LogFields): Logger {
+    const format = this.#lineOf === jsonLine ? 'json' : 'redis';
+    const child = new Logger({ level: this.level, format, write: this.#write, now: this.#now, pid: this.#pid });
+    child.#fields = fields;
+    return child;
   }
 
   /** Lets callers skip computing expensive fields. */
@@ -76,7 +86,8 @@ export class Logger {
 
   #log(level: LogLevel, message: string, fields: LogFields = {}): void {
     if (!this.isEnabled(level)) return;
-    this.#write(this.#lineOf({ level, timeMs: this.#now(), pid: this.#pid, message, fields }));
+    const all = { ...this.#fields, ...fields };
+    this.#write(this.#lineOf({ level, timeMs: this.#now(), pid: this.#pid, message, fields: all }));
   }
 
   /** Reopens the file after log rotation. Throws on failure. */

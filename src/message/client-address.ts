@@ -1,4 +1,5 @@
 /** The address at which clients reach a cluster node, as the node advertises it to its peers. */
+import { hostAddressOf } from './guest-address.js';
 
 export interface HostPort {
   readonly host: string;
@@ -19,7 +20,7 @@ export function hostPortOf(address: string): HostPort {
   const colon = address.lastIndexOf(':');
   if (colon < 0) return { host: '', port: 0 };
   const host = address.slice(0, colon).replace(/^\[(.*)\]$/, '$1');
-  return { host, port: Number(address.slice(colon + 1)) || 0 };
+  return { host, port: Number(hostAddressOf(address).slice(colon + 1)) || 0 };
 }
 
 export function hostPortText({ host, port }: HostPort): string {

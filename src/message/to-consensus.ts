@@ -145,6 +145,14 @@ interface NewClientAddress {
   readonly address: ClientAddress;
 }
 
+/** One end of a channel between the consensus threads of a host and of its guest of `group`. */
+interface GuestChannel {
+  readonly type: 'guest-channel';
+  readonly group: string;
+  /** A MessagePort. */
+  readonly port: object;
+}
+
 interface StopRequest {
   readonly type: 'stop';
   /** The server keeps running without the log. */
@@ -153,6 +161,7 @@ interface StopRequest {
 
 export type ToConsensus =
   | NewTls
+  | GuestChannel
   | NewClientAddress
   | PublishRequest
   | AskPeers

@@ -5,14 +5,17 @@
 import { BINS, SLOT_BINS } from '../engine/layout/bins.js';
 import { BIN_SLOTS } from '../engine/layout/placement.js';
 import type { ClientAddress } from '../message/client-address.js';
+import { isGuest } from '../message/guest-address.js';
 
 const ID_DIGITS = 8;
 
 export type GroupId = string;
 
+/** A member of a group. A node is a *resident* of its home group, and may be a guest in others. */
 export interface GroupNode {
   /** The node's `node-id`. */
   readonly name: string;
+  /** Shows whether it is a guest (message/guest-address.ts). */
   readonly peerAddress: string;
   readonly address: ClientAddress;
   readonly isVoter: boolean;
@@ -84,8 +87,30 @@ export function liveGroups({ groups }: ClusterMap): Group[] {
   return groups.filter(({ isRetired }) => !isRetired);
 }
 
+export function residentsOf<Node extends GroupNode>({ nodes }: { readonly nodes: readonly Node[] }): Node[] {
+  return nodes.filter((node) => !isGuest(node));
+}
+
+/** The live group in which a node is a resident. */
+export function homeOf(map: ClusterMap, name: string): Group | undefined {
+  return liveGroups(map).find((group) => residentsOf(group).some((node) => node.name === name));
+}
+
+/** Whether a member is to leave its group. A guest goes with its node, and so does one whose node has no home. */
+export function isDraining(map: ClusterMap, group: Group, node: GroupNode): boolean {
+  const home = isGuest(node) ? homeOf(map, node.name) : group;
+  return home?.draining.includes(node.name) ?? true;
+}
+
+/** A group's fair part of its nodes' `maxmemory`. A node with guests is in `replicas` groups. */
+export function memoryShareOf({ replicas }: ClusterMap, { nodes }: Group, maxmemory: number): number {
+  return nodes.some(isGuest) ? Math.floor(maxmemory / replicas) : maxmemory;
+}
+
 export function binsOf({ claims }: ClusterMap, id: GroupId): number[] {
-  return claims.flatMap(({ owner }, bin) => (owner === id ? [bin] : []));
+  const bins: number[] = [];
+  for (let bin = 0; bin < claims.length; bin++) if ((claims[bin] as Claim).owner === id) bins.push(bin);
+  return bins;
 }
 
 /** The slots of some bins, as inclusive ranges in rising order. Bins of other databases have none. */

@@ -45,6 +45,8 @@ export interface GroupReport {
   readonly isImporting: boolean;
   /** The leader's `maxmemory`; 0 for no limit. */
   readonly maxBytes: number;
+  /** Whether its feature level allows guests. Earlier releases leave this out. */
+  readonly knowsGuests?: boolean;
   /** The bins that the group owns; none until the leader has measured them. */
   readonly bins: readonly BinLoad[];
   readonly nodes: readonly NodeReport[];

@@ -14,6 +14,8 @@ const RESERVED_LOG = 12;
 const RESERVED_PEER = 4;
 /** Descriptors of a thread, which may not have started yet. */
 const PER_THREAD = 4;
+/** A node of a partitioned cluster may get guests, each a server of its own. */
+const SERVERS_MAX = 5;
 /** Assumed number of open files where they cannot be counted. */
 const USUALLY_OPEN = 48;
 /** HTTP's share when descriptors are scarce. */
@@ -41,9 +43,10 @@ export function limitClients(config: LiveConfig, log: Logger, hasHttp: boolean):
   const { current } = config;
   const limit = openFilesLimit();
   if (limit === undefined) return current.httpMaxConnections;
-  const { shards, appendonly, clusterEnabled, peers } = current;
-  const reserved =
-    RESERVED + shards * PER_THREAD + (appendonly || clusterEnabled ? RESERVED_LOG : 0) + peers.length * RESERVED_PEER;
+  const { shards, appendonly, clusterEnabled, peers, replicas, join } = current;
+  const servers = replicas > 1 || join !== '' ? SERVERS_MAX : 1;
+  const perServer = RESERVED + shards * PER_THREAD + (appendonly || clusterEnabled ? RESERVED_LOG : 0);
+  const reserved = servers * perServer + peers.length * RESERVED_PEER;
   const available = limit - (openFiles() ?? USUALLY_OPEN) - reserved;
   const wanted = { available, maxclients: current.maxclients, http: hasHttp ? current.httpMaxConnections : 0 };
   const { maxclients, http } = divide(wanted);

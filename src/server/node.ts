@@ -1,11 +1,12 @@
 /**
  * A server over its whole life. A node of a partitioned cluster changes groups by starting a new `Server` in the same
- * process, on the same ports and with an empty log.
+ * process, on the same ports and with an empty log. Its guests go on meanwhile.
  */
 import { setTimeout as after } from 'node:timers/promises';
 import type { Config, LiveConfig } from '../config/index.js';
 import { peerAddressOf } from '../config/peers.js';
 import { hostPortOf } from '../message/client-address.js';
+import { Host } from './guests/host.js';
 import { Placement } from './place/placement.js';
 import { PlaceWatch } from './place/watch.js';
 import { Server, type ServerOptions } from './server.js';
@@ -13,7 +14,7 @@ import { Server, type ServerOptions } from './server.js';
 /** Time for cluster clients to be sent elsewhere before their connections close. */
 const GRACE_MS = 500;
 
-export interface NodeOptions extends Omit<ServerOptions, 'placement'> {
+export interface NodeOptions extends Omit<ServerOptions, 'placement' | 'guests' | 'guestOf'> {
   /** Called with each server once it has started, and with undefined when the node begins to replace it. */
   readonly onServer?: (server: Server | undefined) => void;
 }
@@ -23,9 +24,12 @@ export class Node {
   server!: Server;
   config: LiveConfig;
   readonly #options: NodeOptions;
+  readonly #host: Host;
   #placement: Placement | undefined;
   #watch: PlaceWatch | undefined;
   #changing: Promise<void> | undefined;
+  /** The server is stopping, but not the node. */
+  #isReplacing = false;
   #isClosed = false;
 
   /** Resolves once the server listens and has a place, however long the cluster takes to give it one. */
@@ -38,6 +42,13 @@ export class Node {
   private constructor(options: NodeOptions) {
     this.#options = options;
     this.config = options.config;
+    this.#host = new Host({ ...options, onEnd: (...how) => void this.#endWithGuest(...how) });
+  }
+
+  async #endWithGuest(exitCode: number, reason?: string): Promise<void> {
+    if (this.#isClosed) return;
+    await this.stop();
+    this.#options.onEnd?.(exitCode, reason && `one of its guests has ended: ${reason}`);
   }
 
   async #start(): Promise<void> {
@@ -54,14 +65,22 @@ export class Node {
       void this.#close();
       onEnd?.(...how);
     };
+    const host = this.#host;
+    const guests: ServerOptions['guests'] = {
+      review: () => host.review(),
+      reloadTls: () => host.reloadTls(),
+      stop: async () => (this.#isReplacing ? undefined : host.stop()),
+    };
     try {
-      this.server = await Server.start({ ...this.#options, config, placement, onEnd: ended });
+      this.server = await Server.start({ ...this.#options, config, placement, guests, onEnd: ended });
     } catch (error) {
       placement?.close();
       throw error;
     }
-    if (config.current.clusterEnabled && !this.#isClosed)
+    if (config.current.clusterEnabled && !this.#isClosed) {
       this.#watch = new PlaceWatch(this.server.parts, placement?.place, () => this.#changeGroups());
+      host.attach(this.server);
+    }
     onServer?.(this.server);
   }
 
@@ -81,7 +100,9 @@ export class Node {
     if (this.#isClosed || server.isStopping) return;
     const ports = portsOf(server, this.config.current);
     onServer?.(undefined);
+    this.#isReplacing = true;
     await server.stop({ saves: false, isForced: true, isHurried: true });
+    this.#isReplacing = false;
     if (this.#isClosed) return;
     this.config = this.config.renewed();
     this.config.settle(ports);
@@ -98,7 +119,7 @@ export class Node {
   async stop(): Promise<string | undefined> {
     const closed = this.#close();
     if (this.#changing !== undefined) await this.#changing;
-    const [problem] = await Promise.all([this.server.stop({ isForced: true }), closed]);
+    const [problem] = await Promise.all([this.server.stop({ isForced: true }), this.#host.stop(), closed]);
     return problem;
   }
 }

@@ -20,7 +20,7 @@ import type { Engine } from '../wasm/engine.js';
 import { compileEngine } from '../wasm/load.js';
 import { limitClients } from './client-limits.js';
 import { ServerClock } from './clock.js';
-import type { Durability, LogOrigin } from './durability/durability.js';
+import { type Durability, guestOrigin, type LogOrigin } from './durability/durability.js';
 import { LogSwitch } from './durability/log-switch.js';
 import { StoredData } from './durability/stored-data.js';
 import { watchFullShards } from './full-shards.js';
@@ -56,6 +56,10 @@ export interface ServerOptions {
   readonly checked?: boolean;
   /** Set if the server must find its place in a cluster before it opens its log (node.ts). */
   readonly placement?: Placement | undefined;
+  /** The node's other servers (guests/host.ts). They stop before this one, which has their ports. */
+  readonly guests?: { review(): void; reloadTls(): void; stop(): Promise<void> };
+  /** Set if this server is such a guest. */
+  readonly guestOf?: { readonly group: string; readonly host: () => Server };
 }
 
 export class Server {
@@ -110,11 +114,8 @@ export class Server {
     }
     if (this.#options.preloadsLua === true) await this.parts.ladder.load();
     await durability?.ready(config.current.clusterEnabled);
-    await this.listeners.listen();
-    durability?.announce();
-    await this.#startHttp();
-    const http = limitClients(config, this.#options.log, this.#http !== undefined);
-    if (this.#http !== undefined) this.#http.maxConnections = http;
+    if (this.#options.guestOf === undefined) await this.#listen();
+    else durability?.announce();
     if (placement !== undefined) {
       durability = this.#openLog(await placement.find(this.parts));
       began = performance.now();
@@ -135,6 +136,20 @@ export class Server {
       this.#reportUnread();
     });
     if (durability !== undefined || config.current.save.length !== 0) this.#snapshots.prepare();
+  }
+
+  async #listen(): Promise<void> {
+    const { config, log } = this.#options;
+    await this.listeners.listen();
+    this.durability?.announce();
+    await this.#startHttp();
+    const http = limitClients(config, log, this.#http !== undefined);
+    if (this.#http !== undefined) this.#http.maxConnections = http;
+  }
+
+  /** Undefined while there is no log. */
+  get durability(): Durability | undefined {
+    return this.#logSwitch.durability;
   }
 
   #openLog(origin?: LogOrigin): Durability {
@@ -235,7 +250,8 @@ export class Server {
       fatal: (reason) => void this.#endBySelf(1, reason),
     });
     if (isLogged) gate.set({ isLoading: true });
-    if (isLogged && options.placement === undefined) this.#openLog();
+    if (isLogged && options.placement === undefined)
+      this.#openLog(options.guestOf && guestOrigin(options.guestOf.group));
     this.#spareMemory = new SpareMemory({
       module,
       server: this.parts,
@@ -262,11 +278,12 @@ export class Server {
   }
 
   #lifecycle(): Lifecycle {
+    const listeners = (): Listeners => (this.#options.guestOf?.host() ?? this).listeners;
     return {
       since: this.clock.elapsed(),
       runId: randomBytes(20).toString('hex'),
-      addresses: () => this.listeners.addresses,
-      tlsAddresses: () => this.listeners.tlsAddresses,
+      addresses: () => listeners().addresses,
+      tlsAddresses: () => listeners().tlsAddresses,
       isStopping: () => this.isStopping,
       recoveries: () => this.supervisor,
       shutDown: (how) => this.#endBySelf(0, undefined, how),
@@ -292,6 +309,7 @@ export class Server {
   reloadTls(): void {
     this.parts.tls.reload();
     this.#logSwitch.durability?.reloadTls();
+    this.#options.guests?.reloadTls();
   }
 
   /** The HTTP code is imported only if it is enabled, to keep startup fast. */
@@ -322,6 +340,7 @@ export class Server {
     this.parts.redirects.review();
     this.parts.sentinelEvents.review();
     this.parts.groups.review();
+    this.#options.guests?.review();
     this.parts.routing.review();
     if (!this.parts.gate.isLoading) this.parts.leaderless.review();
     this.parts.replication()?.evictor.review();
@@ -388,7 +407,7 @@ export class Server {
     const { save, shutdownTimeout } = this.#options.config.current;
     const { ladder } = this.parts;
     ladder.long.stop(shutdownTimeout * SCRIPT_GRACE_MS);
-    await this.#logSwitch.settle();
+    await Promise.all([this.#logSwitch.settle(), this.#options.guests?.stop()]);
     // A save during startup could replace the saved file with partial data.
     const saves = this.#hasStarted && (how.saves ?? save.length !== 0);
     const problem = await this.#shutdown.run({ ...how, saves }, this.#hasStarted ? shutdownTimeout * 1000 : 0);

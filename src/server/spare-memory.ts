@@ -34,8 +34,8 @@ const FREE_PART = 0.75;
 /** A shard that uses more is moved only on request (`purge`), because its clients would wait too long. */
 const AUTO_MAX_PAGES = (16 * 1024 ** 2) / PAGE;
 /**
- * Pages that one shard gives to another are resident in both. When the shards exceed `maxmemory` by this fraction,
- * those with this fraction free are moved at once, however large they are.
+ * Pages that a shard gives to another, or to a guest, are resident in both. When the shards exceed their limit by this
+ * fraction, those with this fraction free are moved at once, however large they are.
  */
 const EXCESS_PART = 0.25;
 /** Delay before collecting garbage again if an old memory survives. Doubles each time. */
@@ -111,10 +111,11 @@ export class SpareMemory {
 
   #causesExcess(port: ShardPort): boolean {
     const { ports, config } = this.#options.server;
-    if (ports.length === 1 || port.residentPages - usedPages(port) <= port.residentPages * EXCESS_PART) return false;
+    const sharesMemory = ports.length > 1 || config.memoryLimit < config.current.maxmemory;
+    if (!sharesMemory || port.residentPages - usedPages(port) <= port.residentPages * EXCESS_PART) return false;
     const resident = ports.reduce((total, { residentPages }) => total + residentPages, 0);
     const used = ports.reduce((total, one) => total + usedPages(one), 0);
-    const needed = Math.max(used, config.current.maxmemory / PAGE);
+    const needed = Math.max(used, config.memoryLimit / PAGE);
     if (resident - needed < Math.max(MIN_FREED_PAGES, needed * EXCESS_PART)) return false;
     // A nearly empty shard would otherwise be moved again and again for a few pages.
     return port.residentPages - usedPages(port) >= MIN_FREED_PAGES / ports.length;

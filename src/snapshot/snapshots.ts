@@ -100,7 +100,7 @@ export class Snapshots {
       call: (shard, command, args) => internal.call(shard, command, args),
       memoryLimit: () => snapshotMemory(config.current.snapshotMemory, counters.usedBytes),
       freeMemory: () =>
-        config.current.snapshotMemory === 0 ? Math.max(0, config.current.maxmemory - counters.usedBytes) : 0,
+        config.current.snapshotMemory === 0 ? Math.max(0, config.memoryLimit - counters.usedBytes) : 0,
     };
     this.loads = new Loads(now);
     this.saves = new Saves({

@@ -13,6 +13,7 @@ function group(id: string, names: readonly string[], bins: readonly number[], is
   const nodes = names.map((name, i) => ({
     ...{ name, clientAddress: '', peerAddress: '', lag: 0 },
     role: i === 0 ? ('leader' as const) : ('follower' as const),
+    isGuest: name === 'f',
     isConnected: isUp,
     isDraining: name === 'd',
   }));
@@ -26,7 +27,7 @@ const MOVE: MoveReport = {
 };
 
 const CLUSTER: GroupsDocument = {
-  ...{ cluster: 'aaaaaaaa', replicas: 2, group: 'aaaaaaaa' },
+  ...{ cluster: 'aaaaaaaa', replicas: 2, group: 'aaaaaaaa', isSeating: false },
   groups: [
     group('aaaaaaaa', ['a', '<b>'], range(0, 64)),
     group('bbbbbbbb', ['c', 'd'], range(64, 32)),

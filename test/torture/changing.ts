@@ -109,11 +109,14 @@ async function settle(churn: Churn): Promise<void> {
 }
 
 /** Whether all `count` nodes are connected, and every group with keys is complete. */
-function isSeated({ groups, replicas }: GroupsDocument, count: number): boolean {
+function isSeated({ groups, replicas, isSeating }: GroupsDocument, count: number): boolean {
   const nodes = groups.flatMap((group) => group.nodes);
   return (
-    nodes.length === count &&
-    nodes.every(({ isConnected, isDraining }) => isConnected && !isDraining) &&
+    !isSeating &&
+    new Set(nodes.map(({ name }) => name)).size === count &&
+    nodes.every(
+      ({ isConnected, isDraining, isGuest, role }) => isConnected && !isDraining && !(isGuest && role === 'leader'),
+    ) &&
     groups.every(
       ({ bins, nodes }) => bins.length === 0 || nodes.filter(({ role }) => role !== 'learner').length === replicas,
     )

@@ -1,7 +1,4 @@
-/**
- * An operator who drains nodes, stops them and starts them again, one at a time. There is one node more than the groups
- * need, so some drains are served by a spare and others move a group's keys away.
- */
+/** An operator who drains nodes, stops them and starts them again, one at a time. */
 import type { GroupNodeDocument, GroupsDocument } from '../../src/acceptor/groups/document.js';
 import type { ClusterNode } from '../support/cluster/node.js';
 import { ask, statusOf } from '../support/groups.js';

@@ -31,7 +31,7 @@ export function keepMoving(nodes: readonly ClusterNode[], workload: Workload, ra
       ?.bins.filter((bin) => random.chance(used.includes(bin) ? 0.6 : 0.1));
     const target = random.pick(groups.filter(({ id }) => id !== own));
     // A group that gets bins all the time would never be drained.
-    if (target.nodes.some(({ isDraining }) => isDraining)) return;
+    if (target.nodes.some(({ isDraining, isGuest }) => isDraining && !isGuest)) return;
     await ask(node, 'GROUP', 'MOVE', target.id, ...(bins ?? []).map(String));
   };
   // Most attempts are refused: the node is down, does not lead, or is busy.

@@ -1,5 +1,5 @@
-/** A partitioned cluster with one replica, started as an operator would: a founder, and nodes that join it. */
-import type { GroupsDocument } from '../../../src/acceptor/groups/document.js';
+/** A partitioned cluster, started as an operator would: a founder, and nodes that join it. */
+import type { GroupDocument, GroupsDocument } from '../../../src/acceptor/groups/document.js';
 import { waitFor } from '../../../test/support/wait.js';
 import { withClient } from '../../support/resp-client.js';
 import { type RunningServer, ringshardCommand, startServer } from '../../support/servers.js';
@@ -22,7 +22,7 @@ export class Fleet {
     this.#options = options;
   }
 
-  /** Runs `use` on `size` nodes, once they all serve. */
+  /** Runs `use` on `size` nodes, once they all serve. Each key is on one node, unless `options` has `--replicas`. */
   static async with<T>(size: number, options: readonly string[], use: (fleet: Fleet) => Promise<T>): Promise<T> {
     const fleet = new Fleet(options);
     try {
@@ -46,17 +46,16 @@ export class Fleet {
     const role = this.nodes.length === 0 ? ['--replicas', '1'] : ['--join', `127.0.0.1:${this.port}`];
     const peer = ['--node-id', name, '--cluster-port', '{port2}'];
     this.nodes.push(await startServer(ringshardCommand(name, [...NODE, ...peer, ...role, ...this.#options])));
-    await this.until(({ groups }) => groups.filter(({ nodes }) => nodes.length !== 0).length === this.nodes.length);
+    await this.until(({ groups }) =>
+      groups.some(({ nodes }) => nodes.some((one) => one.name === name && one.role !== 'learner')),
+    );
   }
 
   /** Waits until every group has its share of the slots, give or take a bin. */
   spread(): Promise<void> {
-    const share = SLOT_BINS / this.nodes.length;
-    return this.until(({ groups }) =>
-      groups.every(
-        ({ bins, isMoving }) => !isMoving && Math.abs(bins.filter((bin) => bin < SLOT_BINS).length - share) < 2,
-      ),
-    );
+    const isEven = ({ bins, isMoving }: GroupDocument, _: number, { length }: readonly GroupDocument[]): boolean =>
+      !isMoving && Math.abs(bins.filter((bin) => bin < SLOT_BINS).length - SLOT_BINS / length) < 2;
+    return this.until(({ groups, isSeating }) => !isSeating && groups.every(isEven));
   }
 
   /** Waits until the founder's status satisfies `holds`. */

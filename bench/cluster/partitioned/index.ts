@@ -1,4 +1,4 @@
-/** `npm run bench:cluster -- --partitioned`. Every node is a process on this machine, and a group of its own. */
+/** `npm run bench:cluster -- --partitioned`. Every node is a process on this machine. */
 import { leastSquares } from '../../../dist/load/model/linear.js';
 import { countText, formatNumber } from '../../support/format.js';
 import { lengthText } from '../../support/load.js';
@@ -10,7 +10,7 @@ import { spreadOf } from '../../support/statistics.js';
 import { COMMAND_LINE, type Options } from '../options.js';
 import { measureCapacity, measureGrowth } from './capacity.js';
 import { measureMove, measureReshard } from './move.js';
-import { measureDivision, measureForwarding, measureScaling, SIZES } from './requests.js';
+import { measureDivision, measureForwarding, measureGuests, measureScaling, SIZES } from './requests.js';
 
 export async function measurePartitioned(options: Options): Promise<void> {
   const peers = findPeers(options.redis ? ['redis-server'] : []);
@@ -20,6 +20,7 @@ export async function measurePartitioned(options: Options): Promise<void> {
     ['scaling', measureScaling],
     ['division', measureDivision],
     ['forwarding', measureForwarding],
+    ['guests', measureGuests],
     ['move', measureMove],
     ...(peers.versions['redis-server'] === undefined ? [] : [['move', measureReshard] as const]),
     ['growth', measureGrowth],
@@ -32,7 +33,7 @@ export async function measurePartitioned(options: Options): Promise<void> {
     {
       ...COMMAND_LINE,
       name: 'bench:cluster --partitioned',
-      about: 'A partitioned cluster with one replica of each key.',
+      about: 'A partitioned cluster with one replica of each key, unless a row says otherwise.',
     },
     {
       setup: `one shard a node, every write synced; CPU rows: ${countText(options.rounds, 'round')} of ${lengthText(options)}; loopback; all nodes, disks and load on this machine`,
@@ -41,6 +42,7 @@ export async function measurePartitioned(options: Options): Promise<void> {
       columns: [
         { name: 'single', title: 'one node with a log', role: 'peer' },
         { name: 'unrelated', title: 'unrelated servers', role: 'peer' },
+        { name: 'residents', title: 'one group of three', role: 'peer' },
         { name: 'redis', title: 'Redis Cluster', role: 'peer' },
         { name: 'groups', title: 'partitioned', role: 'ours' },
       ],

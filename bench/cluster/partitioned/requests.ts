@@ -1,4 +1,4 @@
-/** The CPU time of a GET over all nodes: sent to the owner, or forwarded. Also that of an idle node. */
+/** The CPU time of a request over all nodes: sent to the owner, or forwarded. Also that of an idle node. */
 import { sleep } from '../../../test/support/wait.js';
 import { lengthArgs, runLoad } from '../../support/load.js';
 import type { Metrics } from '../../support/metrics.js';
@@ -12,7 +12,7 @@ import { withUnrelated } from './unrelated.js';
 export const SIZES = [1, 2, 3, 4, 6] as const;
 /** Divisible by every size. */
 const CONNECTIONS = 48;
-const DATA = ['--workload', 'get', '-r', '10000', '-d', '64'];
+const KEYS = ['-r', '10000', '-d', '64'];
 
 interface Route {
   readonly url: string;
@@ -30,13 +30,15 @@ async function compare(
   metrics: Metrics,
   text: { readonly id: string; readonly group: string; readonly label: string },
   routes: Readonly<Record<string, Route>>,
+  workload = 'get',
 ): Promise<void> {
-  for (const { url, pids } of Object.values(routes)) await runLoad([url, ...DATA, '--preload', '-n', '100'], pids);
+  const data = ['--workload', workload, ...KEYS];
+  for (const { url, pids } of Object.values(routes)) await runLoad([url, ...data, '--preload', '-n', '100'], pids);
   for (let round = 0; round < options.rounds; round++) {
     for (const pipeline of [16, 1]) {
       const metric = { ...text, id: `${text.id}-p${pipeline}`, label: `${text.label}, pipeline ${pipeline}` };
       for (const [name, { url, pids }] of rotated(Object.entries(routes), round)) {
-        const args = [url, ...DATA, '-c', `${CONNECTIONS}`, '-P', `${pipeline}`, ...lengthArgs(options)];
+        const args = [url, ...data, '-c', `${CONNECTIONS}`, '-P', `${pipeline}`, ...lengthArgs(options)];
         metrics.add({ ...metric, unit: 'us' }, name, round, (await runLoad(args, pids)).serverCpuUs);
       }
     }
@@ -89,6 +91,29 @@ export function measureDivision(options: Options, metrics: Metrics): Promise<voi
         await compare(options, metrics, text, { groups, unrelated, single: routeTo(single) });
       }),
     ),
+  );
+}
+
+/** With three replicas: four nodes, each with two guests, against three nodes in one group. */
+export function measureGuests(options: Options, metrics: Metrics): Promise<void> {
+  const group = 'CPU of four nodes with guests, against three in one group';
+  return Fleet.with(3, ['--replicas', '3'], (three) =>
+    Fleet.with(4, ['--replicas', '3'], async (four) => {
+      await four.spread();
+      const routes = { groups: clusterRoute(four), residents: clusterRoute(three) };
+      for (const workload of ['get', 'set'])
+        await compare(
+          options,
+          metrics,
+          { id: `guests-${workload}`, group, label: workload.toUpperCase() },
+          routes,
+          workload,
+        );
+      const idle = { id: 'guests-idle', group, label: 'an idle node', unit: 'percent', better: 'less' } as const;
+      const [own, peer] = await Promise.all([four, three].map(({ pids }) => idlePercent(pids, 3 * options.seconds)));
+      metrics.add(idle, 'groups', 0, own);
+      metrics.add(idle, 'residents', 0, peer);
+    }),
   );
 }
 

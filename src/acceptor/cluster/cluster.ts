@@ -28,7 +28,7 @@ export class Cluster {
   readonly #options: ClusterOptions;
   readonly #ids = new Map<string, string>();
   /** When each peer connected, in Unix milliseconds. */
-  readonly #links = new Map<string, number>();
+  #links = new Map<string, number>();
 
   constructor(options: ClusterOptions) {
     this.#options = options;
@@ -119,21 +119,21 @@ export class Cluster {
   /** Records peers connecting and disconnecting. Called periodically. */
   review(now: number): void {
     const { groups } = this.#options;
-    const note = (name: string, isConnected: boolean): void => {
-      if (!isConnected) this.#links.delete(name);
-      else if (!this.#links.has(name)) this.#links.set(name, Math.floor(now));
-    };
     // Of another group, a node talks to the leader.
-    for (const { id, nodes, leader, isRetired } of groups.map?.groups ?? []) {
-      if (id !== groups.state?.id && !isRetired)
-        for (const { name } of nodes) note(name, name === leader && groups.isUp(id));
-    }
-    for (const { id, isConnected } of this.status?.peers ?? []) note(id, isConnected);
+    const others = (groups.map?.groups ?? []).filter(({ id, isRetired }) => id !== groups.state?.id && !isRetired);
+    const linked = [
+      ...others.flatMap(({ id, leader }) => (groups.isUp(id) ? leader : [])),
+      ...(this.status?.peers ?? []).flatMap(({ id, isConnected }) => (isConnected ? id : [])),
+    ];
+    this.#links = new Map(linked.map((name) => [name, this.#links.get(name) ?? Math.floor(now)]));
   }
 
-  /** The master, if that is another node and the client can reach it. */
+  /**
+   * The master, if that is another node and the client can reach it. A guest does not count: its host hears of the
+   * election later than this node, and would send the client back.
+   */
   masterElsewhere(asker: Asker): ClusterNode | undefined {
     const { self, master } = this.topology(asker) ?? {};
-    return master === self ? undefined : master;
+    return master === self || master?.isGuest ? undefined : master;
   }
 }

@@ -56,7 +56,7 @@ import { afterAdmission } from './admitted.js';
 import { QuickCalls, runAsCall } from './blocking.js';
 import { decodeArguments } from './decode-arguments.js';
 import { refusalToMonitor } from './diagnostics/monitor.js';
-import { isForAllGroups, runOnAllGroups } from './everywhere/keyspace.js';
+import { runOnGroups, scopeOf } from './everywhere/keyspace.js';
 import { flushLeaderlessToo, isLeaderless, leaderlessRefusal, runLeaderless } from './leaderless.js';
 import { encodeAnswer, failureOf, measure, wordsOfFrame } from './measure.js';
 import { rememberKeys } from './multi-shard/remember-keys.js';
@@ -340,7 +340,8 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
 
   /** Runs a multi-shard command. With a log, writes go through it and reads wait until this node is up to date. */
   readonly #runMultiShard: Handler<Parts> = (context) => {
-    if (isForAllGroups(context)) return runOnAllGroups(context);
+    const scope = scopeOf(context);
+    if (scope !== undefined) return runOnGroups(context, scope);
     if (this.#server.blocking.concerns(context.command)) return runAsCall(context);
     const replication = this.#server.replication();
     if (replication === undefined) return this.#spread(context);

@@ -1,14 +1,19 @@
 /** The status document of a partitioned cluster, as one node sees it. Used by GROUP STATUS, HTTP and the command line. */
 import { hostPortText } from '../../message/client-address.js';
+import { hostAddressOf, isGuest } from '../../message/guest-address.js';
 import {
   binsOf,
   type ClusterMap,
   databaseOfBin,
   type Group,
   type GroupId,
+  isDraining,
   liveGroups,
+  memoryShareOf,
   slotRanges,
 } from '../../partition/map.js';
+import { isSeating } from '../../partition/plan/seats.js';
+import type { View } from '../../partition/plan/view.js';
 import type { MoveReport } from '../../partition/report.js';
 import { GOSSIP_MS, type Gossip, type Heard } from './gossip.js';
 
@@ -20,6 +25,8 @@ export interface GroupNodeDocument {
   readonly clientAddress: string;
   readonly peerAddress: string;
   readonly role: 'leader' | 'follower' | 'learner';
+  /** The node is at home in another group. */
+  readonly isGuest: boolean;
   readonly isConnected: boolean;
   readonly isDraining: boolean;
   /** In log entries; null if it is not known. */
@@ -40,6 +47,7 @@ export interface GroupDocument {
   /** From the leader's last report. Each node of the group has all keys and bytes. */
   readonly keys: number;
   readonly bytes: number;
+  /** Its share of its leader's `maxmemory`. */
   readonly maxBytes: number;
   readonly requestsPerSecond: number;
 }
@@ -50,17 +58,20 @@ export interface GroupsDocument {
   /** The reporting node's group. */
   readonly group: GroupId;
   readonly groups: readonly GroupDocument[];
+  /** Groups are getting or exchanging nodes. */
+  readonly isSeating: boolean;
   /** Running and recent moves, oldest first. */
   readonly moves: readonly MoveReport[];
 }
 
-export function groupsDocument(map: ClusterMap, own: GroupId, gossip: Gossip, now: number): GroupsDocument {
+export function groupsDocument(map: ClusterMap, own: GroupId, gossip: Gossip, view: View, now: number): GroupsDocument {
   const groups = liveGroups(map);
   return {
     cluster: map.cluster,
     replicas: map.replicas,
     group: own,
     groups: groups.map((group) => groupDocument(map, group, gossip.heardOf(group.id), now)),
+    isSeating: isSeating(view),
     moves: groups.flatMap(({ id }) => gossip.heardOf(id).report?.moves ?? []).sort((a, b) => a.startMs - b.startMs),
   };
 }
@@ -70,15 +81,17 @@ function groupDocument(map: ClusterMap, group: Group, { report, at }: Heard, now
   const isUp = now - at < DOWN_MS;
   const sum = (field: 'keys' | 'bytes' | 'requests'): number =>
     (report?.bins ?? []).reduce((total, load) => total + (bins.includes(load.bin) ? load[field] : 0), 0);
-  const nodes = group.nodes.map(({ name, address, peerAddress, isVoter }): GroupNodeDocument => {
-    const seen = report?.nodes.find((node) => node.name === name);
+  const nodes = group.nodes.map((node): GroupNodeDocument => {
+    const { name, address, peerAddress, isVoter } = node;
+    const seen = report?.nodes.find((one) => one.name === name);
     return {
       name,
       clientAddress: hostPortText({ host: address.host, port: address.port || address.tlsPort }),
-      peerAddress,
+      peerAddress: hostAddressOf(peerAddress),
       role: name === group.leader ? 'leader' : isVoter ? 'follower' : 'learner',
+      isGuest: isGuest(node),
       isConnected: isUp && (seen?.silentMs ?? 0) === 0,
-      isDraining: group.draining.includes(name),
+      isDraining: isDraining(map, group, node),
       lag: seen?.lag ?? null,
     };
   });
@@ -92,7 +105,7 @@ function groupDocument(map: ClusterMap, group: Group, { report, at }: Heard, now
     databases: bins.map(databaseOfBin).filter((database) => database !== 0),
     keys: sum('keys'),
     bytes: sum('bytes'),
-    maxBytes: report?.maxBytes ?? 0,
+    maxBytes: memoryShareOf(map, group, report?.maxBytes ?? 0),
     requestsPerSecond: sum('requests'),
   };
 }

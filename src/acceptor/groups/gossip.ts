@@ -1,9 +1,9 @@
 /**
  * Spreads maps and reports. Each node asks every group's leader once a second. A leader also pushes its map to all nodes
- * when its group has changed it.
+ * when its group has changed it. Guests hear through their host.
  */
 import { createHash } from 'node:crypto';
-import { type ClusterMap, type GroupId, type GroupNode, liveGroups } from '../../partition/map.js';
+import { type ClusterMap, type GroupId, type GroupNode, liveGroups, residentsOf } from '../../partition/map.js';
 import { checkMap } from '../../partition/parse.js';
 import type { GroupReport } from '../../partition/report.js';
 import type { Environment } from '../environment.js';
@@ -62,10 +62,19 @@ export class Gossip {
   /** Resolves when all nodes have answered or failed. */
   async push(): Promise<void> {
     const { map, state } = this.#replica;
-    const nodes = (map === undefined ? [] : liveGroups(map)).flatMap(({ id, nodes }) =>
-      id === state?.id ? [] : nodes,
+    const nodes = (map === undefined ? [] : liveGroups(map)).flatMap((group) =>
+      group.id === state?.id ? [] : residentsOf(group),
     );
     await Promise.allSettled(nodes.map((node) => this.#exchange(node, true)));
+  }
+
+  /** Takes over the newer reports of another server in this process. */
+  copy(other: Gossip): void {
+    const { map } = this.#replica;
+    for (const { id } of map === undefined ? [] : liveGroups(map)) {
+      const heard = other.heardOf(id);
+      if (heard.report !== undefined && heard.at > (this.#heard.get(id)?.at ?? 0)) this.#heard.set(id, heard);
+    }
   }
 
   answer(digest: string, heard: ClusterMap | undefined): News {

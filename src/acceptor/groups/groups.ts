@@ -2,19 +2,31 @@
 import type { HostPort } from '../../message/client-address.js';
 import type { ConsensusStatus } from '../../message/consensus.js';
 import type { Change } from '../../partition/changes.js';
-import { findGroup, type GroupId, groupIdOf, liveGroups } from '../../partition/map.js';
+import {
+  binsOf,
+  type ClusterMap,
+  findGroup,
+  type GroupId,
+  groupIdOf,
+  homeOf,
+  liveGroups,
+} from '../../partition/map.js';
 import { checkMap } from '../../partition/parse.js';
+import { Transits } from '../../partition/plan/transits.js';
+import type { View } from '../../partition/plan/view.js';
 import type { GroupReport } from '../../partition/report.js';
-import type { Environment } from '../environment.js';
 import type { PeerQuestions } from '../replicated/peer-questions.js';
 import type { BinData } from './bin-data.js';
 import { DOWN_MS, type GroupsDocument, groupsDocument } from './document.js';
 import { GOSSIP_MS, Gossip, type News } from './gossip.js';
+import { type Guests, NO_GUESTS } from './guests.js';
 import { Leader } from './leader.js';
 import { Links } from './links/links.js';
+import { Homecoming } from './membership/homecoming.js';
 import { Membership } from './membership/membership.js';
+import { currentView, type MembershipParts } from './membership/own-group.js';
 import { Moves } from './moves.js';
-import { GroupReplica, type ReplicaParts } from './replica.js';
+import { GroupReplica } from './replica.js';
 
 /** The changes that other groups should hear of at once. */
 const ANNOUNCED: readonly Change['type'][] = ['describe', 'drain', 'retire', 'adopt', 'accept'];
@@ -27,11 +39,16 @@ export class Groups extends GroupReplica {
   readonly gossip: Gossip;
   readonly moves: Moves;
   readonly membership: Membership;
-  readonly #parts: Environment & ReplicaParts;
+  readonly transits = new Transits();
+  guests: Guests = NO_GUESTS;
+  /** For a guest: whether its host asks the other groups, so that it need not. */
+  isInformed = false;
+  readonly #parts: MembershipParts;
   readonly #leader: Leader;
+  readonly #homecoming: Homecoming;
   #gossipedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(parts: Environment & ReplicaParts) {
+  constructor(parts: MembershipParts) {
     super(parts);
     this.#parts = parts;
     this.data = parts.data;
@@ -40,6 +57,7 @@ export class Groups extends GroupReplica {
     this.moves = new Moves(parts, this, this.links);
     this.membership = new Membership(parts, this);
     this.#leader = new Leader(parts, this);
+    this.#homecoming = new Homecoming(parts);
     this.onChange((change) => {
       if (change === undefined || !this.leads) return;
       if (ANNOUNCED.includes(change.type)) void this.gossip.push();
@@ -79,8 +97,7 @@ export class Groups extends GroupReplica {
     if (news.map === undefined) throw new Error("that node's cluster is not partitioned");
     const map = checkMap(news.map);
     const id = groupIdOf(this.#parts.replication()?.clusterId ?? '');
-    const names = new Set(liveGroups(map).flatMap(({ nodes }) => nodes.map(({ name }) => name)));
-    const twin = this.#status?.peers.find((peer) => names.has(peer.id));
+    const twin = this.#status?.peers.find((peer) => homeOf(map, peer.id) !== undefined);
     if (twin !== undefined) throw new Error(`that cluster already has a node named ${twin.id}`);
     if (map.groups.some((group) => group.id === id)) throw new Error(`that cluster already has a group ${id}`);
     await this.propose({ type: 'enter', id, map });
@@ -102,10 +119,24 @@ export class Groups extends GroupReplica {
     return this.#parts.elapsed() - this.gossip.heardOf(group).at < DOWN_MS;
   }
 
+  /** The other groups with bins that a guest of this node leads. Cluster clients take this node for their master. */
+  get ledByGuests(): GroupId[] {
+    const { map, state } = this;
+    const { nodeId } = this.#parts.config.current;
+    const led =
+      map === undefined ? [] : liveGroups(map).filter(({ id, leader }) => leader === nodeId && id !== state?.id);
+    return led.flatMap(({ id }) => (binsOf(map as ClusterMap, id).length === 0 ? [] : id));
+  }
+
+  /** Undefined unless the cluster is partitioned. */
+  view(): View | undefined {
+    return this.map && currentView(this.#parts, this);
+  }
+
   /** Undefined unless the cluster is partitioned. */
   document(): GroupsDocument | undefined {
     const { map, state } = this;
-    return map && state && groupsDocument(map, state.id, this.gossip, this.#parts.elapsed());
+    return map && state && groupsDocument(map, state.id, this.gossip, this.view() as View, this.#parts.elapsed());
   }
 
   /** Called periodically. */
@@ -114,6 +145,7 @@ export class Groups extends GroupReplica {
     const status = this.#status;
     if (state === undefined || status === undefined) return;
     this.#leader.noteMembers(status);
+    this.#homecoming.review(state, status);
     if (this.leads) {
       this.#leader.review(state, status);
       this.moves.review(state, (group) => this.gossip.heardOf(group));
@@ -122,7 +154,7 @@ export class Groups extends GroupReplica {
     const now = this.#parts.elapsed();
     if (now - this.#gossipedAt < GOSSIP_MS) return;
     this.#gossipedAt = now;
-    void this.gossip.askAll();
+    if (!this.isInformed) void this.gossip.askAll();
     if (this.leads) this.#measure();
   }
 

@@ -1,4 +1,5 @@
 /** What a group's leader does besides moves: it keeps the group's log up to date with the map, and reports its load. */
+import { GUESTS_LEVEL } from '../../commands/levels.js';
 import type { ConsensusStatus } from '../../message/consensus.js';
 import { type Change, ownGroup } from '../../partition/changes.js';
 import { binsOf, type ClusterMap, type GroupNode, mergeMaps } from '../../partition/map.js';
@@ -67,6 +68,7 @@ export class Leader {
       isExporting: state.outgoing !== undefined,
       isImporting: state.incoming !== undefined,
       maxBytes: config.current.maxmemory,
+      knowsGuests: status.level >= GUESTS_LEVEL,
       bins: this.meter.hasMeasured ? binsOf(state.map, state.id).map((bin) => this.meter.loadOf(bin)) : [],
       nodes: status.peers.map(({ id, lagEntries }) => ({
         name: id,

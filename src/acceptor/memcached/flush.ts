@@ -4,6 +4,7 @@ import { TIMER_MAX_MS } from '../../base/timer.js';
 import { type Command, commandById, commandId } from '../../commands/table.js';
 import { PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
 import { Failure } from '../../message/value.js';
+import { binsOfDatabase } from '../../partition/map.js';
 import type { ClusterParts } from '../cluster/parts.js';
 import { errorAmong } from '../commands/replies.js';
 import type { Environment } from '../environment.js';
@@ -66,7 +67,8 @@ export class Flusher {
 
   async #empty(): Promise<string | undefined> {
     const { groups, everywhere } = this.#server;
-    if (groups.isPartitioned) return flushKeys(everywhere, DATABASE, ['flushdb']).then(() => undefined, errorOf);
+    const scope = { database: DATABASE, bins: binsOfDatabase(DATABASE) };
+    if (groups.isPartitioned) return flushKeys(everywhere, scope, ['flushdb']).then(() => undefined, errorOf);
     const error = await this.#server.longChanges.make(() => this.#emptyNow());
     if (this.#server.replication() === undefined) await this.#server.saves.emptied();
     return error;

@@ -112,7 +112,7 @@ export class Admission {
   review(usedBytes: number): void {
     const { server, lane } = this.#options;
     const { current } = server.config;
-    const budget = memoryBudget(current);
+    const budget = Math.min(memoryBudget(current), server.config.memoryLimit);
     const most = Math.min(this.room, this.#longestRun) * this.#share;
     const free = Math.max(0, budget - usedBytes) + Math.max(budget / OVERSHOOT_SHARE, OVERSHOOT_MIN);
     let largest = ITEM_BYTES;

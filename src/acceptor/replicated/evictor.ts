@@ -71,6 +71,11 @@ export class Evictor {
     return this.#busy.size !== 0;
   }
 
+  get #budget(): number {
+    const { config } = this.#options;
+    return Math.min(memoryBudget(config.current), config.memoryLimit);
+  }
+
   /** Called when the log is turned off. The engine then enforces `maxmemory` again. */
   stop(): void {
     this.#isStopped = true;
@@ -89,7 +94,7 @@ export class Evictor {
   check(): void {
     if (this.#isStopped) return;
     const { config, ports, lane, gate, leads } = this.#options;
-    const budget = memoryBudget(config.current);
+    const budget = this.#budget;
     const capacity = shardCapacity(config.current);
     const evicts = config.current.maxmemoryPolicy !== 'noeviction';
     let total = 0;
@@ -127,8 +132,8 @@ export class Evictor {
   }
 
   #rank(port: ShardPort): number {
-    const { config, ports } = this.#options;
-    const evenShare = memoryBudget(config.current) / ports.length;
+    const { ports } = this.#options;
+    const evenShare = this.#budget / ports.length;
     return evictionRank(dataBytes(port), evenShare, port.engine.exports.victimIdleSeconds());
   }
 

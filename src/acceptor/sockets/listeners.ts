@@ -4,6 +4,7 @@
  * Next: tcp.ts or udp/listener.ts.
  */
 
+import type { Socket } from 'node:net';
 import { ANY, AUTO, type Config } from '../../config/index.js';
 import { CONN_MEMCACHED, CONN_UNDECIDED } from '../../engine/layout/connection.js';
 import type { ClientParts } from '../clients/parts.js';
@@ -107,6 +108,11 @@ export class Listeners {
 
   get #tcp(): readonly TcpListener[] {
     return [this.#resp, this.#respTls, this.#memcached, this.#memcachedTls];
+  }
+
+  /** Moves an idle RESP connection to another server of this process. Returns it as that server has it. */
+  handOver(connection: Connection, to: Listeners): Connection {
+    return to.#resp.adopt((this.#resp.release(connection) ?? this.#respTls.release(connection)) as Socket);
   }
 
   /** Updates the traffic counters. */

@@ -49,6 +49,16 @@ interface WithHandle {
   readonly _handle?: object | null;
 }
 
+interface Opened {
+  readonly socket: Socket;
+  /** `socket.bytesWritten` when it was last counted. */
+  counted: number;
+  /** This listener's own handlers of the socket's events. */
+  readonly data: (bytes: Buffer) => void;
+  readonly end: () => void;
+  readonly close: () => void;
+}
+
 export class TcpListener {
   readonly #acceptor: Acceptor;
   readonly #options: TcpOptions;
@@ -57,8 +67,7 @@ export class TcpListener {
   bytesRead = 0;
   reads = 0;
   #bytesWritten = 0;
-  /** Each connection's `socket.bytesWritten` when it was last counted. */
-  readonly #counted = new Map<Connection, number>();
+  readonly #opened = new Map<Connection, Opened>();
   #handshaker: TlsHandshaker | undefined;
 
   constructor(acceptor: Acceptor, options: TcpOptions) {
@@ -90,18 +99,33 @@ export class TcpListener {
 
   /** Exact with few clients. With many, it has what `count` has seen. */
   get bytesWritten(): number {
-    if (this.#counted.size <= MEASURE_ON_DEMAND_MAX)
-      for (const connection of this.#counted.keys()) this.count(connection);
+    if (this.#opened.size <= MEASURE_ON_DEMAND_MAX)
+      for (const connection of this.#opened.keys()) this.count(connection);
     return this.#bytesWritten;
   }
 
   /** Ignores the connections of other listeners. */
   count(connection: Connection): void {
-    const counted = this.#counted.get(connection);
-    if (counted === undefined) return;
+    const opened = this.#opened.get(connection);
+    if (opened === undefined) return;
     const { bytesWritten } = connection.socket;
-    this.#bytesWritten += bytesWritten - counted;
-    this.#counted.set(connection, bytesWritten);
+    this.#bytesWritten += bytesWritten - opened.counted;
+    opened.counted = bytesWritten;
+  }
+
+  /** Closes an idle connection, but leaves its socket open for `adopt`. Ignores the connections of other listeners. */
+  release(connection: Connection): Socket | undefined {
+    const opened = this.#opened.get(connection);
+    if (opened === undefined) return undefined;
+    const { socket, data, end, close } = opened;
+    socket.pause().off('data', data).off('end', end).off('close', close);
+    close();
+    return socket;
+  }
+
+  /** Serves a socket that another server's listener has released. */
+  adopt(socket: Socket): Connection {
+    return 'encrypted' in socket ? this.#openSecure(socket as TLSSocket) : this.#openPlain(socket);
   }
 
   /** Stops the listener from keeping the process alive. Open connections still do. */
@@ -131,7 +155,7 @@ export class TcpListener {
     return true;
   }
 
-  #openPlain(accepted: Socket): void {
+  #openPlain(accepted: Socket): Connection {
     let connection: Connection | undefined;
     let isFirst = true;
     const received = (length: number): void => {
@@ -155,23 +179,13 @@ export class TcpListener {
       return true;
     };
     const socket = takeOver(accepted, { buffer: this.#window.bytes, callback }) ?? accepted;
-    connection = this.#open(socket, new PlainSocket(socket));
-    this.#read(socket, connection, received);
+    connection = this.#open(socket, new PlainSocket(socket), received);
+    return connection;
   }
 
-  #openSecure(socket: TLSSocket): void {
-    const connection = this.#open(socket, socket);
-    this.#read(socket, connection, (length) => this.#received(connection, length));
-  }
-
-  /** Starts reading. A socket with `onread` emits no 'data' events. */
-  #read(socket: Socket, connection: Connection, received: (length: number) => void): void {
-    socket.on('data', (bytes: Buffer) => {
-      this.#acceptor.shortReads.run();
-      this.#window.passAll(bytes, received);
-    });
-    if (connection.isHeld && !connection.isWatched) socket.pause();
-    else socket.resume();
+  #openSecure(socket: TLSSocket): Connection {
+    const connection: Connection = this.#open(socket, socket, (length) => this.#received(connection, length));
+    return connection;
   }
 
   /** Called with `length` new bytes in the engine's read buffer. */
@@ -185,23 +199,31 @@ export class TcpListener {
     this.reads++;
   }
 
-  #open(socket: Socket, client: ClientSocket): Connection {
+  /** Starts reading. A socket with `onread` emits no 'data' events. */
+  #open(socket: Socket, client: ClientSocket, received: (length: number) => void): Connection {
     socket.allowHalfOpen = true;
     const connection = this.#acceptor.open(client, this.#options.flags());
     const address = socket.remoteAddress;
     this.#options.opened(connection);
-    socket.on('error', () => socket.destroy());
-    socket.on('end', () => {
+    const data = (bytes: Buffer): void => {
+      this.#acceptor.shortReads.run();
+      this.#window.passAll(bytes, received);
+    };
+    const end = (): void => {
       this.#acceptor.shortReads.run();
       this.#options.ended(connection);
-    });
-    this.#counted.set(connection, 0);
-    socket.on('close', () => {
+    };
+    const close = (): void => {
       this.count(connection);
-      this.#counted.delete(connection);
+      this.#opened.delete(connection);
       this.#acceptor.close(connection);
       this.#options.closed(connection, address);
-    });
+    };
+    this.#opened.set(connection, { socket, counted: 0, data, end, close });
+    socket.on('error', () => socket.destroy());
+    socket.on('data', data).on('end', end).on('close', close);
+    if (connection.isHeld && !connection.isWatched) socket.pause();
+    else socket.resume();
     return connection;
   }
 }

@@ -9,6 +9,8 @@ const DEFAULT_TIMEOUT_MS = 15_000;
 /** A node's client address and the dialer to connect with. */
 export interface Target extends Address {
   readonly dialer: Dialer;
+  /** Asks the node's guest of this group instead of the node itself. */
+  readonly group?: string | undefined;
 }
 
 /** A transient failure: a retry may succeed. */
@@ -28,11 +30,15 @@ const TRANSIENT_CODES = new Set([
 
 /** Resolves to the reply's text, or rejects with a one-line error. `timeoutMs` 0 means no timeout. */
 export function ask(
-  { host, port, user, password, dialer }: Target,
+  { host, port, user, password, dialer, group }: Target,
   words: readonly string[],
   timeoutMs = DEFAULT_TIMEOUT_MS,
 ): Promise<string> {
-  const requests = password === '' ? [words] : [['AUTH', ...(user === '' ? [] : [user]), password], words];
+  const requests = [
+    ...(password === '' ? [] : [['AUTH', ...(user === '' ? [] : [user]), password]]),
+    ...(group === undefined ? [] : [['GROUP', 'ENTER', group]]),
+    words,
+  ];
   return new Promise((resolve, reject) => {
     const socket = dialer.dial({ host, port });
     const fail = (reason: string, isTransient = true) => {
@@ -40,7 +46,8 @@ export function ask(
       reject(new (isTransient ? TransientError : Error)(`${host}:${port}: ${reason}`));
     };
     let received: Buffer = Buffer.alloc(0);
-    let left = requests.length;
+    // One at a time, as GROUP ENTER demands.
+    const sendNext = (): boolean => socket.write(requestBytes(requests.shift() as readonly string[]));
     socket.setTimeout(timeoutMs, () => fail('no answer'));
     socket.on('error', (error: NodeJS.ErrnoException) =>
       fail(connectionFailure(error), TRANSIENT_CODES.has(error.code ?? '')),
@@ -48,15 +55,17 @@ export function ask(
     socket.on('close', () => fail('the connection was closed'));
     socket.on('data', (chunk) => {
       received = Buffer.concat([received, chunk]);
-      for (let reply = firstReply(received); reply !== undefined; reply = firstReply(received)) {
-        received = received.subarray(reply.end);
-        if (reply.isError) return fail(reply.text, reply.text.startsWith('LOADING '));
-        if (--left !== 0) continue;
+      const reply = firstReply(received);
+      if (reply === undefined) return;
+      received = received.subarray(reply.end);
+      if (reply.isError) fail(reply.text, /^(LOADING|NOGUEST) /.test(reply.text));
+      else if (requests.length !== 0) sendNext();
+      else {
         socket.destroy();
-        return resolve(reply.text);
+        resolve(reply.text);
       }
     });
-    socket.write(Buffer.concat(requests.map(requestBytes)));
+    sendNext();
   });
 }
 

@@ -2,7 +2,7 @@
 import { setTimeout as after } from 'node:timers/promises';
 import type { GroupDocument, GroupsDocument } from '../../acceptor/groups/document.js';
 import { type Target, TransientError } from './connection.js';
-import { askGroups, targetsOf } from './groups.js';
+import { askGroups, isDissolving, targetsOf } from './groups.js';
 import { count, isRunning, moveText } from './show-groups.js';
 
 const POLL_MS = 250;
@@ -23,11 +23,18 @@ export async function untilDrained(
   for (const end = drainingAt + (waitMs || Number.POSITIVE_INFINITY); performance.now() < end; await after(POLL_MS)) {
     const document = await firstAnswer(targets);
     if (document === undefined) continue;
-    const group = document.groups.find(({ nodes }) => nodes.some((node) => node.name === name));
+    const own = document.groups.filter(({ nodes }) => nodes.some((node) => node.name === name));
+    const group =
+      own.find((one) => one.bins.length !== 0 && isDissolving(one)) ??
+      own.find(({ bins }) => bins.length !== 0) ??
+      own[0];
     // The node itself may know of its group's end before the others do.
     const isOthers = document.groups.some(({ id }) => id === document.group);
     if (group === undefined && isOthers) return;
-    targets = [...targetsOf(document.groups, target).filter((one) => one.name !== name), target];
+    targets = [
+      ...targetsOf(document.groups, target).filter((one) => one.name !== name && one.group === undefined),
+      target,
+    ];
     if (group === undefined) continue;
     if (group.nodes.some((node) => node.name === name && node.isDraining)) drainingAt = performance.now();
     else if (performance.now() - drainingAt > HEARD_MS) throw new Error(`node ${name} is no longer being drained`);
@@ -45,13 +52,17 @@ async function firstAnswer(targets: readonly Target[]): Promise<GroupsDocument |
   return undefined;
 }
 
-function progressOf({ id, isUp, bins, nodes }: GroupDocument, { moves, replicas }: GroupsDocument): string {
+function progressOf(group: GroupDocument, { moves, replicas }: GroupsDocument): string {
+  const { id, isUp, bins, nodes } = group;
   if (!isUp) return `group ${id} has no leader`;
   const last = moves.findLast(({ from }) => from === id);
   const learner = nodes.find(({ role, isDraining }) => role === 'learner' && !isDraining);
   if (last !== undefined && isRunning(last)) return `${count(bins.length, 'bin')} left; ${moveText(last)}`;
-  if (bins.length !== 0 && learner !== undefined) return `node ${learner.name} is catching up to take its place`;
-  if (bins.length === 0 || nodes.filter(({ isDraining }) => !isDraining).length >= replicas) return 'leaving its group';
+  if (bins.length !== 0 && learner !== undefined)
+    return `node ${learner.name} is catching up to take its place in group ${id}`;
+  if (bins.length === 0 || nodes.filter(({ isDraining }) => !isDraining).length >= replicas)
+    return `leaving group ${id}`;
+  if (!isDissolving(group)) return `waiting for a node with room to take its place in group ${id}`;
   const failure = last?.phase === 'failed' ? `; ${moveText(last)}` : '';
-  return `${count(bins.length, 'bin')} left; waiting for a spare, or a group with room${failure}`;
+  return `${count(bins.length, 'bin')} left; waiting for a group with room${failure}`;
 }

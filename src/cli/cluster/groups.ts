@@ -13,10 +13,25 @@ export async function askGroups(target: Target, timeoutMs?: number): Promise<Gro
   }
 }
 
+/** One for each member of each group. */
 export function targetsOf(groups: readonly GroupDocument[], asked: Target): (Target & { readonly name: string })[] {
-  return groups.flatMap(({ nodes }) =>
-    nodes.map(({ name, clientAddress }) => ({ ...asked, ...hostPortOf(clientAddress), name })),
+  return groups.flatMap(({ id, nodes }) =>
+    nodes.map(({ name, clientAddress, isGuest }) => ({
+      ...asked,
+      ...hostPortOf(clientAddress),
+      name,
+      group: isGuest ? id : undefined,
+    })),
   );
+}
+
+export function nodeNamesOf({ groups }: GroupsDocument): string[] {
+  return [...new Set(groups.flatMap(({ nodes }) => nodes.map(({ name }) => name)))].sort();
+}
+
+/** Whether a group is to give its bins away, because the node whose home it was is leaving. */
+export function isDissolving({ nodes }: GroupDocument): boolean {
+  return nodes.every(({ isGuest, isDraining }) => isGuest || isDraining);
 }
 
 /** The voters that work and are to stay. */

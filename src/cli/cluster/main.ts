@@ -34,6 +34,7 @@ interface Options extends TlsFlags {
   readonly url: string;
   readonly password?: string;
   readonly json?: boolean;
+  readonly group?: string;
 }
 
 type ChangeOptions = Options & { readonly voter?: boolean; readonly replicas?: string };
@@ -112,6 +113,8 @@ function createProgram(
     )
       .description(about)
       .option('--json', 'print JSON');
+  const ofGroup = (usage: string, about: string) =>
+    command(usage, about).option('--group <id>', "for a group in which the node is a guest, instead of the node's own");
   const change = (
     wordsOf: (names: readonly string[], options: ChangeOptions) => string[],
     timeoutMs = CHANGE_TIMEOUT_MS,
@@ -133,7 +136,7 @@ function createProgram(
       });
     };
   };
-  command('status', 'Show groups, nodes, load, moves and the log').action((options: Options) =>
+  ofGroup('status', 'Show groups, nodes, load, moves and the log').action((options: Options) =>
     report((output) => showStatus(options, output)),
   );
   command('wait', 'Wait until there is a leader and all nodes are ready; exit code 3: not in time')
@@ -151,26 +154,26 @@ function createProgram(
   command('forget <group>', 'Give up a group that is lost for good, and its keys').action(
     (group: string, options: Options) => report((output) => forget(group, options, output)),
   );
-  command('add <node> <address>', 'Add a node, whose peers reach it at host:port')
+  ofGroup('add <node> <address>', 'Add a node, whose peers reach it at host:port')
     .option('--voter', 'promote it once it has caught up; otherwise it stays a learner')
     .action(
       change(([node = '', address = ''], { voter }) => ['RAFT', 'ADD', node, address, ...(voter ? ['VOTER'] : [])]),
     );
-  command('remove <node>', 'Remove a node').action(change(([node = '']) => ['RAFT', 'REMOVE', node]));
-  command(
+  ofGroup('remove <node>', 'Remove a node').action(change(([node = '']) => ['RAFT', 'REMOVE', node]));
+  ofGroup(
     'recover [nodes...]',
     "Continue from this node's data after too many nodes, including the named ones, have lost theirs for good",
   ).action(change(([nodes]) => ['RAFT', 'RECOVER', ...((nodes ?? []) as unknown as string[])]));
-  command('promote <node>', 'Make a learner a voter once it has caught up').action(
+  ofGroup('promote <node>', 'Make a learner a voter once it has caught up').action(
     change(([node = '']) => ['RAFT', 'PROMOTE', node]),
   );
-  command('quorum <voters>', "Set how many voters must have a write: a number, or 'majority'").action(
+  ofGroup('quorum <voters>', "Set how many voters must have a write: a number, or 'majority'").action(
     change(([size = '']) => ['RAFT', 'QUORUM', size]),
   );
-  command('transfer <node>', 'Transfer leadership to a node').action(
+  ofGroup('transfer <node>', 'Transfer leadership to a node').action(
     change(([node = '']) => ['RAFT', 'TRANSFER', node]),
   );
-  command('snapshot', "Take a snapshot of this node's data to compact its log").action(
+  ofGroup('snapshot', "Take a snapshot of this node's data to compact its log").action(
     change(() => ['RAFT', 'SNAPSHOT'], 0),
   );
   return program;
@@ -237,8 +240,8 @@ async function within(
   }
 }
 
-function targetOf({ url, password, ...tls }: Options): Target {
+function targetOf({ url, password, group, ...tls }: Options): Target {
   const address = readAddress(url, password);
   if (address === undefined) throw new UsageError(`'${url}' is no address: expected redis://host:port`);
-  return { ...address, dialer: dialerOf(tls, address.isSecure) };
+  return { ...address, group, dialer: dialerOf(tls, address.isSecure) };
 }

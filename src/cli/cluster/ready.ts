@@ -4,7 +4,7 @@ import type { ClusterDocument } from '../../acceptor/cluster/document.js';
 import type { GroupDocument } from '../../acceptor/groups/document.js';
 import { hostPortOf } from '../../message/client-address.js';
 import { ask, type Target, TransientError } from './connection.js';
-import { askGroups, targetsOf } from './groups.js';
+import { askGroups, nodeNamesOf, targetsOf } from './groups.js';
 
 const POLL_MS = 100;
 /** Timeout per request. It shrinks as the deadline nears, down to a minimum. */
@@ -16,7 +16,7 @@ const SETTLED_MS = 3000;
 export interface Wanted {
   /** The least number of nodes. */
   readonly nodes: number;
-  /** No bins are moving, no node is being drained, and each complete group has bins. */
+  /** No bins or guests are moving, no node is being drained, and each complete group has bins. */
   readonly isSettled: boolean;
 }
 
@@ -52,9 +52,9 @@ async function readyCluster(target: Target, timeoutMs: number, { isSettled }: Wa
     const problem = problemWith(group) ?? (isSettled ? unrestOf(group, document.replicas) : undefined);
     if (problem !== undefined) throw new TransientError(`group ${group.id} ${problem}`);
   }
-  const others = targetsOf(document.groups, target);
-  await Promise.all(others.map((other) => readyNode(other, timeoutMs)));
-  return { leader, nodes: others.length, groups: document.groups.length };
+  if (isSettled && document.isSeating) throw new TransientError('groups are getting their nodes');
+  await Promise.all(targetsOf(document.groups, target).map((member) => readyNode(member, timeoutMs)));
+  return { leader, nodes: nodeNamesOf(document).length, groups: document.groups.length };
 }
 
 function problemWith({ isUp, nodes }: GroupDocument): string | undefined {
@@ -66,6 +66,7 @@ function problemWith({ isUp, nodes }: GroupDocument): string | undefined {
 function unrestOf({ isMoving, nodes, bins }: GroupDocument, replicas: number): string | undefined {
   if (isMoving) return 'is moving bins';
   if (nodes.some(({ isDraining }) => isDraining)) return 'is draining a node';
+  if (nodes.some(({ role, isGuest }) => role === 'leader' && isGuest)) return 'is led by a guest';
   return bins.length === 0 && nodes.length >= replicas ? 'has no bins yet' : undefined;
 }
 

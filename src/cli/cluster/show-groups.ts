@@ -2,23 +2,26 @@
 import type { GroupDocument, GroupNodeDocument, GroupsDocument } from '../../acceptor/groups/document.js';
 import { humanBytes } from '../../base/human-bytes.js';
 import type { MoveReport } from '../../partition/report.js';
-import { workingNodes } from './groups.js';
+import { isDissolving, nodeNamesOf, workingNodes } from './groups.js';
 import { tableLines } from './show.js';
 
-const HEAD = ['group', 'node', 'role', 'state', 'clients', 'slots', 'keys', 'memory', '', 'requests/s', ''];
+const GROUP_HEAD = ['group', 'leader', 'other nodes', 'slots', 'keys', 'memory', 'requests/s'];
+const NODE_HEAD = ['node', 'state', 'clients', 'groups', 'leads', 'keys', 'memory', '', 'requests/s', ''];
 const BAR_WIDTH = 10;
 const ENDED_MOVES_SHOWN = 3;
 
 export function groupsText(document: GroupsDocument): string {
   const { groups, replicas, moves } = document;
-  const nodes = groups.flatMap((group) => group.nodes).length;
+  const nodes = nodeNamesOf(document).length;
   const keys = groups.reduce((sum, group) => sum + group.keys, 0);
   const shown = [...moves.filter(({ endMs }) => endMs !== 0).slice(-ENDED_MOVES_SHOWN), ...moves.filter(isRunning)];
   const notes = [...groups.flatMap((group) => noteOn(group, document) ?? []), ...shown.map(moveText)];
   const lines = [
     `${count(groups.length, 'group')}, ${count(nodes, 'node')}, ${count(keys, 'key')}, each on ${count(replicas, 'node')}`,
     '',
-    ...tableLines([HEAD, ...groups.flatMap((group) => rowsOf(group, groups))]),
+    ...tableLines([NODE_HEAD, ...nodeRows(document)]),
+    '',
+    ...tableLines([GROUP_HEAD, ...groups.map(groupRow)]),
     ...(notes.length === 0 ? [] : ['', ...notes]),
   ];
   return `${lines.join('\n')}\n`;
@@ -32,16 +35,39 @@ export function count(number: number, noun: string): string {
   return `${number.toLocaleString('en')} ${noun}${number === 1 ? '' : 's'}`;
 }
 
-/** Bars are relative to the largest value. Each node of a group has its keys; requests are the leader's. */
-function rowsOf(group: GroupDocument, all: readonly GroupDocument[]): string[][] {
-  const { id, slots, keys, bytes, requestsPerSecond: requests } = group;
-  const slotCount = slots.reduce((sum, [first, last]) => sum + last - first + 1, 0);
-  const memory = [humanBytes(bytes), bar(bytes, Math.max(...all.map((one) => one.bytes)))];
-  const load = [requests.toLocaleString('en'), bar(requests, Math.max(...all.map((one) => one.requestsPerSecond)))];
-  return group.nodes.map((node, i) => [
-    ...[i === 0 ? id : '', node.name, node.role, stateOf(node, group), node.clientAddress],
-    ...[String(slotCount), keys.toLocaleString('en'), ...memory, ...(node.role === 'leader' ? load : ['', ''])],
+function sumOf(groups: readonly GroupDocument[], field: 'keys' | 'bytes' | 'requestsPerSecond'): number {
+  return groups.reduce((sum, group) => sum + group[field], 0);
+}
+
+/** Bars are relative to the largest value. A node has the keys of all its groups, and the requests of those it leads. */
+function nodeRows(document: GroupsDocument): string[][] {
+  const loads = nodeNamesOf(document).map((name) => {
+    const seats = document.groups.flatMap((group) =>
+      group.nodes.flatMap((node) => (node.name === name ? { group, node } : [])),
+    );
+    const groups = seats.map(({ group }) => group);
+    const led = seats.flatMap(({ group, node }) => (node.role === 'leader' ? group : []));
+    const home = seats.find(({ node }) => !node.isGuest) ?? (seats[0] as (typeof seats)[number]);
+    return { ...home, groups, led, bytes: sumOf(groups, 'bytes'), requests: sumOf(led, 'requestsPerSecond') };
+  });
+  const mostOf = (field: 'bytes' | 'requests'): number => Math.max(...loads.map((load) => load[field]));
+  return loads.map(({ node, group, groups, led, bytes, requests }) => [
+    ...[node.name, stateOf(node, group), node.clientAddress, String(groups.length), String(led.length)],
+    ...[sumOf(groups, 'keys').toLocaleString('en'), humanBytes(bytes), bar(bytes, mostOf('bytes'))],
+    ...[requests.toLocaleString('en'), bar(requests, mostOf('requests'))],
   ]);
+}
+
+function groupRow({ id, nodes, slots, keys, bytes, requestsPerSecond }: GroupDocument): string[] {
+  const textOf = ({ name, role, isGuest }: GroupNodeDocument): string => {
+    const notes = [...(isGuest ? ['guest'] : []), ...(role === 'learner' ? [role] : [])];
+    return notes.length === 0 ? name : `${name} (${notes.join(', ')})`;
+  };
+  const listOf = (leads: boolean): string =>
+    nodes.flatMap((node) => ((node.role === 'leader') === leads ? textOf(node) : [])).join(', ') || '-';
+  const slotCount = slots.reduce((sum, [first, last]) => sum + last - first + 1, 0);
+  const figures = [String(slotCount), keys.toLocaleString('en'), humanBytes(bytes)];
+  return [id, listOf(true), listOf(false), ...figures, requestsPerSecond.toLocaleString('en')];
 }
 
 function bar(value: number, most: number): string {
@@ -49,8 +75,8 @@ function bar(value: number, most: number): string {
   return '#'.repeat(filled).padEnd(BAR_WIDTH, '.');
 }
 
-function stateOf({ isConnected, isDraining }: GroupNodeDocument, { isUp, bins }: GroupDocument): string {
-  const state = !isUp ? 'unknown' : !isConnected ? 'unreachable' : bins.length === 0 ? 'spare' : 'connected';
+function stateOf({ isConnected, isDraining }: GroupNodeDocument, { isUp }: GroupDocument): string {
+  const state = !isUp ? 'unknown' : isConnected ? 'connected' : 'unreachable';
   return isDraining ? `${state}, draining` : state;
 }
 
@@ -61,11 +87,12 @@ function noteOn(group: GroupDocument, { replicas, moves }: GroupsDocument): stri
     const loss = bins.length === 0 ? 'it has no keys. If it is gone' : "its keys can't be reached. If they are lost";
     return `group ${id} has no leader that answers: ${loss} for good: ringshard cluster forget ${id}`;
   }
+  if (isDissolving(group)) return `group ${id} gives its bins to the others, and ends`;
   const working = workingNodes(group);
   if (bins.length !== 0)
     return working < replicas ? `group ${id} has ${working} of ${count(replicas, 'node')} to rely on` : undefined;
   const lacking = replicas - nodes.filter(({ isConnected, isDraining }) => isConnected && !isDraining).length;
-  if (lacking > 0) return `group ${id} has no data yet: it waits for ${count(lacking, 'more node')}`;
+  if (lacking > 0) return `group ${id} has no data yet: it waits for ${count(lacking, 'guest')}`;
   if (moves.some((move) => isRunning(move) && move.to === id)) return undefined;
   const reason =
     working < replicas ? 'its nodes are catching up' : 'the balancer gives it bins, if cluster-balance is on';

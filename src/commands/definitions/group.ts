@@ -22,6 +22,7 @@ export const GROUP: CommandSpec = container('group', 'cluster', since, 'the grou
     keys: [keyAt(2, 'RW', 'access', 'update')],
   },
   subcommand('drain', -3, 'node [UNDO]', 'Makes the cluster do without a node, or keep it after all.'),
+  subcommand('enter', 3, 'group', "Hands this connection over to this node's guest of a group.", ADMIN),
   subcommand('forget', -3, 'group [HERE]', "Gives up a lost group and its keys. With HERE, this node's group takes its bins."),
   subcommand('gossip', -3, 'digest [map]', 'Between nodes: exchanges maps and reports.'),
   help(since),

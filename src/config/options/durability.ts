@@ -136,7 +136,7 @@ export const CONSENSUS = {
   }),
   'cluster-balance': effective(boolean(), {
     default: true,
-    summary: 'move bins between the groups of a partitioned cluster to even out their load',
+    summary: 'give each node of a partitioned cluster its share of the groups, and even out their load',
     live: true,
   }),
   'move-rate': effective(memory(64 * 1024), {

@@ -3,6 +3,7 @@
  * and would not find out otherwise.
  */
 import type { LogLine } from '../../message/consensus.js';
+import { guestGroupOf } from '../../message/guest-address.js';
 import type { Membership, NodeId } from '../../raft/entry.js';
 import { isMember } from '../../raft/membership.js';
 import type { Message } from '../../raft/message.js';
@@ -14,7 +15,7 @@ const REMOVED = 'removed';
 
 export interface MembersParts {
   readonly id: NodeId;
-  /** Configured addresses. They override those in the log, unless `prefersLog`. */
+  /** Configured addresses. They override those in the log, unless `prefersLog` or the member is a guest. */
   readonly addresses: ReadonlyMap<NodeId, string>;
   readonly prefersLog?: boolean;
   readonly transport: Transport;
@@ -50,12 +51,11 @@ export class Members {
   #connect(membership: Membership): void {
     const { voters, outgoing, learners } = membership;
     const { id: own, addresses, prefersLog, transport, log } = this.#parts;
-    const logged = membership.addresses;
-    const peers = [...new Set([...voters, ...outgoing, ...learners])].map((id) => ({
-      id,
-      address:
-        (prefersLog ? logged?.[id] : undefined) ?? addresses.get(id) ?? logged?.[id] ?? transport.peerAddress(id),
-    }));
+    const peers = [...new Set([...voters, ...outgoing, ...learners])].map((id) => {
+      const logged = membership.addresses?.[id];
+      const isFinal = logged !== undefined && (prefersLog === true || guestGroupOf(logged) !== undefined);
+      return { id, address: isFinal ? logged : (addresses.get(id) ?? logged ?? transport.peerAddress(id)) };
+    });
     for (const { id, address } of peers) {
       if (address !== '' || id === own) continue;
       log({ level: 'warning', message: "nobody has said where a node is: name it in 'peers'", fields: { node: id } });

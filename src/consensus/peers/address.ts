@@ -1,13 +1,14 @@
 /** Peer addresses: host:port, where host is a name, an IPv4 address, or an IPv6 address in brackets. */
+import { hostAddressOf } from '../../message/guest-address.js';
 
 export interface Address {
   readonly host: string;
   readonly port: number;
 }
 
-/** Returns undefined if `text` is invalid. */
+/** Returns undefined if `text` is invalid. A guest's address gives its host's. */
 export function parseAddress(text: string): Address | undefined {
-  const match = /^(?:\[([0-9A-Fa-f:.]+)\]|([A-Za-z0-9._-]+)):(\d{1,5})$/.exec(text);
+  const match = /^(?:\[([0-9A-Fa-f:.]+)\]|([A-Za-z0-9._-]+)):(\d{1,5})$/.exec(hostAddressOf(text));
   const host = match?.[1] ?? match?.[2];
   const port = Number(match?.[3]);
   return host === undefined || port < 1 || port > 65535 ? undefined : { host, port };

@@ -2,7 +2,8 @@
  * One peer connection, incoming or outgoing. Reads and writes frames, and sends keep-alive frames so that each side
  * detects a silently dead peer within seconds.
  */
-import type { Socket } from 'node:net';
+import { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import { ALIVE, Malformed, OtherVersion, preamble } from './frame.js';
 import { FrameBatch } from './frame-batch.js';
 import { FrameReader } from './frame-reader.js';
@@ -15,6 +16,8 @@ const SILENT_TICKS = 6;
 const KEEP_ALIVE_MS = 10_000;
 /** How long a graceful close may take to flush. */
 const FLUSH_MS = 1000;
+/** More than a preamble, a hello and the keep-alive frames of a handshake. */
+const HANDSHAKE_BYTES_MAX = 8192;
 
 /** Why a connection closed: invalid input, another protocol version, or any other reason. */
 export type Ending = 'malformed' | 'version' | 'ended';
@@ -26,23 +29,24 @@ export interface ConnectionEvents {
 }
 
 export class PeerConnection {
-  readonly #socket: Socket;
+  readonly #socket: Duplex;
   readonly #events: ConnectionEvents;
   readonly #reader: FrameReader;
+  /** What has been received, until the handshake is complete. */
+  #handshake = Buffer.alloc(0);
   #silentTicks = 0;
   #hasSentPreamble = false;
   #isKnown = false;
   #isClosed = false;
 
-  constructor(socket: Socket, events: ConnectionEvents) {
+  constructor(socket: Duplex, events: ConnectionEvents) {
     this.#socket = socket;
     this.#events = events;
     this.#reader = new FrameReader((type, body) => {
       if (!this.#isClosed && type !== ALIVE) events.frame(type, body);
     });
-    socket.setNoDelay(true);
-    socket.setKeepAlive(true, KEEP_ALIVE_MS);
-    socket.on('data', (chunk: Buffer) => this.#take(chunk));
+    if (socket instanceof Socket) socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
+    socket.on('data', this.#take);
     socket.on('error', (error) => this.close(error.message));
     socket.on('end', () => this.close('the other side has closed it'));
     socket.on('close', () => this.close('it has broken'));
@@ -56,8 +60,16 @@ export class PeerConnection {
   /** Marks the handshake as complete: all frame types are accepted, and any data resets the timeout. */
   trust(): void {
     this.#isKnown = true;
+    this.#handshake = Buffer.alloc(0);
     this.#silentTicks = 0;
     this.#reader.isGreeted = true;
+  }
+
+  /** Gives the socket up during the handshake, without an event. Its next reader gets all that has been received. */
+  release(): Duplex {
+    this.#isClosed = true;
+    this.#socket.off('data', this.#take).pause().unshift(this.#handshake);
+    return this.#socket;
   }
 
   /** Sends a batch, in one system call if possible. */
@@ -94,11 +106,14 @@ export class PeerConnection {
     if (!this.#isClosed) this.#finish(reason, 'ended', true);
   }
 
-  #take(chunk: Buffer): void {
+  readonly #take = (chunk: Buffer): void => {
     if (this.#isClosed) return;
     if (this.#isKnown) this.#silentTicks = 0;
+    else this.#handshake = Buffer.concat([this.#handshake, chunk]);
     try {
       this.#reader.take(chunk);
+      if (!this.#isKnown && this.#handshake.length > HANDSHAKE_BYTES_MAX)
+        throw new Malformed('its handshake does not end');
     } catch (error) {
       if (!(error instanceof Malformed || error instanceof OtherVersion)) throw error;
       if (this.#isClosed) return;
@@ -110,7 +125,7 @@ export class PeerConnection {
       this.write(new FrameBatch());
       this.#finish(error.message, 'version', false);
     }
-  }
+  };
 
   #finish(reason: string, ending: Ending, atOnce: boolean): void {
     const socket = this.#socket;

@@ -3,6 +3,7 @@
  * kind. So both sides detect, and can name, a wrong address, cluster or version.
  */
 import { type ClientAddress, hostPortOf, hostPortText } from '../../message/client-address.js';
+import { guestGroupOf } from '../../message/guest-address.js';
 import type { NodeId } from '../../raft/entry.js';
 import { isNodeId } from '../../raft/options.js';
 import { parseAddress } from './address.js';
@@ -34,12 +35,22 @@ export interface Hello {
    * peers may still dial it. Earlier releases ignore this.
    */
   readonly group?: string;
+  /** Set if the receiver is expected to be a guest: its group. */
+  readonly guest?: string | undefined;
 }
+
+/** A refusal that is normal for a moment: a guest starts only when its host hears that it was added. */
+export const NO_GUEST = 'its guest of this group does not run';
 
 /** The same syntax as the cluster-name option. */
 const CLUSTER = /^[\w.-]{1,40}$/;
 
-export type OwnHello = Omit<Hello, 'to' | 'isOwnWish'>;
+export type OwnHello = Omit<Hello, 'to' | 'isOwnWish' | 'guest'>;
+
+/** The hello to a node that this one dials. */
+export function helloTo({ id, address }: { readonly id: NodeId; readonly address: string }, own: OwnHello): Hello {
+  return { ...own, to: id, isOwnWish: false, guest: guestGroupOf(address) };
+}
 
 export function writeHello(batch: FrameBatch, hello: Hello): void {
   batch.begin(HELLO);
@@ -74,6 +85,7 @@ export function readHello(body: Uint8Array): Hello {
     maxLevel,
     ...(value?.answers === true && { answers: true }),
     ...(isWord(value?.group) && { group: value.group }),
+    ...(isWord(value?.guest) && { guest: value.guest }),
   };
 }
 
@@ -109,16 +121,25 @@ function isWord(value: unknown): value is string {
   return typeof value === 'string' && /^[\x21-\x7e]*$/.test(value);
 }
 
+interface Receiver {
+  readonly own: OwnHello;
+  /** Its group has guests, so the names of its members stand for members of other groups too. */
+  readonly hasGuests?: boolean;
+}
+
 /** Returns the reason to refuse this hello, if any. `expected` is the node that was dialled. */
-export function problemWith(hello: Hello, own: OwnHello, expected?: NodeId): string | undefined {
+export function problemWith(hello: Hello, { own, hasGuests }: Receiver, expected?: NodeId): string | undefined {
   const { cluster, from, to } = hello;
   if (cluster !== own.cluster)
     return `node ${from} belongs to cluster '${cluster}', node ${own.from} to '${own.cluster}'`;
   if (from === own.from) return `there are two nodes with the id ${own.from}`;
   if (expected !== undefined && from !== expected) return `node ${from} is where node ${expected} should be`;
   if (to !== own.from) return `node ${from} expects node ${to} where node ${own.from} is`;
+  if (hello.guest !== undefined && hello.guest !== guestGroupOf(own.address)) return NO_GUEST;
   if (hello.group && own.group && hello.group !== own.group)
     return `node ${from} has the log of group ${hello.group}, node ${own.from} that of ${own.group}`;
+  if (hasGuests === true && !(hello.group || hello.guest) && hello.isOwnWish)
+    return `node ${from} does not know its group: start it with 'join' instead of 'peers'`;
   return problemWithLevel(from, hello.maxLevel, own.level) ?? problemWithLevel(own.from, own.maxLevel, hello.level);
 }
 

@@ -1,10 +1,10 @@
 /** Incoming peer connections. Only the newest from each node is kept. */
-import type { Socket } from 'node:net';
+import type { Duplex } from 'node:stream';
 import type { NodeId } from '../../raft/entry.js';
 import { PeerConnection } from './connection.js';
 import { HELLO, Malformed } from './frame.js';
 import { FrameBatch } from './frame-batch.js';
-import { type Hello, problemWith, readHello, writeHello, writeRefusal } from './hello.js';
+import { type Hello, NO_GUEST, problemWith, readHello, writeHello, writeRefusal } from './hello.js';
 import type { Counters, PeersOptions } from './options.js';
 
 /** Limit on connections still in the handshake. Further ones are closed at once. */
@@ -17,6 +17,8 @@ export interface IncomingEvents {
   readonly frame: (from: NodeId, type: number, body: Uint8Array) => void;
   /** The node's incoming connection has closed. */
   readonly gone: (id: NodeId) => void;
+  /** Returns where a connection goes that is for one of this node's guests. */
+  readonly guestFor: (hello: Hello) => ((socket: Duplex, remote: string) => void) | undefined;
 }
 
 export class IncomingConnections {
@@ -41,12 +43,11 @@ export class IncomingConnections {
     return hello?.isOwnWish === true ? hello : undefined;
   }
 
-  accept(socket: Socket): void {
+  accept(socket: Duplex, remote: string): void {
     if (this.#handshaking.size >= HANDSHAKES_MAX) {
       socket.destroy();
       return;
     }
-    const remote = socket.remoteAddress ?? '';
     let id: NodeId | undefined;
     const connection = new PeerConnection(socket, {
       frame: (type, body) => {
@@ -68,10 +69,16 @@ export class IncomingConnections {
     if (type !== HELLO) throw new Malformed('it has not said who it is');
     const { own } = this.#options;
     const hello = readHello(body);
-    const problem = problemWith(hello, own);
+    const pass = this.#events.guestFor(hello);
+    if (pass !== undefined) {
+      this.#handshaking.delete(connection);
+      pass(connection.release(), remote);
+      return undefined;
+    }
+    const problem = problemWith(hello, this.#options);
     const answer = new FrameBatch();
     if (problem !== undefined) {
-      this.#refuse({ node: hello.from, address: remote, reason: problem });
+      if (problem !== NO_GUEST) this.#refuse({ node: hello.from, address: remote, reason: problem });
       writeRefusal(answer, problem);
       connection.write(answer);
       connection.end('refused');

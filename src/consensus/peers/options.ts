@@ -11,6 +11,8 @@ export interface Peer {
 
 export interface PeersOptions {
   own: OwnHello;
+  /** Some member of the group is a guest. */
+  hasGuests?: boolean;
   /** Mutual TLS: both sides need a certificate from this CA. Replaceable at run time. Undefined: plain TCP. */
   tls?: SecureContextOptions;
   /** 0 <= n < 1. */

@@ -9,7 +9,7 @@ import { Backoff } from './backoff.js';
 import { type Ending, PeerConnection } from './connection.js';
 import { HELLO, REFUSAL } from './frame.js';
 import { FrameBatch } from './frame-batch.js';
-import { type Hello, problemWith, readHello, readRefusal, writeHello } from './hello.js';
+import { type Hello, helloTo, NO_GUEST, problemWith, readHello, readRefusal, writeHello } from './hello.js';
 import { type Counters, type PeersOptions, QUEUE_BYTES, RESERVE_BYTES } from './options.js';
 import { dial } from './sockets.js';
 
@@ -93,12 +93,12 @@ export class Outgoing {
   #dial(): void {
     this.#timer = undefined;
     const { tls } = this.#options;
-    const { id, address, isOwnWish } = this.destination;
+    const { address, isOwnWish } = this.destination;
     const socket = dial(parseAddress(address) as Address, tls, () => {
       const batch = new FrameBatch();
       const { own } = this.#options;
       this.#advertised = own.client;
-      writeHello(batch, { ...own, to: id, isOwnWish });
+      writeHello(batch, { ...helloTo(this.destination, own), isOwnWish });
       connection.write(batch);
     });
     const connection = new PeerConnection(socket, {
@@ -116,7 +116,7 @@ export class Outgoing {
     }
     if (type !== HELLO) return;
     const hello = readHello(body);
-    const problem = problemWith(hello, this.#options.own, this.destination.id);
+    const problem = problemWith(hello, this.#options, this.destination.id);
     if (problem !== undefined) {
       this.#counters.refused++;
       connection.close(problem);
@@ -144,7 +144,7 @@ export class Outgoing {
     // Log each reason once: the connection is retried every second.
     if (reason !== this.#logged) {
       const message = wasOpen ? 'the connection to a node has ended' : 'a node can not be reached';
-      this.#options.log('warning', message, {
+      this.#options.log(reason.endsWith(NO_GUEST) ? 'verbose' : 'warning', message, {
         ...this.#fields,
         reason,
         action: 'unless that node was stopped on purpose, check that it runs and that its peer port is open',

@@ -5,7 +5,9 @@
  */
 import type { Server } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
+import type { MessagePort } from 'node:worker_threads';
 import { type ClientAddress, NOWHERE } from '../../message/client-address.js';
+import { guestGroupOf } from '../../message/guest-address.js';
 import type { NodeId } from '../../raft/entry.js';
 import type { Message } from '../../raft/message.js';
 import type { Transport, TransportEvents } from '../transport.js';
@@ -21,6 +23,7 @@ import { Outgoing } from './outgoing.js';
 import { probeMaxLevel } from './probe.js';
 import { readMessage } from './read-message.js';
 import { replaceCertificates, serve } from './sockets.js';
+import { acceptTunnels, openTunnel } from './tunnel.js';
 import { sizesOf, writeMessage } from './write-message.js';
 
 const NO_BYTES = new Uint8Array(0);
@@ -33,6 +36,8 @@ export class Peers implements Transport {
   readonly #outgoing = new Map<NodeId, Outgoing>();
   readonly #incoming: IncomingConnections;
   readonly #hellos = new Map<NodeId, Hello>();
+  /** The way to each of this node's guests, by group. */
+  readonly #guests = new Map<string, MessagePort>();
   readonly #server: Server;
   readonly #timer: NodeJS.Timeout;
   #members: ReadonlyMap<NodeId, string> = new Map();
@@ -46,13 +51,25 @@ export class Peers implements Transport {
       hello: (hello) => this.#greeted(hello),
       frame: (from, type, body) => this.#take(from, type, body),
       gone: (id) => this.#review(id),
+      guestFor: ({ guest, group = '' }) => {
+        const port = this.#guests.get(guest ?? group);
+        return port && ((socket, remote) => openTunnel(port, socket, remote));
+      },
     });
-    this.#server = serve(options.tls, (socket) => this.#incoming.accept(socket));
+    this.#server = serve(options.tls, (socket) => this.#incoming.accept(socket, socket.remoteAddress ?? ''));
     this.#timer = setInterval(() => this.#tick(), options.aliveMs ?? ALIVE_MS);
   }
 
-  /** Listens on this node's peer address. */
+  get #isGuest(): boolean {
+    return guestGroupOf(this.#options.own.address) !== undefined;
+  }
+
+  /** Listens on this node's peer address. A guest gets its connections from its host instead (`connectThreads`). */
   listen(done: (error?: Error) => void): void {
+    if (this.#isGuest) {
+      done();
+      return;
+    }
     const { host, port } = parseAddress(this.#options.own.address) as Address;
     this.#server.once('error', done);
     this.#server.listen({ host, port }, () => {
@@ -65,6 +82,17 @@ export class Peers implements Transport {
       );
       done();
     });
+  }
+
+  /** `port` is one end of a channel between a host and its guest of `group`. */
+  connectThreads(group: string, port: MessagePort): void {
+    if (this.#isGuest) {
+      acceptTunnels(port, (stream, remote) => this.#incoming.accept(stream, remote));
+      return;
+    }
+    this.#guests.set(group, port);
+    // A port reports its close only while it is being read.
+    port.on('message', () => {}).on('close', () => this.#guests.get(group) === port && this.#guests.delete(group));
   }
 
   /** Uses new certificates for future connections. */
@@ -83,6 +111,7 @@ export class Peers implements Transport {
   setPeers(peers: readonly Peer[]): void {
     const others = peers.filter(({ id }) => id !== this.#options.own.from);
     this.#members = new Map(others.map(({ id, address }) => [id, address]));
+    this.#options.hasGuests = peers.some(({ address }) => guestGroupOf(address) !== undefined);
     for (const id of new Set([...this.#outgoing.keys(), ...this.#members.keys()])) this.#review(id);
   }
 

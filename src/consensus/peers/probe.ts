@@ -3,7 +3,7 @@ import { type Address, parseAddress } from './address.js';
 import { PeerConnection } from './connection.js';
 import { HELLO } from './frame.js';
 import { FrameBatch } from './frame-batch.js';
-import { readHello, writeHello } from './hello.js';
+import { helloTo, readHello, writeHello } from './hello.js';
 import type { Peer, PeersOptions } from './options.js';
 import { dial } from './sockets.js';
 
@@ -19,7 +19,7 @@ export function probeMaxLevel(
   const socket = dial(parseAddress(address) as Address, tls, () => {
     const batch = new FrameBatch();
     // Demand only level 1, so that a node that is too old answers with its hello too.
-    writeHello(batch, { ...own, level: 1, to: id, isOwnWish: false });
+    writeHello(batch, { ...helloTo({ id, address }, own), level: 1 });
     connection.write(batch);
   });
   const connection = new PeerConnection(socket, {

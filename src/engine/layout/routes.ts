@@ -12,6 +12,8 @@ export const ROUTES_DIVIDED: u32 = 192;
 export const ROUTES_WINDOW: u32 = 196;
 /** u32: the bytes used at ROUTES_RECORDS. */
 export const ROUTES_USED: u32 = 200;
+/** A bit by route: a guest of this node leads that group, so cluster clients are not redirected for it. */
+export const ROUTES_NEAR: u32 = 224;
 /** The requests that the last call has forwarded: u8 route, 0 once taken | u8 spare | u16 mark | u32 bytes | bytes */
 export const ROUTES_RECORDS: u32 = 256;
 export const RECORDS_SIZE: u32 = 256 * 1024;

@@ -13,7 +13,7 @@ import { CONN_CLUSTERED, CONN_DATABASE, CONN_FLAGS, CONN_SCREENED } from "../lay
 import { BIN_SLOTS } from "../layout/placement";
 import {
   PLACE_AWAY, PLACE_CROSS, PLACE_KEYED, PLACE_REACHING, PLACE_ROUTE_SHIFT, PLACE_SCATTERED, ROUTES_BINS,
-  ROUTES_DIVIDED,
+  ROUTES_DIVIDED, ROUTES_NEAR,
 } from "../layout/routes";
 import { commandEntry } from "./commands";
 import { forward } from "./forward";
@@ -59,6 +59,11 @@ function mayReach(frame: usize): bool {
   return id == MOVE || (id == COPY && load<u32>(frame, FRAME_ARGC) > 3) || hasPatterns(frame);
 }
 
+@inline
+function isNear(route: u32): bool {
+  return ((<u32>load<u8>(framer().routes + (route >> 3), ROUTES_NEAR) >> (route & 7)) & 1) != 0;
+}
+
 /** Checks the current request, and forwards it if it can. */
 export function checkOwner(connection: usize, id: u32, flags: u32, args: u32): u32 {
   const end = writeAt;
@@ -72,7 +77,8 @@ export function checkOwner(connection: usize, id: u32, flags: u32, args: u32): u
   if ((place & PLACE_CROSS) != 0 && ((flags & SPLITTABLE) == 0 || (state & CONN_CLUSTERED) != 0)) return UNDECIDED;
   if ((place & PLACE_AWAY) == 0) return OWNED;
   const route = place >> PLACE_ROUTE_SHIFT;
-  if (route < ROUTE_ELSEWHERE || (state & (CONN_CLUSTERED | CONN_SCREENED)) != 0) return UNDECIDED;
+  if (route < ROUTE_ELSEWHERE || (state & CONN_SCREENED) != 0) return UNDECIDED;
+  if ((state & CONN_CLUSTERED) != 0 && !isNear(route)) return UNDECIDED;
   // These would keep a shared link waiting, or must wait here.
   const unusual = COMMAND_LOCAL | COMMAND_BLOCKING | (framer().paused & (COMMAND_PAUSABLE | COMMAND_NOT_LOADING));
   if ((flags & unusual) != 0 || !fitsBatch(connection, size)) return UNDECIDED;

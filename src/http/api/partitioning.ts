@@ -6,6 +6,7 @@ const GroupNode = z.object({
   clientAddress: z.string(),
   peerAddress: z.string(),
   role: z.enum(['leader', 'follower', 'learner']),
+  isGuest: z.boolean().openapi({ description: 'The node is at home in another group.' }),
   isConnected: z.boolean(),
   isDraining: z.boolean(),
   lag: z.number().nullable().openapi({ description: 'Log entries that it lacks, if known.' }),
@@ -25,7 +26,7 @@ const Group = z
     databases: z.array(z.number()).readonly().openapi({ description: 'The other databases that it has.' }),
     keys: z.number().openapi({ description: 'Each of its nodes has all of them.' }),
     bytes: z.number(),
-    maxBytes: z.number().openapi({ description: "Its leader's maxmemory; 0 if unknown or unlimited." }),
+    maxBytes: z.number().openapi({ description: "Its share of its leader's maxmemory; 0 if unknown or unlimited." }),
     requestsPerSecond: z.number().openapi({ description: 'Smoothed, as its leader counts them.' }),
   })
   .openapi('Group');
@@ -51,8 +52,9 @@ export const Partitioning = z
   .object({
     cluster: z.string(),
     replicas: z.number().openapi({ description: 'Nodes in a complete group.' }),
-    group: z.string().openapi({ description: "This node's group." }),
+    group: z.string().openapi({ description: "This node's home group." }),
     groups: z.array(Group).readonly(),
+    isSeating: z.boolean().openapi({ description: 'Groups are getting or exchanging nodes.' }),
     moves: z.array(Move).readonly().openapi({ description: 'Running and recent moves, oldest first.' }),
   })
   .nullable()

@@ -63,7 +63,7 @@ function* findInPaxos({ cluster, config }: InfoParts): Generator<Finding> {
 }
 
 function* findFaults({ config, gate, saves, pause, cluster }: InfoParts, { figures }: Point): Generator<Finding> {
-  const { maxmemory, maxmemoryPolicy, maxclients } = config.current;
+  const { maxmemoryPolicy, maxclients } = config.current;
   if (gate.isBroken) {
     yield bad('The log cannot be written', `Writes are refused. Check the disk: ${cluster.status?.logError}`);
   } else if (!saves.isOk) {
@@ -71,7 +71,7 @@ function* findFaults({ config, gate, saves, pause, cluster }: InfoParts, { figur
     const isRefusing = gate.writeRefusal !== undefined;
     yield isRefusing ? bad('Saving failed, writes are refused', advice) : warning('Saving failed', advice);
   }
-  if (maxmemoryPolicy === 'noeviction' && (figures.used ?? 0) >= maxmemory * NEARLY_FULL) {
+  if (maxmemoryPolicy === 'noeviction' && (figures.used ?? 0) >= config.memoryLimit * NEARLY_FULL) {
     yield warning('Memory is nearly full', 'At the limit writes are refused. Raise maxmemory or delete keys.');
   }
   if ((figures.clients ?? 0) >= maxclients * NEARLY_FULL) {
@@ -97,8 +97,8 @@ function* findUnreachable({ cluster, groups }: InfoParts): Generator<Finding> {
       : bad(title, 'Requests for its keys fail. Bring back most of its nodes.');
   }
   const others = all.filter(({ id, isUp }) => isUp && id !== own).flatMap(({ nodes }) => nodes);
-  for (const { name, isConnected } of [...(cluster.topology()?.nodes ?? []), ...others]) {
-    if (isConnected) continue;
+  const silent = [...(cluster.topology()?.nodes ?? []), ...others].filter(({ isConnected }) => !isConnected);
+  for (const name of new Set(silent.map((node) => node.name))) {
     yield warning(`Node ${name} is unreachable`, 'There is one replica fewer. Check its process and the network.');
   }
 }

@@ -103,7 +103,7 @@ export function pointBetween(server: InfoParts, before: Reading, now: Reading, l
     late: lateMs * 1000,
     cpu: (now.cpuMicros - before.cpuMicros) / 1e6 / seconds,
     used: sum('usedBytes'),
-    limit: config.current.maxmemory,
+    limit: config.memoryLimit,
     keys: sum('keys'),
     clients: clients.size,
     blocked: blocked.size,

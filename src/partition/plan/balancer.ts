@@ -2,14 +2,16 @@
  * Decides when to move bins, and between which groups (docs/scaling.md). Every leader keeps one up to date, so that
  * any can take over as coordinator.
  */
+import { isGuest } from '../../message/guest-address.js';
 import type { GroupId } from '../map.js';
 import type { BinLoad } from '../report.js';
 import { balancingMove, emptyingMove, type Move } from './choose.js';
+import { evacuationOf } from './drain.js';
 import { Loads } from './loads.js';
 import { combined, type Holder, Scales, type Weights } from './scales.js';
-import { evacuationOf, openSeats, spareCount } from './seats.js';
+import { isSeating } from './seats.js';
 import { Traffic } from './traffic.js';
-import { type GroupView, hasData, isComplete, upGroups, type View } from './view.js';
+import { type GroupView, isComplete, isOrphan, upGroups, type View } from './view.js';
 
 /** How far a group may be from its share, as a part of that share, before balancing begins. */
 const TOLERANCE: Weights = [0.07, 0.1, 0.25];
@@ -19,13 +21,10 @@ const PATIENCE_MS = 10_000;
 const CHECK_MS = 2000;
 /** Bounds the search in a large cluster: only so many of the fullest and emptiest groups are paired. */
 const CANDIDATES = 6;
-/** A spare that changes groups is in none for a moment. */
-const SPARE_TRANSIT_MS = 15_000;
 
 export class Balancer {
   readonly traffic = new Traffic();
   readonly #loads = new Loads();
-  #spareSeenAt = Number.NEGATIVE_INFINITY;
   #checked = { members: '', at: 0 };
   #unevenSince: number | undefined;
   /** Once begun, balancing goes on until nothing is to be gained, also under another coordinator. */
@@ -35,14 +34,11 @@ export class Balancer {
   plan(view: View, now: number): Move | undefined {
     this.#loads.note(view, now);
     if (this.traffic.note(view, now)) this.#isBalancing = true;
-    if (spareCount(view) !== 0) this.#spareSeenAt = now;
     const { sources, targets } = evacuationOf(view);
-    const awaitsSpare = now - this.#spareSeenAt < SPARE_TRANSIT_MS;
-    if (!awaitsSpare && targets.length !== 0 && sources.some(({ bins }) => bins.length !== 0))
+    if (targets.length !== 0 && sources.some(({ bins }) => bins.length !== 0))
       return this.#evacuate(sources, targets, now);
-    const needsSpares = view.replicas > 1 && openSeats(view) !== 0;
-    const groups = upGroups(view).filter((group) => isComplete(view, group) && (hasData(group) || !needsSpares));
-    return view.isAutomatic ? this.#balance(groups, now) : undefined;
+    const groups = upGroups(view).filter((group) => isComplete(view, group) && !isOrphan(group));
+    return view.isAutomatic && !isSeating(view) ? this.#balance(groups, now) : undefined;
   }
 
   #evacuate(sources: readonly GroupView[], targets: readonly GroupView[], now: number): Move | undefined {
@@ -87,8 +83,8 @@ export class Balancer {
     return hasEmpty || now - (this.#unevenSince ?? now) >= PATIENCE_MS;
   }
 
-  #holderOf({ id, bins, report }: GroupView, isEmptied: boolean): Holder {
-    return { id, bins: this.traffic.binsAfter(id, bins), maxBytes: report?.maxBytes ?? 0, isEmptied };
+  #holderOf({ id, bins, nodes, maxBytes }: GroupView, isEmptied: boolean): Holder {
+    return { id, bins: this.traffic.binsAfter(id, bins), maxBytes, hasGuests: nodes.some(isGuest), isEmptied };
   }
 
   /** Undefined until all bins have been measured. */

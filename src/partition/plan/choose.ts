@@ -5,10 +5,12 @@
 import type { GroupId } from '../map.js';
 import { add, combined, type Holder, type Scales, type Weights } from './scales.js';
 
-/** No move fills a group beyond this part of its `maxmemory`. */
+/** No move fills a group beyond this part of its memory. */
 export const FILL_LIMIT = 0.9;
 /** A move that fails starts from the beginning, so it takes no further bins beyond this size. */
 const MOVE_BYTES = 1024 ** 3;
+/** A node that is in both groups has the moving keys twice. So a move has at most this part of the target's memory. */
+const SHARED_MOVE_PART = 0.25;
 /** In squared shares of one group. Moving 3 % of a share between groups that are 6 % apart gains about twice as much. */
 const MIN_GAIN = 0.0012;
 /** The part of a bin's weight that must go towards both groups' shares, and not beyond one of them. */
@@ -57,7 +59,8 @@ function gather(scales: Scales, from: Holder, to: Holder, rate: Rating): Move | 
   const bins: number[] = [];
   const room = FILL_LIMIT * (to.maxBytes || Number.POSITIVE_INFINITY) - scales.bytesOf(to.bins);
   let [source, target] = [scales.excessOf(from), scales.excessOf(to)];
-  for (let bytes = 0; bytes < MOVE_BYTES; ) {
+  const most = Math.min(MOVE_BYTES, (to.hasGuests && SHARED_MOVE_PART * to.maxBytes) || MOVE_BYTES);
+  for (let bytes = 0; bytes < most; ) {
     let [best, bestScore] = [-1, 0];
     for (const bin of left) {
       const size = scales.loadOf(bin).bytes;

@@ -1,35 +1,65 @@
-/** Whether the cluster can do without a node. */
+/** Where the bins of orphans go, and whether the cluster can do without a node. */
 import { humanBytes } from '../../base/human-bytes.js';
+import { residentsOf } from '../map.js';
 import { FILL_LIMIT } from './choose.js';
-import { evacuationOf, openSeats, spareCount } from './seats.js';
-import { type GroupView, hasData, staying, type View } from './view.js';
+import { allowsGuests, hasRoom, hostsOf } from './hosts.js';
+import { type GroupView, hasData, isOrphan, lists, nodeCount, staying, upGroups, type View } from './view.js';
+
+export interface Evacuation {
+  readonly sources: readonly GroupView[];
+  readonly targets: readonly GroupView[];
+}
+
+/** A target may still list a node that leaves: its replacement may need the memory that the orphan gives up. */
+export function evacuationOf(view: View): Evacuation {
+  const groups = nodeCount(view) < view.replicas ? [] : upGroups(view);
+  const isFit = ({ nodes }: GroupView): boolean =>
+    nodes.filter(({ isVoter, isConnected, isLeaving }) => isVoter && (isConnected || isLeaving)).length >=
+    view.replicas;
+  return {
+    sources: groups.filter((group) => isOrphan(group) && hasData(group)),
+    targets: groups.filter((group) => !isOrphan(group) && isFit(group)),
+  };
+}
 
 /** Returns why the node can't be drained now, if so. */
 export function drainRefusal(view: View, name: string): string | undefined {
-  const group = view.groups.find(({ nodes }) => nodes.some((node) => node.name === name));
-  if (group === undefined) return `there is no node ${name}`;
-  if (group.report === undefined) return `group ${group.id} of node ${name} has no leader`;
-  const nodes = group.nodes.map((node) => (node.name === name ? { ...node, isLeaving: true } : node));
-  const left = { ...group, nodes };
-  const after = { ...view, groups: view.groups.map((one) => (one === group ? left : one)) };
-  if (!hasData(left) || staying(left).length >= view.replicas || spareCount(after) >= openSeats(after))
-    return undefined;
-  const { sources, targets } = evacuationOf(after);
-  if (targets.length === 0) {
-    const needed = view.replicas === 1 ? 'a node' : `${view.replicas} nodes`;
-    return `too few nodes would be left: each key needs ${needed}, and there is no spare or other complete group`;
-  }
-  const bytes = sources.reduce((sum, source) => sum + bytesOf(source), 0);
-  const room = targets.reduce((sum, target) => sum + roomOf(target), 0);
+  const position = view.groups.findIndex((group) => residentsOf(group).some((node) => node.name === name));
+  if (position < 0) return `there is no node ${name}`;
+  const leaderless = view.groups.find((group) => lists(group, name) && group.report === undefined);
+  if (leaderless !== undefined) return `group ${leaderless.id} of node ${name} has no leader`;
+  const groups = view.groups.map((group) => ({
+    ...group,
+    nodes: group.nodes.map((node) => (node.name === name ? { ...node, isLeaving: true } : node)),
+  }));
+  const after = { ...view, groups };
+  if (nodeCount(after) < view.replicas)
+    return `too few nodes would be left: each key needs ${view.replicas === 1 ? 'a node' : `${view.replicas} nodes`}`;
+  const isShort = (group: GroupView): boolean => hasData(group) && staying(group).length < view.replicas;
+  const home = groups[position] as GroupView;
+  if (!groups.some(isShort) && !(isOrphan(home) && hasData(home))) return undefined;
+  if (view.replicas > 1 && !allowsGuests(view))
+    return 'no other node can take its place until all groups answer and have the newest feature level';
+  return isOrphan(home) ? whyNoEvacuation(after) : whyNoGuest(after, home);
+}
+
+function whyNoEvacuation(view: View): string | undefined {
+  const groups = upGroups(view);
+  const bytes = groups.filter(isOrphan).reduce((sum, group) => sum + group.bytes, 0);
+  const room = groups.filter((group) => !isOrphan(group)).reduce((sum, group) => sum + roomOf(group), 0);
+  if (groups.every(isOrphan)) return 'no other group has a leader';
   return bytes <= room
     ? undefined
     : `too little memory would be left: ${humanBytes(bytes)} must move, and the other groups have room for ${humanBytes(room)}`;
 }
 
-function bytesOf({ report }: GroupView): number {
-  return (report?.bins ?? []).reduce((sum, { bytes }) => sum + bytes, 0);
+function whyNoGuest(view: View, home: GroupView): string | undefined {
+  const isHelped = hostsOf(view).some((host) => !lists(home, host.name) && hasRoom(host, home));
+  return isHelped || staying(home).length >= view.replicas
+    ? undefined
+    : `too little memory would be left: no other node has room for the ${humanBytes(home.bytes)} of group ${home.id}`;
 }
 
-function roomOf(group: GroupView): number {
-  return Math.max(0, Math.floor(FILL_LIMIT * (group.report?.maxBytes || Number.POSITIVE_INFINITY)) - bytesOf(group));
+function roomOf({ bytes, maxBytes }: GroupView): number {
+  return Math.max(0, Math.floor(FILL_LIMIT * (maxBytes || Number.POSITIVE_INFINITY)) - bytes);
 }

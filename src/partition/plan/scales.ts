@@ -1,6 +1,6 @@
 /**
  * Weighs bins and groups in three measures: bytes, keys and requests. A weight is a fraction of the whole cluster, and a
- * group's fair share follows its `maxmemory`.
+ * group's fair share follows its memory.
  */
 import { SLOT_BINS } from '../../engine/layout/bins.js';
 import type { GroupId } from '../map.js';
@@ -19,6 +19,7 @@ export interface Holder {
   readonly bins: readonly number[];
   /** 0: no limit. */
   readonly maxBytes: number;
+  readonly hasGuests: boolean;
   /** It is to end up without bins. */
   readonly isEmptied: boolean;
 }

@@ -1,65 +1,119 @@
-/** Which groups lack nodes, and where those come from. */
-import { type GroupView, hasData, isComplete, staying, upGroups, type View, workingVoters } from './view.js';
+/**
+ * Which node sits in which group (docs/guests.md). Up to `replicas` nodes are residents of one group. With more, each
+ * node is the only resident of its own group, and a guest in `replicas - 1` others.
+ */
+import { isGuest } from '../../message/guest-address.js';
+import type { GroupId } from '../map.js';
+import { freeHosts, type Host, hasRoom, hostsOf } from './hosts.js';
+import {
+  type GroupView,
+  hasData,
+  isComplete,
+  isOrphan,
+  lists,
+  type NodeView,
+  nodeCount,
+  staying,
+  stayingResidents,
+  upGroups,
+  type View,
+} from './view.js';
 
-/** The groups with data that have too few nodes, the emptiest first. */
-function shortGroups(view: View): GroupView[] {
-  const isShort = (group: GroupView): boolean => hasData(group) && staying(group).length < view.replicas;
+function lacking({ replicas }: View, group: GroupView): number {
+  return replicas - staying(group).length;
+}
+
+/** The group that a new node joins as a resident. Undefined: it begins another. */
+export function groupToJoin(view: View, name: string): GroupView | undefined {
+  const wantsResident = (group: GroupView): boolean => isOrphan(group) || !group.nodes.some(isGuest);
   return upGroups(view)
-    .filter(isShort)
-    .sort((a, b) => staying(a).length - staying(b).length);
+    .filter((group) => view.replicas > 1 && hasData(group) && lacking(view, group) > 0)
+    .filter((group) => wantsResident(group) && !lists(group, name))
+    .sort((a, b) => lacking(view, b) - lacking(view, a))[0];
 }
 
-/** Those that the cluster repairs by itself. */
-function groupsToRepair(view: View): GroupView[] {
-  return shortGroups(view).filter(({ nodes }) => view.isAutomatic || nodes.some(({ isLeaving }) => isLeaving));
+/** Whether the group is to release residents, so that they get groups of their own. */
+export function isCrowded(view: View, group: GroupView): boolean {
+  return view.isAutomatic && stayingResidents(group).length > 1 && nodeCount(view) > view.replicas;
 }
 
-/** The groups without data, the fullest first. */
-function spareGroups(view: View): GroupView[] {
-  return upGroups(view)
-    .filter((group) => !hasData(group) && staying(group).some(({ isConnected }) => isConnected))
-    .sort((a, b) => staying(b).length - staying(a).length);
+/** The groups that want guests, the most urgent first. */
+function wantingGroups(view: View): GroupView[] {
+  const groups = upGroups(view).filter((group) => !isOrphan(group) && group.report?.knowsGuests === true);
+  const [full, empty] = [groups.filter(hasData), groups.filter((group) => !hasData(group))];
+  const isShort = (group: GroupView): boolean => lacking(view, group) > 0;
+  const short = full.filter((one) => isShort(one) && (view.isAutomatic || one.nodes.some((node) => node.isLeaving)));
+  const crowded = full.filter((one) => isCrowded(view, one) && isComplete(view, one) && !hasSurplus(view, one));
+  const isNeeded = view.isAutomatic || view.groups.some((group) => isOrphan(group) && hasData(group));
+  // A resident restarts when it is released, so it should have no guests by then.
+  const isReady = !view.awaitsNode && view.groups.every((group) => stayingResidents(group).length <= 1);
+  return [
+    ...short.sort((a, b) => lacking(view, b) - lacking(view, a)),
+    ...crowded,
+    ...(isNeeded && isReady ? empty.filter(isShort) : []),
+  ];
 }
 
-/** The spares that could take a seat in a group with data. With one replica, each node is a group and stays one. */
-export function spareCount(view: View): number {
-  if (view.replicas === 1) return 0;
-  return spareGroups(view).flatMap((group) => staying(group).filter(({ isConnected }) => isConnected)).length;
+function hasSurplus(view: View, group: GroupView): boolean {
+  return lacking(view, group) < 0;
 }
 
-/** The seats that spares are to take. */
-export function openSeats(view: View): number {
-  return groupsToRepair(view).reduce((sum, group) => sum + view.replicas - staying(group).length, 0);
+interface Seating {
+  /** The next guest of each group that is to get one. */
+  readonly invitations: Map<GroupId, Host>;
+  /** Whether a guest is better replaced: its node has too many seats, or another group can only be completed there. */
+  readonly isMisplaced: (guest: NodeView) => boolean;
 }
 
-/** The group that a new node joins. Undefined: it begins another. */
-export function groupToJoin(view: View): GroupView | undefined {
-  if (view.replicas === 1) return undefined;
-  return shortGroups(view)[0] ?? spareGroups(view).find((group) => staying(group).length < view.replicas);
+export function seatingOf(view: View): Seating {
+  const hosts = hostsOf(view);
+  const crammed = hosts.filter(({ seats }) => view.isAutomatic && seats > view.replicas);
+  const invitations = new Map<GroupId, Host>();
+  let blocked: GroupView | undefined;
+  for (const group of wantingGroups(view)) {
+    const chosen = freeHosts(view, hosts, group).slice(0, Math.max(1, lacking(view, group)));
+    if (chosen[0] !== undefined) invitations.set(group.id, chosen[0]);
+    else if (lacking(view, group) > 0) blocked ??= group;
+    for (const host of chosen) Object.assign(host, { seats: host.seats + 1, bytes: host.bytes + group.bytes });
+  }
+  const isMisplaced = (guest: NodeView): boolean => {
+    const host = hosts.find(({ name }) => name === guest.name);
+    if (host === undefined || !isGuest(guest)) return false;
+    if (crammed.length !== 0) return crammed.includes(host);
+    return blocked !== undefined && !lists(blocked, host.name) && host.seats === view.replicas;
+  };
+  const isBusy = invitations.size !== 0 || upGroups(view).some((group) => hasSurplus(view, group) && !isOrphan(group));
+  const exchange = isBusy ? undefined : exchangeOf(view, hosts, isMisplaced, blocked);
+  return { invitations: exchange === undefined ? invitations : new Map([exchange]), isMisplaced };
 }
 
-/** The group of spares that is to give up a node, which then joins `groupToJoin`. */
-export function donorOf(view: View): GroupView | undefined {
-  if (view.replicas === 1) return undefined;
-  const spares = spareGroups(view);
-  if (openSeats(view) !== 0) return spares.at(-1);
-  const incomplete = spares.filter((group) => staying(group).length < view.replicas);
-  return view.isAutomatic && incomplete.length > 1 ? incomplete.at(-1) : undefined;
+/** A group that takes a further guest, and then drops a misplaced one. The smallest is the cheapest to copy. */
+function exchangeOf(
+  view: View,
+  hosts: readonly Host[],
+  isMisplaced: Seating['isMisplaced'],
+  blocked: GroupView | undefined,
+): [GroupId, Host] | undefined {
+  for (const group of upGroups(view).sort((a, b) => a.bytes - b.bytes)) {
+    if (isOrphan(group) || !isComplete(view, group)) continue;
+    const helps = (guest: NodeView): boolean => {
+      const host = hosts.find(({ name }) => name === guest.name) as Host;
+      return blocked === undefined || hasRoom({ ...host, bytes: host.bytes - group.bytes }, blocked);
+    };
+    const [host] = freeHosts(view, hosts, group);
+    if (host !== undefined && staying(group).filter(isMisplaced).some(helps)) return [group.id, host];
+  }
+  return undefined;
 }
 
-export interface Evacuation {
-  /** The groups that give away all their bins unless spares complete them. */
-  readonly sources: readonly GroupView[];
-  readonly targets: readonly GroupView[];
-}
-
-export function evacuationOf(view: View): Evacuation {
-  const sources = groupsToRepair(view);
-  const targets = upGroups(view).filter((group) => isComplete(view, group));
-  if (targets.length !== 0 || view.replicas === 1) return { sources, targets };
-  // Every group loses a node. One takes the others' bins, and then their remaining nodes.
-  const keeper = sources.findLast(({ nodes }) => workingVoters(nodes).length >= view.replicas);
-  return keeper === undefined || sources.flatMap(staying).length < view.replicas
-    ? { sources, targets }
-    : { sources: sources.filter((group) => group !== keeper), targets: [keeper] };
+/** Whether groups are still getting the nodes that they will keep. Bins would otherwise move twice. */
+export function isSeating(view: View): boolean {
+  const isChanging = (group: GroupView): boolean =>
+    staying(group).some(
+      (node) => isGuest(node) && (hasSurplus(view, group) || (!node.isVoter && lacking(view, group) <= 0)),
+    );
+  const isReleasing = (group: GroupView): boolean => isCrowded(view, group) && !hasData(group);
+  const groups = upGroups(view).filter((group) => !isOrphan(group));
+  if (view.awaitsNode || groups.some((group) => isChanging(group) || isReleasing(group))) return true;
+  return seatingOf(view).invitations.size !== 0;
 }

@@ -1,17 +1,37 @@
 /** What a group's leader does next about its members. Each leader decides for its own group, from the same view. */
-import { donorOf } from './seats.js';
-import { type GroupView, hasData, isComplete, type NodeView, staying, type View, workingVoters } from './view.js';
+import { guestAddress, isGuest } from '../../message/guest-address.js';
+import { isCrowded, seatingOf } from './seats.js';
+import {
+  type GroupView,
+  hasData,
+  isComplete,
+  isOrphan,
+  lists,
+  type NodeView,
+  staying,
+  stayingResidents,
+  type View,
+  workingVoters,
+} from './view.js';
 
 /** A node that lags by more entries is still catching up. */
 const CAUGHT_UP_LAG = 1000;
 
 export type Step =
-  /** `release` removes a spare so that it joins another group. */
-  { readonly type: 'remove' | 'release' | 'promote' | 'transfer'; readonly node: string } | { readonly type: 'retire' };
+  | { readonly type: 'remove' | 'promote' | 'transfer'; readonly node: string }
+  /** Adds a guest, as a learner. */
+  | { readonly type: 'invite'; readonly node: string; readonly address: string }
+  | { readonly type: 'retire' };
 
 /** No step ends another group: a silent one may just be cut off, and could be accepting bins. */
 export function nextStep(view: View, own: GroupView): Step | undefined {
-  return hasData(own) ? stepWithData(view, own) : stepOfSpares(view, own);
+  if (isOrphan(own))
+    return hasData(own) || own.nodes.some((node) => isNeeded(view, node)) ? undefined : { type: 'retire' };
+  const useless = own.nodes.find(
+    (node) => node.isStranded || (node.isLeaving && !node.isVoter && !isNeeded(view, node)),
+  );
+  if (useless !== undefined) return { type: 'remove', node: useless.name };
+  return promotion(view, own) ?? departure(view, own) ?? surplus(view, own) ?? invitation(view, own);
 }
 
 /** Whether a group that is down can have no keys: it owns no bins, and no group may have handed it some. */
@@ -21,53 +41,54 @@ export function mayAbandon({ groups }: View, group: GroupView): boolean {
   );
 }
 
-/** A voter goes only when `replicas` others work, so no key has fewer copies meanwhile. */
-function stepWithData(view: View, group: GroupView): Step | undefined {
-  const learner = group.nodes.find(({ isVoter, isLeaving }) => !isVoter && isLeaving);
-  if (learner !== undefined) return { type: 'remove', node: learner.name };
-  if (!isComplete(view, group)) return promotion(view, group);
-  const leaving = group.nodes.filter(({ isLeaving }) => isLeaving);
-  return leaving.length === 0 ? surplus(view, group) : removal(group, leaving);
+/** A resident is the last member of its node to go, because it has the ports and the map for the guests. */
+function isNeeded({ groups }: View, node: NodeView): boolean {
+  const isGuestOf = (group: GroupView): boolean =>
+    lists({ ...group, nodes: group.nodes.filter(isGuest) }, node.name) && (hasData(group) || !isOrphan(group));
+  return node.isConnected && !isGuest(node) && groups.some(isGuestOf);
 }
 
-/** Spares stay learners until their group is full, so that the death of one does not cost the group its quorum. */
-function stepOfSpares(view: View, group: GroupView): Step | undefined {
-  const { nodes, leader } = group;
-  const leaving = nodes.filter(({ isLeaving }) => isLeaving);
-  const isDonor = donorOf(view) === group;
-  if (leaving.length === 0 && !isDonor) {
-    if (isComplete(view, group)) return surplus(view, group);
-    return nodes.filter(({ isConnected }) => isConnected).length >= view.replicas ? promotion(view, group) : undefined;
-  }
-  if (!staying(group).some(({ isConnected }) => isConnected)) return { type: 'retire' };
-  // Without a working node, the silent ones might be the majority.
-  const silent = nodes.find(({ isConnected }) => !isConnected);
-  if (silent !== undefined) return { type: 'remove', node: silent.name };
-  if (leaving.length !== 0) return removal(group, leaving) ?? promotion(view, group);
-  const follower = nodes.findLast(({ name }) => name !== leader);
-  return follower === undefined ? { type: 'retire' } : { type: 'release', node: follower.name };
-}
-
+/** Without data, learners wait until their group is full, so that the death of one does not cost it its quorum. */
 function promotion({ replicas }: View, group: GroupView): Step | undefined {
   const nodes = staying(group);
-  const learner = nodes.find(({ isVoter, isConnected }) => !isVoter && isConnected);
+  const connected = nodes.filter(({ isConnected }) => isConnected);
   const voters = nodes.filter(({ isVoter }) => isVoter).length;
-  return learner === undefined || voters >= replicas ? undefined : { type: 'promote', node: learner.name };
+  if (!hasData(group) && connected.length < replicas && voters !== 0) return undefined;
+  // A guest beyond `replicas` has come to replace another member.
+  const learner = connected.find((node) => !node.isVoter && (voters < replicas || isGuest(node)));
+  return learner && { type: 'promote', node: learner.name };
 }
 
-/** Removes one of `leaving`: silent ones first, and the leader after it has handed over. */
-function removal(group: GroupView, leaving: readonly NodeView[]): Step | undefined {
+/** With data, a voter goes only when `replicas` others work. Silent ones go first, and the leader hands over. */
+function departure(view: View, group: GroupView): Step | undefined {
+  const leaving = group.nodes.filter((node) => node.isLeaving && !isNeeded(view, node));
+  if (leaving.length === 0 || (hasData(group) && !isComplete(view, group))) return undefined;
   const follower = leaving.find(({ isConnected }) => !isConnected) ?? leaving.find(({ name }) => name !== group.leader);
   if (follower !== undefined) return { type: 'remove', node: follower.name };
-  const [successor] = workingVoters(staying(group)).sort((a, b) => a.lag - b.lag);
+  const [successor] = workingVoters(staying(group)).sort(
+    (a, b) => Number(isGuest(a)) - Number(isGuest(b)) || a.lag - b.lag,
+  );
   return successor && { type: 'transfer', node: successor.name };
 }
 
-/** The node must have caught up, because it learns from the log where to find the other groups. */
-function surplus({ replicas, isAutomatic }: View, { nodes, leader }: GroupView): Step | undefined {
-  const extra = nodes.findLast(
-    ({ name, isVoter, isConnected, lag }) =>
-      name !== leader && isConnected && lag < CAUGHT_UP_LAG && (!isVoter || workingVoters(nodes).length > replicas),
-  );
-  return isAutomatic && extra !== undefined ? { type: 'remove', node: extra.name } : undefined;
+function surplus(view: View, group: GroupView): Step | undefined {
+  const { isAutomatic, replicas } = view;
+  const nodes = staying(group);
+  const followers = nodes.filter(({ name }) => name !== group.leader);
+  const hasEnough = ({ isVoter, isConnected }: NodeView): boolean =>
+    workingVoters(nodes).length - Number(isVoter && isConnected) >= replicas;
+  // A resident must have caught up, because it learns from the log where to find the other groups.
+  const mayGo = (node: NodeView): boolean =>
+    node.isConnected && node.lag < CAUGHT_UP_LAG && (hasEnough(node) || (!hasData(group) && isCrowded(view, group)));
+  const hasSeveral = isAutomatic && stayingResidents(group).length > 1;
+  const resident = followers.findLast((node) => hasSeveral && !isGuest(node) && mayGo(node));
+  const guests = followers.filter((node) => isGuest(node) && hasEnough(node));
+  const guest = guests.find(({ isConnected }) => !isConnected) ?? guests.find(seatingOf(view).isMisplaced) ?? guests[0];
+  const extra = isCrowded(view, group) ? resident : (guest ?? resident);
+  return extra && { type: 'remove', node: extra.name };
+}
+
+function invitation(view: View, { id }: GroupView): Step | undefined {
+  const host = seatingOf(view).invitations.get(id);
+  return host && { type: 'invite', node: host.name, address: guestAddress(host.peerAddress, id) };
 }

@@ -1,5 +1,16 @@
 /** The map and the leaders' reports in one picture, from which all plans are made. It may be out of date. */
-import { binsOf, type ClusterMap, type GroupId, type GroupNode, liveGroups } from '../map.js';
+import { hostAddressOf, isGuest } from '../../message/guest-address.js';
+import {
+  binsOf,
+  type ClusterMap,
+  type GroupId,
+  type GroupNode,
+  homeOf,
+  isDraining,
+  liveGroups,
+  memoryShareOf,
+  residentsOf,
+} from '../map.js';
 import type { GroupReport } from '../report.js';
 
 /** A learner that is silent for this long has died while it joined, and loses its seat. */
@@ -7,8 +18,10 @@ const SILENT_LEARNER_MS = 30_000;
 
 export interface NodeView extends GroupNode {
   readonly isConnected: boolean;
-  /** It is being drained, or has been silent for too long. */
+  /** It is being drained, has been silent for too long, or is stranded. */
   readonly isLeaving: boolean;
+  /** A guest whose node has come back at another address, and so with an empty disk. */
+  readonly isStranded: boolean;
   /** In log entries. */
   readonly lag: number;
 }
@@ -18,6 +31,9 @@ export interface GroupView {
   readonly leader: string;
   readonly nodes: readonly NodeView[];
   readonly bins: readonly number[];
+  /** The size of its data, and the memory that is meant for it. Both are 0 while it is down. */
+  readonly bytes: number;
+  readonly maxBytes: number;
   /** Undefined while the group is down. */
   readonly report: GroupReport | undefined;
 }
@@ -26,12 +42,13 @@ export interface View {
   readonly replicas: number;
   /** `cluster-balance`. Without it, only nodes that leave make anything change. */
   readonly isAutomatic: boolean;
+  /** A node is between two groups (transits.ts). */
+  readonly awaitsNode: boolean;
   /** The live groups, by id. */
   readonly groups: readonly GroupView[];
 }
 
-export interface Policy {
-  readonly isAutomatic: boolean;
+export interface Policy extends Pick<View, 'isAutomatic' | 'awaitsNode'> {
   /** 0: never. */
   readonly replaceAfterMs: number;
 }
@@ -39,17 +56,26 @@ export interface Policy {
 /** `reportOf` returns undefined for a group that is down. */
 export function viewOf(map: ClusterMap, reportOf: (group: GroupId) => GroupReport | undefined, policy: Policy): View {
   const limitMs = policy.replaceAfterMs || Number.POSITIVE_INFINITY;
-  const groups = liveGroups(map).map(({ id, leader, nodes, draining }): GroupView => {
+  const groups = liveGroups(map).map((group): GroupView => {
+    const { id, leader } = group;
     const report = reportOf(id);
-    const nodeView = (node: GroupNode): NodeView => {
+    const nodes = group.nodes.map((node): NodeView => {
       const { silentMs = 0, lag = 0 } = report?.nodes.find(({ name }) => name === node.name) ?? {};
       const isLost = silentMs > (node.isVoter ? limitMs : Math.min(limitMs, SILENT_LEARNER_MS));
       const isConnected = report !== undefined && silentMs === 0;
-      return { ...node, isConnected, isLeaving: isLost || draining.includes(node.name), lag };
-    };
-    return { id, leader, nodes: nodes.map(nodeView), bins: binsOf(map, id), report };
+      const isStranded = silentMs !== 0 && hasMoved(map, node);
+      return { ...node, isConnected, isLeaving: isLost || isStranded || isDraining(map, group, node), isStranded, lag };
+    });
+    const bytes = (report?.bins ?? []).reduce((sum, load) => sum + load.bytes, 0);
+    const maxBytes = memoryShareOf(map, group, report?.maxBytes ?? 0);
+    return { id, leader, nodes, bins: binsOf(map, id), bytes, maxBytes, report };
   });
-  return { replicas: map.replicas, isAutomatic: policy.isAutomatic, groups };
+  return { replicas: map.replicas, isAutomatic: policy.isAutomatic, awaitsNode: policy.awaitsNode, groups };
+}
+
+function hasMoved(map: ClusterMap, node: GroupNode): boolean {
+  const host = isGuest(node) ? homeOf(map, node.name)?.nodes.find(({ name }) => name === node.name) : undefined;
+  return host !== undefined && host.peerAddress !== hostAddressOf(node.peerAddress);
 }
 
 /** The groups that have a leader and have described themselves. */
@@ -57,7 +83,6 @@ export function upGroups({ groups }: View): GroupView[] {
   return groups.filter(({ report, nodes }) => report !== undefined && nodes.length !== 0);
 }
 
-/** The nodes of any other group are spares. */
 export function hasData({ bins, report }: GroupView): boolean {
   return bins.length !== 0 || report?.isImporting === true;
 }
@@ -66,11 +91,29 @@ export function staying({ nodes }: GroupView): NodeView[] {
   return nodes.filter(({ isLeaving }) => !isLeaving);
 }
 
+export function stayingResidents(group: GroupView): NodeView[] {
+  return residentsOf({ nodes: staying(group) });
+}
+
+/** Whether the group is no node's home any more. It gives its bins away and retires, unless a new node takes it over. */
+export function isOrphan(group: GroupView): boolean {
+  return stayingResidents(group).length === 0;
+}
+
+/** The number of nodes that are to stay in the cluster. */
+export function nodeCount({ groups }: View): number {
+  return groups.flatMap(stayingResidents).length;
+}
+
+export function lists({ nodes }: GroupView, name: string): boolean {
+  return nodes.some((node) => node.name === name);
+}
+
 export function workingVoters(nodes: readonly NodeView[]): NodeView[] {
   return nodes.filter(({ isVoter, isConnected }) => isVoter && isConnected);
 }
 
-/** Whether the group may be given bins. */
+/** Whether the group has all its copies. */
 export function isComplete({ replicas }: View, group: GroupView): boolean {
   return workingVoters(staying(group)).length >= replicas;
 }

@@ -1,6 +1,7 @@
 /** Connects the log to a server: starts the consensus thread, creates the log lane and applies the genesis. */
 
 import { join } from 'node:path';
+import { MessageChannel } from 'node:worker_threads';
 import type { UnitParts } from '../../acceptor/atomic/parts.js';
 import type { ClientParts } from '../../acceptor/clients/parts.js';
 import type { ClusterParts } from '../../acceptor/cluster/parts.js';
@@ -77,6 +78,10 @@ export interface LogOrigin extends Pick<ConsensusSettings, 'isNew' | 'group' | '
 }
 
 const BY_OPTIONS: LogOrigin = { isNew: false, group: '', trustsPeers: true, takesSaved: true };
+
+export function guestOrigin(group: string): LogOrigin {
+  return { isNew: false, group, trustsPeers: false, takesSaved: false };
+}
 
 export interface DurabilityOptions {
   readonly origin?: LogOrigin | undefined;
@@ -193,6 +198,13 @@ export class Durability {
     const listening = { addresses: addresses(), tlsAddresses: tlsAddresses() };
     const address = announcedAddress(config.current, ownAddress(config.current), listening);
     this.#consensus.post({ type: 'clients', address });
+  }
+
+  /** Makes this log's peer port pass the connections for `group` on to `guest`. */
+  host(group: string, guest: Durability): void {
+    const { port1, port2 } = new MessageChannel();
+    this.#consensus.post({ type: 'guest-channel', group, port: port1 });
+    guest.#consensus.post({ type: 'guest-channel', group, port: port2 });
   }
 
   /** Reloads the certificates for peer connections. If they are unusable, throws and keeps the old ones. */

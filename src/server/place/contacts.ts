@@ -1,5 +1,5 @@
 /** Connections of a node without a place to the addresses that it knows, and what their failures mean. */
-import { dial, isRefusal } from '../../acceptor/groups/links/dial.js';
+import { dial, isRefusal, type LinkAddress } from '../../acceptor/groups/links/dial.js';
 import { Link } from '../../acceptor/groups/links/link.js';
 import type { Config } from '../../config/index.js';
 import { type HostPort, hostPortText } from '../../message/client-address.js';
@@ -30,7 +30,7 @@ export function setback(kind: Setback['kind'], address: HostPort, reason: string
   return { kind, reason: `${hostPortText(address)}: ${reason}` };
 }
 
-export async function contact(config: Config, address: HostPort): Promise<Contact | Setback> {
+export async function contact(config: Config, address: LinkAddress): Promise<Contact | Setback> {
   try {
     const socket = await dial(config, address, '', []);
     const link = new Link(socket);

@@ -4,7 +4,7 @@ import type { Environment } from '../../acceptor/environment.js';
 import type { JoinReply, JoinRequest } from '../../acceptor/groups/membership/join-protocol.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import { formatPeers, parseJoin, peerAddressOf } from '../../config/peers.js';
-import { type HostPort, hostPortOf, hostPortText } from '../../message/client-address.js';
+import { hostPortOf, hostPortText } from '../../message/client-address.js';
 import { type Contact, contact, contactAll, type Setback, setback, setbackOf } from './contacts.js';
 import { defaultName, isOwnHost, peerPortOf, reachableHost } from './identity.js';
 import type { Place } from './place-file.js';
@@ -119,7 +119,7 @@ export class Search {
       return setbackOf(this.#server.config.current, address, error as Error);
     }
     const { name, peerAddress } = request;
-    const common = { name, replicas: this.#replicas, members: [address] };
+    const common = { name, replicas: this.#replicas, members: [{ host: address.host, port: address.port }] };
     switch (reply.type) {
       case 'unplaced':
         return { ...reply, local };
@@ -139,7 +139,7 @@ export class Search {
   }
 
   /** A member has answered, so whatever happens at the next address, there is a cluster. */
-  async #follow({ address }: { readonly address: HostPort }, referrals: number): Promise<Place | Setback> {
+  async #follow({ address }: Extract<JoinReply, { type: 'ask' }>, referrals: number): Promise<Place | Setback> {
     const next = await contact(this.#server.config.current, address);
     const outcome = 'link' in next ? await this.#ask(next, referrals - 1).finally(() => next.link.close()) : next;
     if ('type' in outcome) return setback('waiting', address, 'it has no place itself');

@@ -5,7 +5,8 @@
 import type { News } from '../../acceptor/groups/gossip.js';
 import type { Seat } from '../../acceptor/groups/membership/join-protocol.js';
 import { formatPeers, parseJoin } from '../../config/peers.js';
-import { binsOf, type ClusterMap, findGroup, type Group, liveGroups } from '../../partition/map.js';
+import { isGuest } from '../../message/guest-address.js';
+import { binsOf, type ClusterMap, findGroup, type Group, liveGroups, residentsOf } from '../../partition/map.js';
 import { checkMap } from '../../partition/parse.js';
 import type { ServerParts } from '../wiring/index.js';
 import { type Place, writePlace } from './place-file.js';
@@ -13,16 +14,16 @@ import { type Place, writePlace } from './place-file.js';
 const REVIEW_MS = 250;
 const ANSWER_MS = 2000;
 
-/** Whether `map` proves that nothing needs the log of node `name`, which had `seat`. */
-export function provesLeft(map: ClusterMap, name: string, seat: Seat): boolean {
+/** Whether `map` proves that nothing needs the log of node `name`, which had `seat` as a resident or as a guest. */
+export function provesLeft(map: ClusterMap, name: string, seat: Seat, asGuest = false): boolean {
   const group = findGroup(map, seat.group);
   if (group === undefined) return false;
   if (group.isRetired) return binsOf(map, group.id).length === 0;
-  return group.version > seat.version && !lists(group, name);
+  return group.version > seat.version && !lists(group, name, asGuest);
 }
 
-function lists({ nodes }: Group, name: string): boolean {
-  return nodes.some((node) => node.name === name);
+function lists({ nodes }: Group, name: string, asGuest = false): boolean {
+  return nodes.some((node) => node.name === name && isGuest(node) === asGuest);
 }
 
 export class PlaceWatch {
@@ -83,7 +84,7 @@ export class PlaceWatch {
     const { config, groups } = this.#server;
     const { nodeId: name, peers } = config.current;
     const known: Place = this.#place ?? { origin: 'options', name, peers, replicas: 0, cluster: '', members: [] };
-    const others = liveGroups(map).flatMap(({ nodes }) => nodes.filter((node) => node.name !== name));
+    const others = liveGroups(map).flatMap((one) => residentsOf(one).filter((node) => node.name !== name));
     // Only a group's first node has a seat before the map lists it.
     const first = known.origin === 'begin' ? { group: group.id, version: 0 } : undefined;
     const place: Place = {
@@ -110,7 +111,8 @@ export class PlaceWatch {
       const options = { purpose: 'place', timeoutMs: ANSWER_MS };
       const news: News = JSON.parse(String(await groups.links.callAddress(address, ['GROUP', 'GOSSIP', ''], options)));
       const map = checkMap(news.map);
-      return map.cluster === cluster && provesLeft(map, name, seat);
+      const isNeeded = this.#isDraining && liveGroups(map).some((group) => lists(group, name, true));
+      return map.cluster === cluster && provesLeft(map, name, seat) && !isNeeded;
     } catch {
       return false;
     }
@@ -135,6 +137,6 @@ export class PlaceWatch {
   }
 }
 
-function peersOf({ nodes }: Group): string {
+export function peersOf({ nodes }: Group): string {
   return formatPeers(nodes.map(({ name, peerAddress }) => ({ id: name, address: peerAddress })));
 }

@@ -97,7 +97,7 @@ export class World {
       if ((this.now / TICK_MS + i) % 2 === 0) member.report = this.#reportOf(id, member);
     }
     const reportOf = (id: string) => this.#members.get(id)?.report;
-    const view = viewOf(this.map, reportOf, { isAutomatic: true, replaceAfterMs: 0 });
+    const view = viewOf(this.map, reportOf, { isAutomatic: true, awaitsNode: false, replaceAfterMs: 0 });
     for (const [id, { balancer }] of this.#members) {
       const move = balancer.plan(view, this.now);
       if (move !== undefined && coordinatorOf(view)?.id === id) this.#start(move, balancer.traffic.ask(move, this.now));

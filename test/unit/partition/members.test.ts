@@ -1,10 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { NOWHERE } from '../../../src/message/client-address.js';
-import { type ClusterMap, firstMap, newGroup, withGroup } from '../../../src/partition/map.js';
-import { drainRefusal } from '../../../src/partition/plan/drain.js';
-import { evacuationOf, groupToJoin } from '../../../src/partition/plan/seats.js';
+import { guestAddress } from '../../../src/message/guest-address.js';
+import { type ClusterMap, findGroup, firstMap, type Group, newGroup, withGroup } from '../../../src/partition/map.js';
+import { drainRefusal, evacuationOf } from '../../../src/partition/plan/drain.js';
+import { memoryLimitOf } from '../../../src/partition/plan/memory.js';
+import { groupToJoin } from '../../../src/partition/plan/seats.js';
 import { nextStep } from '../../../src/partition/plan/steps.js';
-import { type View, viewOf } from '../../../src/partition/plan/view.js';
+import { Transits } from '../../../src/partition/plan/transits.js';
+import { type Policy, type View, viewOf } from '../../../src/partition/plan/view.js';
 import type { GroupReport } from '../../../src/partition/report.js';
 import { defaultName, reachableHost } from '../../../src/server/place/identity.js';
 import { provesLeft } from '../../../src/server/place/watch.js';
@@ -13,17 +16,21 @@ const REPLACE_MS = 60_000;
 const SILENT_MS = { '?': 1000, '!': REPLACE_MS + 1 };
 
 /**
- * Each group is a list of nodes, the leader first. Groups are named 0, 1, ... A leading `*` gives a group a bin of 100
- * bytes, a leading `_` makes it down. After a node's letter: `+` learner, `-` draining, `?` silent, `!` silent too long.
+ * Each group is a list of members, the leader first: residents in lower case, guests in upper case. Groups are named
+ * 00000000, 00000001, ... A leading `*` gives a group a bin of 100 bytes, a leading `_` makes it down, a leading `^`
+ * gives it an earlier release. After a letter: `+` learner, `-` draining, `?` silent, `!` silent too long.
  */
-function cluster(replicas: number, groups: readonly string[], { maxBytes = 1000, isAutomatic = true } = {}): View {
-  let map: ClusterMap = { ...firstMap('cluster', replicas, '0'), claims: [] };
+function mapOf(replicas: number, groups: readonly string[], maxBytes: number) {
+  let map: ClusterMap = { ...firstMap('cluster', replicas, idOf(0)), claims: [] };
   const reports = new Map<string, GroupReport>();
   for (const [i, text] of groups.entries()) {
-    const id = String(i);
-    const words = text.match(/[a-z][-+?!]*/g) ?? [];
-    const nameOf = (word: string): string => word[0] as string;
-    const nodes = words.map((w) => ({ name: nameOf(w), peerAddress: '', address: NOWHERE, isVoter: !w.includes('+') }));
+    const id = idOf(i);
+    const words = text.match(/[a-z][-+?!]*/gi) ?? [];
+    const nameOf = (word: string): string => (word[0] as string).toLowerCase();
+    const nodes = words.map((word) => ({
+      ...{ name: nameOf(word), address: NOWHERE, isVoter: !word.includes('+') },
+      peerAddress: word.startsWith(nameOf(word)) ? `${nameOf(word)}:1` : guestAddress(`${nameOf(word)}:1`, id),
+    }));
     const draining = words.filter((word) => word.includes('-')).map(nameOf);
     const leader = nameOf(words[0] as string);
     const bins = text.includes('*') ? [{ bin: map.claims.length, keys: 1, bytes: 100, requests: 0 }] : [];
@@ -31,55 +38,89 @@ function cluster(replicas: number, groups: readonly string[], { maxBytes = 1000,
     map = withGroup({ ...map, claims }, { ...newGroup(id), nodes, leader, draining });
     const report: GroupReport = {
       ...{ group: id, leader, exports: 0, isExporting: false, isImporting: false, maxBytes, bins, moves: [] },
+      knowsGuests: !text.includes('^'),
       nodes: words.map((word) => ({ name: nameOf(word), lag: 0, silentMs: SILENT_MS[word.at(-1) as '?'] ?? 0 })),
     };
     if (!text.includes('_')) reports.set(id, report);
   }
-  return viewOf(map, (id) => reports.get(id), { isAutomatic, replaceAfterMs: REPLACE_MS });
+  return { map, reportOf: (id: string) => reports.get(id) };
 }
 
-function stepsOf(view: View): string {
-  const steps = view.groups.flatMap((group) => (group.report && nextStep(view, group)) ?? []);
-  return steps.map((step) => Object.values(step).join(' ')).join(', ');
+function idOf(position: number): string {
+  return String(position).padStart(8, '0');
 }
+
+function cluster(replicas: number, groups: readonly string[], how: Partial<Policy> & { maxBytes?: number } = {}): View {
+  const { map, reportOf } = mapOf(replicas, groups, how.maxBytes ?? 3000);
+  return viewOf(map, reportOf, { isAutomatic: true, awaitsNode: false, replaceAfterMs: REPLACE_MS, ...how });
+}
+
+/** Each step has its group's position before it. */
+function stepsOf(view: View): string {
+  const steps = view.groups.flatMap((group, i) => {
+    const step = group.report && nextStep(view, group);
+    return step === undefined ? [] : `${i} ${step.type}${'node' in step ? ` ${step.node}` : ''}`;
+  });
+  return steps.join(', ');
+}
+
+const FOUR = ['*aBC', '*bCD', '*cDA', '*dAB'];
+const withFirst = (first: string): string[] => [first, ...FOUR.slice(1)];
 
 describe('a new node', () => {
   it.each([
-    [3, ['*a'], '0'],
+    [3, ['*a'], 0],
     [3, ['*abc'], undefined],
     [3, ['*abc?'], undefined],
-    [3, ['*abc', 'd', 'ef+'], '2'],
-    [3, ['*abc-', 'de+'], '0'],
-    [3, ['*abc+!'], '0'],
-    [3, ['*abc', '_d'], undefined],
+    [3, ['*abc-', 'd'], 0],
+    [3, ['*abc+!'], 0],
+    [3, ['*abc', 'd'], undefined],
+    [3, ['*aB', '*bA'], undefined],
+    [3, withFirst('*Ba!C'), 0],
+    [3, withFirst('*Ba!X'), undefined],
     [1, ['*a-'], undefined],
-  ])('with %i replicas and %j joins group %s', (replicas, groups, id) => {
-    expect(groupToJoin(cluster(replicas, groups))?.id).toBe(id);
+  ])('with %i replicas and %j joins group %s', (replicas, groups, position) => {
+    expect(groupToJoin(cluster(replicas, groups), 'x')?.id).toBe(position === undefined ? undefined : idOf(position));
   });
 });
 
 describe('leaders', () => {
   it.each([
-    [['*abc', 'de+'], ''],
-    [['*abc', 'de+f+'], 'promote e'],
-    [['*abc', 'de+f+?'], ''],
-    [['*abc', 'de+', 'f'], 'retire'],
-    [['*abcde'], 'remove e'],
-    [['*abcd?'], ''],
+    // A fourth node comes.
+    [['*abc', 'd'], '0 invite d'],
+    [['*abcD+', 'd'], '0 promote d'],
+    [['*abcD', 'd'], '0 remove c'],
+    [['*abD', 'd', 'c'], '0 invite c'],
+    [['*aCD', 'b', 'c', 'd'], '1 invite a, 2 invite b, 3 invite b'],
     [['*abc?', 'd'], ''],
+    [['*abc', '_d'], ''],
+    [['*abc', '^d'], ''],
+    [['^*abc', 'd'], ''],
+    [FOUR, ''],
+    // A fifth one does.
+    [[...FOUR, 'e'], '0 invite e'],
+    [[...withFirst('*aBCE'), 'e'], '0 remove b'],
+    [[...withFirst('*aCE'), 'e'], '4 invite b'],
+    [[...withFirst('*aCE'), 'eB+'], '1 invite e'],
+    [['*aCE', '*bDE', '*cDA', '*dAB', 'eB+C+'], '4 promote b'],
+    // Residents beyond the replicas.
+    [['*abcde'], '0 remove e'],
+    [['*abcd?'], ''],
+    [['*abc', 'def'], '0 invite d, 1 remove f'],
+    // A node fails or is drained.
     [['*abc!'], ''],
-    [['*abc!', 'de+'], 'release e'],
-    [['*abc!d+'], 'promote d'],
-    [['*abc!d'], 'remove c'],
+    [['*abc!d+'], '0 promote d'],
+    [['*abc!d'], '0 remove c'],
     [['*ab?c-d'], ''],
-    [['*a-bcd'], 'transfer b'],
-    [['*abc+!'], 'remove c'],
-    [['*abc', 'de-f'], 'remove e'],
-    [['*abc', 'de-f?'], 'remove f'],
-    [['*abc', 'd-e+'], 'promote e'],
-    [['*abc', 'd-'], 'retire'],
-    [['*abc', '_de+'], ''],
-    [['*abc', '_*def'], ''],
+    [['*a-bcd'], '0 transfer b'],
+    [['*a-BCd', 'b', 'c'], '0 transfer d, 1 invite d, 2 invite d'],
+    [['*abc+!'], '0 remove c'],
+    [['*abc', 'd-'], '1 retire'],
+    [withFirst('*a-BC'), '2 invite b, 3 invite c'],
+    [withFirst('a-BC'), '2 invite b, 3 invite c'],
+    [['a-BC', '*bCD', '*cDAB', '*dABC'], '2 remove a, 3 remove a'],
+    [['a-BC', '*bCD', '*cDB', '*dBC'], '0 retire'],
+    [['*Ba!C', '*bCA!', '*cBA!'], ''],
     [['*abc', '_*def', '_g'], ''],
   ])('of %j: %s', (groups, steps) => {
     expect(stepsOf(cluster(3, groups))).toBe(steps);
@@ -87,8 +128,40 @@ describe('leaders', () => {
 
   it('only replace nodes without cluster-balance', () => {
     expect(stepsOf(cluster(3, ['*abcd', '*e', 'f', 'g'], { isAutomatic: false }))).toBe('');
-    expect(stepsOf(cluster(3, ['*abc-', 'd'], { isAutomatic: false }))).toBe('retire');
+    expect(stepsOf(cluster(3, ['*abc-', 'd'], { isAutomatic: false }))).toBe('0 invite d');
   });
+
+  it('give no guests to empty groups while a released node is on its way', () => {
+    expect(stepsOf(cluster(3, ['*aCD', 'c', 'd'], { awaitsNode: true }))).toBe('');
+  });
+
+  it('invite no node that lacks the memory', () => {
+    expect(stepsOf(cluster(3, withFirst('*a-BC'), { maxBytes: 300 }))).toBe('');
+    expect(stepsOf(cluster(3, withFirst('a-BC'), { maxBytes: 300 }))).toBe('2 invite b, 3 invite c');
+  });
+
+  it('drop a guest at once whose node has come back at another address', () => {
+    const { map, reportOf } = mapOf(3, ['*aB?C', '*bAC', '*cAB'], 3000);
+    const home = findGroup(map, idOf(1)) as Group;
+    const nodes = home.nodes.map((node) => (node.name === 'b' ? { ...node, peerAddress: 'b:2' } : node));
+    const policy = { isAutomatic: true, awaitsNode: false, replaceAfterMs: 0 };
+    expect(stepsOf(viewOf(withGroup(map, { ...home, nodes }), reportOf, policy))).toBe('0 remove b');
+  });
+});
+
+it('a released resident is awaited until it has a home, or for 15 s', () => {
+  const [before, between, after] = [
+    ['*abcD', 'd'],
+    ['*abD', 'd'],
+    ['*abD', 'd', 'c'],
+  ].map((one) => mapOf(3, one, 0).map);
+  const awaited = (...steps: [ClusterMap | undefined, number][]): boolean[] => {
+    const transits = new Transits();
+    return steps.map(([map, now]) => transits.note(map as ClusterMap, now));
+  };
+  expect(awaited([before, 0], [between, 1], [after, 2])).toEqual([false, true, false]);
+  expect(awaited([before, 0], [between, 1], [between, 15_001])).toEqual([false, true, false]);
+  expect(awaited([mapOf(3, ['*abc-D', 'd'], 0).map, 0], [between, 1])).toEqual([false, false]);
 });
 
 describe('a drain', () => {
@@ -97,28 +170,49 @@ describe('a drain', () => {
     [3, ['*abc', '*def'], undefined],
     [3, ['*abc', '*d-ef'], undefined],
     [3, ['*bcd', 'a'], undefined],
+    [3, FOUR, undefined],
     [1, ['*a', 'b'], undefined],
     [3, ['*abc'], /too few nodes/],
     [3, ['*abc-', 'd'], /too few nodes/],
+    [3, ['*bcd-', 'a'], /too few nodes/],
+    [3, ['*aBC', '*bCA', '*cAB'], /too few nodes/],
+    [3, ['*abc', '^d'], /feature level/],
     [1, ['*a', '*b-'], /too few nodes/],
     [1, ['*b'], /no node a/],
     [1, ['_*a', '*b'], /no leader/],
+    [3, [...FOUR.slice(0, 3), '_*dAB'], /00000003 of node a has no leader/],
   ])('of node a with %i replicas and %j: %s', (replicas, groups, refusal) => {
     expect(drainRefusal(cluster(replicas, groups), 'a')).toEqual(refusal && expect.stringMatching(refusal));
   });
 
   it('needs memory', () => {
     expect(drainRefusal(cluster(1, ['*a', '*b'], { maxBytes: 200 }), 'a')).toMatch(/too little memory.* 100B .* 80B/);
+    expect(drainRefusal(cluster(3, FOUR, { maxBytes: 400 }), 'a')).toMatch(/too little memory.* 100B .* 57B/);
+    expect(drainRefusal(cluster(3, ['*abc', '*def'], { maxBytes: 150 }), 'a')).toMatch(/no other node has room/);
   });
 
-  it('in every group leaves one to take the bins', () => {
-    const { sources, targets } = evacuationOf(cluster(3, ['*a-bc', '*d-ef']));
-    expect([sources, targets].map((groups) => groups.map(({ id }) => id))).toEqual([['0'], ['1']]);
+  it.each([
+    [withFirst('*a-BC'), [0], [1, 2, 3]],
+    [['*Ba!C', '*bCD', '*cDA!', '*dA!B?'], [0], [1, 2]],
+    [['*Ba!C', '*bCA!', '*cBA!'], [], []],
+  ])('of %j empties the groups %j into %j', (groups, sources, targets) => {
+    const evacuation = evacuationOf(cluster(3, groups));
+    expect(evacuation.sources.map(({ id }) => id)).toEqual(sources.map(idOf));
+    expect(evacuation.targets.map(({ id }) => id)).toEqual(targets.map(idOf));
   });
+});
+
+it.each([
+  ['what the others leave on each of its nodes', 1000, 0, 800],
+  ['less if they use more here than they have reported', 1000, 300, 700],
+  ['its even share in any case', 240, 0, 80],
+])('a group may use %s', (_, maxmemory, othersHere, limit) => {
+  expect(memoryLimitOf(cluster(3, FOUR), idOf(0), maxmemory, othersHere)).toBe(limit);
 });
 
 describe('a place', () => {
   const nodes = [{ name: 'b', peerAddress: '', address: NOWHERE, isVoter: true }];
+  const guest = { ...nodes[0], peerAddress: guestAddress('b:1', idOf(1)) };
   const mapWith = (owner: string, group: object): ClusterMap =>
     withGroup(firstMap('cluster', 3, owner), { ...newGroup('own'), nodes, ...group });
 
@@ -126,6 +220,7 @@ describe('a place', () => {
     ['a later description without the node', mapWith('own', { version: 6 }), 'a', true],
     ['a description from before it joined', mapWith('own', { version: 4 }), 'a', false],
     ['a later description with it', mapWith('own', { version: 6 }), 'b', false],
+    ['a later description with it as a guest', mapWith('own', { version: 6, nodes: [guest] }), 'b', true],
     ['a retired group', mapWith('other', { isRetired: true }), 'b', true],
     ['a retired group that still owns bins', mapWith('own', { isRetired: true }), 'b', false],
     ['a map without the group', firstMap('cluster', 3, 'other'), 'a', false],

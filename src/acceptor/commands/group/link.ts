@@ -1,13 +1,14 @@
-/** GROUP LINK cluster [protocol database hops [user rule...]]: the receiving end of a link or a relay. */
+/** GROUP ENTER group, and GROUP LINK cluster [protocol database hops [user rule...]]: the receiving end of links. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { PROTOCOL_MEMCACHED, PROTOCOL_MEMCACHED_BINARY, PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
 import { CONN_MEMCACHED, CONN_RESTRICTED } from '../../../engine/layout/connection.js';
 import { Failure, OK } from '../../../message/value.js';
-import { parseCount } from '../../../partition/parse.js';
+import { parseCount, parseGroupId } from '../../../partition/parse.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../environment.js';
 import { HOPS_MAX } from '../../groups/routing/routing.js';
-import type { Answer, CommandContext, Handlers } from '../../handler.js';
+import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../handler.js';
 import type { RequestParts } from '../../internal/parts.js';
 import { LOADING } from '../../scheduling/gate.js';
 import type { SchedulingParts } from '../../scheduling/parts.js';
@@ -52,4 +53,15 @@ async function beginRelay({ server, connection, words, args, isQueued }: Context
   acceptor.records.setDatabase(connection, database);
 }
 
-export const LINK_HANDLERS: Handlers<Parts> = { 'group|link': link };
+async function enter({ server: { groups }, connection, words, isQueued }: Context): Promise<Answer> {
+  const group = parseGroupId(words[0] as string);
+  if (group === groups.state?.id) return OK;
+  // The replies to earlier requests leave first.
+  await nextTurn();
+  if (isQueued || connection.isBusy || connection.closed || connection.socket.inProcess)
+    throw new Error('GROUP ENTER needs a network connection, and no other request until its reply');
+  if (groups.guests.admit(group, connection)) return NO_REPLY;
+  return new Failure(`NOGUEST this node has no guest of group ${group}`);
+}
+
+export const LINK_HANDLERS: Handlers<Parts> = { 'group|enter': enter, 'group|link': link };

@@ -38,7 +38,9 @@ function address(context: Context): Answer {
 function replicas(context: Context): Answer {
   const watch = named(context);
   const { nodes, master } = watch.topology;
-  return nodes.filter((node) => node !== master && node.port !== 0).map((node) => replicaFields(node, watch));
+  return nodes
+    .filter((node) => node !== master && !node.isGuest && node.port !== 0)
+    .map((node) => replicaFields(node, watch));
 }
 
 function sentinels(context: Context): Answer {

@@ -47,7 +47,8 @@ async function waitForAcks(
 
 /** The other groups to which this node may have passed on the client's writes. */
 function otherGroups({ server: { groups, routing }, client }: CommandContext<Parts>): GroupId[] {
-  if (groups.map === undefined || client.isLink || routing.isRedirected(client.connection)) return [];
+  if (groups.map === undefined || client.isLink) return [];
+  if (routing.isRedirected(client.connection)) return groups.ledByGuests;
   return [...new Set(groups.map.claims.map(({ owner }) => owner))].filter((id) => id !== groups.state?.id);
 }
 

@@ -38,7 +38,7 @@ export function confirmQueued({ server, connection, command }: CommandContext<Pa
 /** Only the shards know exactly, so EXEC checks again. */
 function exceedsMemory({ config, counters, acceptor }: Parts): boolean {
   const { maxmemory, maxmemoryPolicy } = config.current;
-  const isFull = maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && counters.usedBytes >= maxmemory;
+  const isFull = maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && counters.usedBytes >= config.memoryLimit;
   acceptor.engine.exports.setMayBeFull(isFull);
   return isFull;
 }

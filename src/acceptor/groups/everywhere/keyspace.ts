@@ -1,11 +1,14 @@
-/** DBSIZE, KEYS, RANDOMKEY, FLUSHDB and FLUSHALL over all groups. Each function throws a Failure or covers all bins. */
+/** DBSIZE, KEYS, RANDOMKEY, FLUSHDB and FLUSHALL over several groups. Each function throws a Failure or covers its bins. */
 import { slotOf } from '../../../cluster/slots.js';
-import { BINS } from '../../../engine/layout/bins.js';
-import { binOf, binsOfDatabase } from '../../../partition/map.js';
+import { binOf } from '../../../partition/map.js';
 import type { Everywhere } from './everywhere.js';
 import { NOT_COVERED, type Part, type Request } from './part.js';
 
-const ALL_BINS = Array.from({ length: BINS }, (_, bin) => bin);
+/** The client's database, and the bins that its command concerns. */
+export interface Scope {
+  readonly database: number;
+  readonly bins: readonly number[];
+}
 
 /** A part, and the bins for which it counts. */
 export interface Share {
@@ -14,7 +17,7 @@ export interface Share {
 }
 
 /** Runs a request at the bins' owners, and again for the bins that have moved meanwhile. */
-function cover(all: Everywhere, bins: readonly number[], database: number, request: Request): Promise<Share[]> {
+function cover(all: Everywhere, { bins, database }: Scope, request: Request): Promise<Share[]> {
   const open = new Set(bins);
   const shares: Share[] = [];
   return all.persist(async () => {
@@ -35,8 +38,7 @@ function isExact(bins: readonly number[], parts: readonly Part[]): boolean {
   });
 }
 
-export function countKeys(all: Everywhere, database: number): Promise<number> {
-  const bins = binsOfDatabase(database);
+export function countKeys(all: Everywhere, { bins, database }: Scope): Promise<number> {
   return all.persist(async () => {
     const parts = await all.askOwners(bins, database, ['dbsize']);
     return isExact(bins, parts) ? parts.reduce((sum, { reply }) => sum + Number(reply), 0) : undefined;
@@ -44,8 +46,8 @@ export function countKeys(all: Everywhere, database: number): Promise<number> {
 }
 
 /** The keys of the shares are to be filtered with `isIn`. */
-export function listKeys(all: Everywhere, database: number, pattern: Uint8Array): Promise<Share[]> {
-  return cover(all, binsOfDatabase(database), database, ['keys', pattern]);
+export function listKeys(all: Everywhere, scope: Scope, pattern: Uint8Array): Promise<Share[]> {
+  return cover(all, scope, ['keys', pattern]);
 }
 
 export function isIn(bins: ReadonlySet<number>, database: number, key: Uint8Array): boolean {
@@ -53,8 +55,7 @@ export function isIn(bins: ReadonlySet<number>, database: number, key: Uint8Arra
 }
 
 /** Draws among the groups' keys by the groups' sizes. `random` is at least 0 and below 1. */
-export function randomKey(all: Everywhere, database: number, random: number): Promise<Buffer | null> {
-  const bins = binsOfDatabase(database);
+export function randomKey(all: Everywhere, { bins, database }: Scope, random: number): Promise<Buffer | null> {
   return all.persist(async () => {
     const [parts, sizes] = await Promise.all([
       all.askOwners(bins, database, ['randomkey']),
@@ -70,9 +71,8 @@ export function randomKey(all: Everywhere, database: number, random: number): Pr
   });
 }
 
-export async function flushKeys(all: Everywhere, database: number, request: Request): Promise<void> {
-  const bins = request[0] === 'flushall' ? ALL_BINS : binsOfDatabase(database);
+export async function flushKeys(all: Everywhere, scope: Scope, request: Request): Promise<void> {
   // With a group down, nothing is flushed.
-  await all.askOwners(bins, 0, ['dbsize']);
-  await cover(all, bins, database, request);
+  await all.askOwners(scope.bins, 0, ['dbsize']);
+  await cover(all, scope, request);
 }

@@ -1,9 +1,9 @@
 /** One page of a SCAN over all groups. A key that exists throughout is returned at least once, even if its bin moves. */
-import { binsOfDatabase, type ClusterMap } from '../../../partition/map.js';
+import type { ClusterMap } from '../../../partition/map.js';
 import type { Word } from '../../in-process/request-writer.js';
 import { decodeCursor, encodeCursor } from './cursor.js';
 import type { Everywhere } from './everywhere.js';
-import { isIn } from './keyspace.js';
+import { isIn, type Scope } from './keyspace.js';
 import { openAfter, type Pass } from './passes.js';
 
 export type Page = [next: bigint, keys: Buffer[]];
@@ -11,9 +11,13 @@ export type Page = [next: bigint, keys: Buffer[]];
 type Asker = Pick<Everywhere, 'map' | 'passes' | 'ask'>;
 
 /** An unknown cursor starts the scan again, which only repeats keys. */
-export async function scanPage(all: Asker, database: number, cursor: bigint, options: readonly Word[]): Promise<Page> {
+export async function scanPage(
+  all: Asker,
+  { bins, database }: Scope,
+  cursor: bigint,
+  options: readonly Word[],
+): Promise<Page> {
   const { map, passes } = all;
-  const bins = binsOfDatabase(database);
   const at = decodeCursor(cursor);
   const resumed = at && passes.find(at.pass, bins, map);
   const pass = resumed ?? passes.begin(bins, map);

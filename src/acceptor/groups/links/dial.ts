@@ -8,6 +8,11 @@ import { ReplyError, ReplyParser } from '../../in-process/reply-parser.js';
 import { RequestWriter, type Word } from '../../in-process/request-writer.js';
 import { readNodeTls } from '../../tls/settings.js';
 
+/** A node's client port, and the group of the guest that is wanted there, if one is. */
+export interface LinkAddress extends HostPort {
+  readonly guest?: string | undefined;
+}
+
 const HANDSHAKE_MS = 2000;
 const KEEP_ALIVE_MS = 5000;
 const READ_BYTES = 64 * 1024;
@@ -21,7 +26,7 @@ let readBuffer: Buffer | undefined;
  */
 export async function dial(
   config: Config,
-  { host, port }: HostPort,
+  { host, port, guest }: LinkAddress,
   cluster: string,
   settings: readonly Word[],
   lendsData = false,
@@ -33,7 +38,9 @@ export async function dial(
   try {
     await once(socket, config.tlsCluster ? 'secureConnect' : 'connect');
     socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
-    await greet(socket, [...loginOf(config), ['GROUP', 'LINK', cluster, ...settings]]);
+    const [login, link] = [loginOf(config), ['GROUP', 'LINK', cluster, ...settings]];
+    if (guest !== undefined) await greet(socket, [...login, ['GROUP', 'ENTER', guest]]);
+    await greet(socket, guest === undefined ? [...login, link] : [link]);
     return socket;
   } catch (error) {
     socket.destroy();

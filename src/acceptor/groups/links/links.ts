@@ -1,11 +1,12 @@
 /** This node's links to other nodes, opened on demand. A node answers one link's requests in order, so each purpose has its own. */
 import type { Socket } from 'node:net';
-import { type HostPort, hostPortText } from '../../../message/client-address.js';
+import { hostPortText } from '../../../message/client-address.js';
+import { guestGroupOf } from '../../../message/guest-address.js';
 import { type ClusterMap, findGroup, type GroupId, type GroupNode } from '../../../partition/map.js';
 import type { Environment } from '../../environment.js';
 import { type Reply, ReplyError } from '../../in-process/reply-parser.js';
 import type { Word } from '../../in-process/request-writer.js';
-import { dial } from './dial.js';
+import { dial, type LinkAddress } from './dial.js';
 import { type CallOptions, Link } from './link.js';
 
 /** A node that has failed is tried last for this long. */
@@ -18,12 +19,17 @@ export interface LinkOptions extends CallOptions {
   readonly purpose: string;
 }
 
+/** A node's guest may fail while the node works. */
+function keyOf({ name, peerAddress }: GroupNode): string {
+  return `${name} ${guestGroupOf(peerAddress)}`;
+}
+
 export class Links {
   readonly #environment: Environment;
   readonly #map: () => ClusterMap | undefined;
   /** By purpose and address. */
   readonly #links = new Map<string, Promise<Link>>();
-  /** When each node last failed, by name. */
+  /** When each member last failed, by `keyOf`. */
   readonly #failedAt = new Map<string, number>();
   #isClosed = false;
 
@@ -33,8 +39,9 @@ export class Links {
   }
 
   /** The address at which nodes reach each other. */
-  addressOf({ address }: GroupNode): HostPort {
-    return { host: address.host, port: this.#environment.config.current.tlsCluster ? address.tlsPort : address.port };
+  addressOf({ address, peerAddress }: GroupNode): LinkAddress {
+    const port = this.#environment.config.current.tlsCluster ? address.tlsPort : address.port;
+    return { host: address.host, port, guest: guestGroupOf(peerAddress) };
   }
 
   /** A group's nodes in the order to try them: the leader first, unless it has just failed. */
@@ -42,17 +49,17 @@ export class Links {
     const map = this.#map();
     const group = map && findGroup(map, id);
     const since = this.#environment.elapsed() - SUSPECT_MS;
-    const rank = ({ name }: GroupNode): number =>
-      Math.max(this.#failedAt.get(name) ?? since, since) - Number(name === group?.leader);
+    const rank = (node: GroupNode): number =>
+      Math.max(this.#failedAt.get(keyOf(node)) ?? since, since) - Number(node.name === group?.leader);
     return [...(group?.nodes ?? [])].sort((a, b) => rank(a) - rank(b));
   }
 
-  noteFailure({ name }: GroupNode): void {
-    this.#failedAt.set(name, this.#environment.elapsed());
+  noteFailure(node: GroupNode): void {
+    this.#failedAt.set(keyOf(node), this.#environment.elapsed());
   }
 
   /** A new connection, logged in, for a caller that reads the replies itself. See `dial` for `lendsData`. */
-  async dial(address: HostPort, settings: readonly Word[] = [], lendsData = false): Promise<Socket> {
+  async dial(address: LinkAddress, settings: readonly Word[] = [], lendsData = false): Promise<Socket> {
     try {
       return await dial(this.#environment.config.current, address, this.#map()?.cluster ?? '', settings, lendsData);
     } catch (error) {
@@ -83,13 +90,13 @@ export class Links {
     }
   }
 
-  async callAddress(address: HostPort, words: readonly Word[], options: LinkOptions): Promise<Reply> {
-    const key = `${options.purpose} ${hostPortText(address)}`;
+  async callAddress(address: LinkAddress, words: readonly Word[], options: LinkOptions): Promise<Reply> {
+    const key = `${options.purpose} ${hostPortText(address)} ${address.guest}`;
     const opened = this.#links.get(key) ?? this.#open(key, address);
     return (await opened).call(words, options);
   }
 
-  #open(key: string, address: HostPort): Promise<Link> {
+  #open(key: string, address: LinkAddress): Promise<Link> {
     if (this.#isClosed) return Promise.reject(new Unreachable('this node is stopping'));
     const forget = (): void => void this.#links.delete(key);
     const opened = this.dial(address).then((socket) => new Link(socket.once('close', forget)));

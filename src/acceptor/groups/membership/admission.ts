@@ -1,11 +1,11 @@
 /**
- * Answers GROUP JOIN. A group's leader admits nodes to it one at a time, and the coordinator lets one new group begin at
- * a time. Other nodes refer to them.
+ * Answers GROUP JOIN. A group's leader admits residents to it one at a time, and the coordinator lets new groups begin.
+ * Other nodes refer to them.
  */
 import { setTimeout as after } from 'node:timers/promises';
 import { hostPortText } from '../../../message/client-address.js';
 import type { AdminAction, ConsensusStatus } from '../../../message/consensus.js';
-import { type ClusterMap, findGroup, type Group } from '../../../partition/map.js';
+import { type ClusterMap, findGroup, type Group, homeOf } from '../../../partition/map.js';
 import { REPLICAS_MAX } from '../../../partition/parse.js';
 import { groupToJoin } from '../../../partition/plan/seats.js';
 import { mayAbandon } from '../../../partition/plan/steps.js';
@@ -14,8 +14,6 @@ import { dial, isRefusal } from '../links/dial.js';
 import type { JoinReply, JoinRequest } from './join-protocol.js';
 import { currentView, isDescribed, type MembershipParts, type OwnGroup } from './own-group.js';
 
-/** How long others wait for a node that was told to begin a group. */
-const BEGIN_MS = 15_000;
 /** The limit on a change of members. */
 const CHANGE_MS = 5000;
 const POLL_MS = 20;
@@ -29,7 +27,6 @@ export class Admission {
   readonly #parts: MembershipParts;
   readonly #own: OwnGroup;
   #last: Promise<unknown> = Promise.resolve();
-  #beginner = { name: '', until: 0 };
 
   constructor(parts: MembershipParts, own: OwnGroup) {
     this.#parts = parts;
@@ -71,13 +68,13 @@ export class Admission {
     if (own.map === undefined) return this.#joinUnspread(request, status);
     if (own.leads) await this.#until(() => isDescribed(this.#parts, own));
     const view = currentView(this.#parts, own);
-    const former = view.groups.find(({ nodes }) => nodes.some(({ name }) => name === request.name));
+    const former = view.groups.find(({ id }) => id === homeOf(own.map as ClusterMap, request.name)?.id);
     if (former !== undefined) return this.#return(request, view, former);
-    const group = groupToJoin(view);
-    if (group !== undefined) return this.#referral(group) ?? this.#admit(request, hasData(group));
+    const group = groupToJoin(view, request.name);
+    if (group !== undefined) return this.#referral(group) ?? this.#admit(request, true);
     const coordinator = coordinatorOf(view);
     if (coordinator === undefined) return wait('no group has a leader');
-    return this.#referral(coordinator) ?? this.#begin(request.name, view);
+    return this.#referral(coordinator) ?? { type: 'begin', cluster: own.map.cluster };
   }
 
   /** Undefined if this node leads the group. */
@@ -88,17 +85,7 @@ export class Admission {
     return node === undefined ? wait(`group ${id} has no leader`) : { type: 'ask', address: own.links.addressOf(node) };
   }
 
-  #begin(name: string, { replicas, groups }: View): JoinReply {
-    const now = this.#parts.elapsed();
-    const { name: other, until } = this.#beginner;
-    const isAwaited = (one: GroupView): boolean => one.report !== undefined && one.nodes.some((n) => n.name === other);
-    if (replicas > 1 && other !== name && now < until && !groups.some(isAwaited))
-      return wait(`node ${other} is beginning a group`);
-    this.#beginner = { name, until: now + BEGIN_MS };
-    return { type: 'begin', cluster: (this.#own.map as ClusterMap).cluster };
-  }
-
-  /** A node of this name is a member. If it is the same, Raft readmits it (consensus/cluster/blank.ts). */
+  /** A node of this name is a resident. If it is the same, Raft readmits it (consensus/cluster/blank.ts). */
   async #return(request: JoinRequest, view: View, group: GroupView): Promise<JoinReply> {
     const { name } = request;
     const { peerAddress, isConnected } = group.nodes.find((node) => node.name === name) as GroupView['nodes'][number];

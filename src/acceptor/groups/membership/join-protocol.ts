@@ -1,6 +1,7 @@
 /** GROUP JOIN: a node without a place (server/place/search.ts) asks any other for one. Both sides are JSON. */
 import { type HostPort, hostPortOf } from '../../../message/client-address.js';
 import { isNodeId } from '../../../raft/options.js';
+import type { LinkAddress } from '../links/dial.js';
 
 /** What RAFT STATUS answers on a node without a place. */
 export const NOT_JOINED = 'LOADING this node has not joined its cluster yet';
@@ -32,7 +33,7 @@ export type JoinReply =
   /** The asked node has no place itself. `run` tells it from the asker. `knowsCluster`: it has been in one. */
   | { readonly type: 'unplaced'; readonly run: string; readonly name: string; readonly knowsCluster: boolean }
   | { readonly type: 'wait' | 'refused'; readonly reason: string }
-  | { readonly type: 'ask'; readonly address: HostPort }
+  | { readonly type: 'ask'; readonly address: LinkAddress }
   /** Start a new group, and meet the asked node. */
   | { readonly type: 'begin'; readonly cluster: string }
   /** The node is a member with these peers. If the cluster is not partitioned, `cluster` is '' and there is no seat. */

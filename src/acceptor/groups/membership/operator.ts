@@ -1,5 +1,5 @@
 /** GROUP DRAIN and GROUP FORGET. Any node takes them, and passes them on to the group whose log must have them. */
-import { binsOf, type ClusterMap, type GroupId, type GroupNode, groupIdOf } from '../../../partition/map.js';
+import { binsOf, type ClusterMap, type GroupId, type GroupNode, groupIdOf, homeOf } from '../../../partition/map.js';
 import { drainRefusal } from '../../../partition/plan/drain.js';
 import { coordinatorOf, isComplete, upGroups } from '../../../partition/plan/view.js';
 import { ReplyError } from '../../in-process/reply-parser.js';
@@ -14,7 +14,7 @@ const ANSWER_MS = 2000;
 export async function drain(parts: MembershipParts, own: OwnGroup, node: string, isDraining: boolean): Promise<void> {
   await own.gossip.askAll();
   const view = currentView(parts, own);
-  const group = view.groups.find(({ nodes }) => nodes.some(({ name }) => name === node));
+  const group = homeOf(own.map as ClusterMap, node);
   if (group === undefined) throw new Error(`there is no node ${node}`);
   if (group.id !== own.state?.id) return passOn(own, group.id, ['DRAIN', node, ...(isDraining ? [] : ['UNDO'])]);
   const refusal = isDraining ? drainRefusal(view, node) : undefined;

@@ -1,7 +1,9 @@
 /** What the membership's parts need of this node (../groups.ts). */
 import type { GroupId } from '../../../partition/map.js';
+import type { Transits } from '../../../partition/plan/transits.js';
 import { type View, viewOf } from '../../../partition/plan/view.js';
 import type { Environment } from '../../environment.js';
+import type { Lifecycle } from '../../lifecycle.js';
 import { DOWN_MS } from '../document.js';
 import type { Gossip } from '../gossip.js';
 import type { Links } from '../links/links.js';
@@ -12,21 +14,23 @@ export interface OwnGroup extends GroupReplica {
   readonly links: Links;
   readonly gossip: Gossip;
   readonly moves: Moves;
+  readonly transits: Transits;
   readonly leads: boolean;
   move(to: GroupId, bins: readonly number[]): Promise<number>;
 }
 
-export type MembershipParts = Environment & ReplicaParts;
+export type MembershipParts = Environment & ReplicaParts & Pick<Lifecycle, 'isStopping'>;
 
 /** Throws unless the cluster is partitioned. */
-export function currentView({ config, elapsed }: Environment, { map, gossip }: OwnGroup): View {
+export function currentView({ config, elapsed }: Environment, { map, gossip, transits }: OwnGroup): View {
   if (map === undefined) throw new Error('this cluster is not partitioned');
   const { clusterBalance, replaceAfter } = config.current;
   const reportOf = (group: GroupId) => {
     const { report, at } = gossip.heardOf(group);
     return elapsed() - at < DOWN_MS ? report : undefined;
   };
-  return viewOf(map, reportOf, { isAutomatic: clusterBalance, replaceAfterMs: replaceAfter * 1000 });
+  const awaitsNode = clusterBalance && transits.note(map, elapsed());
+  return viewOf(map, reportOf, { isAutomatic: clusterBalance, awaitsNode, replaceAfterMs: replaceAfter * 1000 });
 }
 
 /** Whether the map shows the group's members as they are. A leader changes them only then. */

@@ -1,18 +1,16 @@
 /** Carries out a leader's steps about its group's members (partition/plan/steps.ts). */
+import type { AdminAction } from '../../../message/consensus.js';
 import { nextStep, type Step } from '../../../partition/plan/steps.js';
 import type { View } from '../../../partition/plan/view.js';
 import { isDescribed, type MembershipParts, type OwnGroup } from './own-group.js';
 
 /** A step that takes a node away must be due for this long, so that the node has learned why, and the view is fresh. */
 const SETTLE_MS = 1200;
-/** A released spare needs a few seconds to show up in the group that lacked it. */
-const RELEASE_PAUSE_MS = 6000;
 
 export class Upkeep {
   readonly #parts: MembershipParts;
   readonly #own: OwnGroup;
   #due = { step: '', since: 0 };
-  #pausedUntil = 0;
   #isRunning = false;
 
   constructor(parts: MembershipParts, own: OwnGroup) {
@@ -27,7 +25,7 @@ export class Upkeep {
     const text = JSON.stringify(step ?? null);
     if (text !== this.#due.step) this.#due = { step: text, since: now };
     if (step === undefined || this.#isRunning) return;
-    if (step.type !== 'promote' && now < Math.max(this.#due.since + SETTLE_MS, this.#pausedUntil)) return;
+    if (step.type !== 'promote' && step.type !== 'invite' && now < this.#due.since + SETTLE_MS) return;
     this.#isRunning = true;
     void this.#run(step)
       .then(
@@ -37,18 +35,17 @@ export class Upkeep {
       .finally(() => {
         this.#isRunning = false;
         this.#due = { step: '', since: 0 };
-        if (step.type === 'release') this.#pausedUntil = this.#parts.elapsed() + RELEASE_PAUSE_MS;
       });
   }
 
   async #run(step: Step): Promise<void> {
     if (step.type === 'retire') return this.#own.propose(step);
-    const { type, node: id } = step;
-    const outcome = await this.#parts
-      .replication()
-      ?.administer(
-        type === 'transfer' ? { action: type, target: id } : { action: type === 'promote' ? type : 'remove', id },
-      );
+    const outcome = await this.#parts.replication()?.administer(actionOf(step));
     if (outcome?.error !== undefined) throw new Error(outcome.error);
   }
+}
+
+function actionOf(step: Exclude<Step, { type: 'retire' }>): AdminAction {
+  if (step.type === 'invite') return { action: 'add', id: step.node, address: step.address, asVoter: false };
+  return step.type === 'transfer' ? { action: step.type, target: step.node } : { action: step.type, id: step.node };
 }

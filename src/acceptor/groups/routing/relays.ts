@@ -163,8 +163,8 @@ export class Relays {
     for (const { waitingSocket: socket } of this.#all) {
       const node = socket && this.#nodes.get(socket);
       if (node === undefined) continue;
-      const probe = probes.get(node.name) ?? links.dial(links.addressOf(node)).then((other) => other.destroy());
-      probes.set(node.name, probe);
+      const probe = probes.get(node.peerAddress) ?? links.dial(links.addressOf(node)).then((other) => other.destroy());
+      probes.set(node.peerAddress, probe);
       probe.catch(() => socket?.destroy());
     }
   }

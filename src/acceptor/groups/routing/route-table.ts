@@ -14,6 +14,8 @@ import {
   PLACE_SLOT,
   ROUTES_BINS,
   ROUTES_DIVIDED,
+  ROUTES_NEAR,
+  ROUTES_RECORDS,
   ROUTES_SIZE,
 } from '../../../engine/layout/routes.js';
 import { binOf, type ClusterMap, type GroupId } from '../../../partition/map.js';
@@ -43,8 +45,8 @@ export class RouteTable {
     this.#engine = engine;
   }
 
-  /** Returns false if no route has changed. */
-  update(own: GroupId, map: ClusterMap, routes: Uint8Array): boolean {
+  /** Returns false if no route has changed. `near` are the groups that this node's guests lead. */
+  update(own: GroupId, map: ClusterMap, routes: Uint8Array, near: readonly GroupId[]): boolean {
     const { exports } = this.#engine;
     this.address ||= exports.takeRoom(ROUTES_SIZE) >>> 0;
     if (this.address === 0) throw new Error('no memory for the routes');
@@ -60,8 +62,14 @@ export class RouteTable {
     this.isDivided = map.groups.length > 1 || numbered.some((route) => route !== ROUTE_HERE);
     this.#engine.bytes.set(numbered, this.address + ROUTES_BINS);
     this.#engine.bytes[this.address + ROUTES_DIVIDED] = Number(this.isDivided);
+    this.#markNear(near.map((group) => owners.indexOf(group)));
     exports.setRoutes(this.address);
     return hasChanged;
+  }
+
+  #markNear(routes: readonly number[]): void {
+    const bits = this.#engine.bytes.subarray(this.address + ROUTES_NEAR, this.address + ROUTES_RECORDS).fill(0);
+    for (const route of routes) bits[route >> 3] = (bits[route >> 3] as number) | (1 << (route & 7));
   }
 
   /** For a node that is no longer in a partitioned cluster. */

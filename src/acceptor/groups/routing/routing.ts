@@ -79,7 +79,7 @@ export class Routing {
     else {
       this.errands.relays.follow(map);
       const wasDivided = this.isDivided;
-      const hasChanged = this.table.update(state.id, map, routes);
+      const hasChanged = this.table.update(state.id, map, routes, this.#groups.ledByGuests);
       // Earlier watches were not held to one slot, so their transaction could run in another group, unguarded.
       if (this.isDivided && !wasDivided) watches.spoil(() => true);
       if (!hasChanged) return;
@@ -152,13 +152,13 @@ export class Routing {
     return (records.flags(connection) & CONN_CLUSTERED) !== 0 && records.database(connection) === 0;
   }
 
-  /** Undefined also if the client could not reach the owner's leader. */
+  /** Undefined also if the owner's leader is a guest of this node, or the client could not reach it. */
   #moved(connection: Connection, place: number): Failure | undefined {
     if (routeOf(place) < ROUTE_ELSEWHERE || !this.isRedirected(connection)) return undefined;
     const group = findGroup(this.#groups.map as ClusterMap, this.table.ownerOf(routeOf(place)));
     const address = group?.nodes.find(({ name }) => name === group.leader)?.address;
     const port = connection.socket.encrypted ? address?.tlsPort : address?.port;
-    if (address === undefined || port === 0) return undefined;
+    if (address === undefined || port === 0 || group?.leader === this.#server.config.current.nodeId) return undefined;
     const endpoint = endpointOf(
       { host: address.host, address },
       this.#server.config.current.clusterPreferredEndpointType,

@@ -18,7 +18,7 @@ const groupCell = (id) => classed('left', make('td', '', painted('i', 'swatch', 
 
 function fillPartitioning({ groups, moves, replicas }, own) {
   for (const { id } of groups) colorOf(id);
-  $('#cluster-note').textContent = [counted(groups.length, 'Raft group'), counted(sumOf(groups, ({ nodes }) => nodes.length), 'node'), counted(replicas, 'replica') + ' of each key',
+  $('#cluster-note').textContent = [counted(groups.length, 'Raft group'), counted(new Set(groups.flatMap(({ nodes }) => nodes.map(({ name }) => name))).size, 'node'), counted(replicas, 'replica') + ' of each key',
     scaled(sumOf(groups, ({ keys }) => keys)) + ' keys', WRITE.bytes(sumOf(groups, ({ bytes }) => bytes))].join(' \u00b7 ');
   const running = moves.filter(({ endMs }) => endMs === 0);
   fillStrip(groups, running);

@@ -4,7 +4,7 @@ import { decodeCursor, encodeCursor, PASS_IDS } from '../../../../src/acceptor/g
 import type { Request } from '../../../../src/acceptor/groups/everywhere/part.js';
 import { Passes } from '../../../../src/acceptor/groups/everywhere/passes.js';
 import { scanPage } from '../../../../src/acceptor/groups/everywhere/scan.js';
-import { firstMap } from '../../../../src/partition/map.js';
+import { binsOfDatabase, firstMap } from '../../../../src/partition/map.js';
 import { tagIn } from '../../../support/groups.js';
 
 describe('the cursor of a scan over all groups', () => {
@@ -52,7 +52,7 @@ function model() {
 async function scanAll(state: ReturnType<typeof model>, afterPage: (page: number) => void): Promise<string[]> {
   const found: string[] = [];
   for (let page = 0, cursor = 0n; page === 0 || cursor !== 0n; page++) {
-    const [next, keys] = await scanPage(state, 0, cursor, []);
+    const [next, keys] = await scanPage(state, { database: 0, bins: binsOfDatabase(0) }, cursor, []);
     found.push(...keys.map(String));
     cursor = next;
     afterPage(page);

@@ -41,15 +41,15 @@ describe('the handshake', () => {
   });
 
   it('accepts a matching hello', () => {
-    expect(problemWith(HELLO, OWN)).toBeUndefined();
-    expect(problemWith(HELLO, OWN, 'a')).toBeUndefined();
+    expect(problemWith(HELLO, { own: OWN })).toBeUndefined();
+    expect(problemWith(HELLO, { own: OWN }, 'a')).toBeUndefined();
   });
 
   it('refuses a node with another log, once both know theirs', () => {
     const own = { ...OWN, group: '00000001' };
-    for (const group of ['', own.group]) expect(problemWith({ ...HELLO, group }, own)).toBeUndefined();
-    expect(problemWith({ ...HELLO, group: '00000002' }, OWN)).toBeUndefined();
-    expect(problemWith({ ...HELLO, group: '00000002' }, own)).toMatch(/log of group 00000002, .* that of 00000001/);
+    for (const group of ['', own.group]) expect(problemWith({ ...HELLO, group }, { own })).toBeUndefined();
+    expect(problemWith({ ...HELLO, group: '00000002' }, { own: OWN })).toBeUndefined();
+    expect(problemWith({ ...HELLO, group: '00000002' }, { own })).toMatch(/log of group 00000002, .* that of 00000001/);
   });
 
   it.each([
@@ -70,7 +70,7 @@ describe('the handshake', () => {
       'the cluster is at feature level 4, but node b supports only level 3: upgrade that node, or raise its max-feature-level',
     ],
   ])('refuses %j', (change, expected, problem) => {
-    expect(problemWith({ ...HELLO, ...change }, OWN, expected)).toBe(problem);
+    expect(problemWith({ ...HELLO, ...change }, { own: OWN }, expected)).toBe(problem);
   });
 
   it.each([

@@ -1,0 +1,98 @@
+/** One guest: a server without ports, which has this node's copy of another node's group. */
+import { randomBytes } from 'node:crypto';
+import type { Connection } from '../../acceptor/connection/connection.js';
+import { type Config, LiveConfig } from '../../config/index.js';
+import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
+import type { GroupId } from '../../partition/map.js';
+import type { Place } from '../place/place-file.js';
+import { Server, type ServerOptions } from '../server.js';
+import { guestDirectory } from './files.js';
+
+const OK = Buffer.from('+OK\r\n');
+/** Nobody logs in at a guest. Connections come from its host with their user. */
+const UNKNOWN_PASSWORD = randomBytes(20).toString('hex');
+/** A guest whose group has had no leader for this long can't be expected to catch up. */
+const LEADERLESS_MS = 10_000;
+
+/** A guest has its host's options, and follows CONFIG SET. */
+function optionsOf(host: Config, group: GroupId, { name, peers }: Place): Config {
+  return {
+    ...host,
+    dir: guestDirectory(host, group),
+    ...{ nodeId: name, peers, clusterJoin: true, join: '', save: [] },
+    ...{ requirepass: UNKNOWN_PASSWORD, masterauth: host.masterauth || host.requirepass, user: [], aclfile: '' },
+  };
+}
+
+export class Guest {
+  readonly group: GroupId;
+  readonly server: Server;
+  readonly #place: Place;
+  #host: Server | undefined;
+  #unfollow = (): void => {};
+
+  /** `host` gives the node's own server, which changes when the node changes groups. */
+  static async start(group: GroupId, place: Place, host: () => Server, options: ServerOptions): Promise<Guest> {
+    const server = await Server.start({
+      config: new LiveConfig(optionsOf(host().parts.config.current, group, place)),
+      log: options.log.child({ guestOf: group }),
+      ...(options.checked === true && { checked: true }),
+      onEnd: (...how) => options.onEnd?.(...how),
+      guestOf: { group, host },
+    });
+    server.unref();
+    return new Guest(group, place, server);
+  }
+
+  private constructor(group: GroupId, place: Place, server: Server) {
+    this.group = group;
+    this.#place = place;
+    this.server = server;
+    server.parts.groups.onChange(() => this.#tell(server, this.#host));
+  }
+
+  #tell(from: Server | undefined, to: Server | undefined): void {
+    const map = from?.parts.groups.map;
+    if (map !== undefined) to?.parts.groups.hear(map);
+  }
+
+  /** Called periodically. */
+  follow(host: Server): void {
+    const { groups, config, log } = this.server.parts;
+    if (host !== this.#host) this.#attach(host);
+    config.follow(optionsOf(host.parts.config.current, this.group, this.#place));
+    log.level = host.parts.log.level;
+    this.#tell(host, this.server);
+    groups.gossip.copy(host.parts.groups.gossip);
+    groups.isInformed = !groups.leads && host.parts.groups.isPartitioned && !host.parts.gate.isLoading;
+  }
+
+  #attach(host: Server): void {
+    this.#unfollow();
+    this.#host = host;
+    host.durability?.host(this.group, this.server.durability as NonNullable<Server['durability']>);
+    this.#unfollow = host.parts.groups.onChange(() => this.#tell(host, this.server));
+  }
+
+  /** Takes over an idle connection of the host, with its user. */
+  admit(connection: Connection): void {
+    const { access, acceptor } = this.server.parts;
+    const own = (this.#host as Server).listeners.handOver(connection, this.server.listeners);
+    if (connection.user !== undefined) access.attach(own, connection.user);
+    acceptor.records.setFlag(own, CONN_AUTHENTICATED, true);
+    own.sendBytes(OK, 0, OK.length);
+  }
+
+  /** Whether it counts towards its group's quorum, or waiting for that is of no use. */
+  get hasCaughtUp(): boolean {
+    const { cluster, gate, elapsed, since } = this.server.parts;
+    const { id, leader = '', peers = [] } = cluster.status ?? {};
+    if (leader === '') return elapsed() - since > LEADERLESS_MS;
+    return !gate.isLoading && !peers.some((peer) => peer.id === id && peer.isNominee);
+  }
+
+  async stop(): Promise<void> {
+    this.#unfollow();
+    await this.server.stop({ saves: false, isForced: true, isHurried: true });
+  }
+}

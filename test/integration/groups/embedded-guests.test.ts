@@ -1,0 +1,77 @@
+/** Guests of embedded servers, with a password and with TLS between the nodes. */
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type CreateServerOptions, createServer, type EmbeddedServer } from 'ringshard';
+import { afterAll, expect, it, onTestFailed } from 'vitest';
+import type { GroupsDocument } from '../../../src/acceptor/groups/document.js';
+import { makeAuthority, writeFiles } from '../../support/certificates.js';
+import { steadyPort } from '../../support/cluster/steady-port.js';
+import { tagIn } from '../../support/groups.js';
+
+const authority = await makeAuthority();
+const { cert, key } = await authority.issue('node');
+const files = writeFiles({ 'ca.crt': authority.cert, 'node.crt': cert, 'node.key': key });
+const directory = mkdtempSync(join(tmpdir(), 'ringshard-guests-'));
+const servers: EmbeddedServer[] = [];
+const lines: string[] = [];
+
+async function start(nodeId: string, options: CreateServerOptions): Promise<EmbeddedServer> {
+  const server = await createServer({
+    ...{ nodeId, dir: join(directory, nodeId), logSegmentSize: '1mb', requirepass: 'secret' },
+    ...{ tlsCluster: true, tlsPort: await steadyPort(), tlsCaCertFile: files.path('ca.crt') },
+    ...{ tlsCertFile: files.path('node.crt'), tlsKeyFile: files.path('node.key') },
+    ...options,
+    onLog: (line) => lines.push(`${nodeId} ${line.trimEnd()}`),
+  });
+  servers.push(server);
+  return server;
+}
+
+async function call(server: EmbeddedServer, command: string, ...words: string[]): Promise<unknown> {
+  const client = server.client();
+  return client.call(command, ...words).finally(() => client.close());
+}
+
+const statusAt = async (server: EmbeddedServer): Promise<GroupsDocument> =>
+  JSON.parse(String(await call(server, 'GROUP', 'STATUS')));
+
+/** The voters of each group with bins, guests in upper case. */
+async function votersAt(server: EmbeddedServer): Promise<string[] | undefined> {
+  const status = await statusAt(server).catch(() => {});
+  const voters = status?.groups
+    .filter(({ bins }) => bins.length !== 0)
+    .map(({ nodes }) => nodes.filter(({ role }) => role !== 'learner'))
+    .map((nodes) => nodes.map(({ name, isGuest }) => (isGuest ? name.toUpperCase() : name)));
+  return voters?.map((names) => names.sort().join('')).sort();
+}
+
+afterAll(async () => {
+  await Promise.all(servers.map((server) => server.close()));
+  for (const folder of [directory, files.folder]) rmSync(folder, { recursive: true, force: true });
+});
+
+it('a released resident begins its own group on its old port, and long values reach the guests', async () => {
+  onTestFailed(() => console.log(lines.join('\n')));
+  const first = await start('a', { replicas: 2 });
+  const options = { join: new URL(first.tlsUrl as string).host };
+  await expect(start('x', { ...options, requirepass: 'wrong' })).rejects.toThrow(/can't join .* the password is wrong/);
+  const second = await start('b', options);
+  const { port } = second;
+  await expect.poll(() => votersAt(first)).toEqual(['ab']);
+  const third = await start('c', options);
+  await expect.poll(() => votersAt(third)).toEqual(['Ab', 'Bc', 'Ca']);
+  expect(second.port).toBe(port);
+
+  // More than the tunnel between a host and its guest takes at once.
+  const value = 'v'.repeat(12 * 1024 ** 2);
+  const home = (await statusAt(first)).group;
+  const bin = (await statusAt(first)).groups.find(({ id }) => id === home)?.bins[0] as number;
+  await call(second, 'SET', tagIn(bin), value);
+  expect(await call(third, 'STRLEN', tagIn(bin))).toBe(value.length);
+
+  // A link to a leading guest goes through its host's TLS port.
+  await call(first, 'RAFT', 'TRANSFER', 'c');
+  await expect.poll(() => lines.some((line) => /^c .*this node \(c\) leads guestOf/.test(line))).toBe(true);
+  await expect.poll(() => call(second, 'STRLEN', tagIn(bin))).toBe(value.length);
+});
