@@ -27,16 +27,15 @@ export async function serve(config: Config, file: string | undefined, warnings: 
   for (const warning of warnings) log.warning(warning);
   const pidFile = new PidFile(config);
   const live = new LiveConfig(config, { file });
-  let server: Server | undefined;
   const signals = new StopSignals({
-    config: () => (server?.parts.config ?? live).current,
+    config: () => live.current,
     log,
     exit: (...how) => exit(pidFile, log, ...how),
   });
   onNpmGone(() => signals.abandoned(), true);
   try {
     pidFile.create();
-    await Node.start({
+    const { server } = await Node.start({
       config: live,
       log,
       preloadsLua: true,
@@ -44,18 +43,12 @@ export async function serve(config: Config, file: string | undefined, warnings: 
         if (reason !== undefined) log.warning(`The server ends: ${reason}`);
         exit(pidFile, log, exitCode);
       },
-      onServer: (started) => {
-        signals.started(started);
-        if (started === undefined) return;
-        if (server === undefined) {
-          pidFile.write(log);
-          reloadOnSignal(() => server as Server, log);
-        }
-        server = started;
-        // Log readiness last: a supervisor waiting for that line may send a signal at once.
-        logReady(started, log);
-      },
     });
+    signals.started(server);
+    pidFile.write(log);
+    reloadOnSignal(server, log);
+    // Log readiness last: a supervisor waiting for that line may send a signal at once.
+    logReady(server, log);
   } catch (error) {
     log.warning(startFailure(error, config));
     exit(pidFile, log, EXIT_RUNTIME);
@@ -105,7 +98,7 @@ function startFailure(error: unknown, config: Config): string {
 }
 
 /** On SIGHUP, reopens the log file and reloads the certificates. On failure the old ones stay in use. */
-function reloadOnSignal(current: () => Server, log: Logger): void {
+function reloadOnSignal(server: Server, log: Logger): void {
   process.on('SIGHUP', () => {
     try {
       log.reopen();
@@ -114,7 +107,6 @@ function reloadOnSignal(current: () => Server, log: Logger): void {
         action: "mend the path or permissions of 'logfile', then send SIGHUP",
       });
     }
-    const server = current();
     const { tls, config } = server.parts;
     if (!tls.isOn && !config.current.tlsCluster) return;
     try {

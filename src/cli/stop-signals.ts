@@ -29,7 +29,7 @@ export class StopSignals {
   }
 
   /** Enables graceful shutdown. Without a server, a signal exits at once. */
-  started(server: Server | undefined): void {
+  started(server: Server): void {
     this.#server = server;
   }
 

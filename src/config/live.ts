@@ -95,11 +95,6 @@ export class LiveConfig {
     }
   }
 
-  /** The options for another server in this one's stead: with what CONFIG SET has changed, and without listeners. */
-  renewed(): LiveConfig {
-    return new LiveConfig({ ...this.current, ...this.#given }, { file: this.#file, machine: this.#machine });
-  }
-
   /** Overrides the lines that CONFIG REWRITE writes for an option. */
   describe(name: OptionName, lines: () => Iterable<string>): void {
     this.#described.set(name, lines);

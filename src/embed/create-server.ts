@@ -93,13 +93,11 @@ export async function createServer(options: CreateServerOptions = {}): Promise<E
       embedded?.ended();
       onEnd?.(...how);
     };
-    const onServer = (server: Server | undefined): void => {
-      if (server === undefined) return;
-      server.unref();
-      log.notice(`Ready: ${describePersistence(server.parts.config.current)}`);
-    };
-    const node = await Node.start({ config: new LiveConfig(config), log, isFresh, onEnd: ended, onServer });
-    embedded = new Embedded(node, log, hasFixedAddress(node.config.current));
+    const node = await Node.start({ config: new LiveConfig(config), log, isFresh, onEnd: ended });
+    const { current } = node.server.parts.config;
+    node.server.unref();
+    log.notice(`Ready: ${describePersistence(current)}`);
+    embedded = new Embedded(node, log, hasFixedAddress(current));
     return embedded;
   } catch (error) {
     log.close();

@@ -8,7 +8,8 @@ import {
   ROUTE_HERE,
   ROUTE_WAIT,
 } from '../engine/layout/bins.js';
-import type { Claim, ClusterMap, GroupId } from './map.js';
+import { isGuest } from '../message/guest-address.js';
+import { type Claim, type ClusterMap, findGroup, type Group, type GroupId, liveGroups, residentsOf } from './map.js';
 
 /** A move is named by its source and a number that the source counts up. */
 export interface MoveId {
@@ -58,6 +59,22 @@ export function binStates({ id, map, outgoing, incoming }: GroupState): Uint8Arr
   if (outgoing?.phase === 'sealed') for (const bin of outgoing.bins) states[bin] = BIN_SEALED;
   for (const bin of incoming?.bins ?? []) states[bin] = BIN_IMPORTING;
   return states;
+}
+
+/**
+ * Whether a follower has left its group, or may be about to. It then forwards the requests for that group too, so that
+ * none depends on its log when that ends. `isAutomatic`: residents are released (plan/seats.ts).
+ */
+export function isDeparting({ id }: GroupState, map: ClusterMap, name: string, isAutomatic: boolean): boolean {
+  const group = findGroup(map, id) as Group;
+  if (group.leader === '' || group.leader === name) return false;
+  const own = group.nodes.find((node) => node.name === name);
+  if (own === undefined) return true;
+  // Forwarding would bring the rules for slots to a cluster that has none yet.
+  if (map.groups.length === 1) return false;
+  if (group.draining.includes(name)) return true;
+  const isCrowded = residentsOf(group).length > 1 && liveGroups(map).flatMap(residentsOf).length > map.replicas;
+  return isAutomatic && isCrowded && !isGuest(own) && (group.nodes.length > map.replicas || group.nodes.some(isGuest));
 }
 
 /** ROUTE_... by bin, on a node that has applied `state` and has heard of `map`, which includes the state's. */

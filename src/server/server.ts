@@ -25,6 +25,7 @@ import { LogSwitch } from './durability/log-switch.js';
 import { StoredData } from './durability/stored-data.js';
 import { watchFullShards } from './full-shards.js';
 import { hashKey, makeMemories } from './memories.js';
+import { withHeldClients } from './place/held-clients.js';
 import type { Placement } from './place/placement.js';
 import { initShard } from './shard-settings.js';
 import { Shutdown } from './shutdown.js';
@@ -59,7 +60,7 @@ export interface ServerOptions {
   /** The node's other servers (guests/host.ts). They stop before this one, which has their ports. */
   readonly guests?: { review(): void; reloadTls(): void; stop(): Promise<void> };
   /** Set if this server is such a guest. */
-  readonly guestOf?: { readonly group: string; readonly host: () => Server };
+  readonly guestOf?: { readonly group: string; readonly host: Server };
 }
 
 export class Server {
@@ -117,11 +118,8 @@ export class Server {
     if (this.#options.guestOf === undefined) await this.#listen();
     else durability?.announce();
     if (placement !== undefined) {
-      durability = this.#openLog(await placement.find(this.parts));
+      durability = await this.#takePlace(placement);
       began = performance.now();
-      durability.announce();
-      await durability.ready(true);
-      placement.release();
     }
     if (loads) {
       began = performance.now();
@@ -152,10 +150,32 @@ export class Server {
     return this.#logSwitch.durability;
   }
 
-  #openLog(origin?: LogOrigin): Durability {
+  async #takePlace(placement: Placement): Promise<Durability> {
+    const origin = await placement.find(this.parts);
+    if (this.isStopping) throw new Error('the server was stopped before it had a place');
+    const durability = this.#openLog(origin, placement);
+    durability.announce();
+    await durability.ready(true);
+    placement.release();
+    return durability;
+  }
+
+  /**
+   * Gives up the data and the log of a group that no longer has this node, and finds another place. Clients stay
+   * connected. Their requests are forwarded while the keys are freed, and then wait for the new log.
+   */
+  async changeGroups(openPlacement: () => Promise<Placement>): Promise<void> {
+    await this.#logSwitch.dropData();
+    await withHeldClients(this.parts, async () => {
+      await this.#logSwitch.discard();
+      await this.#takePlace(await openPlacement());
+    });
+  }
+
+  #openLog(origin?: LogOrigin, placement?: Placement): Durability {
     const durability = this.#logSwitch.open(origin);
     void durability.replication.recovered().then(async () => {
-      if (origin !== undefined) await this.#options.placement?.complete(this.parts);
+      await placement?.complete(this.parts);
       this.parts.gate.set({ isLoading: false });
       this.parts.leaderless.review();
     });
@@ -278,7 +298,7 @@ export class Server {
   }
 
   #lifecycle(): Lifecycle {
-    const listeners = (): Listeners => (this.#options.guestOf?.host() ?? this).listeners;
+    const listeners = (): Listeners => (this.#options.guestOf?.host ?? this).listeners;
     return {
       since: this.clock.elapsed(),
       runId: randomBytes(20).toString('hex'),
@@ -408,8 +428,9 @@ export class Server {
     const { ladder } = this.parts;
     ladder.long.stop(shutdownTimeout * SCRIPT_GRACE_MS);
     await Promise.all([this.#logSwitch.settle(), this.#options.guests?.stop()]);
-    // A save during startup could replace the saved file with partial data.
-    const saves = this.#hasStarted && (how.saves ?? save.length !== 0);
+    // A save during startup, or between two groups, could replace the saved file with partial data.
+    const hasData = this.#hasStarted && (this.durability !== undefined || !this.parts.cluster.isEnabled);
+    const saves = hasData && (how.saves ?? save.length !== 0);
     const problem = await this.#shutdown.run({ ...how, saves }, this.#hasStarted ? shutdownTimeout * 1000 : 0);
     if (problem !== undefined && how.isForced !== true) {
       this.#stopping = undefined;

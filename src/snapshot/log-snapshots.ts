@@ -177,7 +177,7 @@ export class LogSnapshots {
     const { post, holdMemories } = this.#options;
     await holdMemories(true);
     try {
-      await this.#empty();
+      await this.empty();
       const state = path === '' ? '' : await this.#fill(path, grade, bytesPerSecond);
       post({ type: 'snapshot-loaded', number, state, error: '', isDoubtful: false });
     } catch (error) {
@@ -215,8 +215,9 @@ export class LogSnapshots {
   }
 
   /** Closes the gate, waits for reads in progress, then deletes all keys. */
-  async #empty(): Promise<void> {
-    const { gate, tracking, replication, units, loggedUnits, groups } = this.#options.server;
+  async empty(): Promise<void> {
+    const { server } = this.#options;
+    const { gate, tracking, replication, units, loggedUnits, groups } = server;
     const log = replication();
     if (log === undefined) return;
     gate.set({ isLoading: true });
@@ -229,6 +230,7 @@ export class LogSnapshots {
     loggedUnits.reset();
     await groups.load({});
     await this.#options.snapshots.empty();
+    loadFlushedImport(server, {});
     tracking.invalidateAll();
   }
 }

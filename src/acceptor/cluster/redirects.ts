@@ -31,7 +31,7 @@ export class Redirects {
   readonly #options: RedirectsOptions;
   /** Whether the master is another node that plain and TLS clients, respectively, can reach. */
   #isElsewhere = { plain: false, secure: false };
-  /** A removed node cannot serve clients, so it also redirects those that are not cluster-aware. */
+  /** A removed node that can't forward also redirects the clients that are not cluster-aware. */
   #isRemoved = false;
   #isPartitioned = false;
 
@@ -52,7 +52,7 @@ export class Redirects {
       cluster.isEnabled && cluster.masterElsewhere({ encrypted }) !== undefined;
     const { plain, secure } = this.#isElsewhere;
     const now = { plain: isElsewhereFor(false), secure: isElsewhereFor(true) };
-    const isRemoved = (now.plain || now.secure) && cluster.isRemoved;
+    const isRemoved = (now.plain || now.secure) && cluster.isRemoved && !this.#isPartitioned;
     if (now.plain === plain && now.secure === secure && isRemoved === this.#isRemoved) return;
     this.#isElsewhere = now;
     this.#isRemoved = isRemoved;

@@ -75,7 +75,7 @@ export class Leader {
         silentMs: Math.ceil(now - (this.#missedAt.get(id) ?? now)),
         lag: id === status.id ? 0 : lagEntries,
       })),
-      moves: mover.reports,
+      moves: mover.reports.filter(({ from }) => from === state.id),
     };
   }
 }

@@ -1,11 +1,13 @@
 /** This node's copy of its group's state, and the newest map that it has heard of. */
 import { GROUPS_LEVEL, levelRefusal } from '../../commands/levels.js';
 import { COMMANDS, type Command } from '../../commands/table.js';
+import { ROUTE_ELSEWHERE } from '../../engine/layout/bins.js';
 import { Failure, OK } from '../../message/value.js';
 import { applyChange, type Change } from '../../partition/changes.js';
 import { type ClusterMap, mergeMaps } from '../../partition/map.js';
 import type { GroupLog } from '../../partition/ports.js';
-import { binRoutes, binStates, type GroupState } from '../../partition/state.js';
+import { binRoutes, binStates, type GroupState, isDeparting } from '../../partition/state.js';
+import type { Environment } from '../environment.js';
 import type { Answer } from '../handler.js';
 import type { Replication } from '../replicated/replication.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
@@ -15,7 +17,7 @@ import type { BinData } from './bin-data.js';
 const STATE_FIELD = 'ringshard-group';
 const GROUP_CHANGE = COMMANDS.find(({ name }) => name === '_group') as Command;
 
-export interface ReplicaParts extends Pick<SchedulingParts, 'gate'> {
+export interface ReplicaParts extends Pick<SchedulingParts, 'gate'>, Pick<Environment, 'config'> {
   readonly replication: () => Replication | undefined;
   readonly data: BinData;
 }
@@ -33,6 +35,8 @@ export class GroupReplica implements GroupLog {
   map: ClusterMap | undefined;
   /** ROUTE_... by bin. */
   routes: Uint8Array | undefined;
+  /** This node treats its own group like any other, because it is leaving it. */
+  isDeparting = false;
 
   constructor(parts: ReplicaParts) {
     this.#parts = parts;
@@ -97,7 +101,10 @@ export class GroupReplica implements GroupLog {
 
   #publish(map: ClusterMap | undefined, change: Change | undefined): void {
     this.map = map;
+    const { nodeId, clusterBalance } = this.#parts.config.current;
+    this.isDeparting = map !== undefined && isDeparting(this.state as GroupState, map, nodeId, clusterBalance);
     this.routes = map && binRoutes(this.state as GroupState, map);
+    if (this.isDeparting) this.routes?.fill(ROUTE_ELSEWHERE);
     for (const listener of this.#listeners) listener(change);
   }
 }

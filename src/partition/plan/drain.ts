@@ -3,7 +3,17 @@ import { humanBytes } from '../../base/human-bytes.js';
 import { residentsOf } from '../map.js';
 import { FILL_LIMIT } from './choose.js';
 import { allowsGuests, hasRoom, hostsOf } from './hosts.js';
-import { type GroupView, hasData, isOrphan, lists, nodeCount, staying, upGroups, type View } from './view.js';
+import {
+  type GroupView,
+  hasData,
+  isOrphan,
+  lists,
+  nodeCount,
+  staying,
+  stayingResidents,
+  upGroups,
+  type View,
+} from './view.js';
 
 export interface Evacuation {
   readonly sources: readonly GroupView[];
@@ -33,8 +43,8 @@ export function drainRefusal(view: View, name: string): string | undefined {
     nodes: group.nodes.map((node) => (node.name === name ? { ...node, isLeaving: true } : node)),
   }));
   const after = { ...view, groups };
-  if (nodeCount(after) < view.replicas)
-    return `too few nodes would be left: each key needs ${view.replicas === 1 ? 'a node' : `${view.replicas} nodes`}`;
+  if (groups.flatMap(stayingResidents).filter(({ isConnected }) => isConnected).length < view.replicas)
+    return `too few nodes would be left: each key needs ${view.replicas === 1 ? 'a node' : `${view.replicas} nodes`} in working order`;
   const isShort = (group: GroupView): boolean => hasData(group) && staying(group).length < view.replicas;
   const home = groups[position] as GroupView;
   if (!groups.some(isShort) && !(isOrphan(home) && hasData(home))) return undefined;
@@ -47,7 +57,6 @@ function whyNoEvacuation(view: View): string | undefined {
   const groups = upGroups(view);
   const bytes = groups.filter(isOrphan).reduce((sum, group) => sum + group.bytes, 0);
   const room = groups.filter((group) => !isOrphan(group)).reduce((sum, group) => sum + roomOf(group), 0);
-  if (groups.every(isOrphan)) return 'no other group has a leader';
   return bytes <= room
     ? undefined
     : `too little memory would be left: ${humanBytes(bytes)} must move, and the other groups have room for ${humanBytes(room)}`;

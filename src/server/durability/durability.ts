@@ -184,6 +184,11 @@ export class Durability {
     return this.#logSnapshots.isIdle && this.replication.isQuiet;
   }
 
+  /** Closes the gate, and deletes all keys and other state that came from the log. */
+  forget(): Promise<void> {
+    return this.#logSnapshots.empty();
+  }
+
   /** Disconnects the log from the server and its configuration. Requires `isQuiet` if the log was attached. */
   detach(): void {
     this.replication.detach();

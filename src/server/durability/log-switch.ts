@@ -4,6 +4,7 @@
  */
 
 import { join } from 'node:path';
+import { setTimeout as after } from 'node:timers/promises';
 import type { LogControl } from '../../acceptor/persistence.js';
 import { refusal } from '../../config/index.js';
 import type { Snapshots } from '../../snapshot/snapshots.js';
@@ -21,6 +22,8 @@ export interface LogSwitchOptions extends Omit<DurabilityOptions, 'successor' | 
   /** Whether the log found at startup may be replaced, because the server has its data or newer data. */
   readonly hasReadLog: boolean;
 }
+
+const POLL_MS = 2;
 
 export class LogSwitch implements LogControl {
   readonly #options: LogSwitchOptions;
@@ -45,8 +48,45 @@ export class LogSwitch implements LogControl {
   open(origin?: LogOrigin): Durability {
     for (const { exports } of this.#options.engines.slice(1)) exports.setReplicated(1);
     this.#durability = new Durability({ ...this.#options, origin });
+    if (this.#isUnref) this.#durability.unref();
     this.#durability.replication.attach();
     return this.#durability;
+  }
+
+  /** Frees the keys of a node that has left its group, and so serves none of them. */
+  dropData(): Promise<void> {
+    return this.#enqueue(() => this.#free(() => this.#options.snapshots.empty()));
+  }
+
+  /** Ends the log of such a node, and forgets all that came from it. The server is then loading, until `open`. */
+  discard(): Promise<void> {
+    return this.#enqueue(async () => {
+      const durability = this.#durability as Durability;
+      await this.#until(() => durability.isQuiet);
+      await this.#free(() => durability.forget());
+      await durability.stop();
+      // An operator may have added the node again meanwhile, so that entries have come.
+      await this.#until(() => durability.isQuiet);
+      await this.#free(() => durability.forget());
+      durability.detach();
+      this.#durability = undefined;
+    });
+  }
+
+  /** The next log has another hash key, by which keys that are still being freed would not be found. */
+  async #free(empty: () => Promise<void>): Promise<void> {
+    await empty();
+    await this.#until(() => this.#options.server.ports.every(({ engine }) => engine.exports.garbageKeys() === 0));
+  }
+
+  async #until(holds: () => boolean): Promise<void> {
+    for (; !holds(); await after(POLL_MS)) if (this.#options.server.isStopping()) throw new Error('the server ends');
+  }
+
+  #enqueue(act: () => Promise<void>): Promise<void> {
+    const done = this.#exclusively(act);
+    this.#last = done.catch(() => {});
+    return done;
   }
 
   /** Stops this log, and any later one, from keeping the process alive. */
@@ -67,7 +107,7 @@ export class LogSwitch implements LogControl {
 
   follow(change: () => () => void): Promise<void> {
     const { current } = this.#options.server.config;
-    const followed = this.#exclusively(async () => {
+    return this.#enqueue(async () => {
       const before = current.appendonly;
       const undo = change();
       try {
@@ -77,8 +117,6 @@ export class LogSwitch implements LogControl {
         throw refusal('appendonly', (error as Error).message);
       }
     });
-    this.#last = followed.catch(() => {});
-    return followed;
   }
 
   write(): Promise<void> {
@@ -96,13 +134,11 @@ export class LogSwitch implements LogControl {
   }
 
   reload(saves: boolean): Promise<void> {
-    const reloaded = this.#exclusively(async () => {
+    return this.#enqueue(async () => {
       if (this.#durability !== undefined || this.#options.server.config.current.clusterEnabled)
         throw new Error('only the log may change the data: restart the server instead');
       await reloadData(this.#options, saves);
     });
-    this.#last = reloaded.catch(() => {});
-    return reloaded;
   }
 
   async #exclusively(act: () => Promise<void>): Promise<void> {

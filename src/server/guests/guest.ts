@@ -4,6 +4,7 @@ import type { Connection } from '../../acceptor/connection/connection.js';
 import { type Config, LiveConfig } from '../../config/index.js';
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
 import type { GroupId } from '../../partition/map.js';
+import type { Durability } from '../durability/durability.js';
 import type { Place } from '../place/place-file.js';
 import { Server, type ServerOptions } from '../server.js';
 import { guestDirectory } from './files.js';
@@ -24,60 +25,58 @@ function optionsOf(host: Config, group: GroupId, { name, peers }: Place): Config
   };
 }
 
+function tell(from: Server, to: Server): void {
+  const { map } = from.parts.groups;
+  if (map !== undefined) to.parts.groups.hear(map);
+}
+
 export class Guest {
   readonly group: GroupId;
   readonly server: Server;
   readonly #place: Place;
-  #host: Server | undefined;
-  #unfollow = (): void => {};
+  readonly #host: Server;
+  readonly #unfollow: () => void;
+  /** The host's log, whose thread has the peer port. It changes when the host changes groups. */
+  #hostLog: Durability | undefined;
 
-  /** `host` gives the node's own server, which changes when the node changes groups. */
-  static async start(group: GroupId, place: Place, host: () => Server, options: ServerOptions): Promise<Guest> {
+  static async start(group: GroupId, place: Place, host: Server, options: ServerOptions): Promise<Guest> {
     const server = await Server.start({
-      config: new LiveConfig(optionsOf(host().parts.config.current, group, place)),
+      config: new LiveConfig(optionsOf(host.parts.config.current, group, place)),
       log: options.log.child({ guestOf: group }),
       ...(options.checked === true && { checked: true }),
       onEnd: (...how) => options.onEnd?.(...how),
       guestOf: { group, host },
     });
     server.unref();
-    return new Guest(group, place, server);
+    return new Guest(group, place, server, host);
   }
 
-  private constructor(group: GroupId, place: Place, server: Server) {
+  private constructor(group: GroupId, place: Place, server: Server, host: Server) {
     this.group = group;
     this.#place = place;
     this.server = server;
-    server.parts.groups.onChange(() => this.#tell(server, this.#host));
-  }
-
-  #tell(from: Server | undefined, to: Server | undefined): void {
-    const map = from?.parts.groups.map;
-    if (map !== undefined) to?.parts.groups.hear(map);
+    this.#host = host;
+    server.parts.groups.onChange(() => tell(server, host));
+    this.#unfollow = host.parts.groups.onChange(() => tell(host, server));
   }
 
   /** Called periodically. */
-  follow(host: Server): void {
+  follow(): void {
+    const host = this.#host;
     const { groups, config, log } = this.server.parts;
-    if (host !== this.#host) this.#attach(host);
+    if (host.durability !== this.#hostLog) host.durability?.host(this.group, this.server.durability as Durability);
+    this.#hostLog = host.durability;
     config.follow(optionsOf(host.parts.config.current, this.group, this.#place));
     log.level = host.parts.log.level;
-    this.#tell(host, this.server);
+    tell(host, this.server);
     groups.gossip.copy(host.parts.groups.gossip);
     groups.isInformed = !groups.leads && host.parts.groups.isPartitioned && !host.parts.gate.isLoading;
-  }
-
-  #attach(host: Server): void {
-    this.#unfollow();
-    this.#host = host;
-    host.durability?.host(this.group, this.server.durability as NonNullable<Server['durability']>);
-    this.#unfollow = host.parts.groups.onChange(() => this.#tell(host, this.server));
   }
 
   /** Takes over an idle connection of the host, with its user. */
   admit(connection: Connection): void {
     const { access, acceptor } = this.server.parts;
-    const own = (this.#host as Server).listeners.handOver(connection, this.server.listeners);
+    const own = this.#host.listeners.handOver(connection, this.server.listeners);
     if (connection.user !== undefined) access.attach(own, connection.user);
     acceptor.records.setFlag(own, CONN_AUTHENTICATED, true);
     own.sendBytes(OK, 0, OK.length);

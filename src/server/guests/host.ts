@@ -12,6 +12,7 @@ import { memoryLimitOf } from '../../partition/plan/memory.js';
 import { type Place, readPlace, writePlace } from '../place/place-file.js';
 import { peersOf, provesLeft } from '../place/watch.js';
 import type { Server, ServerOptions } from '../server.js';
+import type { ServerParts } from '../wiring/index.js';
 import { deleteGuest, finishDeleting, guestDirectory, storedGuests } from './files.js';
 import { Guest } from './guest.js';
 
@@ -35,11 +36,14 @@ export class Host implements Guests {
     this.#options = options;
   }
 
-  /** Called with each server of the node, once it listens for peers. */
+  get #parts(): ServerParts {
+    return (this.#server as Server).parts;
+  }
+
+  /** Called once the node's own server listens for peers. */
   attach(server: Server): void {
     const { groups, access, config } = server.parts;
-    if (this.#server === undefined)
-      for (const group of storedGuests(config.current)) this.#stored.set(group, undefined);
+    for (const group of storedGuests(config.current)) this.#stored.set(group, undefined);
     this.#server = server;
     groups.guests = this;
     access.onChanged((user) => this.#dismiss(user));
@@ -54,7 +58,7 @@ export class Host implements Guests {
     const invited = this.#invitations();
     for (const group of new Set([...this.#stored.keys(), ...(invited?.keys() ?? [])]))
       this.#reviewGuest(group, invited?.get(group));
-    for (const guest of this.#guests.values()) guest.follow(server);
+    for (const guest of this.#guests.values()) guest.follow();
     this.#shareMemory(server);
     const isDone = (group: GroupId): boolean => this.#guests.get(group)?.hasCaughtUp ?? this.#retryAt.has(group);
     const isKnown = invited !== undefined || !server.parts.gate.isLoading;
@@ -63,7 +67,7 @@ export class Host implements Guests {
 
   /** The groups that list this node as a guest. Undefined while the log is replayed: the map is then an old one. */
   #invitations(): Map<GroupId, Group> | undefined {
-    const { groups, gate, config } = (this.#server as Server).parts;
+    const { groups, gate, config } = this.#parts;
     if (groups.map === undefined || gate.isLoading) return undefined;
     const isInvited = ({ id, nodes }: Group): boolean =>
       id !== groups.state?.id && nodes.some((node) => node.name === config.current.nodeId && isGuest(node));
@@ -71,7 +75,7 @@ export class Host implements Guests {
   }
 
   #reviewGuest(id: GroupId, invitation: Group | undefined): void {
-    const { elapsed } = (this.#server as Server).parts;
+    const { elapsed } = this.#parts;
     if (this.#tasks.has(id) || elapsed() < (this.#retryAt.get(id) ?? 0)) return;
     const place = this.#stored.get(id);
     if (place !== undefined && this.#hasLeft(place)) this.#run(id, 'be deleted', this.#delete(id));
@@ -82,13 +86,13 @@ export class Host implements Guests {
 
   /** The end of a group must be in another group's log first. Until then, its members are all that know of it. */
   #hasLeft({ name, seat, cluster }: Place): boolean {
-    const { map, state } = (this.#server as Server).parts.groups;
+    const { map, state } = this.#parts.groups;
     if (map?.cluster !== cluster || state === undefined || seat === undefined) return false;
     return provesLeft(findGroup(map, seat.group)?.isRetired === true ? state.map : map, name, seat, true);
   }
 
   #run(group: GroupId, what: string, task: Promise<unknown>): void {
-    const { log, elapsed } = (this.#server as Server).parts;
+    const { log, elapsed } = this.#parts;
     const failed = ({ message }: Error): void => {
       this.#retryAt.set(group, elapsed() + RETRY_MS);
       log.warning(`This node's guest of group ${group} can't ${what}: ${message}`, {
@@ -100,12 +104,12 @@ export class Host implements Guests {
   }
 
   #configOf(group: GroupId): Config {
-    const { current } = (this.#server as Server).parts.config;
+    const { current } = this.#parts.config;
     return { ...current, dir: guestDirectory(current, group) };
   }
 
   async #store(group: Group): Promise<Place> {
-    const { groups, config } = (this.#server as Server).parts;
+    const { groups, config } = this.#parts;
     const { cluster, replicas } = groups.map as ClusterMap;
     const seat = { group: group.id, version: group.version };
     const name = config.current.nodeId;
@@ -116,21 +120,21 @@ export class Host implements Guests {
   }
 
   async #start(id: GroupId, invitation: Group | undefined): Promise<void> {
-    const { config, log } = (this.#server as Server).parts;
+    const { config, log } = this.#parts;
     const place = readPlace(this.#configOf(id)) ?? (invitation && (await this.#store(invitation)));
     // Without a place, the directory has no log either.
     if (place === undefined) return void this.#stored.delete(id);
     if (place.name !== config.current.nodeId) throw new Error(`it belongs to node ${place.name}`);
     this.#stored.set(id, place);
     if (this.#hasLeft(place)) return;
-    const guest = await Guest.start(id, place, () => this.#server as Server, this.#options);
+    const guest = await Guest.start(id, place, this.#server as Server, this.#options);
     this.#guests.set(id, guest);
     log.notice('This node is a guest in a group', { group: id });
     this.review();
   }
 
   async #delete(id: GroupId): Promise<void> {
-    const { config, log } = (this.#server as Server).parts;
+    const { config, log } = this.#parts;
     const guest = this.#guests.get(id);
     this.#guests.delete(id);
     await guest?.stop();

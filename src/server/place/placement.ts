@@ -53,6 +53,7 @@ export class Placement {
     const former = this.place;
     const search = new Search(server, former, this.#stopped.signal);
     const knowsCluster = Boolean(former?.cluster);
+    groups.membership.hasLeft = false;
     groups.membership.unplaced = { type: 'unplaced', run: runId, name: search.name, knowsCluster };
     const place = await this.#choose(config.current, search);
     if (place !== former) await writePlace(config.current, place);

@@ -112,6 +112,8 @@ export class PlaceWatch {
       const news: News = JSON.parse(String(await groups.links.callAddress(address, ['GROUP', 'GOSSIP', ''], options)));
       const map = checkMap(news.map);
       const isNeeded = this.#isDraining && liveGroups(map).some((group) => lists(group, name, true));
+      // From here on, its requests go to the other nodes.
+      groups.hear(map);
       return map.cluster === cluster && provesLeft(map, name, seat) && !isNeeded;
     } catch {
       return false;

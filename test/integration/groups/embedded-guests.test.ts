@@ -51,17 +51,18 @@ afterAll(async () => {
   for (const folder of [directory, files.folder]) rmSync(folder, { recursive: true, force: true });
 });
 
-it('a released resident begins its own group on its old port, and long values reach the guests', async () => {
+it('a released resident keeps its clients, and long values reach the guests', async () => {
   onTestFailed(() => console.log(lines.join('\n')));
   const first = await start('a', { replicas: 2 });
   const options = { join: new URL(first.tlsUrl as string).host };
   await expect(start('x', { ...options, requirepass: 'wrong' })).rejects.toThrow(/can't join .* the password is wrong/);
   const second = await start('b', options);
-  const { port } = second;
+  const client = second.client();
   await expect.poll(() => votersAt(first)).toEqual(['ab']);
   const third = await start('c', options);
   await expect.poll(() => votersAt(third)).toEqual(['Ab', 'Bc', 'Ca']);
-  expect(second.port).toBe(port);
+  await client.set('key', 'value');
+  await client.close();
 
   // More than the tunnel between a host and its guest takes at once.
   const value = 'v'.repeat(12 * 1024 ** 2);

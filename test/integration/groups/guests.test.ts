@@ -8,6 +8,7 @@ import type { GroupDocument, GroupsDocument } from '../../../src/acceptor/groups
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask, statusOf, tagIn } from '../../support/groups.js';
 import { addressOf, clusterCommand, Growing, untilStatus } from '../../support/growing.js';
+import type { RawClient } from '../../support/raw-client.js';
 import { sleep, waitFor } from '../../support/wait.js';
 
 const NAME = 'cluster-client';
@@ -34,13 +35,20 @@ async function expectAllKeys(node: ClusterNode): Promise<void> {
   await expect.poll(() => ask(node, 'MGET', ...keys).catch(String)).toEqual(keys);
 }
 
-/** Writes new keys through both cluster clients while `act` runs. Any error fails the test. */
-async function whileWriting(act: () => Promise<unknown>): Promise<void> {
+/** Writes new keys while `act` runs: through both cluster clients, and on one connection to each of `plain`. */
+async function whileWriting(act: () => Promise<unknown>, plain: readonly ClusterNode[] = []): Promise<void> {
   const io = new IoCluster([{ host: '127.0.0.1', port: a.ports.client }], { redisOptions: { connectionName: NAME } });
   const other = await createCluster({
     rootNodes: [{ url: `redis://${addressOf(a)}` }],
     defaults: { name: NAME },
   }).connect();
+  const raws = await Promise.all(plain.map((node) => node.open()));
+  const checked = (raw: RawClient) => ({
+    set: async (key: string, value: string) => {
+      expect(await raw.call('SET', key, value)).toBe('OK');
+      expect(await raw.call('GET', key)).toBe(value);
+    },
+  });
   let isActing = true;
   const write = async (client: { set(key: string, value: string): Promise<unknown> }, prefix: string) => {
     for (let i = 0; isActing; i++, await sleep(20)) {
@@ -52,8 +60,10 @@ async function whileWriting(act: () => Promise<unknown>): Promise<void> {
   const acted = act().finally(() => {
     isActing = false;
   });
-  await Promise.all([write(io, 'io'), write(other, 'node'), acted]).finally(() => {
+  const writers = [io, other, ...raws.map(checked)].map((client, i) => write(client, `writer${i}`));
+  await Promise.all([...writers, acted]).finally(() => {
     isActing = false;
+    for (const raw of raws) raw.close();
     io.disconnect();
     other.destroy();
   });
@@ -68,11 +78,14 @@ beforeAll(async () => {
 beforeEach(() => onTestFailed(() => console.log(all.outputs())));
 afterAll(() => all.end());
 
-it('a fourth node gets its share of the keys and of the leaders while cluster clients write', async () => {
-  await whileWriting(async () => {
+it('a fourth node gets its share of the keys and of the leaders while all kinds of clients write', async () => {
+  await ask(c, 'ACL', 'SETUSER', 'unsaved');
+  const join = async () => {
     d.start();
     await settle(4);
-  });
+  };
+  await whileWriting(join, [a, b, c]);
+  expect(await ask(c, 'ACL', 'USERS')).toContain('unsaved');
   const status = await statusOf(d);
   for (const node of all.nodes) {
     const home = homeOf(status, node);
@@ -156,8 +169,11 @@ it('all nodes come back from kill -9 with all keys', async () => {
   await settle(4);
 });
 
-it('a drained node leaves all its groups while cluster clients write', async () => {
-  await whileWriting(async () => expect((await clusterCommand(a, 'drain', 'b')).text).toBe('node b may be stopped\n'));
+it('a drained node leaves all its groups while clients write', async () => {
+  await whileWriting(
+    async () => expect((await clusterCommand(a, 'drain', 'b')).text).toBe('node b may be stopped\n'),
+    [a, b],
+  );
   await waitFor(() => b.output.includes('This node is drained'));
   await waitFor(() => guestsOnDisk(b).length === 0);
   await b.terminate();

@@ -49,14 +49,17 @@ async function waitForAcks(
 function otherGroups({ server: { groups, routing }, client }: CommandContext<Parts>): GroupId[] {
   if (groups.map === undefined || client.isLink) return [];
   if (routing.isRedirected(client.connection)) return groups.ledByGuests;
-  return [...new Set(groups.map.claims.map(({ owner }) => owner))].filter((id) => id !== groups.state?.id);
+  return [...new Set(groups.map.claims.map(({ owner }) => owner))].filter(
+    (id) => id !== groups.state?.id || groups.isDeparting,
+  );
 }
 
 /** Waits for the replicas in each group concerned, then unblocks the client. The smallest count holds for all. */
 async function ask(context: CommandContext<Parts>, log: Replication, wait: Wait): Promise<Acks> {
   const { server, client } = context;
   const others = otherGroups(context).map((group) => waitInGroup(server, group, wait));
-  const all = await Promise.all([log.wait(wait.replicas, wait.timeoutMs), ...others]);
+  const own = server.groups.isDeparting && others.length !== 0 ? [] : [log.wait(wait.replicas, wait.timeoutMs)];
+  const all = await Promise.all([...own, ...others]);
   if (wait.isWanted()) server.blocked.end(client, 'done');
   return { replicas: Math.min(...all.map(({ replicas }) => replicas)), isLocal: all.every(({ isLocal }) => isLocal) };
 }

@@ -74,7 +74,8 @@ export class Everywhere {
     const isWrite = request[0].startsWith('flush');
     const remote = () => this.#askRemote(group, database, request);
     try {
-      if (group === this.#parts.groups.state?.id) return await this.answer(database, request);
+      const { state, isDeparting } = this.#parts.groups;
+      if (group === state?.id && !isDeparting) return await this.answer(database, request);
       // After a broken link, the second attempt goes to another node.
       return await remote().catch((error) =>
         isWrite || error instanceof ReplyError ? Promise.reject(error) : remote(),

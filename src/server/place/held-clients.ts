@@ -1,0 +1,26 @@
+/** Lets clients wait, instead of getting LOADING, while their node changes groups. */
+import { setTimeout as after } from 'node:timers/promises';
+import type { ServerParts } from '../wiring/index.js';
+
+const POLL_MS = 5;
+
+/**
+ * Runs `act` while the present clients are not read from. They go on when the server has loaded its data afterwards,
+ * or after `cluster-write-timeout`. Links go on throughout: the cluster checks this node through them.
+ */
+export async function withHeldClients(
+  { clients, config, gate, elapsed }: ServerParts,
+  act: () => Promise<void>,
+): Promise<void> {
+  const held = [...clients].filter(({ isLink }) => !isLink).map(({ connection }) => connection);
+  for (const connection of held) connection.hold();
+  const until = elapsed() + config.current.clusterWriteTimeout;
+  let isDone = false;
+  void (async () => {
+    while ((!isDone || gate.isLoading) && elapsed() < until) await after(POLL_MS, undefined, { ref: false });
+    for (const connection of held) connection.release();
+  })();
+  await act().finally(() => {
+    isDone = true;
+  });
+}
