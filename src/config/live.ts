@@ -26,6 +26,8 @@ import { bytesOfText } from './text/byte-text.js';
  */
 export type ConfigListener<N extends OptionName> = (value: ValueOf<N>, previous: ValueOf<N>) => void;
 
+const SHARE_STEPS = 16;
+
 interface Change {
   readonly option: NamedOption;
   /** The name as the client spelled it. */
@@ -58,7 +60,12 @@ export class LiveConfig {
   readonly #given: Record<string, unknown> = {};
 
   /** The part of `maxmemory` that other servers of this process leave to this one (server/guests). */
-  memoryShare = Number.POSITIVE_INFINITY;
+  #memoryShare = Number.POSITIVE_INFINITY;
+  /** The limit when the listeners of `maxmemory` were last called for a share. */
+  #announcedLimit = 0;
+
+  /** Rises whenever CONFIG SET has run. */
+  version = 0;
 
   constructor(config: Config, { file, machine = thisMachine() }: LiveConfigOptions = {}) {
     this.#values = { ...config };
@@ -74,7 +81,17 @@ export class LiveConfig {
 
   /** The bytes that this server's data may take. */
   get memoryLimit(): number {
-    return Math.min(this.current.maxmemory, this.memoryShare);
+    return Math.min(this.current.maxmemory, this.#memoryShare);
+  }
+
+  /** The share changes all the time, so the listeners of `maxmemory` hear of it only in steps. */
+  shareMemory(bytes: number): void {
+    if (bytes === this.#memoryShare) return;
+    this.#memoryShare = bytes;
+    const { memoryLimit, current } = this;
+    if (Math.abs(memoryLimit - this.#announcedLimit) < memoryLimit / SHARE_STEPS) return;
+    this.#announcedLimit = memoryLimit;
+    for (const listener of this.#listeners.get('maxmemory') ?? []) listener(current.maxmemory, current.maxmemory);
   }
 
   /** Takes the live options of `config`, as CONFIG SET would. */
@@ -195,6 +212,7 @@ export class LiveConfig {
 
   /** Stores all values before calling any listener, so that each listener sees the complete new configuration. */
   #apply(changes: readonly Change[]): void {
+    this.version++;
     for (const { option, value } of changes) this.#values[propertyOf(option.name)] = value;
     const undo: (() => void)[] = [];
     for (const { option, name, value, previous } of changes) {

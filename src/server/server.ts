@@ -447,6 +447,7 @@ export class Server {
     await ladder.close();
     await this.#pool.stop();
     await Promise.all([this.#snapshots.close(), this.parts.libraries.close()]);
+    this.parts.dispatcher.awaited.close();
     return problem;
   }
 }

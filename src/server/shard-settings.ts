@@ -97,7 +97,7 @@ export function watchSettings(
 ): () => Promise<void> {
   const configureShards = async () => {
     // `appendonly` changes before the log has actually been switched.
-    const settings = settingsOf({ ...config.current, appendonly: keepsLog() }, notify());
+    const settings = settingsOf({ ...config.current, maxmemory: config.memoryLimit, appendonly: keepsLog() }, notify());
     const args = settings.map((n) => Buffer.from(String(n)));
     const { shards } = config.current;
     await Promise.all(Array.from({ length: shards }, (_, shard) => internal.call(shard, CONFIGURE, args)));

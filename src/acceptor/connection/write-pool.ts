@@ -14,6 +14,7 @@ export const WRITE_MAX = SLAB_SIZE / 4;
 /** Maximum number of free slabs to keep. */
 const FREE_MAX = 32;
 const NOTHING = Buffer.alloc(0);
+const NO_WORDS = new BigInt64Array(0);
 
 export interface ByteRange {
   readonly from: Uint8Array;
@@ -40,7 +41,7 @@ export class WritePool {
   #spare = 0;
   /** The last source buffer, and a 64-bit view of it. */
   #source: Uint8Array = NOTHING;
-  #sourceWords: BigInt64Array = new BigInt64Array(0);
+  #sourceWords: BigInt64Array = NO_WORDS;
 
   /** Total size of the free slabs. */
   get idleBytes(): number {
@@ -144,5 +145,8 @@ export class WritePool {
   trim(): void {
     this.#free.splice(0, this.#spare);
     this.#spare = this.#free.length;
+    // The source may be the memory that a shard has left.
+    this.#source = NOTHING;
+    this.#sourceWords = NO_WORDS;
   }
 }

@@ -27,6 +27,7 @@ import { Membership } from './membership/membership.js';
 import { currentView, type MembershipParts } from './membership/own-group.js';
 import { Moves } from './moves.js';
 import { GroupReplica } from './replica.js';
+import { Shrinkage } from './shrinkage.js';
 
 /** The changes that other groups should hear of at once. */
 const ANNOUNCED: readonly Change['type'][] = ['describe', 'drain', 'retire', 'adopt', 'accept'];
@@ -46,6 +47,7 @@ export class Groups extends GroupReplica {
   readonly #parts: MembershipParts;
   readonly #leader: Leader;
   readonly #homecoming: Homecoming;
+  readonly #shrinkage: Shrinkage;
   #gossipedAt = Number.NEGATIVE_INFINITY;
 
   constructor(parts: MembershipParts) {
@@ -58,7 +60,9 @@ export class Groups extends GroupReplica {
     this.membership = new Membership(parts, this);
     this.#leader = new Leader(parts, this);
     this.#homecoming = new Homecoming(parts);
+    this.#shrinkage = new Shrinkage(parts);
     this.onChange((change) => {
+      this.#shrinkage.note(this.state);
       if (change === undefined || !this.leads) return;
       if (ANNOUNCED.includes(change.type)) void this.gossip.push();
       if (change.type === 'accept') setTimeout(() => this.#measure(), RESUME_MS).unref();
@@ -146,6 +150,7 @@ export class Groups extends GroupReplica {
     if (state === undefined || status === undefined) return;
     this.#leader.noteMembers(status);
     this.#homecoming.review(state, status);
+    this.#shrinkage.review(status);
     if (this.leads) {
       this.#leader.review(state, status);
       this.moves.review(state, (group) => this.gossip.heardOf(group));

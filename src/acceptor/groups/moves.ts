@@ -57,6 +57,8 @@ export class Moves {
 
   answerPeers(peers: PeerQuestions): void {
     peers.answer(SETTLED, async (question) => {
+      // A node that is loading has routed no requests.
+      if (this.#parts.gate.isLoading) return new Uint8Array(0);
       // The barrier brings this node up to the entry that closed the bins.
       const isClosed = this.#replica.state?.outgoing?.phase === 'closing' && this.#isMove(question);
       if (!isClosed)

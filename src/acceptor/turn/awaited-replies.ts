@@ -27,6 +27,7 @@ export class AwaitedReplies {
   count = 0;
   readonly #listensFor = new Set<UnsolicitedEvent>();
   #isArmed = false;
+  #isClosed = false;
 
   constructor(options: AwaitedRepliesOptions) {
     this.#options = options;
@@ -52,7 +53,7 @@ export class AwaitedReplies {
 
   /** Arms the doorbell. Call it after sending requests and after draining the rings. */
   arm(): void {
-    if (!this.isExpecting || this.#isArmed) return;
+    if (!this.isExpecting || this.#isArmed || this.#isClosed) return;
     this.#bell.announce();
     if (this.#options.hasWork()) {
       this.#bell.cancel();
@@ -63,8 +64,15 @@ export class AwaitedReplies {
     this.#bell.waitAsync(this.#rung);
   }
 
+  /** Ends the wait, which would keep the whole server and its memories from being collected. */
+  close(): void {
+    this.#isClosed = true;
+    this.#bell.announce();
+    this.#bell.ring();
+  }
+
   readonly #rung = (): void => {
     this.#isArmed = false;
-    this.#options.rung();
+    if (!this.#isClosed) this.#options.rung();
   };
 }

@@ -12,6 +12,7 @@ import type { ControlValue } from '../peers/control.js';
 import type { Transport } from '../transport.js';
 
 const REMOVED = 'removed';
+export const REMOVED_LINE = 'this node was removed from the cluster: it takes no part in it any more';
 
 export interface MembersParts {
   readonly id: NodeId;
@@ -89,8 +90,7 @@ export class Members {
     if (this.#isRemoved) return;
     this.#isRemoved = true;
     this.#wasMember = false;
-    const message = 'this node was removed from the cluster: it takes no part in it any more';
     const action = "stop it, unless 'ringshard cluster status' lists it again";
-    this.#parts.log({ level: 'warning', message, fields: { action } });
+    this.#parts.log({ level: 'warning', message: REMOVED_LINE, fields: { action } });
   }
 }

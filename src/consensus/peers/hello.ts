@@ -136,8 +136,10 @@ export function problemWith(hello: Hello, { own, hasGuests }: Receiver, expected
   if (expected !== undefined && from !== expected) return `node ${from} is where node ${expected} should be`;
   if (to !== own.from) return `node ${from} expects node ${to} where node ${own.from} is`;
   if (hello.guest !== undefined && hello.guest !== guestGroupOf(own.address)) return NO_GUEST;
-  if (hello.group && own.group && hello.group !== own.group)
-    return `node ${from} has the log of group ${hello.group}, node ${own.from} that of ${own.group}`;
+  const isForeign = Boolean(hello.group && own.group && hello.group !== own.group);
+  // A new guest replays memberships in which this node was a resident.
+  if (isForeign && guestGroupOf(hello.address) !== undefined) return NO_GUEST;
+  if (isForeign) return `node ${from} has the log of group ${hello.group}, node ${own.from} that of ${own.group}`;
   if (hasGuests === true && !(hello.group || hello.guest) && hello.isOwnWish)
     return `node ${from} does not know its group: start it with 'join' instead of 'peers'`;
   return problemWithLevel(from, hello.maxLevel, own.level) ?? problemWithLevel(own.from, own.maxLevel, hello.level);

@@ -144,7 +144,8 @@ export class Outgoing {
     // Log each reason once: the connection is retried every second.
     if (reason !== this.#logged) {
       const message = wasOpen ? 'the connection to a node has ended' : 'a node can not be reached';
-      this.#options.log(reason.endsWith(NO_GUEST) ? 'verbose' : 'warning', message, {
+      const isExpected = !this.destination.isOwnWish || reason.endsWith(NO_GUEST);
+      this.#options.log(isExpected ? 'verbose' : 'warning', message, {
         ...this.#fields,
         reason,
         action: 'unless that node was stopped on purpose, check that it runs and that its peer port is open',

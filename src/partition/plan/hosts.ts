@@ -1,6 +1,6 @@
 /** The nodes that could take a guest, and what each of them holds. */
 import { isGuest } from '../../message/guest-address.js';
-import { type GroupView, isOrphan, lists, stayingResidents, upGroups, type View } from './view.js';
+import { type GroupView, isOrphan, lists, staying, stayingResidents, upGroups, type View } from './view.js';
 
 /** Sizes are estimates, and the groups of a full cache take all of a node's memory between them. */
 const OVERFILL = 1.1;
@@ -14,6 +14,8 @@ export interface Host {
   seats: number;
   /** Of all its groups. */
   bytes: number;
+  /** The members that its own group lacks. */
+  readonly lacking: number;
 }
 
 /** Whether the cluster may have guests. A node of an earlier release would take a guest for a node of its own. */
@@ -29,7 +31,8 @@ export function hostsOf(view: View): Host[] {
       const groups = view.groups.filter((group) => lists(group, name));
       const seats = groups.filter((group) => !isOrphan(group)).length;
       const bytes = groups.reduce((sum, group) => sum + group.bytes, 0);
-      return isConnected ? [{ name, peerAddress, maxBytes: home.report?.maxBytes ?? 0, seats, bytes }] : [];
+      const lacking = view.replicas - staying(home).length;
+      return isConnected ? [{ name, peerAddress, maxBytes: home.report?.maxBytes ?? 0, seats, bytes, lacking }] : [];
     }),
   );
 }
@@ -38,9 +41,12 @@ export function hasRoom({ bytes, maxBytes }: Host, group: GroupView): boolean {
   return group.bins.length === 0 || bytes + group.bytes <= OVERFILL * (maxBytes || Number.POSITIVE_INFINITY);
 }
 
-/** The hosts that could join a group now, the least loaded first. */
+/**
+ * The hosts that could join a group now, those with the fewest seats first. Among these come first the ones whose own
+ * group has yet to choose: otherwise that group may be left with only its own node free.
+ */
 export function freeHosts({ replicas }: View, hosts: readonly Host[], group: GroupView): Host[] {
   return hosts
     .filter((host) => host.seats < replicas && !lists(group, host.name) && hasRoom(host, group))
-    .sort((a, b) => a.seats - b.seats || a.bytes - b.bytes);
+    .sort((a, b) => a.seats - b.seats || b.lacking - a.lacking || a.bytes - b.bytes);
 }

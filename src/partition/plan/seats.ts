@@ -45,7 +45,7 @@ function wantingGroups(view: View): GroupView[] {
   const short = full.filter((one) => isShort(one) && (view.isAutomatic || one.nodes.some((node) => node.isLeaving)));
   const crowded = full.filter((one) => isCrowded(view, one) && isComplete(view, one) && !hasSurplus(view, one));
   const isNeeded = view.isAutomatic || view.groups.some((group) => isOrphan(group) && hasData(group));
-  // A resident restarts when it is released, so it should have no guests by then.
+  // Until all residents are released, the number of groups is not final.
   const isReady = !view.awaitsNode && view.groups.every((group) => stayingResidents(group).length <= 1);
   return [
     ...short.sort((a, b) => lacking(view, b) - lacking(view, a)),
@@ -56,6 +56,12 @@ function wantingGroups(view: View): GroupView[] {
 
 function hasSurplus(view: View, group: GroupView): boolean {
   return lacking(view, group) < 0;
+}
+
+/** Whether a guest is about to vote, or to go. */
+function isChanging(view: View, group: GroupView): boolean {
+  const guests = isOrphan(group) || lacking(view, group) > 0 ? [] : staying(group).filter(isGuest);
+  return guests.some(({ isVoter }) => !isVoter || hasSurplus(view, group));
 }
 
 interface Seating {
@@ -72,8 +78,11 @@ export function seatingOf(view: View): Seating {
   let blocked: GroupView | undefined;
   for (const group of wantingGroups(view)) {
     const chosen = freeHosts(view, hosts, group).slice(0, Math.max(1, lacking(view, group)));
-    if (chosen[0] !== undefined) invitations.set(group.id, chosen[0]);
-    else if (lacking(view, group) > 0) blocked ??= group;
+    if (chosen[0] === undefined && lacking(view, group) > 0) blocked ??= group;
+    if (chosen[0] === undefined) continue;
+    invitations.set(group.id, chosen[0]);
+    // Without data it takes no time. So one group chooses after the other, and they do not take the same seats.
+    if (!hasData(group)) break;
     for (const host of chosen) Object.assign(host, { seats: host.seats + 1, bytes: host.bytes + group.bytes });
   }
   const isMisplaced = (guest: NodeView): boolean => {
@@ -82,7 +91,7 @@ export function seatingOf(view: View): Seating {
     if (crammed.length !== 0) return crammed.includes(host);
     return blocked !== undefined && !lists(blocked, host.name) && host.seats === view.replicas;
   };
-  const isBusy = invitations.size !== 0 || upGroups(view).some((group) => hasSurplus(view, group) && !isOrphan(group));
+  const isBusy = invitations.size !== 0 || upGroups(view).some((group) => isChanging(view, group));
   const exchange = isBusy ? undefined : exchangeOf(view, hosts, isMisplaced, blocked);
   return { invitations: exchange === undefined ? invitations : new Map([exchange]), isMisplaced };
 }
@@ -108,12 +117,8 @@ function exchangeOf(
 
 /** Whether groups are still getting the nodes that they will keep. Bins would otherwise move twice. */
 export function isSeating(view: View): boolean {
-  const isChanging = (group: GroupView): boolean =>
-    staying(group).some(
-      (node) => isGuest(node) && (hasSurplus(view, group) || (!node.isVoter && lacking(view, group) <= 0)),
-    );
   const isReleasing = (group: GroupView): boolean => isCrowded(view, group) && !hasData(group);
   const groups = upGroups(view).filter((group) => !isOrphan(group));
-  if (view.awaitsNode || groups.some((group) => isChanging(group) || isReleasing(group))) return true;
+  if (view.awaitsNode || groups.some((group) => isChanging(view, group) || isReleasing(group))) return true;
   return seatingOf(view).invitations.size !== 0;
 }

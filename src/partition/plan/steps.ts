@@ -82,7 +82,7 @@ function surplus(view: View, group: GroupView): Step | undefined {
     node.isConnected && node.lag < CAUGHT_UP_LAG && (hasEnough(node) || (!hasData(group) && isCrowded(view, group)));
   const hasSeveral = isAutomatic && stayingResidents(group).length > 1;
   const resident = followers.findLast((node) => hasSeveral && !isGuest(node) && mayGo(node));
-  const guests = followers.filter((node) => isGuest(node) && hasEnough(node));
+  const guests = followers.filter((node) => isGuest(node) && node.isVoter && hasEnough(node));
   const guest = guests.find(({ isConnected }) => !isConnected) ?? guests.find(seatingOf(view).isMisplaced) ?? guests[0];
   const extra = isCrowded(view, group) ? resident : (guest ?? resident);
   return extra && { type: 'remove', node: extra.name };

@@ -29,6 +29,7 @@ import { supportedLevel } from '../../commands/levels.js';
 import type { Config } from '../../config/index.js';
 import { NO_DATABASE } from '../../config/options/leaderless.js';
 import { parsePeers, peerAddressOf } from '../../config/peers.js';
+import { REMOVED_LINE } from '../../consensus/cluster/members.js';
 import type { ConsensusSettings } from '../../consensus/settings.js';
 import { Consensus } from '../../consensus/thread.js';
 import type { LogLine, ToConsensus } from '../../message/consensus.js';
@@ -135,7 +136,10 @@ export class Durability {
         else fatal(problem);
         return problem === undefined;
       },
-      log: ({ level, message, fields }: LogLine) => log[level](message, fields),
+      log: ({ level, message, fields }: LogLine) => {
+        // Leaving a group is routine, and the node says what follows from it (../place/watch.ts).
+        if (message !== REMOVED_LINE || !server.groups.isPartitioned) log[level](message, fields);
+      },
       fatal,
     });
     server.groups.answerPeers(this.replication.peers);

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import { type Config, LiveConfig } from '../../config/index.js';
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
-import type { GroupId } from '../../partition/map.js';
+import type { ClusterMap, GroupId } from '../../partition/map.js';
 import type { Durability } from '../durability/durability.js';
 import type { Place } from '../place/place-file.js';
 import { Server, type ServerOptions } from '../server.js';
@@ -14,12 +14,16 @@ const OK = Buffer.from('+OK\r\n');
 const UNKNOWN_PASSWORD = randomBytes(20).toString('hex');
 /** A guest whose group has had no leader for this long can't be expected to catch up. */
 const LEADERLESS_MS = 10_000;
+/** The log's cache is mostly for a leader's lagging peers. */
+const CACHE_DIVISOR = 4;
+const MIB = 1024 ** 2;
 
 /** A guest has its host's options, and follows CONFIG SET. */
 function optionsOf(host: Config, group: GroupId, { name, peers }: Place): Config {
   return {
     ...host,
     dir: guestDirectory(host, group),
+    logCacheSize: Math.max(MIB, Math.floor(host.logCacheSize / CACHE_DIVISOR)),
     ...{ nodeId: name, peers, clusterJoin: true, join: '', save: [] },
     ...{ requirepass: UNKNOWN_PASSWORD, masterauth: host.masterauth || host.requirepass, user: [], aclfile: '' },
   };
@@ -38,6 +42,10 @@ export class Guest {
   readonly #unfollow: () => void;
   /** The host's log, whose thread has the peer port. It changes when the host changes groups. */
   #hostLog: Durability | undefined;
+  /** The version of the host's options that it has. */
+  #version = -1;
+  /** Its own map when it last heard the host's. A snapshot replaces it with an older one. */
+  #toldMap: ClusterMap | undefined;
 
   static async start(group: GroupId, place: Place, host: Server, options: ServerOptions): Promise<Guest> {
     const server = await Server.start({
@@ -63,14 +71,27 @@ export class Guest {
   /** Called periodically. */
   follow(): void {
     const host = this.#host;
-    const { groups, config, log } = this.server.parts;
+    const { groups, log } = this.server.parts;
     if (host.durability !== this.#hostLog) host.durability?.host(this.group, this.server.durability as Durability);
     this.#hostLog = host.durability;
-    config.follow(optionsOf(host.parts.config.current, this.group, this.#place));
+    const { current, version } = host.parts.config;
+    const hasChanged = version !== this.#version;
+    this.#version = version;
+    if (hasChanged) this.#follow(optionsOf(current, this.group, this.#place));
     log.level = host.parts.log.level;
-    tell(host, this.server);
+    if (groups.map !== this.#toldMap) tell(host, this.server);
+    this.#toldMap = groups.map;
     groups.gossip.copy(host.parts.groups.gossip);
     groups.isInformed = !groups.leads && host.parts.groups.isPartitioned && !host.parts.gate.isLoading;
+  }
+
+  #follow(options: Config): void {
+    const { config, log } = this.server.parts;
+    try {
+      config.follow(options);
+    } catch (error) {
+      log.warning(`A guest keeps its old options: ${(error as Error).message}`, { action: 'repeat CONFIG SET' });
+    }
   }
 
   /** Takes over an idle connection of the host, with its user. */

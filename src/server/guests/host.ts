@@ -4,11 +4,14 @@
  */
 import type { User } from '../../acceptor/acl/user.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
+import { GOSSIP_MS } from '../../acceptor/groups/gossip.js';
 import type { GuestSummary, Guests } from '../../acceptor/groups/guests.js';
 import type { Config } from '../../config/index.js';
 import { isGuest } from '../../message/guest-address.js';
 import { type ClusterMap, findGroup, type Group, type GroupId, liveGroups } from '../../partition/map.js';
 import { memoryLimitOf } from '../../partition/plan/memory.js';
+import type { View } from '../../partition/plan/view.js';
+import { collectGarbage } from '../../wasm/collect-garbage.js';
 import { type Place, readPlace, writePlace } from '../place/place-file.js';
 import { peersOf, provesLeft } from '../place/watch.js';
 import type { Server, ServerOptions } from '../server.js';
@@ -18,6 +21,8 @@ import { Guest } from './guest.js';
 
 /** The pause after a guest has failed to start or to be deleted. */
 const RETRY_MS = 10_000;
+/** An ended guest's memory is collected after these times. Its last timers refer to it for some seconds. */
+const COLLECT_MS = [1500, 16_000];
 
 export class Host implements Guests {
   readonly #options: ServerOptions;
@@ -29,6 +34,9 @@ export class Host implements Guests {
   /** At most one for each group. */
   readonly #tasks = new Map<GroupId, Promise<void>>();
   readonly #retryAt = new Map<GroupId, number>();
+  /** Undefined without guests. */
+  #view: View | undefined;
+  #viewedAt = Number.NEGATIVE_INFINITY;
   #isStopped = false;
   haveCaughtUp = false;
 
@@ -138,20 +146,25 @@ export class Host implements Guests {
     const guest = this.#guests.get(id);
     this.#guests.delete(id);
     await guest?.stop();
+    for (const ms of COLLECT_MS) setTimeout(collectGarbage, ms).unref();
     await deleteGuest(config.current, id);
     this.#stored.delete(id);
     log.notice('This node is no longer a guest in a group, and has deleted its copy', { group: id });
   }
 
   #shareMemory(own: Server): void {
-    const { groups, config } = own.parts;
+    const { groups, config, elapsed } = own.parts;
     const servers = [own, ...[...this.#guests.values()].map(({ server }) => server)].map(({ parts }) => parts);
     const used = servers.reduce((sum, { counters }) => sum + counters.usedBytes, 0);
-    const view = servers.length === 1 ? undefined : groups.view();
+    if (elapsed() - this.#viewedAt >= GOSSIP_MS) {
+      this.#view = servers.length === 1 ? undefined : (groups.view() ?? this.#view);
+      this.#viewedAt = elapsed();
+    }
+    const view = this.#view;
     for (const one of servers) {
       const id = one.groups.state?.id ?? '';
       const others = used - one.counters.usedBytes;
-      one.config.memoryShare = view ? memoryLimitOf(view, id, config.current.maxmemory, others) : Infinity;
+      one.config.shareMemory(view ? memoryLimitOf(view, id, config.current.maxmemory, others) : Infinity);
     }
   }
 

@@ -85,7 +85,7 @@ it.each(SEEDS)('every node ends with a group of its own and equally many seats (
   }
 });
 
-it.each(SEEDS.slice(0, 3))('a full cache grows within its memory, with few copies (SEATS_SEED=%i)', (seed) => {
+it.each(SEEDS)('a full cache grows within its memory, with few copies (SEATS_SEED=%i)', (seed) => {
   const world = grown(seed, 3, 3, MAXMEMORY);
   for (let nodes = 4; nodes <= 7; nodes++) {
     const before = world.copies;

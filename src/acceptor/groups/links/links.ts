@@ -51,7 +51,8 @@ export class Links {
     const since = this.#environment.elapsed() - SUSPECT_MS;
     const rank = (node: GroupNode): number =>
       Math.max(this.#failedAt.get(keyOf(node)) ?? since, since) - Number(node.name === group?.leader);
-    return [...(group?.nodes ?? [])].sort((a, b) => rank(a) - rank(b));
+    // A new member has no address until its leader has met it.
+    return (group?.nodes ?? []).filter((node) => this.addressOf(node).port !== 0).sort((a, b) => rank(a) - rank(b));
   }
 
   noteFailure(node: GroupNode): void {

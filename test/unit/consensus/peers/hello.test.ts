@@ -1,6 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import { Malformed } from '../../../../src/consensus/peers/frame.js';
-import { type Hello, problemWith, readHello, readRefusal, writeHello } from '../../../../src/consensus/peers/hello.js';
+import {
+  type Hello,
+  helloTo,
+  NO_GUEST,
+  problemWith,
+  readHello,
+  readRefusal,
+  writeHello,
+} from '../../../../src/consensus/peers/hello.js';
 import { framesOf, readFrames } from '../../../support/peers/wire.js';
 
 const OWN = {
@@ -50,6 +58,22 @@ describe('the handshake', () => {
     for (const group of ['', own.group]) expect(problemWith({ ...HELLO, group }, { own })).toBeUndefined();
     expect(problemWith({ ...HELLO, group: '00000002' }, { own: OWN })).toBeUndefined();
     expect(problemWith({ ...HELLO, group: '00000002' }, { own })).toMatch(/log of group 00000002, .* that of 00000001/);
+  });
+
+  it('lets only a guest take a connection for its group', () => {
+    const [resident, guest] = [
+      { ...OWN, group: '00000001' },
+      { ...OWN, address: 'hostb:7001/00000002', group: '00000002' },
+    ];
+    const hello = helloTo({ id: 'b', address: guest.address }, { ...HELLO, group: '00000002' });
+    expect(problemWith(hello, { own: guest })).toBeUndefined();
+    for (const own of [resident, OWN]) expect(problemWith(hello, { own })).toBe(NO_GUEST);
+  });
+
+  it('refuses a node that does not know its group, where that could be any', () => {
+    const own = { ...OWN, group: '00000001' };
+    expect(problemWith(HELLO, { own, hasGuests: true })).toMatch(/does not know its group/);
+    expect(problemWith({ ...HELLO, group: own.group }, { own, hasGuests: true })).toBeUndefined();
   });
 
   it.each([
