@@ -52,7 +52,7 @@ export class Guards {
       if (timeMs < other.guard.since + LIFETIME_MS) break;
       this.close(id);
     }
-    const watcher = this.#open.get(guard.id)?.watcher ?? new Watcher();
+    const watcher = this.#open.get(guard.id)?.watcher ?? new Watcher(true);
     this.#open.set(guard.id, { guard, watcher });
     for (const [i, key] of guard.keys.entries()) {
       if (!this.#watches.add(watcher, key.charCodeAt(0), Buffer.from(key.slice(1), 'latin1'), timeMs)) return false;

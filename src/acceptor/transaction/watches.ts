@@ -50,6 +50,12 @@ export class Watcher {
   isWritten = false;
   /** Ends the watches that another group keeps for it. */
   onClear: (() => void) | undefined;
+  /** It belongs to a guard, which is replicated state: only entries of the log may change it. */
+  readonly isGuard: boolean;
+
+  constructor(isGuard = false) {
+    this.isGuard = isGuard;
+  }
 }
 
 type Parts = Pick<RequestParts & SchedulingParts, 'ports' | 'internal' | 'dispatcher' | 'slices'>;
@@ -125,10 +131,10 @@ export class Watches {
     else for (const watch of keys) this.#remove(watch);
   }
 
-  /** Treats the keys that `isLost` accepts as written. */
-  spoil(isLost: (watch: Watch) => boolean): void {
+  /** Treats the keys that `isLost` accepts as written: either for this node's clients, or for the guards. */
+  spoil(isLost: (watch: Watch) => boolean, ofGuards = false): void {
     for (const watchers of this.#byHash.values()) {
-      for (const [watcher, own] of watchers) watcher.isWritten ||= own.some(isLost);
+      for (const [watcher, own] of watchers) watcher.isWritten ||= watcher.isGuard === ofGuards && own.some(isLost);
     }
   }
 

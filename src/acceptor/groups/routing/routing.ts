@@ -61,12 +61,21 @@ export class Routing {
     this.table = new RouteTable(engine);
     this.errands = new Errands(server, relays);
     this.#forwarder = new Forwarder(server, this.table, relays);
-    groups.onChange(() => this.#follow());
+    groups.onChange((change) => {
+      if (change?.type === 'close') this.#breakGuards();
+      this.#follow();
+    });
     groups.moves.settleRequests = () => settleRequests(server);
   }
 
   get isDivided(): boolean {
     return this.table.isDivided;
+  }
+
+  /** The routes also depend on what this node has heard, so guards must not follow them. */
+  #breakGuards(): void {
+    const { bins = [] } = this.#groups.state?.outgoing ?? {};
+    this.#server.watches.spoil(({ database, key }) => bins.includes(binOf(database, slotOf(key))), true);
   }
 
   #follow(): void {

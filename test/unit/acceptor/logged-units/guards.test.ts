@@ -9,6 +9,8 @@ import {
   writeUnits,
 } from '../../../../src/acceptor/logged-units/entry.js';
 import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
+import { type ClusterMap, newGroup, withGroup } from '../../../../src/partition/map.js';
+import { binOfKey } from '../../../support/groups.js';
 import { Stack, type StackOptions } from '../../../support/stack.js';
 import { framesOf } from '../../../support/test-session.js';
 
@@ -93,4 +95,37 @@ it.each([
   const stack = await guarded({}, forMs);
   stack.clock.advance(afterMs);
   expect(await commits(stack)).toBe(isIntact);
+});
+
+describe('in a partitioned cluster', () => {
+  const [own, other] = ['00000001', '00000002'];
+  const bins = [binOfKey('k')];
+  const withOther = (map: ClusterMap): ClusterMap => withGroup(map, newGroup(other));
+
+  async function partitioned(): Promise<Stack> {
+    const stack = await guarded({ shards: 1 });
+    await finish(stack, stack.parts.groups.apply({ type: 'found', id: own, cluster: 'c', replicas: 1 }));
+    return stack;
+  }
+
+  it.each<[string, (map: ClusterMap) => ClusterMap]>([
+    ['a second group', withOther],
+    [
+      'a later owner of the key',
+      (map) => ({ ...withOther(map), claims: map.claims.with(binOfKey('k'), { owner: other, epoch: 3 }) }),
+    ],
+  ])('a guard does not depend on whether this replica has heard of %s', async (_, change) => {
+    const stack = await partitioned();
+    stack.parts.groups.hear(change(stack.parts.groups.map as ClusterMap));
+    expect(await commits(stack)).toBe(true);
+  });
+
+  it("the entry that closes its key's bin breaks a guard", async () => {
+    const stack = await partitioned();
+    const { groups } = stack.parts;
+    await finish(stack, groups.apply({ type: 'learn', map: withOther(groups.map as ClusterMap) }));
+    await finish(stack, groups.apply({ type: 'export', number: 1, to: other, bins }));
+    await finish(stack, groups.apply({ type: 'close', number: 1 }));
+    expect(await commits(stack)).toBe(false);
+  });
 });
