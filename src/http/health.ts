@@ -59,7 +59,7 @@ export function health(server: Parts): Health {
       shards: ports.length,
       shardRestarts: recoveries().restarts,
       clients: clients.size,
-      usedBytes: counters.usedBytes,
+      usedBytes: counters.nodeBytes,
       maxBytes: config.current.maxmemory,
     },
   };

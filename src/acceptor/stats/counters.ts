@@ -91,9 +91,17 @@ export class Counters {
     return { commands, bytesIn, bytesOut };
   }
 
+  /** The data of this node's guests. Their host keeps it up to date. */
+  guestBytes = 0;
+
   /** Current size of the data in all shards. */
   get usedBytes(): number {
     return this.#ports.reduce((sum, { engine }) => sum + engine.exports.usedBytes(), 0);
+  }
+
+  /** With the data of this node's guests: what `maxmemory` limits. */
+  get nodeBytes(): number {
+    return this.usedBytes + this.guestBytes;
   }
 
   /** Data changes since startup. Saving does not reset the count. */

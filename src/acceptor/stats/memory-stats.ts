@@ -5,7 +5,7 @@ import type { EngineExports } from '../../wasm/engine.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { StatsParts } from './parts.js';
 
-/** All values are bytes, for the whole server. */
+/** All values are bytes, for the whole node. Guests count with the size of their data. */
 export interface MemoryStats {
   /** Allocated blocks, the pages that contain them, and the pages not returned to the OS. */
   readonly used: number;
@@ -20,10 +20,11 @@ export interface MemoryStats {
 }
 
 export function memoryStats(server: RequestParts & StatsParts): MemoryStats {
+  const { nodeBytes, guestBytes } = server.counters;
   return {
-    used: server.counters.usedBytes,
-    pages: sumOfShards(server, (exports) => exports.usedPages()) * PAGE,
-    touched: server.ports.reduce((total, { residentPages }) => total + residentPages, 0) * PAGE,
+    used: nodeBytes,
+    pages: sumOfShards(server, (exports) => exports.usedPages()) * PAGE + guestBytes,
+    touched: server.ports.reduce((total, { residentPages }) => total + residentPages, 0) * PAGE + guestBytes,
     peak: server.sampler.peakBytes,
     resident: process.memoryUsage.rss(),
     clients: server.clientMemory.current.total,

@@ -28,7 +28,7 @@ export class Sampler {
   tick(at: number): void {
     this.#samples.push({ at, ...this.#counters.flow() });
     if (this.#samples.length > SAMPLES) this.#samples.shift();
-    this.#peakBytes = Math.max(this.#peakBytes, this.#counters.usedBytes);
+    this.#peakBytes = Math.max(this.#peakBytes, this.#counters.nodeBytes);
   }
 
   /** Resets the rates but keeps the peak. */
@@ -50,7 +50,7 @@ export class Sampler {
 
   /** The largest data size seen in any sample. */
   get peakBytes(): number {
-    this.#peakBytes = Math.max(this.#peakBytes, this.#counters.usedBytes);
+    this.#peakBytes = Math.max(this.#peakBytes, this.#counters.nodeBytes);
     return this.#peakBytes;
   }
 }

@@ -63,7 +63,7 @@ function* findInPaxos({ cluster, config }: InfoParts): Generator<Finding> {
 }
 
 function* findFaults({ config, gate, saves, pause, cluster }: InfoParts, { figures }: Point): Generator<Finding> {
-  const { maxmemoryPolicy, maxclients } = config.current;
+  const { maxmemory, maxmemoryPolicy, maxclients } = config.current;
   if (gate.isBroken) {
     yield bad('The log cannot be written', `Writes are refused. Check the disk: ${cluster.status?.logError}`);
   } else if (!saves.isOk) {
@@ -71,7 +71,7 @@ function* findFaults({ config, gate, saves, pause, cluster }: InfoParts, { figur
     const isRefusing = gate.writeRefusal !== undefined;
     yield isRefusing ? bad('Saving failed, writes are refused', advice) : warning('Saving failed', advice);
   }
-  if (maxmemoryPolicy === 'noeviction' && (figures.used ?? 0) >= config.memoryLimit * NEARLY_FULL) {
+  if (maxmemoryPolicy === 'noeviction' && (figures.used ?? 0) >= maxmemory * NEARLY_FULL) {
     yield warning('Memory is nearly full', 'At the limit writes are refused. Raise maxmemory or delete keys.');
   }
   if ((figures.clients ?? 0) >= maxclients * NEARLY_FULL) {
@@ -87,17 +87,20 @@ function* findFaults({ config, gate, saves, pause, cluster }: InfoParts, { figur
 }
 
 function* findUnreachable({ cluster, groups }: InfoParts): Generator<Finding> {
-  const { groups: all = [], group: own } = groups.document() ?? {};
+  const { groups: all = [], group: home } = groups.document() ?? {};
   for (const { id, isUp, bins } of all) {
     // Without a leader this node hears of no group, so it cannot tell.
-    if (isUp || id === own || cluster.status?.leader === '') continue;
+    if (isUp || id === home || cluster.status?.leader === '') continue;
     const title = `Group ${id} does not answer`;
     yield bins.length === 0
       ? warning(title, 'It has no keys. Check its nodes.')
       : bad(title, 'Requests for its keys fail. Bring back most of its nodes.');
   }
-  const others = all.filter(({ id, isUp }) => isUp && id !== own).flatMap(({ nodes }) => nodes);
-  const silent = [...(cluster.topology()?.nodes ?? []), ...others].filter(({ isConnected }) => !isConnected);
+  const others = all.filter(({ id, isUp }) => isUp && id !== home).flatMap(({ nodes }) => nodes);
+  // A new guest is no replica yet, and takes a moment to start.
+  const own = (cluster.topology()?.nodes ?? []).filter(({ isGuest, isVoter }) => isVoter || !isGuest);
+  const replicas = [...own, ...others.filter(({ isGuest, role }) => role !== 'learner' || !isGuest)];
+  const silent = replicas.filter(({ isConnected }) => !isConnected);
   for (const name of new Set(silent.map((node) => node.name))) {
     yield warning(`Node ${name} is unreachable`, 'There is one replica fewer. Check its process and the network.');
   }

@@ -13,16 +13,11 @@ export function addGroups(text: MetricsText, { groups }: ClusterParts): void {
   add('gauge', 'groups', 'Groups of the cluster', document.groups.length);
   add('gauge', 'groups_down', 'Groups with bins whose leader this node has not heard of lately', down.length);
   add('gauge', 'bins_owned', "Bins that this node's group owns", own.bins.length);
-  for (const { group, role, usedBytes } of groups.guests.list()) {
+  const guests = groups.guests.list();
+  for (const { group, usedBytes } of guests)
     add('gauge', 'guest_used_bytes', "Bytes of data in each of this node's guests", usedBytes, { group });
-    add(
-      'gauge',
-      'guest_leads',
-      'Whether a guest leads its group, in place of its resident',
-      Number(role === 'leader'),
-      { group },
-    );
-  }
+  for (const { group, role } of guests)
+    add('gauge', 'guest_leads', 'Whether a guest leads in place of the resident', Number(role === 'leader'), { group });
   const { reports, totals } = groups.moves.mover;
   const running = reports.filter(({ endMs }) => endMs === 0);
   const sum = (field: 'sentKeys' | 'sentBytes') => running.reduce((total, move) => total + move[field], totals[field]);

@@ -153,9 +153,10 @@ export class Host implements Guests {
   }
 
   #shareMemory(own: Server): void {
-    const { groups, config, elapsed } = own.parts;
+    const { groups, config, counters, elapsed } = own.parts;
     const servers = [own, ...[...this.#guests.values()].map(({ server }) => server)].map(({ parts }) => parts);
-    const used = servers.reduce((sum, { counters }) => sum + counters.usedBytes, 0);
+    const used = servers.reduce((sum, one) => sum + one.counters.usedBytes, 0);
+    counters.guestBytes = used - counters.usedBytes;
     if (elapsed() - this.#viewedAt >= GOSSIP_MS) {
       this.#view = servers.length === 1 ? undefined : (groups.view() ?? this.#view);
       this.#viewedAt = elapsed();

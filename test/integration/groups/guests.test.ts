@@ -126,7 +126,11 @@ it("a guest has its group's keys, its host's options and its user's rights", asy
   await expect(client.call('GET', key)).rejects.toThrow();
   await ask(a, 'DEL', key);
   expect((await clusterCommand(a, 'status', '--group', id)).text).toMatch(`In group ${id}: `);
-  expect(await ask(a, 'INFO', 'cluster')).toMatch(new RegExp(`cluster_guests:2.*group=${id},role=follower`, 's'));
+  const info = String(await ask(a, 'INFO', 'everything'));
+  const bytes = [...info.matchAll(/(?:used_bytes|used_memory)=(\d+)/g)].map(([, digits]) => Number(digits));
+  expect(bytes.length).toBe(3);
+  expect(Number(/used_memory:(\d+)/.exec(info)?.[1])).toBeGreaterThan(2 * Math.max(...bytes));
+  expect(info).toMatch(new RegExp(`cluster_guests:2.*group=${id},role=follower`, 's'));
 });
 
 it('a guest leads while a node is down, and its host is the master of both groups', async () => {

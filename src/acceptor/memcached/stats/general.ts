@@ -70,7 +70,7 @@ export function general({ server, baseline, flusher, udp }: MemcachedParts): rea
     ['limit_maxbytes', config.current.maxmemory],
     ['accepting_conns', 1],
     ['threads', config.current.shards],
-    ['bytes', counters.usedBytes],
+    ['bytes', counters.nodeBytes],
     ['curr_items', items],
     ['total_items', counts.sets],
     ['evictions', counts.evicted],
