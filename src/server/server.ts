@@ -23,7 +23,7 @@ import { ServerClock } from './clock.js';
 import { type Durability, guestOrigin, type LogOrigin } from './durability/durability.js';
 import { LogSwitch } from './durability/log-switch.js';
 import { StoredData } from './durability/stored-data.js';
-import { watchFullShards } from './full-shards.js';
+import { Maintenance } from './maintenance.js';
 import { hashKey, makeMemories } from './memories.js';
 import { withHeldClients } from './place/held-clients.js';
 import type { Placement } from './place/placement.js';
@@ -37,8 +37,6 @@ import { type ServerParts, wire } from './wiring/index.js';
 const SHORT_FILE_BYTES = 16 * 1024 ** 2;
 /** Limit on that pause, in case the disk hangs. */
 const SHORT_FILE_MS = 60_000;
-/** Interval of periodic maintenance. */
-const REVIEW_MS = 100;
 /** For each second of `shutdown-timeout`, running scripts get this long to finish. */
 const SCRIPT_GRACE_MS = 25;
 
@@ -67,17 +65,13 @@ export class Server {
   readonly #options: ServerOptions;
   readonly #pool: ShardPool;
   readonly #memcached: MemcachedCommands;
-  readonly #reviews: NodeJS.Timeout;
-  #isReviewing = false;
-  /** By the machine's clock, so that advancing the server's is no stall. */
-  #reviewedAt = performance.now();
+  readonly #maintenance: Maintenance;
   readonly clock: ServerClock;
   readonly parts: ServerParts;
   readonly supervisor: Supervisor;
   readonly listeners: Listeners;
   #http: HttpService | undefined;
   readonly #logSwitch: LogSwitch;
-  readonly #reviewFullShards: () => void;
   readonly #unwatchBudget: () => void;
   readonly #spareMemory: SpareMemory;
   readonly #snapshots: Snapshots;
@@ -292,9 +286,16 @@ export class Server {
         this.#http?.stopAccepting();
       },
     });
-    this.#reviewFullShards = watchFullShards(parts);
     this.#unwatchBudget = watchBudget(engine.memory, (shard) => ports[shard]?.wake());
-    this.#reviews = setInterval(() => this.#review(), REVIEW_MS);
+    this.#maintenance = new Maintenance({
+      server: parts,
+      clock: this.clock,
+      listeners: this.listeners,
+      snapshots,
+      spareMemory: this.#spareMemory,
+      guests: options.guests,
+      http: () => this.#http,
+    });
   }
 
   #lifecycle(): Lifecycle {
@@ -314,7 +315,7 @@ export class Server {
 
   /** From now on only external clients keep the process alive. */
   unref(): void {
-    for (const part of [this.#reviews, this.#pool, this.listeners, this.#http, this.#logSwitch]) part?.unref();
+    for (const part of [this.#maintenance, this.#pool, this.listeners, this.#http, this.#logSwitch]) part?.unref();
   }
 
   get httpAddresses(): readonly Address[] {
@@ -342,48 +343,10 @@ export class Server {
 
   /** Advances the clock. Client activity so far is recorded at the old time. */
   advance(ms: number): void {
-    this.#review();
+    this.#maintenance.review();
     this.clock.advance(ms);
     // Requests that arrive before the next review must get the new time.
     this.parts.acceptor.time = this.parts.elapsed();
-  }
-
-  #review(): void {
-    this.clock.review();
-    if (!this.parts.gate.isLoading) this.clock.reportSkew(this.parts.log);
-    const { now, toWallClock, elapsed } = this.parts;
-    this.parts.acceptor.time = elapsed();
-    this.parts.sampler.tick(elapsed());
-    void this.#reviewClients();
-    this.parts.acceptor.pool.trim();
-    this.parts.cluster.review(toWallClock(now()));
-    this.parts.redirects.review();
-    this.parts.sentinelEvents.review();
-    this.parts.groups.review();
-    this.#options.guests?.review();
-    this.parts.routing.review();
-    if (!this.parts.gate.isLoading) this.parts.leaderless.review();
-    this.parts.replication()?.evictor.review();
-    this.#snapshots.saves.review();
-    this.#spareMemory.review();
-    this.#reviewFullShards();
-    const before = this.#reviewedAt;
-    this.#reviewedAt = performance.now();
-    this.#http?.review(Math.max(0, this.#reviewedAt - before - REVIEW_MS));
-  }
-
-  /** Runs in slices, because there may be very many clients. */
-  async #reviewClients(): Promise<void> {
-    if (this.#isReviewing) return;
-    this.#isReviewing = true;
-    const { slices, clients, clientMemory } = this.parts;
-    try {
-      await slices.run(clients.enforceLimits());
-      await slices.run(clientMemory.measure(clients.checked));
-      await slices.run(this.listeners.count(clients.checked));
-    } finally {
-      this.#isReviewing = false;
-    }
   }
 
   /** Stops the server and calls `onEnd`. Resolves only if startup fails, or a failed save keeps the server running. */
@@ -439,7 +402,7 @@ export class Server {
       log.warning(`Error trying to save the DB, can't exit: ${problem}. SHUTDOWN NOSAVE ends without the data`);
       return problem;
     }
-    clearInterval(this.#reviews);
+    this.#maintenance.stop();
     this.#options.placement?.close();
     this.parts.groups.close();
     this.parts.routing.close();

@@ -1,0 +1,84 @@
+/** Periodic work on the main thread: the time, client limits, the cluster's state, eviction and saves. */
+
+import { performance } from 'node:perf_hooks';
+import type { Listeners } from '../acceptor/sockets/listeners.js';
+import type { HttpService } from '../http/index.js';
+import type { Snapshots } from '../snapshot/snapshots.js';
+import type { ServerClock } from './clock.js';
+import { watchFullShards } from './full-shards.js';
+import type { SpareMemory } from './spare-memory.js';
+import type { ServerParts } from './wiring/index.js';
+
+const REVIEW_MS = 100;
+
+export interface MaintenanceParts {
+  readonly server: ServerParts;
+  readonly clock: ServerClock;
+  readonly listeners: Listeners;
+  readonly snapshots: Snapshots;
+  readonly spareMemory: SpareMemory;
+  readonly guests: { review(): void } | undefined;
+  readonly http: () => HttpService | undefined;
+}
+
+export class Maintenance {
+  readonly #parts: MaintenanceParts;
+  readonly #timer: NodeJS.Timeout;
+  readonly #reviewFullShards: () => void;
+  #isReviewingClients = false;
+  /** By the machine's clock, so that advancing the server's is no stall. */
+  #reviewedAt = performance.now();
+
+  constructor(parts: MaintenanceParts) {
+    this.#parts = parts;
+    this.#reviewFullShards = watchFullShards(parts.server);
+    this.#timer = setInterval(() => this.review(), REVIEW_MS);
+  }
+
+  unref(): void {
+    this.#timer.unref();
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+
+  review(): void {
+    const { server, clock, snapshots, spareMemory, guests, http } = this.#parts;
+    clock.review();
+    if (!server.gate.isLoading) clock.reportSkew(server.log);
+    const { now, toWallClock, elapsed } = server;
+    server.acceptor.time = elapsed();
+    server.sampler.tick(elapsed());
+    void this.#reviewClients();
+    server.acceptor.pool.trim();
+    server.cluster.review(toWallClock(now()));
+    server.redirects.review();
+    server.sentinelEvents.review();
+    server.groups.review();
+    guests?.review();
+    server.routing.review();
+    if (!server.gate.isLoading) server.leaderless.review();
+    server.replication()?.evictor.review();
+    snapshots.saves.review();
+    spareMemory.review();
+    this.#reviewFullShards();
+    const before = this.#reviewedAt;
+    this.#reviewedAt = performance.now();
+    http()?.review(Math.max(0, this.#reviewedAt - before - REVIEW_MS));
+  }
+
+  /** Runs in slices, because there may be very many clients. */
+  async #reviewClients(): Promise<void> {
+    if (this.#isReviewingClients) return;
+    this.#isReviewingClients = true;
+    const { slices, clients, clientMemory } = this.#parts.server;
+    try {
+      await slices.run(clients.enforceLimits());
+      await slices.run(clientMemory.measure(clients.checked));
+      await slices.run(this.#parts.listeners.count(clients.checked));
+    } finally {
+      this.#isReviewingClients = false;
+    }
+  }
+}
