@@ -7,9 +7,11 @@ import type { Reading } from '../../../src/http/history/reading.js';
 
 const NODES = ['a', 'b', 'c'];
 const PAXOS = { problem: '', epoch: 1, acceptors: NODES, memoryBytes: 0 };
+const withSilentGuest = (role: string) => ({ id: 'g', isUp: true, nodes: [{ name: 'd', role, isGuest: true }] });
 const shown = (findings: Iterable<Finding>) => [...findings].map(({ level, title }) => `${level}: ${title}`);
 
-function states({ status = {}, down = [], groups = [], figures = {}, ...parts }: Record<string, unknown>) {
+function states({ status = {}, down = [], groups = [], figures = {}, ...more }: Record<string, unknown>) {
+  const { haveCaughtUp = true, ...parts } = more;
   const nodes = NODES.map((name) => ({ name, isConnected: !(down as string[]).includes(name) }));
   const server = {
     elapsed: () => 60_000,
@@ -19,7 +21,7 @@ function states({ status = {}, down = [], groups = [], figures = {}, ...parts }:
     gate: {},
     saves: { isOk: true },
     pause: {},
-    groups: { membership: {}, document: () => ({ group: 'own', groups }) },
+    groups: { membership: {}, guests: { haveCaughtUp }, document: () => ({ group: 'own', groups }) },
     cluster: { isEnabled: true, status: { leader: 'a', ...(status as object) }, topology: () => ({ nodes }) },
     ...parts,
   };
@@ -39,6 +41,9 @@ it.each([
   [{ status: { snapshots: { mismatch: 'x' } } }, ['bad: Replicas differ']],
   [{ status: { snapshots: { error: 'x' } } }, ['warning: The log cannot be compacted']],
   [{ groups: [{ id: 'g', isUp: false, bins: [1] }] }, ['bad: Group g does not answer']],
+  [{ haveCaughtUp: false }, ['warning: Catching up']],
+  [{ groups: [withSilentGuest('learner')] }, []],
+  [{ groups: [withSilentGuest('follower'), withSilentGuest('follower')] }, ['warning: Node d is unreachable']],
   [{ status: { paxos: PAXOS }, down: ['b'] }, ['warning: Node b is unreachable']],
   [
     { status: { paxos: PAXOS }, down: ['b', 'c'] },
