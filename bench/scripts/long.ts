@@ -11,6 +11,8 @@ import type { Context } from './options.js';
 
 const STRINGS = { keys: { prefix: '{a}:', count: 10_000 }, valueBytes: 64 };
 const GROUP = '5,000 GETs per second from 50 connections, on another shard than the script';
+/** On a busy machine, a smoke run's short phase can pass without a reply. It is then repeated. */
+const ATTEMPTS = 50;
 /** Redis has `os.clock` from 7.4 on, and a TIME that advances in scripts before 7.2. */
 const SPIN = `local hasClock, clock = pcall(function() return os.clock end)
   if not hasClock then clock = function() local t = redis.call('TIME') return t[1] + t[2] / 1e6 end end
@@ -31,11 +33,15 @@ export async function measureLong({ options, metrics, contestants }: Context): P
   const generator = new Generator();
 
   async function p999During({ port, pid }: RunningServer, phase: () => Promise<unknown>): Promise<number> {
-    const gets = generator.start({ kind: 'paced-gets', port, pid, ...STRINGS, connections: 50, rate: 100 });
-    await sleep(ms / 5);
-    gets.reset();
-    await phase();
-    return (await gets.stop()).latency?.p999 ?? Number.NaN;
+    for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
+      const gets = generator.start({ kind: 'paced-gets', port, pid, ...STRINGS, connections: 50, rate: 100 });
+      await sleep((attempt * ms) / 5);
+      gets.reset();
+      await phase();
+      const p999 = (await gets.stop()).latency?.p999;
+      if (Number.isFinite(p999)) return p999 as number;
+    }
+    return Number.NaN;
   }
 
   const ours = options.log ? withLog(ourCommand(shards)) : ourCommand(shards);
