@@ -67,12 +67,12 @@ export function sentinelFields(node: ClusterNode, watch: Watch): Map<string, str
 
 /** What Sentinel publishes between two states that have a leader. */
 export function eventsBetween(before: Topology, watch: Watch): SentinelEvent[] {
-  const { master, nodes } = watch.topology;
+  const { master } = watch.topology;
   const at = (node: ClusterNode): string => `${sentinelHostOf(node, watch)} ${node.port}`;
   const isSwitched = before.master.name !== master.name;
   const events: SentinelEvent[] = [];
   if (isSwitched) events.push(['+switch-master', `${watch.name} ${at(before.master)} ${at(master)}`]);
-  for (const node of nodes.filter((one) => one !== master && !one.isGuest && one.port !== 0)) {
+  for (const node of listedReplicas(watch)) {
     const text = `slave ${sentinelHostOf(node, watch)}:${node.port} ${at(node)} @ ${watch.name} ${at(master)}`;
     const old = before.nodes.find(({ name, port }) => name === node.name && port !== 0);
     if (isSwitched || old === undefined) events.push(['+slave', text]);
@@ -80,4 +80,9 @@ export function eventsBetween(before: Topology, watch: Watch): SentinelEvent[] {
       events.push([node.isConnected ? '-sdown' : '+sdown', text]);
   }
   return events;
+}
+
+/** The replicas that a Sentinel names, also those that are down. */
+export function listedReplicas({ topology: { nodes, master } }: Watch): ClusterNode[] {
+  return nodes.filter((node) => node !== master && !node.isGuest && node.port !== 0);
 }

@@ -5,6 +5,7 @@ import { replaceFile } from '../files/replace-file.js';
 import { ConfigError, systemErrorText } from './error.js';
 import type { Machine } from './machine/machine.js';
 import { thisMachine } from './machine/machine.js';
+import { memoryBudget } from './machine/shard-memory.js';
 import { defaultOf } from './options/option.js';
 import { savePointsWithFile } from './options/snapshots.js';
 import {
@@ -82,6 +83,11 @@ export class LiveConfig {
   /** The bytes that this server's data may take. */
   get memoryLimit(): number {
     return Math.min(this.current.maxmemory, this.#memoryShare);
+  }
+
+  /** `memoryLimit`, within what the shards can hold. */
+  get memoryBudget(): number {
+    return Math.min(memoryBudget(this.current), this.memoryLimit);
   }
 
   /** The share changes all the time, so the listeners of `maxmemory` hear of it only in steps. */

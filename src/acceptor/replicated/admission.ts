@@ -7,7 +7,7 @@
  * have reserved. Of two nodes that do so at the same time, at least one counts the other's write.
  */
 import { commandId } from '../../commands/table.js';
-import { memoryBudget, SHARD_MAX_BYTES } from '../../config/index.js';
+import { SHARD_MAX_BYTES } from '../../config/index.js';
 import { COMPUTED_FACTOR } from '../../engine/layout/growth.js';
 import { MIB, PAGE } from '../../engine/layout/memory.js';
 import { Failure } from '../../message/value.js';
@@ -111,8 +111,7 @@ export class Admission {
   /** Call when the shards' memory use may have changed. */
   review(usedBytes: number): void {
     const { server, lane } = this.#options;
-    const { current } = server.config;
-    const budget = Math.min(memoryBudget(current), server.config.memoryLimit);
+    const budget = server.config.memoryBudget;
     const most = Math.min(this.room, this.#longestRun) * this.#share;
     const free = Math.max(0, budget - usedBytes) + Math.max(budget / OVERSHOOT_SHARE, OVERSHOOT_MIN);
     let largest = ITEM_BYTES;

@@ -11,7 +11,7 @@
  */
 import { evictionRank, RANK_TOLERANCE } from '../../base/eviction-rank.js';
 import { commandId } from '../../commands/table.js';
-import { type LiveConfig, memoryBudget, shardCapacity } from '../../config/index.js';
+import { type LiveConfig, shardCapacity } from '../../config/index.js';
 import type { InternalRequests } from '../internal/internal-requests.js';
 import { parseReply } from '../internal/parse-reply.js';
 import type { Gate } from '../scheduling/gate.js';
@@ -71,11 +71,6 @@ export class Evictor {
     return this.#busy.size !== 0;
   }
 
-  get #budget(): number {
-    const { config } = this.#options;
-    return Math.min(memoryBudget(config.current), config.memoryLimit);
-  }
-
   /** Called when the log is turned off. The engine then enforces `maxmemory` again. */
   stop(): void {
     this.#isStopped = true;
@@ -94,7 +89,7 @@ export class Evictor {
   check(): void {
     if (this.#isStopped) return;
     const { config, ports, lane, gate, leads } = this.#options;
-    const budget = this.#budget;
+    const budget = config.memoryBudget;
     const capacity = shardCapacity(config.current);
     const evicts = config.current.maxmemoryPolicy !== 'noeviction';
     let total = 0;
@@ -132,8 +127,8 @@ export class Evictor {
   }
 
   #rank(port: ShardPort): number {
-    const { ports } = this.#options;
-    const evenShare = this.#budget / ports.length;
+    const { config, ports } = this.#options;
+    const evenShare = config.memoryBudget / ports.length;
     return evictionRank(dataBytes(port), evenShare, port.engine.exports.victimIdleSeconds());
   }
 

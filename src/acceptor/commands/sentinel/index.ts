@@ -3,7 +3,14 @@
  * ../../cluster/sentinel-events.ts publishes the changes.
  */
 
-import { masterFields, replicaFields, sentinelFields, sentinelHostOf, type Watch } from '../../../cluster/sentinel.js';
+import {
+  listedReplicas,
+  masterFields,
+  replicaFields,
+  sentinelFields,
+  sentinelHostOf,
+  type Watch,
+} from '../../../cluster/sentinel.js';
 import { replicasOf } from '../../../cluster/shards.js';
 import { REFUSED_SENTINEL_COMMANDS } from '../../../commands/definitions/sentinel.js';
 import { Failure, OK, Status } from '../../../message/value.js';
@@ -37,10 +44,7 @@ function address(context: Context): Answer {
 
 function replicas(context: Context): Answer {
   const watch = named(context);
-  const { nodes, master } = watch.topology;
-  return nodes
-    .filter((node) => node !== master && !node.isGuest && node.port !== 0)
-    .map((node) => replicaFields(node, watch));
+  return listedReplicas(watch).map((node) => replicaFields(node, watch));
 }
 
 function sentinels(context: Context): Answer {
