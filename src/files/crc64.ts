@@ -8,8 +8,8 @@ const CRC_BYTES = 8;
 const TABLE = 256;
 
 /** Low and high halves of the lookup tables. Table n is for a byte that is followed by n more. */
-const LOW = new Uint32Array(CRC_BYTES * TABLE);
-const HIGH = new Uint32Array(CRC_BYTES * TABLE);
+const LOW = new Int32Array(CRC_BYTES * TABLE);
+const HIGH = new Int32Array(CRC_BYTES * TABLE);
 
 for (let byte = 0; byte < TABLE; byte++) {
   let crc = BigInt(byte);
@@ -46,21 +46,13 @@ export class Crc64 {
 
   /** Adds the first `end` bytes to the checksum. */
   #take(bytes: Uint8Array, end: number): void {
-    let low = this.#low;
-    let high = this.#high;
+    const view = new DataView(bytes.buffer, bytes.byteOffset, end);
+    let low = this.#low | 0;
+    let high = this.#high | 0;
     let i = 0;
     for (; i + CRC_BYTES <= end; i += CRC_BYTES) {
-      // Little-endian on every platform.
-      low ^=
-        (bytes[i] as number) |
-        ((bytes[i + 1] as number) << 8) |
-        ((bytes[i + 2] as number) << 16) |
-        ((bytes[i + 3] as number) << 24);
-      high ^=
-        (bytes[i + 4] as number) |
-        ((bytes[i + 5] as number) << 8) |
-        ((bytes[i + 6] as number) << 16) |
-        ((bytes[i + 7] as number) << 24);
+      low ^= view.getInt32(i, true);
+      high ^= view.getInt32(i + 4, true);
       const a = 7 * TABLE + (low & 0xff);
       const b = 6 * TABLE + ((low >>> 8) & 0xff);
       const c = 5 * TABLE + ((low >>> 16) & 0xff);
