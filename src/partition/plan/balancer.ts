@@ -17,6 +17,8 @@ import { type GroupView, isComplete, isOrphan, upGroups, type View } from './vie
 const TOLERANCE: Weights = [0.07, 0.1, 0.25];
 /** A difference must last this long, unless a group has less than half its share. */
 const PATIENCE_MS = 10_000;
+/** A group that has a member missing is waited for this long: its share would otherwise move twice. */
+const MISSED_MS = 10_000;
 /** How often groups are weighed while nothing moves. */
 const CHECK_MS = 2000;
 /** Bounds the search in a large cluster: only so many of the fullest and emptiest groups are paired. */
@@ -27,6 +29,7 @@ export class Balancer {
   readonly #loads = new Loads();
   #checked = { members: '', at: 0 };
   #unevenSince: number | undefined;
+  #missedSince: number | undefined;
   /** Once begun, balancing goes on until nothing is to be gained, also under another coordinator. */
   #isBalancing = false;
 
@@ -38,7 +41,11 @@ export class Balancer {
     if (targets.length !== 0 && sources.some(({ bins }) => bins.length !== 0))
       return this.#evacuate(sources, targets, now);
     const groups = upGroups(view).filter((group) => isComplete(view, group) && !isOrphan(group));
-    return view.isAutomatic && !isSeating(view) ? this.#balance(groups, now) : undefined;
+    const isSeated = view.isAutomatic && !isSeating(view);
+    const isMissed = isSeated && view.groups.some((group) => !isOrphan(group) && !groups.includes(group));
+    this.#missedSince = isMissed ? (this.#missedSince ?? now) : undefined;
+    const waits = this.#missedSince !== undefined && now - this.#missedSince < MISSED_MS;
+    return isSeated && !waits ? this.#balance(groups, now) : undefined;
   }
 
   #evacuate(sources: readonly GroupView[], targets: readonly GroupView[], now: number): Move | undefined {

@@ -1,5 +1,8 @@
-/** A resident that its group has released is in no group until it has begun its own. Plans wait for it. */
-import { type ClusterMap, liveGroups, residentsOf } from '../map.js';
+/**
+ * A resident that its group has released is in no group until it has begun its own, and takes no guests until that has
+ * reported. Plans wait for it.
+ */
+import { type ClusterMap, type GroupId, homeOf, liveGroups, residentsOf } from '../map.js';
 
 const TRANSIT_MS = 15_000;
 
@@ -11,18 +14,22 @@ export class Transits {
   readonly #until = new Map<string, number>();
 
   /** Call with every map. Returns whether a node is awaited. */
-  note(map: ClusterMap, now: number): boolean {
+  note(map: ClusterMap, now: number, hasReported: (group: GroupId) => boolean): boolean {
     if (map !== this.#map) this.#compare(map, now);
-    return [...this.#until.values()].some((until) => now < until);
+    for (const [name, until] of this.#until) {
+      const home = homeOf(map, name);
+      if (now >= until || (home !== undefined && hasReported(home.id))) this.#until.delete(name);
+    }
+    return this.#until.size !== 0;
   }
 
   #compare(map: ClusterMap, now: number): void {
     const homes = liveGroups(map).map((group) => ({ group, names: residentsOf(group).map(({ name }) => name) }));
-    for (const name of this.#crowded) this.#until.set(name, now + TRANSIT_MS);
-    for (const name of homes.flatMap(({ names }) => names)) this.#until.delete(name);
-    this.#crowded = homes.flatMap(({ group, names }) =>
+    const crowded = homes.flatMap(({ group, names }) =>
       names.length > 1 ? names.filter((name) => !group.draining.includes(name)) : [],
     );
+    for (const name of this.#crowded) if (!crowded.includes(name)) this.#until.set(name, now + TRANSIT_MS);
+    this.#crowded = crowded;
     this.#map = map;
   }
 }

@@ -119,6 +119,22 @@ describe.each(SEEDS)('the balancer, seed %i', (seed) => {
     ).toBeLessThan(0.1);
   });
 
+  it('waits a while for a group that is down, so that no bin moves twice', () => {
+    const world = settled(seed, 1, GIB);
+    world.add();
+    world.silent.add(world.add());
+    const moves = world.run(5);
+    world.silent.clear();
+    const bins = [...moves, ...world.run(100)].flatMap((move) => move.bins);
+    expect(new Set(bins).size).toBe(bins.length);
+    expect(world.spread('bytes')).toBeLessThan(0.1);
+
+    const others = [...world.ids, world.add()];
+    world.silent.add(world.add());
+    world.run(100);
+    expect(world.spread('bytes', others)).toBeLessThan(0.1);
+  });
+
   it('backs off from a target that fails, and comes back to it', () => {
     const world = settled(seed, 2, GIB);
     world.failing.add(world.add());

@@ -37,6 +37,8 @@ export class World {
   readonly moves: (Move & { readonly at: number })[] = [];
   /** Moves to these groups fail. */
   readonly failing = new Set<string>();
+  /** These groups do not report. */
+  readonly silent = new Set<string>();
   /** How far a reported rate of requests may be off. */
   noise = 0;
   now = 0;
@@ -96,7 +98,7 @@ export class World {
     for (const [i, [id, member]] of [...this.#members].entries()) {
       if ((this.now / TICK_MS + i) % 2 === 0) member.report = this.#reportOf(id, member);
     }
-    const reportOf = (id: string) => this.#members.get(id)?.report;
+    const reportOf = (id: string) => (this.silent.has(id) ? undefined : this.#members.get(id)?.report);
     const view = viewOf(this.map, reportOf, { isAutomatic: true, awaitsNode: false, replaceAfterMs: 0 });
     for (const [id, { balancer }] of this.#members) {
       const move = balancer.plan(view, this.now);

@@ -95,3 +95,7 @@ it.each(SEEDS)('a full cache grows within its memory, with few copies (SEATS_SEE
     expect(world.copies - before).toBeLessThanOrEqual(2);
   }
 });
+
+it.each(SEEDS)('the fourth node makes four groups, and no guest is exchanged (SEATS_SEED=%i)', (seed) => {
+  expect(grown(seed, 3, 4, MAXMEMORY / 2).invitations).toBe(4 * 2);
+});

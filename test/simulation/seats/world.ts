@@ -41,6 +41,8 @@ export class World {
   now = 0;
   /** The number of guests that have been invited to a group with data. */
   copies = 0;
+  /** And to any group. */
+  invitations = 0;
   /** The nodes that run, or are expected to. */
   readonly names = new Set<string>();
   readonly #diedAt = new Map<string, number>();
@@ -50,6 +52,8 @@ export class World {
   readonly #nominees = new Map<string, number>();
   readonly #due = new Map<string, { step: string; ticks: number }>();
   readonly #transits = new Map<string, Transits>();
+  /** When the others have a group's first report. */
+  readonly #reportedAt = new Map<string, number>();
   readonly #lags = new Map<string, number>();
   #history: ClusterMap[] = [];
   #count = 0;
@@ -74,6 +78,7 @@ export class World {
   }
 
   #begin(id: string, name: string): void {
+    this.#reportedAt.set(id, this.now + TICK_MS * this.#random.below(LAG_TICKS + 1));
     this.map = withGroup(this.map, { ...newGroup(id), leader: name, nodes: [member(name, `${name}:1`, true)] });
   }
 
@@ -105,8 +110,9 @@ export class World {
     return claims.reduce((sum, { owner }, bin) => sum + (owner === id && bin < SLOT_BINS ? this.#binBytes : 0), 0);
   }
 
-  view(map = this.map, awaitsNode = false): View {
-    return viewOf(map, (id) => this.#reportOf(map, id), { isAutomatic: true, awaitsNode, replaceAfterMs: REPLACE_MS });
+  view(map = this.map, awaitsNode = false, hasReported = (_: string) => true): View {
+    const reportOf = (id: string) => (hasReported(id) ? this.#reportOf(map, id) : undefined);
+    return viewOf(map, reportOf, { isAutomatic: true, awaitsNode, replaceAfterMs: REPLACE_MS });
   }
 
   #reportOf(map: ClusterMap, group: string): GroupReport {
@@ -156,7 +162,8 @@ export class World {
       const claim = this.map.claims[bin] as typeof old;
       return isMine(old) || isMine(claim) ? claim : old;
     });
-    const view = this.view({ ...map, claims }, transits.note(map, this.now));
+    const hasReported = (group: string) => group === id || (this.#reportedAt.get(group) as number) <= this.now;
+    const view = this.view({ ...map, claims }, transits.note(map, this.now, hasReported), hasReported);
     const step = nextStep(view, view.groups.find((one) => one.id === id) as GroupView);
     const last = this.#due.get(id);
     const due = { step: JSON.stringify(step), ticks: last?.step === JSON.stringify(step) ? (last?.ticks ?? 0) + 1 : 0 };
@@ -193,6 +200,7 @@ export class World {
       for (const key of this.#nominees.keys()) if (!hasBins && key.startsWith(id)) this.#nominees.delete(key);
     } else if (step.type === 'invite') {
       this.copies += Number(hasBins);
+      this.invitations++;
       this.#change(id, ({ nodes }) => ({ nodes: [...nodes, member(step.node, step.address, false)] }));
     } else if (step.type === 'promote') {
       const key = `${id} ${step.node}`;

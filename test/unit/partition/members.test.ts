@@ -151,17 +151,18 @@ describe('leaders', () => {
   });
 });
 
-it('a released resident is awaited until it has a home, or for 15 s', () => {
+it('a released resident is awaited until its home has reported, or for 15 s', () => {
   const [before, between, after] = [
     ['*abcD', 'd'],
     ['*abD', 'd'],
     ['*abD', 'd', 'c'],
   ].map((one) => mapOf(3, one, 0).map);
-  const awaited = (...steps: [ClusterMap | undefined, number][]): boolean[] => {
+  const awaited = (...steps: [ClusterMap | undefined, number, boolean?][]): boolean[] => {
     const transits = new Transits();
-    return steps.map(([map, now]) => transits.note(map as ClusterMap, now));
+    return steps.map(([map, now, hasReported = true]) => transits.note(map as ClusterMap, now, () => hasReported));
   };
   expect(awaited([before, 0], [between, 1], [after, 2])).toEqual([false, true, false]);
+  expect(awaited([before, 0], [after, 1, false], [after, 2])).toEqual([false, true, false]);
   expect(awaited([before, 0], [between, 1], [between, 15_001])).toEqual([false, true, false]);
   expect(awaited([mapOf(3, ['*abc-D', 'd'], 0).map, 0], [between, 1])).toEqual([false, false]);
 });

@@ -29,7 +29,7 @@ export function currentView({ config, elapsed }: Environment, { map, gossip, tra
     const { report, at } = gossip.heardOf(group);
     return elapsed() - at < DOWN_MS ? report : undefined;
   };
-  const awaitsNode = clusterBalance && transits.note(map, elapsed());
+  const awaitsNode = clusterBalance && transits.note(map, elapsed(), (group) => reportOf(group) !== undefined);
   return viewOf(map, reportOf, { isAutomatic: clusterBalance, awaitsNode, replaceAfterMs: replaceAfter * 1000 });
 }
 
