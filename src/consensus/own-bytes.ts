@@ -1,8 +1,11 @@
+import { addLitter } from '../wasm/litter.js';
+
 /**
  * Allocates uninitialised memory for entry data. It is not from the Buffer pool, because entries are long-lived, and it
  * is not a Buffer, because Buffer.slice() does not copy.
  */
 export function ownBytes(length: number): Uint8Array {
+  addLitter(length);
   return new Uint8Array(Buffer.allocUnsafeSlow(length).buffer);
 }
 

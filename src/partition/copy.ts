@@ -25,10 +25,10 @@ export class Copy {
   }
 
   /** Copies every key once, at no more than `rate` bytes per second. */
-  async scan(clock: Clock, rate: () => number): Promise<void> {
+  async scan(clock: Clock, rate: () => number, isQuiet: () => boolean): Promise<void> {
     while (!this.#source.hasScanned) {
       const [began, keys] = [clock.elapsed(), this.keys];
-      const bytes = Math.max((await this.#sendNext()) ?? 0, KEY_BYTES_MIN * (this.keys - keys));
+      const bytes = Math.max((await this.#sendNext(isQuiet())) ?? 0, KEY_BYTES_MIN * (this.keys - keys));
       const early = began + (1000 * bytes) / rate() - clock.elapsed();
       if (early >= 1) await clock.sleep(early);
     }
@@ -60,8 +60,8 @@ export class Copy {
   }
 
   /** Resolves to the size of the chunk, if there was one. */
-  async #sendNext(): Promise<number | undefined> {
-    const chunk = await this.#source.next();
+  async #sendNext(isQuiet = false): Promise<number | undefined> {
+    const chunk = await this.#source.next(isQuiet);
     if (chunk === undefined) return undefined;
     await this.#loading;
     this.#loading = this.#load(chunk);

@@ -21,6 +21,8 @@ export interface MoverPorts {
   readonly settle: (move: number) => Promise<void>;
   /** Bytes per second. */
   readonly rate: () => number;
+  /** Whether a group has hardly any requests. */
+  readonly isQuiet: (group: GroupId) => boolean;
   readonly onEnd: (report: MoveReport) => void;
 }
 
@@ -106,7 +108,7 @@ export class Mover {
   }
 
   async #move(run: Run, { number, to, bins, epoch }: Outgoing): Promise<void> {
-    const { log, clock, rate, settle } = this.#ports;
+    const { log, clock, rate, isQuiet, settle } = this.#ports;
     const move = { from: this.#state.id, number };
     const target = this.#ports.target(to);
     const token = await target.begin({ ...move, bins, epoch });
@@ -116,7 +118,7 @@ export class Mover {
         this.#outgoing(number);
         await target.load(token, chunk);
       });
-      await run.copy.scan(clock, rate);
+      await run.copy.scan(clock, rate, () => isQuiet(move.from) && isQuiet(to));
       await run.copy.catchUp();
       run.closedAt = clock.elapsed();
       await log.propose({ type: 'close', number });

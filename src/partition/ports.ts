@@ -9,9 +9,9 @@ export interface BinExport {
    * The next chunk, to be loaded in order. First come all keys, then those that have changed or disappeared since.
    * Undefined means that the chunks so far equal the bins as of some moment after this call began, which is after every
    * entry that this node had applied by then. Rejects if changes can no longer be followed: after FLUSHALL, or when the
-   * node loads a snapshot. One call at a time.
+   * node loads a snapshot. One call at a time. `isQuiet`: the chunk may be larger, because hardly any client waits for it.
    */
-  next(): Promise<Uint8Array | undefined>;
+  next(isQuiet?: boolean): Promise<Uint8Array | undefined>;
   /** Whether each key has been returned at least once. */
   readonly hasScanned: boolean;
   /** Changed keys that are yet to be returned. */

@@ -56,7 +56,7 @@ export class Groups extends GroupReplica {
     this.data = parts.data;
     this.links = new Links(parts, () => this.map);
     this.gossip = new Gossip(parts, this, this.links, () => this.#report());
-    this.moves = new Moves(parts, this, this.links);
+    this.moves = new Moves(parts, this, this.links, this.gossip);
     this.membership = new Membership(parts, this);
     this.#leader = new Leader(parts, this);
     this.#homecoming = new Homecoming(parts);
@@ -153,7 +153,7 @@ export class Groups extends GroupReplica {
     this.#shrinkage.review(status);
     if (this.leads) {
       this.#leader.review(state, status);
-      this.moves.review(state, (group) => this.gossip.heardOf(group));
+      this.moves.review(state);
       this.membership.review();
     }
     const now = this.#parts.elapsed();

@@ -2,12 +2,13 @@
 import { setTimeout as after } from 'node:timers/promises';
 import { BIN_ABSENT } from '../../engine/layout/bins.js';
 import { Importer, isAbandoned } from '../../partition/importer.js';
+import type { GroupId } from '../../partition/map.js';
 import { Mover } from '../../partition/mover.js';
 import type { MoveReport } from '../../partition/report.js';
 import { binStates, type GroupState } from '../../partition/state.js';
 import type { Environment } from '../environment.js';
 import type { PeerQuestions } from '../replicated/peer-questions.js';
-import type { Heard } from './gossip.js';
+import type { Gossip } from './gossip.js';
 import type { Links } from './links/links.js';
 import { remoteTarget } from './remote-target.js';
 import type { GroupReplica, ReplicaParts } from './replica.js';
@@ -17,6 +18,8 @@ const SETTLED = 'move-settled';
 const SETTLE_MS = 1000;
 /** An import is given up when its source has been silent for this long. */
 const SILENT_SOURCE_MS = 30_000;
+/** A group with fewer requests a second counts as quiet. */
+const QUIET_REQUESTS = 100;
 
 export class Moves {
   readonly mover: Mover;
@@ -27,15 +30,17 @@ export class Moves {
   prepareTarget: (group: string) => Promise<void> = () => Promise.resolve();
   readonly #parts: Environment & ReplicaParts;
   readonly #replica: GroupReplica;
+  readonly #gossip: Gossip;
   /** Bins that this group has given away or refused may still have keys. */
   #hasGarbage = true;
   #isPurging = false;
   #isRefusing = false;
 
-  constructor(parts: Environment & ReplicaParts, replica: GroupReplica, links: Links) {
+  constructor(parts: Environment & ReplicaParts, replica: GroupReplica, links: Links, gossip: Gossip) {
     const { data, elapsed, now, toWallClock, config } = parts;
     this.#parts = parts;
     this.#replica = replica;
+    this.#gossip = gossip;
     this.mover = new Mover({
       log: replica,
       clock: { elapsed, wall: () => Math.round(toWallClock(now())), sleep: (ms) => after(ms) },
@@ -43,6 +48,7 @@ export class Moves {
       export: (bins) => data.export(bins),
       settle: (move) => this.#settleAll(move),
       rate: () => config.current.moveRate,
+      isQuiet: (group) => this.#isQuiet(group),
       onEnd: (report) => this.#logEnd(report),
     });
     this.importer = new Importer({
@@ -71,6 +77,11 @@ export class Moves {
     });
   }
 
+  #isQuiet(group: GroupId): boolean {
+    const bins = this.#gossip.heardOf(group).report?.bins;
+    return bins !== undefined && bins.reduce((sum, { requests }) => sum + requests, 0) < QUIET_REQUESTS;
+  }
+
   #isMove(question: Uint8Array): boolean {
     return Buffer.from(question).toString() === String(this.#replica.state?.outgoing?.number);
   }
@@ -81,12 +92,12 @@ export class Moves {
   }
 
   /** Called periodically on the leader. */
-  review(state: GroupState, heardOf: (group: string) => Heard): void {
+  review(state: GroupState): void {
     this.mover.review();
     if (this.#hasGarbage && !this.#isPurging) void this.#purge(state);
     const { incoming } = state;
     if (incoming === undefined || this.#isRefusing) return;
-    const { report, at } = heardOf(incoming.from);
+    const { report, at } = this.#gossip.heardOf(incoming.from);
     const isSilent = this.#parts.elapsed() - at > SILENT_SOURCE_MS;
     if (!isSilent && (report === undefined || !isAbandoned(incoming, report))) return;
     this.#isRefusing = true;

@@ -16,7 +16,6 @@ const QUIET_MS = 5000;
 export interface SenderOptions {
   readonly id: NodeId;
   readonly store: SnapshotStore;
-  readonly chunkBytes: number;
   readonly pace: Pace;
   readonly send: (chunk: SnapshotChunk) => void;
   /** A requested snapshot is missing or unreadable. */
@@ -76,10 +75,10 @@ export class Sender {
 
   /** Returns the number of bytes sent. */
   #send({ to, term, meta, offset }: ChunkRequest): number {
-    const { id: from, chunkBytes, send, missing } = this.#options;
+    const { id: from, pace, send, missing } = this.#options;
     try {
       const { file, size } = this.#fileOf(meta);
-      const data = file.read(offset, chunkBytes, this.#bufferFor(to, offset));
+      const data = file.read(offset, pace.chunkBytes, this.#bufferFor(to, offset, pace.chunkBytes));
       const isLast = offset + data.byteLength >= size;
       send({ type: 'snapshot', from, to, term, meta, offset, data, isLast });
       this.sentBytes += data.byteLength;
@@ -94,10 +93,10 @@ export class Sender {
    * Reuses the previous chunk's buffer once the node asks for the next chunk, unless a retransmission may still be in
    * flight. A new buffer per chunk would cause several garbage collections a second, which delay clients.
    */
-  #bufferFor(to: NodeId, offset: number): Buffer {
+  #bufferFor(to: NodeId, offset: number, bytes: number): Buffer {
     const last = this.#sent.get(to);
-    const isFree = last?.isNew === true && offset > last.offset;
-    const buffer = isFree ? last.buffer : Buffer.allocUnsafeSlow(this.#options.chunkBytes);
+    const isFree = last?.isNew === true && offset > last.offset && last.buffer.length >= bytes;
+    const buffer = isFree ? last.buffer : Buffer.allocUnsafeSlow(bytes);
     this.#sent.set(to, { offset, buffer, isNew: offset !== last?.offset });
     return buffer;
   }

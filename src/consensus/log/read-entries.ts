@@ -1,5 +1,6 @@
 /** Reads uncached entries from their segment, and verifies checksums because data on disk can decay. */
 import type { Entry } from '../../raft/entry.js';
+import { addLitter } from '../../wasm/litter.js';
 import { readEntry } from './contents.js';
 import type { EntryIndex } from './entry-index.js';
 import { LogError } from './log-error.js';
@@ -13,6 +14,7 @@ const READ_BYTES = 256 * 1024;
 export function readEntries(segment: Segment, index: EntryIndex, from: number, to: number, path: string): Entry[] {
   const { offset } = index.place(from);
   const last = Math.min(to, index.lastInExtent(from));
+  addLitter(READ_BYTES);
   let bytes = segment.file.read(offset, Math.min(READ_BYTES, segment.end - offset));
   const entries: Entry[] = [];
   for (let next = from; next <= last; next++) {

@@ -4,6 +4,7 @@
  */
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { addLitter } from '../../wasm/litter.js';
 import { ALIVE, Malformed, OtherVersion, preamble } from './frame.js';
 import { FrameBatch } from './frame-batch.js';
 import { FrameReader } from './frame-reader.js';
@@ -108,6 +109,7 @@ export class PeerConnection {
 
   readonly #take = (chunk: Buffer): void => {
     if (this.#isClosed) return;
+    addLitter(chunk.length);
     if (this.#isKnown) this.#silentTicks = 0;
     else this.#handshake = Buffer.concat([this.#handshake, chunk]);
     try {

@@ -4,6 +4,7 @@
  */
 import { Duplex } from 'node:stream';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import { addLitter } from '../../wasm/litter.js';
 
 /** A writer waits while the other end has not read this many bytes. */
 const WINDOW_BYTES = 4 * 1024 ** 2;
@@ -43,6 +44,7 @@ class PortStream extends Duplex {
 
   override _write(chunk: Buffer, _: BufferEncoding, done: () => void): void {
     // A chunk may be a small part of a large buffer.
+    addLitter(chunk.length);
     const copy = new Uint8Array(chunk);
     this.#unconfirmed += copy.length;
     this.#port.postMessage(copy, [copy.buffer]);

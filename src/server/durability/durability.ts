@@ -40,6 +40,7 @@ import type { Engine } from '../../wasm/engine.js';
 import { problemWithLogLevel, useLevel } from '../feature-level.js';
 import { announcedAddress } from './announced-address.js';
 import { misfitOf } from './data-fit.js';
+import { followSnapshotLimits } from './snapshot-limits.js';
 import { fsyncOf } from './stored-data.js';
 
 type Parts = FunctionParts &
@@ -170,14 +171,9 @@ export class Durability {
         failed: (error) => fatal(`the consensus thread has failed: ${error.message}`),
       },
     );
-    const limit = () => {
-      const { autoAofRewriteMinSize: minBytes, autoAofRewritePercentage: percentage } = server.config.current;
-      post({ type: 'snapshot-limits', minBytes, percentage });
-    };
     const { config } = server;
     this.#unlisten = [
-      config.on('auto-aof-rewrite-min-size', () => queueMicrotask(limit)),
-      config.on('auto-aof-rewrite-percentage', () => queueMicrotask(limit)),
+      ...followSnapshotLimits(config, server.groups, post),
       ...TLS_OPTIONS.map((name) => config.on(name, () => this.reloadTls())),
       ...ANNOUNCED.map((name) => config.on(name, () => queueMicrotask(() => this.announce()))),
     ];

@@ -84,6 +84,7 @@ export class Node implements GroupLog {
       export: async (bins) => this.machine.export(bins),
       settle: () => world.sleep(world.random.below(5)),
       rate: () => 4000,
+      isQuiet: () => false,
       onEnd: ({ phase }) => onMoveEnd(phase),
     });
     this.importer = new Importer({

@@ -2,9 +2,18 @@
 import { setTimeout as after } from 'node:timers/promises';
 import { commandId } from '../../../commands/table.js';
 import { EXPORT_IN_RECORD, EXPORT_SCANNED } from '../../../engine/layout/transfer.js';
+import { addLitter } from '../../../wasm/litter.js';
 import type { BinExport } from '../bin-data.js';
-import { CHUNK_BYTES, CHUNK_WEIGHT, callShard, type DataParts, shardsOf, tableOf } from './calls.js';
-import { Litter } from './litter.js';
+import {
+  CHUNK_BYTES,
+  CHUNK_COPIES,
+  CHUNK_WEIGHT,
+  callShard,
+  type DataParts,
+  QUIET_CHUNK_BYTES,
+  shardsOf,
+  tableOf,
+} from './calls.js';
 
 const BEGIN = commandId('_begin-export');
 const STEP = commandId('_export');
@@ -24,6 +33,7 @@ interface Source {
 
 interface Chunk {
   readonly records: Buffer[];
+  readonly bytesMax: number;
   bytes: number;
   weight: number;
 }
@@ -31,14 +41,13 @@ interface Chunk {
 type StepReply = [records: Buffer, weight: number, keys: number, left: number, flags: number];
 
 const isScanning = ({ flags }: Source): boolean => (flags & EXPORT_SCANNED) === 0;
-const isFull = ({ bytes, weight }: Chunk): boolean => bytes >= CHUNK_BYTES || weight >= CHUNK_WEIGHT;
+const isFull = ({ bytes, bytesMax, weight }: Chunk): boolean => bytes >= bytesMax || weight >= CHUNK_WEIGHT;
 
 export class ShardExports implements BinExport {
   readonly #parts: DataParts;
   readonly #id: number;
   /** The shard whose turn it is comes first. */
   readonly #sources: Source[];
-  readonly #litter = new Litter();
 
   private constructor(parts: DataParts, id: number, shards: readonly number[]) {
     this.#parts = parts;
@@ -75,12 +84,13 @@ export class ShardExports implements BinExport {
     return this.#parts.ports[shard]?.engine.exports.changedKeys() ?? 0;
   }
 
-  async next(): Promise<Uint8Array | undefined> {
+  async next(isQuiet = false): Promise<Uint8Array | undefined> {
+    const bytesMax = isQuiet ? QUIET_CHUNK_BYTES : CHUNK_BYTES;
     for (;;) {
-      const chunk: Chunk = { records: [], bytes: 0, weight: 0 };
+      const chunk: Chunk = { records: [], bytesMax, bytes: 0, weight: 0 };
       const wasScanned = this.hasScanned;
       await (wasScanned ? this.#collectChanges(chunk) : this.#scan(chunk));
-      this.#litter.add(chunk.bytes);
+      addLitter(CHUNK_COPIES * chunk.bytes);
       if (chunk.bytes !== 0) return Buffer.concat(chunk.records);
       // The survey of a long value has weight, but no records.
       if (!wasScanned || chunk.weight !== 0) continue;

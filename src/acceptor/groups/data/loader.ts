@@ -10,12 +10,12 @@ import {
 import { RECORDS_MALFORMED, RECORDS_NO_MEMORY, TOKEN_BYTES } from '../../../engine/layout/transfer.js';
 import { Failure } from '../../../message/value.js';
 import { copyBytes, copyOf } from '../../../wasm/copy.js';
+import { addLitter } from '../../../wasm/litter.js';
 import type { DeferredBatch } from '../../connection/exchange.js';
 import type { InternalResult } from '../../internal/internal-result.js';
 import type { Replication } from '../../replicated/replication.js';
 import { SerialQueue } from '../../scheduling/serial-queue.js';
-import { assertNoError, callShard, type DataParts } from './calls.js';
-import { Litter } from './litter.js';
+import { assertNoError, CHUNK_COPIES, callShard, type DataParts } from './calls.js';
 import { LongRecord } from './long-record.js';
 
 const IMPORT = commandId('_import');
@@ -45,7 +45,6 @@ function checkOf(token: number): Uint8Array[] {
 export class Loader {
   readonly #parts: DataParts;
   readonly #queue = new SerialQueue();
-  readonly #litter = new Litter();
   /** The record whose pieces are arriving. */
   #long: LongRecord | undefined;
 
@@ -86,7 +85,7 @@ export class Loader {
       chunk.length === 0 ? this.#check(token, replies) : this.#propose(token, chunk, replies),
     );
     for (const result of await Promise.all(replies)) assertNoError(result);
-    this.#litter.add(chunk.length);
+    addLitter(CHUNK_COPIES * chunk.length);
   }
 
   #check(token: number, replies: Replies): void {

@@ -7,8 +7,8 @@ import { NO_MEMBERS } from '../../../../src/raft/membership.js';
 const CHUNK = 100;
 const META = { index: 5, term: 1, membership: NO_MEMBERS };
 
-/** Requests the chunks at these offsets in turn. Returns the buffer in which each was sent. */
-function send(...offsets: readonly number[]): Buffer[] {
+/** Requests the chunks at these offsets in turn, of an idle log. Returns the buffer in which each was sent. */
+function send(offsets: readonly number[], pauseMs = 1): Buffer[] {
   const sent: Buffer[] = [];
   const file = {
     size: () => 10 * CHUNK,
@@ -19,30 +19,33 @@ function send(...offsets: readonly number[]): Buffer[] {
   const sender = new Sender({
     id: 'a',
     store: store as unknown as SnapshotStore,
-    chunkBytes: CHUNK,
     pace: new Pace({ bytesPerSecond: 1e6, chunkBytes: CHUNK, grown: () => 0 }),
     send: ({ data }) => sent.push(data as Buffer),
     missing: () => expect.unreachable(),
   });
   for (const [i, offset] of offsets.entries()) {
-    sender.ask([{ to: 'b', term: 1, meta: META, offset }], i);
+    sender.ask([{ to: 'b', term: 1, meta: META, offset }], i * pauseMs);
     expect(sender.isAsked).toBe(true);
-    sender.work(i, 1);
+    sender.work(i * pauseMs, 1);
     expect(sender.isAsked).toBe(false);
   }
   return sent;
 }
 
 it('reuses the buffer of an acknowledged chunk', () => {
-  const [first, second, third] = send(0, CHUNK, 2 * CHUNK);
+  const [first, second, third] = send([0, CHUNK, 2 * CHUNK]);
   expect([second?.buffer, third?.buffer]).toEqual([first?.buffer, first?.buffer]);
   expect(third?.[0]).toBe(2);
 });
 
 it('does not reuse a buffer that may still be in flight', () => {
-  const [first, again, second, third] = send(0, 0, CHUNK, 2 * CHUNK);
+  const [first, again, second, third] = send([0, 0, CHUNK, 2 * CHUNK]);
   expect([first?.[0], again?.[0], second?.[0]]).toEqual([0, 0, 2]);
   expect(second?.buffer).toBe(third?.buffer);
+});
+
+it('sends larger chunks once the log has been idle for a second', () => {
+  expect(send([0, CHUNK], 1000).map(({ length }) => length)).toEqual([CHUNK, 4 * CHUNK]);
 });
 
 it('respects the rate limit', () => {
@@ -52,7 +55,6 @@ it('respects the rate limit', () => {
   const sender = new Sender({
     id: 'a',
     store: { at: () => ({ name: 'x' }), open: () => file } as unknown as SnapshotStore,
-    chunkBytes: CHUNK,
     pace,
     send: ({ offset }) => sent.push(offset),
     missing: () => expect.unreachable(),
