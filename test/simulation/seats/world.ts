@@ -78,7 +78,7 @@ export class World {
   }
 
   #begin(id: string, name: string): void {
-    this.#reportedAt.set(id, this.now + TICK_MS * this.#random.below(LAG_TICKS + 1));
+    this.#reportedAt.set(id, this.now + TICK_MS * this.#random.between(1, LAG_TICKS + 3));
     this.map = withGroup(this.map, { ...newGroup(id), leader: name, nodes: [member(name, `${name}:1`, true)] });
   }
 
