@@ -15,17 +15,29 @@ import { Fleet, LIMIT_MS } from './fleet.js';
  */
 const RATE = 1000;
 const WARM_UP_MS = 1000;
+/** The disk gets as long as this many rounds to free the files that a compaction has deleted. */
+const CALM_ROUNDS = 3;
+
+/** The preload sets off compactions. They would raise the latency before the move, and so flatter it. */
+async function waitForCalm(servers: readonly RunningServer[], pauseMs: number): Promise<void> {
+  const isCalm = ({ port }: RunningServer): Promise<boolean> =>
+    withClient(port, async (one) => /aof_rewrite_in_progress:0/.test(String(await one.send('INFO', 'persistence'))));
+  await waitFor(async () => (await Promise.all(servers.map(isCalm))).every(Boolean), LIMIT_MS);
+  await sleep(pauseMs);
+}
 
 /** `move` resolves to the milliseconds for which the server says that it has held requests, if it does. */
 async function moveUnderLoad(
   { movedKeys, seconds }: Options,
   metrics: Metrics,
   name: string,
-  { port, pid }: RunningServer,
+  servers: readonly RunningServer[],
   move: () => Promise<number | undefined>,
 ): Promise<void> {
+  const { port, pid } = servers[0] as RunningServer;
   const data = [`redis+cluster://127.0.0.1:${port}`, '-r', `${3 * movedKeys}`, '-d', '64'];
   await runLoad([...data, '--preload', '-n', '100'], pid);
+  await waitForCalm(servers, CALM_ROUNDS * 1000 * seconds);
   const steady = [...data, '--ratio', '1:1', '--rate', `${RATE}`, '-c', '30', '--warmup', `${WARM_UP_MS}ms`];
   const { result: before } = await runLoad([...steady, '--duration', `${5 * seconds}s`], pid);
   const end = new AbortController();
@@ -57,7 +69,7 @@ export function measureMove(options: Options, metrics: Metrics): Promise<void> {
       await withClient(port, (one) => one.send('CONFIG', 'SET', 'cluster-balance', 'no'));
     const { groups, group: own } = await fleet.status();
     const [source, target] = [groups.find(({ id }) => id === own), groups.find(({ id }) => id !== own)];
-    await moveUnderLoad(options, metrics, 'groups', fleet.nodes[0] as RunningServer, async () => {
+    await moveUnderLoad(options, metrics, 'groups', fleet.nodes, async () => {
       await withClient(fleet.port, (client) =>
         client.integer('GROUP', 'MOVE', target?.id ?? '', ...(source?.bins ?? [])),
       );
@@ -86,7 +98,7 @@ export function measureReshard(options: Options, metrics: Metrics): Promise<void
     await cli('create', ...addresses);
     await waitFor(async () => (await askAll('INFO')).every((text) => text.includes('cluster_state:ok')), LIMIT_MS);
     const [from = '', to = ''] = await askAll('MYID');
-    await moveUnderLoad(options, metrics, 'redis', servers[0] as RunningServer, async () => {
+    await moveUnderLoad(options, metrics, 'redis', servers, async () => {
       await cli(
         'reshard',
         addresses[0] as string,

@@ -14,9 +14,9 @@ export interface DataParts extends RequestParts, Pick<SchedulingParts, 'gate' | 
 
 /** A chunk ends at this many bytes, or at the weight of this many keys: the target's log waits while it is stored. */
 export const CHUNK_BYTES = 224 * 1024;
-export const CHUNK_WEIGHT = 1024;
-/** If hardly any client would wait. This saves a quarter of the CPU time for values of 1 kB. */
-export const QUIET_CHUNK_BYTES = 4 * CHUNK_BYTES;
+export const CHUNK_WEIGHT = 512;
+/** A chunk is this many times as large if hardly any client would wait. That saves a quarter of the CPU time. */
+export const QUIET_TIMES = 4;
 /** How many copies of a chunk a node makes, at most. */
 export const CHUNK_COPIES = 3;
 

@@ -10,7 +10,7 @@ import {
   CHUNK_WEIGHT,
   callShard,
   type DataParts,
-  QUIET_CHUNK_BYTES,
+  QUIET_TIMES,
   shardsOf,
   tableOf,
 } from './calls.js';
@@ -33,7 +33,8 @@ interface Source {
 
 interface Chunk {
   readonly records: Buffer[];
-  readonly bytesMax: number;
+  /** Multiplies its limits. */
+  readonly times: number;
   bytes: number;
   weight: number;
 }
@@ -41,7 +42,8 @@ interface Chunk {
 type StepReply = [records: Buffer, weight: number, keys: number, left: number, flags: number];
 
 const isScanning = ({ flags }: Source): boolean => (flags & EXPORT_SCANNED) === 0;
-const isFull = ({ bytes, bytesMax, weight }: Chunk): boolean => bytes >= bytesMax || weight >= CHUNK_WEIGHT;
+const isFull = ({ times, bytes, weight }: Chunk): boolean =>
+  bytes >= times * CHUNK_BYTES || weight >= times * CHUNK_WEIGHT;
 
 export class ShardExports implements BinExport {
   readonly #parts: DataParts;
@@ -85,9 +87,8 @@ export class ShardExports implements BinExport {
   }
 
   async next(isQuiet = false): Promise<Uint8Array | undefined> {
-    const bytesMax = isQuiet ? QUIET_CHUNK_BYTES : CHUNK_BYTES;
     for (;;) {
-      const chunk: Chunk = { records: [], bytesMax, bytes: 0, weight: 0 };
+      const chunk: Chunk = { records: [], times: isQuiet ? QUIET_TIMES : 1, bytes: 0, weight: 0 };
       const wasScanned = this.hasScanned;
       await (wasScanned ? this.#collectChanges(chunk) : this.#scan(chunk));
       addLitter(CHUNK_COPIES * chunk.bytes);
