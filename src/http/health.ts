@@ -36,6 +36,7 @@ export function statusOf(
   if (isStopping()) return 'stopping';
   if (gate.isBroken) return 'log failed';
   if (noLeader) return 'ok';
+  if (groups.guests.hasFailedLog) return 'log failed';
   if (groups.membership.hasLeft) return 'left the cluster';
   if (groups.membership.unplaced !== undefined) return 'joining';
   const { id, leader = '', peers = [] } = cluster.status ?? {};

@@ -171,6 +171,8 @@ export interface LogLine {
   readonly level: 'verbose' | 'notice' | 'warning';
   readonly message: string;
   readonly fields: Readonly<Record<string, string | number>>;
+  /** It says that this node was removed from its group. */
+  readonly isRemoval?: boolean;
 }
 
 export type FromConsensus =

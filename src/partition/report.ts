@@ -28,12 +28,14 @@ export interface BinLoad {
   readonly requests: number;
 }
 
-interface NodeReport {
+export interface NodeReport {
   readonly name: string;
   /** How long the leader has had no connection to it; 0 if it has one. */
   readonly silentMs: number;
   /** In log entries. */
   readonly lag: number;
+  /** A voter that answers but stores no entries, as with a full disk. Earlier releases leave this out. */
+  readonly isStalled?: boolean;
 }
 
 export interface GroupReport {

@@ -14,9 +14,8 @@ import { hasLog, type LiveConfig } from '../config/index.js';
 import type { HttpService } from '../http/index.js';
 import type { Logger } from '../logger/index.js';
 import { watchBudget } from '../ring/budget.js';
-import { ShardPool } from '../shard/pool.js';
+import type { ShardPool } from '../shard/pool.js';
 import type { Snapshots } from '../snapshot/snapshots.js';
-import type { Engine } from '../wasm/engine.js';
 import { compileEngine } from '../wasm/load.js';
 import { limitClients } from './client-limits.js';
 import { ServerClock } from './clock.js';
@@ -27,10 +26,10 @@ import { Maintenance } from './maintenance.js';
 import { hashKey, makeMemories } from './memories.js';
 import { withHeldClients } from './place/held-clients.js';
 import type { Placement } from './place/placement.js';
-import { initShard } from './shard-settings.js';
+import { startShardThreads } from './shard-threads.js';
 import { Shutdown } from './shutdown.js';
 import { SpareMemory } from './spare-memory.js';
-import { Supervisor } from './supervisor.js';
+import type { Supervisor } from './supervisor.js';
 import { type ServerParts, wire } from './wiring/index.js';
 
 /** While a file up to this size loads, clients are paused instead of getting LOADING errors. */
@@ -219,37 +218,20 @@ export class Server {
           : this.#logSwitch.durability !== undefined,
       logControl: () => this.#logSwitch,
     });
-    const { dispatcher, internal, acceptor, ports, keyNotes, gate } = parts;
+    const { acceptor, ports, gate } = parts;
     this.parts = parts;
     acceptor.time = elapsed();
     this.#snapshots = snapshots;
     snapshots.isFresh = options.isFresh === true;
     this.#memcached = memcached;
     this.listeners = new Listeners(parts);
-    this.supervisor = new Supervisor({
-      log,
-      dispatcher,
-      internal,
-      connections: () => acceptor.connections,
-      isReplica: () => this.#logSwitch.durability !== undefined,
-      // The log's genesis may have replaced the initial hash key.
-      empty: (shard) => {
-        initShard(memories.shards[shard] as Engine, shard, config, engine.hashKey, now(), keyNotes.classes);
-        this.parts.blocking.signalAll();
-      },
-      start: (shard) => this.#pool.start(shard),
-      restartLimit: () => config.current.restartLimit,
+    const { pool, supervisor } = startShardThreads({
+      ...{ server: parts, module, memories },
+      isReplica: () => this.durability !== undefined,
       giveUp: (reason) => void this.#endBySelf(1, reason),
-      now: elapsed,
     });
-    dispatcher.onDirectFailure = (port, failure) => this.supervisor.onDirectFailure(port, failure);
-    this.#pool = new ShardPool({
-      module,
-      shards: ports.length,
-      memories: memories.all,
-      onFailure: (shard, error) => this.supervisor.onFailure(shard, error),
-    });
-    for (const port of ports) this.#pool.start(port.shard);
+    this.#pool = pool;
+    this.supervisor = supervisor;
     this.#logSwitch = new LogSwitch({
       server: this.parts,
       module,

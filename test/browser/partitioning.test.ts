@@ -15,6 +15,7 @@ function group(id: string, names: readonly string[], bins: readonly number[], is
     role: i === 0 ? ('leader' as const) : ('follower' as const),
     isGuest: name === 'f',
     isConnected: isUp,
+    isStalled: false,
     isDraining: name === 'd',
   }));
   const load = { keys: 1000 * bins.length, bytes: bins.length << 20, maxBytes: 256 << 20, isMoving: false };

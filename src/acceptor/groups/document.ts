@@ -28,6 +28,8 @@ export interface GroupNodeDocument {
   /** The node is at home in another group. */
   readonly isGuest: boolean;
   readonly isConnected: boolean;
+  /** It answers, but stores no entries. */
+  readonly isStalled: boolean;
   readonly isDraining: boolean;
   /** In log entries; null if it is not known. */
   readonly lag: number | null;
@@ -91,6 +93,7 @@ function groupDocument(map: ClusterMap, group: Group, { report, at }: Heard, now
       role: name === group.leader ? 'leader' : isVoter ? 'follower' : 'learner',
       isGuest: isGuest(node),
       isConnected: isUp && (seen?.silentMs ?? 0) === 0,
+      isStalled: isUp && seen?.isStalled === true,
       isDraining: isDraining(map, group, node),
       lag: seen?.lag ?? null,
     };

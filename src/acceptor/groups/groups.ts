@@ -148,7 +148,7 @@ export class Groups extends GroupReplica {
     const { state } = this;
     const status = this.#status;
     if (state === undefined || status === undefined) return;
-    this.#leader.noteMembers(status);
+    this.#leader.members.note(status, this.#parts.elapsed());
     this.#homecoming.review(state, status);
     this.#shrinkage.review(status);
     if (this.leads) {

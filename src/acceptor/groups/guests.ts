@@ -13,8 +13,10 @@ export interface Guests {
   list(): readonly GuestSummary[];
   /** Whether all have been up to date at some time since the node started. */
   readonly haveCaughtUp: boolean;
+  /** Whether one of them can't write its log. */
+  readonly hasFailedLog: boolean;
   /** Hands an idle connection over to a guest, which then sends OK. Returns false if there is no such guest. */
   admit(group: GroupId, connection: Connection): boolean;
 }
 
-export const NO_GUESTS: Guests = { list: () => [], haveCaughtUp: true, admit: () => false };
+export const NO_GUESTS: Guests = { list: () => [], haveCaughtUp: true, hasFailedLog: false, admit: () => false };

@@ -8,26 +8,19 @@ import type { GroupReport } from '../../partition/report.js';
 import type { GroupState } from '../../partition/state.js';
 import type { Environment } from '../environment.js';
 import { LoadMeter } from './load-meter.js';
+import { MemberWatch } from './member-watch.js';
 import type { GroupReplica, ReplicaParts } from './replica.js';
 
 export class Leader {
   readonly meter = new LoadMeter();
+  readonly members = new MemberWatch();
   readonly #parts: Environment & ReplicaParts;
   readonly #replica: GroupReplica;
-  /** When each disconnected member was first missed, by name. */
-  #missedAt = new Map<string, number>();
   #isProposing = false;
 
   constructor(parts: Environment & ReplicaParts, replica: GroupReplica) {
     this.#parts = parts;
     this.#replica = replica;
-  }
-
-  /** Called periodically on every node, so that a new leader knows how long a member has been away. */
-  noteMembers({ id: self, peers }: ConsensusStatus): void {
-    const now = this.#parts.elapsed();
-    const missing = peers.filter(({ id, isConnected }) => id !== self && !isConnected);
-    this.#missedAt = new Map(missing.map(({ id }) => [id, this.#missedAt.get(id) ?? now]));
   }
 
   async measure(): Promise<void> {
@@ -60,7 +53,6 @@ export class Leader {
 
   report(state: GroupState, status: ConsensusStatus, mover: Mover): GroupReport {
     const { config, elapsed } = this.#parts;
-    const now = elapsed();
     return {
       group: state.id,
       leader: status.id,
@@ -70,11 +62,7 @@ export class Leader {
       maxBytes: config.current.maxmemory,
       knowsGuests: status.level >= GUESTS_LEVEL,
       bins: this.meter.hasMeasured ? binsOf(state.map, state.id).map((bin) => this.meter.loadOf(bin)) : [],
-      nodes: status.peers.map(({ id, lagEntries }) => ({
-        name: id,
-        silentMs: Math.ceil(now - (this.#missedAt.get(id) ?? now)),
-        lag: id === status.id ? 0 : lagEntries,
-      })),
+      nodes: this.members.reports(status, elapsed()),
       moves: mover.reports.filter(({ from }) => from === state.id),
     };
   }

@@ -51,14 +51,15 @@ const EVENTS: ReadonlyMap<number, Event> = new Map(
 );
 
 export class KeyspaceNotifications implements NoteReader {
-  readonly #pubsub: PubSub;
   #byKey = false;
   #byEvent = false;
   /** Classes of events that are published. */
   classes = 0;
+  /** Where they are published. */
+  audience: () => Pick<PubSub, 'publish'>;
 
   constructor(pubsub: PubSub) {
-    this.#pubsub = pubsub;
+    this.audience = () => pubsub;
   }
 
   /** Applies the value of `notify-keyspace-events`. */
@@ -73,10 +74,11 @@ export class KeyspaceNotifications implements NoteReader {
     const event = EVENTS.get(number);
     if (event === undefined || bytes === undefined) return;
     const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    const pubsub = this.audience();
     if (this.#byKey) {
       const channel = `__keyspace@${database}__:${key.toString('latin1')}`;
-      this.#pubsub.publish(channel, event.bytes, 0, event.bytes.length);
+      pubsub.publish(channel, event.bytes, 0, event.bytes.length);
     }
-    if (this.#byEvent) this.#pubsub.publish(`__keyevent@${database}__:${event.name}`, key, 0, key.length);
+    if (this.#byEvent) pubsub.publish(`__keyevent@${database}__:${event.name}`, key, 0, key.length);
   }
 }

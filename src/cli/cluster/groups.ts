@@ -36,5 +36,6 @@ export function isDissolving({ nodes }: GroupDocument): boolean {
 
 /** The voters that work and are to stay. */
 export function workingNodes({ nodes }: GroupDocument): number {
-  return nodes.filter(({ role, isConnected, isDraining }) => role !== 'learner' && isConnected && !isDraining).length;
+  return nodes.filter((node) => node.role !== 'learner' && node.isConnected && !node.isStalled && !node.isDraining)
+    .length;
 }

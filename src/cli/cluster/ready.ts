@@ -60,7 +60,9 @@ async function readyCluster(target: Target, timeoutMs: number, { isSettled }: Wa
 function problemWith({ isUp, nodes }: GroupDocument): string | undefined {
   if (!isUp || nodes.length === 0) return 'has no leader that answers';
   const silent = nodes.find(({ isConnected }) => !isConnected);
-  return silent && `can't reach node ${silent.name}`;
+  if (silent !== undefined) return `can't reach node ${silent.name}`;
+  const stalled = nodes.find(({ isStalled }) => isStalled);
+  return stalled && `waits for node ${stalled.name} to store its entries`;
 }
 
 function unrestOf({ isMoving, nodes, bins }: GroupDocument, replicas: number): string | undefined {

@@ -59,8 +59,8 @@ function nodeRows(document: GroupsDocument): string[][] {
 }
 
 function groupRow({ id, nodes, slots, keys, bytes, requestsPerSecond }: GroupDocument): string[] {
-  const textOf = ({ name, role, isGuest }: GroupNodeDocument): string => {
-    const notes = [...(isGuest ? ['guest'] : []), ...(role === 'learner' ? [role] : [])];
+  const textOf = ({ name, role, isGuest, isStalled }: GroupNodeDocument): string => {
+    const notes = [isGuest && 'guest', role === 'learner' && role, isStalled && 'stalled'].filter(Boolean);
     return notes.length === 0 ? name : `${name} (${notes.join(', ')})`;
   };
   const listOf = (leads: boolean): string =>
@@ -87,6 +87,9 @@ function noteOn(group: GroupDocument, { replicas, moves }: GroupsDocument): stri
     const loss = bins.length === 0 ? 'it has no keys. If it is gone' : "its keys can't be reached. If they are lost";
     return `group ${id} has no leader that answers: ${loss} for good: ringshard cluster forget ${id}`;
   }
+  const stalled = nodes.find(({ isStalled }) => isStalled);
+  if (stalled !== undefined)
+    return `node ${stalled.name} stores nothing for group ${id}: check its disk and its server log`;
   if (isDissolving(group)) return `group ${id} gives its bins to the others, and ends`;
   const working = workingNodes(group);
   if (bins.length !== 0)

@@ -12,7 +12,6 @@ import type { ControlValue } from '../peers/control.js';
 import type { Transport } from '../transport.js';
 
 const REMOVED = 'removed';
-export const REMOVED_LINE = 'this node was removed from the cluster: it takes no part in it any more';
 
 export interface MembersParts {
   readonly id: NodeId;
@@ -91,6 +90,7 @@ export class Members {
     this.#isRemoved = true;
     this.#wasMember = false;
     const action = "stop it, unless 'ringshard cluster status' lists it again";
-    this.#parts.log({ level: 'warning', message: REMOVED_LINE, fields: { action } });
+    const message = 'this node was removed from the cluster: it takes no part in it any more';
+    this.#parts.log({ level: 'warning', message, fields: { action }, isRemoval: true });
   }
 }

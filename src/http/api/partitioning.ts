@@ -8,6 +8,7 @@ const GroupNode = z.object({
   role: z.enum(['leader', 'follower', 'learner']),
   isGuest: z.boolean().openapi({ description: 'The node is at home in another group.' }),
   isConnected: z.boolean(),
+  isStalled: z.boolean().openapi({ description: 'It answers, but stores no log entries: its disk may be full.' }),
   isDraining: z.boolean(),
   lag: z.number().nullable().openapi({ description: 'Log entries that it lacks, if known.' }),
 });

@@ -104,6 +104,10 @@ function* findUnreachable({ cluster, groups }: InfoParts): Generator<Finding> {
   for (const name of new Set(silent.map((node) => node.name))) {
     yield warning(`Node ${name} is unreachable`, 'There is one replica fewer. Check its process and the network.');
   }
+  const stalled = all.flatMap(({ isUp, nodes }) => (isUp ? nodes : [])).filter(({ isStalled }) => isStalled);
+  for (const name of new Set(stalled.map((node) => node.name))) {
+    yield warning(`Node ${name} stores nothing`, 'There is one replica fewer. Check its disk and its server log.');
+  }
 }
 
 /** What went wrong between two readings. */

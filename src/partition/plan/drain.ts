@@ -24,8 +24,7 @@ export interface Evacuation {
 export function evacuationOf(view: View): Evacuation {
   const groups = nodeCount(view) < view.replicas ? [] : upGroups(view);
   const isFit = ({ nodes }: GroupView): boolean =>
-    nodes.filter(({ isVoter, isConnected, isLeaving }) => isVoter && (isConnected || isLeaving)).length >=
-    view.replicas;
+    nodes.filter(({ isVoter, isWorking, isLeaving }) => isVoter && (isWorking || isLeaving)).length >= view.replicas;
   return {
     sources: groups.filter((group) => isOrphan(group) && hasData(group)),
     targets: groups.filter((group) => !isOrphan(group) && isFit(group)),
@@ -43,7 +42,7 @@ export function drainRefusal(view: View, name: string): string | undefined {
     nodes: group.nodes.map((node) => (node.name === name ? { ...node, isLeaving: true } : node)),
   }));
   const after = { ...view, groups };
-  if (groups.flatMap(stayingResidents).filter(({ isConnected }) => isConnected).length < view.replicas)
+  if (groups.flatMap(stayingResidents).filter(({ isWorking }) => isWorking).length < view.replicas)
     return `too few nodes would be left: each key needs ${view.replicas === 1 ? 'a node' : `${view.replicas} nodes`} in working order`;
   const isShort = (group: GroupView): boolean => hasData(group) && staying(group).length < view.replicas;
   const home = groups[position] as GroupView;

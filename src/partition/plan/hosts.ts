@@ -27,12 +27,12 @@ export function allowsGuests(view: View): boolean {
 export function hostsOf(view: View): Host[] {
   const homes = allowsGuests(view) ? upGroups(view).filter(({ report }) => report?.knowsGuests === true) : [];
   return homes.flatMap((home) =>
-    stayingResidents(home).flatMap(({ name, peerAddress, isConnected }) => {
+    stayingResidents(home).flatMap(({ name, peerAddress, isWorking }) => {
       const groups = view.groups.filter((group) => lists(group, name));
       const seats = groups.filter((group) => !isOrphan(group)).length;
       const bytes = groups.reduce((sum, group) => sum + group.bytes, 0);
       const lacking = view.replicas - staying(home).length;
-      return isConnected ? [{ name, peerAddress, maxBytes: home.report?.maxBytes ?? 0, seats, bytes, lacking }] : [];
+      return isWorking ? [{ name, peerAddress, maxBytes: home.report?.maxBytes ?? 0, seats, bytes, lacking }] : [];
     }),
   );
 }

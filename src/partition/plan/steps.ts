@@ -51,11 +51,11 @@ function isNeeded({ groups }: View, node: NodeView): boolean {
 /** Without data, learners wait until their group is full, so that the death of one does not cost it its quorum. */
 function promotion({ replicas }: View, group: GroupView): Step | undefined {
   const nodes = staying(group);
-  const connected = nodes.filter(({ isConnected }) => isConnected);
+  const working = nodes.filter(({ isWorking }) => isWorking);
   const voters = nodes.filter(({ isVoter }) => isVoter).length;
-  if (!hasData(group) && connected.length < replicas && voters !== 0) return undefined;
+  if (!hasData(group) && working.length < replicas && voters !== 0) return undefined;
   // A guest beyond `replicas` has come to replace another member.
-  const learner = connected.find((node) => !node.isVoter && (voters < replicas || isGuest(node)));
+  const learner = working.find((node) => !node.isVoter && (voters < replicas || isGuest(node)));
   return learner && { type: 'promote', node: learner.name };
 }
 
@@ -63,7 +63,7 @@ function promotion({ replicas }: View, group: GroupView): Step | undefined {
 function departure(view: View, group: GroupView): Step | undefined {
   const leaving = group.nodes.filter((node) => node.isLeaving && !isNeeded(view, node));
   if (leaving.length === 0 || (hasData(group) && !isComplete(view, group))) return undefined;
-  const follower = leaving.find(({ isConnected }) => !isConnected) ?? leaving.find(({ name }) => name !== group.leader);
+  const follower = leaving.find(({ isWorking }) => !isWorking) ?? leaving.find(({ name }) => name !== group.leader);
   if (follower !== undefined) return { type: 'remove', node: follower.name };
   const [successor] = workingVoters(staying(group)).sort(
     (a, b) => Number(isGuest(a)) - Number(isGuest(b)) || a.lag - b.lag,
@@ -75,15 +75,15 @@ function surplus(view: View, group: GroupView): Step | undefined {
   const { isAutomatic, replicas } = view;
   const nodes = staying(group);
   const followers = nodes.filter(({ name }) => name !== group.leader);
-  const hasEnough = ({ isVoter, isConnected }: NodeView): boolean =>
-    workingVoters(nodes).length - Number(isVoter && isConnected) >= replicas;
+  const hasEnough = ({ isVoter, isWorking }: NodeView): boolean =>
+    workingVoters(nodes).length - Number(isVoter && isWorking) >= replicas;
   // A resident must have caught up, because it learns from the log where to find the other groups.
   const mayGo = (node: NodeView): boolean =>
-    node.isConnected && node.lag < CAUGHT_UP_LAG && (hasEnough(node) || (!hasData(group) && isCrowded(view, group)));
+    node.isWorking && node.lag < CAUGHT_UP_LAG && (hasEnough(node) || (!hasData(group) && isCrowded(view, group)));
   const hasSeveral = isAutomatic && stayingResidents(group).length > 1;
   const resident = followers.findLast((node) => hasSeveral && !isGuest(node) && mayGo(node));
   const guests = followers.filter((node) => isGuest(node) && node.isVoter && hasEnough(node));
-  const guest = guests.find(({ isConnected }) => !isConnected) ?? guests.find(seatingOf(view).isMisplaced) ?? guests[0];
+  const guest = guests.find(({ isWorking }) => !isWorking) ?? guests.find(seatingOf(view).isMisplaced) ?? guests[0];
   const extra = isCrowded(view, group) ? resident : (guest ?? resident);
   return extra && { type: 'remove', node: extra.name };
 }

@@ -18,6 +18,8 @@ const SILENT_LEARNER_MS = 30_000;
 
 export interface NodeView extends GroupNode {
   readonly isConnected: boolean;
+  /** It is connected, and not stalled. */
+  readonly isWorking: boolean;
   /** It is being drained, has been silent for too long, or is stranded. */
   readonly isLeaving: boolean;
   /** A guest whose node has come back at another address, and so with an empty disk. */
@@ -60,11 +62,12 @@ export function viewOf(map: ClusterMap, reportOf: (group: GroupId) => GroupRepor
     const { id, leader } = group;
     const report = reportOf(id);
     const nodes = group.nodes.map((node): NodeView => {
-      const { silentMs = 0, lag = 0 } = report?.nodes.find(({ name }) => name === node.name) ?? {};
+      const { silentMs = 0, lag = 0, isStalled = false } = report?.nodes.find(({ name }) => name === node.name) ?? {};
       const isLost = silentMs > (node.isVoter ? limitMs : Math.min(limitMs, SILENT_LEARNER_MS));
       const isConnected = report !== undefined && silentMs === 0;
       const isStranded = silentMs !== 0 && hasMoved(map, node);
-      return { ...node, isConnected, isLeaving: isLost || isStranded || isDraining(map, group, node), isStranded, lag };
+      const isLeaving = isLost || isStranded || isDraining(map, group, node);
+      return { ...node, isConnected, isWorking: isConnected && !isStalled, isLeaving, isStranded, lag };
     });
     const bytes = (report?.bins ?? []).reduce((sum, load) => sum + load.bytes, 0);
     const maxBytes = memoryShareOf(map, group, report?.maxBytes ?? 0);
@@ -110,7 +113,7 @@ export function lists({ nodes }: GroupView, name: string): boolean {
 }
 
 export function workingVoters(nodes: readonly NodeView[]): NodeView[] {
-  return nodes.filter(({ isVoter, isConnected }) => isVoter && isConnected);
+  return nodes.filter(({ isVoter, isWorking }) => isVoter && isWorking);
 }
 
 /** Whether the group has all its copies. */

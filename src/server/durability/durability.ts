@@ -29,7 +29,6 @@ import { supportedLevel } from '../../commands/levels.js';
 import type { Config } from '../../config/index.js';
 import { NO_DATABASE } from '../../config/options/leaderless.js';
 import { parsePeers, peerAddressOf } from '../../config/peers.js';
-import { REMOVED_LINE } from '../../consensus/cluster/members.js';
 import type { ConsensusSettings } from '../../consensus/settings.js';
 import { Consensus } from '../../consensus/thread.js';
 import type { LogLine, ToConsensus } from '../../message/consensus.js';
@@ -137,9 +136,9 @@ export class Durability {
         else fatal(problem);
         return problem === undefined;
       },
-      log: ({ level, message, fields }: LogLine) => {
+      log: ({ level, message, fields, isRemoval }: LogLine) => {
         // Leaving a group is routine, and the node says what follows from it (../place/watch.ts).
-        if (message !== REMOVED_LINE || !server.groups.isPartitioned) log[level](message, fields);
+        if (isRemoval !== true || !server.groups.isPartitioned) log[level](message, fields);
       },
       fatal,
     });

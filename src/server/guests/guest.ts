@@ -64,7 +64,10 @@ export class Guest {
     this.#place = place;
     this.server = server;
     this.#host = host;
-    server.parts.groups.onChange(() => tell(server, host));
+    const { groups, notifications, pubsub } = server.parts;
+    // Clients take the host for the group's master then.
+    notifications.audience = () => (groups.leads ? host.parts.pubsub : pubsub);
+    groups.onChange(() => tell(server, host));
     this.#unfollow = host.parts.groups.onChange(() => tell(host, server));
   }
 

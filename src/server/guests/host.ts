@@ -178,6 +178,10 @@ export class Host implements Guests {
     }
   }
 
+  get hasFailedLog(): boolean {
+    return [...this.#guests.values()].some(({ server }) => server.parts.gate.isBroken);
+  }
+
   list(): GuestSummary[] {
     return [...this.#guests.values()].map(({ group, server: { parts } }) => ({
       group,

@@ -44,5 +44,5 @@ export function makeMessageParts(
     notifications.configure(letters);
     keyNotes.update();
   });
-  return { pubsub, publisher, posts, keyNotes, tracking };
+  return { pubsub, publisher, posts, notifications, keyNotes, tracking };
 }

@@ -1,7 +1,7 @@
 /** Four nodes with three copies of each key: every node leads one group and is a guest in two others. */
 import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { Cluster as IoCluster } from 'ioredis';
+import { Cluster as IoCluster, Redis } from 'ioredis';
 import { createCluster } from 'redis';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFailed, onTestFinished } from 'vitest';
 import type { GroupDocument, GroupsDocument } from '../../../src/acceptor/groups/document.js';
@@ -33,6 +33,15 @@ async function settle(nodes: number): Promise<void> {
 
 async function expectAllKeys(node: ClusterNode): Promise<void> {
   await expect.poll(() => ask(node, 'MGET', ...keys).catch(String)).toEqual(keys);
+}
+
+/** Resolves to the list to which the keys of the node's `set` events are added. */
+async function subscribeToSets(node: ClusterNode): Promise<string[]> {
+  const events: string[] = [];
+  const client = new Redis(node.ports.client, '127.0.0.1');
+  onTestFinished(() => client.disconnect());
+  await client.on('message', (_, key) => events.push(key)).subscribe('__keyevent@0__:set');
+  return events;
 }
 
 /** Writes new keys while `act` runs: through both cluster clients, and on one connection to each of `plain`. */
@@ -134,6 +143,7 @@ it("a guest has its group's keys, its host's options and its user's rights", asy
 });
 
 it('a guest leads while a node is down, and its host is the master of both groups', async () => {
+  for (const node of [a, b, c]) await ask(node, 'CONFIG', 'SET', 'notify-keyspace-events', 'E$');
   await d.kill();
   await untilStatus(a, (status) => leaderOf(homeOf(status, d))?.isGuest === true);
   const lost = homeOf(await statusOf(a), d);
@@ -143,10 +153,12 @@ it('a guest leads while a node is down, and its host is the master of both group
   const io = new IoCluster([{ host: '127.0.0.1', port: a.ports.client }], { redisOptions: { connectionName: NAME } });
   onTestFinished(() => io.disconnect());
   const tag = tagIn(lost.bins[0] as number);
+  const subscribers = await Promise.all([a, b, c].map((node) => subscribeToSets(node)));
   expect(await io.multi().set(`${tag}n`, 1).incr(`${tag}n`).exec()).toEqual([
     [null, 'OK'],
     [null, 2],
   ]);
+  await expect.poll(() => subscribers).toEqual([a, b, c].map((node) => (node === host ? [`${tag}n`] : [])));
   expect(await io.eval("return redis.call('del', KEYS[1])", 1, `${tag}n`)).toBe(1);
   expect(await Promise.all(keys.map((key) => io.get(key)))).toEqual(keys);
   const masters = io.nodes('master');

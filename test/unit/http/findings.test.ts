@@ -44,6 +44,10 @@ it.each([
   [{ haveCaughtUp: false }, ['warning: Catching up']],
   [{ groups: [withSilentGuest('learner')] }, []],
   [{ groups: [withSilentGuest('follower'), withSilentGuest('follower')] }, ['warning: Node d is unreachable']],
+  [
+    { groups: [{ id: 'own', isUp: true, nodes: [{ name: 'd', isConnected: true, isStalled: true }] }] },
+    ['warning: Node d stores nothing'],
+  ],
   [{ status: { paxos: PAXOS }, down: ['b'] }, ['warning: Node b is unreachable']],
   [
     { status: { paxos: PAXOS }, down: ['b', 'c'] },

@@ -18,14 +18,15 @@ const SILENT_MS = { '?': 1000, '!': REPLACE_MS + 1 };
 /**
  * Each group is a list of members, the leader first: residents in lower case, guests in upper case. Groups are named
  * 00000000, 00000001, ... A leading `*` gives a group a bin of 100 bytes, a leading `_` makes it down, a leading `^`
- * gives it an earlier release. After a letter: `+` learner, `-` draining, `?` silent, `!` silent too long.
+ * gives it an earlier release. After a letter: `+` learner, `-` draining, `?` silent, `!` silent too long,
+ * `~` stalled.
  */
 function mapOf(replicas: number, groups: readonly string[], maxBytes: number) {
   let map: ClusterMap = { ...firstMap('cluster', replicas, idOf(0)), claims: [] };
   const reports = new Map<string, GroupReport>();
   for (const [i, text] of groups.entries()) {
     const id = idOf(i);
-    const words = text.match(/[a-z][-+?!]*/gi) ?? [];
+    const words = text.match(/[a-z][-+?!~]*/gi) ?? [];
     const nameOf = (word: string): string => (word[0] as string).toLowerCase();
     const nodes = words.map((word) => ({
       ...{ name: nameOf(word), address: NOWHERE, isVoter: !word.includes('+') },
@@ -39,7 +40,12 @@ function mapOf(replicas: number, groups: readonly string[], maxBytes: number) {
     const report: GroupReport = {
       ...{ group: id, leader, exports: 0, isExporting: false, isImporting: false, maxBytes, bins, moves: [] },
       knowsGuests: !text.includes('^'),
-      nodes: words.map((word) => ({ name: nameOf(word), lag: 0, silentMs: SILENT_MS[word.at(-1) as '?'] ?? 0 })),
+      nodes: words.map((word) => ({
+        name: nameOf(word),
+        lag: 0,
+        isStalled: word.includes('~'),
+        silentMs: SILENT_MS[word.at(-1) as '?'] ?? 0,
+      })),
     };
     if (!text.includes('_')) reports.set(id, report);
   }
@@ -114,6 +120,8 @@ describe('leaders', () => {
     [['*abc!d+'], '0 promote d'],
     [['*abc!d'], '0 remove c'],
     [['*ab?c-d'], ''],
+    [['*ab~c-d'], ''],
+    [withFirst('*aBC~D'), '0 remove c'],
     [['*a-bcd'], '0 transfer b'],
     [['*a-BCd', 'b', 'c'], '0 transfer d, 1 invite d'],
     [['*abc+!'], '0 remove c'],

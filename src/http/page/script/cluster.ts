@@ -45,10 +45,10 @@ function groupBox(tint, title, facts, nodes, self) {
   return box;
 }
 
-function nodeBox({ name, role, isGuest, isConnected, isDraining, isNominee, clientAddress, lag, image }, self) {
-  const state = [role, isGuest && 'guest', isNominee && 'catching up', isDraining && 'draining', !isConnected && 'unreachable'].filter(Boolean).join(', ');
+function nodeBox({ name, role, isGuest, isConnected, isStalled, isDraining, isNominee, clientAddress, lag, image }, self) {
+  const state = [role, isGuest && 'guest', isNominee && 'catching up', isDraining && 'draining', isStalled && 'stalled', !isConnected && 'unreachable'].filter(Boolean).join(', ');
   const progress = image ? 'receives a snapshot: ' + WRITE.share(image.sent / Math.max(1, image.size)) : role === 'leader' || lag === null ? '' : lag > 0 ? scaled(lag) + ' behind in the log' : isConnected ? 'up to date' : '';
-  const box = make('li', '', make('b', name), name === self ? ' (this one)' : '', flagged(make('p', state), !isConnected), ...[clientAddress, progress].filter(Boolean).map((text) => muted('p', text)));
+  const box = make('li', '', make('b', name), name === self ? ' (this one)' : '', flagged(make('p', state), !isConnected || isStalled), ...[clientAddress, progress].filter(Boolean).map((text) => muted('p', text)));
   return classed(!isConnected ? 'lost' : role, box);
 }
 

@@ -1,0 +1,43 @@
+/** Starts a server's shard threads (shard/pool.ts), with the supervisor that restarts them. */
+import { ShardPool } from '../shard/pool.js';
+import type { Engine } from '../wasm/engine.js';
+import type { Memories } from './memories.js';
+import { initShard } from './shard-settings.js';
+import { Supervisor, type SupervisorOptions } from './supervisor.js';
+import type { ServerParts } from './wiring/index.js';
+
+export interface ShardThreadsOptions extends Pick<SupervisorOptions, 'isReplica' | 'giveUp'> {
+  readonly server: ServerParts;
+  readonly module: WebAssembly.Module;
+  readonly memories: Memories;
+}
+
+export interface ShardThreads {
+  readonly pool: ShardPool;
+  readonly supervisor: Supervisor;
+}
+
+export function startShardThreads({ server, module, memories, isReplica, giveUp }: ShardThreadsOptions): ShardThreads {
+  const { config, log, now, elapsed, dispatcher, internal, acceptor, ports, keyNotes, blocking } = server;
+  const supervisor = new Supervisor({
+    ...{ log, dispatcher, internal, isReplica, giveUp },
+    connections: () => acceptor.connections,
+    // The log's genesis may have replaced the initial hash key.
+    empty: (shard) => {
+      initShard(memories.shards[shard] as Engine, shard, config, memories.acceptor.hashKey, now(), keyNotes.classes);
+      blocking.signalAll();
+    },
+    start: (shard) => pool.start(shard),
+    restartLimit: () => config.current.restartLimit,
+    now: elapsed,
+  });
+  dispatcher.onDirectFailure = (port, failure) => supervisor.onDirectFailure(port, failure);
+  const pool = new ShardPool({
+    module,
+    shards: ports.length,
+    memories: memories.all,
+    onFailure: (shard, error) => supervisor.onFailure(shard, error),
+  });
+  for (const port of ports) pool.start(port.shard);
+  return { pool, supervisor };
+}
