@@ -15,9 +15,7 @@ export function lazyArray<T>(elementAt: (index: number) => T, start: number, end
     const index = typeof property === 'string' ? Number(property) : -1;
     return Number.isInteger(index) && index < length ? index : -1;
   };
-  function* values(): Generator<T, void> {
-    for (let i = start; i < end; i++) yield elementAt(i);
-  }
+  const values = (): Generator<T, void> => elementsOf(elementAt, start, end);
   return new Proxy<T[]>([], {
     has: (empty, property) => indexOf(property) >= 0 || property in empty,
     get(empty, property) {
@@ -29,4 +27,8 @@ export function lazyArray<T>(elementAt: (index: number) => T, start: number, end
       return index < 0 ? Reflect.get(empty, property) : elementAt(start + index);
     },
   });
+}
+
+function* elementsOf<T>(elementAt: (index: number) => T, start: number, end: number): Generator<T, void> {
+  for (let i = start; i < end; i++) yield elementAt(i);
 }

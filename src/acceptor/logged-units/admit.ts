@@ -1,34 +1,48 @@
 /** Reserves memory for a transaction's commands before it is proposed. For its scripts see script-room.ts. */
 import { Failure } from '../../message/value.js';
 import type { Admission, Admitted } from '../replicated/admission.js';
+import { type Growth, mayGrow } from '../replicated/growth.js';
 import { type Gate, OOM } from '../scheduling/gate.js';
+import type { Work } from '../scheduling/work.js';
 import type { TransactionPart } from './transaction.js';
 
 /** Several longer transactions could pass the gate while they are still being copied. */
 const UNCOUNTED_MAX = 4 * 1024 ** 2;
+/** Frames of up to this many bytes are looked at in one step. */
+const SCANNED_MAX = 32 * 1024;
 
 export function admitTransaction(
   admission: Admission,
   gate: Gate,
   parts: readonly TransactionPart[],
 ): Admitted | Promise<Admitted> {
-  let grows = false;
-  const admitted = admission.admit(function* (growth) {
-    let bytes = 0;
-    for (const part of parts) {
-      if ('run' in part) continue;
-      if (bytes !== 0) yield;
-      yield* growth.addFrames(part.database, part.frames);
-      bytes += part.frames.length;
-    }
-    grows = growth.needsMemory;
-    if (bytes > UNCOUNTED_MAX) growth.bytes += bytes;
+  if (parts.length === 1 && isPlain(parts[0] as TransactionPart)) return 0;
+  let estimate: Growth | undefined;
+  const admitted = admission.admit((growth) => {
+    estimate = growth;
+    return addParts(growth, parts);
   });
   const checkGate = (bytes: Admitted): Admitted => {
     // Earlier transactions of its pipeline may have filled the memory since EXEC.
-    if (bytes instanceof Failure || !grows || !gate.isFull) return bytes;
+    if (bytes instanceof Failure || estimate?.needsMemory !== true || !gate.isFull) return bytes;
     admission.release(bytes);
     return new Failure(OOM);
   };
   return admitted instanceof Promise ? admitted.then(checkGate) : checkGate(admitted);
+}
+
+/** Whether the part is short, and stores no more than its arguments. */
+function isPlain(part: TransactionPart): boolean {
+  return 'frames' in part && part.frames.length <= SCANNED_MAX && !mayGrow(part.frames);
+}
+
+function* addParts(growth: Growth, parts: readonly TransactionPart[]): Work<void> {
+  let bytes = 0;
+  for (const part of parts) {
+    if ('run' in part) continue;
+    if (bytes !== 0) yield;
+    yield* growth.addFrames(part.database, part.frames);
+    bytes += part.frames.length;
+  }
+  if (bytes > UNCOUNTED_MAX) growth.bytes += bytes;
 }

@@ -170,12 +170,12 @@ export class UnitApplier {
   }
 
   #submitGuard(guard: Guard, logged: Logged, awaited: Awaited | undefined): void {
-    const guards = this.#guards;
-    function* open(): Steps<Outcome | typeof AGAIN> {
-      if (!(yield* guards.open(guard, logged.timeMs))) return AGAIN;
-      return awaited?.watcher && (yield* guards.isUnchanged(awaited.watcher, logged.timeMs)) ? [] : null;
-    }
-    submitWork(this.#server, { logged }, open, this.#begin(awaited));
+    submitWork(this.#server, { logged }, () => this.#openGuard(guard, logged, awaited), this.#begin(awaited));
+  }
+
+  *#openGuard(guard: Guard, { timeMs }: Logged, awaited: Awaited | undefined): Steps<Outcome | typeof AGAIN> {
+    if (!(yield* this.#guards.open(guard, timeMs))) return AGAIN;
+    return awaited?.watcher && (yield* this.#guards.isUnchanged(awaited.watcher, timeMs)) ? [] : null;
   }
 
   /** Returns the function that ends the unit. */

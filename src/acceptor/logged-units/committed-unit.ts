@@ -7,7 +7,7 @@ import { Failure } from '../../message/value.js';
 import type { ScriptHost, ScriptResult } from '../../script/run.js';
 import type { Loan } from '../atomic/loan.js';
 import type { ScriptTask } from '../atomic/script-task.js';
-import { AGAIN, DONE, type Logged, type Progress } from '../atomic/unit.js';
+import { AGAIN, DONE, type Logged, type Progress, type Unit } from '../atomic/unit.js';
 import type { Client } from '../clients/client.js';
 import type { Steps } from '../scheduling/slices.js';
 import { runWork, settled, type Work } from '../scheduling/work.js';
@@ -22,27 +22,49 @@ export type CommittedScript = ScriptTask & { readonly room: ScriptRoom };
 /** A Failure stands for a script that cannot be found. */
 export type CommittedPart = FramesPart | CommittedScript | Failure;
 
+type LoggedWork = (loan: Loan) => Work<Outcome | typeof AGAIN>;
+type Done = (outcome: Outcome, micros: number) => void;
+
 /** Runs `work` with all shards lent, after the earlier units of the log. It is repeated while it returns AGAIN. */
 export function submitWork(
   { units, ports }: Parts,
   { client, logged }: { readonly client?: Client | undefined; readonly logged: Logged },
-  work: (loan: Loan) => Work<Outcome | typeof AGAIN>,
-  done: (outcome: Outcome, micros: number) => void,
+  work: LoggedWork,
+  done: Done,
 ): void {
-  let outcome: Outcome = null;
-  function* run(loan: Loan): Work<Progress> {
-    const result = yield* work(loan);
+  units.submit(new WorkUnit(client, logged, new ShardSet().fill(ports.length), work, done));
+}
+
+class WorkUnit implements Unit {
+  readonly client: Client | undefined;
+  readonly logged: Logged;
+  readonly shards: ShardSet;
+  readonly #work: LoggedWork;
+  readonly #done: Done;
+  #outcome: Outcome = null;
+
+  constructor(client: Client | undefined, logged: Logged, shards: ShardSet, work: LoggedWork, done: Done) {
+    this.client = client;
+    this.logged = logged;
+    this.shards = shards;
+    this.#work = work;
+    this.#done = done;
+  }
+
+  run(loan: Loan): Progress | Promise<Progress> {
+    const result = runWork(this.#work(loan));
+    return result instanceof Promise ? result.then((settled) => this.#keep(settled)) : this.#keep(result);
+  }
+
+  #keep(result: Outcome | typeof AGAIN): Progress {
     if (result === AGAIN) return AGAIN;
-    outcome = result;
+    this.#outcome = result;
     return DONE;
   }
-  units.submit({
-    client,
-    logged,
-    shards: new ShardSet().fill(ports.length),
-    run: (loan) => runWork(run(loan)),
-    end: (error, micros) => done(error === undefined ? outcome : new Failure(error), micros),
-  });
+
+  end(error: string | undefined, micros: number): void {
+    this.#done(error === undefined ? this.#outcome : new Failure(error), micros);
+  }
 }
 
 export function* runParts(

@@ -59,6 +59,8 @@ const SHAPES: readonly string[] = ['', 'tt', 't', 'nnb', 'nnnntll', 'nnnntll', '
 /** Coding yields after this many bytes, or after a piece of a long field. */
 const STEP_BYTES = 4096;
 const PIECE_BYTES = 128 * 1024;
+/** A list of up to this many texts, each of at most STEP_BYTES, is coded without the cost of a generator. */
+const SHORT_FIELDS = 32;
 /** Up to this length, a loop over the characters is faster than a call into Node.js. */
 const LOOPED_MAX = 32;
 
@@ -76,11 +78,13 @@ export function boundOf(fields: readonly Field[]): number {
 
 class Cursor {
   readonly data: Buffer;
+  readonly #view: DataView;
   at = ENTRY_HEADER;
   #stepEnd = STEP_BYTES;
 
   constructor(data: Buffer) {
     this.data = data;
+    this.#view = new DataView(data.buffer, data.byteOffset, data.length);
   }
 
   endsStep(): boolean {
@@ -98,7 +102,25 @@ class Cursor {
 
   readNumber(): number {
     this.at += 4;
-    return this.data.readUInt32LE(this.at - 4);
+    return this.#view.getUint32(this.at - 4, true);
+  }
+
+  writeNumber(value: number): void {
+    this.#view.setUint32(this.at, value, true);
+    this.at += 4;
+  }
+
+  /** Undefined, with nothing read, unless the list and its texts are short. */
+  readFewTexts(): string[] | undefined {
+    const start = this.at;
+    const count = this.readNumber();
+    const texts = new Array<string>(Math.min(count, SHORT_FIELDS));
+    let i = 0;
+    while (i < texts.length && this.#view.getUint32(this.at, true) <= STEP_BYTES)
+      texts[i++] = this.readString(true) as string;
+    if (i === count) return texts;
+    this.at = start;
+    return undefined;
   }
 
   readString(isText: boolean): string | Uint8Array {
@@ -114,13 +136,36 @@ class Cursor {
 export function* writeUnits(records: readonly UnitRecord[], bound: number): Steps<Uint8Array> {
   const cursor = new Cursor(Buffer.alloc(padded(ENTRY_HEADER + bound, 8)));
   cursor.data[ENTRY_KIND] = LOG_UNITS;
-  for (const record of records) yield* writeFields(cursor, record);
+  for (const record of records) {
+    if (isShort(record)) writeShort(cursor, record);
+    else yield* writeFields(cursor, record);
+    if (cursor.endsStep()) yield;
+  }
   return new Uint8Array(cursor.data.buffer, 0, padded(cursor.at, 8));
+}
+
+/** Whether the fields are few and small enough to be written in one step. */
+function isShort(fields: readonly Field[]): boolean {
+  if (fields.length > SHORT_FIELDS) return false;
+  for (const field of fields) {
+    if (typeof field === 'number') continue;
+    if (Array.isArray(field) ? !isShort(field) : field.length > STEP_BYTES) return false;
+  }
+  return true;
+}
+
+function writeShort(cursor: Cursor, fields: readonly Field[]): void {
+  for (const field of fields) {
+    cursor.writeNumber(typeof field === 'number' ? field : field.length);
+    if (typeof field === 'number') continue;
+    if (typeof field !== 'string' && !(field instanceof Uint8Array)) writeShort(cursor, field);
+    else copyPiece(cursor.data, cursor.pass(field.length, typeof field === 'string'), field, 0);
+  }
 }
 
 function* writeFields(cursor: Cursor, fields: readonly Field[]): Steps<void> {
   for (const field of fields) {
-    cursor.at = cursor.data.writeUInt32LE(typeof field === 'number' ? field : field.length, cursor.at);
+    cursor.writeNumber(typeof field === 'number' ? field : field.length);
     if (typeof field === 'string' || field instanceof Uint8Array) {
       const start = cursor.pass(field.length, typeof field === 'string');
       for (let done = 0; done < field.length; done += PIECE_BYTES) {
@@ -148,10 +193,12 @@ export function* readUnits(entry: Uint8Array): Steps<UnitRecord[]> {
     const tag = cursor.readNumber();
     const shape = SHAPES[tag];
     if (shape === undefined) throw new Error(`the log has a record of kind ${tag}, which this version does not know`);
-    const fields: unknown[] = [tag];
-    for (const kind of shape) {
-      if (kind === 'n') fields.push(cursor.readNumber());
-      else fields.push(kind === 'l' ? yield* readTexts(cursor) : cursor.readString(kind === 't'));
+    const fields = new Array<unknown>(1 + shape.length);
+    fields[0] = tag;
+    for (let i = 0; i < shape.length; i++) {
+      const kind = shape[i];
+      if (kind === 'l') fields[1 + i] = cursor.readFewTexts() ?? (yield* readTexts(cursor));
+      else fields[1 + i] = kind === 'n' ? cursor.readNumber() : cursor.readString(kind === 't');
     }
     if (tag !== 0) records.push(fields as unknown as UnitRecord);
     if (cursor.endsStep()) yield;

@@ -17,15 +17,23 @@ export function replayOf(
 ): () => Steps<null | typeof AGAIN> {
   const sections = readSections(data).map((section) => ({ ...section }));
   for (const { start, end } of sections) silence(data, start, end);
-  return function* () {
-    for (const section of sections) {
-      const port = ports[ports.length === 1 ? 0 : section.shard] as ShardPort;
-      section.start += run(port, data.subarray(section.start, section.end), nowMs);
-      if (port.engine.exports.suspendedLogged() !== 0) return AGAIN;
-    }
-    yield;
-    return null;
-  };
+  return () => replay(ports, data, sections, nowMs);
+}
+
+/** Advances the `start` of each section. */
+function* replay(
+  ports: readonly ShardPort[],
+  data: Uint8Array,
+  sections: readonly { readonly shard: number; start: number; readonly end: number }[],
+  nowMs: number,
+): Steps<null | typeof AGAIN> {
+  for (const section of sections) {
+    const port = ports[ports.length === 1 ? 0 : section.shard] as ShardPort;
+    section.start += run(port, data.subarray(section.start, section.end), nowMs);
+    if (port.engine.exports.suspendedLogged() !== 0) return AGAIN;
+  }
+  yield;
+  return null;
 }
 
 /** Returns the bytes consumed. */

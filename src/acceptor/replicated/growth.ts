@@ -181,6 +181,14 @@ export class Growth {
   }
 }
 
+/** Whether `Growth.addFrames` would count any of these frames. */
+export function mayGrow(frames: Uint8Array): boolean {
+  const view = new DataView(frames.buffer, frames.byteOffset, frames.length);
+  for (let at = 0; at < frames.length; at += view.getUint32(at + FRAME_SIZE, true))
+    if (growthOf(view.getUint16(at + FRAME_COMMAND, true)) !== 0) return true;
+  return false;
+}
+
 function argumentsOf(frames: Uint8Array, at: number): Uint8Array[] {
   const args: Uint8Array[] = [];
   for (const cursor = new FrameArguments(frames, at); cursor.left !== 0; cursor.skip()) args.push(cursor.peek());

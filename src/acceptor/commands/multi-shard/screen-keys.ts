@@ -8,6 +8,7 @@
 import { eachKey } from '../../../commands/find-keys.js';
 import type { Command } from '../../../commands/table.js';
 import type { Failure } from '../../../message/value.js';
+import type { Client } from '../../clients/client.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { Connection } from '../../connection/connection.js';
 import type { RequestParts } from '../../internal/parts.js';
@@ -47,16 +48,23 @@ export function screenKeys(screened: Screened, isAllowed: boolean): Steps<Failur
   const client = server.clients.of(connection);
   // Read now: CLIENT CACHING expires before the next slice.
   const isTracked = tracksReads({ server, client, connection, command });
-  function* screen(address: number): Steps<Failure | undefined> {
-    const names = (yield* indexArguments(server.acceptor.engine.bytes, address))(nameOf);
-    const refusal = isChecked ? yield* server.access.refusalInSteps(connection, command, names) : undefined;
-    if (refusal !== undefined || !isTracked || connection.closed) return refusal;
-    let keys = 0;
-    for (const { key } of eachKey(command, names)) {
-      server.tracking.remember(client, key);
-      if (++keys % KEYS_PER_STEP === 0) yield;
-    }
-    return undefined;
+  return isChecked || isTracked ? screen(screened, frame, isChecked, isTracked ? client : undefined) : undefined;
+}
+
+/** `tracked` is the client, if its reads are tracked. */
+function* screen(
+  { server, connection, command }: Screened,
+  frame: number,
+  isChecked: boolean,
+  tracked: Client | undefined,
+): Steps<Failure | undefined> {
+  const names = (yield* indexArguments(server.acceptor.engine.bytes, frame))(nameOf);
+  const refusal = isChecked ? yield* server.access.refusalInSteps(connection, command, names) : undefined;
+  if (refusal !== undefined || tracked === undefined || connection.closed) return refusal;
+  let keys = 0;
+  for (const { key } of eachKey(command, names)) {
+    server.tracking.remember(tracked, key);
+    if (++keys % KEYS_PER_STEP === 0) yield;
   }
-  return isChecked || isTracked ? screen(frame) : undefined;
+  return undefined;
 }

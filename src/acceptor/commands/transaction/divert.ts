@@ -177,20 +177,23 @@ async function execElsewhere(
 ): Promise<Answer> {
   const { errands } = server.routing;
   const how = { writes: false, count: queue.length + 2 };
-  function* requests(): Generator<Words> {
-    yield ['multi', []];
-    for (const frame of queue.frames()) {
-      const { command, args } = readQueued(server, queue, frame);
-      how.writes ||= mayWrite(command) || command.group === 'pubsub';
-      errands.forbidCaching(client, command, args);
-      yield errands.withSource(command, args);
-    }
-    yield ['exec', []];
-  }
-  const reply = await errands.ask(relay, client.connection, requests(), how);
+  const reply = await errands.ask(relay, client.connection, requestsOf(server, client, queue, how), how);
   // EXEC has ended the watches at the other node too.
   relay.isPinned = false;
   if (client.watcher !== undefined) client.watcher.onClear = undefined;
   end();
   return answerOf(reply);
+}
+
+/** Sets `how.writes` when it meets a write. */
+function* requestsOf(server: Parts, client: Client, queue: CommandQueue, how: { writes: boolean }): Generator<Words> {
+  const { errands } = server.routing;
+  yield ['multi', []];
+  for (const frame of queue.frames()) {
+    const { command, args } = readQueued(server, queue, frame);
+    how.writes ||= mayWrite(command) || command.group === 'pubsub';
+    errands.forbidCaching(client, command, args);
+    yield errands.withSource(command, args);
+  }
+  yield ['exec', []];
 }

@@ -9,6 +9,7 @@ import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../../../en
 import { frameSize, isWhole, writeFrame } from '../../../message/frames.js';
 import { Failure } from '../../../message/value.js';
 import type { ScriptRun } from '../../../script/run.js';
+import { copyOf } from '../../../wasm/copy.js';
 import { Pieces } from '../../handler.js';
 import type { TransactionOutcome, TransactionPart } from '../../logged-units/transaction.js';
 import { copyArguments } from '../../replicated/frame-copy.js';
@@ -34,7 +35,7 @@ export function logPlain(transaction: Transaction): void {
   const protocol = records.protocol(client.connection);
   const parts: TransactionPart[] = [];
   for (let segment = queue.segment(); segment !== undefined; segment = queue.segment(segment)) {
-    parts.push({ database, protocol, frames: engine.bytes.slice(segment.start, segment.end) });
+    parts.push({ database, protocol, frames: copyOf(engine.bytes, segment.start, segment.end) });
   }
   void propose(transaction, parts).then((outcome) => {
     for (const reply of beginReply(transaction, outcome) ?? []) for (const piece of reply) transaction.reply.add(piece);
@@ -91,7 +92,7 @@ class Plan<Parts extends TransactionParts> {
       if (isLocal || isSuspect || end - start > COPIED_AT_ONCE || !isWhole(bytes, start)) {
         for (let frame = start; frame < end; frame = queue.endOf(frame)) yield* this.#add(frame, isSuspect);
       } else {
-        this.#addFrames(bytes.slice(start, end), start, end);
+        this.#addFrames(copyOf(bytes, start, end), start, end);
         yield;
       }
     }

@@ -37,6 +37,19 @@ it('long and many arguments are written in steps', () => {
   expect(atOnce(readUnits(atOnce(writeUnits([record], boundOf(record)))))).toEqual([record]);
 });
 
+it.each([
+  [32, 4096],
+  [33, 1],
+  [2, 4097],
+])('a list of %i texts that ends with one of %i bytes comes back, and so does the next record', (count, bytes) => {
+  const texts = [...Array.from({ length: count - 1 }, (_, i) => `t${i}`), 'x'.repeat(bytes)];
+  const records: UnitRecord[] = [
+    [SCRIPT, 0, 2, 0, 0, 'a', texts, ['y']],
+    [UNIT, 1, ''],
+  ];
+  expect(atOnce(readUnits(atOnce(writeUnits(records, boundOf(records.flat())))))).toEqual(records);
+});
+
 it('a source lasts for two generations, also across a snapshot', () => {
   let bodies = new Bodies();
   let added = 0;
