@@ -7,14 +7,15 @@ import { Abort } from '../../atomic/abort.js';
 import type { Session } from '../../atomic/session.js';
 import type { Reply } from '../../atomic/types.js';
 import { isDeterministic, notDeterministic } from '../../commands/deterministic.js';
-import { type Command, commandByName } from '../../commands/table.js';
+import { COMMANDS, type Command, commandByName } from '../../commands/table.js';
 import { allocate, step } from '../../lua/index.js';
 import type { Callable } from '../callable.js';
 import { isError, replyOf } from '../convert/from-resp.js';
 import { copyReply, headerOf, listReply, numberOf, stringsOf } from './replies.js';
 import { scanPage } from './scan.js';
-import { SearchWork } from './search-work.js';
-import { bytesOfWords, meterOf } from './stored-bytes.js';
+import { isSearch, SearchWork } from './search-work.js';
+import { sortFields } from './sort-fields.js';
+import { bytesOfWords, mayHaveMeter, meterOf } from './stored-bytes.js';
 
 type Rewrite = (session: Session, command: Command, args: readonly string[]) => Reply;
 
@@ -42,16 +43,7 @@ const sortedFields: Rewrite = (session, command, args) => {
   const reply = session.call(HGETALL, args, 0);
   if (isError(reply)) return reply;
   chargeSorting(reply);
-  const strings = stringsOf(reply);
-  const fields: [string, string][] = [];
-  for (let i = 0; i < strings.length; i += 2) fields.push([strings[i] as string, strings[i + 1] as string]);
-  fields.sort((a, b) => (a[0] < b[0] ? -1 : 1));
-  const sorted: string[] = [];
-  for (const [name, value] of fields) {
-    if (command === HGETALL) sorted.push(name);
-    sorted.push(value);
-  }
-  return listReply(command === HGETALL ? headerOf(reply) : `*${sorted.length}\r\n`, sorted);
+  return sortFields(reply, command !== HGETALL);
 };
 
 /** The engine limits a negative count by the size of the value's form, so those draws are made one by one. */
@@ -89,6 +81,15 @@ const REWRITES: ReadonlyMap<string, Rewrite> = new Map([
   ...rule('scan sscan hscan zscan', scanned),
 ]);
 
+/** By command id: whether its calls need no rewrite, meter or charge. Saves several lookups by name for each call. */
+const IS_ORDINARY = new Array<boolean | undefined>(COMMANDS.length + 1).fill(undefined);
+
+function isOrdinary(command: Command): boolean {
+  IS_ORDINARY[command.id] ??=
+    isDeterministic(command) && !REWRITES.has(command.name) && !mayHaveMeter(command) && !isSearch(command);
+  return IS_ORDINARY[command.id] as boolean;
+}
+
 export class ReplicatedCalls {
   readonly #session: Session;
   readonly #isLogged: boolean;
@@ -104,11 +105,16 @@ export class ReplicatedCalls {
   }
 
   call(callable: Callable, words: readonly (string | number)[]): Reply {
+    if (isOrdinary(callable.command)) {
+      if (this.#isLogged) this.#admit(callable, words);
+      return this.#session.call(callable.command, words, callable.first);
+    }
     const reply = this.#run(callable, words);
     return this.#isLogged ? this.#searches.charge(this.#session, callable.command, words, reply) : reply;
   }
 
-  #run({ command, first, needsMemory }: Callable, words: readonly (string | number)[]): Reply {
+  #run(callable: Callable, words: readonly (string | number)[]): Reply {
+    const { command, first, needsMemory } = callable;
     const session = this.#session;
     const rewrite = REWRITES.get(command.name);
     // A cursor may pass between runs that write and runs that don't.
@@ -117,16 +123,19 @@ export class ReplicatedCalls {
     }
     if (!this.#isLogged) return session.call(command, words, first);
     if (!isDeterministic(command)) return replyOf(notDeterministic(command));
-    // The entry says whether memory is full.
-    session.allowsOom = true;
-    if (!needsMemory) return session.call(command, words, first);
-    this.#store(bytesOfWords(words));
-    const meter = meterOf(session, command, words);
+    this.#admit(callable, words);
+    const meter = needsMemory ? meterOf(session, command, words) : undefined;
     const reply = session.call(command, words, first);
     if (meter === undefined || isError(reply)) return reply;
     const kept = copyReply(reply);
     this.#store(meter());
     return kept;
+  }
+
+  #admit({ needsMemory }: Callable, words: readonly (string | number)[]): void {
+    // The entry says whether memory is full.
+    this.#session.allowsOom = true;
+    if (needsMemory) this.#store(bytesOfWords(words));
   }
 
   #store(bytes: number): void {

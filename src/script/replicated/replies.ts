@@ -33,7 +33,8 @@ export function numberOf({ bytes, start }: Reply): number {
   return bytes[start] === NULL ? -1 : numberAt(bytes, start);
 }
 
-function numberAt(bytes: Buffer, mark: number): number {
+/** The number after the type's mark, or -1. */
+export function numberAt(bytes: Buffer, mark: number): number {
   let value = 0;
   for (let at = mark + 1; bytes[at + 1] !== LF; at++) {
     const digit = (bytes[at] as number) - 0x30;

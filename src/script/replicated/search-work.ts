@@ -37,11 +37,16 @@ const COSTS: ReadonlyMap<string, Cost> = new Map(
   }).flatMap(([names, cost]) => names.split(' ').map((name) => [name, cost] as const)),
 );
 
+/** Whether `charge` may count it. */
+export function isSearch({ name }: Command): boolean {
+  return COSTS.has(name) || name === 'keys' || name === 'scan';
+}
+
 export class SearchWork {
   #searches = 0;
   #sweeps = 0;
 
-  /** Call after each command. Returns its reply, which may have been copied. */
+  /** Call after each search. Returns its reply, which may have been copied. */
   charge(session: Session, command: Command, words: readonly (string | number)[], reply: Reply): Reply {
     const { name } = command;
     if (name === 'keys' || (name === 'scan' && Number(words[1]) === 0)) step(SWEEP_STEPS * this.#sweeps++);

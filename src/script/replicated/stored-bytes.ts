@@ -44,6 +44,10 @@ export function bytesOfWords(words: Words): number {
   return bytes;
 }
 
+export function mayHaveMeter({ name }: Command): boolean {
+  return EXTENDING.has(name) || DESTINATIONS.has(name);
+}
+
 /** Call before a command. If it can store more than its arguments, returns a function that says how much afterwards. */
 export function meterOf(session: Session, { name }: Command, words: Words): (() => number) | undefined {
   if (EXTENDING.has(name)) {
