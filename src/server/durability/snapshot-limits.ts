@@ -1,10 +1,14 @@
-/** Tells the consensus thread when to compact the log, as the options and the group's state change. */
+/**
+ * Tells the consensus thread when to compact the log. A group puts that off while bins move: a snapshot slows the move
+ * and its clients, and saves little. The source's keys are about to go, and the target's data grows with its log.
+ */
 import type { Environment } from '../../acceptor/environment.js';
 import type { GroupReplica } from '../../acceptor/groups/replica.js';
 import type { ToConsensus } from '../../message/consensus.js';
 
-/** Imported keys make the data grow with the log. A snapshot would save no space, and slow the move and its clients. */
-const IMPORTING_TIMES = 8;
+const MOVING_TIMES = { minBytes: 8, percentage: 2 };
+/** Longer than the pause between two moves. */
+const CALM_MS = 5000;
 
 /** Returns functions that end this. */
 export function followSnapshotLimits(
@@ -12,18 +16,27 @@ export function followSnapshotLimits(
   group: Pick<GroupReplica, 'state' | 'onChange'>,
   post: (message: ToConsensus) => void,
 ): (() => void)[] {
-  let isImporting = false;
+  let isPutOff = false;
+  let calm: NodeJS.Timeout | undefined;
   const send = (): void => {
-    const { autoAofRewriteMinSize: minSize, autoAofRewritePercentage: percentage } = config.current;
-    post({ type: 'snapshot-limits', minBytes: isImporting ? IMPORTING_TIMES * minSize : minSize, percentage });
+    const { autoAofRewriteMinSize: minBytes, autoAofRewritePercentage: percentage } = config.current;
+    const times = isPutOff ? MOVING_TIMES : { minBytes: 1, percentage: 1 };
+    post({ type: 'snapshot-limits', minBytes: times.minBytes * minBytes, percentage: times.percentage * percentage });
+  };
+  const putOff = (on: boolean): void => {
+    clearTimeout(calm);
+    calm = undefined;
+    if (on === isPutOff) return;
+    isPutOff = on;
+    send();
   };
   return [
     config.on('auto-aof-rewrite-min-size', () => queueMicrotask(send)),
     config.on('auto-aof-rewrite-percentage', () => queueMicrotask(send)),
     group.onChange(() => {
-      if (isImporting === (group.state?.incoming !== undefined)) return;
-      isImporting = !isImporting;
-      send();
+      if ((group.state?.incoming ?? group.state?.outgoing) !== undefined) putOff(true);
+      else if (isPutOff) calm ??= setTimeout(putOff, CALM_MS, false).unref();
     }),
+    () => clearTimeout(calm),
   ];
 }
