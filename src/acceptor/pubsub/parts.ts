@@ -1,6 +1,5 @@
 /** The parts that deliver published messages. */
 
-import type { KeyspaceNotifications } from '../key-events/notifications.js';
 import type { Posts } from './posts.js';
 import type { Publisher } from './publisher.js';
 import type { PubSub } from './registry.js';
@@ -9,5 +8,4 @@ export interface PubSubParts {
   readonly pubsub: PubSub;
   readonly publisher: Publisher;
   readonly posts: Posts;
-  readonly notifications: KeyspaceNotifications;
 }
