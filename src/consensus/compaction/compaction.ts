@@ -52,7 +52,7 @@ export class Compaction {
     this.#learners = new Learners(raft);
     this.#pace = new Pace({ bytesPerSecond, chunkBytes, grown: () => applier.bytes });
     this.#sender = new Sender({
-      ...{ id, store, pace: this.#pace },
+      ...{ id, store, chunkBytes, pace: this.#pace },
       send: (chunk) => (chunk.term === NO_TERM ? sendChunk(transport, chunk) : transport.send([chunk])),
       missing: ({ index }, error) => {
         warn(parts, 'the image that another node needs can not be read: a new one is taken', {

@@ -10,11 +10,10 @@ const BURST_MS = 20;
 /** Growth below this many bytes per second counts as idle: even an idle log gets tick entries. */
 const IDLE_GROWTH = 1024;
 const IDLE_TIMES = 8;
-/** Larger chunks cost less CPU time, and without writes nobody waits behind them. */
-const IDLE_CHUNK_TIMES = 4;
 
 export interface PaceOptions {
   readonly bytesPerSecond: number;
+  /** The bucket holds at least one chunk. */
   readonly chunkBytes: number;
   /** A running total of the log's growth, in bytes. */
   readonly grown: () => number;
@@ -27,13 +26,12 @@ export class Pace {
   #grown = 0;
   /** Bytes per second. */
   rate: number;
-  /** The size of a snapshot's chunks. The bucket holds at least one. */
-  chunkBytes: number;
+  /** Whether the log has had no writes lately. */
+  isIdle = false;
 
   constructor(options: PaceOptions) {
     this.#options = options;
     this.rate = options.bytesPerSecond;
-    this.chunkBytes = options.chunkBytes;
   }
 
   /** Returns the budget `left` plus what has accrued since the last call. Negative while overdrawn. */
@@ -41,7 +39,7 @@ export class Pace {
     if (now - this.#sampledAt >= SAMPLE_MS) this.#sample(now);
     const earned = ((now - this.#earnedAt) * this.rate) / 1000;
     this.#earnedAt = now;
-    return Math.min(Math.max(this.chunkBytes, (BURST_MS * this.rate) / 1000), left + earned);
+    return Math.min(Math.max(this.#options.chunkBytes, (BURST_MS * this.rate) / 1000), left + earned);
   }
 
   /** Milliseconds until the budget `left` is no longer overdrawn. */
@@ -50,12 +48,11 @@ export class Pace {
   }
 
   #sample(now: number): void {
-    const { bytesPerSecond, chunkBytes, grown } = this.#options;
+    const { bytesPerSecond, grown } = this.#options;
     const growth = ((grown() - this.#grown) * 1000) / (now - this.#sampledAt);
     this.#grown = grown();
     this.#sampledAt = now;
-    const isIdle = growth < IDLE_GROWTH;
-    this.rate = isIdle ? bytesPerSecond * IDLE_TIMES : Math.max(bytesPerSecond, 2 * growth);
-    this.chunkBytes = isIdle ? chunkBytes * IDLE_CHUNK_TIMES : chunkBytes;
+    this.isIdle = growth < IDLE_GROWTH;
+    this.rate = this.isIdle ? bytesPerSecond * IDLE_TIMES : Math.max(bytesPerSecond, 2 * growth);
   }
 }

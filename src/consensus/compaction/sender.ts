@@ -12,10 +12,25 @@ import type { SnapshotStore } from './snapshot-store.js';
 
 /** A transfer counts as over after this long without a request. */
 const QUIET_MS = 5000;
+/**
+ * Larger chunks cost less CPU time, and without writes nobody waits behind them. They follow only a chunk that took at most
+ * FAST_MS: on a slow link they would be sent again before they arrive.
+ */
+const IDLE_TIMES = 4;
+const FAST_MS = 100;
+
+interface Sent {
+  readonly offset: number;
+  readonly buffer: Buffer;
+  /** False for a retransmission. */
+  readonly isNew: boolean;
+  readonly at: number;
+}
 
 export interface SenderOptions {
   readonly id: NodeId;
   readonly store: SnapshotStore;
+  readonly chunkBytes: number;
   readonly pace: Pace;
   readonly send: (chunk: SnapshotChunk) => void;
   /** A requested snapshot is missing or unreadable. */
@@ -28,8 +43,8 @@ export class Sender {
   readonly #asked = new Map<NodeId, ChunkRequest>();
   #open: { readonly index: number; readonly file: DiskFile; readonly size: number } | undefined;
   #lastAsked = Number.NEGATIVE_INFINITY;
-  /** The last chunk sent to each node. `isNew` is false for a retransmission. */
-  readonly #sent = new Map<NodeId, { readonly offset: number; readonly buffer: Buffer; readonly isNew: boolean }>();
+  /** The last chunk sent to each node. */
+  readonly #sent = new Map<NodeId, Sent>();
   /** Total since startup. */
   sentBytes = 0;
 
@@ -59,7 +74,7 @@ export class Sender {
     for (const [to, request] of this.#asked) {
       if (bytes <= 0) break;
       this.#asked.delete(to);
-      bytes -= this.#send(request);
+      bytes -= this.#send(request, now);
     }
     return bytes;
   }
@@ -74,11 +89,13 @@ export class Sender {
   }
 
   /** Returns the number of bytes sent. */
-  #send({ to, term, meta, offset }: ChunkRequest): number {
-    const { id: from, pace, send, missing } = this.#options;
+  #send({ to, term, meta, offset }: ChunkRequest, now: number): number {
+    const { id: from, chunkBytes, pace, send, missing } = this.#options;
+    const isFast = now - (this.#sent.get(to)?.at ?? Number.NEGATIVE_INFINITY) <= FAST_MS;
+    const bytes = pace.isIdle && isFast ? IDLE_TIMES * chunkBytes : chunkBytes;
     try {
       const { file, size } = this.#fileOf(meta);
-      const data = file.read(offset, pace.chunkBytes, this.#bufferFor(to, offset, pace.chunkBytes));
+      const data = file.read(offset, bytes, this.#bufferFor(to, offset, bytes, now));
       const isLast = offset + data.byteLength >= size;
       send({ type: 'snapshot', from, to, term, meta, offset, data, isLast });
       this.sentBytes += data.byteLength;
@@ -93,11 +110,11 @@ export class Sender {
    * Reuses the previous chunk's buffer once the node asks for the next chunk, unless a retransmission may still be in
    * flight. A new buffer per chunk would cause several garbage collections a second, which delay clients.
    */
-  #bufferFor(to: NodeId, offset: number, bytes: number): Buffer {
+  #bufferFor(to: NodeId, offset: number, bytes: number, now: number): Buffer {
     const last = this.#sent.get(to);
     const isFree = last?.isNew === true && offset > last.offset && last.buffer.length >= bytes;
     const buffer = isFree ? last.buffer : Buffer.allocUnsafeSlow(bytes);
-    this.#sent.set(to, { offset, buffer, isNew: offset !== last?.offset });
+    this.#sent.set(to, { offset, buffer, isNew: offset !== last?.offset, at: now });
     return buffer;
   }
 

@@ -7,8 +7,8 @@ import { NO_MEMBERS } from '../../../../src/raft/membership.js';
 const CHUNK = 100;
 const META = { index: 5, term: 1, membership: NO_MEMBERS };
 
-/** Requests the chunks at these offsets in turn, of an idle log. Returns the buffer in which each was sent. */
-function send(offsets: readonly number[], pauseMs = 1): Buffer[] {
+/** Requests the chunks at these offsets at these times, of an idle log. Returns the buffer in which each was sent. */
+function send(offsets: readonly number[], times: readonly number[] = []): Buffer[] {
   const sent: Buffer[] = [];
   const file = {
     size: () => 10 * CHUNK,
@@ -19,14 +19,15 @@ function send(offsets: readonly number[], pauseMs = 1): Buffer[] {
   const sender = new Sender({
     id: 'a',
     store: store as unknown as SnapshotStore,
+    chunkBytes: CHUNK,
     pace: new Pace({ bytesPerSecond: 1e6, chunkBytes: CHUNK, grown: () => 0 }),
     send: ({ data }) => sent.push(data as Buffer),
     missing: () => expect.unreachable(),
   });
   for (const [i, offset] of offsets.entries()) {
-    sender.ask([{ to: 'b', term: 1, meta: META, offset }], i * pauseMs);
+    sender.ask([{ to: 'b', term: 1, meta: META, offset }], times[i] ?? i);
     expect(sender.isAsked).toBe(true);
-    sender.work(i * pauseMs, 1);
+    sender.work(times[i] ?? i, 1);
     expect(sender.isAsked).toBe(false);
   }
   return sent;
@@ -44,8 +45,9 @@ it('does not reuse a buffer that may still be in flight', () => {
   expect(second?.buffer).toBe(third?.buffer);
 });
 
-it('sends larger chunks once the log has been idle for a second', () => {
-  expect(send([0, CHUNK], 1000).map(({ length }) => length)).toEqual([CHUNK, 4 * CHUNK]);
+it('sends larger chunks once the log has been idle for a second, while the link is fast', () => {
+  const offsets = [0, 1, 2, 6].map((chunks) => chunks * CHUNK);
+  expect(send(offsets, [950, 960, 1000, 1200]).map(({ length }) => length / CHUNK)).toEqual([1, 1, 4, 1]);
 });
 
 it('respects the rate limit', () => {
@@ -55,6 +57,7 @@ it('respects the rate limit', () => {
   const sender = new Sender({
     id: 'a',
     store: { at: () => ({ name: 'x' }), open: () => file } as unknown as SnapshotStore,
+    chunkBytes: CHUNK,
     pace,
     send: ({ offset }) => sent.push(offset),
     missing: () => expect.unreachable(),
