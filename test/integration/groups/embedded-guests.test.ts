@@ -21,6 +21,8 @@ async function start(nodeId: string, options: CreateServerOptions): Promise<Embe
     ...{ nodeId, dir: join(directory, nodeId), logSegmentSize: '1mb', requirepass: 'secret' },
     ...{ tlsCluster: true, tlsPort: await steadyPort(), tlsCaCertFile: files.path('ca.crt') },
     ...{ tlsCertFile: files.path('node.crt'), tlsKeyFile: files.path('node.key') },
+    // The default, the client port plus 10000, may be in use by an outgoing connection.
+    clusterPort: await steadyPort(),
     ...options,
     onLog: (line) => lines.push(`${nodeId} ${line.trimEnd()}`),
   });
