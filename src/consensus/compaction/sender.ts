@@ -16,7 +16,7 @@ const QUIET_MS = 5000;
  * Larger chunks cost less CPU time, and without writes nobody waits behind them. They follow only a chunk that took at most
  * FAST_MS: on a slow link they would be sent again before they arrive.
  */
-const IDLE_TIMES = 4;
+const IDLE_CHUNK_TIMES = 4;
 const FAST_MS = 100;
 
 interface Sent {
@@ -92,7 +92,7 @@ export class Sender {
   #send({ to, term, meta, offset }: ChunkRequest, now: number): number {
     const { id: from, chunkBytes, pace, send, missing } = this.#options;
     const isFast = now - (this.#sent.get(to)?.at ?? Number.NEGATIVE_INFINITY) <= FAST_MS;
-    const bytes = pace.isIdle && isFast ? IDLE_TIMES * chunkBytes : chunkBytes;
+    const bytes = pace.isIdle && isFast ? IDLE_CHUNK_TIMES * chunkBytes : chunkBytes;
     try {
       const { file, size } = this.#fileOf(meta);
       const data = file.read(offset, bytes, this.#bufferFor(to, offset, bytes, now));

@@ -43,8 +43,8 @@ class PortStream extends Duplex {
   }
 
   override _write(chunk: Buffer, _: BufferEncoding, done: () => void): void {
-    // A chunk may be a small part of a large buffer.
     addLitter(chunk.length);
+    // A chunk may be a small part of a large buffer.
     const copy = new Uint8Array(chunk);
     this.#unconfirmed += copy.length;
     this.#port.postMessage(copy, [copy.buffer]);

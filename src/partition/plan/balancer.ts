@@ -17,7 +17,7 @@ import { type GroupView, isComplete, isOrphan, upGroups, type View } from './vie
 const TOLERANCE: Weights = [0.07, 0.1, 0.25];
 /** A difference must last this long, unless a group has less than half its share. */
 const PATIENCE_MS = 10_000;
-/** A group that has a member missing is waited for this long: its share would otherwise move twice. */
+/** A group that is down or incomplete is waited for this long: its share would otherwise move twice. */
 const MISSED_MS = 10_000;
 /** How often groups are weighed while nothing moves. */
 const CHECK_MS = 2000;

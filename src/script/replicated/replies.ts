@@ -20,7 +20,7 @@ export function stringsOf({ bytes, start, end }: Reply): string[] {
   for (let at = start; at < end; ) {
     const isBulk = bytes[at] === BULK;
     const length = isBulk ? numberAt(bytes, at) : -1;
-    while (bytes[at++] !== LF);
+    at = lineEnd(bytes, at);
     if (length < 0) continue;
     strings.push(text?.substring(at - start, at - start + length) ?? bytes.toString('latin1', at, at + length));
     at += length + 2;
@@ -44,9 +44,15 @@ export function numberAt(bytes: Buffer, mark: number): number {
   return value;
 }
 
+/** The offset of the next line. */
+export function lineEnd(bytes: Buffer, at: number): number {
+  while (bytes[at++] !== LF);
+  return at;
+}
+
 /** The first line, with its end. */
 export function headerOf({ bytes, start }: Reply): string {
-  return bytes.toString('latin1', start, bytes.indexOf(LF, start) + 1);
+  return bytes.toString('latin1', start, lineEnd(bytes, start));
 }
 
 export function bulk(text: string): string {

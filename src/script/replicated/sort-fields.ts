@@ -1,8 +1,7 @@
 /** Sorts the reply of HGETALL by field, bytewise. It makes no strings: queues read a job's hash for every job. */
 import type { Reply } from '../../atomic/types.js';
-import { numberAt } from './replies.js';
+import { lineEnd, numberAt } from './replies.js';
 
-const LF = 0x0a;
 /** Up to this size, a loop over the bytes costs less than a call into Node.js. */
 const LOOPED_MAX = 96;
 
@@ -31,11 +30,6 @@ export function sortFields({ bytes, start, end }: Reply, valuesOnly: boolean): R
   for (const pair of pairs)
     length = append(sorted, length, bytes, valuesOnly ? pair.nameEnd + 2 : pair.start, pair.end);
   return { bytes: sorted, start: 0, end: length };
-}
-
-function lineEnd(bytes: Buffer, at: number): number {
-  while (bytes[at++] !== LF);
-  return at;
 }
 
 function compareNames(bytes: Buffer, a: Pair, b: Pair): number {

@@ -65,7 +65,7 @@ export class Guest {
     this.server = server;
     this.#host = host;
     const { groups, notifications, pubsub } = server.parts;
-    // Clients take the host for the group's master then.
+    // While a guest leads, clients subscribe at its host.
     notifications.audience = () => (groups.leads ? host.parts.pubsub : pubsub);
     groups.onChange(() => tell(server, host));
     this.#unfollow = host.parts.groups.onChange(() => tell(host, server));
