@@ -125,5 +125,5 @@ module.exports = {
     },
     { name: 'no-tests-or-benchmarks', from: {}, to: { path: '^(test|bench)/' } },
   ].map((rule) => ({ ...rule, severity: 'error' })),
-  options: { doNotFollow: { path: 'node_modules' }, exclude: { path: '^dist/(lib/|main\\.js$|.*\\.d\\.ts$)' } },
+  options: { skipAnalysisNotInRules: true, doNotFollow: { path: 'node_modules' }, exclude: { path: '^dist/(lib/|main\\.js$|.*\\.d\\.ts$)' } },
 };

@@ -24,7 +24,7 @@ const VITEST = join(ROOT, 'node_modules/vitest/vitest.mjs');
 
 const deadline = Date.now() + LIMIT_MS;
 const folder = mkdtempSync(join(tmpdir(), 'ringshard-ci-'));
-let running;
+const running = new Set();
 
 /** Signals a command's process group. */
 function signal(child, name) {
@@ -45,7 +45,7 @@ async function run(command, args, env = {}) {
     env: { ...process.env, ...env },
     stdio: ['ignore', 'inherit', 'inherit'],
   });
-  running = child;
+  running.add(child);
   const stop = () => {
     console.log(`stopped: the run exceeded ${LIMIT_MS / 60_000} minutes`);
     signal(child, 'SIGTERM');
@@ -58,6 +58,7 @@ async function run(command, args, env = {}) {
   } finally {
     clearTimeout(timer);
     signal(child, 'SIGKILL');
+    running.delete(child);
   }
 }
 
@@ -76,10 +77,11 @@ async function test(name, command, args) {
 
 async function main() {
   if (!(await run('npm', ['ci']))) return { passed: 0, failed: ['npm ci'], flaky: [] };
-  // Without a network some versions are missing, and their tests skipped.
-  await run('npm', ['run', 'nodes']);
-  const failedSteps = [];
-  for (const step of ['build', 'lint']) if (!(await run('npm', ['run', step]))) failedSteps.push(`npm run ${step}`);
+  // These are independent, since `npm ci` has built the type declarations that lint reads.
+  const steps = ['build', 'lint', 'nodes'];
+  const succeeded = await Promise.all(steps.map((step) => run('npm', ['run', step])));
+  // Without a network `nodes` fails, and the tests of the missing versions are skipped.
+  const failedSteps = steps.filter((step, i) => !succeeded[i] && step !== 'nodes').map((step) => `npm run ${step}`);
   const first = await test('first', 'npm', ['test', '--']);
   const again = [];
   for (const file of filesToRepeat(first)) {
@@ -91,7 +93,7 @@ async function main() {
 
 for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
   process.on(name, () => {
-    if (running !== undefined) signal(running, 'SIGKILL');
+    for (const child of running) signal(child, 'SIGKILL');
     process.exit(130);
   });
 }

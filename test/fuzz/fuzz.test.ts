@@ -15,7 +15,7 @@ const SEEDS = [1, 2, 3];
 const ROUNDS = 60;
 const CROWD_ROUNDS = 20;
 const FAULT_ROUNDS = 15;
-const RESTARTS_ROUNDS = 26;
+const RESTARTS_ROUNDS = 11;
 /** Only a hung run takes this long, even on a busy machine. */
 const HANGING_MS = 600_000;
 

@@ -29,6 +29,7 @@ export function isTimeless([name, ...args]: Words): boolean {
   return !TIMED.test(lower(name)) && !args.some((arg) => TIMES.has(lower(arg)));
 }
 
+/** Truncated, since values can be large and no keyword is that long. */
 function lower(word: Buffer | undefined): string {
-  return String(word).toLowerCase();
+  return word?.toString('latin1', 0, 32).toLowerCase() ?? '';
 }

@@ -1,8 +1,9 @@
 /** Hashes and sets over HTTP. */
 import { describe, expect, it } from 'vitest';
 import { type HttpOptions, useHttpServer } from '../../support/http-server.js';
-import { requests, start, withLog } from './key-requests.js';
+import { requests, start, useLogs } from './key-requests.js';
 
+const withLog = useLogs();
 const fields = (count: number, value: string) =>
   Object.fromEntries(Array.from({ length: count }, (_, i) => [`f${i}`, value]));
 

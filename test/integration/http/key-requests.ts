@@ -5,13 +5,12 @@ import { join } from 'node:path';
 import { afterAll, onTestFinished } from 'vitest';
 import { type Answer, type HttpOptions, type HttpServer, startHttpServer } from '../../support/http-server.js';
 
-const root = mkdtempSync(join(tmpdir(), 'ringshard-'));
-afterAll(() => rmSync(root, { recursive: true, force: true }));
-export const withLog = (): HttpOptions => ({
-  appendonly: true,
-  appendfsync: 'no',
-  dir: mkdtempSync(join(root, 'log-')),
-});
+/** To be called at the top of a test file. The result makes the options of a server with a log in a new directory. */
+export function useLogs(): () => HttpOptions {
+  const root = mkdtempSync(join(tmpdir(), 'ringshard-'));
+  afterAll(() => rmSync(root, { recursive: true, force: true }));
+  return () => ({ appendonly: true, appendfsync: 'no', dir: mkdtempSync(join(root, 'log-')) });
+}
 
 export function requests(http: () => HttpServer) {
   const ask = (method: string, key: string, body?: unknown, headers: Record<string, string> = {}): Promise<Answer> => {

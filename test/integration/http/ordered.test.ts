@@ -3,8 +3,9 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { type HttpOptions, useHttpServer } from '../../support/http-server.js';
 import { plain, RawClient } from '../../support/raw-client.js';
-import { requests, start, withLog } from './key-requests.js';
+import { requests, start, useLogs } from './key-requests.js';
 
+const withLog = useLogs();
 const many = <T>(length: number, make: (i: number) => T) => Array.from({ length }, (_, i) => make(i));
 const valuesOf = (words: readonly string[]) =>
   Object.entries({

@@ -1,5 +1,5 @@
 /** Server faults are counted by kind, and the run continues where possible. */
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import { MemcachedServer } from '../../support/load/memcached-server.js';
 import { RespServer } from '../../support/load/resp-server.js';
 import { errorsOf, inconsistenciesOf, load, loadWhile } from '../../support/load/runs.js';
@@ -11,6 +11,7 @@ const started = useStarted();
 const rejections: unknown[] = [];
 const onRejection = (error: unknown) => rejections.push(error);
 process.on('unhandledRejection', onRejection);
+afterAll(() => process.off('unhandledRejection', onRejection));
 afterEach(() => expect(rejections).toEqual([]));
 
 const urlOf = ({ port }: { readonly port: number }) => `redis://127.0.0.1:${port}`;

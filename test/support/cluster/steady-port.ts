@@ -1,22 +1,21 @@
 /**
- * Ports that stay free while a node is down. They are below the ephemeral range, so no outgoing connection can take
- * them. Each test process has its own range, chosen by the last two digits of its pid.
+ * Ports that stay free while a node is down. They and their default peer ports, 10000 higher, are below the ephemeral
+ * range, so no outgoing connection can take them. Each test worker cycles through a range of its own.
  */
 import { createServer } from 'node:net';
 
-const RANGES = 100;
-const RANGE_PORTS = 170;
-const FIRST = 15_000 + (process.pid % RANGES) * RANGE_PORTS;
-const TRIES = 1000;
-/** Ports that this process has already handed out. */
-const given = new Set<number>();
+const RANGES = 50;
+const RANGE_PORTS = 200;
+const { VITEST_POOL_ID } = process.env;
+const WORKER = VITEST_POOL_ID === undefined ? process.pid : process.ppid + Number(VITEST_POOL_ID);
+const FIRST = 12_000 + (WORKER % RANGES) * RANGE_PORTS;
+/** Starts at random, because a process of another run may have the same range. */
+let next = Math.floor(Math.random() * RANGE_PORTS);
 
 export async function steadyPort(): Promise<number> {
-  for (let tries = 0; tries < TRIES; tries++) {
-    const port = FIRST + Math.floor(Math.random() * RANGE_PORTS);
-    if (given.has(port) || !(await isFree(port))) continue;
-    given.add(port);
-    return port;
+  for (let tries = 0; tries < RANGE_PORTS; tries++) {
+    const port = FIRST + (next++ % RANGE_PORTS);
+    if (await isFree(port)) return port;
   }
   throw new Error(`no port from ${FIRST} to ${FIRST + RANGE_PORTS - 1} is free`);
 }
