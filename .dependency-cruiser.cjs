@@ -1,5 +1,5 @@
 /**
- * Import rules beyond the layers of scripts/imports/layers.mjs. They are checked on the compiled program in dist/, because
+ * Import rules beyond the layers of scripts/imports/layers.mjs. They are checked on the compiled program, because
  * dependency-cruiser can't read TypeScript 7. Type imports are therefore not seen here.
  */
 const folder = (names) => `^dist/(${names})/`;
@@ -125,5 +125,5 @@ module.exports = {
     },
     { name: 'no-tests-or-benchmarks', from: {}, to: { path: '^(test|bench)/' } },
   ].map((rule) => ({ ...rule, severity: 'error' })),
-  options: { skipAnalysisNotInRules: true, doNotFollow: { path: 'node_modules' }, exclude: { path: '^dist/(lib/|main\\.js$|.*\\.d\\.ts$)' } },
+  options: { skipAnalysisNotInRules: true, doNotFollow: { path: 'node_modules' } },
 };

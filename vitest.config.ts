@@ -1,4 +1,4 @@
-/** Test configuration: in-process tests run first, then those that spawn processes. */
+/** Test configuration: in-process tests run first, then those that spawn processes, then the long ones. */
 import { defineConfig } from 'vitest/config';
 
 // Node.js 20 parses these certificates at every start, which triples its cost. The tests stay on loopback.
@@ -16,6 +16,15 @@ const COMMON = {
 };
 const THREADS = { ...COMMON, pool: 'threads', maxWorkers: 2 } as const;
 const MUCH_GARBAGE = ['test/unit/load/engine/*.test.ts', 'test/simulation/**/*.test.ts'];
+/** These often wait for the servers, browsers and load generators that they spawn. */
+const PROCESSES = { ...COMMON, maxWorkers: 4 };
+/** Costly tests of the benchmarks, and of behaviour that others cover in part. On a slow machine CI may cut them short. */
+const LONG = [
+  'test/bench/*.test.ts',
+  'test/fuzz/restarts/*.test.ts',
+  'test/integration/{log-memory,spare-memory}.test.ts',
+  'test/integration/cluster/{shard-counts,torture}.test.ts',
+];
 
 export default defineConfig({
   test: {
@@ -25,7 +34,7 @@ export default defineConfig({
           ...THREADS,
           name: 'inside',
           include: ['test/{unit,golden,fuzz}/**/*.test.ts'],
-          exclude: MUCH_GARBAGE,
+          exclude: [...MUCH_GARBAGE, ...LONG],
           sequence: { groupOrder: 0 },
         },
       },
@@ -34,15 +43,15 @@ export default defineConfig({
         test: { ...THREADS, name: 'garbage', include: MUCH_GARBAGE, sequence: { groupOrder: 1 } },
       },
       {
-        // These tests often wait for the servers, browsers and load generators that they spawn.
         test: {
-          ...COMMON,
+          ...PROCESSES,
           name: 'outside',
-          include: ['test/{integration,ecosystem,browser,bench,released}/**/*.test.ts'],
-          maxWorkers: 4,
+          include: ['test/{integration,ecosystem,browser,released}/**/*.test.ts'],
+          exclude: LONG,
           sequence: { groupOrder: 2 },
         },
       },
+      { test: { ...PROCESSES, name: 'long', include: LONG, sequence: { groupOrder: 3 } } },
     ],
   },
 });

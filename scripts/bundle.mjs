@@ -73,6 +73,19 @@ writeFileSync(join(LIB, 'package.json'), '{ "type": "commonjs" }\n');
 writeFileSync(join(LIB, 'third-party-licences.txt'), noticesOf(metafiles));
 copyTypes(DIST, join(LIB, 'types'), 'index.d.ts');
 
+// Tests start many servers from dist. Their threads load a bundle in two thirds of the time of its modules.
+await build({
+  ...OPTIONS,
+  entryPoints: [...threads.values()],
+  outbase: DIST,
+  outdir: DIST,
+  allowOverwrite: true,
+  metafile: false,
+  format: 'esm',
+  packages: 'external',
+  plugins: [noThreads],
+});
+
 // Point the CLI entry at the bundle.
 await build({
   ...OPTIONS,

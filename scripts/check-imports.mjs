@@ -1,25 +1,40 @@
 /**
- * Checks the import rules: .dependency-cruiser.cjs on the compiled program, cycles and layers on the sources. Also checks
- * that only ring/ uses Atomics, and that the files that both compilers read contain only integer constants.
+ * Compiles `src`, which checks its types, and checks the import rules: .dependency-cruiser.cjs on the compiled modules,
+ * cycles and layers on the sources. Also checks that only ring/ uses Atomics, and that the files that both compilers
+ * read contain only integer constants.
  */
-import { execFileSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { cycles, importGraph, layerViolations } from './imports/graph.mjs';
 import { LAYERS } from './imports/layers.mjs';
 
 const ROOT = fileURLToPath(new URL('../', import.meta.url));
+/** Has a `dist` of its own. In the build's, bundles replace some modules, and old ones may be left. */
+const COMPILED = join(ROOT, '.cache/lint');
 /** With fewer modules than this, the checker has missed the program. */
 const MODULES_MIN = 60;
 
 const problems = [];
 
+function compile() {
+  rmSync(COMPILED, { recursive: true, force: true });
+  const output = ['--outDir', join(COMPILED, 'dist'), '--declaration', 'false', '--sourceMap', 'false'];
+  const tsc = spawnSync(process.execPath, ['node_modules/typescript/bin/tsc', ...output], {
+    cwd: ROOT,
+    stdio: 'inherit',
+  });
+  if (tsc.status !== 0) process.exit(1);
+}
+
 function cruise() {
-  const args = ['node_modules/dependency-cruiser/bin/dependency-cruise.mjs', '--config', '.dependency-cruiser.cjs'];
+  const cruiser = join(ROOT, 'node_modules/dependency-cruiser/bin/dependency-cruise.mjs');
+  const args = [cruiser, '--config', join(ROOT, '.dependency-cruiser.cjs')];
   let output;
   try {
     output = execFileSync(process.execPath, [...args, '--output-type', 'json', 'dist'], {
-      cwd: ROOT,
+      cwd: COMPILED,
       maxBuffer: 1 << 28,
     });
   } catch (error) {
@@ -27,11 +42,7 @@ function cruise() {
   }
   const { summary } = JSON.parse(output.toString());
   if (summary.totalCruised < MODULES_MIN) problems.push(`only ${summary.totalCruised} modules were looked at`);
-  for (const { from, to, rule } of summary.violations) {
-    // An earlier build may have left output whose source is gone.
-    const source = new URL(`../${from.replace(/^dist/, 'src').replace(/\.js$/, '.ts')}`, import.meta.url);
-    if (existsSync(source)) problems.push(`${rule.name}: ${from} -> ${to}`);
-  }
+  for (const { from, to, rule } of summary.violations) problems.push(`${rule.name}: ${from} -> ${to}`);
 }
 
 function* sources(folder) {
@@ -46,6 +57,7 @@ function read(path) {
   return readFileSync(new URL(`../${path}`, import.meta.url), 'utf8');
 }
 
+compile();
 cruise();
 const texts = new Map([...sources('src')].map((path) => [path, read(path)]));
 const graph = importGraph(texts);

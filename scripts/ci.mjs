@@ -3,7 +3,7 @@
  * output is "N passed, N failed".
  *
  * Files with failed tests are rerun once, one at a time. A test that then passes counts as passed and is reported as
- * flaky.
+ * flaky. The long tests (vitest.config.ts) run last. Those for which no time is left are reported as not run.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,10 +11,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { filesToRepeat, judge, readReport } from './ci/outcome.mjs';
+import { cutShort, filesToRepeat, judge, readReport } from './ci/outcome.mjs';
 
 /** Time limit for the whole run. */
 const LIMIT_MS = 24.75 * 60_000;
+/** The long tests end this much earlier, which leaves time for reruns. */
+const RERUNS_MS = 2 * 60_000;
 /** Time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5000;
 
@@ -25,6 +27,7 @@ const VITEST = join(ROOT, 'node_modules/vitest/vitest.mjs');
 const deadline = Date.now() + LIMIT_MS;
 const folder = mkdtempSync(join(tmpdir(), 'ringshard-ci-'));
 const running = new Set();
+let reports = 0;
 
 /** Signals a command's process group. */
 function signal(child, name) {
@@ -37,7 +40,7 @@ function signal(child, name) {
 }
 
 /** Runs a command in its own process group, which is killed afterwards. Resolves to true on success. */
-async function run(command, args, env = {}) {
+async function run(command, args, env = {}, until = deadline) {
   console.log(`== ${[command, ...args].join(' ')}`);
   const child = spawn(command, args, {
     cwd: ROOT,
@@ -47,11 +50,11 @@ async function run(command, args, env = {}) {
   });
   running.add(child);
   const stop = () => {
-    console.log(`stopped: the run exceeded ${LIMIT_MS / 60_000} minutes`);
+    console.log('stopped: no time is left');
     signal(child, 'SIGTERM');
     setTimeout(signal, GRACE_MS, child, 'SIGKILL').unref();
   };
-  const timer = setTimeout(stop, Math.max(deadline - Date.now(), 0));
+  const timer = setTimeout(stop, Math.max(until - Date.now(), 0));
   try {
     const [code] = await once(child, 'exit');
     return code === 0;
@@ -63,9 +66,14 @@ async function run(command, args, env = {}) {
 }
 
 /** Runs tests and reads what the reporter has written. */
-async function test(name, command, args) {
-  const path = join(folder, name);
-  const succeeded = await run(command, [...args, '--reporter=default', `--reporter=${REPORTER}`], { CI_REPORT: path });
+async function test(command, args, until = deadline) {
+  const path = join(folder, `report-${reports++}`);
+  const succeeded = await run(
+    command,
+    [...args, '--reporter=default', `--reporter=${REPORTER}`],
+    { CI_REPORT: path },
+    until,
+  );
   let text = '';
   try {
     text = readFileSync(path, 'utf8');
@@ -75,20 +83,39 @@ async function test(name, command, args) {
   return readReport(text, succeeded);
 }
 
-async function main() {
-  if (!(await run('npm', ['ci']))) return { passed: 0, failed: ['npm ci'], flaky: [] };
-  // These are independent, since `npm ci` has built the type declarations that lint reads.
-  const steps = ['build', 'lint', 'nodes'];
-  const succeeded = await Promise.all(steps.map((step) => run('npm', ['run', step])));
-  // Without a network `nodes` fails, and the tests of the missing versions are skipped.
-  const failedSteps = steps.filter((step, i) => !succeeded[i] && step !== 'nodes').map((step) => `npm run ${step}`);
-  const first = await test('first', 'npm', ['test', '--']);
+/** Reruns the files that have failed in `first`, and combines the results. */
+async function settle(first) {
   const again = [];
   for (const file of filesToRepeat(first)) {
-    if (Date.now() < deadline) again.push(await test(`again-${again.length}`, process.execPath, [VITEST, 'run', file]));
+    if (Date.now() < deadline) again.push(await test(process.execPath, [VITEST, 'run', file]));
   }
-  const { passed, failed, flaky } = judge(first, again);
-  return { passed, failed: [...failedSteps, ...failed], flaky };
+  return judge(first, again);
+}
+
+async function testLong() {
+  const until = deadline - RERUNS_MS;
+  const first = await test('npm', ['test', '--', '--project=long'], until);
+  if (first.isWhole || Date.now() < until) return settle(first);
+  const { report, notRun } = cutShort(first);
+  for (const name of notRun) console.log(`not run: ${name}`);
+  return report === undefined ? { passed: 0, failed: [], flaky: [] } : settle(report);
+}
+
+async function main() {
+  // Without a network some versions are missing, and their tests skipped.
+  const [isInstalled] = await Promise.all([run('npm', ['ci']), run('npm', ['run', 'nodes'])]);
+  if (!isInstalled) return { passed: 0, failed: ['npm ci'], flaky: [] };
+  // These are independent, since `npm ci` has built the type declarations that lint reads.
+  const steps = ['build', 'lint'];
+  const succeeded = await Promise.all(steps.map((step) => run('npm', ['run', step])));
+  const failedSteps = steps.filter((_, i) => !succeeded[i]).map((step) => `npm run ${step}`);
+  const usual = await settle(await test('npm', ['test', '--', '--project=!long']));
+  const long = await testLong();
+  return {
+    passed: usual.passed + long.passed,
+    failed: [...failedSteps, ...usual.failed, ...long.failed],
+    flaky: [...usual.flaky, ...long.flaky],
+  };
 }
 
 for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {

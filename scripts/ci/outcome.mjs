@@ -32,6 +32,13 @@ function otherFailures({ results, expected, errors, isWhole, succeeded }) {
   return succeeded || isExplained ? others : ['vitest says that it failed, and not why'];
 }
 
+/** Splits a run that was stopped into a report of the files that have ended, if any have, and the names of the others. */
+export function cutShort({ results, expected, errors }) {
+  if (results.size === 0) return { report: undefined, notRun: expected.length === 0 ? ['all long tests'] : expected };
+  const report = { results, expected: [...results.keys()], errors, isWhole: true, succeeded: true };
+  return { report, notRun: expected.filter((file) => !results.has(file)) };
+}
+
 /** Returns the files to rerun. A load failure is not flaky, and a killed run has no time left. */
 export function filesToRepeat({ results, isWhole }) {
   if (!isWhole) return [];

@@ -7,7 +7,6 @@ import { FaultPlayer } from './faults.js';
 import { Values } from './generate/values.js';
 import { RULES } from './model/index.js';
 import { play } from './play.js';
-import { playRestarts } from './restarts/play.js';
 import { playRounds } from './rounds.js';
 
 const DISPATCHES = ['direct', 'ring', 'auto'] as const;
@@ -15,7 +14,6 @@ const SEEDS = [1, 2, 3];
 const ROUNDS = 60;
 const CROWD_ROUNDS = 20;
 const FAULT_ROUNDS = 15;
-const RESTARTS_ROUNDS = 11;
 /** Only a hung run takes this long, even on a busy machine. */
 const HANGING_MS = 600_000;
 
@@ -72,34 +70,6 @@ it('draws keys of every shard, even if there are few keys', () => {
   const shards = Array.from({ length: 100 }, () => shardOfSlot(slotOf(Buffer.from(values.key())), 4));
   expect(new Set(shards).size).toBe(4);
 });
-
-it(
-  'keeps all acknowledged writes when a server is killed',
-  async () => {
-    await playRestarts({ what: 'restarts', seed: 1, shards: 4, dispatch: 'auto', rounds: RESTARTS_ROUNDS });
-  },
-  HANGING_MS,
-);
-
-it(
-  'keeps all acknowledged writes on every node when a cluster is stopped or killed',
-  async () => {
-    await playRestarts({ what: 'cluster', seed: 1, shards: 2, dispatch: 'auto', rounds: RESTARTS_ROUNDS });
-  },
-  HANGING_MS,
-);
-
-it(
-  'detects a server that loses data',
-  async () => {
-    const played = playRestarts({
-      ...{ what: 'restarts', seed: 1, shards: 1, dispatch: 'auto', rounds: RESTARTS_ROUNDS },
-      forgets: true,
-    });
-    await expect(played).rejects.toThrow('"KEYS" "*"');
-  },
-  HANGING_MS,
-);
 
 it(
   'detects a snapshot of the wrong point in time',

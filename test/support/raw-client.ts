@@ -13,12 +13,15 @@ export function request(...words: Word[]): Buffer {
 
 /** The bytes of a request, of any number of words. */
 function requestOf(words: readonly Word[]): Buffer {
-  const parts: Buffer[] = [Buffer.from(`*${words.length}\r\n`)];
+  const parts: Buffer[] = [];
+  let text = `*${words.length}\r\n`;
   for (const word of words) {
-    const bytes = Buffer.isBuffer(word) ? word : Buffer.from(String(word));
-    parts.push(Buffer.from(`$${bytes.length}\r\n`), bytes, Buffer.from('\r\n'));
+    if (Buffer.isBuffer(word)) {
+      parts.push(Buffer.from(`${text}$${word.length}\r\n`), word);
+      text = '\r\n';
+    } else text += `$${Buffer.byteLength(String(word))}\r\n${word}\r\n`;
   }
-  return Buffer.concat(parts);
+  return parts.length === 0 ? Buffer.from(text) : Buffer.concat([...parts, Buffer.from(text)]);
 }
 
 /** Converts a reply for comparison: bulk strings become text, and errors get a leading dash. */

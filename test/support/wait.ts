@@ -1,17 +1,22 @@
 /** Polling and timeout helpers. */
-const POLL_MS = 10;
+const POLL_MS = { least: 10, most: 200 };
 const DEADLINE_MS = 60_000;
 
 export function sleep(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));
 }
 
+/** The pause between two polls. It grows with the wait, because polls take CPU time from what is awaited. */
+export function pollPause(beganAt: number): Promise<void> {
+  return sleep(Math.min(Math.max((Date.now() - beganAt) / 8, POLL_MS.least), POLL_MS.most));
+}
+
 /** Polls until the condition holds. Rejects on timeout. */
 export async function waitFor(condition: () => boolean | Promise<boolean>, deadlineMs = DEADLINE_MS): Promise<void> {
-  const until = Date.now() + deadlineMs;
+  const beganAt = Date.now();
   while (!(await condition())) {
-    if (Date.now() > until) throw new Error(`waited in vain for ${condition}`);
-    await sleep(POLL_MS);
+    if (Date.now() > beganAt + deadlineMs) throw new Error(`waited in vain for ${condition}`);
+    await pollPause(beganAt);
   }
 }
 

@@ -1,7 +1,7 @@
 /** How CI evaluates test reports. */
 import { describe, expect, it } from 'vitest';
 // @ts-expect-error scripts are plain JavaScript
-import { filesToRepeat, judge, readReport } from '../../scripts/ci/outcome.mjs';
+import { cutShort, filesToRepeat, judge, readReport } from '../../scripts/ci/outcome.mjs';
 
 type Tests = Readonly<Record<string, 'passed' | 'failed' | 'skipped'>>;
 
@@ -47,6 +47,20 @@ describe('a failed test', () => {
     expect(same).toEqual({ passed: 3, failed: ['b.test.ts > two'], flaky: [] });
     const other = judge(FAILED, [again({ one: 'failed', two: 'passed' })]);
     expect(other).toEqual({ passed: 3, failed: ['b.test.ts > one'], flaky: ['b.test.ts > two'] });
+  });
+});
+
+describe('a run that is cut short', () => {
+  it('names the files that have not ended, and keeps the failures of the others', () => {
+    const cut = cutShort(report(START, B));
+    expect(cut.notRun).toEqual(['a.test.ts']);
+    expect(filesToRepeat(cut.report)).toEqual(['b.test.ts']);
+    expect(judge(cut.report, [])).toEqual({ passed: 1, failed: ['b.test.ts > two'], flaky: [] });
+  });
+
+  it('has no report if no file has ended', () => {
+    expect(cutShort(report(START))).toEqual({ report: undefined, notRun: START.files });
+    expect(cutShort(report())).toEqual({ report: undefined, notRun: ['all long tests'] });
   });
 });
 

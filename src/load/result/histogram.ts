@@ -2,7 +2,13 @@
  * The latency histograms of results and reports: 1 ns to one hour with three significant digits, as the standard
  * HdrHistogram tools expect of a log. Counts are doubles, exact up to 2^53.
  */
-import { build, decodeFromCompressedBase64, encodeIntoCompressedBase64, type Histogram } from 'hdr-histogram-js';
+import {
+  build,
+  decodeFromCompressedBase64,
+  encodeIntoCompressedBase64,
+  type Histogram,
+  type JsHistogram,
+} from 'hdr-histogram-js';
 import { CELLS, highestOf, medianOf } from './cells.js';
 import type { Latency } from './result.js';
 
@@ -59,13 +65,29 @@ export function microsAt(histogram: Histogram, percentile: number): number {
   return Math.min(histogram.getValueAtPercentile(percentile), histogram.maxValue) / NANOS_PER_MICRO;
 }
 
+/** In nanoseconds. The library's own getters compute the value of every empty cell too, which is slow. */
+function momentsOf(histogram: JsHistogram): { readonly mean: number; readonly stddev: number } {
+  const { totalCount } = histogram;
+  if (totalCount === 0) return { mean: 0, stddev: 0 };
+  const cells: { readonly value: number; readonly count: number }[] = [];
+  for (let index = 0; index < histogram.countsArrayLength; index++) {
+    const count = histogram.getCountAtIndex(index);
+    if (count > 0) cells.push({ value: histogram.medianEquivalentValue(histogram.valueFromIndex(index)), count });
+  }
+  const mean = cells.reduce((sum, { value, count }) => sum + value * count, 0) / totalCount;
+  const squares = cells.reduce((sum, { value, count }) => sum + (value - mean) * (value - mean) * count, 0);
+  return { mean, stddev: Math.sqrt(squares / totalCount) };
+}
+
 export function latencyOf(histogram: Histogram): Latency {
+  // Every histogram here is built without WebAssembly.
+  const { mean, stddev } = momentsOf(histogram as JsHistogram);
   return {
     count: histogram.totalCount,
-    mean: histogram.mean / NANOS_PER_MICRO,
+    mean: mean / NANOS_PER_MICRO,
     min: microsAt(histogram, 0),
     max: microsAt(histogram, 100),
-    stddev: histogram.stdDeviation / NANOS_PER_MICRO,
+    stddev: stddev / NANOS_PER_MICRO,
     p50: microsAt(histogram, 50),
     p90: microsAt(histogram, 90),
     p95: microsAt(histogram, 95),

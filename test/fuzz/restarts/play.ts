@@ -60,7 +60,7 @@ class RestartPlayer {
       bulky: 0.03,
     });
     this.#burst = random.pick([5, 40, 200]);
-    this.#roundsPerRestart = random.pick([5, 10, 100]);
+    this.#roundsPerRestart = random.pick([2, 5, 50]);
     this.#models = Array.from({ length: random.between(1, CLIENTS_MAX) }, () => new Model(1));
   }
 

@@ -165,9 +165,8 @@ it('abandons the switch when the disk is full', { timeout: LIMIT_MS }, async ({ 
   const files = () => readdirSync(join(dir, 'appendonlydir')).filter((name) => !name.startsWith('lock'));
   const log = readFileSync(join(dir, 'appendonlydir', files()[0] as string));
   // Incompressible data that exceeds the disk's capacity.
-  const random = new Random(1);
-  const value = () => Buffer.from(Array.from({ length: 1e6 }, () => random.below(256)));
-  for (let i = 0; i < 40; i++) expect(await client.call('SET', `k${i}`, value())).toBe('OK');
+  const value = new Random(1).bytes(1e6);
+  for (let i = 0; i < 40; i++) expect(await client.call('SET', `k${i}`, value)).toBe('OK');
   expect(await keepLog(client, 'yes')).toMatch(/^-ERR CONFIG SET failed .*(ENOSPC|no room)/);
   expect(await isLogKept(client)).toEqual(['no', '0']);
   expect(await client.call('SET', 'a', '2')).toBe('OK');

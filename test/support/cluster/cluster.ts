@@ -6,13 +6,12 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Options } from '../server-process.js';
-import { sleep, waitFor } from '../wait.js';
+import { pollPause, waitFor } from '../wait.js';
 import { Link } from './link.js';
 import { ClusterNode, type RaftInfo } from './node.js';
 
 /** Generous, because the machine may be busy. */
 const TIMEOUT_MS = 60_000;
-const POLL_MS = 10;
 
 const IDS = ['a', 'b', 'c', 'd', 'e'];
 
@@ -113,14 +112,15 @@ export class Cluster {
   async settle(): Promise<void> {
     let last: ReadonlyMap<string, RaftInfo> = new Map();
     let applied = 0;
-    let progressAt = Date.now();
+    const beganAt = Date.now();
+    let progressAt = beganAt;
     while (!isSettled(last, this.nodes.length)) {
       last = await this.#raftInfos();
       const sum = [...last.values()].reduce((total, info) => total + info.applied, 0);
       if (sum > applied) progressAt = Date.now();
       applied = Math.max(applied, sum);
       if (Date.now() > progressAt + TIMEOUT_MS) throw new Error(`the nodes do not agree: ${this.#describe(last)}`);
-      await sleep(POLL_MS);
+      await pollPause(beganAt);
     }
   }
 
