@@ -30,7 +30,10 @@ export class DiskFault implements Fault {
     return `${this.name}: ${this.node.id}`;
   }
 
-  end(): void {
+  async end(): Promise<void> {
+    // A node that starts on the full disk exits. It must have done so before the healing looks for ended nodes.
+    this.node.resume();
+    if (this.node.isRunning) await this.node.ready().catch(() => {});
     freeSpace(this.node.directory);
   }
 }

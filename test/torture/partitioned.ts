@@ -56,7 +56,7 @@ export async function severalGroups(
     },
     disturb: (random) => random.pick(faults).begin(random.pick(cluster.groups), random),
     async heal() {
-      if (disk?.isPossible) disk.end();
+      if (disk?.isPossible) await disk.end();
       for (const link of [...doors.values()].flat()) link.clear();
       await all((group) => group.heal());
     },
