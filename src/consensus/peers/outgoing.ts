@@ -27,6 +27,9 @@ export interface OutgoingEvents {
   readonly hello: (hello: Hello) => void;
 }
 
+/** Bounds the remembered reasons, since a peer can choose their text. */
+const REASONS_MAX = 16;
+
 export class Outgoing {
   readonly destination: Destination;
   readonly #options: PeersOptions;
@@ -39,7 +42,8 @@ export class Outgoing {
   #isEnded = false;
   #advertised: ClientAddress;
   /** The last reason written to the server log. */
-  #logged = '';
+  /** The reasons for failure that have been logged since the connection was last open. */
+  readonly #logged = new Set<string>();
 
   constructor(destination: Destination, options: PeersOptions, counters: Counters, events: OutgoingEvents) {
     this.destination = destination;
@@ -124,7 +128,7 @@ export class Outgoing {
     }
     connection.trust();
     this.#isOpen = true;
-    this.#logged = '';
+    this.#logged.clear();
     this.#backoff.reset();
     this.#options.log('notice', 'connected to a node', this.#fields);
     this.#events.hello(hello);
@@ -142,7 +146,7 @@ export class Outgoing {
       return;
     }
     // Log each reason once: the connection is retried every second.
-    if (reason !== this.#logged) {
+    if (!this.#logged.has(reason)) {
       const message = wasOpen ? 'the connection to a node has ended' : 'a node can not be reached';
       const isExpected = !this.destination.isOwnWish || reason.endsWith(NO_GUEST);
       this.#options.log(isExpected ? 'verbose' : 'warning', message, {
@@ -151,7 +155,8 @@ export class Outgoing {
         action: 'unless that node was stopped on purpose, check that it runs and that its peer port is open',
       });
     }
-    this.#logged = reason;
+    if (this.#logged.size === REASONS_MAX) this.#logged.clear();
+    this.#logged.add(reason);
     this.#timer = setTimeout(() => this.#dial(), this.#backoff.next());
     if (wasOpen) this.#events.connected(false, this.#advertised);
   }

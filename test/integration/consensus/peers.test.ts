@@ -1,5 +1,6 @@
 /** Nodes that talk to each other over real sockets. */
-import { connect } from 'node:net';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { preamble } from '../../../src/consensus/peers/frame.js';
 import { ENTRY_HEADER } from '../../../src/message/log-entry.js';
@@ -103,6 +104,18 @@ describe('a connection that', () => {
     }
     expect(a.changes).toEqual(['+b', '-b', '+b', '-b', '+b', '-b', '+b']);
     expect(a.lines.some((line) => line.startsWith('warning the connection to a node has ended'))).toBe(true);
+  });
+
+  it('fails for two reasons in turn logs each once', async () => {
+    let tries = 0;
+    const server = createServer((socket) => {
+      socket.on('error', () => {}).once('data', () => socket.end(tries++ % 2 === 0 ? '' : 'not a node of any cluster'));
+    });
+    await once(nodes.add(server).listen(0, '127.0.0.1'), 'listening');
+    const a = await nodes.node('a');
+    a.peers.setPeers([{ id: 'b', address: `127.0.0.1:${(server.address() as AddressInfo).port}` }]);
+    await waitFor(() => tries >= 5);
+    expect(a.lines.filter((line) => line.includes('can not be reached'))).toHaveLength(2);
   });
 
   it('is half-open times out and is reestablished', async () => {
