@@ -154,7 +154,7 @@ export function wire(options: WiringOptions): Wiring {
     cluster,
     groups,
     everywhere: new Everywhere({ ...core, clients, groups }),
-    sentinelEvents: new SentinelEvents({ config, cluster, pubsub }),
+    sentinelEvents: new SentinelEvents({ ...environment, cluster, pubsub }),
     routing,
     redirects: new Redirects({ config, cluster, groups, clients, records: acceptor.records }),
     scripts,
