@@ -74,7 +74,11 @@ it('a released resident keeps its clients, and long values reach the guests', as
   expect(await call(third, 'STRLEN', tagIn(bin))).toBe(value.length);
 
   // A link to a leading guest goes through its host's TLS port.
-  await call(first, 'RAFT', 'TRANSFER', 'c');
-  await expect.poll(() => lines.some((line) => /^c .*this node \(c\) leads guestOf/.test(line))).toBe(true);
+  // On a busy machine an election can interrupt the transfer, and the server log then omits some leaders.
+  const transfer = async () => {
+    await call(first, 'RAFT', 'TRANSFER', 'c').catch(() => {});
+    return call(first, 'INFO', 'raft');
+  };
+  await expect.poll(transfer).toContain('raft_leader:c\r\n');
   await expect.poll(() => call(second, 'STRLEN', tagIn(bin))).toBe(value.length);
 });
