@@ -123,7 +123,8 @@ module.exports = {
       from: { path: folder('consensus/log'), pathNot: '^dist/consensus/log/node-disk' },
       to: { path: '^(node:)?fs(/promises)?$' },
     },
-    { name: 'no-tests-or-benchmarks', from: {}, to: { path: '^(test|bench)/' } },
+    // The compiled copy has no such folders beside it, so these imports stay unresolved.
+    { name: 'no-tests-or-benchmarks', from: {}, to: { path: '^(\\.\\./)*(test|bench)/' } },
   ].map((rule) => ({ ...rule, severity: 'error' })),
   options: { skipAnalysisNotInRules: true, doNotFollow: { path: 'node_modules' } },
 };

@@ -1,7 +1,7 @@
 /** Test configuration: in-process tests run first, then those that spawn processes, then the long ones. */
 import { defineConfig } from 'vitest/config';
 
-// Node.js 20 parses these certificates at every start, which triples its cost. The tests stay on loopback.
+// Node.js 20 parses these certificates whenever it starts, which triples its start time. No test needs them.
 delete process.env.NODE_EXTRA_CA_CERTS;
 
 const COMMON = {

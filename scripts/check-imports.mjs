@@ -11,7 +11,7 @@ import { cycles, importGraph, layerViolations } from './imports/graph.mjs';
 import { LAYERS } from './imports/layers.mjs';
 
 const ROOT = fileURLToPath(new URL('../', import.meta.url));
-/** Has a `dist` of its own. In the build's, bundles replace some modules, and old ones may be left. */
+/** Where `src` is compiled for the check. The build's `dist` will not do: it has bundles, and may have stale modules. */
 const COMPILED = join(ROOT, '.cache/lint');
 /** With fewer modules than this, the checker has missed the program. */
 const MODULES_MIN = 60;

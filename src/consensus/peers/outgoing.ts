@@ -41,7 +41,6 @@ export class Outgoing {
   #isOpen = false;
   #isEnded = false;
   #advertised: ClientAddress;
-  /** The last reason written to the server log. */
   /** The reasons for failure that have been logged since the connection was last open. */
   readonly #logged = new Set<string>();
 
