@@ -9,6 +9,7 @@
 
 import type { NodeId, SnapshotMeta } from '../raft/entry.js';
 import type { Message } from '../raft/message.js';
+import { RAFT_DEFAULTS } from '../raft/options.js';
 import type { Ready, StorageAppend } from '../raft/ready.js';
 import { Applier } from './apply/applier.js';
 import { Origins } from './apply/origins.js';
@@ -28,8 +29,8 @@ import { TickClock } from './tick-clock.js';
 const FRESHNESS_CHECKS = 4;
 /** A read index request is retried after this many ticks. */
 const RETRY_TICKS = 5;
-/** An idle node without peers sleeps through this many ticks. Its lease must outlast them. */
-const SKIPPED_TICKS = 4;
+/** An idle node sleeps through at most this many ticks. The lease of one without peers must outlast them. */
+const SKIPPED_MAX = 4;
 /** Write timeout on a removed node: enough to apply what was committed, and nothing more will arrive. */
 const REMOVED_MS = 500;
 
@@ -51,6 +52,8 @@ export class Driver {
   #appliedMs = 0;
   /** A tick has occurred since the last round. */
   #hasTicked = false;
+  /** The shards have been woken for the entries up to this index. */
+  #wokenIndex = 0;
   /** A round is running, so an append that completes synchronously need not schedule another. */
   #isWorking = false;
   readonly #leadership: Leadership;
@@ -68,8 +71,7 @@ export class Driver {
     let request = settings.firstRequest;
     const nextRequest = () => request++;
     const retryMs = RETRY_TICKS * settings.tickMs;
-    const everyMs = Math.max(settings.tickMs, settings.stalenessMs / FRESHNESS_CHECKS);
-    this.#freshness = new Freshness({ everyMs, retryMs, nextRequest });
+    this.#freshness = new Freshness({ everyMs: this.#freshnessMs, retryMs, nextRequest });
     this.#own = new OwnWrites(settings, { post, pass: (leader, data) => this.#pass(leader, data) });
     this.reads = new Reads({
       shards,
@@ -198,6 +200,7 @@ export class Driver {
     this.applier.step();
     this.#updateClock();
     this.#serveCore();
+    if (!this.applier.mayDelayWake) this.#wokenIndex = this.applier.index;
     log.release(raft.passedOn);
     this.compaction.work(now);
     // No reads while the shards are loading a snapshot.
@@ -209,14 +212,23 @@ export class Driver {
   /** Milliseconds until the next round is due if no input arrives. `mayRest`: nothing else needs every tick. */
   untilNext(mayRest = false): number {
     if (this.applier.isWaiting) return 1;
-    const restMs = mayRest && this.#isIdleAlone ? SKIPPED_TICKS * this.#settings.tickMs : 0;
-    return Math.min(this.compaction.untilNext, this.#clock.untilNext(this.#parts.monotonic()) + restMs);
+    const { raft, monotonic } = this.#parts;
+    const skipped = mayRest && this.#isIdle ? Math.min(SKIPPED_MAX, raft.quietTicks) : 0;
+    return Math.min(this.compaction.untilNext, this.#clock.sleep(monotonic(), skipped));
   }
 
-  /** Such a node owes no heartbeats, and is its own quorum after any pause. */
-  get #isIdleAlone(): boolean {
-    const isIdle = this.pending.count === 0 && this.reads.isEmpty && this.compaction.jobs.isFree;
-    return isIdle && this.isRecovered && !this.#outage.isOn && this.#parts.raft.leadsAlone;
+  /** Whether only the core has a use for ticks. */
+  get #isIdle(): boolean {
+    const hasWork = this.pending.count !== 0 || !this.reads.isEmpty || !this.compaction.jobs.isFree;
+    if (hasWork || !this.isRecovered || this.#outage.isOn || this.#wokenIndex !== this.applier.index) return false;
+    // The leader's heartbeats start a follower's rounds, which must keep its data fresh.
+    return (
+      this.#parts.raft.role === 'leader' || this.#freshnessMs >= RAFT_DEFAULTS.heartbeatTicks * this.#settings.tickMs
+    );
+  }
+
+  get #freshnessMs(): number {
+    return Math.max(this.#settings.tickMs, this.#settings.stalenessMs / FRESHNESS_CHECKS);
   }
 
   #tick(now: number): void {

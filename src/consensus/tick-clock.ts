@@ -2,7 +2,7 @@
  * Converts between monotonic time and Raft ticks. Makes up for late ticks, and reports longer stalls, after which
  * leases cannot be trusted.
  */
-/** The most ticks delivered at once. A longer delay is a stall and restarts the schedule. */
+/** The most ticks delivered at once, besides skipped ones. A longer delay is a stall and restarts the schedule. */
 const LATE_MAX = 2;
 /** How many tick times are kept: more than the length of any lease. */
 const KEPT = 1024;
@@ -18,6 +18,8 @@ export class TickClock {
   readonly #at = new Float64Array(KEPT);
   #count = 0;
   #next: number;
+  /** The number of the last tick that the thread has planned to sleep through. */
+  #skippedUntil = 0;
 
   constructor(tickMs: number, nowMs: number) {
     this.#tickMs = tickMs;
@@ -26,8 +28,9 @@ export class TickClock {
 
   /** Consumes the ticks that are due. */
   take(nowMs: number): Ticks {
+    const most = Math.max(0, this.#skippedUntil - this.#count) + LATE_MAX;
     let due = 0;
-    while (this.#next <= nowMs && due < LATE_MAX) {
+    while (this.#next <= nowMs && due < most) {
       this.#next += this.#tickMs;
       due++;
     }
@@ -38,9 +41,10 @@ export class TickClock {
     return { due, stalled };
   }
 
-  /** Milliseconds until the next tick. */
-  untilNext(nowMs: number): number {
-    return Math.max(0, this.#next - nowMs);
+  /** Plans to sleep through `skipped` ticks. Returns the milliseconds until the tick after them. */
+  sleep(nowMs: number, skipped: number): number {
+    this.#skippedUntil = this.#count + skipped;
+    return Math.max(0, this.#next + skipped * this.#tickMs - nowMs);
   }
 
   /**

@@ -25,7 +25,7 @@ import { noteOwnMatch } from './replicate.js';
 import { becomeFollower } from './role.js';
 import { type RaftStatus, statusOf } from './status.js';
 import { step } from './step.js';
-import { distrustClock, tick } from './tick.js';
+import { distrustClock, quietTicks, tick } from './tick.js';
 import { beginTransfer, maybeHandOver } from './transfer.js';
 
 export class RaftNode {
@@ -56,6 +56,11 @@ export class RaftNode {
 
   tick(): void {
     tick(this.#core);
+  }
+
+  /** How many ticks the driver may sleep through. It must deliver them before the next input. */
+  get quietTicks(): number {
+    return quietTicks(this.#core);
   }
 
   /** Call when the clock has jumped or the thread has stalled for more than a tick. Leases start over. */
@@ -119,12 +124,6 @@ export class RaftNode {
    */
   readIndex(request: number): void {
     readIndex(this.#core, request);
-  }
-
-  /** Whether this node leads and is the only member. */
-  get leadsAlone(): boolean {
-    const { leadership } = this.#core;
-    return leadership?.own !== undefined && leadership.peers.all.size === 1;
   }
 
   /** For how many ticks, this one included, a leader may answer reads from what is committed; 0: use readIndex. */

@@ -19,6 +19,15 @@ export function tick(core: Core): void {
   if (core.electionElapsed >= core.electionTimeout && core.leaderElapsed >= electionTicks) campaign(core);
 }
 
+/** The number of coming ticks that send no message, unless input arrives. They may be delivered late. */
+export function quietTicks(core: Core): number {
+  const { leadership, options } = core;
+  if (leadership === undefined)
+    return core.leader === '' ? 0 : Math.max(0, core.electionTimeout - core.electionElapsed - 1);
+  const isAlone = leadership.own !== undefined && leadership.peers.all.size === 1;
+  return isAlone ? Number.POSITIVE_INFINITY : options.heartbeatTicks - leadership.heartbeatElapsed - 1;
+}
+
 function tickLeader(core: Core, leadership: Leadership): void {
   leadership.heartbeatElapsed++;
   if (leadership.heartbeatElapsed >= core.options.heartbeatTicks) {

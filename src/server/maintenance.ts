@@ -10,6 +10,7 @@ import type { SpareMemory } from './spare-memory.js';
 import type { ServerParts } from './wiring/index.js';
 
 const REVIEW_MS = 100;
+const EARLY_MS = 5;
 
 export interface MaintenanceParts {
   readonly server: ServerParts;
@@ -23,27 +24,41 @@ export interface MaintenanceParts {
 
 export class Maintenance {
   readonly #parts: MaintenanceParts;
-  readonly #timer: NodeJS.Timeout;
+  #timer: NodeJS.Timeout;
   readonly #reviewFullShards: () => void;
   #isReviewingClients = false;
   /** By the machine's clock, so that advancing the server's is no stall. */
-  #reviewedAt = performance.now();
+  #dueAt = 0;
 
   constructor(parts: MaintenanceParts) {
     this.#parts = parts;
     this.#reviewFullShards = watchFullShards(parts.server);
-    this.#timer = setInterval(() => this.review(), REVIEW_MS);
+    this.#timer = this.#schedule();
   }
+
+  /** At a multiple of the period, so that one wake-up serves a host and its guests. */
+  #schedule(): NodeJS.Timeout {
+    const now = performance.now();
+    // A timer may fire slightly early.
+    this.#dueAt = (Math.floor((now + EARLY_MS) / REVIEW_MS) + 1) * REVIEW_MS;
+    return setTimeout(this.#onTimer, Math.ceil(this.#dueAt - now));
+  }
+
+  readonly #onTimer = (): void => {
+    const lateMs = Math.max(0, performance.now() - this.#dueAt);
+    this.#timer = this.#timer.hasRef() ? this.#schedule() : this.#schedule().unref();
+    this.review(lateMs);
+  };
 
   unref(): void {
     this.#timer.unref();
   }
 
   stop(): void {
-    clearInterval(this.#timer);
+    clearTimeout(this.#timer);
   }
 
-  review(): void {
+  review(lateMs = 0): void {
     const { server, clock, snapshots, spareMemory, guests, http } = this.#parts;
     clock.review();
     if (!server.gate.isLoading) clock.reportSkew(server.log);
@@ -63,9 +78,7 @@ export class Maintenance {
     snapshots.saves.review();
     spareMemory.review();
     this.#reviewFullShards();
-    const before = this.#reviewedAt;
-    this.#reviewedAt = performance.now();
-    http()?.review(Math.max(0, this.#reviewedAt - before - REVIEW_MS));
+    http()?.review(lateMs);
   }
 
   /** Runs in slices, because there may be very many clients. */

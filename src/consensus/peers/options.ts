@@ -17,7 +17,7 @@ export interface PeersOptions {
   tls?: SecureContextOptions;
   /** 0 <= n < 1. */
   readonly random: () => number;
-  /** Keep-alive interval. A connection is closed after six silent intervals. */
+  /** The interval at which connections are checked. One is closed after six silent intervals. */
   readonly aliveMs?: number;
   /** Send queue limit per node. Data beyond it is dropped, and resent later. */
   readonly queueBytes?: number;

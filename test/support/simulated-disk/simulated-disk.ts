@@ -9,6 +9,8 @@ import { SimulatedFile } from './simulated-file.js';
 /** Schedules the completion of a call. The simulation chooses order and delay. */
 export type Schedule = (call: 'write' | 'sync', run: () => void) => void;
 
+const WORD_BYTES = 8;
+
 interface NameChange {
   /** The name is removed if `file` is undefined. */
   readonly name: string;
@@ -146,12 +148,17 @@ export class SimulatedDisk implements Disk {
   #write(file: SimulatedFile, bytes: Uint8Array, at: number, done: Done): void {
     const isFull = this.#used + Math.max(0, at + bytes.length - file.content.length) > this.capacity;
     const code = this.writeFault ?? (isFull ? 'ENOSPC' : undefined);
-    // A failed write may still write a prefix.
-    const ended = file.write(code === undefined ? bytes : bytes.subarray(0, this.#random.between(0, bytes.length)), at);
+    const ended = file.write(code === undefined ? bytes : this.#prefixOf(bytes), at);
     this.#later('write', () => {
       ended();
       done(code === undefined ? undefined : fault(code));
     });
+  }
+
+  /** What a failed write still writes. A real one ends with a block, so never within its first aligned word. */
+  #prefixOf(bytes: Uint8Array): Uint8Array {
+    const length = this.#random.between(0, bytes.length);
+    return bytes.subarray(0, length < WORD_BYTES ? 0 : length);
   }
 
   #sync(file: SimulatedFile, done: Done): void {

@@ -83,6 +83,8 @@ interface Node {
   sleepsUntil: number;
   /** Messages to this node are delayed until this time. */
   isHeldUntil: number;
+  /** When the next round is due. Input makes it 0. */
+  roundAt: number;
   run: number;
   hasGenesis: boolean;
   /** The node has recovered at least once since it started. */
@@ -144,6 +146,7 @@ export class DriverGroup {
       isCutOff: false,
       sleepsUntil: 0,
       isHeldUntil: 0,
+      roundAt: 0,
       run: 0,
       hasRecovered: false,
     }));
@@ -165,6 +168,7 @@ export class DriverGroup {
       if (node.run !== run) return;
       if (log === undefined) throw failure;
       node.driver = this.#driver(node, log);
+      node.roundAt = 0;
     });
   }
 
@@ -213,7 +217,9 @@ export class DriverGroup {
         now: () => this.#now,
         clock: new SteadyClock({ monotonic: () => this.#now, system: () => this.#now, publish: () => {} }),
         genesis,
-        wake: () => {},
+        wake: () => {
+          node.roundAt = 0;
+        },
         isRemoved: () => false,
         isBlank: () => node.duties?.isBlank === true,
       },
@@ -253,6 +259,7 @@ export class DriverGroup {
   }
 
   #answer(node: Node, { compaction: { jobs } }: Driver, message: ToConsensus): void {
+    node.roundAt = 0;
     if (message.type === 'cut') {
       jobs.cutWanted(message);
     } else if (message.type === 'snapshot-done') {
@@ -359,7 +366,10 @@ export class DriverGroup {
 
   /** Simulates the main thread finishing a local change or the genesis entry. */
   #localDone({ driver, run, id }: Node, index: number): void {
-    this.#calls.push(() => this.#node(id).run === run && driver?.applier.localDone(index));
+    this.#calls.push(() => {
+      this.#node(id).roundAt = 0;
+      if (this.#node(id).run === run) driver?.applier.localDone(index);
+    });
   }
 
   /** Advances the simulation by STEP_MS. */
@@ -374,6 +384,7 @@ export class DriverGroup {
       const { driver, duties } = target;
       if (this.#node(from).isCutOff || target.isCutOff || driver === undefined || duties === undefined) continue;
       deliver({ driver, duties });
+      target.roundAt = 0;
     }
     // Disk latency is random, so followers can be ahead of their leader's disk.
     for (const call of this.#calls.splice(0)) {
@@ -384,9 +395,11 @@ export class DriverGroup {
     this.#answers = this.#answers.filter(({ at }) => at > this.#now);
     for (const { run } of answers) run();
     for (const node of this.#nodes) {
-      if (!isAwake(node) || node.driver === undefined) continue;
+      if (!isAwake(node) || node.driver === undefined || node.roundAt > this.#now) continue;
+      node.roundAt = Number.POSITIVE_INFINITY;
       node.driver.work();
       node.duties?.work();
+      node.roundAt = Math.min(node.roundAt, this.#now + node.driver.untilNext(true));
     }
     this.#compare();
     this.#checkAge();
@@ -402,13 +415,15 @@ export class DriverGroup {
 
   /** Proposes an entry on a random node. */
   propose(): void {
-    const { id, driver } = this.#random.pick(this.#nodes);
+    const node = this.#random.pick(this.#nodes);
+    const { id, driver } = node;
     if (driver === undefined || !driver.wantsProposals) return;
     const data = new Uint8Array(ENTRY_HEADER + (this.#options.snapshotBytes === undefined ? 8 : 400));
     data[0] = LOG_LOCAL;
     new DataView(data.buffer).setUint32(ENTRY_HEADER, this.proposals.length, true);
     this.proposals.push({ by: id, outcome: 'open' });
     driver.propose(data);
+    node.roundAt = 0;
   }
 
   /** Stalls a random node briefly, usually for less than the two ticks that are made up for. */

@@ -76,17 +76,19 @@ describe('a driver', () => {
   });
 
   it.each([
-    [1, 250],
-    [3, 50],
-  ])('of %i idle nodes sleeps for up to %i ms, which its lease outlasts', (nodes, ms) => {
+    ['alone, for less than its lease', [250]],
+    ['as a leader until the next heartbeat, and longer as a follower', [100, 250, 250]],
+  ])('sleeps through ticks when idle: %s', (_, longest) => {
     const drivers: Driver[] = [];
-    const group = new DriverGroup({ seed: 1, nodes, change: (driver) => drivers.push(driver) });
+    const group = new DriverGroup({ seed: 1, nodes: longest.length, change: (driver) => drivers.push(driver) });
+    group.settle(300);
     const pauses = Array.from({ length: 300 }, () => {
       group.step();
       return drivers.map((driver) => driver.untilNext(true));
     });
-    expect(Math.max(...pauses.flat())).toBe(ms);
-    expect(ms).toBeLessThan(50 * (RAFT_DEFAULTS.electionTicks - RAFT_DEFAULTS.leaseMarginTicks));
+    const seen = drivers.map((_, i) => Math.max(...pauses.map((step) => step[i] as number)));
+    expect(seen.sort()).toEqual(longest);
+    expect(Math.max(...seen)).toBeLessThan(50 * (RAFT_DEFAULTS.electionTicks - RAFT_DEFAULTS.leaseMarginTicks));
   });
 
   it('applies each proposal once and in order on three nodes', { timeout: LIMIT_MS }, () => {

@@ -9,22 +9,31 @@ describe('ticks', () => {
   it('keep their schedule when polled late', () => {
     const clock = new TickClock(TICK_MS, 1000);
     expect(clock.take(1049)).toEqual({ due: 0, stalled: false });
-    expect(clock.untilNext(1049)).toBe(1);
+    expect(clock.sleep(1049, 0)).toBe(1);
     expect(clock.take(1070)).toEqual({ due: 1, stalled: false });
-    expect(clock.untilNext(1070)).toBe(30);
+    expect(clock.sleep(1070, 0)).toBe(30);
     expect(clock.take(1100)).toEqual({ due: 1, stalled: false });
   });
 
   it('are made up for when they are late', () => {
     const clock = new TickClock(TICK_MS, 0);
     expect(clock.take(149)).toEqual({ due: 2, stalled: false });
-    expect(clock.untilNext(149)).toBe(1);
+    expect(clock.sleep(149, 0)).toBe(1);
+  });
+
+  it('that were slept through are no stall, until the sleep itself is two ticks late', () => {
+    const clock = new TickClock(TICK_MS, 0);
+    expect(clock.sleep(10, 4)).toBe(240);
+    expect(clock.take(120)).toEqual({ due: 2, stalled: false });
+    expect(clock.take(349)).toEqual({ due: 4, stalled: false });
+    expect(clock.sleep(349, 1)).toBe(51);
+    expect(clock.take(500)).toEqual({ due: 1, stalled: true });
   });
 
   it('report a stall and restart their schedule', () => {
     const clock = new TickClock(TICK_MS, 0);
     expect(clock.take(500)).toEqual({ due: 1, stalled: true });
-    expect(clock.untilNext(500)).toBe(TICK_MS);
+    expect(clock.sleep(500, 0)).toBe(TICK_MS);
     expect(clock.take(549)).toEqual({ due: 0, stalled: false });
   });
 });
