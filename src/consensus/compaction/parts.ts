@@ -7,7 +7,7 @@ import type { Origins } from '../apply/origins.js';
 import type { Disk } from '../log/disk.js';
 import type { DiskLog } from '../log/disk-log.js';
 import type { Transport } from '../transport.js';
-import type { Checksum } from './receiver.js';
+import type { Checksum } from './incoming-file.js';
 
 /**
  * A snapshot is due when the log since the last one has reached both `minBytes` and `percentage` of that snapshot's

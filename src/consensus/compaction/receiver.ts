@@ -1,21 +1,11 @@
 /**
- * Writes an incoming snapshot to disk, chunk by chunk. Each chunk goes to the core after it is written. The last one
- * goes only after the checksum is verified and the file synced, because the snapshot then replaces the log. After a
- * lost chunk the transfer resumes where it stopped.
+ * Stores an incoming snapshot, and passes its chunks on to the core. The last one goes only after the checksum is
+ * verified and the file synced, because the snapshot then replaces the log. After a lost chunk the transfer resumes
+ * where it stopped.
  */
 import type { SnapshotChunk } from '../../raft/message.js';
-import type { DiskFile } from '../log/disk.js';
+import { type Checksum, IncomingFile } from './incoming-file.js';
 import type { SnapshotStore } from './snapshot-store.js';
-
-/** Sync after this many bytes. One large sync at the end would stall every log on the same disk. */
-const SYNC_BYTES = 4 * 1024 ** 2;
-
-/** The checksum with which a snapshot ends. */
-export interface Checksum {
-  add(bytes: Uint8Array): void;
-  /** Whether the last bytes added are the checksum of all earlier ones. */
-  isValid(): boolean;
-}
 
 export interface ReceiverOptions {
   readonly store: SnapshotStore;
@@ -33,19 +23,14 @@ export interface ReceiverOptions {
 const NO_DATA = new Uint8Array(0);
 
 interface Incoming {
-  readonly from: string;
-  readonly index: number;
-  readonly term: number;
-  readonly file: DiskFile;
-  readonly checksum: Checksum;
-  bytes: number;
-  unsynced: number;
+  readonly file: IncomingFile;
+  /** The latest one that was added. */
+  chunk: SnapshotChunk;
 }
 
 export class Receiver {
   readonly #options: ReceiverOptions;
   #incoming: Incoming | undefined;
-  #isBusy = false;
 
   constructor(options: ReceiverOptions) {
     this.#options = options;
@@ -53,30 +38,27 @@ export class Receiver {
 
   /** Bytes received; 0 if no transfer is in progress. */
   get progress(): number {
-    return this.#incoming?.bytes ?? 0;
+    return this.#incoming?.file.bytes ?? 0;
   }
 
+  /** A chunk that comes while the file is busy is ignored. It will be requested again. */
   take(chunk: SnapshotChunk): void {
-    // A write is in progress. The chunk will be requested again.
-    if (this.#isBusy) return;
     const { from, meta, offset, data, isLast } = chunk;
+    if (this.#incoming?.file.isFull === true) return;
     if (offset !== this.#options.known(chunk)) {
       this.ask(chunk);
       return;
     }
+    let incoming = this.#continuedBy(chunk);
+    if (incoming === undefined && this.#incoming?.file.isWriting === true) return;
     try {
-      const incoming = this.#incomingOf(chunk);
-      if (incoming?.bytes !== offset) throw new Error('a part of it is missing');
-      this.#isBusy = true;
-      incoming.checksum.add(data);
-      incoming.file.write(data, offset, (error) => {
-        if (error !== undefined) this.#fail(chunk, error.message);
-        else if (isLast) this.#finish(chunk, incoming);
-        else this.#written(chunk, incoming);
-      });
+      incoming ??= this.#begin(chunk);
     } catch (error) {
       this.#fail(chunk, `${(error as Error).message} (image of entry ${meta.index} from ${from})`);
+      return;
     }
+    incoming.chunk = chunk;
+    incoming.file.add(data, isLast, () => (isLast ? this.#finish(chunk) : this.#options.step(chunk)));
   }
 
   /** Rejects a chunk. The core replies with the offset from which the sender should continue. */
@@ -84,57 +66,36 @@ export class Receiver {
     this.#options.step({ ...chunk, offset: -1, data: NO_DATA, isLast: false });
   }
 
-  #incomingOf({ from, meta: { index, term }, offset }: SnapshotChunk): Incoming | undefined {
-    const incoming = this.#incoming;
-    if (offset !== 0) {
-      const isSame = incoming?.from === from && incoming.index === index && incoming.term === term;
-      return isSame ? incoming : undefined;
-    }
+  #continuedBy({ from, meta: { index, term }, offset }: SnapshotChunk): Incoming | undefined {
+    if (this.#incoming === undefined || offset === 0) return undefined;
+    const { chunk, file } = this.#incoming;
+    const isSame = chunk.from === from && chunk.meta.index === index && chunk.meta.term === term;
+    return isSame && file.bytes === offset ? this.#incoming : undefined;
+  }
+
+  #begin(chunk: SnapshotChunk): Incoming {
+    if (chunk.offset !== 0) throw new Error('a part of it is missing');
     this.#drop();
     const { store, name, checksum } = this.#options;
-    this.#incoming = { from, index, term, file: store.create(name), checksum: checksum(), bytes: 0, unsynced: 0 };
-    return this.#incoming;
+    const file = new IncomingFile(store.create(name), checksum(), (error) => this.#fail(incoming.chunk, error));
+    const incoming: Incoming = { file, chunk };
+    this.#incoming = incoming;
+    return incoming;
   }
 
-  #written(chunk: SnapshotChunk, incoming: Incoming): void {
-    incoming.unsynced += chunk.data.byteLength;
-    if (incoming.unsynced < SYNC_BYTES) {
-      this.#pass(chunk, incoming);
+  #finish(chunk: SnapshotChunk): void {
+    const { store, name, step } = this.#options;
+    try {
+      store.keep(name, chunk.meta.index, chunk.meta.term);
+    } catch (error) {
+      this.#fail(chunk, (error as Error).message);
       return;
     }
-    incoming.unsynced = 0;
-    incoming.file.datasync((error) => {
-      if (error === undefined) this.#pass(chunk, incoming);
-      else this.#fail(chunk, error.message);
-    });
-  }
-
-  #pass(chunk: SnapshotChunk, incoming: Incoming): void {
-    this.#isBusy = false;
-    incoming.bytes += chunk.data.byteLength;
-    this.#options.step(chunk);
-  }
-
-  #finish(chunk: SnapshotChunk, incoming: Incoming): void {
-    if (!incoming.checksum.isValid()) {
-      this.#fail(chunk, 'its checksum is wrong');
-      return;
-    }
-    incoming.file.datasync((error) => {
-      try {
-        if (error !== undefined) throw error;
-        this.#options.store.keep(this.#options.name, incoming.index, incoming.term);
-      } catch (failure) {
-        this.#fail(chunk, (failure as Error).message);
-        return;
-      }
-      this.#drop();
-      this.#pass(chunk, incoming);
-    });
+    this.#drop();
+    step(chunk);
   }
 
   #fail(chunk: SnapshotChunk, error: string): void {
-    this.#isBusy = false;
     this.#drop();
     this.#options.failed(chunk, error);
   }

@@ -6,7 +6,8 @@ import type { NodeId } from '../../raft/entry.js';
 import type { SnapshotChunk } from '../../raft/message.js';
 import type { ControlValue } from '../peers/control.js';
 import type { Transport } from '../transport.js';
-import { type Checksum, Receiver } from './receiver.js';
+import type { Checksum } from './incoming-file.js';
+import { Receiver } from './receiver.js';
 import type { SnapshotStore, StoredSnapshot } from './snapshot-store.js';
 
 const WANTED = 'image-wanted';
