@@ -1,6 +1,6 @@
 import type { Connection } from '../../src/acceptor/connection/connection.js';
 import type { Acceptor } from '../../src/acceptor/turn/acceptor.js';
-import { READ_BYTES } from '../../src/acceptor/turn/acceptor.js';
+import { READ_BYTES } from '../../src/acceptor/turn/framing.js';
 import { FakeSocket } from './fake-socket.js';
 import { splitReplies } from './resp.js';
 

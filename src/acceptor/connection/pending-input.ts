@@ -13,10 +13,15 @@ export interface PendingInputOptions {
   readonly tried: (connection: Connection) => void;
 }
 
+/** A shorter rest is copied, so that it does not keep a large buffer alive. */
+const VIEW_MIN = 4096;
+
 export class PendingInput {
   readonly #options: PendingInputOptions;
   /** Connections scheduled to resume. */
   #resuming: Connection[] = [];
+  /** The pending input whose start is in the read buffer, while that is framed. */
+  #replayed: Buffer | undefined;
 
   constructor(options: PendingInputOptions) {
     this.#options = options;
@@ -26,7 +31,9 @@ export class PendingInput {
   keep(connection: Connection, start: number, end: number): void {
     if (start === end) return;
     const { readBuffer } = this.#options;
-    append(connection, copyOf(readBuffer, start, end));
+    // A long pipeline is put back after each of its slices.
+    const view = end - start < VIEW_MIN ? undefined : this.#replayed?.subarray(start, end);
+    append(connection, view ?? copyOf(readBuffer, start, end));
     // A watched connection is read even while held, so its input needs a bound.
     if (connection.isHeld && (connection.input as Buffer).length >= readBuffer.length) connection.socket.pause();
   }
@@ -52,7 +59,12 @@ export class PendingInput {
       const length = Math.min(input.length, readBuffer.length);
       connection.input = undefined;
       copyBytes(readBuffer, 0, input, 0, length);
-      frame(connection, length);
+      this.#replayed = input;
+      try {
+        frame(connection, length);
+      } finally {
+        this.#replayed = undefined;
+      }
       if (length < input.length) append(connection, input.subarray(length));
     }
     tried(connection);

@@ -2,15 +2,16 @@
  * An in-process connection: request bytes in, reply bytes out. It uses the same framer, turn and reply ordering as a
  * TCP connection, and counts as an ordinary client.
  *
- * Next: `received` in turn/acceptor.ts. Replies return through socket.ts.
+ * Next: `received` in turn/framing.ts. Replies return through socket.ts.
  */
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
 import { copyBytes } from '../../wasm/copy.js';
 import type { Client } from '../clients/client.js';
 import type { Clients } from '../clients/clients.js';
 import type { Connection } from '../connection/connection.js';
-import { type Acceptor, READ_BYTES } from '../turn/acceptor.js';
+import type { Acceptor } from '../turn/acceptor.js';
 import type { Dispatcher } from '../turn/dispatcher.js';
+import { READ_BYTES } from '../turn/framing.js';
 import { InProcessSocket } from './socket.js';
 
 /** The server parts that an in-process connection uses. */

@@ -3,7 +3,7 @@
  * (turn/read-window.ts), which is free again when the read callback returns. TLS clients first pass through
  * tls/handshaker.ts.
  *
- * Next: `received` in turn/acceptor.ts.
+ * Next: `received` in turn/framing.ts.
  */
 import { createServer, type OnReadOpts, type Server, Socket, type SocketConstructorOpts } from 'node:net';
 import type { TLSSocket } from 'node:tls';

@@ -1,64 +1,25 @@
 /**
- * The acceptor's input side. `received` gets the bytes of every client and runs the engine's framer on them
- * (engine/wire/resp-framer.ts), which parses requests and stages them by shard. This file also opens and closes
- * connections and applies backpressure.
+ * The acceptor's input side: opens and closes connections, and takes the bytes that they receive.
  *
- * Next: dispatcher.ts for staged requests (GET, SET), acceptor-requests.ts for those that the acceptor answers itself
- * (PUBLISH, INFO), large-requests.ts for those too large to stage.
+ * Next: framing.ts.
  */
 
-import { performance } from 'node:perf_hooks';
-import {
-  CONN_MEMCACHED,
-  CONN_SINGLE,
-  FRAMED_ALL,
-  FRAMED_BROKEN,
-  FRAMED_FULL,
-  FRAMED_LOCAL,
-  FRAMED_PARKED,
-  FRAMED_REMOTE,
-  LOCAL_SPREAD,
-  LOCAL_UNROUTED,
-} from '../../engine/layout/connection.js';
-import { DIRECT_IN } from '../../engine/layout/memory.js';
-import { PUBLISH_COMMAND, PUBLISH_COUNT } from '../../engine/layout/publish.js';
+import { CONN_MEMCACHED } from '../../engine/layout/connection.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { ClientSocket } from '../connection/client-socket.js';
 import { Connection } from '../connection/connection.js';
 import { ConnectionRecords } from '../connection/connection-records.js';
 import type { Exchange } from '../connection/exchange.js';
-import { PendingInput } from '../connection/pending-input.js';
 import { WritePool } from '../connection/write-pool.js';
-import { type AcceptorCommands, AcceptorRequests } from './acceptor-requests.js';
 import type { Dispatcher } from './dispatcher.js';
-import { LargeRequests } from './large-requests.js';
-import { ParkedRequests } from './parked-requests.js';
-import { protocolErrorReply } from './protocol-errors.js';
-import { ScriptIntake } from './script-intake.js';
-import { ShortReads } from './short-reads.js';
-import { UnitReplies } from './unit-replies.js';
+import { Framing, type FramingOptions } from './framing.js';
+import type { ShortReads } from './short-reads.js';
+import type { UnitReplies } from './unit-replies.js';
 
-export interface AcceptorOptions {
-  readonly engine: Engine;
-  readonly dispatcher: Dispatcher;
-  readonly commands: AcceptorCommands;
-  /** Reading from a client pauses at this many bytes of pending output. */
-  readonly outputPause: () => number;
-  /** Called on a protocol error, with its text. */
-  readonly onBroken: (connection: Connection, error: string) => void;
+export interface AcceptorOptions extends FramingOptions {
   /** Ends the long reads of a closed connection. Its id is in use until this resolves. */
   readonly abandon: (connection: Connection) => Promise<unknown>;
 }
-
-/** Maximum size of one read. */
-export const READ_BYTES = 64 * 1024;
-/** Time budget for the acceptor requests of one read, and the number of requests between clock checks. */
-const BUDGET_MS = 0.5;
-const CHECK_EVERY = 16;
-/** The socket is corked after this many acceptor requests in one read. */
-const CORK_FROM = 2;
-/** Maximum request bytes in flight per client. */
-const UNANSWERED_MAX = 128 * 1024;
 
 export class Acceptor {
   readonly engine: Engine;
@@ -69,64 +30,24 @@ export class Acceptor {
   /** Indexed by connection id. Id 0 is reserved for internal requests. */
   readonly connections: (Connection | undefined)[] = [undefined];
   readonly #freeIds: number[] = [];
-  /** The shared input buffer in the engine's memory. It is free again when `received` returns. */
+  /** See `Framing.readBuffer`. */
   readonly readBuffer: Uint8Array;
-  /** Its address. V8 does not inline `byteOffset`. */
-  readonly #readStart: number;
+  readonly #framing: Framing;
   readonly #dispatcher: Dispatcher;
-  readonly #commands: AcceptorCommands;
-  readonly #requests: AcceptorRequests;
-  readonly #large: LargeRequests;
-  readonly #parked: ParkedRequests;
-  readonly #scripts: ScriptIntake;
-  readonly #pendingInput: PendingInput;
-  readonly #outputPause: () => number;
-  readonly #onBroken: AcceptorOptions['onBroken'];
   readonly #abandon: AcceptorOptions['abandon'];
-  /** The connection being framed, and the size of its current read. */
-  #framed: Connection | undefined;
-  #framedBytes = 0;
   #holdsAll = false;
-  /** How often the framer has stopped during this read, and the time of the first stop. */
-  #stops = 0;
-  #firstStop = 0;
-  #isCorked = false;
   /** A cached reading of the monotonic clock, in milliseconds. */
   time = 0;
 
-  constructor({ engine, dispatcher, commands, outputPause, onBroken, abandon }: AcceptorOptions) {
-    this.engine = engine;
-    this.records = new ConnectionRecords(engine);
-    this.units = new UnitReplies(this.records, dispatcher.awaited);
-    this.#readStart = engine.exports.readBuffer() >>> 0;
-    this.readBuffer = new Uint8Array(engine.memory.buffer, this.#readStart, READ_BYTES);
-    this.#dispatcher = dispatcher;
-    this.#commands = commands;
-    this.#requests = new AcceptorRequests(engine, dispatcher, commands);
-    this.#large = new LargeRequests(engine, this.records, dispatcher);
-    this.#parked = new ParkedRequests(dispatcher.reservations);
-    this.#pendingInput = new PendingInput({
-      readBuffer: this.readBuffer,
-      frame: (connection, length) => this.#frame(connection, length),
-      tried: (connection) => connection.ended && this.end(connection),
-    });
-    this.#scripts = new ScriptIntake({
-      commands,
-      units: this.units,
-      mustWait: (connection) => this.#parked.has(connection) || this.#mustPause(connection),
-      noteRead: (connection) => this.#noteRead(connection),
-    });
-    this.shortReads = new ShortReads({
-      engine,
-      dispatcher,
-      units: this.units,
-      readBuffer: this.readBuffer,
-      burst: (inputs, count) => this.#scripts.takeFromMany(inputs, count),
-      received: (connection, length) => this.received(connection, length),
-    });
-    this.#outputPause = outputPause;
-    this.#onBroken = onBroken;
-    this.#abandon = abandon;
+  constructor(options: AcceptorOptions) {
+    this.engine = options.engine;
+    this.records = new ConnectionRecords(options.engine);
+    this.#framing = new Framing(options, this);
+    this.units = this.#framing.units;
+    this.shortReads = this.#framing.shortReads;
+    this.readBuffer = this.#framing.readBuffer;
+    this.#dispatcher = options.dispatcher;
+    this.#abandon = options.abandon;
   }
 
   /** Adds a client; `flags` are CONN_... */
@@ -156,7 +77,7 @@ export class Acceptor {
       if (hold) connection.hold();
       else connection.release();
     }
-    this.#requests.pause(hold);
+    this.#framing.pauseRequests(hold);
   }
 
   #endExchange(connection: Connection, exchange: Exchange): void {
@@ -191,7 +112,7 @@ export class Acceptor {
     connection.closed = true;
     connection.input = undefined;
     connection.output.abandon();
-    this.#parked.forget(connection);
+    this.#framing.forget(connection);
     // Dispatch its staged requests now, or their replies would go to the next connection with this id.
     if (connection.staged !== 0) this.#dispatcher.turn();
     this.#forgetWhenDone(connection, connection.exchanges.length === 0 ? undefined : this.#abandon(connection));
@@ -212,211 +133,19 @@ export class Acceptor {
     else void abandoned.then(() => this.#freeIds.push(connection.id));
   }
 
-  /** Handles `length` bytes that a client's socket has put in the read buffer. */
-  received(connection: Connection, length: number): void {
-    this.#noteRead(connection);
-    if (connection.isHeld || connection.input !== undefined || this.#mustPause(connection)) {
-      this.#pendingInput.keep(connection, 0, length);
-      return;
-    }
-    this.#frame(connection, length);
-  }
-
-  #noteRead(connection: Connection): void {
-    connection.lastActive = this.time;
-    connection.noteActivity();
-  }
-
-  #frame(connection: Connection, length: number): void {
-    this.#framed = connection;
-    this.#framedBytes = length;
-    this.units.isFraming = true;
-    this.#frameAll(connection, length);
-    this.units.endRead();
-    connection.readsMayWait = connection.staged !== 0 || connection.runsScripts;
-    if (this.#isCorked) connection.socket.uncork?.();
-    this.#isCorked = false;
-    this.#framed = undefined;
-    // Bytes that were put back count when they are framed.
-    connection.unanswered += length - (connection.input?.length ?? 0);
-    this.#dispatcher.endLongTurn();
-    if (connection.unanswered >= UNANSWERED_MAX) this.#awaitAnswers(connection);
-  }
-
-  /** Holds a client until its requests are answered, because short requests may have long replies. */
-  #awaitAnswers(connection: Connection): void {
-    this.#dispatcher.turn();
-    if (connection.exchanges.length === 0) {
-      connection.unanswered = 0;
-      // Node.js reads a stream (TCP, TLS) up to 32 times in a row. Framing 2 MiB of short arguments takes milliseconds.
-      const isStream = connection.socket.cork !== undefined;
-      if (isStream && this.records.partialFrame(connection) >= READ_BYTES) connection.yieldToOthers();
-    } else if (!connection.awaitsAnswers) {
-      connection.awaitsAnswers = true;
-      connection.hold();
-    }
-  }
-
-  /** Frames the first `length` bytes of the read buffer. Saves the rest if the connection must wait. */
-  #frameAll(connection: Connection, length: number): void {
-    const { exports } = this.engine;
-    const record = exports.recordOf(connection.id) >>> 0;
-    const start = this.#readStart;
-    const end = start + length;
-    this.#stops = 0;
-    let at = this.#scripts.take(connection, start, end);
-    const hasBegun = at !== start || connection.isHeld;
-    if (hasBegun && (at === end || this.#stopsAt(connection, at - start, length))) return;
-    for (;;) {
-      at = this.#takeBursts(connection, at, end);
-      if (connection.units !== 0 && this.#awaitsUnits(connection, record, at, end)) {
-        connection.whenIdle(() => {});
-        this.#pendingInput.keep(connection, at - start, length);
-        return;
-      }
-      if (connection.skips !== 0) connection.muted = true;
-      const result = this.#stageSome(connection, record, at, end);
-      this.units.confirmQueued(connection);
-      if (result === FRAMED_ALL) return;
-      at = exports.stoppedAt() >>> 0;
-      if (result === FRAMED_BROKEN) {
-        this.#endBroken(connection);
-        return;
-      }
-      if (result === FRAMED_PARKED) this.#parked.park(connection, exports.stoppedReason());
-      else this.#handleStop(connection, result, at < end);
-      at = this.#scripts.take(connection, at, end);
-      if (this.#stopsAt(connection, at - start, length)) return;
-    }
-  }
-
-  /** Only further units are framed behind outstanding ones, and only a window of them. */
-  #awaitsUnits(connection: Connection, record: number, at: number, end: number): boolean {
-    if (at === end) return false;
-    return this.engine.exports.continuesUnits(record, at, end) === 0 || this.units.fillsWindow(connection);
-  }
-
-  /** Whether the connection has closed or must wait. In the second case, the rest of the read buffer is saved. */
-  #stopsAt(connection: Connection, offset: number, length: number): boolean {
-    if (connection.closed) return true;
-    if (!connection.isHeld && !this.#mustPause(connection)) return false;
-    this.#pendingInput.keep(connection, offset, length);
-    return true;
-  }
-
-  #takeBursts(connection: Connection, at: number, end: number): number {
-    if (!connection.transacts || connection.queue !== undefined || connection.staged !== 0) return at;
-    return connection.exchanges.length === connection.units ? this.#commands.takeBursts(connection, at, end) : at;
-  }
-
-  #handleStop(connection: Connection, result: number, hasMore: boolean): void {
-    const { exports } = this.engine;
-    const { afterRequest, skips } = connection;
-    const wasParked = this.#parked.forget(connection);
-    // Each branch dispatches the connection's staged requests first.
-    if (result === FRAMED_LOCAL) this.#takeRequest(connection, hasMore);
-    // Its keys may move while it waits for other groups' replies, so the acceptor routes it when they have come.
-    else if (result === FRAMED_REMOTE && connection.forwarded !== 0)
-      this.#requests.take(connection, hasMore, LOCAL_UNROUTED);
-    else if (result === FRAMED_REMOTE)
-      this.#large.send(connection, exports.stoppedFrame() >>> 0, exports.stoppedReason());
-    else this.#dispatcher.turn();
-    if (skips !== 0) this.#endSkip(connection);
-    afterRequest?.();
-    // Yielding after a parked request would let only one request pass between two long scripts.
-    if (!wasParked && !connection.closed && this.#isLong(connection, result, hasMore)) connection.yieldToOthers();
-  }
-
-  #takeRequest(connection: Connection, hasMore: boolean): void {
-    if (hasMore && this.engine.exports.stoppedReason() === LOCAL_SPREAD) this.#cork(connection);
-    this.#requests.take(connection, hasMore);
-  }
-
-  /** Coalesces the further replies to this read: a write costs more than answering a request. */
-  #cork(connection: Connection): void {
-    if (!this.#isCorked) connection.socket.cork?.();
-    this.#isCorked = true;
-  }
-
-  /** Whether this read has used up its budget. Called at each stop of the framer. */
-  #isLong(connection: Connection, result: number, hasMore: boolean): boolean {
-    if (result === FRAMED_FULL) return true;
-    // A read of one request needs no clock.
-    if (this.#stops === 0 && !hasMore) return false;
-    if (++this.#stops === 1) this.#firstStop = performance.now();
-    if (this.#stops >= CORK_FROM && connection.beforeSend === undefined && connection.units === 0)
-      this.#cork(connection);
-    return this.#stops % CHECK_EVERY === 0 && performance.now() - this.#firstStop >= BUDGET_MS;
-  }
-
-  /** Like `frameSome`, and passes on what the framer has staged or forwarded. */
-  #stageSome(connection: Connection, record: number, start: number, end: number): number {
-    const dispatcher = this.#dispatcher;
-    const { forwarding } = dispatcher;
-    forwarding?.prepare(connection);
-    const result = this.#frameSome(connection, record, start, end);
-    const remote = forwarding === undefined ? 0 : forwarding.take(connection);
-    if (remote !== 0 || this.engine.exports.touchedCount() !== 0) dispatcher.noteStaged(connection, remote);
-    return result;
-  }
-
-  /** Frames up to the next request that the engine cannot stage. Returns FRAMED_... */
-  #frameSome(connection: Connection, record: number, start: number, end: number): number {
-    const { exports } = this.engine;
-    if (this.#parked.has(connection)) return exports.routeParked(record, connection.id, start);
-    if (connection.isMemcached) return exports.frameMemcached(record, connection.id, start, end);
-    if (!connection.publishes) return exports.frameResp(record, connection.id, start, end);
-    const { unsigned } = this.engine;
-    // Gathered PUBLISH requests bypass reply ordering, so no other request may be in flight.
-    const isNext = connection.staged === 0 && connection.exchanges.length === 0;
-    unsigned[(DIRECT_IN + PUBLISH_COMMAND) >> 2] = isNext ? this.#commands.gathered(connection) : 0;
-    const result = exports.frameResp(record, connection.id, start, end);
-    unsigned[(DIRECT_IN + PUBLISH_COMMAND) >> 2] = 0;
-    if (unsigned[(DIRECT_IN + PUBLISH_COUNT) >> 2] !== 0) {
-      this.#commands.runGathered(connection, result === FRAMED_ALL);
-      unsigned[(DIRECT_IN + PUBLISH_COUNT) >> 2] = 0;
-    }
-    return result;
-  }
-
-  /** Counts a request against CLIENT REPLY SKIP, unless that request has cancelled the skipping. */
-  #endSkip(connection: Connection): void {
-    if (connection.skips === 0 || --connection.skips !== 0) return;
-    connection.muted = false;
-    if (connection.afterRequest === undefined) this.records.setFlag(connection, CONN_SINGLE, false);
-  }
-
-  /** Backpressure: if too much output is pending, holds the connection until it drains and returns true. */
-  #mustPause(connection: Connection): boolean {
-    if (connection.output.pending < this.#outputPause() || connection.output.isDrained) return false;
-    connection.hold();
-    connection.output.whenDrained(() => connection.release());
-    return true;
-  }
-
   /** Called when a connection's last hold is released. */
   #resume(connection: Connection): void {
     if (connection.input === undefined) this.#closeIfDone(connection);
-    // A client that forwards is held after each window of requests, so framing never gets to check its output.
-    else if (this.#dispatcher.forwarding === undefined || !this.#mustPause(connection))
-      this.#pendingInput.resume(connection);
+    else this.#framing.resume(connection);
   }
 
-  /** Replies with a protocol error and closes the connection. */
-  #endBroken(connection: Connection): void {
-    const { exports } = this.engine;
-    // memcached closes the connection without a reply.
-    const text = connection.isMemcached ? '' : protocolErrorReply(exports.brokenReason(), exports.brokenByte());
-    this.#dispatcher.turn();
-    this.#onBroken(connection, text === '' ? 'not memcached' : text.slice(1).trimEnd());
-    connection.whenIdle(() => {
-      connection.reply([Buffer.from(text, 'latin1')]);
-      connection.endAfterReply();
-    });
+  /** See `Framing.received`. */
+  received(connection: Connection, length: number): void {
+    this.#framing.received(connection, length);
   }
 
-  /** Bytes received but not yet framed. The current read counts in full until it is done. */
+  /** See `Framing.unframed`. */
   unframed(connection: Connection): number {
-    return (connection.input?.length ?? 0) + (this.#framed === connection ? this.#framedBytes : 0);
+    return this.#framing.unframed(connection);
   }
 }

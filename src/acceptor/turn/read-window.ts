@@ -1,5 +1,5 @@
 /**
- * Copies socket input into the engine's read buffer, for acceptor.ts to frame. The engine can read only its own memory,
+ * Copies socket input into the engine's read buffer, for framing.ts to frame. The engine can read only its own memory,
  * which is shared. Node.js supports reads only into unshared memory, and some versions abort otherwise.
  */
 import { copyBytes, copyWords } from '../../wasm/copy.js';

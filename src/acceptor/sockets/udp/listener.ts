@@ -1,11 +1,12 @@
-/** memcached over UDP. A request is one datagram; a reply may be several. Next: turn/acceptor.ts. */
+/** memcached over UDP. A request is one datagram; a reply may be several. Next: turn/framing.ts. */
 
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../engine/layout/connection.js';
 import { isLoopback } from '../../clients/client.js';
 import type { Connection } from '../../connection/connection.js';
 import type { UdpCounts } from '../../stats/counters.js';
-import { type Acceptor, READ_BYTES } from '../../turn/acceptor.js';
+import type { Acceptor } from '../../turn/acceptor.js';
+import { READ_BYTES } from '../../turn/framing.js';
 import { datagramsOf, HEADER_BYTES, readHeader, sizeOfReply } from './datagram.js';
 import type { UdpGuard } from './guard.js';
 import { type Requester, UdpSession } from './session.js';

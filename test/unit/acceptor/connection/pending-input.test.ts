@@ -13,8 +13,8 @@ let framed: string[];
 let take: (text: string) => number;
 let kept: PendingInput;
 
-beforeEach(() => {
-  readBuffer = new Uint8Array(ROOM);
+function setUp(room: number): void {
+  readBuffer = new Uint8Array(room);
   connection = new Connection(1, new FakeSocket().asSocket, new WritePool());
   framed = [];
   take = ({ length }) => length;
@@ -28,7 +28,9 @@ beforeEach(() => {
     },
     tried: () => framed.push('.'),
   });
-});
+}
+
+beforeEach(() => setUp(ROOM));
 
 function receive(text: string): void {
   readBuffer.set(Buffer.from(text));
@@ -57,6 +59,27 @@ it('keeps unconsumed bytes ahead of later input', async () => {
   await Promise.resolve();
   expect(framed).toEqual(['abc', '.']);
   expect(connection.input?.toString()).toBe('defghijkl');
+});
+
+it('puts a long rest back without a copy, and copies a short one and the next read', async () => {
+  setUp(16_384);
+  const text = Array.from({ length: 2000 }, (_, i) => `${i}`.padStart(6)).join('');
+  receive(text);
+  const first = connection.input?.buffer;
+  take = () => {
+    connection.hold();
+    return 5000;
+  };
+  const slice = async () => {
+    kept.resume(connection);
+    await Promise.resolve();
+    connection.release();
+    return [connection.input?.toString(), connection.input?.buffer === first];
+  };
+  expect(await slice()).toEqual([text.slice(5000), true]);
+  expect(await slice()).toEqual([text.slice(10_000), false]);
+  receive('x'.repeat(5000));
+  expect(connection.input?.toString()).toBe(text.slice(10_000) + 'x'.repeat(5000));
 });
 
 it('frames nothing for a closed connection', async () => {
