@@ -9,7 +9,6 @@
 
 import type { NodeId, SnapshotMeta } from '../raft/entry.js';
 import type { Message } from '../raft/message.js';
-import { RAFT_DEFAULTS } from '../raft/options.js';
 import type { Ready, StorageAppend } from '../raft/ready.js';
 import { Applier } from './apply/applier.js';
 import { Origins } from './apply/origins.js';
@@ -219,12 +218,11 @@ export class Driver {
 
   /** Whether only the core has a use for ticks. */
   get #isIdle(): boolean {
+    const { raft } = this.#parts;
     const hasWork = this.pending.count !== 0 || !this.reads.isEmpty || !this.compaction.jobs.isFree;
     if (hasWork || !this.isRecovered || this.#outage.isOn || this.#wokenIndex !== this.applier.index) return false;
-    // The leader's heartbeats start a follower's rounds, which must keep its data fresh.
-    return (
-      this.#parts.raft.role === 'leader' || this.#freshnessMs >= RAFT_DEFAULTS.heartbeatTicks * this.#settings.tickMs
-    );
+    // A follower's rounds must be frequent enough to keep its data fresh.
+    return raft.role === 'leader' || this.#freshnessMs > (raft.quietTicks + 1) * this.#settings.tickMs;
   }
 
   get #freshnessMs(): number {
@@ -232,8 +230,8 @@ export class Driver {
   }
 
   #tick(now: number): void {
-    const { due, stalled } = this.#clock.take(now);
     const { raft, isRemoved, isBlank } = this.#parts;
+    const { due, stalled } = this.#clock.take(now, raft.role === 'leader');
     if (stalled) raft.distrustClock();
     // A node that cannot write its log must not campaign either: it could not persist its own vote.
     const isQuiet = isBlank() || isRemoved() || (this.#outage.isOn && raft.role !== 'leader');

@@ -2,7 +2,7 @@
  * Converts between monotonic time and Raft ticks. Makes up for late ticks, and reports longer stalls, after which
  * leases cannot be trusted.
  */
-/** The most ticks delivered at once, besides skipped ones. A longer delay is a stall and restarts the schedule. */
+/** The most ticks delivered at once, besides a leader's skipped ones. A longer delay is a stall and restarts the schedule. */
 const LATE_MAX = 2;
 /** How many tick times are kept: more than the length of any lease. */
 const KEPT = 1024;
@@ -26,9 +26,9 @@ export class TickClock {
     this.#next = nowMs + tickMs;
   }
 
-  /** Consumes the ticks that are due. */
-  take(nowMs: number): Ticks {
-    const most = Math.max(0, this.#skippedUntil - this.#count) + LATE_MAX;
+  /** Consumes the ticks that are due. Only for a leader are skipped ones not late: a clock jump just ends its lease early. */
+  take(nowMs: number, isLeader = false): Ticks {
+    const most = LATE_MAX + (isLeader ? Math.max(0, this.#skippedUntil - this.#count) : 0);
     let due = 0;
     while (this.#next <= nowMs && due < most) {
       this.#next += this.#tickMs;

@@ -19,11 +19,14 @@ export function tick(core: Core): void {
   if (core.electionElapsed >= core.electionTimeout && core.leaderElapsed >= electionTicks) campaign(core);
 }
 
-/** The number of coming ticks that send no message, unless input arrives. They may be delivered late. */
+/** The number of coming ticks that may be delivered late, because they send no message. */
 export function quietTicks(core: Core): number {
   const { leadership, options } = core;
-  if (leadership === undefined)
-    return core.leader === '' ? 0 : Math.max(0, core.electionTimeout - core.electionElapsed - 1);
+  if (leadership === undefined) {
+    // A follower has no more: after a longer sleep it could not tell a clock jump, which would shorten its promise.
+    const isFollowing = core.leader !== '' && core.electionElapsed <= options.heartbeatTicks;
+    return isFollowing && core.electionElapsed + 1 < core.electionTimeout ? 1 : 0;
+  }
   const isAlone = leadership.own !== undefined && leadership.peers.all.size === 1;
   return isAlone ? Number.POSITIVE_INFINITY : options.heartbeatTicks - leadership.heartbeatElapsed - 1;
 }

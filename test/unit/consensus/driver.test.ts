@@ -77,7 +77,7 @@ describe('a driver', () => {
 
   it.each([
     ['alone, for less than its lease', [250]],
-    ['as a leader until the next heartbeat, and longer as a follower', [100, 250, 250]],
+    ['with peers, through one', [100, 100, 100]],
   ])('sleeps through ticks when idle: %s', (_, longest) => {
     const drivers: Driver[] = [];
     const group = new DriverGroup({ seed: 1, nodes: longest.length, change: (driver) => drivers.push(driver) });

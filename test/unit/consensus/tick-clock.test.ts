@@ -21,13 +21,19 @@ describe('ticks', () => {
     expect(clock.sleep(149, 0)).toBe(1);
   });
 
-  it('that were slept through are no stall, until the sleep itself is two ticks late', () => {
+  it('that a leader has slept through are no stall, until the sleep itself is two ticks late', () => {
     const clock = new TickClock(TICK_MS, 0);
     expect(clock.sleep(10, 4)).toBe(240);
-    expect(clock.take(120)).toEqual({ due: 2, stalled: false });
-    expect(clock.take(349)).toEqual({ due: 4, stalled: false });
+    expect(clock.take(120, true)).toEqual({ due: 2, stalled: false });
+    expect(clock.take(349, true)).toEqual({ due: 4, stalled: false });
     expect(clock.sleep(349, 1)).toBe(51);
-    expect(clock.take(500)).toEqual({ due: 1, stalled: true });
+    expect(clock.take(500, true)).toEqual({ due: 1, stalled: true });
+  });
+
+  it('that a follower has slept through do not hide a jump of three ticks', () => {
+    const clock = new TickClock(TICK_MS, 0);
+    clock.sleep(0, 1);
+    expect(clock.take(3 * TICK_MS)).toEqual({ due: 1, stalled: true });
   });
 
   it('report a stall and restart their schedule', () => {
