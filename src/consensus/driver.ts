@@ -57,6 +57,8 @@ export class Driver {
   #isWorking = false;
   readonly #leadership: Leadership;
   readonly #freshness: Freshness;
+  /** The interval between freshness checks. */
+  readonly #freshnessMs: number;
   #isRecovered = false;
   syncs = 0;
   lastSyncMs = 0;
@@ -70,6 +72,7 @@ export class Driver {
     let request = settings.firstRequest;
     const nextRequest = () => request++;
     const retryMs = RETRY_TICKS * settings.tickMs;
+    this.#freshnessMs = Math.max(settings.tickMs, settings.stalenessMs / FRESHNESS_CHECKS);
     this.#freshness = new Freshness({ everyMs: this.#freshnessMs, retryMs, nextRequest });
     this.#own = new OwnWrites(settings, { post, pass: (leader, data) => this.#pass(leader, data) });
     this.reads = new Reads({
@@ -223,10 +226,6 @@ export class Driver {
     if (hasWork || !this.isRecovered || this.#outage.isOn || this.#wokenIndex !== this.applier.index) return false;
     // A follower's rounds must be frequent enough to keep its data fresh.
     return raft.role === 'leader' || this.#freshnessMs > (raft.quietTicks + 1) * this.#settings.tickMs;
-  }
-
-  get #freshnessMs(): number {
-    return Math.max(this.#settings.tickMs, this.#settings.stalenessMs / FRESHNESS_CHECKS);
   }
 
   #tick(now: number): void {

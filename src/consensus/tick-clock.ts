@@ -26,7 +26,10 @@ export class TickClock {
     this.#next = nowMs + tickMs;
   }
 
-  /** Consumes the ticks that are due. Only for a leader are skipped ones not late: a clock jump just ends its lease early. */
+  /**
+   * Consumes the ticks that are due. A leader's skipped ticks do not count as late: if they hide a forward clock jump,
+   * its lease only ends early.
+   */
   take(nowMs: number, isLeader = false): Ticks {
     const most = LATE_MAX + (isLeader ? Math.max(0, this.#skippedUntil - this.#count) : 0);
     let due = 0;

@@ -23,7 +23,7 @@ export function tick(core: Core): void {
 export function quietTicks(core: Core): number {
   const { leadership, options } = core;
   if (leadership === undefined) {
-    // A follower has no more: after a longer sleep it could not tell a clock jump, which would shorten its promise.
+    // At most one. A longer sleep would hide a forward clock jump, which shortens the promise not to vote.
     const isFollowing = core.leader !== '' && core.electionElapsed <= options.heartbeatTicks;
     return isFollowing && core.electionElapsed + 1 < core.electionTimeout ? 1 : 0;
   }

@@ -10,6 +10,7 @@ import type { SpareMemory } from './spare-memory.js';
 import type { ServerParts } from './wiring/index.js';
 
 const REVIEW_MS = 100;
+/** A timer may fire this much before its time, and must not be set for the same time again. */
 const EARLY_MS = 5;
 
 export interface MaintenanceParts {
@@ -39,15 +40,14 @@ export class Maintenance {
   /** At a multiple of the period, so that one wake-up serves a host and its guests. */
   #schedule(): NodeJS.Timeout {
     const now = performance.now();
-    // A timer may fire slightly early.
     this.#dueAt = (Math.floor((now + EARLY_MS) / REVIEW_MS) + 1) * REVIEW_MS;
     return setTimeout(this.#onTimer, Math.ceil(this.#dueAt - now));
   }
 
   readonly #onTimer = (): void => {
-    const lateMs = Math.max(0, performance.now() - this.#dueAt);
+    const dueAt = this.#dueAt;
     this.#timer = this.#timer.hasRef() ? this.#schedule() : this.#schedule().unref();
-    this.review(lateMs);
+    this.review(dueAt);
   };
 
   unref(): void {
@@ -58,7 +58,8 @@ export class Maintenance {
     clearTimeout(this.#timer);
   }
 
-  review(lateMs = 0): void {
+  /** `dueAt`: when the timer was to call this. */
+  review(dueAt = Number.POSITIVE_INFINITY): void {
     const { server, clock, snapshots, spareMemory, guests, http } = this.#parts;
     clock.review();
     if (!server.gate.isLoading) clock.reportSkew(server.log);
@@ -78,7 +79,7 @@ export class Maintenance {
     snapshots.saves.review();
     spareMemory.review();
     this.#reviewFullShards();
-    http()?.review(lateMs);
+    http()?.review(Math.max(0, performance.now() - dueAt));
   }
 
   /** Runs in slices, because there may be very many clients. */

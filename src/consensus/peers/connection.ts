@@ -14,8 +14,8 @@ import { FrameReader } from './frame-reader.js';
  * one tick.
  */
 const SILENT_TICKS = 6;
-/** A keep-alive frame is sent after this many ticks without another one. */
-const QUIET_TICKS = 2;
+/** A keep-alive frame is sent after this many ticks without a write. */
+const ALIVE_TICKS = 2;
 const KEEP_ALIVE_MS = 10_000;
 /** How long a graceful close may take to flush. */
 const FLUSH_MS = 1000;
@@ -37,9 +37,8 @@ export class PeerConnection {
   readonly #reader: FrameReader;
   /** What has been received, until the handshake is complete. */
   #handshake = Buffer.alloc(0);
-  /** Ticks since the last read, and since the last write. */
   #silentTicks = 0;
-  #quietTicks = 0;
+  #ticksSinceWrite = 0;
   #hasSentPreamble = false;
   #isKnown = false;
   #isClosed = false;
@@ -84,7 +83,7 @@ export class PeerConnection {
     socket.cork();
     if (!this.#hasSentPreamble) socket.write(preamble());
     this.#hasSentPreamble = true;
-    this.#quietTicks = 0;
+    this.#ticksSinceWrite = 0;
     for (const chunk of batch.chunks) socket.write(chunk);
     socket.uncork();
   }
@@ -96,7 +95,7 @@ export class PeerConnection {
       this.close('nothing has been heard of it');
       return;
     }
-    if (++this.#quietTicks < QUIET_TICKS || !this.#hasSentPreamble || this.queuedBytes !== 0) return;
+    if (++this.#ticksSinceWrite < ALIVE_TICKS || !this.#hasSentPreamble || this.queuedBytes !== 0) return;
     const batch = new FrameBatch();
     batch.begin(ALIVE);
     batch.end();

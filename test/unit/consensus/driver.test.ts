@@ -81,7 +81,6 @@ describe('a driver', () => {
   ])('sleeps through ticks when idle: %s', (_, longest) => {
     const drivers: Driver[] = [];
     const group = new DriverGroup({ seed: 1, nodes: longest.length, change: (driver) => drivers.push(driver) });
-    group.settle(300);
     const pauses = Array.from({ length: 300 }, () => {
       group.step();
       return drivers.map((driver) => driver.untilNext(true));
