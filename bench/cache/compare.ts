@@ -1,7 +1,8 @@
 /** Replays every trace against every server and the exact policies. */
+import type { RedisPeer } from '../../test/support/installed.js';
 import { printProgress } from '../support/run.js';
 import type { ServerCommand } from '../support/servers.js';
-import { REDIS_LFU, REDIS_LRU, RINGSHARD, redisWith, ringshardWith } from './contestants.js';
+import { PEER_POLICIES, peerWith, RINGSHARD, ringshardWith } from './contestants.js';
 import { type ExactCache, ExactFifo, ExactLru, replayExact } from './exact.js';
 import { type Replayed, replay } from './replay.js';
 import { ExactS3Fifo } from './s3-fifo.js';
@@ -10,9 +11,9 @@ import type { Trace } from './traces.js';
 export interface Limits {
   /** `maxmemory` in bytes for the equal-memory comparison. */
   readonly memory: number;
-  /** `maxmemory` at which ringshard holds as many items as Redis does with `memory`. */
+  /** `maxmemory` at which ringshard holds as many items as the fuller peer does with `memory`. */
   readonly sameItems: number;
-  readonly hasRedis: boolean;
+  readonly peers: readonly RedisPeer[];
 }
 
 export interface Result {
@@ -43,7 +44,7 @@ export const EXACT_S3_FIFO = 'exact S3-FIFO';
 const RINGSHARDS_AT_ONCE = 2;
 
 /**
- * The Redis servers all run concurrently, so that each trace spans a long time. Redis records accesses in whole seconds
+ * The peers all run concurrently, so that each trace spans a long time. Redis records accesses in whole seconds
  * and decays frequencies by the minute: in a trace of a second or two, all accesses would look alike. ringshard's
  * policy does not depend on time.
  */
@@ -54,11 +55,12 @@ export async function compareAll(traces: readonly Trace[], limits: Limits, value
       const one = async (policy: string, command: ServerCommand, maxmemory: number): Promise<Result> =>
         resultOf(policy, maxmemory, await replay(command, trace, valueBytes));
       const own = (limit: number) => take(() => one(RINGSHARD, ringshardWith(limit), limit));
-      const redis = (policy: string) => one(policy, redisWith(policy, limits.memory), limits.memory);
-      const { memory, sameItems, hasRedis } = limits;
+      const { memory, sameItems, peers } = limits;
+      const theirs = (peer: RedisPeer) =>
+        PEER_POLICIES.map((policy) => one(`${peer.name} ${policy}`, peerWith(peer, policy, memory), memory));
       const [ringshard, ...rivals] = await Promise.all([
         own(sameItems),
-        ...(hasRedis ? [redis(REDIS_LRU), redis(REDIS_LFU), own(memory)] : []),
+        ...(peers.length > 0 ? [...peers.flatMap(theirs), own(memory)] : []),
       ]);
       const large = rivals.pop();
       printProgress(`${trace.name}\n`);

@@ -1,19 +1,18 @@
 /** The servers under comparison and their memory limits. */
+import type { RedisPeer } from '../../test/support/installed.js';
 import { redisCommand, ringshardCommand, type ServerCommand } from '../support/servers.js';
 import { replay } from './replay.js';
 import type { Trace } from './traces.js';
 
 /** Policy names in the table and the JSON output. */
 export const RINGSHARD = 'ringshard';
-export const REDIS_LRU = 'redis LRU';
-export const REDIS_LFU = 'redis LFU';
+export const PEER_POLICIES = ['LRU', 'LFU'] as const;
+export type PeerPolicy = (typeof PEER_POLICIES)[number];
 
 /** Estimates of Redis's base memory and its overhead per item. */
 const REDIS_BYTES = 1024 ** 2;
 const REDIS_ITEM_BYTES = 95;
 const SIZE_CLASSES = 1.2;
-
-const POLICIES: Readonly<Record<string, string>> = { [REDIS_LRU]: 'allkeys-lru', [REDIS_LFU]: 'allkeys-lfu' };
 
 /**
  * Uses one shard, because shards split the limit and evict independently. `allkeys-lfu` would give the same result:
@@ -23,8 +22,8 @@ export function ringshardWith(limit: number): ServerCommand {
   return ringshardCommand(RINGSHARD, ['--shards', '1', ...limited(limit, 'allkeys-lru')]);
 }
 
-export function redisWith(policy: string, limit: number): ServerCommand {
-  return redisCommand(limited(limit, POLICIES[policy] as string));
+export function peerWith(peer: RedisPeer, policy: PeerPolicy, limit: number): ServerCommand {
+  return redisCommand(peer, limited(limit, `allkeys-${policy.toLowerCase()}`));
 }
 
 function limited(limit: number, policy: string): string[] {

@@ -1,10 +1,11 @@
 /** `npm run bench:cache`: hit ratios under eviction, on generated traces. See `--help`. */
+import type { RedisPeer } from '../../test/support/installed.js';
 import { UsageError } from '../support/options.js';
-import { findPeers } from '../support/peers.js';
+import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { type JsonReport as Published, publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { type Comparison, compareAll, type Limits } from './compare.js';
-import { bytesForItems, itemsHeld, REDIS_LRU, redisWith, ringshardLimit, ringshardWith } from './contestants.js';
+import { bytesForItems, itemsHeld, peerWith, ringshardLimit, ringshardWith } from './contestants.js';
 import { COMMAND_LINE, type Options } from './options.js';
 import { comparisonRows } from './report.js';
 import { makeTraces, type Trace } from './traces.js';
@@ -20,33 +21,35 @@ export interface JsonReport extends Published {
 }
 
 /**
- * Finds the memory limits and the cache size in items (Redis's if installed, else ringshard's), which scales traces.
+ * Finds the memory limits and the cache size in items (the fuller peer's, or else ringshard's), which scales traces.
  */
-async function findLimits(options: Options, hasRedis: boolean): Promise<{ limits: Limits; items: number }> {
+async function findLimits(options: Options, peers: readonly RedisPeer[]): Promise<{ limits: Limits; items: number }> {
   const { value } = options;
   const memory = bytesForItems(options.items, value);
   printProgress(`calibrating memory limits\n`);
-  if (!hasRedis) {
+  if (peers.length === 0) {
     const items = await itemsHeld(ringshardWith(memory), 2 * options.items, value);
-    return { limits: { memory, sameItems: memory, hasRedis }, items };
+    return { limits: { memory, sameItems: memory, peers }, items };
   }
-  const items = await itemsHeld(redisWith(REDIS_LRU, memory), options.items, value);
-  return { limits: { memory, sameItems: await ringshardLimit(items, memory, value), hasRedis }, items };
+  const held = peers.map((peer) => itemsHeld(peerWith(peer, 'LRU', memory), options.items, value));
+  const items = Math.max(...(await Promise.all(held)));
+  return { limits: { memory, sameItems: await ringshardLimit(items, memory, value), peers }, items };
 }
 
-function notesOf({ memory, sameItems, hasRedis }: Limits): string[] {
+function notesOf({ memory, sameItems, peers }: Limits): string[] {
+  const hasPeers = peers.length > 0;
   const mib = (bytes: number) => `${(bytes / 1024 ** 2).toFixed(2)} MiB`;
   const policies = 'allkeys-lru; allkeys-lfu is the same policy';
   return [
-    ...(hasRedis
+    ...(hasPeers
       ? [
           `a: equal memory: maxmemory ${mib(memory)} (ringshard: 1 shard, ${policies}).`,
-          `b: equal item count: Redis as in a, ringshard with ${mib(sameItems)}; the exact policies hold ringshard's average count.`,
+          `b: equal item count: the peers as in a, ringshard with ${mib(sameItems)} to match the fuller one; the exact policies hold ringshard's average count.`,
         ]
       : [
           `b: equal item count: ringshard with ${mib(memory)} (1 shard, ${policies}); the exact policies hold its average count.`,
         ]),
-    `More is better. Bold: the best${hasRedis ? ' within a and within b' : ''}.`,
+    `More is better. Bold: the best${hasPeers ? ' within a and within b' : ''}.`,
   ];
 }
 
@@ -56,8 +59,8 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   if (!smoke && options.items < least) {
     throw new UsageError(`--items must be ${least} or more: a shard needs 4 MiB`);
   }
-  const peers = findPeers(['redis-server']);
-  const { limits, items } = await findLimits(options, peers.versions['redis-server'] !== undefined);
+  const peers = findPeers(REDIS_AND_VALKEY);
+  const { limits, items } = await findLimits(options, peers.redisPeers);
   const traces = makeTraces({ ...options, items }, only);
   const comparisons = await compareAll(traces, limits, value);
   const { keys, warmup } = traces[0] as Trace;

@@ -6,7 +6,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:cache',
     about:
-      "Hit ratios of ringshard's eviction on generated traces, compared with redis-server's LRU and LFU, and exact LRU and FIFO.",
+      "Hit ratios of ringshard's eviction on generated traces, compared with the LRU and LFU of Redis and Valkey, and exact LRU and FIFO.",
     example: '--only loop --items 100000',
   },
   {

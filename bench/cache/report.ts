@@ -16,14 +16,19 @@ export function comparisonRows(comparisons: readonly Comparison[]): Row[] {
     '',
     ...first.sameMemory.map(({ policy }) => `a: ${policy}`),
     ...first.sameItems.map(({ policy }) => `b: ${policy}`),
-    ...first.sameMemory.slice(0, 2).map(({ policy }) => `items, a: ${policy}`),
+    ...onePerServer(first.sameMemory).map(({ policy }) => `items, a: ${policy}`),
     'items, b',
   ];
   return [heading, ...comparisons.map(rowOf)];
 }
 
+/** A peer holds about as many items with either policy. */
+function onePerServer(results: readonly Result[]): Result[] {
+  return results.filter(({ policy }) => !policy.endsWith('LFU'));
+}
+
 function rowOf({ trace, sameMemory, sameItems }: Comparison): Row {
-  const held = [...sameMemory.slice(0, 2), ...sameItems.slice(0, 1)];
+  const held = [...onePerServer(sameMemory), ...sameItems.slice(0, 1)];
   const items = held.map((result) => Math.round(result.items).toLocaleString('en-US'));
   return [trace, ...marked(sameMemory), ...marked(sameItems), ...items];
 }

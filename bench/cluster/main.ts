@@ -1,9 +1,10 @@
 /** `npm run bench:cluster`: replicated and synced writes, leader reads and failover. See `--help`. */
 
+import { REDIS_COLUMNS } from '../support/comparison.js';
 import { countText } from '../support/format.js';
 import { lengthText } from '../support/load.js';
 import { Metrics } from '../support/metrics.js';
-import { findPeers } from '../support/peers.js';
+import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { measureFailOvers } from './fail-over.js';
@@ -17,10 +18,7 @@ const ETCD_NOTE =
 await runBenchmark(COMMAND_LINE, async (options) => {
   if (options.partitioned) return measurePartitioned(options);
   const { rounds } = options;
-  const peers = findPeers([
-    ...(options.etcd ? ['etcd' as const] : []),
-    ...(options.redis ? ['redis-server' as const] : []),
-  ]);
+  const peers = findPeers([...(options.etcd ? ['etcd' as const] : []), ...(options.redis ? REDIS_AND_VALKEY : [])]);
   const hasEtcd = peers.versions.etcd !== undefined;
   const metrics = new Metrics();
   const attempt = async (name: string, measure: () => Promise<void>) => {
@@ -29,7 +27,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     printProgress('\n');
   };
   await attempt('clusters', () => measureClusters(options, hasEtcd, metrics));
-  await attempt('single node', () => measureSingle(options, peers.versions['redis-server'] !== undefined, metrics));
+  await attempt('single node', () => measureSingle(options, peers.redisPeers, metrics));
   await attempt('fail-over', async () => {
     const text = { id: 'fail-over', group: 'Failover after the leader is killed', unit: 'ms' } as const;
     for (const [round, ms] of (await measureFailOvers(options.failOvers)).entries()) {
@@ -45,7 +43,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       metrics,
       columns: [
         { name: 'etcd', title: 'etcd, three nodes', role: 'peer' },
-        { name: 'redis', title: 'Redis', role: 'peer' },
+        ...REDIS_COLUMNS,
         { name: 'alone', title: 'not replicated', role: 'peer' },
         { name: 'nodes', title: 'three nodes', role: 'ours' },
         { name: 'single', title: 'one node', role: 'ours' },

@@ -5,7 +5,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:cluster',
     about:
-      'Compares quorum-synced writes on three nodes with etcd, synced writes on one node with redis-server, and leader reads with an unreplicated server. Also measures the write outage after the leader is killed. With --partitioned it measures a cluster of several groups instead.',
+      'Compares quorum-synced writes on three nodes with etcd, synced writes on one node with Redis and Valkey, and leader reads with an unreplicated server. Also measures the write outage after the leader is killed. With --partitioned it measures a cluster of several groups instead.',
     example: '--rounds 3 --seconds 2 --fail-overs 10',
   },
   {
@@ -31,7 +31,7 @@ export const COMMAND_LINE = commandLine(
       smoke: 1,
     },
     etcd: { kind: 'unless', help: 'skip etcd' },
-    redis: { kind: 'unless', help: 'skip redis-server' },
+    redis: { kind: 'unless', help: 'skip Redis and Valkey' },
   },
 );
 

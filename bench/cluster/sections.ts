@@ -1,5 +1,7 @@
 /** The comparisons of bench:cluster. The server order rotates each round. */
+
 import { Cluster } from '../../test/support/cluster/cluster.js';
+import type { RedisPeer } from '../../test/support/installed.js';
 import type { Unit } from '../support/format.js';
 import type { Metrics } from '../support/metrics.js';
 import { rotated } from '../support/rounds.js';
@@ -114,11 +116,11 @@ async function bestOfEtcd(
   return runs.reduce((best, run) => (run.perSecond > best.perSecond ? run : best));
 }
 
-/** Compares a single node with redis-server, both with `appendfsync always`. */
-export async function measureSingle(options: Options, hasRedis: boolean, metrics: Metrics): Promise<void> {
+/** Compares a single node with Redis and Valkey, all with `appendfsync always`. */
+export async function measureSingle(options: Options, peers: readonly RedisPeer[], metrics: Metrics): Promise<void> {
   const always = ['--appendonly', 'yes', '--appendfsync', 'always'];
   const single = ringshardCommand('single', [...SHARDS, ...always, '--http-port', '0', '--dir', '{dir}']);
-  await withServers(hasRedis ? [redisCommand(always), single] : [single], async (servers) => {
+  await withServers([...peers.map((peer) => redisCommand(peer, always)), single], async (servers) => {
     for (let round = 0; round < options.rounds; round++) {
       for (const pipeline of PIPELINES) {
         const runs = servers.map(

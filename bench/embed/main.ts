@@ -1,10 +1,13 @@
-/** `npm run bench:embed`: an embedded server compared with a spawned redis-server. See `--help`. */
+/** `npm run bench:embed`: an embedded server compared with a spawned Redis or Valkey. See `--help`. */
+
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import type { RedisPeer } from '../../test/support/installed.js';
+import { REDIS_COLUMNS } from '../support/comparison.js';
 import { countText, type Unit } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
-import { findPeers } from '../support/peers.js';
+import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { redisCommand, withServer } from '../support/servers.js';
@@ -33,9 +36,9 @@ function ringshardRound({ servers, calls }: Options): Promise<Round> {
   return runRound('./round.mjs', servers, calls);
 }
 
-/** Each redis-server is a new process, so later ones take as long to start as the first. */
-function redisRound({ calls }: Options): Promise<Round> {
-  return withServer(redisCommand(), async ({ port, readyMs }) => {
+/** Each server is a new process, so later ones take as long to start as the first. */
+function redisRound(peer: RedisPeer, { calls }: Options): Promise<Round> {
+  return withServer(redisCommand(peer), async ({ port, readyMs }) => {
     const round = await runRound('./redis-round.mjs', port, calls);
     return { ...round, firstReadyMs: readyMs, nextReadyMs: readyMs };
   });
@@ -43,16 +46,16 @@ function redisRound({ calls }: Options): Promise<Round> {
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds, servers, calls } = options;
-  const peers = findPeers(['redis-server']);
+  const peers = findPeers(REDIS_AND_VALKEY);
   const metrics = new Metrics();
   const contestants = [
-    { name: 'ringshard', take: ringshardRound },
-    ...(peers.versions['redis-server'] === undefined ? [] : [{ name: 'redis', take: redisRound }]),
+    { name: 'ringshard', take: () => ringshardRound(options) },
+    ...peers.redisPeers.map((peer) => ({ name: peer.name, take: () => redisRound(peer, options) })),
   ];
   for (let round = 0; round < rounds; round++) {
     for (const { name, take } of contestants) {
       await metrics.attempt(name, async () => {
-        const taken = await take(options);
+        const taken = await take();
         for (const [id, [label, unit]] of Object.entries(METRICS)) {
           const value = taken[id as keyof Round];
           if (value !== undefined) metrics.add({ id, group: 'Embedded server', label, unit }, name, round, value);
@@ -69,7 +72,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       peers,
       metrics,
       columns: [
-        { name: 'redis', title: 'redis-server, ioredis', role: 'peer' },
+        ...REDIS_COLUMNS.map((column) => ({ ...column, title: `${column.title}, ioredis` })),
         { name: 'ringshard', title: 'ringshard', role: 'ours' },
       ],
     },

@@ -5,7 +5,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:embed',
     about:
-      'Start-up time of an embedded server and speed of its in-process client, compared with a spawned redis-server and ioredis.',
+      'Start-up time of an embedded server and speed of its in-process client, compared with a spawned Redis or Valkey and ioredis.',
     example: '--rounds 3 --servers 5',
   },
   {

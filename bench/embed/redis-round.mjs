@@ -1,4 +1,4 @@
-/** One round of bench:embed with ioredis and a running redis-server. Arguments: port, calls. */
+/** One round of bench:embed with ioredis and a running Redis or Valkey. Arguments: port, calls. */
 import { timed, timeGets } from './timing.mjs';
 
 const [port, calls] = process.argv.slice(2).map(Number);

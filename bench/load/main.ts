@@ -4,7 +4,7 @@ import { countText } from '../support/format.js';
 import { lengthText } from '../support/load.js';
 import { Metrics } from '../support/metrics.js';
 import { matchesFilter, UsageError } from '../support/options.js';
-import { findPeers } from '../support/peers.js';
+import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { runBenchmark } from '../support/run.js';
 import { redisCommand, ringshardCommand, withServer } from '../support/servers.js';
@@ -24,12 +24,13 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   const cases = casesOf(options);
   const isStallWanted = matchesFilter(only, 'stall');
   if (cases.length === 0 && !isStallWanted) throw new UsageError(`--only: there is no ${only.join(', ')}`);
-  const peers = findPeers(['redis-server', 'redis-benchmark']);
-  const hasRedis = peers.versions['redis-server'] !== undefined;
+  const peers = findPeers([...REDIS_AND_VALKEY, 'redis-benchmark']);
+  // The generators are compared here, so one server is enough.
+  const [peer] = peers.redisPeers;
   const metrics = new Metrics();
   let stall: StallOutcome | undefined;
   if (cases.length > 0) {
-    await withServer(hasRedis ? redisCommand() : ringshardCommand('ringshard', ['--shards', '1']), (server) =>
+    await withServer(peer ? redisCommand(peer) : ringshardCommand('ringshard', ['--shards', '1']), (server) =>
       measureSpeed(options, server, peers.versions['redis-benchmark'] !== undefined, metrics),
     );
   }
@@ -41,7 +42,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   publish(
     COMMAND_LINE,
     {
-      setup: `${countText(rounds, 'round')} on ${hasRedis ? 'redis-server' : 'ringshard'}, ${lengthText(options)} (only ringshard load warms up); one thread, ${CONNECTIONS} connections, closed loop; ${countText(keys, 'key')} of 16 B, values of ${VALUE_BYTES} B`,
+      setup: `${countText(rounds, 'round')} on ${peer?.title ?? 'ringshard'}, ${lengthText(options)} (only ringshard load warms up); one thread, ${CONNECTIONS} connections, closed loop; ${countText(keys, 'key')} of 16 B, values of ${VALUE_BYTES} B`,
       peers,
       metrics,
       columns: [

@@ -10,6 +10,7 @@ import { SLOW_COMMAND, slowCommandText } from './slow-command.js';
 
 const COLOURS: Readonly<Record<string, Colour>> = {
   redis: 'red',
+  valkey: 'amber',
   memcached: 'green',
   'shards-1': 'blue',
   'shards-4': 'violet',

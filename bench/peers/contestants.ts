@@ -1,4 +1,5 @@
 /** The servers under comparison: their commands, URL schemes and required programs. */
+import { REDIS_PEERS, type RedisPeer } from '../../test/support/installed.js';
 import type { Column } from '../support/comparison.js';
 import { findPeers, type Peers, type Program } from '../support/peers.js';
 import {
@@ -26,19 +27,16 @@ function ringshard(name: string, title: string, shards: number): Contestant {
   return { name, title, scheme: 'redis', command: ringshardCommand(name, options) };
 }
 
-const REDIS = 'redis';
+function redisPeer(peer: RedisPeer): Contestant {
+  return { name: peer.name, title: peer.title, scheme: 'redis', command: redisCommand(peer), needs: peer.program };
+}
+
 export const MEMCACHED = 'memcached';
 export const ETCD = 'etcd';
 
-/** Default settings, except for the memory limits and Redis's snapshots, which are off. */
+/** Default settings, except for the memory limits and the snapshots of Redis and Valkey, which are off. */
 const ALL: readonly Contestant[] = [
-  {
-    name: REDIS,
-    title: 'Redis',
-    scheme: 'redis',
-    command: redisCommand(),
-    needs: 'redis-server',
-  },
+  ...REDIS_PEERS.map(redisPeer),
   {
     name: MEMCACHED,
     title: 'memcached',

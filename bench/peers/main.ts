@@ -1,4 +1,4 @@
-/** `npm run bench:peers`: compares ringshard with Redis, memcached and etcd in one run. See `--help`. */
+/** `npm run bench:peers`: compares ringshard with Redis, Valkey, memcached and etcd in one run. See `--help`. */
 import { writeFileSync } from 'node:fs';
 import { countText } from '../support/format.js';
 import { lengthText } from '../support/load.js';
@@ -22,7 +22,7 @@ const SECTIONS = [measureMixes, measureOpenLoop, measureSlowCommand, measureMemo
 function notesOf({ contestants }: Context): string[] {
   const has = (name: string) => contestants.some((one) => one.name === name);
   return [
-    'Servers use their default settings: Redis has one thread (snapshots are off), and memcached has four.',
+    'Servers use their default settings: Redis and Valkey have one thread (snapshots are off), and memcached has four.',
     ...(has(MEMCACHED)
       ? [
           'memcached has no KEYS, so it is not in the slow-command test. It makes one system call per pipelined get reply.',

@@ -6,7 +6,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:peers',
     about:
-      'Compares ringshard with redis-server, memcached and etcd, if installed: throughput, latency, memory and slow commands under ringshard load.',
+      'Compares ringshard with Redis, Valkey, memcached and etcd, if installed: throughput, latency, memory and slow commands under ringshard load.',
     example: '--servers redis,shards-1 --only mix/get-100/64 --html peers.html',
   },
   {

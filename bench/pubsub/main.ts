@@ -1,8 +1,10 @@
-/** `npm run bench:pubsub`: publish/subscribe throughput, compared with redis-server. See `--help`. */
+/** `npm run bench:pubsub`: publish/subscribe throughput, compared with Redis and Valkey. See `--help`. */
+
 import { fileURLToPath } from 'node:url';
+import { REDIS_COLUMNS } from '../support/comparison.js';
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
-import { findPeers } from '../support/peers.js';
+import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { cpuSeconds } from '../support/process-stats.js';
 import { publish } from '../support/report.js';
 import { type Measurement, measureLoads } from '../support/rounds.js';
@@ -49,9 +51,9 @@ function relayCommand(payloadBytes: number): ServerCommand {
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds, seconds, payload, relay, smoke } = options;
-  const peers = findPeers(['redis-server']);
+  const peers = findPeers(REDIS_AND_VALKEY);
   const commands = [
-    ...(peers.versions['redis-server'] === undefined ? [] : [redisCommand()]),
+    ...peers.redisPeers.map((peer) => redisCommand(peer)),
     ringshardCommand('ringshard', ['--shards', '1']),
     ...(relay ? [relayCommand(payload)] : []),
   ];
@@ -73,7 +75,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       peers,
       metrics,
       columns: [
-        { name: 'redis', title: 'Redis', role: 'peer' },
+        ...REDIS_COLUMNS,
         { name: 'ringshard', title: 'ringshard', role: 'ours' },
         { name: 'relay', title: 'relay', role: 'ours' },
       ],

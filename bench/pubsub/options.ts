@@ -4,7 +4,7 @@ import { commandLine, type OptionsOf } from '../support/options.js';
 export const COMMAND_LINE = commandLine(
   {
     name: 'bench:pubsub',
-    about: 'PUBLISH to one and to many subscribers, compared with redis-server: throughput and CPU time.',
+    about: 'PUBLISH to one and to many subscribers, compared with Redis and Valkey: throughput and CPU time.',
     example: '--rounds 3 --seconds 1 --relay',
   },
   {

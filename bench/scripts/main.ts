@@ -1,13 +1,14 @@
-/** `npm run bench:scripts`: scripts and transactions against Redis and against their targets. See `--help`. */
+/** `npm run bench:scripts`: scripts and transactions against Redis, Valkey and their targets. See `--help`. */
+
+import { ratioOf } from '../support/comparison.js';
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
-import { findPeers } from '../support/peers.js';
+import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { redisCommand, withLog } from '../support/servers.js';
-import { ratios, spreadOf } from '../support/statistics.js';
 import { below, judge, type Limits, type Target, targetTable, timesFaster } from '../support/targets.js';
-import { COLUMNS, OURS, ourCommand, PEER } from '../types/context.js';
+import { COLUMNS, OURS, ourCommand } from '../types/context.js';
 import { measureBullmq } from './bullmq.js';
 import { measureFirst } from './first.js';
 import { measureLong } from './long.js';
@@ -31,8 +32,7 @@ const NOTES = [
 
 function targetsOf(metrics: Metrics): Target[] {
   const target = (text: string, figure: string, limits: Limits): Target => ({ text, figure, server: OURS, ...limits });
-  const gets = metrics.get('GET-p1/per-second')?.samples;
-  const getRatio = spreadOf(ratios(gets?.[OURS] ?? [], gets?.[PEER] ?? []))?.median ?? 1;
+  const getRatio = ratioOf(metrics.get('GET-p1/per-second'), OURS)?.median ?? 1;
   return [
     target('EVALSHA, pipeline 16', 'EVALSHA-p16/per-second', timesFaster(1.3, 2)),
     target("EVALSHA, no pipeline (required: GET's ratio)", 'EVALSHA-p1/per-second', timesFaster(getRatio, 1.1)),
@@ -47,15 +47,15 @@ function targetsOf(metrics: Metrics): Target[] {
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { only, rounds, jobs, shards } = options;
-  const peers = findPeers(options.redis ? ['redis-server'] : []);
-  const commands = [...(peers.versions['redis-server'] === undefined ? [] : [redisCommand()]), ourCommand(shards)];
+  const peers = findPeers(options.redis ? REDIS_AND_VALKEY : []);
+  const commands = [...peers.redisPeers.map((peer) => redisCommand(peer)), ourCommand(shards)];
   const contestants = options.log ? commands.map(withLog) : commands;
   const metrics = new Metrics();
   for (const part of PARTS.filter((one) => only.includes(one))) {
     printProgress(`${part}\n`);
     await metrics.attempt(part, () => MEASURE[part]({ options, metrics, contestants }));
   }
-  const targets = judge(metrics, targetsOf(metrics), PEER);
+  const targets = judge(metrics, targetsOf(metrics));
   const setup = `${countText(rounds, 'round')} after a warm-up; ${countText(jobs, 'job')}; ${countText(shards, 'shard')}${options.log ? '; with a log' : ''}`;
   const tables = [targetTable(targets.filter(({ figure }) => metrics.get(figure) !== undefined))];
   publish(COMMAND_LINE, { setup, peers, metrics, columns: COLUMNS, notes: NOTES, tables, more: { targets } }, options);

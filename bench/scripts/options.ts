@@ -9,7 +9,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:scripts',
     about:
-      'Scripts and transactions against redis-server and their targets: EVALSHA and MULTI, plain Lua, BullMQ, the first EVAL of a process, and other clients beside a long script.',
+      'Scripts and transactions against Redis, Valkey and their targets: EVALSHA and MULTI, plain Lua, BullMQ, the first EVAL of a process, and other clients beside a long script.',
     example: '--only requests,bullmq --shards 4',
   },
   {
@@ -18,14 +18,14 @@ export const COMMAND_LINE = commandLine(
     requests: { kind: 'whole', help: 'requests per run; fewer of the slow ones', default: 200_000, smoke: 1000 },
     jobs: { kind: 'whole', help: 'BullMQ jobs per run', default: 20_000, smoke: 100 },
     shards: { kind: 'whole', help: 'shards; the part long has at least 2', default: 1 },
-    log: { kind: 'flag', help: 'both servers keep a log and sync it once a second; the targets are for runs without' },
-    redis: { kind: 'unless', help: 'do not measure redis-server' },
+    log: { kind: 'flag', help: 'all servers keep a log and sync it once a second; the targets are for runs without' },
+    redis: { kind: 'unless', help: 'do not measure Redis and Valkey' },
   },
 );
 
 export interface Context {
   readonly options: OptionsOf<typeof COMMAND_LINE>;
   readonly metrics: Metrics;
-  /** Redis, if it is measured, and this build. */
+  /** Redis and Valkey, if they are measured, and this build. */
   readonly contestants: readonly ServerCommand[];
 }

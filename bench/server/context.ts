@@ -1,23 +1,22 @@
 /** State and helpers shared by the sections of bench:server. */
-import type { Column } from '../support/comparison.js';
+import { REDIS_PEERS } from '../../test/support/installed.js';
+import { type Column, REDIS_COLUMNS } from '../support/comparison.js';
 import type { Metrics } from '../support/metrics.js';
 import { matchesFilter } from '../support/options.js';
 import { redisCommand, ringshardCommand, type ServerCommand } from '../support/servers.js';
 import type { Generator } from './generator/client.js';
 import { type Options, VARIANTS } from './options.js';
 
-export const PEER = 'redis';
-
-/** Redis and ringshard's variants. */
+/** Redis, Valkey and ringshard's variants. */
 export const COLUMNS: readonly Column[] = [
-  { name: PEER, title: 'Redis', role: 'peer' },
+  ...REDIS_COLUMNS,
   ...Object.entries(VARIANTS).map(([name, { title }]) => ({ name, title, role: 'ours' }) as const),
 ];
 
 export interface Context {
   readonly options: Options;
   readonly metrics: Metrics;
-  /** Redis comes first, if it is measured. */
+  /** Redis and Valkey come first, if they are measured. */
   readonly servers: readonly string[];
   readonly hasRedisBenchmark: boolean;
   readonly generator: Generator;
@@ -30,10 +29,11 @@ export function isWanted({ options }: Pick<Context, 'options'>, name: string): b
   return matchesFilter(options.only, name);
 }
 
-/** `limit` is `maxmemory`. It applies to Redis only with `evict`. */
+/** `limit` is `maxmemory`. It applies to Redis and Valkey only with `evict`. */
 export function commandOf(server: string, limit: string, evict = false): ServerCommand {
   const policy = ['--maxmemory-policy', 'allkeys-lru'];
-  if (server === PEER) return redisCommand(evict ? ['--maxmemory', limit, ...policy] : []);
+  const peer = REDIS_PEERS.find(({ name }) => name === server);
+  if (peer !== undefined) return redisCommand(peer, evict ? ['--maxmemory', limit, ...policy] : []);
   const { options } = VARIANTS[server as keyof typeof VARIANTS];
   return ringshardCommand(server, [...options, '--maxmemory', limit, ...(evict ? policy : [])]);
 }

@@ -1,13 +1,13 @@
-/** `npm run bench:server`: compares ringshard with Redis in one run. See `--help`. */
+/** `npm run bench:server`: compares ringshard with Redis and Valkey in one run. See `--help`. */
 
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
 import { UsageError } from '../support/options.js';
-import { findPeers } from '../support/peers.js';
+import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { runBenchmark } from '../support/run.js';
 import { judge, targetTable } from '../support/targets.js';
-import { COLUMNS, type Context, PEER } from './context.js';
+import { COLUMNS, type Context } from './context.js';
 import { measureEviction } from './eviction.js';
 import { measureExpiry } from './expiry.js';
 import { Generator } from './generator/client.js';
@@ -34,14 +34,14 @@ const SECTIONS = [
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds, seconds, requests, keys, servers, generator, redis } = options;
   const peers = findPeers([
-    ...(redis ? (['redis-server'] as const) : []),
+    ...(redis ? REDIS_AND_VALKEY : []),
     ...(generator === 'own' ? [] : (['redis-benchmark'] as const)),
   ]);
   const metrics = new Metrics();
   const context: Context = {
     options,
     metrics,
-    servers: peers.versions['redis-server'] === undefined ? servers : [PEER, ...servers],
+    servers: [...peers.redisPeers.map(({ name }) => name), ...servers],
     hasRedisBenchmark: peers.versions['redis-benchmark'] !== undefined,
     generator: new Generator(),
     background: new Generator(),
@@ -50,7 +50,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   await Promise.all([context.generator.close(), context.background.close()]);
   if (metrics.isEmpty) throw new UsageError(`--only: there is no ${options.only.join(', ')}`);
   const length = requests === undefined ? `${seconds} s` : countText(requests, 'request');
-  const targets = judge(metrics, TARGETS, PEER);
+  const targets = judge(metrics, TARGETS);
   publish(
     COMMAND_LINE,
     {

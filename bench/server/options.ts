@@ -12,7 +12,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:server',
     about:
-      'Compares ringshard with redis-server and with its performance targets: throughput, CPU time, latency, memory, expiry, eviction and slow commands.',
+      'Compares ringshard with Redis and Valkey, and with its performance targets: throughput, CPU time, latency, memory, expiry, eviction and slow commands.',
     example: '--only throughput/get-64,memory --servers auto-1',
   },
   {
@@ -38,7 +38,7 @@ export const COMMAND_LINE = commandLine(
       of: ['own', 'redis-benchmark', 'both'],
       default: 'both',
     },
-    redis: { kind: 'unless', help: 'skip redis-server' },
+    redis: { kind: 'unless', help: 'skip Redis and Valkey' },
   },
 );
 

@@ -1,4 +1,4 @@
-/** Performance targets, mostly relative to Redis in the same run. Each has a required level and an aim. */
+/** Performance targets, mostly relative to the better of Redis and Valkey. Each has a required level and an aim. */
 import { below, type Limits, shareOf, type Target, timesFaster } from '../support/targets.js';
 
 /** One target each for GET and SET. `{generator}` resolves to redis-benchmark if it ran, else to `own`. */

@@ -1,5 +1,7 @@
 /** Starts the servers under comparison, triggers saves and reads their INFO fields. */
+
 import { setTimeout as after } from 'node:timers/promises';
+import { REDIS_PEERS } from '../../test/support/installed.js';
 import { RespClient } from '../support/resp-client.js';
 import { type RunningServer, redisCommand, ringshardCommand, startServer } from '../support/servers.js';
 import type { Name } from './options.js';
@@ -15,10 +17,11 @@ export interface Contestant {
 
 /** Starts a server in its own directory and connects to it. */
 export async function start(name: Name, options: readonly string[] = []): Promise<Contestant> {
+  const peer = REDIS_PEERS.find((one) => one.name === name);
   const command =
-    name === 'ringshard'
+    peer === undefined
       ? ringshardCommand('ringshard', ['--http-port', '0', '--dir', '{dir}', ...options])
-      : redisCommand(options);
+      : redisCommand(peer, options);
   const server = await startServer(command);
   const client = await RespClient.connect(server.port);
   return {

@@ -1,8 +1,9 @@
 /** `npm run bench:snapshot`: saving, loading, and adding a node. See `--help`. */
 
+import { REDIS_COLUMNS } from '../support/comparison.js';
 import { countText } from '../support/format.js';
 import { type MetricInfo, Metrics } from '../support/metrics.js';
-import { findPeers } from '../support/peers.js';
+import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import type { HeadedTable } from '../support/table.js';
@@ -44,7 +45,7 @@ async function addExtra(metrics: Metrics, name: Name, data: Data): Promise<void>
   add('data', 'data size', 'bytes', dataBytes);
   add('extra', 'extra memory reported by the server', 'bytes', extraBytes);
   add('share', 'extra memory relative to the data', 'percent', (extraBytes / dataBytes) * 100);
-  add('grown', 'RSS growth (excludes the forked child of Redis)', 'bytes', grownBytes);
+  add('grown', "RSS growth (excludes a peer's forked child)", 'bytes', grownBytes);
   add('save', 'save duration', 's', saveSeconds);
 }
 
@@ -71,10 +72,9 @@ function joinTable({ before, during, beside, share, rate, snapshotMib, seconds }
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { keys, value, small, rounds, only, servers, seconds } = options;
-  const peers = findPeers(servers.includes('redis-server') ? ['redis-server'] : []);
-  const names = (['redis-server', 'ringshard'] as const).filter(
-    (name) => servers.includes(name) && (name === 'ringshard' || peers.versions[name] !== undefined),
-  );
+  const peers = findPeers(REDIS_AND_VALKEY.filter((program) => servers.includes(program)));
+  const names: Name[] = peers.redisPeers.map(({ name }) => name);
+  if (servers.includes('ringshard')) names.push('ringshard');
   const large: Data = { keys, valueBytes: value };
   const resting: Data = { keys: small, valueBytes: 64 };
   const metrics = new Metrics();
@@ -113,10 +113,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       setup: `${countText(keys, 'key')} with values of ${value} B unless stated otherwise; load for ${seconds} s; ${countText(rounds, 'round')} of the measurements without clients`,
       peers,
       metrics,
-      columns: [
-        { name: 'redis-server', title: 'Redis', role: 'peer' },
-        { name: 'ringshard', title: 'ringshard', role: 'ours' },
-      ],
+      columns: [...REDIS_COLUMNS, { name: 'ringshard', title: 'ringshard', role: 'ours' }],
       notes: [
         'p99 is measured on the main load, from the intended send time. Maxima come from a separate client with one request in flight. Latency beyond the server CPU time is mostly waiting for a core.',
       ],

@@ -42,7 +42,7 @@ export async function measureStalls(name: Name, data: Data, rate: number, second
   const { server } = contestant;
   try {
     await fill(contestant, data);
-    // The acceptor and the shard; redis-server has one thread for both.
+    // The acceptor and the shard; a peer has one thread for both.
     const threads = busiestThreads(server, name === 'ringshard' ? 2 : 1);
     const load = [contestant.url, ...shape(data), '--ratio', '1:1', '-c', '8', '--rate', String(rate)];
     const run = async (phase: Stalls['phase']): Promise<Stalls> => {
@@ -70,7 +70,7 @@ interface Extra {
   readonly dataBytes: number;
   /** The save's peak extra memory, as reported by the server. */
   readonly extraBytes: number;
-  /** Peak RSS growth. For redis-server this excludes the forked child's pages. */
+  /** Peak RSS growth. For a peer this excludes the forked child's pages. */
   readonly grownBytes: number;
   readonly saveSeconds: number;
 }
@@ -104,11 +104,11 @@ interface StartTimes {
   readonly seconds: readonly number[];
 }
 
-/** Times each server's start-up from the same file, which the first server writes. */
+/** Times each server's start-up from the same file. ringshard writes it: Redis and Valkey refuse each other's. */
 export async function measureStarts(names: readonly Name[], data: Data, rounds: number): Promise<StartTimes[]> {
   const dir = mkdtempSync(join(tmpdir(), 'ringshard-start-'));
   try {
-    const writer = await start(names[0] as Name, ['--dir', dir]);
+    const writer = await start('ringshard', ['--dir', dir]);
     await fill(writer, data);
     await writer.client.send('SAVE');
     await writer.stop();

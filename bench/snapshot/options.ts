@@ -1,14 +1,17 @@
 /** The command line of bench:snapshot. */
+import type { RedisPeer } from '../../test/support/installed.js';
 import { commandLine, type OptionsOf } from '../support/options.js';
+import { REDIS_AND_VALKEY } from '../support/peers.js';
 
-const NAMES = ['ringshard', 'redis-server'] as const;
-export type Name = (typeof NAMES)[number];
+const NAMES = ['ringshard', ...REDIS_AND_VALKEY];
+/** A server's key in the samples. */
+export type Name = 'ringshard' | RedisPeer['name'];
 
 export const COMMAND_LINE = commandLine(
   {
     name: 'bench:snapshot',
     about:
-      'Client latency, memory use and duration of a save, and start-up time from the file, compared with redis-server. Also client latency while a new node catches up.',
+      'Client latency, memory use and duration of a save, and start-up time from the file, compared with Redis and Valkey. Also client latency while a new node catches up.',
     example: '--only stall,time --keys 100000',
   },
   {

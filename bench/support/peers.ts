@@ -1,20 +1,25 @@
 /** Detects which baseline programs ("peers") are installed. */
-import { execFileSync } from 'node:child_process';
+import { REDIS_PEERS, type RedisPeer, versionOf } from '../../test/support/installed.js';
 import { printProgress } from './run.js';
 
-/** Debian package names, for the installation hint. */
-const PACKAGES = {
-  'redis-server': 'redis-server',
-  'redis-benchmark': 'redis-tools',
-  memcached: 'memcached',
-  etcd: 'etcd-server',
+/** How to get each program. */
+const HINTS = {
+  'redis-server': 'npm run peers, or set REDIS_SERVER',
+  'valkey-server': 'npm run peers, or set VALKEY_SERVER',
+  'redis-benchmark': 'npm run peers',
+  memcached: 'apt-get install memcached',
+  etcd: 'apt-get install etcd-server',
 } as const;
 
-export type Program = keyof typeof PACKAGES;
+export type Program = keyof typeof HINTS;
+
+export const REDIS_AND_VALKEY: readonly Program[] = REDIS_PEERS.map(({ program }) => program);
 
 export interface Peers {
   /** By program. */
   readonly versions: Readonly<Partial<Record<Program, string>>>;
+  /** Redis and Valkey, as far as they are wanted and installed. */
+  readonly redisPeers: readonly RedisPeer[];
   /** One message per missing program, already printed to stderr. */
   readonly absent: readonly string[];
 }
@@ -25,10 +30,8 @@ export function findPeers(programs: readonly Program[]): Peers {
     .filter(({ version }) => version === undefined)
     .map(({ program }) => `${missing(program)}: skipping it`);
   for (const line of absent) printProgress(`${line}\n`);
-  return {
-    versions: Object.fromEntries(found.flatMap(({ program, version }) => (version ? [[program, version]] : []))),
-    absent,
-  };
+  const versions = Object.fromEntries(found.flatMap(({ program, version }) => (version ? [[program, version]] : [])));
+  return { versions, redisPeers: REDIS_PEERS.filter(({ program }) => program in versions), absent };
 }
 
 /** Returns the version of a required program. Throws if it is not installed. */
@@ -39,15 +42,5 @@ export function needProgram(program: Program): string {
 }
 
 function missing(program: Program): string {
-  return `${program} is not installed (apt-get install ${PACKAGES[program]})`;
-}
-
-/** Returns the version from `--version`, or undefined if the program is not installed. */
-function versionOf(program: Program): string | undefined {
-  try {
-    const text = execFileSync(program, ['--version'], { encoding: 'utf8', timeout: 5000 });
-    return /\d+\.\d+\.\d+/.exec(text)?.[0] ?? 'of unknown version';
-  } catch {
-    return undefined;
-  }
+  return `${program} is not installed (${HINTS[program]})`;
 }

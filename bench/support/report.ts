@@ -1,6 +1,13 @@
 /** Writes a benchmark's report to the terminal, Markdown, JSON and bench/RESULTS.md. */
 import { writeFileSync } from 'node:fs';
-import { BOUNDED_NOTE, type Column, comparisonTables, RATIO_NOTE } from './comparison.js';
+import {
+  BEST_PEER_NOTE,
+  BOUNDED_NOTE,
+  type Column,
+  comparisonTables,
+  RATIO_NOTE,
+  REDIS_COLUMNS,
+} from './comparison.js';
 import { describeMachine, type Machine, machineLine } from './machine.js';
 import type { Metric, Metrics } from './metrics.js';
 import type { CommonOptions, Purpose } from './options.js';
@@ -92,6 +99,7 @@ function jsonReportOf(
     notes: [
       ...(peers?.absent ?? []),
       ...(has('ours') && has('peer') ? [RATIO_NOTE] : []),
+      ...(all.some(({ samples }) => REDIS_COLUMNS.every(({ name }) => name in samples)) ? [BEST_PEER_NOTE] : []),
       ...(all.some(({ bounded }) => bounded.length > 0) ? [BOUNDED_NOTE] : []),
       ...notes,
       ...(options.note === undefined ? [] : [options.note]),

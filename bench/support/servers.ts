@@ -1,9 +1,11 @@
 /** Spawns servers on loopback and waits until they accept connections. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { fileOf, type RedisPeer } from '../../test/support/installed.js';
 import { adopt, onEnd, stopChild } from './children.js';
 import { canConnect, freePort } from './ports.js';
 
@@ -34,10 +36,10 @@ export interface ServerCommand {
   readonly ready?: { readonly text: string } | 'connect';
 }
 
-/** redis-server with persistence off. */
-export function redisCommand(options: readonly string[] = []): ServerCommand {
+/** Redis or Valkey with persistence off. */
+export function redisCommand(peer: RedisPeer, options: readonly string[] = []): ServerCommand {
   const quiet = ['--save', '', '--appendonly', 'no', '--bind', '127.0.0.1', '--dir', '{dir}'];
-  return { name: 'redis', file: 'redis-server', args: ['--port', '{port}', ...quiet, ...options] };
+  return { name: peer.name, file: fileOf(peer), args: ['--port', '{port}', ...quiet, ...options] };
 }
 
 /** The built entry point. */
@@ -49,7 +51,7 @@ export function ringshardCommand(name: string, options: readonly string[], nodeO
   return { name, file: process.execPath, args } satisfies ServerCommand;
 }
 
-/** The same redis-server or ringshard, with a log that it syncs once a second. */
+/** The same Redis, Valkey or ringshard, with a log that it syncs once a second. */
 export function withLog(command: ServerCommand): ServerCommand {
   return { ...command, args: [...command.args, '--appendonly', 'yes', '--appendfsync', 'everysec'] };
 }

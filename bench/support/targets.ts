@@ -1,8 +1,9 @@
 /** Compares the measurements with the performance targets. */
 
+import { ratioOf } from './comparison.js';
 import { formatNumber, formatRatios } from './format.js';
 import type { Metrics } from './metrics.js';
-import { ratios, type Spread, spreadOf } from './statistics.js';
+import { type Spread, spreadOf } from './statistics.js';
 import type { HeadedTable } from './table.js';
 
 export interface Target {
@@ -10,7 +11,7 @@ export interface Target {
   /** The metric id. `server` is the ringshard variant. */
   readonly figure: string;
   readonly server: string;
-  /** Overrides the peer that is passed to `judge`. */
+  /** The server that a ratio divides by. Default: the better of Redis and Valkey. */
   readonly peer?: string;
   /** `ratio`: relative to the peer. `value`: absolute, in the metric's unit. */
   readonly of: 'ratio' | 'value';
@@ -39,14 +40,13 @@ export interface Verdict extends Target {
   readonly verdict: 'aim reached' | 'reached' | 'missed' | 'not measured';
 }
 
-export function judge(metrics: Metrics, targets: readonly Target[], peer: string): Verdict[] {
+export function judge(metrics: Metrics, targets: readonly Target[]): Verdict[] {
   return targets.map((target) => {
     const metric =
       metrics.get(target.figure.replace('{generator}', 'redis-benchmark')) ??
       metrics.get(target.figure.replace('{generator}', 'own'));
-    const samples = metric?.samples[target.server] ?? [];
-    const taken = target.of === 'value' ? samples : ratios(samples, metric?.samples[target.peer ?? peer] ?? []);
-    const measured = spreadOf(taken);
+    const { of, server, peer } = target;
+    const measured = of === 'value' ? spreadOf(metric?.samples[server] ?? []) : ratioOf(metric, server, peer);
     return {
       ...target,
       measured,
@@ -72,7 +72,7 @@ export function targetTable(verdicts: readonly Verdict[]): HeadedTable {
     return [text, limit(verdict, verdict.atLeast), limit(verdict, verdict.aim), shown ?? '-', verdict.verdict];
   });
   return {
-    heading: 'Against the targets: ratio to Redis (or value), median of the rounds (min..max)',
+    heading: 'Against the targets: ratio to the better of Redis and Valkey (or value), median of the rounds (min..max)',
     rows: [['', 'required', 'aim', 'measured', ''], ...rows],
   };
 }

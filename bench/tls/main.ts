@@ -1,11 +1,13 @@
-/** `npm run bench:tls`: GET and SET over TLS from redis-benchmark, compared with redis-server. See `--help`. */
+/** `npm run bench:tls`: GET and SET over TLS from redis-benchmark, compared with Redis and Valkey. See `--help`. */
+
 import { rmSync } from 'node:fs';
 import { makeAuthority, writeFiles } from '../../test/support/certificates.js';
 import { runRedisBenchmark } from '../server/redis-benchmark.js';
 import { onEnd } from '../support/children.js';
+import { REDIS_COLUMNS } from '../support/comparison.js';
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
-import { findPeers, needProgram } from '../support/peers.js';
+import { findPeers, needProgram, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { type Measurement, measureLoads } from '../support/rounds.js';
 import { runBenchmark } from '../support/run.js';
@@ -25,7 +27,7 @@ const LOADS: readonly Load[] = [16, 1].flatMap((pipeline) =>
   (['SET', 'GET'] as const).map((command) => ({ name: `${command}, pipeline ${pipeline}`, command, pipeline })),
 );
 
-/** Returns the TLS options for both servers and the path of the CA certificate. */
+/** Returns the TLS options for all servers and the path of the CA certificate. */
 async function makeCertificates(): Promise<{ options: readonly string[]; tlsAuthority: string }> {
   const authority = await makeAuthority();
   const { cert, key } = await authority.issue('localhost');
@@ -58,12 +60,12 @@ async function measure(
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds, requests, keys } = options;
   needProgram('redis-benchmark');
-  const peers = findPeers(['redis-server']);
+  const peers = findPeers(REDIS_AND_VALKEY);
   const certificates = await makeCertificates();
   const ours = ringshardCommand('ringshard', ['--shards', '1', '--http-port', '0', ...certificates.options]);
-  const theirs = redisCommand(certificates.options);
+  const theirs = peers.redisPeers.map((peer) => redisCommand(peer, certificates.options));
   const metrics = new Metrics();
-  await withServers(peers.versions['redis-server'] === undefined ? [ours] : [theirs, ours], (servers) =>
+  await withServers([...theirs, ours], (servers) =>
     measureLoads(metrics, {
       rounds,
       cases: LOADS,
@@ -77,10 +79,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       setup: `${countText(rounds, 'round')} of ${countText(requests, 'request')} each (a fifth as many at pipeline 1) over TLS by redis-benchmark; ${CONNECTIONS} connections, ${countText(keys, 'key')}, values of ${VALUE_BYTES} B`,
       peers,
       metrics,
-      columns: [
-        { name: theirs.name, title: 'Redis', role: 'peer' },
-        { name: ours.name, title: 'ringshard', role: 'ours' },
-      ],
+      columns: [...REDIS_COLUMNS, { name: ours.name, title: 'ringshard', role: 'ours' }],
     },
     options,
   );

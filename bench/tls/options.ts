@@ -4,7 +4,7 @@ import { commandLine, type OptionsOf } from '../support/options.js';
 export const COMMAND_LINE = commandLine(
   {
     name: 'bench:tls',
-    about: 'Throughput and CPU time of GET and SET over TLS, compared with redis-server. Requires redis-benchmark.',
+    about: 'Throughput and CPU time of GET and SET over TLS, compared with Redis and Valkey. Requires redis-benchmark.',
     example: '--rounds 3 --requests 400000',
   },
   {

@@ -1,17 +1,16 @@
 /** The servers and state shared by the parts of bench:types. */
-import type { Column } from '../support/comparison.js';
+import { type Column, REDIS_COLUMNS } from '../support/comparison.js';
 import type { Metrics } from '../support/metrics.js';
 import { withClient } from '../support/resp-client.js';
 import { MAIN, type RunningServer, ringshardCommand, type ServerCommand } from '../support/servers.js';
 import type { Options, WorkloadName } from './options.js';
 
 export const OURS = 'ringshard';
-export const PEER = 'redis';
 export const BASELINE = 'baseline';
 export const FLOOR = 'floor';
 
 export const COLUMNS: readonly Column[] = [
-  { name: PEER, title: 'Redis', role: 'peer' },
+  ...REDIS_COLUMNS,
   { name: BASELINE, title: 'baseline', role: 'peer' },
   { name: OURS, title: 'ringshard', role: 'ours' },
   { name: FLOOR, title: 'floor', role: 'ours' },
@@ -20,7 +19,7 @@ export const COLUMNS: readonly Column[] = [
 export interface Context {
   readonly options: Options;
   readonly metrics: Metrics;
-  /** Redis, if it is measured, and this build. */
+  /** Redis and Valkey, if they are measured, and this build. */
   readonly contestants: readonly ServerCommand[];
   /** The other build's entry point. */
   readonly baseline: string | undefined;

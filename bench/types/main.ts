@@ -1,16 +1,16 @@
-/** `npm run bench:types`: the data types against Redis and against their targets. See `--help`. */
+/** `npm run bench:types`: the data types against Redis and Valkey, and against their targets. See `--help`. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
 import { UsageError } from '../support/options.js';
-import { findPeers } from '../support/peers.js';
+import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { redisCommand } from '../support/servers.js';
 import { judge, targetTable } from '../support/targets.js';
 import { CONNECTIONS } from './compare.js';
-import { COLUMNS, type Context, ourCommand, PEER } from './context.js';
+import { COLUMNS, type Context, ourCommand } from './context.js';
 import { measureDelete } from './delete.js';
 import { measureLong } from './long.js';
 import { measureMemory } from './memory.js';
@@ -62,12 +62,12 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   const baseline = options.baseline === undefined ? undefined : resolve(options.baseline, 'dist/main.js');
   if (baseline !== undefined && !existsSync(baseline)) throw new UsageError(`--baseline: there is no ${baseline}`);
   if (baseline === undefined && only.includes('strings')) printProgress('no --baseline: strings are not compared\n');
-  const peers = findPeers(options.redis ? ['redis-server'] : []);
-  const contestants = [...(peers.versions['redis-server'] === undefined ? [] : [redisCommand()]), ourCommand(shards)];
+  const peers = findPeers(options.redis ? REDIS_AND_VALKEY : []);
+  const contestants = [...peers.redisPeers.map((peer) => redisCommand(peer)), ourCommand(shards)];
   const metrics = new Metrics();
   for (const part of PARTS) if (only.includes(part)) await runPart({ options, metrics, contestants, baseline }, part);
   if (metrics.isEmpty) throw new UsageError('--only and --workloads select nothing to measure');
-  const targets = judge(metrics, targetsOf(metrics), PEER);
+  const targets = judge(metrics, targetsOf(metrics));
   publish(
     COMMAND_LINE,
     {

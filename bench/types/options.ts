@@ -20,7 +20,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:types',
     about:
-      'Hashes, sets and the ordered types (lists, sorted sets, streams) against redis-server and their targets: throughput on small keys and on one large key, ranges, a queue, memory, long commands, DEL, commands over several shards, and saves. Also strings against another build.',
+      'Hashes, sets and the ordered types (lists, sorted sets, streams) against Redis, Valkey and their targets: throughput on small keys and on one large key, ranges, a queue, memory, long commands, DEL, commands over several shards, and saves. Also strings against another build.',
     example: '--only ordered-large --workloads ZRANK,LINDEX --no-redis',
   },
   {
@@ -51,7 +51,7 @@ export const COMMAND_LINE = commandLine(
     shards: { kind: 'whole', help: 'shards, except in the parts strings and shards', default: 1 },
     baseline: { kind: 'text', value: '<directory>', help: 'a built checkout to compare GET, SET and COPY with' },
     floor: { kind: 'flag', help: 'in large and ordered-large, also measure a server that only sends canned replies' },
-    redis: { kind: 'unless', help: 'do not measure redis-server' },
+    redis: { kind: 'unless', help: 'do not measure Redis and Valkey' },
   },
 );
 

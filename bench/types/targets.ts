@@ -1,22 +1,22 @@
-/** The targets of bench:types. Ratios are to Redis, unless the text names the baseline. */
+/** The targets of bench:types. Ratios are to the better of Redis and Valkey, unless the text names the baseline. */
+
+import { ratioOf } from '../support/comparison.js';
 import { countText } from '../support/format.js';
 import type { Metrics } from '../support/metrics.js';
-import { ratios, spreadOf } from '../support/statistics.js';
 import { below, type Limits, shareOf, type Target, timesFaster } from '../support/targets.js';
 import { PIPELINES } from './compare.js';
-import { BASELINE, OURS, PEER } from './context.js';
+import { BASELINE, OURS } from './context.js';
 
 /** The reference for commands over shards: CPU microseconds of a COPY done with messages instead of lent shards. */
 const COPY_US = 154;
 
-function target(text: string, figure: string, limits: Limits, peer = PEER): Target {
-  return { text, figure, server: OURS, peer, ...limits };
+function target(text: string, figure: string, limits: Limits): Target {
+  return { text, figure, server: OURS, ...limits };
 }
 
 /** Without a pipeline, system calls dominate, so the required level is GET's ratio in the same run. */
 function getRatio(metrics: Metrics, part: string): number {
-  const get = metrics.get(`${part}/GET-p1/per-second`)?.samples;
-  return spreadOf(ratios(get?.[OURS] ?? [], get?.[PEER] ?? []))?.median ?? 1;
+  return ratioOf(metrics.get(`${part}/GET-p1/per-second`), OURS)?.median ?? 1;
 }
 
 function collectionTargets(metrics: Metrics, shape: string, text: string): Target[] {
@@ -32,7 +32,8 @@ function stringTargets(shards: number): Target[] {
   return PIPELINES.flatMap((depth) =>
     ['GET', 'SET'].map((name) => {
       const text = `${name} against the baseline, ${countText(shards, 'shard')}, pipeline ${depth}`;
-      return target(text, `strings-${shards}/${name}-p${depth}/per-second`, timesFaster(1, 1.05), BASELINE);
+      const figure = `strings-${shards}/${name}-p${depth}/per-second`;
+      return { ...target(text, figure, timesFaster(1, 1.05)), peer: BASELINE };
     }),
   );
 }

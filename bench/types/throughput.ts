@@ -1,4 +1,4 @@
-/** Throughput of single-key commands: hashes and sets against Redis, strings against another build. */
+/** Throughput of single-key commands: hashes and sets against the peers, strings against another build. */
 import { countText } from '../support/format.js';
 import type { Random } from '../support/requests.js';
 import { compare, type Workload } from './compare.js';

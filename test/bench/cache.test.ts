@@ -119,20 +119,20 @@ describe('bench:cache', () => {
   it('compares all policies on the traces asked for', { timeout: LIMIT_MS }, async () => {
     const { stdout, json } = await runBench<JsonReport>('cache', ['--smoke', '--only', 'Zipf 0.8,loop of 1.1']);
     expect(json.comparisons.map(({ trace }) => trace)).toEqual(['Zipf 0.8', 'loop of 1.1 x items']);
-    const { hasRedis } = json.limits;
+    const installed = ['redis', 'valkey'].filter((name) => `${name}-server` in json.machine.peers);
     const ratioOf = (policy: string) => {
       const { hits = Number.NaN, gets = 1 } = json.comparisons[0]?.sameItems.find((one) => one.policy === policy) ?? {};
       return hits / gets;
     };
     // The tolerance allows for the random hash seed, which changes key placement between runs.
     expect(Math.abs(ratioOf('ringshard') - ratioOf('exact S3-FIFO'))).toBeLessThan(0.04);
-    const redis = hasRedis ? ['redis LRU', 'redis LFU'] : [];
+    const peers = installed.flatMap((name) => [`${name} LRU`, `${name} LFU`]);
     for (const { trace, sameMemory, sameItems } of json.comparisons) {
       expect(stdout).toContain(`\n${trace} `);
-      expect(sameMemory.map(({ policy }) => policy)).toEqual(hasRedis ? ['ringshard', ...redis] : []);
+      expect(sameMemory.map(({ policy }) => policy)).toEqual(peers.length > 0 ? ['ringshard', ...peers] : []);
       expect(sameItems.map(({ policy }) => policy)).toEqual([
         'ringshard',
-        ...redis,
+        ...peers,
         'exact LRU',
         'exact FIFO',
         'exact S3-FIFO',

@@ -14,5 +14,6 @@ it('bench:embed starts servers and calls them', { timeout: LIMIT_MS }, async () 
     'batchedPerSecond',
   ];
   for (const id of quantities) expect(sampled(json, id).ringshard, id).toBeGreaterThan(0);
-  if (sampled(json, 'serialUs').redis !== undefined) expect(stdout).toContain('ringshard / redis-server, ioredis');
+  const { redis, valkey } = sampled(json, 'serialUs');
+  if (redis !== undefined) expect(stdout).toContain(`ringshard / ${valkey ? 'best peer' : 'Redis, ioredis'}`);
 });

@@ -9,7 +9,12 @@ import { withSection } from '../../bench/support/results-file.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
 const OURS = 'shards-1';
-const PROGRAMS: Readonly<Record<string, string>> = { redis: 'redis-server', memcached: 'memcached', etcd: 'etcd' };
+const PROGRAMS: Readonly<Record<string, string>> = {
+  redis: 'redis-server',
+  valkey: 'valkey-server',
+  memcached: 'memcached',
+  etcd: 'etcd',
+};
 
 interface Ran {
   readonly json: JsonReport;
@@ -23,7 +28,7 @@ async function runSmoke(names: readonly string[], args: readonly string[]): Prom
   expect(json.failures).toEqual([]);
   const installed = names.filter((name) => (PROGRAMS[name] as string) in json.machine.peers);
   for (const name of names) {
-    if (!installed.includes(name)) expect(stdout).toContain(`${PROGRAMS[name]} is not installed (apt-get install `);
+    if (!installed.includes(name)) expect(stdout).toContain(`${PROGRAMS[name]} is not installed (`);
   }
   expect(stdout).toContain('A smoke run');
   return { json, servers: [...installed, OURS] };
@@ -34,7 +39,10 @@ describe('bench:peers', () => {
     const directory = mkdtempSync(join(tmpdir(), 'ringshard-bench-test-'));
     try {
       const html = join(directory, 'page.html');
-      const { json, servers } = await runSmoke(['redis', 'memcached'], ['--only', 'mix,open,memory', '--html', html]);
+      const { json, servers } = await runSmoke(
+        ['redis', 'valkey', 'memcached'],
+        ['--only', 'mix,open,memory', '--html', html],
+      );
       checkMetrics(json, ['mix/get-90/1024/p16/per-second', 'mix/get-90/1024/p16/p999', 'open/p999'], servers);
       // So few items may fit in memory that is already resident, so the growth need not be positive.
       for (const name of servers) expect(sampled(json, 'memory/64')[name], name).toBeTypeOf('number');

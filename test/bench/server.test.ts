@@ -1,7 +1,9 @@
 /** Smoke test of bench:server. Checks that the output is complete, not speed. */
+
 import { describe, expect, it } from 'vitest';
 import { TARGETS } from '../../bench/server/targets.js';
 import type { Verdict } from '../../bench/support/targets.js';
+import { isInstalled, REDIS_PEERS, versionOf } from '../support/installed.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
 interface Targets {
@@ -56,7 +58,12 @@ describe('bench:server', () => {
     const { stdout, json } = await runBench<Targets>('server', options);
     expect(json.failures).toEqual([]);
     expect(json.servers.at(-1)).toBe('auto-1');
-    if (json.servers.includes('redis')) expect(stdout).toContain('auto, 1 shard / Redis');
-    else expect(stdout).toContain('redis-server is not installed');
+    for (const { name, program } of REDIS_PEERS) {
+      expect(json.servers.includes(name)).toBe(isInstalled(program));
+      expect(stdout).toContain(`${program} ${versionOf(program) ?? 'is not installed'}`);
+    }
+    const peers = REDIS_PEERS.filter(({ program }) => isInstalled(program));
+    if (peers.length > 0)
+      expect(stdout).toContain(`auto, 1 shard / ${peers.length > 1 ? 'best peer' : peers[0]?.title}`);
   });
 });

@@ -4,7 +4,7 @@ import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
 it('bench:snapshot measures saves of each server', { timeout: LIMIT_MS }, async () => {
   const { stdout, json } = await runBench('snapshot', ['--smoke']);
-  const names = 'redis-server' in json.machine.peers ? ['redis-server', 'ringshard'] : ['ringshard'];
+  const names = [...['redis', 'valkey'].filter((name) => `${name}-server` in json.machine.peers), 'ringshard'];
   for (const phase of ['at rest', 'saving']) {
     for (const command of ['get', 'set']) {
       const longest = sampled(json, `stall/${phase}/${command}-longest`);

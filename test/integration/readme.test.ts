@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { steadyPort } from '../support/cluster/steady-port.js';
-import { isInstalled } from '../support/load/real-servers.js';
+import { isInstalled } from '../support/installed.js';
 import { waitFor } from '../support/wait.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));

@@ -1,16 +1,15 @@
 /** Servers and directories for tests that move data through files, payloads, import and export. */
+
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CreateServerOptions, createServer, type EmbeddedServer } from 'ringshard';
 import { expect } from 'vitest';
 import { runTransfer } from '../../dist/cli/transfer/main.js';
-import { respServer } from './load/real-servers.js';
+import type { RedisPeer } from './installed.js';
+import { redisServer } from './load/real-servers.js';
 import { RawClient, request } from './raw-client.js';
 import { useServers } from './servers.js';
-
-/** The programs for round trips: RDB_PEERS, separated by commas. */
-export const PEERS: readonly string[] = (process.env.RDB_PEERS ?? 'redis-server').split(',');
 
 interface Connected {
   readonly url: string;
@@ -21,7 +20,7 @@ interface SavingServers {
   /** `file` becomes its dump.rdb. */
   newDirectory(file?: Buffer): string;
   start(options?: CreateServerOptions): Promise<Connected & { readonly server: EmbeddedServer }>;
-  startPeer(program: string, dir: string, ...options: readonly string[]): Promise<Connected>;
+  startPeer(peer: RedisPeer, dir: string, ...options: readonly string[]): Promise<Connected>;
 }
 
 export function fileIn(dir: string): string {
@@ -48,8 +47,8 @@ export function useSavingServers(): SavingServers {
       servers.later(() => server.close());
       return { server, ...(await connect(server.url)) };
     },
-    async startPeer(program, dir, ...options) {
-      const real = await respServer(program, '--dir', dir, '--enable-debug-command', 'yes', ...options);
+    async startPeer(peer, dir, ...options) {
+      const real = await redisServer(peer, '--dir', dir, '--enable-debug-command', 'yes', ...options);
       servers.later(() => real.stop());
       return connect(`redis://127.0.0.1:${(await real.start()).port}`);
     },

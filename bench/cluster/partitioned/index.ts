@@ -1,9 +1,11 @@
 /** `npm run bench:cluster -- --partitioned`. Every node is a process on this machine. */
+
 import { leastSquares } from '../../../dist/load/model/linear.js';
+import { REDIS_COLUMNS } from '../../support/comparison.js';
 import { countText, formatNumber } from '../../support/format.js';
 import { lengthText } from '../../support/load.js';
 import { Metrics } from '../../support/metrics.js';
-import { findPeers } from '../../support/peers.js';
+import { findPeers, REDIS_AND_VALKEY } from '../../support/peers.js';
 import { publish } from '../../support/report.js';
 import { printProgress } from '../../support/run.js';
 import { spreadOf } from '../../support/statistics.js';
@@ -13,7 +15,7 @@ import { measureMove, measureReshard } from './move.js';
 import { measureDivision, measureForwarding, measureGuests, measureScaling, SIZES } from './requests.js';
 
 export async function measurePartitioned(options: Options): Promise<void> {
-  const peers = findPeers(options.redis ? ['redis-server'] : []);
+  const peers = findPeers(options.redis ? REDIS_AND_VALKEY : []);
   const metrics = new Metrics();
   const parts = [
     ['capacity', measureCapacity],
@@ -22,7 +24,7 @@ export async function measurePartitioned(options: Options): Promise<void> {
     ['forwarding', measureForwarding],
     ['guests', measureGuests],
     ['move', measureMove],
-    ...(peers.versions['redis-server'] === undefined ? [] : [['move', measureReshard] as const]),
+    ...peers.redisPeers.map((peer) => ['move', () => measureReshard(peer, options, metrics)] as const),
     ['growth', measureGrowth],
   ] as const;
   for (const [name, measure] of parts.filter(([name]) => options.only.includes(name))) {
@@ -43,7 +45,7 @@ export async function measurePartitioned(options: Options): Promise<void> {
         { name: 'single', title: 'one node with a log', role: 'peer' },
         { name: 'unrelated', title: 'unrelated servers', role: 'peer' },
         { name: 'residents', title: 'one group of three', role: 'peer' },
-        { name: 'redis', title: 'Redis Cluster', role: 'peer' },
+        ...REDIS_COLUMNS.map((column) => ({ ...column, title: `${column.title} Cluster` })),
         { name: 'groups', title: 'partitioned', role: 'ours' },
       ],
       notes: [

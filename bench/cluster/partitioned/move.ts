@@ -1,6 +1,8 @@
-/** Moves one node's keys to another in a cluster of three, under a steady load. Redis does the same by resharding. */
+/** Moves one node's keys to another in a cluster of three, under a steady load. The peers do the same by resharding. */
+
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
+import type { RedisPeer } from '../../../test/support/installed.js';
 import { sleep, waitFor } from '../../../test/support/wait.js';
 import { type LoadResult, runLoad } from '../../support/load.js';
 import type { Metrics } from '../../support/metrics.js';
@@ -81,9 +83,9 @@ export function measureMove(options: Options, metrics: Metrics): Promise<void> {
   });
 }
 
-/** Redis syncs its log once a second here, which is its usual setting and favours it. */
-export function measureReshard(options: Options, metrics: Metrics): Promise<void> {
-  const command = redisCommand(['--cluster-enabled', 'yes', '--cluster-port', '{port2}', '--appendonly', 'yes']);
+/** The peer syncs its log once a second here, which is its usual setting and favours it. */
+export function measureReshard(peer: RedisPeer, options: Options, metrics: Metrics): Promise<void> {
+  const command = redisCommand(peer, ['--cluster-enabled', 'yes', '--cluster-port', '{port2}', '--appendonly', 'yes']);
   const cli = (...args: string[]) =>
     promisify(execFile)('redis-cli', ['--cluster', ...args, '--cluster-yes'], {
       maxBuffer: 2 ** 28,
@@ -98,7 +100,7 @@ export function measureReshard(options: Options, metrics: Metrics): Promise<void
     await cli('create', ...addresses);
     await waitFor(async () => (await askAll('INFO')).every((text) => text.includes('cluster_state:ok')), LIMIT_MS);
     const [from = '', to = ''] = await askAll('MYID');
-    await moveUnderLoad(options, metrics, 'redis', servers, async () => {
+    await moveUnderLoad(options, metrics, peer.name, servers, async () => {
       await cli(
         'reshard',
         addresses[0] as string,

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { RedisCli } from '../../support/cluster/redis-cli.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
-import { isInstalled } from '../../support/load/real-servers.js';
+import { isInstalled } from '../../support/installed.js';
 import { sleep, waitFor } from '../../support/wait.js';
 
 const TIMEOUT_MS = 120_000;

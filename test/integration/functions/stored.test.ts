@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { library } from '../../support/functions.js';
-import { isInstalled } from '../../support/load/real-servers.js';
+import { isInstalled, REDIS_PEERS } from '../../support/installed.js';
 import { type RawClient, request } from '../../support/raw-client.js';
-import { fileIn, PEERS, transfer, useSavingServers } from '../../support/saving-servers.js';
+import { fileIn, transfer, useSavingServers } from '../../support/saving-servers.js';
 
 const { start, startPeer, newDirectory } = useSavingServers();
 /** Not UTF-8, and long enough for Redis to compress it. */
@@ -71,13 +71,14 @@ it('exports and imports libraries', async () => {
   }
 });
 
-it.each(PEERS.filter(isInstalled))('exchanges files and payloads with %s', async (program) => {
+it.for(REDIS_PEERS)('exchanges files and payloads with $program', async (kind, { skip }) => {
+  skip(!isInstalled(kind.program));
   const dir = newDirectory();
   const ours = await start({ dir });
   await ours.client.call('FUNCTION', 'LOAD', SOURCE);
   await ours.client.call('SAVE');
   const peerDir = newDirectory(readFileSync(fileIn(dir)));
-  const peer = await startPeer(program, peerDir);
+  const peer = await startPeer(kind, peerDir);
   await copyByPayload(peer.client, ours.client);
   await copyByPayload(ours.client, peer.client);
   await expectLibrary(peer);

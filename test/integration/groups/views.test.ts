@@ -11,7 +11,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { runTransfer } from '../../../dist/cli/transfer/main.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask, binOfKey, Groups, tagIn } from '../../support/groups.js';
-import { isInstalled } from '../../support/load/real-servers.js';
+import { isInstalled } from '../../support/installed.js';
 import { waitFor } from '../../support/wait.js';
 import { WebClient } from '../../support/web-client.js';
 

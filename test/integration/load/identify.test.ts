@@ -6,7 +6,8 @@ import { identify } from '../../../src/load/run/identify.js';
 import { VERSION } from '../../../src/version.js';
 import { steadyPort } from '../../support/cluster/steady-port.js';
 import { startHttpServer } from '../../support/http-server.js';
-import { isInstalled, memcached, redisServer } from '../../support/load/real-servers.js';
+import { isInstalled, REDIS_PEERS, versionOf } from '../../support/installed.js';
+import { memcached, redisServer } from '../../support/load/real-servers.js';
 import { planOf } from '../../support/load/runs.js';
 import { useStarted } from '../../support/load/started.js';
 
@@ -27,15 +28,16 @@ it('recognises ringshard behind every protocol', async () => {
   for (const target of [server.url, url, ...others]) expect(await nameOf(target), target).toBe(`ringshard ${VERSION}`);
 });
 
-it.skipIf(!['redis-server', 'memcached'].every(isInstalled))(
-  'recognises Redis, after a login, and memcached',
-  async () => {
-    const redis = await started(await redisServer('--requirepass', 'secret'));
-    expect(await nameOf(`redis://:secret@127.0.0.1:${redis.port}`)).toMatch(/^(Redis|Valkey) \d+\.\d+\.\d+$/);
-    expect(await nameOf(`redis://:wrong@127.0.0.1:${redis.port}`)).toBeUndefined();
-    expect(await nameOf(`memcached://127.0.0.1:${(await started(await memcached())).port}`)).toMatch(/^memcached \d/);
-  },
-);
+it.for(REDIS_PEERS)('recognises $title after a login', async (peer, { skip }) => {
+  skip(!isInstalled(peer.program));
+  const redis = await started(await redisServer(peer, '--requirepass', 'secret'));
+  expect(await nameOf(`redis://:secret@127.0.0.1:${redis.port}`)).toBe(`${peer.title} ${versionOf(peer.program)}`);
+  expect(await nameOf(`redis://:wrong@127.0.0.1:${redis.port}`)).toBeUndefined();
+});
+
+it.skipIf(!isInstalled('memcached'))('recognises memcached', async () => {
+  expect(await nameOf(`memcached://127.0.0.1:${(await started(await memcached())).port}`)).toMatch(/^memcached \d/);
+});
 
 it("takes another HTTP server's name from its header", async () => {
   const address = await listen(createWebServer((_, res) => res.setHeader('Server', 'nginx/1.26').end()));

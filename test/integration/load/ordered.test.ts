@@ -1,6 +1,7 @@
-/** The queue and leaderboard workloads, against ringshard and, where it is installed, redis-server. */
+/** The queue and leaderboard workloads, against ringshard and, where they are installed, Redis and Valkey. */
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { isInstalled, redisServer } from '../../support/load/real-servers.js';
+import { isInstalled, REDIS_PEERS } from '../../support/installed.js';
+import { redisServer } from '../../support/load/real-servers.js';
 import { inconsistenciesOf, load, loadWhile } from '../../support/load/runs.js';
 import { useStarted } from '../../support/load/started.js';
 import { RawClient } from '../../support/raw-client.js';
@@ -10,9 +11,11 @@ import { waitFor } from '../../support/wait.js';
 const started = useStarted();
 const servers = useServers();
 
-describe.each(['ringshard', ...(isInstalled('redis-server') ? ['redis-server'] : [])])('%s', (name) => {
+describe.each(['ringshard', ...REDIS_PEERS.map(({ program }) => program).filter(isInstalled)])('%s', (name) => {
+  const peer = REDIS_PEERS.find(({ program }) => program === name);
+
   async function start(): Promise<{ url: string; client: RawClient }> {
-    const { port } = await (name === 'ringshard' ? servers.start({ shards: 4 }) : started(await redisServer()));
+    const { port } = await (peer === undefined ? servers.start({ shards: 4 }) : started(await redisServer(peer)));
     const client = await RawClient.open(port);
     onTestFinished(() => client.close());
     return { url: `redis://127.0.0.1:${port}`, client };

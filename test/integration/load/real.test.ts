@@ -1,7 +1,8 @@
-/** Against redis-server and memcached where they are installed, and against the built ringshard itself. */
-import { describe, expect, it } from 'vitest';
+/** Against Redis, Valkey and memcached where they are installed, and against the built ringshard itself. */
+import { beforeEach, describe, expect, it } from 'vitest';
 import type { LoadResult } from '../../../src/load/result/result.js';
-import { isInstalled, joinCluster, memcached, redisServer } from '../../support/load/real-servers.js';
+import { isInstalled, REDIS_PEERS } from '../../support/installed.js';
+import { joinCluster, memcached, redisServer } from '../../support/load/real-servers.js';
 import { errorsOf, inconsistenciesOf, load, loadWhile } from '../../support/load/runs.js';
 import { useStarted } from '../../support/load/started.js';
 import { RawClient } from '../../support/raw-client.js';
@@ -42,9 +43,11 @@ describe('ringshard', () => {
   });
 });
 
-describe.skipIf(!isInstalled('redis-server'))('redis-server (skipped where it is not installed)', () => {
+describe.each(REDIS_PEERS)('$program (skipped where it is not installed)', (peer) => {
+  beforeEach(({ skip }) => skip(!isInstalled(peer.program)));
+
   it('under every kind of load', async () => {
-    const server = await started(await redisServer());
+    const server = await started(await redisServer(peer));
     await tryRedis(server.port);
     const url = `redis://127.0.0.1:${server.port}`;
     const tests = await load(url, ...WITH, '-n', 800, '-t', 'get,set,incr,lpush,hset,zadd');
@@ -56,7 +59,7 @@ describe.skipIf(!isInstalled('redis-server'))('redis-server (skipped where it is
   });
 
   it('preloads every key once, and its counts match commandstats', async () => {
-    const server = await started(await redisServer());
+    const server = await started(await redisServer(peer));
     const url = `redis://127.0.0.1:${server.port}`;
     const result = await load(url, ...WITH, '-n', 1000, '--preload', '--workload', 'get', '-d', '1-2000');
     expectGood(result);
@@ -78,7 +81,7 @@ describe.skipIf(!isInstalled('redis-server'))('redis-server (skipped where it is
       'no',
     ];
     const nodes = [];
-    for (let i = 0; i < 3; i++) nodes.push(await started(await redisServer(...options)));
+    for (let i = 0; i < 3; i++) nodes.push(await started(await redisServer(peer, ...options)));
     await joinCluster(nodes);
     const [first, , third] = nodes;
     const url = `redis+cluster://127.0.0.1:${first?.port}`;

@@ -1,9 +1,11 @@
 /** Compares replies with those of a real memcached, if installed. */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
+import { isInstalled } from '../../support/installed.js';
 import { BINARY_CONVERSATIONS, binaryReplies } from '../../support/memcached-binary.js';
 import { CONVERSATIONS } from '../../support/memcached-cases.js';
 import { startMemcached } from '../../support/memcached-server.js';
@@ -11,7 +13,6 @@ import type { ServerProcess } from '../../support/server-process.js';
 import { readToEnd } from '../../support/socket.js';
 import { waitFor } from '../../support/wait.js';
 
-const isThere = spawnSync('memcached', ['--version']).status === 0;
 const asRoot = process.getuid?.() === 0 ? ['-u', 'root'] : [];
 
 /** Sends the requests, half-closes, and reads until the server closes. */
@@ -33,7 +34,7 @@ async function listens(port: number): Promise<boolean> {
   }
 }
 
-describe.runIf(isThere).each([
+describe.runIf(isInstalled('memcached')).each([
   { shards: 1, dispatch: 'auto' },
   { shards: 3, dispatch: 'ring' },
 ])('compared with memcached ($shards shards, dispatch $dispatch)', (options) => {

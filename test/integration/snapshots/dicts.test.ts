@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import type { SnapshotKey } from '../../../src/snapshot/rdb/snapshot-key.js';
 import { dict, fetchDicts, largeDicts, linesOf, requestsFor, smallDicts } from '../../support/dicts.js';
-import { isInstalled } from '../../support/load/real-servers.js';
+import { isInstalled, REDIS_PEERS } from '../../support/installed.js';
 import type { RawClient } from '../../support/raw-client.js';
-import { copyByDump, fileIn, PEERS, transfer, useSavingServers } from '../../support/saving-servers.js';
+import { copyByDump, fileIn, transfer, useSavingServers } from '../../support/saving-servers.js';
 import { codecEngine, decodeFile, encodeFile } from '../../support/snapshot.js';
 import { names } from '../../support/values.js';
 import { waitFor } from '../../support/wait.js';
@@ -78,12 +78,13 @@ it('imports them from a file and a server, and exports them with RINGSHARD_PASSW
   expect(linesOf(decodeFile(codec, readFileSync(path)).keys, HOUR)).toEqual(linesOf(KEYS, HOUR));
 });
 
-for (const program of PEERS) {
+for (const kind of REDIS_PEERS) {
+  const { program } = kind;
   it.skipIf(!isInstalled(program))(`exchanges files and payloads with ${program}`, async () => {
     const [theirs, ours] = [directoryWith(), directoryWith()];
     // Large listpacks, which are compressed as a whole.
     const options = ['--hash-max-listpack-entries', '500', '--hash-max-listpack-value', '200000'];
-    const { client: peer, url: peerUrl } = await startPeer(program, theirs, ...options);
+    const { client: peer, url: peerUrl } = await startPeer(kind, theirs, ...options);
     // Of the servers with field expiry, only Redis reads RDB 12.
     const keys = samples(/redis_version:(7\.4|[89])/.test(String(await peer.call('INFO', 'server'))));
     for (const words of keys.flatMap(requestsFor)) await peer.callWith(words);

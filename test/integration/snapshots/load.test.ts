@@ -8,7 +8,8 @@ import { fileURLToPath } from 'node:url';
 import { type Client, type CreateServerOptions, createServer } from 'ringshard';
 import { expect, it } from 'vitest';
 import { freePort } from '../../support/free-port.js';
-import { isInstalled, redisServer } from '../../support/load/real-servers.js';
+import { isInstalled, REDIS_PEERS } from '../../support/installed.js';
+import { redisServer } from '../../support/load/real-servers.js';
 import { Random } from '../../support/random.js';
 import { RawClient, request } from '../../support/raw-client.js';
 import { runProgram, ServerProcess } from '../../support/server-process.js';
@@ -132,13 +133,14 @@ it.skipIf(process.platform === 'win32')('reports loading on every protocol until
   expect(await readiness()).toBe(200);
 });
 
-it.skipIf(!isInstalled('redis-server'))('exchanges files and values with redis-server', async () => {
+it.for(REDIS_PEERS)('exchanges files and values with $program', async (peer, { skip }) => {
+  skip(!isInstalled(peer.program));
   const seed = Date.now() >>> 0;
   const engine = codecEngine();
   const keys = anyKeys(new Random(seed), 400, Date.now(), 30_000).filter(({ extension }) => extension === undefined);
   const dir = directoryWith();
   writeFileSync(join(dir, 'dump.rdb'), encodeFile(engine, keys).file);
-  const redis = await redisServer('--dir', dir);
+  const redis = await redisServer(peer, '--dir', dir);
   servers.later(() => redis.stop());
   await redis.start();
   const there = await RawClient.open(redis.port);

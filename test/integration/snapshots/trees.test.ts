@@ -2,11 +2,11 @@
 import { copyFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { isInstalled } from '../../support/load/real-servers.js';
+import { isInstalled, REDIS_PEERS } from '../../support/installed.js';
 import { type RawClient, request, type Word } from '../../support/raw-client.js';
 import { ReplyError } from '../../support/reply-reader.js';
 import { fetchTrees, largeTrees, NEWER_STREAMS, SMALL_TREES } from '../../support/saved-trees.js';
-import { copyByDump, fileIn, PEERS, transfer, useSavingServers } from '../../support/saving-servers.js';
+import { copyByDump, fileIn, transfer, useSavingServers } from '../../support/saving-servers.js';
 import { names } from '../../support/values.js';
 import { waitFor } from '../../support/wait.js';
 
@@ -91,13 +91,14 @@ it('loads its own file when it is full and may not evict', async () => {
   expect(await (await start(options)).client.call('DBSIZE')).toBe(keys);
 });
 
-for (const program of PEERS) {
+for (const kind of REDIS_PEERS) {
+  const { program } = kind;
   it.skipIf(!isInstalled(program))(`gives ${program} a stream with idle consumers`, async () => {
     const dir = newDirectory();
     const { client } = await start({ dir });
     await addIdleConsumers(client);
     await client.call('SAVE');
-    const peer = await startPeer(program, newDirectory(readFileSync(fileIn(dir))), '--sanitize-dump-payload', 'yes');
+    const peer = await startPeer(kind, newDirectory(readFileSync(fileIn(dir))), '--sanitize-dump-payload', 'yes');
     expect(await fetchTrees(peer.client)).toEqual(await fetchTrees(client));
     await peer.client.call('FLUSHALL');
     await copyByDump(client, peer.client);
@@ -106,7 +107,7 @@ for (const program of PEERS) {
 
   it.skipIf(!isInstalled(program))(`exchanges files and payloads with ${program}`, async () => {
     const theirs = newDirectory();
-    const peer = await startPeer(program, theirs, '--sanitize-dump-payload', 'yes', '--list-compress-depth', '1');
+    const peer = await startPeer(kind, theirs, '--sanitize-dump-payload', 'yes', '--list-compress-depth', '1');
     const isOlder = String(await peer.client.call('XNACK')).includes('unknown command');
     // The versions pack a string of this length differently.
     const disputed = ['XADD', 'released', '*', 'f', 'z'.repeat(16_378)];

@@ -1,18 +1,16 @@
-/** redis-server and memcached, where they are installed, on free ports of the loopback interface. */
-import { type ChildProcess, spawn, spawnSync } from 'node:child_process';
+/** Redis, Valkey and memcached, where they are installed, on free ports of the loopback interface. */
+
+import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileOf, type RedisPeer } from '../installed.js';
 import { RawClient } from '../raw-client.js';
 import { waitFor } from '../wait.js';
 
 const SLOTS = 16384;
-
-export function isInstalled(program: string): boolean {
-  return spawnSync(program, ['--version'], { stdio: 'ignore' }).status === 0;
-}
 
 export class RealServer {
   readonly port: number;
@@ -37,16 +35,11 @@ export class RealServer {
   }
 }
 
-export function redisServer(...options: readonly string[]): Promise<RealServer> {
-  return respServer('redis-server', ...options);
-}
-
-/** `program` is a redis-server or valkey-server. */
-export async function respServer(program: string, ...options: readonly string[]): Promise<RealServer> {
+export async function redisServer(peer: RedisPeer, ...options: readonly string[]): Promise<RealServer> {
   const port = await freePort();
   const folder = mkdtempSync(join(tmpdir(), 'load-redis-'));
   const usual = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--dir', folder];
-  return new RealServer(program, port, [...usual, ...options], folder);
+  return new RealServer(fileOf(peer), port, [...usual, ...options], folder);
 }
 
 /** TCP and UDP on one port. */
