@@ -1,12 +1,13 @@
 /** Writes the same keys in every storage format, for later releases to open. */
-import { cpSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { createHash } from 'node:crypto';
+import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { Cluster } from '../support/cluster/cluster.js';
 import { RawClient, request, type Word } from '../support/raw-client.js';
 import { ReplyError } from '../support/reply-reader.js';
-import { type Options, startServer } from '../support/server-process.js';
-import { waitFor } from '../support/wait.js';
+import { startServer } from '../support/server-process.js';
 import { contentsOf } from './contents.js';
+import { LIMITS, logBrokenGuards, logLimitedScripts, logOpenGuards } from './logged-units.js';
 
 const YEAR_2100 = 4_102_444_800;
 
@@ -50,16 +51,21 @@ const OBSERVE = `
 
 const LIBRARY = "#!lua name=sums\nredis.register_function('add', function(k) return redis.call('INCR', k[1]) end)";
 
-/** Sent before and after a snapshot, so that entries use the script and the library that it holds. */
+/** After its SCRIPT LOAD, the log names this script only by its SHA-1. */
+const LOADED = "return redis.call('APPEND', KEYS[1], 'by SHA-1;')";
+
+/** Sent before and after a snapshot, so that entries use the scripts and the library that it holds. */
 const UNITS: readonly (readonly Word[])[] = [
   ['EVAL', OBSERVE, 1, 'observed', 'é'],
+  ['EVALSHA', createHash('sha1').update(LOADED).digest('hex'), 1, 'loaded'],
+  ['FCALL', 'add', 1, 'called'],
   ['WATCH', 'counter'],
   ['MULTI'],
   ['INCR', 'counter'],
   ['FCALL', 'add', 1, 'called'],
   ['EXEC'],
 ];
-const FIRST = [...FILLING, ['FUNCTION', 'LOAD', LIBRARY], ...UNITS];
+const FIRST = [...FILLING, ['FUNCTION', 'LOAD', LIBRARY], ['SCRIPT', 'LOAD', LOADED], ...UNITS];
 const LAST = [...UNITS, ['SET', 'after-the-image', 'yes']];
 
 async function send(port: number, commands: readonly (readonly Word[])[]): Promise<void> {
@@ -74,25 +80,27 @@ async function send(port: number, commands: readonly (readonly Word[])[]): Promi
   }
 }
 
+/** With `snapshotIn`, the server's directory, a snapshot is taken halfway. */
+async function fill(port: number, snapshotIn?: string): Promise<void> {
+  await send(port, FIRST);
+  await logOpenGuards(port, snapshotIn);
+  await logBrokenGuards(port);
+  await send(port, LAST);
+  await logLimitedScripts(port);
+}
+
 /** Runs a server that fills `dir`, and returns its dump. */
-async function storeWith(dir: string, options: Options, then?: (port: number) => Promise<void>): Promise<string> {
+async function storeWith(dir: string, { hasSnapshot }: { hasSnapshot: boolean }): Promise<string> {
   mkdirSync(dir);
-  const server = await startServer({ dir, ...options });
+  const server = await startServer({ dir, appendonly: 'yes', shards: 4, ...LIMITS });
   try {
-    await send(server.port, FIRST);
-    await then?.(server.port);
-    await send(server.port, [...LAST, ['SAVE']]);
+    await fill(server.port, hasSnapshot ? dir : undefined);
+    await send(server.port, [['SAVE']]);
     return await contentsOf(server.port);
   } finally {
     server.signal('SIGTERM');
     await server.exited;
   }
-}
-
-async function takeSnapshot(port: number, dir: string): Promise<void> {
-  await send(port, [['BGREWRITEAOF']]);
-  // A snapshot gets its final name only once it is complete.
-  await waitFor(() => readdirSync(join(dir, 'snapshotdir')).some((name) => /^\d+-\d+\.rdb$/.test(name)));
 }
 
 /** Lock files are not archived. */
@@ -101,10 +109,10 @@ function isData(path: string): boolean {
 }
 
 async function storeCluster(to: string): Promise<string> {
-  const cluster = await Cluster.start(3, { shards: 2 }, false);
+  const cluster = await Cluster.start(3, { shards: 2, ...LIMITS }, false);
   try {
     const port = (await cluster.leader()).ports.client;
-    await send(port, [...FIRST, ...LAST]);
+    await fill(port);
     await cluster.settle();
     return await contentsOf(port);
   } finally {
@@ -117,11 +125,9 @@ async function storeCluster(to: string): Promise<string> {
 
 /** Writes an archive's contents into a folder: `log`, `entries`, `cluster` and `expected.txt`. */
 export async function storeAll(folder: string): Promise<void> {
-  const log = join(folder, 'log');
-  const options = { appendonly: 'yes', shards: 4 };
   const [expected = '', ...others] = await Promise.all([
-    storeWith(log, options, (port) => takeSnapshot(port, log)),
-    storeWith(join(folder, 'entries'), options),
+    storeWith(join(folder, 'log'), { hasSnapshot: true }),
+    storeWith(join(folder, 'entries'), { hasSnapshot: false }),
     storeCluster(join(folder, 'cluster')),
   ]);
   if (others.some((contents) => contents !== expected)) throw new Error('the servers have not stored the same');

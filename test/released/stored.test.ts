@@ -13,7 +13,7 @@ import { storeAll } from './store.js';
 const ARCHIVES = fileURLToPath(new URL('./stored/', import.meta.url));
 const servers = useServers();
 
-describe.each(readdirSync(ARCHIVES))('%s', (archive) => {
+describe.each(readdirSync(ARCHIVES).filter((name) => name.endsWith('.tar.gz')))('%s', (archive) => {
   let folder = '';
   let expected = '';
 
