@@ -99,7 +99,11 @@ module.exports = {
     },
     {
       name: 'sockets-only-in-network-folders',
-      from: { pathNot: folder('acceptor/(sockets|tls|groups/links)|cli/cluster|cli/transfer|consensus/peers|files/lock|http|load/worker|load/run') },
+      from: {
+        pathNot: folder(
+          'acceptor/(sockets|tls|groups/links)|cli/cluster|cli/transfer|consensus/peers|files/lock|http|load/worker|load/run',
+        ),
+      },
       to: { path: '^(node:)?(net|dgram|http|https|tls)$' },
     },
     {

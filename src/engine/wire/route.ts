@@ -78,7 +78,7 @@ export function routeRequest(connection: usize): u32 {
   }
 
   const size = sealFrame(id, argc - 1);
-  if (!admitGrowth(connection, entry)) return localSealed(connection, id, LOCAL_PAUSED);
+  if (!admitGrowth(connection, entry)) return localSealed(connection, LOCAL_PAUSED);
   const fits = fitsBatch(connection, size);
   if (fits && isInHeap()) takeOutOfHeap(connection, size);
   const keys = firstKeyBy(entry, frameAt);
@@ -87,16 +87,16 @@ export function routeRequest(connection: usize): u32 {
     const key = keyArgument(keys);
     store<u64>(frameAt, hashOfArgument(key), FRAME_HASH);
     if ((flags & (COMMAND_BLOCKING | COMMAND_FEEDS)) != 0 && concernsWaiters(frameAt, flags)) {
-      return localSealed(connection, id, LOCAL_SPREAD);
+      return localSealed(connection, LOCAL_SPREAD);
     }
     if (f.shards > 1) {
       // The acceptor divides this many keys in slices (divide.ts).
-      if (size > FRAME_MAX && (flags & SPLITTABLE) != 0) return localSealed(connection, id, LOCAL_SPREAD);
-      if (hasPatterns(frameAt)) return localSealed(connection, id, LOCAL_SPREAD);
+      if (size > FRAME_MAX && (flags & SPLITTABLE) != 0) return localSealed(connection, LOCAL_SPREAD);
+      if (hasPatterns(frameAt)) return localSealed(connection, LOCAL_SPREAD);
       shard = shardOfArgument(f, key);
       if (keysLeft(keys) > 1 && isSpread(f, keys, shard)) {
         // A request too large for a batch may have so many keys that splitting it here would stall other clients.
-        if (!fits || (flags & SPLITTABLE) == 0) return localSealed(connection, id, LOCAL_SPREAD);
+        if (!fits || (flags & SPLITTABLE) == 0) return localSealed(connection, LOCAL_SPREAD);
         showToMonitors(f);
         splitRequest(f, id, entry, flags, key, keysLeft(keys));
         return FRAMED_ALL;
@@ -104,13 +104,13 @@ export function routeRequest(connection: usize): u32 {
     }
   } else if ((flags & COMMAND_SLOW) != 0) {
     // The command is slow or replies in parts, so the acceptor drives it, even with one shard.
-    return localSealed(connection, id, LOCAL_SPREAD);
+    return localSealed(connection, LOCAL_SPREAD);
   } else if (f.routes != 0 && (flags & COMMAND_ANYWHERE) == 0 && !takesKeys(entry)) {
     // It may concern all groups.
-    return localSealed(connection, id, LOCAL_SPREAD);
+    return localSealed(connection, LOCAL_SPREAD);
   } else if (f.shards > 1) {
     if ((flags & COMMAND_CURSOR) != 0) shard = shardOfCursor(f, frameAt + FRAME_HEADER);
-    else if ((flags & COMMAND_ANYWHERE) == 0 && !takesKeys(entry)) return localSealed(connection, id, LOCAL_SPREAD);
+    else if ((flags & COMMAND_ANYWHERE) == 0 && !takesKeys(entry)) return localSealed(connection, LOCAL_SPREAD);
     else shard = f.lastShard;
   }
   showToMonitors(f);
@@ -156,7 +156,7 @@ function queueRequest(connection: usize, id: u32, entry: usize, flags: u32, argc
     : (isOrdinary || refusal(connection, id, entry, flags, argc) == LOCAL_COMMAND) && !isForAcceptor(f, id, flags);
   const size = sealFrame(id, argc - 1);
   if (f.hasBusy && (shardsOfRequest(entry, (flags & COMMAND_LOCAL) != 0) & f.busy) != 0) {
-    return localSealed(connection, id, LOCAL_BUSY);
+    return localSealed(connection, LOCAL_BUSY);
   }
   // SELECT is among the acceptor's commands.
   const mayReach = mayReachLeaderless(f, id) || (f.hasLeaderless && (flags & COMMAND_LOCAL) != 0);
@@ -194,10 +194,10 @@ function shardOfCursor(f: Framer, cursor: usize): u32 {
 /** A request for the acceptor: it reads the frame at `stoppedFrame` and then calls `releaseRequest`. */
 export function local(connection: usize, id: u32, args: u32, reason: u32): u32 {
   sealFrame(id, args);
-  return localSealed(connection, id, reason);
+  return localSealed(connection, reason);
 }
 
-function localSealed(connection: usize, id: u32, reason: u32): u32 {
+function localSealed(connection: usize, reason: u32): u32 {
   const f = framer();
   // External arguments are freed only together with a frame in the heap.
   if (!isWhole(connection)) moveToHeap(connection, 0);
@@ -218,7 +218,7 @@ function markExternals(connection: usize): void {
 /** A request that goes to its shard by reference: the frame stays in this memory until the reply is there. */
 export function remote(connection: usize, shard: u32): u32 {
   const f = framer();
-  if (!isInHeap() && !moveToHeap(connection, 0)) return localSealed(connection, 0, LOCAL_UNKNOWN);
+  if (!isInHeap() && !moveToHeap(connection, 0)) return localSealed(connection, LOCAL_UNKNOWN);
   markExternals(connection);
   f.stoppedFrame = <u32>frameAt;
   f.stoppedReason = shard;

@@ -6,10 +6,7 @@
  *   build           their bytes are written (send.ts, operation.ts, program.ts, keys/, values.ts)
  *   received        replies are read (wire/), settled and counted (settle.ts, verify.ts, recorder.ts)
  */
-import { allocate, seedRandom } from "./base";
-import {
-  Connection, connectionAt, connectionCount, entryAt, initConnections, push, SETUP, inFlight,
-} from "./connection";
+import { connectionAt, connectionCount, entryAt, initConnections, push, SETUP, inFlight } from "./connection";
 import {
   buildDatagram, datagramsSent, duplicateCount, expireDatagrams, initDatagrams, isAwaited, lateCount, lostCount,
   receiveReply, strangeCount,
@@ -18,8 +15,7 @@ import {
   begin as beginDue, clearDirty, dirtyAt, drain as drainWaiting, fill as fillClosed, initFlow,
 } from "./flow";
 import { FAIL_TIMEOUT, PROTOCOL_DATAGRAM, PROTOCOL_HTTP, PROTOCOL_MEMCACHED } from "./layout";
-import { initRecorder } from "./recorder";
-import { isOpenLoop, isStopped, now, protocol, requestsLeft, setNow, stop, timeout } from "./run";
+import { isStopped, protocol, requestsLeft, setNow, stop, timeout } from "./run";
 import { endSchedule, nextArrival } from "./schedule";
 import { build as buildRequests } from "./send";
 import { lose, setHasCapacity, preloaded } from "./settle";

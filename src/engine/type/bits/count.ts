@@ -69,7 +69,7 @@ function stepBitcount(job: BitcountJob): bool {
 /** Counts the set bits from `from` to `to` inclusive; 0 if `from > to`. */
 export function countBits(data: usize, from: i64, to: i64): i64 {
   if (from > to) return 0;
-  let at = data + <usize>(from >> 3);
+  const at = data + <usize>(from >> 3);
   const lastByte = data + <usize>(to >> 3);
   const head: u32 = 0xff >> <u32>(from & 7);
   const tail: u32 = 0xff << (7 - <u32>(to & 7));

@@ -44,7 +44,7 @@ export function readRange(range: BitRange, arg: usize, count: u32): bool {
 /** Resolves the range for a string of `length` bytes. */
 export function clampRange(range: BitRange, length: u32): void {
   const total: i64 = range.inBits ? <i64>length << 3 : length;
-  let from = range.start < 0 ? max<i64>(range.start + total, 0) : range.start;
+  const from = range.start < 0 ? max<i64>(range.start + total, 0) : range.start;
   let to = range.end < 0 ? max<i64>(range.end + total, 0) : range.end;
   if (to >= total) to = total - 1;
   if (from > to) {

@@ -18,7 +18,6 @@ import { TreeJob } from "../../value/tree-jobs";
 import { indexedHash, seekHash, soughtEntry } from "./hash-index";
 import { FIND_COST } from "./lookup";
 import { hashIndexOf, hasStaleEntries, membersOf, recordCode, recordMember, zsetSize } from "./record";
-import { TreeJob } from '../../value/tree-jobs';
 
 const BLOCK: u32 = 128;
 
