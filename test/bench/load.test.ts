@@ -9,7 +9,7 @@ describe('bench:load', () => {
     const { stdout, json } = await runBench<{ stall?: StallOutcome }>('load', ['--smoke']);
     expect(json.failures).toEqual([]);
     const programs = 'redis-benchmark' in json.machine.peers ? [OURS, THEIRS] : [OURS];
-    if (programs.length === 1) expect(stdout).toContain('redis-benchmark is not installed (npm run peers)');
+    if (programs.length === 1) expect(stdout).toContain('redis-benchmark is not installed (see docs/');
     for (const id of ['speed/get-p16/per-second', 'speed/set-p16/per-second', 'speed/get-p16/server-cpu']) {
       const samples = sampled(json, id);
       expect(Object.keys(samples).sort(), id).toEqual([...programs].sort());

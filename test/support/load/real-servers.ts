@@ -3,9 +3,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
-import { connect, createServer } from 'node:net';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { steadyPort } from '../cluster/steady-port.js';
 import { fileOf, type RedisPeer } from '../installed.js';
 import { RawClient } from '../raw-client.js';
 import { waitFor } from '../wait.js';
@@ -36,7 +37,7 @@ export class RealServer {
 }
 
 export async function redisServer(peer: RedisPeer, ...options: readonly string[]): Promise<RealServer> {
-  const port = await freePort();
+  const port = await steadyPort();
   const folder = mkdtempSync(join(tmpdir(), 'load-redis-'));
   const usual = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--dir', folder];
   return new RealServer(fileOf(peer), port, [...usual, ...options], folder);
@@ -44,7 +45,7 @@ export async function redisServer(peer: RedisPeer, ...options: readonly string[]
 
 /** TCP and UDP on one port. */
 export async function memcached(): Promise<RealServer> {
-  const port = await freePort();
+  const port = await steadyPort();
   const folder = mkdtempSync(join(tmpdir(), 'load-memcached-'));
   const args = ['-p', port, '-U', port, '-l', '127.0.0.1', '-u', 'nobody', '-m', 64].map(String);
   return new RealServer('memcached', port, args, folder);
@@ -66,22 +67,6 @@ export async function joinCluster(nodes: readonly RealServer[]): Promise<void> {
   } finally {
     for (const client of clients) client.close();
   }
-}
-
-/** A free port whose cluster bus port (10000 higher) is free too. */
-async function freePort(): Promise<number> {
-  for (;;) {
-    const port = 20_000 + Math.floor(Math.random() * 12_000);
-    if ((await isFree(port)) && (await isFree(port + 10_000))) return port;
-  }
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.on('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
-  });
 }
 
 function canConnect(port: number): Promise<boolean> {
