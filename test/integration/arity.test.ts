@@ -1,10 +1,11 @@
 /** Command arity: the argument counts that Redis 7.0 accepts without "wrong number of arguments". */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { useEmbeddedServer } from '../support/embedded-server.js';
 import { plain, request } from '../support/raw-client.js';
-import { useServer } from '../support/servers.js';
 
 /** An argument count (`1-2`: one or two, `1+`: one or more), then the commands and subcommands that accept it. */
 const TAKEN = [
@@ -120,7 +121,7 @@ const MOST = 5;
 
 /** Some of the commands save. */
 const dir = mkdtempSync(join(tmpdir(), 'ringshard-arity-'));
-const { open } = useServer({ dir });
+const { open } = useEmbeddedServer({ dir });
 afterAll(() => rmSync(dir, { recursive: true, force: true }));
 
 function isTaken(range: string, count: number): boolean {

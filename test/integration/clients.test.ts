@@ -2,7 +2,8 @@ import { Redis as Redis6 } from 'ioredis';
 import { Redis as Redis5 } from 'ioredis5';
 import { createClient } from 'redis';
 import { describe, expect, it } from 'vitest';
-import { useServer, useServers } from '../support/servers.js';
+import { useEmbeddedServer } from '../support/embedded-server.js';
+import { useServers } from '../support/servers.js';
 import { waitFor } from '../support/wait.js';
 
 const PASSWORD = 'top secret';
@@ -13,7 +14,7 @@ describe.each([
   ['ioredis 6', Redis6],
   ['ioredis 5', Redis5 as unknown as typeof Redis6],
 ])('%s', (_, Redis) => {
-  const { server } = useServer({ shards: 4, requirepass: PASSWORD });
+  const { server } = useEmbeddedServer({ shards: 4, requirepass: PASSWORD });
   const guards = useServers();
 
   function connect(password: string = PASSWORD): Redis6 {
@@ -75,7 +76,7 @@ describe.each([
 });
 
 describe.each([2, 3] as const)('node-redis 6, RESP%i', (RESP) => {
-  const { server } = useServer({ shards: 4, requirepass: PASSWORD });
+  const { server } = useEmbeddedServer({ shards: 4, requirepass: PASSWORD });
   const guards = useServers();
 
   async function connect(password = PASSWORD) {

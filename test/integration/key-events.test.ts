@@ -1,7 +1,9 @@
 /** Keyspace notifications: events and their order, on the direct and ring lanes. */
+
 import { describe, expect, it } from 'vitest';
+import { useEmbeddedServer } from '../support/embedded-server.js';
 import { plain, type RawClient } from '../support/raw-client.js';
-import { useServer, useServers } from '../support/servers.js';
+import { useServers } from '../support/servers.js';
 
 const END = 'end-of-test';
 
@@ -85,7 +87,7 @@ const LANES = [
 ];
 
 describe.each(LANES)('keyspace events, $shards shards, dispatch $dispatch', (options) => {
-  const { open } = useServer(options);
+  const { open } = useEmbeddedServer(options);
 
   it('emits the right events for each command', async () => {
     const [subscriber, actor] = [await open(), await open()];

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
+import { useEmbeddedServer } from '../support/embedded-server.js';
 import { request } from '../support/raw-client.js';
-import { useServer } from '../support/servers.js';
 import { names } from '../support/values.js';
 
-const { open } = useServer({ shards: 4, 'client-output-buffer-limit': 'normal 1mb 0 0' });
+const { open } = useEmbeddedServer({ shards: 4, 'client-output-buffer-limit': 'normal 1mb 0 0' });
 
 it('applies the output limit to replies that wait to be merged', async () => {
   const [client, other] = [await open(), await open()];

@@ -1,11 +1,12 @@
 /** MONITOR, with clients of every protocol. */
 
 import { describe, expect, it } from 'vitest';
+import { useEmbeddedServer } from '../support/embedded-server.js';
 import { freePort } from '../support/free-port.js';
 import { startHttpServer } from '../support/http-server.js';
 import { binary } from '../support/memcached-binary.js';
 import { plain, RawClient, request } from '../support/raw-client.js';
-import { useServer, useServers } from '../support/servers.js';
+import { useServers } from '../support/servers.js';
 import { TextClient } from '../support/text-client.js';
 
 const servers = useServers();
@@ -18,7 +19,7 @@ async function shown(monitor: RawClient, count: number): Promise<string[]> {
 const quoted = (line: string): string => line.replace(/\S+/g, '"$&"');
 
 describe.each([1, 4])('with %i shards', (shards) => {
-  const { open } = useServer({ shards });
+  const { open } = useEmbeddedServer({ shards });
   async function pair(): Promise<[monitor: RawClient, client: RawClient]> {
     const monitor = await open();
     expect(await monitor.call('MONITOR')).toBe('OK');

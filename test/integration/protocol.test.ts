@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { useEmbeddedServer } from '../support/embedded-server.js';
 import { plain, type RawClient, request } from '../support/raw-client.js';
-import { useServer } from '../support/servers.js';
 import { sleep } from '../support/wait.js';
 
 /** Sends one chunk per event loop iteration. */
@@ -21,7 +21,7 @@ describe.each([
   { shards: 4, dispatch: 'direct' },
   { shards: 4, dispatch: 'ring' },
 ])('protocol ($shards shards, dispatch $dispatch)', (options) => {
-  const { open } = useServer(options);
+  const { open } = useEmbeddedServer(options);
 
   it('answers 10 000 pipelined commands in their order', async () => {
     const client = await open();

@@ -2,12 +2,13 @@
  * The engine batches pipelined PUBLISH commands. However they are interleaved with other commands or split across
  * reads, every subscriber gets each message once and in order, and replies stay in order.
  */
+
 import { expect, it } from 'vitest';
+import { useEmbeddedServer } from '../support/embedded-server.js';
 import { Random } from '../support/random.js';
 import { plain, type RawClient, request } from '../support/raw-client.js';
-import { useServer } from '../support/servers.js';
 
-const { open } = useServer({ shards: 2 });
+const { open } = useEmbeddedServer({ shards: 2 });
 const SEED = Number(process.env.SEED ?? Date.now() % 1e9);
 
 interface Step {

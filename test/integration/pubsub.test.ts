@@ -2,8 +2,9 @@ import { Redis as Redis6 } from 'ioredis';
 import { Redis as Redis5 } from 'ioredis5';
 import { createClient } from 'redis';
 import { describe, expect, it } from 'vitest';
+import { useEmbeddedServer } from '../support/embedded-server.js';
 import { plain, type RawClient, request } from '../support/raw-client.js';
-import { useServer, useServers } from '../support/servers.js';
+import { useServers } from '../support/servers.js';
 import { waitFor } from '../support/wait.js';
 
 const REFUSED =
@@ -14,7 +15,7 @@ async function next(client: RawClient, count = 1): Promise<unknown[]> {
 }
 
 describe.each([{ shards: 1 }, { shards: 3 }])('publish and subscribe, shards: $shards', ({ shards }) => {
-  const { open } = useServer({ shards });
+  const { open } = useEmbeddedServer({ shards });
 
   it('answers once for each channel, in the order of the pipeline', async () => {
     const client = await open();
@@ -129,7 +130,7 @@ describe('a subscriber that does not read', () => {
 });
 
 describe('clients', () => {
-  const { server } = useServer({ shards: 2 });
+  const { server } = useEmbeddedServer({ shards: 2 });
   const guards = useServers();
 
   it.each([

@@ -1,9 +1,11 @@
 /** Client-side caching: stale copies are always invalidated, on the direct and ring lanes. */
+
 import { createClient } from 'redis';
 import { describe, expect, it } from 'vitest';
+import { useEmbeddedServer } from '../support/embedded-server.js';
 import { Random } from '../support/random.js';
 import { plain, type RawClient, request, type Word } from '../support/raw-client.js';
-import { useServer, useServers } from '../support/servers.js';
+import { useServers } from '../support/servers.js';
 import { waitFor } from '../support/wait.js';
 
 const END = 'end';
@@ -68,7 +70,7 @@ function change(random: Random, number: number): Buffer {
 }
 
 describe.each(LANES)('cached copies, $shards shards, dispatch $dispatch', (options) => {
-  const { open } = useServer(options);
+  const { open } = useEmbeddedServer(options);
 
   it.each([[[]], [['BCAST']]])('are never stale for long, tracking with %j', async (mode) => {
     const random = new Random(20_261_121);
@@ -134,7 +136,7 @@ describe.each(LANES)('cached copies, $shards shards, dispatch $dispatch', (optio
 });
 
 describe('invalidation messages', () => {
-  const { open } = useServer({ shards: 2 });
+  const { open } = useEmbeddedServer({ shards: 2 });
 
   it('BCAST covers only the given prefixes', async () => {
     const [client, other] = [await open(), await open()];
@@ -195,7 +197,7 @@ describe('invalidation messages', () => {
 });
 
 describe('the cache of node-redis', () => {
-  const { server } = useServer({ shards: 2 });
+  const { server } = useEmbeddedServer({ shards: 2 });
   const guards = useServers();
 
   it("is invalidated by other clients' writes", async () => {

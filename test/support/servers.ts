@@ -31,18 +31,26 @@ export function useServers(): Servers {
   };
 }
 
+export interface SharedServer<Server> {
+  server(): Server;
+  open(): Promise<RawClient>;
+}
+
 /** One server for all tests of a block, and clients that are closed after each test. */
-export function useServer(options?: Options, launch?: Launch): { server(): ServerProcess; open(): Promise<RawClient> } {
-  let server: ServerProcess | undefined;
+export function useShared<Server extends { readonly port: number }>(
+  start: () => Promise<Server>,
+  stop: (server: Server) => Promise<void>,
+): SharedServer<Server> {
+  let server: Server | undefined;
   const clients: RawClient[] = [];
   beforeAll(async () => {
-    server = await startServer(options, launch);
+    server = await start();
   });
   afterEach(() => {
     for (const client of clients.splice(0)) client.close();
   });
-  afterAll(() => server?.kill());
-  const running = (): ServerProcess => server as ServerProcess;
+  afterAll(() => server && stop(server));
+  const running = (): Server => server as Server;
   return {
     server: running,
     async open() {
@@ -51,4 +59,12 @@ export function useServer(options?: Options, launch?: Launch): { server(): Serve
       return client;
     },
   };
+}
+
+/** A shared server in a process of its own. Prefer embedded-server.ts, if the tests allow it. */
+export function useServer(options?: Options, launch?: Launch): SharedServer<ServerProcess> {
+  return useShared(
+    () => startServer(options, launch),
+    (server) => server.kill(),
+  );
 }
