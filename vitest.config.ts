@@ -1,5 +1,6 @@
-/** Test configuration: in-process tests run first, then those that spawn processes, then the long ones. */
+/** The test projects, in the order in which they run. `npm test` runs those named quick-*, `npm run test:all` all. */
 import { defineConfig } from 'vitest/config';
+import { QUICK_SERVERS, SLOW_UNITS } from './test/tiers.js';
 
 // Node.js 20 parses these certificates whenever it starts, which triples its start time. No test needs them.
 delete process.env.NODE_EXTRA_CA_CERTS;
@@ -13,45 +14,39 @@ const COMMON = {
   isolate: false,
   // Node loads compiled code itself. Vite would transform it again, and make every use of an import a getter call.
   server: { deps: { external: [/\/dist\/.*\.js$/] } },
+  setupFiles: ['test/support/cpu-time.ts'],
 };
+/** Some of these tests need the larger stack of a thread. */
 const THREADS = { ...COMMON, pool: 'threads', maxWorkers: 2 } as const;
-const MUCH_GARBAGE = ['test/unit/load/engine/*.test.ts', 'test/simulation/**/*.test.ts'];
 /** These often wait for the servers, browsers and load generators that they spawn. */
 const PROCESSES = { ...COMMON, maxWorkers: 4 };
-/** Costly tests of the benchmarks, and of behaviour that others cover in part. On a slow machine CI may cut them short. */
-const LONG = [
-  'test/bench/*.test.ts',
-  'test/fuzz/restarts/*.test.ts',
-  'test/integration/{log-memory,spare-memory}.test.ts',
-  'test/integration/cluster/{shard-counts,torture}.test.ts',
+const WITH_PEERS = { ...PROCESSES, globalSetup: ['test/support/print-peers.ts'] };
+
+/** These cause many full garbage collections, which are slow in a thread that has loaded all other modules. */
+const MUCH_GARBAGE = ['test/unit/load/engine/*.test.ts', 'test/simulation/**/*.test.ts'];
+const allIn = (folders: string) => `test/${folders}/**/*.test.ts`;
+
+const PROJECTS = [
+  { ...THREADS, name: 'quick-units', include: [allIn('{unit,golden}')], exclude: [...SLOW_UNITS, ...MUCH_GARBAGE] },
+  { ...PROCESSES, name: 'quick-servers', include: QUICK_SERVERS },
+  { ...THREADS, name: 'units', include: [...SLOW_UNITS, allIn('fuzz')], exclude: [allIn('fuzz/restarts')] },
+  { ...THREADS, name: 'garbage', include: MUCH_GARBAGE },
+  {
+    ...WITH_PEERS,
+    name: 'servers',
+    include: [allIn('{integration,ecosystem,browser,fuzz/restarts}')],
+    exclude: QUICK_SERVERS,
+  },
+  { ...PROCESSES, name: 'bench', include: [allIn('bench')] },
+  // One at a time: these start several clusters at once, some on fixed ports.
+  { ...PROCESSES, name: 'released', include: [allIn('released')], maxWorkers: 1 },
 ];
+
+const REPORTERS = ['default', './scripts/ci/cpu-reporter.mjs'];
 
 export default defineConfig({
   test: {
-    projects: [
-      {
-        test: {
-          ...THREADS,
-          name: 'inside',
-          include: ['test/{unit,golden,fuzz}/**/*.test.ts'],
-          exclude: [...MUCH_GARBAGE, ...LONG],
-          sequence: { groupOrder: 0 },
-        },
-      },
-      {
-        // These cause many full garbage collections, which are slow in a thread that has loaded all other modules.
-        test: { ...THREADS, name: 'garbage', include: MUCH_GARBAGE, sequence: { groupOrder: 1 } },
-      },
-      {
-        test: {
-          ...PROCESSES,
-          name: 'outside',
-          include: ['test/{integration,ecosystem,browser,released}/**/*.test.ts'],
-          exclude: LONG,
-          sequence: { groupOrder: 2 },
-        },
-      },
-      { test: { ...PROCESSES, name: 'long', include: LONG, sequence: { groupOrder: 3 } } },
-    ],
+    reporters: process.env.CI_REPORT === undefined ? REPORTERS : [...REPORTERS, './scripts/ci/reporter.mjs'],
+    projects: PROJECTS.map((project, i) => ({ test: { ...project, sequence: { groupOrder: i + 1 } } })),
   },
 });

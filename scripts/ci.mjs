@@ -1,27 +1,25 @@
 /**
- * The CI run (.ci/run): a clean install, the Node.js versions to test, the build, lint and `npm test`. The last line of
- * output is "N passed, N failed".
+ * The CI run (.ci/run): installs the dependencies and all programs that tests use, then runs the build, lint, `npm test`
+ * and all other tests. The last line of output is "N passed, N failed". A test file that did not run is a failure.
  *
  * Files with failed tests are rerun once, one at a time. A test that then passes counts as passed and is reported as
- * flaky. The long tests (vitest.config.ts) run last. Those for which no time is left are reported as not run.
+ * flaky.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { cutShort, filesToRepeat, judge, readReport } from './ci/outcome.mjs';
+import { filesToRepeat, judge, readReport } from './ci/outcome.mjs';
+import { missingDebianPackages, PEERS_BIN } from './ci/programs.mjs';
 
 /** Time limit for the whole run. */
-const LIMIT_MS = 24.75 * 60_000;
-/** The long tests end this much earlier, which leaves time for reruns. */
-const RERUNS_MS = 2 * 60_000;
+const LIMIT_MS = 44.75 * 60_000;
 /** Time between SIGTERM and SIGKILL. */
 const GRACE_MS = 5000;
 
 const ROOT = fileURLToPath(new URL('../', import.meta.url));
-const REPORTER = fileURLToPath(new URL('./ci/reporter.mjs', import.meta.url));
 const VITEST = join(ROOT, 'node_modules/vitest/vitest.mjs');
 
 const deadline = Date.now() + LIMIT_MS;
@@ -40,12 +38,13 @@ function signal(child, name) {
 }
 
 /** Runs a command in its own process group, which is killed afterwards. Resolves to true on success. */
-async function run(command, args, env = {}, until = deadline) {
-  console.log(`== ${[command, ...args].join(' ')}`);
+async function run(command, args, env = {}) {
+  const [name, began] = [[command, ...args].join(' '), Date.now()];
+  console.log(`== ${name}`);
   const child = spawn(command, args, {
     cwd: ROOT,
     detached: true,
-    env: { ...process.env, ...env },
+    env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive', ...env },
     stdio: ['ignore', 'inherit', 'inherit'],
   });
   running.add(child);
@@ -54,11 +53,15 @@ async function run(command, args, env = {}, until = deadline) {
     signal(child, 'SIGTERM');
     setTimeout(signal, GRACE_MS, child, 'SIGKILL').unref();
   };
-  const timer = setTimeout(stop, Math.max(until - Date.now(), 0));
+  const timer = setTimeout(stop, Math.max(deadline - Date.now(), 0));
   try {
     const [code] = await once(child, 'exit');
     return code === 0;
+  } catch (error) {
+    console.log(error.message);
+    return false;
   } finally {
+    console.log(`== ${name}: ${Math.round((Date.now() - began) / 1000)} s`);
     clearTimeout(timer);
     signal(child, 'SIGKILL');
     running.delete(child);
@@ -66,14 +69,9 @@ async function run(command, args, env = {}, until = deadline) {
 }
 
 /** Runs tests and reads what the reporter has written. */
-async function test(command, args, until = deadline) {
+async function test(command, args) {
   const path = join(folder, `report-${reports++}`);
-  const succeeded = await run(
-    command,
-    [...args, '--reporter=default', `--reporter=${REPORTER}`],
-    { CI_REPORT: path },
-    until,
-  );
+  const succeeded = await run(command, args, { CI_REPORT: path, SLOWEST: '40' });
   let text = '';
   try {
     text = readFileSync(path, 'utf8');
@@ -83,39 +81,44 @@ async function test(command, args, until = deadline) {
   return readReport(text, succeeded);
 }
 
-/** Reruns the files that have failed in `first`, and combines the results. */
-async function settle(first) {
-  const again = [];
-  for (const file of filesToRepeat(first)) {
-    if (Date.now() < deadline) again.push(await test(process.execPath, [VITEST, 'run', file]));
-  }
-  return judge(first, again);
+/** Resolves to the names of the commands that have failed. */
+async function runSteps(...steps) {
+  const succeeded = await Promise.all(steps.map(([command, ...args]) => run(command, args)));
+  return steps.filter((_, i) => !succeeded[i]).map((step) => step.join(' '));
 }
 
-async function testLong() {
-  const until = deadline - RERUNS_MS;
-  const first = await test('npm', ['test', '--', '--project=long'], until);
-  if (first.isWhole || Date.now() < until) return settle(first);
-  const { report, notRun } = cutShort(first);
-  for (const name of notRun) console.log(`not run: ${name}`);
-  return report === undefined ? { passed: 0, failed: [], flaky: [] } : settle(report);
+async function installDebianPackages() {
+  const names = missingDebianPackages();
+  if (names.length === 0) return [];
+  // Its failure is harmless if the lists are recent enough.
+  await run('apt-get', ['update', '-qq']);
+  return runSteps(['apt-get', 'install', '-qq', '--no-install-recommends', ...names]);
+}
+
+function testFiles() {
+  const names = readdirSync(join(ROOT, 'test'), { recursive: true });
+  return names.filter((name) => name.endsWith('.test.ts')).map((name) => `test/${name}`);
 }
 
 async function main() {
-  // Without a network some versions are missing, and their tests skipped.
-  const [isInstalled] = await Promise.all([run('npm', ['ci']), run('npm', ['run', 'nodes'])]);
-  if (!isInstalled) return { passed: 0, failed: ['npm ci'], flaky: [] };
-  // These are independent, since `npm ci` has built the type declarations that lint reads.
-  const steps = ['build', 'lint'];
-  const succeeded = await Promise.all(steps.map((step) => run('npm', ['run', step])));
-  const failedSteps = steps.filter((_, i) => !succeeded[i]).map((step) => `npm run ${step}`);
-  const usual = await settle(await test('npm', ['test', '--', '--project=!long']));
-  const long = await testLong();
-  return {
-    passed: usual.passed + long.passed,
-    failed: [...failedSteps, ...usual.failed, ...long.failed],
-    flaky: [...usual.flaky, ...long.flaky],
-  };
+  const installing = [
+    runSteps(['npm', 'ci'], ['npm', 'run', 'nodes'], ['npm', 'run', 'peers']),
+    installDebianPackages(),
+  ];
+  const failedSteps = (await Promise.all(installing)).flat();
+  if (failedSteps.includes('npm ci')) return { failed: failedSteps };
+  // These are independent, since `npm ci` has built what lint reads.
+  failedSteps.push(...(await runSteps(['npm', 'run', 'build'], ['npm', 'run', 'lint'])));
+  const quick = await test('npm', ['test']);
+  // The quick tests have shown that they do without these.
+  process.env.PATH = PEERS_BIN + delimiter + process.env.PATH;
+  const first = [quick, await test('npm', ['run', 'test:all', '--', '--project=!quick-*'])];
+  const again = [];
+  for (const file of first.flatMap(filesToRepeat)) {
+    if (Date.now() < deadline) again.push(await test(process.execPath, [VITEST, 'run', file]));
+  }
+  const result = judge(testFiles(), first, again);
+  return { ...result, failed: [...failedSteps, ...result.failed] };
 }
 
 for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
@@ -126,7 +129,8 @@ for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
 }
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 
-const { passed, failed, flaky } = await main().catch((error) => ({ passed: 0, failed: [String(error)], flaky: [] }));
+const { passed = 0, failed, flaky = [], skipped = [] } = await main().catch((error) => ({ failed: [String(error)] }));
+for (const name of skipped) console.log(`skipped: ${name}`);
 for (const name of failed) console.log(`failed: ${name}`);
 for (const name of flaky) console.log(`flaky: ${name}`);
 console.log(`${passed} passed, ${failed.length} failed`);

@@ -8,7 +8,7 @@ import { mkdirSync } from 'node:fs';
 import { folderOf, MAJORS, PACKAGE } from './ci/node-versions.mjs';
 
 /** Stops npm from waiting on a machine without a network. */
-const LIMIT_MS = 120_000;
+const LIMIT_MS = 300_000;
 const QUIETLY = ['--no-save', '--no-audit', '--no-fund', '--ignore-scripts', '--fetch-retries=1', '--loglevel=error'];
 
 async function install(major) {

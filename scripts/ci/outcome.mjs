@@ -32,13 +32,6 @@ function otherFailures({ results, expected, errors, isWhole, succeeded }) {
   return succeeded || isExplained ? others : ['vitest says that it failed, and not why'];
 }
 
-/** Splits a run that was stopped into a report of the files that have ended, if any have, and the names of the others. */
-export function cutShort({ results, expected, errors }) {
-  if (results.size === 0) return { report: undefined, notRun: expected.length === 0 ? ['all long tests'] : expected };
-  const report = { results, expected: [...results.keys()], errors, isWhole: true, succeeded: true };
-  return { report, notRun: expected.filter((file) => !results.has(file)) };
-}
-
 /** Returns the files to rerun. A load failure is not flaky, and a killed run has no time left. */
 export function filesToRepeat({ results, isWhole }) {
   if (!isWhole) return [];
@@ -46,14 +39,29 @@ export function filesToRepeat({ results, isWhole }) {
   return failed.map(({ file }) => file);
 }
 
-/** Combines the first run with the reruns. Each file's last result counts. */
-export function judge(first, again) {
-  const results = new Map(first.results);
-  for (const run of again) for (const [file, result] of run.results) results.set(file, result);
+/** Why a file counts as not run, if it does. `announced` has the files that some run was going to run. */
+function notRun(file, result, announced) {
+  if (!announced.includes(file)) return [`${file} is in no project that was run`];
+  const isSkipped = result?.tests.every(({ state }) => state === 'skipped') && failuresOf(result).length === 0;
+  return isSkipped ? [`${file} did not run: all its tests were skipped`] : [];
+}
+
+/** Combines the first runs, which must cover all `files`, with the reruns. Each file's last result counts. */
+export function judge(files, first, again) {
+  const runs = [...first, ...again];
+  const results = new Map(runs.flatMap((run) => [...run.results]));
+  const named = (wanted) =>
+    [...results.values()].flatMap(({ file, tests }) =>
+      tests.filter(({ state }) => state === wanted).map(({ name }) => `${file} > ${name}`),
+    );
   const failed = [...results.values()].flatMap(failuresOf);
+  const announced = first.flatMap(({ expected }) => expected);
+  const missing = files.flatMap((file) => notRun(file, results.get(file), announced));
+  const failedAtFirst = first.flatMap((run) => [...run.results.values()]).flatMap(failuresOf);
   return {
-    passed: [...results.values()].flatMap(({ tests }) => tests).filter(({ state }) => state === 'passed').length,
-    failed: [...failed, ...[first, ...again].flatMap(otherFailures)],
-    flaky: [...first.results.values()].flatMap(failuresOf).filter((name) => !failed.includes(name)),
+    passed: named('passed').length,
+    skipped: named('skipped'),
+    failed: [...failed, ...runs.flatMap(otherFailures), ...missing],
+    flaky: failedAtFirst.filter((name) => !failed.includes(name)),
   };
 }

@@ -1,7 +1,7 @@
 /** How CI evaluates test reports. */
 import { describe, expect, it } from 'vitest';
 // @ts-expect-error scripts are plain JavaScript
-import { cutShort, filesToRepeat, judge, readReport } from '../../scripts/ci/outcome.mjs';
+import { filesToRepeat, judge as judgeAll, readReport } from '../../scripts/ci/outcome.mjs';
 
 type Tests = Readonly<Record<string, 'passed' | 'failed' | 'skipped'>>;
 
@@ -18,6 +18,12 @@ function result(file: string, tests: Tests, outside: readonly string[] = []): ob
 function report(...lines: readonly object[]): unknown {
   const text = lines.map((line) => `${JSON.stringify(line)}\n`).join('');
   return readReport(text, !text.includes('"failed"'));
+}
+
+/** Judges one run of the files that it has announced. */
+function judge(first: unknown, again: readonly unknown[]) {
+  const { passed, failed, flaky } = judgeAll((first as { expected: string[] }).expected, [first], again);
+  return { passed, failed, flaky };
 }
 
 const A = result('a.test.ts', { one: 'passed', two: 'passed', three: 'skipped' });
@@ -50,17 +56,20 @@ describe('a failed test', () => {
   });
 });
 
-describe('a run that is cut short', () => {
-  it('names the files that have not ended, and keeps the failures of the others', () => {
-    const cut = cutShort(report(START, B));
-    expect(cut.notRun).toEqual(['a.test.ts']);
-    expect(filesToRepeat(cut.report)).toEqual(['b.test.ts']);
-    expect(judge(cut.report, [])).toEqual({ passed: 1, failed: ['b.test.ts > two'], flaky: [] });
+describe('a file that did not run counts as failed', () => {
+  const ONLY_A = report({ files: ['a.test.ts'] }, A, END);
+
+  it('if no run has included it', () => {
+    const second = report({ files: ['b.test.ts'] }, result('b.test.ts', { one: 'passed' }), END);
+    expect(judgeAll(START.files, [ONLY_A, second], [])).toMatchObject({ passed: 3, failed: [] });
+    expect(judgeAll(START.files, [ONLY_A], []).failed).toEqual(['b.test.ts is in no project that was run']);
   });
 
-  it('has no report if no file has ended', () => {
-    expect(cutShort(report(START))).toEqual({ report: undefined, notRun: START.files });
-    expect(cutShort(report())).toEqual({ report: undefined, notRun: ['all long tests'] });
+  it('if all its tests were skipped', () => {
+    expect(judgeAll(START.files, [report(START, A, result('b.test.ts', { one: 'skipped' }), END)], [])).toMatchObject({
+      failed: ['b.test.ts did not run: all its tests were skipped'],
+      skipped: ['a.test.ts > three', 'b.test.ts > one'],
+    });
   });
 });
 

@@ -48,3 +48,12 @@ it('counts changes of the leader at every node', async () => {
     expect(count).toBeGreaterThan(before[i]?.count as number);
   }
 });
+
+it('keeps an acknowledged write, and takes new ones, when the leader is killed', async () => {
+  const leader = await cluster().leader();
+  const [one, other] = cluster().others(leader.id) as [ClusterNode, ClusterNode];
+  expect(await ask(leader, 'SET', 'before', 'kept')).toBe('OK');
+  await leader.kill();
+  await expect.poll(() => ask(one, 'SET', 'after', 'taken')).toBe('OK');
+  expect(await ask(other, 'MGET', 'before', 'after')).toEqual(['kept', 'taken']);
+});

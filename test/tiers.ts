@@ -1,0 +1,55 @@
+/** Which test files `npm test` runs. With the installation and the build, it must stay under five minutes on two cores. */
+import { existsSync } from 'node:fs';
+
+/** Throws if one is missing, so that a moved file does not silently change what `npm test` covers. */
+function filesIn(folder: string, names: string): string[] {
+  return names.split(' ').map((name) => {
+    const file = `test/${folder}/${name}.test.ts`;
+    if (!existsSync(new URL(`../${file}`, import.meta.url))) throw new Error(`test/tiers.ts names a missing ${file}`);
+    return file;
+  });
+}
+
+/** It runs the unit and golden tests except these, which take more than about two seconds of CPU time each. */
+export const SLOW_UNITS: string[] = [
+  ...filesIn('golden/lua', 'libraries'),
+  ...filesIn('unit/acceptor/commands', 'many-arguments'),
+  ...filesIn('unit/acceptor/commands/multi-shard', 'lent-jobs'),
+  ...filesIn('unit/acceptor/memcached', 'binary fuzz text'),
+  ...filesIn('unit/acceptor/turn', 'many-keys'),
+  ...filesIn('unit/atomic', 'memory session'),
+  ...filesIn('unit/config', 'byte-text rewritten'),
+  ...filesIn('unit/consensus', 'driver'),
+  ...filesIn('unit/engine', 'many-keys many-keys-amid-others memory memory-limit scan shared-budget'),
+  ...filesIn('unit/engine/dict', 'memory model versions'),
+  ...filesIn('unit/engine/hash', 'model'),
+  ...filesIn('unit/engine/list', 'jobs model'),
+  ...filesIn('unit/engine/set', 'jobs model'),
+  ...filesIn('unit/engine/snapshot', 'copy-on-write dicts pressure'),
+  ...filesIn('unit/engine/stream', 'jobs model'),
+  ...filesIn('unit/engine/tree', 'deep ends full-memory'),
+  ...filesIn('unit/engine/zset', 'algebra cut index model'),
+  ...filesIn('unit/http', 'json'),
+  ...filesIn('unit/lua', 'language'),
+  ...filesIn('unit/lua/lib', 'answers'),
+  ...filesIn('unit/script', 'burst effects replicated-calls'),
+  ...filesIn('unit/snapshot/rdb', 'dicts trees'),
+];
+
+/** Of the tests with real servers it runs these: the cheapest for each feature. They need no program but Node.js. */
+export const QUICK_SERVERS: string[] = [
+  // The Redis protocol, the data types, scripts and the embedded client
+  ...filesIn('integration', 'protocol arity large-sets script-run script-clients tour'),
+  ...filesIn('integration/embed', 'types ordered waiting transactions lock'),
+  // Messages, and the events of expiry and eviction
+  ...filesIn('integration', 'pubsub key-events tracking monitor chat/room'),
+  // The other protocols
+  ...filesIn('integration/memcached', 'clients admin udp'),
+  ...filesIn('integration/http', 'keys api dashboard channels/channels'),
+  // Configuration and security
+  ...filesIn('integration', 'config acl/acl tls/other-protocols'),
+  // Snapshots, import and export, and a restart from the log
+  ...filesIn('integration', 'snapshots/reload snapshots/transfer durable/field-expiry'),
+  // Raft, Paxos and the load generator
+  ...filesIn('integration', 'cluster/formation leaderless load/hash'),
+];
