@@ -58,5 +58,6 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   const targets = judge(metrics, targetsOf(metrics));
   const setup = `${countText(rounds, 'round')} after a warm-up; ${countText(jobs, 'job')}; ${countText(shards, 'shard')}${options.log ? '; with a log' : ''}`;
   const tables = [targetTable(targets.filter(({ figure }) => metrics.get(figure) !== undefined))];
-  publish(COMMAND_LINE, { setup, peers, metrics, columns: COLUMNS, notes: NOTES, tables, more: { targets } }, options);
+  const purpose = options.log ? { ...COMMAND_LINE, name: `${COMMAND_LINE.name} --log` } : COMMAND_LINE;
+  publish(purpose, { setup, peers, metrics, columns: COLUMNS, notes: NOTES, tables, more: { targets } }, options);
 });
