@@ -23,6 +23,8 @@ async function start(nodeId: string, options: CreateServerOptions): Promise<Embe
     ...{ tlsCertFile: files.path('node.crt'), tlsKeyFile: files.path('node.key') },
     // The default, the client port plus 10000, may be in use by an outgoing connection.
     clusterPort: await steadyPort(),
+    // On a busy machine the long value delays heartbeats by more than the default election timeout.
+    ...{ clusterTick: 200, clusterWriteTimeout: 60_000 },
     ...options,
     onLog: (line) => lines.push(`${nodeId} ${line.trimEnd()}`),
   });
