@@ -1,7 +1,7 @@
 /** Ratios to the better of Redis and Valkey, and how the two are found. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { comparisonTables, REDIS_COLUMNS } from '../../bench/support/comparison.js';
 import { type MetricInfo, Metrics } from '../../bench/support/metrics.js';
@@ -76,6 +76,12 @@ describe('the peers', () => {
     const { versions, redisPeers } = findPeers(REDIS_AND_VALKEY);
     expect(versions).toEqual({ 'redis-server': '8.8.0', 'valkey-server': '9.1.0' });
     expect(redisPeers.map((peer) => redisCommand(peer).file)).toEqual([join(folder, 'newer'), 'valkey-server']);
+  });
+
+  it('can be started from any folder if a variable has a relative path', () => {
+    vi.stubEnv('REDIS_SERVER', relative('.', install('newer', REDIS)));
+    const { redisPeers } = findPeers(['redis-server']);
+    expect(redisPeers.map((peer) => redisCommand(peer).file)).toEqual([join(folder, 'newer')]);
   });
 
   it('do not count Valkey as Redis, though its package has a redis-server', () => {

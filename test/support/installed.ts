@@ -1,5 +1,6 @@
 /** Finds the programs that tests and benchmarks compare ringshard with. docs/development.md says how to get them. */
 import { spawnSync } from 'node:child_process';
+import { basename, resolve } from 'node:path';
 
 /** Redis, or its fork Valkey. */
 export interface RedisPeer {
@@ -16,9 +17,10 @@ const REDIS: RedisPeer = { name: 'redis', title: 'Redis', program: 'redis-server
 const VALKEY: RedisPeer = { name: 'valkey', title: 'Valkey', program: 'valkey-server', variable: 'VALKEY_SERVER' };
 export const REDIS_PEERS: readonly RedisPeer[] = [REDIS, VALKEY];
 
-/** The executable of a peer: a path, or a name on the PATH. */
+/** The executable of a peer: a name on the PATH, or a path. That is absolute, because servers start in other folders. */
 export function fileOf({ variable, program }: RedisPeer): string {
-  return process.env[variable] || program;
+  const file = process.env[variable] || program;
+  return file === basename(file) ? file : resolve(file);
 }
 
 /** Undefined if the executable does not run. */
