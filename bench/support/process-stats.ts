@@ -29,6 +29,11 @@ export function endedChildrenCpuSeconds(): number | undefined {
   }
 }
 
+/** CPU time of this process, with its threads that have exited, or of the calling thread, in seconds; Linux only. */
+export function ownCpuSeconds(of: 'self' | 'thread-self'): number {
+  return cpuOfStat(of, 11);
+}
+
 /** Sums the scheduler's nanosecond counters into seconds. Misses exited threads, but server threads are long-lived. */
 function cpuOfThreads(pid: number): number | undefined {
   let sum = 0;
@@ -43,7 +48,7 @@ function cpuOfThreads(pid: number): number | undefined {
 }
 
 /** utime + stime, or cutime + cstime. `field` counts from after the process name, which may contain spaces. */
-function cpuOfStat(pid: number, field: number): number {
+function cpuOfStat(pid: number | string, field: number): number {
   const text = readFileSync(`/proc/${pid}/stat`, 'latin1');
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   return (Number(fields[field]) + Number(fields[field + 1])) / TICKS;
