@@ -89,7 +89,7 @@ const old = (process.argv.includes('--to-run') ? [toRun] : [toRun, toTest]).filt
 
 if (old.length > 0) {
   const engines = old.flatMap((part) => part.engines);
-  console.log('Building what has changed. The first time this takes up to a minute.');
+  console.log('Building what has changed. The first time this takes a minute or two.');
   if (old.includes(toRun)) {
     await run('node_modules/typescript/bin/tsc');
     await run('scripts/generate.mjs');
