@@ -68,25 +68,30 @@ export class LogSnapshots {
   readonly #cuts = new Map<number, (state: string) => void>();
   /** Cuts that the main thread requests count down from -1. The consensus thread's count up from 1. */
   #ownNumber = 0;
-  /** Aborted when the log is turned off. */
+  #loads = 0;
+  /** Aborted by `close`. */
   readonly #end = new AbortController();
 
   constructor(options: LogSnapshotsOptions) {
     this.#options = options;
   }
 
-  /** Whether no cut is pending. */
+  /** Whether no cut is pending and no snapshot is being loaded. */
   get isIdle(): boolean {
-    return this.#cuts.size === 0;
+    return this.#cuts.size === 0 && this.#loads === 0;
   }
 
-  /** Aborts the log's snapshots because the log is being turned off. Requires `isIdle`. */
+  /**
+   * Aborts the snapshots, digests and loads of a log that ends, and ignores later ones. A pending cut still needs the
+   * consensus thread, which must therefore run until `isIdle`.
+   */
   close(): void {
     this.#end.abort();
   }
 
   /** Handles a message about snapshots. Returns false for any other message. */
   take(message: FromConsensus): boolean {
+    if (this.#end.signal.aborted && (message.type === 'snapshot-wanted' || message.type === 'load')) return true;
     if (message.type === 'snapshot-wanted') void this.#save(message);
     else if (message.type === 'cut-made') this.#cutMade(message);
     else if (message.type === 'load') void this.#load(message);
@@ -106,7 +111,7 @@ export class LogSnapshots {
   }
 
   async #save({ number, path }: SnapshotWanted): Promise<void> {
-    const { snapshots, post } = this.#options;
+    const { snapshots } = this.#options;
     const cut = (args: readonly Uint8Array[]) => this.cut(args, number, path !== '');
     try {
       const { digest, unfound } = await snapshots.take({
@@ -117,10 +122,15 @@ export class LogSnapshots {
       });
       // The log has data that such a snapshot lacks, so it must not be compacted.
       if (unfound !== 0 && path !== '') throw new Error(`${unfound} keys can't be found by their names`);
-      post({ type: 'snapshot-done', number, digest: unfound === 0 ? digest : UNFOUND_KEYS, error: '' });
+      this.#report({ type: 'snapshot-done', number, digest: unfound === 0 ? digest : UNFOUND_KEYS, error: '' });
     } catch (error) {
-      post({ type: 'snapshot-done', number, digest: '', error: (error as Error).message });
+      this.#report({ type: 'snapshot-done', number, digest: '', error: (error as Error).message });
     }
+  }
+
+  /** After `close` the shards' data no longer follows from the log, and a failure says nothing about a file. */
+  #report(result: ToConsensus): void {
+    if (!this.#end.signal.aborted) this.#options.post(result);
   }
 
   /**
@@ -178,19 +188,21 @@ export class LogSnapshots {
   }
 
   async #load({ number, path, grade, bytesPerSecond }: LoadWanted): Promise<void> {
-    const { post, holdMemories } = this.#options;
+    const { holdMemories } = this.#options;
+    this.#loads++;
     await holdMemories(true);
     try {
       await this.empty();
       const state = path === '' ? '' : await this.#fill(path, grade, bytesPerSecond);
-      post({ type: 'snapshot-loaded', number, state, error: '', isDoubtful: false });
+      this.#report({ type: 'snapshot-loaded', number, state, error: '', isDoubtful: false });
     } catch (error) {
       // After an error, the consensus thread would put the file aside as damaged.
       if (error instanceof UnsupportedSnapshot) return;
       const isDoubtful = error instanceof DoubtfulSnapshot;
-      post({ type: 'snapshot-loaded', number, state: '', error: (error as Error).message, isDoubtful });
+      this.#report({ type: 'snapshot-loaded', number, state: '', error: (error as Error).message, isDoubtful });
     } finally {
       await holdMemories(false);
+      this.#loads--;
     }
   }
 
@@ -208,7 +220,11 @@ export class LogSnapshots {
     // Adopt the cluster's hash key before any key is inserted.
     if (server.replication()?.begin(genesis) === false) throw new UnsupportedSnapshot();
     // Later entries may empty the databases that this server lacks (server/durability/data-fit.ts).
-    const snapshot = await snapshots.load({ path, unknownTypes: 'refuse', now: 0, bytesPerSecond }, DATABASES_MAX);
+    const { signal } = this.#end;
+    const snapshot = await snapshots.load(
+      { path, unknownTypes: 'refuse', now: 0, bytesPerSecond, signal },
+      DATABASES_MAX,
+    );
     if (grade !== 'any' && snapshot.duplicates !== 0)
       throw new DoubtfulSnapshot(`it has ${snapshot.duplicates} keys twice`);
     warnOfDuplicates(server.log, snapshot);

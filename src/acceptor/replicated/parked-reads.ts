@@ -36,6 +36,8 @@ export class ParkedReads {
   readonly #allowed: ReadsAllowed[] = [];
   #number = 0;
   #isPolling = false;
+  /** The error for all reads, once the consensus thread has ended. */
+  #refusal: string | undefined;
 
   constructor(options: ParkedReadsOptions) {
     this.#options = options;
@@ -55,6 +57,10 @@ export class ParkedReads {
     this.#number = number;
     this.#parked.push({ number, reads, settle });
     const { ports, ask, hasLease } = this.#options;
+    if (this.#refusal !== undefined) {
+      setImmediate(() => this.#settle(number, this.#refusal));
+      return;
+    }
     if (!hasLease()) {
       ask(number);
       return;
@@ -78,6 +84,13 @@ export class ParkedReads {
 
   refuse(number: number, error: string): void {
     this.#settle(number, error);
+  }
+
+  /** Fails the waiting reads and all later ones: no read index will come. */
+  close(error: string): void {
+    this.#refusal = error;
+    this.#allowed.length = 0;
+    this.#settle(this.#number, error);
   }
 
   #poll(): void {

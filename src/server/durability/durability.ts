@@ -21,6 +21,7 @@ import type { LoggedUnitParts } from '../../acceptor/logged-units/logged-units.j
 import type { PersistenceParts } from '../../acceptor/persistence.js';
 import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
 import { Replication } from '../../acceptor/replicated/replication.js';
+import { LOADING } from '../../acceptor/scheduling/gate.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { ScriptParts } from '../../acceptor/scripts/scripts.js';
 import type { StatsParts } from '../../acceptor/stats/parts.js';
@@ -216,6 +217,11 @@ export class Durability {
     return this.#watch.explain(reason);
   }
 
+  /** Call before the shards' data is changed outside the log. Snapshots of it would pass for the log's. */
+  endSnapshots(): void {
+    this.#logSnapshots.close();
+  }
+
   /** Closes the gate, and deletes all keys and other state that came from the log. */
   forget(): Promise<void> {
     return this.#logSnapshots.empty();
@@ -276,6 +282,7 @@ export class Durability {
   /** Syncs and closes the log. `keepsServing`: the server continues without it. */
   async stop(keepsServing = false): Promise<void> {
     await this.#consensus.stop(keepsServing);
+    this.replication.lane.reads.close(LOADING);
   }
 
   /** The connected voter with the longest log, if this node is the leader. */

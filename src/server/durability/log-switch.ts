@@ -55,6 +55,7 @@ export class LogSwitch implements LogControl {
 
   /** Frees the keys of a node that has left its group, and so serves none of them. */
   dropData(): Promise<void> {
+    this.#durability?.endSnapshots();
     return this.#enqueue(() => this.#free(() => this.#options.snapshots.empty()));
   }
 
