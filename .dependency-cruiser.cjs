@@ -4,14 +4,22 @@
  */
 const folder = (names) => `^dist/(${names})/`;
 
+const PURE = 'base|cluster/view|commands|message|partition/(plan|protocol)|paxos';
+/** The code that only the main thread runs. */
+const MAIN = [
+  'acceptor|blocking|clients|handlers|pubsub|replication|request|stats|leaderless/requests',
+  'transactions/(eval|functions|logged|multi|scheduler|scripts)',
+].join('|');
+const MAIN_THREAD = `${folder(MAIN)}|^dist/cluster/(?!view/)|^dist/partition/(?!plan/|protocol/)`;
+
 module.exports = {
   forbidden: [
     { name: 'no-cycles', from: {}, to: { circular: true } },
     {
       name: 'pure-folders-import-only-each-other',
       comment: 'no clock, randomness or Node API, so they can be tested and simulated unchanged',
-      from: { path: folder('base|cluster|commands|message|partition|paxos') },
-      to: { pathNot: folder('base|cluster|commands|message|partition|paxos|engine') },
+      from: { path: folder(PURE) },
+      to: { pathNot: folder(`${PURE}|engine`) },
     },
     {
       name: 'raft-is-self-contained',
@@ -33,11 +41,11 @@ module.exports = {
     {
       name: 'threads-meet-only-in-rings-and-messages',
       from: { path: folder('shard') },
-      to: { path: folder('acceptor|cli|config|logger') },
+      to: { path: `${MAIN_THREAD}|${folder('cli|config|logger')}` },
     },
     {
       name: 'threads-meet-only-in-rings-and-messages-2',
-      from: { path: folder('acceptor') },
+      from: { path: MAIN_THREAD },
       to: { path: folder('shard|cli') },
     },
     {
@@ -53,7 +61,7 @@ module.exports = {
     {
       name: 'snapshot-threads-import-no-server-code',
       from: { path: folder('snapshot/(save|load|rdb)') },
-      to: { path: folder('acceptor|consensus|config|logger') },
+      to: { path: `${MAIN_THREAD}|${folder('consensus|config|logger')}` },
     },
     {
       name: 'http-is-a-client-of-the-acceptor',
@@ -74,7 +82,7 @@ module.exports = {
     {
       name: 'leaves-import-no-server-code',
       from: { path: folder('config|logger|ring|wasm') },
-      to: { path: `${folder('acceptor|shard|cli|embed|http')}|^dist/(server|main|index)` },
+      to: { path: `${MAIN_THREAD}|${folder('shard|cli|embed|http')}|^dist/(server|main|index)` },
     },
     {
       name: 'files-import-only-base',
@@ -85,7 +93,7 @@ module.exports = {
       name: 'the-load-generator-knows-no-server',
       comment: 'it works against any server, and would hide our bugs if it shared our code',
       from: { path: folder('load') },
-      to: { path: `${folder('acceptor|commands|engine|message|ring|shard|wasm')}|^dist/(server)` },
+      to: { path: `${MAIN_THREAD}|${folder('commands|engine|message|ring|shard|wasm')}|^dist/(server)` },
     },
     {
       name: 'no-server-knows-the-load-generator',
@@ -101,7 +109,7 @@ module.exports = {
       name: 'sockets-only-in-network-folders',
       from: {
         pathNot: folder(
-          'acceptor/(sockets|tls|groups/links)|cli/cluster|cli/transfer|consensus/peers|files/lock|http|load/worker|load/run',
+          'acceptor/(sockets|tls)|partition/links|cli/cluster|cli/transfer|consensus/peers|files/lock|http|load/worker|load/run',
         ),
       },
       to: { path: '^(node:)?(net|dgram|http|https|tls)$' },
@@ -109,11 +117,11 @@ module.exports = {
     {
       name: 'consensus-meets-other-threads-only-in-rings-and-messages',
       from: { path: folder('consensus') },
-      to: { path: `${folder('acceptor|shard|http|cli|embed|load')}|^dist/(server|main|index)` },
+      to: { path: `${MAIN_THREAD}|${folder('shard|http|cli|embed|load')}|^dist/(server|main|index)` },
     },
     {
       name: 'consensus-meets-other-threads-only-in-rings-and-messages-2',
-      from: { path: folder('acceptor|shard|http') },
+      from: { path: `${MAIN_THREAD}|${folder('shard|http')}` },
       to: { path: folder('consensus') },
     },
     {

@@ -1,6 +1,6 @@
 /** The public interface: run a server inside a program or a test. */
-export { type Reply, ReplyError } from './acceptor/in-process/reply-parser.js';
-export type { Word } from './acceptor/in-process/request-writer.js';
+export { type Reply, ReplyError } from './clients/in-process/reply-parser.js';
+export type { Word } from './clients/in-process/request-writer.js';
 export { type Config, ConfigError, type ConfigOptions } from './config/index.js';
 export type { Client, ClientOptions, TransactionOptions } from './embed/client.js';
 export type { BlockingOptions } from './embed/connection.js';

@@ -13,11 +13,11 @@ function filesIn(folder: string, names: string): string[] {
 /** It runs the unit and golden tests except these, which take more than about two seconds of CPU time each. */
 export const SLOW_UNITS: string[] = [
   ...filesIn('golden/lua', 'libraries'),
-  ...filesIn('unit/acceptor/commands', 'many-arguments'),
-  ...filesIn('unit/acceptor/commands/multi-shard', 'lent-jobs'),
-  ...filesIn('unit/acceptor/memcached', 'binary fuzz text'),
+  ...filesIn('unit/handlers', 'many-arguments'),
+  ...filesIn('unit/handlers/multi-shard', 'cross-shard-jobs'),
+  ...filesIn('unit/handlers/memcached', 'binary fuzz text'),
   ...filesIn('unit/acceptor/turn', 'many-keys'),
-  ...filesIn('unit/atomic', 'memory session'),
+  ...filesIn('unit/transactions/session', 'memory session'),
   ...filesIn('unit/config', 'byte-text rewritten'),
   ...filesIn('unit/consensus', 'driver'),
   ...filesIn('unit/engine', 'many-keys many-keys-amid-others memory memory-limit scan shared-budget'),
@@ -32,7 +32,7 @@ export const SLOW_UNITS: string[] = [
   ...filesIn('unit/http', 'json'),
   ...filesIn('unit/lua', 'language'),
   ...filesIn('unit/lua/lib', 'answers'),
-  ...filesIn('unit/script', 'burst effects replicated-calls'),
+  ...filesIn('unit/transactions/runner', 'burst effects replicated-calls'),
   ...filesIn('unit/snapshot/rdb', 'dicts trees'),
 ];
 

@@ -1,6 +1,6 @@
 /** Re-exports ringshard internals from dist, so that benchmarks measure the built code. */
 export { ShardPort } from '../../dist/acceptor/shards/shard-port.js';
-export { shardOfSlot, slotOf } from '../../dist/cluster/slots.js';
+export { shardOfSlot, slotOf } from '../../dist/base/slots.js';
 export { DiskLog, openLog } from '../../dist/consensus/log/disk-log.js';
 export { NodeDisk } from '../../dist/consensus/log/node-disk.js';
 export { CONN_AUTHENTICATED, FRAMED_ALL } from '../../dist/engine/layout/connection.js';

@@ -4,11 +4,10 @@
  */
 export const LAYERS = {
   src: `
-    version.ts engine base lua raft paxos chat files message partition cluster commands ring wasm atomic script logger leaderless
-    consensus config load acceptor snapshot shard http server embed cli index.ts main.ts`,
-  'src/acceptor': `
-    environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal transaction pubsub
-    clients functions handler.ts in-process key-events tracking stats replicated groups cluster scripts leaderless
-    blocking atomic logged-units commands memcached sockets`,
+    version.ts engine base lua raft paxos chat files message commands ring wasm logger config load acceptor pubsub clients stats
+    replication partition cluster request blocking transactions leaderless consensus handlers snapshot shard http server embed
+    cli index.ts main.ts`,
+  'src/acceptor': 'environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal sockets',
+  'src/transactions': 'session runner watches.ts scheduler scripts parts.ts functions logged eval multi',
   'src/lua': 'number runtime syntax codegen compile.ts base lib index.ts',
 };

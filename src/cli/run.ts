@@ -17,7 +17,7 @@ const TOOLS: Readonly<Record<string, (args: readonly string[]) => Promise<number
   export: async (args) => (await import('./transfer/main.js')).runTransfer('export', args),
   backup: async (args) => (await import('./transfer/main.js')).runTransfer('backup', args),
   restore: async (args) => (await import('./transfer/main.js')).runTransfer('restore', args),
-  script: async (args) => (await import('./script/main.js')).runScript(args),
+  script: async (args) => (await import('./run-script/main.js')).runScript(args),
   log: async (args) => (await import('./log/main.js')).runLog(args),
 };
 

@@ -1,7 +1,7 @@
 /** `ringshard serve`: sets up the server log, the PID file and signal handlers, and starts the server. */
 import { humanBytes } from '../base/human-bytes.js';
 import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../config/index.js';
-import { formatAddress } from '../consensus/peers/address.js';
+import { formatAddress } from '../message/peer-address.js';
 import { Logger } from '../logger/index.js';
 import { describePersistence } from '../server/durability/stored-data.js';
 import { Node } from '../server/node.js';

@@ -9,7 +9,7 @@ import {
   GROWTH_SORT,
   PAYLOAD_FACTOR,
   STREAM_TYPES,
-} from '../engine/layout/growth.js';
+} from '../engine/layout/growth-kinds.js';
 import { latin1 } from './ascii.js';
 import { isWord, type Word } from './find-keys.js';
 import { COMMANDS, type Command } from './table.js';

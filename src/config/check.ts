@@ -1,7 +1,7 @@
 /** Validates constraints that span several options. */
 
 import { humanBytes } from '../base/human-bytes.js';
-import { parseAddress } from '../consensus/peers/address.js';
+import { parseAddress } from '../message/peer-address.js';
 import { majorityOf } from '../raft/quorum.js';
 import { ConfigError } from './error.js';
 import type { Machine } from './machine/machine.js';

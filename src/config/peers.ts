@@ -1,6 +1,6 @@
 /** Parses and validates the options `peers` (`a=host:port,b=host:port`) and `join` (`host:port,host:port`). */
-import { parseAddress } from '../consensus/peers/address.js';
-import type { Peer } from '../consensus/peers/options.js';
+import { parseAddress } from '../message/peer-address.js';
+import type { Peer } from '../message/peer-address.js';
 import { type HostPort, hostPortOf } from '../message/client-address.js';
 import { isNodeId, NODE_ID_EXPECTED } from '../raft/options.js';
 

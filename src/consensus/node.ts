@@ -5,7 +5,7 @@
 import { SteadyClock } from '../base/steady-clock.js';
 import { Crc64 } from '../files/crc64.js';
 import type { ToConsensus } from '../message/consensus.js';
-import { groupIdOf } from '../partition/map.js';
+import { groupIdOf } from '../partition/protocol/map.js';
 import { RaftNode } from '../raft/node.js';
 import { RAFT_DEFAULTS } from '../raft/options.js';
 import { monotonic, monotonicMs, systemMs } from '../ring/clocks.js';

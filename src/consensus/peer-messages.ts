@@ -1,6 +1,6 @@
 /**
  * Routes input from other nodes. Raft messages and forwarded writes go to driver.ts, published messages and questions to the main
- * thread (acceptor/replicated/replication.ts), and other control frames to paxos/service.ts, compaction or
+ * thread (replication/replication.ts), and other control frames to paxos/service.ts, compaction or
  * cluster/duties.ts.
  */
 import type { FromConsensus, PublishedHead } from '../message/consensus.js';

@@ -1,6 +1,6 @@
 /** The client of an embedded server. This file has its transactions and locks; it inherits the methods of single commands. */
-import type { Reply } from '../acceptor/in-process/reply-parser.js';
-import type { Word } from '../acceptor/in-process/request-writer.js';
+import type { Reply } from '../clients/in-process/reply-parser.js';
+import type { Word } from '../clients/in-process/request-writer.js';
 import type { Caller } from './connection.js';
 import { KeyMethods } from './key-methods.js';
 import { Lock, type LockOptions } from './lock.js';

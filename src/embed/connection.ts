@@ -1,6 +1,6 @@
 /** The base class of the embedded client: runs any command. Each subclass adds the methods of one data type. */
-import type { Reply } from '../acceptor/in-process/reply-parser.js';
-import type { Word } from '../acceptor/in-process/request-writer.js';
+import type { Reply } from '../clients/in-process/reply-parser.js';
+import type { Word } from '../clients/in-process/request-writer.js';
 import type { MatchOptions, WaitOptions } from './words.js';
 
 /** See transport.ts. */

@@ -1,5 +1,5 @@
 /** The embedded client's methods for consumer groups. Times in results are milliseconds. */
-import { type Reply, ReplyError } from '../acceptor/in-process/reply-parser.js';
+import { type Reply, ReplyError } from '../clients/in-process/reply-parser.js';
 import { msOf, type Span } from './span.js';
 import {
   type EntryRange,

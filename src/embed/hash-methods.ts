@@ -1,5 +1,5 @@
 /** The embedded client's methods for hashes and field expiry. */
-import type { Word } from '../acceptor/in-process/request-writer.js';
+import type { Word } from '../clients/in-process/request-writer.js';
 import { Connection } from './connection.js';
 import { msOf, type Span } from './span.js';
 import {

@@ -1,6 +1,6 @@
 /** The embedded client's methods for strings, keys and scripts. */
-import type { Reply } from '../acceptor/in-process/reply-parser.js';
-import type { Word } from '../acceptor/in-process/request-writer.js';
+import type { Reply } from '../clients/in-process/reply-parser.js';
+import type { Word } from '../clients/in-process/request-writer.js';
 import { GroupMethods } from './group-methods.js';
 import { msOf, type Span } from './span.js';
 import {

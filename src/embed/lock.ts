@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
-import { ReplyError } from '../acceptor/in-process/reply-parser.js';
+import { ReplyError } from '../clients/in-process/reply-parser.js';
 import type { KeyMethods } from './key-methods.js';
 import { msOf, type Span } from './span.js';
 import type { Key, Value } from './words.js';

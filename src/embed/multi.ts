@@ -1,6 +1,6 @@
 /** `client.multi()`: runs the client's ordinary methods against a recorder, and answers them from the reply of EXEC. */
-import { type Reply, ReplyError } from '../acceptor/in-process/reply-parser.js';
-import type { Word } from '../acceptor/in-process/request-writer.js';
+import { type Reply, ReplyError } from '../clients/in-process/reply-parser.js';
+import type { Word } from '../clients/in-process/request-writer.js';
 import type { Caller } from './connection.js';
 import { KeyMethods } from './key-methods.js';
 

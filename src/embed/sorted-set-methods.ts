@@ -1,5 +1,5 @@
 /** The embedded client's methods for sorted sets. Scores are numbers, and may be infinite. */
-import type { Word } from '../acceptor/in-process/request-writer.js';
+import type { Word } from '../clients/in-process/request-writer.js';
 import { ListMethods } from './list-methods.js';
 import {
   countedKeys,

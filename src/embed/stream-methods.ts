@@ -1,5 +1,5 @@
 /** The embedded client's methods for the entries of streams. */
-import type { Word } from '../acceptor/in-process/request-writer.js';
+import type { Word } from '../clients/in-process/request-writer.js';
 import { SortedSetMethods } from './sorted-set-methods.js';
 import type { Span } from './span.js';
 import { type Key, optionWords, type Pairs, pairsOf, pairWords, timeoutMs } from './words.js';

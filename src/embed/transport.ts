@@ -2,12 +2,12 @@
  * The connections of one embedded client. Ordinary calls share one. A call that may wait gets another to itself, so it
  * delays no other call.
  */
-import type { ClientParts } from '../acceptor/clients/parts.js';
-import { InProcessClient, type InProcessClientOptions } from '../acceptor/in-process/client.js';
-import type { InProcessParts } from '../acceptor/in-process/connection.js';
-import { type Reply, ReplyError } from '../acceptor/in-process/reply-parser.js';
-import type { Word } from '../acceptor/in-process/request-writer.js';
-import { transactionOutcome } from '../acceptor/in-process/transaction.js';
+import type { ClientParts } from '../clients/parts.js';
+import { InProcessClient, type InProcessClientOptions } from '../clients/in-process/client.js';
+import type { InProcessParts } from '../clients/in-process/connection.js';
+import { type Reply, ReplyError } from '../clients/in-process/reply-parser.js';
+import type { Word } from '../clients/in-process/request-writer.js';
+import { transactionOutcome } from '../clients/in-process/transaction.js';
 import { type Command, commandByName } from '../commands/table.js';
 
 type Parts = InProcessParts & ClientParts & { readonly isStopping: () => boolean };

@@ -1,5 +1,5 @@
 /** Argument types that the client's methods share, and their conversion to and from the protocol. */
-import type { Word } from '../acceptor/in-process/request-writer.js';
+import type { Word } from '../clients/in-process/request-writer.js';
 import { msOf, type Span } from './span.js';
 
 export type Key = string | Uint8Array;

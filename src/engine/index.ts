@@ -58,22 +58,22 @@ export { existsElsewhere, isUnsettled, nextExpiryOf } from "./watch/probe";
 export { describeKey } from "./wait/describe";
 
 // A shard's memory during a transaction or a script.
-export * from "./atomic/exports";
+export * from "./unit/exports";
 
 // The acceptor's memory.
 export { begunBytes, recordParcels, routeRecords } from "./bins/frames";
 export { setPartitioned } from "./bins/states";
 export { listShards } from "./lend/shards";
 export { beginGauge, endGauge, stepGauge } from "./serial/gauge";
-export { chargedGrowth, clearGrowth, limitGrowth, unseenGrowth, worstGrowth } from "./wire/growth";
-export { setReserved } from "./wire/reserved";
+export { chargedGrowth, clearGrowth, limitGrowth, unseenGrowth, worstGrowth } from "./wire/charge";
+export { setReserved } from "./wire/long-locks";
 export { setLeaderless } from "./wire/leaderless";
 export { locateFrame, setRoutes } from "./wire/owners";
 export { takeForwarded } from "./wire/forward";
 export { routeParked } from "./wire/unpark";
 export { setMonitored } from "./wire/monitor";
 export { frameResp } from "./wire/resp-framer";
-export { beginScripts, frameBurst, peekScripts, scriptsEnd } from "./wire/burst";
+export { beginScripts, frameBurst, peekScripts, scriptsEnd } from "./wire/burst-framer";
 export { beginQueue, freeQueue, setMayBeFull } from "./wire/queue";
 export { continuesUnits } from "./wire/units";
 export { frameMemcached } from "./wire/memcached/framer";

@@ -59,7 +59,7 @@ export class State {
   journaling: u32;
   unitPages: u32;
   hasCall: bool;
-  /** A full journal is given up, and its script goes on (atomic/undo.ts). */
+  /** A full journal is given up, and its script goes on (unit/undo.ts). */
   dropsJournal: bool;
   /** The bytes that the unit may evict for lack of addresses; the pages by which units have left the limit exceeded. */
   unitEvictable: u32;
@@ -175,7 +175,7 @@ export class State {
   logDatabases: u32;
   /** Its `proto-max-bulk-len`, or 0 if the entry does not say. */
   logStringMax: u32;
-  /** atomic/dry-run.ts: the mark before the run, and the page count at which its journal is full; 0 outside a run. */
+  /** unit/dry-run.ts: the mark before the run, and the page count at which its journal is full; 0 outside a run. */
   savedMs: i64;
   savedVersion: u64;
   savedAhead: f32;

@@ -1,5 +1,5 @@
 /** Increments a shard's counters (layout/stats.ts). */
-import { journalErrorCounter } from "./atomic/records";
+import { journalErrorCounter } from "./unit/records";
 import { STATS } from "./layout/memory";
 import { STAT_CALLS, STAT_CALLS_ENTRY, STAT_ERRORS, STAT_ERRORS_BY_TEXT } from "./layout/stats";
 

@@ -1,9 +1,9 @@
 /** State shared by the HTTP handlers, including the in-process clients that carry their commands to the acceptor. */
 
 import type { User } from '../acceptor/acl/user.js';
-import type { InfoParts } from '../acceptor/commands/info/index.js';
+import type { InfoParts } from '../handlers/info/index.js';
 import type { Connection } from '../acceptor/connection/connection.js';
-import { InProcessClient } from '../acceptor/in-process/client.js';
+import { InProcessClient } from '../clients/in-process/client.js';
 import { ROUTE_HERE } from '../engine/layout/bins.js';
 import { SHARDS_MAX } from '../engine/layout/placement.js';
 import { Listeners } from './channels/listeners.js';

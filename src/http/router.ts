@@ -1,12 +1,12 @@
 /**
- * Checks each request (admission.ts) and routes it by path. Next: keys/resource.ts for `/v1/keys/{key}`,
+ * Checks each request (request-checks.ts) and routes it by path. Next: keys/resource.ts for `/v1/keys/{key}`,
  * channels/resource.ts for pub/sub, api/ for the rest of `/v1`, and page/, metrics/ or health.ts otherwise.
  */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import type { User } from '../acceptor/acl/user.js';
-import { admit, assertMayRun, METHODS } from './admission.js';
+import { admit, assertMayRun, METHODS } from './request-checks.js';
 import type { Api } from './api/app.js';
 import type { BulkHandler } from './api/bulk.js';
 import { mediaTypeOf, readBody } from './body.js';

@@ -1,11 +1,11 @@
-/** WebSocket upgrades. They pass the usual checks (admission.ts), and unlisted origins are refused outright. */
+/** WebSocket upgrades. They pass the usual checks (request-checks.ts), and unlisted origins are refused outright. */
 
 import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { WebSocket, WebSocketServer } from 'ws';
 import type { User } from '../acceptor/acl/user.js';
 import { REPORT_BUG } from '../logger/index.js';
-import { admit, hostOf, isForbiddenOrigin } from './admission.js';
+import { admit, hostOf, isForbiddenOrigin } from './request-checks.js';
 import { CHANNELS_PATH, nameOfPath } from './channels/names.js';
 import { checkChannel } from './channels/permission.js';
 import { SOCKET_PATH } from './channels/resource.js';

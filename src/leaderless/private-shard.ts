@@ -1,5 +1,5 @@
 /** A shard that belongs to one thread and serves no clients. It has one database, and evicts nothing. */
-import type { Argument, Reply, SessionHost } from '../atomic/types.js';
+import type { Argument, Reply, SessionHost } from '../transactions/session/types.js';
 import { type Command, commandByFullName } from '../commands/table.js';
 import { PAGE } from '../engine/layout/memory.js';
 import { POLICY_NONE } from '../engine/layout/policy.js';

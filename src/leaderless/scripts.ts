@@ -5,11 +5,11 @@ import { keyAccess } from '../commands/key-spec.js';
 import type { Command } from '../commands/table.js';
 import { TEXTS } from '../commands/texts.js';
 import type { KeyRules, RegisterCommand } from '../message/registers.js';
-import { fail } from '../script/convert/errors.js';
-import { ALLOW_OOM, NO_WRITES, UNDECLARED } from '../script/flags.js';
-import { bulk } from '../script/ordered/replies.js';
-import type { Denial, ScriptHost, ScriptResult, ScriptRun } from '../script/run.js';
-import { runScript } from '../script/runner.js';
+import { fail } from '../transactions/runner/convert/errors.js';
+import { ALLOW_OOM, NO_WRITES, UNDECLARED } from '../transactions/runner/flags.js';
+import { bulk } from '../transactions/runner/ordered/replies.js';
+import type { Denial, ScriptHost, ScriptResult, ScriptRun } from '../transactions/runner/run.js';
+import { runScript } from '../transactions/runner/runner.js';
 import type { Budget } from './limits.js';
 import type { Scratch } from './scratch.js';
 

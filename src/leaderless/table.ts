@@ -1,6 +1,6 @@
 /** An acceptor's registers in memory: plain strings in a private shard. */
 
-import { Session } from '../atomic/session.js';
+import { Session } from '../transactions/session/session.js';
 import { SHARD_MAX_PAGES } from '../engine/layout/budget.js';
 import { REQUESTS } from '../engine/layout/memory.js';
 import { cursorAtHash, hashReached } from '../message/scan-cursor.js';

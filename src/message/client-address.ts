@@ -26,3 +26,7 @@ export function hostPortOf(address: string): HostPort {
 export function hostPortText({ host, port }: HostPort): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
 }
+
+export function isLoopback(host: string | undefined): boolean {
+  return host !== undefined && (host === '::1' || host.startsWith('127.') || host.startsWith('::ffff:127.'));
+}

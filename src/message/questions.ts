@@ -1,4 +1,4 @@
-/** Questions from one node's acceptor to those of all others (acceptor/replicated/peer-questions.ts). */
+/** Questions from one node's acceptor to those of all others (replication/peers/peer-questions.ts). */
 
 export interface AskPeers {
   readonly type: 'ask-peers';

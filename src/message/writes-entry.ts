@@ -6,7 +6,7 @@
  *
  *   payload    f64 index of the base | u32 the writer's limit on strings (string-max.ts) | u32 bytes of the segments
  *              segments, then scripts
- *   segment    u32 size, with header | u8 database | u8 protocol | u8 1: never logged (atomic/recording.ts) | u8 0
+ *   segment    u32 size, with header | u8 database | u8 protocol | u8 1: never logged (transactions/session/recording.ts) | u8 0
  *              frames (engine/layout/batch.ts) with inline arguments. Their versions count up from 0 through the entry
  *   script     40 bytes SHA-1 | u32 bytes of the source, 0 if an earlier entry has it | source, padded to 8
  */

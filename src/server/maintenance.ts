@@ -1,7 +1,7 @@
 /** Periodic work on the main thread: the time, client limits, the cluster's state, eviction and saves. */
 
 import { performance } from 'node:perf_hooks';
-import type { Listeners } from '../acceptor/sockets/listeners.js';
+import type { Listeners } from './listeners.js';
 import type { HttpService } from '../http/index.js';
 import type { Snapshots } from '../snapshot/snapshots.js';
 import type { ServerClock } from './clock.js';

@@ -1,15 +1,15 @@
 /**
  * The composition root: creates the memories and threads, builds the main thread's parts (wiring/index.ts), and starts
- * and stops them. Requests enter at acceptor/sockets/listeners.ts, or at http/index.ts for HTTP.
+ * and stops them. Requests enter at listeners.ts, or at http/index.ts for HTTP.
  */
 
 import { randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import type { Address, Lifecycle, ShutdownOptions } from '../acceptor/lifecycle.js';
-import type { MemcachedCommands } from '../acceptor/memcached/commands.js';
-import type { Replication } from '../acceptor/replicated/replication.js';
-import { Listeners } from '../acceptor/sockets/listeners.js';
+import type { MemcachedCommands } from '../handlers/memcached/commands.js';
+import type { Replication } from '../replication/replication.js';
+import { Listeners } from './listeners.js';
 import { hasLog, type LiveConfig } from '../config/index.js';
 import type { HttpService } from '../http/index.js';
 import type { Logger } from '../logger/index.js';

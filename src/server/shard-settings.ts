@@ -46,7 +46,7 @@ interface Limits {
 
 /**
  * A shard's limit, the budget of all shards, and a shard's reserve, in pages. With a log the engine does not enforce
- * the budget: page usage differs between replicas, and a write must fit on all of them. acceptor/replicated/evictor.ts
+ * the budget: page usage differs between replicas, and a write must fit on all of them. replication/memory/evictor.ts
  * enforces it.
  */
 function limits(config: Config): Limits {

@@ -9,8 +9,8 @@
 
 import { performance } from 'node:perf_hooks';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { UnitParts } from '../acceptor/atomic/parts.js';
-import type { ClusterParts } from '../acceptor/cluster/parts.js';
+import type { UnitParts } from '../transactions/parts.js';
+import type { ClusterParts } from '../cluster/parts.js';
 import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Lifecycle } from '../acceptor/lifecycle.js';

@@ -21,7 +21,7 @@ import { REPLY_HEADER } from '../engine/layout/reply.js';
 import { isLoanRequest } from '../message/loan-request.js';
 import { beginNoteRecord } from '../message/note-record.js';
 import { Doorbell } from '../ring/doorbell.js';
-import { Ownership } from '../ring/ownership.js';
+import { Ownership } from '../ring/shard-lock.js';
 import { RingConsumer, RingProducer } from '../ring/ring.js';
 import {
   commitRing,

@@ -22,14 +22,14 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { ClusterParts } from '../acceptor/cluster/parts.js';
+import type { ClusterParts } from '../cluster/parts.js';
 import type { Environment } from '../acceptor/environment.js';
-import type { FunctionParts } from '../acceptor/functions/libraries.js';
+import type { FunctionParts } from '../transactions/functions/libraries.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
-import type { LeaderlessParts } from '../acceptor/leaderless/leaderless.js';
+import type { LeaderlessParts } from '../leaderless/requests/leaderless.js';
 import type { Cut } from '../acceptor/persistence.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
-import type { StatsParts } from '../acceptor/stats/parts.js';
+import type { StatsParts } from '../stats/parts.js';
 import { supportedLevel } from '../commands/levels.js';
 import { commandId } from '../commands/table.js';
 import { snapshotMemory } from '../config/index.js';

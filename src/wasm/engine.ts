@@ -1,6 +1,6 @@
 /**
  * The TypeScript binding of the engine (engine/index.ts). An `Engine` is an instance of the Wasm module over one
- * memory. Several threads may have instances over the same memory, but only its owner (ring/ownership.ts) may call
+ * memory. Several threads may have instances over the same memory, but only its owner (ring/shard-lock.ts) may call
  * functions that modify it.
  */
 
@@ -12,7 +12,7 @@ import type { BudgetAccount } from '../ring/budget.js';
 import type { BinExports } from './bins.js';
 import { type BudgetExports, budgetImports } from './budget.js';
 import type { CodecExports } from './codec-exports.js';
-import type { GrowthExports } from './growth.js';
+import type { GrowthExports } from './admission-exports.js';
 import type { LendingExports, ShardLinks } from './lending.js';
 import type { PlacementExports } from './placement.js';
 import type { TransactionExports } from './transactions.js';

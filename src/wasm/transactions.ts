@@ -3,7 +3,7 @@
 export interface TransactionExports {
   /** Acceptor: whether the input begins or continues a transaction or a request to run a script. */
   continuesUnits(record: number, start: number, end: number): number;
-  /** Acceptor: see engine/wire/burst.ts. */
+  /** Acceptor: see engine/wire/burst-framer.ts. */
   frameBurst(connection: number, start: number, end: number, multi: number, exec: number): number;
   beginScripts(most: number): void;
   peekScripts(connection: number, start: number, end: number, command: number): number;

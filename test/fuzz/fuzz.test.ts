@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { shardOfSlot, slotOf } from '../../src/cluster/slots.js';
+import { shardOfSlot, slotOf } from '../../src/base/slots.js';
 import { Random } from '../support/random.js';
 import { playCrowd } from './crowd.js';
 import { FaultPlayer } from './faults.js';

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { runScript } from '../../dist/cli/script/main.js';
+import { runScript } from '../../dist/cli/run-script/main.js';
 import { library } from '../support/functions.js';
 import { useSavingServers } from '../support/saving-servers.js';
 import { useTls } from '../support/tls.js';

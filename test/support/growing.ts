@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import type { GroupsDocument } from '../../src/acceptor/groups/document.js';
+import type { GroupsDocument } from '../../src/partition/document.js';
 import { runCluster } from '../../src/cli/cluster/main.js';
 import { ClusterNode } from './cluster/node.js';
 import { statusOf } from './groups.js';

@@ -4,16 +4,16 @@
  */
 
 import { setTimeout as sleep, setImmediate as untilImmediate } from 'node:timers/promises';
-import type { Access } from '../../src/acceptor/clients/access.js';
-import type { Clients } from '../../src/acceptor/clients/clients.js';
-import type { Redirects } from '../../src/acceptor/cluster/redirects.js';
+import type { Access } from '../../src/clients/access.js';
+import type { Clients } from '../../src/clients/clients.js';
+import type { Redirects } from '../../src/cluster/redirects.js';
 import type { InternalRequests } from '../../src/acceptor/internal/internal-requests.js';
-import type { Replication } from '../../src/acceptor/replicated/replication.js';
+import type { Replication } from '../../src/replication/replication.js';
 import type { Gate } from '../../src/acceptor/scheduling/gate.js';
 import type { LongChanges } from '../../src/acceptor/scheduling/long-changes.js';
 import { atOnce } from '../../src/acceptor/scheduling/slices.js';
 import type { ShardPort } from '../../src/acceptor/shards/shard-port.js';
-import type { CommandStats } from '../../src/acceptor/stats/command-stats.js';
+import type { CommandStats } from '../../src/stats/command-stats.js';
 import type { Acceptor } from '../../src/acceptor/turn/acceptor.js';
 import type { Dispatcher } from '../../src/acceptor/turn/dispatcher.js';
 import { type ConfigOptions, configOf, LiveConfig } from '../../src/config/index.js';

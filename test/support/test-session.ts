@@ -1,6 +1,6 @@
 /** A Session on a Stack's shards. No thread runs them, so it needs no loan. */
-import { Session } from '../../src/atomic/session.js';
-import type { ReplySink, Unit } from '../../src/atomic/types.js';
+import { Session } from '../../src/transactions/session/session.js';
+import type { ReplySink, Unit } from '../../src/transactions/session/types.js';
 import { type Command, commandByName, subcommandByName } from '../../src/commands/table.js';
 import { ARG_EXTERNAL, EXTERNAL_MIN, FRAME_EXTERNALS, FRAME_HEADER } from '../../src/engine/layout/batch.js';
 import { CHUNK_HEADER } from '../../src/engine/layout/chunk.js';

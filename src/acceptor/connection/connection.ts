@@ -31,7 +31,7 @@ export class Connection {
   deliveredPart = 0;
   /** Number of exchanges staged in this turn and not yet dispatched. */
   staged = 0;
-  /** Some requests of this turn change data (replicated/log-lane.ts). */
+  /** Some requests of this turn change data (replication/log-lane.ts). */
   writes = false;
   /** Whether the last requests that were staged did. Undefined before the first. */
   hasWritten: boolean | undefined;

@@ -42,3 +42,6 @@ export function exceedsOutputLimit(
   const tooLong = (since: number) => since !== 0 && now - since > softSeconds * 1000;
   return tooLong(watch.aboveSince) || tooLong(watch.stalledSince);
 }
+
+/** With up to this many clients, their memory is measured on demand. */
+export const MEASURE_ON_DEMAND_MAX = 200;

@@ -255,7 +255,7 @@ export class InternalRequests {
     return this.#expect(exchange, shard, 0);
   }
 
-  /** Resolves when the shard has run all earlier requests and is lent, or has failed (lending/loans.ts). */
+  /** Resolves when the shard has run all earlier requests and is lent, or has failed (locking/shard-locks.ts). */
   askForLoan(shard: number): Promise<InternalResult> {
     const exchange = this.#nextExchange();
     this.#dispatcher.awaited.count++;

@@ -4,7 +4,7 @@ import type { ShardPort } from '../shards/shard-port.js';
 import type { Acceptor } from '../turn/acceptor.js';
 import type { Dispatcher } from '../turn/dispatcher.js';
 import type { InternalRequests } from './internal-requests.js';
-import type { Lender } from './lending/lender.js';
+import type { Lender } from './locking/lock-scheduler.js';
 
 export interface RequestParts {
   readonly acceptor: Acceptor;

@@ -33,7 +33,7 @@ export interface GateState {
   readonly isPaused: boolean;
   /** The data is still being loaded or recovered. */
   readonly isLoading: boolean;
-  /** The data may be outdated (groups/membership/log-check.ts). That counts as loading. */
+  /** The data may be outdated (partition/membership/log-check.ts). That counts as loading. */
   readonly isUnchecked: boolean;
   /** Commands that need more memory are refused. */
   readonly isFull: boolean;

@@ -17,7 +17,7 @@ import {
 import type { TLSSocket } from 'node:tls';
 import type { ClientSocket } from '../connection/client-socket.js';
 import type { Connection } from '../connection/connection.js';
-import { MEASURE_ON_DEMAND_MAX } from '../stats/client-memory.js';
+import { MEASURE_ON_DEMAND_MAX } from '../connection/output-limit.js';
 import type { TlsHandshaker } from '../tls/handshaker.js';
 import { beginsTls } from '../tls/hello.js';
 import type { Acceptor } from '../turn/acceptor.js';

@@ -2,7 +2,7 @@
  * Requests that the acceptor answers itself, such as INFO, CLIENT and PUBLISH. Each runs after all earlier requests of
  * its connection have been answered, and later ones wait for it.
  *
- * Next: ../commands/router.ts, which passes PUBLISH to ../pubsub/quick-publish.ts.
+ * Next: handlers/router.ts, which passes PUBLISH to pubsub/quick-publish.ts.
  */
 
 import { feeds } from '../../commands/blocking.js';

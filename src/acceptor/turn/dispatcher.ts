@@ -4,7 +4,7 @@
  *
  *   direct   the shard is idle: borrow it and run them on this thread     next: shards/direct-lane.ts
  *   ring     pass them to the shard's thread, with at most one wake-up    next: shards/shard-port.ts
- *   log      writes, if there is a log: propose them, run them on commit  next: replicated/log-lane.ts
+ *   log      writes, if there is a log: propose them, run them on commit  next: replication/log-lane.ts
  *
  * Replies from all lanes return through reply-delivery.ts.
  */
@@ -19,7 +19,7 @@ import { AwaitedReplies } from './awaited-replies.js';
 import type { Forwarding } from './forwarding.js';
 import type { LogRoute } from './log-route.js';
 import { type InternalReply, ReplyDelivery } from './reply-delivery.js';
-import { Reservations } from './reservations.js';
+import { Reservations } from './long-locks.js';
 import { StagedExchanges } from './staged-exchanges.js';
 import { TurnVolume } from './turn-volume.js';
 

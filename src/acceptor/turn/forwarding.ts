@@ -1,4 +1,4 @@
-/** The calls that framing makes in a partitioned cluster. groups/routing/forwarder.ts implements them. */
+/** The calls that framing makes in a partitioned cluster. partition/routing/forwarder.ts implements them. */
 import type { Connection } from '../connection/connection.js';
 
 export interface Forwarding {

@@ -1,4 +1,4 @@
-/** The calls that a turn makes when the server keeps a log. replicated/log-lane.ts implements and explains them. */
+/** The calls that a turn makes when the server keeps a log. replication/log-lane.ts implements and explains them. */
 import type { BatchHeader } from '../../message/frames.js';
 import type { Connection } from '../connection/connection.js';
 import type { Exchange } from '../connection/exchange.js';
@@ -12,7 +12,7 @@ export interface LargeWrite {
   readonly exchange: Exchange;
 }
 
-/** Keeps all shards at the same log entry while a read of several shards begins (replicated/log-pause.ts). */
+/** Keeps all shards at the same log entry while a read of several shards begins (replication/reads/log-pause.ts). */
 export interface Pause {
   /** Returns false if the reader would have to wait. */
   tryEnter(): boolean;

@@ -1,6 +1,6 @@
-/** Holds the connections whose request waits for a reserved shard (reservations.ts). */
+/** Holds the connections whose request waits for a reserved shard (long-locks.ts). */
 import type { Connection } from '../connection/connection.js';
-import { type Reservations, ShardWaiter } from './reservations.js';
+import { type Reservations, ShardWaiter } from './long-locks.js';
 
 const NOTHING = Buffer.alloc(0);
 

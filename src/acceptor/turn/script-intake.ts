@@ -1,7 +1,7 @@
 /**
  * Takes scripts from the start of a client's input and runs them in bursts, bypassing the framer.
  *
- * Next: ../commands/scripts/quick.ts.
+ * Next: transactions/eval/quick.ts.
  */
 import type { Connection } from '../connection/connection.js';
 import type { AcceptorCommands, AfterBurst, ScriptInput } from './acceptor-requests.js';

@@ -3,7 +3,7 @@
  * caches when no system call comes between, and the scripts of all clients can form one burst. A kept read has had no
  * effect yet, and every later read of a TCP socket comes after it.
  *
- * Next: ../commands/scripts/quick.ts for the scripts at the start, and `received` in framing.ts for the rest.
+ * Next: transactions/eval/quick.ts for the scripts at the start, and `received` in framing.ts for the rest.
  */
 import { copyWords } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';

@@ -1,5 +1,5 @@
 /** Reads the status of a partitioned cluster. */
-import type { GroupDocument, GroupsDocument } from '../../acceptor/groups/document.js';
+import type { GroupDocument, GroupsDocument } from '../../partition/document.js';
 import { hostPortOf } from '../../message/client-address.js';
 import { ask, type Target, TransientError } from './connection.js';
 

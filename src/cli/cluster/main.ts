@@ -4,7 +4,7 @@
  */
 
 import { Command, CommanderError } from 'commander';
-import type { ClusterDocument } from '../../acceptor/cluster/document.js';
+import type { ClusterDocument } from '../../cluster/document.js';
 import { readDuration } from '../../load/plan/quantity.js';
 import { UsageError } from '../../load/plan/usage-error.js';
 import { commanderText } from '../commander-text.js';

@@ -1,7 +1,7 @@
 /** Waits until a cluster is ready: it has a leader, and every node serves data commands. */
 import { setTimeout as after } from 'node:timers/promises';
-import type { ClusterDocument } from '../../acceptor/cluster/document.js';
-import type { GroupDocument, GroupsDocument } from '../../acceptor/groups/document.js';
+import type { ClusterDocument } from '../../cluster/document.js';
+import type { GroupDocument, GroupsDocument } from '../../partition/document.js';
 import { hostPortOf } from '../../message/client-address.js';
 import { ask, type Target, TransientError } from './connection.js';
 import { askGroups, nodeNamesOf, targetsOf } from './groups.js';

@@ -1,6 +1,6 @@
 /** Formats a cluster's status for the terminal. */
 import Table from 'cli-table3';
-import type { ClusterDocument, NodeDocument } from '../../acceptor/cluster/document.js';
+import type { ClusterDocument, NodeDocument } from '../../cluster/document.js';
 import { humanBytes } from '../../base/human-bytes.js';
 import { progressText } from './catch-up.js';
 

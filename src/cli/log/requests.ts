@@ -13,9 +13,9 @@ import {
   UNIT,
   type UnitRecord,
   writeUnits,
-} from '../../acceptor/logged-units/entry.js';
+} from '../../transactions/logged/entry.js';
 import { atOnce } from '../../acceptor/scheduling/slices.js';
-import { segmentAt } from '../../atomic/recording.js';
+import { segmentAt } from '../../transactions/session/recording.js';
 import { commandById, commandId } from '../../commands/table.js';
 import { textOfBytes } from '../../config/text/byte-text.js';
 import { quoteIfNeeded } from '../../config/text/words.js';

@@ -1,5 +1,5 @@
 /** Writes a source's keys to a server. An interrupted import can be rerun: existing keys are overwritten. */
-import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
+import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Link } from './link.js';
 import type { Requests } from './source.js';
 

@@ -1,6 +1,6 @@
 /** Finds a server's databases and keys. INFO keyspace is only one group's in a partitioned cluster. */
-import { ReplyError } from '../../acceptor/in-process/reply-parser.js';
-import type { Word } from '../../acceptor/in-process/request-writer.js';
+import { ReplyError } from '../../clients/in-process/reply-parser.js';
+import type { Word } from '../../clients/in-process/request-writer.js';
 import { readLibraries } from './libraries.js';
 import type { Link } from './link.js';
 

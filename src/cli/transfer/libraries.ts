@@ -1,5 +1,5 @@
 /** Reads and writes a server's function libraries. Their sources have one byte per character. */
-import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
+import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Link } from './link.js';
 
 /** Servers before Redis 7 lack the command, and a user that was set up for copying keys may lack the permission. */

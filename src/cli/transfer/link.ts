@@ -1,7 +1,7 @@
 /** A pipelined RESP connection with backpressure. */
 import { connect, type Socket } from 'node:net';
-import { type Reply, ReplyError, ReplyParser } from '../../acceptor/in-process/reply-parser.js';
-import { RequestWriter, type Word } from '../../acceptor/in-process/request-writer.js';
+import { type Reply, ReplyError, ReplyParser } from '../../clients/in-process/reply-parser.js';
+import { RequestWriter, type Word } from '../../clients/in-process/request-writer.js';
 import { bytesOfText } from '../../config/text/byte-text.js';
 import { connectionFailure } from '../../load/worker/connection-failure.js';
 import type { Dialer } from '../../load/worker/dialer.js';

@@ -1,7 +1,7 @@
 /** A replica's connection to a Redis primary: the handshake, the snapshot, and the bytes of the stream after it. */
 import { open } from 'node:fs/promises';
 import { connect, type Socket } from 'node:net';
-import { RequestWriter, type Word } from '../../acceptor/in-process/request-writer.js';
+import { RequestWriter, type Word } from '../../clients/in-process/request-writer.js';
 import { connectionFailure } from '../../load/worker/connection-failure.js';
 import type { Dialer } from '../../load/worker/dialer.js';
 import { VALKEY_VERSION } from '../../version.js';

@@ -1,6 +1,6 @@
 /** Reads the hashes, sets and sorted sets of a running server page by page, so that no request blocks it for long. */
 
-import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
+import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import { type Element, scoredElement, writeElements } from '../../snapshot/rdb/elements.js';
 import type { ExactKey } from '../../snapshot/rdb/snapshot-key.js';
 import type { Link } from './link.js';

@@ -1,6 +1,6 @@
 /** Reads keys from a running server with SCAN. Other clients may change them meanwhile. */
 
-import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
+import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import { CODEC_INPUT } from '../../engine/layout/codec.js';
 import { type ExactKey, writeRecords } from '../../snapshot/rdb/snapshot-key.js';
 import { type Database, databasesOf, scanKeys } from './keyspace.js';

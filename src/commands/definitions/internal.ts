@@ -36,7 +36,7 @@ export const INTERNAL: readonly InternalSpec[] = [
   { name: '_encodings', arity: 11 },
   /** DEBUG SET-ACTIVE-EXPIRE: turns background expiry off (0) or on (1). */
   { name: '_active-expire', arity: 2 },
-  /** Eviction through the log: pick victims, then evict them (acceptor/replicated/evictor.ts). */
+  /** Eviction through the log: pick victims, then evict them (replication/memory/evictor.ts). */
   { name: '_victims', arity: 3 },
   { name: '_evict', arity: -3, keys: [2, -1], write: true },
   { name: 'debug|object', arity: 2, keys: [1, 1] },
@@ -69,10 +69,10 @@ export const INTERNAL: readonly InternalSpec[] = [
   { name: '_weigh', arity: 2 },
 
   /**
-   * An atomic HTTP write through the log: key, guard, change (acceptor/commands/multi-shard/compare-and-set.ts).
+   * An atomic HTTP write through the log: key, guard, change (handlers/multi-shard/compare-and-set.ts).
    */
   { name: '_compare-and-set', arity: -3, keys: [1, 1], write: true, place: 'acceptor' },
-  /** A change to the group's state in a partitioned cluster, as JSON (partition/changes.ts). */
+  /** A change to the group's state in a partitioned cluster, as JSON (partition/protocol/changes.ts). */
   { name: '_group', arity: 2, place: 'acceptor' },
 
   ...MEMCACHED,

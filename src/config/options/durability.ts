@@ -1,6 +1,6 @@
 /** Options for the Raft log and for clustering. */
 
-import { REPLICAS_MAX } from '../../partition/parse.js';
+import { REPLICAS_MAX } from '../../message/peer-address.js';
 import { logBufferBytes } from '../machine/buffers.js';
 import { INT_MAX, integer, memory } from '../types/number.js';
 import { boolean, fileName, oneOf, text } from '../types/text.js';

@@ -307,7 +307,7 @@ export class Applier {
     this.#waitFor({ type: 'units', index: first.index + run.length - 1, entries, data });
   }
 
-  /** Whether the main thread may replay this entry too (acceptor/logged-units/replayed-batches.ts). */
+  /** Whether the main thread may replay this entry too (transactions/logged/replayed-batches.ts). */
   #mayJoinUnits({ kind, data }: Entry): boolean {
     const { isStarting, shards } = this.#options;
     if (isStarting?.() !== true || kind !== ENTRY_COMMANDS || data.byteLength > JOINED_BYTES) return false;

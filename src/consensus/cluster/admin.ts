@@ -9,7 +9,7 @@ import { isJoint, isMember, isVoter, type MembershipChange, votersOf } from '../
 import type { RaftNode } from '../../raft/node.js';
 import { isNodeId, NODE_ID_EXPECTED } from '../../raft/options.js';
 import type { RaftStatus } from '../../raft/status.js';
-import { parseAddress } from '../peers/address.js';
+import { parseAddress } from '../../message/peer-address.js';
 import { problemWithLevel } from '../peers/hello.js';
 import type { Transport } from '../transport.js';
 import { problemWithQuorum, problemWithQuorumLevel, problemWithTransfer } from './write-quorum.js';

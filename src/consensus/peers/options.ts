@@ -1,13 +1,9 @@
 /** Options, queue limits and counters of the peer transport. */
+import { type Peer } from '../../message/peer-address.js';
 import type { SecureContextOptions } from 'node:tls';
 import type { NodeId } from '../../raft/entry.js';
 import type { OwnHello } from './hello.js';
 
-export interface Peer {
-  readonly id: NodeId;
-  /** host:port */
-  readonly address: string;
-}
 
 export interface PeersOptions {
   own: OwnHello;

@@ -4,7 +4,7 @@
  */
 import type { ClientAddress } from '../../message/client-address.js';
 import type { NodeId } from '../../raft/entry.js';
-import { type Address, parseAddress } from './address.js';
+import { type Address, parseAddress } from '../../message/peer-address.js';
 import { Backoff } from './backoff.js';
 import { type Ending, PeerConnection } from './connection.js';
 import { HELLO, REFUSAL } from './frame.js';

@@ -1,6 +1,6 @@
 /**
  * Obtains a read index for the acceptor's parked reads, and reports back when they may run (next:
- * acceptor/replicated/parked-reads.ts). All reads of a round share one request to the leader.
+ * replication/reads/parked-reads.ts). All reads of a round share one request to the leader.
  */
 import type { FromConsensus } from '../../message/consensus.js';
 import type { ReadState } from '../../raft/ready.js';

@@ -2,7 +2,7 @@
  * Refuses commands with a key in a bin that the group does not own. A command is refused as a whole, so that the
  * outcome does not depend on how a node has divided it among its shards.
  */
-import { isJournaling } from "../atomic/records";
+import { isJournaling } from "../unit/records";
 import { argData, argLength, command, frame, logicalDatabase, protocol } from "../command/context";
 import { error } from "../command/errors";
 import { DEBUG_DIGEST, EVICT, IMPORT, MC_META_DEBUG, MC_META_GET } from "../generated/commands";

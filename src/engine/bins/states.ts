@@ -1,5 +1,5 @@
 /** Changes of the bin states (table.ts), and what a flush does to a move. */
-import { isJournaling, journalBytes } from "../atomic/records";
+import { isJournaling, journalBytes } from "../unit/records";
 import { lastInteger, readInteger } from "../command/arguments";
 import { argData, argLength, firstArg, frameVersion, nextArg } from "../command/context";
 import { error } from "../command/errors";

@@ -1,4 +1,4 @@
-/** Measures the memory of some keys by bin, for the estimates of acceptor/groups/data/census.ts. */
+/** Measures the memory of some keys by bin, for the estimates of partition/data/census.ts. */
 import { lastInteger, readInteger } from "../command/arguments";
 import { firstArg, logicalDatabase, root } from "../command/context";
 import { bytesOfItem } from "../command/object";

@@ -1,5 +1,5 @@
 /** Error replies. Every one is counted against the command that gave it. */
-import { isJournaling, journal } from "../atomic/records";
+import { isJournaling, journal } from "../unit/records";
 import { MC_OUT_OF_MEMORY, OUT_OF_MEMORY, SYNTAX, WRONG_TYPE } from "../generated/texts";
 import { FRAME_JOIN, FRAME_SPELLING_SHIFT, JOIN_NONE, PROTOCOL_MEMCACHED } from "../layout/batch";
 import { state } from "../state";

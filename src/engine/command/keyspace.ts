@@ -1,5 +1,5 @@
 /** DBSIZE, FLUSHDB, FLUSHALL, SWAPDB, RANDOMKEY. */
-import { journalDatabases } from "../atomic/journal";
+import { journalDatabases } from "../unit/journal";
 import { ASYNC, SYNC, wordOf } from "../base/words";
 import { listed, listedItem, listSegment } from "../bins/list";
 import { prepareFlush } from "../bins/states";

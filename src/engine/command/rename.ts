@@ -1,6 +1,6 @@
 /** RENAME, RENAMENX, COPY, MOVE. The first three continue in copy-key.ts. */
-import { journalNewKey } from "../atomic/journal";
-import { isJournaling } from "../atomic/records";
+import { journalNewKey } from "../unit/journal";
+import { isJournaling } from "../unit/records";
 import { equalBytes } from "../base/bytes";
 import { DB, REPLACE, wordOf } from "../base/words";
 import { confinesToBins } from "../bins/table";

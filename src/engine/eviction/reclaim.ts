@@ -43,7 +43,7 @@ function reclaim(size: u32): bool {
   return state().unitPages == 0 ? evictFor(size) : evictInUnit(size);
 }
 
-/** A unit evicts when it ends (atomic/unit.ts), unless there are no addresses for its overdraft. That is never undone. */
+/** A unit evicts when it ends (unit/unit.ts), unless there are no addresses for its overdraft. That is never undone. */
 function evictInUnit(size: u32): bool {
   const s = state();
   if (s.unitEvictable == 0 || pagesOverLimit() + size / PAGE + SLAB_PAGES > s.unitPages) return false;

@@ -1,6 +1,6 @@
 /**
  * Eviction with a log. Shards do not evict on their own: the leader's acceptor asks a shard for victims, and has all
- * replicas remove them (acceptor/replicated/evictor.ts).
+ * replicas remove them (replication/memory/evictor.ts).
  */
 import { lastInteger, readInteger } from "../command/arguments";
 import { argc, argData, argLength, firstArg, nextArg, root } from "../command/context";

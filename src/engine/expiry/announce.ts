@@ -2,7 +2,7 @@
  * The `expired` event of a key. With a log, a read may not remove an expired key, but still sends the event. A bit in
  * the item then keeps later reads and the removal from repeating it. The bit is no data: replicas may differ in it.
  */
-import { addRecord, isJournaling, RECORD_ANNOUNCED, UndoRecord } from "../atomic/records";
+import { addRecord, isJournaling, RECORD_ANNOUNCED, UndoRecord } from "../unit/records";
 import { Root } from "../index/table";
 import { databaseRoot } from "../keyspace/databases";
 import { expiryOf, flagsOf, isAnnounced, setAnnounced, VOLATILE } from "../keyspace/item";

@@ -8,7 +8,7 @@
 import { free, sizeOf } from "../memory/heap";
 
 export const BLOB_HEADER: u32 = 8;
-/** The undo journal's reference counts this much, so that it can be told from others (atomic/journal.ts). */
+/** The undo journal's reference counts this much, so that it can be told from others (unit/journal.ts). */
 export const JOURNAL_REFERENCE: u32 = 0x80000000;
 
 @inline

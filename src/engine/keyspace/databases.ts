@@ -15,7 +15,7 @@ import { databaseOf } from "./item";
 export const USE_FREE: u32 = 0;
 export const USE_LIVE: u32 = 1;
 export const USE_GARBAGE: u32 = 2;
-/** Flushed, but a rollback may bring it back (atomic/journal.ts). */
+/** Flushed, but a rollback may bring it back (unit/journal.ts). */
 export const USE_JOURNALED: u32 = 3;
 
 @inline

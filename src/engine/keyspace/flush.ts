@@ -1,5 +1,5 @@
 /** Flushes a database in constant time, and frees its keys later, in steps (see databases.ts). */
-import { journalDatabases, journalFlush } from "../atomic/journal";
+import { journalDatabases, journalFlush } from "../unit/journal";
 import { slotAt, usedSlots } from "../index/bucket";
 import { bucketAt, emptySegment, itemCount, SEGMENT_BUCKETS } from "../index/segment";
 import { dropTable, entryOfPrefix, localDepth, nextPrefix, Root, segmentOf } from "../index/table";

@@ -1,6 +1,6 @@
 /** Inserts items into the index, and copies items. */
-import { journalNewKey } from "../atomic/journal";
-import { isJournaling } from "../atomic/records";
+import { journalNewKey } from "../unit/journal";
+import { isJournaling } from "../unit/records";
 import { followChange } from "../bins/follow";
 import { clock } from "../command/context";
 import { noteNewItem, noteReplacement } from "../eviction/queues";

@@ -6,7 +6,7 @@
  *   u16 id of the command that runs for each key when the request is split
  *   u8 access to the leading key | u8 access to the run (ACCESS_..., layout/rights.ts)
  *   u8 KEYS_... | u8 position of the leading key, or 0 | u8 WRITTEN_... | u8 limit | u8 keywords
- *   u8 QUEUEING_... (queue.ts) | u8 GROWTH_... (growth.ts), or 0 | 3 spare
+ *   u8 QUEUEING_... (queue.ts) | u8 GROWTH_... (growth-kinds.ts), or 0 | 3 spare
  *   words: the keywords, then the options that their search skips
  *
  *   word   u8 length, 0 if unused | u8 operands | 10 letters, lower case

@@ -1,6 +1,6 @@
 /**
  * Layout of the framer's routes in a partitioned cluster (wire/owners.ts, wire/forward.ts): one block in the acceptor's
- * memory, which acceptor/groups/routing/route-table.ts fills.
+ * memory, which partition/routing/route-table.ts fills.
  *
  * Compiled by `tsc` and by `asc`.
  */

@@ -1,6 +1,6 @@
 /**
  * The WAITS area (memory.ts): what the engine knows about blocked clients. Only the acceptor writes the count and the
- * filter, without owning the shard (acceptor/blocking/waited-keys.ts). Emptying a shard leaves them as they are.
+ * filter, without owning the shard (blocking/waited-keys.ts). Emptying a shard leaves them as they are.
  *
  * Compiled by `tsc` and by `asc`.
  */

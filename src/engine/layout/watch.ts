@@ -1,6 +1,6 @@
 /**
  * The WATCHES area (memory.ts): what a shard knows about WATCH. Only the acceptor writes the classes and the filter
- * (acceptor/transaction/watches.ts). Emptying a shard leaves the area as it is.
+ * (transactions/watches.ts). Emptying a shard leaves the area as it is.
  *
  * Compiled by `tsc` and by `asc`.
  */

@@ -33,7 +33,7 @@ export class Part extends Job {
   nextHome: u32;
   /** The frame has only this shard's keys. */
   isDivided: bool;
-  /** A unit's command that has no other shard (atomic/open-call.ts). */
+  /** A unit's command that has no other shard (unit/open-call.ts). */
   isAlone: bool;
   /** It is in the list of suspended batches, and no earlier one there needs its keys. */
   isListed: bool;

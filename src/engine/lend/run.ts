@@ -1,5 +1,5 @@
 /**
- * Runs a command on lent shards, for acceptor/internal/lending/lent-command.ts. The home runs the ordinary handler and
+ * Runs a command on lent shards, for acceptor/internal/locking/cross-shard-command.ts. The home runs the ordinary handler and
  * its job; the other shards serve its calls (remote.ts). The acceptor counts and times the command, and tracks its
  * reads.
  */

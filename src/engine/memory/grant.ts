@@ -23,7 +23,7 @@ export function isGranted(pages: u32, count: u32): bool {
 function isGrantedAbove(pages: u32, count: u32): bool {
   const s = state();
   if (s.sharesBudget && raiseLimit(pages, count)) return true;
-  // A unit's overdraft (atomic/unit.ts). The end of the address space is left to its journal and its rollback.
+  // A unit's overdraft (unit/unit.ts). The end of the address space is left to its journal and its rollback.
   return pages <= s.limitPages + s.unitPages && (pages <= UNIT_MAX_PAGES || s.unitPages == ALL_PAGES);
 }
 

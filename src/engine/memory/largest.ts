@@ -1,4 +1,4 @@
-/** An upper bound on the size of any one value of the shard, for acceptor/replicated/admission.ts. */
+/** An upper bound on the size of any one value of the shard, for replication/memory/admission.ts. */
 import { state } from "../state";
 
 /** Call with the size of a blob, or of a value's nodes, when it may have grown. */

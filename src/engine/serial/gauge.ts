@@ -1,6 +1,6 @@
 /**
  * Estimates the memory that RESTORE would take for a payload, without building the value. It runs in the acceptor's
- * memory, for acceptor/replicated/admission.ts. An invalid payload counts up to its fault, like the value that RESTORE
+ * memory, for replication/memory/admission.ts. An invalid payload counts up to its fault, like the value that RESTORE
  * builds until then.
  */
 import { BLOB_HEADER, blobData, formatBlob } from "../keyspace/blob";

@@ -7,8 +7,8 @@
  *
  * After an abort the walk continues but only flips marks, so that all items have the same mark at the next cut.
  */
-import { journalItem } from "../atomic/journal";
-import { isJournaling } from "../atomic/records";
+import { journalItem } from "../unit/journal";
+import { isJournaling } from "../unit/records";
 import { copyBytes } from "../base/bytes";
 import { followChange } from "../bins/follow";
 import { binOfItem, isHiddenState } from "../bins/table";

@@ -2,7 +2,7 @@
  * Collects the requests of one read that other groups must answer (layout/routes.ts). Each keeps its index in the
  * exchange, so its reply is gathered with those of the shards.
  *
- * Next: acceptor/groups/routing/forwarder.ts.
+ * Next: partition/routing/forwarder.ts.
  */
 import { copyBytes, moveBytes } from "../base/bytes";
 import { writeUnsigned } from "../base/decimal";

@@ -2,7 +2,7 @@
  * Batches pipelined PUBLISH requests to one channel. Instead of returning to the host for each, the framer appends the
  * RESP2 message that subscribers receive to a buffer.
  *
- * Next: acceptor/pubsub/quick-publish.ts, which delivers such batches as well as single requests.
+ * Next: pubsub/quick-publish.ts, which delivers such batches as well as single requests.
  */
 import { copyBytes, equalBytes } from "../base/bytes";
 import { digitCount, writeUnsigned } from "../base/decimal";

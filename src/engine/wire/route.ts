@@ -21,7 +21,7 @@ import { QUEUE_UNANSWERED, QUEUEING_CHECKED, QUEUEING_NEVER } from "../layout/qu
 import { concernsWaiters } from "../wait/route";
 import { commandEntry } from "./commands";
 import { isForAcceptor } from "./gate";
-import { admitGrowth } from "./growth";
+import { admitGrowth } from "./charge";
 import { hasPatterns } from "./key-patterns";
 import { hasCompleteGroups } from "./key-run";
 import { firstKeyBy, keyArgument, KeyCursor, keysLeft, nextKey, takesKeys } from "./keys";
@@ -33,7 +33,7 @@ import { addToQueue, shardsOfRequest } from "./queue";
 import {
   fitsBatch, forgetKept, frameAt, isInHeap, isWhole, markExternals, moveToHeap, sealFrame, takeOutOfHeap,
 } from "./request";
-import { checkReserved } from "./reserved";
+import { checkReserved } from "./long-locks";
 import { mayRun, mayRunOnAnyKeys } from "./rights";
 import { hashOfArgument, shardOfArgument } from "./sharding";
 import { splitRequest } from "./split";

@@ -64,7 +64,7 @@ export class Framer {
   lastAllowed: u32;
   /** Not 0 while a client runs MONITOR. */
   isMonitored: u32;
-  /** wire/reserved.ts */
+  /** long-locks.ts */
   checksReserved: bool;
   hasBusy: bool;
   reserved: u64;

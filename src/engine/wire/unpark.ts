@@ -1,4 +1,4 @@
-/** Routes a connection's parked request (reserved.ts) again. */
+/** Routes a connection's parked request (long-locks.ts) again. */
 import { CONN_FLAGS, CONN_MEMCACHED, FRAMED_ALL, FRAMED_FULL } from "../layout/connection";
 import { routeMemcached } from "./memcached/frame";
 import { resumeRequest } from "./request";

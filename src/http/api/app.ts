@@ -3,7 +3,7 @@
 import { createRoute, OpenAPIHono, type RouteConfig, type z } from '@hono/zod-openapi';
 import { HTTPException } from 'hono/http-exception';
 import { VERSION } from '../../version.js';
-import { assertMayRun } from '../admission.js';
+import { assertMayRun } from '../request-checks.js';
 import type { HttpContext } from '../context.js';
 import { PROBLEM_TYPE, Problem, problemOf } from '../problem.js';
 import { explain } from '../validation.js';

@@ -2,7 +2,7 @@
  * Which commands are allowed over HTTP. Requests share connections, so none may block one or change its state. BLPOP
  * and its like are allowed, because the server's own clients get null instead of waiting (`Client.mayBlock`).
  */
-import type { Word } from '../../acceptor/in-process/request-writer.js';
+import type { Word } from '../../clients/in-process/request-writer.js';
 import { type Command, commandByName, subcommandByName } from '../../commands/table.js';
 import { Problem } from '../problem.js';
 

@@ -1,6 +1,6 @@
 /** Replies with elements. Replacing invalid UTF-8 could merge distinct names, so they fall back to base64. */
-import type { Reply } from '../../acceptor/in-process/reply-parser.js';
-import type { Word } from '../../acceptor/in-process/request-writer.js';
+import type { Reply } from '../../clients/in-process/reply-parser.js';
+import type { Word } from '../../clients/in-process/request-writer.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { commandByName } from '../../commands/table.js';
 import { isAllText, writeElement } from '../json/elements.js';

@@ -1,7 +1,7 @@
 /** `GET /v1/keys`: one page of SCAN. */
 import type { z } from '@hono/zod-openapi';
 import type { User } from '../../acceptor/acl/user.js';
-import type { Word } from '../../acceptor/in-process/request-writer.js';
+import type { Word } from '../../clients/in-process/request-writer.js';
 import type { HttpContext } from '../context.js';
 import { databaseOf } from '../target.js';
 import type { KeyList, ListQuery } from './schemas.js';

@@ -1,4 +1,4 @@
-/** The schema of a partitioned cluster's status (acceptor/groups/document.ts), which is part of `/v1/cluster`. */
+/** The schema of a partitioned cluster's status (partition/document.ts), which is part of `/v1/cluster`. */
 import { z } from '@hono/zod-openapi';
 
 const GroupNode = z.object({

@@ -1,7 +1,7 @@
 /** Schemas for the hottest and biggest keys. */
 import { z } from '@hono/zod-openapi';
-import { BIG_KEYS_MAX } from '../../acceptor/stats/top-keys/big-keys.js';
-import { HOT_KEYS_MAX } from '../../acceptor/stats/top-keys/hot-keys.js';
+import { BIG_KEYS_MAX } from '../../stats/top-keys/big-keys.js';
+import { HOT_KEYS_MAX } from '../../stats/top-keys/hot-keys.js';
 import { Encoding } from './schemas.js';
 
 const MAX_COUNT = Math.min(BIG_KEYS_MAX, HOT_KEYS_MAX);

@@ -1,7 +1,7 @@
 /** `GET /v1/keys:hottest` and `:biggest`. */
 import type { z } from '@hono/zod-openapi';
-import { BIG_KEYS_WAIT_MS } from '../../acceptor/stats/top-keys/big-keys.js';
-import { hotKeys } from '../../acceptor/stats/top-keys/hot-keys.js';
+import { BIG_KEYS_WAIT_MS } from '../../stats/top-keys/big-keys.js';
+import { hotKeys } from '../../stats/top-keys/hot-keys.js';
 import type { HttpContext } from '../context.js';
 import type { BiggestKeys, HottestKeys, TopKeysQuery } from './top-keys-schemas.js';
 

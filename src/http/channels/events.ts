@@ -1,7 +1,7 @@
 /** Server-Sent Events: `GET /v1/channels/{name}`, or `GET /v1/channels?channel=...&pattern=...` for several. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { User } from '../../acceptor/acl/user.js';
-import type { MessageEncoder } from '../../acceptor/pubsub/delivery.js';
+import type { MessageEncoder } from '../../pubsub/delivery.js';
 import type { HttpContext } from '../context.js';
 import { Problem } from '../problem.js';
 import { checkParameters, type Target } from '../target.js';

@@ -1,6 +1,6 @@
 /** Encodings of a published message for HTTP subscribers. */
 import { isUtf8 } from 'node:buffer';
-import type { Delivery, MessageEncoder } from '../../acceptor/pubsub/delivery.js';
+import type { Delivery, MessageEncoder } from '../../pubsub/delivery.js';
 import { bytesOfName, field } from './names.js';
 
 function documentOf(delivery: Delivery): string {

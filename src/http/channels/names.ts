@@ -3,7 +3,7 @@
  * are strings or, if not valid UTF-8, base64 in a field with the suffix `Base64`.
  */
 import { isUtf8 } from 'node:buffer';
-import type { Name } from '../../acceptor/pubsub/delivery.js';
+import type { Name } from '../../pubsub/delivery.js';
 import { Problem } from '../problem.js';
 import { decodeBytes } from '../target.js';
 

@@ -1,10 +1,10 @@
 /** The permission check for every subscribe and publish over HTTP. */
 
 import type { User } from '../../acceptor/acl/user.js';
-import type { ClientParts } from '../../acceptor/clients/parts.js';
+import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Name } from '../../acceptor/pubsub/delivery.js';
-import type { TopicKind } from '../../acceptor/pubsub/registry.js';
+import type { Name } from '../../pubsub/delivery.js';
+import type { TopicKind } from '../../pubsub/registry.js';
 import { type Command, commandByName } from '../../commands/table.js';
 import { Problem } from '../problem.js';
 

@@ -1,9 +1,9 @@
-/** `POST /v1/channels/{name}`: publishes the body. Next: acceptor/in-process/client.ts sends the PUBLISH. */
+/** `POST /v1/channels/{name}`: publishes the body. Next: clients/in-process/client.ts sends the PUBLISH. */
 
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { z } from 'zod';
 import type { User } from '../../acceptor/acl/user.js';
-import type { Name } from '../../acceptor/pubsub/delivery.js';
+import type { Name } from '../../pubsub/delivery.js';
 import { mediaTypeOf, readBody } from '../body.js';
 import type { HttpContext } from '../context.js';
 import { documentOf } from '../json/document.js';

@@ -2,8 +2,8 @@
 import type { IncomingMessage } from 'node:http';
 import type { WebSocket } from 'ws';
 import type { User } from '../../acceptor/acl/user.js';
-import type { Name } from '../../acceptor/pubsub/delivery.js';
-import type { TopicKind } from '../../acceptor/pubsub/registry.js';
+import type { Name } from '../../pubsub/delivery.js';
+import type { TopicKind } from '../../pubsub/registry.js';
 import type { HttpContext } from '../context.js';
 import { Problem } from '../problem.js';
 import { explain } from '../validation.js';

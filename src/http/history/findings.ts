@@ -1,5 +1,5 @@
 /** The rules behind the dashboard's answer to "is it well?". docs/dashboard.md lists them. */
-import type { InfoParts } from '../../acceptor/commands/info/index.js';
+import type { InfoParts } from '../../handlers/info/index.js';
 import { statusOf } from '../health.js';
 import type { Finding } from './incidents.js';
 import { errorsBetween, increase, type Reading } from './reading.js';

@@ -1,5 +1,5 @@
 /** Serializes command replies to JSON in slices. Unsafe integers become strings, and maps become objects. */
-import { type Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
+import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { withEscapes } from './escapes.js';
 

@@ -2,7 +2,7 @@
 
 import { createHash, hash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
-import type { CollectionType } from '../../acceptor/commands/multi-shard/collection-types.js';
+import type { CollectionType } from '../../handlers/multi-shard/collection-types.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { Problem } from '../problem.js';

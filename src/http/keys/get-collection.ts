@@ -1,8 +1,8 @@
 /** GET and HEAD of a collection. get.ts comes here after WRONGTYPE, so a cluster has already confirmed the read. */
-import { type CollectionType, collectionTypeOf } from '../../acceptor/commands/multi-shard/collection-types.js';
-import { assertAllowed, assertInShards } from '../../acceptor/commands/multi-shard/compare-and-set.js';
-import { type CallOnKey, elementsDigest, type Held, withHeld } from '../../acceptor/commands/multi-shard/hold-keys.js';
-import { inspectKey } from '../../acceptor/commands/multi-shard/owned-key.js';
+import { type CollectionType, collectionTypeOf } from '../../handlers/multi-shard/collection-types.js';
+import { assertAllowed, assertInShards } from '../../handlers/multi-shard/compare-and-set.js';
+import { type CallOnKey, elementsDigest, type Held, withHeld } from '../../handlers/multi-shard/hold-keys.js';
+import { inspectKey } from '../../handlers/multi-shard/owned-key.js';
 import { InternalResult } from '../../acceptor/internal/internal-result.js';
 import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import { elementsJson } from '../json/elements.js';

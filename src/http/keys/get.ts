@@ -1,7 +1,7 @@
-/** GET and HEAD of a key. Next: acceptor/in-process/client.ts sends the commands. */
+/** GET and HEAD of a key. Next: clients/in-process/client.ts sends the commands. */
 
 import { isUtf8 } from 'node:buffer';
-import { ReplyError } from '../../acceptor/in-process/reply-parser.js';
+import { ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { JsonText } from '../json/reply-text.js';
 import { walkJson, withoutBom } from '../json/walk.js';

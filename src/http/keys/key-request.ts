@@ -1,8 +1,8 @@
 /** Parses a `/v1/keys/{key}` request for resource.ts and picks its in-process client. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { User } from '../../acceptor/acl/user.js';
-import type { InProcessClient } from '../../acceptor/in-process/client.js';
-import type { Reply, ReplyError } from '../../acceptor/in-process/reply-parser.js';
+import type { InProcessClient } from '../../clients/in-process/client.js';
+import type { Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { HttpContext } from '../context.js';
 import { databaseOf, decodeBytes, type Target } from '../target.js';
 

@@ -1,19 +1,19 @@
 /**
- * PUT, POST (create only) and DELETE of a key. Next: acceptor/in-process/client.ts sends the SET or DEL, and the
- * response is written here. ETag conditions go through acceptor/commands/multi-shard/compare-and-set.ts to be atomic.
+ * PUT, POST (create only) and DELETE of a key. Next: clients/in-process/client.ts sends the SET or DEL, and the
+ * response is written here. ETag conditions go through handlers/multi-shard/compare-and-set.ts to be atomic.
  */
 
-import { type CollectionType, collectionTypeOf } from '../../acceptor/commands/multi-shard/collection-types.js';
+import { type CollectionType, collectionTypeOf } from '../../handlers/multi-shard/collection-types.js';
 import {
   assertAllowed,
   type Change,
   compareAndSet,
   KEEP_EXPIRY,
-} from '../../acceptor/commands/multi-shard/compare-and-set.js';
-import type { Held } from '../../acceptor/commands/multi-shard/hold-keys.js';
-import type { Word } from '../../acceptor/in-process/request-writer.js';
+} from '../../handlers/multi-shard/compare-and-set.js';
+import type { Held } from '../../handlers/multi-shard/hold-keys.js';
+import type { Word } from '../../clients/in-process/request-writer.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import type { TrackingParts } from '../../acceptor/tracking/parts.js';
+import type { TrackingParts } from '../../clients/tracking/parts.js';
 import { mediaTypeOf, readBody } from '../body.js';
 import { readEdits } from '../json/edits/read.js';
 import { walkJson, withoutBom } from '../json/walk.js';

@@ -3,7 +3,7 @@
  * HISTOGRAM does, gives numbers that can fall, which `rate()` takes for a restart. So each scrape scales only the samples
  * since the previous one, and adds the result to totals that never fall.
  */
-import type { CommandMetrics } from '../../acceptor/stats/command-stats.js';
+import type { CommandMetrics } from '../../stats/command-stats.js';
 
 export interface TimeTotals {
   /** Estimated calls in the buckets of `CommandMetrics.histogram`; not whole numbers. */

@@ -1,6 +1,6 @@
 /** Metrics of a partitioned cluster. A move is counted only by the node that runs it, the source's leader. */
 
-import type { ClusterParts } from '../../acceptor/cluster/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import type { Labels, MetricsText } from './text.js';
 
 export function addGroups(text: MetricsText, { groups }: ClusterParts): void {

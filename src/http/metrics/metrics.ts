@@ -1,19 +1,19 @@
 /** /metrics: INFO fields under redis_exporter's names, and this server's own metrics as `ringshard_*`. */
 
-import { CLIENTS } from '../../acceptor/commands/info/clients.js';
-import { CPU } from '../../acceptor/commands/info/cpu.js';
-import type { InfoParts } from '../../acceptor/commands/info/index.js';
-import { MEMORY } from '../../acceptor/commands/info/memory.js';
-import { PERSISTENCE } from '../../acceptor/commands/info/persistence.js';
-import { REPLICATION } from '../../acceptor/commands/info/replication.js';
-import type { Fields } from '../../acceptor/commands/info/section.js';
-import { SERVER } from '../../acceptor/commands/info/server.js';
-import { STATS } from '../../acceptor/commands/info/stats.js';
+import { CLIENTS } from '../../handlers/info/clients.js';
+import { CPU } from '../../handlers/info/cpu.js';
+import type { InfoParts } from '../../handlers/info/index.js';
+import { MEMORY } from '../../handlers/info/memory.js';
+import { PERSISTENCE } from '../../handlers/info/persistence.js';
+import { REPLICATION } from '../../handlers/info/replication.js';
+import type { Fields } from '../../handlers/info/section.js';
+import { SERVER } from '../../handlers/info/server.js';
+import { STATS } from '../../handlers/info/stats.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import type { StatsParts } from '../../acceptor/stats/parts.js';
-import { shardStats } from '../../acceptor/stats/shard-stats.js';
+import type { StatsParts } from '../../stats/parts.js';
+import { shardStats } from '../../stats/shard-stats.js';
 import { FAILURE_REASONS } from '../../acceptor/tls/failures.js';
 import type { TlsParts } from '../../acceptor/tls/parts.js';
 import type { Listeners } from '../channels/listeners.js';

@@ -1,6 +1,6 @@
 /** Metrics of the leaderless database; none without it or a log. */
 
-import type { ClusterParts } from '../../acceptor/cluster/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import type { MetricsText } from './text.js';
 
 export function addPaxos(text: MetricsText, { replication }: ClusterParts): void {

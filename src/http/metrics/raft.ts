@@ -1,7 +1,7 @@
 /** Metrics of the log and of the cluster; none without a log. */
 
-import { clusterDocument } from '../../acceptor/cluster/document.js';
-import type { ClusterParts } from '../../acceptor/cluster/parts.js';
+import { clusterDocument } from '../../cluster/document.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import type { Histogram, MetricsText } from './text.js';
 
 const WRITE_DURATION: Histogram = {

@@ -1,16 +1,16 @@
 /** `/dashboard/figures`: the present state, for the dashboard. The past is in history/. */
 
-import type { ClientParts } from '../../acceptor/clients/parts.js';
-import { clusterDocument } from '../../acceptor/cluster/document.js';
-import type { ClusterParts } from '../../acceptor/cluster/parts.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { clusterDocument } from '../../cluster/document.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
-import { memoryStats } from '../../acceptor/stats/memory-stats.js';
-import type { StatsParts } from '../../acceptor/stats/parts.js';
-import { shardStats } from '../../acceptor/stats/shard-stats.js';
+import { memoryStats } from '../../stats/memory-stats.js';
+import type { StatsParts } from '../../stats/parts.js';
+import { shardStats } from '../../stats/shard-stats.js';
 import { VERSION } from '../../version.js';
 import { withEscapes } from '../json/escapes.js';
 

@@ -1,8 +1,8 @@
 /** `/dashboard/keys`: the hottest and biggest keys, in base64 because they may be binary. */
 
 import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { StatsParts } from '../../acceptor/stats/parts.js';
-import { hotKeys } from '../../acceptor/stats/top-keys/hot-keys.js';
+import type { StatsParts } from '../../stats/parts.js';
+import { hotKeys } from '../../stats/top-keys/hot-keys.js';
 
 const SHOWN = 12;
 

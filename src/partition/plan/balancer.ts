@@ -3,8 +3,8 @@
  * any can take over as coordinator.
  */
 import { isGuest } from '../../message/guest-address.js';
-import type { GroupId } from '../map.js';
-import type { BinLoad } from '../report.js';
+import type { GroupId } from '../protocol/map.js';
+import type { BinLoad } from '../protocol/report.js';
 import { balancingMove, emptyingMove, gatheringMove, type Move } from './choose.js';
 import { type Evacuation, evacuationOf, gatheringOf } from './drain.js';
 import { Loads } from './loads.js';

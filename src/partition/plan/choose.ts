@@ -2,7 +2,7 @@
  * Chooses the bins of one move. Each bin of a balancing move lowers the sum of the groups' squared excesses by a
  * minimum, so under a steady load the moves come to an end.
  */
-import type { GroupId } from '../map.js';
+import type { GroupId } from '../protocol/map.js';
 import { add, combined, type Holder, type Scales, type Weights } from './scales.js';
 
 /** No move fills a group beyond this part of its memory. */

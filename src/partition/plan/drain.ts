@@ -1,6 +1,6 @@
 /** Where bins go when the cluster shrinks, and whether it can do without a node. */
 import { humanBytes } from '../../base/human-bytes.js';
-import { residentsOf } from '../map.js';
+import { residentsOf } from '../protocol/map.js';
 import { FILL_LIMIT } from './choose.js';
 import { allowsGuests, hasRoom, hostsOf } from './hosts.js';
 import {

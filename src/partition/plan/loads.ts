@@ -1,5 +1,5 @@
 /** The load of each bin over time, whichever group reports it. */
-import type { BinLoad } from '../report.js';
+import type { BinLoad } from '../protocol/report.js';
 import { upGroups, type View } from './view.js';
 
 /** A leader that has just got a bin, or has just been elected, has yet to measure its size, and its rate of requests. */

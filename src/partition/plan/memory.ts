@@ -1,5 +1,5 @@
 /** How a node's groups divide its `maxmemory` (docs/guests.md). */
-import type { GroupId } from '../map.js';
+import type { GroupId } from '../protocol/map.js';
 import { lists, type View } from './view.js';
 
 /**

@@ -3,8 +3,8 @@
  * group's fair share follows its memory.
  */
 import { SLOT_BINS } from '../../engine/layout/bins.js';
-import type { GroupId } from '../map.js';
-import type { BinLoad } from '../report.js';
+import type { GroupId } from '../protocol/map.js';
+import type { BinLoad } from '../protocol/report.js';
 
 /** One number for each measure. */
 export type Weights = readonly [bytes: number, keys: number, requests: number];

@@ -3,7 +3,7 @@
  * node is the only resident of its own group, and a guest in `replicas - 1` others.
  */
 import { isGuest } from '../../message/guest-address.js';
-import type { GroupId } from '../map.js';
+import type { GroupId } from '../protocol/map.js';
 import { freeHosts, type Host, hasRoom, hostsOf } from './hosts.js';
 import {
   type GroupView,

@@ -1,5 +1,5 @@
 /** The moves that are under way, and the groups that moves have failed to reach. A group takes part in one at a time. */
-import type { GroupId } from '../map.js';
+import type { GroupId } from '../protocol/map.js';
 import type { Move } from './choose.js';
 import type { View } from './view.js';
 

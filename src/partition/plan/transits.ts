@@ -2,7 +2,7 @@
  * A resident that its group has released is in no group until it has begun its own, and takes no guests until that has
  * reported. Plans wait for it.
  */
-import { type ClusterMap, type GroupId, homeOf, liveGroups, residentsOf } from '../map.js';
+import { type ClusterMap, type GroupId, homeOf, liveGroups, residentsOf } from '../protocol/map.js';
 
 const TRANSIT_MS = 15_000;
 

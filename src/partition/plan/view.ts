@@ -10,8 +10,8 @@ import {
   liveGroups,
   memoryShareOf,
   residentsOf,
-} from '../map.js';
-import type { GroupReport } from '../report.js';
+} from '../protocol/map.js';
+import type { GroupReport } from '../protocol/report.js';
 
 /** A learner that is silent for this long has died while it joined, and loses its seat. */
 const SILENT_LEARNER_MS = 30_000;

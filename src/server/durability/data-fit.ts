@@ -2,7 +2,7 @@
  * Whether the data from a log fits this server's options. That is known only after recovery, as the log may use a
  * database that it empties later.
  */
-import { SHARD_FULL } from '../../acceptor/replicated/evictor.js';
+import { SHARD_FULL } from '../../replication/memory/evictor.js';
 import { DATABASES_MAX } from '../../engine/layout/placement.js';
 import type { Engine } from '../../wasm/engine.js';
 

@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import { type Config, LiveConfig } from '../../config/index.js';
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
-import type { ClusterMap, GroupId } from '../../partition/map.js';
+import type { ClusterMap, GroupId } from '../../partition/protocol/map.js';
 import type { Durability } from '../durability/durability.js';
 import type { Place } from '../place/place-file.js';
 import { Server, type ServerOptions } from '../server.js';

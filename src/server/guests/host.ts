@@ -4,11 +4,11 @@
  */
 import type { User } from '../../acceptor/acl/user.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
-import { GOSSIP_MS } from '../../acceptor/groups/gossip.js';
-import type { GuestSummary, Guests } from '../../acceptor/groups/guests.js';
+import { GOSSIP_MS } from '../../partition/gossip.js';
+import type { GuestSummary, Guests } from '../../partition/guests.js';
 import type { Config } from '../../config/index.js';
 import { isGuest } from '../../message/guest-address.js';
-import { type ClusterMap, findGroup, type Group, type GroupId, liveGroups } from '../../partition/map.js';
+import { type ClusterMap, findGroup, type Group, type GroupId, liveGroups } from '../../partition/protocol/map.js';
 import { memoryLimitOf } from '../../partition/plan/memory.js';
 import type { View } from '../../partition/plan/view.js';
 import { collectGarbage } from '../../wasm/collect-garbage.js';

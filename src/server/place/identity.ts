@@ -1,7 +1,7 @@
 /** The name and the addresses that a node takes if its options give none. */
 import { lookup } from 'node:dns/promises';
 import { hostname, networkInterfaces } from 'node:os';
-import { isLoopback } from '../../acceptor/clients/client.js';
+import { isLoopback } from '../../message/client-address.js';
 import type { Address } from '../../acceptor/lifecycle.js';
 import { freePort } from '../../acceptor/sockets/free-port.js';
 import type { Config } from '../../config/index.js';

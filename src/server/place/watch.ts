@@ -2,9 +2,9 @@
  * Keeps a running node's place file up to date, and finds out when the cluster no longer has the node. Its own log may
  * never say so: a removed node gets no more entries.
  */
-import type { News } from '../../acceptor/groups/gossip.js';
-import type { LinkAddress } from '../../acceptor/groups/links/dial.js';
-import type { Seat } from '../../acceptor/groups/membership/join-protocol.js';
+import type { News } from '../../partition/gossip.js';
+import type { LinkAddress } from '../../partition/links/dial.js';
+import type { Seat } from '../../partition/membership/join-protocol.js';
 import { formatPeers, parseJoin } from '../../config/peers.js';
 import { isGuest } from '../../message/guest-address.js';
 import {
@@ -15,8 +15,8 @@ import {
   groupIdOf,
   liveGroups,
   residentsOf,
-} from '../../partition/map.js';
-import { checkMap } from '../../partition/parse.js';
+} from '../../partition/protocol/map.js';
+import { checkMap } from '../../partition/protocol/parse.js';
 import type { ServerParts } from '../wiring/index.js';
 import { type Place, writePlace } from './place-file.js';
 

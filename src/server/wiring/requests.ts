@@ -4,7 +4,7 @@ import { GATHER_BUFFER_BYTES, Gatherer } from '../../acceptor/connection/gather.
 import type { Environment } from '../../acceptor/environment.js';
 import { abandonReads } from '../../acceptor/internal/abandon.js';
 import { HASH_BUFFER_BYTES, InternalRequests } from '../../acceptor/internal/internal-requests.js';
-import { Lender } from '../../acceptor/internal/lending/lender.js';
+import { Lender } from '../../acceptor/internal/locking/lock-scheduler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { AcceptorOptions } from '../../acceptor/turn/acceptor.js';

@@ -1,11 +1,11 @@
 /** Builds the parts that run transactions and scripts. */
-import { Ladder } from '../../acceptor/atomic/ladder.js';
-import type { UnitParts } from '../../acceptor/atomic/parts.js';
-import type { RunParts } from '../../acceptor/atomic/runs.js';
-import { Units } from '../../acceptor/atomic/units.js';
-import type { ClusterParts } from '../../acceptor/cluster/parts.js';
+import { Ladder } from '../../transactions/scripts/executor.js';
+import type { UnitParts } from '../../transactions/parts.js';
+import type { RunParts } from '../../transactions/scheduler/runs.js';
+import { Units } from '../../transactions/scheduler/units.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
-import type { TrackingParts } from '../../acceptor/tracking/parts.js';
+import type { TrackingParts } from '../../clients/tracking/parts.js';
 
 type Parts = Omit<RunParts, 'onFlushed'> &
   Pick<TrackingParts & ClusterParts & PersistenceParts, 'tracking' | 'replication' | 'saves'>;

@@ -37,7 +37,7 @@ export interface LoadParts {
   readonly hashKey: HashKey;
   /** Runs commands on a shard (acceptor/internal/internal-requests.ts). */
   readonly internal: Internal;
-  /** The function libraries (acceptor/functions/libraries.ts). */
+  /** The function libraries (transactions/functions/libraries.ts). */
   readonly libraries: { restore(source: string): Promise<string | undefined>; clear(): void };
 }
 

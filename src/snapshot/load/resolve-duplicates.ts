@@ -3,7 +3,7 @@
  * records (../rdb/duplicates.ts) are sent again. The result depends only on the file, so all nodes get the same data.
  */
 
-import { shardOfSlot, slotOf } from '../../cluster/slots.js';
+import { shardOfSlot, slotOf } from '../../base/slots.js';
 import { CODEC_REQUESTS as COPY } from '../../engine/layout/codec.js';
 import {
   SNAPSHOT_CAS,

@@ -1,5 +1,5 @@
 /** Puts the keys of the leaderless database into a saved file. They are not in the shards, and not part of the cut. */
-import type { Leaderless } from '../../acceptor/leaderless/leaderless.js';
+import type { Leaderless } from '../../leaderless/requests/leaderless.js';
 import { headOfPage, SAVED_PAGE } from '../../leaderless/saved-page.js';
 import type { Logger } from '../../logger/index.js';
 import type { RegisterPages } from './messages.js';

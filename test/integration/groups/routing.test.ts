@@ -5,7 +5,7 @@ import { connect } from 'node:net';
 import { Cluster as IoCluster, Redis } from 'ioredis';
 import { createClient, createCluster } from 'redis';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
-import { slotOfText } from '../../../src/cluster/slots.js';
+import { slotOfText } from '../../../src/base/slots.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { RedisCli } from '../../support/cluster/redis-cli.js';
 import { steadyPort } from '../../support/cluster/steady-port.js';

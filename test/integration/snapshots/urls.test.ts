@@ -3,7 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runCluster } from '../../../dist/cli/cluster/main.js';
-import { runScript } from '../../../dist/cli/script/main.js';
+import { runScript } from '../../../dist/cli/run-script/main.js';
 import { runTransfer } from '../../../dist/cli/transfer/main.js';
 import { allKeys } from '../../support/all-keys.js';
 import { fileIn, runTool, useSavingServers } from '../../support/saving-servers.js';

@@ -1,8 +1,8 @@
 /** Units among other requests: shared loans, order, waiters and atomicity. */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { AGAIN, DONE } from '../../../dist/acceptor/atomic/unit.js';
-import { withHeld } from '../../../dist/acceptor/commands/multi-shard/hold-keys.js';
+import { AGAIN, DONE } from '../../../dist/transactions/scheduler/unit.js';
+import { withHeld } from '../../../dist/handlers/multi-shard/hold-keys.js';
 import { ShardSet } from '../../../dist/base/shard-set.js';
 import { plain, request, type Word } from '../../support/raw-client.js';
 import { LONG, UnitServer } from '../../support/unit-server.js';

@@ -3,12 +3,12 @@
  * any later time, and replicas apply the log with any delay. The nodes run the real Mover and Importer.
  */
 import { ROUTE_HERE } from '../../../src/engine/layout/bins.js';
-import type { Change } from '../../../src/partition/changes.js';
-import { Importer, isAbandoned } from '../../../src/partition/importer.js';
-import { type ClusterMap, mergeMaps } from '../../../src/partition/map.js';
-import { Mover } from '../../../src/partition/mover.js';
-import type { GroupLog, Target } from '../../../src/partition/ports.js';
-import { binRoutes, type GroupState } from '../../../src/partition/state.js';
+import type { Change } from '../../../src/partition/protocol/changes.js';
+import { Importer, isAbandoned } from '../../../src/partition/protocol/importer.js';
+import { type ClusterMap, mergeMaps } from '../../../src/partition/protocol/map.js';
+import { Mover } from '../../../src/partition/protocol/mover.js';
+import type { GroupLog, Target } from '../../../src/partition/protocol/ports.js';
+import { binRoutes, type GroupState } from '../../../src/partition/protocol/state.js';
 import { type Entry, Machine } from './machine.js';
 import { USED_BINS, type World } from './world.js';
 

@@ -1,7 +1,7 @@
 /** Bugs that the simulation must find. Each replaces a method, and returns the function that puts it back. */
-import { DryRunQueue } from '../../../src/acceptor/logged-units/dry-runs/queue.js';
-import { Replication } from '../../../src/acceptor/replicated/replication.js';
-import { Recording } from '../../../src/atomic/recording.js';
+import { DryRunQueue } from '../../../src/transactions/logged/dry-runs/queue.js';
+import { Replication } from '../../../src/replication/replication.js';
+import { Recording } from '../../../src/transactions/session/recording.js';
 import { commandId } from '../../../src/commands/table.js';
 import { Applier } from '../../../src/consensus/apply/applier.js';
 import { OwnWindow } from '../../../src/consensus/propose/own-window.js';

@@ -2,8 +2,8 @@
  * One simulated server: the real acceptor, engines and driver in one thread. Its disk, its network and the messages between
  * its threads take random, virtual time. It has no snapshots and no script threads.
  */
-import { Inline } from '../../../src/acceptor/atomic/scripts/inline.js';
-import { Replication } from '../../../src/acceptor/replicated/replication.js';
+import { Inline } from '../../../src/transactions/scripts/inline.js';
+import { Replication } from '../../../src/replication/replication.js';
 import { SteadyClock } from '../../../src/base/steady-clock.js';
 import { Rerouter } from '../../../src/consensus/apply/rerouter.js';
 import { ShardCommits } from '../../../src/consensus/apply/shard-commits.js';

@@ -16,20 +16,20 @@ import {
   liveGroups,
   newGroup,
   withGroup,
-} from '../../../src/partition/map.js';
+} from '../../../src/partition/protocol/map.js';
 import { evacuationOf } from '../../../src/partition/plan/drain.js';
 import { groupToJoin, isSeating } from '../../../src/partition/plan/seats.js';
 import { nextStep, type Step } from '../../../src/partition/plan/steps.js';
 import { Transits } from '../../../src/partition/plan/transits.js';
 import { type GroupView, isComplete, isOrphan, type View, viewOf } from '../../../src/partition/plan/view.js';
-import type { GroupReport } from '../../../src/partition/report.js';
+import type { GroupReport } from '../../../src/partition/protocol/report.js';
 import type { Random } from '../../support/random.js';
 
 export const MAXMEMORY = 3000;
 const TICK_MS = 500;
 const REPLACE_MS = 10_000;
 const LAG_TICKS = 3;
-/** As in acceptor/groups/membership/upkeep.ts. */
+/** As in partition/membership/upkeep.ts. */
 const SETTLE_TICKS = 3;
 const BINS_A_TICK = 4;
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { infoText, nodesText } from '../../../src/cluster/nodes-text.js';
-import { replicasOf, shardsOfGroups } from '../../../src/cluster/shards.js';
-import { PORT_OF, topologyOf } from '../../../src/cluster/topology.js';
+import { infoText, nodesText } from '../../../src/cluster/view/nodes-text.js';
+import { replicasOf, shardsOfGroups } from '../../../src/cluster/view/shards.js';
+import { PORT_OF, topologyOf } from '../../../src/cluster/view/topology.js';
 import { NOWHERE } from '../../../src/message/client-address.js';
-import { type ClusterMap, firstMap, type Group, newGroup, withGroup } from '../../../src/partition/map.js';
+import { type ClusterMap, firstMap, type Group, newGroup, withGroup } from '../../../src/partition/protocol/map.js';
 import { statusOf } from '../../support/consensus-status.js';
 
 function group(id: string, ...names: string[]): Group {

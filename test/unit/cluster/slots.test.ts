@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { crc16, SLOTS, slotOf } from '../../../src/cluster/slots.js';
+import { crc16, SLOTS, slotOf } from '../../../src/base/slots.js';
 
 const slot = (key: string) => slotOf(Buffer.from(key));
 

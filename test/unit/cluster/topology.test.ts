@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
-import { infoText, nodesText } from '../../../src/cluster/nodes-text.js';
-import { replicasOf, soleShard } from '../../../src/cluster/shards.js';
-import { PORT_OF, topologyOf } from '../../../src/cluster/topology.js';
+import { infoText, nodesText } from '../../../src/cluster/view/nodes-text.js';
+import { replicasOf, soleShard } from '../../../src/cluster/view/shards.js';
+import { PORT_OF, topologyOf } from '../../../src/cluster/view/topology.js';
 import { NOWHERE } from '../../../src/message/client-address.js';
 import type { ConsensusStatus } from '../../../src/message/consensus.js';
 import { statusOf } from '../../support/consensus-status.js';

@@ -1,6 +1,6 @@
 /** The engine places keys by the bins of their slots. */
 import { expect, it } from 'vitest';
-import { shardOfSlot, slotOf } from '../../../src/cluster/slots.js';
+import { shardOfSlot, slotOf } from '../../../src/base/slots.js';
 import { Random } from '../../support/random.js';
 import { Stack } from '../../support/stack.js';
 

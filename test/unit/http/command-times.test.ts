@@ -1,7 +1,7 @@
 /** The latency histograms of /metrics. */
 import { expect, it } from 'vitest';
-import type { CommandMetrics } from '../../../src/acceptor/stats/command-stats.js';
-import { Durations } from '../../../src/acceptor/stats/durations.js';
+import type { CommandMetrics } from '../../../src/stats/command-stats.js';
+import { Durations } from '../../../src/stats/durations.js';
 import { CommandTimes } from '../../../src/http/metrics/command-times.js';
 import { MetricsText } from '../../../src/http/metrics/text.js';
 

@@ -1,6 +1,6 @@
 /** Each rule behind the dashboard's verdict, on a stand-in for the server. */
 import { expect, it } from 'vitest';
-import type { InfoParts } from '../../../src/acceptor/commands/info/index.js';
+import type { InfoParts } from '../../../src/handlers/info/index.js';
 import { findElection, findEvents, findStates } from '../../../src/http/history/findings.js';
 import type { Finding } from '../../../src/http/history/incidents.js';
 import type { Reading } from '../../../src/http/history/reading.js';

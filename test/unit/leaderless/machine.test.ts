@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { TEXTS } from '../../../src/commands/texts.js';
 import { LENGTH_MAX, TOO_LARGE, TOO_LONG, TOO_MANY } from '../../../src/leaderless/limits.js';
-import { ALLOW_OOM } from '../../../src/script/flags.js';
+import { ALLOW_OOM } from '../../../src/transactions/runner/flags.js';
 import { TestMachine } from '../../support/registers.js';
 
 const test = new TestMachine();

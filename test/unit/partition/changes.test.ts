@@ -1,8 +1,8 @@
 /** What the simulation leaves out: groups that an operator has given up. */
 import { expect, it } from 'vitest';
-import { applyChange, type Change } from '../../../src/partition/changes.js';
-import { binsOf, mergeMaps } from '../../../src/partition/map.js';
-import type { GroupState } from '../../../src/partition/state.js';
+import { applyChange, type Change } from '../../../src/partition/protocol/changes.js';
+import { binsOf, mergeMaps } from '../../../src/partition/protocol/map.js';
+import type { GroupState } from '../../../src/partition/protocol/state.js';
 
 function after(start: GroupState | undefined, ...changes: Change[]): GroupState {
   return changes.reduce((state, change) => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { OWNER_ACCEPTOR, OWNER_NONE, OWNER_SHARD, OWNER_WANTED } from '../../../src/engine/layout/control.js';
-import { Ownership } from '../../../src/ring/ownership.js';
+import { Ownership } from '../../../src/ring/shard-lock.js';
 
 function make(): { ownership: Ownership; words: Int32Array } {
   const words = new Int32Array(new SharedArrayBuffer(256));

@@ -1,6 +1,6 @@
 /** A node that has left its group ends its log while snapshots, digests, loads and reads may be under way. */
 import { expect, it } from 'vitest';
-import { ParkedReads } from '../../../src/acceptor/replicated/parked-reads.js';
+import { ParkedReads } from '../../../src/replication/reads/parked-reads.js';
 import { LogSnapshots } from '../../../src/snapshot/log-snapshots.js';
 import { sleep } from '../../support/wait.js';
 

@@ -2,9 +2,8 @@
 
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../engine/layout/connection.js';
-import { isLoopback } from '../../clients/client.js';
+import { isLoopback } from '../../../message/client-address.js';
 import type { Connection } from '../../connection/connection.js';
-import type { UdpCounts } from '../../stats/counters.js';
 import type { Acceptor } from '../../turn/acceptor.js';
 import { READ_BYTES } from '../../turn/framing.js';
 import { datagramsOf, HEADER_BYTES, readHeader, sizeOfReply } from './datagram.js';
@@ -192,4 +191,17 @@ function enlarge(socket: Socket): void {
   } catch {
     // Keep the system's default size.
   }
+}
+
+/** Datagram counts by outcome. */
+export interface UdpCounts {
+  received: number;
+  /** Not a memcached datagram, or only part of a request. */
+  malformed: number;
+  /** The source address is not allowed or exceeded its rate limit. */
+  refused: number;
+  /** The reply was too long, so an error or nothing was sent instead. */
+  shortened: number;
+  /** Too many requests were in flight. */
+  dropped: number;
 }

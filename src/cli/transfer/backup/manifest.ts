@@ -4,10 +4,10 @@
  */
 import { closeSync, existsSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { slotOf } from '../../../cluster/slots.js';
+import { slotOf } from '../../../base/slots.js';
 import { BINS } from '../../../engine/layout/bins.js';
 import { NewFile } from '../../../files/new-file.js';
-import { binOf } from '../../../partition/map.js';
+import { binOf } from '../../../partition/protocol/map.js';
 import { VERSION } from '../../../version.js';
 
 const MANIFEST = 'backup.json';

@@ -2,8 +2,8 @@
  * Compares every key of a quiet source with the destination, and copies those again that differ. The same command does
  * not always have the same effect on both, such as a trim that depends on how a stream is stored.
  */
-import { type Reply, ReplyError } from '../../../acceptor/in-process/reply-parser.js';
-import type { Word } from '../../../acceptor/in-process/request-writer.js';
+import { type Reply, ReplyError } from '../../../clients/in-process/reply-parser.js';
+import type { Word } from '../../../clients/in-process/request-writer.js';
 import { RDB_FOOTER } from '../../../engine/layout/rdb.js';
 import { RdbError } from '../../../snapshot/rdb/decoder.js';
 import type { Engine } from '../../../wasm/engine.js';

@@ -1,5 +1,5 @@
 /** SETBIT and GETBIT. */
-import { journalEdit } from "../../atomic/journal";
+import { journalEdit } from "../../unit/journal";
 import { parsedInteger, readSigned } from "../../base/decimal";
 import { isInteger, lastInteger } from "../../command/arguments";
 import { argData, argLength, firstArg, nextArg } from "../../command/context";

@@ -1,5 +1,5 @@
 /** BITFIELD and BITFIELD_RO: integers of 1 to 64 bits anywhere in a string. */
-import { journalEdit } from "../../atomic/journal";
+import { journalEdit } from "../../unit/journal";
 import { parsedInteger, readSigned } from "../../base/decimal";
 import { FAIL, GET, INCRBY, OVERFLOW, SAT, SET, wordOf, WRAP } from "../../base/words";
 import { lastInteger, readInteger } from "../../command/arguments";

@@ -6,7 +6,7 @@ import { advance, cursorEntry, seek } from "../../dict/cursor";
 import { entryName } from "../../dict/entry";
 import { Dict } from "../../dict/header";
 import { TYPE_ZSET } from "../../keyspace/item";
-import { FOUND_BYTES_MAX } from "../../layout/growth";
+import { FOUND_BYTES_MAX } from "../../layout/growth-kinds";
 import { hasTreeFailed, setTreeFailed } from "../../tree/change";
 import { placeOfRank, stepPlace } from "../../tree/cursor";
 import { TreeValue } from "../../tree/header";

@@ -2,7 +2,7 @@
  * SORT and SORT_RO. With STORE it runs on the destination's shard, and first brings the source there. Until its last
  * lookup, it holds the keys that its patterns may name (job/filter.ts); after that only the destination.
  */
-import { isJournaling } from "../../atomic/records";
+import { isJournaling } from "../../unit/records";
 import { drainSorter, freeSorter, Sorter } from "../../base/sort";
 import { argc, command, firstArg, frame, frameVersion, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";

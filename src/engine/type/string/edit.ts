@@ -2,7 +2,7 @@
  * Edits part of a string. The value grows in place if possible, or else moves to a block with spare capacity. Copying
  * or zeroing more than a slice runs as a job.
  */
-import { journalEdit, mayEditBlob } from "../../atomic/journal";
+import { journalEdit, mayEditBlob } from "../../unit/journal";
 import { argData, argLength, command, frame, hash } from "../../command/context";
 import { outOfMemory } from "../../command/errors";
 import { findKey, keyBytes, keyData } from "../../command/key";

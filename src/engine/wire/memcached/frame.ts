@@ -17,7 +17,7 @@ import { checkOwner, FORWARDED, OWNED } from "../owners";
 import {
   beginRequest, fitsBatch, frameAt, isInHeap, moveWrite, sealFrame, takeOutOfHeap, writeArgument, writeAt,
 } from "../request";
-import { checkReserved } from "../reserved";
+import { checkReserved } from "../long-locks";
 import { mayRun } from "../rights";
 import { local, remote } from "../route";
 import { framer, stage } from "../staging";

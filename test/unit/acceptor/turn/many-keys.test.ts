@@ -4,7 +4,7 @@ import { setImmediate as untilImmediate } from 'node:timers/promises';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import { Selector } from '../../../../src/acceptor/acl/selector.js';
 import { Connection } from '../../../../src/acceptor/connection/connection.js';
-import { TrackingTable } from '../../../../src/acceptor/tracking/table.js';
+import { TrackingTable } from '../../../../src/clients/tracking/table.js';
 import { request } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';
 import type { TestClient } from '../../../support/test-client.js';

@@ -1,6 +1,6 @@
 /** What the shards get, and in which order, of an entry that was written for other shards. */
 import { expect, it } from 'vitest';
-import { shardOfSlot, slotOf } from '../../../../src/cluster/slots.js';
+import { shardOfSlot, slotOf } from '../../../../src/base/slots.js';
 import { commandById, commandId } from '../../../../src/commands/table.js';
 import { Rerouter } from '../../../../src/consensus/apply/rerouter.js';
 import {

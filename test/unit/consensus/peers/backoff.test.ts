@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { formatAddress, parseAddress } from '../../../../src/consensus/peers/address.js';
+import { formatAddress, parseAddress } from '../../../../src/message/peer-address.js';
 import { Backoff } from '../../../../src/consensus/peers/backoff.js';
 
 describe('back-off', () => {

@@ -1,6 +1,6 @@
 import { networkInterfaces } from 'node:os';
 import { expect, it } from 'vitest';
-import { formatAddress } from '../../../../src/consensus/peers/address.js';
+import { formatAddress } from '../../../../src/message/peer-address.js';
 import { isOnThisMachine } from '../../../../src/consensus/peers/same-machine.js';
 
 it('knows the addresses of this machine', () => {

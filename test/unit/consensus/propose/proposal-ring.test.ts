@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { Proposals } from '../../../../src/acceptor/replicated/proposals.js';
+import { Proposals } from '../../../../src/replication/proposals.js';
 import { ProposalRing } from '../../../../src/consensus/propose/proposal-ring.js';
 import { BATCH_FLAGS, BATCH_LOGGED, BATCH_PLACE, BATCH_SIZE } from '../../../../src/engine/layout/batch.js';
 import { EntryWriter } from '../../../../src/message/entry-writer.js';

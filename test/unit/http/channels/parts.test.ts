@@ -3,8 +3,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { User } from '../../../../src/acceptor/acl/user.js';
-import { Delivery } from '../../../../src/acceptor/pubsub/delivery.js';
-import { Posts } from '../../../../src/acceptor/pubsub/posts.js';
+import { Delivery } from '../../../../src/pubsub/delivery.js';
+import { Posts } from '../../../../src/pubsub/posts.js';
 import { asDocument, asEvent, asEventOfDocument } from '../../../../src/http/channels/forms.js';
 import { Tickets } from '../../../../src/http/channels/tickets.js';
 

@@ -1,0 +1,122 @@
+/**
+ * Runs a call's command once, during a loan of its shards.
+ *
+ * With a log, a write is proposed as an ordinary command, which replies null instead of waiting. So replicas know
+ * nothing of waiters. A *probe*, a read-only run on this node, tells the timeout and spares the log futile attempts.
+ */
+
+import { FRAME_SIZE } from '../engine/layout/batch.js';
+import { EMPTY_DATABASE, HASHES_PER_STEP } from '../engine/layout/wait.js';
+import { isWhole, readFrame } from '../message/frames.js';
+import { Failure } from '../message/value.js';
+import type { ClusterParts } from '../cluster/parts.js';
+import { type Answer, Pieces } from '../clients/handler.js';
+import { NO_MEMORY } from '../acceptor/internal/internal-requests.js';
+import { type LentCommand, partsOf } from '../acceptor/internal/locking/cross-shard-command.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import { nameOf } from '../clients/tracking/tracking.js';
+import type { Call, Place } from './call.js';
+import { fixedFrame } from './fixed-frame.js';
+import { countOf, placeOfNewcomer, withOneKey } from './key-choice.js';
+
+export type AttemptParts = RequestParts & SchedulingParts & Pick<ClusterParts, 'replication'>;
+
+/** There is nothing to take. */
+export const WAIT = Symbol('wait');
+/** Another attempt must follow. */
+export const AGAIN = Symbol('again');
+export type Outcome = Answer | typeof WAIT | typeof AGAIN;
+
+/** A larger request is copied to the log in steps, so the next waiter's may overtake it. */
+const SHORT_MAX = 8192;
+
+export class Attempts {
+  readonly #server: AttemptParts;
+
+  constructor(server: AttemptParts) {
+    this.#server = server;
+  }
+
+  /** `served` is the place whose turn it is, if any. */
+  run(call: Call, served: Place | undefined): Outcome | Promise<Outcome> {
+    const { lender, longChanges, replication } = this.#server;
+    if (call.writes && replication() !== undefined) return this.#runLogged(call, served);
+    const ended = call.writes ? longChanges.makeNow(() => lender.run(call)) : lender.run(call);
+    return ended instanceof Promise ? ended.then((lent) => this.#outcomeOf(call, lent)) : this.#outcomeOf(call, ended);
+  }
+
+  #outcomeOf(call: Call, { error, reply, wait }: LentCommand): Outcome {
+    if (error !== undefined) return new Failure(error);
+    if (wait === undefined) return new Pieces(reply);
+    call.deadline ??= wait.timeoutMs === 0 ? Number.POSITIVE_INFINITY : performance.now() + wait.timeoutMs;
+    call.retryAt = wait.retryMs === 0 ? undefined : performance.now() + wait.retryMs;
+    if (wait.fixes === undefined || call.frame !== call.request) return WAIT;
+    const { engine } = this.#server.acceptor;
+    const frame = fixedFrame(engine, call.request, wait.fixes);
+    if (frame === 0) return new Failure(NO_MEMORY);
+    call.frame = frame;
+    call.frames = partsOf(engine, frame);
+    return WAIT;
+  }
+
+  #runLogged(call: Call, served: Place | undefined): Outcome | Promise<Outcome> {
+    // Even a futile XREADGROUP creates its consumer, or notes that it was seen.
+    const needsProbe = call.mayWait && (call.readsGroup ? call.wasLogged : call.deadline === undefined);
+    if (!needsProbe) return this.#propose(call, served);
+    const { sender, frames, flags, protocol, readsGroup } = call;
+    const database = readsGroup ? call.database : EMPTY_DATABASE;
+    const request = { sender, frames, flags, protocol, database, isDivided: false, writes: false, mayWait: true };
+    const probe = this.#server.lender.run(request);
+    if (probe instanceof Promise) return probe.then((lent) => this.#afterProbe(call, lent, false));
+    return this.#afterProbe(call, probe, true);
+  }
+
+  #afterProbe(call: Call, probe: LentCommand, isInLoan: boolean): Outcome | Promise<Outcome> {
+    const outcome = this.#outcomeOf(call, probe);
+    if (call.isWithdrawn || !(call.readsGroup ? isNull(outcome) : outcome === WAIT)) return outcome;
+    if (call.readsGroup || !isInLoan || call.keyCount > HASHES_PER_STEP) return this.#propose(call);
+    const place = placeOfNewcomer(call);
+    return place === undefined ? WAIT : this.#propose(call, place);
+  }
+
+  /** A pop from several shards is narrowed to the key of `place`, because the whole log would wait for it. */
+  async #propose(call: Call, place?: Place): Promise<Outcome> {
+    const { acceptor, internal, replication } = this.#server;
+    const { bytes, unsigned } = acceptor.engine;
+    const { command, frame, frames } = call;
+    const log = replication();
+    if (log === undefined) return AGAIN;
+    call.wasLogged = true;
+    let shard = frames.length === 1 ? frames[0]?.shard : undefined;
+    const isShort = (unsigned[(frame + FRAME_SIZE) >> 2] as number) <= SHORT_MAX && isWhole(bytes, frame);
+    let args = isShort ? readFrame(bytes, frame).args : undefined;
+    if (call.readsGroup) call.group ??= groupIn(args ?? []);
+    else if (args !== undefined) call.count = countOf(call, args);
+    if (shard === undefined && args !== undefined && place !== undefined && call.keyCount > 1) {
+      shard = place.key.port.shard;
+      args = withOneKey(args, place);
+    } else {
+      call.isOwedAttempt = false;
+    }
+    let answer: Answer;
+    if (shard !== undefined && args !== undefined && !log.admission.mustAdmit(command)) {
+      const propose = (batch: Uint8Array): void => log.lane.proposeOwn([{ shard, bytes: batch }]);
+      answer = new Pieces((await internal.callThroughLog(shard, command.id, args, call, propose)).pieces);
+    } else {
+      answer = await log.run(command, args ?? frame, call);
+    }
+    if (!call.mayWait || !isNull(answer)) return answer;
+    return call.readsGroup ? AGAIN : WAIT;
+  }
+}
+
+function groupIn(args: readonly Uint8Array[]): string {
+  const name = args[args.findIndex((arg) => nameOf(arg).toLowerCase() === 'group') + 1];
+  return name === undefined ? '' : nameOf(name);
+}
+
+function isNull(outcome: Outcome): boolean {
+  const first = outcome instanceof Pieces ? outcome.pieces[0] : undefined;
+  return Buffer.isBuffer(first) && /^(?:_|[$*]-)/.test(first.toString('latin1', 0, 2));
+}

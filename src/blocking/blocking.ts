@@ -1,0 +1,258 @@
+/**
+ * The entry to blocking commands (docs/blocking.md). The framer passes them to the acceptor, and the writes to keys
+ * that clients wait for (engine/wait/route.ts). The calls of one turn share a loan of their shards, and are answered
+ * after it.
+ *
+ * Next: scheduler.ts.
+ */
+
+import { blocks, feeds, wakes } from '../commands/blocking.js';
+import { type Command, commandById } from '../commands/table.js';
+import { WAITS } from '../engine/layout/memory.js';
+import {
+  DIVERTED_WRITES,
+  DIVERTS_ALL,
+  DIVERTS_NONE,
+  DIVERTS_WAKING,
+  NOTE_ALL_READY,
+} from '../engine/layout/wait.js';
+import { Failure } from '../message/value.js';
+import type { CommandQueue } from '../acceptor/connection/command-queue.js';
+import type { Connection } from '../acceptor/connection/connection.js';
+import type { Borrower } from '../acceptor/internal/locking/lock-scheduler.js';
+import type { Steps } from '../acceptor/scheduling/slices.js';
+import type { ShardPort } from '../acceptor/shards/shard-port.js';
+import type { Call } from './call.js';
+import { REPLIES_PER_SLICE, Scheduler, type SchedulerParts } from './scheduler.js';
+import { WaitedKeys } from './waited-keys.js';
+
+export interface BlockingParts {
+  readonly blocking: Blocking;
+}
+
+export class Blocking implements Borrower {
+  readonly keys: WaitedKeys;
+  readonly #server: SchedulerParts;
+  readonly #scheduler: Scheduler;
+  /** Unanswered calls, by shard. */
+  readonly #calls: Int32Array;
+  /** A loan is requested or in use. */
+  #hasLoan = false;
+  #isSendScheduled = false;
+  #isListening = false;
+  /** Long units that have ended and are sending their signals, and the callers of `whenServed` meanwhile. */
+  #signalling = 0;
+  readonly #afterSignals: (() => void)[] = [];
+
+  constructor(server: SchedulerParts) {
+    this.#server = server;
+    this.#calls = new Int32Array(server.ports.length);
+    this.keys = new WaitedKeys(server.acceptor.engine, server.ports);
+    this.#scheduler = new Scheduler(server, this.keys, this.#schedule);
+    server.acceptor.engine.mayWake = (id, command, low, high) => {
+      const { lastRead } = server.acceptor.connections[id] as Connection;
+      return wakes(commandById(command) as Command) && this.keys.find(low, high)?.hasWaiterSince(lastRead) === true;
+    };
+  }
+
+  /** Whether a client of this node waits for any key, or is about to. */
+  get hasWaiters(): boolean {
+    return !this.keys.isEmpty;
+  }
+
+  /** Whether one waits for this key, or is about to. */
+  hasWaiter(database: number, key: Uint8Array): boolean {
+    if (this.keys.isEmpty) return false;
+    const hash = this.#server.internal.hashOf(key);
+    const found = this.keys.find(Number(BigInt.asIntN(32, hash)), Number(BigInt.asIntN(32, hash >> 32n)));
+    return (found?.waiters[database] ?? 0) !== 0;
+  }
+
+  /** Whether waiters have been woken and not yet been served. With a log, that lasts until their pops are applied. */
+  get isServing(): boolean {
+    return this.#scheduler.isServing || this.#signalling !== 0;
+  }
+
+  /**
+   * Calls back when the waiters that have been woken so far are served, along chains of BLMOVE too. Later writes do not
+   * delay that. The call comes in a microtask, so no shard is borrowed then.
+   */
+  whenServed(callback: () => void): void {
+    if (this.#signalling === 0) this.#scheduler.whenServed(callback);
+    else this.#afterSignals.push(callback);
+  }
+
+  /** Passes on the answer to a write when the waiters that it may have woken are served. */
+  readonly afterServing = <T>(answer: T): T | Promise<T> =>
+    this.isServing ? new Promise((resolve) => this.whenServed(() => resolve(answer))) : answer;
+
+  /** Keeps the next request of a client whose unit has woken waiters from overtaking them. */
+  holdWhileServing(connection: Connection | undefined): void {
+    if (connection === undefined || !this.isServing) return;
+    connection.watch(true);
+    connection.hold();
+    this.whenServed(() => {
+      connection.release();
+      connection.watch(false);
+    });
+  }
+
+  /**
+   * For a unit that ends on kept shards: it sends its signals after its reply, in slices. Call the result when the shards
+   * are free. Until then nobody is served, or the waiters on those shards would be passed over and lose their order.
+   */
+  expectSignals(sender: Connection | undefined): () => void {
+    if (!this.hasWaiters) return () => {};
+    this.#signalling++;
+    this.#scheduler.isPaused = true;
+    this.holdWhileServing(sender);
+    return () => {
+      if (--this.#signalling !== 0) return;
+      this.#scheduler.isPaused = false;
+      for (const callback of this.#afterSignals.splice(0)) this.whenServed(callback);
+      this.serveNow();
+      this.#schedule();
+    };
+  }
+
+  /** Whether a short transaction may wake a client that was waiting before it arrived. */
+  mayBeWokenBy(queue: CommandQueue, { lastRead }: Connection): boolean {
+    if (this.keys.isEmpty) return false;
+    for (const frame of queue.frames()) {
+      const command = queue.commandOf(frame);
+      if (command.name === 'swapdb') return true;
+      if (wakes(command) && this.keys.of(frame).some((key) => key.hasWaiterSince(lastRead))) return true;
+    }
+    return false;
+  }
+
+  get isBusy(): boolean {
+    return this.#hasLoan || this.#isSendScheduled;
+  }
+
+  /** Whether waiters are about to be served. */
+  get hasReadyKeys(): boolean {
+    return this.#scheduler.hasReadyKeys;
+  }
+
+  /** Serves them before any other request, if their shards are idle. `sender` has sent the unit that woke them. */
+  serveNow(sender?: Connection): void {
+    if (!this.hasReadyKeys) return;
+    if (!this.#server.dispatcher.hasStaged) this.#server.lender.lendNow(this);
+    this.holdWhileServing(sender);
+  }
+
+  /** Whether a request that has reached the acceptor must become a call. */
+  concerns(command: Command): boolean {
+    if (blocks(command)) return true;
+    return !this.keys.isEmpty && (this.#server.replication() === undefined ? feeds(command) : wakes(command));
+  }
+
+  /** `isUrgent`: more requests of its client wait, so it runs now if the shards are idle, and may end at once. */
+  start(call: Call, isUrgent: boolean): void {
+    const { replication, dispatcher, lender } = this.#server;
+    this.#count(call, 1);
+    const rest = call.mayWait ? this.keys.join(call) : undefined;
+    // Unless it goes straight to the log, the first attempt reads this node's data.
+    const log = call.writes && (call.readsGroup || !call.mayWait) ? undefined : replication();
+    if (rest !== undefined || (log !== undefined && !(log.hasLease && log.lane.reads.isEmpty))) {
+      void this.#startLater(call, rest);
+      return;
+    }
+    this.#scheduler.add(call);
+    if (isUrgent) {
+      dispatcher.turn();
+      if (lender.lendNow(this)) return;
+    }
+    this.#schedule();
+  }
+
+  async #startLater(call: Call, rest: Steps<void> | undefined): Promise<void> {
+    if (rest !== undefined) await this.#server.slices.run(rest);
+    try {
+      await this.#server.replication()?.confirmed();
+    } catch (error) {
+      this.#scheduler.end(call, new Failure((error as Error).message));
+      return;
+    }
+    this.#scheduler.add(call);
+    this.#schedule();
+  }
+
+  /** See `OnSignal`. */
+  signal(event: number, view: DataView, at: number): void {
+    if (event === NOTE_ALL_READY) {
+      this.signalAll();
+      return;
+    }
+    const key = this.keys.find(view.getInt32(at, true), view.getInt32(at + 4, true));
+    if (key !== undefined) this.#scheduler.signal(key);
+  }
+
+  /** Any key may have changed. */
+  signalAll(): void {
+    this.#updateFramer();
+    if (!this.keys.isEmpty) void this.#server.slices.run(this.keys.forEach(this.#scheduler.signal));
+  }
+
+  readonly #schedule = (): void => {
+    if (this.#hasLoan) return;
+    if (this.#scheduler.hasWork) {
+      this.#hasLoan = true;
+      this.#server.lender.lendLater(this);
+    } else if (this.#scheduler.finished.size !== 0 && !this.#isSendScheduled) {
+      this.#isSendScheduled = true;
+      setImmediate(() => {
+        this.#isSendScheduled = false;
+        this.#send();
+      });
+    }
+  };
+
+  beforeLoan(): readonly ShardPort[] {
+    this.#updateFramer();
+    this.#scheduler.admit();
+    return this.#server.ports.filter(({ shard }) => this.#calls[shard] !== 0);
+  }
+
+  useLoan(): void {
+    this.#hasLoan = true;
+    this.#scheduler.run();
+  }
+
+  afterLoan(): void {
+    this.#hasLoan = false;
+    this.#send();
+  }
+
+  #send(): void {
+    const { acceptor, dispatcher } = this.#server;
+    const { finished } = this.#scheduler;
+    for (let sent = 0; sent < 2 * REPLIES_PER_SLICE && finished.size !== 0; sent++) {
+      const call = finished.shift() as Call;
+      this.#count(call, -1);
+      if (call.frame !== call.request) acceptor.engine.exports.giveRoom(call.frame);
+      call.onEnd(call);
+    }
+    this.#updateFramer();
+    if (this.#isListening === this.keys.isEmpty) {
+      this.#isListening = !this.#isListening;
+      dispatcher.awaited.listen('waited keys', this.#isListening);
+    }
+    this.#schedule();
+  }
+
+  /**
+   * Not done when a call arrives: writes that are staged before its loan run before its first attempt anyway. So the
+   * producers of a queue that is never empty keep the ordinary way.
+   */
+  #updateFramer(): void {
+    const { acceptor, replication } = this.#server;
+    const diverted = replication() === undefined ? DIVERTS_ALL : DIVERTS_WAKING;
+    acceptor.engine.unsigned[(WAITS + DIVERTED_WRITES) >> 2] = this.keys.isEmpty ? DIVERTS_NONE : diverted;
+  }
+
+  #count({ frames }: Call, change: number): void {
+    for (const { shard } of frames) this.#calls[shard] = (this.#calls[shard] as number) + change;
+  }
+}

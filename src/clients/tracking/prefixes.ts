@@ -1,0 +1,54 @@
+/** Broadcast-mode tracking: for each prefix, the watching clients and the keys changed in this turn. */
+import type { Client } from '../client.js';
+import type { Name } from '../../pubsub/delivery.js';
+
+interface Prefix {
+  readonly clients: Set<Client>;
+  /** Maps each changed key to the client that changed it last, or to undefined if no client did. */
+  readonly keys: Map<Name, Client | undefined>;
+}
+
+export class Prefixes {
+  readonly #prefixes = new Map<Name, Prefix>();
+
+  get size(): number {
+    return this.#prefixes.size;
+  }
+
+  add(name: Name, client: Client): void {
+    const prefix = this.#prefixes.get(name) ?? { clients: new Set(), keys: new Map() };
+    this.#prefixes.set(name, prefix);
+    prefix.clients.add(client);
+  }
+
+  remove(name: Name, client: Client): void {
+    const prefix = this.#prefixes.get(name);
+    prefix?.clients.delete(client);
+    if (prefix?.clients.size === 0) this.#prefixes.delete(name);
+  }
+
+  /** Records a changed key. Returns whether any prefix matches it. */
+  note(key: Name, by: Client | undefined): boolean {
+    let any = false;
+    for (const [name, { keys }] of this.#prefixes) {
+      if (!key.startsWith(name)) continue;
+      keys.set(key, by);
+      any = true;
+    }
+    return any;
+  }
+
+  /** Calls `notify` with the changed keys for each client of each prefix, then clears them. */
+  flush(notify: (client: Client, keys: readonly Name[]) => void): void {
+    for (const { clients, keys } of this.#prefixes.values()) {
+      if (keys.size === 0) continue;
+      const all = [...keys.keys()];
+      for (const client of clients) {
+        const includesOwn = client.tracking?.noLoop !== true;
+        const changed = includesOwn ? all : all.filter((key) => keys.get(key) !== client);
+        if (changed.length !== 0) notify(client, changed);
+      }
+      keys.clear();
+    }
+  }
+}

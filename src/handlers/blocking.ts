@@ -1,0 +1,94 @@
+/**
+ * The router's two ways to start a blocking command, or a write to a waited key.
+ *
+ * Next: blocking/blocking.ts.
+ */
+import { type Command, commandById } from '../commands/table.js';
+import { FRAME_COMMAND } from '../engine/layout/batch.js';
+import { Failure } from '../message/value.js';
+import type { BlockingParts } from '../blocking/blocking.js';
+import { Call } from '../blocking/call.js';
+import type { ClientParts } from '../clients/parts.js';
+import type { ClusterParts } from '../cluster/parts.js';
+import type { Connection } from '../acceptor/connection/connection.js';
+import type { Answer, CommandContext } from '../clients/handler.js';
+import { NO_MEMORY } from '../acceptor/internal/internal-requests.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import { type AcceptorReply, copyToHeap } from '../acceptor/turn/acceptor-requests.js';
+
+type Parts = RequestParts & Pick<ClusterParts, 'replication'> & ClientParts & BlockingParts;
+
+type Conclude = (call: Call) => AcceptorReply | Promise<AcceptorReply>;
+
+/**
+ * Goes on reading from the client, which shows a disconnect and costs less than pausing its socket. Not amid a pipeline
+ * of logged pushes: after each read, its rest would have to serve the clients that have begun to wait meanwhile.
+ */
+function watch({ replication }: Parts, call: Call, mayHaveMore: boolean): void {
+  call.isWatched = call.mayWait || !mayHaveMore || replication() === undefined;
+  if (call.isWatched) call.sender.watch(true);
+}
+
+/** As an ordinary handler. */
+export async function runAsCall(context: CommandContext<Parts>): Promise<Answer> {
+  const { server, client, connection, command } = context;
+  const { acceptor, internal, blocking } = server;
+  const frame = context.frame ?? internal.writeFrame(command.id, context.args);
+  if (frame === 0) return new Failure(NO_MEMORY);
+  const since = performance.now();
+  const call = await new Promise<Call>((end) => {
+    const started = new Call(acceptor, client, command, frame, end);
+    watch(server, started, true);
+    blocking.start(started, false);
+  });
+  if (call.isWatched) connection.watch(false);
+  if (context.frame === undefined) acceptor.engine.exports.giveRoom(frame);
+  context.waited = performance.now() - since - call.micros / 1000;
+  return call.answer;
+}
+
+/** Without promises, for a short request that has passed the framer's checks and has none before it. */
+export class QuickCalls {
+  readonly #server: Parts;
+  readonly #conclude: Conclude;
+
+  /** `conclude` records a call's statistics and encodes its answer. */
+  constructor(server: Parts, conclude: Conclude) {
+    this.#server = server;
+    this.#conclude = conclude;
+  }
+
+  /** Returns false if the request must take the ordinary way. */
+  take(connection: Connection, frame: number, hasMore: boolean): boolean {
+    const { acceptor, blocking, clients, monitors } = this.#server;
+    const { engine } = acceptor;
+    const command = commandById(engine.halves[(frame + FRAME_COMMAND) >>> 1] as number) as Command;
+    if (!blocking.concerns(command) || monitors.isActive) return false;
+    const client = clients.find(connection);
+    if (client === undefined || client.tracking !== undefined) return false;
+    const copy = copyToHeap(engine, frame);
+    if (copy === 0) return false;
+    client.lastLocal = command;
+    connection.isInCommand = true;
+    const call = new Call(acceptor, client, command, copy, this.#end);
+    watch(this.#server, call, hasMore);
+    connection.hold();
+    blocking.start(call, hasMore);
+    return true;
+  }
+
+  readonly #end = (call: Call): void => {
+    const reply = this.#conclude(call);
+    if (reply instanceof Promise) void reply.then((later) => this.#reply(call, later));
+    else this.#reply(call, reply);
+  };
+
+  #reply(call: Call, reply: AcceptorReply): void {
+    const { sender } = call;
+    sender.reply(reply, call.isMuted);
+    this.#server.acceptor.engine.exports.giveRoom(call.request);
+    sender.endCommand();
+    sender.release();
+    if (call.isWatched) sender.watch(false);
+  }
+}

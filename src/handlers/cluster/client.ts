@@ -1,0 +1,26 @@
+/** READONLY, READWRITE and ASKING: the connection modes of cluster clients. */
+
+import { OK } from '../../message/value.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import { inCluster, markClusterAware } from './helpers.js';
+
+function readStale(on: boolean) {
+  return (context: CommandContext<ClusterParts>): Answer => {
+    context.connection.readsStale = on;
+    markClusterAware(context);
+    return OK;
+  };
+}
+
+/** Slots change hands at one moment, so ASKING only marks the client as cluster-aware. */
+function asking(context: CommandContext<ClusterParts>): Answer {
+  markClusterAware(context);
+  return OK;
+}
+
+export const CLUSTER_CLIENT_HANDLERS: Handlers<ClusterParts> = inCluster({
+  readonly: readStale(true),
+  readwrite: readStale(false),
+  asking,
+});

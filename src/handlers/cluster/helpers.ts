@@ -1,0 +1,49 @@
+/** Helpers shared by the cluster commands. */
+
+import type { ClusterShard } from '../../cluster/view/shards.js';
+import { SLOTS } from '../../base/slots.js';
+import type { Topology } from '../../cluster/view/topology.js';
+import { Failure } from '../../message/value.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { type CommandContext, type Handler, type Handlers, wrapHandlers } from '../../clients/handler.js';
+import { integerOf } from '../../request/arguments.js';
+
+const DISABLED = new Failure('ERR This instance has cluster support disabled');
+const NO_TOPOLOGY = new Failure('CLUSTERDOWN the node has not found out about the cluster yet');
+const BAD_SLOT = new Failure('ERR Invalid or out of range slot');
+
+/** Wraps handlers so that they return an error unless cluster mode is enabled. */
+export function inCluster<Parts extends ClusterParts>(handlers: Handlers<Parts>): Handlers<Parts> {
+  const guarded = (handler: Handler<Parts>): Handler<Parts> => {
+    return (context) => (context.server.cluster.isEnabled ? handler(context) : DISABLED);
+  };
+  return wrapHandlers(handlers, guarded);
+}
+
+/** Returns the topology with the addresses that suit this client. Throws a Failure if it is not known yet. */
+export function topologyFor({ server, connection }: CommandContext<ClusterParts>): Topology {
+  const topology = server.cluster.topology(connection.socket);
+  if (topology === undefined) throw NO_TOPOLOGY;
+  return topology;
+}
+
+/** Like `topologyFor`, for all groups. */
+export function shardsFor({ server, connection }: CommandContext<ClusterParts>): ClusterShard[] {
+  const shards = server.cluster.shards(connection.socket);
+  if (shards === undefined) throw NO_TOPOLOGY;
+  return shards;
+}
+
+/** Parses an inclusive range. Throws a Failure if it is invalid. */
+export function slotRangeOf(start: string | undefined, end: string | undefined): [first: number, last: number] {
+  const [first, last] = [integerOf(start, BAD_SLOT, 0), integerOf(end, BAD_SLOT, 0)];
+  if (first >= SLOTS || last >= SLOTS) throw BAD_SLOT;
+  if (first > last) throw new Failure(`ERR start slot number ${first} is greater than end slot number ${last}`);
+  return [first, last];
+}
+
+/** Marks the client as cluster-aware, which allows redirecting it to another node. */
+export function markClusterAware({ server, client }: CommandContext<ClusterParts>): void {
+  client.isClusterAware = true;
+  server.redirects.apply(client);
+}

@@ -1,0 +1,127 @@
+/** The table of DEBUG subcommands. It covers those that Redis's test suite uses, where they apply here. */
+
+import { commandId } from '../../commands/table.js';
+import { Failure, OK } from '../../message/value.js';
+import { sleepThread } from '../../ring/sleep.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { Answer, CommandContext } from '../../clients/handler.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { LeaderlessParts } from '../../leaderless/requests/leaderless.js';
+import type { PersistenceParts } from '../../acceptor/persistence.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { ScriptParts } from '../../transactions/scripts/scripts.js';
+import type { TrackingParts } from '../../clients/tracking/parts.js';
+import { integerOf } from '../../request/arguments.js';
+import { rewriteConfig } from '../server/config.js';
+import { digest, digestValue } from './digest.js';
+import { hashTableStats, object, otherEncoding, sdslen } from './object.js';
+import { populate } from './populate.js';
+import { protocolReply } from './protocol.js';
+import { failShard } from './shard.js';
+
+export type Parts = Environment &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  TrackingParts &
+  PersistenceParts &
+  ScriptParts &
+  LeaderlessParts;
+
+/** Runs a subcommand. Returning undefined replies OK. */
+type Run = (
+  context: CommandContext<Parts>,
+  words: readonly string[],
+  args: readonly Uint8Array[],
+) => Answer | Promise<Answer> | undefined;
+
+interface Subcommand {
+  /** Minimum and maximum argument count. */
+  readonly minArgs: number;
+  readonly maxArgs: number;
+  readonly usage: string;
+  readonly about: string;
+  readonly run: Run;
+}
+
+const ACTIVE_EXPIRE = commandId('_active-expire');
+
+function entry(name: string, [minArgs, maxArgs]: readonly [number, number], usage: string, about: string, run: Run) {
+  return [name, { minArgs, maxArgs, usage, about, run }] as const;
+}
+
+/** A no-op, for subcommands that Redis's tests call but that have no meaning here. */
+const accept: Run = () => undefined;
+
+const NO_LOADAOF = new Failure('ERR DEBUG LOADAOF is not supported: restart the server to load its stored data');
+
+async function reload({ server }: CommandContext<Parts>, options: readonly string[]): Promise<Answer> {
+  if (options.some((word) => word.toLowerCase() !== 'nosave'))
+    return new Failure('ERR DEBUG RELOAD only supports the NOSAVE option');
+  const saves = options.length === 0;
+  try {
+    await server.logControl().reload(saves);
+  } catch (error) {
+    return new Failure(`ERR DEBUG RELOAD failed: ${(error as Error).message}`);
+  }
+  if (!saves) server.tracking.invalidateAll();
+  return OK;
+}
+
+/** Deliberately blocks the acceptor's thread, so that no client is served. */
+function sleep(_: CommandContext<Parts>, [seconds = '']: readonly string[]): undefined {
+  const ms = Number.parseFloat(seconds) * 1000;
+  if (ms > 0) sleepThread(ms);
+}
+
+async function setActiveExpire({ server }: CommandContext<Parts>, [word]: readonly string[]): Promise<Answer> {
+  const on = Buffer.from(integerOf(word) === 0 ? '0' : '1');
+  await Promise.all(server.ports.map(({ shard }) => server.internal.call(shard, ACTIVE_EXPIRE, [on])));
+  return OK;
+}
+
+const keyOf = (args: readonly Uint8Array[]) => args[0] as Uint8Array;
+
+// biome-ignore format: a table
+export const SUBCOMMANDS: ReadonlyMap<string, Subcommand> = new Map<string, Subcommand>([
+  entry('change-repl-id', [0, 0], '', 'Has no effect.', accept),
+  entry('config-rewrite-force-all', [0, 0], '', 'Like CONFIG REWRITE, with all options.',
+    ({ server }) => rewriteConfig(server, { force: true })),
+  entry('digest', [0, 0], '', 'Return a signature of all keys and values.', (context) => digest(context)),
+  entry('digest-value', [0, Number.POSITIVE_INFINITY], '<key> [<key> ...]', 'Return signatures of values.',
+    (context, _, keys) => digestValue(context, keys)),
+  entry('error', [1, 1], '<string>', 'Return an error with this text.', (_, [text = '']) => new Failure(text)),
+  entry('htstats', [1, 1], '<dbid>', 'Return how the keys of a database spread over the shards.',
+    (context, [word]) => hashTableStats(context, integerOf(word))),
+  entry('htstats-key', [1, 1], '<key>', 'Always fails: no value is encoded as a hash table.',
+    (context, _, args) => otherEncoding(context, keyOf(args),
+      'ERR The value stored at the specified key is not represented using an hash table')),
+  entry('listpack', [1, 1], '<key>', 'Always fails: no value is encoded as a listpack.',
+    (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a listpack encoded object.')),
+  entry('loadaof', [0, 0], '', 'Not supported.', () => NO_LOADAOF),
+  entry('log', [1, 1], '<message>', "Write a message to the server's log.",
+    ({ server }, [message = '']) => { server.log.warning(`DEBUG LOG: ${message}`); return undefined; }),
+  entry('object', [1, 2], '<key>', 'Show how the value at a key is stored.',
+    (context, _, args) => object(context, keyOf(args))),
+  entry('pause-cron', [1, 1], '<0|1>', 'Has no effect.', accept),
+  entry('populate', [1, 3], '<count> [<prefix>] [<size>]', 'Create key:0, key:1 and so on. Existing keys are kept.',
+    (context, words) => populate(context, words)),
+  entry('protocol', [1, 1], '<type>', 'Return a reply of a type: string, integer, double, bignum, null, array, set, ' +
+    'map, attrib, push, verbatim, true, false.',
+    ({ server, connection }, [type = '']) => protocolReply(type, server.acceptor.records.protocol(connection))),
+  entry('quicklist', [1, 2], '<key> [<0|1>]', 'Always fails: no value is stored as a quicklist.',
+    (context, _, args) => otherEncoding(context, keyOf(args), 'ERR Not a quicklist encoded object.')),
+  entry('quicklist-packed-threshold', [1, 1], '<size>', 'Has no effect.', accept),
+  entry('reload', [0, 3], '[NOSAVE]', 'Save the RDB file, unless NOSAVE, and load it. Not with a log.', reload),
+  entry('replybuffer', [2, 2], '<PEAK-RESET-TIME|RESIZING> <value>', 'Has no effect.', accept),
+  entry('sdslen', [1, 1], '<key>', 'Show the lengths of a key and its value.',
+    (context, _, args) => sdslen(context, keyOf(args))),
+  entry('set-active-expire', [1, 1], '<0|1>', 'Turn background expiry of keys off or on.', setActiveExpire),
+  entry('set-disable-deny-scripts', [1, 1], '<0|1>', 'Forbid or allow DEBUG PROTOCOL and SLEEP in scripts.',
+    ({ server }, [word]) => { server.scripts.allowsDebug = integerOf(word) !== 0; return undefined; }),
+  entry('set-skip-checksum-validation', [1, 1], '<0|1>', 'Has no effect.', accept),
+  entry('shard', [2, 3], '<number> <THROW|TRAP> [DIRECT]',
+    "Make a shard fail between commands (THROW) or within one (TRAP). DIRECT: on the acceptor's thread.", failShard),
+  entry('sleep', [1, 1], '<seconds>', 'Block the server for this long. Decimals allowed.', sleep),
+]);

@@ -1,0 +1,95 @@
+/** The INFO command and its list of sections. Each section has its own file in this folder. */
+
+import { Verbatim } from '../../message/value.js';
+import type { UnitParts } from '../../transactions/parts.js';
+import type { BlockingParts } from '../../blocking/blocking.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { announcedRole } from '../../cluster/announced-role.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { FunctionParts } from '../../transactions/functions/libraries.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { LeaderlessParts } from '../../leaderless/requests/leaderless.js';
+import type { Lifecycle } from '../../acceptor/lifecycle.js';
+import type { LoggedUnitParts } from '../../transactions/logged/logged-units.js';
+import type { PersistenceParts } from '../../acceptor/persistence.js';
+import type { PubSubParts } from '../../pubsub/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { ScriptParts } from '../../transactions/scripts/scripts.js';
+import type { StatsParts } from '../../stats/parts.js';
+import type { TlsParts } from '../../acceptor/tls/parts.js';
+import type { TrackingParts } from '../../clients/tracking/parts.js';
+import type { WatchParts } from '../../transactions/watches.js';
+import { knownNames } from '../../request/arguments.js';
+import { inSlices } from '../../request/in-slices.js';
+import { CLIENTS } from './clients.js';
+import { CLUSTER } from './cluster.js';
+import { COMMANDSTATS } from './commandstats.js';
+import { CPU } from './cpu.js';
+import { ERRORSTATS } from './errorstats.js';
+import { KEYSPACE } from './keyspace.js';
+import { LATENCYSTATS } from './latencystats.js';
+import { MEMORY } from './memory.js';
+import { MODULES } from './modules.js';
+import { PAXOS } from './paxos.js';
+import { PERSISTENCE } from './persistence.js';
+import { RAFT } from './raft.js';
+import { REPLICATION } from './replication.js';
+import { RINGSHARD } from './ringshard.js';
+import { type Fields, renderSections, type Section, selectSections } from './section.js';
+import { SERVER } from './server.js';
+import { STATS } from './stats.js';
+
+/** INFO reports on every group of parts. Only modules that contain or embed it should need this type. */
+export type InfoParts = Environment &
+  Lifecycle &
+  FunctionParts &
+  RequestParts &
+  SchedulingParts &
+  ClientParts &
+  PubSubParts &
+  TrackingParts &
+  WatchParts &
+  StatsParts &
+  BlockingParts &
+  ClusterParts &
+  ScriptParts &
+  LeaderlessParts &
+  LoggedUnitParts &
+  TlsParts &
+  UnitParts &
+  PersistenceParts;
+
+/** In the order in which Redis shows them. */
+export const SECTIONS: readonly Section<InfoParts>[] = [
+  SERVER,
+  CLIENTS,
+  MEMORY,
+  PERSISTENCE,
+  STATS,
+  REPLICATION,
+  CPU,
+  MODULES,
+  COMMANDSTATS,
+  ERRORSTATS,
+  LATENCYSTATS,
+  CLUSTER,
+  KEYSPACE,
+  RINGSHARD,
+  RAFT,
+  PAXOS,
+];
+
+function* info({ server, client, connection: { socket }, words }: CommandContext<InfoParts>): Steps<Answer> {
+  const sections: { readonly title: string; readonly fields: Fields }[] = [];
+  const names = yield* knownNames(words, (name) => selectSections([name], SECTIONS).length !== 0);
+  for (const { title, fields } of selectSections(names, SECTIONS)) {
+    sections.push({ title, fields: fields(server, socket, announcedRole(server.config.current, client)) });
+    yield;
+  }
+  return new Verbatim(renderSections(sections));
+}
+
+export const INFO_HANDLERS: Handlers<InfoParts> = { info: inSlices(info) };

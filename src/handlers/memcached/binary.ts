@@ -1,0 +1,143 @@
+/** The memcached binary commands that the acceptor handles: flush, stat, SASL and quit. */
+import { MEMCACHED_TEXTS } from '../../commands/texts/memcached.js';
+import { MC_BITS, MC_OPAQUE, MC_OPCODE, MC_QUIET, MC_TIME } from '../../engine/layout/memcached.js';
+import {
+  BINARY_FLUSH,
+  BINARY_FLUSHQ,
+  BINARY_HEADER,
+  BINARY_REPLY,
+  BINARY_SASL_AUTH,
+  BINARY_SASL_LIST,
+  BINARY_SASL_STEP,
+  BINARY_STAT,
+  STATUS_AUTH,
+  STATUS_NO_MEMORY,
+  STATUS_NOT_FOUND,
+  STATUS_OK,
+  STATUS_TEMPORARY,
+  STATUS_TOO_LARGE,
+} from '../../engine/layout/memcached-binary.js';
+import type { Connection } from '../../acceptor/connection/connection.js';
+import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
+import { logIn, readPlain } from './login.js';
+import { type MemcachedParts, pauseIsOver } from './parts.js';
+import { FLUSH, RESET_STATS, refusalText, STATS } from './permission.js';
+import { statsOf } from './stats/index.js';
+
+const MECHANISM = 'PLAIN';
+const NOTHING = Buffer.alloc(0);
+
+interface BinaryRequest {
+  readonly opcode: number;
+  readonly opaque: number;
+  readonly quiet: boolean;
+  readonly time: number;
+  readonly key: string;
+  readonly value: Uint8Array;
+}
+
+export function readRequest([key = NOTHING, options = NOTHING, value = NOTHING]: readonly Uint8Array[]): BinaryRequest {
+  const view = new DataView(options.buffer, options.byteOffset, options.byteLength);
+  return {
+    opcode: view.getUint32(MC_OPCODE, true),
+    opaque: view.getUint32(MC_OPAQUE, true),
+    quiet: (view.getUint32(MC_BITS, true) & MC_QUIET) !== 0,
+    time: view.getInt32(MC_TIME, true),
+    key: Buffer.from(key).toString('latin1'),
+    value,
+  };
+}
+
+function reply({ opcode, opaque }: BinaryRequest, status: number, value: Uint8Array = NOTHING, key = ''): Buffer {
+  const head = Buffer.alloc(BINARY_HEADER);
+  head[0] = BINARY_REPLY;
+  head[1] = opcode;
+  head.writeUInt16BE(key.length, 2);
+  head.writeUInt16BE(status, 6);
+  head.writeUInt32BE(key.length + value.byteLength, 8);
+  // Echo the opaque field byte for byte.
+  head.writeUInt32LE(opaque, 12);
+  return Buffer.concat([head, Buffer.from(key, 'latin1'), value]);
+}
+
+/** The reply to a value that exceeds the item size. */
+export function tooLarge(request: BinaryRequest): Buffer {
+  return reply(request, STATUS_TOO_LARGE, Buffer.from(MEMCACHED_TEXTS.MC_BINARY_TOO_LARGE));
+}
+
+/** The reply for a RESP error such as OOM or LOADING. Quiet commands get it too. */
+export function failure(request: BinaryRequest, error: string): Buffer {
+  return error.startsWith('OOM')
+    ? reply(request, STATUS_NO_MEMORY, Buffer.from('Out of memory'))
+    : reply(request, STATUS_TEMPORARY, Buffer.from('Temporary failure'));
+}
+
+function refusal(request: BinaryRequest, text: string): Buffer {
+  return reply(request, STATUS_AUTH, Buffer.from(text));
+}
+
+/** The reply to an engine command that ACL rules forbid. */
+export function refuseBinary(args: readonly Uint8Array[], text: string): Buffer {
+  return refusal(readRequest(args), text);
+}
+
+export function binaryCommand(
+  parts: MemcachedParts,
+  connection: Connection,
+  args: readonly Uint8Array[],
+): AcceptorReply | Promise<AcceptorReply> {
+  const request = readRequest(args);
+  switch (request.opcode) {
+    case BINARY_FLUSH:
+    case BINARY_FLUSHQ:
+      parts.server.monitors.showWords(connection, ['flush_all', String(request.time)]);
+      return flush(parts, connection, request);
+    case BINARY_STAT:
+      parts.server.monitors.showWords(connection, request.key === '' ? ['stats'] : ['stats', request.key]);
+      return [stat(parts, connection, request)];
+    case BINARY_SASL_LIST:
+      return [reply(request, STATUS_OK, Buffer.from(MECHANISM))];
+    case BINARY_SASL_AUTH:
+    case BINARY_SASL_STEP:
+      return [authenticate(parts, connection, request)];
+    default:
+      // Only QUIT and QUITQ reach this branch.
+      connection.endAfterReply();
+      return request.quiet ? [] : [reply(request, STATUS_OK)];
+  }
+}
+
+async function flush(parts: MemcachedParts, connection: Connection, request: BinaryRequest): Promise<AcceptorReply> {
+  if (!parts.server.config.current.memcachedFlushAll)
+    return [reply(request, STATUS_AUTH, Buffer.from('Auth failure.'))];
+  const refused = refusalText(parts, connection, FLUSH);
+  if (refused !== undefined) return [refusal(request, refused)];
+  if (!(await pauseIsOver(parts, connection))) return [];
+  const error = await parts.flusher.flush(request.time);
+  if (error !== undefined) return [failure(request, error)];
+  return request.quiet ? [] : [reply(request, STATUS_OK)];
+}
+
+/** Returns one packet per statistic, then one without a key as the terminator. */
+function stat(parts: MemcachedParts, connection: Connection, request: BinaryRequest): Buffer {
+  const refused = refusalText(parts, connection, request.key === 'reset' ? RESET_STATS : STATS);
+  if (refused !== undefined) return refusal(request, refused);
+  if (request.key === 'reset') {
+    parts.baseline.reset();
+    return reply(request, STATUS_OK);
+  }
+  // Ignore arguments, as in `detail on`: there are no per-prefix statistics.
+  const values = statsOf(parts, request.key.split(' ')[0] as string);
+  if (values === undefined) return reply(request, STATUS_NOT_FOUND, Buffer.from('Not found'));
+  const replies = values.map(([name, value]) => reply(request, STATUS_OK, Buffer.from(String(value)), name));
+  return Buffer.concat([...replies, reply(request, STATUS_OK)]);
+}
+
+/** SASL PLAIN, in one step. */
+function authenticate(parts: MemcachedParts, connection: Connection, request: BinaryRequest): Buffer {
+  const given = request.key === MECHANISM ? readPlain(request.value) : undefined;
+  const isIn = given !== undefined && logIn(parts.server, connection, given);
+  return isIn
+    ? reply(request, STATUS_OK, Buffer.from('Authenticated'))
+    : reply(request, STATUS_AUTH, Buffer.from('Auth failure.'));
+}

@@ -1,0 +1,134 @@
+/**
+ * Routes the memcached requests that the engine leaves to the acceptor: server commands (text.ts, binary.ts), logins,
+ * refused requests, and writes delayed by a pause.
+ */
+
+import { type Command, commandById, commandId } from '../../commands/table.js';
+import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
+import { LOCAL_BUSY, LOCAL_PAUSED, LOCAL_REFUSED, LOCAL_UNROUTED } from '../../engine/layout/connection.js';
+import { MC_BITS, MC_QUIET } from '../../engine/layout/memcached.js';
+import { REPORT_BUG } from '../../logger/index.js';
+import { Failure } from '../../message/value.js';
+import { piecesOf } from '../../request/replies.js';
+import type { Connection } from '../../acceptor/connection/connection.js';
+import { continues } from '../../partition/routing/memcached.js';
+import { Pieces } from '../../clients/handler.js';
+import type { UdpCounts } from '../../acceptor/sockets/udp/listener.js';
+import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../../acceptor/turn/acceptor-requests.js';
+import { binaryCommand, refuseBinary } from './binary.js';
+import { divertMemcached } from './divert.js';
+import { Flusher } from './flush.js';
+import { refusedReply } from './gate-errors.js';
+import { logIn, readLogin } from './login.js';
+import { type MemcachedParts, pauseIsOver } from './parts.js';
+import { refusalText } from './permission.js';
+import { Baseline } from './stats/baseline.js';
+import { refuseText, textCommand } from './text.js';
+
+const AUTH = commandId('mc|auth');
+const NOT_ALLOWED = 'No permissions';
+const LINE = commandId('mc|local');
+
+export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
+  readonly parts: MemcachedParts;
+
+  constructor(server: MemcachedParts['server'], udp: () => UdpCounts) {
+    this.parts = { server, flusher: new Flusher(server), baseline: new Baseline(server.ports), udp };
+  }
+
+  run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply> {
+    try {
+      const reply = this.#answer(connection, request);
+      return reply instanceof Promise ? reply.catch((error: unknown) => this.#failed(connection, error)) : reply;
+    } catch (error) {
+      return this.#failed(connection, error);
+    }
+  }
+
+  /** Closes the connection after an unexpected error, which neither protocol can express. */
+  #failed(connection: Connection, error: unknown): AcceptorReply {
+    this.parts.server.log.warning('a command of memcached failed unexpectedly', {
+      error: String(error),
+      action: REPORT_BUG,
+    });
+    connection.endAfterReply();
+    return [];
+  }
+
+  #answer(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply> {
+    if (request.reason === LOCAL_REFUSED) return this.#refuse(connection, request);
+    if (request.reason === LOCAL_PAUSED || request.reason === LOCAL_UNROUTED)
+      return this.#runLater(connection, request);
+    if (request.reason === LOCAL_BUSY) return this.#refuseAsBusy(connection, request);
+    const { command, args } = request;
+    if (command === AUTH) return [this.#login(connection, args[2] as Uint8Array)];
+    if (command !== LINE) return binaryCommand(this.parts, connection, args);
+    return textCommand(this.parts, connection, Buffer.from(args[0] as Uint8Array).toString('latin1'));
+  }
+
+  /** Handles an engine command that the gate refuses, that CLIENT PAUSE delays, or that needs a route. */
+  async #runLater(connection: Connection, { command: id, args }: AcceptorRequest): Promise<AcceptorReply> {
+    const { internal, acceptor, gate, replication, routing } = this.parts.server;
+    const command = commandById(id) as Command;
+    const protocol = acceptor.records.protocol(connection);
+    const early = gate.isLoading || !routing.isDivided ? gate.refusal(command) : undefined;
+    if (early !== undefined) return refusedReply(early, protocol, command, args);
+    if (!(await pauseIsOver(this.parts, connection))) return [];
+    while (routing.isDivided) {
+      const diverted = divertMemcached(this.parts.server, connection, command, args);
+      if (diverted === undefined) break;
+      const answer = await diverted;
+      if (answer instanceof Pieces) return answer.pieces;
+      if (answer instanceof Failure) return this.#fail(connection, command, args, answer.text);
+    }
+    const late = gate.refusal(command);
+    if (late !== undefined) return refusedReply(late, protocol, command, args);
+    this.parts.server.monitors.showMemcached(connection, command, args);
+    const log = replication();
+    if (log !== undefined) {
+      const answer = await log.run(command, args, { database: 0, protocol });
+      if (answer instanceof Failure) return refusedReply(answer.text, protocol, command, args);
+      return answer instanceof Pieces ? answer.pieces : [];
+    }
+    const shard = internal.shardOf(args[0] as Uint8Array);
+    return piecesOf(await internal.call(shard, id, args, { protocol })).pieces;
+  }
+
+  #refuseAsBusy(connection: Connection, { command: id, args }: AcceptorRequest): AcceptorReply {
+    return this.#fail(
+      connection,
+      commandById(id) as Command,
+      args,
+      this.parts.server.dispatcher.reservations.busyError,
+    );
+  }
+
+  #fail(connection: Connection, command: Command, args: readonly Uint8Array[], error: string): AcceptorReply {
+    // The error ends the reply to a `get`, so the client would misread the values of its further keys.
+    if (continues(command, args)) connection.endAfterReply();
+    return refusedReply(error, this.parts.server.acceptor.records.protocol(connection), command, args);
+  }
+
+  /** The engine's ACL refusal is final here, because the acceptor sees only one key of a multi-key `get`. */
+  #refuse(connection: Connection, { command: id, args }: AcceptorRequest): AcceptorReply {
+    const command = commandById(id) as Command;
+    const text = refusalText(this.parts, connection, command, args) ?? NOT_ALLOWED;
+    const protocol = this.parts.server.acceptor.records.protocol(connection);
+    if (protocol === PROTOCOL_MEMCACHED_BINARY) return [refuseBinary(args, text)];
+    const isQuiet = ((args[1]?.[MC_BITS] ?? 0) & MC_QUIET) !== 0;
+    // Quiet meta commands still report errors.
+    return isQuiet && !command.name.startsWith('mc|meta|') ? [] : [refuseText(text)];
+  }
+
+  #login(connection: Connection, data: Uint8Array): Buffer {
+    const given = readLogin(data);
+    if (given === undefined) return Buffer.from('CLIENT_ERROR bad authentication token format\r\n');
+    const isIn = logIn(this.parts.server, connection, given);
+    return Buffer.from(isIn ? 'STORED\r\n' : 'CLIENT_ERROR authentication failure\r\n');
+  }
+
+  /** Call on shutdown. */
+  stop(): void {
+    this.parts.flusher.cancel();
+  }
+}

@@ -1,0 +1,29 @@
+/** Peer addresses: host:port, where host is a name, an IPv4 address, or an IPv6 address in brackets. */
+import type { NodeId } from '../raft/entry.js';
+import { hostAddressOf } from './guest-address.js';
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** Returns undefined if `text` is invalid. A guest's address gives its host's. */
+export function parseAddress(text: string): Address | undefined {
+  const match = /^(?:\[([0-9A-Fa-f:.]+)\]|([A-Za-z0-9._-]+)):(\d{1,5})$/.exec(hostAddressOf(text));
+  const host = match?.[1] ?? match?.[2];
+  const port = Number(match?.[3]);
+  return host === undefined || port < 1 || port > 65535 ? undefined : { host, port };
+}
+
+export function formatAddress({ host, port }: Address): string {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+export interface Peer {
+  readonly id: NodeId;
+  /** host:port */
+  readonly address: string;
+}
+
+/** The most copies of a key that a partitioned cluster keeps. */
+export const REPLICAS_MAX = 5;

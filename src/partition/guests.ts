@@ -1,0 +1,22 @@
+/** A server's view of the guests in its process (docs/guests.md). server/guests provides it. */
+import type { GroupId } from './protocol/map.js';
+import type { Connection } from '../acceptor/connection/connection.js';
+
+export interface GuestSummary {
+  readonly group: GroupId;
+  readonly role: string;
+  readonly usedBytes: number;
+}
+
+export interface Guests {
+  /** Those that run. */
+  list(): readonly GuestSummary[];
+  /** Whether all have been up to date at some time since the node started. */
+  readonly haveCaughtUp: boolean;
+  /** Whether one of them can't write its log. */
+  readonly hasFailedLog: boolean;
+  /** Hands an idle connection over to a guest, which then sends OK. Returns false if there is no such guest. */
+  admit(group: GroupId, connection: Connection): boolean;
+}
+
+export const NO_GUESTS: Guests = { list: () => [], haveCaughtUp: true, hasFailedLog: false, admit: () => false };

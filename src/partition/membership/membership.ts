@@ -1,0 +1,71 @@
+/** How nodes come and go, and bins follow them (docs/scaling.md). partition/plan decides; this folder acts. */
+import { setTimeout as after } from 'node:timers/promises';
+import type { GroupId } from '../protocol/map.js';
+import { Admission } from './joins.js';
+import { Balancing } from './balancing.js';
+import type { JoinReply, JoinRequest } from './join-protocol.js';
+import { type DrainFlag, drain, type ForgetFlag, forget } from './operator.js';
+import { currentView, type MembershipParts, type OwnGroup } from './own-group.js';
+import { Upkeep } from './upkeep.js';
+
+const REVIEW_MS = 500;
+/** The time in which a node notices that it is being drained (server/place/watch.ts). */
+const DISMISS_MS = 600;
+
+export class Membership {
+  /** The answer to GROUP JOIN while this node has no place itself. */
+  unplaced: JoinReply | undefined;
+  /** This node's group has yet to become part of the cluster. */
+  isBeginning = false;
+  /** The cluster no longer has this node. */
+  hasLeft = false;
+  readonly #parts: MembershipParts;
+  readonly #own: OwnGroup;
+  readonly #admission: Admission;
+  readonly #upkeep: Upkeep;
+  readonly #balancing: Balancing;
+  #reviewAt = 0;
+
+  constructor(parts: MembershipParts, own: OwnGroup) {
+    this.#parts = parts;
+    this.#own = own;
+    this.#admission = new Admission(parts, own);
+    this.#upkeep = new Upkeep(parts, own);
+    this.#balancing = new Balancing(parts, own);
+    own.onChange(() => {
+      this.#reviewAt = 0;
+    });
+  }
+
+  /** Called periodically on a group's leader. */
+  review(): void {
+    const now = this.#parts.elapsed();
+    if (now < this.#reviewAt) return;
+    this.#reviewAt = now + REVIEW_MS;
+    const view = currentView(this.#parts, this.#own);
+    this.#upkeep.review(view);
+    this.#balancing.review(view);
+  }
+
+  async join(request: JoinRequest): Promise<JoinReply> {
+    return this.unplaced ?? this.#admission.answer(request);
+  }
+
+  drain(node: string, flag: DrainFlag): Promise<void> {
+    return drain(this.#parts, this.#own, node, flag);
+  }
+
+  /** Called before an operator removes a node, which would otherwise join again at once. */
+  async dismiss(node: string): Promise<void> {
+    if (this.#own.state === undefined) return;
+    // The removal says what is wrong, if anything is.
+    await this.#own.propose({ type: 'drain', node, isDraining: true }).then(
+      () => after(DISMISS_MS),
+      () => {},
+    );
+  }
+
+  forget(group: GroupId, flag: ForgetFlag): Promise<void> {
+    return forget(this.#parts, this.#own, group, flag);
+  }
+}

@@ -1,0 +1,154 @@
+/** Forwards the requests that the acceptor sees one by one. Their client has nothing else in flight. */
+import { blocks } from '../../commands/blocking.js';
+import { eachKey, isWord } from '../../commands/find-keys.js';
+import { runsScript } from '../../commands/queueing.js';
+import type { Command } from '../../commands/table.js';
+import { Failure } from '../../message/value.js';
+import type { GroupId } from '../protocol/map.js';
+import { type BlockEnd, UNBLOCKED } from '../../clients/blocked.js';
+import type { Client } from '../../clients/client.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { Connection } from '../../acceptor/connection/connection.js';
+import { type Answer, Pieces } from '../../clients/handler.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { TrackingParts } from '../../clients/tracking/parts.js';
+import { nameOf } from '../../clients/tracking/tracking.js';
+import { Call, type CallOptions, encodeRequests, type Received, type Words } from './call.js';
+import type { Relay } from './relay.js';
+import type { Relays } from './relays.js';
+import { divide, join } from './split.js';
+
+/** A longer share of a request gets a relay of its own. */
+const SHARED_MAX = 16 * 1024;
+/** A tracking client that has read more keys than this must drop all its keys. */
+const INVALIDATED_MAX = 1024;
+/** XREAD's and XREADGROUP's options are among their first arguments. */
+const OPTIONS_MAX = 64;
+const SCRIPT_MAX = 1024 ** 2;
+
+export type ErrandParts = RequestParts &
+  SchedulingParts &
+  ClientParts &
+  Pick<TrackingParts, 'tracking'> & {
+    /** Looks up a script by its digest, or else adds it to this node's cache. One byte per character. */
+    readonly sourceOf: (text: string, isSha: boolean) => string | undefined;
+  };
+
+export const begins = (reply: Received, text: string): boolean =>
+  !(reply instanceof Failure) && Buffer.concat(reply, text.length).toString('latin1') === text;
+
+const mayBlock = (command: Command, args: readonly Uint8Array[]): boolean =>
+  blocks(command) && (command.group !== 'stream' || args.slice(0, OPTIONS_MAX).some((word) => isWord(word, 'block')));
+
+export const mayWrite = (command: Command): boolean =>
+  command.flags.has('write') || (runsScript(command) && !command.flags.has('readonly'));
+
+export const answerOf = (reply: Received): Answer => (reply instanceof Failure ? reply : new Pieces(reply));
+
+export class Errands {
+  readonly #server: ErrandParts;
+  readonly relays: Relays;
+
+  constructor(server: ErrandParts, relays: Relays) {
+    this.#server = server;
+    this.relays = relays;
+  }
+
+  /** Resolves to the last reply. */
+  async ask(relay: Relay, sender: Connection, requests: Iterable<Words>, how: CallOptions): Promise<Received> {
+    const call = new Call(sender, await this.#server.slices.run(encodeRequests(requests)), how);
+    relay.send(call);
+    return call.reply;
+  }
+
+  /** Sends one encoded request, unchecked by the other node: on the shared relay, unless it is long. */
+  send(group: GroupId, sender: Connection, request: readonly Uint8Array[], writes: boolean): Promise<Received> {
+    const call = new Call(sender, request, { writes });
+    const isLong = request.reduce((sum, { length }) => sum + length, 0) > SHARED_MAX;
+    const loan = isLong ? this.relays.borrow(group, sender) : undefined;
+    (loan?.relay ?? this.relays.shared(group, sender)).send(call);
+    return loan === undefined ? call.reply : call.reply.finally(loan.end);
+  }
+
+  /** For a command that never waits, and uses no keys besides those that this node has checked. */
+  async forwardShared(group: GroupId, client: Client, command: Command, args: readonly Uint8Array[]): Promise<Answer> {
+    const request = await this.#server.slices.run(encodeRequests([[command.name, args]]));
+    const reply = await this.send(group, client.connection, request, mayWrite(command));
+    this.forbidCaching(client, command, args);
+    return answerOf(reply);
+  }
+
+  async forward(group: GroupId, client: Client, command: Command, args: readonly Uint8Array[]): Promise<Answer> {
+    const { connection } = client;
+    const { relay, end } = this.relays.borrow(group, connection, connection.user);
+    const how = { writes: mayWrite(command), isPatient: mayBlock(command, args) };
+    const sent = this.ask(relay, connection, [[command.name, args]], how);
+    const whole = this.withSource(command, args);
+    let reply = how.isPatient ? await this.#whileBlocked(client, relay, sent) : await sent;
+    if (whole[0] !== command.name && begins(reply, '-NOSCRIPT'))
+      reply = await this.ask(relay, connection, [whole], how);
+    end();
+    this.forbidCaching(client, command, args);
+    return answerOf(reply);
+  }
+
+  /**
+   * Turns an EVALSHA into an EVAL if this node knows the script, and remembers that of an EVAL. A client expects a script
+   * that it has once sent to be known for all keys.
+   */
+  withSource({ name }: Command, args: readonly Uint8Array[]): Words {
+    if (!name.startsWith('eval') || (args[0] as Uint8Array).length > SCRIPT_MAX) return [name, args];
+    const source = this.#server.sourceOf(nameOf(args[0] as Uint8Array), name.startsWith('evalsha'));
+    if (source === undefined || !name.startsWith('evalsha')) return [name, args];
+    return [name.replace('evalsha', 'eval'), [Buffer.from(source, 'latin1'), ...args.slice(1)]];
+  }
+
+  /** The client counts as blocked here too, so that a disconnect or CLIENT UNBLOCK ends the wait at the owner. */
+  async #whileBlocked(client: Client, relay: Relay, sent: Promise<Received>): Promise<Received> {
+    const { blocked } = this.#server;
+    const { connection } = client;
+    let ended: BlockEnd | undefined;
+    const end = (how: BlockEnd): void => {
+      ended = how;
+      relay.hangUp();
+    };
+    blocked.add(client, { reason: 'keys', end });
+    if (!client.mayBlock || client.isGone || (connection.ended && connection.socket.inProcess !== true))
+      blocked.end(client, 'timeout');
+    connection.watch(true);
+    connection.isAsleep = true;
+    connection.onAnswered?.();
+    const reply = await sent;
+    connection.isAsleep = false;
+    connection.watch(false);
+    blocked.remove(client);
+    return ended === 'error' && (begins(reply, '*-1') || begins(reply, '_')) ? UNBLOCKED : reply;
+  }
+
+  /** This node's own share takes a relay too, and so is served like any request. */
+  async split(
+    ownerOf: (key: Uint8Array) => GroupId,
+    client: Client,
+    command: Command,
+    args: readonly Uint8Array[],
+  ): Promise<Answer> {
+    const { slices } = this.#server;
+    const shares = await slices.run(divide(command, args, ownerOf));
+    const replies = await Promise.all(
+      [...shares].map(async ([group, share]) => {
+        const request = await slices.run(encodeRequests([[command.name, share.args]]));
+        return this.send(group, client.connection, request, mayWrite(command));
+      }),
+    );
+    this.forbidCaching(client, command, args);
+    return slices.run(join(command, [...shares.values()], replies));
+  }
+
+  /** This node does not hear of changes in other groups, so a tracking client must not keep what it has read there. */
+  forbidCaching(client: Client, command: Command, args: readonly Uint8Array[]): void {
+    if (client.tracking === undefined || command.flags.has('write')) return;
+    const keys = args.length > INVALIDATED_MAX ? null : [...eachKey(command, args)].map(({ key }) => nameOf(key));
+    if (keys?.length !== 0) this.#server.tracking.notify(client, keys);
+  }
+}

@@ -1,0 +1,60 @@
+/** Takes MGET, MSET, DEL, UNLINK, EXISTS and TOUCH apart by group, and joins the replies. */
+import type { Command } from '../../commands/table.js';
+import { Failure, OK, type Value } from '../../message/value.js';
+import { type Reply, ReplyError, ReplyParser } from '../../clients/in-process/reply-parser.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { Received } from './call.js';
+
+const KEYS_PER_STEP = 128;
+
+/** The keys of one group. */
+export interface Share {
+  readonly args: Uint8Array[];
+  /** Each key's position among the request's keys. */
+  readonly positions: number[];
+}
+
+/** Returns the shares by owner. */
+export function* divide(
+  { keys }: Command,
+  args: readonly Uint8Array[],
+  ownerOf: (key: Uint8Array) => string,
+): Steps<Map<string, Share>> {
+  const step = keys[0]?.step ?? 1;
+  const shares = new Map<string, Share>();
+  for (let at = 0, position = 0; at < args.length; position++) {
+    const owner = ownerOf(args.at(at) as Uint8Array);
+    const share = shares.get(owner) ?? { args: [], positions: [] };
+    shares.set(owner, share);
+    share.positions.push(position);
+    for (const end = at + step; at < end; at++) share.args.push(args.at(at) as Uint8Array);
+    if (position % KEYS_PER_STEP === KEYS_PER_STEP - 1) yield;
+  }
+  return shares;
+}
+
+/** Decodes one reply, with its strings as bytes. */
+function* decodeReply(pieces: Received): Steps<Reply | Failure> {
+  if (pieces instanceof Failure) return pieces;
+  const replies: Reply[] = [];
+  const parser = new ReplyParser({ wantsBytes: () => true, reply: (reply) => replies.push(reply), push: () => {} });
+  for (const piece of pieces) {
+    parser.feed(piece);
+    yield;
+  }
+  const [reply = null] = replies;
+  return reply instanceof ReplyError ? new Failure(reply.message) : reply;
+}
+
+/** The first error stands for the whole request, though other groups may have done their shares. */
+export function* join({ spec }: Command, shares: readonly Share[], replies: readonly Received[]): Steps<Value> {
+  const values: Value[] = new Array(spec.split === 'array' ? shares.reduce((n, one) => n + one.args.length, 0) : 0);
+  let sum = 0;
+  for (const [i, { positions }] of shares.entries()) {
+    const reply = yield* decodeReply(replies[i] as Received);
+    if (reply instanceof Failure) return reply;
+    if (typeof reply === 'number') sum += reply;
+    if (Array.isArray(reply)) for (const [j, position] of positions.entries()) values[position] = reply[j] as Value;
+  }
+  return spec.split === 'array' ? values : spec.split === 'sum' ? sum : OK;
+}

@@ -1,0 +1,100 @@
+/**
+ * Keyspace notifications: publishes the key events that `notify-keyspace-events` selects.
+ * The channels for keys, each with its message and option letter. Those for the fields of hashes are in fields.ts.
+ *
+ *   __keyspace@<database>__:<key>     event       K
+ *   __keyevent@<database>__:<event>   key         E
+ */
+
+import {
+  CLASS_CHANGES,
+  CLASS_EVICTED,
+  CLASS_EXPIRED,
+  CLASS_FIELDS,
+  CLASS_GENERIC,
+  CLASS_HASH,
+  CLASS_LIST,
+  CLASS_MISS,
+  CLASS_NEW,
+  CLASS_OVERWRITTEN,
+  CLASS_SET,
+  CLASS_STREAM,
+  CLASS_STRING,
+  CLASS_TYPE_CHANGED,
+  CLASS_ZSET,
+  NOTE_CLASS_SHIFT,
+} from '../../engine/layout/note.js';
+import type { KeyNote } from '../../message/notes.js';
+import type { PubSub } from '../registry.js';
+import { EVENT_NAMES } from './event-names.js';
+import { FIELD_CHANNELS, publishFields } from './fields.js';
+import type { NoteReader } from './key-notes.js';
+
+/** Event classes by option letter. `d` and `a`, for modules and arrays, have no events. */
+const CLASSES: Readonly<Record<string, number>> = {
+  g: CLASS_GENERIC,
+  $: CLASS_STRING,
+  h: CLASS_HASH,
+  s: CLASS_SET,
+  l: CLASS_LIST,
+  z: CLASS_ZSET,
+  t: CLASS_STREAM,
+  x: CLASS_EXPIRED,
+  e: CLASS_EVICTED,
+  n: CLASS_NEW,
+  o: CLASS_OVERWRITTEN,
+  c: CLASS_TYPE_CHANGED,
+  m: CLASS_MISS,
+  A: CLASS_CHANGES,
+};
+
+interface Event {
+  readonly name: string;
+  readonly bytes: Buffer;
+}
+
+const EVENTS: ReadonlyMap<number, Event> = new Map(
+  [...EVENT_NAMES].map(([event, name]) => [event, { name, bytes: Buffer.from(name) }]),
+);
+
+export class KeyspaceNotifications implements NoteReader {
+  #byKey = false;
+  #byEvent = false;
+  /** The chosen letters of FIELD_CHANNELS. */
+  #fieldChannels = '';
+  /** Classes of events that are published. */
+  classes = 0;
+  /** Where they are published. */
+  audience: () => Pick<PubSub, 'publish'>;
+
+  constructor(pubsub: PubSub) {
+    this.audience = () => pubsub;
+  }
+
+  /** Applies the value of `notify-keyspace-events`. */
+  configure(letters: string): void {
+    this.#byKey = letters.includes('K');
+    this.#byEvent = letters.includes('E');
+    const chosen = [...letters].reduce((classes, letter) => classes | (CLASSES[letter] ?? 0), 0);
+    this.#fieldChannels = [...FIELD_CHANNELS].filter((letter) => letters.includes(letter)).join('');
+    const hasFields = this.#fieldChannels !== '' && (chosen & CLASS_HASH) !== 0;
+    this.classes = (this.#byKey || this.#byEvent ? chosen : 0) | (hasFields ? CLASS_FIELDS : 0);
+  }
+
+  note(note: KeyNote): void {
+    if (note.event >> NOTE_CLASS_SHIFT === CLASS_FIELDS) publishFields(this.audience(), this.#fieldChannels, note);
+    else this.#publishKey(note);
+  }
+
+  #publishKey({ event: number, database, key: bytes }: KeyNote): void {
+    const event = EVENTS.get(number);
+    if (event === undefined || bytes === undefined) return;
+    const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    const pubsub = this.audience();
+    if (this.#byKey) {
+      const channel = `__keyspace@${database}__:${key.toString('latin1')}`;
+      pubsub.publish(channel, event.bytes, 0, event.bytes.length);
+    }
+    if (this.#byEvent) pubsub.publish(`__keyevent@${database}__:${event.name}`, key, 0, key.length);
+  }
+}

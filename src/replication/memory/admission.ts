@@ -1,0 +1,387 @@
+/**
+ * Keeps writes that store far more than their request from exhausting a shard: once in the log, they cannot be refused.
+ * They pass at once while their upper bounds fit an allowance (engine/wire/charge.ts). Any other one waits until the
+ * earlier ones are applied. Then its sources are measured, and it is proposed or refused. If it is large, or copies many
+ * values, it runs alone: the node's other writers wait from the measurement to its reply, so its sources cannot grow.
+ *
+ * In a cluster each node has a share of the room. For more, it reserves the bytes and then asks the others what they
+ * have reserved. Of two nodes that do so at the same time, at least one counts the other's write. The room is that
+ * of the fullest shard of any member (group-room.ts), and reads leave what has been admitted (engine/memory/reads.ts).
+ */
+import { growthOf, movesElements } from '../../commands/growth.js';
+import { type Command, commandId } from '../../commands/table.js';
+import { SHARD_MAX_BYTES, shardCapacity } from '../../config/index.js';
+import { COMPUTED_FACTOR, GROWTH_ELEMENT } from '../../engine/layout/growth-kinds.js';
+import { MIB, PAGE } from '../../engine/layout/memory.js';
+import { Failure } from '../../message/value.js';
+import type { Environment } from '../../acceptor/environment.js';
+import { parseReply } from '../../acceptor/internal/parse-reply.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { SerialQueue } from '../../acceptor/scheduling/serial-queue.js';
+import { runWork, settled, type Work } from '../../acceptor/scheduling/work.js';
+import { overshootOf } from './evictor.js';
+import { gaugePayload } from './gauge.js';
+import { GroupRoom } from './group-room.js';
+import { Growth } from './estimate.js';
+import type { LogLane } from '../log-lane.js';
+import type { PeerQuestions } from '../peers/peer-questions.js';
+
+const USAGE = commandId('memory|usage');
+/** The part of a shard's room for unmeasured writes. The nodes of a cluster divide it. */
+const ROOM_SHARE = { single: 2, cluster: 4 };
+/** The most that all other nodes use unasked. With the margin, it is what reads always leave. */
+const UNASKED_MAX = 448 * MIB;
+/** A write with more sources than this runs alone when it is measured. */
+const SHARED_COPIES_MAX = 8;
+/** The most that one LMOVEM or BLMOVEM moves: the limit in engine/type/list/move-job.ts, and one more element. */
+const MOVED_MAX = 1024 * MIB;
+/** A request is checked for its own size from this size on, or from this part of the longest free run. */
+const REQUEST_MIN = 4 * MIB;
+const RUN_SHARE = 16;
+/** The topic of the question to other nodes. It has the bytes that are needed, the answer those in flight, in decimal. */
+const IN_FLIGHT = 'in-flight';
+/** A measurement ignores this much in flight. */
+const NEGLIGIBLE = MIB;
+/** A string gets up to an eighth of spare capacity. */
+const CAPACITY_FACTOR = 9 / 8;
+const ITEM_BYTES = 16 * 1024;
+const NO_ROOM = new Failure('OOM command not allowed because its result may not fit into a shard.');
+const NO_MEMORY = new Failure("OOM command not allowed because its result may not fit into the server's memory.");
+const NOT_CHECKED = new Failure('CLUSTERDOWN the free memory could not be checked in time: the write was not done');
+
+export interface AdmissionOptions {
+  readonly server: Environment & RequestParts & SchedulingParts;
+  readonly lane: LogLane;
+  /** Resolves when this node's proposals so far have been applied, or to a Failure. */
+  readonly barrier: () => Promise<unknown>;
+  /** Resolves when the shards have all committed writes. */
+  readonly confirmed: () => Promise<void>;
+  /** The number of nodes that propose writes. */
+  readonly nodes: () => number;
+  readonly peers: PeerQuestions;
+  /** Updates the gate, and calls `review`. */
+  readonly checkMemory: () => void;
+}
+
+/** Adds the commands of a write to an estimate. */
+type Describe = (growth: Growth) => Work<void>;
+type Estimate = Pick<Growth, 'bytes' | 'besides' | 'longest' | 'copies'>;
+/** The reserved bytes, which the caller must `release` when the write has been answered; or its refusal. */
+export type Admitted = number | Failure;
+
+export class Admission {
+  readonly #options: AdmissionOptions;
+  readonly #waiting = new SerialQueue();
+  #waiters = 0;
+  #reserved = 0;
+  #lags = false;
+  /** A write that runs alone is being measured, or has been admitted. */
+  #alone: 'measured' | 'admitted' | undefined;
+  readonly #group: GroupRoom;
+  /** Memory for writes that nobody will release, until they have been applied or have timed out. */
+  #kept = 0;
+  #keptUntil = 0;
+  #charged = 0;
+  #onChange: (() => void) | undefined;
+  /** The results of `review`. */
+  #used = 0;
+  #allowance = 0;
+  #largest = 0;
+  #element = 0;
+  #shared = 0;
+
+  constructor(options: AdmissionOptions) {
+    this.#options = options;
+    const { server, peers, lane } = options;
+    this.#group = new GroupRoom({ peers, elapsed: server.elapsed, ports: server.ports });
+    peers.answer(IN_FLIGHT, (question) => {
+      this.#keepFromReads(numberIn(question));
+      options.checkMemory();
+      return Buffer.from(String(this.#reserved + lane.unanswered));
+    });
+  }
+
+  get isIdle(): boolean {
+    return this.#waiters === 0;
+  }
+
+  /** The bytes that the fullest shard of any member can still take, whatever `maxmemory` is. */
+  get room(): number {
+    return Math.max(0, this.#group.room - this.#options.lane.unanswered - this.#reserved);
+  }
+
+  /** The bytes that the machine or container can still take. A `maxmemory` beyond its memory counts as available. */
+  get memoryRoom(): number {
+    const { memoryBudget, machineBudget } = this.#options.server.config;
+    const overshoot = overshootOf(memoryBudget);
+    return Math.max(overshoot, Math.max(machineBudget, memoryBudget + overshoot) - this.#used - this.#reserved);
+  }
+
+  /** The bytes that the group's data may take. */
+  get budget(): number {
+    const { config } = this.#options.server;
+    return Math.min(config.memoryBudget, this.#group.budget(shardCapacity(config.current)));
+  }
+
+  /** This node's part of the room. */
+  get scriptRoom(): number {
+    return this.room / this.#options.nodes();
+  }
+
+  /** The part of the room that this node uses without measuring, or asking others. */
+  #shareOf(room: number): number {
+    const nodes = this.#options.nodes();
+    return nodes === 1
+      ? room / ROOM_SHARE.single
+      : Math.min(room / ROOM_SHARE.cluster / nodes, UNASKED_MAX / (nodes - 1));
+  }
+
+  /** Call when the shards' memory use may have changed. `lags`: writers must wait for eviction. */
+  review(usedBytes: number, lags: boolean): void {
+    const { server, lane, nodes } = this.#options;
+    const { engine: acceptor, intake } = server.acceptor;
+    if (nodes() > 1) this.#group.review(usedBytes);
+    const admitted = this.#admittedPages();
+    let largest = ITEM_BYTES;
+    this.#element = ITEM_BYTES;
+    this.#shared = 0;
+    for (const { engine } of server.ports) {
+      largest = Math.max(largest, engine.exports.largestValue());
+      this.#element = Math.max(this.#element, engine.exports.largestRun());
+      this.#shared = Math.max(this.#shared, engine.exports.largestShared());
+      engine.exports.keepAdmitted(admitted);
+    }
+    this.#largest = largest + lane.unanswered;
+    this.#used = usedBytes;
+    this.#lags = lags;
+    const { budget } = this;
+    const holds = lags || this.#alone !== undefined;
+    const most = Math.min(this.#shareOf(Math.min(this.room, this.#group.longestRun)), this.memoryRoom);
+    const free = Math.max(0, budget - usedBytes) + overshootOf(budget);
+    this.#allowance = holds ? 0 : Math.min(most, free);
+    const source = this.#largest + this.#reserved;
+    acceptor.exports.limitGrowth(true, this.isIdle ? this.#allowance : 0, most, source, this.#element, this.#shared);
+    intake.holdWriters(holds || lane.unanswered > server.config.current.clusterPendingMax || lane.proposals.hasBacklog);
+    this.#onChange?.();
+  }
+
+  /** What reads must leave beyond UNASKED_MAX. */
+  #admittedPages(): number {
+    const { server, nodes } = this.#options;
+    if (this.#kept !== 0 && server.elapsed() > this.#keptUntil) this.#kept = 0;
+    const charged = server.acceptor.engine.exports.chargedGrowth();
+    if (charged > this.#charged) this.#keepFromReads(charged + this.#shareOf(this.room) * (nodes() - 1) - UNASKED_MAX);
+    this.#charged = charged;
+    return Math.ceil(Math.min(this.#reserved + this.#kept, SHARD_MAX_BYTES) / PAGE);
+  }
+
+  #keepFromReads(bytes: number): void {
+    const { elapsed, config } = this.#options.server;
+    if (bytes < this.#kept) return;
+    this.#kept = bytes;
+    this.#keptUntil = elapsed() + config.current.clusterWriteTimeout;
+  }
+
+  stop(): void {
+    const { acceptor, ports } = this.#options.server;
+    acceptor.engine.exports.limitGrowth(false, 0, 0, 0, 0, 0);
+    acceptor.intake.holdWriters(false);
+    for (const { engine } of ports) engine.exports.keepAdmitted(0);
+  }
+
+  /** For a write that the framer has not seen. */
+  admit(describe: Describe): Admitted | Promise<Admitted> {
+    return runWork(this.#admit(describe));
+  }
+
+  /** For a request that may be large itself. */
+  admitArguments(bytes: number, count: number): Admitted | Promise<Admitted> {
+    if (bytes < Math.min(REQUEST_MIN, this.#group.longestRun / RUN_SHARE)) return 0;
+    return this.admit(function* (growth) {
+      growth.addArguments(bytes, count);
+      yield;
+    });
+  }
+
+  /** For a local change of this size. Other commands that can grow have been admitted with their arguments. */
+  admitChange(command: Command, bytes: number, count: number): Admitted | Promise<Admitted> {
+    const kind = growthOf(command.id);
+    // A shard holds the frame and what it stores.
+    if (kind === 0) return command.flags.has('denyoom') ? this.admitArguments(2 * bytes, count) : 0;
+    if (!this.mustAdmit(command)) return 0;
+    const moved = this.#movedBy(command);
+    if (this.#alone === undefined && this.isIdle && moved + this.#reserved <= this.#shareOf(this.room)) {
+      this.#reserved += moved;
+      return moved;
+    }
+    return this.#admitMove(moved);
+  }
+
+  /** A move must not wait for other reservations: a write keeps its own until the waiters that it wakes have moved. */
+  async #admitMove(bytes: number): Promise<Admitted> {
+    // The caller may be inside the delivery of a reply, where no turn may begin.
+    await Promise.resolve();
+    const refusal = await this.#settleEarlier();
+    return refusal ?? this.#reserve({ bytes, besides: -bytes, longest: 0, copies: 0 });
+  }
+
+  /** Resolves when this node's proposals so far have been applied, or to the refusal of the write that waits for that. */
+  async #settleEarlier(): Promise<Failure | undefined> {
+    const answer = await this.#options.barrier();
+    if (!(answer instanceof Failure)) return undefined;
+    return answer.text.startsWith('UNKNOWNOUTCOME') ? NOT_CHECKED : answer;
+  }
+
+  /** Whether it is a move that is not measured on arrival, and may be large. It must then be a local change. */
+  mustAdmit(command: Command): boolean {
+    const isUnmeasured = growthOf(command.id) === GROWTH_ELEMENT || command.flags.has('blocking');
+    return isUnmeasured && movesElements(command.name) && this.#movedBy(command) >= REQUEST_MIN;
+  }
+
+  #movedBy({ id }: Command): number {
+    return growthOf(id) === GROWTH_ELEMENT ? this.#element : Math.min(this.#largest, MOVED_MAX);
+  }
+
+  *#admit(describe: Describe): Work<Admitted> {
+    const estimate = yield* this.#estimate(describe, false);
+    if (estimate.bytes === 0 || (this.isIdle && this.#reserveUnmeasured(estimate))) return estimate.bytes;
+    return yield* settled(this.admitMeasured(describe));
+  }
+
+  /** Returns false if these upper bounds do not fit the allowance. */
+  #reserveUnmeasured({ bytes, copies }: Estimate): boolean {
+    const { exports } = this.#options.server.acceptor.engine;
+    const reserved = bytes + this.#reserved;
+    if (reserved * COMPUTED_FACTOR + exports.chargedGrowth() >= this.#allowance) return false;
+    // Each copy in flight has reserved the largest value, and may find in its source all that is in flight.
+    const unseen = copies === 0 ? 0 : (reserved / this.#largest) * (this.#reserved + exports.unseenGrowth());
+    if (unseen > this.#shareOf(this.room)) return false;
+    this.#reserved += bytes;
+    return true;
+  }
+
+  /** For a write beyond the allowance. */
+  async admitMeasured(describe: Describe): Promise<Admitted> {
+    const isQueued = this.#waiters++ !== 0;
+    // The caller may be inside the delivery of a reply, where no turn may begin.
+    await Promise.resolve();
+    this.#options.checkMemory();
+    try {
+      return await this.#waiting.run(() => this.#decide(describe, isQueued));
+    } finally {
+      this.#waiters--;
+      this.#options.checkMemory();
+    }
+  }
+
+  release(bytes: number): void {
+    this.#reserved -= bytes;
+    this.#onChange?.();
+    if (this.#alone !== 'admitted' || this.#reserved !== 0) return;
+    this.#alone = undefined;
+    // The caller may be inside the delivery of a reply, where no turn may begin.
+    queueMicrotask(this.#options.checkMemory);
+  }
+
+  async #decide(describe: Describe, isQueued: boolean): Promise<Admitted> {
+    // Most have only waited behind another. If each were measured, new ones would arrive before the queue is empty.
+    if (isQueued && this.#options.server.acceptor.engine.exports.worstGrowth() <= NEGLIGIBLE) {
+      const bounds = await runWork(this.#estimate(describe, false));
+      if (this.#reserveUnmeasured(bounds)) return bounds.bytes;
+    }
+    await this.#until(() => this.#alone === undefined && this.#reserved <= NEGLIGIBLE && !this.#lags);
+    const shared = await this.#measureAll(describe);
+    if (shared instanceof Failure) return shared;
+    const isLarge = shared.bytes * CAPACITY_FACTOR > this.#shareOf(this.room);
+    if (!isLarge && shared.copies <= SHARED_COPIES_MAX) return this.#reserve(shared);
+    this.#alone = 'measured';
+    let admitted: Admitted = 0;
+    try {
+      await this.#until(() => this.#reserved === 0);
+      const alone = await this.#measureAll(describe);
+      admitted = alone instanceof Failure ? alone : await this.#reserve(alone);
+      return admitted;
+    } finally {
+      this.#alone = admitted instanceof Failure || admitted === 0 ? undefined : 'admitted';
+    }
+  }
+
+  /** Measures a write after those that it has to count on have been applied. */
+  async #measureAll(describe: Describe): Promise<Estimate | Failure> {
+    const { server, nodes } = this.#options;
+    const { exports } = server.acceptor.engine;
+    if (this.#alone !== undefined || exports.worstGrowth() > NEGLIGIBLE) {
+      const refusal = await this.#settleEarlier();
+      if (refusal !== undefined) return refusal;
+      exports.clearGrowth();
+      await this.#until(() => !this.#lags);
+    }
+    if (nodes() > 1 && !(await this.#catchUp())) return NOT_CHECKED;
+    return runWork(this.#estimate(describe, true));
+  }
+
+  async #reserve({ bytes, besides, longest }: Estimate): Promise<Admitted> {
+    if (bytes + besides > this.memoryRoom) return NO_MEMORY;
+    const needed = bytes * CAPACITY_FACTOR;
+    const asks = this.#options.nodes() > 1 && needed > this.#shareOf(this.room);
+    if (asks) await this.#group.ask();
+    if (needed > this.room || longest * CAPACITY_FACTOR > this.#group.longestRun) return NO_ROOM;
+    this.#reserved += bytes;
+    const refusal = asks ? await this.#checkOthers(needed, needed - bytes) : undefined;
+    if (refusal !== undefined) this.release(bytes);
+    return refusal ?? bytes;
+  }
+
+  async #until(isDone: () => boolean): Promise<void> {
+    for (this.#options.checkMemory(); !isDone(); this.#onChange = undefined) {
+      await new Promise<void>((resolve) => {
+        this.#onChange = resolve;
+      });
+    }
+  }
+
+  /** Whether there is room for the other nodes' writes, and for `spare` bytes beyond this node's reservations. */
+  async #checkOthers(needed: number, spare: number): Promise<Failure | undefined> {
+    const { peers, nodes } = this.#options;
+    const answers = await peers.ask(IN_FLIGHT, Buffer.from(String(Math.ceil(needed))));
+    // What a node no longer counts has been committed.
+    if (!(await this.#catchUp())) return NOT_CHECKED;
+    const elsewhere = answers.reduce((sum, answer) => sum + numberIn(answer), 0);
+    const shares = this.#shareOf(this.room + this.#reserved) * (nodes() - 1);
+    return spare + elsewhere + shares > this.room ? NO_ROOM : undefined;
+  }
+
+  #catchUp(): Promise<boolean> {
+    return this.#options.confirmed().then(
+      () => true,
+      () => false,
+    );
+  }
+
+  *#estimate(describe: Describe, measures: boolean): Work<Estimate> {
+    const { config, internal, acceptor, slices } = this.#options.server;
+    const growth = new Growth({
+      stringMax: config.current.protoMaxBulkLen,
+      largest: this.#largest,
+      element: this.#element,
+      shared: this.#shared,
+      shardOf: (key) => internal.shardOf(key),
+      measure: measures ? (database, key) => this.#measure(database, key) : undefined,
+      gauge: (payload) => settled(slices.run(gaugePayload(acceptor.engine, payload))),
+    });
+    yield* describe(growth);
+    const { besides, longest, copies } = growth;
+    return { bytes: Math.ceil(growth.bytes), besides, longest, copies };
+  }
+
+  *#measure(database: number, key: Uint8Array): Work<number> {
+    const { internal } = this.#options.server;
+    const { payload, error } = yield* settled(internal.call(internal.shardOf(key), USAGE, [key], { database }));
+    return error === undefined ? Number(parseReply(payload)) : this.#largest;
+  }
+}
+
+function numberIn(text: Uint8Array): number {
+  return Number(Buffer.from(text).toString()) || 0;
+}

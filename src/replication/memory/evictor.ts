@@ -1,0 +1,219 @@
+/**
+ * Enforces `maxmemory` when there is a log. Replicas must evict the same keys at the same log index and accept the
+ * same writes, so the engine neither evicts nor refuses. Instead each node checks its shards' memory use, plus its
+ * writes in flight, before it proposes more:
+ *
+ *   over the limit          the leader asks shards for victims and proposes their eviction
+ *   eviction lags           clients that write wait (turn/intake.ts)
+ *   far over it, or over
+ *   with nothing to evict   commands that need memory are refused, as in Redis (scheduling/gate.ts)
+ *
+ * There are two limits: the budget of all shards together, and each shard's capacity.
+ */
+import { evictionRank, RANK_TOLERANCE } from '../../base/eviction-rank.js';
+import { commandId } from '../../commands/table.js';
+import { type LiveConfig, logBufferBytes, shardCapacity } from '../../config/index.js';
+import type { InternalRequests } from '../../acceptor/internal/internal-requests.js';
+import { parseReply } from '../../acceptor/internal/parse-reply.js';
+import type { Gate } from '../../acceptor/scheduling/gate.js';
+import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+import { HeapGaps } from './heap-gaps.js';
+import type { LogLane } from '../log-lane.js';
+
+const VICTIMS = commandId('_victims');
+const EVICT = commandId('_evict');
+
+/** Maximum victims per shard and round: a few hundred microseconds of work. */
+const VICTIMS_MAX = 2048;
+/** A round frees an extra 1/SPARE of the limit, so that not every write triggers one. */
+const SPARE = 64;
+/** While keys can be evicted, use may exceed a limit by 1/SLACK of it or by SLACK_MIN per shard, whichever is more. */
+const SLACK = 4;
+const SLACK_MIN = 8 * 1024 ** 2;
+/** Writers wait for eviction or a snapshot only if memory use has fallen within this time. */
+const PATIENCE_MS = 2000;
+
+/** How far admitted writes may take the data beyond `budget`. Writers wait from half of that on. */
+export function overshootOf(budget: number): number {
+  return Math.max(budget / 16, logBufferBytes(budget));
+}
+
+/** Why a node stops that lacks a write of the log. */
+export const SHARD_FULL: string =
+  'a write of the log has failed because a shard is full, whatever maxmemory says: start with more --shards. ' +
+  'The keys of one hash tag must fit in one shard';
+
+export interface EvictorOptions {
+  readonly config: LiveConfig;
+  readonly ports: readonly ShardPort[];
+  readonly internal: InternalRequests;
+  readonly lane: LogLane;
+  readonly gate: Gate;
+  /** Whether this node is the leader and has all acknowledged writes. */
+  readonly leads: () => boolean;
+  /** The bytes that all shards together may hold. */
+  readonly budget: () => number;
+  /** Monotonic milliseconds. */
+  readonly elapsed: () => number;
+  /** Called after each check, with the bytes of all shards, and whether writers must wait for memory to be freed. */
+  readonly onChecked: (usedBytes: number, lags: boolean) => void;
+  readonly fatal: (reason: string) => void;
+}
+
+export class Evictor {
+  readonly #options: EvictorOptions;
+  /** Shards with an eviction round in progress. */
+  readonly #busy = new Set<number>();
+  /** Shards whose last round found no victims or failed. */
+  readonly #exhausted = new Set<number>();
+  readonly #unlisten: readonly (() => void)[];
+  readonly #gaps = new HeapGaps();
+  #isStopped = false;
+  /** The excess that the next check compares with, and when it began or last fell. */
+  #excess = 0;
+  #progressAt = 0;
+  /** A dry run is in progress. What it has stored may be undone, so it must not evict keys or close the gate. */
+  isPaused = false;
+  /** Number of eviction rounds, for tests and diagnostics. */
+  rounds = 0;
+
+  constructor(options: EvictorOptions) {
+    this.#options = options;
+    options.lane.onTurn = () => this.check();
+    const again = () => queueMicrotask(() => this.review());
+    const { config } = options;
+    this.#unlisten = [config.on('maxmemory', again), config.on('maxmemory-policy', again)];
+  }
+
+  /** Whether an eviction round is in progress. */
+  get isBusy(): boolean {
+    return this.#busy.size !== 0;
+  }
+
+  /** Called when the log is turned off. The engine then enforces `maxmemory` again. */
+  stop(): void {
+    this.#isStopped = true;
+    for (const end of this.#unlisten) end();
+  }
+
+  /** Called periodically, even without turns: other nodes write too, and keys may have become evictable. */
+  review(): void {
+    this.#exhausted.clear();
+    this.#gaps.review();
+    this.check();
+    const failures = this.#options.ports.reduce((sum, { engine }) => sum + (engine.exports.logFailures() >>> 0), 0);
+    if (failures !== 0) this.#options.fatal(SHARD_FULL);
+  }
+
+  /** Checks memory use, starts eviction where needed, and updates the gate. */
+  check(): void {
+    if (this.#isStopped || this.isPaused) return;
+    const { config, ports, lane, gate, leads } = this.#options;
+    const budget = this.#options.budget();
+    const capacity = shardCapacity(config.current);
+    const evicts = config.current.maxmemoryPolicy !== 'noeviction';
+    let total = 0;
+    let snapshots = 0;
+    let isFull = false;
+    for (const port of ports) {
+      const used = dataBytes(port);
+      total += used;
+      snapshots += port.engine.exports.snapshotBytes() >>> 0;
+      const slack = evicts && !this.#exhausted.has(port.shard) ? capacity / SLACK : 0;
+      // All writes in flight may be for this shard.
+      isFull ||= used + lane.unanswered > capacity + slack;
+      if (evicts && used > capacity && leads()) this.#start(port, used - capacity + capacity / SPARE);
+    }
+    const canEvict = evicts && this.#exhausted.size < ports.length;
+    isFull ||= total + lane.unanswered > budget + (canEvict ? Math.max(budget / SLACK, SLACK_MIN * ports.length) : 0);
+    const overshoot = overshootOf(budget);
+    const target = budget - (canEvict && leads() ? this.#gaps.toFree(ports, budget, overshoot / 2) : 0);
+    if (canEvict && total > target && leads()) this.#spread(total - target + budget / SPARE);
+    if (isFull !== gate.isFull) gate.set({ isFull });
+    // A snapshot has an overshoot of its own, or what the operator has given it.
+    const ofSnapshots = Math.max(0, snapshots - Math.max(overshoot, config.current.snapshotMemory));
+    const data = canEvict ? total : Math.min(total, budget);
+    this.#options.onChecked(total, this.#isWorthWaiting(data + ofSnapshots - target - overshoot / 2));
+  }
+
+  /** Waiting does not help if nobody evicts, as on a follower with a lower `maxmemory` than its leader. */
+  #isWorthWaiting(excess: number): boolean {
+    const before = this.#excess;
+    // There the excess goes up and down with the leader's evictions, so only a new low counts.
+    this.#excess = before <= 0 || this.#options.leads() ? excess : Math.min(excess, before);
+    if (excess <= 0) return false;
+    const now = this.#options.elapsed();
+    if (before <= 0 || excess < before) this.#progressAt = now;
+    return now - this.#progressAt < PATIENCE_MS;
+  }
+
+  /** Divides the eviction of `bytes` among the shards of the highest ranks. */
+  #spread(bytes: number): void {
+    const donors = this.#donors();
+    const ranks = donors.reduce((sum, port) => sum + this.#rank(port), 0);
+    for (const port of donors) {
+      // Evicting lowers a shard's rank. Beyond this amount it may be the turn of others.
+      const most = dataBytes(port) / RANK_TOLERANCE;
+      this.#start(port, Math.min(most, (bytes * this.#rank(port)) / Math.max(1, ranks)));
+    }
+  }
+
+  #donors(): ShardPort[] {
+    const able = this.#options.ports.filter(({ shard }) => !this.#exhausted.has(shard));
+    const top = Math.max(...able.map((port) => this.#rank(port)));
+    return able.filter((port) => this.#rank(port) * RANK_TOLERANCE >= top);
+  }
+
+  #rank(port: ShardPort): number {
+    const { config, ports } = this.#options;
+    const evenShare = config.memoryBudget / ports.length;
+    return evictionRank(dataBytes(port), evenShare, port.engine.exports.victimIdleSeconds());
+  }
+
+  #start(port: ShardPort, bytes: number): void {
+    const { shard } = port;
+    if (this.#busy.has(shard) || this.#exhausted.has(shard)) return;
+    this.#busy.add(shard);
+    void this.#round(port, Math.ceil(bytes)).then((wasAny) => {
+      this.#busy.delete(shard);
+      if (!wasAny) this.#exhausted.add(shard);
+      this.check();
+    });
+  }
+
+  /** Evicts up to `bytes` from a shard. Returns false if there were no victims or the proposal failed. */
+  async #round(port: ShardPort, bytes: number): Promise<boolean> {
+    const { shard } = port;
+    const { config, internal, lane } = this.#options;
+    const asked = [Buffer.from(String(bytes)), Buffer.from(String(VICTIMS_MAX))];
+    const reply = parseReply((await internal.call(shard, VICTIMS, asked)).payload);
+    // The shard has freed garbage instead.
+    if (reply === 0) return true;
+    if (!Array.isArray(reply) || reply.length === 0) return false;
+    // Listing the victims has updated the shard's rank. They stay if other shards have much older ones.
+    if (dataBytes(port) <= shardCapacity(config.current) && !this.#donors().includes(port)) return true;
+    const byDatabase = new Map<number, Buffer[]>();
+    for (let i = 0; i < reply.length; i += 2) {
+      const database = Number(reply[i]);
+      const keys = byDatabase.get(database) ?? [];
+      byDatabase.set(database, keys);
+      keys.push(reply[i + 1] as Buffer);
+    }
+    this.rounds++;
+    const onlyVolatile = Buffer.from(config.current.maxmemoryPolicy.startsWith('volatile') ? '1' : '0');
+    const results = await Promise.all(
+      [...byDatabase].map(([database, keys]) =>
+        internal.callThroughLog(shard, EVICT, [onlyVolatile, ...keys], { database }, (batch) =>
+          lane.proposeOwn([{ shard, bytes: batch }]),
+        ),
+      ),
+    );
+    // An error means that the log refused. Any integer is success: with 0, the keys were already gone.
+    return results.every(({ payload }) => payload[0] === 0x3a);
+  }
+}
+
+/** Snapshot buffers do not count as data. */
+export function dataBytes({ engine: { exports } }: ShardPort): number {
+  return exports.usedBytes() - (exports.snapshotBytes() >>> 0);
+}

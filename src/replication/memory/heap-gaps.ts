@@ -1,0 +1,38 @@
+/**
+ * Keeps the shards' heaps near `maxmemory` when values get longer. A long value needs one run of free pages. Without a
+ * log, a shard evicts until it has one. With a log it must take the value at once, and its heap grows for good. So when
+ * a heap grows in spite of its gaps, evictor.ts frees more for a while, which joins the gaps.
+ */
+import { PAGE } from '../../engine/layout/memory.js';
+import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+
+/** Bytes to free for each byte of such growth. */
+const GROWTH_FACTOR = 8;
+/** The part of them that is left after a review: half in about 7 s. */
+const DECAY = 0.99;
+
+export class HeapGaps {
+  /** By shard, at the last call. */
+  readonly #residentPages: number[] = [];
+  #bytes = 0;
+
+  /** Call ten times per second. */
+  review(): void {
+    this.#bytes = Math.floor(this.#bytes * DECAY);
+  }
+
+  /** How far below `budget` the data should be now. Growth by up to `overshoot` is normal. */
+  toFree(ports: readonly ShardPort[], budget: number, overshoot: number): number {
+    let resident = 0;
+    let grown = 0;
+    for (const { shard, residentPages, engine } of ports) {
+      const hasGaps = (residentPages - engine.exports.usedPages()) * PAGE > overshoot / ports.length;
+      if (hasGaps) grown += Math.max(0, residentPages - (this.#residentPages[shard] ?? residentPages)) * PAGE;
+      this.#residentPages[shard] = residentPages;
+      resident += residentPages * PAGE;
+    }
+    if (resident > budget + overshoot) this.#bytes += grown * GROWTH_FACTOR;
+    this.#bytes = Math.min(this.#bytes, budget / 2);
+    return this.#bytes;
+  }
+}

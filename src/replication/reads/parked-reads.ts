@@ -1,0 +1,125 @@
+/**
+ * The queue of reads that wait for a read index, because this node is a follower or has no lease. They run once the
+ * leader has returned the index and the shards have applied the log up to it (Raft dissertation, section 6.4).
+ */
+import { isAfter, numberAfter } from '../../base/serial-number.js';
+import type { ReadsAllowed } from '../../message/consensus.js';
+import { CATCH_UP_POLL_MS } from '../../acceptor/shards/committed.js';
+import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+
+/** Batches of reads for one shard. */
+export interface ReadBatches {
+  readonly port: ShardPort;
+  readonly bytes: Uint8Array;
+}
+
+interface Parked {
+  readonly number: number;
+  readonly reads: readonly ReadBatches[];
+  /** Called when the reads may run, or with an error if they must fail. */
+  readonly settle: (error: string | undefined) => void;
+}
+
+export interface ParkedReadsOptions {
+  readonly ports: readonly ShardPort[];
+  /** Requests a read index for all reads up to this sequence number. */
+  readonly ask: (number: number) => void;
+  /** Whether this node holds the lease. Reads then wait only for the shards to apply their commit rings. */
+  readonly hasLease: () => boolean;
+  /** Applies committed entries on idle shards. */
+  readonly runCommitted: () => void;
+}
+
+export class ParkedReads {
+  readonly #options: ParkedReadsOptions;
+  readonly #parked: Parked[] = [];
+  readonly #allowed: ReadsAllowed[] = [];
+  #number = 0;
+  #isPolling = false;
+  /** The error for all reads, once the consensus thread has ended. */
+  #refusal: string | undefined;
+
+  constructor(options: ParkedReadsOptions) {
+    this.#options = options;
+  }
+
+  get isEmpty(): boolean {
+    return this.#parked.length === 0;
+  }
+
+  /** Whether some reads have their read index and wait only for the shards. */
+  get hasAllowed(): boolean {
+    return this.#allowed.length !== 0;
+  }
+
+  park(reads: readonly ReadBatches[], settle: (error: string | undefined) => void): void {
+    const number = numberAfter(this.#number);
+    this.#number = number;
+    this.#parked.push({ number, reads, settle });
+    const { ports, ask, hasLease } = this.#options;
+    if (this.#refusal !== undefined) {
+      setImmediate(() => this.#settle(number, this.#refusal));
+      return;
+    }
+    if (!hasLease()) {
+      ask(number);
+      return;
+    }
+    const positions = ports.map(({ committed }) => committed.head);
+    // Reads must not be released within the turn that parks them.
+    setImmediate(() => this.allow({ type: 'reads', number, positions }));
+  }
+
+  /** A read barrier: resolves once reads will see all writes acknowledged so far. Rejects without a read index. */
+  wait(): Promise<void> {
+    return new Promise((resolve, reject) =>
+      this.park([], (error) => (error === undefined ? resolve() : reject(new Error(error)))),
+    );
+  }
+
+  allow(allowed: ReadsAllowed): void {
+    this.#allowed.push(allowed);
+    this.#poll();
+  }
+
+  refuse(number: number, error: string): void {
+    this.#settle(number, error);
+  }
+
+  /** Fails the waiting reads and all later ones: no read index will come. */
+  close(error: string): void {
+    this.#refusal = error;
+    this.#allowed.length = 0;
+    this.#settle(this.#number, error);
+  }
+
+  #poll(): void {
+    this.#isPolling = false;
+    const { ports, runCommitted } = this.#options;
+    runCommitted();
+    while (this.#allowed.length !== 0) {
+      const { number, positions } = this.#allowed[0] as ReadsAllowed;
+      if (
+        !ports.every(({ committed, shard }) => committed.isBypassed || committed.hasRun(positions[shard] as number))
+      ) {
+        this.#pollLater();
+        return;
+      }
+      this.#allowed.shift();
+      this.#settle(number, undefined);
+    }
+  }
+
+  #pollLater(): void {
+    if (this.#isPolling) return;
+    this.#isPolling = true;
+    setTimeout(() => this.#poll(), CATCH_UP_POLL_MS);
+  }
+
+  #settle(number: number, error: string | undefined): void {
+    for (let first = this.#parked[0]; first !== undefined && !isAfter(first.number, number); first = this.#parked[0]) {
+      this.#parked.shift();
+      first.settle(error);
+    }
+  }
+}

@@ -1,0 +1,16 @@
+/** Wraps a handler that reads replicated state other than keys. */
+import { Failure } from '../message/value.js';
+import type { ClusterParts } from '../cluster/parts.js';
+import type { Handler } from '../clients/handler.js';
+
+/** With a log, waits until this node has all acknowledged changes. */
+export function upToDate<Parts extends ClusterParts>(handler: Handler<Parts>): Handler<Parts> {
+  return (context) => {
+    const log = context.isLogged ? undefined : context.server.replication();
+    if (log === undefined) return handler(context);
+    return log.confirmed().then(
+      () => handler(context),
+      (error: Error) => new Failure(error.message),
+    );
+  };
+}

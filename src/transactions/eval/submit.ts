@@ -1,0 +1,13 @@
+/** Where every run of a client's EVAL or FCALL starts. Next: scripts/executor.ts or ../../logged-units. */
+
+import type { UnitParts } from '../parts.js';
+import type { ScriptRequest } from '../scripts/task.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { LoggedUnitParts } from '../logged/logged-units.js';
+
+export type SubmitParts = UnitParts & LoggedUnitParts & ClusterParts;
+
+export function submitScript(server: SubmitParts, request: ScriptRequest): void {
+  if (server.replication() === undefined) server.ladder.submit(request);
+  else server.loggedUnits.requests.script(request);
+}

@@ -1,0 +1,147 @@
+/** Runs a committed transaction or script on all shards. Nothing of this node may influence what it does to the data. */
+
+import { ShardSet } from '../../base/shard-set.js';
+import { notDeterministic } from '../../commands/deterministic.js';
+import type { Mark } from '../../message/commit.js';
+import { Failure } from '../../message/value.js';
+import type { ScriptHost, ScriptResult } from '../runner/run.js';
+import type { Loan } from '../scheduler/execution.js';
+import type { ScriptTask } from '../scripts/task.js';
+import type { FramesPart } from '../scripts/dry-run.js';
+import { AGAIN, DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
+import type { Client } from '../../clients/client.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { runWork, settled, type Work } from '../../acceptor/scheduling/work.js';
+import { ReplyBuilder } from '../scheduler/exec-replies.js';
+import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
+import type { Guards } from './guards.js';
+import type { ScriptRoom } from './level-4/script-room.js';
+import type { InPlace, Outcome, PartResult, Parts } from './types.js';
+
+export type CommittedScript = ScriptTask & { readonly room: ScriptRoom };
+/** A Failure stands for a script that cannot be found. */
+export type CommittedPart = FramesPart | CommittedScript | Failure;
+
+type LoggedWork = (loan: Loan) => Work<Outcome | typeof AGAIN>;
+export type Done = (outcome: Outcome, micros: number) => void;
+
+/** Runs `work` with all shards lent, after the earlier units of the log. It is repeated while it returns AGAIN. */
+export function submitWork(
+  { units, ports }: Parts,
+  { client, logged }: { readonly client?: Client | undefined; readonly logged: Logged },
+  work: LoggedWork,
+  done: Done,
+): void {
+  units.submit(new WorkUnit(client, logged, new ShardSet().fill(ports.length), work, done));
+}
+
+class WorkUnit implements Unit {
+  readonly client: Client | undefined;
+  readonly logged: Logged;
+  readonly shards: ShardSet;
+  readonly #work: LoggedWork;
+  readonly #done: Done;
+  #outcome: Outcome = null;
+
+  constructor(client: Client | undefined, logged: Logged, shards: ShardSet, work: LoggedWork, done: Done) {
+    this.client = client;
+    this.logged = logged;
+    this.shards = shards;
+    this.#work = work;
+    this.#done = done;
+  }
+
+  run(loan: Loan): Progress | Promise<Progress> {
+    const result = runWork(this.#work(loan));
+    return result instanceof Promise ? result.then((settled) => this.#keep(settled)) : this.#keep(result);
+  }
+
+  #keep(result: Outcome | typeof AGAIN): Progress {
+    if (result === AGAIN) return AGAIN;
+    this.#outcome = result;
+    return DONE;
+  }
+
+  end(error: string | undefined, micros: number): void {
+    this.#done(error === undefined ? this.#outcome : new Failure(error), micros);
+  }
+}
+
+export function* runParts(
+  server: Parts,
+  loan: Loan,
+  parts: readonly CommittedPart[],
+  guards: Guards,
+  guard: string,
+  client: Client | undefined,
+  inPlace: InPlace | undefined,
+): Work<Outcome | typeof AGAIN> {
+  if (!(yield* avoidsHolds(server, loan, parts))) return AGAIN;
+  if (guard !== '') {
+    const isIntact = yield* guards.isIntact(guard, loan.session.nowMs);
+    guards.close(guard);
+    if (!isIntact) return null;
+  }
+  const reply = new ReplyBuilder(server.ports, client ?? { isGone: true, replyBytes: 0 });
+  const results: PartResult[] = [];
+  if (inPlace !== undefined) yield* inPlace(undefined);
+  for (const part of parts) {
+    if (results.length !== 0) yield;
+    if (part instanceof Failure) results.push(part);
+    else if ('frames' in part) results.push(yield* runFrames(loan, part, reply));
+    else
+      results.push(part.room.charge((yield* settled(server.ladder.runInside(loan, part))) as ScriptResult | Failure));
+    if (inPlace !== undefined) yield* inPlace(results.at(-1));
+  }
+  return results;
+}
+
+function viewsOf({ frames }: FramesPart): { bytes: Uint8Array; view: DataView } {
+  return { bytes: frames, view: new DataView(frames.buffer, frames.byteOffset, frames.length) };
+}
+
+/** This node's long reads may still need their keys unchanged. */
+function* avoidsHolds({ ports }: Parts, { session }: Loan, parts: readonly CommittedPart[]): Steps<boolean> {
+  for (const { shard, engine } of ports) {
+    if (engine.exports.hasHolds() === 0) continue;
+    for (const part of parts) {
+      if (!('frames' in part) || !session.mayRun(shard, viewsOf(part), 0, part.frames.length)) return false;
+      yield;
+    }
+  }
+  return true;
+}
+
+function* runFrames({ session }: Loan, part: FramesPart, reply: ReplyBuilder): Steps<AcceptorReply> {
+  const source = viewsOf(part);
+  const end = part.frames.length;
+  session.database = part.database;
+  session.protocol = part.protocol;
+  for (let at = 0; at < end; ) {
+    at = session.runFrames(source, at, end, reply);
+    if (at < end) yield;
+  }
+  return reply.take();
+}
+
+/** Answers the acceptor commands of an entry's scripts. */
+export function answersAt({ timeMs, aheadMs }: Mark): ScriptHost['ask'] {
+  return (command) => {
+    switch (command.name) {
+      case 'time': {
+        // Rounded like the engine's times, so that PEXPIREAT agrees with it.
+        const ms = Math.floor(timeMs) - Math.trunc(aheadMs);
+        const texts = [Math.floor(ms / 1000), (ms % 1000) * 1000].map(String);
+        return `*2\r\n${texts.map((text) => `$${text.length}\r\n${text}\r\n`).join('')}`;
+      }
+      case 'publish':
+      case 'spublish':
+      case 'wait':
+        return ':0\r\n';
+      case 'waitaof':
+        return '*2\r\n:0\r\n:0\r\n';
+      default:
+        return notDeterministic(command);
+    }
+  };
+}

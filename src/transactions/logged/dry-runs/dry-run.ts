@@ -1,0 +1,316 @@
+/**
+ * One dry run: takes requests from the head of the queue, runs them in order under one journal, and rolls back. What they
+ * have written becomes one entry. A single node commits and applies that within the same loan. Otherwise it is proposed.
+ */
+import { performance } from 'node:perf_hooks';
+import { Abort, type AbortReason } from '../../session/abort.js';
+import { ShardSet } from '../../../base/shard-set.js';
+import type { Mark } from '../../../message/commit.js';
+import { Failure } from '../../../message/value.js';
+import type { Code, ScriptRun } from '../../runner/run.js';
+import { copyBetween, type MemoryViews } from '../../../wasm/copy.js';
+import type { Loan } from '../../scheduler/execution.js';
+import type { ScriptTask } from '../../scripts/task.js';
+import { type PartsRun, runParts, type TransactionPart } from '../../scripts/dry-run.js';
+import type { Inline } from '../../scripts/inline.js';
+import { AGAIN, CLIENT_KILLED, DONE, type Logged, type Progress, REVISED, type Unit } from '../../scheduler/unit.js';
+import type { Replication } from '../../../replication/replication.js';
+import { runWork, settled, type Work } from '../../../acceptor/scheduling/work.js';
+import { currentRun } from '../current-function.js';
+import type { Outcome, PartResult } from '../types.js';
+import type { DirectParts } from './direct-burst.js';
+import { avoidsHolds, mayShareUnit, replayOwn, senderOf } from './replay.js';
+import type { Draft, Recorded, Request } from './types.js';
+
+/** No further request starts after this long, or once the entry has this many bytes. Other clients wait meanwhile. */
+const RUN_MS = 1.5;
+const ENTRY_BYTES = 128 * 1024;
+/** RUN_MS where each entry waits for a sync or for peers, which takes milliseconds itself. */
+const PROPOSED_RUN_MS = 5;
+/** A transaction's frames are long after this many steps. A step inside a command counts for more. */
+const FRAME_STEPS = 256;
+const JOB_STEPS = 32;
+const KILLED = new Failure(CLIENT_KILLED);
+
+export interface DryRunResult {
+  /** No request can run now. */
+  readonly error?: string;
+  /** Set if any request has run. It comes with the entry to propose, or with the outcomes if that needs no proposal. */
+  readonly draft?: Draft;
+  readonly entry?: Uint8Array;
+  readonly outcomes?: readonly PartResult[][];
+  /** How long applying the entry has taken, if it was committed here. */
+  readonly replayMicros?: number | undefined;
+}
+
+export interface DryRunOwner extends DirectParts {
+  /** The run takes its requests from here. */
+  readonly waiting: Request[];
+  /** Called while a script thread has the shards. Returns the function that says when that is over. */
+  whileLong(): () => void;
+  ended(result: DryRunResult): void;
+}
+
+export class DryRun implements Unit {
+  readonly client = undefined;
+  /** Set once its entry is committed: a failure must then stop the node. */
+  logged: Logged | undefined;
+  readonly shards = new ShardSet();
+  readonly isLong: boolean;
+  ready: Promise<void> | undefined;
+  readonly #owner: DryRunOwner;
+  readonly #log: Replication;
+  readonly #recorded: Recorded[] = [];
+  /** Requests that have ended without a run. */
+  readonly #refused: (readonly [Request, Outcome])[] = [];
+  #segments: MemoryViews;
+  #wakes = false;
+  #result: DryRunResult = {};
+
+  constructor(owner: DryRunOwner, log: Replication) {
+    this.#owner = owner;
+    this.#log = log;
+    this.#segments = owner.recorder.recording;
+    this.isLong = owner.waiting[0]?.isLong === true;
+    this.shards.fill(owner.server.ports.length);
+  }
+
+  run(loan: Loan): Progress | Promise<Progress> {
+    const { server, recorder, waiting } = this.#owner;
+    if (waiting.length === 0) return DONE;
+    const needsLua = server.ladder.inline === undefined && waiting[0]?.script !== undefined;
+    const mark = needsLua ? undefined : recorder.begin(loan, undefined);
+    if (mark !== undefined) return runWork(this.#run(loan, mark));
+    this.ready = needsLua ? server.ladder.load() : this.#log.lane.caughtUp();
+    return REVISED;
+  }
+
+  *#run(loan: Loan, mark: Mark): Work<Progress> {
+    const { server, recorder, entries } = this.#owner;
+    try {
+      const isHeld = yield* this.#record(loan);
+      loan.session.rollback();
+      loan.session.recording = undefined;
+      if (this.#recorded.length === 0) return isHeld ? AGAIN : DONE;
+      const draft = { mark, requests: this.#recorded, segments: this.#segments, wakes: this.#wakes };
+      const scripts = this.#scriptsThatWrote();
+      const entry = scripts && entries.write(mark, this.#segments, this.#end, scripts);
+      const isFree = yield* avoidsHolds(loan, this.#segments, 0, this.#end);
+      if (isFree && (entry === undefined ? this.#isFinal : this.#commitHere(entry, mark, scripts))) {
+        loan.beginLogged(senderOf(this.#recorded), mark.timeMs);
+        const since = performance.now();
+        const outcomes = yield* replayOwn(server, loan, this.#segments, this.#recorded);
+        this.#result = { draft, outcomes, replayMicros: this.logged && (performance.now() - since) * 1000 };
+      } else {
+        const proposal = entry ?? entries.write(mark, this.#segments, this.#end, []);
+        this.#result = { draft: { ...draft, segments: this.#ownSegments() }, entry: proposal };
+      }
+      return DONE;
+    } finally {
+      recorder.end(loan, this.logged !== undefined);
+    }
+  }
+
+  /** Returns true if it has stopped at a key that a long read holds. */
+  *#record(loan: Loan): Work<boolean> {
+    const { server, recorder, waiting } = this.#owner;
+    const { session } = loan;
+    const began = performance.now();
+    const runMs = this.#log.lane.end.tail === undefined ? PROPOSED_RUN_MS : RUN_MS;
+    for (let since = began; waiting.length !== 0 && this.#takes(waiting[0] as Request); ) {
+      const request = waiting[0] as Request;
+      const isFirst = this.#recorded.length === 0;
+      const refusal = yield* this.#refusalOf(request, loan);
+      if (refusal !== undefined) {
+        this.#refused.push([waiting.shift() as Request, refusal]);
+        continue;
+      }
+      if (isFirst && request.script !== undefined && !this.isLong) session.openJournal();
+      const start = recorder.recording.length;
+      const run = this.isLong ? yield* this.#runOnThread(request, loan) : this.#runHere(request, loan);
+      if (run instanceof Failure) {
+        this.#refused.push([waiting.shift() as Request, run]);
+        return false;
+      }
+      if (run.abort !== undefined) return this.#noteAbort(request, run, isFirst);
+      const now = performance.now();
+      this.#recorded.push({ request, start, ends: run.ends, results: run.results, micros: (now - since) * 1000 });
+      waiting.shift();
+      since = now;
+      this.#wakes = this.isLong ? server.blocking.hasWaiters : session.wakes;
+      if (this.#wakes || this.isLong || now - began >= runMs) break;
+    }
+    return false;
+  }
+
+  /** Whether the request may be the next of this run. Only the first one can check watches. */
+  #takes(request: Request): boolean {
+    const { server, recorder } = this.#owner;
+    const last = this.#recorded.at(-1)?.request;
+    if (request.isLong !== this.isLong) return false;
+    if (last === undefined) return request.script === undefined || server.ladder.inline !== undefined;
+    if (request.watcher !== undefined || (request.script === undefined) !== (last.script === undefined)) return false;
+    if (recorder.recording.loggedBytes >= ENTRY_BYTES) return false;
+    return this.#log.lane.end.tail === undefined || mayShareUnit(server, last, request);
+  }
+
+  /** Null if a watched key has changed. */
+  *#refusalOf({ client, watcher }: Request, { session }: Loan): Work<Failure | null | undefined> {
+    if (client.isKilled) return KILLED;
+    return watcher === undefined || (yield* this.#owner.server.watches.areUnchanged(watcher, session.nowMs))
+      ? undefined
+      : null;
+  }
+
+  #runHere(request: Request, loan: Loan): PartsRun {
+    const { server, recorder } = this.#owner;
+    const { recording } = recorder;
+    const parts = this.#partsOf(request);
+    if (request.script === undefined) {
+      // Nothing needs their results before the entry is applied.
+      const ends = parts.map((part) => {
+        if (part !== undefined && 'frames' in part) recording.addFrames(part, part.frames);
+        return recording.endSegment();
+      });
+      return { ends, results: [], abort: undefined };
+    }
+    let steps = 0;
+    const { inline, needs } = server.ladder;
+    return runParts(parts, loan.session, {
+      runScript: (run) => {
+        const result = (inline as Inline).runInJournal(
+          this.#taskOf(request, run),
+          loan,
+          server.config.current.scriptMaxMemory,
+        );
+        if (result === 'long') needs.of(run).noteLong();
+        else needs.find(run)?.noteShort();
+        return result;
+      },
+      step: (isInsideFrame) => {
+        steps += isInsideFrame ? JOB_STEPS : 1;
+        if (steps > FRAME_STEPS) throw new Abort('long');
+      },
+    });
+  }
+
+  *#runOnThread(request: Request, loan: Loan): Work<PartsRun | Failure> {
+    const { server, recorder } = this.#owner;
+    const dryRun = { parts: this.#partsOf(request), limits: recorder.recording.limits };
+    const task = { ...this.#taskOf(request, request.script as ScriptRun), dryRun };
+    const end = this.#owner.whileLong();
+    try {
+      const { run, error } = yield* settled(server.ladder.runDry(loan, task));
+      if (run === undefined) return error as Failure;
+      if (run.abort === 'killed') return this.#replace(request, run, error as Failure) ?? { ...run, abort: 'long' };
+      this.#segments = { bytes: run.segments, view: new DataView(run.segments.buffer) };
+      return run;
+    } finally {
+      end();
+    }
+  }
+
+  /** A library may have changed while the request waited. */
+  #partsOf({ parts }: Request): (TransactionPart | undefined)[] {
+    return parts.map((part, i) => {
+      if (part instanceof Failure || 'frames' in part) return part instanceof Failure ? undefined : part;
+      const run = currentRun(this.#owner.server.scripts, part.run);
+      if (run === part.run) return part;
+      parts[i] = run instanceof Failure ? run : { run };
+      return run instanceof Failure ? undefined : { run };
+    });
+  }
+
+  #taskOf({ client }: Request, run: ScriptRun): ScriptTask {
+    const { scripts } = this.#owner.server;
+    return { client, run, ask: (command, args, protocol) => scripts.ask(client, command, args, protocol) };
+  }
+
+  /** Prepares the request's next run. Returns true if that must wait for a held key. */
+  #noteAbort(request: Request, run: PartsRun, isFirst: boolean): boolean {
+    const { recorder, waiting } = this.#owner;
+    const reason = run.abort as AbortReason;
+    if (reason === 'held') return true;
+    if (reason === 'long') {
+      request.isLong = true;
+    } else if (isFirst) {
+      // Behind others, it has shared their limits.
+      const failure = this.#replace(request, run, recorder.failureOf(reason));
+      if (failure !== undefined) this.#refused.push([waiting.shift() as Request, failure]);
+    }
+    return false;
+  }
+
+  /** A transaction runs again without its aborted script. Returns the request's outcome if it has nothing left to run. */
+  #replace({ parts, inPlace }: Request, { ends }: PartsRun, failure: Failure): Failure | undefined {
+    const part = parts[ends.length];
+    if (inPlace === undefined) return failure;
+    if (part === undefined || !('run' in part))
+      return new Failure(`EXECABORT Transaction discarded because of: ${failure.text}`);
+    parts[ends.length] = failure;
+    return undefined;
+  }
+
+  /** Undefined if nothing has written. */
+  #scriptsThatWrote(): Code[] | undefined {
+    const scripts: Code[] = [];
+    let writes = false;
+    for (const { request, results } of this.#recorded) {
+      for (const [i, part] of request.parts.entries()) {
+        const hasWritten = 'frames' in part || results[i]?.hasWritten === true;
+        writes ||= hasWritten;
+        if (!hasWritten || !('run' in part) || part.run.functionName !== undefined) continue;
+        if (!scripts.includes(part.run.code)) scripts.push(part.run.code);
+      }
+    }
+    return writes ? scripts : undefined;
+  }
+
+  /** Where the segments of the recorded requests end. */
+  get #end(): number {
+    const last = this.#recorded.at(-1) as Recorded;
+    return last.ends.at(-1) ?? last.start;
+  }
+
+  /** Whether a run without writes may be answered now. If not, an empty entry proves that it has seen the latest data. */
+  get #isFinal(): boolean {
+    const { server } = this.#owner;
+    const recorded = this.#recorded;
+    return (
+      this.#log.hasLease &&
+      recorded.every(
+        ({ request }, i) => i === 0 || mayShareUnit(server, (recorded[i - 1] as Recorded).request, request),
+      )
+    );
+  }
+
+  #commitHere(entry: Uint8Array, mark: Mark, scripts: readonly Code[] = []): boolean {
+    const { end } = this.#log.lane;
+    if (end.tail?.tryTake() !== true) return false;
+    const isCommitted = end.append(entry, mark);
+    end.tail.giveBack();
+    if (!isCommitted) return false;
+    this.logged = { timeMs: mark.timeMs, sequence: 0 };
+    this.#owner.entries.adoptScripts(scripts);
+    return true;
+  }
+
+  /** The recording is reused before the entry is applied. */
+  #ownSegments(): MemoryViews {
+    if (this.#segments !== this.#owner.recorder.recording) return this.#segments;
+    const bytes = new Uint8Array(this.#end);
+    const copy = { bytes, view: new DataView(bytes.buffer) };
+    copyBetween(copy, 0, this.#segments, 0, bytes.length);
+    return copy;
+  }
+
+  end(error: string | undefined): void {
+    for (const [request, outcome] of this.#refused) request.settle(outcome, 0);
+    if (error === undefined) {
+      this.#owner.ended(this.#result);
+      return;
+    }
+    for (const { request } of this.#recorded) request.settle(new Failure(error), 0);
+    this.#owner.ended({ error });
+  }
+}

@@ -1,0 +1,249 @@
+/**
+ * The scripts and transactions that wait for a dry run (docs/replicated-scripts.md), and the one entry that is in flight.
+ * A run first assumes that nobody else writes. If another entry takes its place, its requests run again, and later runs ask
+ * the leader for a window until they find the log quiet again.
+ *
+ * Next: dry-run.ts, then consensus/propose/own-window.ts. The entry comes back to `apply`.
+ */
+import type { WindowNews } from '../../../message/consensus.js';
+import { Failure } from '../../../message/value.js';
+import { WRITES_SEGMENTS } from '../../../message/writes-entry.js';
+import type { MemoryViews } from '../../../wasm/copy.js';
+import type { Loan } from '../../scheduler/execution.js';
+import type { ScriptRequest } from '../../scripts/task.js';
+import { discardingSink } from '../../scripts/dry-run.js';
+import type { UpcomingKeys } from '../../scripts/upcoming-keys.js';
+import { AGAIN, type Logged } from '../../scheduler/unit.js';
+import type { Replication } from '../../../replication/replication.js';
+import type { Work } from '../../../acceptor/scheduling/work.js';
+import type { Bodies } from '../bodies.js';
+import { type Done, submitWork } from '../committed-unit.js';
+import type { Outcome, PartResult, Parts } from '../types.js';
+import { WritingScripts } from '../writing-scripts.js';
+import { DirectBurst } from './direct-burst.js';
+import { DryRun, type DryRunOwner, type DryRunResult } from './dry-run.js';
+import { WritesEntries } from './entry.js';
+import { Recorder } from './recorder.js';
+import { avoidsHolds, mayShareUnit, replay, replayOwn, senderOf } from './replay.js';
+import type { Draft, Recorded, Request } from './types.js';
+
+export class DryRunQueue implements DryRunOwner {
+  readonly server: Parts;
+  readonly writers: WritingScripts = new WritingScripts();
+  readonly recorder: Recorder;
+  readonly entries: WritesEntries;
+  readonly waiting: Request[] = [];
+  /** `proposed` lasts until the entry has been applied. `serving`: it has woken waiters, whose pops go first. */
+  #state: 'idle' | 'running' | 'proposed' | 'serving' = 'idle';
+  /** The draft whose entry has been proposed and has not come back. */
+  #draft: Draft | undefined;
+  #draftSequence = 0;
+  /** A single node gets the tail back when the entry after this base has been decided. */
+  #tailAfter: number | undefined;
+  #window: 'none' | 'asked' | 'granted' = 'none';
+  /** Others have written since the last run or the one before. */
+  #isContended = false;
+  /** The index of the last entry that has come back. */
+  #lastIndex = 0;
+  #isScheduled = false;
+
+  constructor(server: Parts, bodies: Bodies) {
+    this.server = server;
+    this.recorder = new Recorder(server);
+    this.entries = new WritesEntries(bodies, server.scripts.cache);
+  }
+
+  get isIdle(): boolean {
+    return this.#state === 'idle' && this.#window === 'none' && this.waiting.length === 0;
+  }
+
+  get #log(): Replication {
+    return this.server.replication() as Replication;
+  }
+
+  add(request: Request): void {
+    this.waiting.push(request);
+    this.#schedule();
+  }
+
+  /** Runs as many of the scripts as a single node can commit at once. Undefined if it cannot do that now. */
+  runBurst(requests: readonly ScriptRequest[], keys: UpcomingKeys): DirectBurst | undefined {
+    const log = this.#log;
+    if (this.#state !== 'idle' || this.#window !== 'none') return undefined;
+    const burst = new DirectBurst(this, log.lane.end, requests, keys);
+    if (!this.server.units.tryNow(burst)) return undefined;
+    if (burst.isLogged) this.#noteEntry(burst.ms * 1000);
+    return burst;
+  }
+
+  /** For an entry that this node has committed itself. A replay takes at most `micros`. */
+  #noteEntry(micros: number): void {
+    const { lane, evictor } = this.#log;
+    lane.entries++;
+    this.server.ports[0]?.meter.countApplying(micros);
+    evictor.check();
+  }
+
+  /** The requests of a turn share a run. */
+  #schedule(): void {
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
+    setImmediate(() => {
+      this.#isScheduled = false;
+      this.#advance();
+    });
+  }
+
+  #advance(): void {
+    const first = this.waiting[0];
+    if (this.#state === 'running' || this.#draft?.wakes === true || this.#tailAfter !== undefined) return;
+    if (first === undefined || this.#state === 'serving') {
+      if (this.#state !== 'proposed') this.#release();
+    } else if (this.#window === 'none' && (this.#isContended || first.isLong)) {
+      this.#window = 'asked';
+      this.#log.tellWindow({ type: 'window', action: 'ask' });
+    } else if (this.#state === 'idle' && this.#window !== 'asked') {
+      this.#state = 'running';
+      this.server.units.submit(new DryRun(this, this.#log));
+    }
+  }
+
+  #release(): void {
+    if (this.#window !== 'granted') return;
+    this.#window = 'none';
+    this.#log.tellWindow({ type: 'window', action: 'release' });
+  }
+
+  /** Keeps the window. The requests behind a long script get BUSY like all others. */
+  whileLong(): () => void {
+    const { config, dispatcher } = this.server;
+    const timer = setInterval(() => {
+      this.#log.tellWindow({ type: 'window', action: 'renew' });
+      const { busy, busyError } = dispatcher.reservations;
+      if (!busy.isEmpty) refuse(this.waiting.splice(1), busyError);
+    }, config.current.clusterTick);
+    return () => clearInterval(timer);
+  }
+
+  ended({ error, draft, entry, outcomes, replayMicros }: DryRunResult): void {
+    this.#state = 'idle';
+    if (error !== undefined) refuse(this.waiting.splice(0), error);
+    if (draft !== undefined && entry !== undefined) {
+      this.#state = 'proposed';
+      this.#draft = draft;
+      this.#draftSequence = this.entries.sequenceOf(entry);
+      if (this.#log.lane.end.tail !== undefined) this.#tailAfter = draft.mark.index - 1;
+      this.#window = 'none';
+      this.#log.tellWindow({ type: 'window', action: 'propose', data: this.entries.detach(entry) });
+      this.#log.lane.entries++;
+    } else if (draft !== undefined && outcomes !== undefined) {
+      this.#release();
+      this.#answer(draft, draft.requests, outcomes);
+      if (replayMicros !== undefined) this.#noteEntry(replayMicros);
+    }
+    this.#schedule();
+  }
+
+  take(news: WindowNews): void {
+    if (news.news !== 'refused' && news.base === this.#tailAfter) this.#tailAfter = undefined;
+    if (news.news === 'granted') {
+      this.#window = 'granted';
+      this.#isContended = news.base !== this.#lastIndex && this.#log.lane.end.tail === undefined;
+    } else if (news.news === 'refused') {
+      this.#window = 'none';
+      refuse(this.waiting.splice(0), news.error);
+    } else if (this.#draft?.mark.index === news.base + 1) {
+      const requests = this.#draft.requests.map(({ request }) => request);
+      this.#draft = undefined;
+      this.#state = 'idle';
+      this.#isContended = true;
+      if (news.news === 'failed') refuse(requests, news.error);
+      else this.waiting.unshift(...requests);
+    }
+    this.#advance();
+  }
+
+  /** Submits the units of a committed entry. `begin` returns the function that ends one. */
+  apply(data: Uint8Array, logged: Logged, begin: () => Done): void {
+    const { server } = this;
+    const entry = { bytes: data, view: new DataView(data.buffer, data.byteOffset, data.length) };
+    const end = this.entries.read(entry);
+    const draft = this.entries.sequenceOf(data) === this.#draftSequence ? this.#draft : undefined;
+    if (draft === undefined) {
+      submitWork(server, { logged }, (loan) => replayOthers(loan, entry, end), begin());
+      return;
+    }
+    if (logged.mark?.index !== draft.mark.index || logged.timeMs !== draft.mark.timeMs)
+      throw new Error(`the writes for entry ${draft.mark.index} have come back at another place or time`);
+    this.#draft = undefined;
+    const { requests } = draft;
+    for (let from = 0, to = 1; from < requests.length; to++) {
+      const next = requests[to]?.request;
+      if (next !== undefined && mayShareUnit(server, (requests[to - 1] as Recorded).request, next)) continue;
+      this.#submitOwn(draft, requests.slice(from, to), logged, begin());
+      from = to;
+    }
+  }
+
+  #submitOwn(draft: Draft, requests: readonly Recorded[], logged: Logged, done: Done): void {
+    const { server } = this;
+    const { segments } = draft;
+    const last = requests.at(-1) as Recorded;
+    let outcomes: PartResult[][] = [];
+    function* work(loan: Loan): Work<Outcome | typeof AGAIN> {
+      if (!(yield* avoidsHolds(loan, segments, requests[0]?.start ?? 0, last.ends.at(-1) ?? 0))) return AGAIN;
+      outcomes = yield* replayOwn(server, loan, segments, requests);
+      return null;
+    }
+    submitWork(server, { client: senderOf(requests), logged }, work, (outcome, micros) => {
+      if (last === draft.requests.at(-1)) this.#noteApplied(draft);
+      if (outcome instanceof Failure) for (const { request } of requests) request.settle(outcome, 0);
+      else this.#answer(draft, requests, outcomes);
+      done(outcome, micros);
+    });
+  }
+
+  /** The next run may follow before the consensus thread knows. */
+  #noteApplied({ mark }: Draft): void {
+    const { lane, evictor } = this.#log;
+    lane.end.noteApplied(mark);
+    this.#lastIndex = mark.index;
+    this.#state = 'idle';
+    evictor.check();
+    this.#schedule();
+  }
+
+  /** The request that wakes waiters is answered when they are served, so that nothing overtakes them. */
+  #answer(draft: Draft, requests: readonly Recorded[], outcomes: readonly PartResult[][]): void {
+    const waking = draft.wakes ? draft.requests.at(-1) : undefined;
+    for (const [i, recorded] of requests.entries()) {
+      const settle = (): void => recorded.request.settle(outcomes[i] as PartResult[], recorded.micros);
+      if (recorded === waking) this.#afterServing(settle);
+      else settle();
+    }
+  }
+
+  #afterServing(settle: () => void): void {
+    this.#state = 'serving';
+    this.#release();
+    // The signals follow the unit's end.
+    setImmediate(() =>
+      this.server.blocking.whenServed(() => {
+        this.#state = 'idle';
+        settle();
+        this.#advance();
+      }),
+    );
+  }
+}
+
+function refuse(requests: readonly Request[], error: string): void {
+  const failure = new Failure(error);
+  for (const request of requests) request.settle(failure, 0);
+}
+
+function* replayOthers(loan: Loan, entry: MemoryViews, end: number): Work<null | typeof AGAIN> {
+  if (!(yield* avoidsHolds(loan, entry, WRITES_SEGMENTS, end))) return AGAIN;
+  yield* replay(loan.session, entry, WRITES_SEGMENTS, end, discardingSink(loan.session));
+  return null;
+}

@@ -1,0 +1,94 @@
+/** Puts a loan's shards into a dry run of the log's next entry, and takes them out of it. */
+import type { AbortReason } from '../../session/abort.js';
+import { Recording, type RecordingLimits } from '../../session/recording.js';
+import { longestString } from '../../../config/index.js';
+import { MIB, PAGE } from '../../../engine/layout/memory.js';
+import type { Mark } from '../../../message/commit.js';
+import type { Failure } from '../../../message/value.js';
+import type { Loan } from '../../scheduler/execution.js';
+import { outcomeOf, SCRIPT_OOM } from '../../scripts/limits.js';
+import type { Client } from '../../../clients/client.js';
+import type { Evictor } from '../../../replication/memory/evictor.js';
+import type { Replication } from '../../../replication/replication.js';
+import type { Parts } from '../types.js';
+
+/** Peers refuse messages of over 1 GiB. */
+const ENTRY_MAX = 768 * MIB;
+/** Several threads hold a copy of an entry, so it may take only this part of `maxmemory`, or ENTRY_MIN if that is more. */
+const ENTRY_SHARE = 1 / 2;
+const ENTRY_MIN = 64 * MIB;
+/** Reads beyond this many bytes are missing from the statistics. Tracking and key events need all. */
+const READS_MAX = 4 * MIB;
+/** As without a log, a run may exceed `maxmemory` by this part of it, or by OVERDRAFT_MIN if that is more. */
+const OVERDRAFT_SHARE = 1 / 4;
+const OVERDRAFT_MIN = 64 * MIB;
+/** A script that frees memory needs some for its journal. */
+const ROOM_MIN = MIB;
+
+export class Recorder {
+  readonly #server: Parts;
+  readonly recording = new Recording();
+  /** Whether `script-max-stored` is the tightest limit on the growth of a shard, and on the entry's size. */
+  #limitsGrowth = false;
+  #limitsEntry = false;
+  /** Paused by the run in progress. */
+  #evictor: Evictor | undefined;
+
+  constructor(server: Parts) {
+    this.#server = server;
+  }
+
+  /**
+   * The loan must have all shards. Returns undefined if they have yet to run some entries. `client` is given if the run's
+   * changes will be kept.
+   */
+  begin(loan: Loan, client: Client | undefined): Mark | undefined {
+    const { ports, config, replication } = this.#server;
+    const log = replication() as Replication;
+    const mark = log.lane.end.nextMark(longestString(config.current));
+    let usedBytes = 0;
+    for (const { committed, engine } of ports) {
+      if (!committed.isDone) return undefined;
+      usedBytes += engine.exports.usedPages() * PAGE;
+    }
+    const { budget, room: shardRoom, memoryRoom } = log.admission;
+    const free = Math.max(0, budget - usedBytes) + Math.max(budget * OVERDRAFT_SHARE, OVERDRAFT_MIN);
+    const room = Math.max(Math.min(free, shardRoom, memoryRoom), ROOM_MIN);
+    const stored = config.current.scriptMaxStored || Number.POSITIVE_INFINITY;
+    const pages = Math.ceil(Math.min(room, stored) / PAGE);
+    const { index, timeMs, aheadMs, databases, stringMax } = mark;
+    for (const { engine } of ports) engine.exports.beginDryRun(index, timeMs, aheadMs, databases, stringMax, pages);
+    this.#limitsGrowth = stored <= room;
+    this.recording.begin(this.#limits(stored, client === undefined));
+    this.#evictor = log.evictor;
+    log.evictor.isPaused = true;
+    loan.beginLogged(client, timeMs);
+    loan.session.recording = this.recording;
+    return mark;
+  }
+
+  #limits(stored: number, keepsReads: boolean): RecordingLimits {
+    const { config, keyNotes } = this.#server;
+    const most = Math.min(ENTRY_MAX, Math.max(config.memoryBudget * ENTRY_SHARE, ENTRY_MIN));
+    const readsMax = keyNotes.classes === 0 ? READS_MAX : most;
+    this.#limitsEntry = stored <= most;
+    return {
+      bytes: Math.min(most, stored),
+      localBytes: keepsReads ? readsMax : 0,
+      steps: config.current.scriptMaxSteps || Number.POSITIVE_INFINITY,
+    };
+  }
+
+  /** `isLogged`: the entry has been committed, and the shards have its changes or get them within this loan. */
+  end({ session }: Loan, isLogged: boolean): void {
+    session.recording = undefined;
+    (this.#evictor as Evictor).isPaused = false;
+    for (const { engine } of this.#server.ports) engine.exports.endDryRun(isLogged);
+  }
+
+  /** The error for a script that was aborted although it ran first. */
+  failureOf(reason: AbortReason): Failure {
+    if (reason !== 'full' && reason !== 'stored') return outcomeOf(reason) as Failure;
+    return (reason === 'full' ? this.#limitsGrowth : this.#limitsEntry) ? (outcomeOf('stored') as Failure) : SCRIPT_OOM;
+  }
+}

@@ -1,0 +1,94 @@
+/** Applies the segments of a committed entry of writes, on a loan of all shards. */
+import { segmentAt } from '../../session/recording.js';
+import type { Session } from '../../session/session.js';
+import type { ReplySink } from '../../session/types.js';
+import { CONN_NO_TOUCH_FLAG } from '../../../engine/layout/connection.js';
+import { Failure } from '../../../message/value.js';
+import type { ScriptResult } from '../../runner/run.js';
+import type { MemoryViews } from '../../../wasm/copy.js';
+import type { Loan } from '../../scheduler/execution.js';
+import { discardingSink } from '../../scripts/dry-run.js';
+import type { Client } from '../../../clients/client.js';
+import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import type { Work } from '../../../acceptor/scheduling/work.js';
+import { ReplyBuilder } from '../../scheduler/exec-replies.js';
+import type { PartResult, Parts } from '../types.js';
+import type { Recorded, Request } from './types.js';
+
+/** Segments of this many bytes make one step. Work that does not end within a slice must keep its shards, which costs more. */
+const STEP_BYTES = 256 * 1024;
+
+/** Whether no long read of this node needs a key of the segments unchanged. */
+export function* avoidsHolds({ session, ports }: Loan, source: MemoryViews, from: number, to: number): Steps<boolean> {
+  for (const { shard, engine } of ports) {
+    if (engine.exports.hasHolds() === 0) continue;
+    for (let at = from; at < to; yield) {
+      const { start, end } = segmentAt(source, at);
+      if (!session.mayRun(shard, source, start, end)) return false;
+      at = end;
+    }
+  }
+  return true;
+}
+
+/** Runs the segments between two byte offsets. Local ones use up no versions. */
+export function* replay(session: Session, source: MemoryViews, from: number, to: number, sink: ReplySink): Steps<void> {
+  for (let at = from, stepStart = from; at < to; ) {
+    const { database, protocol, isLocal, start, end } = segmentAt(source, at);
+    const { sequence } = session;
+    session.database = database;
+    session.protocol = protocol;
+    for (at = start; at < end; ) {
+      const next = session.runFrames(source, at, end, sink);
+      if (next === at || next - stepStart > STEP_BYTES) {
+        stepStart = next;
+        yield;
+      }
+      at = next;
+    }
+    if (isLocal) session.sequence = sequence;
+  }
+}
+
+/**
+ * Whether two neighbours may be replayed as one unit. Its shards know only the first client, and its key events follow
+ * the messages of all its scripts.
+ */
+export function mayShareUnit({ keyNotes, acceptor }: Parts, first: Request, next: Request): boolean {
+  if (keyNotes.classes !== 0 || first.inPlace !== undefined || next.inPlace !== undefined) return false;
+  if (first.client === next.client) return true;
+  const flagsOf = ({ connection }: Client): number => (connection.closed ? 0 : acceptor.records.flags(connection));
+  return ((flagsOf(first.client) | flagsOf(next.client)) & CONN_NO_TOUCH_FLAG) === 0;
+}
+
+/** The client whose commands these are to the shards. */
+export function senderOf(requests: readonly Recorded[]): Client | undefined {
+  return requests.find(({ request }) => !request.client.connection.closed)?.request.client;
+}
+
+/** Replays this node's requests. Returns the results of each: scripts have theirs from the dry run. */
+export function* replayOwn(
+  { ports }: Parts,
+  loan: Loan,
+  segments: MemoryViews,
+  requests: readonly Recorded[],
+): Work<PartResult[][]> {
+  const { session } = loan;
+  const discard = discardingSink(session);
+  const outcomes: PartResult[][] = [];
+  for (const { request, start, ends, results } of requests) {
+    const { client, parts, inPlace } = request;
+    const outcome: PartResult[] = [];
+    if (inPlace !== undefined) yield* inPlace(undefined);
+    for (let i = 0; i < parts.length; i++) {
+      const part = parts[i] as Request['parts'][number];
+      const reply = 'frames' in part ? new ReplyBuilder(ports, client) : undefined;
+      yield* replay(session, segments, ends[i - 1] ?? start, ends[i] as number, reply ?? discard);
+      const result = part instanceof Failure ? part : (reply?.take() ?? (results[i] as ScriptResult));
+      outcome.push(result);
+      if (inPlace !== undefined) yield* inPlace(result);
+    }
+    outcomes.push(outcome);
+  }
+  return outcomes;
+}

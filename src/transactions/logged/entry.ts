@@ -1,0 +1,216 @@
+/**
+ * The log entry (message/log-entry.ts, LOG_UNITS) for transactions and scripts. Its payload is a sequence of records, each a
+ * u32 tag and fields. Zeros pad it to a multiple of 8 bytes.
+ *
+ *   text      u32 length | bytes, padded to 4          texts     u32 count | text...
+ *   bytes     u32 length | padding to 8 | bytes, a multiple of 8
+ *
+ *   BODY      text SHA-1 | text source
+ *   SETTINGS  text JSON, for the entry's later scripts: their user, conditions and limits. The `stringMax` of an
+ *             entry's first one holds for all its commands
+ *   FRAMES    u32 database | u32 protocol | bytes: frames (engine/layout/batch.ts) with inline arguments
+ *   SCRIPT    u32 database | u32 protocol | u32 flags | u32 seed | text SHA-1 | texts keys | texts arguments
+ *   FUNCTION  the same, with the function's name for the SHA-1
+ *   UNIT      u32 number | text guard, or empty: runs the FRAMES, SCRIPT and FUNCTION records since the last UNIT
+ *   GUARD     u32 number | text guard | text deadline in Unix milliseconds | texts: keys, each after its database's byte
+ *   ROOM      u32 bytes that the entry's later scripts may store together (level-4/script-room.ts)
+ *
+ * A number lets the origin find the request to reply to.
+ */
+
+import { ENTRY_HEADER, ENTRY_KIND, LOG_UNITS } from '../../message/log-entry.js';
+import { textAt } from '../runner/convert/text.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+
+export const BODY = 1;
+export const SETTINGS = 2;
+export const FRAMES = 3;
+export const SCRIPT = 4;
+export const FUNCTION = 5;
+export const UNIT = 6;
+export const GUARD = 7;
+export const ROOM = 8;
+
+/** Strings have one byte per character. */
+export type UnitRecord =
+  | readonly [tag: typeof BODY, sha: string, source: string]
+  | readonly [tag: typeof SETTINGS, json: string]
+  | readonly [tag: typeof FRAMES, database: number, protocol: number, frames: Uint8Array]
+  | readonly [tag: typeof ROOM, bytes: number]
+  | ScriptRecord
+  | readonly [tag: typeof UNIT, number: number, guard: string]
+  | readonly [tag: typeof GUARD, number: number, guard: string, deadline: string, keys: readonly string[]];
+
+export type ScriptRecord = readonly [
+  tag: typeof SCRIPT | typeof FUNCTION,
+  database: number,
+  protocol: number,
+  flags: number,
+  seed: number,
+  name: string,
+  keys: readonly string[],
+  args: readonly string[],
+];
+
+type Field = UnitRecord[number];
+
+/** By tag: n for a number, t text, l texts, b bytes. */
+const SHAPES: readonly string[] = ['', 'tt', 't', 'nnb', 'nnnntll', 'nnnntll', 'nt', 'nttl', 'n'];
+/** Coding yields after this many bytes, or after a piece of a long field. */
+const STEP_BYTES = 4096;
+const PIECE_BYTES = 128 * 1024;
+/** A list of up to this many texts, each of at most STEP_BYTES, is coded without the cost of a generator. */
+const SHORT_FIELDS = 32;
+/** Up to this length, a loop over the characters is faster than a call into Node.js. */
+const LOOPED_MAX = 32;
+
+const padded = (bytes: number, unit: number): number => (bytes + unit - 1) & -unit;
+
+/** At least the encoded size. */
+export function boundOf(fields: readonly Field[]): number {
+  let bytes = 0;
+  for (const field of fields) {
+    if (typeof field === 'number') bytes += 4;
+    else bytes += 8 + (typeof field === 'string' || field instanceof Uint8Array ? field.length : boundOf(field));
+  }
+  return bytes;
+}
+
+class Cursor {
+  readonly data: Buffer;
+  readonly #view: DataView;
+  at = ENTRY_HEADER;
+  #stepEnd = STEP_BYTES;
+
+  constructor(data: Buffer) {
+    this.data = data;
+    this.#view = new DataView(data.buffer, data.byteOffset, data.length);
+  }
+
+  endsStep(): boolean {
+    if (this.at < this.#stepEnd) return false;
+    this.#stepEnd = this.at + STEP_BYTES;
+    return true;
+  }
+
+  /** Passes the content of a text or of bytes, and returns its offset. */
+  pass(length: number, isText: boolean): number {
+    const start = isText ? this.at : padded(this.at, 8);
+    this.at = start + padded(length, 4);
+    return start;
+  }
+
+  readNumber(): number {
+    this.at += 4;
+    return this.#view.getUint32(this.at - 4, true);
+  }
+
+  writeNumber(value: number): void {
+    this.#view.setUint32(this.at, value, true);
+    this.at += 4;
+  }
+
+  /** Undefined, with nothing read, unless the list and its texts are short. */
+  readFewTexts(): string[] | undefined {
+    const start = this.at;
+    const count = this.readNumber();
+    const texts = new Array<string>(Math.min(count, SHORT_FIELDS));
+    let i = 0;
+    while (i < texts.length && this.#view.getUint32(this.at, true) <= STEP_BYTES)
+      texts[i++] = this.readString(true) as string;
+    if (i === count) return texts;
+    this.at = start;
+    return undefined;
+  }
+
+  readString(isText: boolean): string | Uint8Array {
+    const length = this.readNumber();
+    const start = this.pass(length, isText);
+    return isText
+      ? textAt(this.data, start, length)
+      : new Uint8Array(this.data.buffer, this.data.byteOffset + start, length);
+  }
+}
+
+/** Returns the entry's data in a buffer of its own. `bound` is the sum of `boundOf`. The header is filled in later. */
+export function* writeUnits(records: readonly UnitRecord[], bound: number): Steps<Uint8Array> {
+  const cursor = new Cursor(Buffer.alloc(padded(ENTRY_HEADER + bound, 8)));
+  cursor.data[ENTRY_KIND] = LOG_UNITS;
+  for (const record of records) {
+    if (isShort(record)) writeShort(cursor, record);
+    else yield* writeFields(cursor, record);
+    if (cursor.endsStep()) yield;
+  }
+  return new Uint8Array(cursor.data.buffer, 0, padded(cursor.at, 8));
+}
+
+/** Whether the fields are few and small enough to be written in one step. */
+function isShort(fields: readonly Field[]): boolean {
+  if (fields.length > SHORT_FIELDS) return false;
+  for (const field of fields) {
+    if (typeof field === 'number') continue;
+    if (Array.isArray(field) ? !isShort(field) : field.length > STEP_BYTES) return false;
+  }
+  return true;
+}
+
+function writeShort(cursor: Cursor, fields: readonly Field[]): void {
+  for (const field of fields) {
+    cursor.writeNumber(typeof field === 'number' ? field : field.length);
+    if (typeof field === 'number') continue;
+    if (typeof field !== 'string' && !(field instanceof Uint8Array)) writeShort(cursor, field);
+    else copyPiece(cursor.data, cursor.pass(field.length, typeof field === 'string'), field, 0);
+  }
+}
+
+function* writeFields(cursor: Cursor, fields: readonly Field[]): Steps<void> {
+  for (const field of fields) {
+    cursor.writeNumber(typeof field === 'number' ? field : field.length);
+    if (typeof field === 'string' || field instanceof Uint8Array) {
+      const start = cursor.pass(field.length, typeof field === 'string');
+      for (let done = 0; done < field.length; done += PIECE_BYTES) {
+        if (done !== 0) yield;
+        copyPiece(cursor.data, start, field, done);
+      }
+    } else if (typeof field !== 'number') {
+      yield* writeFields(cursor, field);
+    }
+    if (cursor.endsStep()) yield;
+  }
+}
+
+function copyPiece(data: Buffer, at: number, field: string | Uint8Array, from: number): void {
+  if (typeof field !== 'string') data.set(field.subarray(from, from + PIECE_BYTES), at + from);
+  else if (field.length > LOOPED_MAX) data.write(field.slice(from, from + PIECE_BYTES), at + from, 'latin1');
+  else for (let i = 0; i < field.length; i++) data[at + i] = field.charCodeAt(i);
+}
+
+/** Frames are views of `entry`. */
+export function* readUnits(entry: Uint8Array): Steps<UnitRecord[]> {
+  const cursor = new Cursor(Buffer.from(entry.buffer, entry.byteOffset, entry.length));
+  const records: UnitRecord[] = [];
+  while (cursor.at < entry.length) {
+    const tag = cursor.readNumber();
+    const shape = SHAPES[tag];
+    if (shape === undefined) throw new Error(`the log has a record of kind ${tag}, which this version does not know`);
+    const fields = new Array<unknown>(1 + shape.length);
+    fields[0] = tag;
+    for (let i = 0; i < shape.length; i++) {
+      const kind = shape[i];
+      if (kind === 'l') fields[1 + i] = cursor.readFewTexts() ?? (yield* readTexts(cursor));
+      else fields[1 + i] = kind === 'n' ? cursor.readNumber() : cursor.readString(kind === 't');
+    }
+    if (tag !== 0) records.push(fields as unknown as UnitRecord);
+    if (cursor.endsStep()) yield;
+  }
+  return records;
+}
+
+function* readTexts(cursor: Cursor): Steps<unknown[]> {
+  const texts: unknown[] = [];
+  for (let left = cursor.readNumber(); left !== 0; left--) {
+    texts.push(cursor.readString(true));
+    if (cursor.endsStep()) yield;
+  }
+  return texts;
+}

@@ -1,0 +1,209 @@
+/** Turns committed entries (entry.ts) into units, while the rest of the log waits. Next: committed-unit.ts. */
+
+import type { UnitsEntry, UnitsNext } from '../../message/consensus.js';
+import { ENTRY_KIND, LOG_UNITS, LOG_WRITES } from '../../message/log-entry.js';
+import { Failure } from '../../message/value.js';
+import type { ScriptHost, ScriptResult } from '../runner/run.js';
+import type { ScriptRequest } from '../scripts/task.js';
+import { SHUT_DOWN } from '../scripts/limits.js';
+import { AGAIN, type Logged } from '../scheduler/unit.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { Program } from '../scripts/scripts.js';
+import { releaseReferences } from '../../acceptor/shards/reference.js';
+import type { Bodies } from './bodies.js';
+import { answersAt, type CommittedPart, type CommittedScript, runParts, submitWork } from './committed-unit.js';
+import { currentFunction } from './current-function.js';
+import type { DryRunQueue } from './dry-runs/queue.js';
+import { BODY, FRAMES, FUNCTION, GUARD, ROOM, readUnits, type ScriptRecord, SETTINGS, UNIT } from './entry.js';
+import type { Guard, Guards } from './guards.js';
+import { ScriptBatch } from './level-4/script-batch.js';
+import { ScriptRoom } from './level-4/script-room.js';
+import type { Proposer } from './unit-proposer.js';
+import { replayOf } from './replayed-batches.js';
+import type { Awaited, Outcome, Parts, Settings } from './types.js';
+
+const NO_BODY = new Failure('TRYAGAIN The script has not run, because too many new scripts were logged at once');
+
+export class UnitApplier {
+  readonly #server: Parts;
+  readonly #bodies: Bodies;
+  readonly #guards: Guards;
+  readonly #proposer: Proposer;
+  readonly #dryRuns: DryRunQueue;
+  /** Unfinished units, plus 1 while entries are being read. */
+  #unfinished = 0;
+  #onFinished: (() => void) | undefined;
+  /** The last SETTINGS record. Scripts of one user then share its parsed rules. */
+  #json = '';
+  #settings!: Settings;
+
+  constructor(server: Parts, bodies: Bodies, guards: Guards, proposer: Proposer, dryRuns: DryRunQueue) {
+    this.#server = server;
+    this.#bodies = bodies;
+    this.#guards = guards;
+    this.#proposer = proposer;
+    this.#dryRuns = dryRuns;
+  }
+
+  get isIdle(): boolean {
+    return this.#unfinished === 0;
+  }
+
+  /** The shards must have run all earlier entries. */
+  *apply({ entries, data }: UnitsNext, onFinished: () => void): Steps<void> {
+    this.#onFinished = onFinished;
+    this.#unfinished++;
+    this.#server.acceptor.units.expectsMore = true;
+    for (const entry of entries) yield* this.#applyEntry(entry, data.subarray(entry.start, entry.end));
+    this.#server.acceptor.units.expectsMore = false;
+    if (--this.#unfinished === 0) this.#onFinished?.();
+  }
+
+  *#applyEntry(entry: UnitsEntry, data: Uint8Array): Steps<void> {
+    const logged: Logged = { timeMs: Math.floor(entry.timeMs), sequence: 0, mark: entry };
+    if (data[ENTRY_KIND] === LOG_WRITES) {
+      this.#dryRuns.apply(data, logged, () => this.#begin(undefined));
+      return yield;
+    }
+    if (data[ENTRY_KIND] !== LOG_UNITS) {
+      const { ports, now } = this.#server;
+      submitWork(this.#server, { logged }, replayOf(ports, data, now()), this.#begin(undefined));
+      return yield;
+    }
+    const ask = answersAt(entry);
+    const awaited = (number: number) => (entry.isOwn ? this.#proposer.take(number) : undefined);
+    let parts: CommittedPart[] = [];
+    let room = new ScriptRoom(Number.POSITIVE_INFINITY);
+    const scripts = new ScriptBatch(this.#server.ladder);
+    this.#bodies.age();
+    const records = yield* readUnits(data);
+    const settings = records.find((record) => record[0] === SETTINGS);
+    if (settings !== undefined) logged.mark = { ...entry, stringMax: this.#adopt(settings[1]).stringMax ?? 0 };
+    for (const record of records) {
+      switch (record[0]) {
+        case BODY:
+          this.#bodies.add({ sha: record[1], source: record[2] });
+          break;
+        case SETTINGS:
+          this.#adopt(record[1]);
+          break;
+        case ROOM:
+          yield* scripts.submit(room);
+          room = new ScriptRoom(record[1]);
+          break;
+        case FRAMES:
+          parts.push({ database: record[1], protocol: record[2], frames: record[3] });
+          break;
+        case UNIT: {
+          const unit = this.#unitOf(parts, record[2], logged, awaited(record[1]));
+          if (typeof unit === 'function' || !scripts.takes(unit)) yield* scripts.submit(room);
+          if (typeof unit === 'function') unit();
+          else scripts.add(unit);
+          parts = [];
+          break;
+        }
+        case GUARD: {
+          const [, number, id, deadline, keys] = record;
+          yield* scripts.submit(room);
+          this.#submitGuard({ id, since: logged.timeMs, deadline: Number(deadline), keys }, logged, awaited(number));
+          break;
+        }
+        default:
+          parts.push(this.#taskOf(record, logged, ask, room));
+      }
+      yield;
+    }
+    yield* scripts.submit(room);
+  }
+
+  #adopt(json: string): Settings {
+    if (json !== this.#json) this.#settings = JSON.parse(Buffer.from(json, 'latin1').toString());
+    this.#json = json;
+    return this.#settings;
+  }
+
+  #taskOf(record: ScriptRecord, logged: Logged, ask: ScriptHost['ask'], room: ScriptRoom): CommittedScript | Failure {
+    const [, database, protocol, , seed, , keys, args] = record;
+    const program = this.#programOf(record);
+    if (program instanceof Failure) return program;
+    const { code, functionName, flags } = program;
+    const { user, conditions, limits } = this.#settings;
+    const run = {
+      code,
+      functionName,
+      flags,
+      keys,
+      args,
+      database,
+      protocol,
+      user,
+      conditions: room.limit(conditions),
+      seed,
+      isMonitored: false,
+    };
+    return { client: undefined, run, logged, limits, ask, room };
+  }
+
+  #programOf([tag, , , flags, , name]: ScriptRecord): Program | Failure {
+    const { scripts } = this.#server;
+    if (tag === FUNCTION) return currentFunction(scripts, name, flags);
+    const code = this.#bodies.find(name);
+    if (code === undefined) return NO_BODY;
+    // EVALSHA then works on every node, and after a restart.
+    if (scripts.cache.find(name) === undefined) scripts.cache.remember(code.source);
+    return { code, flags };
+  }
+
+  /** Returns a lone script's request, or else a function that submits the unit. */
+  #unitOf(parts: CommittedPart[], guard: string, logged: Logged, awaited?: Awaited): ScriptRequest | (() => void) {
+    const server = this.#server;
+    const client = awaited?.client.connection.closed === false ? awaited.client : undefined;
+    const done = this.#begin(awaited);
+    const all = awaited?.isMonitored === true ? parts.map(monitored) : parts;
+    const [only] = all;
+    if (only !== undefined && 'run' in only && all.length === 1 && guard === '' && awaited?.inPlace === undefined) {
+      const { run, limits, ask, room } = only;
+      return {
+        client,
+        run,
+        logged,
+        limits,
+        ask,
+        done: (result, micros) => done([room.charge(result as ScriptResult | Failure)], micros),
+      };
+    }
+    return () =>
+      submitWork(
+        server,
+        { client, logged },
+        (loan) => runParts(server, loan, all, this.#guards, guard, client, awaited?.inPlace),
+        done,
+      );
+  }
+
+  #submitGuard(guard: Guard, logged: Logged, awaited: Awaited | undefined): void {
+    submitWork(this.#server, { logged }, () => this.#openGuard(guard, logged, awaited), this.#begin(awaited));
+  }
+
+  *#openGuard(guard: Guard, { timeMs }: Logged, awaited: Awaited | undefined): Steps<Outcome | typeof AGAIN> {
+    if (!(yield* this.#guards.open(guard, timeMs))) return AGAIN;
+    return awaited?.watcher && (yield* this.#server.watches.areUnchanged(awaited.watcher, timeMs)) ? [] : null;
+  }
+
+  /** Returns the function that ends the unit. */
+  #begin(awaited: Awaited | undefined): (outcome: Outcome, micros: number) => void {
+    this.#unfinished++;
+    return (outcome, micros) => {
+      const results = outcome instanceof Failure ? [] : (outcome ?? []);
+      // This node is stopping, and lacks the unit's writes. Its log must not advance, or a snapshot would lose them.
+      if (outcome instanceof Failure || results.includes(SHUT_DOWN)) this.#onFinished = undefined;
+      if (awaited !== undefined) awaited.settle(outcome, micros);
+      else for (const result of results) if (Array.isArray(result)) releaseReferences(result);
+      if (--this.#unfinished === 0) this.#onFinished?.();
+    };
+  }
+}
+
+function monitored(part: CommittedPart): CommittedPart {
+  return 'run' in part ? { ...part, run: { ...part.run, isMonitored: true } } : part;
+}

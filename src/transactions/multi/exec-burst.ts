@@ -1,0 +1,176 @@
+/**
+ * The fastest path: the simple transactions of one read run as one unit, shard by shard (engine/layout/burst.ts). Only
+ * the order of key events could tell the difference, so nobody may be listening.
+ */
+
+import { routeOf } from '../session/routes.js';
+import { ShardSet } from '../../base/shard-set.js';
+import { type Command, commandById, commandByName } from '../../commands/table.js';
+import { FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
+import {
+  BURST_FRAMES,
+  BURST_FRAMES_END,
+  BURST_INPUT_END,
+  BURST_LENGTHS,
+  BURST_NEEDS_MEMORY,
+  BURST_RANKS,
+  BURST_SHARDS,
+  BURST_TRANSACTIONS,
+} from '../../engine/layout/burst.js';
+import { Failure } from '../../message/value.js';
+import { copyOf } from '../../wasm/copy.js';
+import type { Loan } from '../scheduler/execution.js';
+import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
+import type { Client } from '../../clients/client.js';
+import type { Connection } from '../../acceptor/connection/connection.js';
+import { isPlain } from '../logged/admit.js';
+import { OOM } from '../../acceptor/scheduling/gate.js';
+import { runWork, type Work } from '../../acceptor/scheduling/work.js';
+import { releaseReferences } from '../../acceptor/shards/reference.js';
+import { ReplyBuilder } from '../scheduler/exec-replies.js';
+import { SplitReplies } from './split-replies.js';
+import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
+import type { ReplySlot } from '../../acceptor/turn/unit-replies.js';
+import { encodeAnswer } from '../../request/measure.js';
+import { isObserved } from './conditions.js';
+import { hasHolds, hasRoom, runFrames } from './frames.js';
+import type { TransactionParts } from './parts.js';
+import { execAbort } from './state.js';
+
+const MULTI = commandByName('multi') as Command;
+const SET = commandByName('set') as Command;
+const EXEC = commandByName('exec') as Command;
+/** By number of commands: all that precedes their replies. */
+const HEADS: Buffer[] = [];
+
+const confirmations = (commands: number): string => `+OK\r\n${'+QUEUED\r\n'.repeat(commands)}`;
+
+/** Takes the bursts at the start of the input. Returns where the rest begins. */
+export function takeBursts(server: TransactionParts, connection: Connection, at: number, end: number): number {
+  if (server.keyNotes.classes !== 0 || isObserved(server) || server.pause.mode !== undefined) return at;
+  const hasLog = server.replication() !== undefined;
+  // A burst does not look at where its keys are, or whom it wakes.
+  if (hasLog && (server.routing.isDivided || server.blocking.hasWaiters || server.gate.refusal(SET) !== undefined))
+    return at;
+  const client = server.clients.of(connection);
+  const { engine, units } = server.acceptor;
+  while (at < end && client.watcher === undefined) {
+    const address = engine.exports.frameBurst(connection.id, at, end, MULTI.id, EXEC.id) >>> 0;
+    if (address === 0) break;
+    const next = engine.unsigned[(address + BURST_INPUT_END) >>> 2] as number;
+    const burst = new Burst(server, client, address);
+    if (!hasLog) server.units.submit(burst);
+    else if (!burst.log()) break;
+    at = next;
+    if (!burst.hasEnded) burst.slot = units.open(connection);
+  }
+  return at;
+}
+
+function hasWrite(frames: Buffer): boolean {
+  for (let at = 0; at < frames.length; at += frames.readUInt32LE(at + FRAME_SIZE)) {
+    if (routeOf(commandById(frames.readUInt16LE(at + FRAME_COMMAND)) as Command).writes) return true;
+  }
+  return false;
+}
+
+class Burst implements Unit {
+  readonly server: TransactionParts;
+  readonly client: Client;
+  readonly shards = new ShardSet();
+  readonly reply: ReplyBuilder;
+  readonly #address: number;
+  /** Opened only if it does not end at once. */
+  slot: ReplySlot | undefined;
+  hasEnded = false;
+  #hasBegun = false;
+
+  constructor(server: TransactionParts, client: Client, address: number) {
+    const { words } = server.acceptor.engine;
+    this.server = server;
+    this.client = client;
+    this.reply = new ReplyBuilder(server.ports);
+    this.#address = address;
+    this.shards.low = words[(address + BURST_SHARDS) >>> 2] as number;
+    this.shards.high = words[(address + BURST_SHARDS + 4) >>> 2] as number;
+  }
+
+  run(loan: Loan): Progress | Promise<Progress> {
+    const { engine } = this.server.acceptor;
+    const start = this.#address + BURST_FRAMES;
+    const end = engine.unsigned[(this.#address + BURST_FRAMES_END) >>> 2] as number;
+    if (hasHolds(this) && !loan.ports.every(({ shard }) => loan.session.mayRun(shard, engine, start, end)))
+      return AGAIN;
+    this.#hasBegun = this.#byte(BURST_NEEDS_MEMORY) === 0 || hasRoom(this, loan);
+    return this.#hasBegun ? runWork(this.#run(loan, start, end)) : DONE;
+  }
+
+  /** Logs its frames as one transaction. Frees them and returns false unless they are plain, and some write. */
+  log(): boolean {
+    const { server, client } = this;
+    const { engine, records } = server.acceptor;
+    const start = this.#address + BURST_FRAMES;
+    const frames = copyOf(engine.bytes, start, engine.unsigned[(this.#address + BURST_FRAMES_END) >>> 2] as number);
+    const part = {
+      database: records.database(client.connection),
+      protocol: records.protocol(client.connection),
+      frames,
+    };
+    if (!hasWrite(frames) || !isPlain(part)) {
+      engine.exports.giveRoom(this.#address);
+      return false;
+    }
+    this.#hasBegun = true;
+    void server.loggedUnits.requests.transact({ client, parts: [part], watcher: undefined }).then(async (outcome) => {
+      const arranging = outcome instanceof Failure ? undefined : runWork(this.#arrange(outcome?.[0] as AcceptorReply));
+      if (arranging instanceof Promise) await arranging;
+      client.replyBytes = 0;
+      this.end(outcome instanceof Failure ? outcome.text : undefined, 0);
+    });
+    return true;
+  }
+
+  end(error: string | undefined, micros: number): void {
+    const { stats, acceptor } = this.server;
+    const { connection } = this.client;
+    const count = this.#byte(BURST_TRANSACTIONS);
+    if (!this.#hasBegun) this.#failAll(execAbort(error ?? OOM));
+    else if (error !== undefined) this.#failAll(new Failure(error));
+    stats.note(MULTI, 0, false, count);
+    stats.note(EXEC, micros / count, !this.#hasBegun || error !== undefined, count);
+    acceptor.engine.exports.giveRoom(this.#address);
+    this.hasEnded = true;
+    this.reply.send(acceptor.units, connection, this.slot);
+    if (this.slot === undefined) acceptor.units.letWait(micros / 1000);
+  }
+
+  *#run(loan: Loan, start: number, end: number): Work<Progress> {
+    yield* runFrames(this, loan, start, end);
+    yield* this.#arrange(this.reply.take());
+    return DONE;
+  }
+
+  *#arrange(pieces: AcceptorReply): Work<void> {
+    const replies = new SplitReplies(pieces);
+    yield* replies.index();
+    for (let i = 0, command = 0; i < this.#byte(BURST_TRANSACTIONS); i++) {
+      const length = this.#byte(BURST_LENGTHS + i);
+      HEADS[length] ??= Buffer.from(`${confirmations(length)}*${length}\r\n`);
+      this.reply.add(HEADS[length]);
+      for (let left = length; left > 0; left--) replies.move(this.#byte(BURST_RANKS + command++), this.reply);
+    }
+  }
+
+  #failAll(failure: Failure): void {
+    const { server, client, reply } = this;
+    releaseReferences(reply.take());
+    for (let i = 0; i < this.#byte(BURST_TRANSACTIONS); i++) {
+      reply.writeText(confirmations(this.#byte(BURST_LENGTHS + i)));
+      for (const piece of encodeAnswer(server, client.connection, failure)) reply.add(piece);
+    }
+  }
+
+  #byte(offset: number): number {
+    return this.server.acceptor.engine.bytes[this.#address + offset] as number;
+  }
+}

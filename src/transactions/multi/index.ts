@@ -1,0 +1,102 @@
+/** MULTI, EXEC, DISCARD, WATCH and UNWATCH (docs/transactions.md). Most transactions take exec-burst.ts or quick.ts. */
+
+import { COMMAND_NOT_LOADING, COMMAND_UNIT, COMMAND_WRITE } from '../../engine/layout/command.js';
+import { Failure, OK } from '../../message/value.js';
+import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
+import { type Answer, type CommandContext, type Handlers, NO_REPLY, Pieces } from '../../clients/handler.js';
+import { NO_MEMORY } from '../../acceptor/internal/internal-requests.js';
+import { runWork, settled, type Work } from '../../acceptor/scheduling/work.js';
+import { encodeAnswer } from '../../request/measure.js';
+import { gateRefusal } from './conditions.js';
+import { divertExec } from './divert.js';
+import { logMixed } from './logged.js';
+import { MixedTransaction } from './mixed.js';
+import type { TransactionParts } from './parts.js';
+import { mayWrite } from './queued-command.js';
+import { beginQueue, discardTransaction, endWatching, execAbort } from './state.js';
+import { readBarrier, watch } from './watch.js';
+
+type Context = CommandContext<TransactionParts>;
+
+function multi({ server, connection }: Context): Answer {
+  if (connection.queue !== undefined) return new Failure('ERR MULTI calls can not be nested');
+  return beginQueue(server, connection) ? OK : new Failure(NO_MEMORY);
+}
+
+function discard({ server, client, connection }: Context): Answer {
+  if (connection.queue === undefined) return new Failure('ERR DISCARD without MULTI');
+  discardTransaction(server, client);
+  return OK;
+}
+
+function unwatch({ server, client }: Context): Answer {
+  endWatching(server, client);
+  return OK;
+}
+
+function* exec<Parts extends TransactionParts>(
+  context: CommandContext<Parts>,
+  handlers: Handlers<Parts>,
+): Work<Answer> {
+  const { server, client, connection } = context;
+  const { queue } = connection;
+  if (queue === undefined) return new Failure('ERR EXEC without MULTI');
+  const refusal = yield* routeAndAdmit(context, queue);
+  if (refusal !== undefined) {
+    discardTransaction(server, client);
+    return refusal;
+  }
+  const writes = queue.has(COMMAND_WRITE | COMMAND_UNIT);
+  const transaction = new MixedTransaction(context, queue, handlers);
+  const answer = yield* needsLog(server, queue) ? logMixed(transaction) : transaction.submit();
+  if (writes) yield* settled(server.blocking.afterServing(undefined));
+  if (client.isEnding) connection.endAfterReply();
+  const messages = client.subscriber?.resume() ?? [];
+  return messages.length === 0 ? answer : new Pieces(encodeAnswer(server, connection, answer).concat(messages));
+}
+
+function needsLog(server: TransactionParts, queue: CommandQueue): boolean {
+  return server.replication() !== undefined && queue.has(COMMAND_WRITE | COMMAND_UNIT);
+}
+
+/** Like `admit`. If another group runs the transaction, returns its reply. */
+function* routeAndAdmit(context: Context, queue: CommandQueue): Work<Answer | undefined> {
+  for (let isAdmitted = false; ; ) {
+    const diverted = divertExec(context.server, context.client, queue);
+    if (diverted === undefined && isAdmitted) return undefined;
+    isAdmitted = diverted === undefined;
+    const answer = yield* diverted === undefined ? admit(context, queue) : settled<Answer | undefined>(diverted);
+    if (answer !== undefined) return answer;
+  }
+}
+
+/** Waits until the transaction may run. Returns EXEC's reply if it may not. */
+function* admit({ server, client, connection }: Context, queue: CommandQueue): Work<Answer | undefined> {
+  const { reservations } = server.dispatcher;
+  if (reservations.busy.overlaps(queue.shards())) return execAbort(reservations.busyError);
+  if (queue.hasFailed) return new Failure('EXECABORT Transaction discarded because of previous errors.');
+  const waits =
+    server.pause.mode !== undefined && ((yield* mayWrite(server, client, queue)) || needsLog(server, queue));
+  while (waits && server.pause.mode !== undefined) {
+    if (client.isGone || !(yield* settled(server.pause.waitForEnd(client)))) return NO_REPLY;
+  }
+  let error = gateRefusal(server, queue);
+  const reads = queue.has(COMMAND_NOT_LOADING) || client.watcher !== undefined;
+  if (reads && !needsLog(server, queue)) error ??= (yield* settled(readBarrier(server, connection)))?.text;
+  // A disconnect has ended its watches.
+  if (client.isGone) return NO_REPLY;
+  return error === undefined ? undefined : execAbort(error);
+}
+
+/** Adds these commands to the handlers, which EXEC needs for queued commands. */
+export function withTransactions<Parts extends TransactionParts>(others: Handlers<Parts>): Handlers<Parts> {
+  const all: Handlers<Parts> = {
+    ...others,
+    multi,
+    discard,
+    watch,
+    unwatch,
+    exec: (context) => runWork(exec(context, all)),
+  };
+  return all;
+}

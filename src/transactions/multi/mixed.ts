@@ -1,0 +1,190 @@
+/**
+ * A transaction of any size, with any commands: those of the engine, scripts, and the acceptor's own. Its connection is
+ * held until it is answered.
+ */
+
+import { performance } from 'node:perf_hooks';
+import { runsScript } from '../../commands/queueing.js';
+import { CONN_TRACKED } from '../../engine/layout/connection.js';
+import { Failure } from '../../message/value.js';
+import type { ScriptRun } from '../runner/run.js';
+import type { Loan } from '../scheduler/execution.js';
+import type { ScriptTask } from '../scripts/task.js';
+import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
+import { type Answer, type CommandContext, type Handlers, Pieces } from '../../clients/handler.js';
+import { outcomeOf, settled, type Work } from '../../acceptor/scheduling/work.js';
+import { releaseReferences } from '../../acceptor/shards/reference.js';
+import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
+import { encodeAnswer, wordsOfFrame } from '../../request/measure.js';
+import { rememberKeys } from '../../request/remember-keys.js';
+import { RequestContext } from '../../request/request-context.js';
+import { noteTime } from '../../request/timing.js';
+import { isObserved, mayHaveLostRights } from './conditions.js';
+import { noteDuration, runFrames } from './frames.js';
+import { runLocal } from './local-commands.js';
+import type { TransactionParts } from './parts.js';
+import { checkAgain, decodeQueued, mustFollow, prepareScript, type QueuedCommand } from './queued-command.js';
+import { Transaction } from './transaction.js';
+
+export class MixedTransaction<Parts extends TransactionParts> extends Transaction<Parts> {
+  readonly #handlers: Handlers<Parts>;
+  /** Commands that run after the others, each with the replies that precede its own. */
+  readonly #following: { readonly before: AcceptorReply; readonly queued: QueuedCommand }[] = [];
+  /** The client's user and read tracking when the transaction began. */
+  readonly #user = this.client.connection.user;
+  readonly #wasTracked = this.#isTracked();
+  #onEnded: ((micros: number) => void) | undefined;
+
+  constructor({ server, client }: CommandContext<Parts>, queue: CommandQueue, handlers: Handlers<Parts>) {
+    super(server, client, queue);
+    this.#handlers = handlers;
+    // A transaction that starts during a pause cannot write.
+    client.connection.isInUnit = server.pause.mode === undefined;
+  }
+
+  /** Runs it on this node's shards. */
+  *submit(): Work<Answer> {
+    yield* settled(
+      outcomeOf<number>((done) => {
+        this.#onEnded = done;
+        this.server.units.submit(this);
+      }),
+    );
+    return yield* this.finish();
+  }
+
+  protected ended(micros: number): void {
+    this.client.connection.isInUnit = false;
+    this.#onEnded?.(micros);
+  }
+
+  /** Call after `end`. */
+  *finish(): Work<Answer> {
+    if (this.#following.length !== 0) {
+      const rest = this.reply.take();
+      this.client.replyBytes = 0;
+      for (const { before, queued } of this.#following) {
+        this.addAnswer(new Pieces(before));
+        yield* this.#runLocal(queued);
+      }
+      this.addAnswer(new Pieces(rest));
+    }
+    this.queue.free();
+    const pieces = this.reply.take();
+    this.client.replyBytes = 0;
+    if (this.failure !== undefined) releaseReferences(pieces);
+    return this.failure ?? new Pieces(pieces);
+  }
+
+  addAnswer(answer: Answer): void {
+    for (const piece of encodeAnswer(this.server, this.client.connection, answer)) this.reply.add(piece);
+  }
+
+  *#runLocal(queued: QueuedCommand, loan?: Loan): Work<void> {
+    if (queued.command.name.endsWith('publish')) yield* settled(this.server.scripts.effects.performed);
+    this.addAnswer(yield* runLocal(this.server, this.#handlers, this.client, queued, loan?.session));
+  }
+
+  /** Whether permissions must be checked again. */
+  get isSuspect(): boolean {
+    const { connection } = this.client;
+    return connection.user !== this.#user || mayHaveLostRights(this.server, connection, this.queue);
+  }
+
+  #isTracked(): boolean {
+    return (this.server.acceptor.records.flags(this.client.connection) & CONN_TRACKED) !== 0;
+  }
+
+  /** Scripts and DEBUG do not name their keys. */
+  protected override *avoidsHolds(loan: Loan): Work<boolean> {
+    for (const frame of this.queue.frames()) {
+      const command = this.queue.commandOf(frame);
+      if (runsScript(command) || command.name === 'debug') return false;
+      yield;
+    }
+    return yield* super.avoidsHolds(loan);
+  }
+
+  protected *runCommands(loan: Loan): Work<void> {
+    const { queue, server } = this;
+    this.client.subscriber?.hold();
+    for (let segment = queue.segment(); segment !== undefined; segment = queue.segment(segment)) {
+      const { start, end, isLocal } = segment;
+      if (isLocal || this.isSuspect || isObserved(server) || this.reportsCommands) {
+        for (let frame = start; frame < end; frame = queue.endOf(frame)) yield* this.#runOne(loan, frame);
+      } else {
+        yield* runFrames(this, loan, start, end);
+        yield;
+      }
+    }
+  }
+
+  *#runOne(loan: Loan, frame: number): Work<void> {
+    const { server, client } = this;
+    const queued = yield* decodeQueued(server, this.queue, frame);
+    const refusal = this.isSuspect ? yield* checkAgain(server, client, queued) : undefined;
+    if (refusal !== undefined) this.addAnswer(refusal);
+    else if (queued.command.place !== 'acceptor') yield* this.#runOnShards(loan, frame, queued);
+    else if (runsScript(queued.command)) yield* this.#runScript(loan, frame, queued);
+    else yield* this.runOrDefer(queued, loan);
+    loan.session.database = server.acceptor.records.database(client.connection);
+    loan.session.protocol = server.acceptor.records.protocol(client.connection);
+    yield;
+  }
+
+  /** Runs an acceptor command while the transaction has the shards, or else after the others. Without a loan it is logged. */
+  *runOrDefer(queued: QueuedCommand, loan?: Loan): Work<void> {
+    // DEBUG would use the shards on this node alone.
+    if (this.#follows(queued) || (loan === undefined && queued.command.name === 'debug'))
+      this.#following.push({ before: this.reply.take(), queued });
+    else yield* this.#runLocal(queued, loan);
+  }
+
+  /** Changes of the configuration keep their order. */
+  #follows(queued: QueuedCommand): boolean {
+    const { container } = queued.command;
+    const isOrdered = container === 'config' || container === 'acl';
+    return (isOrdered && this.#following.length !== 0) || mustFollow(this.server, queued);
+  }
+
+  *#runOnShards({ session }: Loan, frame: number, queued: QueuedCommand): Work<void> {
+    const { server } = this;
+    const since = performance.now();
+    const end = this.queue.endOf(frame);
+    this.report(frame, queued);
+    while (session.runFrames(server.acceptor.engine, frame, end, this.reply) < end) yield;
+    noteDuration(this, frame, since);
+  }
+
+  /** Whether `report` does anything. The shards learn of a CLIENT TRACKING in the transaction only afterwards. */
+  get reportsCommands(): boolean {
+    return this.server.monitors.isActive || (this.#isTracked() && !this.#wasTracked);
+  }
+
+  report(frame: number, queued: QueuedCommand): void {
+    const { server, client } = this;
+    if (server.monitors.isActive) server.monitors.showFrame(client.connection, frame);
+    if (!this.#wasTracked) rememberKeys(new RequestContext(server, client, queued.command, queued));
+  }
+
+  *#runScript(loan: Loan, frame: number, queued: QueuedCommand): Work<void> {
+    const { server, client } = this;
+    const { scripts, ladder } = server;
+    const since = performance.now();
+    this.report(frame, queued);
+    const run = yield* prepareScript(server, client, queued);
+    const outcome = run instanceof Failure ? run : yield* settled(ladder.runInside(loan, this.#taskOf(run)));
+    if (typeof outcome === 'symbol') throw new Error('a script in a transaction was taken for a probe');
+    const hasFailed = outcome instanceof Failure || outcome.failure !== undefined;
+    if (outcome instanceof Failure) this.addAnswer(outcome);
+    else this.reply.add(scripts.finish(client, run as ScriptRun, outcome));
+    noteTime(server, queued.command, client, (performance.now() - since) * 1000, hasFailed, () =>
+      wordsOfFrame(server, frame),
+    );
+  }
+
+  #taskOf(run: ScriptRun): ScriptTask {
+    const { server, client } = this;
+    return { client, run, ask: (command, args, protocol) => server.scripts.ask(client, command, args, protocol) };
+  }
+}

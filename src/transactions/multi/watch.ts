@@ -1,0 +1,69 @@
+/** WATCH. It borrows the keys' shards like a transaction, and so has its place in the order of requests. */
+import { ShardSet } from '../../base/shard-set.js';
+import { Failure, OK } from '../../message/value.js';
+import type { Loan } from '../scheduler/execution.js';
+import { AGAIN, DONE, type Progress } from '../scheduler/unit.js';
+import type { Connection } from '../../acceptor/connection/connection.js';
+import type { Answer, CommandContext } from '../../clients/handler.js';
+import { outcomeOf, runWork, settled, type Work } from '../../acceptor/scheduling/work.js';
+import { WATCHES_PER_STEP } from '../watches.js';
+import { Watcher } from '../../clients/watcher.js';
+import type { TransactionParts } from './parts.js';
+
+type Context = CommandContext<TransactionParts>;
+
+/** Watches are objects on the JavaScript heap, which is smaller than the limit may be. */
+const BYTES_MAX = 128 * 1024 * 1024;
+
+export function watch(context: Context): Answer | Promise<Answer> {
+  if (context.connection.queue !== undefined) return new Failure('ERR WATCH inside MULTI is not allowed');
+  context.client.watcher ??= new Watcher();
+  return runWork(watchAll(context, context.client.watcher));
+}
+
+/** With a log, waits until this node has all acknowledged writes. Undefined if there is no need. */
+export function readBarrier(
+  server: TransactionParts,
+  connection: Connection,
+): Promise<Failure | undefined> | undefined {
+  const log = server.replication();
+  if (log === undefined || connection.readsStale || (log.hasLease && log.lane.reads.isEmpty)) return undefined;
+  return log.confirmed().then(
+    () => undefined,
+    (error: Error) => new Failure(error.message),
+  );
+}
+
+function* watchAll(context: Context, watcher: Watcher): Work<Answer> {
+  const { server, connection, args } = context;
+  // Loading may yet write any key, and changes their hashes.
+  if (server.gate.isLoading) watcher.isWritten = true;
+  let error = watcher.isWritten ? undefined : yield* settled(readBarrier(server, connection));
+  for (let at = 0; at < args.length && error === undefined && !watcher.isWritten; at += WATCHES_PER_STEP) {
+    if (at !== 0) yield;
+    if (watcher.bytes > Math.min(server.config.current.clientQueryBufferLimit, BYTES_MAX)) {
+      error = new Failure('ERR too many watched keys');
+    } else {
+      error = yield* settled(watchSome(context, watcher, [...args.slice(at, at + WATCHES_PER_STEP)]));
+    }
+  }
+  // A pipelined EXEC must not run unguarded.
+  if (error !== undefined) watcher.isWritten = true;
+  return error ?? OK;
+}
+
+function watchSome(
+  { server, client, connection }: Context,
+  watcher: Watcher,
+  keys: readonly Uint8Array[],
+): Failure | undefined | Promise<Failure | undefined> {
+  const { watches, internal, units, acceptor } = server;
+  const database = acceptor.records.database(connection);
+  const shards = new ShardSet();
+  for (const key of keys) shards.add(internal.shardOf(key));
+  const run = ({ session }: Loan): Progress =>
+    client.isGone || keys.every((key) => watches.add(watcher, database, key, session.nowMs)) ? DONE : AGAIN;
+  return outcomeOf((done) => {
+    units.submit({ client, shards, run, end: (error) => done(error === undefined ? error : new Failure(error)) });
+  });
+}

@@ -1,0 +1,180 @@
+/** One run of a unit: its shards, its session, and what it releases at its end. The objects are reused. */
+
+import { Abort } from '../session/abort.js';
+import { recoverShard, Session } from '../session/session.js';
+import type { SessionHost } from '../session/types.js';
+import { ShardSet } from '../../base/shard-set.js';
+import { BATCH_LOGGED, BATCH_NO_TOUCH, BATCH_TRACK, PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
+import { CONN_NO_TOUCH_FLAG, CONN_TRACKED } from '../../engine/layout/connection.js';
+import type { Client } from '../../clients/client.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+import { batchesOf, type Notes } from './note-batches.js';
+import type { OwnedShards } from './locked-shards.js';
+
+export interface LoanParts extends RequestParts, SchedulingParts {
+  /** Called after a unit that has flushed. */
+  readonly onFlushed: (command: 'flushdb' | 'flushall') => void;
+}
+
+export class Loan implements SessionHost {
+  readonly session: Session;
+  /** What the session has begun with. */
+  readonly settings = { connection: 0, flags: 0, database: 0, protocol: PROTOCOL_RESP2, nowMs: 0 };
+  /** The unit's shards, and those that it has used besides. After an abort, also the one that was missing. */
+  readonly shards = new ShardSet();
+  /** Called between the steps of a long command of a script. */
+  onStep: (() => void) | undefined;
+  /** Called when kept shards have been returned. */
+  readonly onReturned: (() => void)[] = [];
+  readonly #server: LoanParts;
+  /** Undefined once the shards are kept: no others can be borrowed then. */
+  #owned: OwnedShards | undefined;
+  readonly #notes: Notes[] = [];
+  #flushed: Session['flushed'];
+
+  constructor(server: LoanParts) {
+    this.#server = server;
+    const engines = server.ports.map(({ engine }) => engine);
+    this.session = new Session(engines, this);
+  }
+
+  get ports(): ShardPort[] {
+    return this.#server.ports.filter(({ shard }) => this.shards.has(shard));
+  }
+
+  /** A unit with scripts inside must not start then: it can neither tell its keys in advance nor be undone. */
+  get hasHeldKeys(): boolean {
+    return this.#server.ports.some(({ shard, engine }) => this.shards.has(shard) && engine.exports.hasHolds() !== 0);
+  }
+
+  begin(owned: OwnedShards, shards: ShardSet, client: Client | undefined, isLogged: boolean, nowMs: number): void {
+    this.#owned = owned;
+    this.shards.clear().addAll(shards);
+    this.#beginSession(client, isLogged, nowMs);
+  }
+
+  /** Begins anew, as a part of the entry whose mark the shards have. Without a client, keys are not touched. */
+  beginLogged(client: Client | undefined, nowMs: number): void {
+    this.suspend();
+    this.session.sequence = 0;
+    this.#beginSession(client, true, nowMs, client === undefined ? CONN_NO_TOUCH_FLAG : 0);
+  }
+
+  #beginSession(client: Client | undefined, isLogged: boolean, nowMs: number, ownFlags = 0): void {
+    const { settings } = this;
+    const { records } = this.#server.acceptor;
+    const connection = client?.connection;
+    const flags = connection === undefined ? ownFlags : records.flags(connection);
+    settings.connection = connection?.id ?? 0;
+    settings.database = connection === undefined ? 0 : records.database(connection);
+    settings.protocol = connection === undefined ? PROTOCOL_RESP2 : records.protocol(connection);
+    settings.nowMs = nowMs;
+    settings.flags =
+      (isLogged ? BATCH_LOGGED : 0) |
+      ((flags & CONN_NO_TOUCH_FLAG) === 0 ? 0 : BATCH_NO_TOUCH) |
+      ((flags & CONN_TRACKED) === 0 ? 0 : BATCH_TRACK);
+    this.session.begin(settings);
+  }
+
+  acquire(shard: number): void {
+    if (this.shards.has(shard)) return;
+    if (this.#owned === undefined) throw new Error(`a unit has used shard ${shard} without asking for it`);
+    this.shards.add(shard);
+    // During loading, the rerun is refused.
+    if (this.#server.gate.isLoading || !this.#owned.take(shard)) throw new Abort('shard');
+  }
+
+  /** Like `acquire`, but only if the shard can be had. */
+  tryAcquire(shard: number): boolean {
+    const isOwned = this.#owned?.take(shard) === true;
+    if (isOwned) this.shards.add(shard);
+    return isOwned;
+  }
+
+  anyShard(): number {
+    if (!this.shards.isEmpty) return this.shards.next(0);
+    return this.#server.ports.find((port) => !port.isKept)?.shard ?? 0;
+  }
+
+  held(): never {
+    throw new Abort('held');
+  }
+
+  step(): void {
+    this.onStep?.();
+  }
+
+  /** Keeps the shards beyond the current loan of the lender. */
+  keep(): void {
+    this.#owned = undefined;
+    for (const port of this.ports) {
+      port.isKept = true;
+      port.ownership.keep();
+    }
+  }
+
+  /** Leaves the shards, so that another thread's session can use them. */
+  suspend(): void {
+    const { session, settings } = this;
+    settings.database = session.database;
+    settings.protocol = session.protocol;
+    const { flushed } = session;
+    this.defer(session.end(true), flushed);
+  }
+
+  resume(): void {
+    this.session.begin(this.settings);
+  }
+
+  /** Adds a session's results to those that `publish` passes on. */
+  defer(notes: Notes, flushed: Session['flushed']): void {
+    if (notes.length !== 0) this.#notes.push(notes);
+    if (flushed !== undefined && this.#flushed !== 'flushall') this.#flushed = flushed;
+  }
+
+  /** After an unexpected error or a thread's death: rolls back. Returns false if a shard had to be emptied. */
+  recover(error: Error): boolean {
+    let isIntact = true;
+    this.session.rollback();
+    this.suspend();
+    for (const port of this.ports) {
+      const isOwned = this.#owned?.take(port.shard) ?? true;
+      if (!isOwned || recoverShard(port.engine)) continue;
+      isIntact = false;
+      this.#server.dispatcher.onDirectFailure?.(port, { error, changing: true, lost: [] });
+    }
+    this.resume();
+    return isIntact;
+  }
+
+  /** Evicts in steps what `end` would evict at once. */
+  *evict(): Steps<void> {
+    for (const { shard } of this.ports) {
+      while (this.session.use(shard).exports.repayOverdraft() !== 0) yield;
+    }
+  }
+
+  end(): void {
+    const { flushed } = this.session;
+    this.defer(this.session.end(), flushed);
+  }
+
+  get hasResults(): boolean {
+    return this.#notes.length !== 0 || this.#flushed !== undefined;
+  }
+
+  /** Passes on the unit's key events, invalidations and signals. */
+  *publish(): Steps<void> {
+    for (const notes of this.#notes.splice(0)) {
+      for (const batch of batchesOf(notes)) {
+        this.#server.ports[0]?.onKeyNotes?.(batch);
+        yield;
+      }
+    }
+    if (this.#flushed !== undefined) this.#server.onFlushed(this.#flushed);
+    this.#flushed = undefined;
+  }
+}

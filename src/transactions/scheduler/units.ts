@@ -1,0 +1,296 @@
+/**
+ * Decides when a unit runs (docs/atomic.md). On idle shards it runs at once. Otherwise it joins its client's line, and
+ * the lines that are ready share the lender's next loan.
+ *
+ * Next: runs.ts.
+ */
+
+import { performance } from 'node:perf_hooks';
+import { Fifo } from '../../base/fifo.js';
+import { ShardSet } from '../../base/shard-set.js';
+import type { Client } from '../../clients/client.js';
+import type { Borrower } from '../../acceptor/internal/locking/lock-scheduler.js';
+import { LOADING } from '../../acceptor/scheduling/gate.js';
+import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+import { Line, ownerOf } from './line.js';
+import { OwnedShards } from './locked-shards.js';
+import { PauseEntry } from './pause-entry.js';
+import { type RunParts, Runs } from './runs.js';
+import { AGAIN, CLIENT_KILLED, DONE, type Progress, REVISED, type Unit } from './unit.js';
+
+/** No line starts after this much of a loan, and no unit after this much run time of one client in a row. */
+const SLICE_MS = 0.3;
+/** A recovering node serves no data, and must apply the log faster than the cluster writes it. */
+const LOADING_SLICE_MS = 10;
+/** A unit that meets a held key tries again after this part of the time that it has waited, within these bounds. */
+const RETRY_PART = 1 / 8;
+const RETRY_MIN_MS = 1;
+const RETRY_MAX_MS = 20;
+/** After this long it reserves its shards, so that no new commands can hold keys. */
+const PATIENCE_MS = 1000;
+
+export class Units implements Borrower {
+  readonly #server: RunParts;
+  readonly #runs: Runs;
+  readonly #owned: OwnedShards;
+  readonly #pause: PauseEntry;
+  readonly #lines = new Map<object, Line>();
+  readonly #ready = new Fifo<Line>();
+  /** The shards for the next loan. */
+  readonly #wanted = new ShardSet();
+  /** Loans requested so far. */
+  loans = 0;
+  #isRunning = false;
+  /** The connection of the last unit that ran at once. */
+  #lastSender: number | undefined;
+  #isRenewing = false;
+
+  constructor(server: RunParts) {
+    this.#server = server;
+    this.#runs = new Runs(server);
+    this.#owned = new OwnedShards(server.dispatcher);
+    this.#pause = new PauseEntry(server.dispatcher);
+  }
+
+  get isIdle(): boolean {
+    return this.#lines.size === 0;
+  }
+
+  get #sliceMs(): number {
+    return this.#server.gate.isLoading ? LOADING_SLICE_MS : SLICE_MS;
+  }
+
+  /** The unit may end before this returns. */
+  submit(unit: Unit): void {
+    const line = this.#lines.size === 0 ? undefined : this.#lines.get(ownerOf(unit));
+    if (line !== undefined) {
+      line.push(unit, this.loans);
+      this.#want(unit);
+    } else if (this.#mayRunNow(unit.client) && unit.isLong !== true) {
+      const progress = this.#runNow(unit);
+      if (progress !== DONE) this.#postpone(this.#open(unit), progress);
+    } else {
+      this.#wake(this.#open(unit));
+    }
+  }
+
+  /** Runs a unit that always returns DONE, unless it would have to wait. Returns whether it has. */
+  tryNow(unit: Unit): boolean {
+    return !this.#lines.has(ownerOf(unit)) && this.#mayRunNow(unit.client) && this.#runNow(unit) === DONE;
+  }
+
+  /** Whether a unit of the client would end within `submit`, if it starts with no shard and returns DONE. With a log, see `tryNow`. */
+  mayRunAtOnce(client: Client): boolean {
+    return (this.#lines.size === 0 || !this.#lines.has(client)) && this.#mayRunNow(client);
+  }
+
+  /** Whether the connection's units run at once again only from the next turn on. */
+  hasUsedSlice(sender: number): boolean {
+    return sender === this.#lastSender && this.#isRenewing && this.#runs.spentMs >= this.#sliceMs;
+  }
+
+  /** Staged requests and waiters go first. Other lines do not, or a busy server would never return to this path. */
+  #mayRunNow(client: Client | undefined): boolean {
+    const { dispatcher, blocking } = this.#server;
+    if (this.#isRunning || dispatcher.hasStaged || blocking.hasReadyKeys) return false;
+    const sender = client?.connection.id;
+    if (sender !== this.#lastSender) this.#runs.spentMs = 0;
+    this.#lastSender = sender;
+    return this.#runs.spentMs < this.#sliceMs;
+  }
+
+  #runNow(unit: Unit): Progress | Promise<Progress> {
+    const owned = this.#owned;
+    this.#isRunning = true;
+    const canRun = (unit.logged !== undefined || this.#pause.tryEnter()) && owned.takeAll(unit.shards);
+    const progress = canRun ? this.#runs.run(unit, owned) : REVISED;
+    owned.giveBack();
+    this.#pause.leave();
+    this.#isRunning = false;
+    if (!this.#isRenewing && this.#runs.spentMs >= this.#sliceMs / 2) this.#renewSlice();
+    if (progress === DONE) this.#server.blocking.serveNow(unit.client?.connection);
+    return progress;
+  }
+
+  /** Other clients get their turn before this takes effect. */
+  #renewSlice(): void {
+    this.#isRenewing = true;
+    setImmediate(() => {
+      this.#isRenewing = false;
+      this.#runs.spentMs = 0;
+    });
+  }
+
+  #open(unit: Unit): Line {
+    const line = new Line(ownerOf(unit), this.#wake);
+    line.push(unit, this.loans);
+    this.#lines.set(line.owner, line);
+    return line;
+  }
+
+  #want({ shards, wantsAll }: Unit): void {
+    if (wantsAll === true) this.#wanted.fill(this.#server.ports.length);
+    else this.#wanted.addAll(shards);
+  }
+
+  readonly #wake = (line: Line): void => {
+    line.readyAfter = this.loans;
+    this.#want(line.first as Unit);
+    this.#ready.push(line);
+    this.#askForLoan();
+  };
+
+  #askForLoan(): void {
+    const { lender, blocking } = this.#server;
+    // With their shards in the loan, waiters can be served between two units.
+    if (!blocking.keys.isEmpty) lender.lendLater(blocking);
+    lender.lendLater(this);
+  }
+
+  beforeLoan(): readonly ShardPort[] {
+    this.loans++;
+    this.#pause.admit();
+    return this.#server.ports.filter(({ shard }) => this.#wanted.has(shard));
+  }
+
+  useLoan(ports: readonly ShardPort[]): void {
+    const ready = this.#ready;
+    this.#isRunning = true;
+    this.#owned.include(ports);
+    const until = performance.now() + SLICE_MS;
+    for (let left = ready.size; left > 0; left--) {
+      // Each line has a slice of its own, because splitting a pipeline costs a further write.
+      this.#runs.spentMs = 0;
+      const line = ready.shift() as Line;
+      if (line.mayRunIn(this.loans)) this.#advance(line);
+      else ready.push(line);
+      if (performance.now() >= until) break;
+    }
+    this.#owned.giveBack();
+    this.#runs.spentMs = 0;
+    this.#isRunning = false;
+  }
+
+  afterLoan(): void {
+    this.#pause.leave();
+    if (this.#ready.size === 0) this.#wanted.clear();
+    else this.#askForLoan();
+  }
+
+  /** Runs a line's units until it is empty or must wait. */
+  #advance(line: Line): void {
+    const { lender, blocking } = this.#server;
+    do {
+      const progress = this.#attempt(line, line.first as Unit);
+      if (progress === undefined) return;
+      if (progress !== DONE) {
+        this.#postpone(line, progress);
+        return;
+      }
+      if (blocking.hasReadyKeys) {
+        lender.runAgain(blocking);
+        blocking.holdWhileServing(line.first?.client?.connection);
+      }
+      if (!this.#moveOn(line)) return;
+    } while (this.#runs.spentMs < this.#sliceMs && line.mayRunIn(this.loans));
+    this.#wake(line);
+  }
+
+  /** Returns undefined if the line now waits for something that will wake it. */
+  #attempt(line: Line, unit: Unit): Progress | Promise<Progress> | undefined {
+    const { dispatcher, gate } = this.#server;
+    if (gate.isLoading && unit.logged === undefined && !unit.shards.isEmpty) return this.#refuse(line, unit, LOADING);
+    if (unit.client?.isKilled === true && unit.logged === undefined) return this.#refuse(line, unit, CLIENT_KILLED);
+    const obstacle = this.#obstacleOf(line, unit);
+    if (obstacle >= 0) return this.#waitForShard(line, unit, obstacle);
+    if (unit.isLong === true && line.reservation === undefined) {
+      this.#reserve(line, unit);
+      if (unit.logged === undefined && this.#waitsForReads(line)) return undefined;
+      // Requests behind this loan could not be refused with BUSY, so they run first.
+      if (dispatcher.hasStaged || !this.#owned.isCurrent) return REVISED;
+    }
+    if (unit.logged === undefined && !this.#pause.tryEnter()) {
+      this.#pause.wait(line.wake);
+      return undefined;
+    }
+    if (!this.#owned.takeAll(unit.shards)) return REVISED;
+    const progress = this.#runs.run(unit, this.#owned);
+    // Between two attempts of a unit that waits for held keys, no new command may begin.
+    if (progress instanceof Promise && line.heldSince !== undefined) {
+      void progress.then((settled) => settled === AGAIN || this.#unreserve(line));
+    } else if (progress !== AGAIN) {
+      this.#unreserve(line);
+    }
+    return progress;
+  }
+
+  /** Lets the reads go first that were framed before the reservation and may need a read index. */
+  #waitsForReads(line: Line): boolean {
+    const { dispatcher } = this.#server;
+    const { log } = dispatcher;
+    if (log === undefined || (log.reads.isEmpty && !dispatcher.hasStaged)) return false;
+    setImmediate(() => {
+      dispatcher.turn();
+      log.reads.park([], line.wake);
+      log.proposals.publish();
+    });
+    return true;
+  }
+
+  /** The shard of a long unit that this one must wait for, or -1. */
+  #obstacleOf(line: Line, { shards, isLong, logged }: Unit): number {
+    const { dispatcher, ports } = this.#server;
+    const { reserved, contended } = dispatcher.reservations;
+    if (reserved.isEmpty || shards.isEmpty) return -1;
+    const kept = ports.findIndex((port) => port.isKept && shards.has(port.shard));
+    return kept < 0 && isLong === true && logged === undefined && line.reservation === undefined ? contended : kept;
+  }
+
+  #waitForShard(line: Line, unit: Unit, shard: number): typeof DONE | undefined {
+    const { reservations } = this.#server.dispatcher;
+    const isRefused = unit.logged === undefined && reservations.busy.overlaps(unit.shards);
+    if (isRefused || unit.mayWait?.() === false) return this.#refuse(line, unit, reservations.busyError);
+    this.#unreserve(line);
+    reservations.wait(shard, line);
+    return undefined;
+  }
+
+  #refuse(line: Line, unit: Unit, error: string): typeof DONE {
+    this.#unreserve(line);
+    unit.end(error, 0);
+    return DONE;
+  }
+
+  #postpone(line: Line, progress: Progress | Promise<Progress>): void {
+    const unit = line.first as Unit;
+    if (progress instanceof Promise) void progress.then((settled) => this.#postpone(line, settled));
+    else if (progress === AGAIN) this.#retryLater(line, unit);
+    else if (progress === REVISED && unit.ready !== undefined) void unit.ready.then(line.wake);
+    else if (progress === REVISED || this.#moveOn(line)) this.#wake(line);
+  }
+
+  #retryLater(line: Line, unit: Unit): void {
+    line.heldSince ??= performance.now();
+    const waited = performance.now() - line.heldSince;
+    if (waited >= PATIENCE_MS && line.reservation === undefined) this.#reserve(line, unit);
+    else if (waited < PATIENCE_MS) this.#unreserve(line);
+    setTimeout(line.wake, Math.min(Math.max(waited * RETRY_PART, RETRY_MIN_MS), RETRY_MAX_MS));
+  }
+
+  /** Drops the first unit, which has ended. Returns whether others follow. */
+  #moveOn(line: Line): boolean {
+    line.shift();
+    if (line.first === undefined) this.#lines.delete(line.owner);
+    return line.first !== undefined;
+  }
+
+  #reserve(line: Line, { shards }: Unit): void {
+    line.reservation = { shards: new ShardSet().addAll(shards) };
+    this.#server.dispatcher.reservations.add(line.reservation);
+  }
+
+  #unreserve(line: Line): void {
+    if (line.reservation !== undefined) this.#server.dispatcher.reservations.remove(line.reservation);
+    line.reservation = undefined;
+  }
+}

@@ -1,0 +1,117 @@
+/**
+ * The script cache: sources by SHA-1. Scripts from SCRIPT LOAD stay until SCRIPT FLUSH. Those from EVAL are evicted,
+ * least recently used first, because some applications generate a new script for each request.
+ */
+import { Failure } from '../../message/value.js';
+import { sha1Of } from '../runner/convert/text.js';
+import type { Code } from '../runner/run.js';
+import { flagsOfScript } from './shebang.js';
+
+const EVICTABLE_MAX = 500;
+const EVICTABLE_BYTES_MAX = 64 * 1024 ** 2;
+const SHA_LENGTH = 40;
+
+export interface CachedScript {
+  readonly code: Code;
+  readonly flags: number;
+  /** A reading of the cache's use counter. */
+  usedAt: number;
+}
+
+/** Makes an entry without adding it. Only the shebang line is checked. */
+export function scriptOf(source: string, sha: string = sha1Of(source)): CachedScript | Failure {
+  const flags = flagsOfScript(source);
+  return flags instanceof Failure ? flags : { code: { sha, source }, flags, usedAt: 0 };
+}
+
+function bytesOf({ code }: CachedScript): number {
+  return SHA_LENGTH + code.source.length;
+}
+
+export class ScriptCache {
+  readonly #bySha = new Map<string, CachedScript>();
+  readonly #evictable = new Set<CachedScript>();
+  #evictableBytes = 0;
+  #uses = 0;
+  bytes = 0;
+  evictions = 0;
+  /** Called after scripts have left the cache. */
+  onRemoved: (() => void) | undefined;
+
+  get size(): number {
+    return this.#bySha.size;
+  }
+
+  /** The scripts that are never evicted. */
+  get kept(): Code[] {
+    return [...this.#bySha.values()].filter((script) => !this.#evictable.has(script)).map(({ code }) => code);
+  }
+
+  /** Ignores case. */
+  find(sha: string): CachedScript | undefined {
+    return sha.length === SHA_LENGTH ? this.#bySha.get(sha.toLowerCase()) : undefined;
+  }
+
+  touch(script: CachedScript): void {
+    script.usedAt = ++this.#uses;
+  }
+
+  /** Finds or adds the script of an EVAL. */
+  remember(source: string): CachedScript | Failure {
+    const sha = sha1Of(source);
+    const known = this.#bySha.get(sha);
+    if (known !== undefined) return known;
+    const script = scriptOf(source, sha);
+    if (script instanceof Failure) return script;
+    this.#evictableBytes += bytesOf(script);
+    while (this.#isOverfull()) this.#evict();
+    this.#evictable.add(script);
+    this.#add(script);
+    return script;
+  }
+
+  /** Adds a script that is never evicted. */
+  keep(script: CachedScript): void {
+    const known = this.#bySha.get(script.code.sha);
+    if (known === undefined) this.#add(script);
+    else this.#exempt(known);
+  }
+
+  remove(sha: string): void {
+    const script = this.#bySha.get(sha);
+    if (script === undefined) return;
+    this.#bySha.delete(sha);
+    this.#exempt(script);
+    this.bytes -= bytesOf(script);
+    this.onRemoved?.();
+  }
+
+  clear(): void {
+    this.#bySha.clear();
+    this.#evictable.clear();
+    this.#evictableBytes = 0;
+    this.bytes = 0;
+    this.onRemoved?.();
+  }
+
+  #add(script: CachedScript): void {
+    this.#bySha.set(script.code.sha, script);
+    this.bytes += bytesOf(script);
+    this.touch(script);
+  }
+
+  #exempt(script: CachedScript): void {
+    if (this.#evictable.delete(script)) this.#evictableBytes -= bytesOf(script);
+  }
+
+  #isOverfull(): boolean {
+    const { size } = this.#evictable;
+    return size >= EVICTABLE_MAX || (size !== 0 && this.#evictableBytes > EVICTABLE_BYTES_MAX);
+  }
+
+  #evict(): void {
+    const oldest = [...this.#evictable].reduce((a, b) => (a.usedAt <= b.usedAt ? a : b));
+    this.remove(oldest.code.sha);
+    this.evictions++;
+  }
+}

@@ -1,0 +1,104 @@
+/**
+ * The entry for running scripts (docs/atomic.md). A script starts on the acceptor. If it is aborted there, it runs
+ * again with more shards, later, or on a script thread.
+ *
+ * Next: script-unit.ts.
+ */
+import { Failure } from '../../message/value.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { Loan } from '../scheduler/execution.js';
+import type { ScriptOutcome, ScriptRequest, ScriptTask } from './task.js';
+import { ScriptBurst } from './script-burst.js';
+import type { Inline } from './inline.js';
+import { outcomeOf } from './limits.js';
+import { LongScripts } from './long-scripts.js';
+import { Needs } from './needs.js';
+import { type LadderParts, ScriptUnit } from './script-unit.js';
+import { ThreadedRun } from './threaded-run.js';
+import type { UpcomingKeys } from './upcoming-keys.js';
+import type { ThreadDryRun } from './threads/messages.js';
+import { ThreadPool } from './threads/pool.js';
+import type { Units } from '../scheduler/units.js';
+
+export type BurstOutcome = Pick<ScriptBurst, 'answered' | 'ms' | 'hasAborted'>;
+
+export class Ladder implements LadderParts {
+  readonly server: Environment & RequestParts;
+  readonly units: Units;
+  readonly threads: ThreadPool;
+  readonly long: LongScripts;
+  readonly needs = new Needs();
+  inline: Inline | undefined;
+
+  constructor(server: Environment & RequestParts, units: Units, module: WebAssembly.Module) {
+    const { acceptor, ports } = server;
+    this.server = server;
+    this.units = units;
+    this.long = new LongScripts(server);
+    this.threads = new ThreadPool(ports.length, () => ({
+      module,
+      acceptor: acceptor.engine.memory,
+      memories: ports.map(({ engine }) => engine.memory),
+    }));
+  }
+
+  /** Loads Lua. An embedded server does so only for its first script. */
+  async load(): Promise<void> {
+    const loaded = await import('./inline.js');
+    this.inline ??= new loaded.Inline();
+  }
+
+  /** Ends all scripts and threads. The log and the connections must be closed. */
+  async close(): Promise<void> {
+    await this.long.close();
+    this.threads.retire();
+  }
+
+  submit(request: ScriptRequest): void {
+    this.units.submit(new ScriptUnit(this, request));
+  }
+
+  /** Runs as many of the scripts as can end at once. Call only if `units.mayRunAtOnce` for all their clients. */
+  runBurst(requests: readonly ScriptRequest[], keys: UpcomingKeys): BurstOutcome {
+    const burst = new ScriptBurst(this, requests, keys);
+    this.units.submit(burst);
+    return burst;
+  }
+
+  /** Likewise for scripts of one entry, which may store `room` bytes together. Undefined if they would have to wait. */
+  tryLoggedBurst(requests: readonly ScriptRequest[], room: number): BurstOutcome | undefined {
+    const burst = new ScriptBurst(this, requests, undefined, room);
+    return this.units.tryNow(burst) ? burst : undefined;
+  }
+
+  /** Runs a script within a unit that has all shards and no `hasHeldKeys`. The unit must await a promise. */
+  runInside(loan: Loan, task: ScriptTask): ScriptOutcome | Promise<ScriptOutcome> {
+    if (this.inline === undefined) return this.load().then(() => this.runInside(loan, task));
+    const result = this.inline.run(task, loan, this.server.config.current.scriptMaxMemory);
+    if (result === 'long') return this.#runOnThread(loan, task);
+    return typeof result === 'string' ? outcomeOf(result) : result;
+  }
+
+  /** Runs `task.dryRun` on a script thread. `error` says why it was killed, or why there is no run. */
+  async runDry(loan: Loan, task: ScriptTask): Promise<{ run: ThreadDryRun | undefined; error: Failure | undefined }> {
+    const script = this.long.begin(task);
+    try {
+      const threaded = new ThreadedRun(this, script, loan);
+      const outcome = script.error ?? (await threaded.run(this.threads.take(), true));
+      return { run: threaded.dryRun, error: outcome instanceof Failure ? outcome : script.error };
+    } finally {
+      this.long.end(script);
+    }
+  }
+
+  async #runOnThread(loan: Loan, task: ScriptTask): Promise<ScriptOutcome> {
+    const script = this.long.begin(task);
+    try {
+      const result = script.error ?? (await new ThreadedRun(this, script, loan).run(this.threads.take(), true));
+      return typeof result === 'string' ? outcomeOf(result) : result;
+    } finally {
+      this.long.end(script);
+    }
+  }
+}

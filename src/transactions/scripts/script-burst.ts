@@ -1,0 +1,117 @@
+/**
+ * Runs consecutive short scripts, of one client or several, as one unit, so that they borrow their shards once. They
+ * share a journal, so a key that all of them write is saved once. An abort therefore undoes them all: the scripts before
+ * the aborted one run again, and it is left to the ladder.
+ */
+import { performance } from 'node:perf_hooks';
+import { ShardSet } from '../../base/shard-set.js';
+import { Failure } from '../../message/value.js';
+import type { ScriptResult } from '../runner/run.js';
+import type { Client } from '../../clients/client.js';
+import type { Loan } from '../scheduler/execution.js';
+import type { ScriptRequest } from './task.js';
+import { DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
+import type { Inline } from './inline.js';
+import type { LadderParts } from './script-unit.js';
+import type { UpcomingKeys } from './upcoming-keys.js';
+
+const SLICE_MS = 0.3;
+
+export class ScriptBurst implements Unit {
+  /**
+   * The first script's. Shards could tell the clients apart only if they tracked keys or did not touch them. At the end
+   * it is the last one's, which may have woken waiters.
+   */
+  client: Client | undefined;
+  readonly logged: Logged | undefined;
+  readonly shards = new ShardSet();
+  readonly #parts: LadderParts;
+  protected readonly requests: readonly ScriptRequest[];
+  readonly #keys: UpcomingKeys | undefined;
+  readonly #room: number;
+  #results: ScriptResult[] = [];
+  readonly #micros: number[] = [];
+  /** The number of requests that have been answered, from the first on. */
+  answered = 0;
+  /** The run time of all of them. */
+  ms = 0;
+  hasAborted = false;
+
+  /** `room`: the bytes that logged scripts may store together. */
+  constructor(parts: LadderParts, requests: readonly ScriptRequest[], keys: UpcomingKeys | undefined, room = 0) {
+    this.#parts = parts;
+    this.client = requests[0]?.client;
+    this.requests = requests;
+    this.#keys = keys;
+    this.#room = room;
+    this.logged = requests[0]?.logged;
+    if (this.logged !== undefined) this.shards.fill(parts.server.ports.length);
+  }
+
+  run(loan: Loan): Progress {
+    const { inline } = this.#parts;
+    this.#keys?.prefetch(loan);
+    let most = this.requests.length;
+    while (inline !== undefined && most !== 0 && !this.#runFirst(most, inline, loan)) {
+      this.hasAborted = true;
+      most = this.#results.length;
+    }
+    return DONE;
+  }
+
+  /** Runs and commits up to `most` scripts. Returns false if the one after the results has been aborted. */
+  #runFirst(most: number, inline: Inline, loan: Loan): boolean {
+    const { needs, server } = this.#parts;
+    const { scriptMaxMemory } = server.config.current;
+    const { session } = loan;
+    const began = performance.now();
+    let since = began;
+    let room = this.#room;
+    if (this.#results.length !== 0) this.#results = [];
+    session.openJournal();
+    for (let i = 0; i < most; i++) {
+      const request = this.requests[i] as ScriptRequest;
+      if (needs.find(request.run)?.wasLong === true) break;
+      if (i !== 0) session.shareJournal();
+      const result = inline.runInJournal(request, loan, scriptMaxMemory);
+      if (typeof result === 'string') return false;
+      // Its own limit did not yet reflect what the earlier ones have stored.
+      room -= result.storedBytes ?? 0;
+      if (room < 0) {
+        session.rollback();
+        return false;
+      }
+      const now = performance.now();
+      this.#results.push(result);
+      this.#micros[i] = (now - since) * 1000;
+      since = now;
+      // Waiters, watchers and subscribers must hear of a script before the next one runs.
+      if (session.hasNews || result.effects !== undefined || result.failure !== undefined) break;
+      if (now - began >= SLICE_MS || typeof result.reply !== 'string') break;
+    }
+    if (this.mayCommit(this.#results)) {
+      session.commit();
+    } else {
+      session.rollback();
+      this.#results = [];
+    }
+    return true;
+  }
+
+  /** Called before the journal closes. False undoes all scripts, and leaves them unanswered. */
+  protected mayCommit(_results: readonly ScriptResult[]): boolean {
+    return true;
+  }
+
+  /** An error has undone all scripts that have begun, so each of them gets it. */
+  end(error: string | undefined, micros: number): void {
+    this.ms = micros / 1000;
+    const results = this.#results;
+    this.answered = results.length + Number(error !== undefined);
+    this.client = this.requests[this.answered - 1]?.client;
+    for (let i = 0; i < this.answered; i++) {
+      const outcome = error === undefined ? (results[i] as ScriptResult) : new Failure(error);
+      this.requests[i]?.done(outcome, this.#micros[i] ?? 0);
+    }
+  }
+}

@@ -1,0 +1,140 @@
+/** The acceptor's side of one run on a script thread: hands over the loan's shards, and gets it further ones. */
+
+import type { AbortReason } from '../session/abort.js';
+import { ShardSet } from '../../base/shard-set.js';
+import { type Command, commandById } from '../../commands/table.js';
+import { REPORT_BUG } from '../../logger/index.js';
+import { Failure } from '../../message/value.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { Loan } from '../scheduler/execution.js';
+import { hasNoRequests } from '../scheduler/locked-shards.js';
+import type { ScriptOutcome } from './task.js';
+import type { Question, ThreadDryRun } from './threads/messages.js';
+import type { ScriptThread } from './threads/thread.js';
+import { DONE } from '../scheduler/unit.js';
+import type { Units } from '../scheduler/units.js';
+import { THREAD_DIED } from './limits.js';
+import type { LongScript, LongScripts } from './long-scripts.js';
+
+export interface ThreadedParts {
+  readonly server: Environment & RequestParts;
+  readonly units: Units;
+  readonly long: LongScripts;
+}
+
+export class ThreadedRun {
+  readonly #parts: ThreadedParts;
+  readonly #script: LongScript;
+  readonly #loan: Loan;
+  /** The loans of further shards, and how to end each. */
+  readonly #further = new Map<Loan, () => void>();
+  #hasEnded = false;
+  /** The further shards that it has asked for. */
+  readonly asked = new ShardSet();
+  /** The time that it took on the thread. */
+  ms = Number.POSITIVE_INFINITY;
+  dryRun: ThreadDryRun | undefined;
+
+  constructor(parts: ThreadedParts, script: LongScript, loan: Loan) {
+    this.#parts = parts;
+    this.#script = script;
+    this.#loan = loan;
+  }
+
+  /** `continues`: the unit goes on after the script. */
+  async run(thread: ScriptThread, continues: boolean): Promise<ScriptOutcome | AbortReason> {
+    const { server, long } = this.#parts;
+    const script = this.#script;
+    const loan = this.#loan;
+    const { run, limits, isProbe = false, dryRun } = script.task;
+    const { settings, session } = loan;
+    const { sequence } = session;
+    const shards = loan.ports.map(({ shard }) => shard);
+    const maxMemory = server.config.current.scriptMaxMemory;
+    const history = script.task.debug?.history;
+    const job = {
+      history,
+      run,
+      limits,
+      isProbe,
+      ...(dryRun && { dryRun }),
+      maxMemory,
+      settings,
+      sequence,
+      shards,
+      anyShard: loan.anyShard(),
+      continues,
+    };
+    loan.suspend();
+    script.thread = thread;
+    script.shards.addAll(loan.shards);
+    long.update(script);
+    try {
+      const done = await thread.run(job, (question) => this.#answer(question));
+      this.ms = done.ms;
+      this.dryRun = done.dryRun;
+      loan.defer(done.notes, done.flushed);
+      session.sequence = done.sequence;
+      loan.resume();
+      return done.result === 'killed' ? (script.error as Failure) : done.result;
+    } catch (error) {
+      if (script.task.logged !== undefined) throw error;
+      return this.#recover(error as Error);
+    } finally {
+      this.#hasEnded = true;
+      script.thread = undefined;
+      long.leaveShards(script);
+      // After the unit's own end, so that its notes come before those of later commands.
+      loan.onReturned.push(...this.#further.values());
+    }
+  }
+
+  #recover(error: Error): Failure {
+    this.#parts.server.log.warning('a script thread has failed', {
+      error: error.stack ?? error.message,
+      action: REPORT_BUG,
+    });
+    const areIntact = [this.#loan, ...this.#further.keys()].map((loan) => loan.recover(error));
+    return areIntact.includes(false) ? new Failure('ERR a shard failed and was emptied') : THREAD_DIED;
+  }
+
+  #answer(question: Question): unknown {
+    if (question.type === 'stop')
+      return this.#script.task.debug?.pause(question, () => this.#script.error !== undefined);
+    if (question.type === 'shard') return this.#extend(question.shard);
+    return this.#script.task.ask(commandById(question.command) as Command, question.args, question.protocol);
+  }
+
+  /** Borrows a further shard as a unit of its own. That never waits for another long unit, so there is no deadlock. */
+  async #extend(shard: number): Promise<boolean> {
+    const { server, units, long } = this.#parts;
+    const script = this.#script;
+    this.asked.add(shard);
+    // It would wait for a pause of the log, which may be waiting for the shards that the script has.
+    if (server.dispatcher.log !== undefined && !script.shards.isEmpty) return false;
+    return new Promise((answer) =>
+      units.submit({
+        client: undefined,
+        shards: new ShardSet().add(shard),
+        isLong: true,
+        mayWait: () => false,
+        run: (loan) => {
+          if (!this.#mayExtend()) return DONE;
+          script.shards.add(shard);
+          long.update(script);
+          answer(true);
+          return new Promise<void>((end) => this.#further.set(loan, end));
+        },
+        end: () => answer(false),
+      }),
+    );
+  }
+
+  /** A request behind the script on one of its shards, such as a snapshot's cut, may have run on the new one. */
+  #mayExtend(): boolean {
+    const { shards, thread } = this.#script;
+    if (this.#hasEnded || thread?.isRetired === true) return false;
+    return this.#parts.server.ports.every((port) => !shards.has(port.shard) || hasNoRequests(port));
+  }
+}

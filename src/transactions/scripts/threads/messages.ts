@@ -1,0 +1,66 @@
+/** What the acceptor and a script thread say to each other, and the words that they share. */
+
+import type { AbortReason } from '../../session/abort.js';
+import type { Unit } from '../../session/types.js';
+import { Doorbell } from '../../../ring/doorbell.js';
+import { Flag } from '../../../ring/flag.js';
+import type { History, Stop } from '../../runner/debug/messages.js';
+import type { ScriptResult } from '../../runner/run.js';
+import type { ScriptTask } from '../task.js';
+import type { PartsRun } from '../dry-run.js';
+
+export interface ThreadSetup {
+  readonly module: WebAssembly.Module;
+  /** For the ledger of the memory budget. */
+  readonly acceptor: WebAssembly.Memory;
+  readonly memories: readonly WebAssembly.Memory[];
+}
+
+export interface Job extends Pick<ScriptTask, 'run' | 'limits' | 'isProbe' | 'dryRun'> {
+  /** Set if the script is being debugged. */
+  readonly history: History | undefined;
+  readonly maxMemory: number;
+  readonly settings: Unit;
+  readonly sequence: number;
+  /** The shards that the thread owns from the start. */
+  readonly shards: readonly number[];
+  readonly anyShard: number;
+  /** The unit goes on after the script. */
+  readonly continues: boolean;
+}
+
+/** The thread sleeps until it has the answer: the debugger's command, whether it owns the shard now, or a reply. */
+export type Question =
+  | ({ readonly type: 'stop' } & Stop)
+  | { readonly type: 'shard'; readonly shard: number }
+  | { readonly type: 'command'; readonly command: number; readonly args: readonly string[]; readonly protocol: number };
+
+/** The outcome of `ScriptTask.dryRun`. */
+export type ThreadDryRun = PartsRun & { readonly segments: Uint8Array };
+
+export interface Done {
+  readonly type: 'done';
+  readonly result: ScriptResult | AbortReason;
+  readonly dryRun?: ThreadDryRun;
+  /** See `packNotes`. */
+  readonly notes: Uint8Array;
+  readonly flushed: 'flushdb' | 'flushall' | undefined;
+  readonly sequence: number;
+  readonly ms: number;
+}
+
+export type FromThread = { readonly type: 'ready' } | Question | Done;
+
+export class Control {
+  readonly words: Int32Array;
+  readonly answered: Doorbell;
+  readonly isKilled: Flag;
+  readonly hasWritten: Flag;
+
+  constructor(words: Int32Array = new Int32Array(new SharedArrayBuffer(12))) {
+    this.words = words;
+    this.answered = new Doorbell(words, 0);
+    this.isKilled = new Flag(words, 4);
+    this.hasWritten = new Flag(words, 8);
+  }
+}

@@ -1,0 +1,108 @@
+/** The acceptor's handle on a script thread (worker.ts). The thread keeps the process alive only while it is needed. */
+import { Worker } from 'node:worker_threads';
+import { Control, type Done, type FromThread, type Job, type Question, type ThreadSetup } from './messages.js';
+
+/**
+ * The stack fits Lua's deepest recursion. The heap's limit is out of reach, because V8 may abort the whole process
+ * there: heap-limit.ts stops a script long before.
+ */
+const LIMITS = { stackSizeMb: 512, maxOldGenerationSizeMb: 32 * 1024 };
+
+interface Running {
+  readonly answer: (question: Question) => unknown;
+  readonly resolve: (done: Done) => void;
+  readonly reject: (error: Error) => void;
+}
+
+export class ScriptThread {
+  readonly #worker: Worker | undefined;
+  readonly #control = new Control();
+  readonly #onChange: (thread: ScriptThread) => void;
+  #running: Running | undefined;
+  #error = new Error('the thread has ended');
+  state: 'starting' | 'ready' | 'ended' = 'starting';
+  /** It must take no further job or shard. */
+  isRetired = false;
+
+  /** `onChange` is called when it has become idle or has ended. */
+  constructor(setup: ThreadSetup, onChange: (thread: ScriptThread) => void) {
+    this.#onChange = onChange;
+    const workerData = { ...setup, words: this.#control.words };
+    try {
+      // By way of dist, so that tests which import the sources get threads too.
+      this.#worker = new Worker(new URL('../../../../dist/transactions/scripts/threads/worker.js', import.meta.url), {
+        workerData,
+        resourceLimits: LIMITS,
+      });
+    } catch (error) {
+      this.#error = error as Error;
+      setImmediate(() => this.#ended());
+      return;
+    }
+    this.#worker.on('message', (message: FromThread) => this.#take(message));
+    this.#worker.on('error', (error) => {
+      this.#error = error as Error;
+    });
+    // Only now is it certain that the thread no longer touches a shard.
+    this.#worker.on('exit', () => this.#ended());
+  }
+
+  get isRunning(): boolean {
+    return this.#running !== undefined;
+  }
+
+  get hasWritten(): boolean {
+    return this.#control.hasWritten.get() !== 0;
+  }
+
+  /** Rejects if the thread dies. */
+  run(job: Job, answer: Running['answer']): Promise<Done> {
+    this.#control.isKilled.set(0);
+    this.#control.hasWritten.set(0);
+    return new Promise((resolve, reject) => {
+      this.#worker?.postMessage(job);
+      this.#worker?.ref();
+      this.#running = { answer, resolve, reject };
+    });
+  }
+
+  /** Aborts the script at its next check. */
+  interrupt(): void {
+    this.#control.isKilled.set(1);
+  }
+
+  async terminate(): Promise<void> {
+    this.isRetired = true;
+    await this.#worker?.terminate();
+  }
+
+  #take(message: FromThread): void {
+    if (message.type === 'ready') {
+      this.state = 'ready';
+    } else if (message.type === 'done') {
+      this.#running?.resolve(message);
+      this.#running = undefined;
+    } else {
+      void this.#answer(message);
+    }
+    if (this.isRunning) return;
+    this.#worker?.unref();
+    this.#onChange(this);
+  }
+
+  async #answer(question: Question): Promise<void> {
+    try {
+      this.#worker?.postMessage(await this.#running?.answer(question));
+      this.#control.answered.ring();
+    } catch (error) {
+      this.#error = error as Error;
+      await this.terminate();
+    }
+  }
+
+  #ended(): void {
+    this.state = 'ended';
+    this.#running?.reject(this.#error);
+    this.#onChange(this);
+  }
+}

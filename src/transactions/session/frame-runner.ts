@@ -1,0 +1,133 @@
+/**
+ * Runs the frames of a transaction. A step takes a window of them, and copies each to the shard that it hints at
+ * (engine/layout/queue.ts). A shard that meets a frame of another shard stops and names that shard. A frame that needs
+ * more is decoded and takes the general path.
+ *
+ * Next: engine/unit/short-calls.ts, or any-command.ts.
+ */
+import { FRAME_INDEX } from '../../engine/layout/batch.js';
+import { DIRECT_IN, DIRECT_OUT } from '../../engine/layout/memory.js';
+import { REPLY_COUNT } from '../../engine/layout/reply.js';
+import { CALLS_COMPLEX, CALLS_DONE, CALLS_HELD, CALLS_JOB } from '../../engine/layout/unit.js';
+import { copyBetween, type MemoryViews } from '../../wasm/copy.js';
+import { runCommand } from './any-command.js';
+import type { OpenCall } from './open-call.js';
+import { frameSize, readFrame } from './read-frame.js';
+import { PAYLOAD, payloadEnd, referenceCount } from './reply-builder.js';
+import { PER_STEP } from './routes.js';
+import type { ReplySink, Steps } from './types.js';
+import { SHORT_MAX, writeShortFrame } from './write-frame.js';
+
+const WINDOW_FRAMES = 16;
+
+export class FrameRunner {
+  readonly #call: OpenCall;
+  /** The rest of the current frame's work. */
+  #steps: Steps | undefined;
+
+  constructor(call: OpenCall) {
+    this.#call = call;
+  }
+
+  get isInsideFrame(): boolean {
+    return this.#steps !== undefined;
+  }
+
+  abandon(): void {
+    this.#steps = undefined;
+  }
+
+  step(source: MemoryViews, start: number, end: number, sink: ReplySink): number {
+    const at = this.#steps === undefined ? this.#runWindow(source, start, end, sink) : start;
+    if (this.#steps?.next().done !== true) return at;
+    this.#steps = undefined;
+    this.#call.reply.moveTo(sink);
+    this.#call.unit.sequence++;
+    return at + frameSize(source, at);
+  }
+
+  #runWindow(source: MemoryViews, start: number, end: number, sink: ReplySink): number {
+    const last = windowEnd(source, start, end);
+    if (last === start) this.#steps = this.#runDecoded(source, start);
+    let at = start;
+    while (at < last && this.#steps === undefined) at = this.#runAlike(source, at, endOfHint(source, at, last), sink);
+    return at;
+  }
+
+  /** Runs frames that have the same hint. */
+  #runAlike(source: MemoryViews, at: number, end: number, sink: ReplySink): number {
+    const { unit, reply } = this.#call;
+    const hint = hintOf(source, at);
+    let result = hint === 0 || hint > unit.engines.length ? unit.anyShard() : hint - 1;
+    for (let isRouted = 0; result < CALLS_DONE; isRouted = 1) {
+      const shard = result;
+      const engine = unit.use(shard);
+      copyBetween(engine, DIRECT_IN, source, at, end - at);
+      result = engine.exports.runCalls(DIRECT_IN, DIRECT_IN + end - at, unit.context, unit.sequence, isRouted);
+      const ran = engine.halves[(DIRECT_OUT + REPLY_COUNT) >> 1] as number;
+      unit.sequence += ran;
+      for (let i = 0; i < ran; i++) at += frameSize(source, at);
+      if (referenceCount(engine) !== 0) {
+        reply.addRecord(shard);
+        reply.moveTo(sink);
+      } else if (ran !== 0) {
+        sink.write(engine, PAYLOAD, payloadEnd(engine));
+      }
+      if (result === CALLS_HELD) unit.host.held(shard);
+      if (unit.hasJournal) unit.checkJournal(shard);
+      if (result === CALLS_JOB) this.#steps = this.#call.resume(shard);
+    }
+    if (result === CALLS_COMPLEX) this.#steps = this.#runDecoded(source, at);
+    return at;
+  }
+
+  *#runDecoded(source: MemoryViews, frame: number): Steps {
+    const { command, args } = yield* readFrame(source, frame);
+    yield* runCommand(this.#call, command, args, false);
+  }
+
+  /** Frames that are too large to check in one step may run only while no key at all is held. */
+  mayRun(shard: number, source: MemoryViews, start: number, end: number): boolean {
+    const { unit } = this.#call;
+    const engine = unit.use(shard);
+    const { exports } = engine;
+    if (exports.hasHolds() === 0) return true;
+    for (let at = start, frames = 0; at < end; at += frameSize(source, at)) {
+      const read = readFrame(source, at).next();
+      if (read.done !== true || ++frames > PER_STEP) return false;
+      const { command, args } = read.value;
+      if (command.place === 'acceptor') continue;
+      // Its other arguments do not matter, and may be long.
+      const hasOneKey = command.keys.length === 1 && !command.isLent && command.spec.split === undefined;
+      const needed = hasOneKey ? Math.min(args.length, command.keys[0]?.first as number) : args.length;
+      const frameEnd = writeShortFrame(engine, command.id, args, 0, needed);
+      if (frameEnd === 0) return false;
+      exports.openCall(frameEnd - DIRECT_IN);
+      const isFree = exports.prepareCall(unit.context, unit.sequence) !== 0;
+      exports.closeCall(false);
+      if (!isFree) return false;
+    }
+    return true;
+  }
+}
+
+function windowEnd(source: MemoryViews, start: number, end: number): number {
+  let at = start;
+  for (let frames = 0; frames < WINDOW_FRAMES && at < end; frames++) {
+    const next = at + frameSize(source, at);
+    if (next - start > SHORT_MAX) break;
+    at = next;
+  }
+  return at;
+}
+
+function hintOf({ view }: MemoryViews, frame: number): number {
+  return view.getUint16(frame + FRAME_INDEX, true);
+}
+
+function endOfHint(source: MemoryViews, start: number, end: number): number {
+  const hint = hintOf(source, start);
+  let at = start;
+  while (at < end && hintOf(source, at) === hint) at += frameSize(source, at);
+  return at;
+}

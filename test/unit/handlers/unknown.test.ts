@@ -1,0 +1,37 @@
+import { expect, it } from 'vitest';
+import { UnknownCommands } from '../../../src/handlers/unknown.js';
+import type { Connection } from '../../../src/acceptor/connection/connection.js';
+import { commandByName } from '../../../src/commands/table.js';
+import { Logger } from '../../../src/logger/index.js';
+
+const connection = { socket: {} } as Connection;
+const lines: string[] = [];
+const unknown = new UnknownCommands(new Logger({ write: (line) => lines.push(line) }));
+const errorFor = (...words: string[]) =>
+  unknown.command(
+    connection,
+    words.map((word) => Buffer.from(word)),
+  ).text;
+
+it("names the unsupported feature after Redis's standard error text", () => {
+  const begin = (name: string) => `ERR unknown command '${name}', with args beginning with: `;
+  expect(errorFor('NIX', 'a')).toBe(`${begin('NIX')}'a' `);
+  expect(lines).toEqual([]);
+  expect(errorFor('arset', 'h', 'f')).toBe(`${begin('arset')}'h' 'f' (ringshard has no arrays: see docs/protocol.md)`);
+  expect(errorFor('BF.ADD')).toBe(`${begin('BF.ADD')}(ringshard has no Bloom filters: see docs/protocol.md)`);
+  const container = commandByName('module');
+  if (container === undefined) throw new Error('no MODULE');
+  expect(unknown.subcommand(container, 'LOAD').text).toBe(
+    "ERR unknown subcommand 'LOAD'. Try MODULE HELP. (ringshard has no modules: see docs/protocol.md)",
+  );
+  expect(unknown.subcommand(container, 'NIX').text).toBe("ERR unknown subcommand 'NIX'. Try MODULE HELP.");
+});
+
+it('logs each unsupported command once', () => {
+  lines.length = 0;
+  for (const name of ['VADD', 'vadd', 'MIGRATE', 'VADD']) errorFor(name);
+  expect(lines.map((line) => line.replace(/.* # /, ''))).toEqual([
+    'A client wants VADD, but ringshard has no vector sets: see docs/protocol.md\n',
+    'A client wants MIGRATE, but ringshard has no such ways to move slots: see docs/protocol.md\n',
+  ]);
+});

@@ -1,0 +1,104 @@
+/** Reads that need a read index are parked outside the staging areas. Other requests proceed. */
+
+import { beforeEach, expect, it } from 'vitest';
+import type { LogLane } from '../../../src/replication/log-lane.js';
+import { LogPause } from '../../../src/replication/reads/log-pause.js';
+import { ParkedReads } from '../../../src/replication/reads/parked-reads.js';
+import { noteRefused } from '../../../src/replication/refused-requests.js';
+import { StagedReads } from '../../../src/replication/reads/staged-reads.js';
+import { LaneMemory, reserveLane } from '../../../src/ring/lane-memory.js';
+import { request } from '../../support/resp.js';
+import { Stack } from '../../support/stack.js';
+import type { TestClient } from '../../support/test-client.js';
+
+let stack: Stack;
+let parked: ParkedReads;
+let asked: number[];
+/** One client that accepts stale reads, and one that does not. */
+let stale: TestClient;
+let strict: TestClient;
+
+beforeEach(async () => {
+  stack = new Stack({ shards: 2 });
+  await stack.ask('MSET', 'a', '1', 'b', '2', 'c', '3');
+  asked = [];
+  const { engine, ports, acceptor, dispatcher } = stack;
+  parked = new ParkedReads({
+    ports,
+    ask: (number) => asked.push(number),
+    hasLease: () => false,
+    runCommitted: () => {},
+  });
+  const reads = new StagedReads({
+    engine,
+    ports,
+    parked,
+    pause: new LogPause({ ports, lane: new LaneMemory(reserveLane()), turn: dispatcher.turn }),
+    send: (port, batches) => dispatcher.sendShort(port, batches, true),
+    connection: (id) => acceptor.connections[id],
+    fail: (connection, shard, exchange, error) => dispatcher.failShard(connection, shard, error, exchange),
+    refused: (batches, error) => noteRefused(stack.stats, batches, error),
+    turn: dispatcher.turn,
+  });
+  const log: Partial<LogLane> = {
+    takeTurn: (staged) => reads.park(staged, true),
+    noteEnded: () => {},
+    afterDispatch: () => {},
+    endTurn: () => {},
+  };
+  dispatcher.log = log as LogLane;
+  [stale, strict] = [stack.connect(), stack.connect()];
+  stale.connection.readsStale = true;
+  for (const client of [strict, stale]) {
+    client.send(Buffer.concat([request('GET', 'a'), request('GET', 'b'), request('GET', 'c')]));
+  }
+  stack.step();
+});
+
+const REPLIES = '$1\r\n1\r\n$1\r\n2\r\n$1\r\n3\r\n';
+
+it('does not park the reads of READONLY clients', async () => {
+  expect(stale.takeBytes().toString()).toBe(REPLIES);
+  expect(strict.takeBytes()).toHaveLength(0);
+  expect(asked).toEqual([1]);
+  parked.allow({ type: 'reads', number: 1, positions: stack.ports.map(({ committed }) => committed.head) });
+  await stack.settle();
+  expect(strict.takeBytes().toString()).toBe(REPLIES);
+});
+
+it('needs no read index for commands without data, and preserves order', async () => {
+  const another = stack.connect();
+  another.send(Buffer.concat([request('PING'), request('ECHO', 'x')]));
+  strict.send(request('PING'));
+  stack.step();
+  expect(asked).toEqual([1]);
+  expect(another.takeBytes().toString()).toBe('+PONG\r\n$1\r\nx\r\n');
+  expect(strict.takeBytes()).toHaveLength(0);
+  another.send(Buffer.concat([request('PING'), request('GET', 'a')]));
+  stack.step();
+  expect(asked).toEqual([1, 2]);
+  parked.refuse(2, 'CLUSTERDOWN nobody leads');
+  await stack.settle();
+  expect(strict.takeBytes().toString()).toBe(`${'-CLUSTERDOWN nobody leads\r\n'.repeat(3)}+PONG\r\n`);
+});
+
+it('fails each read when no read index is available', async () => {
+  parked.refuse(1, 'CLUSTERDOWN nobody leads');
+  await stack.settle();
+  expect(strict.takeBytes().toString()).toBe('-CLUSTERDOWN nobody leads\r\n'.repeat(3));
+});
+
+it('counts a refused request once, as rejected, however many shards it spans', async () => {
+  strict.send(Buffer.concat([request('MGET', 'a', ...stack.keyOfEach()), request('EXISTS', 'a', 'b', 'c', 'd')]));
+  stack.step();
+  const before = stack.stats.ownCalls;
+  parked.refuse(2, 'CLUSTERDOWN nobody leads');
+  await stack.settle();
+  expect(stack.stats.errors()).toEqual(new Map([['CLUSTERDOWN', 5]]));
+  const figures = stack.stats.metrics();
+  expect(figures.get('get')).toMatchObject({ calls: 3, rejected: 3, failed: 0 });
+  expect(figures.get('mget')).toMatchObject({ calls: 0, rejected: 1, failed: 0 });
+  expect(figures.get('exists')).toMatchObject({ calls: 0, rejected: 1, failed: 0 });
+  // The framer had already discounted the parts that were going to run.
+  expect(stack.stats.ownCalls - before).toBe(3 + 3);
+});
