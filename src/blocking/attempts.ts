@@ -1,5 +1,5 @@
 /**
- * Runs a call's command once, during a loan of its shards.
+ * Runs a call's command once, while its shards are locked.
  *
  * With a log, a write is proposed as an ordinary command, which replies null instead of waiting. So replicas know
  * nothing of waiters. A *probe*, a read-only run on this node, tells the timeout and spares the log futile attempts.
@@ -12,7 +12,7 @@ import { Failure } from '../message/value.js';
 import type { ClusterParts } from '../cluster/parts.js';
 import { type Answer, Pieces } from '../clients/handler.js';
 import { NO_MEMORY } from '../acceptor/internal/internal-requests.js';
-import { type LentCommand, partsOf } from '../acceptor/internal/locking/cross-shard-command.js';
+import { type CrossShardCommand, partsOf } from '../acceptor/internal/locking/cross-shard-command.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import { nameOf } from '../clients/tracking/tracking.js';
@@ -40,13 +40,13 @@ export class Attempts {
 
   /** `served` is the place whose turn it is, if any. */
   run(call: Call, served: Place | undefined): Outcome | Promise<Outcome> {
-    const { lender, longChanges, replication } = this.#server;
+    const { locks, longChanges, replication } = this.#server;
     if (call.writes && replication() !== undefined) return this.#runLogged(call, served);
-    const ended = call.writes ? longChanges.makeNow(() => lender.run(call)) : lender.run(call);
-    return ended instanceof Promise ? ended.then((lent) => this.#outcomeOf(call, lent)) : this.#outcomeOf(call, ended);
+    const ended = call.writes ? longChanges.makeNow(() => locks.run(call)) : locks.run(call);
+    return ended instanceof Promise ? ended.then((command) => this.#outcomeOf(call, command)) : this.#outcomeOf(call, ended);
   }
 
-  #outcomeOf(call: Call, { error, reply, wait }: LentCommand): Outcome {
+  #outcomeOf(call: Call, { error, reply, wait }: CrossShardCommand): Outcome {
     if (error !== undefined) return new Failure(error);
     if (wait === undefined) return new Pieces(reply);
     call.deadline ??= wait.timeoutMs === 0 ? Number.POSITIVE_INFINITY : performance.now() + wait.timeoutMs;
@@ -67,15 +67,15 @@ export class Attempts {
     const { sender, frames, flags, protocol, readsGroup } = call;
     const database = readsGroup ? call.database : EMPTY_DATABASE;
     const request = { sender, frames, flags, protocol, database, isDivided: false, writes: false, mayWait: true };
-    const probe = this.#server.lender.run(request);
-    if (probe instanceof Promise) return probe.then((lent) => this.#afterProbe(call, lent, false));
+    const probe = this.#server.locks.run(request);
+    if (probe instanceof Promise) return probe.then((command) => this.#afterProbe(call, command, false));
     return this.#afterProbe(call, probe, true);
   }
 
-  #afterProbe(call: Call, probe: LentCommand, isInLoan: boolean): Outcome | Promise<Outcome> {
+  #afterProbe(call: Call, probe: CrossShardCommand, isInRound: boolean): Outcome | Promise<Outcome> {
     const outcome = this.#outcomeOf(call, probe);
     if (call.isWithdrawn || !(call.readsGroup ? isNull(outcome) : outcome === WAIT)) return outcome;
-    if (call.readsGroup || !isInLoan || call.keyCount > HASHES_PER_STEP) return this.#propose(call);
+    if (call.readsGroup || !isInRound || call.keyCount > HASHES_PER_STEP) return this.#propose(call);
     const place = placeOfNewcomer(call);
     return place === undefined ? WAIT : this.#propose(call, place);
   }

@@ -1,6 +1,6 @@
 /**
  * The entry to blocking commands (docs/blocking.md). The framer passes them to the acceptor, and the writes to keys
- * that clients wait for (engine/wait/route.ts). The calls of one turn share a loan of their shards, and are answered
+ * that clients wait for (engine/wait/route.ts). The calls of one turn share a lock round of their shards, and are answered
  * after it.
  *
  * Next: scheduler.ts.
@@ -19,7 +19,7 @@ import {
 import { Failure } from '../message/value.js';
 import type { CommandQueue } from '../acceptor/connection/command-queue.js';
 import type { Connection } from '../acceptor/connection/connection.js';
-import type { Borrower } from '../acceptor/internal/locking/lock-scheduler.js';
+import type { LockUser } from '../acceptor/internal/locking/lock-scheduler.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import type { Call } from './call.js';
@@ -30,14 +30,14 @@ export interface BlockingParts {
   readonly blocking: Blocking;
 }
 
-export class Blocking implements Borrower {
+export class Blocking implements LockUser {
   readonly keys: WaitedKeys;
   readonly #server: SchedulerParts;
   readonly #scheduler: Scheduler;
   /** Unanswered calls, by shard. */
   readonly #calls: Int32Array;
-  /** A loan is requested or in use. */
-  #hasLoan = false;
+  /** A lock round is requested or in use. */
+  #hasRound = false;
   #isSendScheduled = false;
   #isListening = false;
   /** Long units that have ended and are sending their signals, and the callers of `whenServed` meanwhile. */
@@ -75,7 +75,7 @@ export class Blocking implements Borrower {
 
   /**
    * Calls back when the waiters that have been woken so far are served, along chains of BLMOVE too. Later writes do not
-   * delay that. The call comes in a microtask, so no shard is borrowed then.
+   * delay that. The call comes in a microtask, so no shard is locked then.
    */
   whenServed(callback: () => void): void {
     if (this.#signalling === 0) this.#scheduler.whenServed(callback);
@@ -98,7 +98,7 @@ export class Blocking implements Borrower {
   }
 
   /**
-   * For a unit that ends on kept shards: it sends its signals after its reply, in slices. Call the result when the shards
+   * For a unit that ends on long-locked shards: it sends its signals after its reply, in slices. Call the result when the shards
    * are free. Until then nobody is served, or the waiters on those shards would be passed over and lose their order.
    */
   expectSignals(sender: Connection | undefined): () => void {
@@ -127,7 +127,7 @@ export class Blocking implements Borrower {
   }
 
   get isBusy(): boolean {
-    return this.#hasLoan || this.#isSendScheduled;
+    return this.#hasRound || this.#isSendScheduled;
   }
 
   /** Whether waiters are about to be served. */
@@ -138,7 +138,7 @@ export class Blocking implements Borrower {
   /** Serves them before any other request, if their shards are idle. `sender` has sent the unit that woke them. */
   serveNow(sender?: Connection): void {
     if (!this.hasReadyKeys) return;
-    if (!this.#server.dispatcher.hasStaged) this.#server.lender.lendNow(this);
+    if (!this.#server.dispatcher.hasStaged) this.#server.locks.runNow(this);
     this.holdWhileServing(sender);
   }
 
@@ -150,7 +150,7 @@ export class Blocking implements Borrower {
 
   /** `isUrgent`: more requests of its client wait, so it runs now if the shards are idle, and may end at once. */
   start(call: Call, isUrgent: boolean): void {
-    const { replication, dispatcher, lender } = this.#server;
+    const { replication, dispatcher, locks } = this.#server;
     this.#count(call, 1);
     const rest = call.mayWait ? this.keys.join(call) : undefined;
     // Unless it goes straight to the log, the first attempt reads this node's data.
@@ -162,7 +162,7 @@ export class Blocking implements Borrower {
     this.#scheduler.add(call);
     if (isUrgent) {
       dispatcher.turn();
-      if (lender.lendNow(this)) return;
+      if (locks.runNow(this)) return;
     }
     this.#schedule();
   }
@@ -196,10 +196,10 @@ export class Blocking implements Borrower {
   }
 
   readonly #schedule = (): void => {
-    if (this.#hasLoan) return;
+    if (this.#hasRound) return;
     if (this.#scheduler.hasWork) {
-      this.#hasLoan = true;
-      this.#server.lender.lendLater(this);
+      this.#hasRound = true;
+      this.#server.locks.runLater(this);
     } else if (this.#scheduler.finished.size !== 0 && !this.#isSendScheduled) {
       this.#isSendScheduled = true;
       setImmediate(() => {
@@ -209,19 +209,19 @@ export class Blocking implements Borrower {
     }
   };
 
-  beforeLoan(): readonly ShardPort[] {
+  beforeRound(): readonly ShardPort[] {
     this.#updateFramer();
     this.#scheduler.admit();
     return this.#server.ports.filter(({ shard }) => this.#calls[shard] !== 0);
   }
 
-  useLoan(): void {
-    this.#hasLoan = true;
+  useRound(): void {
+    this.#hasRound = true;
     this.#scheduler.run();
   }
 
-  afterLoan(): void {
-    this.#hasLoan = false;
+  afterRound(): void {
+    this.#hasRound = false;
     this.#send();
   }
 
@@ -243,7 +243,7 @@ export class Blocking implements Borrower {
   }
 
   /**
-   * Not done when a call arrives: writes that are staged before its loan run before its first attempt anyway. So the
+   * Not done when a call arrives: writes that are staged before its lock round run before its first attempt anyway. So the
    * producers of a queue that is never empty keep the ordinary way.
    */
   #updateFramer(): void {

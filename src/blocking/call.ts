@@ -11,7 +11,7 @@ import type { Client } from '../clients/client.js';
 import type { Connection } from '../acceptor/connection/connection.js';
 import { type Answer, NO_REPLY } from '../clients/handler.js';
 import type { FramedPart } from '../acceptor/internal/internal-requests.js';
-import { type LentRequest, partsOf } from '../acceptor/internal/locking/cross-shard-command.js';
+import { type CrossShardRequest, partsOf } from '../acceptor/internal/locking/cross-shard-command.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import type { Acceptor } from '../acceptor/turn/acceptor.js';
 import type { Wave } from './waves.js';
@@ -22,7 +22,7 @@ const SEARCHED_MAX = 64;
 /** While an attempt is queued or running, only its outcome can end the call. */
 type State = 'queued' | 'running' | 'asleep' | 'ended';
 
-export class Call implements LentRequest {
+export class Call implements CrossShardRequest {
   readonly client: Client;
   readonly sender: Connection;
   readonly command: Command;
@@ -151,7 +151,7 @@ export class WaitedKey {
   cursor: Place | undefined;
   /** Set while it is in the scheduler's queue. A ready key that is not waits for `writes`. */
   wave: Wave | undefined;
-  /** Writes and attempts on it that outlast a loan. With a log: the elements that the pops in flight may take. */
+  /** Writes and attempts on it that outlast a lock round. With a log: the elements that the pops in flight may take. */
   writes = 0;
   /** With a log: unfinished moves of woken calls, from it or to it. */
   moves = 0;
@@ -169,7 +169,7 @@ export class WaitedKey {
     this.next = next;
   }
 
-  /** The type of its value, or 0. The shard must be lent. */
+  /** The type of its value, or 0. The shard must be locked. */
   typeIn(database: number): number {
     return this.port.engine.exports.describeKey(database, this.low, this.high) & (2 ** DESCRIBED_TYPE_BITS - 1);
   }

@@ -1,6 +1,6 @@
 /**
  * With a log, a pop is proposed before it is known what it will find. These functions foresee that, from the keys'
- * values and the pops that are in flight. The call's shards must be lent.
+ * values and the pops that are in flight. The call's shards must be locked.
  */
 import { isWord } from '../commands/find-keys.js';
 import { HASHES_PER_STEP, WAITS_FOR_STREAM } from '../engine/layout/wait.js';

@@ -36,7 +36,7 @@ export class Scheduler {
   readonly #sleepers: Sleepers;
   readonly #onWork: () => void;
   readonly #arrived = new Fifo<Call>();
-  /** How many of those the next loan may run. A later one's client may have seen a write that the loan precedes. */
+  /** How many of those the next lock round may run. A later one's client may have seen a write that the lock round precedes. */
   #admitted = 0;
   /** Calls that were admitted before, and go first. */
   readonly #resumed = new Fifo<Call>();
@@ -49,7 +49,7 @@ export class Scheduler {
   #cause: Call | undefined;
   /** Turns that the first ready key has had in a row. */
   #turns = 0;
-  /** Attempts that have outlasted their loan. */
+  /** Attempts that have outlasted their lock round. */
   #unfinished = 0;
   /** Signals so far. They are numbered, so that each causes at most one attempt for each waiter. */
   #signals = 0;
@@ -95,7 +95,7 @@ export class Scheduler {
     this.#arrived.push(call);
   }
 
-  /** Call when a loan is requested. */
+  /** Call when a lock round is requested. */
   admit(): void {
     this.#admitted = this.#arrived.size;
   }
@@ -132,7 +132,7 @@ export class Scheduler {
     if (old !== undefined) this.#waves.leave(old);
   }
 
-  /** Works for a slice. The shards of all admitted calls must be lent. */
+  /** Works for a slice. The shards of all admitted calls must be locked. */
   run(): void {
     this.#hasLog = this.#server.replication() !== undefined;
     this.#time = performance.now();
@@ -155,7 +155,7 @@ export class Scheduler {
     const busy = mayBeBusy ? this.#keys.of(call.frame).find(isBusy) : undefined;
     if (call.isWithdrawn) this.end(call, NO_REPLY);
     else if (call.isBlocked && this.#isSuspended(call)) this.#sleepers.sleep(call);
-    else if (!this.#isLent(call))
+    else if (!this.#isLocked(call))
       void this.#whenFree(call)
         .then(() => this.add(call))
         .then(this.#onWork);
@@ -164,15 +164,15 @@ export class Scheduler {
     else busy.deferred.push(call);
   }
 
-  /** False if a long unit kept one of its shards when the loan was requested, or keeps it now. */
-  #isLent({ frames }: Call): boolean {
-    const { lender, ports } = this.#server;
-    for (const { shard } of frames) if (!lender.has(ports[shard] as ShardPort)) return false;
+  /** False if one of its shards had a long lock when the round was requested, or has one now. */
+  #isLocked({ frames }: Call): boolean {
+    const { locks, ports } = this.#server;
+    for (const { shard } of frames) if (!locks.has(ports[shard] as ShardPort)) return false;
     return true;
   }
 
   #whenFree({ frames }: Call): Promise<void> {
-    return this.#server.dispatcher.reservations.whenFree(frames);
+    return this.#server.dispatcher.longLocks.whenFree(frames);
   }
 
   /** Passes over a waiter, which gets an attempt when its shards are free. Until then it can time out. */
@@ -223,12 +223,12 @@ export class Scheduler {
       key.cursor = next;
       return true;
     }
-    if (call.state === 'asleep' && !this.#isLent(call)) {
+    if (call.state === 'asleep' && !this.#isLocked(call)) {
       void this.#passOver(call);
       key.cursor = next;
       return true;
     }
-    // Only a sleeping call proves that the key's shard is in this loan.
+    // Only a sleeping call proves that the key's shard is in this lock round.
     const type = call.state === 'asleep' ? key.typeIn(call.database) : undefined;
     const isWanted = type !== undefined && (type === call.type || call.readsGroup) && !this.#isSuspended(call);
     if (isWanted && dependsOnMove(call)) {
@@ -363,7 +363,7 @@ export class Scheduler {
     else this.#finish(call);
   }
 
-  /** With a log, the signals of a write come after its attempt has left the loan, so they have no `cause`. */
+  /** With a log, the signals of a write come after its attempt has left the lock round, so they have no `cause`. */
   #mayHaveWoken(call: Call): boolean {
     return call.wasLogged && this.isServing && wakes(call.command);
   }

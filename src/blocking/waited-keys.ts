@@ -145,7 +145,7 @@ function countIn(counts: number[], index: number, change: number): number {
   return before === 0 || before + change === 0 ? change : 0;
 }
 
-/** A shard's thread sees a new bit in time, because a loan lies between this and the client's sleep. */
+/** A shard's thread sees a new bit in time, because a lock round lies between this and the client's sleep. */
 function updateFilter({ bytes, words }: Engine, bit: number, isSet: boolean, keys: number): void {
   const at = WAITS + WAIT_FILTER + (bit >> 3);
   const mask = 1 << (bit & 7);

@@ -23,7 +23,7 @@ export class Watcher {
   readonly keys: Watch[] = [];
   readonly shards = new ShardSet();
   bytes = 0;
-  /** A command has written one of the keys. Up to date while their shards are lent. */
+  /** A command has written one of the keys. Up to date while their shards are locked. */
   isWritten = false;
   /** Ends the watches that another group keeps for it. */
   onClear: (() => void) | undefined;

@@ -1,7 +1,7 @@
 /**
  * Decides which clients are redirected to the leader (MOVED) instead of being served by this node. It sets
  * CONN_REDIRECTED, and only while another node leads. The framer tests that flag with others at no extra cost. In a
- * partitioned cluster the same clients are redirected to other groups (CONN_CLUSTERED, groups/routing).
+ * partitioned cluster the same clients are redirected to other groups (CONN_CLUSTERED, partition/routing).
  */
 
 import { endpointOf } from '../message/endpoint.js';

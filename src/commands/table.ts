@@ -49,8 +49,8 @@ export interface Command {
   readonly categories: readonly Category[];
   readonly keys: readonly KeySpec[];
   readonly place: Place;
-  /** It may have several keys and cannot be split by key, so it runs on lent shards if they differ. */
-  readonly isLent: boolean;
+  /** It may have several keys and cannot be split by key, so it runs on locked shards if they differ. */
+  readonly isCrossShard: boolean;
   /** It gets the OOM error while memory is full: it has the flag `denyoom`, and does not just move a list's element. */
   readonly isRefusedWhenFull: boolean;
   /** Clients cannot send it. */
@@ -206,7 +206,7 @@ function resolve({ spec, container, internal }: Draft, id: number): Command & { 
     categories: categoriesOf(flags, spec.categories),
     keys,
     place: spec.place ?? 'acceptor',
-    isLent: spec.place === 'shard' && internal === undefined && spec.split === undefined && mayHaveSeveral(spec),
+    isCrossShard: spec.place === 'shard' && internal === undefined && spec.split === undefined && mayHaveSeveral(spec),
     isRefusedWhenFull: flags.has('denyoom') && !/^b?(lmove|rpoplpush)$/.test(spec.name),
     internal: internal !== undefined,
     needs: internal?.needs,
@@ -228,5 +228,5 @@ function mayHaveSeveral({ keys = [], keyPatterns }: CommandSpec): boolean {
 
 /** Whether the acceptor passes the command to its shards as a frame, without decoding the arguments. */
 export function runsAsFrame(command: Command | undefined): boolean {
-  return command !== undefined && (command.isLent || command.spec.split !== undefined);
+  return command !== undefined && (command.isCrossShard || command.spec.split !== undefined);
 }

@@ -9,7 +9,7 @@ import { initWheels } from "./expiry/wheel";
 import { forgetSuspended } from "./job/suspended";
 import { initDatabases, physicalOf, rootOf } from "./keyspace/databases";
 import { HEAP, LOCKS, LOCKS_SIZE, PAGE_SHIFT, STATE, STATE_SIZE } from "./layout/memory";
-import { setCurrentPart } from "./lend/remote";
+import { setCurrentPart } from "./cross-shard/remote";
 import { allocateWork, free } from "./memory/heap";
 import { clearPageTable, initPages } from "./memory/pages";
 import { initSlabs } from "./memory/slab";
@@ -49,11 +49,11 @@ export { changedKeys } from "./bins/follow";
 export { flushedImport, setFlushedImport } from "./bins/states";
 export { isPartitioned, keysIn, keysInBin, ownsBin, requestsInBin } from "./bins/table";
 
-// A lent shard's memory.
-export { holdPart, nextUnanswered, queuePart, reviewParts } from "./lend/holds";
-export { loadPart, openPart } from "./lend/load";
-export { closePart, mayStartPart, pinsReads, runPart, serveCall } from "./lend/run";
-export { runShortPart } from "./lend/short";
+// A locked shard's memory.
+export { holdPart, nextUnanswered, queuePart, reviewParts } from "./cross-shard/holds";
+export { loadPart, openPart } from "./cross-shard/load";
+export { closePart, mayStartPart, pinsReads, runPart, serveCall } from "./cross-shard/run";
+export { runShortPart } from "./cross-shard/short";
 export { existsElsewhere, isUnsettled, nextExpiryOf } from "./watch/probe";
 export { describeKey } from "./wait/describe";
 
@@ -63,10 +63,10 @@ export * from "./unit/exports";
 // The acceptor's memory.
 export { begunBytes, recordParcels, routeRecords } from "./bins/frames";
 export { setPartitioned } from "./bins/states";
-export { listShards } from "./lend/shards";
+export { listShards } from "./cross-shard/shards";
 export { beginGauge, endGauge, stepGauge } from "./serial/gauge";
 export { chargedGrowth, clearGrowth, limitGrowth, unseenGrowth, worstGrowth } from "./wire/charge";
-export { setReserved } from "./wire/long-locks";
+export { setLongLocks } from "./wire/long-locks";
 export { setLeaderless } from "./wire/leaderless";
 export { locateFrame, setRoutes } from "./wire/owners";
 export { takeForwarded } from "./wire/forward";
@@ -129,7 +129,7 @@ export function initShard(
   initDatabases(databases);
   initEncodings();
   initWheels(<i64>nowMs);
-  // A failure may have interrupted a command on lent shards, or a pipeline.
+  // A failure may have interrupted a cross-shard command, or a pipeline.
   setCurrentPart(0);
   forgetNames();
   const s = state();

@@ -55,7 +55,7 @@ export class State {
   snapshotMark: u32;
   /** POLICY_BY_MODIFICATION if the eviction policy has it, or 0. */
   byModification: u32;
-  /** atomic/: 1 while changes go into the undo journal; a unit's overdraft, or 0 outside units; it has an open call. */
+  /** unit/: 1 while changes go into the undo journal; a unit's overdraft, or 0 outside units; it has an open call. */
   journaling: u32;
   unitPages: u32;
   hasCall: bool;

@@ -208,7 +208,7 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
       return refuse(this.#unknown.command(connection, request.args));
     if (reason === LOCAL_ARITY) return refuse(wrongArity(command));
     if (reason === LOCAL_NO_AUTH) return refuse(new Failure('NOAUTH Authentication required.'));
-    if (reason === LOCAL_BUSY) return refuse(new Failure(server.dispatcher.reservations.busyError));
+    if (reason === LOCAL_BUSY) return refuse(new Failure(server.dispatcher.longLocks.busyError));
     const isAllowed = reason === LOCAL_SPREAD;
     const screening = screenKeys({ server, connection, command, request }, isAllowed);
     if (screening === undefined) return this.#route(connection, command, request, isAllowed);

@@ -46,14 +46,14 @@ export class HttpContext {
     return client;
   }
 
-  /** A request for a reserved shard or another group gets another client, so that others don't wait behind it. */
+  /** A request for a long-locked shard or another group gets another client, so that others don't wait behind it. */
   clientForKey(key: Uint8Array, database: number, user: User): InProcessClient {
     const { table } = this.server.routing;
     const route = table.isDivided ? table.routeOfKey(database, key) : ROUTE_HERE;
     if (route !== ROUTE_HERE) return this.client(`keys-${SHARDS_MAX + route}`, database, user);
-    const { reserved } = this.server.dispatcher.reservations;
-    const shard = reserved.isEmpty ? 0 : this.server.internal.shardOf(key);
-    return this.client(reserved.has(shard) ? `keys-${shard}` : 'keys', database, user);
+    const locked = this.server.dispatcher.longLocks.shards;
+    const shard = locked.isEmpty ? 0 : this.server.internal.shardOf(key);
+    return this.client(locked.has(shard) ? `keys-${shard}` : 'keys', database, user);
   }
 
   /** Runs `use` with a dedicated client, then closes it. */

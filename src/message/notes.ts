@@ -60,9 +60,9 @@ export function writeNotes(bytes: Uint8Array, to: number, notes: readonly KeyNot
 const TOO_LONG = 0xffffffff;
 
 /** Reads a record's payload; the keys are copies. */
-export function readNotes(borrowed: Uint8Array): KeyNote[] {
+export function readNotes(shared: Uint8Array): KeyNote[] {
   // One copy for all keys: an ArrayBuffer for each would lengthen the garbage collector's pauses.
-  const payload = new Uint8Array(borrowed);
+  const payload = new Uint8Array(shared);
   const view = new DataView(payload.buffer, payload.byteOffset, payload.byteLength);
   const notes: KeyNote[] = [];
   for (let at = 0; at < payload.byteLength; ) {

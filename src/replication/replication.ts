@@ -51,7 +51,7 @@ export interface ReplicationOptions {
   readonly post: (message: ToConsensus) => void;
   /** Runs local changes. */
   readonly handler: LocalChangesOptions['handler'];
-  /** Runs transactions and scripts (../logged-units). */
+  /** Runs transactions and scripts (transactions/logged). */
   readonly units: {
     readonly isIdle: boolean;
     apply(next: UnitsNext, done: () => void): Promise<void>;

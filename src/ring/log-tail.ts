@@ -41,7 +41,7 @@ export const TAIL_BYTES: number = LENGTHS_AT + 4 * TAIL_ENTRIES_MAX;
 
 /** The acceptor's use of the tail: `tryTake`, at most one `append`, and `giveBack`, without a pause. */
 export interface TailAppender {
-  /** The last entry's index and time, as of the latest loan. */
+  /** The last entry's index and time, when it was last lent. */
   readonly index: number;
   readonly timeMs: number;
   tryTake(): boolean;

@@ -1,22 +1,22 @@
 /**
  * The lock on a shard's memory: one word says which thread may run the engine on it. The shard's thread holds it while
- * it works. The acceptor borrows it for a batch while the shard is idle.
+ * it works. The acceptor locks it for a batch while the shard is idle.
  */
 import {
   OWNER,
   OWNER_ACCEPTOR,
-  OWNER_KEPT,
-  OWNER_LENT,
+  OWNER_LONG,
+  OWNER_ROUND,
   OWNER_NONE,
   OWNER_SHARD,
   OWNER_WANTED,
 } from '../engine/layout/control.js';
 
-/** Longest sleep of the shard's thread before it checks again whether the borrower has finished. */
+/** Longest sleep of the shard's thread before it checks again whether the lock is free. */
 const RECHECK_MS = 5;
-const KEPT_RECHECK_MS = 100;
+const LONG_RECHECK_MS = 100;
 
-export class Ownership {
+export class ShardLock {
   readonly #words: Int32Array;
   readonly #owner: number;
   readonly #wanted: number;
@@ -28,36 +28,36 @@ export class Ownership {
     this.#wanted = (base + OWNER_WANTED) >> 2;
   }
 
-  /** Takes the memory for the shard's own thread, waiting for a borrower to finish. */
+  /** Takes the memory for the shard's own thread, waiting for the lock. */
   takeForShard(): void {
     for (;;) {
       const before = Atomics.compareExchange(this.#words, this.#owner, OWNER_NONE, OWNER_SHARD);
       if (before === OWNER_NONE || before === OWNER_SHARD) return;
       Atomics.store(this.#words, this.#wanted, 1);
-      Atomics.wait(this.#words, this.#owner, before, before === OWNER_KEPT ? KEPT_RECHECK_MS : RECHECK_MS);
+      Atomics.wait(this.#words, this.#owner, before, before === OWNER_LONG ? LONG_RECHECK_MS : RECHECK_MS);
       Atomics.store(this.#words, this.#wanted, 0);
     }
   }
 
-  /** Borrows the memory for the acceptor. Fails if it is owned or the shard's thread is waiting for it. */
-  tryBorrow(): boolean {
+  /** Locks the memory for the acceptor. Fails if it is locked or the shard's thread is waiting for it. */
+  tryLock(): boolean {
     if (Atomics.load(this.#words, this.#wanted) !== 0) return false;
     return Atomics.compareExchange(this.#words, this.#owner, OWNER_NONE, OWNER_ACCEPTOR) === OWNER_NONE;
   }
 
-  /** Passes the memory from its present owner to a command over several shards. */
-  lend(): void {
-    Atomics.store(this.#words, this.#owner, OWNER_LENT);
+  /** Passes the lock from its present holder to a lock round, which has several shards. */
+  handOver(): void {
+    Atomics.store(this.#words, this.#owner, OWNER_ROUND);
   }
 
-  /** Passes it from the acceptor to a long unit. */
-  keep(): void {
-    Atomics.store(this.#words, this.#owner, OWNER_KEPT);
+  /** Passes the lock from the acceptor to a long unit. */
+  holdLong(): void {
+    Atomics.store(this.#words, this.#owner, OWNER_LONG);
   }
 
-  /** Whether it is lent or kept. */
-  get isLent(): boolean {
-    return this.holder() >= OWNER_LENT;
+  /** Whether a lock round or a long unit has it. */
+  get isHandedOver(): boolean {
+    return this.holder() >= OWNER_ROUND;
   }
 
   release(): void {
@@ -65,7 +65,7 @@ export class Ownership {
     if (Atomics.load(this.#words, this.#wanted) !== 0) Atomics.notify(this.#words, this.#owner);
   }
 
-  /** Takes the memory by force after the shard's thread has stopped. Returns whether that thread still owned it. */
+  /** Takes the memory by force after the shard's thread has stopped. Returns whether that thread still had the lock. */
   seize(): boolean {
     return Atomics.exchange(this.#words, this.#owner, OWNER_ACCEPTOR) === OWNER_SHARD;
   }

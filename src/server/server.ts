@@ -106,7 +106,7 @@ export class Server {
       this.parts.gate.set({ isLoading: true });
       if (this.#snapshots.savedBytes <= SHORT_FILE_BYTES) this.parts.pause.start('all', SHORT_FILE_MS);
     }
-    if (this.#options.preloadsLua === true) await this.parts.ladder.load();
+    if (this.#options.preloadsLua === true) await this.parts.executor.load();
     await durability?.ready(config.current.clusterEnabled);
     if (this.#options.guestOf === undefined) await this.#listen();
     else durability?.announce();
@@ -371,8 +371,8 @@ export class Server {
 
   async #stop(how: ShutdownOptions): Promise<string | undefined> {
     const { save, shutdownTimeout } = this.#options.config.current;
-    const { ladder } = this.parts;
-    ladder.long.stop(shutdownTimeout * SCRIPT_GRACE_MS);
+    const { executor } = this.parts;
+    executor.long.stop(shutdownTimeout * SCRIPT_GRACE_MS);
     await Promise.all([this.#logSwitch.settle(), this.#options.guests?.stop()]);
     // A save during startup, or between two groups, could replace the saved file with partial data.
     const hasData = this.#hasStarted && (this.durability !== undefined || !this.parts.cluster.isEnabled);
@@ -380,7 +380,7 @@ export class Server {
     const problem = await this.#shutdown.run({ ...how, saves }, this.#hasStarted ? shutdownTimeout * 1000 : 0);
     if (problem !== undefined && how.isForced !== true) {
       this.#stopping = undefined;
-      ladder.long.resume();
+      executor.long.resume();
       const { log } = this.#options;
       log.warning(`Error trying to save the DB, can't exit: ${problem}. SHUTDOWN NOSAVE ends without the data`);
       return problem;
@@ -390,7 +390,7 @@ export class Server {
     this.parts.groups.close();
     this.parts.routing.close();
     this.#unwatchBudget();
-    await ladder.close();
+    await executor.close();
     await this.#pool.stop();
     await Promise.all([this.#snapshots.close(), this.parts.libraries.close()]);
     this.parts.dispatcher.awaited.close();

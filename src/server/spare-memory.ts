@@ -49,7 +49,7 @@ const SLICE_BYTES = 256 * 1024;
 export interface SpareMemoryOptions {
   readonly server: Pick<
     Environment & Lifecycle & RequestParts & SchedulingParts & ClusterParts & UnitParts,
-    'config' | 'ports' | 'log' | 'gate' | 'replication' | 'isStopping' | 'elapsed' | 'dispatcher' | 'ladder'
+    'config' | 'ports' | 'log' | 'gate' | 'replication' | 'isStopping' | 'elapsed' | 'dispatcher' | 'executor'
   >;
   readonly module: WebAssembly.Module;
   readonly pool: ShardPool;
@@ -164,7 +164,7 @@ export class SpareMemory {
   async #move(port: ShardPort): Promise<boolean> {
     const { pool, memories, clock, server } = this.#options;
     const { shard, engine } = port;
-    if (port.isKept) return false;
+    if (port.isLongLocked) return false;
     const log = server.replication();
     const memory = reserveMemory();
     await log?.holdShard(shard);
@@ -172,8 +172,8 @@ export class SpareMemory {
       log?.shardMoved(shard, engine.memory);
       return false;
     }
-    while (port.isKept) await server.dispatcher.reservations.whenFree([port]);
-    port.ownership.seize();
+    while (port.isLongLocked) await server.dispatcher.longLocks.whenFree([port]);
+    port.lock.seize();
     const from = engine.bytes;
     const { bytes: to, exports: moved } = new Engine(this.#options.module, memory);
     const copy = async (start: number, end: number) => {
@@ -197,10 +197,10 @@ export class SpareMemory {
     clock.replace(shard + 1, memory);
     this.#oldMemories.push(new WeakRef(engine.memory));
     port.moveTo(memory);
-    server.ladder.threads.retire();
+    server.executor.threads.retire();
     log?.shardMoved(shard, memory);
     pool.start(shard, true);
-    port.ownership.release();
+    port.lock.release();
     port.wake();
     return true;
   }

@@ -52,21 +52,21 @@ export class Supervisor {
       return;
     }
     const port = dispatcher.ports[shard] as ShardPort;
-    if (port.isKept) {
-      void dispatcher.reservations.whenFree([port]).then(() => this.onFailure(shard, error));
+    if (port.isLongLocked) {
+      void dispatcher.longLocks.whenFree([port]).then(() => this.onFailure(shard, error));
       return;
     }
-    port.ownership.seize();
+    port.lock.seize();
     log.warning('a shard has failed', { shard, error: error.message, action: REPORT_BUG });
     this.recover(port);
-    port.ownership.release();
+    port.lock.release();
     if (this.#tooMany(shard)) return;
     this.restarts++;
     start(shard);
     log.notice('the shard has been restarted', { shard });
   }
 
-  /** Handles an engine failure on a borrowed shard. The shard's thread was asleep and needs no restart. */
+  /** Handles an engine failure on a locked shard. The shard's thread was asleep and needs no restart. */
   onDirectFailure(port: ShardPort, { error, changing, lost }: DirectFailure): void {
     const { log, isReplica, giveUp } = this.#options;
     const { shard } = port;

@@ -15,13 +15,13 @@ import {
   BATCH_REMOTE,
   BATCH_SIZE,
 } from '../engine/layout/batch.js';
-import { ORDER_NONE, ORDER_STOP, ORDER_THROW, ORDER_TRAP, OWNER_KEPT } from '../engine/layout/control.js';
+import { ORDER_NONE, ORDER_STOP, ORDER_THROW, ORDER_TRAP, OWNER_LONG } from '../engine/layout/control.js';
 import { CONTROL, ENDED_FRAME } from '../engine/layout/memory.js';
 import { REPLY_HEADER } from '../engine/layout/reply.js';
-import { isLoanRequest } from '../message/loan-request.js';
+import { isLockRequest } from '../message/lock-request.js';
 import { beginNoteRecord } from '../message/note-record.js';
 import { Doorbell } from '../ring/doorbell.js';
-import { Ownership } from '../ring/shard-lock.js';
+import { ShardLock } from '../ring/shard-lock.js';
 import { RingConsumer, RingProducer } from '../ring/ring.js';
 import {
   commitRing,
@@ -59,8 +59,8 @@ const EXPIRE_STEPS = 256;
 const TICK_MS = 100;
 /** Longest sleep while snapshot chunks wait to be written. The snapshot thread also rings the doorbell. */
 const SNAPSHOT_PAUSE_MS = 1;
-/** Longest sleep while the shard is lent. The acceptor rings at its return if requests wait. */
-const LENT_PAUSE_MS = 1;
+/** Longest sleep while the shard is locked. The acceptor rings when it unlocks, if requests wait. */
+const LOCKED_PAUSE_MS = 1;
 /** A slice of a job also ends at this many key notes, which the acceptor must handle in one go. */
 const NOTES_PER_SLICE = 128;
 
@@ -80,7 +80,7 @@ export class DutyCycle {
   /** The ring whose current batch was interrupted because the reply area was full. */
   #unfinished: RingConsumer | undefined;
   readonly #replies: RingProducer;
-  readonly #ownership: Ownership;
+  readonly #lock: ShardLock;
   readonly #bell: Doorbell;
   readonly #acceptorBell: Doorbell;
   readonly #loader: Loader;
@@ -94,8 +94,8 @@ export class DutyCycle {
   readonly #notes: NoteSender;
   #endedJobs: number;
   #owns = false;
-  /** Address of the loan request at which this round has stopped, or 0. */
-  #loanRequest = 0;
+  /** Address of the lock request at which this round has stopped, or 0. */
+  #lockRequest = 0;
   #nextTick = 0;
   #dueLeft = false;
   /** The round came to an end because the reply ring was full. */
@@ -110,7 +110,7 @@ export class DutyCycle {
     this.#commits = new RingConsumer(commitRing(words));
     this.#commitsDone = commitsDone(words);
     this.#replies = new RingProducer(replyRing(words));
-    this.#ownership = new Ownership(words, CONTROL);
+    this.#lock = new ShardLock(words, CONTROL);
     this.#bell = new Doorbell(words, DOORBELL);
     this.#acceptorBell = new Doorbell(new Int32Array((memories[0] as WebAssembly.Memory).buffer), DOORBELL);
     this.#loader = new Loader(engine, memories);
@@ -132,7 +132,7 @@ export class DutyCycle {
       this.#heartbeat.add(1);
       const worked = this.doWork();
       if (this.#isReplyRingFull) this.#waitForSpace();
-      else if (!this.#owns) this.#sleepWhileLent();
+      else if (!this.#owns) this.#sleepWhileLocked();
       else if ((!worked || this.#hasLongWork()) && this.rest()) this.#bell.wait(this.#pauseMs(worked));
     }
     this.#release();
@@ -144,10 +144,10 @@ export class DutyCycle {
     return this.#walker.isBusy ? SNAPSHOT_PAUSE_MS : TICK_MS;
   }
 
-  /** Runs one round, blocking while the shard is borrowed. Returns false if there was no work or it is lent. */
+  /** Runs one round, blocking while the shard is locked. Returns false if there was no work or it is locked. */
   doWork(): boolean {
     this.#isReplyRingFull = false;
-    if (!this.#owns && this.#ownership.isLent) return false;
+    if (!this.#owns && this.#lock.isHandedOver) return false;
     this.#acquire();
     if (this.#notes.hasBacklog) this.#publish();
     this.#injectFault();
@@ -157,15 +157,15 @@ export class DutyCycle {
     const now = this.#clock.elapsed();
     const owesPages = this.#engine.account?.isAsked === true;
     if (this.#dueLeft || now >= this.#nextTick || owesPages) worked = this.#tick(now) || worked || owesPages;
-    if (this.#loanRequest !== 0) this.#lend();
+    if (this.#lockRequest !== 0) this.#handOver();
     return worked;
   }
 
-  /** Answers a loan request. This ends a round, so that frequent loans cannot starve the shard's own work. */
-  #lend(): void {
+  /** Answers a lock request. This ends a round, so that frequent lock rounds cannot starve the shard's own work. */
+  #handOver(): void {
     const { bytes, unsigned } = this.#engine;
-    const batch = this.#loanRequest;
-    this.#loanRequest = 0;
+    const batch = this.#lockRequest;
+    this.#lockRequest = 0;
     const record = this.#isReplyRingFull ? -1 : this.#replies.claim(REPLY_HEADER);
     if (record < 0) return;
     beginNoteRecord(bytes, record, REPLY_HEADER, unsigned[(batch + BATCH_EXCHANGE) >> 2] as number);
@@ -173,21 +173,21 @@ export class DutyCycle {
     this.#requests.advance(unsigned[(batch + BATCH_SIZE) >> 2] as number);
     this.#requests.release();
     this.#owns = false;
-    this.#ownership.lend();
+    this.#lock.handOver();
     if (this.#replies.publish()) this.#ringAcceptor();
   }
 
-  #sleepWhileLent(): void {
+  #sleepWhileLocked(): void {
     this.#bell.announce();
-    if (this.#ownership.isLent) this.#bell.wait(this.#ownership.holder() === OWNER_KEPT ? TICK_MS : LENT_PAUSE_MS);
+    if (this.#lock.isHandedOver) this.#bell.wait(this.#lock.holder() === OWNER_LONG ? TICK_MS : LOCKED_PAUSE_MS);
     else this.#bell.cancel();
   }
 
   #acquire(): void {
     if (this.#owns) return;
-    this.#ownership.takeForShard();
+    this.#lock.takeForShard();
     this.#owns = true;
-    // The acceptor may have consumed part of the commit ring while it borrowed the shard.
+    // The acceptor may have consumed part of the commit ring while it locked the shard.
     this.#commits.follow();
     this.#loader.forgetLost();
   }
@@ -195,7 +195,7 @@ export class DutyCycle {
   #release(): void {
     if (!this.#owns) return;
     this.#owns = false;
-    this.#ownership.release();
+    this.#lock.release();
   }
 
   /** For tests: fails on request, either between two commands or as if during a write. */
@@ -266,15 +266,15 @@ export class DutyCycle {
       ring.advance(at - start);
       this.#unfinished = exports.hasMore() === 0 ? undefined : ring;
       this.#publish();
-      if (waits || this.#loanRequest !== 0 || ring.isPast(head) || this.#clock.elapsed() >= until) break;
+      if (waits || this.#lockRequest !== 0 || ring.isPast(head) || this.#clock.elapsed() >= until) break;
     }
     return worked;
   }
 
-  /** Starts fetching a remote batch, or notes a loan request. Returns the bytes of the ring that are consumed. */
+  /** Starts fetching a remote batch, or notes a lock request. Returns the bytes of the ring that are consumed. */
   #takeRemote(batch: number): number {
     const { unsigned } = this.#engine;
-    if (isLoanRequest(unsigned, batch)) this.#loanRequest = batch;
+    if (isLockRequest(unsigned, batch)) this.#lockRequest = batch;
     else if (this.#loader.begin(batch)) return unsigned[(batch + BATCH_SIZE) >> 2] as number;
     return 0;
   }
@@ -304,7 +304,7 @@ export class DutyCycle {
 
   #publish(): void {
     this.#notes.send();
-    // Keep ownership until all notes are sent, or a borrower's would overtake them.
+    // Hold the lock until all notes are sent, or the next holder's would overtake them.
     if (this.#notes.hasBacklog) this.#isReplyRingFull = true;
     const hasReplies = this.#replies.publish();
     this.#requests.release();

@@ -84,7 +84,7 @@ export class Loader {
     return this.#memories[number] as Uint8Array;
   }
 
-  /** Drops the loads if the shard was emptied while the acceptor had borrowed it. */
+  /** Drops the loads if the shard was emptied while the acceptor had locked it. */
   forgetLost(): void {
     if (this.#loads.length !== 0 && this.#engine.exports.firstLoad() === 0) this.#loads.length = 0;
   }

@@ -320,7 +320,7 @@ export class Snapshots {
   async #cut(args: readonly Uint8Array[]): Promise<Cut> {
     const { longChanges, replication, dispatcher, ports } = this.#server;
     // The cut would wait for a long script anyway, and meanwhile delay writes on other shards.
-    if (!dispatcher.reservations.reserved.isEmpty) await dispatcher.reservations.whenFree(ports);
+    if (!dispatcher.longLocks.shards.isEmpty) await dispatcher.longLocks.whenFree(ports);
     const log = replication();
     return log === undefined ? longChanges.between(() => this.#cutNow(args)) : log.cut(args);
   }

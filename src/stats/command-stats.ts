@@ -240,7 +240,7 @@ function addEngine(sum: MetricsByName, name: string, id: number, { memory: { buf
   const counts = new BigUint64Array(buffer, STATS + STAT_CALLS + id * STAT_CALLS_ENTRY, 3);
   const rejected = Number(counts[2]);
   const calls = Number(counts[0]) - rejected;
-  // A lent shard counts failures, but the acceptor counts the calls.
+  // A locked shard counts failures, but the acceptor counts the calls.
   if (counts[0] === 0n && counts[1] === 0n) return;
   const at = STATS + STAT_SAMPLES + id * STAT_SAMPLE_ENTRY;
   const [samples = 0, micros = 0] = new Float64Array(buffer, at, 2);

@@ -28,7 +28,7 @@ export interface ShardStats {
   /** Requests that ran in slices, and batches currently waiting for one. */
   readonly jobs: number;
   readonly suspended: number;
-  /** Commands that the acceptor ran on the borrowed shard. The shard's thread ran the rest. */
+  /** Commands that the acceptor ran on the locked shard. The shard's thread ran the rest. */
   readonly direct: number;
   /** Request bytes in the ring, their peak, and bytes waiting for space in the ring. */
   readonly queuedBytes: number;

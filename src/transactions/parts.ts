@@ -1,8 +1,8 @@
 /** The parts that run transactions and scripts. */
-import type { Ladder } from './scripts/executor.js';
+import type { ScriptExecutor } from './scripts/executor.js';
 import type { Units } from './scheduler/units.js';
 
 export interface UnitParts {
   readonly units: Units;
-  readonly ladder: Ladder;
+  readonly executor: ScriptExecutor;
 }

@@ -46,7 +46,7 @@ export class Watches {
     return this.#byHash.size;
   }
 
-  /** The key's shard must be lent. Returns false if a long command on the key must end first. */
+  /** The key's shard must be locked. Returns false if a long command on the key must end first. */
   add(watcher: Watcher, database: number, key: Uint8Array, nowMs: number): boolean {
     const { internal, ports } = this.#server;
     const hash = internal.hashOf(key);
@@ -81,7 +81,7 @@ export class Watches {
     return port.engine.exports.isUnsettled(hash) !== 0;
   }
 
-  /** The key's shard must be lent. */
+  /** The key's shard must be locked. */
   hasChanged(watch: Watch, nowMs: number): boolean {
     const { watcher, port, database, hash, expiresAt } = watch;
     const existed = expiresAt !== 0;
@@ -93,7 +93,7 @@ export class Watches {
     return existed !== (port.engine.exports.nextExpiryOf(database, hash, nowMs) !== 0);
   }
 
-  /** All shards must be lent. `view` may hide some facts of a watch. */
+  /** All shards must be locked. `view` may hide some facts of a watch. */
   *areUnchanged({ keys, isWritten }: Watcher, nowMs: number, view = (watch: Watch) => watch): Steps<boolean> {
     for (const [i, watch] of keys.entries()) {
       if (this.hasChanged(view(watch), nowMs)) return false;
@@ -159,7 +159,7 @@ export class Watches {
     this.#updateFilter(port, hash, -1);
   }
 
-  /** Bits are set while the shard is lent. If its thread sees one cleared late, it only sends a needless note. */
+  /** Bits are set while the shard is locked. If its thread sees one cleared late, it only sends a needless note. */
   #updateFilter({ shard, engine }: ShardPort, hash: bigint, change: number): void {
     const bits = this.#bits[shard] as Map<number, number>;
     const bit = Number(BigInt.asUintN(WATCH_FILTER_BITS, hash));

@@ -13,7 +13,7 @@ import type { BinExports } from './bins.js';
 import { type BudgetExports, budgetImports } from './budget.js';
 import type { CodecExports } from './codec-exports.js';
 import type { GrowthExports } from './admission-exports.js';
-import type { LendingExports, ShardLinks } from './lending.js';
+import type { CrossShardExports, ShardLinks } from './cross-shard.js';
 import type { PlacementExports } from './placement.js';
 import type { TransactionExports } from './transactions.js';
 import type { UnitExports } from './units.js';
@@ -24,7 +24,7 @@ import { isSignal, type MayWake, type OnSignal, type WaitingExports } from './wa
  * returned as 0 or 1. Times are milliseconds since 1970.
  */
 export interface EngineExports
-  extends LendingExports,
+  extends CrossShardExports,
     UnitExports,
     BudgetExports,
     CodecExports,
@@ -330,7 +330,7 @@ export class Engine {
   onUnitNote: OnNote | undefined;
   onMonitored: ((connection: number, frame: number) => void) | undefined;
   mayWake: MayWake | undefined;
-  /** Set while the shard is lent. */
+  /** Set while the shard is locked. */
   links: ShardLinks | undefined;
 
   constructor(module: WebAssembly.Module, memory: WebAssembly.Memory, account?: BudgetAccount) {

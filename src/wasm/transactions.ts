@@ -12,7 +12,7 @@ export interface TransactionExports {
   beginQueue(connection: number): number;
   freeQueue(queue: number): number;
   setMayBeFull(on: boolean): void;
-  /** Lent shard: see engine/watch/probe.ts. */
+  /** On a locked shard: see engine/watch/probe.ts. */
   nextExpiryOf(database: number, hash: bigint, nowMs: number): number;
   existsElsewhere(database: number, hash: bigint, nowMs: number): number;
   isUnsettled(hash: bigint): number;

@@ -7,7 +7,7 @@ export interface WaitingExports {
   mayBlock(frame: number): number;
   /** Acceptor: lists some keys of a frame at SCRATCH_LIST, then the `low` and `high` for the next. Returns how many. */
   listHashes(frame: number, low: number, high: number): number;
-  /** Lent shard: the type and size of the key with this hash (DESCRIBED_TYPE_BITS). */
+  /** On a locked shard: the type and size of the key with this hash (DESCRIBED_TYPE_BITS). */
   describeKey(database: number, low: number, high: number): number;
 }
 
@@ -26,7 +26,7 @@ export interface WaitRequest {
   readonly fixes: Uint32Array | undefined;
 }
 
-/** Call right after the last step of a lent command, with its home's memory. */
+/** Call right after the last step of a cross-shard command, with its home's memory. */
 export function readWaitRequest(view: DataView, unsigned: Uint32Array): WaitRequest | undefined {
   const timeoutMs = view.getFloat64(WAITS + ATTEMPT_TIMEOUT, true);
   if (timeoutMs < 0) return undefined;

@@ -95,7 +95,7 @@ class Player {
 
   async end(): Promise<void> {
     await this.snapshots.finish();
-    this.#stack.parts.ladder.threads.retire();
+    this.#stack.parts.executor.threads.retire();
     await expectNoLeak(this.#stack);
   }
 

@@ -152,7 +152,7 @@ describe.each([
   });
 });
 
-describe('a shard that fails while borrowed by the acceptor', () => {
+describe('a shard that fails while locked by the acceptor', () => {
   const { open } = useServer({ shards: 2, dispatch: 'direct', 'restart-limit': 1000 });
 
   it('keeps its keys when it throws between two commands', async () => {

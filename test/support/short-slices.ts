@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { vi } from 'vitest';
 import type { Stack } from './stack.js';
 
-/** Runs rounds in which a slice has only one step of a job, on a shard or on lent shards. */
+/** Runs rounds in which a slice has only one step of a job, on a shard or on locked shards. */
 export async function runShortSlices(stack: Stack, rounds: number): Promise<void> {
   let [shardMs, mainMs] = [stack.clock.elapsed(), performance.now()];
   const spies = [

@@ -188,7 +188,7 @@ export class Stack {
       const worked = this.step();
       await untilImmediate();
       if (!worked && !this.isBusy) return;
-      if (!worked && (round > QUICK_ROUNDS || this.parts.ladder.long.running.size !== 0)) await sleep(1);
+      if (!worked && (round > QUICK_ROUNDS || this.parts.executor.long.running.size !== 0)) await sleep(1);
     }
     throw new Error(`the work does not end: ${this.#state()}`);
   }
@@ -235,7 +235,7 @@ function cycleOf(port: ShardPort, memories: Memories['all'], clock: FakeClock): 
   const toPort = engine.onNote;
   const cycle = new DutyCycle(engine, memories, clock);
   const toCycle = engine.onNote;
-  engine.onNote = (...note) => (port.ownership.holder() === OWNER_SHARD ? toCycle : toPort)?.(...note);
+  engine.onNote = (...note) => (port.lock.holder() === OWNER_SHARD ? toCycle : toPort)?.(...note);
   return cycle;
 }
 

@@ -1,4 +1,4 @@
-/** A Session on a Stack's shards. No thread runs them, so it needs no loan. */
+/** A Session on a Stack's shards. No thread runs them, so it needs no lock round. */
 import { Session } from '../../src/transactions/session/session.js';
 import type { ReplySink, Unit } from '../../src/transactions/session/types.js';
 import { type Command, commandByName, subcommandByName } from '../../src/commands/table.js';

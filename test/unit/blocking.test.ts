@@ -137,7 +137,7 @@ it('makes no attempt that could only see what the last one saw', async () => {
   await stack.askAll(...streams.map((key) => ['XADD', key, 1, 'f', 'v']));
   const line = `XREAD BLOCK 0 STREAMS ${streams.join(' ')}${' $'.repeat(250)}`;
   const readers = [await send(stack, line), await send(stack, line)];
-  const attempts = vi.spyOn(stack.parts.lender, 'run');
+  const attempts = vi.spyOn(stack.parts.locks, 'run');
   await send(stack, 'SWAPDB 1 2');
   expect(attempts.mock.calls.length).toBe(2);
   await send(stack, 'XADD s7 2 f v');

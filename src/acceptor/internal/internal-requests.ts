@@ -21,7 +21,7 @@ import {
   writeFrame,
   writeRemoteBatch,
 } from '../../message/frames.js';
-import { writeLoanRequest } from '../../message/loan-request.js';
+import { writeLockRequest } from '../../message/lock-request.js';
 import { KEY_NOTES } from '../../message/notes.js';
 import { SLOW_NOTES } from '../../message/slow.js';
 import { copyOf } from '../../wasm/copy.js';
@@ -255,12 +255,12 @@ export class InternalRequests {
     return this.#expect(exchange, shard, 0);
   }
 
-  /** Resolves when the shard has run all earlier requests and is lent, or has failed (locking/shard-locks.ts). */
-  askForLoan(shard: number): Promise<InternalResult> {
+  /** Resolves when the shard has run all earlier requests and is locked, or has failed (locking/shard-locks.ts). */
+  askForLock(shard: number): Promise<InternalResult> {
     const exchange = this.#nextExchange();
     this.#dispatcher.awaited.count++;
     const result = this.#expect(exchange, shard, 0);
-    this.#dispatcher.send(this.#ports[shard] as ShardPort, writeLoanRequest(exchange));
+    this.#dispatcher.send(this.#ports[shard] as ShardPort, writeLockRequest(exchange));
     return result;
   }
 

@@ -1,6 +1,6 @@
 /**
  * The gate blocks classes of commands for all clients, for example while loading or out of memory. The framer returns a
- * blocked command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
+ * bcross-shard command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
  */
 
 import { lastCommandOf, levelOfCommand, levelRefusal, NEWEST_LEVEL } from '../../commands/levels.js';

@@ -1,5 +1,5 @@
 /**
- * The acceptor's view of a shard's commit ring, which the shard's current owner consumes. If the shard is idle, the
+ * The acceptor's view of a shard's commit ring, which is consumed by whoever has the shard's lock. If the shard is idle, the
  * acceptor applies committed batches itself: it must wake for the replies anyway, and the shard's thread can sleep.
  *
  * Next: engine/command/execute.ts, then turn/reply-delivery.ts.
@@ -23,7 +23,7 @@ export class Committed {
   readonly #engine: Engine;
   readonly #producer: RingProducer;
   readonly #done: Flag;
-  /** A long script keeps the shard, and no read is on its way there. So reads need not wait for this ring. */
+  /** A long script has locked the shard, and no read is on its way there. So reads need not wait for this ring. */
   isBypassed = false;
 
   constructor(engine: Engine) {
@@ -72,7 +72,7 @@ export class Committed {
   }
 
   /**
-   * Applies batches on a borrowed shard. Stops at work that needs the shard's thread: fetching long values, or a job.
+   * Applies batches on a locked shard. Stops at work that needs the shard's thread: fetching long values, or a job.
    * If the engine throws, the shard must not be used again.
    */
   run(port: ShardView, nowMs: number, deliver: Deliver): void {

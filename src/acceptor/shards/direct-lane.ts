@@ -1,5 +1,5 @@
 /**
- * The direct lane: the acceptor runs the engine on a borrowed shard.
+ * The direct lane: the acceptor runs the engine on a locked shard.
  *
  * An engine failure is handled as in the shard's thread: finished replies are delivered, the current batch is lost, and
  * the rest continue. If it failed during a change, the shard must be emptied and all remaining batches are lost.
@@ -37,7 +37,7 @@ export class DirectLane {
     this.#port = port;
   }
 
-  /** Copies batches into the borrowed shard and executes them. Calls `onFailure` if the engine fails. */
+  /** Copies batches into the locked shard and executes them. Calls `onFailure` if the engine fails. */
   execute(
     from: Uint8Array,
     start: number,

@@ -1,8 +1,8 @@
 /**
- * The acceptor's handle on one shard: its rings, its doorbell, and an engine instance over its memory for borrowing. In
+ * The acceptor's handle on one shard: its rings, its doorbell, and an engine instance for when it has locked the shard. In
  * the ring lane, `send` and `publish` pass batches to the shard's thread, and `drain` collects the reply records.
  *
- * Next: shard/duty-cycle.ts, or direct-lane.ts for a borrowed shard. Replies go to turn/reply-delivery.ts.
+ * Next: shard/duty-cycle.ts, or direct-lane.ts for a locked shard. Replies go to turn/reply-delivery.ts.
  */
 
 import { BATCH_CONNECTION, BATCH_EXCHANGE, BATCH_SIZE, FRAME_SIZE } from '../../engine/layout/batch.js';
@@ -13,7 +13,7 @@ import { KEY_MAX, KEY_NOTES, type KeyNote } from '../../message/notes.js';
 import { SLOW_FRAME_MAX, type SlowNote } from '../../message/slow.js';
 import { Doorbell } from '../../ring/doorbell.js';
 import type { Flag } from '../../ring/flag.js';
-import { Ownership } from '../../ring/shard-lock.js';
+import { ShardLock } from '../../ring/shard-lock.js';
 import { discard, moveHead, moveTail, RingConsumer, RingProducer } from '../../ring/ring.js';
 import {
   DOORBELL,
@@ -37,7 +37,7 @@ import type { Deliver, LostBatch, ShardView } from './shard-view.js';
 export class ShardPort implements ShardView {
   readonly shard: number;
   readonly engine: Engine;
-  ownership!: Ownership;
+  lock!: ShardLock;
   meter!: Meter;
   readonly direct: DirectLane = new DirectLane(this);
   #requests!: RingProducer;
@@ -52,7 +52,7 @@ export class ShardPort implements ShardView {
   queuedPeak = 0;
   #roomWanted!: Flag;
   #slowThreshold!: Flag;
-  /** Called for a slow command that ran while the shard was borrowed. */
+  /** Called for a slow command that ran while the shard was locked. */
   onSlow: ((note: SlowNote) => void) | undefined;
   /** Receives the shard's key notes, in order. */
   onKeyNotes: ((notes: readonly KeyNote[]) => void) | undefined;
@@ -63,8 +63,8 @@ export class ShardPort implements ShardView {
   epoch = 0;
   /** How often it has failed at all. Notes may then be lost. */
   failures = 0;
-  /** A long unit owns the shard, perhaps on another thread, until `giveBack`. */
-  isKept = false;
+  /** A long unit has locked the shard, perhaps for another thread, until `unlock`. */
+  isLongLocked = false;
   /** Blobs that have been read and can be unpinned. */
   #readBlobs: number[] = [];
 
@@ -78,7 +78,7 @@ export class ShardPort implements ShardView {
   /** Creates all views of the shard's current memory. */
   #createViews(): void {
     const { engine } = this;
-    this.ownership = new Ownership(engine.words, CONTROL);
+    this.lock = new ShardLock(engine.words, CONTROL);
     this.#requests = new RingProducer(requestRing(engine.words));
     this.#replies = new RingConsumer(replyRing(engine.words));
     this.committed = new Committed(engine);
@@ -139,9 +139,9 @@ export class ShardPort implements ShardView {
     return this.#ringsBack.get() >>> 0;
   }
 
-  /** Borrows the shard if it has no queued or suspended batches. `amidHolds` tolerates ones that only wait. */
-  tryBorrow(amidHolds = false): boolean {
-    return this.committed.isEmpty && this.#tryBorrow(amidHolds);
+  /** Locks the shard if it has no queued or suspended batches. `amidHolds` tolerates ones that only wait. */
+  tryLock(amidHolds = false): boolean {
+    return this.committed.isEmpty && this.#tryLock(amidHolds);
   }
 
   /** Applies the commit ring if the shard is idle, or else wakes its thread. */
@@ -149,7 +149,7 @@ export class ShardPort implements ShardView {
     if (this.committed.isEmpty) return;
     const { exports } = this.engine;
     const snapshot = exports.snapshotNumber();
-    if (this.#tryBorrow(false)) {
+    if (this.#tryLock(false)) {
       try {
         this.committed.run(this, nowMs, deliver);
       } catch (error) {
@@ -157,28 +157,28 @@ export class ShardPort implements ShardView {
         onFailure(this, { error: error as Error, changing: true, lost: [] });
         return;
       }
-      this.giveBack();
+      this.unlock();
     }
     if (!this.committed.isEmpty || exports.snapshotNumber() !== snapshot) this.wake();
   }
 
-  #tryBorrow(amidHolds: boolean): boolean {
+  #tryLock(amidHolds: boolean): boolean {
     if (this.#backlog.length !== 0 || !this.#requests.isDrained()) return false;
-    if (!this.ownership.tryBorrow()) return false;
+    if (!this.lock.tryLock()) return false;
     // Replies still in the ring must be delivered before any new ones.
     const { exports } = this.engine;
     const isIdle = exports.suspendedBatches() === 0 || (amidHolds && exports.wantsRescan() === 0);
     if (isIdle && !this.#replies.hasMore()) return true;
-    this.ownership.release();
+    this.lock.release();
     return false;
   }
 
-  /** Forwards the key notes of a run on the borrowed shard. */
+  /** Forwards the key notes of a run on the locked shard. */
   passKeyNotes(): void {
     if (!this.#noteTaker.isEmpty) this.onKeyNotes?.(this.#noteTaker.take());
   }
 
-  /** Like `passKeyNotes`, for a borrower that merges the notes of several shards. */
+  /** Like `passKeyNotes`, for a lock user that merges the notes of several shards. */
   moveKeyNotes(to: KeyNote[]): void {
     if (!this.#noteTaker.isEmpty) for (const note of this.#noteTaker.take()) to.push(note);
   }
@@ -191,12 +191,12 @@ export class ShardPort implements ShardView {
     return batches;
   }
 
-  /** Returns a borrowed shard, and wakes its thread if work remains. */
-  giveBack(): void {
+  /** Unlocks the shard, and wakes its thread if work remains. */
+  unlock(): void {
     const { exports } = this.engine;
     const left = exports.suspendedBatches() !== 0 && exports.wantsRescan() !== 0;
-    this.isKept = false;
-    this.ownership.release();
+    this.isLongLocked = false;
+    this.lock.release();
     if (left) this.wake();
   }
 
@@ -295,7 +295,7 @@ export class ShardPort implements ShardView {
 
   /** Whether committed batches are waiting while the shard's thread sleeps. */
   hasCommitted(): boolean {
-    return !this.committed.isEmpty && this.#bell.hasSleeper && !this.isKept;
+    return !this.committed.isEmpty && this.#bell.hasSleeper && !this.isLongLocked;
   }
 
   #flushBacklog(): void {
@@ -316,7 +316,7 @@ export class ShardPort implements ShardView {
   }
 
   wake(): void {
-    if (!this.isKept && this.#bell.ring()) this.rings++;
+    if (!this.isLongLocked && this.#bell.ring()) this.rings++;
   }
 
   /** Notes that the bytes a reply referred to have been read. */

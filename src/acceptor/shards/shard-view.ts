@@ -1,4 +1,4 @@
-/** The part of a ShardPort that is needed to run a borrowed shard and to read its reply records. */
+/** The part of a ShardPort that is needed to run a locked shard and to read its reply records. */
 import type { Engine } from '../../wasm/engine.js';
 import type { Meter } from '../../wasm/meter.js';
 import type { Keeper } from './reference.js';

@@ -153,7 +153,7 @@ export class AcceptorRequests {
     const command = halves[(frame + FRAME_COMMAND) >> 1] as number;
     if (reason === LOCAL_QUEUED) return new FramedRequest(bytes, frame, command, reason);
     const copy =
-      !isInHeap && reason === LOCAL_SPREAD && commandById(command)?.isLent ? copyToHeap(this.#engine, frame) : 0;
+      !isInHeap && reason === LOCAL_SPREAD && commandById(command)?.isCrossShard ? copyToHeap(this.#engine, frame) : 0;
     if (copy !== 0) return new FramedRequest(bytes, copy, command, reason);
     const staysThere = isInHeap && isReadInSlices(command, unsigned[(frame + FRAME_ARGC) >> 2] as number, reason);
     return staysThere ? new FramedRequest(bytes, frame, command, reason) : { ...readFrame(bytes, frame), reason };

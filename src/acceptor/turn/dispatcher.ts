@@ -2,7 +2,7 @@
  * The acceptor's turn. While the event loop reads sockets, the framer stages their requests by shard; at the end of the
  * turn each shard's batches take one of three lanes:
  *
- *   direct   the shard is idle: borrow it and run them on this thread     next: shards/direct-lane.ts
+ *   direct   the shard is idle: lock it and run them on this thread     next: shards/direct-lane.ts
  *   ring     pass them to the shard's thread, with at most one wake-up    next: shards/shard-port.ts
  *   log      writes, if there is a log: propose them, run them on commit  next: replication/log-lane.ts
  *
@@ -19,7 +19,7 @@ import { AwaitedReplies } from './awaited-replies.js';
 import type { Forwarding } from './forwarding.js';
 import type { LogRoute } from './log-route.js';
 import { type InternalReply, ReplyDelivery } from './reply-delivery.js';
-import { Reservations } from './long-locks.js';
+import { LongLocks } from './long-locks.js';
 import { StagedExchanges } from './staged-exchanges.js';
 import { TurnVolume } from './turn-volume.js';
 
@@ -59,7 +59,7 @@ export class Dispatcher {
   /** Set in a partitioned cluster. */
   forwarding: Forwarding | undefined;
   readonly awaited: AwaitedReplies;
-  readonly reservations: Reservations;
+  readonly longLocks: LongLocks;
   readonly #staged: StagedExchanges;
   readonly #volume = new TurnVolume();
   readonly #deliver: ReplyDelivery['deliver'];
@@ -86,7 +86,7 @@ export class Dispatcher {
       rung: this.turn,
       found: () => this.#schedule(),
     });
-    this.reservations = new Reservations(engine);
+    this.longLocks = new LongLocks(engine);
     this.#staged = new StagedExchanges(engine, ports.length, this.awaited);
     this.#deliver = new ReplyDelivery({ gatherer, volume: this.#volume, connection, onInternal }).deliver;
   }
@@ -167,7 +167,7 @@ export class Dispatcher {
     let directHigh = 0;
     for (const port of this.ports) {
       const bytes = this.#bytesStaged(port);
-      if (bytes === 0 || this.#goesByRing(bytes) || !port.tryBorrow(true)) continue;
+      if (bytes === 0 || this.#goesByRing(bytes) || !port.tryLock(true)) continue;
       if (port.shard < 32) directLow |= 1 << port.shard;
       else directHigh |= 1 << (port.shard - 32);
     }
@@ -233,7 +233,7 @@ export class Dispatcher {
     for (const port of this.ports) {
       if (!isIn(port.shard, low, high)) continue;
       if (port.engine.exports.suspendedBatches() !== 0) this.#staged.openSuspended(port.shard);
-      port.giveBack();
+      port.unlock();
     }
   }
 
@@ -242,7 +242,7 @@ export class Dispatcher {
     this.onDirectFailure?.(this.ports[shard] as ShardPort, failure);
   };
 
-  /** Called when the engine has failed on a shard that was borrowed. */
+  /** Called when the engine has failed on a shard that was locked. */
   onDirectFailure: ((port: ShardPort, failure: DirectFailure) => void) | undefined;
 
   /** Sends a batch by ring, for an internal request or one too large to stage. */
@@ -264,15 +264,15 @@ export class Dispatcher {
 
   /**
    * Runs a short batch directly if the shard is idle, which is faster than waking its thread. Otherwise it goes by ring
-   * at the end of the turn. With `amidHolds`, the shard is borrowed even while keys are held.
+   * at the end of the turn. With `amidHolds`, the shard is locked even while keys are held.
    */
   sendShort(port: ShardPort, batch: Uint8Array, amidHolds: boolean): void {
-    if (this.dispatch === 'ring' || !port.tryBorrow(amidHolds)) {
+    if (this.dispatch === 'ring' || !port.tryLock(amidHolds)) {
       port.send(batch, 0, batch.byteLength);
       return;
     }
     port.direct.execute(batch, 0, batch.byteLength, this.#now(), this.#deliver, this.#onFailure);
-    port.giveBack();
+    port.unlock();
   }
 
   /** Delivers the replies in all rings, and releases connections that waited for space. `isBounded`: see NOTE_BYTES. */
@@ -306,7 +306,7 @@ export class Dispatcher {
 
   /** Tells a shard which blobs it can unpin. */
   #sendRead(port: ShardPort): void {
-    if (port.isKept) return;
+    if (port.isLongLocked) return;
     const blobs = port.takeRead();
     if (blobs.length !== 0) this.onRead?.(port, blobs);
   }

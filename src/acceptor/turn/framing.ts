@@ -100,7 +100,7 @@ export class Framing {
     this.#commands = commands;
     this.#requests = new AcceptorRequests(engine, dispatcher, commands);
     this.#large = new LargeRequests(engine, owner.records, dispatcher);
-    this.#parked = new ParkedRequests(dispatcher.reservations);
+    this.#parked = new ParkedRequests(dispatcher.longLocks);
     this.#pendingInput = new PendingInput({
       readBuffer: this.readBuffer,
       frame: (connection, length) => this.#frame(connection, length),

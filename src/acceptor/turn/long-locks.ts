@@ -1,20 +1,21 @@
 /**
- * The shards that long units have reserved, and those who wait for them. The framer parks requests for such shards
+ * Long locks, and those who wait for them. A unit that outlasts a lock round has a long lock on its shards, or asks for
+ * one before it starts. The framer parks requests for such shards
  * (engine/wire/long-locks.ts). So their rings stay empty, and a waiting request can still be refused as a whole.
  */
 import { ShardSet } from '../../base/shard-set.js';
 import type { Engine } from '../../wasm/engine.js';
 
-/** A waiter that has been sent from one shard to another this often stops new reservations. */
+/** A waiter that has been sent from one shard to another this often stops new long locks. */
 const DETOURS_MAX = 3;
 
-export interface Reservation {
+export interface LongLock {
   readonly shards: ShardSet;
   /** The error for requests that need these shards. Without it they wait. */
   readonly busy?: string;
 }
 
-/** Something that waits for reserved shards, one at a time. */
+/** Something that waits for long-locked shards, one at a time. */
 export class ShardWaiter {
   readonly wake: () => void;
   shard = -1;
@@ -25,13 +26,13 @@ export class ShardWaiter {
   }
 }
 
-export class Reservations {
+export class LongLocks {
   readonly #engine: Engine;
-  readonly #all = new Set<Reservation>();
+  readonly #all = new Set<LongLock>();
   readonly #waiters = new Map<number, Set<ShardWaiter>>();
-  readonly reserved = new ShardSet();
+  readonly shards = new ShardSet();
   readonly busy = new ShardSet();
-  /** The error of the latest busy reservation. It stays, for refusals that wait behind earlier replies. */
+  /** The error of the latest busy lock. It stays, for refusals that wait behind earlier replies. */
   busyError = 'BUSY';
   /** A shard whose waiter may be starving, or -1. Long units must wait behind it. */
   contended = -1;
@@ -41,20 +42,20 @@ export class Reservations {
     this.#engine = engine;
   }
 
-  /** Call it again when the reservation has gained shards. */
-  add(reservation: Reservation): void {
-    this.#all.add(reservation);
+  /** Call it again when the lock has gained shards. */
+  add(longLock: LongLock): void {
+    this.#all.add(longLock);
     this.#update();
-    if (reservation.busy !== undefined) this.#wake(reservation.shards);
+    if (longLock.busy !== undefined) this.#wake(longLock.shards);
   }
 
-  remove(reservation: Reservation): void {
-    if (!this.#all.delete(reservation)) return;
+  remove(longLock: LongLock): void {
+    if (!this.#all.delete(longLock)) return;
     this.#update();
-    this.#wake(reservation.shards);
+    this.#wake(longLock.shards);
   }
 
-  /** Wakes the waiter once, when a reservation of this reserved shard ends or turns busy. */
+  /** Wakes the waiter once, when a long lock on this shard ends or turns busy. */
   wait(shard: number, waiter: ShardWaiter): void {
     const waiters = this.#waiters.get(shard) ?? new Set();
     if (waiters.has(waiter)) return;
@@ -63,11 +64,11 @@ export class Reservations {
     this.#waiters.set(shard, waiters.add(waiter));
   }
 
-  /** Resolves at a moment when none of the shards is reserved. */
+  /** Resolves at a moment when none of the shards has a long lock. */
   whenFree(ports: readonly { readonly shard: number }[]): Promise<void> {
     return new Promise((resolve) => {
       const waiter: ShardWaiter = new ShardWaiter(() => {
-        const port = ports.find(({ shard }) => this.reserved.has(shard));
+        const port = ports.find(({ shard }) => this.shards.has(shard));
         if (port === undefined) resolve();
         else this.wait(port.shard, waiter);
       });
@@ -77,7 +78,7 @@ export class Reservations {
 
   /** For a request that bypasses the framer. Resolves when the shard is free, or to the error if it is busy. */
   async admit(shard: number): Promise<string | undefined> {
-    while (this.reserved.has(shard)) {
+    while (this.shards.has(shard)) {
       if (this.busy.has(shard)) return this.busyError;
       await new Promise<void>((wake) => this.wait(shard, new ShardWaiter(wake)));
     }
@@ -85,17 +86,17 @@ export class Reservations {
   }
 
   #update(): void {
-    const reserved = this.reserved.clear();
+    const shards = this.shards.clear();
     const busy = this.busy.clear();
     let hasBusy = false;
-    for (const reservation of this.#all) {
-      reserved.addAll(reservation.shards);
-      if (reservation.busy === undefined) continue;
-      busy.addAll(reservation.shards);
+    for (const longLock of this.#all) {
+      shards.addAll(longLock.shards);
+      if (longLock.busy === undefined) continue;
+      busy.addAll(longLock.shards);
       hasBusy = true;
-      this.busyError = reservation.busy;
+      this.busyError = longLock.busy;
     }
-    this.#engine.exports.setReserved(reserved.low, reserved.high, busy.low, busy.high, hasBusy);
+    this.#engine.exports.setLongLocks(shards.low, shards.high, busy.low, busy.high, hasBusy);
   }
 
   #wake(shards: ShardSet): void {

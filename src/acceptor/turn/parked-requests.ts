@@ -1,15 +1,15 @@
-/** Holds the connections whose request waits for a reserved shard (long-locks.ts). */
+/** Holds the connections whose request waits for a long-locked shard (long-locks.ts). */
 import type { Connection } from '../connection/connection.js';
-import { type Reservations, ShardWaiter } from './long-locks.js';
+import { type LongLocks, ShardWaiter } from './long-locks.js';
 
 const NOTHING = Buffer.alloc(0);
 
 export class ParkedRequests {
-  readonly #reservations: Reservations;
+  readonly #longLocks: LongLocks;
   readonly #waiters = new Map<Connection, ShardWaiter>();
 
-  constructor(reservations: Reservations) {
-    this.#reservations = reservations;
+  constructor(longLocks: LongLocks) {
+    this.#longLocks = longLocks;
   }
 
   has(connection: Connection): boolean {
@@ -22,7 +22,7 @@ export class ParkedRequests {
     // Pending input, even if empty, is framed at the release and keeps a half-closed connection open.
     connection.input ??= NOTHING;
     connection.hold();
-    this.#reservations.wait(shard, waiter);
+    this.#longLocks.wait(shard, waiter);
   }
 
   /** Call when the request has been routed, or the connection has closed. Returns false if it had none. */

@@ -48,10 +48,10 @@ export class ShortReads {
 
   /** Takes a read of `length` bytes, or returns false. The read buffer must be free: earlier reads may be run first. */
   offer(connection: Connection, words: BigInt64Array, length: number): boolean {
-    const isKept = connection.readsMayWait && length <= SHORT_BYTES;
-    if (!isKept || this.#count === READS_MAX) this.run();
-    if (isKept) this.#keep(connection, words, length);
-    return isKept;
+    const isLongLocked = connection.readsMayWait && length <= SHORT_BYTES;
+    if (!isLongLocked || this.#count === READS_MAX) this.run();
+    if (isLongLocked) this.#keep(connection, words, length);
+    return isLongLocked;
   }
 
   #keep(connection: Connection, words: BigInt64Array, length: number): void {

@@ -96,7 +96,7 @@ export class StagedExchanges {
     return entry;
   }
 
-  /** Opens all exchanges except those that the borrowed shards (mask `low`, `high`) will answer immediately. */
+  /** Opens all exchanges except those that the locked shards (mask `low`, `high`) will answer immediately. */
   open(low: number, high: number): void {
     for (let i = 0; i < this.count; i++) {
       const staged = this.at(i);
@@ -105,7 +105,7 @@ export class StagedExchanges {
     for (let i = 0; i < this.count; i++) this.at(i).connection.staged = 0;
   }
 
-  /** Whether running the borrowed shards produces all its replies, in order. */
+  /** Whether running the locked shards produces all its replies, in order. */
   #isAnsweredAtOnce(staged: StagedExchange, low: number, high: number): boolean {
     if (staged.isLogged || staged.isParked || staged.shards > 1 || staged.remote !== 0) return false;
     const { connection } = staged;
@@ -126,7 +126,7 @@ export class StagedExchanges {
     connection.open(exchange);
   }
 
-  /** Opens the exchanges that a borrowed shard left unfinished. Their replies will come through the ring. */
+  /** Opens the exchanges that a locked shard left unfinished. Their replies will come through the ring. */
   openSuspended(shard: number): void {
     for (let i = 0; i < this.count; i++) {
       const staged = this.at(i);

@@ -1,6 +1,6 @@
 /**
  * Reads the keys of some bins, and then those that have changed (follow.ts), in short steps that the acceptor asks for
- * (acceptor/groups/data). These commands change no data, and are not in the log. A shard has one export at a time.
+ * (partition/data). These commands change no data, and are not in the log. A shard has one export at a time.
  */
 import { lastInteger, readInteger } from "../command/arguments";
 import { argData, firstArg, nextArg, now } from "../command/context";

@@ -14,7 +14,7 @@ import { blobOfItem, flagsOf, overhead, SEPARATE, typeOf } from "../keyspace/ite
 import { countChange, find, lastSlot, noteChange, removeItem } from "../keyspace/keys";
 import { copyItem, expiryOrNone, linkItem } from "../keyspace/link";
 import { NOTE_COPY_TO, NOTE_MISS, NOTE_NEW, NOTE_RENAME_FROM, NOTE_RENAME_TO } from "../layout/note";
-import { onShardOf, thisShard } from "../lend/remote";
+import { onShardOf, thisShard } from "../cross-shard/remote";
 import { noteSharedSize } from "../memory/largest";
 import { noteBytes, noteKey, noteOverwrite, replacedType } from "../notify";
 import { locate, Located } from "../value/located";

@@ -36,7 +36,7 @@ export function enterLogged(batch: usize): bool {
   return false;
 }
 
-/** A mark for an entry that runs on lent shards. */
+/** A mark for an entry that runs on locked shards. */
 export function setMark(index: f64, timeMs: f64, aheadMs: f32, databases: u8, stringMax: u32): void {
   const s = state();
   s.logMs = <i64>timeMs;

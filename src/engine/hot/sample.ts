@@ -5,7 +5,7 @@
  */
 import { isExternal, now } from "../command/context";
 import { FRAME_SIZE } from "../layout/batch";
-import { ownerOf, thisShard } from "../lend/remote";
+import { ownerOf, thisShard } from "../cross-shard/remote";
 import { state } from "../state";
 import { firstKey, isKeyWritten, keyArgument, keyHash, nextKey } from "../wire/keys";
 import { countAccess, decay } from "./table";

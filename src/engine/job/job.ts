@@ -15,7 +15,7 @@ export const COPY_SLICE: u32 = 128 * 1024;
 export const JOB_EACH_KEY: u32 = 1;
 export const JOB_KEYS: u32 = 2;
 export const JOB_EDIT: u32 = 4;
-/** A command on lent shards (lend/part.ts), before and after it has started. */
+/** A cross-shard command (cross-shard/part.ts), before and after it has started. */
 export const JOB_WAITING_PART: u32 = 7;
 export const JOB_PART: u32 = 8;
 /** Holds keys until the acceptor releases them. */

@@ -81,7 +81,7 @@ export const FRAMED_LOCAL: u32 = 2;
 export const FRAMED_REMOTE: u32 = 3;
 /** A protocol error; the connection is closed. */
 export const FRAMED_BROKEN: u32 = 4;
-/** The request waits for the reserved shard in `stoppedReason`. Call `routeParked` before framing more. */
+/** The request waits for the long-locked shard in `stoppedReason`. Call `routeParked` before framing more. */
 export const FRAMED_PARKED: u32 = 7;
 
 /** Why a request came back with FRAMED_LOCAL. */

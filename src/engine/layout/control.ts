@@ -5,7 +5,7 @@
  */
 /** Who may run the engine on a shard's memory: OWNER_... */
 export const OWNER: u32 = 0;
-/** 1 while the shard's thread waits for a borrower to finish. */
+/** 1 while the shard's thread waits for the lock. */
 export const OWNER_WANTED: u32 = 64;
 /** Request ring: published by the acceptor, released by the shard. Positions grow for ever, modulo 2^32. */
 export const REQUESTS_HEAD: u32 = 128;
@@ -56,9 +56,9 @@ export const OWNER_NONE: u32 = 0;
 export const OWNER_SHARD: u32 = 1;
 export const OWNER_ACCEPTOR: u32 = 2;
 /** The acceptor's, for longer than a turn. The shard's thread sleeps meanwhile, instead of waiting for this word. */
-export const OWNER_LENT: u32 = 3;
-/** Like OWNER_LENT, for a long unit. The shard's thread is woken at its end. */
-export const OWNER_KEPT: u32 = 4;
+export const OWNER_ROUND: u32 = 3;
+/** Like OWNER_ROUND, for a long unit. The shard's thread is woken at its end. */
+export const OWNER_LONG: u32 = 4;
 
 export const ORDER_NONE: u32 = 0;
 /** Finish what is in the ring and return. */

@@ -21,7 +21,7 @@
  *            REQUESTS   ring acceptor -> shard
  *            REPLIES    ring shard -> acceptor
  *            COMMITS    ring consensus -> shard
- *            DIRECT_IN  batches that the acceptor executes itself while it borrows the shard
+ *            DIRECT_IN  batches that the acceptor executes itself while it locks the shard
  *            DIRECT_OUT their replies
  *            PAGES      one 16-byte entry for every 4 KiB page of the memory
  *            TOUCHED    one bit for every page: whether it is resident

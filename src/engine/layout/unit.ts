@@ -1,10 +1,10 @@
 /**
- * Constants of units: transactions and script runs (engine/atomic, src/atomic).
+ * Constants of units: transactions and script runs (engine/unit, src/transactions).
  *
  * Compiled by `tsc` and by `asc`.
  */
 
-/** Offsets in the UNIT area: the running command's part (lend/part.ts), the journal's fields, its first records. */
+/** Offsets in the UNIT area: the running command's part (cross-shard/part.ts), the journal's fields, its first records. */
 export const UNIT_PART: u32 = 0;
 export const UNIT_JOURNAL: u32 = 256;
 export const UNIT_RECORDS: u32 = 1024;
@@ -14,7 +14,7 @@ export const CONTEXT_PROTOCOL_SHIFT: u32 = 8;
 /** Another call counts this command in the statistics. */
 export const CONTEXT_UNCOUNTED: u32 = 0x10000;
 /** The command has other shards too. */
-export const CONTEXT_LENT: u32 = 0x20000;
+export const CONTEXT_CROSS_SHARD: u32 = 0x20000;
 /** The frame has only this shard's keys. */
 export const CONTEXT_DIVIDED: u32 = 0x40000;
 /** For `runCall`: the first argument is that of its last call. */

@@ -16,7 +16,7 @@ export const DIVERTS_WAKING: u32 = 2;
 /** u64: the hash that a NOTE_READY has in place of a key. */
 export const SIGNALLED_HASH: u32 = 64;
 /**
- * The result of a lent command's last step: f64 timeout (negative if it does not wait), f64 time until a retry, and u32
+ * The result of a cross-shard command's last step: f64 timeout (negative if it does not wait), f64 time until a retry, and u32
  * address of its fixes or 0.
  *
  *   fixes   u32 bytes that follow, then for each:  u32 offset of an argument in its frame | the new argument

@@ -1,6 +1,6 @@
 /**
  * A unit's command that takes several calls of the engine: it has long arguments, a job, or other shards. The host
- * opens it, writes its frame, prepares and runs it as a part (lend/run.ts) and closes it. The part owns all its memory.
+ * opens it, writes its frame, prepares and runs it as a part (cross-shard/run.ts) and closes it. The part owns all its memory.
  */
 import { command, connection, frame, isTracked, nextArg } from "../command/context";
 import { isLogged } from "../command/logged";
@@ -13,9 +13,9 @@ import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../keyspace/blob";
 import { ARG_EXTERNAL, ARG_LENGTH, BATCH_CONNECTION } from "../layout/batch";
 import { DIRECT_IN, DIRECT_SIZE, HEAP } from "../layout/memory";
 import { STAT_CALLS, STAT_CALLS_ENTRY, STAT_COMMANDS } from "../layout/stats";
-import { CONTEXT_DIVIDED, CONTEXT_LENT, CONTEXT_UNCOUNTED } from "../layout/unit";
-import { entryOfPart, Part, PART_SIZE } from "../lend/part";
-import { enterPart, leavePart, releasePart } from "../lend/run";
+import { CONTEXT_DIVIDED, CONTEXT_CROSS_SHARD, CONTEXT_UNCOUNTED } from "../layout/unit";
+import { entryOfPart, Part, PART_SIZE } from "../cross-shard/part";
+import { enterPart, leavePart, releasePart } from "../cross-shard/run";
 import { allocateRun, allocateWork, free } from "../memory/heap";
 import { state } from "../state";
 import { countError, countMany, countRefusal } from "../stats";
@@ -66,7 +66,7 @@ export function callHasPatterns(): bool {
 export function prepareCall(context: u32, sequence: u32): bool {
   const part = unitPart();
   const own: usize = entryOfPart(part).frame;
-  part.isAlone = (context & CONTEXT_LENT) == 0;
+  part.isAlone = (context & CONTEXT_CROSS_SHARD) == 0;
   part.isDivided = (context & CONTEXT_DIVIDED) != 0;
   state().currentBatch = <u32>unitBatch();
   setCallContext(context, sequence);

@@ -13,7 +13,7 @@ import { STAT_COMMANDS, STAT_JOBS } from "../layout/stats";
 import {
   CALLS_COMPLEX, CALLS_DONE, CALLS_FULL, CALLS_HELD, CALLS_JOB, CONTEXT_SAME_FIRST, CONTEXT_UNCOUNTED,
 } from "../layout/unit";
-import { thisShard } from "../lend/remote";
+import { thisShard } from "../cross-shard/remote";
 import { state } from "../state";
 import { count } from "../stats";
 import { commandEntry } from "../wire/commands";

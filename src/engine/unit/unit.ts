@@ -1,6 +1,6 @@
 /**
- * A shard's state during a unit, which is a transaction or a script run (src/atomic). Its commands run in one fixed
- * part (lend/part.ts). A unit must not fail halfway or lose keys, so it overdraws the limit and evicts at its end.
+ * A shard's state during a unit, which is a transaction or a script run (src/transactions). Its commands run in one fixed
+ * part (cross-shard/part.ts). A unit must not fail halfway or lose keys, so it overdraws the limit and evicts at its end.
  */
 import { argData, argLength } from "../command/context";
 import { enterLogged, isLogged } from "../command/logged";
@@ -20,7 +20,7 @@ import { SHARD_MAX_PAGES } from "../layout/budget";
 import { DIRECT_OUT, DIRECT_OUT_SIZE, MIB, PAGE, UNIT } from "../layout/memory";
 import { POLICY_NONE } from "../layout/policy";
 import { CONTEXT_PROTOCOL_SHIFT, UNIT_JOURNAL, UNIT_PART } from "../layout/unit";
-import { entryOfPart, Part } from "../lend/part";
+import { entryOfPart, Part } from "../cross-shard/part";
 import { compactOne } from "../memory/compact";
 import { ALL_PAGES, isGranted, pagesOverLimit } from "../memory/grant";
 import { canAllocate } from "../memory/heap";

@@ -1,11 +1,11 @@
-/** Looks up any key of a multi-key command, on whichever shard it is (lend/remote.ts). */
+/** Looks up any key of a multi-key command, on whichever shard it is (cross-shard/remote.ts). */
 import { argData, argLength, frame, root } from "../command/context";
 import { hashOf } from "../index/hash";
 import { blobData, blobLength } from "../keyspace/blob";
 import { blobOfItem, flagsOf, inlineLength, SEPARATE, TYPE_MASK, valueField } from "../keyspace/item";
 import { find, findToRead } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
-import { copyFrom, onShard, ownerOf, thisShard } from "../lend/remote";
+import { copyFrom, onShard, ownerOf, thisShard } from "../cross-shard/remote";
 import { outStructure } from "../state";
 import { outsideBytes } from "./value";
 

@@ -1,4 +1,4 @@
-/** Reads a dict on another shard (lend/remote.ts) without copying it whole. */
+/** Reads a dict on another shard (cross-shard/remote.ts) without copying it whole. */
 import { copyBytes, equalBytes } from "../base/bytes";
 import { firstOf, Pair, pair, secondOf } from "../base/pair";
 import { Span, spanData, spanLength } from "../base/span";
@@ -11,8 +11,8 @@ import { dropText } from "../dict/text";
 import { freeDict, pinDict } from "../dict/version";
 import { BLOB_HEADER } from "../keyspace/blob";
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../layout/memory";
-import { keepUntilEnd } from "../lend/part";
-import { copyFrom, onShard } from "../lend/remote";
+import { keepUntilEnd } from "../cross-shard/part";
+import { copyFrom, onShard } from "../cross-shard/remote";
 import { allocateWork, free } from "../memory/heap";
 import { FETCH_DONE, FETCH_FAILED, localizeText, remoteTextLength, stepTextCopy, TextCopy } from "./remote-text";
 

@@ -5,7 +5,7 @@ import { makeSpace } from "../eviction/reclaim";
 import { COPY_SLICE } from "../job/job";
 import { BLOB_HEADER, blobData, blobLength, formatBlob } from "../keyspace/blob";
 import { SCRATCH_LIST } from "../layout/memory";
-import { copyFrom } from "../lend/remote";
+import { copyFrom } from "../cross-shard/remote";
 import { allocateRun } from "../memory/heap";
 import { SLAB_BLOCK_MAX } from "../memory/slab";
 import { state } from "../state";

@@ -1,11 +1,11 @@
-/** Reads a pinned list, sorted set or stream on any shard (lend/remote.ts). From another one it fetches leaves. */
+/** Reads a pinned list, sorted set or stream on any shard (cross-shard/remote.ts). From another one it fetches leaves. */
 import { firstOf, Pair, pair, secondOf } from "../base/pair";
 import { spanLength } from "../base/span";
 import { dropText } from "../dict/text";
 import { COPY_SLICE } from "../job/job";
 import { SCRATCH_LIST } from "../layout/memory";
-import { keepUntilEnd } from "../lend/part";
-import { copyFrom, onShard, thisShard } from "../lend/remote";
+import { keepUntilEnd } from "../cross-shard/part";
+import { copyFrom, onShard, thisShard } from "../cross-shard/remote";
 import { allocateWork, free } from "../memory/heap";
 import { nodeAt } from "../memory/node";
 import { appendLeaf } from "../tree/append";

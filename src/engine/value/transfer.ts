@@ -12,8 +12,8 @@ import {
   VOLATILE,
 } from "../keyspace/item";
 import { SCRATCH_LIST } from "../layout/memory";
-import { keepUntilEnd } from "../lend/part";
-import { copyFrom, onShard, thisShard } from "../lend/remote";
+import { keepUntilEnd } from "../cross-shard/part";
+import { copyFrom, onShard, thisShard } from "../cross-shard/remote";
 import { bytesOfTrees, Tree, treeOf, TreeValue } from "../tree/header";
 import { freeTrees, pinTrees } from "../tree/version";
 import { failReply } from "../wire/reply";

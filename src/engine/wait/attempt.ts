@@ -1,8 +1,8 @@
 /**
  * What the handler of a blocking command calls. It is an *attempt*: it takes what is there, or else replies null and
- * calls `waitFor`. The acceptor (acceptor/blocking) then drops that reply, and repeats the attempt when a key changes.
+ * calls `waitFor`. The acceptor (src/blocking) then drops that reply, and repeats the attempt when a key changes.
  *
- * Only an attempt on lent shards can wait. In an ordinary batch, from the log for example, the null is the reply.
+ * Only an attempt on locked shards can wait. In an ordinary batch, from the log for example, the null is the reply.
  */
 import { parseDouble } from "../base/parse-double";
 import { isInteger, lastInteger } from "../command/arguments";
@@ -13,8 +13,8 @@ import {
 } from "../generated/texts";
 import { WAITS } from "../layout/memory";
 import { ATTEMPT_FIXES, ATTEMPT_RETRY, ATTEMPT_TIMEOUT } from "../layout/wait";
-import { keepUntilEnd } from "../lend/part";
-import { currentPart } from "../lend/remote";
+import { keepUntilEnd } from "../cross-shard/part";
+import { currentPart } from "../cross-shard/remote";
 import { allocateWork, free } from "../memory/heap";
 import { failReply } from "../wire/reply";
 
@@ -43,7 +43,7 @@ function refuse(text: u32): i64 {
   return -1;
 }
 
-/** Precedes each step of a lent command. So a handler must call the functions below in its last step. */
+/** Precedes each step of a cross-shard command. So a handler must call the functions below in its last step. */
 @inline
 export function resetAttempt(): void {
   store<f64>(WAITS + ATTEMPT_TIMEOUT, -1);

@@ -1,4 +1,4 @@
-/** Looks at a waited key on a lent shard, so that the acceptor makes no attempts in vain. It knows only the hash. */
+/** Looks at a waited key on a locked shard, so that the acceptor makes no attempts in vain. It knows only the hash. */
 import { matches, slotAt, stashed } from "../index/bucket";
 import { hashOf } from "../index/hash";
 import { bucketAt, fingerprintOf, HOME_BUCKETS, homeIndex, SEGMENT_BUCKETS } from "../index/segment";

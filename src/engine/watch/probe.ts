@@ -1,4 +1,4 @@
-/** Looks at a watched key, known by its hash, on a lent shard. It changes and counts nothing. */
+/** Looks at a watched key, known by its hash, on a locked shard. It changes and counts nothing. */
 import { BRANCH_SLOTS, childAt, isBranch } from "../dict/branch";
 import { entryExpiry, NEVER, plainEntrySize } from "../dict/entry";
 import { asTrie, Dict, isTrie } from "../dict/header";

@@ -132,7 +132,7 @@ function hasSameScript(frame: usize, other: usize): bool {
 
 function mayBeginBurst(connection: usize): bool {
   const f = framer();
-  if (f.checksReserved || f.mayBeFull || <u32>load<u16>(connection, CONN_FLAGS) != CONN_AUTHENTICATED) return false;
+  if (f.checksLongLocks || f.mayBeFull || <u32>load<u16>(connection, CONN_FLAGS) != CONN_AUTHENTICATED) return false;
   const partial = load<u32>(connection, CONN_ARGS_LEFT) | load<u32>(connection, CONN_CARRY);
   return (partial | load<u32>(connection, CONN_FRAME)) == 0;
 }

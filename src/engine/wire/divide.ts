@@ -10,7 +10,7 @@ import { moveBytes } from "../base/bytes";
 import { digitCount, writeUnsigned } from "../base/decimal";
 import { nextArg } from "../command/context";
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER, FRAME_SIZE } from "../layout/batch";
-import { TRAILING_MAX } from "../layout/lending";
+import { TRAILING_MAX } from "../layout/cross-shard";
 import { allocateWork, free } from "../memory/heap";
 import { commandEntry } from "./commands";
 import { argumentsPerKey, skipArguments } from "./key-run";

@@ -1,4 +1,4 @@
-/** The framer's part for the leaderless database, whose keys are not in the shards (acceptor/leaderless). */
+/** The framer's part for the leaderless database, whose keys are not in the shards (src/leaderless). */
 import { COPY, FLUSHALL, MOVE, SWAPDB } from "../generated/commands";
 import { Framer, framer } from "./staging";
 

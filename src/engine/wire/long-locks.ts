@@ -1,5 +1,5 @@
 /**
- * The framer's side of acceptor/turn/long-locks.ts. A request for a reserved shard is parked: its frame stays with
+ * The framer's side of acceptor/turn/long-locks.ts. A request for a long-locked shard is parked: its frame stays with
  * the connection, unrouted, so no part of it runs before all its shards are free.
  */
 import { PING } from "../generated/commands";
@@ -16,18 +16,18 @@ import { shardOfArgument } from "./sharding";
 import { framer } from "./staging";
 
 /** The masks come in halves. `hasBusy`: some script is overdue, perhaps without any shard. */
-export function setReserved(low: u32, high: u32, busyLow: u32, busyHigh: u32, hasBusy: bool): void {
+export function setLongLocks(low: u32, high: u32, busyLow: u32, busyHigh: u32, hasBusy: bool): void {
   const f = framer();
-  f.reserved = <u64>high << 32 | low;
+  f.longLocked = <u64>high << 32 | low;
   f.busy = <u64>busyHigh << 32 | busyLow;
   f.hasBusy = hasBusy;
-  f.checksReserved = hasBusy || f.reserved != 0;
-  const free = <u32>ctz<u64>(~f.reserved);
+  f.checksLongLocks = hasBusy || f.longLocked != 0;
+  const free = <u32>ctz<u64>(~f.longLocked);
   if (free < f.shards) f.lastShard = free;
 }
 
 /** Returns FRAMED_ALL if the current request may be routed, FRAMED_LOCAL if it gets BUSY, or else parks it. */
-export function checkReserved(connection: usize, id: u32, args: u32): u32 {
+export function checkLongLocks(connection: usize, id: u32, args: u32): u32 {
   const f = framer();
   const end = writeAt;
   sealFrame(id, args);
@@ -37,8 +37,8 @@ export function checkReserved(connection: usize, id: u32, args: u32): u32 {
   // memcached's keyless frames are constant replies, which have no error form.
   const isRefusable = (load<u16>(connection, CONN_FLAGS) & CONN_MEMCACHED) == 0 || takesKeys(commandEntry(id));
   if (isRefusable && ((needed & f.busy) != 0 || (f.hasBusy && id == PING))) return FRAMED_LOCAL;
-  if ((needed & f.reserved) == 0) return FRAMED_ALL;
-  f.stoppedReason = <u32>ctz<u64>(needed & f.reserved);
+  if ((needed & f.longLocked) == 0) return FRAMED_ALL;
+  f.stoppedReason = <u32>ctz<u64>(needed & f.longLocked);
   if (keepRequest(connection)) return FRAMED_PARKED;
   f.brokenReason = BROKEN_TOO_LARGE;
   return FRAMED_BROKEN;

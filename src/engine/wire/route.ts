@@ -33,7 +33,7 @@ import { addToQueue, shardsOfRequest } from "./queue";
 import {
   fitsBatch, forgetKept, frameAt, isInHeap, isWhole, markExternals, moveToHeap, sealFrame, takeOutOfHeap,
 } from "./request";
-import { checkReserved } from "./long-locks";
+import { checkLongLocks } from "./long-locks";
 import { mayRun, mayRunOnAnyKeys } from "./rights";
 import { hashOfArgument, shardOfArgument } from "./sharding";
 import { splitRequest } from "./split";
@@ -74,8 +74,8 @@ export function routeRequest(connection: usize): u32 {
     if (gatherMessage(connection, id)) return FRAMED_ALL;
     return local(connection, id, argc - 1, (flags & COMMAND_LOCAL) != 0 ? LOCAL_COMMAND : LOCAL_PAUSED);
   }
-  if (f.checksReserved) {
-    const result = checkReserved(connection, id, argc - 1);
+  if (f.checksLongLocks) {
+    const result = checkLongLocks(connection, id, argc - 1);
     if (result != FRAMED_ALL) return result == FRAMED_LOCAL ? local(connection, id, argc - 1, LOCAL_BUSY) : result;
   }
 

@@ -65,9 +65,9 @@ export class Framer {
   /** Not 0 while a client runs MONITOR. */
   isMonitored: u32;
   /** long-locks.ts */
-  checksReserved: bool;
+  checksLongLocks: bool;
   hasBusy: bool;
-  reserved: u64;
+  longLocked: u64;
   busy: u64;
   /** wire/queue.ts */
   mayBeFull: bool;

@@ -77,8 +77,8 @@ function pause(context: CommandContext<Parts>): Answer | Promise<Answer> {
 }
 
 /** The caller relies on the data standing still. But an overdue script may never end. */
-function awaitsUnits({ pause, ladder, acceptor }: Parts): boolean {
-  if (pause.mode === undefined || [...ladder.long.running].some(({ isOverdue }) => isOverdue)) return false;
+function awaitsUnits({ pause, executor, acceptor }: Parts): boolean {
+  if (pause.mode === undefined || [...executor.long.running].some(({ isOverdue }) => isOverdue)) return false;
   return acceptor.connections.some((one) => one !== undefined && (one.units !== 0 || one.isInUnit));
 }
 

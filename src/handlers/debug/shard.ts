@@ -11,7 +11,7 @@ const ORDERS: Readonly<Record<string, number>> = { throw: ORDER_THROW, trap: ORD
 
 /**
  * `number THROW|TRAP [DIRECT]`. THROW fails between commands; TRAP fails as if in the middle of a write. The failure
- * happens on the shard's thread or, with DIRECT, the next time the acceptor runs requests on the borrowed shard.
+ * happens on the shard's thread or, with DIRECT, the next time the acceptor runs requests on the locked shard.
  */
 export function failShard({ server }: CommandContext<RequestParts>, words: readonly string[]): Answer {
   const [shard, how = '', where] = words;

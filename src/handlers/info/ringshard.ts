@@ -16,7 +16,7 @@ import type { Fields, Section } from './section.js';
 
 type Parts = Environment & Lifecycle & RequestParts & TlsParts & UnitParts & LeaderlessParts;
 
-function fields({ config, dispatcher, ports, recoveries, tls, units, ladder, leaderless }: Parts): Fields {
+function fields({ config, dispatcher, ports, recoveries, tls, units, executor, leaderless }: Parts): Fields {
   const { restarts, emptied } = recoveries();
   const { databases, shards } = config.current;
   const stats = ports.map((port) => [port.shard, shardStats(port, databases)] as const);
@@ -24,7 +24,7 @@ function fields({ config, dispatcher, ports, recoveries, tls, units, ladder, lea
   return {
     shards,
     dispatch: dispatcher.dispatch,
-    // Groups of requests that the acceptor ran on a borrowed shard, and groups that it sent through a ring.
+    // Groups of requests that the acceptor ran on a locked shard, and groups that it sent through a ring.
     direct_turns: dispatcher.directTurns,
     ring_turns: dispatcher.ringTurns,
     // The same split, counted in commands.
@@ -32,10 +32,10 @@ function fields({ config, dispatcher, ports, recoveries, tls, units, ladder, lea
     ring_commands: sum(({ commands, direct }) => commands - direct),
     outstanding_requests: dispatcher.awaited.count,
     // Transactions and scripts (docs/atomic.md).
-    unit_loans: units.loans,
-    kept_shards: ports.filter(({ isKept }) => isKept).length,
-    script_threads: ladder.threads.all.size,
-    script_thread_runs: ladder.threads.runs,
+    unit_loans: units.rounds,
+    kept_shards: ports.filter(({ isLongLocked }) => isLongLocked).length,
+    script_threads: executor.threads.all.size,
+    script_thread_runs: executor.threads.runs,
     shard_restarts: restarts,
     shards_emptied: emptied,
     // Time that the acceptor's event loop was active.

@@ -99,7 +99,7 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
       connection,
       commandById(id) as Command,
       args,
-      this.parts.server.dispatcher.reservations.busyError,
+      this.parts.server.dispatcher.longLocks.busyError,
     );
   }
 

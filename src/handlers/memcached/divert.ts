@@ -21,7 +21,7 @@ export function divertMemcached(
   const protocol = acceptor.records.protocol(connection);
   const forward = async (group: GroupId): Promise<Answer> => {
     const send = () =>
-      routing.errands.send(group, connection, encodeMemcached(command, args), command.flags.has('write'));
+      routing.singles.send(group, connection, encodeMemcached(command, args), command.flags.has('write'));
     if (isRefusal(command)) {
       const options = Buffer.from(args[1] as Uint8Array);
       if (options.readUInt32LE(MC_MODE) === MODE_SET) await send();

@@ -75,11 +75,11 @@ export class Flusher {
   }
 
   async #emptyNow(): Promise<string | undefined> {
-    const { internal, lender, ports, replication } = this.#server;
+    const { internal, locks, ports, replication } = this.#server;
     const log = replication();
     const options = { database: DATABASE, protocol: PROTOCOL_RESP2 };
     if (log !== undefined) return errorOf(await log.run(FLUSHDB, [], options));
-    const results = await lender.betweenWrites(() =>
+    const results = await locks.betweenWrites(() =>
       Promise.all(ports.map(({ shard }) => internal.call(shard, FLUSHDB.id, [], options))),
     );
     return errorOf(errorAmong(results));

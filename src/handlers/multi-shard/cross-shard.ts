@@ -5,18 +5,18 @@
  */
 import { BATCH_LOGGED, BATCH_NO_TOUCH, FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE } from '../../engine/layout/batch.js';
 import { CONN_NO_TOUCH_FLAG } from '../../engine/layout/connection.js';
-import { UNDIVIDED_MAX } from '../../engine/layout/lending.js';
+import { UNDIVIDED_MAX } from '../../engine/layout/cross-shard.js';
 import { Failure } from '../../message/value.js';
 import { type Answer, type CommandContext, Pieces } from '../../clients/handler.js';
 import { type FramedPart, NO_MEMORY } from '../../acceptor/internal/internal-requests.js';
-import { type LentCommand, partsOf } from '../../acceptor/internal/locking/cross-shard-command.js';
+import { type CrossShardCommand, partsOf } from '../../acceptor/internal/locking/cross-shard-command.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { Division } from './division.js';
 
 type Context = CommandContext<RequestParts & SchedulingParts>;
 
-export function runLent(context: Context): Answer | Promise<Answer> {
+export function runCrossShard(context: Context): Answer | Promise<Answer> {
   // A change from the log already runs alone: the log waits for it.
   if (context.isLogged === true || !context.command.flags.has('write')) return run(context);
   return context.server.longChanges.makeNow(() => run(context));
@@ -36,7 +36,7 @@ function runFrame(context: Context, frame: number): Answer | Promise<Answer> {
   const isLarge = hasExternals || (unsigned[(frame + FRAME_SIZE) >> 2] as number) > UNDIVIDED_MAX;
   const hasValues = context.command.keys[0]?.step !== 1;
   if (isLarge && hasValues && exports.frameKeyCount(frame) !== 0) return runDivided(context, frame);
-  return lend(context, partsOf(context.server.acceptor.engine, frame), false);
+  return runLocked(context, partsOf(context.server.acceptor.engine, frame), false);
 }
 
 async function runDivided(context: Context, frame: number): Promise<Answer> {
@@ -44,16 +44,16 @@ async function runDivided(context: Context, frame: number): Promise<Answer> {
   const division = await slices.run(Division.of(acceptor.engine, frame, ports.length), context);
   if (division === undefined) return new Failure(NO_MEMORY);
   division.end();
-  const answer = await lend(context, division.shares, true);
+  const answer = await runLocked(context, division.shares, true);
   for (const share of division.shares) acceptor.engine.exports.giveRoom(share.frame);
   return answer;
 }
 
-function lend(context: Context, frames: readonly FramedPart[], isDivided: boolean): Answer | Promise<Answer> {
+function runLocked(context: Context, frames: readonly FramedPart[], isDivided: boolean): Answer | Promise<Answer> {
   const { server, client, connection, command, isLogged } = context;
   const { records } = server.acceptor;
   const noTouch = (records.flags(client.connection) & CONN_NO_TOUCH_FLAG) !== 0;
-  const ended = server.lender.run({
+  const ended = server.locks.run({
     frames,
     isDivided,
     writes: command.flags.has('write'),
@@ -65,6 +65,6 @@ function lend(context: Context, frames: readonly FramedPart[], isDivided: boolea
   return ended instanceof Promise ? ended.then(answerOf) : answerOf(ended);
 }
 
-function answerOf({ error, reply }: LentCommand): Answer {
+function answerOf({ error, reply }: CrossShardCommand): Answer {
   return error === undefined ? new Pieces(reply) : new Failure(error);
 }

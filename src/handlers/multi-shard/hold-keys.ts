@@ -31,13 +31,13 @@ let nextToken = 1;
 
 /** Other commands on the key wait while `body` runs. */
 export async function withHeld<T>(
-  { internal, dispatcher: { reservations } }: RequestParts,
+  { internal, dispatcher: { longLocks } }: RequestParts,
   key: Uint8Array,
   options: Pick<CallOptions, 'database' | 'logged'>,
   body: (held: Held, call: CallOnKey) => T | Promise<T>,
 ): Promise<T> {
   const shard = internal.shardOf(key);
-  const error = options.logged !== true && reservations.reserved.has(shard) && (await reservations.admit(shard));
+  const error = options.logged !== true && longLocks.shards.has(shard) && (await longLocks.admit(shard));
   if (error) throw new ReplyError(error);
   const token = Buffer.from(String(nextToken++));
   const forced = { ...options, force: true };

@@ -17,7 +17,7 @@ import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
 import { errorAmong, optionsOf, piecesOf } from '../../request/replies.js';
 import { Division } from './division.js';
-import { runLent } from './cross-shard.js';
+import { runCrossShard } from './cross-shard.js';
 import { mergeArrays } from './merge-arrays.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & ClusterParts & PersistenceParts;
@@ -32,7 +32,7 @@ function askAll(context: CommandContext<Parts>): Promise<InternalResult[]> {
     const pause = server.ports.length === 1 ? undefined : server.dispatcher.log?.pause;
     return pause === undefined ? send() : pause.during(send);
   }
-  const write = () => server.lender.betweenWrites(send);
+  const write = () => server.locks.betweenWrites(send);
   // It may have to wait on some shards only, and a snapshot must not start then.
   return context.isLogged === true ? write() : server.longChanges.make(write);
 }
@@ -135,7 +135,7 @@ async function scan(context: CommandContext<Parts>): Promise<Answer> {
   const { server, command, args, words } = context;
   const named = /^\d{1,20}$/.test(words[0] as string) ? shardOfCursor(BigInt(words[0] as string)) : 0;
   const shard = named < server.ports.length ? named : 0;
-  const error = context.isLogged === true ? undefined : await server.dispatcher.reservations.admit(shard);
+  const error = context.isLogged === true ? undefined : await server.dispatcher.longLocks.admit(shard);
   if (error !== undefined) return new Failure(error);
   return piecesOf(await server.internal.call(shard, command.id, args, optionsOf(context)));
 }
@@ -153,7 +153,7 @@ const SPREAD: Handlers<Parts> = {
 /** Runs any engine command on the shards that it involves. */
 export const spread: Handler<Parts> = (context) => {
   const { server, command } = context;
-  if (command.isLent) return runLent(context);
+  if (command.isCrossShard) return runCrossShard(context);
   if (command.spec.split !== undefined) return byShard(context);
   const handler = SPREAD[command.name];
   if (handler !== undefined) return handler(context);
@@ -164,7 +164,7 @@ export const spread: Handler<Parts> = (context) => {
   }
   const shard = key === undefined ? 0 : server.internal.shardOf(key);
   const send = () => server.internal.call(shard, command.id, args, optionsOf(context)).then(piecesOf);
-  const { reservations } = server.dispatcher;
-  if (context.isLogged === true || !reservations.reserved.has(shard)) return send();
-  return reservations.admit(shard).then<Answer>((error) => (error === undefined ? send() : new Failure(error)));
+  const { longLocks } = server.dispatcher;
+  if (context.isLogged === true || !longLocks.shards.has(shard)) return send();
+  return longLocks.admit(shard).then<Answer>((error) => (error === undefined ? send() : new Failure(error)));
 };

@@ -13,16 +13,16 @@ const KINDS: readonly Kind[] = ['SCRIPT', 'FUNCTION'];
 const topicOf = (kind: Kind): string => `${kind.toLowerCase()}-kill`;
 
 async function kill(context: CommandContext<Parts>, kind: Kind): Promise<Answer> {
-  const { ladder, replication } = context.server;
+  const { executor, replication } = context.server;
   const since = performance.now();
-  const refusal = await ladder.long.kill(kind);
+  const refusal = await executor.long.kill(kind);
   const answers = refusal === NOT_BUSY ? await replication()?.peers.ask(topicOf(kind), new Uint8Array(0)) : undefined;
   context.waited = performance.now() - since;
   return refusal === undefined || answers?.some(({ length }) => length !== 0) ? OK : refusal;
 }
 
-export function answerKills(peers: PeerQuestions, { ladder }: UnitParts): void {
-  for (const kind of KINDS) peers.answer(topicOf(kind), () => new Uint8Array(Number(ladder.long.killDryRun(kind))));
+export function answerKills(peers: PeerQuestions, { executor }: UnitParts): void {
+  for (const kind of KINDS) peers.answer(topicOf(kind), () => new Uint8Array(Number(executor.long.killDryRun(kind))));
 }
 
 export const KILL_SCRIPT_HANDLERS: Handlers<Parts> = {

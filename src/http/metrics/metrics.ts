@@ -173,7 +173,7 @@ function addRingshard(text: MetricsText, server: InfoParts): void {
   const add = (kind: 'gauge' | 'counter', name: string, help: string, value: number) =>
     text.add(kind, `ringshard_${name}`, help, value);
   add('gauge', 'shards', 'Shards', ports.length);
-  add('counter', 'direct_turns_total', 'Groups of requests run on a borrowed shard', dispatcher.directTurns);
+  add('counter', 'direct_turns_total', 'Groups of requests run by the main thread', dispatcher.directTurns);
   add('counter', 'ring_turns_total', "Groups of requests handed over to a shard's thread", dispatcher.ringTurns);
   add('gauge', 'outstanding_requests', 'Groups of requests that shards owe replies for', dispatcher.awaited.count);
   add('counter', 'shard_restarts_total', "Restarts of shards' threads", restarts);
@@ -191,7 +191,7 @@ function addRingshard(text: MetricsText, server: InfoParts): void {
   each('counter', 'doorbells_back_total', "How often a shard's thread has woken the acceptor", (f) => f.ringsBack);
   each('gauge', 'suspended', 'Batches that are worked on in slices by shard', ({ suspended }) => suspended);
   each('counter', 'commands_total', 'Commands by shard', ({ commands }) => commands);
-  each('counter', 'direct_commands_total', 'Commands run on a borrowed shard by shard', ({ direct }) => direct);
+  each('counter', 'direct_commands_total', 'Commands run by the main thread, by shard', ({ direct }) => direct);
   each(
     'counter',
     'ring_commands_total',

@@ -18,7 +18,7 @@ import {
 const BEGIN = commandId('_begin-export');
 const STEP = commandId('_export');
 const END = commandId('_end-export');
-/** With this few keys left, a step borrows an idle shard, which is faster than waking its thread. */
+/** With this few keys left, a step locks an idle shard, which is faster than waking its thread. */
 const SHORT_STEP_KEYS = 256;
 /** A key cannot be read while a long write changes it. */
 const HELD_POLL_MS = 1;

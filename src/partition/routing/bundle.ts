@@ -7,7 +7,7 @@ import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from '../../en
 import { BUNDLE_COUNT, BUNDLE_ENTRIES, BUNDLE_ENTRY, MARK_WRITES } from '../../engine/layout/routes.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { Part } from '../../acceptor/connection/exchange.js';
-import { type Errand, GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
+import { type Forwarded, GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
 
 /** The replies since the last flush, of whichever bundle is being answered. */
 const SCRATCH = Buffer.allocUnsafeSlow(128 * 1024);
@@ -25,7 +25,7 @@ export interface BundleHost {
   deliver(bundle: Bundle, part: Part, count: number): void;
 }
 
-export class Bundle implements Errand {
+export class Bundle implements Forwarded {
   readonly sender: Connection;
   readonly exchange: number;
   /** Stands for a shard among the exchange's parts. */

@@ -1,10 +1,10 @@
-/** An errand that the acceptor awaits: one request, or several of which only the last reply matters. */
+/** A forwarded request that the acceptor awaits: one request, or several of which only the last reply matters. */
 import { Failure } from '../../message/value.js';
 import { copyOf } from '../../wasm/copy.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import { RequestWriter, type Word } from '../../clients/in-process/request-writer.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import { type Errand, GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
+import { type Forwarded, GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
 
 const WORDS_PER_STEP = 128;
 
@@ -18,7 +18,7 @@ export interface CallOptions {
   readonly count?: number;
 }
 
-export class Call implements Errand {
+export class Call implements Forwarded {
   readonly sender: Connection;
   readonly writes: boolean;
   readonly isPatient: boolean;

@@ -4,7 +4,7 @@ import type { Connection } from '../../acceptor/connection/connection.js';
 export const UNKNOWN_OUTCOME = "UNKNOWNOUTCOME the link to the key's group broke: the write may be done";
 export const GROUP_DOWN = "CLUSTERDOWN the key's group can't be reached";
 
-export interface Errand {
+export interface Forwarded {
   readonly sender: Connection;
   /** How often it has been sent. */
   tries: number;
@@ -19,7 +19,7 @@ export interface Errand {
   take(piece: Buffer): void;
   /** The next reply, or its last part. The bytes are valid until `flush`. */
   answer(bytes: Buffer, start: number, end: number): void;
-  /** Passes the replies so far on. Must follow `answer` before another errand is answered. */
+  /** Passes the replies so far on. Must follow `answer` before another forwarded request is answered. */
   flush(): void;
   /** Fails the unanswered requests: all, or those up to the last write. */
   fail(which: 'all' | 'writes'): void;

@@ -1,11 +1,11 @@
 /**
  * A link that carries clients' requests to another group, whose node serves it like any client. It connects when there
- * is something to send, and keeps the order of its errands across a break.
+ * is something to send, and keeps the order of its forwarded requests across a break.
  */
 import type { Socket } from 'node:net';
 import { Fifo } from '../../base/fifo.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
-import type { Errand } from './forwarded.js';
+import type { Forwarded } from './forwarded.js';
 import { type ReplyEnds, replyEnds } from './reply-ends.js';
 import { writeRequests } from './write-requests.js';
 
@@ -14,9 +14,9 @@ const TRIES_MAX = 3;
 /** Others should not queue behind a reply of this size. */
 const LONG_REPLY = 4 * 1024 * 1024;
 
-/** While reads are on their way to a node that has answered within this time, later errands gather for one write. */
+/** While reads are on their way to a node that has answered within this time, later forwarded requests gather for one write. */
 const NEAR_MS = 2;
-/** Several errands leave after a turn that has brought no more, or after this time. A single one leaves at once. */
+/** Several forwarded requests leave after a turn that has brought no more, or after this time. A single one leaves at once. */
 const LINGER_MS = 0.5;
 
 export interface RelayHost {
@@ -31,11 +31,11 @@ export class Relay {
   readonly #host: RelayHost;
   #socket: Socket | undefined;
   #ends: ReplyEnds;
-  #unsent: Errand[] = [];
-  #sent = new Fifo<Errand>();
+  #unsent: Forwarded[] = [];
+  #sent = new Fifo<Forwarded>();
   /** A flush is scheduled, or a connection is being opened. */
   #isFlushing = false;
-  /** The errands that waited at the last turn, and when they must leave. */
+  /** The forwarded requests that waited at the last turn, and when they must leave. */
   #counted = 0;
   #dueAt = 0;
   #isRetired = false;
@@ -52,7 +52,7 @@ export class Relay {
   #activeAt = 0;
   /** The other node keeps state for this connection, so it is never replaced. */
   isPinned = false;
-  /** All its errands fail from now on. */
+  /** All its forwarded requests fail from now on. */
   isClosed = false;
 
   constructor(host: RelayHost) {
@@ -68,9 +68,9 @@ export class Relay {
     return this.#sent.size === 0 && this.#unsent.length === 0;
   }
 
-  /** The errands of one turn leave in one write. */
-  send(errand: Errand): void {
-    this.#unsent.push(errand);
+  /** The forwarded requests of one turn leave in one write. */
+  send(forwarded: Forwarded): void {
+    this.#unsent.push(forwarded);
     if (!this.#gathers) this.#flushSoon();
   }
 
@@ -110,47 +110,47 @@ export class Relay {
 
   #write(): void {
     const socket = this.#socket;
-    // Its `close` event is about to come, and must deal with the earlier errands first.
+    // Its `close` event is about to come, and must deal with the earlier forwarded requests first.
     const isClosing = socket !== undefined && !socket.writable;
-    const errands = isClosing ? [] : this.#unsent;
+    const queue = isClosing ? [] : this.#unsent;
     if (!isClosing) this.#unsent = [];
     this.#isFlushing = false;
     if (socket === undefined) {
-      for (const errand of errands) errand.fail('all');
+      for (const forwarded of queue) forwarded.fail('all');
       this.#closeIfDone();
       return;
     }
-    if (errands.length === 0) return;
+    if (queue.length === 0) return;
     if (this.#sent.size === 0) this.#sentAt = this.#host.elapsed();
-    this.#gathers = this.#sent.size === 0 && this.#roundTripMs < NEAR_MS && !errands.some(({ writes }) => writes);
-    for (const errand of errands) {
-      errand.tries++;
-      this.#sent.push(errand);
+    this.#gathers = this.#sent.size === 0 && this.#roundTripMs < NEAR_MS && !queue.some(({ writes }) => writes);
+    for (const forwarded of queue) {
+      forwarded.tries++;
+      this.#sent.push(forwarded);
     }
-    writeRequests(socket, errands);
+    writeRequests(socket, queue);
     if (this.#hangsUp) this.hangUp();
   }
 
   #read(socket: Socket, bytes: Buffer): void {
     for (let at = 0; at < bytes.length; ) {
-      const errand = this.#sent.first;
-      if (errand === undefined) {
+      const forwarded = this.#sent.first;
+      if (forwarded === undefined) {
         socket.destroy();
         return;
       }
       const end = this.#ends.next(bytes, at);
       if (end < 0) {
-        errand.flush();
-        errand.take(bytes.subarray(at));
+        forwarded.flush();
+        forwarded.take(bytes.subarray(at));
         if (this.#begun < LONG_REPLY && this.#begun + bytes.length - at >= LONG_REPLY) this.#host.onLongReply?.();
         this.#begun += bytes.length - at;
         return;
       }
-      errand.answer(bytes, at, end);
+      forwarded.answer(bytes, at, end);
       this.#begun = 0;
       at = end;
-      if (errand.isDone) this.#sent.shift();
-      if (errand.isDone || at === bytes.length) errand.flush();
+      if (forwarded.isDone) this.#sent.shift();
+      if (forwarded.isDone || at === bytes.length) forwarded.flush();
     }
     if (this.#sent.size !== 0) return;
     this.#roundTripMs = this.#host.elapsed() - this.#sentAt;
@@ -164,13 +164,13 @@ export class Relay {
     this.#socket = undefined;
     this.#gathers = false;
     this.isClosed ||= this.isPinned;
-    const sent = Array.from({ length: this.#sent.size }, () => this.#sent.shift() as Errand);
+    const sent = Array.from({ length: this.#sent.size }, () => this.#sent.shift() as Forwarded);
     const writers = new Set<Connection>();
-    for (const errand of sent.toReversed()) {
-      const isHopeless = this.isClosed || errand.isPatient || errand.tries >= TRIES_MAX || writers.has(errand.sender);
-      const { writes } = errand;
-      if (writes) writers.add(errand.sender);
-      if (writes || isHopeless) errand.fail(isHopeless ? 'all' : 'writes');
+    for (const forwarded of sent.toReversed()) {
+      const isHopeless = this.isClosed || forwarded.isPatient || forwarded.tries >= TRIES_MAX || writers.has(forwarded.sender);
+      const { writes } = forwarded;
+      if (writes) writers.add(forwarded.sender);
+      if (writes || isHopeless) forwarded.fail(isHopeless ? 'all' : 'writes');
     }
     this.#unsent = [...sent.filter(({ isDone }) => !isDone), ...this.#unsent];
     if (this.#unsent.length !== 0) this.#flushSoon();
@@ -189,12 +189,12 @@ export class Relay {
     return now - this.#activeAt > limitMs ? socket : undefined;
   }
 
-  /** The socket on which an errand waits for a key, if any. */
+  /** The socket on which a forwarded request waits for a key, if any. */
   get waitingSocket(): Socket | undefined {
     return this.#sent.first?.isPatient === true ? this.#socket : undefined;
   }
 
-  /** Closes it once its errands are done. */
+  /** Closes it once its forwarded requests are done. */
   retire(): void {
     this.#isRetired = true;
     this.#closeIfDone();
@@ -204,7 +204,7 @@ export class Relay {
     if (this.#isRetired && this.isIdle) this.close();
   }
 
-  /** Closes the sending side after its one errand. The other node answers it, but no longer waits for a key. */
+  /** Closes the sending side after its one forwarded request. The other node answers it, but no longer waits for a key. */
   hangUp(): void {
     this.#hangsUp = true;
     if (this.#sent.size === 0) return;

@@ -1,6 +1,6 @@
 /**
  * This node's relays. Clients with the same database and protocol share one for each group. A request that may take
- * long borrows one for itself.
+ * long gets one for itself.
  */
 import type { Socket } from 'node:net';
 import { type ClusterMap, findGroup, type GroupId, type GroupNode } from '../protocol/map.js';
@@ -22,7 +22,7 @@ export interface RelaysOptions extends Pick<Environment, 'config' | 'elapsed'> {
   readonly onReplaced: () => void;
 }
 
-export interface Loan {
+export interface ExclusiveRelay {
   readonly relay: Relay;
   /** Keeps the relay for other requests, unless it is pinned or closed. */
   readonly end: () => void;
@@ -70,7 +70,7 @@ export class Relays {
   }
 
   /** With `user`, the other node applies that user's rules, also to what a script does. */
-  borrow(group: GroupId, sender: Connection, user?: User): Loan {
+  exclusive(group: GroupId, sender: Connection, user?: User): ExclusiveRelay {
     const settings = [...this.#settings(sender), ...rulesOf(user)];
     const key = settings.join(' ');
     const { spare } = this.#destination(group);

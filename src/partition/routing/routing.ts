@@ -18,7 +18,7 @@ import type { Answer } from '../../clients/handler.js';
 import type { Replication } from '../../replication/replication.js';
 import type { Watch } from '../../clients/watcher.js';
 import type { Groups } from '../groups.js';
-import { type ErrandParts, Errands } from './single-forwarder.js';
+import { type ForwardingParts, SingleForwarder } from './single-forwarder.js';
 import { Forwarder } from './forwarder.js';
 import { CROSS_SLOT, reachRefusal } from './refusals.js';
 import { Relays } from './relays.js';
@@ -42,14 +42,14 @@ const STILL_MOVING = new Failure("CLUSTERDOWN the key's slot is moving to anothe
 const NO_OWNER = new Failure('CLUSTERDOWN the groups disagree about who owns the key');
 
 type Parts = Environment &
-  ErrandParts & {
+  ForwardingParts & {
     readonly replication: () => Replication | undefined;
     readonly watches: { spoil(isLost: (watch: Watch) => boolean, ofGuards?: boolean): void };
   };
 
 export class Routing {
   readonly table: RouteTable;
-  readonly errands: Errands;
+  readonly singles: SingleForwarder;
   readonly #server: Parts;
   readonly #groups: Groups;
   readonly #forwarder: Forwarder;
@@ -63,7 +63,7 @@ export class Routing {
     this.#server = server;
     this.#groups = groups;
     this.table = new RouteTable(engine);
-    this.errands = new Errands(server, relays);
+    this.singles = new SingleForwarder(server, relays);
     this.#forwarder = new Forwarder(server, this.table, relays);
     groups.onChange((change) => {
       if (change?.type === 'close') this.#breakGuards();
@@ -90,7 +90,7 @@ export class Routing {
     dispatcher.forwarding = routes && this.#forwarder;
     if (state === undefined || map === undefined || routes === undefined) this.table.clear();
     else {
-      this.errands.relays.follow(map);
+      this.singles.relays.follow(map);
       const hadSlotRules = this.table.hasSlotRules;
       const hasChanged = this.table.update(state, map, routes, this.#groups.ledByGuests);
       // Earlier watches were not held to one slot, so their transaction could run in another group, unguarded.
@@ -120,7 +120,7 @@ export class Routing {
       // As in the framer. Otherwise the end of a move would open a link for every client that it has held.
       const mayShare = command.place === 'shard' && !blocks(command) && (place & PLACE_REACHING) === 0;
       return this.planFor(connection, place, (group) =>
-        this.errands[mayShare ? 'forwardShared' : 'forward'](group, client, command, request.args),
+        this.singles[mayShare ? 'forwardShared' : 'forward'](group, client, command, request.args),
       );
     }
     const { claims } = this.#groups.map as ClusterMap;
@@ -130,7 +130,7 @@ export class Routing {
       i % step === 0 && this.table.routeOfKey(0, key) === ROUTE_WAIT;
     if (this.#routes?.includes(ROUTE_WAIT) && (request.args.length > SEARCHED_MAX || request.args.some(isMoving)))
       return WAIT;
-    return () => this.errands.split(ownerOf, client, command, request.args);
+    return () => this.singles.split(ownerOf, client, command, request.args);
   }
 
   /** The error for a command that may not join a transaction. */
@@ -222,10 +222,10 @@ export class Routing {
 
   /** Called periodically. */
   review(): void {
-    this.errands.relays.review();
+    this.singles.relays.review();
   }
 
   close(): void {
-    this.errands.relays.close();
+    this.singles.relays.close();
   }
 }

@@ -27,7 +27,7 @@ const INVALIDATED_MAX = 1024;
 const OPTIONS_MAX = 64;
 const SCRIPT_MAX = 1024 ** 2;
 
-export type ErrandParts = RequestParts &
+export type ForwardingParts = RequestParts &
   SchedulingParts &
   ClientParts &
   Pick<TrackingParts, 'tracking'> & {
@@ -46,11 +46,11 @@ export const mayWrite = (command: Command): boolean =>
 
 export const answerOf = (reply: Received): Answer => (reply instanceof Failure ? reply : new Pieces(reply));
 
-export class Errands {
-  readonly #server: ErrandParts;
+export class SingleForwarder {
+  readonly #server: ForwardingParts;
   readonly relays: Relays;
 
-  constructor(server: ErrandParts, relays: Relays) {
+  constructor(server: ForwardingParts, relays: Relays) {
     this.#server = server;
     this.relays = relays;
   }
@@ -66,9 +66,9 @@ export class Errands {
   send(group: GroupId, sender: Connection, request: readonly Uint8Array[], writes: boolean): Promise<Received> {
     const call = new Call(sender, request, { writes });
     const isLong = request.reduce((sum, { length }) => sum + length, 0) > SHARED_MAX;
-    const loan = isLong ? this.relays.borrow(group, sender) : undefined;
-    (loan?.relay ?? this.relays.shared(group, sender)).send(call);
-    return loan === undefined ? call.reply : call.reply.finally(loan.end);
+    const exclusive = isLong ? this.relays.exclusive(group, sender) : undefined;
+    (exclusive?.relay ?? this.relays.shared(group, sender)).send(call);
+    return exclusive === undefined ? call.reply : call.reply.finally(exclusive.end);
   }
 
   /** For a command that never waits, and uses no keys besides those that this node has checked. */
@@ -81,7 +81,7 @@ export class Errands {
 
   async forward(group: GroupId, client: Client, command: Command, args: readonly Uint8Array[]): Promise<Answer> {
     const { connection } = client;
-    const { relay, end } = this.relays.borrow(group, connection, connection.user);
+    const { relay, end } = this.relays.exclusive(group, connection, connection.user);
     const how = { writes: mayWrite(command), isPatient: mayBlock(command, args) };
     const sent = this.ask(relay, connection, [[command.name, args]], how);
     const whole = this.withSource(command, args);

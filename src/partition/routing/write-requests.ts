@@ -1,13 +1,13 @@
-/** Writes the unanswered requests of some errands to a link, in as few writes as their sizes allow. */
+/** Writes the unanswered requests of some forwarded requests to a link, in as few writes as their sizes allow. */
 import type { Socket } from 'node:net';
-import type { Errand } from './forwarded.js';
+import type { Forwarded } from './forwarded.js';
 
 /** A longer chunk is not copied to save a write. */
 const JOINED_MAX = 16 * 1024;
 /** Far below the longest string. */
 const TEXT_MAX = 1024 ** 2;
 
-export function writeRequests(socket: Socket, errands: readonly Errand[]): void {
+export function writeRequests(socket: Socket, queue: readonly Forwarded[]): void {
   let text = '';
   const flush = (): void => {
     if (text !== '') socket.write(text, 'latin1');
@@ -23,8 +23,8 @@ export function writeRequests(socket: Socket, errands: readonly Errand[]): void 
     }
     if (text.length > TEXT_MAX) flush();
   };
-  for (const errand of errands) {
-    const requests = errand.rewind();
+  for (const forwarded of queue) {
+    const requests = forwarded.rewind();
     if (typeof requests === 'string') add(requests);
     else for (const chunk of requests) add(chunk);
   }

@@ -4,7 +4,7 @@ import { GATHER_BUFFER_BYTES, Gatherer } from '../../acceptor/connection/gather.
 import type { Environment } from '../../acceptor/environment.js';
 import { abandonReads } from '../../acceptor/internal/abandon.js';
 import { HASH_BUFFER_BYTES, InternalRequests } from '../../acceptor/internal/internal-requests.js';
-import { Lender } from '../../acceptor/internal/locking/lock-scheduler.js';
+import { LockScheduler } from '../../acceptor/internal/locking/lock-scheduler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { AcceptorOptions } from '../../acceptor/turn/acceptor.js';
@@ -38,7 +38,7 @@ export function makeRequestParts({ config, now }: Environment, options: RequestO
     }
     onKeyNotes(notes);
   };
-  // A borrowed shard reports through its port, a shard's thread through its reply ring.
+  // A locked shard reports through its port, a shard's thread through its reply ring.
   for (const port of ports) {
     port.onSlow = onSlow;
     port.engine.onSignal = onSignal;
@@ -72,5 +72,5 @@ export function makeRequestParts({ config, now }: Environment, options: RequestO
     requestBudget: config.requestBudget,
     abandon: (connection) => abandonReads(internal, ports.length, connection),
   });
-  return { acceptor, dispatcher, internal, lender: new Lender(engine, dispatcher, internal, now), ports };
+  return { acceptor, dispatcher, internal, locks: new LockScheduler(engine, dispatcher, internal, now), ports };
 }

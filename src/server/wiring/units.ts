@@ -1,5 +1,5 @@
 /** Builds the parts that run transactions and scripts. */
-import { Ladder } from '../../transactions/scripts/executor.js';
+import { ScriptExecutor } from '../../transactions/scripts/executor.js';
 import type { UnitParts } from '../../transactions/parts.js';
 import type { RunParts } from '../../transactions/scheduler/runs.js';
 import { Units } from '../../transactions/scheduler/units.js';
@@ -16,5 +16,5 @@ export function makeUnitParts(server: Parts, module: WebAssembly.Module): UnitPa
     if (command === 'flushall' && server.replication() === undefined) void server.saves.emptied();
   };
   const units = new Units({ ...server, onFlushed });
-  return { units, ladder: new Ladder(server, units, module) };
+  return { units, executor: new ScriptExecutor(server, units, module) };
 }

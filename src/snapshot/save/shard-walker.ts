@@ -1,6 +1,6 @@
 /**
  * The shard thread's part of a snapshot (engine/snapshot). Walks the items in slices, publishes filled chunks
- * (including those filled while the shard was borrowed), and frees chunks that have been read.
+ * (including those filled while the shard was locked), and frees chunks that have been read.
  */
 import { SNAPSHOT_LOST } from '../../engine/layout/snapshot.js';
 import { SnapshotSender } from '../../ring/snapshot-queue.js';

@@ -50,11 +50,11 @@ class DebugSession implements DebugTask {
   }
 
   #submit(run: ScriptRun): Promise<ScriptResult | Failure> {
-    const { ladder, scripts } = this.#server;
+    const { executor, scripts } = this.#server;
     const client = this.#client;
     this.#stop = undefined;
     return new Promise((done) =>
-      ladder.submit({
+      executor.submit({
         client,
         run,
         debug: this,

@@ -77,14 +77,14 @@ export class QuickScripts {
 
   /** Runs scripts from the first `count` inputs as one burst, and advances those. Nothing of theirs may be in flight. */
   takeScripts(inputs: readonly ScriptInput[], count: number): AfterBurst {
-    const { acceptor, ladder, units, replication, loggedUnits } = this.#server;
+    const { acceptor, executor, units, replication, loggedUnits } = this.#server;
     const hasLog = replication() !== undefined;
     if (hasLog && !loggedUnits.requests.commitsAlone) return 'framer';
     if (units.hasUsedSlice((inputs[0] as ScriptInput).connection.id)) return 'next turn';
     const kind = this.#kind as Kind;
     const requests = this.#readBurst(inputs, this.#frameBurst(inputs, count, kind), kind);
     if (requests.length === 0) return 'framer';
-    const burst = hasLog ? loggedUnits.requests.burst(requests, this.#keys) : ladder.runBurst(requests, this.#keys);
+    const burst = hasLog ? loggedUnits.requests.burst(requests, this.#keys) : executor.runBurst(requests, this.#keys);
     if (burst === undefined) return 'framer';
     const { answered, ms, hasAborted } = burst;
     if (answered !== 0) acceptor.units.letWait(ms);

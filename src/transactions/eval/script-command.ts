@@ -34,7 +34,7 @@ async function check({ server, client }: CommandContext<Parts>, code: Code): Pro
     // A script thread compiles a large source.
     if (!(error instanceof Abort)) throw error;
   }
-  const outcome = await new Promise((done) => server.ladder.submit({ client: undefined, run, ask: () => '', done }));
+  const outcome = await new Promise((done) => server.executor.submit({ client: undefined, run, ask: () => '', done }));
   if (outcome instanceof Failure) return outcome;
   const { failure } = outcome as ScriptResult;
   return failure && new Failure(textOf(failure.text));

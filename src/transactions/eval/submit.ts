@@ -1,4 +1,4 @@
-/** Where every run of a client's EVAL or FCALL starts. Next: scripts/executor.ts or ../../logged-units. */
+/** Where every run of a client's EVAL or FCALL starts. Next: scripts/executor.ts or logged/requests.ts. */
 
 import type { UnitParts } from '../parts.js';
 import type { ScriptRequest } from '../scripts/task.js';
@@ -8,6 +8,6 @@ import type { LoggedUnitParts } from '../logged/logged-units.js';
 export type SubmitParts = UnitParts & LoggedUnitParts & ClusterParts;
 
 export function submitScript(server: SubmitParts, request: ScriptRequest): void {
-  if (server.replication() === undefined) server.ladder.submit(request);
+  if (server.replication() === undefined) server.executor.submit(request);
   else server.loggedUnits.requests.script(request);
 }

@@ -1,6 +1,6 @@
 /**
  * The main thread's handle to the library thread (worker.ts), which compiles and runs new libraries. The thread exists
- * only while it is in use. It owns no shard, so a library that never ends holds up only other libraries.
+ * only while it is in use. It locks no shard, so a library that never ends holds up only other libraries.
  */
 import { Worker } from 'node:worker_threads';
 import type { Inspected } from './inspect.js';

@@ -72,7 +72,7 @@ function describeCall({ task, since }: LongScript): Value {
 
 function stats({ server }: CommandContext<Parts>): Answer {
   const { count, functionCount } = server.libraries;
-  const oldest = [...server.ladder.long.running].find(({ kind }) => kind === 'FUNCTION');
+  const oldest = [...server.executor.long.running].find(({ kind }) => kind === 'FUNCTION');
   return mapOf({
     running_script: oldest === undefined ? null : describeCall(oldest),
     engines: mapOf({ LUA: mapOf({ libraries_count: count, functions_count: functionCount }) }),

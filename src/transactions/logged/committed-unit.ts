@@ -5,7 +5,7 @@ import { notDeterministic } from '../../commands/deterministic.js';
 import type { Mark } from '../../message/commit.js';
 import { Failure } from '../../message/value.js';
 import type { ScriptHost, ScriptResult } from '../runner/run.js';
-import type { Loan } from '../scheduler/execution.js';
+import type { Execution } from '../scheduler/execution.js';
 import type { ScriptTask } from '../scripts/task.js';
 import type { FramesPart } from '../scripts/dry-run.js';
 import { AGAIN, DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
@@ -22,10 +22,10 @@ export type CommittedScript = ScriptTask & { readonly room: ScriptRoom };
 /** A Failure stands for a script that cannot be found. */
 export type CommittedPart = FramesPart | CommittedScript | Failure;
 
-type LoggedWork = (loan: Loan) => Work<Outcome | typeof AGAIN>;
+type LoggedWork = (execution: Execution) => Work<Outcome | typeof AGAIN>;
 export type Done = (outcome: Outcome, micros: number) => void;
 
-/** Runs `work` with all shards lent, after the earlier units of the log. It is repeated while it returns AGAIN. */
+/** Runs `work` with all shards locked, after the earlier units of the log. It is repeated while it returns AGAIN. */
 export function submitWork(
   { units, ports }: Parts,
   { client, logged }: { readonly client?: Client | undefined; readonly logged: Logged },
@@ -51,8 +51,8 @@ class WorkUnit implements Unit {
     this.#done = done;
   }
 
-  run(loan: Loan): Progress | Promise<Progress> {
-    const result = runWork(this.#work(loan));
+  run(execution: Execution): Progress | Promise<Progress> {
+    const result = runWork(this.#work(execution));
     return result instanceof Promise ? result.then((settled) => this.#keep(settled)) : this.#keep(result);
   }
 
@@ -69,16 +69,16 @@ class WorkUnit implements Unit {
 
 export function* runParts(
   server: Parts,
-  loan: Loan,
+  execution: Execution,
   parts: readonly CommittedPart[],
   guards: Guards,
   guard: string,
   client: Client | undefined,
   inPlace: InPlace | undefined,
 ): Work<Outcome | typeof AGAIN> {
-  if (!(yield* avoidsHolds(server, loan, parts))) return AGAIN;
+  if (!(yield* avoidsHolds(server, execution, parts))) return AGAIN;
   if (guard !== '') {
-    const isIntact = yield* guards.isIntact(guard, loan.session.nowMs);
+    const isIntact = yield* guards.isIntact(guard, execution.session.nowMs);
     guards.close(guard);
     if (!isIntact) return null;
   }
@@ -88,9 +88,9 @@ export function* runParts(
   for (const part of parts) {
     if (results.length !== 0) yield;
     if (part instanceof Failure) results.push(part);
-    else if ('frames' in part) results.push(yield* runFrames(loan, part, reply));
+    else if ('frames' in part) results.push(yield* runFrames(execution, part, reply));
     else
-      results.push(part.room.charge((yield* settled(server.ladder.runInside(loan, part))) as ScriptResult | Failure));
+      results.push(part.room.charge((yield* settled(server.executor.runInside(execution, part))) as ScriptResult | Failure));
     if (inPlace !== undefined) yield* inPlace(results.at(-1));
   }
   return results;
@@ -101,7 +101,7 @@ function viewsOf({ frames }: FramesPart): { bytes: Uint8Array; view: DataView } 
 }
 
 /** This node's long reads may still need their keys unchanged. */
-function* avoidsHolds({ ports }: Parts, { session }: Loan, parts: readonly CommittedPart[]): Steps<boolean> {
+function* avoidsHolds({ ports }: Parts, { session }: Execution, parts: readonly CommittedPart[]): Steps<boolean> {
   for (const { shard, engine } of ports) {
     if (engine.exports.hasHolds() === 0) continue;
     for (const part of parts) {
@@ -112,7 +112,7 @@ function* avoidsHolds({ ports }: Parts, { session }: Loan, parts: readonly Commi
   return true;
 }
 
-function* runFrames({ session }: Loan, part: FramesPart, reply: ReplyBuilder): Steps<AcceptorReply> {
+function* runFrames({ session }: Execution, part: FramesPart, reply: ReplyBuilder): Steps<AcceptorReply> {
   const source = viewsOf(part);
   const end = part.frames.length;
   session.database = part.database;

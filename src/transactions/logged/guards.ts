@@ -4,7 +4,7 @@
  *   1. A guard. From here on, every node watches the keys. The client's node checks its own watches at this point.
  *   2. The transaction, which runs if the guard is intact.
  *
- * Guards are replicated state. All methods that take a time need all shards lent.
+ * Guards are replicated state. All methods that take a time need all shards locked.
  */
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { WATCHES_PER_STEP, type Watches } from '../watches.js';

@@ -45,7 +45,7 @@ export class LoggedUnits {
   async apply(next: UnitsNext, done: () => void): Promise<void> {
     const { gate, slices } = this.#server;
     const steps = this.#applier.apply(next, done);
-    // During recovery, submitting all units together lets them share one loan.
+    // During recovery, submitting all units together lets them share one lock round.
     await (gate.isLoading ? atOnce(steps) : slices.run(steps));
   }
 

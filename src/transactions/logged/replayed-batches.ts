@@ -1,5 +1,5 @@
 /**
- * During recovery, short entries of plain writes come with the units around them, and run on lent shards. Sending each
+ * During recovery, short entries of plain writes come with the units around them, and run on locked shards. Sending each
  * through the commit rings would cost a round trip between threads. No client reads or waits for a reply meanwhile.
  */
 import { DIRECT_IN, DIRECT_OUT, DIRECT_OUT_SIZE } from '../../engine/layout/memory.js';

@@ -65,7 +65,7 @@ export class Requests {
     return this.#writingWay === 'dry run' && this.#log.lane.end.tail !== undefined;
   }
 
-  /** Like `Ladder.runBurst`, if `commitsAlone`. The clients must have nothing in flight. */
+  /** Like `ScriptExecutor.runBurst`, if `commitsAlone`. The clients must have nothing in flight. */
   burst(requests: readonly (ScriptRequest & { isProbe: boolean })[], keys: UpcomingKeys): BurstOutcome | undefined {
     for (const request of requests) request.isProbe = !this.#writers.has(request.run);
     return this.#dryRuns.runBurst(requests, keys);
@@ -81,7 +81,7 @@ export class Requests {
   }
 
   #try(request: ScriptRequest, arrival: number, pipeline: Pipeline): void {
-    const { ladder, gate, scripts } = this.#server;
+    const { executor, gate, scripts } = this.#server;
     const { client, run, ask } = request;
     const done = (outcome: ScriptOutcome, micros: number): void => {
       if (outcome === WANTS_WRITE) {
@@ -97,7 +97,7 @@ export class Requests {
       const current = currentRun(scripts, run);
       if (gate.isLoading) done(new Failure(gate.refusal(A_READ) as string), 0);
       else if (current instanceof Failure) done(current, 0);
-      else ladder.submit({ client, run: current, ask, isProbe: true, done });
+      else executor.submit({ client, run: current, ask, isProbe: true, done });
     };
     const log = this.#log;
     if (arrival <= this.#confirmed || log.lane.mayRead((client as Client).connection)) {
@@ -130,7 +130,7 @@ export class Requests {
   }
 
   #isLong(run: ScriptRun | undefined): boolean {
-    return run !== undefined && this.#server.ladder.needs.find(run)?.takeLong() === true;
+    return run !== undefined && this.#server.executor.needs.find(run)?.takeLong() === true;
   }
 
   #levelRefusal(what: string): Failure | undefined {

@@ -74,7 +74,7 @@ export class UnitApplier {
     const awaited = (number: number) => (entry.isOwn ? this.#proposer.take(number) : undefined);
     let parts: CommittedPart[] = [];
     let room = new ScriptRoom(Number.POSITIVE_INFINITY);
-    const scripts = new ScriptBatch(this.#server.ladder);
+    const scripts = new ScriptBatch(this.#server.executor);
     this.#bodies.age();
     const records = yield* readUnits(data);
     const settings = records.find((record) => record[0] === SETTINGS);
@@ -176,7 +176,7 @@ export class UnitApplier {
       submitWork(
         server,
         { client, logged },
-        (loan) => runParts(server, loan, all, this.#guards, guard, client, awaited?.inPlace),
+        (execution) => runParts(server, execution, all, this.#guards, guard, client, awaited?.inPlace),
         done,
       );
   }

@@ -17,7 +17,7 @@ import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import type { Words } from '../../partition/routing/call.js';
 import { answerOf, begins, mayWrite } from '../../partition/routing/single-forwarder.js';
 import { CROSS_SLOT } from '../../partition/routing/refusals.js';
-import type { Loan } from '../../partition/routing/relays.js';
+import type { ExclusiveRelay } from '../../partition/routing/relays.js';
 import { hasKeys, joinPlaces, type Request, routeOf } from '../../partition/routing/route-table.js';
 import type { Diversion, Plan } from '../../partition/routing/routing.js';
 import type { Answer } from '../../clients/handler.js';
@@ -37,7 +37,7 @@ const PORTABLE: readonly string[] = ['publish', 'spublish', 'unwatch', 'time'];
 
 /** The slot, or else the database, of a plain client's watched keys. */
 const HOMES = new WeakMap<Watcher, { readonly database: number; readonly slot: number }>();
-const REMOTE = new WeakMap<Watcher, Loan & { readonly group: GroupId }>();
+const REMOTE = new WeakMap<Watcher, ExclusiveRelay & { readonly group: GroupId }>();
 
 export function divertWatch(server: Parts, client: Client, command: Command, request: Request): Diversion {
   const { routing, acceptor } = server;
@@ -77,12 +77,12 @@ async function watchElsewhere(
 ): Promise<Answer> {
   const { connection } = client;
   const watcher = client.watcher ?? new Watcher();
-  const remote = REMOTE.get(watcher) ?? { ...routing.errands.relays.borrow(group, connection, connection.user), group };
+  const remote = REMOTE.get(watcher) ?? { ...routing.singles.relays.exclusive(group, connection, connection.user), group };
   client.watcher = watcher;
   REMOTE.set(watcher, remote);
   remote.relay.isPinned = true;
   watcher.onClear = remote.end;
-  const reply = await routing.errands.ask(remote.relay, connection, [['watch', keys]], { writes: false });
+  const reply = await routing.singles.ask(remote.relay, connection, [['watch', keys]], { writes: false });
   if (!begins(reply, '+')) watcher.isWritten = true;
   if (client.isGone) remote.end();
   return answerOf(reply);
@@ -129,7 +129,7 @@ function planExec(server: Parts, client: Client, queue: CommandQueue): Plan {
   if (watcher !== undefined && isSpoiled(server, watcher, place)) return async () => nullReply(server, client);
   if (remote !== undefined) return () => execElsewhere(server, client, queue, remote);
   return routing.planFor(connection, place, (group) =>
-    execElsewhere(server, client, queue, routing.errands.relays.borrow(group, connection, connection.user)),
+    execElsewhere(server, client, queue, routing.singles.relays.exclusive(group, connection, connection.user)),
   );
 }
 
@@ -173,11 +173,11 @@ async function execElsewhere(
   server: Parts,
   client: Client,
   queue: CommandQueue,
-  { relay, end }: Loan,
+  { relay, end }: ExclusiveRelay,
 ): Promise<Answer> {
-  const { errands } = server.routing;
+  const { singles } = server.routing;
   const how = { writes: false, count: queue.length + 2 };
-  const reply = await errands.ask(relay, client.connection, requestsOf(server, client, queue, how), how);
+  const reply = await singles.ask(relay, client.connection, requestsOf(server, client, queue, how), how);
   // EXEC has ended the watches at the other node too.
   relay.isPinned = false;
   if (client.watcher !== undefined) client.watcher.onClear = undefined;
@@ -187,13 +187,13 @@ async function execElsewhere(
 
 /** Sets `how.writes` when it meets a write. */
 function* requestsOf(server: Parts, client: Client, queue: CommandQueue, how: { writes: boolean }): Generator<Words> {
-  const { errands } = server.routing;
+  const { singles } = server.routing;
   yield ['multi', []];
   for (const frame of queue.frames()) {
     const { command, args } = readQueued(server, queue, frame);
     how.writes ||= mayWrite(command) || command.group === 'pubsub';
-    errands.forbidCaching(client, command, args);
-    yield errands.withSource(command, args);
+    singles.forbidCaching(client, command, args);
+    yield singles.withSource(command, args);
   }
   yield ['exec', []];
 }

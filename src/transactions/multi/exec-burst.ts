@@ -19,7 +19,7 @@ import {
 } from '../../engine/layout/burst.js';
 import { Failure } from '../../message/value.js';
 import { copyOf } from '../../wasm/copy.js';
-import type { Loan } from '../scheduler/execution.js';
+import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
 import type { Client } from '../../clients/client.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
@@ -95,14 +95,14 @@ class Burst implements Unit {
     this.shards.high = words[(address + BURST_SHARDS + 4) >>> 2] as number;
   }
 
-  run(loan: Loan): Progress | Promise<Progress> {
+  run(execution: Execution): Progress | Promise<Progress> {
     const { engine } = this.server.acceptor;
     const start = this.#address + BURST_FRAMES;
     const end = engine.unsigned[(this.#address + BURST_FRAMES_END) >>> 2] as number;
-    if (hasHolds(this) && !loan.ports.every(({ shard }) => loan.session.mayRun(shard, engine, start, end)))
+    if (hasHolds(this) && !execution.ports.every(({ shard }) => execution.session.mayRun(shard, engine, start, end)))
       return AGAIN;
-    this.#hasBegun = this.#byte(BURST_NEEDS_MEMORY) === 0 || hasRoom(this, loan);
-    return this.#hasBegun ? runWork(this.#run(loan, start, end)) : DONE;
+    this.#hasBegun = this.#byte(BURST_NEEDS_MEMORY) === 0 || hasRoom(this, execution);
+    return this.#hasBegun ? runWork(this.#run(execution, start, end)) : DONE;
   }
 
   /** Logs its frames as one transaction. Frees them and returns false unless they are plain, and some write. */
@@ -144,8 +144,8 @@ class Burst implements Unit {
     if (this.slot === undefined) acceptor.units.letWait(micros / 1000);
   }
 
-  *#run(loan: Loan, start: number, end: number): Work<Progress> {
-    yield* runFrames(this, loan, start, end);
+  *#run(execution: Execution, start: number, end: number): Work<Progress> {
+    yield* runFrames(this, execution, start, end);
     yield* this.#arrange(this.reply.take());
     return DONE;
   }

@@ -3,7 +3,7 @@ import { performance } from 'node:perf_hooks';
 import type { ShardSet } from '../../base/shard-set.js';
 import { type Command, commandById } from '../../commands/table.js';
 import { FRAME_COMMAND } from '../../engine/layout/batch.js';
-import type { Loan } from '../scheduler/execution.js';
+import type { Execution } from '../scheduler/execution.js';
 import type { Client } from '../../clients/client.js';
 import type { Work } from '../../acceptor/scheduling/work.js';
 import type { ReplyBuilder } from '../scheduler/exec-replies.js';
@@ -24,7 +24,7 @@ export function hasHolds({ server, shards }: Owner): boolean {
   return false;
 }
 
-export function hasRoom({ server, shards }: Owner, { session }: Loan): boolean {
+export function hasRoom({ server, shards }: Owner, { session }: Execution): boolean {
   for (let shard = shards.next(0); shard >= 0; shard = shards.next(shard + 1)) {
     if (session.hasRoom(shard)) continue;
     server.acceptor.engine.exports.setMayBeFull(true);
@@ -34,7 +34,7 @@ export function hasRoom({ server, shards }: Owner, { session }: Loan): boolean {
 }
 
 /** A command that takes several steps is timed for the slow log. */
-export function* runFrames(owner: Owner, { session }: Loan, start: number, end: number): Work<void> {
+export function* runFrames(owner: Owner, { session }: Execution, start: number, end: number): Work<void> {
   const { engine } = owner.server.acceptor;
   let since = 0;
   for (let frame = start; ; yield) {

@@ -72,8 +72,8 @@ function* routeAndAdmit(context: Context, queue: CommandQueue): Work<Answer | un
 
 /** Waits until the transaction may run. Returns EXEC's reply if it may not. */
 function* admit({ server, client, connection }: Context, queue: CommandQueue): Work<Answer | undefined> {
-  const { reservations } = server.dispatcher;
-  if (reservations.busy.overlaps(queue.shards())) return execAbort(reservations.busyError);
+  const { longLocks } = server.dispatcher;
+  if (longLocks.busy.overlaps(queue.shards())) return execAbort(longLocks.busyError);
   if (queue.hasFailed) return new Failure('EXECABORT Transaction discarded because of previous errors.');
   const waits =
     server.pause.mode !== undefined && ((yield* mayWrite(server, client, queue)) || needsLog(server, queue));

@@ -8,7 +8,7 @@ import { runsScript } from '../../commands/queueing.js';
 import { CONN_TRACKED } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
 import type { ScriptRun } from '../runner/run.js';
-import type { Loan } from '../scheduler/execution.js';
+import type { Execution } from '../scheduler/execution.js';
 import type { ScriptTask } from '../scripts/task.js';
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import { type Answer, type CommandContext, type Handlers, Pieces } from '../../clients/handler.js';
@@ -80,9 +80,9 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
     for (const piece of encodeAnswer(this.server, this.client.connection, answer)) this.reply.add(piece);
   }
 
-  *#runLocal(queued: QueuedCommand, loan?: Loan): Work<void> {
+  *#runLocal(queued: QueuedCommand, execution?: Execution): Work<void> {
     if (queued.command.name.endsWith('publish')) yield* settled(this.server.scripts.effects.performed);
-    this.addAnswer(yield* runLocal(this.server, this.#handlers, this.client, queued, loan?.session));
+    this.addAnswer(yield* runLocal(this.server, this.#handlers, this.client, queued, execution?.session));
   }
 
   /** Whether permissions must be checked again. */
@@ -96,48 +96,48 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
   }
 
   /** Scripts and DEBUG do not name their keys. */
-  protected override *avoidsHolds(loan: Loan): Work<boolean> {
+  protected override *avoidsHolds(execution: Execution): Work<boolean> {
     for (const frame of this.queue.frames()) {
       const command = this.queue.commandOf(frame);
       if (runsScript(command) || command.name === 'debug') return false;
       yield;
     }
-    return yield* super.avoidsHolds(loan);
+    return yield* super.avoidsHolds(execution);
   }
 
-  protected *runCommands(loan: Loan): Work<void> {
+  protected *runCommands(execution: Execution): Work<void> {
     const { queue, server } = this;
     this.client.subscriber?.hold();
     for (let segment = queue.segment(); segment !== undefined; segment = queue.segment(segment)) {
       const { start, end, isLocal } = segment;
       if (isLocal || this.isSuspect || isObserved(server) || this.reportsCommands) {
-        for (let frame = start; frame < end; frame = queue.endOf(frame)) yield* this.#runOne(loan, frame);
+        for (let frame = start; frame < end; frame = queue.endOf(frame)) yield* this.#runOne(execution, frame);
       } else {
-        yield* runFrames(this, loan, start, end);
+        yield* runFrames(this, execution, start, end);
         yield;
       }
     }
   }
 
-  *#runOne(loan: Loan, frame: number): Work<void> {
+  *#runOne(execution: Execution, frame: number): Work<void> {
     const { server, client } = this;
     const queued = yield* decodeQueued(server, this.queue, frame);
     const refusal = this.isSuspect ? yield* checkAgain(server, client, queued) : undefined;
     if (refusal !== undefined) this.addAnswer(refusal);
-    else if (queued.command.place !== 'acceptor') yield* this.#runOnShards(loan, frame, queued);
-    else if (runsScript(queued.command)) yield* this.#runScript(loan, frame, queued);
-    else yield* this.runOrDefer(queued, loan);
-    loan.session.database = server.acceptor.records.database(client.connection);
-    loan.session.protocol = server.acceptor.records.protocol(client.connection);
+    else if (queued.command.place !== 'acceptor') yield* this.#runOnShards(execution, frame, queued);
+    else if (runsScript(queued.command)) yield* this.#runScript(execution, frame, queued);
+    else yield* this.runOrDefer(queued, execution);
+    execution.session.database = server.acceptor.records.database(client.connection);
+    execution.session.protocol = server.acceptor.records.protocol(client.connection);
     yield;
   }
 
-  /** Runs an acceptor command while the transaction has the shards, or else after the others. Without a loan it is logged. */
-  *runOrDefer(queued: QueuedCommand, loan?: Loan): Work<void> {
+  /** Runs an acceptor command while the transaction has the shards, or else after the others. Without an execution it is logged. */
+  *runOrDefer(queued: QueuedCommand, execution?: Execution): Work<void> {
     // DEBUG would use the shards on this node alone.
-    if (this.#follows(queued) || (loan === undefined && queued.command.name === 'debug'))
+    if (this.#follows(queued) || (execution === undefined && queued.command.name === 'debug'))
       this.#following.push({ before: this.reply.take(), queued });
-    else yield* this.#runLocal(queued, loan);
+    else yield* this.#runLocal(queued, execution);
   }
 
   /** Changes of the configuration keep their order. */
@@ -147,7 +147,7 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
     return (isOrdered && this.#following.length !== 0) || mustFollow(this.server, queued);
   }
 
-  *#runOnShards({ session }: Loan, frame: number, queued: QueuedCommand): Work<void> {
+  *#runOnShards({ session }: Execution, frame: number, queued: QueuedCommand): Work<void> {
     const { server } = this;
     const since = performance.now();
     const end = this.queue.endOf(frame);
@@ -167,13 +167,13 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
     if (!this.#wasTracked) rememberKeys(new RequestContext(server, client, queued.command, queued));
   }
 
-  *#runScript(loan: Loan, frame: number, queued: QueuedCommand): Work<void> {
+  *#runScript(execution: Execution, frame: number, queued: QueuedCommand): Work<void> {
     const { server, client } = this;
-    const { scripts, ladder } = server;
+    const { scripts, executor } = server;
     const since = performance.now();
     this.report(frame, queued);
     const run = yield* prepareScript(server, client, queued);
-    const outcome = run instanceof Failure ? run : yield* settled(ladder.runInside(loan, this.#taskOf(run)));
+    const outcome = run instanceof Failure ? run : yield* settled(executor.runInside(execution, this.#taskOf(run)));
     if (typeof outcome === 'symbol') throw new Error('a script in a transaction was taken for a probe');
     const hasFailed = outcome instanceof Failure || outcome.failure !== undefined;
     if (outcome instanceof Failure) this.addAnswer(outcome);

@@ -1,12 +1,12 @@
 /**
  * The fast paths of MULTI and EXEC, for short transactions of engine commands. They never hold the connection, so
- * pipelined transactions share a loan or a log entry. Anything unusual is left to the handlers (index.ts).
+ * pipelined transactions share a lock round or a log entry. Anything unusual is left to the handlers (index.ts).
  */
 
 import { type Command, commandByName } from '../../commands/table.js';
 import { COMMAND_LOCAL, COMMAND_WRITE } from '../../engine/layout/command.js';
 import { refusalOf } from '../../acceptor/acl/check.js';
-import type { Loan } from '../scheduler/execution.js';
+import type { Execution } from '../scheduler/execution.js';
 import type { Client } from '../../clients/client.js';
 import type { Segment } from '../../acceptor/connection/command-queue.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
@@ -65,14 +65,14 @@ class QuickTransaction extends Transaction {
   slot: ReplySlot | undefined;
   hasEnded = false;
 
-  protected runCommands(loan: Loan): Work<void> {
+  protected runCommands(execution: Execution): Work<void> {
     const first = this.queue.segment() as Segment;
-    return first.next === 0 ? runFrames(this, loan, first.start, first.end) : this.#runSegments(loan, first);
+    return first.next === 0 ? runFrames(this, execution, first.start, first.end) : this.#runSegments(execution, first);
   }
 
-  *#runSegments(loan: Loan, segment: Segment | undefined): Work<void> {
+  *#runSegments(execution: Execution, segment: Segment | undefined): Work<void> {
     for (; segment !== undefined; segment = this.queue.segment(segment)) {
-      yield* runFrames(this, loan, segment.start, segment.end);
+      yield* runFrames(this, execution, segment.start, segment.end);
     }
   }
 

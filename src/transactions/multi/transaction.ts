@@ -1,5 +1,5 @@
 /**
- * A transaction from EXEC to its reply, as a unit (../../atomic). It cannot be undone, so all that could stop it is
+ * A transaction from EXEC to its reply, as a unit. It cannot be undone, so all that could stop it is
  * checked before its first command. quick.ts and mixed.ts run the commands.
  */
 
@@ -7,7 +7,7 @@ import type { ShardSet } from '../../base/shard-set.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { COMMAND_DENY_OOM } from '../../engine/layout/command.js';
 import { Failure } from '../../message/value.js';
-import type { Loan } from '../scheduler/execution.js';
+import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
 import type { Client } from '../../clients/client.js';
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
@@ -44,8 +44,8 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
     detachQueue(server, client.connection);
   }
 
-  run(loan: Loan): Progress | Promise<Progress> {
-    return runWork(this.#run(loan));
+  run(execution: Execution): Progress | Promise<Progress> {
+    return runWork(this.#run(execution));
   }
 
   end(error: string | undefined, micros: number): void {
@@ -57,7 +57,7 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
   /** The shards are no longer needed. The subclass must free the queue. */
   protected abstract ended(micros: number): void;
 
-  protected abstract runCommands(loan: Loan): Work<void>;
+  protected abstract runCommands(execution: Execution): Work<void>;
 
   replyHeader(): void {
     // Replies from the log are counted again as they are added.
@@ -70,22 +70,22 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
     this.reply.writeText(protocol === PROTOCOL_RESP3 ? '_\r\n' : '*-1\r\n');
   }
 
-  *#run(loan: Loan): Work<Progress> {
-    if (hasHolds(this) && !(yield* this.avoidsHolds(loan))) return AGAIN;
-    if (this.queue.has(COMMAND_DENY_OOM) && !hasRoom(this, loan)) {
+  *#run(execution: Execution): Work<Progress> {
+    if (hasHolds(this) && !(yield* this.avoidsHolds(execution))) return AGAIN;
+    if (this.queue.has(COMMAND_DENY_OOM) && !hasRoom(this, execution)) {
       this.failure = execAbort(OOM);
       return DONE;
     }
-    const stop = this.watcher && (yield* this.#checkWatches(this.watcher, loan));
+    const stop = this.watcher && (yield* this.#checkWatches(this.watcher, execution));
     if (stop !== undefined) return stop;
     this.#hasBegun = true;
     this.replyHeader();
-    yield* this.runCommands(loan);
+    yield* this.runCommands(execution);
     return DONE;
   }
 
   /** Whether the commands need none of the keys that unfinished commands of other clients hold. */
-  protected *avoidsHolds({ session, ports }: Loan): Work<boolean> {
+  protected *avoidsHolds({ session, ports }: Execution): Work<boolean> {
     const { queue, server } = this;
     for (let segment = queue.segment(); segment !== undefined; segment = queue.segment(segment)) {
       const { start, end } = segment;
@@ -96,7 +96,7 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
   }
 
   /** Returns undefined if the transaction may run. */
-  *#checkWatches({ keys, isWritten }: Watcher, { session }: Loan): Work<Progress | undefined> {
+  *#checkWatches({ keys, isWritten }: Watcher, { session }: Execution): Work<Progress | undefined> {
     const { watches } = this.server;
     let hasChanged = isWritten;
     let checked = 0;

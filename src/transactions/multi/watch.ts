@@ -1,7 +1,7 @@
-/** WATCH. It borrows the keys' shards like a transaction, and so has its place in the order of requests. */
+/** WATCH. It locks the keys' shards like a transaction, and so has its place in the order of requests. */
 import { ShardSet } from '../../base/shard-set.js';
 import { Failure, OK } from '../../message/value.js';
-import type { Loan } from '../scheduler/execution.js';
+import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress } from '../scheduler/unit.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { Answer, CommandContext } from '../../clients/handler.js';
@@ -61,7 +61,7 @@ function watchSome(
   const database = acceptor.records.database(connection);
   const shards = new ShardSet();
   for (const key of keys) shards.add(internal.shardOf(key));
-  const run = ({ session }: Loan): Progress =>
+  const run = ({ session }: Execution): Progress =>
     client.isGone || keys.every((key) => watches.add(watcher, database, key, session.nowMs)) ? DONE : AGAIN;
   return outcomeOf((done) => {
     units.submit({ client, shards, run, end: (error) => done(error === undefined ? error : new Failure(error)) });

@@ -12,14 +12,14 @@ import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import { batchesOf, type Notes } from './note-batches.js';
-import type { OwnedShards } from './locked-shards.js';
+import type { LockedShards } from './locked-shards.js';
 
-export interface LoanParts extends RequestParts, SchedulingParts {
+export interface ExecutionParts extends RequestParts, SchedulingParts {
   /** Called after a unit that has flushed. */
   readonly onFlushed: (command: 'flushdb' | 'flushall') => void;
 }
 
-export class Loan implements SessionHost {
+export class Execution implements SessionHost {
   readonly session: Session;
   /** What the session has begun with. */
   readonly settings = { connection: 0, flags: 0, database: 0, protocol: PROTOCOL_RESP2, nowMs: 0 };
@@ -27,15 +27,15 @@ export class Loan implements SessionHost {
   readonly shards = new ShardSet();
   /** Called between the steps of a long command of a script. */
   onStep: (() => void) | undefined;
-  /** Called when kept shards have been returned. */
-  readonly onReturned: (() => void)[] = [];
-  readonly #server: LoanParts;
-  /** Undefined once the shards are kept: no others can be borrowed then. */
-  #owned: OwnedShards | undefined;
+  /** Called when its long lock has ended. */
+  readonly onUnlocked: (() => void)[] = [];
+  readonly #server: ExecutionParts;
+  /** Undefined under a long lock: no further shards can be locked then. */
+  #locked: LockedShards | undefined;
   readonly #notes: Notes[] = [];
   #flushed: Session['flushed'];
 
-  constructor(server: LoanParts) {
+  constructor(server: ExecutionParts) {
     this.#server = server;
     const engines = server.ports.map(({ engine }) => engine);
     this.session = new Session(engines, this);
@@ -50,8 +50,8 @@ export class Loan implements SessionHost {
     return this.#server.ports.some(({ shard, engine }) => this.shards.has(shard) && engine.exports.hasHolds() !== 0);
   }
 
-  begin(owned: OwnedShards, shards: ShardSet, client: Client | undefined, isLogged: boolean, nowMs: number): void {
-    this.#owned = owned;
+  begin(locked: LockedShards, shards: ShardSet, client: Client | undefined, isLogged: boolean, nowMs: number): void {
+    this.#locked = locked;
     this.shards.clear().addAll(shards);
     this.#beginSession(client, isLogged, nowMs);
   }
@@ -81,22 +81,22 @@ export class Loan implements SessionHost {
 
   acquire(shard: number): void {
     if (this.shards.has(shard)) return;
-    if (this.#owned === undefined) throw new Error(`a unit has used shard ${shard} without asking for it`);
+    if (this.#locked === undefined) throw new Error(`a unit has used shard ${shard} without asking for it`);
     this.shards.add(shard);
     // During loading, the rerun is refused.
-    if (this.#server.gate.isLoading || !this.#owned.take(shard)) throw new Abort('shard');
+    if (this.#server.gate.isLoading || !this.#locked.take(shard)) throw new Abort('shard');
   }
 
   /** Like `acquire`, but only if the shard can be had. */
   tryAcquire(shard: number): boolean {
-    const isOwned = this.#owned?.take(shard) === true;
-    if (isOwned) this.shards.add(shard);
-    return isOwned;
+    const isLocked = this.#locked?.take(shard) === true;
+    if (isLocked) this.shards.add(shard);
+    return isLocked;
   }
 
   anyShard(): number {
     if (!this.shards.isEmpty) return this.shards.next(0);
-    return this.#server.ports.find((port) => !port.isKept)?.shard ?? 0;
+    return this.#server.ports.find((port) => !port.isLongLocked)?.shard ?? 0;
   }
 
   held(): never {
@@ -107,12 +107,12 @@ export class Loan implements SessionHost {
     this.onStep?.();
   }
 
-  /** Keeps the shards beyond the current loan of the lender. */
-  keep(): void {
-    this.#owned = undefined;
+  /** Turns its locks into a long lock, which outlasts the lock round. */
+  lockLong(): void {
+    this.#locked = undefined;
     for (const port of this.ports) {
-      port.isKept = true;
-      port.ownership.keep();
+      port.isLongLocked = true;
+      port.lock.holdLong();
     }
   }
 
@@ -141,8 +141,8 @@ export class Loan implements SessionHost {
     this.session.rollback();
     this.suspend();
     for (const port of this.ports) {
-      const isOwned = this.#owned?.take(port.shard) ?? true;
-      if (!isOwned || recoverShard(port.engine)) continue;
+      const isLocked = this.#locked?.take(port.shard) ?? true;
+      if (!isLocked || recoverShard(port.engine)) continue;
       isIntact = false;
       this.#server.dispatcher.onDirectFailure?.(port, { error, changing: true, lost: [] });
     }

@@ -1,6 +1,6 @@
 /** The unfinished units of one client, or of the log. Only the first may run. */
 import { Fifo } from '../../base/fifo.js';
-import { type Reservation, ShardWaiter } from '../../acceptor/turn/long-locks.js';
+import { type LongLock, ShardWaiter } from '../../acceptor/turn/long-locks.js';
 import type { Unit } from './unit.js';
 
 const LOG = {};
@@ -13,14 +13,14 @@ export function ownerOf(unit: Unit): object {
 export class Line extends ShardWaiter {
   readonly owner: object;
   readonly #units = new Fifo<Unit>();
-  /** For each unit, the number of the last loan that was requested before it arrived. */
+  /** For each unit, the number of the last lock round that was requested before it arrived. */
   readonly #arrivals = new Fifo<number>();
   /** Likewise for the moment at which the line became ready. */
   readyAfter = 0;
   /** When the first unit first met a held key. */
   heldSince: number | undefined;
   /** The first unit's shards, from before it runs. */
-  reservation: Reservation | undefined;
+  longLock: LongLock | undefined;
 
   constructor(owner: object, wake: (line: Line) => void) {
     super(() => wake(this));
@@ -31,14 +31,14 @@ export class Line extends ShardWaiter {
     return this.#units.first;
   }
 
-  /** A unit needs a loan that is requested after it: its client may have seen a write that an earlier one precedes. */
-  mayRunIn(loan: number): boolean {
-    return this.readyAfter < loan && (this.#arrivals.first as number) < loan;
+  /** A unit needs a lock round that is requested after it: its client may have seen a write that an earlier one precedes. */
+  mayRunIn(execution: number): boolean {
+    return this.readyAfter < execution && (this.#arrivals.first as number) < execution;
   }
 
-  push(unit: Unit, lastLoan: number): void {
+  push(unit: Unit, lastRound: number): void {
     this.#units.push(unit);
-    this.#arrivals.push(lastLoan);
+    this.#arrivals.push(lastRound);
   }
 
   shift(): void {

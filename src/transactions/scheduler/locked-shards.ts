@@ -1,40 +1,40 @@
-/** The shards that units may use right now: those of the lender's loan, if any, and idle ones borrowed on the spot. */
+/** The shards that units may use right now: those of the lock round, if any, and idle ones locked on the spot. */
 import { ShardSet } from '../../base/shard-set.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { Dispatcher } from '../../acceptor/turn/dispatcher.js';
 
 const NONE: readonly ShardPort[] = [];
 
-export class OwnedShards {
+export class LockedShards {
   readonly #dispatcher: Dispatcher;
-  readonly #owned = new ShardSet();
-  readonly #borrowed: ShardPort[];
-  #borrowedCount = 0;
-  #lent = NONE;
+  readonly #locked = new ShardSet();
+  readonly #taken: ShardPort[];
+  #takenCount = 0;
+  #ofRound = NONE;
 
   constructor(dispatcher: Dispatcher) {
     this.#dispatcher = dispatcher;
-    this.#borrowed = [...dispatcher.ports];
+    this.#taken = [...dispatcher.ports];
   }
 
-  /** Adds the shards of a loan. The lender returns them itself. */
-  include(lent: readonly ShardPort[]): void {
-    this.#lent = lent;
-    for (const { shard } of lent) this.#owned.add(shard);
+  /** Adds the shards of a lock round. The lock scheduler unlocks them itself. */
+  include(ofRound: readonly ShardPort[]): void {
+    this.#ofRound = ofRound;
+    for (const { shard } of ofRound) this.#locked.add(shard);
   }
 
-  /** Whether no request has been sent to the lent shards after the loan's. Other shards may have run such a request. */
+  /** Whether no request has been sent to the locked shards after the lock round's. Other shards may have run such a request. */
   get isCurrent(): boolean {
-    return this.#lent === NONE || this.#lent.every(hasNoRequests);
+    return this.#ofRound === NONE || this.#ofRound.every(hasNoRequests);
   }
 
   /** Returns false if the shard cannot be had at the same point in the order of requests as the others. */
   take(shard: number): boolean {
     const port = this.#dispatcher.ports[shard] as ShardPort;
-    if (this.#owned.has(shard)) return !port.isKept;
-    if (this.#dispatcher.dispatch === 'ring' || !this.isCurrent || !port.tryBorrow(true)) return false;
-    this.#owned.add(shard);
-    this.#borrowed[this.#borrowedCount++] = port;
+    if (this.#locked.has(shard)) return !port.isLongLocked;
+    if (this.#dispatcher.dispatch === 'ring' || !this.isCurrent || !port.tryLock(true)) return false;
+    this.#locked.add(shard);
+    this.#taken[this.#takenCount++] = port;
     return true;
   }
 
@@ -43,13 +43,13 @@ export class OwnedShards {
     return true;
   }
 
-  giveBack(): void {
-    while (this.#borrowedCount !== 0) {
-      const port = this.#borrowed[--this.#borrowedCount] as ShardPort;
-      if (!port.isKept) port.giveBack();
+  unlock(): void {
+    while (this.#takenCount !== 0) {
+      const port = this.#taken[--this.#takenCount] as ShardPort;
+      if (!port.isLongLocked) port.unlock();
     }
-    this.#owned.clear();
-    this.#lent = NONE;
+    this.#locked.clear();
+    this.#ofRound = NONE;
   }
 }
 

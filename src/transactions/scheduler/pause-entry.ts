@@ -5,7 +5,7 @@ import type { Pause } from '../../acceptor/turn/log-route.js';
 export class PauseEntry {
   readonly #dispatcher: Dispatcher;
   #entered: Pause | undefined;
-  /** The pause has begun for waiters, whose loan has yet to be requested. */
+  /** The pause has begun for waiters, whose lock round has yet to be requested. */
   #isOwed = false;
   /** Those for whom a pause has been requested. */
   readonly #waiting: (() => void)[] = [];
@@ -23,7 +23,7 @@ export class PauseEntry {
     return true;
   }
 
-  /** After `tryEnter` has failed. `wake` must lead to a loan. */
+  /** After `tryEnter` has failed. `wake` must lead to a lock round. */
   wait(wake: () => void): void {
     const pause = this.#dispatcher.log?.pause as Pause;
     if (this.#waiting.push(wake) !== 1) return;
@@ -35,7 +35,7 @@ export class PauseEntry {
     });
   }
 
-  /** Call when a loan is requested. */
+  /** Call when a lock round is requested. */
   admit(): void {
     this.#isOwed = false;
   }

@@ -1,4 +1,4 @@
-/** Runs a unit once on shards that are owned, and keeps them for as long as it takes. */
+/** Runs a unit once on locked shards. A unit that does not end at once gets a long lock on them. */
 
 import { performance } from 'node:perf_hooks';
 import { commandId } from '../../commands/table.js';
@@ -8,17 +8,17 @@ import type { Environment } from '../../acceptor/environment.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { atOnce } from '../../acceptor/scheduling/slices.js';
 import { runWork } from '../../acceptor/scheduling/work.js';
-import { Loan, type LoanParts } from './execution.js';
-import type { OwnedShards } from './locked-shards.js';
+import { Execution, type ExecutionParts } from './execution.js';
+import type { LockedShards } from './locked-shards.js';
 import { DONE, type Logged, type Progress, type Unit } from './unit.js';
 
-export type RunParts = Environment & LoanParts & SchedulingParts & BlockingParts;
+export type RunParts = Environment & ExecutionParts & SchedulingParts & BlockingParts;
 
 const PING = commandId('ping');
 
 export class Runs {
   readonly #server: RunParts;
-  #spare: Loan | undefined;
+  #spare: Execution | undefined;
   /** Milliseconds of synchronous runs. The caller resets it. */
   spentMs = 0;
 
@@ -27,30 +27,30 @@ export class Runs {
   }
 
   /** With DONE, the unit has been ended. */
-  run(unit: Unit, owned: OwnedShards): Progress | Promise<Progress> {
+  run(unit: Unit, locked: LockedShards): Progress | Promise<Progress> {
     const { logged } = unit;
-    const loan = this.#spare ?? new Loan(this.#server);
+    const execution = this.#spare ?? new Execution(this.#server);
     const since = performance.now();
     this.#spare = undefined;
     let progress: ReturnType<Unit['run']> = DONE;
     let error: string | undefined;
     try {
-      if (logged !== undefined) this.#enterLog(loan, logged);
-      loan.begin(owned, unit.shards, unit.client, logged !== undefined, logged?.timeMs ?? this.#server.now());
-      progress = unit.run(loan);
+      if (logged !== undefined) this.#enterLog(execution, logged);
+      execution.begin(locked, unit.shards, unit.client, logged !== undefined, logged?.timeMs ?? this.#server.now());
+      progress = unit.run(execution);
     } catch (thrown) {
-      error = this.#fail(unit, loan, thrown);
+      error = this.#fail(unit, execution, thrown);
     }
     const ms = performance.now() - since;
     this.spentMs += ms;
-    if (typeof progress !== 'number') return this.#keep(unit, loan, progress, since);
-    this.#conclude(unit, loan, progress, error, ms);
-    if (loan.hasResults) atOnce(loan.publish());
-    this.#spare = loan;
+    if (typeof progress !== 'number') return this.#lockLong(unit, execution, progress, since);
+    this.#conclude(unit, execution, progress, error, ms);
+    if (execution.hasResults) atOnce(execution.publish());
+    this.#spare = execution;
     return progress;
   }
 
-  #enterLog({ session }: Loan, logged: Logged): void {
+  #enterLog({ session }: Execution, logged: Logged): void {
     session.sequence = logged.sequence;
     if (logged.mark === undefined) return;
     const { index, aheadMs, databases, stringMax = 0 } = logged.mark;
@@ -62,58 +62,58 @@ export class Runs {
     logged.mark = undefined;
   }
 
-  async #keep(unit: Unit, loan: Loan, run: Promise<Progress> | Promise<void>, since: number): Promise<Progress> {
+  async #lockLong(unit: Unit, execution: Execution, run: Promise<Progress> | Promise<void>, since: number): Promise<Progress> {
     const { dispatcher, blocking, internal, slices } = this.#server;
     let progress: Progress = DONE;
     let error: string | undefined;
-    const { ports } = loan;
-    loan.keep();
+    const { ports } = execution;
+    execution.lockLong();
     // Only such a unit has waited for earlier reads, and only with several shards do later units wait for the log.
     const isBypassed = unit.isLong === true && unit.logged === undefined && dispatcher.ports.length > 1;
     for (const { committed } of ports) committed.isBypassed = isBypassed;
-    dispatcher.reservations.add(loan);
+    dispatcher.longLocks.add(execution);
     try {
       progress = (await run) ?? DONE;
-      const evicting = runWork(loan.evict());
+      const evicting = runWork(execution.evict());
       if (evicting instanceof Promise) await evicting;
     } catch (thrown) {
-      error = this.#fail(unit, loan, thrown);
+      error = this.#fail(unit, execution, thrown);
     }
     const serveWaiters = blocking.expectSignals(unit.client?.connection);
-    this.#conclude(unit, loan, progress, error, performance.now() - since);
-    // The shards stay kept meanwhile, so that the notes of later commands follow these.
-    const publishing = loan.hasResults ? slices.run(loan.publish()) : undefined;
+    this.#conclude(unit, execution, progress, error, performance.now() - since);
+    // The shards stay locked meanwhile, so that the notes of later commands follow these.
+    const publishing = execution.hasResults ? slices.run(execution.publish()) : undefined;
     if (publishing instanceof Promise) await publishing;
     for (const port of ports) {
       port.committed.isBypassed = false;
-      port.giveBack();
+      port.unlock();
     }
-    for (const listener of loan.onReturned.splice(0)) listener();
-    dispatcher.reservations.remove(loan);
+    for (const listener of execution.onUnlocked.splice(0)) listener();
+    dispatcher.longLocks.remove(execution);
     serveWaiters();
     // A request in the ring gives the shard's thread a round for expiry and snapshots before the next long unit.
     for (const { shard } of ports) void internal.call(shard, PING, []);
-    this.#spare ??= loan;
+    this.#spare ??= execution;
     return progress;
   }
 
-  #conclude(unit: Unit, loan: Loan, progress: Progress, error: string | undefined, ms: number): void {
-    loan.end();
+  #conclude(unit: Unit, execution: Execution, progress: Progress, error: string | undefined, ms: number): void {
+    execution.end();
     if (progress === DONE) {
-      if (unit.logged !== undefined) unit.logged.sequence = loan.session.sequence;
+      if (unit.logged !== undefined) unit.logged.sequence = execution.session.sequence;
       unit.end(error, ms * 1000);
     }
   }
 
   /** Returns the error for the client. */
-  #fail(unit: Unit, loan: Loan, thrown: unknown): string {
+  #fail(unit: Unit, execution: Execution, thrown: unknown): string {
     const { log, dispatcher, ports } = this.#server;
     const error = thrown instanceof Error ? thrown : new Error(JSON.stringify(thrown));
     log.warning('a transaction or script has failed unexpectedly', {
       error: error.stack ?? error.message,
       action: REPORT_BUG,
     });
-    loan.recover(error);
+    execution.recover(error);
     // Other nodes may have applied it, so this one must stop.
     const [port] = unit.logged === undefined ? [] : ports;
     if (port !== undefined) dispatcher.onDirectFailure?.(port, { error, changing: true, lost: [] });

@@ -3,12 +3,12 @@
 import type { ShardSet } from '../../base/shard-set.js';
 import type { Mark } from '../../message/commit.js';
 import type { Client } from '../../clients/client.js';
-import type { Loan } from './execution.js';
+import type { Execution } from './execution.js';
 
 export const DONE = 0;
 /** Nothing has changed, because a key is held. The unit runs again a little later. */
 export const AGAIN = 1;
-/** Nothing has changed, and the unit now states other needs. It runs again in the next loan. */
+/** Nothing has changed, and the unit now states other needs. It runs again in the next lock round. */
 export const REVISED = 2;
 export type Progress = typeof DONE | typeof AGAIN | typeof REVISED;
 
@@ -30,14 +30,14 @@ export interface Unit {
   readonly logged?: Logged | undefined;
   /** The shards that it needs to start. It may use others only if it can undo its work (see `Abort`). */
   readonly shards: ShardSet;
-  /** It will probably use other shards too, so a loan should include them. */
+  /** It will probably use other shards too, so a lock round should include them. */
   readonly wantsAll?: boolean;
-  /** It expects to keep its shards, so they are reserved first. */
+  /** It expects to need a long lock, so it asks for that first. */
   readonly isLong?: boolean;
   /** After REVISED, the unit waits for this without any shard. */
   readonly ready?: Promise<void> | undefined;
-  /** Runs on `loan.session`, which has begun. With a promise, the unit keeps its shards until that settles. */
-  run(loan: Loan): Progress | Promise<Progress> | Promise<void>;
+  /** Runs on `execution.session`, which has begun. With a promise, the unit has a long lock until that settles. */
+  run(execution: Execution): Progress | Promise<Progress> | Promise<void>;
   /** Called before it waits for a long unit. False ends it with an error instead. */
   mayWait?(): boolean;
   /** Called once, last: after DONE, or with the error that has ended it. `micros` is its last run's time. */

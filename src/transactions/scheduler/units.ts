@@ -1,6 +1,6 @@
 /**
  * Decides when a unit runs (docs/atomic.md). On idle shards it runs at once. Otherwise it joins its client's line, and
- * the lines that are ready share the lender's next loan.
+ * the lines that are ready share the lock scheduler's next lock round.
  *
  * Next: runs.ts.
  */
@@ -9,16 +9,16 @@ import { performance } from 'node:perf_hooks';
 import { Fifo } from '../../base/fifo.js';
 import { ShardSet } from '../../base/shard-set.js';
 import type { Client } from '../../clients/client.js';
-import type { Borrower } from '../../acceptor/internal/locking/lock-scheduler.js';
+import type { LockUser } from '../../acceptor/internal/locking/lock-scheduler.js';
 import { LOADING } from '../../acceptor/scheduling/gate.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import { Line, ownerOf } from './line.js';
-import { OwnedShards } from './locked-shards.js';
+import { LockedShards } from './locked-shards.js';
 import { PauseEntry } from './pause-entry.js';
 import { type RunParts, Runs } from './runs.js';
 import { AGAIN, CLIENT_KILLED, DONE, type Progress, REVISED, type Unit } from './unit.js';
 
-/** No line starts after this much of a loan, and no unit after this much run time of one client in a row. */
+/** No line starts after this much of a lock round, and no unit after this much run time of one client in a row. */
 const SLICE_MS = 0.3;
 /** A recovering node serves no data, and must apply the log faster than the cluster writes it. */
 const LOADING_SLICE_MS = 10;
@@ -26,20 +26,20 @@ const LOADING_SLICE_MS = 10;
 const RETRY_PART = 1 / 8;
 const RETRY_MIN_MS = 1;
 const RETRY_MAX_MS = 20;
-/** After this long it reserves its shards, so that no new commands can hold keys. */
+/** After this long it asks for a long lock, so that no new commands can hold keys. */
 const PATIENCE_MS = 1000;
 
-export class Units implements Borrower {
+export class Units implements LockUser {
   readonly #server: RunParts;
   readonly #runs: Runs;
-  readonly #owned: OwnedShards;
+  readonly #locked: LockedShards;
   readonly #pause: PauseEntry;
   readonly #lines = new Map<object, Line>();
   readonly #ready = new Fifo<Line>();
-  /** The shards for the next loan. */
+  /** The shards for the next lock round. */
   readonly #wanted = new ShardSet();
-  /** Loans requested so far. */
-  loans = 0;
+  /** Lock rounds requested so far. */
+  rounds = 0;
   #isRunning = false;
   /** The connection of the last unit that ran at once. */
   #lastSender: number | undefined;
@@ -48,7 +48,7 @@ export class Units implements Borrower {
   constructor(server: RunParts) {
     this.#server = server;
     this.#runs = new Runs(server);
-    this.#owned = new OwnedShards(server.dispatcher);
+    this.#locked = new LockedShards(server.dispatcher);
     this.#pause = new PauseEntry(server.dispatcher);
   }
 
@@ -64,7 +64,7 @@ export class Units implements Borrower {
   submit(unit: Unit): void {
     const line = this.#lines.size === 0 ? undefined : this.#lines.get(ownerOf(unit));
     if (line !== undefined) {
-      line.push(unit, this.loans);
+      line.push(unit, this.rounds);
       this.#want(unit);
     } else if (this.#mayRunNow(unit.client) && unit.isLong !== true) {
       const progress = this.#runNow(unit);
@@ -100,11 +100,11 @@ export class Units implements Borrower {
   }
 
   #runNow(unit: Unit): Progress | Promise<Progress> {
-    const owned = this.#owned;
+    const locked = this.#locked;
     this.#isRunning = true;
-    const canRun = (unit.logged !== undefined || this.#pause.tryEnter()) && owned.takeAll(unit.shards);
-    const progress = canRun ? this.#runs.run(unit, owned) : REVISED;
-    owned.giveBack();
+    const canRun = (unit.logged !== undefined || this.#pause.tryEnter()) && locked.takeAll(unit.shards);
+    const progress = canRun ? this.#runs.run(unit, locked) : REVISED;
+    locked.unlock();
     this.#pause.leave();
     this.#isRunning = false;
     if (!this.#isRenewing && this.#runs.spentMs >= this.#sliceMs / 2) this.#renewSlice();
@@ -123,7 +123,7 @@ export class Units implements Borrower {
 
   #open(unit: Unit): Line {
     const line = new Line(ownerOf(unit), this.#wake);
-    line.push(unit, this.loans);
+    line.push(unit, this.rounds);
     this.#lines.set(line.owner, line);
     return line;
   }
@@ -134,52 +134,52 @@ export class Units implements Borrower {
   }
 
   readonly #wake = (line: Line): void => {
-    line.readyAfter = this.loans;
+    line.readyAfter = this.rounds;
     this.#want(line.first as Unit);
     this.#ready.push(line);
-    this.#askForLoan();
+    this.#askForLock();
   };
 
-  #askForLoan(): void {
-    const { lender, blocking } = this.#server;
-    // With their shards in the loan, waiters can be served between two units.
-    if (!blocking.keys.isEmpty) lender.lendLater(blocking);
-    lender.lendLater(this);
+  #askForLock(): void {
+    const { locks, blocking } = this.#server;
+    // With their shards in the lock round, waiters can be served between two units.
+    if (!blocking.keys.isEmpty) locks.runLater(blocking);
+    locks.runLater(this);
   }
 
-  beforeLoan(): readonly ShardPort[] {
-    this.loans++;
+  beforeRound(): readonly ShardPort[] {
+    this.rounds++;
     this.#pause.admit();
     return this.#server.ports.filter(({ shard }) => this.#wanted.has(shard));
   }
 
-  useLoan(ports: readonly ShardPort[]): void {
+  useRound(ports: readonly ShardPort[]): void {
     const ready = this.#ready;
     this.#isRunning = true;
-    this.#owned.include(ports);
+    this.#locked.include(ports);
     const until = performance.now() + SLICE_MS;
     for (let left = ready.size; left > 0; left--) {
       // Each line has a slice of its own, because splitting a pipeline costs a further write.
       this.#runs.spentMs = 0;
       const line = ready.shift() as Line;
-      if (line.mayRunIn(this.loans)) this.#advance(line);
+      if (line.mayRunIn(this.rounds)) this.#advance(line);
       else ready.push(line);
       if (performance.now() >= until) break;
     }
-    this.#owned.giveBack();
+    this.#locked.unlock();
     this.#runs.spentMs = 0;
     this.#isRunning = false;
   }
 
-  afterLoan(): void {
+  afterRound(): void {
     this.#pause.leave();
     if (this.#ready.size === 0) this.#wanted.clear();
-    else this.#askForLoan();
+    else this.#askForLock();
   }
 
   /** Runs a line's units until it is empty or must wait. */
   #advance(line: Line): void {
-    const { lender, blocking } = this.#server;
+    const { locks, blocking } = this.#server;
     do {
       const progress = this.#attempt(line, line.first as Unit);
       if (progress === undefined) return;
@@ -188,11 +188,11 @@ export class Units implements Borrower {
         return;
       }
       if (blocking.hasReadyKeys) {
-        lender.runAgain(blocking);
+        locks.runAgain(blocking);
         blocking.holdWhileServing(line.first?.client?.connection);
       }
       if (!this.#moveOn(line)) return;
-    } while (this.#runs.spentMs < this.#sliceMs && line.mayRunIn(this.loans));
+    } while (this.#runs.spentMs < this.#sliceMs && line.mayRunIn(this.rounds));
     this.#wake(line);
   }
 
@@ -203,18 +203,18 @@ export class Units implements Borrower {
     if (unit.client?.isKilled === true && unit.logged === undefined) return this.#refuse(line, unit, CLIENT_KILLED);
     const obstacle = this.#obstacleOf(line, unit);
     if (obstacle >= 0) return this.#waitForShard(line, unit, obstacle);
-    if (unit.isLong === true && line.reservation === undefined) {
+    if (unit.isLong === true && line.longLock === undefined) {
       this.#reserve(line, unit);
       if (unit.logged === undefined && this.#waitsForReads(line)) return undefined;
-      // Requests behind this loan could not be refused with BUSY, so they run first.
-      if (dispatcher.hasStaged || !this.#owned.isCurrent) return REVISED;
+      // Requests behind this lock round could not be refused with BUSY, so they run first.
+      if (dispatcher.hasStaged || !this.#locked.isCurrent) return REVISED;
     }
     if (unit.logged === undefined && !this.#pause.tryEnter()) {
       this.#pause.wait(line.wake);
       return undefined;
     }
-    if (!this.#owned.takeAll(unit.shards)) return REVISED;
-    const progress = this.#runs.run(unit, this.#owned);
+    if (!this.#locked.takeAll(unit.shards)) return REVISED;
+    const progress = this.#runs.run(unit, this.#locked);
     // Between two attempts of a unit that waits for held keys, no new command may begin.
     if (progress instanceof Promise && line.heldSince !== undefined) {
       void progress.then((settled) => settled === AGAIN || this.#unreserve(line));
@@ -224,7 +224,7 @@ export class Units implements Borrower {
     return progress;
   }
 
-  /** Lets the reads go first that were framed before the reservation and may need a read index. */
+  /** Lets the reads go first that were framed before the long lock and may need a read index. */
   #waitsForReads(line: Line): boolean {
     const { dispatcher } = this.#server;
     const { log } = dispatcher;
@@ -240,18 +240,18 @@ export class Units implements Borrower {
   /** The shard of a long unit that this one must wait for, or -1. */
   #obstacleOf(line: Line, { shards, isLong, logged }: Unit): number {
     const { dispatcher, ports } = this.#server;
-    const { reserved, contended } = dispatcher.reservations;
-    if (reserved.isEmpty || shards.isEmpty) return -1;
-    const kept = ports.findIndex((port) => port.isKept && shards.has(port.shard));
-    return kept < 0 && isLong === true && logged === undefined && line.reservation === undefined ? contended : kept;
+    const { shards: unavailable, contended } = dispatcher.longLocks;
+    if (unavailable.isEmpty || shards.isEmpty) return -1;
+    const longLocked = ports.findIndex((port) => port.isLongLocked && shards.has(port.shard));
+    return longLocked < 0 && isLong === true && logged === undefined && line.longLock === undefined ? contended : longLocked;
   }
 
   #waitForShard(line: Line, unit: Unit, shard: number): typeof DONE | undefined {
-    const { reservations } = this.#server.dispatcher;
-    const isRefused = unit.logged === undefined && reservations.busy.overlaps(unit.shards);
-    if (isRefused || unit.mayWait?.() === false) return this.#refuse(line, unit, reservations.busyError);
+    const { longLocks } = this.#server.dispatcher;
+    const isRefused = unit.logged === undefined && longLocks.busy.overlaps(unit.shards);
+    if (isRefused || unit.mayWait?.() === false) return this.#refuse(line, unit, longLocks.busyError);
     this.#unreserve(line);
-    reservations.wait(shard, line);
+    longLocks.wait(shard, line);
     return undefined;
   }
 
@@ -272,7 +272,7 @@ export class Units implements Borrower {
   #retryLater(line: Line, unit: Unit): void {
     line.heldSince ??= performance.now();
     const waited = performance.now() - line.heldSince;
-    if (waited >= PATIENCE_MS && line.reservation === undefined) this.#reserve(line, unit);
+    if (waited >= PATIENCE_MS && line.longLock === undefined) this.#reserve(line, unit);
     else if (waited < PATIENCE_MS) this.#unreserve(line);
     setTimeout(line.wake, Math.min(Math.max(waited * RETRY_PART, RETRY_MIN_MS), RETRY_MAX_MS));
   }
@@ -285,12 +285,12 @@ export class Units implements Borrower {
   }
 
   #reserve(line: Line, { shards }: Unit): void {
-    line.reservation = { shards: new ShardSet().addAll(shards) };
-    this.#server.dispatcher.reservations.add(line.reservation);
+    line.longLock = { shards: new ShardSet().addAll(shards) };
+    this.#server.dispatcher.longLocks.add(line.longLock);
   }
 
   #unreserve(line: Line): void {
-    if (line.reservation !== undefined) this.#server.dispatcher.reservations.remove(line.reservation);
-    line.reservation = undefined;
+    if (line.longLock !== undefined) this.#server.dispatcher.longLocks.remove(line.longLock);
+    line.longLock = undefined;
   }
 }

@@ -7,14 +7,14 @@
 import { Failure } from '../../message/value.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { Loan } from '../scheduler/execution.js';
+import type { Execution } from '../scheduler/execution.js';
 import type { ScriptOutcome, ScriptRequest, ScriptTask } from './task.js';
 import { ScriptBurst } from './script-burst.js';
 import type { Inline } from './inline.js';
 import { outcomeOf } from './limits.js';
 import { LongScripts } from './long-scripts.js';
 import { Needs } from './needs.js';
-import { type LadderParts, ScriptUnit } from './script-unit.js';
+import { type ExecutorParts, ScriptUnit } from './script-unit.js';
 import { ThreadedRun } from './threaded-run.js';
 import type { UpcomingKeys } from './upcoming-keys.js';
 import type { ThreadDryRun } from './threads/messages.js';
@@ -23,7 +23,7 @@ import type { Units } from '../scheduler/units.js';
 
 export type BurstOutcome = Pick<ScriptBurst, 'answered' | 'ms' | 'hasAborted'>;
 
-export class Ladder implements LadderParts {
+export class ScriptExecutor implements ExecutorParts {
   readonly server: Environment & RequestParts;
   readonly units: Units;
   readonly threads: ThreadPool;
@@ -73,18 +73,18 @@ export class Ladder implements LadderParts {
   }
 
   /** Runs a script within a unit that has all shards and no `hasHeldKeys`. The unit must await a promise. */
-  runInside(loan: Loan, task: ScriptTask): ScriptOutcome | Promise<ScriptOutcome> {
-    if (this.inline === undefined) return this.load().then(() => this.runInside(loan, task));
-    const result = this.inline.run(task, loan, this.server.config.current.scriptMaxMemory);
-    if (result === 'long') return this.#runOnThread(loan, task);
+  runInside(execution: Execution, task: ScriptTask): ScriptOutcome | Promise<ScriptOutcome> {
+    if (this.inline === undefined) return this.load().then(() => this.runInside(execution, task));
+    const result = this.inline.run(task, execution, this.server.config.current.scriptMaxMemory);
+    if (result === 'long') return this.#runOnThread(execution, task);
     return typeof result === 'string' ? outcomeOf(result) : result;
   }
 
   /** Runs `task.dryRun` on a script thread. `error` says why it was killed, or why there is no run. */
-  async runDry(loan: Loan, task: ScriptTask): Promise<{ run: ThreadDryRun | undefined; error: Failure | undefined }> {
+  async runDry(execution: Execution, task: ScriptTask): Promise<{ run: ThreadDryRun | undefined; error: Failure | undefined }> {
     const script = this.long.begin(task);
     try {
-      const threaded = new ThreadedRun(this, script, loan);
+      const threaded = new ThreadedRun(this, script, execution);
       const outcome = script.error ?? (await threaded.run(this.threads.take(), true));
       return { run: threaded.dryRun, error: outcome instanceof Failure ? outcome : script.error };
     } finally {
@@ -92,10 +92,10 @@ export class Ladder implements LadderParts {
     }
   }
 
-  async #runOnThread(loan: Loan, task: ScriptTask): Promise<ScriptOutcome> {
+  async #runOnThread(execution: Execution, task: ScriptTask): Promise<ScriptOutcome> {
     const script = this.long.begin(task);
     try {
-      const result = script.error ?? (await new ThreadedRun(this, script, loan).run(this.threads.take(), true));
+      const result = script.error ?? (await new ThreadedRun(this, script, execution).run(this.threads.take(), true));
       return typeof result === 'string' ? outcomeOf(result) : result;
     } finally {
       this.long.end(script);

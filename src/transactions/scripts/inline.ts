@@ -5,7 +5,7 @@ import { Abort, type AbortReason } from '../session/abort.js';
 import type { Command } from '../../commands/table.js';
 import type { Supervisor } from '../../lua/index.js';
 import type { ScriptHost, ScriptResult } from '../runner/run.js';
-import type { Loan } from '../scheduler/execution.js';
+import type { Execution } from '../scheduler/execution.js';
 import type { ScriptTask } from './task.js';
 import { attempt, attemptInJournal } from './attempt.js';
 import { JOB_STEPS } from './limits.js';
@@ -30,30 +30,30 @@ export class Inline implements ScriptHost, Supervisor {
   #steps = 0;
   #jobSteps = 0;
 
-  run(task: ScriptTask, loan: Loan, maxMemory: number): ScriptResult | AbortReason {
-    return this.#supervise(attempt, task, loan, maxMemory);
+  run(task: ScriptTask, execution: Execution, maxMemory: number): ScriptResult | AbortReason {
+    return this.#supervise(attempt, task, execution, maxMemory);
   }
 
   /** See `attemptInJournal`. */
-  runInJournal(task: ScriptTask, loan: Loan, maxMemory: number): ScriptResult | AbortReason {
-    return this.#supervise(attemptInJournal, task, loan, maxMemory);
+  runInJournal(task: ScriptTask, execution: Execution, maxMemory: number): ScriptResult | AbortReason {
+    return this.#supervise(attemptInJournal, task, execution, maxMemory);
   }
 
-  #supervise(run: typeof attempt, task: ScriptTask, loan: Loan, maxMemory: number): ScriptResult | AbortReason {
+  #supervise(run: typeof attempt, task: ScriptTask, execution: Execution, maxMemory: number): ScriptResult | AbortReason {
     this.#task = task;
     this.#since = 0;
     this.#longestMs = 0;
     this.#steps = 0;
     this.#jobSteps = 0;
     this.maxBytes = Math.min(BYTES_MAX, maxMemory);
-    loan.onStep = this.#onJobStep;
-    const result = run(task, loan.session, this);
-    loan.onStep = undefined;
+    execution.onStep = this.#onJobStep;
+    const result = run(task, execution.session, this);
+    execution.onStep = undefined;
     this.#task = undefined;
     // Other nodes may have more room, so only a rehearsal can tell how it ends.
     if (result === 'full' && task.logged !== undefined) return 'long';
     if (result !== 'stack') return result;
-    if (loan.ports.some(({ engine }) => engine.exports.isChanging() !== 0))
+    if (execution.ports.some(({ engine }) => engine.exports.isChanging() !== 0))
       throw new Error('stack overflow in the engine');
     return 'long';
   }

@@ -5,7 +5,7 @@ import { TIMER_MAX_MS } from '../../base/timer.js';
 import { Failure } from '../../message/value.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { Reservation } from '../../acceptor/turn/long-locks.js';
+import type { LongLock } from '../../acceptor/turn/long-locks.js';
 import type { ScriptTask } from './task.js';
 import type { ScriptThread } from './threads/thread.js';
 import { SHUT_DOWN } from './limits.js';
@@ -20,8 +20,8 @@ const HAS_WRITTEN = new Failure(
 );
 const IS_LOGGED = new Failure('UNKILLABLE The busy script is being applied from the log. It ends at its step limit.');
 
-/** As a reservation it is in effect only while it is overdue. */
-export class LongScript implements Reservation {
+/** As a long lock it is in effect only while it is overdue. */
+export class LongScript implements LongLock {
   readonly task: ScriptTask;
   readonly kind: Kind;
   readonly busy: string;
@@ -75,12 +75,12 @@ export class LongScripts {
 
   /** Call when its shards have changed. */
   update(script: LongScript): void {
-    if (script.isOverdue) this.#server.dispatcher.reservations.add(script);
+    if (script.isOverdue) this.#server.dispatcher.longLocks.add(script);
   }
 
   /** Call when it gives up its shards. */
   leaveShards(script: LongScript): void {
-    this.#server.dispatcher.reservations.remove(script);
+    this.#server.dispatcher.longLocks.remove(script);
     script.shards.clear();
     this.update(script);
   }
@@ -88,7 +88,7 @@ export class LongScripts {
   end(script: LongScript): void {
     clearTimeout(script.timer);
     this.running.delete(script);
-    this.#server.dispatcher.reservations.remove(script);
+    this.#server.dispatcher.longLocks.remove(script);
     for (const listener of script.listeners.splice(0)) listener();
   }
 

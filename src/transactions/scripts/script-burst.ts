@@ -1,18 +1,18 @@
 /**
- * Runs consecutive short scripts, of one client or several, as one unit, so that they borrow their shards once. They
+ * Runs consecutive short scripts, of one client or several, as one unit, so that they lock their shards once. They
  * share a journal, so a key that all of them write is saved once. An abort therefore undoes them all: the scripts before
- * the aborted one run again, and it is left to the ladder.
+ * the aborted one run again, and it is left to the script executor.
  */
 import { performance } from 'node:perf_hooks';
 import { ShardSet } from '../../base/shard-set.js';
 import { Failure } from '../../message/value.js';
 import type { ScriptResult } from '../runner/run.js';
 import type { Client } from '../../clients/client.js';
-import type { Loan } from '../scheduler/execution.js';
+import type { Execution } from '../scheduler/execution.js';
 import type { ScriptRequest } from './task.js';
 import { DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
 import type { Inline } from './inline.js';
-import type { LadderParts } from './script-unit.js';
+import type { ExecutorParts } from './script-unit.js';
 import type { UpcomingKeys } from './upcoming-keys.js';
 
 const SLICE_MS = 0.3;
@@ -25,7 +25,7 @@ export class ScriptBurst implements Unit {
   client: Client | undefined;
   readonly logged: Logged | undefined;
   readonly shards = new ShardSet();
-  readonly #parts: LadderParts;
+  readonly #parts: ExecutorParts;
   protected readonly requests: readonly ScriptRequest[];
   readonly #keys: UpcomingKeys | undefined;
   readonly #room: number;
@@ -38,7 +38,7 @@ export class ScriptBurst implements Unit {
   hasAborted = false;
 
   /** `room`: the bytes that logged scripts may store together. */
-  constructor(parts: LadderParts, requests: readonly ScriptRequest[], keys: UpcomingKeys | undefined, room = 0) {
+  constructor(parts: ExecutorParts, requests: readonly ScriptRequest[], keys: UpcomingKeys | undefined, room = 0) {
     this.#parts = parts;
     this.client = requests[0]?.client;
     this.requests = requests;
@@ -48,11 +48,11 @@ export class ScriptBurst implements Unit {
     if (this.logged !== undefined) this.shards.fill(parts.server.ports.length);
   }
 
-  run(loan: Loan): Progress {
+  run(execution: Execution): Progress {
     const { inline } = this.#parts;
-    this.#keys?.prefetch(loan);
+    this.#keys?.prefetch(execution);
     let most = this.requests.length;
-    while (inline !== undefined && most !== 0 && !this.#runFirst(most, inline, loan)) {
+    while (inline !== undefined && most !== 0 && !this.#runFirst(most, inline, execution)) {
       this.hasAborted = true;
       most = this.#results.length;
     }
@@ -60,10 +60,10 @@ export class ScriptBurst implements Unit {
   }
 
   /** Runs and commits up to `most` scripts. Returns false if the one after the results has been aborted. */
-  #runFirst(most: number, inline: Inline, loan: Loan): boolean {
+  #runFirst(most: number, inline: Inline, execution: Execution): boolean {
     const { needs, server } = this.#parts;
     const { scriptMaxMemory } = server.config.current;
-    const { session } = loan;
+    const { session } = execution;
     const began = performance.now();
     let since = began;
     let room = this.#room;
@@ -73,7 +73,7 @@ export class ScriptBurst implements Unit {
       const request = this.requests[i] as ScriptRequest;
       if (needs.find(request.run)?.wasLong === true) break;
       if (i !== 0) session.shareJournal();
-      const result = inline.runInJournal(request, loan, scriptMaxMemory);
+      const result = inline.runInJournal(request, execution, scriptMaxMemory);
       if (typeof result === 'string') return false;
       // Its own limit did not yet reflect what the earlier ones have stored.
       room -= result.storedBytes ?? 0;

@@ -3,7 +3,7 @@ import type { AbortReason } from '../session/abort.js';
 import { ShardSet } from '../../base/shard-set.js';
 import { Failure } from '../../message/value.js';
 import type { Client } from '../../clients/client.js';
-import type { Loan } from '../scheduler/execution.js';
+import type { Execution } from '../scheduler/execution.js';
 import type { ScriptOutcome, ScriptRequest } from './task.js';
 import type { ThreadPool } from './threads/pool.js';
 import { AGAIN, DONE, type Logged, type Progress, REVISED, type Unit } from '../scheduler/unit.js';
@@ -13,7 +13,7 @@ import type { LongScript } from './long-scripts.js';
 import { addShardsOfKeys, type Need, type Needs } from './needs.js';
 import { type ThreadedParts, ThreadedRun } from './threaded-run.js';
 
-export interface LadderParts extends ThreadedParts {
+export interface ExecutorParts extends ThreadedParts {
   readonly threads: ThreadPool;
   readonly needs: Needs;
   /** Undefined until `load` has resolved. */
@@ -33,7 +33,7 @@ export class ScriptUnit implements Unit {
   wantsAll: boolean;
   isLong: boolean;
   ready: Promise<void> | undefined;
-  readonly #parts: LadderParts;
+  readonly #parts: ExecutorParts;
   readonly #request: ScriptRequest;
   readonly #need: Need | undefined;
   #long: LongScript | undefined;
@@ -41,7 +41,7 @@ export class ScriptUnit implements Unit {
   #loadError: unknown;
   #outcome: ScriptOutcome | undefined;
 
-  constructor(parts: LadderParts, request: ScriptRequest) {
+  constructor(parts: ExecutorParts, request: ScriptRequest) {
     const { ports } = parts.server;
     const { run, logged } = request;
     this.client = request.client;
@@ -56,15 +56,15 @@ export class ScriptUnit implements Unit {
     else addShardsOfKeys(this.shards, run.keys, ports.length);
   }
 
-  run(loan: Loan): Progress | Promise<Progress> {
+  run(execution: Execution): Progress | Promise<Progress> {
     const { inline, server } = this.#parts;
     if (this.#loadError !== undefined) throw this.#loadError;
     this.ready = inline === undefined ? this.#load() : undefined;
     if (inline === undefined) return REVISED;
-    if (this.isLong) return this.#runOnThread(loan);
-    const result = inline.run(this.#request, loan, server.config.current.scriptMaxMemory);
+    if (this.isLong) return this.#runOnThread(execution);
+    const result = inline.run(this.#request, execution, server.config.current.scriptMaxMemory);
     if (typeof result !== 'string') this.#need?.noteShort();
-    return this.#review(result, loan.shards);
+    return this.#review(result, execution.shards);
   }
 
   #load(): Promise<void> {
@@ -73,19 +73,19 @@ export class ScriptUnit implements Unit {
     });
   }
 
-  #runOnThread(loan: Loan): Progress | Promise<Progress> {
+  #runOnThread(execution: Execution): Progress | Promise<Progress> {
     const { threads, long } = this.#parts;
     // The log must not wait for other scripts.
     const isUrgent = this.logged !== undefined;
     if (isUrgent || threads.hasCapacity) this.#long ??= long.begin(this.#request);
-    if (this.#long?.error !== undefined) return this.#review(this.#long.error, loan.shards);
+    if (this.#long?.error !== undefined) return this.#review(this.#long.error, execution.shards);
     const thread = isUrgent ? threads.take() : threads.takeIdle();
     if (thread === undefined) {
       if (!threads.hasCapacity) this.mayWait();
       this.ready = threads.whenIdle();
       return REVISED;
     }
-    const run = new ThreadedRun(this.#parts, this.#long as LongScript, loan);
+    const run = new ThreadedRun(this.#parts, this.#long as LongScript, execution);
     return run.run(thread, false).then((result) => {
       if (run.ms < SHORT_MS) this.#need?.noteShort();
       return this.#review(result, run.asked);

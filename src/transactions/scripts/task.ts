@@ -1,4 +1,4 @@
-/** What callers give to the ladder (executor.ts), and what they get back. */
+/** What callers give to the script executor (executor.ts), and what they get back. */
 
 import type { RecordingLimits } from '../session/recording.js';
 import type { Failure } from '../../message/value.js';

@@ -1,4 +1,4 @@
-/** The acceptor's side of one run on a script thread: hands over the loan's shards, and gets it further ones. */
+/** The acceptor's side of one run on a script thread: hands over the execution's shards, and gets it further ones. */
 
 import type { AbortReason } from '../session/abort.js';
 import { ShardSet } from '../../base/shard-set.js';
@@ -7,7 +7,7 @@ import { REPORT_BUG } from '../../logger/index.js';
 import { Failure } from '../../message/value.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { Loan } from '../scheduler/execution.js';
+import type { Execution } from '../scheduler/execution.js';
 import { hasNoRequests } from '../scheduler/locked-shards.js';
 import type { ScriptOutcome } from './task.js';
 import type { Question, ThreadDryRun } from './threads/messages.js';
@@ -26,9 +26,9 @@ export interface ThreadedParts {
 export class ThreadedRun {
   readonly #parts: ThreadedParts;
   readonly #script: LongScript;
-  readonly #loan: Loan;
-  /** The loans of further shards, and how to end each. */
-  readonly #further = new Map<Loan, () => void>();
+  readonly #execution: Execution;
+  /** The executions that have locked further shards, and how to end each. */
+  readonly #further = new Map<Execution, () => void>();
   #hasEnded = false;
   /** The further shards that it has asked for. */
   readonly asked = new ShardSet();
@@ -36,21 +36,21 @@ export class ThreadedRun {
   ms = Number.POSITIVE_INFINITY;
   dryRun: ThreadDryRun | undefined;
 
-  constructor(parts: ThreadedParts, script: LongScript, loan: Loan) {
+  constructor(parts: ThreadedParts, script: LongScript, execution: Execution) {
     this.#parts = parts;
     this.#script = script;
-    this.#loan = loan;
+    this.#execution = execution;
   }
 
   /** `continues`: the unit goes on after the script. */
   async run(thread: ScriptThread, continues: boolean): Promise<ScriptOutcome | AbortReason> {
     const { server, long } = this.#parts;
     const script = this.#script;
-    const loan = this.#loan;
+    const execution = this.#execution;
     const { run, limits, isProbe = false, dryRun } = script.task;
-    const { settings, session } = loan;
+    const { settings, session } = execution;
     const { sequence } = session;
-    const shards = loan.ports.map(({ shard }) => shard);
+    const shards = execution.ports.map(({ shard }) => shard);
     const maxMemory = server.config.current.scriptMaxMemory;
     const history = script.task.debug?.history;
     const job = {
@@ -63,20 +63,20 @@ export class ThreadedRun {
       settings,
       sequence,
       shards,
-      anyShard: loan.anyShard(),
+      anyShard: execution.anyShard(),
       continues,
     };
-    loan.suspend();
+    execution.suspend();
     script.thread = thread;
-    script.shards.addAll(loan.shards);
+    script.shards.addAll(execution.shards);
     long.update(script);
     try {
       const done = await thread.run(job, (question) => this.#answer(question));
       this.ms = done.ms;
       this.dryRun = done.dryRun;
-      loan.defer(done.notes, done.flushed);
+      execution.defer(done.notes, done.flushed);
       session.sequence = done.sequence;
-      loan.resume();
+      execution.resume();
       return done.result === 'killed' ? (script.error as Failure) : done.result;
     } catch (error) {
       if (script.task.logged !== undefined) throw error;
@@ -86,7 +86,7 @@ export class ThreadedRun {
       script.thread = undefined;
       long.leaveShards(script);
       // After the unit's own end, so that its notes come before those of later commands.
-      loan.onReturned.push(...this.#further.values());
+      execution.onUnlocked.push(...this.#further.values());
     }
   }
 
@@ -95,7 +95,7 @@ export class ThreadedRun {
       error: error.stack ?? error.message,
       action: REPORT_BUG,
     });
-    const areIntact = [this.#loan, ...this.#further.keys()].map((loan) => loan.recover(error));
+    const areIntact = [this.#execution, ...this.#further.keys()].map((execution) => execution.recover(error));
     return areIntact.includes(false) ? new Failure('ERR a shard failed and was emptied') : THREAD_DIED;
   }
 
@@ -106,7 +106,7 @@ export class ThreadedRun {
     return this.#script.task.ask(commandById(question.command) as Command, question.args, question.protocol);
   }
 
-  /** Borrows a further shard as a unit of its own. That never waits for another long unit, so there is no deadlock. */
+  /** Locks a further shard as a unit of its own. That never waits for another long unit, so there is no deadlock. */
   async #extend(shard: number): Promise<boolean> {
     const { server, units, long } = this.#parts;
     const script = this.#script;
@@ -119,12 +119,12 @@ export class ThreadedRun {
         shards: new ShardSet().add(shard),
         isLong: true,
         mayWait: () => false,
-        run: (loan) => {
+        run: (execution) => {
           if (!this.#mayExtend()) return DONE;
           script.shards.add(shard);
           long.update(script);
           answer(true);
-          return new Promise<void>((end) => this.#further.set(loan, end));
+          return new Promise<void>((end) => this.#further.set(execution, end));
         },
         end: () => answer(false),
       }),

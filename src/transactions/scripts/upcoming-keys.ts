@@ -1,6 +1,6 @@
 /** The first keys of a burst's scripts, which are prefetched together. */
 import { ShardSet } from '../../base/shard-set.js';
-import type { Loan } from '../scheduler/execution.js';
+import type { Execution } from '../scheduler/execution.js';
 
 export class UpcomingKeys {
   readonly #capacity: number;
@@ -28,10 +28,10 @@ export class UpcomingKeys {
     this.#shards.add(shard);
   }
 
-  prefetch(loan: Loan): void {
+  prefetch(execution: Execution): void {
     for (let shard = this.#shards.next(0); shard >= 0; shard = this.#shards.next(shard + 1)) {
       const count = this.#counts[shard] as number;
-      if (count > 1 && loan.tryAcquire(shard)) loan.session.prefetch(shard, this.#hashes[shard] as Int32Array, count);
+      if (count > 1 && execution.tryAcquire(shard)) execution.session.prefetch(shard, this.#hashes[shard] as Int32Array, count);
     }
   }
 }

@@ -2,7 +2,7 @@
 
 import { type Command, commandById, commandId } from '../../commands/table.js';
 import { WRONG_ARITY } from '../../commands/texts/templates.js';
-import { UNDIVIDED_MAX } from '../../engine/layout/lending.js';
+import { UNDIVIDED_MAX } from '../../engine/layout/cross-shard.js';
 import { DIRECT_IN } from '../../engine/layout/memory.js';
 import { CALLS_FULL, CALLS_HELD, CONTEXT_DIVIDED, CONTEXT_UNCOUNTED } from '../../engine/layout/unit.js';
 import { binOf } from '../../partition/protocol/map.js';

@@ -98,7 +98,7 @@ export class FrameRunner {
       const { command, args } = read.value;
       if (command.place === 'acceptor') continue;
       // Its other arguments do not matter, and may be long.
-      const hasOneKey = command.keys.length === 1 && !command.isLent && command.spec.split === undefined;
+      const hasOneKey = command.keys.length === 1 && !command.isCrossShard && command.spec.split === undefined;
       const needed = hasOneKey ? Math.min(args.length, command.keys[0]?.first as number) : args.length;
       const frameEnd = writeShortFrame(engine, command.id, args, 0, needed);
       if (frameEnd === 0) return false;

@@ -1,19 +1,19 @@
 /**
  * Runs one handler of the engine with arguments of any size, on one shard or several, and steps its job to the end.
- * The engine's side is that of lent commands, but nothing waits or holds keys: the unit keeps its shards.
+ * The engine's side is that of cross-shard commands, but nothing waits or holds keys: the shards stay locked.
  *
  * Next: engine/unit/open-call.ts.
  */
 
 import type { Command } from '../../commands/table.js';
 import { TEXTS } from '../../commands/texts.js';
-import { HOME_STAYS } from '../../engine/layout/lending.js';
+import { HOME_STAYS } from '../../engine/layout/cross-shard.js';
 import { DIRECT_IN, DIRECT_OUT, UNIT } from '../../engine/layout/memory.js';
 import { REPLY_FLAGS, REPLY_LAST } from '../../engine/layout/reply.js';
-import { CONTEXT_LENT, UNIT_PART } from '../../engine/layout/unit.js';
+import { CONTEXT_CROSS_SHARD, UNIT_PART } from '../../engine/layout/unit.js';
 import { copyBetween, type MemoryViews } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
-import type { ShardLinks } from '../../wasm/lending.js';
+import type { ShardLinks } from '../../wasm/cross-shard.js';
 import { PAYLOAD, payloadEnd, ReplyBuilder } from './reply-builder.js';
 import type { Share } from './routes.js';
 import type { Steps } from './types.js';
@@ -81,7 +81,7 @@ export class OpenCall implements ShardLinks {
 
   #prepare(flags: number): void {
     const { unit } = this;
-    const context = unit.context | flags | (this.#shards.length > 1 ? CONTEXT_LENT : 0);
+    const context = unit.context | flags | (this.#shards.length > 1 ? CONTEXT_CROSS_SHARD : 0);
     this.#home = this.#shards[0] as number;
     for (const shard of this.#shards) {
       const engine = unit.use(shard);

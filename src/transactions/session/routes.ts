@@ -74,7 +74,7 @@ function* wordsOf(args: readonly Argument[]): Steps<string[]> {
   return words;
 }
 
-/** The shards of a command's keys. The first is its home, as in engine/lend/shards.ts. */
+/** The shards of a command's keys. The first is its home, as in engine/cross-shard/shards.ts. */
 export function* sharesOf(command: Command, args: readonly Argument[], shards: number): Steps<Share[]> {
   // Keys at fixed places depend only on the number of arguments.
   const words = command.keys.every(hasFixedPlace) ? (args as readonly string[]) : yield* wordsOf(args);

@@ -1,5 +1,5 @@
 /**
- * Runs the commands of one unit at a time, synchronously and at one frozen time, on shards that this thread owns. A
+ * Runs the commands of one unit at a time, synchronously and at one frozen time, on shards that this thread has locked. A
  * unit is a transaction or a script run:
  *
  *   begin, then any of: runFrames | call | openJournal, call..., commit or rollback; then end

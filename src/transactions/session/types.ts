@@ -3,7 +3,7 @@ import type { Engine } from '../../wasm/engine.js';
 
 /** The thread's side of a session. To abort a script, a method throws; the session must then be rolled back. */
 export interface SessionHost {
-  /** The unit is about to use this shard for the first time. Returns once the thread owns it. */
+  /** The unit is about to use this shard for the first time. Returns once the thread has locked it. */
   acquire(shard: number): void;
   /** The shard for a command that can run on any, such as PING, while the unit has used none. */
   anyShard(): number;

@@ -323,7 +323,7 @@ it("below level 8, an entry's scripts end alike in bursts and one by one, as the
   };
   const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
   onTestFinished(() => clock.mockRestore());
-  const bursts = vi.spyOn(s.server.parts.ladder, 'tryLoggedBurst');
+  const bursts = vi.spyOn(s.server.parts.executor, 'tryLoggedBurst');
   const tooLong = expect.stringMatching(/script-max-steps/);
   const expected = [1, 2, tooLong, 3, 4, 5, 6, 7, 8, 9, ...Array(5).fill(OOM), 9, '9'];
   // A shard's own thread may have it at that moment, and then no burst runs.

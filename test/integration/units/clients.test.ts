@@ -23,7 +23,7 @@ async function send(...requests: Word[][]): Promise<RawClient> {
   return client;
 }
 
-it('drops the requests behind a blocked command when its client leaves', async () => {
+it('drops the requests behind a bcross-shard command when its client leaves', async () => {
   const { blocked, acceptor } = s.server.parts;
   await s.call('CLIENT', 'PAUSE', 600_000, 'WRITE');
   for (const next of [INCR, ['MULTI'], ['EXEC']]) {
@@ -58,7 +58,7 @@ it('stops running the scripts of a client that does not read', async () => {
 });
 
 it.each(['no', 'yes'])('applies the output limit while EXEC runs, appendonly %s', async (mode) => {
-  const { ladder, clients } = s.server.parts;
+  const { executor, clients } = s.server.parts;
   await s.call('CONFIG', 'SET', 'client-output-buffer-limit', 'normal 1mb 0 0', 'appendonly', mode);
   await waitFor(async () => String(await s.call('INFO', 'persistence')).includes('aof_rewrite_in_progress:0'));
   await s.call('RPUSH', 'list', ...Array(100).fill('x'.repeat(50)));
@@ -67,7 +67,7 @@ it.each(['no', 'yes'])('applies the output limit while EXEC runs, appendonly %s'
   expect([...clients].filter(({ replyBytes }) => replyBytes > 0)).toEqual([]);
   // The script starts only when its client has been closed. With a log, it runs before any reply exists.
   if (mode === 'no')
-    vi.spyOn(ladder, 'load').mockImplementationOnce(() => waitFor(() => clients.outputLimitClosed === 1));
+    vi.spyOn(executor, 'load').mockImplementationOnce(() => waitFor(() => clients.outputLimitClosed === 1));
   // The limit is checked periodically, so the reply must outlast that: it is unread, and exceeds the kernel's buffers.
   (await send(...reads(mode === 'no' ? 400 : 3000), INCR, ['INCR', 'n'], ['EXEC'])).socket.pause();
   await waitFor(() => clients.outputLimitClosed === 1);
@@ -87,9 +87,9 @@ const POLL = `${LONG} while redis.call('pubsub', 'numsub', 'go')[2] == 0 do for 
 it('counts the transaction of a client that has left as a write in progress', async () => {
   const { parts } = s.server;
   await send(['MULTI'], ['EVAL', POLL, 0], ['INCR', 'n'], ['EXEC']);
-  await waitFor(() => parts.ladder.long.running.size === 1);
+  await waitFor(() => parts.executor.long.running.size === 1);
   await s.call('CLIENT', 'KILL', 'TYPE', 'normal');
-  const running = vi.fn(() => parts.ladder.long.running.size);
+  const running = vi.fn(() => parts.executor.long.running.size);
   await Promise.all([
     withoutChanges(
       parts,
@@ -105,7 +105,7 @@ it('does not count units that begin during a pause as writes', async () => {
   const { parts } = s.server;
   await s.call('CLIENT', 'PAUSE', 600_000, 'WRITE');
   await send(['EVAL', `#!lua flags=no-writes\n${POLL}`, 1, 'n']);
-  await waitFor(() => parts.ladder.threads.runs === 1);
+  await waitFor(() => parts.executor.threads.runs === 1);
   await (await send(['MULTI'], ['GET', 'n'], ['EXEC'])).replies(2);
   const act = vi.fn();
   void withoutChanges(parts, () => true, act);
@@ -115,7 +115,7 @@ it('does not count units that begin during a pause as writes', async () => {
 
 it('lets no waiting script read undeclared keys while data is loading', async () => {
   const read = `return ${KEEP}`;
-  // The script is then known to need shards, and gets them in its first loan.
+  // The script is then known to need shards, and gets them in its first lock round.
   await s.call('EVAL', read, 0);
   const script = await s.stall('');
   script.client.send(request('EVAL', read, 0));
@@ -134,7 +134,7 @@ it("publishes a script's messages before the later ones of its transaction", asy
 });
 
 it('answers a script with an error if Lua cannot be loaded', async () => {
-  vi.spyOn(s.server.parts.ladder, 'load').mockRejectedValueOnce(new Error('EMFILE'));
+  vi.spyOn(s.server.parts.executor, 'load').mockRejectedValueOnce(new Error('EMFILE'));
   expect(await s.call(...INCR)).toBe('-ERR internal error: EMFILE');
   expect(await s.call('INCR', 'n')).toBe(1);
 });

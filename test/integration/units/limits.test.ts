@@ -33,7 +33,7 @@ it('saves all of a script or nothing, and rolls it back at shutdown', async () =
   const endless = await s.stall(`redis.call('incr', '${a}')`);
   await s.server.stop({ saves: true });
   expect(await endless.reply).toMatch(/^-ERR .* shutting down/);
-  await expect.poll(() => s.server.parts.ladder.threads.all.size).toBe(0);
+  await expect.poll(() => s.server.parts.executor.threads.all.size).toBe(0);
   expect(await (await start({ dir })).call('MGET', a, b)).toEqual(['1', '11']);
 });
 
@@ -67,10 +67,10 @@ it('turns the log on only after a running script', async () => {
 it('serves the other shards beside a read-only script, with a log', async () => {
   const s = await start({ shards: 4, appendonly: true });
   const [a = '', b = '', c = ''] = s.keys;
-  const { ladder, ports } = s.server.parts;
+  const { executor, ports } = s.server.parts;
   await expect.poll(() => s.call('EVAL', 'return 1', 0)).toBe(1);
   const endless = s.call('EVAL_RO', 'while true do end', 1, a);
-  await expect.poll(() => ladder.threads.runs).toBe(1);
+  await expect.poll(() => executor.threads.runs).toBe(1);
   const delayed = s.call('INCR', a);
   expect(await s.call('MSET', b, 1, c, 2)).toBe('OK');
   await expect.poll(() => ports[0]?.committed.isDone).toBe(false);

@@ -104,7 +104,7 @@ describe.each(['auto', 'ring'] as const)('a long script, dispatch %s', (dispatch
   it('is rolled back when its thread dies', async () => {
     await s.call('SET', a, 'old');
     const script = await s.stall(`redis.call('mset', '${a}', 'new', '${b}', 'new')`);
-    for (const thread of s.server.parts.ladder.threads.all) await thread.terminate();
+    for (const thread of s.server.parts.executor.threads.all) await thread.terminate();
     expect(await script.reply).toMatch(/^-ERR .* thread failed/);
     expect(await s.call('MGET', a, b)).toEqual(['old', null]);
     expect(await s.call('EVAL', LONG + INCR, 1, b)).toBe(1);

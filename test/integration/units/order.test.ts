@@ -1,4 +1,4 @@
-/** Units among other requests: shared loans, order, waiters and atomicity. */
+/** Units among other requests: shared lock rounds, order, waiters and atomicity. */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { AGAIN, DONE } from '../../../dist/transactions/scheduler/unit.js';
@@ -78,36 +78,36 @@ describe.each([
     await s.call('CONFIG', 'SET', 'notify-keyspace-events', '');
   });
 
-  it('share loans, but only for a slice', async () => {
+  it('share lock rounds, but only for a slice', async () => {
     const { units } = s.server.parts;
     const scripts = Array.from({ length: 30 }, (_, i) => ['EVAL', "return redis.call('incr', KEYS[1])", 1, `k${i}`]);
-    const loansIf = async (msPerReading: number, ...first: string[][]): Promise<number> => {
+    const roundsIf = async (msPerReading: number, ...first: string[][]): Promise<number> => {
       let now = performance.now();
       const clock = vi.spyOn(performance, 'now').mockImplementation(() => {
         now += msPerReading;
         return now;
       });
-      const before = units.loans;
+      const before = units.rounds;
       await pipeline([...first, ...scripts]).finally(() => clock.mockRestore());
-      return units.loans - before;
+      return units.rounds - before;
     };
     await pipeline(scripts);
-    expect(await loansIf(0)).toBeLessThanOrEqual(1);
+    expect(await roundsIf(0)).toBeLessThanOrEqual(1);
     // Behind a staged request, they cannot run in bursts.
-    expect(await loansIf(0.2, ['SET', 'first', '1'])).toBeGreaterThanOrEqual(14);
+    expect(await roundsIf(0.2, ['SET', 'first', '1'])).toBeGreaterThanOrEqual(14);
   });
 
   it('wait for a held key, and leave no trace meanwhile', async () => {
     const { parts } = s.server;
     const incr = "redis.call('incr', '{held}2') return redis.call('incr', 'held')";
     const { replies } = await withHeld(parts, Buffer.from('held'), {}, async () => {
-      const { runs } = parts.ladder.threads;
+      const { runs } = parts.executor.threads;
       const all = [
         s.call('EVAL', incr, 0),
         s.call('EVAL', LONG + incr, 0),
         pipeline([['MULTI'], ['EVAL', incr, 0], ['EXEC']]),
       ];
-      await waitFor(() => parts.ladder.threads.runs > runs + 1);
+      await waitFor(() => parts.executor.threads.runs > runs + 1);
       expect(await s.call('EVAL', "return redis.call('get', '{held}2')", 0)).toBe(null);
       return { replies: Promise.all(all) };
     });
@@ -157,7 +157,7 @@ it('a unit that keeps meeting held keys lets no new request pass, even if its at
     client: undefined,
     shards: new ShardSet().add(0),
     run: async () => {
-      hasReserved ||= dispatcher.reservations.reserved.has(0);
+      hasReserved ||= dispatcher.longLocks.shards.has(0);
       return --attemptsLeft > 0 ? AGAIN : DONE;
     },
     end: () => order.push('unit'),

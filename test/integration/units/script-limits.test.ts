@@ -39,7 +39,7 @@ it.each([
   ['EVAL of many tokens', ['EVAL', 'gcinfo()'.repeat(4001), 0]],
   ['deep calls', ['EVAL', 'local function f(n) if n > 0 then f(n - 1) end end f(90)', 0]],
 ])('leaves %s to a thread', async (_, words) => {
-  const take = vi.spyOn(s.server.parts.ladder.threads, 'take');
+  const take = vi.spyOn(s.server.parts.executor.threads, 'take');
   onTestFinished(() => take.mockRestore());
   expect(String(await s.call(...words))).not.toMatch(/^-/);
   expect(take).toHaveBeenCalled();

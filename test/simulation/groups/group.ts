@@ -144,7 +144,7 @@ export class Node implements GroupLog {
     );
   }
 
-  /** A leader's periodic work, as in src/acceptor/groups. */
+  /** A leader's periodic work, as in src/partition. */
   review(): void {
     const { state, map } = this;
     this.mover.review();

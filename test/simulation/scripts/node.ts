@@ -98,7 +98,7 @@ export class SimulatedNode {
     this.stack = new Stack({ shards, clock, hashKey: HASH_KEY, enableDebugCommand: 'yes', replication: () => log });
     // Both would take real time. The steps stand in for the doorbell.
     this.stack.dispatcher.awaited.close();
-    this.stack.parts.ladder.inline = new Inline();
+    this.stack.parts.executor.inline = new Inline();
     log = this.#replication((message) => toConsensus.push(message));
     this.log = log;
     for (const { exports } of this.stack.shards) exports.setReplicated(1);

@@ -1,8 +1,8 @@
 /**
- * One command on lent shards. Each shard of its keys has a part, with a copy of the frame. The handler runs on the
+ * One cross-shard command. Each shard of its keys has a part, with a copy of the frame. The handler runs on the
  * first, the home, and reaches the others through this object.
  *
- * Next: engine/lend/run.ts.
+ * Next: engine/cross-shard/run.ts.
  */
 
 import { FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE } from '../../../engine/layout/batch.js';
@@ -14,14 +14,14 @@ import {
   SHORT_ENDED,
   SHORT_HAS_RUN,
   UNDIVIDED_MAX,
-} from '../../../engine/layout/lending.js';
+} from '../../../engine/layout/cross-shard.js';
 import { DIRECT_OUT, SCRATCH_LIST } from '../../../engine/layout/memory.js';
 import { REPLY_BYTES, REPLY_FLAGS, REPLY_HEADER, REPLY_LAST } from '../../../engine/layout/reply.js';
 import type { BatchHeader } from '../../../message/frames.js';
 import type { KeyNote } from '../../../message/notes.js';
 import { copyBetween, type MemoryViews } from '../../../wasm/copy.js';
 import type { Engine } from '../../../wasm/engine.js';
-import type { ShardLinks } from '../../../wasm/lending.js';
+import type { ShardLinks } from '../../../wasm/cross-shard.js';
 import { readWaitRequest, type WaitRequest } from '../../../wasm/waiting.js';
 import { chunksOf } from '../../connection/connection.js';
 import { OOM } from '../../scheduling/gate.js';
@@ -30,7 +30,7 @@ import { readReferences } from '../../shards/reply-records.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 import type { FramedPart } from '../internal-requests.js';
 
-export interface LentRequest extends Pick<BatchHeader, 'flags' | 'database' | 'protocol'> {
+export interface CrossShardRequest extends Pick<BatchHeader, 'flags' | 'database' | 'protocol'> {
   readonly sender: { readonly id: number; readonly closed: boolean };
   /** Each shard's frame, the home's first. The frames must stay allocated until the command has ended. */
   readonly frames: readonly FramedPart[];
@@ -65,8 +65,8 @@ const MINUS = 0x2d;
 /** Never changed. */
 const NONE: never[] = [];
 
-export class LentCommand implements ShardLinks {
-  readonly request: LentRequest;
+export class CrossShardCommand implements ShardLinks {
+  readonly request: CrossShardRequest;
   readonly ports: ShardPort[];
   /** The encoded reply, unless there is an `error`. */
   reply: (Buffer | Reference)[] = [];
@@ -85,7 +85,7 @@ export class LentCommand implements ShardLinks {
   #nowMs = 0;
 
   /** `notes` receives the key notes of calls between shards. */
-  constructor(acceptor: Engine, ports: readonly ShardPort[], request: LentRequest, notes: KeyNote[]) {
+  constructor(acceptor: Engine, ports: readonly ShardPort[], request: CrossShardRequest, notes: KeyNote[]) {
     this.#notes = notes;
     this.#acceptor = acceptor;
     this.request = request;
@@ -100,7 +100,7 @@ export class LentCommand implements ShardLinks {
     return this.#loaded === this.ports.length;
   }
 
-  /** Does one step. All its shards must be lent. */
+  /** Does one step. All its shards must be locked. */
   advance(nowMs: number): Progress {
     this.#nowMs = nowMs;
     if (this.request.sender.closed && !this.request.writes) return this.#end();
@@ -216,7 +216,7 @@ export class LentCommand implements ShardLinks {
     return this.#run();
   }
 
-  /** Ends the command with an error. All its shards must be lent. */
+  /** Ends the command with an error. All its shards must be locked. */
   fail(error: string): Progress {
     this.error = error;
     releaseReferences(this.reply.splice(0));

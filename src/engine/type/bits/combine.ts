@@ -11,7 +11,7 @@ import { INLINE_ITEM_MAX, overhead, TYPE_STRING } from "../../keyspace/item";
 import { find, lastSlot, noteChangeOf, removeItem } from "../../keyspace/keys";
 import { SCRATCH_LIST } from "../../layout/memory";
 import { NOTE_DEL, NOTE_SET } from "../../layout/note";
-import { copyFrom, thisShard } from "../../lend/remote";
+import { copyFrom, thisShard } from "../../cross-shard/remote";
 import { hasLevel } from "../../level";
 import { allocateRun, allocateWork, free } from "../../memory/heap";
 import { noteOverwrite, replacedType } from "../../notify";

@@ -8,7 +8,7 @@ import { TYPE_STRING } from "../../keyspace/item";
 import { noteChange } from "../../keyspace/keys";
 import { SCRATCH_LIST } from "../../layout/memory";
 import { NOTE_RECODED } from "../../layout/note";
-import { copyFrom, thisShard } from "../../lend/remote";
+import { copyFrom, thisShard } from "../../cross-shard/remote";
 import { isOtherType, locate, Located } from "../../value/located";
 import { integer, ok } from "../../wire/resp";
 import { stringLength } from "../string/value";

@@ -12,7 +12,7 @@ import { cancelStartedJob, COPY_SLICE, startSteps } from "../../job/job";
 import { TYPE_LIST } from "../../keyspace/item";
 import { NO_EXPIRY } from "../../keyspace/link";
 import { MIB } from "../../layout/memory";
-import { onShard, ownerOf, thisShard } from "../../lend/remote";
+import { onShard, ownerOf, thisShard } from "../../cross-shard/remote";
 import { state } from "../../state";
 import { hasTreeFailed, setTreeFailed } from "../../tree/change";
 import { bytesOfTrees, TreeValue } from "../../tree/header";
@@ -161,7 +161,7 @@ function commit(job: MoveJob): void {
   }
 }
 
-/** For `storeResult`, which takes care of a flush or a swap. On lent shards those wait for the command. */
+/** For `storeResult`, which takes care of a flush or a swap. On locked shards those wait for the command. */
 function storeSource(_old: usize, _key: Span, _keyHash: u64, job: MoveJob, _expiry: i64): bool {
   return onShard(ownerOf(firstArg), replaceSource, job.source, job.how & FROM_RIGHT, job.moved) != 0;
 }

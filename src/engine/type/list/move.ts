@@ -1,4 +1,4 @@
-/** LMOVE, LMOVEM, RPOPLPUSH and their blocking forms. They run on the destination's shard (lend/remote.ts). */
+/** LMOVE, LMOVEM, RPOPLPUSH and their blocking forms. They run on the destination's shard (cross-shard/remote.ts). */
 import { span, Span, spanData, spanLength } from "../../base/span";
 import { COUNT, LEFT, RIGHT, wordOf } from "../../base/words";
 import { argc, firstArg, hash, nextArg } from "../../command/context";
@@ -7,7 +7,7 @@ import { findKey } from "../../command/key";
 import { TEXT_NODE_MAX } from "../../dict/text";
 import { TYPE_LIST, typeOf } from "../../keyspace/item";
 import { SCRATCH_LIST } from "../../layout/memory";
-import { copyFrom, onShard, onShardOf, ownerOf } from "../../lend/remote";
+import { copyFrom, onShard, onShardOf, ownerOf } from "../../cross-shard/remote";
 import { fitsWithReserve } from "../../memory/pages";
 import { SLAB_PAGES } from "../../memory/slab";
 import { state } from "../../state";

@@ -1,5 +1,5 @@
 /**
- * SMOVE. It runs on the destination's shard (lend/remote.ts). The member is added first, because that can be undone if
+ * SMOVE. It runs on the destination's shard (cross-shard/remote.ts). The member is added first, because that can be undone if
  * the removal runs out of memory.
  */
 import { EMPTY_SPAN, equalSpans, Span } from "../../base/span";
@@ -12,7 +12,7 @@ import { hashOf } from "../../index/hash";
 import { TYPE_SET, typeOf } from "../../keyspace/item";
 import { find, noteChange, noteChangeOf } from "../../keyspace/keys";
 import { NOTE_DEL, NOTE_SADD, NOTE_SREM } from "../../layout/note";
-import { onShardOf } from "../../lend/remote";
+import { onShardOf } from "../../cross-shard/remote";
 import { noteKey } from "../../notify";
 import { closeWrite, openForWrite, putElement, removeElement, WRITE_EMPTIED, WRITE_FAILED } from "../../value/edit";
 import { makeSpaceForElements } from "../../value/store";

@@ -11,7 +11,7 @@ import { isInTable, newLookupTable } from "../../dict/lookup-table";
 import { cloneDict, releaseDict } from "../../dict/version";
 import { spend } from "../../job/step-budget";
 import { TYPE_SET } from "../../keyspace/item";
-import { copyFrom, thisShard } from "../../lend/remote";
+import { copyFrom, thisShard } from "../../cross-shard/remote";
 import { allocateWork, free } from "../../memory/heap";
 import { state } from "../../state";
 import { isOtherType, locate, Located } from "../../value/located";

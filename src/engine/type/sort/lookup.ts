@@ -15,8 +15,8 @@ import { BLOB_HEADER, blobData, blobLength, dropBlob, shareBlob } from "../../ke
 import { flagsOf, SEPARATE, TYPE_HASH, TYPE_STRING, typeOf } from "../../keyspace/item";
 import { findToRead } from "../../keyspace/keys";
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../../layout/memory";
-import { keepUntilEnd } from "../../lend/part";
-import { copyFrom, currentPart, onShard, thisShard } from "../../lend/remote";
+import { keepUntilEnd } from "../../cross-shard/part";
+import { copyFrom, currentPart, onShard, thisShard } from "../../cross-shard/remote";
 import { allocateWork, free } from "../../memory/heap";
 import { state } from "../../state";
 import {

@@ -14,7 +14,7 @@ import {
 import { COPY_SLICE, SLICE, startSteps, SteppedJob } from "../../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
 import { TYPE_STRING } from "../../keyspace/item";
-import { copyFrom } from "../../lend/remote";
+import { copyFrom } from "../../cross-shard/remote";
 import { allocateWork, free } from "../../memory/heap";
 import { keepForWrites, restoreLimit } from "../../memory/reads";
 import { isOtherType, locate } from "../../value/located";

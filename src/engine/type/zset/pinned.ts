@@ -5,7 +5,7 @@ import { span, Span, spanData, spanLength } from "../../base/span";
 import { NOT_ALLOCATED } from "../../dict/header";
 import { blobData, dropBlob } from "../../keyspace/blob";
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../../layout/memory";
-import { copyFrom, onShard, thisShard } from "../../lend/remote";
+import { copyFrom, onShard, thisShard } from "../../cross-shard/remote";
 import { setTreeFailed } from "../../tree/change";
 import { TreeValue } from "../../tree/header";
 import { NO_PLACE, Place } from "../../tree/record";

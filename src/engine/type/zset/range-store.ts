@@ -7,7 +7,7 @@ import { cancelStartedJob, startSteps } from "../../job/job";
 import { TYPE_ZSET } from "../../keyspace/item";
 import { SCRATCH_SCORE } from "../../layout/memory";
 import { NOTE_ZRANGESTORE } from "../../layout/note";
-import { copyFrom, onShard } from "../../lend/remote";
+import { copyFrom, onShard } from "../../cross-shard/remote";
 import { hasTreeFailed } from "../../tree/change";
 import { TreeValue } from "../../tree/header";
 import { NO_PLACE } from "../../tree/record";

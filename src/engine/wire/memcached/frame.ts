@@ -17,7 +17,7 @@ import { checkOwner, FORWARDED, OWNED } from "../owners";
 import {
   beginRequest, fitsBatch, frameAt, isInHeap, moveWrite, sealFrame, takeOutOfHeap, writeArgument, writeAt,
 } from "../request";
-import { checkReserved } from "../long-locks";
+import { checkLongLocks } from "../long-locks";
 import { mayRun } from "../rights";
 import { local, remote } from "../route";
 import { framer, stage } from "../staging";
@@ -64,8 +64,8 @@ export function routeMemcached(connection: usize): u32 {
     if (owner != OWNED) return owner == FORWARDED ? FRAMED_ALL : local(connection, id, argc, LOCAL_UNROUTED);
   }
   if ((flags & f.paused) != 0) return local(connection, id, argc, LOCAL_PAUSED);
-  if (f.checksReserved) {
-    const result = checkReserved(connection, id, argc);
+  if (f.checksLongLocks) {
+    const result = checkLongLocks(connection, id, argc);
     if (result != FRAMED_ALL) return result == FRAMED_LOCAL ? local(connection, id, argc, LOCAL_BUSY) : result;
   }
   const size = sealFrame(id, argc);

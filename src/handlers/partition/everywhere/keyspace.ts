@@ -1,6 +1,6 @@
 /**
  * Commands on whole databases in a partitioned cluster. Clients that know the cluster ask each node themselves, so they
- * get its answer for the groups that it leads. All others get that of the whole cluster (../../groups/everywhere).
+ * get its answer for the groups that it leads. All others get that of the whole cluster (partition/everywhere).
  */
 import { BINS } from '../../../engine/layout/bins.js';
 import { Failure, OK } from '../../../message/value.js';

@@ -1,4 +1,4 @@
-/** The requests of other groups for commands that concern all of them (groups/everywhere). */
+/** The requests of other groups for commands that concern all of them (partition/everywhere). */
 
 import { PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
 import { Failure, OK, type Value } from '../../../message/value.js';

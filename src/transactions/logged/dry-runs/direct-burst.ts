@@ -4,7 +4,7 @@
  */
 import type { Mark } from '../../../message/commit.js';
 import type { Code, ScriptResult } from '../../runner/run.js';
-import type { Loan } from '../../scheduler/execution.js';
+import type { Execution } from '../../scheduler/execution.js';
 import type { ScriptRequest } from '../../scripts/task.js';
 import { ScriptBurst } from '../../scripts/script-burst.js';
 import type { UpcomingKeys } from '../../scripts/upcoming-keys.js';
@@ -29,21 +29,21 @@ export class DirectBurst extends ScriptBurst {
   isLogged = false;
 
   constructor(parts: DirectParts, end: LogEnd, requests: readonly ScriptRequest[], keys: UpcomingKeys) {
-    super(parts.server.ladder, requests, keys);
+    super(parts.server.executor, requests, keys);
     this.#parts = parts;
     this.#end = end;
     this.shards.fill(parts.server.ports.length);
   }
 
-  override run(loan: Loan): Progress {
+  override run(execution: Execution): Progress {
     const { recorder } = this.#parts;
     const { tail } = this.#end;
     if (tail?.tryTake() !== true) return DONE;
     try {
-      this.#mark = recorder.begin(loan, this.client);
-      return this.#mark === undefined ? DONE : super.run(loan);
+      this.#mark = recorder.begin(execution, this.client);
+      return this.#mark === undefined ? DONE : super.run(execution);
     } finally {
-      if (this.#mark !== undefined) recorder.end(loan, this.isLogged);
+      if (this.#mark !== undefined) recorder.end(execution, this.isLogged);
       tail.giveBack();
     }
   }

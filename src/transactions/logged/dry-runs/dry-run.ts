@@ -1,6 +1,6 @@
 /**
  * One dry run: takes requests from the head of the queue, runs them in order under one journal, and rolls back. What they
- * have written becomes one entry. A single node commits and applies that within the same loan. Otherwise it is proposed.
+ * have written becomes one entry. A single node commits and applies that within the same lock round. Otherwise it is proposed.
  */
 import { performance } from 'node:perf_hooks';
 import { Abort, type AbortReason } from '../../session/abort.js';
@@ -9,7 +9,7 @@ import type { Mark } from '../../../message/commit.js';
 import { Failure } from '../../../message/value.js';
 import type { Code, ScriptRun } from '../../runner/run.js';
 import { copyBetween, type MemoryViews } from '../../../wasm/copy.js';
-import type { Loan } from '../../scheduler/execution.js';
+import type { Execution } from '../../scheduler/execution.js';
 import type { ScriptTask } from '../../scripts/task.js';
 import { type PartsRun, runParts, type TransactionPart } from '../../scripts/dry-run.js';
 import type { Inline } from '../../scripts/inline.js';
@@ -75,31 +75,31 @@ export class DryRun implements Unit {
     this.shards.fill(owner.server.ports.length);
   }
 
-  run(loan: Loan): Progress | Promise<Progress> {
+  run(execution: Execution): Progress | Promise<Progress> {
     const { server, recorder, waiting } = this.#owner;
     if (waiting.length === 0) return DONE;
-    const needsLua = server.ladder.inline === undefined && waiting[0]?.script !== undefined;
-    const mark = needsLua ? undefined : recorder.begin(loan, undefined);
-    if (mark !== undefined) return runWork(this.#run(loan, mark));
-    this.ready = needsLua ? server.ladder.load() : this.#log.lane.caughtUp();
+    const needsLua = server.executor.inline === undefined && waiting[0]?.script !== undefined;
+    const mark = needsLua ? undefined : recorder.begin(execution, undefined);
+    if (mark !== undefined) return runWork(this.#run(execution, mark));
+    this.ready = needsLua ? server.executor.load() : this.#log.lane.caughtUp();
     return REVISED;
   }
 
-  *#run(loan: Loan, mark: Mark): Work<Progress> {
+  *#run(execution: Execution, mark: Mark): Work<Progress> {
     const { server, recorder, entries } = this.#owner;
     try {
-      const isHeld = yield* this.#record(loan);
-      loan.session.rollback();
-      loan.session.recording = undefined;
+      const isHeld = yield* this.#record(execution);
+      execution.session.rollback();
+      execution.session.recording = undefined;
       if (this.#recorded.length === 0) return isHeld ? AGAIN : DONE;
       const draft = { mark, requests: this.#recorded, segments: this.#segments, wakes: this.#wakes };
       const scripts = this.#scriptsThatWrote();
       const entry = scripts && entries.write(mark, this.#segments, this.#end, scripts);
-      const isFree = yield* avoidsHolds(loan, this.#segments, 0, this.#end);
+      const isFree = yield* avoidsHolds(execution, this.#segments, 0, this.#end);
       if (isFree && (entry === undefined ? this.#isFinal : this.#commitHere(entry, mark, scripts))) {
-        loan.beginLogged(senderOf(this.#recorded), mark.timeMs);
+        execution.beginLogged(senderOf(this.#recorded), mark.timeMs);
         const since = performance.now();
-        const outcomes = yield* replayOwn(server, loan, this.#segments, this.#recorded);
+        const outcomes = yield* replayOwn(server, execution, this.#segments, this.#recorded);
         this.#result = { draft, outcomes, replayMicros: this.logged && (performance.now() - since) * 1000 };
       } else {
         const proposal = entry ?? entries.write(mark, this.#segments, this.#end, []);
@@ -107,27 +107,27 @@ export class DryRun implements Unit {
       }
       return DONE;
     } finally {
-      recorder.end(loan, this.logged !== undefined);
+      recorder.end(execution, this.logged !== undefined);
     }
   }
 
   /** Returns true if it has stopped at a key that a long read holds. */
-  *#record(loan: Loan): Work<boolean> {
+  *#record(execution: Execution): Work<boolean> {
     const { server, recorder, waiting } = this.#owner;
-    const { session } = loan;
+    const { session } = execution;
     const began = performance.now();
     const runMs = this.#log.lane.end.tail === undefined ? PROPOSED_RUN_MS : RUN_MS;
     for (let since = began; waiting.length !== 0 && this.#takes(waiting[0] as Request); ) {
       const request = waiting[0] as Request;
       const isFirst = this.#recorded.length === 0;
-      const refusal = yield* this.#refusalOf(request, loan);
+      const refusal = yield* this.#refusalOf(request, execution);
       if (refusal !== undefined) {
         this.#refused.push([waiting.shift() as Request, refusal]);
         continue;
       }
       if (isFirst && request.script !== undefined && !this.isLong) session.openJournal();
       const start = recorder.recording.length;
-      const run = this.isLong ? yield* this.#runOnThread(request, loan) : this.#runHere(request, loan);
+      const run = this.isLong ? yield* this.#runOnThread(request, execution) : this.#runHere(request, execution);
       if (run instanceof Failure) {
         this.#refused.push([waiting.shift() as Request, run]);
         return false;
@@ -148,21 +148,21 @@ export class DryRun implements Unit {
     const { server, recorder } = this.#owner;
     const last = this.#recorded.at(-1)?.request;
     if (request.isLong !== this.isLong) return false;
-    if (last === undefined) return request.script === undefined || server.ladder.inline !== undefined;
+    if (last === undefined) return request.script === undefined || server.executor.inline !== undefined;
     if (request.watcher !== undefined || (request.script === undefined) !== (last.script === undefined)) return false;
     if (recorder.recording.loggedBytes >= ENTRY_BYTES) return false;
     return this.#log.lane.end.tail === undefined || mayShareUnit(server, last, request);
   }
 
   /** Null if a watched key has changed. */
-  *#refusalOf({ client, watcher }: Request, { session }: Loan): Work<Failure | null | undefined> {
+  *#refusalOf({ client, watcher }: Request, { session }: Execution): Work<Failure | null | undefined> {
     if (client.isKilled) return KILLED;
     return watcher === undefined || (yield* this.#owner.server.watches.areUnchanged(watcher, session.nowMs))
       ? undefined
       : null;
   }
 
-  #runHere(request: Request, loan: Loan): PartsRun {
+  #runHere(request: Request, execution: Execution): PartsRun {
     const { server, recorder } = this.#owner;
     const { recording } = recorder;
     const parts = this.#partsOf(request);
@@ -175,12 +175,12 @@ export class DryRun implements Unit {
       return { ends, results: [], abort: undefined };
     }
     let steps = 0;
-    const { inline, needs } = server.ladder;
-    return runParts(parts, loan.session, {
+    const { inline, needs } = server.executor;
+    return runParts(parts, execution.session, {
       runScript: (run) => {
         const result = (inline as Inline).runInJournal(
           this.#taskOf(request, run),
-          loan,
+          execution,
           server.config.current.scriptMaxMemory,
         );
         if (result === 'long') needs.of(run).noteLong();
@@ -194,13 +194,13 @@ export class DryRun implements Unit {
     });
   }
 
-  *#runOnThread(request: Request, loan: Loan): Work<PartsRun | Failure> {
+  *#runOnThread(request: Request, execution: Execution): Work<PartsRun | Failure> {
     const { server, recorder } = this.#owner;
     const dryRun = { parts: this.#partsOf(request), limits: recorder.recording.limits };
     const task = { ...this.#taskOf(request, request.script as ScriptRun), dryRun };
     const end = this.#owner.whileLong();
     try {
-      const { run, error } = yield* settled(server.ladder.runDry(loan, task));
+      const { run, error } = yield* settled(server.executor.runDry(execution, task));
       if (run === undefined) return error as Failure;
       if (run.abort === 'killed') return this.#replace(request, run, error as Failure) ?? { ...run, abort: 'long' };
       this.#segments = { bytes: run.segments, view: new DataView(run.segments.buffer) };

@@ -9,7 +9,7 @@ import type { WindowNews } from '../../../message/consensus.js';
 import { Failure } from '../../../message/value.js';
 import { WRITES_SEGMENTS } from '../../../message/writes-entry.js';
 import type { MemoryViews } from '../../../wasm/copy.js';
-import type { Loan } from '../../scheduler/execution.js';
+import type { Execution } from '../../scheduler/execution.js';
 import type { ScriptRequest } from '../../scripts/task.js';
 import { discardingSink } from '../../scripts/dry-run.js';
 import type { UpcomingKeys } from '../../scripts/upcoming-keys.js';
@@ -119,7 +119,7 @@ export class DryRunQueue implements DryRunOwner {
     const { config, dispatcher } = this.server;
     const timer = setInterval(() => {
       this.#log.tellWindow({ type: 'window', action: 'renew' });
-      const { busy, busyError } = dispatcher.reservations;
+      const { busy, busyError } = dispatcher.longLocks;
       if (!busy.isEmpty) refuse(this.waiting.splice(1), busyError);
     }, config.current.clusterTick);
     return () => clearInterval(timer);
@@ -170,7 +170,7 @@ export class DryRunQueue implements DryRunOwner {
     const end = this.entries.read(entry);
     const draft = this.entries.sequenceOf(data) === this.#draftSequence ? this.#draft : undefined;
     if (draft === undefined) {
-      submitWork(server, { logged }, (loan) => replayOthers(loan, entry, end), begin());
+      submitWork(server, { logged }, (execution) => replayOthers(execution, entry, end), begin());
       return;
     }
     if (logged.mark?.index !== draft.mark.index || logged.timeMs !== draft.mark.timeMs)
@@ -190,9 +190,9 @@ export class DryRunQueue implements DryRunOwner {
     const { segments } = draft;
     const last = requests.at(-1) as Recorded;
     let outcomes: PartResult[][] = [];
-    function* work(loan: Loan): Work<Outcome | typeof AGAIN> {
-      if (!(yield* avoidsHolds(loan, segments, requests[0]?.start ?? 0, last.ends.at(-1) ?? 0))) return AGAIN;
-      outcomes = yield* replayOwn(server, loan, segments, requests);
+    function* work(execution: Execution): Work<Outcome | typeof AGAIN> {
+      if (!(yield* avoidsHolds(execution, segments, requests[0]?.start ?? 0, last.ends.at(-1) ?? 0))) return AGAIN;
+      outcomes = yield* replayOwn(server, execution, segments, requests);
       return null;
     }
     submitWork(server, { client: senderOf(requests), logged }, work, (outcome, micros) => {
@@ -242,8 +242,8 @@ function refuse(requests: readonly Request[], error: string): void {
   for (const request of requests) request.settle(failure, 0);
 }
 
-function* replayOthers(loan: Loan, entry: MemoryViews, end: number): Work<null | typeof AGAIN> {
-  if (!(yield* avoidsHolds(loan, entry, WRITES_SEGMENTS, end))) return AGAIN;
-  yield* replay(loan.session, entry, WRITES_SEGMENTS, end, discardingSink(loan.session));
+function* replayOthers(execution: Execution, entry: MemoryViews, end: number): Work<null | typeof AGAIN> {
+  if (!(yield* avoidsHolds(execution, entry, WRITES_SEGMENTS, end))) return AGAIN;
+  yield* replay(execution.session, entry, WRITES_SEGMENTS, end, discardingSink(execution.session));
   return null;
 }

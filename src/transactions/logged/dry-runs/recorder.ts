@@ -1,11 +1,11 @@
-/** Puts a loan's shards into a dry run of the log's next entry, and takes them out of it. */
+/** Puts an execution's shards into a dry run of the log's next entry, and takes them out of it. */
 import type { AbortReason } from '../../session/abort.js';
 import { Recording, type RecordingLimits } from '../../session/recording.js';
 import { longestString } from '../../../config/index.js';
 import { MIB, PAGE } from '../../../engine/layout/memory.js';
 import type { Mark } from '../../../message/commit.js';
 import type { Failure } from '../../../message/value.js';
-import type { Loan } from '../../scheduler/execution.js';
+import type { Execution } from '../../scheduler/execution.js';
 import { outcomeOf, SCRIPT_OOM } from '../../scripts/limits.js';
 import type { Client } from '../../../clients/client.js';
 import type { Evictor } from '../../../replication/memory/evictor.js';
@@ -39,10 +39,10 @@ export class Recorder {
   }
 
   /**
-   * The loan must have all shards. Returns undefined if they have yet to run some entries. `client` is given if the run's
+   * The execution must have all shards. Returns undefined if they have yet to run some entries. `client` is given if the run's
    * changes will be kept.
    */
-  begin(loan: Loan, client: Client | undefined): Mark | undefined {
+  begin(execution: Execution, client: Client | undefined): Mark | undefined {
     const { ports, config, replication } = this.#server;
     const log = replication() as Replication;
     const mark = log.lane.end.nextMark(longestString(config.current));
@@ -62,8 +62,8 @@ export class Recorder {
     this.recording.begin(this.#limits(stored, client === undefined));
     this.#evictor = log.evictor;
     log.evictor.isPaused = true;
-    loan.beginLogged(client, timeMs);
-    loan.session.recording = this.recording;
+    execution.beginLogged(client, timeMs);
+    execution.session.recording = this.recording;
     return mark;
   }
 
@@ -79,8 +79,8 @@ export class Recorder {
     };
   }
 
-  /** `isLogged`: the entry has been committed, and the shards have its changes or get them within this loan. */
-  end({ session }: Loan, isLogged: boolean): void {
+  /** `isLogged`: the entry has been committed, and the shards have its changes or get them within this lock round. */
+  end({ session }: Execution, isLogged: boolean): void {
     session.recording = undefined;
     (this.#evictor as Evictor).isPaused = false;
     for (const { engine } of this.#server.ports) engine.exports.endDryRun(isLogged);

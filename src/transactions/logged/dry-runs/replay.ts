@@ -1,4 +1,4 @@
-/** Applies the segments of a committed entry of writes, on a loan of all shards. */
+/** Applies the segments of a committed entry of writes, with all shards locked. */
 import { segmentAt } from '../../session/recording.js';
 import type { Session } from '../../session/session.js';
 import type { ReplySink } from '../../session/types.js';
@@ -6,7 +6,7 @@ import { CONN_NO_TOUCH_FLAG } from '../../../engine/layout/connection.js';
 import { Failure } from '../../../message/value.js';
 import type { ScriptResult } from '../../runner/run.js';
 import type { MemoryViews } from '../../../wasm/copy.js';
-import type { Loan } from '../../scheduler/execution.js';
+import type { Execution } from '../../scheduler/execution.js';
 import { discardingSink } from '../../scripts/dry-run.js';
 import type { Client } from '../../../clients/client.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
@@ -15,11 +15,11 @@ import { ReplyBuilder } from '../../scheduler/exec-replies.js';
 import type { PartResult, Parts } from '../types.js';
 import type { Recorded, Request } from './types.js';
 
-/** Segments of this many bytes make one step. Work that does not end within a slice must keep its shards, which costs more. */
+/** Segments of this many bytes make one step. Work that does not end within a slice needs a long lock, which costs more. */
 const STEP_BYTES = 256 * 1024;
 
 /** Whether no long read of this node needs a key of the segments unchanged. */
-export function* avoidsHolds({ session, ports }: Loan, source: MemoryViews, from: number, to: number): Steps<boolean> {
+export function* avoidsHolds({ session, ports }: Execution, source: MemoryViews, from: number, to: number): Steps<boolean> {
   for (const { shard, engine } of ports) {
     if (engine.exports.hasHolds() === 0) continue;
     for (let at = from; at < to; yield) {
@@ -69,11 +69,11 @@ export function senderOf(requests: readonly Recorded[]): Client | undefined {
 /** Replays this node's requests. Returns the results of each: scripts have theirs from the dry run. */
 export function* replayOwn(
   { ports }: Parts,
-  loan: Loan,
+  execution: Execution,
   segments: MemoryViews,
   requests: readonly Recorded[],
 ): Work<PartResult[][]> {
-  const { session } = loan;
+  const { session } = execution;
   const discard = discardingSink(session);
   const outcomes: PartResult[][] = [];
   for (const { request, start, ends, results } of requests) {

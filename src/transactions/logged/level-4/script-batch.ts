@@ -2,7 +2,7 @@
  * Consecutive units of an entry that are one script each, of one client. They run in bursts while the shards are idle.
  * How they are grouped differs between replicas, and changes no result.
  */
-import type { Ladder } from '../../scripts/executor.js';
+import type { ScriptExecutor } from '../../scripts/executor.js';
 import type { ScriptRequest } from '../../scripts/task.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import type { ScriptRoom } from './script-room.js';
@@ -10,11 +10,11 @@ import type { ScriptRoom } from './script-room.js';
 const SCRIPTS_MAX = 32;
 
 export class ScriptBatch {
-  readonly #ladder: Ladder;
+  readonly #executor: ScriptExecutor;
   #requests: ScriptRequest[] = [];
 
-  constructor(ladder: Ladder) {
-    this.#ladder = ladder;
+  constructor(executor: ScriptExecutor) {
+    this.#executor = executor;
   }
 
   /** Whether the request may follow those that are here. */
@@ -32,10 +32,10 @@ export class ScriptBatch {
     const requests = this.#requests;
     this.#requests = [];
     while (requests.length !== 0) {
-      const burst = requests.length > 1 ? this.#ladder.tryLoggedBurst(requests, room.left) : undefined;
+      const burst = requests.length > 1 ? this.#executor.tryLoggedBurst(requests, room.left) : undefined;
       requests.splice(0, burst?.answered ?? 0);
       const isAlone = burst === undefined || burst.answered === 0 || burst.hasAborted;
-      if (isAlone) this.#ladder.submit(requests.shift() as ScriptRequest);
+      if (isAlone) this.#executor.submit(requests.shift() as ScriptRequest);
       yield;
     }
   }

@@ -22,14 +22,14 @@ export interface Job extends Pick<ScriptTask, 'run' | 'limits' | 'isProbe' | 'dr
   readonly maxMemory: number;
   readonly settings: Unit;
   readonly sequence: number;
-  /** The shards that the thread owns from the start. */
+  /** The shards that are locked for the thread from the start. */
   readonly shards: readonly number[];
   readonly anyShard: number;
   /** The unit goes on after the script. */
   readonly continues: boolean;
 }
 
-/** The thread sleeps until it has the answer: the debugger's command, whether it owns the shard now, or a reply. */
+/** The thread sleeps until it has the answer: the debugger's command, whether it has the shard now, or a reply. */
 export type Question =
   | ({ readonly type: 'stop' } & Stop)
   | { readonly type: 'shard'; readonly shard: number }

@@ -104,6 +104,6 @@ describe('a committed batch', () => {
     void commit('append', KEY, Buffer.from('abc'));
     stack.dispatcher.turn();
     expect(onFailure).toHaveBeenCalledWith(port, { error: new Error('unreachable'), changing: true, lost: [] });
-    expect(port.ownership.tryBorrow()).toBe(false);
+    expect(port.lock.tryLock()).toBe(false);
   });
 });

@@ -30,7 +30,7 @@ it('keeps the order when one shard is reached through its ring', async () => {
   const keys = await keysByShard(stack);
   for (const busy of [0, 1, 2, 3]) {
     const client = stack.connect();
-    // A busy shard cannot be borrowed.
+    // A busy shard cannot be locked.
     stack.cycles[busy]?.doWork();
     for (const [i, key] of keys.entries()) client.send(request('SETRANGE', key, i, 'x'));
     await stack.settle();

@@ -46,7 +46,7 @@ function connectionThatAsks(id: number, ...asked: (readonly number[])[]): Connec
 
 const openOf = ({ exchanges: open }: Connection) => open.map(({ id }) => id);
 
-it('does not open exchanges that a borrowed shard answers immediately', () => {
+it('does not open exchanges that a locked shard answers immediately', () => {
   const direct = [connectionThatAsks(1, [2]), connectionThatAsks(2, [33])];
   const byRing = [connectionThatAsks(3, [1]), connectionThatAsks(4, [34])];
   staged.open(maskOf([2]), maskOf([33]));

@@ -1,4 +1,4 @@
-/** Long commands on lent shards, and what may happen in the middle of one. */
+/** Long cross-shard commands, and what may happen in the middle of one. */
 
 import { beforeEach, describe, expect, it } from 'vitest';
 import { commandId } from '../../../../src/commands/table.js';
@@ -54,7 +54,7 @@ async function expectAllFreed(stack: Stack): Promise<void> {
   }
 }
 
-// Each reading of the clock uses up a slice, so a loan has one step on any machine.
+// Each reading of the clock uses up a slice, so a lock round has one step on any machine.
 beforeEach(() => {
   let ms = performance.now();
   const { now } = performance;

@@ -65,7 +65,7 @@ describe.each(['direct', 'ring'] as const)('while key a is held (%s)', (dispatch
     expect(reply(reader)).toBe(':2\r\n');
   });
 
-  it.each(['FLUSHALL', 'DEL'])('%s follows a lent command on all its shards', async (name) => {
+  it.each(['FLUSHALL', 'DEL'])('%s follows a cross-shard command on all its shards', async (name) => {
     const { stack, a, b, send, release } = await setUp();
     await send('MSET', a, 1, b, 1);
     const lent = await send('LCS', a, b, 'LEN');

@@ -56,24 +56,24 @@ describe.each([1, 4])('a burst of scripts on %i shard(s)', (shards) => {
     expect(stack.stats.metrics().get('rpush')?.calls).toBe(4);
   });
 
-  it('gives a pipeline one slice a turn, without a loan', async () => {
+  it('gives a pipeline one slice a turn, without a lock round', async () => {
     const { stack, clients, clock } = await setUp();
     let now = performance.now();
     clock.mockImplementation(() => {
       now += 0.02;
       return now;
     });
-    const { loans } = stack.parts.units;
+    const { rounds } = stack.parts.units;
     const total = 100;
     send(clients[0], ...Array.from({ length: total }, () => add('n')));
     send(clients[1], add('n', 0));
     await stack.settle();
     expect(Number(textOf(clients[1]).slice(1))).toBeLessThan(total / 2);
     expect(textOf(clients[0])).toBe(Array.from({ length: total }, (_, i) => `:${i + 1}\r\n`).join(''));
-    expect(stack.parts.units.loans).toBe(loans);
+    expect(stack.parts.units.rounds).toBe(rounds);
   });
 
-  it('leaves a script to the ladder that uses up the slice before it is aborted', async () => {
+  it('leaves a script to the executor that uses up the slice before it is aborted', async () => {
     const { ask, clock } = await setUp();
     let now = performance.now();
     clock.mockImplementation(() => ++now);

@@ -9,7 +9,7 @@ import { noteNoMemory } from "../../../command/errors";
 import { OK, OUT_OF_MEMORY, XREADGROUP_NO_GROUP } from "../../../generated/texts";
 import { isAtOnce } from "../../../job/at-once";
 import { PROTOCOL_RESP3 } from "../../../layout/batch";
-import { ownerOf, thisShard } from "../../../lend/remote";
+import { ownerOf, thisShard } from "../../../cross-shard/remote";
 import { state } from "../../../state";
 import { hasTreeFailed } from "../../../tree/change";
 import { clearTree } from "../../../tree/version";

@@ -34,7 +34,7 @@ export class Reader extends LimitedReader {
   /** The results that it has claimed so far. */
   claimed: u32;
   hasConsumer: bool;
-  /** The shard's part frees it (lend/part.ts). */
+  /** The shard's part frees it (cross-shard/part.ts). */
   isKept: bool;
 }
 

@@ -1,5 +1,5 @@
 /** The first step of a short command that has only this shard, such as most attempts of blocking commands. */
-import { SHORT_ENDED, SHORT_HAS_RUN } from "../layout/lending";
+import { SHORT_ENDED, SHORT_HAS_RUN } from "../layout/cross-shard";
 import { DIRECT_OUT, WAITS } from "../layout/memory";
 import { REPLY_FLAGS, REPLY_LAST } from "../layout/reply";
 import { ATTEMPT_FIXES } from "../layout/wait";

@@ -1,4 +1,4 @@
-/** The engine's imports and exports for commands on lent shards (engine/lend). */
+/** The engine's imports and exports for cross-shard commands (engine/lend). */
 import type { MemoryViews } from './copy.js';
 
 /** Connects an engine to the other shards of the running command. Addresses arrive signed. */
@@ -9,12 +9,12 @@ export interface ShardLinks {
 }
 
 /** A part is one shard's state of the command. */
-export interface LendingExports {
+export interface CrossShardExports {
   /** Acceptor: lists a frame's shards as bytes at SCRATCH_LIST, its home first. Returns their number. */
   listShards(frame: number): number;
   frameKeyCount(frame: number): number;
   /** Acceptor: sets the shards whose requests the framer parks, and those whose requests it stops with LOCAL_BUSY. */
-  setReserved(low: number, high: number, busyLow: number, busyHigh: number, hasBusy: boolean): void;
+  setLongLocks(low: number, high: number, busyLow: number, busyHigh: number, hasBusy: boolean): void;
   /** Acceptor: like `frameResp`, for the request that came back with FRAMED_PARKED. Consumes no input. */
   routeParked(connection: number, id: number, start: number): number;
   /** Acceptor: sets the block of engine/layout/routes.ts, or 0 unless the cluster is partitioned. */
@@ -41,11 +41,11 @@ export interface LendingExports {
   mayStartPart(part: number, nowMs: number): number;
   /** Makes later commands on the part's keys wait. */
   queuePart(part: number): void;
-  /** Updates `mayStartPart` for queued parts. Call it at the start of a loan. */
+  /** Updates `mayStartPart` for queued parts. Call it at the start of a lock round. */
   reviewParts(): void;
   /** Home: runs the handler or a step of its job, and writes a reply record at DIRECT_OUT. */
   runPart(part: number, nowMs: number): number;
-  /** From `openPart` to `closePart` in one call, for a short command on one shard (engine/lend/short.ts). */
+  /** From `openPart` to `closePart` in one call, for a short command on one shard (engine/cross-shard/short.ts). */
   runShortPart(
     frame: number,
     bytes: number,

@@ -1,5 +1,5 @@
 /**
- * Runs a command on lent shards, for acceptor/internal/locking/cross-shard-command.ts. The home runs the ordinary handler and
+ * Runs a cross-shard command, for acceptor/internal/locking/cross-shard-command.ts. The home runs the ordinary handler and
  * its job; the other shards serve its calls (remote.ts). The acceptor counts and times the command, and tracks its
  * reads.
  */
@@ -16,7 +16,7 @@ import { isHeld } from "../job/filter";
 import { freeJob, Job } from "../job/job";
 import { STEP_DONE, stepJob } from "../job/step";
 import { batchOf, forgetTable } from "../job/suspended";
-import { HOME_STAYS } from "../layout/lending";
+import { HOME_STAYS } from "../layout/cross-shard";
 import { DIRECT_OUT, DIRECT_OUT_SIZE } from "../layout/memory";
 import { REPLY_LAST } from "../layout/reply";
 import { STAT_JOBS } from "../layout/stats";

@@ -1,5 +1,5 @@
 /**
- * Constants of commands on lent shards (engine/lend, acceptor/internal/lending).
+ * Constants of cross-shard commands (engine/lend, acceptor/internal/lending).
  *
  * Compiled by `tsc` and by `asc`.
  */

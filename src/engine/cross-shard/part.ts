@@ -1,5 +1,5 @@
 /**
- * A part is one shard's state of a command on lent shards. It owns all that the command has in this memory, so closing
+ * A part is one shard's state of a cross-shard command. It owns all that the command has in this memory, so closing
  * it leaks nothing even if another shard was emptied.
  *
  *   Part | Suspended (job/suspended.ts), whose job is the part | batch header | frame

@@ -1,4 +1,4 @@
-/** Short commands on lent shards. If the shards are idle, the acceptor runs them without their threads. */
+/** Short cross-shard commands. If the shards are idle, the acceptor runs them without their threads. */
 
 import { expect, it } from 'vitest';
 import { request } from '../../../support/resp.js';

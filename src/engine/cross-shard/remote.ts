@@ -1,5 +1,5 @@
 /**
- * How a handler reaches keys on other shards. It runs on one shard, its home, while the acceptor has borrowed the
+ * How a handler reaches keys on other shards. It runs on one shard, its home, while the acceptor has locked the
  * shards of all its keys (acceptor/internal/lending). An instance sees only one memory, so the host passes calls and
  * bytes between them. On a single shard, each function here is a plain call or copy.
  */

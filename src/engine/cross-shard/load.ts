@@ -10,7 +10,7 @@ import {
   FRAME_ARGC, FRAME_EXTERNALS, FRAME_HEADER, FRAME_JOIN,
 } from "../layout/batch";
 import { CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from "../layout/chunk";
-import { ACCEPTOR, PART_LOADED, PART_LOADING, PART_NO_MEMORY, UNDIVIDED_MAX } from "../layout/lending";
+import { ACCEPTOR, PART_LOADED, PART_LOADING, PART_NO_MEMORY, UNDIVIDED_MAX } from "../layout/cross-shard";
 import { SCRATCH_LIST } from "../layout/memory";
 import { allocateRun, allocateWork } from "../memory/heap";
 import { state } from "../state";

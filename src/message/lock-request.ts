@@ -5,11 +5,11 @@
 import { BATCH_HEADER } from '../engine/layout/batch.js';
 import { writeRemoteBatch } from './frames.js';
 
-export function writeLoanRequest(exchange: number): Uint8Array {
+export function writeLockRequest(exchange: number): Uint8Array {
   return writeRemoteBatch({ connection: 0, exchange, flags: 0, database: 0, protocol: 0 }, 0, 0, 0);
 }
 
 /** `batch` is the byte offset of a remote batch. */
-export function isLoanRequest(words: Uint32Array, batch: number): boolean {
+export function isLockRequest(words: Uint32Array, batch: number): boolean {
   return words[(batch + BATCH_HEADER + 4) >> 2] === 0;
 }

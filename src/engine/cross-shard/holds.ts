@@ -1,5 +1,5 @@
 /**
- * A part that outlasts a loan joins the suspended batches, and so holds its keys as they do. The shard's thread never
+ * A part that outlasts a lock round joins the suspended batches, and so holds its keys as they do. The shard's thread never
  * runs it.
  */
 import { holdEveryKey } from "../job/filter";
