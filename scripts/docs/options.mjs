@@ -1,5 +1,5 @@
 /** docs/options.md: every option, from the option table. */
-import { defaultText } from '../../dist/cli/help.js';
+import { defaultText } from '../../dist/cli/program.js';
 import { OPTION_GROUPS, OPTION_LIST } from '../../dist/config/index.js';
 import { cell, code } from './table-cell.mjs';
 

@@ -5,20 +5,46 @@
  * nothing of waiters. A *probe*, a read-only run on this node, tells the timeout and spares the log futile attempts.
  */
 
-import { FRAME_SIZE } from '../engine/layout/batch.js';
-import { EMPTY_DATABASE, HASHES_PER_STEP } from '../engine/layout/wait.js';
-import { isWhole, readFrame } from '../message/frames.js';
-import { Failure } from '../message/value.js';
-import type { ClusterParts } from '../cluster/parts.js';
-import { type Answer, Pieces } from '../clients/handler.js';
 import { NO_MEMORY } from '../acceptor/internal/internal-requests.js';
 import { type CrossShardCommand, partsOf } from '../acceptor/internal/locking/cross-shard-command.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import { type Answer, Pieces } from '../clients/handler.js';
 import { nameOf } from '../clients/tracking/tracking.js';
+import type { ClusterParts } from '../cluster/parts.js';
+import { FRAME_SIZE } from '../engine/layout/batch.js';
+import { EMPTY_DATABASE, HASHES_PER_STEP } from '../engine/layout/wait.js';
+import { isWhole, readFrame } from '../message/frames.js';
+import { Failure } from '../message/value.js';
+import type { Engine } from '../wasm/engine.js';
 import type { Call, Place } from './call.js';
-import { fixedFrame } from './fixed-frame.js';
 import { countOf, placeOfNewcomer, withOneKey } from './key-choice.js';
+
+/** The words that an inline argument takes. */
+const wordsOf = (length: number): number => 1 + ((length + 3) >> 2);
+
+/**
+ * Applies the results of `fixArgument` (engine/wait/attempt.ts) to a frame in the acceptor's memory. Returns a copy to
+ * free with `giveRoom`, or 0 if out of memory. It shares the original's external arguments.
+ */
+function fixedFrame({ exports, unsigned }: Engine, frame: number, fixes: Uint32Array): number {
+  const size = unsigned[(frame + FRAME_SIZE) >>> 2] as number;
+  const copy = exports.takeRoom(size + fixes.byteLength) >>> 0;
+  if (copy === 0) return 0;
+  let from = frame >>> 2;
+  let to = copy >>> 2;
+  const copyUntil = (offset: number): void => {
+    for (const end = (frame + offset) >>> 2; from < end; ) unsigned[to++] = unsigned[from++] as number;
+  };
+  for (let at = 0; at < fixes.length; ) {
+    copyUntil(fixes[at++] as number);
+    from += wordsOf(unsigned[from] as number);
+    for (const end = at + wordsOf(fixes[at] as number); at < end; ) unsigned[to++] = fixes[at++] as number;
+  }
+  copyUntil(size);
+  unsigned[(copy + FRAME_SIZE) >>> 2] = (to * 4 - copy + 7) & ~7;
+  return copy;
+}
 
 export type AttemptParts = RequestParts & SchedulingParts & Pick<ClusterParts, 'replication'>;
 
@@ -43,7 +69,9 @@ export class Attempts {
     const { locks, longChanges, replication } = this.#server;
     if (call.writes && replication() !== undefined) return this.#runLogged(call, served);
     const ended = call.writes ? longChanges.makeNow(() => locks.run(call)) : locks.run(call);
-    return ended instanceof Promise ? ended.then((command) => this.#outcomeOf(call, command)) : this.#outcomeOf(call, ended);
+    return ended instanceof Promise
+      ? ended.then((command) => this.#outcomeOf(call, command))
+      : this.#outcomeOf(call, ended);
   }
 
   #outcomeOf(call: Call, { error, reply, wait }: CrossShardCommand): Outcome {

@@ -6,22 +6,16 @@
  * Next: scheduler.ts.
  */
 
-import { blocks, feeds, wakes } from '../commands/blocking.js';
-import { type Command, commandById } from '../commands/table.js';
-import { WAITS } from '../engine/layout/memory.js';
-import {
-  DIVERTED_WRITES,
-  DIVERTS_ALL,
-  DIVERTS_NONE,
-  DIVERTS_WAKING,
-  NOTE_ALL_READY,
-} from '../engine/layout/wait.js';
-import { Failure } from '../message/value.js';
 import type { CommandQueue } from '../acceptor/connection/command-queue.js';
 import type { Connection } from '../acceptor/connection/connection.js';
 import type { LockUser } from '../acceptor/internal/locking/lock-scheduler.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
+import { blocks, feeds, wakes } from '../commands/blocking.js';
+import { type Command, commandById } from '../commands/table.js';
+import { WAITS } from '../engine/layout/memory.js';
+import { DIVERTED_WRITES, DIVERTS_ALL, DIVERTS_NONE, DIVERTS_WAKING, NOTE_ALL_READY } from '../engine/layout/wait.js';
+import { Failure } from '../message/value.js';
 import type { Call } from './call.js';
 import { REPLIES_PER_SLICE, Scheduler, type SchedulerParts } from './scheduler.js';
 import { WaitedKeys } from './waited-keys.js';

@@ -2,18 +2,19 @@
  * The data of blocking. A *call* is a blocking command or a write to a waited key, from its arrival to its reply. A
  * call that may wait has a *place* in the line of each of its keys.
  */
+
+import type { Connection } from '../acceptor/connection/connection.js';
+import type { FramedPart } from '../acceptor/internal/internal-requests.js';
+import { type CrossShardRequest, partsOf } from '../acceptor/internal/locking/cross-shard-command.js';
+import type { ShardPort } from '../acceptor/shards/shard-port.js';
+import type { Acceptor } from '../acceptor/turn/acceptor.js';
+import type { Client } from '../clients/client.js';
+import { type Answer, NO_REPLY } from '../clients/handler.js';
 import { feeds } from '../commands/blocking.js';
 import type { Command } from '../commands/table.js';
 import { BATCH_NO_TOUCH } from '../engine/layout/batch.js';
 import { CONN_NO_TOUCH_FLAG } from '../engine/layout/connection.js';
 import { DESCRIBED_TYPE_BITS, WAITS_FOR_LIST, WAITS_FOR_STREAM, WAITS_FOR_ZSET } from '../engine/layout/wait.js';
-import type { Client } from '../clients/client.js';
-import type { Connection } from '../acceptor/connection/connection.js';
-import { type Answer, NO_REPLY } from '../clients/handler.js';
-import type { FramedPart } from '../acceptor/internal/internal-requests.js';
-import { type CrossShardRequest, partsOf } from '../acceptor/internal/locking/cross-shard-command.js';
-import type { ShardPort } from '../acceptor/shards/shard-port.js';
-import type { Acceptor } from '../acceptor/turn/acceptor.js';
 import type { Wave } from './waves.js';
 
 /** `hasWaiterSince` looks at no more places than this. */

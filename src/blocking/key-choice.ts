@@ -2,9 +2,10 @@
  * With a log, a pop is proposed before it is known what it will find. These functions foresee that, from the keys'
  * values and the pops that are in flight. The call's shards must be locked.
  */
+
+import { nameOf } from '../clients/tracking/tracking.js';
 import { isWord } from '../commands/find-keys.js';
 import { HASHES_PER_STEP, WAITS_FOR_STREAM } from '../engine/layout/wait.js';
-import { nameOf } from '../clients/tracking/tracking.js';
 import type { Call, Place } from './call.js';
 
 /** A new call's first key with a value that is not owed to earlier waiters. Others with values count as missed. */

@@ -7,11 +7,11 @@
  */
 
 import { performance } from 'node:perf_hooks';
+import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import { Fifo } from '../base/fifo.js';
+import { type Answer, NO_REPLY } from '../clients/handler.js';
 import { wakes } from '../commands/blocking.js';
 import { WAITS_FOR_STREAM } from '../engine/layout/wait.js';
-import { type Answer, NO_REPLY } from '../clients/handler.js';
-import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import { AGAIN, type AttemptParts, Attempts, type Outcome, WAIT } from './attempts.js';
 import type { Call, Place, WaitedKey } from './call.js';
 import { dependsOnMove, placeOfWoken } from './key-choice.js';

@@ -1,19 +1,20 @@
 /** Calls between two attempts: their timers, their entries among the blocked clients, and the checks on waking. */
+
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import { TIMER_MAX_MS } from '../base/timer.js';
-import { eachKey } from '../commands/find-keys.js';
+import { type BlockEnd, UNBLOCKED } from '../clients/blocked.js';
+import { type Answer, Displaced, NO_REPLY, Pieces } from '../clients/handler.js';
+import type { ClientParts } from '../clients/parts.js';
+import type { TrackingParts } from '../clients/tracking/parts.js';
+import { nameOf } from '../clients/tracking/tracking.js';
+import { eachKey, isWord } from '../commands/find-keys.js';
 import { FRAME_ARGC, PROTOCOL_RESP2 } from '../engine/layout/batch.js';
 import { PLACE_AWAY } from '../engine/layout/routes.js';
 import { readFrame } from '../message/frames.js';
 import { Failure } from '../message/value.js';
-import { type BlockEnd, UNBLOCKED } from '../clients/blocked.js';
-import type { ClientParts } from '../clients/parts.js';
-import { type Answer, NO_REPLY, Pieces } from '../clients/handler.js';
-import type { RequestParts } from '../acceptor/internal/parts.js';
-import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
-import type { TrackingParts } from '../clients/tracking/parts.js';
-import { nameOf } from '../clients/tracking/tracking.js';
+import type { Engine } from '../wasm/engine.js';
 import type { Call } from './call.js';
-import { displace } from './displaced.js';
 
 export type SleeperParts = RequestParts & SchedulingParts & ClientParts & TrackingParts;
 
@@ -130,4 +131,24 @@ export class Sleepers {
     if (how === 'timeout' && call.isOwedAttempt) this.#retry(call);
     else this.#events.end(call, call.lastAnswer);
   }
+}
+
+/**
+ * Turns a sleeping call whose keys are leaving this node's group into a request that can be routed again. The request
+ * keeps what its first attempt has fixed, such as the ID that `$` stood for, and the rest of its timeout.
+ */
+function displace({ bytes }: Engine, { command, frame, deadline }: Call): Displaced {
+  const args = [...readFrame(bytes, frame).args];
+  if (deadline === undefined || deadline === Number.POSITIVE_INFINITY) return new Displaced(args);
+  const ms = Math.max(Math.ceil(deadline - performance.now()), 1);
+  if (command.group !== 'stream') {
+    const at = command.name.endsWith('mpop') ? 0 : command.name === 'blmovem' ? 4 : args.length - 1;
+    args[at] = Buffer.from(((ms + 0.5) / 1000).toFixed(4));
+    return new Displaced(args);
+  }
+  for (let at = 0; at < args.length && !isWord(args[at], 'streams'); at++) {
+    if (isWord(args[at], 'group')) at += 2;
+    else if (isWord(args[at], 'block')) args[++at] = Buffer.from(`${ms}`);
+  }
+  return new Displaced(args);
 }

@@ -2,11 +2,12 @@
  * The keys that clients wait for, each with its line of waiters. A key is known by its 64-bit hash, and stands for that
  * name in all databases. The engines have a filter of these hashes (engine/layout/wait.ts).
  */
+
+import type { Steps } from '../acceptor/scheduling/slices.js';
+import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import { SCRATCH_LIST, WAITS } from '../engine/layout/memory.js';
 import { FILTER_BITS, LISTED_HASH_SIZE, WAIT_FILTER, WAITED_KEYS } from '../engine/layout/wait.js';
 import type { Engine } from '../wasm/engine.js';
-import type { Steps } from '../acceptor/scheduling/slices.js';
-import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import { type Call, type Place, WaitedKey } from './call.js';
 
 const FILTER_MASK = 2 ** FILTER_BITS - 1;

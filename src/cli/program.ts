@@ -1,8 +1,37 @@
 /** The commander definition of `ringshard`, used only for help, the version and usage errors. */
 import { Command, CommanderError, Option } from 'commander';
-import { namesOf, OPTION_GROUPS, OPTION_LIST } from '../config/index.js';
+import {
+  defaultOf,
+  formatMemory,
+  type NamedOption,
+  namesOf,
+  OPTION_GROUPS,
+  OPTION_LIST,
+  thisMachine,
+} from '../config/index.js';
 import { commanderText } from './commander-text.js';
-import { descriptionOf, flagsOf } from './help.js';
+
+/** Cached: detection reads cgroup files, and there are hundreds of options. */
+const MACHINE = thisMachine();
+
+/** An option as `--help` shows it: `--port <port>`. */
+function flagsOf({ name, type, unit }: NamedOption): string {
+  const plainNumber = type.kind === 'integer' && unit !== undefined;
+  return `--${name} ${plainNumber ? `<${unit}>` : type.placeholder}`;
+}
+
+/** `TCP port to listen on (default: 6379)` */
+function descriptionOf(option: NamedOption): string {
+  return `${option.summary} (default: ${defaultText(option)})`;
+}
+
+export function defaultText(option: NamedOption): string {
+  if (option.defaultText !== undefined) return option.defaultText;
+  const value = defaultOf(option, MACHINE, { shards: 1, maxmemory: 0 });
+  if (option.type.kind === 'memory') return formatMemory(value as number);
+  // For a multi-line value, show only the first line.
+  return (option.type.kind === 'output-limits' ? option.type.lines(value)[0] : option.type.format(value)) || 'none';
+}
 
 const HELP_COLUMNS = 110;
 

@@ -1,8 +1,8 @@
 /** `ringshard serve`: sets up the server log, the PID file and signal handlers, and starts the server. */
 import { humanBytes } from '../base/human-bytes.js';
 import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../config/index.js';
-import { formatAddress } from '../message/peer-address.js';
 import { Logger } from '../logger/index.js';
+import { formatAddress } from '../message/peer-address.js';
 import { describePersistence } from '../server/durability/stored-data.js';
 import { Node } from '../server/node.js';
 import type { Address, Server } from '../server/server.js';

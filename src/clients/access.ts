@@ -3,10 +3,6 @@
  * in ACL LOG. A connection without a user belongs to the server or the embedding program and is unrestricted.
  */
 
-import type { Word } from '../commands/find-keys.js';
-import type { Command } from '../commands/table.js';
-import { CONN_AUTHENTICATED, CONN_RESTRICTED } from '../engine/layout/connection.js';
-import { Failure } from '../message/value.js';
 import type { AclContext, AclLog } from '../acceptor/acl/acl-log.js';
 import { type Refusal, refusalInSteps, refusalOf, refusalText, sortDenied } from '../acceptor/acl/check.js';
 import { textOf } from '../acceptor/acl/latin1.js';
@@ -17,6 +13,10 @@ import type { Connection } from '../acceptor/connection/connection.js';
 import { SerialQueue } from '../acceptor/scheduling/serial-queue.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
 import type { Acceptor } from '../acceptor/turn/acceptor.js';
+import type { Word } from '../commands/find-keys.js';
+import type { Command } from '../commands/table.js';
+import { CONN_AUTHENTICATED, CONN_RESTRICTED } from '../engine/layout/connection.js';
+import { Failure } from '../message/value.js';
 
 export interface AccessOptions {
   readonly acceptor: Acceptor;

@@ -1,15 +1,15 @@
 /** Per-client state that is not part of the connection: identity, settings, subscriptions and tracking. */
 
-import { isLoopback } from '../message/client-address.js';
-import type { Command } from '../commands/table.js';
 import { textOf } from '../acceptor/acl/latin1.js';
 import { DEFAULT_USER } from '../acceptor/acl/user.js';
 import type { ClientSocket } from '../acceptor/connection/client-socket.js';
 import type { Connection } from '../acceptor/connection/connection.js';
+import type { Command } from '../commands/table.js';
+import { isLoopback } from '../message/client-address.js';
 import type { RespSubscriber } from '../pubsub/resp-subscriber.js';
-import type { Watcher } from './watcher.js';
 import type { IdleWatch } from './idle.js';
 import type { TrackingState } from './tracking-state.js';
+import type { Watcher } from './watcher.js';
 
 /** The address shown for in-process clients. */
 const IN_PROCESS = 'in-process:0';
@@ -94,4 +94,3 @@ function addressText({ inProcess, path }: ClientSocket, host: string | undefined
 export function isLocal({ inProcess = false, path, remoteAddress }: ClientSocket): boolean {
   return inProcess || path !== undefined || isLoopback(remoteAddress);
 }
-

@@ -3,12 +3,12 @@
  * uses, for example `ClientParts & Environment`.
  */
 
+import type { Connection } from '../acceptor/connection/connection.js';
+import type { Reference } from '../acceptor/shards/reference.js';
 import type { Spelled } from '../commands/spelling.js';
 import type { Command } from '../commands/table.js';
 import { Failure, type Value } from '../message/value.js';
 import type { Client } from './client.js';
-import type { Connection } from '../acceptor/connection/connection.js';
-import type { Reference } from '../acceptor/shards/reference.js';
 
 export interface CommandContext<Parts = object> extends Spelled {
   readonly server: Parts;

@@ -1,7 +1,8 @@
 /** Decides which clients are told another role than this node has. Some clients refuse a node by its role alone. */
+
+import type { Client } from '../clients/client.js';
 import type { Command } from '../commands/table.js';
 import type { Config } from '../config/index.js';
-import type { Client } from '../clients/client.js';
 
 /** What a client may send to a real Sentinel before it asks for the server's mode. */
 const SENTINEL_GREETING: ReadonlySet<string> = new Set(['auth', 'hello', 'ping', 'info', 'role', 'sentinel']);

@@ -1,10 +1,10 @@
 /** The status document for cluster, log and nodes. Used by RAFT STATUS, HTTP, the dashboard and `ringshard cluster`. */
 
+import { LOADING } from '../acceptor/scheduling/gate.js';
 import { hostPortText } from '../message/client-address.js';
 import type { QuorumStatus, SnapshotProgress, SnapshotStatus } from '../message/consensus.js';
 import type { PaxosStatus } from '../message/registers.js';
 import { NOT_JOINED } from '../partition/membership/join-protocol.js';
-import { LOADING } from '../acceptor/scheduling/gate.js';
 import type { Asker } from './cluster.js';
 import type { ClusterParts } from './parts.js';
 

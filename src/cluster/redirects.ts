@@ -4,16 +4,16 @@
  * partitioned cluster the same clients are redirected to other groups (CONN_CLUSTERED, partition/routing).
  */
 
-import { endpointOf } from '../message/endpoint.js';
+import type { ConnectionRecords } from '../acceptor/connection/connection-records.js';
 import { slotOf } from '../base/slots.js';
+import type { Client } from '../clients/client.js';
+import type { Clients } from '../clients/clients.js';
 import { firstKey } from '../commands/find-keys.js';
 import type { Command } from '../commands/table.js';
 import type { LiveConfig } from '../config/index.js';
 import { CONN_CLUSTERED, CONN_REDIRECTED, CONN_SCREENED } from '../engine/layout/connection.js';
+import { endpointOf } from '../message/endpoint.js';
 import { Failure } from '../message/value.js';
-import type { Client } from '../clients/client.js';
-import type { Clients } from '../clients/clients.js';
-import type { ConnectionRecords } from '../acceptor/connection/connection-records.js';
 import type { Groups } from '../partition/groups.js';
 import { hasKeys } from '../partition/routing/route-table.js';
 import { CAREFUL_HOPS } from '../partition/routing/routing.js';

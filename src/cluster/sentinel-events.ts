@@ -1,9 +1,10 @@
 /** Publishes Sentinel's events to this node's subscribers. Each node tells its own. */
-import { eventsBetween, type SentinelEvent } from './view/sentinel.js';
-import type { Topology } from './view/topology.js';
+
 import type { Environment } from '../acceptor/environment.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import type { Cluster } from './cluster.js';
+import { eventsBetween, type SentinelEvent } from './view/sentinel.js';
+import type { Topology } from './view/topology.js';
 
 type Parts = Pick<Environment, 'config' | 'elapsed'> & Pick<PubSubParts, 'pubsub'> & { readonly cluster: Cluster };
 

@@ -96,7 +96,7 @@ export interface SubcommandSpec {
   /** The arguments, in the notation of syntax.ts. Omitted if there are none or the notation cannot express them. */
   readonly syntax?: string;
   readonly flags?: readonly CommandFlag[];
-  /** ACL categories beyond those that follow from the flags (categories.ts). */
+  /** ACL categories beyond those that follow from the flags (table.ts). */
   readonly categories?: readonly Category[];
   /** Redis's command tips, for cluster clients and proxies. */
   readonly tips?: readonly string[];

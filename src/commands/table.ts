@@ -5,9 +5,7 @@
  *   1 ...   engine commands, including subcommands (OBJECT ENCODING) and internal.ts: permanent ids (numbers.ts)
  *   then    acceptor commands and their subcommands: ids are stable only within one build
  */
-
 import { COMMAND_MAX } from '../engine/layout/command.js';
-import { categoriesOf } from './categories.js';
 import { BITS } from './definitions/bits.js';
 import { CLIENT } from './definitions/client.js';
 import { CLUSTER } from './definitions/cluster.js';
@@ -36,6 +34,7 @@ import { TRANSACTIONS } from './definitions/transactions.js';
 import { type KeySpec, keyAt } from './key-spec.js';
 import { NUMBERED } from './numbers.js';
 import type { Category, CommandFlag, CommandSpec, Group, InternalSpec, Place, SubcommandSpec } from './spec.js';
+import { CATEGORIES } from './spec.js';
 
 /** A table entry with its derived fields. */
 export interface Command {
@@ -229,4 +228,19 @@ function mayHaveSeveral({ keys = [], keyPatterns }: CommandSpec): boolean {
 /** Whether the acceptor passes the command to its shards as a frame, without decoding the arguments. */
 export function runsAsFrame(command: Command | undefined): boolean {
   return command !== undefined && (command.isCrossShard || command.spec.split !== undefined);
+}
+
+/**
+ * A command's ACL categories: those of its entry and those that follow from its flags. The rule is Redis's own; the
+ * result is in Redis's order.
+ */
+function categoriesOf(flags: ReadonlySet<CommandFlag>, explicit: readonly Category[] | undefined): readonly Category[] {
+  const found = new Set<Category>(explicit);
+  if (flags.has('write')) found.add('write');
+  if (flags.has('readonly') && !found.has('scripting')) found.add('read');
+  if (flags.has('admin')) found.add('admin').add('dangerous');
+  if (flags.has('pubsub')) found.add('pubsub');
+  if (flags.has('blocking')) found.add('blocking');
+  found.add(flags.has('fast') ? 'fast' : 'slow');
+  return CATEGORIES.filter((category) => found.has(category));
 }

@@ -2,12 +2,13 @@
  * The connections of one embedded client. Ordinary calls share one. A call that may wait gets another to itself, so it
  * delays no other call.
  */
-import type { ClientParts } from '../clients/parts.js';
+
 import { InProcessClient, type InProcessClientOptions } from '../clients/in-process/client.js';
 import type { InProcessParts } from '../clients/in-process/connection.js';
 import { type Reply, ReplyError } from '../clients/in-process/reply-parser.js';
 import type { Word } from '../clients/in-process/request-writer.js';
 import { transactionOutcome } from '../clients/in-process/transaction.js';
+import type { ClientParts } from '../clients/parts.js';
 import { type Command, commandByName } from '../commands/table.js';
 
 type Parts = InProcessParts & ClientParts & { readonly isStopping: () => boolean };

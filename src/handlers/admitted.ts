@@ -1,14 +1,15 @@
 /** With a log: a write that the framer has not charged for its result waits for replication/memory/admission.ts. */
+
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { Answer, CommandContext, Handler } from '../clients/handler.js';
+import type { ClusterParts } from '../cluster/parts.js';
 import { growthOf } from '../commands/growth.js';
 import { FRAME_ARGC } from '../engine/layout/batch.js';
 import { GROWTH_ELEMENT } from '../engine/layout/growth-kinds.js';
 import { Failure } from '../message/value.js';
-import type { ClusterParts } from '../cluster/parts.js';
-import type { Answer, CommandContext, Handler } from '../clients/handler.js';
-import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Admission } from '../replication/memory/admission.js';
 import { READ_ARGS_MAX } from '../replication/memory/estimate.js';
-import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 
 type Parts = RequestParts & SchedulingParts & ClusterParts;
 

@@ -3,18 +3,19 @@
  *
  * Next: blocking/blocking.ts.
  */
-import { type Command, commandById } from '../commands/table.js';
-import { FRAME_COMMAND } from '../engine/layout/batch.js';
-import { Failure } from '../message/value.js';
-import type { BlockingParts } from '../blocking/blocking.js';
-import { Call } from '../blocking/call.js';
-import type { ClientParts } from '../clients/parts.js';
-import type { ClusterParts } from '../cluster/parts.js';
+
 import type { Connection } from '../acceptor/connection/connection.js';
-import type { Answer, CommandContext } from '../clients/handler.js';
 import { NO_MEMORY } from '../acceptor/internal/internal-requests.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import { type AcceptorReply, copyToHeap } from '../acceptor/turn/acceptor-requests.js';
+import type { BlockingParts } from '../blocking/blocking.js';
+import { Call } from '../blocking/call.js';
+import type { Answer, CommandContext } from '../clients/handler.js';
+import type { ClientParts } from '../clients/parts.js';
+import type { ClusterParts } from '../cluster/parts.js';
+import { type Command, commandById } from '../commands/table.js';
+import { FRAME_COMMAND } from '../engine/layout/batch.js';
+import { Failure } from '../message/value.js';
 
 type Parts = RequestParts & Pick<ClusterParts, 'replication'> & ClientParts & BlockingParts;
 

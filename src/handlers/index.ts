@@ -1,6 +1,14 @@
 /** The handlers of all commands that the acceptor answers itself. router.ts looks them up by full command name. */
-
-import type { Handlers } from '../clients/handler.js';
+import type { Handler, Handlers } from '../clients/handler.js';
+import { commandHelp } from '../commands/replies/command-docs.js';
+import { type Command, PUBLIC_COMMANDS } from '../commands/table.js';
+import { MONITOR_HANDLERS } from '../request/monitor.js';
+import { SCRIPT_DEBUG_HANDLERS } from '../transactions/eval/debug.js';
+import { EVAL_HANDLERS } from '../transactions/eval/eval.js';
+import { SCRIPT_CHANGE_HANDLERS, SCRIPT_HANDLERS } from '../transactions/eval/script-command.js';
+import { FUNCTION_CHANGE_HANDLERS } from '../transactions/functions/change.js';
+import { FUNCTION_SHOW_HANDLERS } from '../transactions/functions/show.js';
+import { withTransactions } from '../transactions/multi/index.js';
 import { ACL_HANDLERS } from './acl/index.js';
 import { CLIENT_HANDLERS } from './client/client.js';
 import { CONNECTION_HANDLERS } from './client/connection.js';
@@ -10,6 +18,7 @@ import { CLIENT_TRACKING_HANDLERS } from './client/tracking.js';
 import { CLUSTER_CHANGE_HANDLERS } from './cluster/change.js';
 import { CLUSTER_CLIENT_HANDLERS } from './cluster/client.js';
 import { CLUSTER_MIGRATION_HANDLERS } from './cluster/migration.js';
+import { SENTINEL_HANDLERS } from './cluster/sentinel.js';
 import { CLUSTER_SHOW_HANDLERS } from './cluster/show.js';
 import { CLUSTER_STATS_HANDLERS } from './cluster/slot-stats.js';
 import { CLUSTER_SLOT_HANDLERS } from './cluster/slots.js';
@@ -17,22 +26,14 @@ import { DEBUG_HANDLERS } from './debug/index.js';
 import { KEY_PROFILE_HANDLERS } from './diagnostics/key-profile.js';
 import { LATENCY_HANDLERS } from './diagnostics/latency.js';
 import { MEMORY_HANDLERS } from './diagnostics/memory.js';
-import { MONITOR_HANDLERS } from '../request/monitor.js';
 import { SLOWLOG_HANDLERS } from './diagnostics/slowlog.js';
 import { TOP_KEYS_HANDLERS } from './diagnostics/top-keys.js';
-import { onAllGroups } from './partition/everywhere/code.js';
-import { FUNCTION_CHANGE_HANDLERS } from '../transactions/functions/change.js';
-import { FUNCTION_SHOW_HANDLERS } from '../transactions/functions/show.js';
-import { GROUP_HANDLERS } from './partition/index.js';
-import { HELP_HANDLERS } from './help.js';
 import type { InfoParts } from './info/index.js';
 import { INFO_HANDLERS } from './info/index.js';
+import { onAllGroups } from './partition/everywhere/code.js';
+import { GROUP_HANDLERS } from './partition/index.js';
 import { PUBSUB_HANDLERS } from './pubsub.js';
 import { PUBSUB_CENSUS_HANDLERS } from './pubsub-census.js';
-import { SCRIPT_DEBUG_HANDLERS } from '../transactions/eval/debug.js';
-import { EVAL_HANDLERS } from '../transactions/eval/eval.js';
-import { SCRIPT_CHANGE_HANDLERS, SCRIPT_HANDLERS } from '../transactions/eval/script-command.js';
-import { SENTINEL_HANDLERS } from './cluster/sentinel.js';
 import { COMMAND_HANDLERS } from './server/command.js';
 import { CONFIG_HANDLERS } from './server/config.js';
 import { KILL_SCRIPT_HANDLERS } from './server/kill-script.js';
@@ -41,7 +42,18 @@ import { REPLICATION_HANDLERS } from './server/replication.js';
 import { SAVE_HANDLERS } from './server/save.js';
 import { SERVER_HANDLERS } from './server/server.js';
 import { SYNC_HANDLERS } from './server/sync.js';
-import { withTransactions } from '../transactions/multi/index.js';
+
+function helpOf(command: Command): Handler {
+  return () => commandHelp(command);
+}
+
+/** The HELP subcommand of every container command, generated from the command table. */
+export const HELP_HANDLERS: Handlers = Object.fromEntries(
+  PUBLIC_COMMANDS.filter(({ subcommands }) => subcommands.has('help')).map((command) => [
+    `${command.name}|help`,
+    helpOf(command),
+  ]),
+);
 
 export const HANDLERS: Handlers<InfoParts> = withTransactions<InfoParts>({
   ...CONNECTION_HANDLERS,

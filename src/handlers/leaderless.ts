@@ -1,5 +1,9 @@
 /** The router's part on a server with a leaderless database: refusals, and the requests that leaderless/requests/quick.ts leaves. */
 import { performance } from 'node:perf_hooks';
+import { textOf } from '../acceptor/acl/latin1.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import { type Answer, type CommandContext, NO_REPLY, Pieces } from '../clients/handler.js';
+import type { ClientParts } from '../clients/parts.js';
 import { isWord } from '../commands/find-keys.js';
 import {
   isOnWholeDatabase,
@@ -12,16 +16,12 @@ import {
 import { runsScript } from '../commands/queueing.js';
 import type { Command } from '../commands/table.js';
 import { FRAME_ARGC } from '../engine/layout/batch.js';
-import { Failure, Status } from '../message/value.js';
-import { textOf } from '../acceptor/acl/latin1.js';
-import type { ClientParts } from '../clients/parts.js';
-import { hasKeys } from '../partition/routing/route-table.js';
-import { type Answer, type CommandContext, NO_REPLY, Pieces } from '../clients/handler.js';
-import type { RequestParts } from '../acceptor/internal/parts.js';
 import { ARGUMENTS_MAX, callOf, errorOf, REQUEST_BYTES_MAX } from '../leaderless/requests/calls.js';
 import type { LeaderlessParts, RegisterCall } from '../leaderless/requests/leaderless.js';
-import type { ScriptParts } from '../transactions/scripts/scripts.js';
+import { Failure, Status } from '../message/value.js';
+import { hasKeys } from '../partition/routing/route-table.js';
 import { byteString } from '../transactions/eval/eval.js';
+import type { ScriptParts } from '../transactions/scripts/scripts.js';
 
 type Context = CommandContext<RequestParts & ClientParts & ScriptParts & LeaderlessParts>;
 

@@ -2,22 +2,23 @@
  * PUBSUB. In a cluster a message reaches the subscribers of all nodes, so these count and list them all
  * (replication/peers/census.ts). Scripts and transactions cannot wait for other nodes, and see only this one.
  */
-import { matchesGlob } from '../base/glob.js';
-import { liveGroups } from '../partition/protocol/map.js';
-import type { ClusterParts } from '../cluster/parts.js';
+
 import type { Environment } from '../acceptor/environment.js';
-import type { Answer, CommandContext, Handler, Handlers } from '../clients/handler.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { Steps } from '../acceptor/scheduling/slices.js';
+import { matchesGlob } from '../base/glob.js';
+import type { Answer, CommandContext, Handler, Handlers } from '../clients/handler.js';
+import { nameOf } from '../clients/tracking/tracking.js';
+import type { ClusterParts } from '../cluster/parts.js';
+import { liveGroups } from '../partition/protocol/map.js';
 import type { Name } from '../pubsub/delivery.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import type { TopicKind } from '../pubsub/registry.js';
 import { type CensusTopic, eachName, mapped, packNames } from '../replication/peers/census.js';
-import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
-import type { Steps } from '../acceptor/scheduling/slices.js';
-import { nameOf } from '../clients/tracking/tracking.js';
 import { wrongArguments } from '../request/arguments.js';
-import { speaksToAll, waiting } from './partition/everywhere/helpers.js';
 import { LongArray } from '../request/long-reply.js';
+import { speaksToAll, waiting } from './partition/everywhere/helpers.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & PubSubParts & ClusterParts;
 type Context = CommandContext<Parts>;

@@ -3,21 +3,21 @@
  * in pubsub/publisher.ts. For PUBSUB see pubsub-census.ts.
  */
 
+import { mayListen } from '../acceptor/acl/check.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { Steps } from '../acceptor/scheduling/slices.js';
+import type { Client } from '../clients/client.js';
+import { type Answer, type CommandContext, type Handler, type Handlers, NO_REPLY } from '../clients/handler.js';
+import { nameOf } from '../clients/tracking/tracking.js';
 import { PROTOCOL_RESP3 } from '../engine/layout/batch.js';
 import { CONN_SUBSCRIBED } from '../engine/layout/connection.js';
 import { Failure } from '../message/value.js';
-import { mayListen } from '../acceptor/acl/check.js';
-import type { Client } from '../clients/client.js';
-import { type Answer, type CommandContext, type Handler, type Handlers, NO_REPLY } from '../clients/handler.js';
-import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Name } from '../pubsub/delivery.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import type { TopicKind } from '../pubsub/registry.js';
 import { RespSubscriber } from '../pubsub/resp-subscriber.js';
 import type { OwnTopics } from '../pubsub/topics.js';
-import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
-import type { Steps } from '../acceptor/scheduling/slices.js';
-import { nameOf } from '../clients/tracking/tracking.js';
 import { inSlices } from '../request/in-slices.js';
 
 type Parts = RequestParts & SchedulingParts & PubSubParts;

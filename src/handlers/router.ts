@@ -4,6 +4,28 @@
  * multi-shard/spread.ts, and PUBLISH to pubsub/quick-publish.ts.
  */
 
+import { refusalOf } from '../acceptor/acl/check.js';
+import type { Connection } from '../acceptor/connection/connection.js';
+import type { Environment } from '../acceptor/environment.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../acceptor/turn/acceptor-requests.js';
+import { staysFrame } from '../acceptor/turn/acceptor-requests.js';
+import type { BlockingParts } from '../blocking/blocking.js';
+import type { Call } from '../blocking/call.js';
+import {
+  type Answer,
+  type CommandContext,
+  Displaced,
+  type Handler,
+  type Handlers,
+  NO_REPLY,
+  type QuickHandler,
+} from '../clients/handler.js';
+import type { ClientParts } from '../clients/parts.js';
+import type { TrackingParts } from '../clients/tracking/parts.js';
+import { noteGreeting } from '../cluster/announced-role.js';
+import type { ClusterParts } from '../cluster/parts.js';
 import { isPausable } from '../commands/pausable.js';
 import { requestText } from '../commands/replies/command-docs.js';
 import { spelledNames } from '../commands/spelling.js';
@@ -23,53 +45,31 @@ import {
   LOCAL_UNKNOWN,
   LOCAL_UNROUTED,
 } from '../engine/layout/connection.js';
-import { Failure } from '../message/value.js';
-import { refusalOf } from '../acceptor/acl/check.js';
-import type { BlockingParts } from '../blocking/blocking.js';
-import type { Call } from '../blocking/call.js';
-import type { ClientParts } from '../clients/parts.js';
-import { noteGreeting } from '../cluster/announced-role.js';
-import type { ClusterParts } from '../cluster/parts.js';
-import type { Connection } from '../acceptor/connection/connection.js';
-import type { Environment } from '../acceptor/environment.js';
-import { hasKeys } from '../partition/routing/route-table.js';
-import {
-  type Answer,
-  type CommandContext,
-  Displaced,
-  type Handler,
-  type Handlers,
-  NO_REPLY,
-  type QuickHandler,
-} from '../clients/handler.js';
-import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { LeaderlessParts } from '../leaderless/requests/leaderless.js';
 import { QuickLeaderless } from '../leaderless/requests/quick.js';
+import { Failure } from '../message/value.js';
+import { hasKeys } from '../partition/routing/route-table.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import { QuickPublish } from '../pubsub/quick-publish.js';
-import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
-import type { ScriptParts } from '../transactions/scripts/scripts.js';
-import { isRefusal } from '../stats/command-stats.js';
-import type { StatsParts } from '../stats/parts.js';
-import type { TrackingParts } from '../clients/tracking/parts.js';
-import type { WatchParts } from '../transactions/watches.js';
-import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../acceptor/turn/acceptor-requests.js';
-import { staysFrame } from '../acceptor/turn/acceptor-requests.js';
-import { afterAdmission } from './admitted.js';
-import { QuickCalls, runAsCall } from './blocking.js';
 import { decodeArguments } from '../request/decode-arguments.js';
-import { refusalToMonitor } from '../request/monitor.js';
-import { runOnGroups, scopeOf } from './partition/everywhere/keyspace.js';
-import { flushLeaderlessToo, isLeaderless, leaderlessRefusal, runLeaderless } from './leaderless.js';
 import { encodeAnswer, failureOf, measure, wordsOfFrame } from '../request/measure.js';
+import { refusalToMonitor } from '../request/monitor.js';
 import { rememberKeys } from '../request/remember-keys.js';
-import { screenKeys } from './multi-shard/screen-keys.js';
-import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
 import { RequestContext, type ResolvedRequest } from '../request/request-context.js';
 import { isLow, noteSizes } from '../request/sizes.js';
 import { noteTime, reachesSlowThreshold } from '../request/timing.js';
+import { isRefusal } from '../stats/command-stats.js';
+import type { StatsParts } from '../stats/parts.js';
 import { divertWatch } from '../transactions/multi/divert.js';
 import { confirmQueued, reject } from '../transactions/multi/queueing.js';
+import type { ScriptParts } from '../transactions/scripts/scripts.js';
+import type { WatchParts } from '../transactions/watches.js';
+import { afterAdmission } from './admitted.js';
+import { QuickCalls, runAsCall } from './blocking.js';
+import { flushLeaderlessToo, isLeaderless, leaderlessRefusal, runLeaderless } from './leaderless.js';
+import { screenKeys } from './multi-shard/screen-keys.js';
+import { runOnGroups, scopeOf } from './partition/everywhere/keyspace.js';
+import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
 import { SHOWN_MAX, UnknownCommands } from './unknown.js';
 
 /** The command or subcommand to run, and its arguments without the names. */

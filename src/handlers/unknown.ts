@@ -1,12 +1,12 @@
 /** Errors for unknown commands: typos, HTTP requests from browsers, and unsupported Redis or module commands. */
 
+import type { Connection } from '../acceptor/connection/connection.js';
 import { absentTopic } from '../commands/absent.js';
 import { unknownSubcommand } from '../commands/replies/command-docs.js';
 import type { Command } from '../commands/table.js';
 import { textOfBytes } from '../config/index.js';
 import type { Logger } from '../logger/index.js';
 import { Failure } from '../message/value.js';
-import type { Connection } from '../acceptor/connection/connection.js';
 
 /** Errors quote at most this many characters of the arguments, as in Redis. */
 export const SHOWN_MAX = 128;

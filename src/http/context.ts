@@ -1,11 +1,11 @@
 /** State shared by the HTTP handlers, including the in-process clients that carry their commands to the acceptor. */
 
 import type { User } from '../acceptor/acl/user.js';
-import type { InfoParts } from '../handlers/info/index.js';
 import type { Connection } from '../acceptor/connection/connection.js';
 import { InProcessClient } from '../clients/in-process/client.js';
 import { ROUTE_HERE } from '../engine/layout/bins.js';
 import { SHARDS_MAX } from '../engine/layout/placement.js';
+import type { InfoParts } from '../handlers/info/index.js';
 import { Listeners } from './channels/listeners.js';
 import { Tickets } from './channels/tickets.js';
 import { History } from './history/history.js';

@@ -1,11 +1,11 @@
 /** Health checks for supervisors and load balancers: /livez, /readyz and /healthz. */
 
-import type { ClientParts } from '../clients/parts.js';
-import type { ClusterParts } from '../cluster/parts.js';
 import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Lifecycle } from '../acceptor/lifecycle.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { ClientParts } from '../clients/parts.js';
+import type { ClusterParts } from '../cluster/parts.js';
 import type { StatsParts } from '../stats/parts.js';
 import { VERSION } from '../version.js';
 

@@ -1,8 +1,8 @@
 /** Error responses as application/problem+json (RFC 9457). */
 
 import { type ServerResponse, STATUS_CODES } from 'node:http';
-import { ReplyError } from '../clients/in-process/reply-parser.js';
 import { ownValue } from '../base/own.js';
+import { ReplyError } from '../clients/in-process/reply-parser.js';
 
 export const PROBLEM_TYPE = 'application/problem+json';
 

@@ -1,14 +1,14 @@
 /** Checks that router.ts and upgrade.ts apply to every request: Host, Origin (CORS) and authentication. */
-
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { isIP } from 'node:net';
 import type { User } from '../acceptor/acl/user.js';
-import type { Access } from '../clients/access.js';
-import { isLoopback } from '../message/client-address.js';
-import type { ClientParts } from '../clients/parts.js';
+import { DEFAULT_USER } from '../acceptor/acl/user.js';
+import type { Users } from '../acceptor/acl/users.js';
 import type { Environment } from '../acceptor/environment.js';
+import type { Access } from '../clients/access.js';
+import type { ClientParts } from '../clients/parts.js';
 import { type Command, commandByFullName } from '../commands/table.js';
-import { credentialsOf } from './credentials.js';
-import { hostName, isKnownHost } from './hosts.js';
+import { isLoopback } from '../message/client-address.js';
 import { Problem } from './problem.js';
 import { SERVER, type Target } from './target.js';
 
@@ -138,4 +138,44 @@ function applyCors(
   });
   res.end();
   return true;
+}
+
+interface Credentials {
+  readonly user: string;
+  readonly password: Buffer;
+}
+
+/**
+ * Parses Basic and Bearer credentials. User names are latin1 strings. Undefined for a missing or unsupported
+ * Authorization header. A Bearer token is the default user's password, unless it has the form `name:password` and that
+ * user exists.
+ */
+export function credentialsOf(header: string | undefined, users: Users): Credentials | undefined {
+  const match = /^(bearer|basic) +(\S+)$/i.exec(header ?? '');
+  const [, scheme = '', given = ''] = match ?? [];
+  if (scheme === '') return undefined;
+  const isToken = scheme.toLowerCase() === 'bearer';
+  const text = isToken ? given : Buffer.from(given, 'base64').toString('latin1');
+  const colon = text.indexOf(':');
+  const name = text.slice(0, Math.max(colon, 0));
+  if (isToken && users.get(name) === undefined) return { user: DEFAULT_USER, password: Buffer.from(text, 'latin1') };
+  if (colon < 0) return undefined;
+  return { user: name === '' ? DEFAULT_USER : name, password: Buffer.from(text.slice(colon + 1), 'latin1') };
+}
+
+/** The host's name or address in a Host header, in lower case and without the port. */
+function hostName(header: string): string {
+  const match = /^(\[[0-9a-f:.%]+\]|[^:]*)(?::\d*)?$/i.exec(header.trim());
+  return (match?.[1] ?? '').toLowerCase().replace(/^\[|\]$/g, '');
+}
+
+/**
+ * Checks the Host header, against DNS rebinding. A site can point its own name at the server to become same-origin, but
+ * the Host header still carries that name. IP addresses cannot be rebound, so they are always accepted.
+ */
+export function isKnownHost(header: string, names: readonly string[]): boolean {
+  const name = hostName(header).replace(/\.$/, '');
+  if (name === '') return false;
+  if (name === 'localhost' || name.endsWith('.localhost') || isIP(name) !== 0) return true;
+  return names.includes('*') || names.includes(name);
 }

@@ -6,7 +6,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import type { User } from '../acceptor/acl/user.js';
-import { admit, assertMayRun, METHODS } from './request-checks.js';
 import type { Api } from './api/app.js';
 import type { BulkHandler } from './api/bulk.js';
 import { mediaTypeOf, readBody } from './body.js';
@@ -23,6 +22,7 @@ import { METRICS_TYPE } from './metrics/text.js';
 import { dashboardStats } from './page/stats.js';
 import { topKeys } from './page/top-keys.js';
 import { Problem } from './problem.js';
+import { admit, assertMayRun, METHODS } from './request-checks.js';
 import { sendChunks, sendEmpty, sendJson } from './send.js';
 import { checkParameters, SERVER, type Target, targetOf } from './target.js';
 

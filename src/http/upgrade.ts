@@ -5,13 +5,13 @@ import type { Socket } from 'node:net';
 import type { WebSocket, WebSocketServer } from 'ws';
 import type { User } from '../acceptor/acl/user.js';
 import { REPORT_BUG } from '../logger/index.js';
-import { admit, hostOf, isForbiddenOrigin } from './request-checks.js';
 import { CHANNELS_PATH, nameOfPath } from './channels/names.js';
 import { checkChannel } from './channels/permission.js';
 import { SOCKET_PATH } from './channels/resource.js';
 import type { Chat } from './chat/chat.js';
 import type { HttpContext } from './context.js';
 import { Problem, problemOf, sendProblem } from './problem.js';
+import { admit, hostOf, isForbiddenOrigin } from './request-checks.js';
 import { checkParameters, type Target, targetOf } from './target.js';
 
 const CHAT_SOCKET_PATH = '/chat/socket';

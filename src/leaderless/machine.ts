@@ -1,11 +1,12 @@
 /** Runs commands on a register's value: loads it into a scratch database, calls the engine, and reads it back. */
-import { Abort } from '../transactions/session/abort.js';
+
 import { type Command, commandById, commandId } from '../commands/table.js';
 import { WRONG_ARITY } from '../commands/texts/templates.js';
 import { TEXTS } from '../commands/texts.js';
 import type { RegisterCommand } from '../message/registers.js';
 import type { Machine, Outcome, Value } from '../paxos/ports.js';
 import { type Callable, findCallable, matchesArity } from '../transactions/runner/callable.js';
+import { Abort } from '../transactions/session/abort.js';
 import { Budget, ENCODED_MAX, READ_ALLOWANCE, ROUND_MS, TOO_LARGE, TOO_LONG, TOO_MANY } from './limits.js';
 import { named, textOf } from './private-shard.js';
 import { Scratch } from './scratch.js';

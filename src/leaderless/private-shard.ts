@@ -1,8 +1,9 @@
 /** A shard that belongs to one thread and serves no clients. It has one database, and evicts nothing. */
-import type { Argument, Reply, SessionHost } from '../transactions/session/types.js';
+
 import { type Command, commandByFullName } from '../commands/table.js';
 import { PAGE } from '../engine/layout/memory.js';
 import { POLICY_NONE } from '../engine/layout/policy.js';
+import type { Argument, Reply, SessionHost } from '../transactions/session/types.js';
 import { Engine, type HashKey, reserveMemory } from '../wasm/engine.js';
 
 const RESERVE_PAGES = 4096;

@@ -1,7 +1,5 @@
 /** The database in which commands meet a register's value. It holds one key at a time, and refuses all others. */
-import { routeOf } from '../transactions/session/routes.js';
-import { Session } from '../transactions/session/session.js';
-import type { Argument, Reply } from '../transactions/session/types.js';
+
 import { eachKey } from '../commands/find-keys.js';
 import { hasOneKey, readsByPattern } from '../commands/leaderless.js';
 import type { Command } from '../commands/table.js';
@@ -9,6 +7,9 @@ import { CLOCK_AHEAD } from '../engine/layout/control.js';
 import { CONTROL, PAGE } from '../engine/layout/memory.js';
 import type { Value } from '../paxos/ports.js';
 import { replyOf } from '../transactions/runner/convert/from-resp.js';
+import { routeOf } from '../transactions/session/routes.js';
+import { Session } from '../transactions/session/session.js';
+import type { Argument, Reply } from '../transactions/session/types.js';
 import { copyBytes } from '../wasm/copy.js';
 import type { Engine } from '../wasm/engine.js';
 import { LENGTH_MAX, USAGE_MAX } from './limits.js';

@@ -1,10 +1,10 @@
 /** An acceptor's registers in memory: plain strings in a private shard. */
 
-import { Session } from '../transactions/session/session.js';
 import { SHARD_MAX_PAGES } from '../engine/layout/budget.js';
 import { REQUESTS } from '../engine/layout/memory.js';
 import { cursorAtHash, hashReached } from '../message/scan-cursor.js';
 import type { StoredPage } from '../paxos/ports.js';
+import { Session } from '../transactions/session/session.js';
 import { copyOf } from '../wasm/copy.js';
 import type { Engine } from '../wasm/engine.js';
 import { argumentOf, countOf, hasFailed, named, privateShard, soleOwner, textOf } from './private-shard.js';

@@ -1,6 +1,6 @@
 /** The server's log: lines like Redis's, or JSON; on standard output or in a file. */
-import { jsonLine } from './json-line.js';
 import { LineFile } from './line-file.js';
+import type { LogEvent } from './redis-line.js';
 import { type LogFields, type LogLevel, redisLine } from './redis-line.js';
 
 export type { LogFields, LogLevel } from './redis-line.js';
@@ -99,4 +99,21 @@ export class Logger {
   close(): void {
     this.#file?.close();
   }
+}
+
+/** Formats a server log event as one line of JSON. */
+function jsonLine({ level, timeMs, pid, message, fields }: LogEvent): string {
+  const head = { level, time: new Date(timeMs).toISOString(), pid };
+  try {
+    return `${JSON.stringify({ ...head, ...fields, msg: message }, readable)}\n`;
+  } catch {
+    // Fields that cannot be serialised must not make logging fail.
+    return `${JSON.stringify({ ...head, msg: message })}\n`;
+  }
+}
+
+function readable(_name: string, value: unknown): unknown {
+  if (typeof value === 'bigint') return String(value);
+  if (!(value instanceof Error)) return value;
+  return { type: value.name, message: value.message, stack: value.stack };
 }

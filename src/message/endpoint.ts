@@ -16,10 +16,7 @@ export function endpointOf({ host, address }: Endpoints, type: EndpointType): st
 }
 
 /** The node's endpoints other than the preferred one. */
-export function otherEndpointsOf(
-  { host, address: { hostname } }: Endpoints,
-  type: EndpointType,
-): Map<string, string> {
+export function otherEndpointsOf({ host, address: { hostname } }: Endpoints, type: EndpointType): Map<string, string> {
   return new Map([
     ...(type === 'ip' ? [] : [['ip', host] as const]),
     ...(type === 'hostname' || hostname === '' ? [] : [['hostname', hostname] as const]),

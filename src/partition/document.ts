@@ -3,6 +3,11 @@
 import { BINS } from '../engine/layout/bins.js';
 import { hostPortText } from '../message/client-address.js';
 import { hostAddressOf, isGuest } from '../message/guest-address.js';
+import { DOWN_MS, type Gossip, type Heard, type Reach } from './gossip.js';
+import { gatheringOf } from './plan/drain.js';
+import { isSeating } from './plan/seats.js';
+import { nextStep } from './plan/steps.js';
+import { upGroups, type View } from './plan/view.js';
 import {
   binsOf,
   type ClusterMap,
@@ -14,12 +19,7 @@ import {
   memoryShareOf,
   slotRanges,
 } from './protocol/map.js';
-import { gatheringOf } from './plan/drain.js';
-import { isSeating } from './plan/seats.js';
-import { nextStep } from './plan/steps.js';
-import { upGroups, type View } from './plan/view.js';
 import type { MoveReport } from './protocol/report.js';
-import { DOWN_MS, type Gossip, type Heard, type Reach } from './gossip.js';
 
 export interface GroupNodeDocument {
   readonly name: string;

@@ -3,12 +3,12 @@
  * when its group has changed it. Guests hear through their host.
  */
 import { createHash } from 'node:crypto';
-import { type ClusterMap, type GroupId, type GroupNode, liveGroups, residentsOf } from './protocol/map.js';
-import { checkMap } from './protocol/parse.js';
-import type { GroupReport } from './protocol/report.js';
 import type { Environment } from '../acceptor/environment.js';
 import { LOADING } from '../acceptor/scheduling/gate.js';
 import type { Links } from './links/links.js';
+import { type ClusterMap, type GroupId, type GroupNode, liveGroups, residentsOf } from './protocol/map.js';
+import { checkMap } from './protocol/parse.js';
+import type { GroupReport } from './protocol/report.js';
 import type { GroupReplica } from './replica.js';
 
 export const GOSSIP_MS = 1000;

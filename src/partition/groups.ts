@@ -1,20 +1,6 @@
 /** A node's part in a partitioned cluster (docs/partitioning.md). It is idle while the cluster is not partitioned. */
 import type { HostPort } from '../message/client-address.js';
 import type { ConsensusStatus } from '../message/consensus.js';
-import type { Change } from './protocol/changes.js';
-import {
-  binsOf,
-  type ClusterMap,
-  findGroup,
-  type GroupId,
-  groupIdOf,
-  homeOf,
-  liveGroups,
-} from './protocol/map.js';
-import { checkMap } from './protocol/parse.js';
-import { Transits } from './plan/transits.js';
-import type { View } from './plan/view.js';
-import type { GroupReport } from './protocol/report.js';
 import type { PeerQuestions } from '../replication/peers/peer-questions.js';
 import type { BinData } from './bin-data.js';
 import { type GroupsDocument, groupsDocument } from './document.js';
@@ -27,6 +13,12 @@ import { LogCheck } from './membership/log-check.js';
 import { Membership } from './membership/membership.js';
 import { currentView, type MembershipParts } from './membership/own-group.js';
 import { Moves } from './moves.js';
+import { Transits } from './plan/transits.js';
+import type { View } from './plan/view.js';
+import type { Change } from './protocol/changes.js';
+import { binsOf, type ClusterMap, findGroup, type GroupId, groupIdOf, homeOf, liveGroups } from './protocol/map.js';
+import { checkMap } from './protocol/parse.js';
+import type { GroupReport } from './protocol/report.js';
 import { GroupReplica } from './replica.js';
 import { Shrinkage } from './shrinkage.js';
 

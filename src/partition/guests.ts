@@ -1,6 +1,7 @@
 /** A server's view of the guests in its process (docs/guests.md). server/guests provides it. */
-import type { GroupId } from './protocol/map.js';
+
 import type { Connection } from '../acceptor/connection/connection.js';
+import type { GroupId } from './protocol/map.js';
 
 export interface GuestSummary {
   readonly group: GroupId;

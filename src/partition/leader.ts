@@ -1,15 +1,47 @@
 /** What a group's leader does besides moves: it keeps the group's log up to date with the map, and reports its load. */
+
+import type { Environment } from '../acceptor/environment.js';
 import { GUESTS_LEVEL } from '../commands/levels.js';
 import type { ConsensusStatus } from '../message/consensus.js';
+import type { BinSizes } from './bin-data.js';
+import { MemberWatch } from './member-watch.js';
 import { type Change, ownGroup } from './protocol/changes.js';
 import { binsOf, type ClusterMap, type GroupNode, mergeMaps } from './protocol/map.js';
 import type { Mover } from './protocol/mover.js';
-import type { GroupReport } from './protocol/report.js';
+import type { BinLoad, GroupReport } from './protocol/report.js';
 import type { GroupState } from './protocol/state.js';
-import type { Environment } from '../acceptor/environment.js';
-import { LoadMeter } from './load-meter.js';
-import { MemberWatch } from './member-watch.js';
 import type { GroupReplica, ReplicaParts } from './replica.js';
+
+/** The time constant of the smoothed request rates. */
+const SMOOTHING_MS = 5000;
+
+/** Turns a node's counters into the load of each bin. */
+class LoadMeter {
+  #sizes: BinSizes = { keys: [], bytes: [], requests: [] };
+  #rates: readonly number[] = [];
+  #at: number | undefined;
+
+  note(sizes: BinSizes, at: number): void {
+    const ms = at - (this.#at ?? at);
+    const weight = 1 - Math.exp(-ms / SMOOTHING_MS);
+    this.#rates = sizes.requests.map((requests, bin) => {
+      const rate = ms > 0 ? (1000 * Math.max(0, requests - (this.#sizes.requests[bin] ?? 0))) / ms : 0;
+      const before = this.#rates[bin] ?? 0;
+      return before + weight * (rate - before);
+    });
+    this.#sizes = sizes;
+    this.#at = at;
+  }
+
+  get hasMeasured(): boolean {
+    return this.#at !== undefined;
+  }
+
+  loadOf(bin: number): BinLoad {
+    const { keys, bytes } = this.#sizes;
+    return { bin, keys: keys[bin] ?? 0, bytes: bytes[bin] ?? 0, requests: Math.round(this.#rates[bin] ?? 0) };
+  }
+}
 
 export class Leader {
   readonly meter = new LoadMeter();

@@ -1,16 +1,18 @@
 /** Connects the move protocol (protocol/mover.ts, protocol/importer.ts) to this node's log, data and links. */
 import { setTimeout as after } from 'node:timers/promises';
-import { BIN_ABSENT } from '../engine/layout/bins.js';
-import { Importer, isAbandoned } from './protocol/importer.js';
-import type { GroupId } from './protocol/map.js';
-import { Mover } from './protocol/mover.js';
-import type { MoveReport } from './protocol/report.js';
-import { binStates, type GroupState } from './protocol/state.js';
 import type { Environment } from '../acceptor/environment.js';
+import type { Word } from '../clients/in-process/request-writer.js';
+import { BIN_ABSENT } from '../engine/layout/bins.js';
 import type { PeerQuestions } from '../replication/peers/peer-questions.js';
 import type { Gossip } from './gossip.js';
 import type { Links } from './links/links.js';
-import { remoteTarget } from './remote-target.js';
+import { Importer, isAbandoned } from './protocol/importer.js';
+import type { GroupId } from './protocol/map.js';
+import { Mover } from './protocol/mover.js';
+import { checkMap } from './protocol/parse.js';
+import type { Target } from './protocol/ports.js';
+import type { MoveReport } from './protocol/report.js';
+import { binStates, type GroupState } from './protocol/state.js';
 import type { GroupReplica, ReplicaParts } from './replica.js';
 
 const SETTLED = 'move-settled';
@@ -130,4 +132,28 @@ export class Moves {
         action: 'if this repeats, look for a group that is down or full: ringshard cluster status',
       });
   }
+}
+
+/** Beginning may first have to delete the keys of an earlier attempt. */
+const BEGIN_MS = 60_000;
+/** Clients wait meanwhile. */
+const DECIDE_MS = 2000;
+
+/** The target of a move, reached over a link. handlers/partition/moves.ts answers on the other side. */
+function remoteTarget({ now }: Environment, links: Links, group: GroupId, prepare: () => Promise<void>): Target {
+  const call = (purpose: string, words: readonly Word[], timeoutMs?: number) =>
+    links.callGroup(group, ['GROUP', ...words], { purpose, ...(timeoutMs === undefined ? {} : { timeoutMs }) });
+  return {
+    begin: async ({ from, number, epoch, bins }) => {
+      const token = Number(await call('move', ['IMPORT', from, number, epoch, ...bins], BEGIN_MS));
+      await prepare();
+      return token;
+    },
+    load: async (token, chunk) => void (await call('move', ['LOAD', token, chunk])),
+    decide: async ({ from, number }, accepts) => {
+      const words = accepts ? ['ACCEPT', from, number, Math.ceil(now())] : ['REFUSE', from, number];
+      // A refusal must not queue behind the chunk that has failed.
+      return checkMap(JSON.parse(String(await call(accepts ? 'move' : 'refuse', words, DECIDE_MS))));
+    },
+  };
 }

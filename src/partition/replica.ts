@@ -1,17 +1,18 @@
 /** This node's copy of its group's state, and the newest map that it has heard of. */
+
+import type { Environment } from '../acceptor/environment.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { Answer } from '../clients/handler.js';
 import { GROUPS_LEVEL, levelRefusal } from '../commands/levels.js';
 import { COMMANDS, type Command } from '../commands/table.js';
 import { ROUTE_ELSEWHERE } from '../engine/layout/bins.js';
 import { Failure, OK } from '../message/value.js';
+import type { Replication } from '../replication/replication.js';
+import type { BinData } from './bin-data.js';
 import { applyChange, type Change } from './protocol/changes.js';
 import { type ClusterMap, mergeMaps } from './protocol/map.js';
 import type { GroupLog } from './protocol/ports.js';
 import { binRoutes, binStates, type GroupState, hasAllBins, isDeparting } from './protocol/state.js';
-import type { Environment } from '../acceptor/environment.js';
-import type { Answer } from '../clients/handler.js';
-import type { Replication } from '../replication/replication.js';
-import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
-import type { BinData } from './bin-data.js';
 
 /** The aux field of the log's snapshots that has the state. */
 const STATE_FIELD = 'ringshard-group';

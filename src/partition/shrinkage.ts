@@ -2,11 +2,12 @@
  * Compacts the log of a group that has given many bins away. Its snapshot still has their keys, so a restart or a new
  * guest would need the memory for all of them.
  */
+
+import type { Environment } from '../acceptor/environment.js';
 import { SLOT_BINS } from '../engine/layout/bins.js';
 import type { ConsensusStatus } from '../message/consensus.js';
 import { binsOf } from './protocol/map.js';
 import type { GroupState } from './protocol/state.js';
-import type { Environment } from '../acceptor/environment.js';
 import type { ReplicaParts } from './replica.js';
 
 /** A snapshot is due when at most this part of the slots is left. */

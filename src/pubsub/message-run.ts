@@ -1,12 +1,6 @@
 /** A run of messages to one channel, which the framer has already encoded in RESP2 (engine/wire/publish.ts). */
 import { DIRECT_IN } from '../engine/layout/memory.js';
-import {
-  PUBLISH_CHANNEL,
-  PUBLISH_COUNT,
-  PUBLISH_END,
-  PUBLISH_HEAD,
-  PUBLISH_TEXTS,
-} from '../engine/layout/publish.js';
+import { PUBLISH_CHANNEL, PUBLISH_COUNT, PUBLISH_END, PUBLISH_HEAD, PUBLISH_TEXTS } from '../engine/layout/publish.js';
 import { copyBytes } from '../wasm/copy.js';
 import type { Engine } from '../wasm/engine.js';
 

@@ -1,21 +1,42 @@
 /**
  * The fast path of PUBLISH and SPUBLISH, tried before the router's usual steps. The payload is copied straight from the
- * framer's memory into the encoded message. The reply comes from integer-replies.ts and is coalesced like the messages.
+ * framer's memory into the encoded message. The reply comes from quick-publish.ts and is coalesced like the messages.
  * Special cases fall back to handlers/pubsub.ts.
  *
  * Next: publisher.ts.
  */
 import { performance } from 'node:perf_hooks';
+import type { Connection } from '../acceptor/connection/connection.js';
+import { wholeOf } from '../acceptor/connection/slab.js';
 import { type Command, commandById, commandId } from '../commands/table.js';
 import { ARG_EXTERNAL, FRAME_COMMAND, FRAME_HEADER } from '../engine/layout/batch.js';
 import type { Engine } from '../wasm/engine.js';
-import type { Connection } from '../acceptor/connection/connection.js';
-import { wholeOf } from '../acceptor/connection/slab.js';
 import type { Name } from './delivery.js';
-import { integerReplies } from './integer-replies.js';
 import { MessageRun } from './message-run.js';
 import type { Posts } from './posts.js';
 import type { PubSub } from './registry.js';
+
+const ONCE: readonly Buffer[] = Array.from({ length: 256 }, (_, n) => Buffer.from(`:${n}\r\n`));
+/** Longer runs are not cached. */
+const KEPT_MAX = 256;
+
+/** Runs are cached for the last number only, since it usually repeats. */
+let number = 0;
+let runs: (Buffer | undefined)[] = [];
+
+/** Cached `:n\r\n` replies, single or repeated. The buffers are immutable, so a socket may keep them. */
+function integerReplies(n: number, times: number): Buffer {
+  if (times === 1) return ONCE[n] ?? Buffer.from(`:${n}\r\n`);
+  if (n !== number) {
+    number = n;
+    runs = [];
+  }
+  const kept = runs[times];
+  if (kept !== undefined) return kept;
+  const made = Buffer.from(`:${n}\r\n`.repeat(times));
+  if (times <= KEPT_MAX) runs[times] = made;
+  return made;
+}
 
 export interface QuickPublishOptions {
   readonly engine: Engine;

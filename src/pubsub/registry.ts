@@ -5,8 +5,8 @@
  * Next: topics.ts, then resp-subscriber.ts, or http/channels for HTTP subscribers.
  */
 
-import { matchesGlob } from '../base/glob.js';
 import { atOnce, type Steps } from '../acceptor/scheduling/slices.js';
+import { matchesGlob } from '../base/glob.js';
 import { Delivery, type Name } from './delivery.js';
 import type { MessageRun } from './message-run.js';
 import type { Posts } from './posts.js';

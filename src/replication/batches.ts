@@ -1,10 +1,10 @@
 /** Iterates over consecutive batches (engine/layout/batch.ts) in a log entry, a buffer or a staging area. */
 
+import type { DeferredBatch } from '../acceptor/connection/exchange.js';
 import { BATCH_CONNECTION, BATCH_EXCHANGE } from '../engine/layout/batch.js';
 import { PLACES_MAX } from '../message/commit.js';
 import { eachBatch } from '../message/frames.js';
 import type { Engine } from '../wasm/engine.js';
-import type { DeferredBatch } from '../acceptor/connection/exchange.js';
 
 /** Calls `visit` with each batch's connection and exchange id. */
 export function eachSender(

@@ -1,11 +1,12 @@
 /** Copies large requests between the acceptor's memory and log entries, in steps. */
+
+import type { Steps } from '../acceptor/scheduling/slices.js';
 import { ARG_EXTERNAL, ARG_LENGTH, FRAME_ARGC, FRAME_HEADER, FRAME_SIZE } from '../engine/layout/batch.js';
 import { CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from '../engine/layout/chunk.js';
 import { isWhole } from '../message/frames.js';
 import { copyBytes } from '../wasm/copy.js';
 import type { Engine } from '../wasm/engine.js';
 import { addLitterIfLimited } from '../wasm/litter.js';
-import type { Steps } from '../acceptor/scheduling/slices.js';
 
 const STEP_BYTES = 64 * 1024;
 const STEP_ARGUMENTS = 2048;

@@ -4,6 +4,16 @@
  * it as it would without a log. Later entries wait until it is done.
  */
 
+import type { Connection } from '../acceptor/connection/connection.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { Steps } from '../acceptor/scheduling/slices.js';
+import { releaseReferences } from '../acceptor/shards/reference.js';
+import type { Client } from '../clients/client.js';
+import type { Answer, CommandContext } from '../clients/handler.js';
+import { Pieces } from '../clients/handler.js';
+import { InProcessConnection } from '../clients/in-process/connection.js';
+import type { ClientParts } from '../clients/parts.js';
 import { COMMANDS, type Command, runsAsFrame } from '../commands/table.js';
 import { textOfBytes } from '../config/index.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../engine/layout/batch.js';
@@ -18,18 +28,8 @@ import {
   writeLocalChange,
 } from '../message/local-change.js';
 import { Failure } from '../message/value.js';
-import type { Client } from '../clients/client.js';
-import type { ClientParts } from '../clients/parts.js';
-import type { Connection } from '../acceptor/connection/connection.js';
-import type { Answer, CommandContext } from '../clients/handler.js';
-import { Pieces } from '../clients/handler.js';
-import { InProcessConnection } from '../clients/in-process/connection.js';
-import type { RequestParts } from '../acceptor/internal/parts.js';
-import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
-import type { Steps } from '../acceptor/scheduling/slices.js';
-import { releaseReferences } from '../acceptor/shards/reference.js';
-import type { Admission } from './memory/admission.js';
 import { copyArguments, copyInSteps } from './frame-copy.js';
+import type { Admission } from './memory/admission.js';
 
 /** The database, reply protocol and client of a change. */
 export interface ChangeOptions {

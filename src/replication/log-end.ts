@@ -2,14 +2,15 @@
  * The end of the log as the acceptor knows it: the last entry that it may build on, and on a single node the tail, where it
  * commits entries itself (consensus/tail.ts).
  */
+
+import type { Environment } from '../acceptor/environment.js';
+import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import { MARK_SIZE, type Mark } from '../message/commit.js';
 import { ENTRY_KIND, LOG_BATCHES, readSections, writeEntryHead } from '../message/log-entry.js';
 import { stringMaxOf } from '../message/string-max.js';
 import type { LaneMemory } from '../ring/lane-memory.js';
 import type { TailAppender } from '../ring/log-tail.js';
 import { isEmpty } from '../ring/ring.js';
-import type { Environment } from '../acceptor/environment.js';
-import type { ShardPort } from '../acceptor/shards/shard-port.js';
 
 export interface LogEndOptions {
   readonly server: Pick<Environment, 'config' | 'now' | 'toWallClock'>;

@@ -10,6 +10,15 @@
  */
 
 import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
+import type { Connection } from '../acceptor/connection/connection.js';
+import type { DeferredBatch, Exchange } from '../acceptor/connection/exchange.js';
+import type { Slices, Steps } from '../acceptor/scheduling/slices.js';
+import { runWork, settled, type Work } from '../acceptor/scheduling/work.js';
+import { CATCH_UP_POLL_MS } from '../acceptor/shards/committed.js';
+import { INTERNAL } from '../acceptor/shards/internal-connection.js';
+import type { ShardPort } from '../acceptor/shards/shard-port.js';
+import type { LargeWrite, LogRoute } from '../acceptor/turn/log-route.js';
+import type { StagedExchanges } from '../acceptor/turn/staged-exchanges.js';
 import { commandById } from '../commands/table.js';
 import {
   BATCH_HEADER,
@@ -27,23 +36,14 @@ import { writeBatchHeader } from '../message/frames.js';
 import { ENTRY_KIND, LOG_BATCHES, readSections } from '../message/log-entry.js';
 import { Failure } from '../message/value.js';
 import type { LaneMemory } from '../ring/lane-memory.js';
-import type { Engine } from '../wasm/engine.js';
-import type { Connection } from '../acceptor/connection/connection.js';
-import type { DeferredBatch, Exchange } from '../acceptor/connection/exchange.js';
-import type { Slices, Steps } from '../acceptor/scheduling/slices.js';
-import { runWork, settled, type Work } from '../acceptor/scheduling/work.js';
-import { CATCH_UP_POLL_MS } from '../acceptor/shards/committed.js';
-import { INTERNAL } from '../acceptor/shards/internal-connection.js';
-import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import { Durations } from '../stats/durations.js';
-import type { LargeWrite, LogRoute } from '../acceptor/turn/log-route.js';
-import type { StagedExchanges } from '../acceptor/turn/staged-exchanges.js';
+import type { Engine } from '../wasm/engine.js';
 import { eachSender, entriesOf, takeBatches } from './batches.js';
 import { copyArguments } from './frame-copy.js';
 import type { LogEnd } from './log-end.js';
+import { Proposals } from './proposals.js';
 import { LogPause } from './reads/log-pause.js';
 import { ParkedReads } from './reads/parked-reads.js';
-import { Proposals } from './proposals.js';
 import { StagedReads } from './reads/staged-reads.js';
 
 const SLOWEST_POLL_MS = 50;

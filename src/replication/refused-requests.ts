@@ -2,6 +2,8 @@
  * Counts staged requests as rejected when they never reach a shard, because there is no leader or the log refuses them.
  * The commands are recovered from their batches.
  */
+
+import { INTERNAL } from '../acceptor/shards/internal-connection.js';
 import { type Command, commandByFullName, commandById, commandId } from '../commands/table.js';
 import {
   BATCH_CONNECTION,
@@ -15,7 +17,6 @@ import {
   JOIN_NONE,
 } from '../engine/layout/batch.js';
 import { eachBatch } from '../message/frames.js';
-import { INTERNAL } from '../acceptor/shards/internal-connection.js';
 import { type CommandStats, isRefusal } from '../stats/command-stats.js';
 
 /** A split MGET consists of a header frame and one frame per key. */

@@ -3,6 +3,12 @@
  * and handles control messages. To follow a replicated write, start at log-lane.ts.
  */
 
+import type { Environment } from '../acceptor/environment.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { Cut } from '../acceptor/persistence.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { Answer, CommandContext } from '../clients/handler.js';
+import type { ClientParts } from '../clients/parts.js';
 import { type Command, commandByName } from '../commands/table.js';
 import { longestString } from '../config/index.js';
 import type {
@@ -20,24 +26,18 @@ import type {
   WindowNews,
 } from '../message/consensus.js';
 import { ENTRY_KIND, LOG_LOCAL, LOG_UNITS } from '../message/log-entry.js';
+import type { PubSubParts } from '../pubsub/parts.js';
 import type { LaneMemory } from '../ring/lane-memory.js';
 import type { TailAppender } from '../ring/log-tail.js';
-import type { ClientParts } from '../clients/parts.js';
-import type { Environment } from '../acceptor/environment.js';
-import type { Answer, CommandContext } from '../clients/handler.js';
-import type { RequestParts } from '../acceptor/internal/parts.js';
-import type { Cut } from '../acceptor/persistence.js';
-import type { PubSubParts } from '../pubsub/parts.js';
-import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { StatsParts } from '../stats/parts.js';
-import { Admission } from './memory/admission.js';
-import { Broadcast } from './peers/broadcast.js';
-import { answerCensus } from './peers/census.js';
-import { Evictor } from './memory/evictor.js';
 import type { LocalChangesOptions } from './local-changes.js';
 import { type ChangeOptions, LocalChanges } from './local-changes.js';
 import { LogEnd } from './log-end.js';
 import { LogLane } from './log-lane.js';
+import { Admission } from './memory/admission.js';
+import { Evictor } from './memory/evictor.js';
+import { Broadcast } from './peers/broadcast.js';
+import { answerCensus } from './peers/census.js';
 import { PeerQuestions } from './peers/peer-questions.js';
 import { noteRefused } from './refused-requests.js';
 

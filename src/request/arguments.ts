@@ -1,9 +1,9 @@
 /** Argument parsing, with Redis's rules and error messages. */
 
+import type { Steps } from '../acceptor/scheduling/slices.js';
+import type { CommandContext } from '../clients/handler.js';
 import { textOfBytes } from '../config/index.js';
 import { Failure } from '../message/value.js';
-import type { CommandContext } from '../clients/handler.js';
-import type { Steps } from '../acceptor/scheduling/slices.js';
 
 export const SYNTAX_ERROR = new Failure('ERR syntax error');
 const NOT_AN_INTEGER = new Failure('ERR value is not an integer or out of range');

@@ -2,12 +2,13 @@
  * Presents a request with very many arguments as arrays, so that handlers/router.ts routes it like any other. The arrays are
  * views of the frame, valid until the request is answered. Their elements are copies.
  */
+
+import type { Steps } from '../acceptor/scheduling/slices.js';
 import { lazyArray } from '../base/lazy-array.js';
+import type { CommandContext } from '../clients/handler.js';
 import { textOfBytes } from '../config/index.js';
 import { FrameArguments, spellingOf } from '../message/frames.js';
 import { copyOf } from '../wasm/copy.js';
-import type { CommandContext } from '../clients/handler.js';
-import type { Steps } from '../acceptor/scheduling/slices.js';
 
 const ARGS_PER_STEP = 512;
 

@@ -1,8 +1,8 @@
 /** Turns a generator into a handler that runs in slices, so that unbounded work does not block other clients. */
 
-import type { Answer, CommandContext, Handler } from '../clients/handler.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
+import type { Answer, CommandContext, Handler } from '../clients/handler.js';
 
 export function inSlices<Parts>(
   work: (context: CommandContext<Parts>) => Steps<Answer>,

@@ -1,11 +1,11 @@
 /** Builders for replies of unbounded size. They encode each element as it is added and keep only the bytes. */
 
-import type { Value } from '../message/value.js';
 import type { LongText as Blocks } from '../acceptor/connection/long-text.js';
 import { mapHead, RespWriter, verbatimHead } from '../acceptor/connection/resp.js';
-import { type CommandContext, Pieces } from '../clients/handler.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
+import { type CommandContext, Pieces } from '../clients/handler.js';
+import type { Value } from '../message/value.js';
 
 /** More text than this would survive minor garbage collections as thousands of strings, and prolong them. */
 const COLLECTED_MAX = 2048;

@@ -1,20 +1,20 @@
 /** Runs an acceptor command's handler with its statistics and MONITOR line, and encodes its answer. */
 
 import { performance } from 'node:perf_hooks';
+import type { Connection } from '../acceptor/connection/connection.js';
+import { encodeReply } from '../acceptor/connection/resp.js';
+import type { Environment } from '../acceptor/environment.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { AcceptorReply } from '../acceptor/turn/acceptor-requests.js';
+import { type Answer, type CommandContext, Displaced, type Handler, NO_REPLY, Pieces } from '../clients/handler.js';
+import type { ClientParts } from '../clients/parts.js';
 import { spelledNames } from '../commands/spelling.js';
 import { REPORT_BUG } from '../logger/index.js';
 import { SLOW_FRAME_MAX } from '../message/slow.js';
 import { Failure } from '../message/value.js';
-import type { ClientParts } from '../clients/parts.js';
-import type { Connection } from '../acceptor/connection/connection.js';
-import { encodeReply } from '../acceptor/connection/resp.js';
-import type { Environment } from '../acceptor/environment.js';
-import { type Answer, type CommandContext, Displaced, type Handler, NO_REPLY, Pieces } from '../clients/handler.js';
-import type { RequestParts } from '../acceptor/internal/parts.js';
 import { isRefusal } from '../stats/command-stats.js';
 import type { StatsParts } from '../stats/parts.js';
 import { type SlowWords, wordsOfNote } from '../stats/slow-log.js';
-import type { AcceptorReply } from '../acceptor/turn/acceptor-requests.js';
 import { SHOWN_AFTERWARDS, showToMonitors } from './monitor.js';
 import { redact } from './redact.js';
 import { noteSizes } from './sizes.js';

@@ -1,10 +1,11 @@
 /** MONITOR, and what the router does for monitors (clients/monitor/monitors.ts). */
+
+import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../clients/handler.js';
+import { WORDS_MAX } from '../clients/monitor/lines.js';
+import type { ClientParts } from '../clients/parts.js';
 import { spelledNames } from '../commands/spelling.js';
 import type { Command } from '../commands/table.js';
 import { Failure, OK } from '../message/value.js';
-import { WORDS_MAX } from '../clients/monitor/lines.js';
-import type { ClientParts } from '../clients/parts.js';
-import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../clients/handler.js';
 import { redact } from './redact.js';
 
 /** SELECT's line shows the new database, a monitor does not see its own RESET, and EXEC follows its commands. */

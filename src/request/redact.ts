@@ -1,7 +1,7 @@
 /** Keeps secrets out of the slow log and of MONITOR. */
 
-import { isSecret } from '../config/index.js';
 import type { CommandContext } from '../clients/handler.js';
+import { isSecret } from '../config/index.js';
 import { ARGUMENTS_MAX } from '../stats/slow-log.js';
 
 const REDACTED = '(redacted)';

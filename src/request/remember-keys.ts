@@ -4,12 +4,12 @@
  * after its reply.
  */
 
-import { eachKey } from '../commands/find-keys.js';
-import { CONN_TRACKED } from '../engine/layout/connection.js';
-import type { CommandContext } from '../clients/handler.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { CommandContext } from '../clients/handler.js';
 import type { TrackingParts } from '../clients/tracking/parts.js';
 import { nameOf } from '../clients/tracking/tracking.js';
+import { eachKey } from '../commands/find-keys.js';
+import { CONN_TRACKED } from '../engine/layout/connection.js';
 
 /** Whether the command's keys must be recorded for this client. */
 export function tracksReads(

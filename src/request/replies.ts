@@ -1,9 +1,9 @@
 /** Helpers for handlers that send internal requests to shards on a client's behalf. */
 
-import { type CommandContext, Pieces } from '../clients/handler.js';
 import type { CallOptions } from '../acceptor/internal/internal-requests.js';
 import type { InternalResult } from '../acceptor/internal/internal-result.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
+import { type CommandContext, Pieces } from '../clients/handler.js';
 
 /** Converts a shard's result into a reply for the client. */
 export function piecesOf(result: InternalResult): Pieces {

@@ -1,12 +1,12 @@
 /** The context of a client's request. A class, because an object literal with getters takes a microsecond to build. */
 
+import type { Connection } from '../acceptor/connection/connection.js';
+import type { AcceptorRequest } from '../acceptor/turn/acceptor-requests.js';
+import type { Client } from '../clients/client.js';
+import type { CommandContext } from '../clients/handler.js';
 import type { Spelled } from '../commands/spelling.js';
 import type { Command } from '../commands/table.js';
 import { textOfBytes } from '../config/index.js';
-import type { Client } from '../clients/client.js';
-import type { Connection } from '../acceptor/connection/connection.js';
-import type { CommandContext } from '../clients/handler.js';
-import type { AcceptorRequest } from '../acceptor/turn/acceptor-requests.js';
 
 export type ResolvedRequest = Pick<AcceptorRequest, 'args' | 'words' | 'frame'> & Spelled;
 

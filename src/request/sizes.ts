@@ -1,11 +1,12 @@
 /** Measures a request that the acceptor answers, and its answer, for stats/measures.ts. Sizes are those in RESP. */
+
+import { encodeReply } from '../acceptor/connection/resp.js';
+import type { Environment } from '../acceptor/environment.js';
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import { type CommandContext, NO_REPLY, Pieces } from '../clients/handler.js';
 import { runsScript } from '../commands/queueing.js';
 import { ARG_EXTERNAL, ARG_LENGTH, FRAME_ARGC, FRAME_HEADER, FRAME_SIZE } from '../engine/layout/batch.js';
 import type { Value } from '../message/value.js';
-import { encodeReply } from '../acceptor/connection/resp.js';
-import type { Environment } from '../acceptor/environment.js';
-import { type CommandContext, NO_REPLY, Pieces } from '../clients/handler.js';
-import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { StatsParts } from '../stats/parts.js';
 import type { SlowWords } from '../stats/slow-log.js';
 

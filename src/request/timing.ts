@@ -1,8 +1,9 @@
 /** Records a finished acceptor command in the statistics, the latency monitor and the slow log. */
+
+import type { Environment } from '../acceptor/environment.js';
+import type { Client } from '../clients/client.js';
 import type { Command } from '../commands/table.js';
 import type { Config } from '../config/index.js';
-import type { Client } from '../clients/client.js';
-import type { Environment } from '../acceptor/environment.js';
 import type { StatsParts } from '../stats/parts.js';
 import type { SlowWords } from '../stats/slow-log.js';
 

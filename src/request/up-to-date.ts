@@ -1,7 +1,8 @@
 /** Wraps a handler that reads replicated state other than keys. */
-import { Failure } from '../message/value.js';
-import type { ClusterParts } from '../cluster/parts.js';
+
 import type { Handler } from '../clients/handler.js';
+import type { ClusterParts } from '../cluster/parts.js';
+import { Failure } from '../message/value.js';
 
 /** With a log, waits until this node has all acknowledged changes. */
 export function upToDate<Parts extends ClusterParts>(handler: Handler<Parts>): Handler<Parts> {

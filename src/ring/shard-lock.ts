@@ -6,8 +6,8 @@ import {
   OWNER,
   OWNER_ACCEPTOR,
   OWNER_LONG,
-  OWNER_ROUND,
   OWNER_NONE,
+  OWNER_ROUND,
   OWNER_SHARD,
   OWNER_WANTED,
 } from '../engine/layout/control.js';

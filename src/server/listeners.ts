@@ -7,24 +7,24 @@
 
 import { chmodSync } from 'node:fs';
 import type { Socket } from 'node:net';
-import { ANY, AUTO, type Config, resolveOutputPath } from '../config/index.js';
-import { CONN_MEMCACHED, CONN_UNDECIDED } from '../engine/layout/connection.js';
-import type { ClientParts } from '../clients/parts.js';
-import type { ClusterParts } from '../cluster/parts.js';
 import type { Connection } from '../acceptor/connection/connection.js';
 import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Address, Lifecycle } from '../acceptor/lifecycle.js';
-import { connectionErrorText } from '../handlers/memcached/connection-error.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
-import type { Traffic } from '../stats/counters.js';
-import type { TlsParts } from '../acceptor/tls/parts.js';
 import { isTaken, listenOn } from '../acceptor/sockets/listen-on.js';
 import { RejectedSockets } from '../acceptor/sockets/rejected-sockets.js';
 import { TcpListener, type TcpOptions } from '../acceptor/sockets/tcp.js';
 import { UdpGuard } from '../acceptor/sockets/udp/guard.js';
 import { UdpListener } from '../acceptor/sockets/udp/listener.js';
 import { clearSocketPath } from '../acceptor/sockets/unix.js';
+import type { TlsParts } from '../acceptor/tls/parts.js';
+import type { ClientParts } from '../clients/parts.js';
+import type { ClusterParts } from '../cluster/parts.js';
+import { ANY, AUTO, type Config, resolveOutputPath } from '../config/index.js';
+import { CONN_MEMCACHED, CONN_UNDECIDED } from '../engine/layout/connection.js';
+import { connectionErrorText } from '../handlers/memcached/connection-error.js';
+import type { Traffic } from '../stats/counters.js';
 
 type Parts = Environment & Lifecycle & RequestParts & ClientParts & ClusterParts & TlsParts;
 

@@ -1,8 +1,8 @@
 /** Passes options to the engines, at startup and after CONFIG SET. */
-
 import type { InternalRequests } from '../acceptor/internal/internal-requests.js';
 import { commandId } from '../commands/table.js';
 import { type Config, hasLog, type LiveConfig, longestString, memoryBudget, SHARD_MIN_BYTES } from '../config/index.js';
+import { propertyOf } from '../config/options/table.js';
 import { LIMIT_SHARED, SHARD_MAX_PAGES } from '../engine/layout/budget.js';
 import {
   POLICY_BY_MODIFICATION,
@@ -15,10 +15,39 @@ import {
 } from '../engine/layout/policy.js';
 import { setBudget } from '../ring/budget.js';
 import type { Engine, HashKey } from '../wasm/engine.js';
-import { encodingLimits, watchEncodings } from './encoding-settings.js';
+
+const ENCODINGS = commandId('_encodings');
+const U32_MAX = 2 ** 32 - 1;
+/** In the order of the arguments of the engine's `setEncodings`. */
+const OPTIONS = [
+  'hash-max-listpack-entries',
+  'hash-max-listpack-value',
+  'set-max-intset-entries',
+  'set-max-listpack-entries',
+  'set-max-listpack-value',
+  'zset-max-listpack-entries',
+  'zset-max-listpack-value',
+  'list-max-listpack-size',
+  'hll-sparse-max-bytes',
+  'stream-node-max-entries',
+] as const;
+
+/** The limits of the compact encodings, in the order in which the shards take them. */
+function encodingLimits(config: Config): number[] {
+  return OPTIONS.map((name) => Math.min(config[propertyOf(name)], U32_MAX));
+}
+
+/** Sends the limits whenever CONFIG SET changes one. They reach a shard in order with its other requests. */
+function watchEncodings(config: LiveConfig, internal: InternalRequests): void {
+  const send = (): void => {
+    const args = encodingLimits(config.current).map((limit) => Buffer.from(String(limit)));
+    for (let shard = 0; shard < config.current.shards; shard++) void internal.call(shard, ENCODINGS, args);
+  };
+  // Deferred until CONFIG SET has applied all its options or rolled them back.
+  for (const name of OPTIONS) config.on(name, () => queueMicrotask(send));
+}
 
 const PAGE = 4096;
-const U32_MAX = 2 ** 32 - 1;
 /** Work in progress (replies, suspended requests, the index) may exceed the limit by 1/RESERVE_SHARE of a share. */
 const RESERVE_SHARE = 64;
 /** Bounds of that reserve, in pages. */

@@ -10,12 +10,12 @@
 
 import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
-import type { Client } from '../clients/client.js';
-import type { ClientParts } from '../clients/parts.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { ShutdownOptions } from '../acceptor/lifecycle.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { UdpListener } from '../acceptor/sockets/udp/listener.js';
+import type { Client } from '../clients/client.js';
+import type { ClientParts } from '../clients/parts.js';
 import type { HttpService } from '../http/index.js';
 import type { Saves } from '../snapshot/save/saves.js';
 import type { Durability } from './durability/durability.js';

@@ -9,18 +9,18 @@
 
 import { performance } from 'node:perf_hooks';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { UnitParts } from '../transactions/parts.js';
-import type { ClusterParts } from '../cluster/parts.js';
 import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Lifecycle } from '../acceptor/lifecycle.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
+import type { ClusterParts } from '../cluster/parts.js';
 import { CONTROL, HEAP, PAGE, REQUESTS } from '../engine/layout/memory.js';
 import { isEmpty, type RingMemory } from '../ring/ring.js';
 import { commitRing, replyRing, requestRing } from '../ring/shard-rings.js';
 import type { ShardPool } from '../shard/pool.js';
 import type { Snapshots } from '../snapshot/snapshots.js';
+import type { UnitParts } from '../transactions/parts.js';
 import { collectGarbage } from '../wasm/collect-garbage.js';
 import { copyBytes } from '../wasm/copy.js';
 import { Engine, reserveMemory } from '../wasm/engine.js';

@@ -21,8 +21,8 @@ import { REPLY_HEADER } from '../engine/layout/reply.js';
 import { isLockRequest } from '../message/lock-request.js';
 import { beginNoteRecord } from '../message/note-record.js';
 import { Doorbell } from '../ring/doorbell.js';
-import { ShardLock } from '../ring/shard-lock.js';
 import { RingConsumer, RingProducer } from '../ring/ring.js';
+import { ShardLock } from '../ring/shard-lock.js';
 import {
   commitRing,
   commitsDone,

@@ -1,8 +1,11 @@
 /** Entry point of a shard's thread: a Piscina task that runs duty-cycle.ts until it is told to stop. */
+
+import { performance } from 'node:perf_hooks';
 import { BudgetAccount } from '../ring/budget.js';
+import { SharedClock } from '../ring/shared-clock.js';
 import { collectGarbage } from '../wasm/collect-garbage.js';
 import { Engine } from '../wasm/engine.js';
-import { serverClock } from './clock.js';
+import type { Clock } from './duty-cycle.js';
 import { DutyCycle } from './duty-cycle.js';
 
 export interface ShardTask {
@@ -19,4 +22,9 @@ export default function runShard({ shard, module, memories, hasMoved }: ShardTas
   const memory = memories[shard + 1] as WebAssembly.Memory;
   const account = new BudgetAccount(memories[0] as WebAssembly.Memory, shard);
   new DutyCycle(new Engine(module, memory, account), memories, serverClock(memory)).run();
+}
+
+/** The clock of a shard's thread. It reads the server's time from a memory's control words. */
+function serverClock(memory: WebAssembly.Memory): Clock {
+  return { now: new SharedClock([memory]).now, elapsed: () => performance.now() };
 }

@@ -4,18 +4,12 @@
  */
 
 import { setTimeout as after } from 'node:timers/promises';
-import type { UnitParts } from '../transactions/parts.js';
-import type { ClusterParts } from '../cluster/parts.js';
 import type { Environment } from '../acceptor/environment.js';
-import type { FunctionParts } from '../transactions/functions/libraries.js';
-import { loadFlushedImport, saveFlushedImport } from '../partition/data/flushed-import.js';
-import { coverageOf } from '../partition/everywhere/part.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
-import type { LoggedUnitParts } from '../transactions/logged/logged-units.js';
 import type { Cut } from '../acceptor/persistence.js';
-import { eachSender } from '../replication/batches.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { TrackingParts } from '../clients/tracking/parts.js';
+import type { ClusterParts } from '../cluster/parts.js';
 import { commandId } from '../commands/table.js';
 import { BATCH_FLAGS, BATCH_LOGGED } from '../engine/layout/batch.js';
 import { DATABASES_MAX } from '../engine/layout/placement.js';
@@ -30,7 +24,13 @@ import {
   UNFOUND_KEYS,
 } from '../message/consensus.js';
 import { readSharedState, STATE_FIELD, SURE_FIELD } from '../message/shared-state.js';
+import { loadFlushedImport, saveFlushedImport } from '../partition/data/flushed-import.js';
+import { coverageOf } from '../partition/everywhere/part.js';
 import type { GroupState } from '../partition/protocol/state.js';
+import { eachSender } from '../replication/batches.js';
+import type { FunctionParts } from '../transactions/functions/libraries.js';
+import type { LoggedUnitParts } from '../transactions/logged/logged-units.js';
+import type { UnitParts } from '../transactions/parts.js';
 import { VERSION } from '../version.js';
 import { COVERAGE_FIELD } from './file.js';
 import { readHead } from './load/head.js';

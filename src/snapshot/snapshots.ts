@@ -22,20 +22,20 @@
 
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import type { ClusterParts } from '../cluster/parts.js';
 import type { Environment } from '../acceptor/environment.js';
-import type { FunctionParts } from '../transactions/functions/libraries.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
-import type { LeaderlessParts } from '../leaderless/requests/leaderless.js';
 import type { Cut } from '../acceptor/persistence.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
-import type { StatsParts } from '../stats/parts.js';
+import type { ClusterParts } from '../cluster/parts.js';
 import { supportedLevel } from '../commands/levels.js';
 import { commandId } from '../commands/table.js';
 import { snapshotMemory } from '../config/index.js';
 import { DATABASES_MAX } from '../engine/layout/placement.js';
+import type { LeaderlessParts } from '../leaderless/requests/leaderless.js';
 import type { Logger } from '../logger/index.js';
 import { readSharedState, STATE_FIELD } from '../message/shared-state.js';
+import type { StatsParts } from '../stats/parts.js';
+import type { FunctionParts } from '../transactions/functions/libraries.js';
 import { VERSION } from '../version.js';
 import type { Engine } from '../wasm/engine.js';
 import type { SnapshotFile, TakenSnapshot } from './file.js';

@@ -4,11 +4,10 @@
  */
 
 import { MEASURE_ON_DEMAND_MAX } from '../acceptor/connection/output-limit.js';
-import type { Client } from '../clients/client.js';
-import type { Clients } from '../clients/clients.js';
 import { atOnce, type Steps } from '../acceptor/scheduling/slices.js';
 import type { Acceptor } from '../acceptor/turn/acceptor.js';
-
+import type { Client } from '../clients/client.js';
+import type { Clients } from '../clients/clients.js';
 
 /** One client's memory use in bytes. */
 export interface ClientBytes {

@@ -2,6 +2,9 @@
  * Per-command statistics: calls, failures and time. The engine counts its commands per shard and times a sample of
  * them. The acceptor counts the commands that it answers itself. CONFIG RESETSTAT stores a baseline to subtract.
  */
+
+import { atOnce, type Steps } from '../acceptor/scheduling/slices.js';
+import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import { COMMANDS, type Command, commandId } from '../commands/table.js';
 import { TEXTS } from '../commands/texts.js';
 import { COMMAND_MAX } from '../engine/layout/command.js';
@@ -16,8 +19,6 @@ import {
   STAT_SAMPLES,
 } from '../engine/layout/stats.js';
 import type { Engine } from '../wasm/engine.js';
-import { atOnce, type Steps } from '../acceptor/scheduling/slices.js';
-import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import { bucketOf } from './durations.js';
 
 export interface CommandMetrics {

@@ -2,6 +2,9 @@
  * Server-wide counters for INFO, summed over the shards and the acceptor. They run from startup or from the last CONFIG
  * RESETSTAT, which stores a baseline to subtract.
  */
+
+import type { ShardPort } from '../acceptor/shards/shard-port.js';
+import type { Clients } from '../clients/clients.js';
 import { STATS } from '../engine/layout/memory.js';
 import {
   STAT_COMMANDS,
@@ -16,8 +19,6 @@ import {
   STAT_MOVED,
 } from '../engine/layout/stats.js';
 import type { Engine } from '../wasm/engine.js';
-import type { Clients } from '../clients/clients.js';
-import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import type { CommandStats } from './command-stats.js';
 
 export interface Traffic {
@@ -131,4 +132,3 @@ export class Counters {
     return sum;
   }
 }
-

@@ -1,4 +1,7 @@
 /** Passes the size and time of single commands to COMMANDLOG's logs of large commands, and to HOTKEYS' session. */
+
+import type { Environment } from '../acceptor/environment.js';
+import type { Client } from '../clients/client.js';
 import { eachKey } from '../commands/find-keys.js';
 import { type Command, commandById } from '../commands/table.js';
 import { FRAME_COMMAND } from '../engine/layout/batch.js';
@@ -11,8 +14,6 @@ import {
   NOTE_MEASURED,
 } from '../engine/layout/note.js';
 import type { KeyNote } from '../message/notes.js';
-import type { Client } from '../clients/client.js';
-import type { Environment } from '../acceptor/environment.js';
 import { SlowLog, type SlowWords, wordsOfNote } from './slow-log.js';
 import { KeyProfile, type ProfileOptions } from './top-keys/key-profile.js';
 

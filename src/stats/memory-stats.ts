@@ -1,8 +1,8 @@
 /** Memory statistics for INFO memory and the MEMORY command. */
 
+import type { RequestParts } from '../acceptor/internal/parts.js';
 import { PAGE } from '../engine/layout/memory.js';
 import type { EngineExports } from '../wasm/engine.js';
-import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { StatsParts } from './parts.js';
 
 /** All values are bytes, for the whole node. Guests count with the size of their data. */

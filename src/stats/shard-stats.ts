@@ -1,4 +1,6 @@
 /** One shard's gauges, and its counters since startup. They can be read at any time, without owning the shard. */
+
+import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import { STATS } from '../engine/layout/memory.js';
 import {
   STAT_BUSY,
@@ -10,7 +12,6 @@ import {
   STAT_MISSES,
   STAT_MOVED,
 } from '../engine/layout/stats.js';
-import type { ShardPort } from '../acceptor/shards/shard-port.js';
 
 export interface ShardStats {
   /** All keys, and keys with an expiry, summed over all databases. */

@@ -1,11 +1,12 @@
 /** Passes slow commands reported by shards to the slow log and the latency monitor. Each has its own threshold. */
+
+import { INTERNAL } from '../acceptor/shards/internal-connection.js';
+import type { ShardPort } from '../acceptor/shards/shard-port.js';
+import type { Client } from '../clients/client.js';
 import { commandById } from '../commands/table.js';
 import type { Config, LiveConfig } from '../config/index.js';
 import { FRAME_COMMAND } from '../engine/layout/batch.js';
 import type { SlowNote } from '../message/slow.js';
-import type { Client } from '../clients/client.js';
-import { INTERNAL } from '../acceptor/shards/internal-connection.js';
-import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import type { LatencyMonitor } from './latency-monitor.js';
 import { type SlowLog, wordsOfNote } from './slow-log.js';
 

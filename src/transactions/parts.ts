@@ -1,6 +1,7 @@
 /** The parts that run transactions and scripts. */
-import type { ScriptExecutor } from './scripts/executor.js';
+
 import type { Units } from './scheduler/units.js';
+import type { ScriptExecutor } from './scripts/executor.js';
 
 export interface UnitParts {
   readonly units: Units;

@@ -4,6 +4,10 @@
  * flushed is missing, and expiry is a matter of time. So it makes no difference when a stale key is freed.
  */
 
+import type { RequestParts } from '../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { Steps } from '../acceptor/scheduling/slices.js';
+import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import type { Watch, Watcher } from '../clients/watcher.js';
 import { WATCHES } from '../engine/layout/memory.js';
 import { CLASS_GENERIC, CLASS_TYPES } from '../engine/layout/note.js';
@@ -16,16 +20,10 @@ import {
   WATCHED_CLASSES,
 } from '../engine/layout/watch.js';
 import type { KeyNote } from '../message/notes.js';
-import type { RequestParts } from '../acceptor/internal/parts.js';
-import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
-import type { Steps } from '../acceptor/scheduling/slices.js';
-import type { ShardPort } from '../acceptor/shards/shard-port.js';
 
 export const WATCHES_PER_STEP = 32;
 /** Roughly what a watch occupies besides its key. */
 const WATCH_BYTES = 500;
-
-
 
 type Parts = Pick<RequestParts & SchedulingParts, 'ports' | 'internal' | 'dispatcher' | 'slices'>;
 

@@ -4,26 +4,26 @@
  */
 
 import { setTimeout as sleep, setImmediate as untilImmediate } from 'node:timers/promises';
-import type { Access } from '../../src/clients/access.js';
-import type { Clients } from '../../src/clients/clients.js';
-import type { Redirects } from '../../src/cluster/redirects.js';
 import type { InternalRequests } from '../../src/acceptor/internal/internal-requests.js';
-import type { Replication } from '../../src/replication/replication.js';
 import type { Gate } from '../../src/acceptor/scheduling/gate.js';
 import type { LongChanges } from '../../src/acceptor/scheduling/long-changes.js';
 import { atOnce } from '../../src/acceptor/scheduling/slices.js';
 import type { ShardPort } from '../../src/acceptor/shards/shard-port.js';
-import type { CommandStats } from '../../src/stats/command-stats.js';
 import type { Acceptor } from '../../src/acceptor/turn/acceptor.js';
 import type { Dispatcher } from '../../src/acceptor/turn/dispatcher.js';
+import type { Access } from '../../src/clients/access.js';
+import type { Clients } from '../../src/clients/clients.js';
+import type { Redirects } from '../../src/cluster/redirects.js';
 import { type ConfigOptions, configOf, LiveConfig } from '../../src/config/index.js';
 import { CONN_AUTHENTICATED } from '../../src/engine/layout/connection.js';
 import { OWNER_SHARD } from '../../src/engine/layout/control.js';
 import { Logger } from '../../src/logger/index.js';
 import type { ConsensusStatus } from '../../src/message/consensus.js';
+import type { Replication } from '../../src/replication/replication.js';
 import { type Memories, makeMemories } from '../../src/server/memories.js';
 import { type ServerParts, wire } from '../../src/server/wiring/index.js';
 import { DutyCycle } from '../../src/shard/duty-cycle.js';
+import type { CommandStats } from '../../src/stats/command-stats.js';
 import type { Engine, HashKey } from '../../src/wasm/engine.js';
 import { compileEngine } from './engine.js';
 import { FakeClock } from './fake-clock.js';

@@ -1,9 +1,10 @@
 /** A Session on a Stack's shards. No thread runs them, so it needs no lock round. */
-import { Session } from '../../src/transactions/session/session.js';
-import type { ReplySink, Unit } from '../../src/transactions/session/types.js';
+
 import { type Command, commandByName, subcommandByName } from '../../src/commands/table.js';
 import { ARG_EXTERNAL, EXTERNAL_MIN, FRAME_EXTERNALS, FRAME_HEADER } from '../../src/engine/layout/batch.js';
 import { CHUNK_HEADER } from '../../src/engine/layout/chunk.js';
+import { Session } from '../../src/transactions/session/session.js';
+import type { ReplySink, Unit } from '../../src/transactions/session/types.js';
 import type { MemoryViews } from '../../src/wasm/copy.js';
 import { type Arg, bytesOf } from './resp.js';
 import type { Stack } from './stack.js';

@@ -1,12 +1,11 @@
 /** The complete ACL check of a request. The engine has a fast check for a subset of the rules (rights.ts). */
-
 import { latin1 } from '../../commands/ascii.js';
 import type { Word } from '../../commands/find-keys.js';
-import { eachKey } from '../../commands/find-keys.js';
+import { eachKey, isWord } from '../../commands/find-keys.js';
 import { keyAccess } from '../../commands/key-spec.js';
 import type { Command } from '../../commands/table.js';
+import { ACCESS_READ } from '../../engine/layout/rights.js';
 import { atOnce, type Steps } from '../scheduling/slices.js';
-import { optionWithPattern, readsEveryKey } from './key-patterns.js';
 import type { Selector } from './selector.js';
 import type { User } from './user.js';
 
@@ -120,4 +119,25 @@ export function refusalText(user: User, { reason, object }: Refusal, inDetail: b
 
 export function sortDenied(option: string): string {
   return `ERR ${option} option of SORT denied due to insufficient ACL permissions.`;
+}
+
+const OPTIONS_PER_STEP = 256;
+const STAR = 0x2a;
+
+/** SORT's BY and GET can read any key. As in Redis, they need a selector that allows SORT and may read every key. */
+function readsEveryKey(selector: Selector): boolean {
+  return selector.allKeys || ((selector.keys.get('*') ?? 0) & ACCESS_READ) !== 0;
+}
+
+/** The first option of the request that needs that permission. */
+function* optionWithPattern(args: readonly Word[]): Steps<'BY' | 'GET' | undefined> {
+  for (let at = 1, options = 1; at + 1 < args.length; at++, options++) {
+    const [word, operand] = [args[at], args[at + 1] as Word];
+    if (isWord(word, 'get')) return 'GET';
+    if (isWord(word, 'by') && (typeof operand === 'string' ? operand.includes('*') : operand.includes(STAR)))
+      return 'BY';
+    if (isWord(word, 'by') || isWord(word, 'store')) at++;
+    if (options % OPTIONS_PER_STEP === 0) yield;
+  }
+  return undefined;
 }

@@ -13,8 +13,8 @@ import { KEY_MAX, KEY_NOTES, type KeyNote } from '../../message/notes.js';
 import { SLOW_FRAME_MAX, type SlowNote } from '../../message/slow.js';
 import { Doorbell } from '../../ring/doorbell.js';
 import type { Flag } from '../../ring/flag.js';
-import { ShardLock } from '../../ring/shard-lock.js';
 import { discard, moveHead, moveTail, RingConsumer, RingProducer } from '../../ring/ring.js';
+import { ShardLock } from '../../ring/shard-lock.js';
 import {
   DOORBELL,
   orderFlag,

@@ -18,8 +18,8 @@ import type { ShardPort } from '../shards/shard-port.js';
 import { AwaitedReplies } from './awaited-replies.js';
 import type { Forwarding } from './forwarding.js';
 import type { LogRoute } from './log-route.js';
-import { type InternalReply, ReplyDelivery } from './reply-delivery.js';
 import { LongLocks } from './long-locks.js';
+import { type InternalReply, ReplyDelivery } from './reply-delivery.js';
 import { StagedExchanges } from './staged-exchanges.js';
 import { TurnVolume } from './turn-volume.js';
 

@@ -2,8 +2,8 @@
  * Waits until a learner has caught up and become a voter, and shows progress. Promotion does not depend on this wait.
  */
 import { setTimeout as after } from 'node:timers/promises';
-import type { ClusterDocument, NodeDocument } from '../../cluster/document.js';
 import { humanBytes } from '../../base/human-bytes.js';
+import type { ClusterDocument, NodeDocument } from '../../cluster/document.js';
 import { hostPortOf } from '../../message/client-address.js';
 import { ask, type Target } from './connection.js';
 

@@ -1,6 +1,7 @@
 /** Reads the status of a partitioned cluster. */
-import type { GroupDocument, GroupsDocument } from '../../partition/document.js';
+
 import { hostPortOf } from '../../message/client-address.js';
+import type { GroupDocument, GroupsDocument } from '../../partition/document.js';
 import { ask, type Target, TransientError } from './connection.js';
 
 /** Undefined if the cluster is not partitioned, or the node's release or the user's rights do not tell. */

@@ -1,8 +1,8 @@
 /** Waits until a cluster is ready: it has a leader, and every node serves data commands. */
 import { setTimeout as after } from 'node:timers/promises';
 import type { ClusterDocument } from '../../cluster/document.js';
-import type { GroupDocument, GroupsDocument } from '../../partition/document.js';
 import { hostPortOf } from '../../message/client-address.js';
+import type { GroupDocument, GroupsDocument } from '../../partition/document.js';
 import { ask, type Target, TransientError } from './connection.js';
 import { askGroups, nodeNamesOf, targetsOf } from './groups.js';
 

@@ -1,6 +1,7 @@
 /** Formats the status of a partitioned cluster for the terminal. */
-import type { GroupDocument, GroupNodeDocument, GroupsDocument } from '../../partition/document.js';
+
 import { humanBytes } from '../../base/human-bytes.js';
+import type { GroupDocument, GroupNodeDocument, GroupsDocument } from '../../partition/document.js';
 import type { MoveReport } from '../../partition/protocol/report.js';
 import { isDissolving, nodeNamesOf, workingNodes } from './groups.js';
 import { tableLines } from './show.js';

@@ -1,7 +1,7 @@
 /** Formats a cluster's status for the terminal. */
 import Table from 'cli-table3';
-import type { ClusterDocument, NodeDocument } from '../../cluster/document.js';
 import { humanBytes } from '../../base/human-bytes.js';
+import type { ClusterDocument, NodeDocument } from '../../cluster/document.js';
 import { progressText } from './catch-up.js';
 
 const HEAD = ['node', 'role', 'state', 'clients', 'peers', 'log', 'lag'];

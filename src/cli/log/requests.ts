@@ -3,19 +3,7 @@
  * so that its segment keeps its offsets, and its header, so that its origin's later entries stay in sequence.
  */
 
-import {
-  BODY,
-  boundOf,
-  FRAMES,
-  FUNCTION,
-  readUnits,
-  SCRIPT,
-  UNIT,
-  type UnitRecord,
-  writeUnits,
-} from '../../transactions/logged/entry.js';
 import { atOnce } from '../../acceptor/scheduling/slices.js';
-import { segmentAt } from '../../transactions/session/recording.js';
 import { commandById, commandId } from '../../commands/table.js';
 import { textOfBytes } from '../../config/text/byte-text.js';
 import { quoteIfNeeded } from '../../config/text/words.js';
@@ -41,6 +29,18 @@ import {
   readSections,
 } from '../../message/log-entry.js';
 import { WRITES_BYTES, WRITES_SEGMENTS } from '../../message/writes-entry.js';
+import {
+  BODY,
+  boundOf,
+  FRAMES,
+  FUNCTION,
+  readUnits,
+  SCRIPT,
+  UNIT,
+  type UnitRecord,
+  writeUnits,
+} from '../../transactions/logged/entry.js';
+import { segmentAt } from '../../transactions/session/recording.js';
 
 /** A command's line shows this many arguments, and this many bytes of each. */
 const WORDS_SHOWN = 12;

@@ -4,9 +4,10 @@
  *
  * Next: connection.ts in this folder.
  */
+
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import type { Client } from '../client.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { InProcessConnection, type InProcessParts } from './connection.js';
 import { type Reply, ReplyError, ReplyParser } from './reply-parser.js';
 import { RequestWriter, type Word } from './request-writer.js';

@@ -4,14 +4,15 @@
  *
  * Next: `received` in turn/framing.ts. Replies return through socket.ts.
  */
-import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
-import { copyBytes } from '../../wasm/copy.js';
-import type { Client } from '../client.js';
-import type { Clients } from '../clients.js';
+
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { Acceptor } from '../../acceptor/turn/acceptor.js';
 import type { Dispatcher } from '../../acceptor/turn/dispatcher.js';
 import { READ_BYTES } from '../../acceptor/turn/framing.js';
+import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
+import { copyBytes } from '../../wasm/copy.js';
+import type { Client } from '../client.js';
+import type { Clients } from '../clients.js';
 import { InProcessSocket } from './socket.js';
 
 /** The server parts that an in-process connection uses. */

@@ -2,17 +2,52 @@
  * MONITOR: shows requests to the monitoring clients. The framer reports those that it sends to shards
  * (engine/wire/monitor.ts), and the routers report the rest. A line is encoded once, and a turn's lines leave together.
  */
-import { type Command, commandById } from '../../commands/table.js';
-import { FRAME_COMMAND } from '../../engine/layout/batch.js';
-import { CONN_MONITOR } from '../../engine/layout/connection.js';
-import { FrameArguments, spellingOf } from '../../message/frames.js';
+
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { Acceptor } from '../../acceptor/turn/acceptor.js';
+import { spelledNames } from '../../commands/spelling.js';
+import { type Command, commandById } from '../../commands/table.js';
+import { ARG_EXTERNAL, ARG_LENGTH, FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER } from '../../engine/layout/batch.js';
+import { CHUNK_HEADER, CHUNK_USED } from '../../engine/layout/chunk.js';
+import { CONN_MONITOR } from '../../engine/layout/connection.js';
+import { FrameArguments, spellingOf } from '../../message/frames.js';
+import type { Engine } from '../../wasm/engine.js';
 import type { Client } from '../client.js';
 import type { Clients } from '../clients.js';
-import { addArguments, addName } from './frame-words.js';
 import { lineHead, MonitorLines } from './lines.js';
 import { MEMCACHED_HEAD, memcachedWords } from './memcached-words.js';
+
+/** Each command's name as it was last spelled. */
+const NAMES = new Map<Command, { readonly spelling: number; readonly words: readonly Buffer[] }>();
+
+function addName(lines: MonitorLines, command: Command, spelling: number): void {
+  let name = NAMES.get(command);
+  if (name?.spelling !== spelling) {
+    name = { spelling, words: spelledNames(command, { spelling }).map((word) => Buffer.from(word)) };
+    NAMES.set(command, name);
+  }
+  for (const word of name.words) lines.word(word);
+}
+
+/** Adds the arguments from index `first` on. Returns how many did not fit. */
+function addArguments(lines: MonitorLines, { bytes, unsigned }: Engine, frame: number, first = 0): number {
+  const count = unsigned[(frame + FRAME_ARGC) >>> 2] as number;
+  let at = frame + FRAME_HEADER;
+  let index = 0;
+  for (; index < count && lines.hasRoom; index++) {
+    const header = unsigned[at >>> 2] as number;
+    const length = header & ARG_LENGTH;
+    if ((header & ARG_EXTERNAL) === 0) {
+      if (index >= first) lines.word(bytes, at + 4, length);
+      at += 4 + ((length + 3) & ~3);
+    } else {
+      const chunk = unsigned[(at + 4) >>> 2] as number;
+      if (index >= first) lines.word(bytes, chunk + CHUNK_HEADER, length, unsigned[(chunk + CHUNK_USED) >>> 2]);
+      at += 8;
+    }
+  }
+  return count - index;
+}
 
 type Words = readonly (string | Uint8Array)[];
 type Source = Connection | 'lua';

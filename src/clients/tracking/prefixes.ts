@@ -1,6 +1,7 @@
 /** Broadcast-mode tracking: for each prefix, the watching clients and the keys changed in this turn. */
-import type { Client } from '../client.js';
+
 import type { Name } from '../../pubsub/delivery.js';
+import type { Client } from '../client.js';
 
 interface Prefix {
   readonly clients: Set<Client>;

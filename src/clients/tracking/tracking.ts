@@ -6,22 +6,42 @@
  * that the client had in flight at the time are answered.
  */
 
-import { CLASS_CHANGES, CLASS_READ, NOTE_READ } from '../../engine/layout/note.js';
-import type { KeyNote } from '../../message/notes.js';
-import type { Client } from '../client.js';
-import type { TrackingMode, TrackingState } from '../tracking-state.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { BlockAllocator } from '../../acceptor/connection/long-text.js';
 import { wholeOf } from '../../acceptor/connection/slab.js';
-import type { NoteReader } from '../../pubsub/key-events/key-notes.js';
-import type { Name } from '../../pubsub/delivery.js';
-import type { Posts } from '../../pubsub/posts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import type { Keys } from './messages.js';
-import { brokenRedirectText, invalidationText } from './messages.js';
+import { CLASS_CHANGES, CLASS_READ, NOTE_READ } from '../../engine/layout/note.js';
+import type { KeyNote } from '../../message/notes.js';
+import type { Name } from '../../pubsub/delivery.js';
+import type { NoteReader } from '../../pubsub/key-events/key-notes.js';
+import type { Posts } from '../../pubsub/posts.js';
+import type { Client } from '../client.js';
+import type { TrackingMode, TrackingState } from '../tracking-state.js';
 import { Prefixes } from './prefixes.js';
 import { InvalidationQueue } from './queue.js';
 import { TrackingTable } from './table.js';
+
+const PUSH_HEAD = `>2\r\n${bulk('invalidate')}`;
+const MESSAGE_HEAD = `*3\r\n${bulk('message')}${bulk('__redis__:invalidate')}`;
+
+/** Encodes an invalidation as latin1: a push in RESP3, and in RESP2 a pub/sub message for a redirect target. */
+function invalidationText(keys: Keys, isResp3: boolean): string {
+  const head = isResp3 ? PUSH_HEAD : MESSAGE_HEAD;
+  const none = isResp3 ? '_\r\n' : '$-1\r\n';
+  const list = keys === null ? none : `*${keys.length}\r\n${keys.map(bulk).join('')}`;
+  return head + list;
+}
+
+function brokenRedirectText(client: number): string {
+  return `>2\r\n${bulk('tracking-redir-broken')}:${client}\r\n`;
+}
+
+function bulk(text: string): string {
+  return `$${text.length}\r\n${text}\r\n`;
+}
+
+/** Invalidated keys; null means all keys. */
+type Keys = readonly Name[] | null;
 
 export interface TrackingOptions {
   readonly posts: Posts;

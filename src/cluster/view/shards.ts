@@ -1,9 +1,10 @@
 /** The cluster as Redis Cluster shards: one for an unpartitioned cluster, otherwise one for each node that leads. */
+
+import { SLOTS } from '../../base/slots.js';
 import { hostPortOf } from '../../message/client-address.js';
 import { isGuest } from '../../message/guest-address.js';
 import { binsOf, type ClusterMap, type Group, type GroupId, slotRanges } from '../../partition/protocol/map.js';
 import type { GroupReport } from '../../partition/protocol/report.js';
-import { SLOTS } from '../../base/slots.js';
 import type { ClusterNode, PortOf, Topology } from './topology.js';
 
 export type ShardNode = Pick<

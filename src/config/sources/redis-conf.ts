@@ -1,5 +1,8 @@
 /** Parses redis.conf syntax: one directive per line, `#` comments, quotes, `include`. */
 
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { isGlob, matchesGlob } from '../../base/glob.js';
 import { ConfigError, systemErrorText } from '../error.js';
 import { findOption } from '../options/table.js';
 import { resolveOptionPath } from '../paths.js';
@@ -8,7 +11,6 @@ import { splitWords } from '../text/words.js';
 import { WRONG_NUMBER } from '../types/type.js';
 import type { Assignment } from './assignment.js';
 import { suggestion } from './assignment.js';
-import { expandWildcards } from './wildcards.js';
 
 /** Reads a whole file or throws; `-` is standard input. Invalid UTF-8 is preserved (byte-text.ts). */
 export type ReadFile = (path: string) => string;
@@ -108,4 +110,31 @@ export function assignmentsOf(directives: readonly Directive[]): readonly Assign
 
 function refusal(directive: Directive, reason: string, code: ConfigError['code'] = 'CONFIG_FILE'): ConfigError {
   return new ConfigError(code, `${directive.path}:${directive.line}: '${directive.text}': ${reason}`);
+}
+
+/**
+ * Expands wildcards in a path (`conf.d/*.conf`), as a shell does. The matching paths, sorted by name. A path without
+ * wildcards is returned as is, even if it does not exist.
+ */
+function expandWildcards(path: string): readonly string[] {
+  const parts = path.split('/');
+  const first = parts.findIndex(isGlob);
+  if (first < 0) return [path];
+  const folder = parts.slice(0, first).join('/') || (first === 0 ? '' : '/');
+  const rest = parts.slice(first + 1);
+  return (
+    namesIn(folder)
+      .filter((name) => matchesGlob(parts[first] as string, name))
+      // A name that begins with a dot is hidden from wildcards.
+      .filter((name) => !name.startsWith('.') || parts[first]?.startsWith('.'))
+      .flatMap((name) => (rest.length === 0 ? [join(folder, name)] : expandWildcards(join(folder, name, ...rest))))
+  );
+}
+
+function namesIn(folder: string): readonly string[] {
+  try {
+    return readdirSync(folder || '.').sort();
+  } catch {
+    return [];
+  }
 }

@@ -19,7 +19,7 @@ import type { Survey } from './survey.js';
 
 /** How long to wait for silent voters, which may have data. After that, an election quorum bootstraps. */
 const LATE_MS = 10_000;
-/** How long a sole voter waits. A peer that knows it would have connected by then (peers/backoff.ts). */
+/** How long a sole voter waits. A peer that knows it would have connected by then (peers/outgoing.ts). */
 const ALONE_MS = 1500;
 /** The pause between readmission requests, and their timeout. The leader's job outlives a timed-out request. */
 const RETRY_MS = 200;

@@ -18,7 +18,7 @@ import { SegmentSizes } from './segment-sizes.js';
 import { Spare } from './spare.js';
 import type { Store } from './store.js';
 
-/** Writes and syncs up to this size run synchronously if the disk is fast (in-place.ts). */
+/** Writes and syncs up to this size run synchronously if the disk is fast (node-disk.ts). */
 const BRIEF_BYTES = 256 * 1024;
 
 /** Maximum size of the reusable write buffer. */

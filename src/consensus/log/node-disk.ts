@@ -20,8 +20,39 @@ import { DirectoryInUse } from '../../files/lock/in-use.js';
 import { type LockOptions, lockDirectory } from '../../files/lock/lock-directory.js';
 import { makeDirectory, syncDirectory } from '../../files/sync-directory.js';
 import type { Disk, DiskFile, Done } from './disk.js';
-import { InPlace } from './in-place.js';
 import { LogError, systemMessage } from './log-error.js';
+
+/** A call that takes longer is slow. For scale, heartbeats are 100 ms apart. */
+const SLOW_MS = 4;
+/** How many calls go to the thread pool after a slow one. */
+const ASYNC_CALLS = 200;
+
+/**
+ * Decides whether short disk calls run synchronously. That saves two wake-ups per call, which cost as much as a sync on
+ * a fast disk. But it blocks this thread, so after a slow call the thread pool is used for a while.
+ */
+export class InPlace {
+  #asyncCallsLeft = 0;
+
+  /** Read exactly once per disk call: it counts down. */
+  get isQuick(): boolean {
+    if (this.#asyncCallsLeft === 0) return true;
+    this.#asyncCallsLeft--;
+    return false;
+  }
+
+  run(call: () => void, done: Done): void {
+    const began = performance.now();
+    let error: Error | undefined;
+    try {
+      call();
+    } catch (thrown) {
+      error = thrown as Error;
+    }
+    if (performance.now() - began > SLOW_MS) this.#asyncCallsLeft = ASYNC_CALLS;
+    done(error);
+  }
+}
 
 /** Prefix of the directory lock's files. */
 const LOCK_NAME = 'lock';

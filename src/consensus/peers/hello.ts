@@ -4,9 +4,9 @@
  */
 import { type ClientAddress, hostPortOf, hostPortText } from '../../message/client-address.js';
 import { guestGroupOf } from '../../message/guest-address.js';
+import { parseAddress } from '../../message/peer-address.js';
 import type { NodeId } from '../../raft/entry.js';
 import { isNodeId } from '../../raft/options.js';
-import { parseAddress } from '../../message/peer-address.js';
 import { HELLO, Malformed, REFUSAL } from './frame.js';
 import type { FrameBatch } from './frame-batch.js';
 

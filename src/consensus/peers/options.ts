@@ -1,9 +1,7 @@
 /** Options, queue limits and counters of the peer transport. */
-import { type Peer } from '../../message/peer-address.js';
-import type { SecureContextOptions } from 'node:tls';
-import type { NodeId } from '../../raft/entry.js';
-import type { OwnHello } from './hello.js';
 
+import type { SecureContextOptions } from 'node:tls';
+import type { OwnHello } from './hello.js';
 
 export interface PeersOptions {
   own: OwnHello;

@@ -3,15 +3,40 @@
  * core resends what matters.
  */
 import type { ClientAddress } from '../../message/client-address.js';
-import type { NodeId } from '../../raft/entry.js';
 import { type Address, parseAddress } from '../../message/peer-address.js';
-import { Backoff } from './backoff.js';
+import type { NodeId } from '../../raft/entry.js';
 import { type Ending, PeerConnection } from './connection.js';
 import { HELLO, REFUSAL } from './frame.js';
 import { FrameBatch } from './frame-batch.js';
 import { type Hello, helloTo, NO_GUEST, problemWith, readHello, readRefusal, writeHello } from './hello.js';
 import { type Counters, type PeersOptions, QUEUE_BYTES, RESERVE_BYTES } from './options.js';
 import { dial } from './sockets.js';
+
+const FIRST_MS = 50;
+/** A node that has come back is found within this time. */
+const MAX_MS = 1000;
+
+/** Exponential backoff with jitter, for reconnecting to peers. */
+export class Backoff {
+  readonly #random: () => number;
+  #attempts = 0;
+
+  /** `random` is 0 <= n < 1. */
+  constructor(random: () => number) {
+    this.#random = random;
+  }
+
+  /** Milliseconds to wait: a random 50 to 100% of the current delay. */
+  next(): number {
+    const whole = Math.min(FIRST_MS * 2 ** this.#attempts, MAX_MS);
+    if (whole < MAX_MS) this.#attempts++;
+    return whole / 2 + this.#random() * (whole / 2);
+  }
+
+  reset(): void {
+    this.#attempts = 0;
+  }
+}
 
 export interface Destination {
   readonly id: NodeId;

@@ -1,11 +1,12 @@
 /** Asks a node for its highest feature level before it is added, with a handshake on a connection of its own. */
+
+import type { Peer } from '../../message/peer-address.js';
 import { type Address, parseAddress } from '../../message/peer-address.js';
 import { PeerConnection } from './connection.js';
 import { HELLO } from './frame.js';
 import { FrameBatch } from './frame-batch.js';
 import { helloTo, readHello, writeHello } from './hello.js';
 import type { PeersOptions } from './options.js';
-import type { Peer } from '../../message/peer-address.js';
 import { dial } from './sockets.js';
 
 const ANSWER_MS = 2000;

@@ -2,11 +2,11 @@
 
 import { mayListen } from '../../acceptor/acl/check.js';
 import type { User } from '../../acceptor/acl/user.js';
-import type { Client } from '../../clients/client.js';
-import type { ClientParts } from '../../clients/parts.js';
-import type { CommandContext } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { Client } from '../../clients/client.js';
+import type { CommandContext } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
 import { endClients } from '../client/end-client.js';
 
 /**

@@ -1,17 +1,17 @@
 /** ACL LOAD and ACL SAVE. */
 
-import { systemErrorText } from '../../config/index.js';
-import { replaceFile } from '../../files/replace-file.js';
-import { Failure, OK } from '../../message/value.js';
 import { formatAclFile } from '../../acceptor/acl/acl-file.js';
 import { textOf } from '../../acceptor/acl/latin1.js';
 import type { UserTable } from '../../acceptor/acl/user-table.js';
-import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { systemErrorText } from '../../config/index.js';
+import { replaceFile } from '../../files/replace-file.js';
+import { Failure, OK } from '../../message/value.js';
 import { disconnectRevoked } from './disconnect.js';
 import { serialized } from './serialized.js';
 

@@ -1,9 +1,10 @@
 /** The handlers of all ACL subcommands. */
-import type { ClientParts } from '../../clients/parts.js';
+
 import type { Environment } from '../../acceptor/environment.js';
-import type { Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { Handlers } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
 import { ACL_FILE_HANDLERS } from './file.js';
 import { ACL_INSPECT_HANDLERS } from './inspect.js';
 import { ACL_LOG_HANDLERS } from './log.js';

@@ -1,19 +1,19 @@
 /** The read-only ACL subcommands: CAT, DRYRUN, GENPASS, GETUSER, LIST, USERS and WHOAMI. */
 
 import { randomBytes } from 'node:crypto';
-import { latin1 } from '../../commands/ascii.js';
-import { CATEGORIES } from '../../commands/spec.js';
-import { type Command, commandByName, PUBLIC_COMMANDS, subcommandByName } from '../../commands/table.js';
-import { Failure, OK, SetOf, type Value } from '../../message/value.js';
 import { lineOf } from '../../acceptor/acl/acl-file.js';
 import { refusalInSteps, refusalText } from '../../acceptor/acl/check.js';
 import type { Selector } from '../../acceptor/acl/selector.js';
 import type { User } from '../../acceptor/acl/user.js';
-import type { ClientParts } from '../../clients/parts.js';
-import type { Answer, CommandContext, Handler, Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { Answer, CommandContext, Handler, Handlers } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { latin1 } from '../../commands/ascii.js';
+import { CATEGORIES } from '../../commands/spec.js';
+import { type Command, commandByName, PUBLIC_COMMANDS, subcommandByName } from '../../commands/table.js';
+import { Failure, OK, SetOf, type Value } from '../../message/value.js';
 import { integerOf, wrongArguments } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
 import { arrayOf } from '../../request/long-reply.js';

@@ -1,13 +1,13 @@
 /** ACL LOG: lists denied commands and failed logins. */
 
-import { Double, OK, type Value } from '../../message/value.js';
 import type { AclLogEntry } from '../../acceptor/acl/acl-log.js';
-import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { Double, OK, type Value } from '../../message/value.js';
 import { integerOf, wrongArguments } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
 import { arrayOf } from '../../request/long-reply.js';

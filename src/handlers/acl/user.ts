@@ -1,15 +1,15 @@
 /** ACL SETUSER and DELUSER. */
 
-import { lazyArray } from '../../base/lazy-array.js';
-import { Failure, OK } from '../../message/value.js';
 import { textOf } from '../../acceptor/acl/latin1.js';
 import { DEFAULT_USER, type User } from '../../acceptor/acl/user.js';
-import type { ClientParts } from '../../clients/parts.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { lazyArray } from '../../base/lazy-array.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
 import { nameOf } from '../../clients/tracking/tracking.js';
+import { Failure, OK } from '../../message/value.js';
 import { inSlices } from '../../request/in-slices.js';
 import { disconnectRevoked } from './disconnect.js';
 import { serialized } from './serialized.js';

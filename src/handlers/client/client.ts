@@ -1,14 +1,14 @@
 /** The simple CLIENT subcommands: identity, per-connection settings, PAUSE and UNBLOCK. */
 
 import { setTimeout as after } from 'node:timers/promises';
-import { CONN_NO_TOUCH_FLAG, CONN_SINGLE } from '../../engine/layout/connection.js';
-import { Failure, OK } from '../../message/value.js';
-import type { UnitParts } from '../../transactions/parts.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../clients/handler.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
-import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../clients/handler.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { CONN_NO_TOUCH_FLAG, CONN_SINGLE } from '../../engine/layout/connection.js';
+import { Failure, OK } from '../../message/value.js';
 import { choice, integerOf, SYNTAX_ERROR, timeoutOf, wrongArguments } from '../../request/arguments.js';
+import type { UnitParts } from '../../transactions/parts.js';
 import { BAD_NAME, isPrintableName, nameClient } from './connection.js';
 
 type Parts = RequestParts & ClientParts & ClusterParts & UnitParts;

@@ -1,28 +1,28 @@
 /** SELECT, AUTH, HELLO, QUIT, RESET. */
 
+import { DEFAULT_USER } from '../../acceptor/acl/user.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { LoginMethod } from '../../clients/access.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { TrackingParts } from '../../clients/tracking/parts.js';
+import { announcedRole } from '../../cluster/announced-role.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { latin1 } from '../../commands/ascii.js';
 import { PROTOCOL_RESP2, PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { CONN_AUTHENTICATED, CONN_NO_TOUCH_FLAG } from '../../engine/layout/connection.js';
 import { Failure, OK, Status, type Value } from '../../message/value.js';
-import { REDIS_VERSION } from '../../version.js';
-import { DEFAULT_USER } from '../../acceptor/acl/user.js';
-import type { LoginMethod } from '../../clients/access.js';
-import type { ClientParts } from '../../clients/parts.js';
-import { announcedRole } from '../../cluster/announced-role.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
-import type { TrackingParts } from '../../clients/tracking/parts.js';
-import type { WatchParts } from '../../transactions/watches.js';
 import { integerOf, limitOptions, readInteger } from '../../request/arguments.js';
-import { markClusterAware } from '../cluster/helpers.js';
 import { inSlices } from '../../request/in-slices.js';
-import { endSubscriptions, updateSubscriber } from '../pubsub.js';
 import { discardTransaction } from '../../transactions/multi/state.js';
+import type { WatchParts } from '../../transactions/watches.js';
+import { REDIS_VERSION } from '../../version.js';
+import { markClusterAware } from '../cluster/helpers.js';
+import { endSubscriptions, updateSubscriber } from '../pubsub.js';
 import { endTracking } from './tracking.js';
 
 type Parts = Environment &

@@ -1,10 +1,10 @@
 /** Disconnects clients on behalf of a command. The calling client gets its reply first. */
 
-import type { Client } from '../../clients/client.js';
-import type { ClientParts } from '../../clients/parts.js';
-import type { CommandContext } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { Client } from '../../clients/client.js';
+import type { CommandContext } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
 
 type Parts = RequestParts & ClientParts;
 

@@ -1,15 +1,15 @@
 /** CLIENT KILL: the old form with an address, and the form with filters, all of which must match. */
 
-import { ownValue } from '../../base/own.js';
-import { Failure, OK } from '../../message/value.js';
 import { latin1Of } from '../../acceptor/acl/latin1.js';
-import type { Client } from '../../clients/client.js';
-import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { ownValue } from '../../base/own.js';
+import type { Client } from '../../clients/client.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { Failure, OK } from '../../message/value.js';
 import { choice, integerOf, limitOptions, SYNTAX_ERROR } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
 import { endClients } from './end-client.js';

@@ -1,21 +1,21 @@
 /** CLIENT LIST and CLIENT INFO: a line about each client, in the format of Redis 7.4. */
 
-import { ownValue } from '../../base/own.js';
-import { commandById } from '../../commands/table.js';
-import { Failure, Verbatim } from '../../message/value.js';
-import type { Client } from '../../clients/client.js';
-import type { ClientParts } from '../../clients/parts.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
-import { Subscriptions } from '../../pubsub/registry.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import { memoryOf } from '../../stats/client-memory.js';
+import { ownValue } from '../../base/own.js';
+import type { Client } from '../../clients/client.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { commandById } from '../../commands/table.js';
+import { Failure, Verbatim } from '../../message/value.js';
+import { Subscriptions } from '../../pubsub/registry.js';
 import { integerOf, SYNTAX_ERROR } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
 import { LongText } from '../../request/long-reply.js';
+import { memoryOf } from '../../stats/client-memory.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts;
 

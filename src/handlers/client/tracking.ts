@@ -1,19 +1,19 @@
 /** CLIENT TRACKING, TRACKINGINFO, CACHING and GETREDIR. */
 
-import { ownValue } from '../../base/own.js';
-import { commandId } from '../../commands/table.js';
-import { CONN_SINGLE, CONN_TRACKED } from '../../engine/layout/connection.js';
-import { Failure, OK, SetOf, type Value } from '../../message/value.js';
-import type { Client } from '../../clients/client.js';
-import type { ClientParts } from '../../clients/parts.js';
-import type { TrackingMode } from '../../clients/tracking-state.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { ownValue } from '../../base/own.js';
+import type { Client } from '../../clients/client.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
 import { nameOf } from '../../clients/tracking/tracking.js';
+import type { TrackingMode } from '../../clients/tracking-state.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { commandId } from '../../commands/table.js';
+import { CONN_SINGLE, CONN_TRACKED } from '../../engine/layout/connection.js';
+import { Failure, OK, SetOf, type Value } from '../../message/value.js';
 import { choice, integerOf, SYNTAX_ERROR } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
 

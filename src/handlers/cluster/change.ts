@@ -1,10 +1,10 @@
 /** CLUSTER FAILOVER and RAFT. Also rejects the Redis Cluster admin commands that do not apply to a Raft cluster. */
 
-import type { AdminAction } from '../../message/consensus.js';
-import { Failure, OK, Status, Verbatim } from '../../message/value.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import { clusterDocument, whyUnknown } from '../../cluster/document.js';
 import type { ClusterParts } from '../../cluster/parts.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { AdminAction } from '../../message/consensus.js';
+import { Failure, OK, Status, Verbatim } from '../../message/value.js';
 import { SYNTAX_ERROR } from '../../request/arguments.js';
 import { inCluster, topologyFor } from './helpers.js';
 

@@ -1,8 +1,8 @@
 /** READONLY, READWRITE and ASKING: the connection modes of cluster clients. */
 
-import { OK } from '../../message/value.js';
-import type { ClusterParts } from '../../cluster/parts.js';
 import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { OK } from '../../message/value.js';
 import { inCluster, markClusterAware } from './helpers.js';
 
 function readStale(on: boolean) {

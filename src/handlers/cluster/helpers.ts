@@ -1,11 +1,11 @@
 /** Helpers shared by the cluster commands. */
 
-import type { ClusterShard } from '../../cluster/view/shards.js';
 import { SLOTS } from '../../base/slots.js';
+import { type CommandContext, type Handler, type Handlers, wrapHandlers } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { ClusterShard } from '../../cluster/view/shards.js';
 import type { Topology } from '../../cluster/view/topology.js';
 import { Failure } from '../../message/value.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import { type CommandContext, type Handler, type Handlers, wrapHandlers } from '../../clients/handler.js';
 import { integerOf } from '../../request/arguments.js';
 
 const DISABLED = new Failure('ERR This instance has cluster support disabled');

@@ -1,16 +1,17 @@
 /** CLUSTER MIGRATION: moves of bins, as tasks of Redis 8.4. A move's source runs it and keeps its report. */
+
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { Reply } from '../../clients/in-process/reply-parser.js';
+import type { Word } from '../../clients/in-process/request-writer.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { BIN_SLOTS } from '../../engine/layout/placement.js';
 import { Failure, type Value } from '../../message/value.js';
+import type { GroupsDocument } from '../../partition/document.js';
+import { failureOfGroup } from '../../partition/everywhere/everywhere.js';
 import { CANCELLED } from '../../partition/protocol/changes.js';
 import { binOf, findGroup, type GroupId, liveGroups, slotRanges } from '../../partition/protocol/map.js';
 import type { MoveReport } from '../../partition/protocol/report.js';
 import type { MoveId } from '../../partition/protocol/state.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { GroupsDocument } from '../../partition/document.js';
-import { failureOfGroup } from '../../partition/everywhere/everywhere.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
-import type { Reply } from '../../clients/in-process/reply-parser.js';
-import type { Word } from '../../clients/in-process/request-writer.js';
 import { limitOptions, SYNTAX_ERROR } from '../../request/arguments.js';
 import { waiting } from '../partition/everywhere/helpers.js';
 import { inCluster, slotRangeOf } from './helpers.js';

@@ -3,6 +3,9 @@
  * cluster/sentinel-events.ts publishes the changes.
  */
 
+import type { Environment } from '../../acceptor/environment.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import {
   listedReplicas,
   masterFields,
@@ -14,9 +17,6 @@ import {
 import { replicasOf } from '../../cluster/view/shards.js';
 import { REFUSED_SENTINEL_COMMANDS } from '../../commands/definitions/sentinel.js';
 import { Failure, OK, Status } from '../../message/value.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import { inCluster, topologyFor } from './helpers.js';
 
 type Parts = Environment & ClusterParts;

@@ -1,13 +1,13 @@
 /** The CLUSTER subcommands that report topology and state, in the formats of Redis 7.2. */
 
-import { endpointOf, otherEndpointsOf } from '../../message/endpoint.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { infoText, nodeLine, nodesText } from '../../cluster/view/nodes-text.js';
 import { type ClusterShard, replicasOf, type ShardNode } from '../../cluster/view/shards.js';
+import { endpointOf, otherEndpointsOf } from '../../message/endpoint.js';
 import { Failure, type Value, Verbatim } from '../../message/value.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { inCluster, markClusterAware, shardsFor } from './helpers.js';
 
 type Parts = Environment & SchedulingParts & ClusterParts;

@@ -1,14 +1,14 @@
 /** CLUSTER SLOT-STATS, for the slots of this node's group. Only keys are counted by slot. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { BIN_SLOTS, SLOTS } from '../../engine/layout/placement.js';
-import { Failure, type Value } from '../../message/value.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { BIN_SLOTS, SLOTS } from '../../engine/layout/placement.js';
+import { Failure, type Value } from '../../message/value.js';
 import { integerOf, limitOptions, SYNTAX_ERROR, wrongArguments } from '../../request/arguments.js';
-import { waiting } from '../partition/everywhere/helpers.js';
 import { arrayOf } from '../../request/long-reply.js';
+import { waiting } from '../partition/everywhere/helpers.js';
 import { inCluster, shardsFor, slotRangeOf } from './helpers.js';
 import { keysInSlot } from './slots.js';
 

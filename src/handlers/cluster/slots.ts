@@ -3,14 +3,14 @@
  * GETKEYSINSLOT scans that shard's database 0 until it has enough.
  */
 
+import { parseReply } from '../../acceptor/internal/parse-reply.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { SLOTS, shardOfSlot, slotOf } from '../../base/slots.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { commandId } from '../../commands/table.js';
 import { shardOfCursor } from '../../message/scan-cursor.js';
 import { Failure } from '../../message/value.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
-import { parseReply } from '../../acceptor/internal/parse-reply.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { integerOf } from '../../request/arguments.js';
 import { inCluster } from './helpers.js';
 

@@ -1,17 +1,17 @@
 /** DEBUG DIGEST and DIGEST-VALUE: hashes for comparing data between servers or over time. */
 
 import { createHash } from 'node:crypto';
-import { commandId } from '../../commands/table.js';
-import { Failure, Status } from '../../message/value.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext } from '../../clients/handler.js';
 import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { Leaderless, LeaderlessParts } from '../../leaderless/requests/leaderless.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { PlacedReference } from '../../acceptor/shards/reference.js';
 import { takeBytes } from '../../acceptor/shards/reference.js';
+import type { Answer, CommandContext } from '../../clients/handler.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
+import { commandId } from '../../commands/table.js';
+import type { Leaderless, LeaderlessParts } from '../../leaderless/requests/leaderless.js';
+import { Failure, Status } from '../../message/value.js';
 import { optionsOf } from '../../request/replies.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & LeaderlessParts;

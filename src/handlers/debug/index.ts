@@ -1,7 +1,7 @@
 /** DEBUG: exposes server internals for tests. `enable-debug-command` controls which clients may use it. */
 
-import { Failure, OK, Status } from '../../message/value.js';
 import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import { Failure, OK, Status } from '../../message/value.js';
 import { wrongArguments } from '../../request/arguments.js';
 import { type Parts, SUBCOMMANDS } from './subcommands.js';
 

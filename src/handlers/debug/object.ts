@@ -1,11 +1,11 @@
 /** DEBUG OBJECT, SDSLEN and other subcommands that show how values are stored. */
 
-import { commandId } from '../../commands/table.js';
-import { Failure, Status, Verbatim } from '../../message/value.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext } from '../../clients/handler.js';
 import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { Answer, CommandContext } from '../../clients/handler.js';
+import { commandId } from '../../commands/table.js';
+import { Failure, Status, Verbatim } from '../../message/value.js';
 import { optionsOf } from '../../request/replies.js';
 
 type Parts = Environment & RequestParts;

@@ -1,24 +1,75 @@
 /** The table of DEBUG subcommands. It covers those that Redis's test suite uses, where they apply here. */
 
-import { commandId } from '../../commands/table.js';
-import { Failure, OK } from '../../message/value.js';
-import { sleepThread } from '../../ring/sleep.js';
-import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { LeaderlessParts } from '../../leaderless/requests/leaderless.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import type { ScriptParts } from '../../transactions/scripts/scripts.js';
+import { ownValue } from '../../base/own.js';
+import type { Answer, CommandContext } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
-import { integerOf } from '../../request/arguments.js';
+import { commandId } from '../../commands/table.js';
+import { ORDER_THROW, ORDER_TRAP } from '../../engine/layout/control.js';
+import type { LeaderlessParts } from '../../leaderless/requests/leaderless.js';
+import { Failure, OK } from '../../message/value.js';
+import { integerOf, SYNTAX_ERROR } from '../../request/arguments.js';
+import { errorAmong, optionsOf } from '../../request/replies.js';
+import { sleepThread } from '../../ring/sleep.js';
+import type { ScriptParts } from '../../transactions/scripts/scripts.js';
 import { rewriteConfig } from '../server/config.js';
 import { digest, digestValue } from './digest.js';
 import { hashTableStats, object, otherEncoding, sdslen } from './object.js';
-import { populate } from './populate.js';
 import { protocolReply } from './protocol.js';
-import { failShard } from './shard.js';
+
+const ORDERS: Readonly<Record<string, number>> = { throw: ORDER_THROW, trap: ORDER_TRAP };
+
+/**
+ * DEBUG SHARD (not in Redis): injects a shard failure to test recovery. `number THROW|TRAP [DIRECT]`. THROW fails
+ * between commands; TRAP fails as if in the middle of a write. The failure happens on the shard's thread or, with
+ * DIRECT, the next time the acceptor runs requests on the locked shard.
+ */
+function failShard({ server }: CommandContext<RequestParts>, words: readonly string[]): Answer {
+  const [shard, how = '', where] = words;
+  const port = server.ports[integerOf(shard)];
+  const order = ownValue(ORDERS, how.toLowerCase());
+  if (port === undefined) return new Failure(`ERR there is no shard ${shard}`);
+  if (order === undefined || (where !== undefined && where.toLowerCase() !== 'direct')) return SYNTAX_ERROR;
+  port.order(order, where === undefined ? 'ring' : 'direct');
+  return OK;
+}
+
+const SETNX = commandId('setnx');
+/** Maximum requests in flight. */
+const MAX_IN_FLIGHT = 1024;
+const NEGATIVE = new Failure('ERR value is out of range, must be positive');
+
+/**
+ * DEBUG POPULATE: creates test keys in bulk. `count [prefix [size]]`: creates `key:0`, `key:1`... with values of `size`
+ * bytes. Existing keys are kept.
+ */
+async function populate(context: CommandContext<RequestParts>, words: readonly string[]): Promise<Answer> {
+  const { internal } = context.server;
+  const { database } = optionsOf(context);
+  const [countWord, prefix = 'key', sizeWord = '0'] = words;
+  const count = integerOf(countWord, NEGATIVE, 0);
+  const size = integerOf(sizeWord, NEGATIVE, 0);
+  for (let from = 0; from < count; from += MAX_IN_FLIGHT) {
+    const to = Math.min(count, from + MAX_IN_FLIGHT);
+    const replies = Array.from({ length: to - from }, (_, i) => {
+      const key = Buffer.from(`${prefix}:${from + i}`);
+      return internal.call(internal.shardOf(key), SETNX, [key, valueAt(from + i, size)], { database });
+    });
+    const error = errorAmong(await Promise.all(replies));
+    if (error !== undefined) return error;
+  }
+  return OK;
+}
+
+/** Returns `value:<i>`, truncated or zero-padded to `size` bytes unless `size` is 0. */
+function valueAt(i: number, size: number): Buffer {
+  const text = Buffer.from(`value:${i}`);
+  return size === 0 ? text : Buffer.concat([text, Buffer.alloc(size)], size);
+}
 
 export type Parts = Environment &
   RequestParts &

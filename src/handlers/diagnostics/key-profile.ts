@@ -1,12 +1,12 @@
 /** HOTKEYS START, STOP, GET and RESET, as in Redis. */
 
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { SLOTS } from '../../engine/layout/placement.js';
 import { Failure, OK, type Value } from '../../message/value.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import { integerOf, SYNTAX_ERROR } from '../../request/arguments.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { KeyProfile, Metric, ProfileOptions } from '../../stats/top-keys/key-profile.js';
-import { integerOf, SYNTAX_ERROR } from '../../request/arguments.js';
 
 type Parts = StatsParts & ClusterParts;
 

@@ -1,18 +1,18 @@
 /** The LATENCY subcommands: latency monitor events and per-command histograms. */
 
-import { commandByFullName } from '../../commands/table.js';
-import { Failure, type Value, Verbatim } from '../../message/value.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import type { LatencySeries } from '../../stats/latency-monitor.js';
-import type { StatsParts } from '../../stats/parts.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import { commandByFullName } from '../../commands/table.js';
+import { Failure, type Value, Verbatim } from '../../message/value.js';
 import { knownNames } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
+import type { CommandMetrics } from '../../stats/command-stats.js';
+import type { LatencySeries } from '../../stats/latency-monitor.js';
+import type { StatsParts } from '../../stats/parts.js';
 import { latencyReport } from './latency-doctor.js';
 import { latencyGraph } from './latency-graph.js';
-import { histograms } from './latency-histogram.js';
 
 type Parts = Environment & StatsParts;
 
@@ -64,3 +64,49 @@ export const LATENCY_HANDLERS: Handlers<Parts & SchedulingParts> = {
   'latency|doctor': doctor,
   'latency|histogram': inSlices(histogram),
 };
+
+type MetricsByName = ReadonlyMap<string, CommandMetrics>;
+
+/**
+ * LATENCY HISTOGRAM: the cumulative latency distribution of each command. Builds the reply for the named commands and
+ * their subcommands, or for all commands if `names` is empty.
+ */
+export function histograms(metrics: MetricsByName, names: readonly string[]): Value {
+  const reply = new Map<Value, Value>();
+  for (const name of names.length === 0 ? metrics.keys() : namesOf([...new Set(names)])) {
+    const found = metrics.get(name);
+    if (found === undefined || found.calls === 0) continue;
+    reply.set(
+      name,
+      new Map<Value, Value>([
+        ['calls', found.calls],
+        ['histogram_usec', distribution(found)],
+      ]),
+    );
+  }
+  return reply;
+}
+
+/** Returns the full names of the commands and their subcommands. Skips unknown names. */
+function namesOf(words: readonly string[]): Iterable<string> {
+  return words.flatMap((word) => {
+    const command = commandByFullName(word);
+    return command === undefined ? [] : [command.name, ...[...command.subcommands.values()].map(({ name }) => name)];
+  });
+}
+
+/**
+ * Maps each upper bound in microseconds to the number of calls within it. The engine times only a sample of calls, so
+ * the counts are scaled up to the total.
+ */
+function distribution({ calls, histogram }: CommandMetrics): ReadonlyMap<Value, Value> {
+  const samples = histogram.reduce((total, n) => total + n, 0);
+  const reached = new Map<Value, Value>();
+  let sum = 0;
+  for (const [i, n] of histogram.entries()) {
+    sum += n;
+    // Buckets 0 and 1 both have an upper bound of one microsecond.
+    if (n > 0) reached.set(2 ** Math.max(0, i - 1), Math.round((sum * calls) / samples));
+  }
+  return reached;
+}

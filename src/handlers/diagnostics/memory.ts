@@ -1,16 +1,16 @@
 /** The MEMORY subcommands, except MEMORY USAGE, which the engine runs. */
 
-import { PAGE } from '../../engine/layout/memory.js';
-import { Double, OK, type Value, Verbatim } from '../../message/value.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { FunctionParts } from '../../transactions/functions/libraries.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
-import type { ScriptParts } from '../../transactions/scripts/scripts.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import { PAGE } from '../../engine/layout/memory.js';
+import { Double, OK, type Value, Verbatim } from '../../message/value.js';
 import { memoryStats } from '../../stats/memory-stats.js';
 import type { StatsParts } from '../../stats/parts.js';
 import { shardStats } from '../../stats/shard-stats.js';
+import type { FunctionParts } from '../../transactions/functions/libraries.js';
+import type { ScriptParts } from '../../transactions/scripts/scripts.js';
 
 type Parts = Environment & Lifecycle & RequestParts & StatsParts & ScriptParts & FunctionParts;
 

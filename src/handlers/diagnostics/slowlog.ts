@@ -1,15 +1,15 @@
 /** GET, LEN and RESET of SLOWLOG and COMMANDLOG. */
 
-import { Failure, OK } from '../../message/value.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import type { StatsParts } from '../../stats/parts.js';
-import type { SlowEntry, SlowLog } from '../../stats/slow-log.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import { Failure, OK } from '../../message/value.js';
 import { integerOf, wrongArguments } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
 import { arrayOf } from '../../request/long-reply.js';
+import type { StatsParts } from '../../stats/parts.js';
+import type { SlowEntry, SlowLog } from '../../stats/slow-log.js';
 
 type Parts = RequestParts & SchedulingParts & StatsParts;
 

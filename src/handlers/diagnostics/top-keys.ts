@@ -1,12 +1,12 @@
 /** HOTKEYS and BIGKEYS: the most accessed and the largest keys. Redis's form of HOTKEYS is in key-profile.ts. */
 
-import { Double, type Value } from '../../message/value.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import { Double, type Value } from '../../message/value.js';
+import { integerOf, SYNTAX_ERROR } from '../../request/arguments.js';
 import type { StatsParts } from '../../stats/parts.js';
 import { BIG_KEYS_MAX, BIG_KEYS_WAIT_MS } from '../../stats/top-keys/big-keys.js';
 import { HOT_KEYS_MAX, hotKeys } from '../../stats/top-keys/hot-keys.js';
-import { integerOf, SYNTAX_ERROR } from '../../request/arguments.js';
 
 type Parts = RequestParts & StatsParts;
 

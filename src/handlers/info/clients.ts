@@ -1,10 +1,10 @@
 /** INFO clients. */
 
+import type { Environment } from '../../acceptor/environment.js';
 import type { BlockingParts } from '../../blocking/blocking.js';
 import type { ClientParts } from '../../clients/parts.js';
-import type { Environment } from '../../acceptor/environment.js';
-import type { StatsParts } from '../../stats/parts.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
+import type { StatsParts } from '../../stats/parts.js';
 import type { WatchParts } from '../../transactions/watches.js';
 import type { Fields, Section } from './section.js';
 

@@ -1,7 +1,8 @@
 /** INFO cluster. */
-import { binsOf, liveGroups } from '../../partition/protocol/map.js';
-import type { ClusterParts } from '../../cluster/parts.js';
+
 import type { Environment } from '../../acceptor/environment.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { binsOf, liveGroups } from '../../partition/protocol/map.js';
 import type { Fields, Section } from './section.js';
 
 function groupFields({ groups: { map, state, guests }, config }: ClusterParts & Environment): Fields {

@@ -1,8 +1,8 @@
 /** INFO keyspace: the non-empty databases. The average TTL is not tracked and is reported as 0. */
 
-import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import type { Fields, Section } from './section.js';
 
 type Parts = Environment & RequestParts & Pick<ClusterParts, 'replication'>;

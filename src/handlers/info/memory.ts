@@ -5,13 +5,13 @@
  */
 
 import { totalmem } from 'node:os';
-import { humanBytes } from '../../base/human-bytes.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { FunctionParts } from '../../transactions/functions/libraries.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { ScriptParts } from '../../transactions/scripts/scripts.js';
+import { humanBytes } from '../../base/human-bytes.js';
 import { type MemoryStats, memoryStats, sumOfShards } from '../../stats/memory-stats.js';
 import type { StatsParts } from '../../stats/parts.js';
+import type { FunctionParts } from '../../transactions/functions/libraries.js';
+import type { ScriptParts } from '../../transactions/scripts/scripts.js';
 import type { Fields, Section } from './section.js';
 import { percentage, ratio } from './units.js';
 

@@ -3,12 +3,12 @@
  * forks: the copy-on-write fields describe snapshots (engine/snapshot). The `aof_` fields describe the log.
  */
 
-import type { ConsensusStatus } from '../../message/consensus.js';
-import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { Loading, PersistenceParts } from '../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { ConsensusStatus } from '../../message/consensus.js';
 import type { Fields, Section } from './section.js';
 
 type Parts = Environment & Lifecycle & SchedulingParts & ClusterParts & PersistenceParts;

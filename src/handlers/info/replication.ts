@@ -3,13 +3,13 @@
  * A standalone server is a master without replicas.
  */
 
-import type { ClusterNode, Topology } from '../../cluster/view/topology.js';
-import type { ConsensusStatus } from '../../message/consensus.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { AnnouncedRole } from '../../cluster/announced-role.js';
 import type { Asker } from '../../cluster/cluster.js';
 import type { ClusterParts } from '../../cluster/parts.js';
-import type { Environment } from '../../acceptor/environment.js';
-import type { Lifecycle } from '../../acceptor/lifecycle.js';
+import type { ClusterNode, Topology } from '../../cluster/view/topology.js';
+import type { ConsensusStatus } from '../../message/consensus.js';
 import type { Fields, Section } from './section.js';
 
 type Parts = Environment & Lifecycle & ClusterParts;

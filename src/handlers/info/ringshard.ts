@@ -4,14 +4,14 @@
  */
 
 import { performance } from 'node:perf_hooks';
-import type { UnitParts } from '../../transactions/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { LeaderlessParts } from '../../leaderless/requests/leaderless.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
-import { type ShardStats, shardStats } from '../../stats/shard-stats.js';
 import { FAILURE_REASONS } from '../../acceptor/tls/failures.js';
 import type { TlsParts } from '../../acceptor/tls/parts.js';
+import type { LeaderlessParts } from '../../leaderless/requests/leaderless.js';
+import { type ShardStats, shardStats } from '../../stats/shard-stats.js';
+import type { UnitParts } from '../../transactions/parts.js';
 import type { Fields, Section } from './section.js';
 
 type Parts = Environment & Lifecycle & RequestParts & TlsParts & UnitParts & LeaderlessParts;

@@ -2,14 +2,14 @@
 
 import { machine, release, type } from 'node:os';
 import { resolve } from 'node:path';
-import { supportedLevel } from '../../commands/levels.js';
-import { REDIS_VERSION, VERSION } from '../../version.js';
-import type { AnnouncedRole } from '../../cluster/announced-role.js';
-import type { Asker } from '../../cluster/cluster.js';
-import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { AnnouncedRole } from '../../cluster/announced-role.js';
+import type { Asker } from '../../cluster/cluster.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { supportedLevel } from '../../commands/levels.js';
+import { REDIS_VERSION, VERSION } from '../../version.js';
 import type { Fields, Section } from './section.js';
 
 const DAY_SECONDS = 86400;

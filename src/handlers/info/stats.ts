@@ -1,10 +1,10 @@
 /** INFO stats: counters since the start, or since the last CONFIG RESETSTAT. */
 
 import type { ClientParts } from '../../clients/parts.js';
-import type { PubSubParts } from '../../pubsub/parts.js';
-import type { ScriptParts } from '../../transactions/scripts/scripts.js';
-import type { StatsParts } from '../../stats/parts.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
+import type { PubSubParts } from '../../pubsub/parts.js';
+import type { StatsParts } from '../../stats/parts.js';
+import type { ScriptParts } from '../../transactions/scripts/scripts.js';
 import type { Fields, Section } from './section.js';
 
 type Parts = ClientParts & PubSubParts & TrackingParts & StatsParts & ScriptParts;

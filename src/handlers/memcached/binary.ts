@@ -1,4 +1,7 @@
 /** The memcached binary commands that the acceptor handles: flush, stat, SASL and quit. */
+
+import type { Connection } from '../../acceptor/connection/connection.js';
+import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
 import { MEMCACHED_TEXTS } from '../../commands/texts/memcached.js';
 import { MC_BITS, MC_OPAQUE, MC_OPCODE, MC_QUIET, MC_TIME } from '../../engine/layout/memcached.js';
 import {
@@ -17,8 +20,6 @@ import {
   STATUS_TEMPORARY,
   STATUS_TOO_LARGE,
 } from '../../engine/layout/memcached-binary.js';
-import type { Connection } from '../../acceptor/connection/connection.js';
-import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
 import { logIn, readPlain } from './login.js';
 import { type MemcachedParts, pauseIsOver } from './parts.js';
 import { FLUSH, RESET_STATS, refusalText, STATS } from './permission.js';

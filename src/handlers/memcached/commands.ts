@@ -3,22 +3,23 @@
  * refused requests, and writes delayed by a pause.
  */
 
-import { type Command, commandById, commandId } from '../../commands/table.js';
-import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
-import { LOCAL_BUSY, LOCAL_PAUSED, LOCAL_REFUSED, LOCAL_UNROUTED } from '../../engine/layout/connection.js';
-import { MC_BITS, MC_QUIET } from '../../engine/layout/memcached.js';
-import { REPORT_BUG } from '../../logger/index.js';
-import { Failure } from '../../message/value.js';
-import { piecesOf } from '../../request/replies.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
-import { continues } from '../../partition/routing/memcached.js';
-import { Pieces } from '../../clients/handler.js';
 import type { UdpCounts } from '../../acceptor/sockets/udp/listener.js';
 import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../../acceptor/turn/acceptor-requests.js';
-import { binaryCommand, refuseBinary } from './binary.js';
-import { divertMemcached } from './divert.js';
+import { type Answer, Pieces } from '../../clients/handler.js';
+import { type Command, commandById, commandId } from '../../commands/table.js';
+import { MEMCACHED_TEXTS } from '../../commands/texts/memcached.js';
+import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
+import { LOCAL_BUSY, LOCAL_PAUSED, LOCAL_REFUSED, LOCAL_UNROUTED } from '../../engine/layout/connection.js';
+import { MC_BITS, MC_MODE, MC_QUIET, MODE_SET } from '../../engine/layout/memcached.js';
+import { REPORT_BUG } from '../../logger/index.js';
+import { Failure } from '../../message/value.js';
+import type { GroupId } from '../../partition/protocol/map.js';
+import { continues, encodeMemcached, isRefusal, trimReply } from '../../partition/routing/memcached.js';
+import type { Diversion } from '../../partition/routing/routing.js';
+import { piecesOf } from '../../request/replies.js';
+import { binaryCommand, failure, readRequest, refuseBinary, tooLarge } from './binary.js';
 import { Flusher } from './flush.js';
-import { refusedReply } from './gate-errors.js';
 import { logIn, readLogin } from './login.js';
 import { type MemcachedParts, pauseIsOver } from './parts.js';
 import { refusalText } from './permission.js';
@@ -95,12 +96,7 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
   }
 
   #refuseAsBusy(connection: Connection, { command: id, args }: AcceptorRequest): AcceptorReply {
-    return this.#fail(
-      connection,
-      commandById(id) as Command,
-      args,
-      this.parts.server.dispatcher.longLocks.busyError,
-    );
+    return this.#fail(connection, commandById(id) as Command, args, this.parts.server.dispatcher.longLocks.busyError);
   }
 
   #fail(connection: Connection, command: Command, args: readonly Uint8Array[], error: string): AcceptorReply {
@@ -131,4 +127,47 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
   stop(): void {
     this.parts.flusher.cancel();
   }
+}
+
+/** In a cluster of several groups: the memcached requests that the framer could neither stage nor forward. */
+function divertMemcached(
+  { routing, acceptor }: MemcachedParts['server'],
+  connection: Connection,
+  command: Command,
+  args: readonly Uint8Array[],
+): Diversion {
+  const protocol = acceptor.records.protocol(connection);
+  const forward = async (group: GroupId): Promise<Answer> => {
+    const send = () =>
+      routing.singles.send(group, connection, encodeMemcached(command, args), command.flags.has('write'));
+    if (isRefusal(command)) {
+      const options = Buffer.from(args[1] as Uint8Array);
+      if (options.readUInt32LE(MC_MODE) === MODE_SET) await send();
+      if (protocol === PROTOCOL_MEMCACHED_BINARY) return new Pieces([tooLarge(readRequest(args))]);
+      const isQuiet = (options.readUInt32LE(MC_BITS) & MC_QUIET) !== 0;
+      return new Pieces(isQuiet ? [] : [Buffer.from(MEMCACHED_TEXTS.MC_TOO_LARGE)]);
+    }
+    const reply = await send();
+    return reply instanceof Failure
+      ? reply
+      : new Pieces([trimReply(Buffer.concat(reply), protocol, continues(command, args))]);
+  };
+  return routing.carryOut(connection, () =>
+    routing.planFor(connection, routing.table.locate(command, { args }, 0), forward),
+  );
+}
+
+const FULL = 'SERVER_ERROR out of memory storing object\r\n';
+
+/**
+ * Error replies to memcached requests that the gate (acceptor/scheduling/gate.ts) or the log refuses. `error` is a RESP
+ * error such as OOM or LOADING. The command must be one that takes a key.
+ */
+function refusedReply(error: string, protocol: number, { name }: Command, args: readonly Uint8Array[]): AcceptorReply {
+  if (protocol === PROTOCOL_MEMCACHED_BINARY) return [failure(readRequest(args), error)];
+  const options = args[1] as Uint8Array;
+  const bits = new DataView(options.buffer, options.byteOffset, options.byteLength).getUint32(MC_BITS, true);
+  // `noreply` suppresses errors, but the `q` flag of a meta command does not.
+  if ((bits & MC_QUIET) !== 0 && !name.startsWith('mc|meta|')) return [];
+  return [Buffer.from(error.startsWith('OOM') ? FULL : `SERVER_ERROR ${error}\r\n`)];
 }

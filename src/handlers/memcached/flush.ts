@@ -1,18 +1,18 @@
 /** flush_all: empties database 0, immediately or after a delay. A new request replaces a pending one. */
 
-import { TIMER_MAX_MS } from '../../base/timer.js';
-import { type Command, commandById, commandId } from '../../commands/table.js';
-import { PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
-import { Failure } from '../../message/value.js';
-import { binsOfDatabase } from '../../partition/protocol/map.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import { errorAmong } from '../../request/replies.js';
 import type { Environment } from '../../acceptor/environment.js';
-import { flushKeys } from '../../partition/everywhere/keyspace.js';
-import { type Answer, Pieces } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { TIMER_MAX_MS } from '../../base/timer.js';
+import { type Answer, Pieces } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { type Command, commandById, commandId } from '../../commands/table.js';
+import { PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
+import { Failure } from '../../message/value.js';
+import { flushKeys } from '../../partition/everywhere/keyspace.js';
+import { binsOfDatabase } from '../../partition/protocol/map.js';
+import { errorAmong } from '../../request/replies.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClusterParts & PersistenceParts;
 

@@ -1,6 +1,7 @@
 /** Parses and checks memcached credentials. Names and passwords are latin1 strings. */
-import type { ClientParts } from '../../clients/parts.js';
+
 import type { Connection } from '../../acceptor/connection/connection.js';
+import type { ClientParts } from '../../clients/parts.js';
 
 export interface Login {
   readonly user: string;

@@ -1,7 +1,5 @@
 /** The parts that memcached commands use. */
 
-import type { ClientParts } from '../../clients/parts.js';
-import type { ClusterParts } from '../../cluster/parts.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
@@ -9,6 +7,8 @@ import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { UdpCounts } from '../../acceptor/sockets/udp/listener.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { Flusher } from './flush.js';
 import type { Baseline } from './stats/baseline.js';

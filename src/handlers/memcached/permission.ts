@@ -2,8 +2,9 @@
  * ACL checks for memcached requests, by equivalent Redis command. Engine commands name theirs in the command table
  * (definitions/memcached.ts). Acceptor commands use the constants below.
  */
-import { type Command, commandByFullName } from '../../commands/table.js';
+
 import type { Connection } from '../../acceptor/connection/connection.js';
+import { type Command, commandByFullName } from '../../commands/table.js';
 import type { MemcachedParts } from './parts.js';
 
 function named(name: string): Command {

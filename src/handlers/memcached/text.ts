@@ -1,14 +1,46 @@
 /** The memcached text commands that the acceptor handles. Replies use memcached's own wording. */
 
-import { ownValue } from '../../base/own.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
+import { memcachedError } from '../../acceptor/connection/connection.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
-import { metadump } from './metadump.js';
-import { numberOf } from './number.js';
+import { ownValue } from '../../base/own.js';
+import { commandId } from '../../commands/table.js';
+import { shardOfCursor } from '../../message/scan-cursor.js';
 import { type MemcachedParts, pauseIsOver } from './parts.js';
 import { FLUSH, LIST_KEYS, RESET_STATS, refusalText, SET_LIMIT, STATS } from './permission.js';
 import { statsOf } from './stats/index.js';
+
+const METADUMP = commandId('_metadump');
+const STEP_KEYS = Buffer.from('500');
+const LINE_END = '\r\n';
+
+/**
+ * `lru_crawler metadump`: streams the metadata of all items in chunks, so that other clients are not blocked. The next
+ * chunk is fetched once the client's output has drained. Sends the items and resolves with the final line. May never
+ * resolve if the client disconnects.
+ */
+async function metadump({ server }: MemcachedParts, connection: Connection): Promise<string> {
+  let cursor = 0n;
+  do {
+    const words = [Buffer.from(String(cursor)), STEP_KEYS];
+    const { payload, error } = await server.internal.call(shardOfCursor(cursor), METADUMP, words);
+    if (error !== undefined) {
+      // Close the connection: clients keep waiting for END even after an error line.
+      connection.endAfterReply();
+      return memcachedError(payload).toString('latin1');
+    }
+    const lineEnd = payload.indexOf(LINE_END);
+    cursor = BigInt(payload.toString('latin1', 0, lineEnd));
+    connection.reply([payload.subarray(lineEnd + LINE_END.length)]);
+    await drained(connection);
+  } while (cursor !== 0n && !connection.closed);
+  return 'END';
+}
+
+async function drained({ output }: Connection): Promise<void> {
+  if (!output.isDrained) await new Promise<void>((resolve) => output.whenDrained(resolve));
+}
 
 const ERROR = 'ERROR';
 const OK = 'OK';
@@ -168,4 +200,9 @@ function dump(parts: MemcachedParts, connection: Connection, what: string): Answ
   if (refused !== undefined) return clientError(refused);
   const notNow = gate.refusal(LIST_KEYS);
   return notNow === undefined ? metadump(parts, connection) : `SERVER_ERROR ${notNow}`;
+}
+
+/** Parses a 32-bit integer as memcached does. */
+function numberOf(word: string): number | undefined {
+  return /^[+-]?\d{1,15}$/.test(word) ? Number(word) | 0 : undefined;
 }

@@ -4,20 +4,20 @@
  */
 
 import { createHash } from 'node:crypto';
-import { type Command, commandById, commandByName, commandId } from '../../commands/table.js';
-import { EDIT_CREATING, EDIT_EXISTING, EDIT_REPLACING } from '../../engine/layout/edits.js';
-import { Failure } from '../../message/value.js';
-import type { ClientParts } from '../../clients/parts.js';
-import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
+import { parseReply } from '../../acceptor/internal/parse-reply.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Answer, CommandContext } from '../../clients/handler.js';
 import type { InProcessClient } from '../../clients/in-process/client.js';
 import { ReplyError } from '../../clients/in-process/reply-parser.js';
-import { parseReply } from '../../acceptor/internal/parse-reply.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { Replication } from '../../replication/replication.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { ClientParts } from '../../clients/parts.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { type Command, commandById, commandByName, commandId } from '../../commands/table.js';
+import { EDIT_CREATING, EDIT_EXISTING, EDIT_REPLACING } from '../../engine/layout/edits.js';
+import { Failure } from '../../message/value.js';
+import type { Replication } from '../../replication/replication.js';
 import { optionsOf } from '../../request/replies.js';
 import { type CollectionType, collectionTypeOf } from './collection-types.js';
 import { type CallOnKey, elementsDigest, type Held, withHeld } from './hold-keys.js';

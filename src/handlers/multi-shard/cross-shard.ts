@@ -3,15 +3,16 @@
  *
  * Next: acceptor/internal/locking/lock-scheduler.ts.
  */
-import { BATCH_LOGGED, BATCH_NO_TOUCH, FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE } from '../../engine/layout/batch.js';
-import { CONN_NO_TOUCH_FLAG } from '../../engine/layout/connection.js';
-import { UNDIVIDED_MAX } from '../../engine/layout/cross-shard.js';
-import { Failure } from '../../message/value.js';
-import { type Answer, type CommandContext, Pieces } from '../../clients/handler.js';
+
 import { type FramedPart, NO_MEMORY } from '../../acceptor/internal/internal-requests.js';
 import { type CrossShardCommand, partsOf } from '../../acceptor/internal/locking/cross-shard-command.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { type Answer, type CommandContext, Pieces } from '../../clients/handler.js';
+import { BATCH_LOGGED, BATCH_NO_TOUCH, FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE } from '../../engine/layout/batch.js';
+import { CONN_NO_TOUCH_FLAG } from '../../engine/layout/connection.js';
+import { UNDIVIDED_MAX } from '../../engine/layout/cross-shard.js';
+import { Failure } from '../../message/value.js';
 import { Division } from './division.js';
 
 type Context = CommandContext<RequestParts & SchedulingParts>;

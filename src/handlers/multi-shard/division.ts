@@ -1,7 +1,8 @@
 /** A request with many keys, divided into one frame per shard involved (engine/wire/divide.ts). */
-import type { Engine } from '../../wasm/engine.js';
+
 import type { FramedPart } from '../../acceptor/internal/internal-requests.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { Engine } from '../../wasm/engine.js';
 
 export class Division {
   readonly #engine: Engine;

@@ -1,12 +1,12 @@
 /** Holds a key on its shard (engine/command/hold.ts) while the acceptor works with its value. */
 
-import { commandId } from '../../commands/table.js';
-import { ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { CallOptions } from '../../acceptor/internal/internal-requests.js';
 import type { InternalResult } from '../../acceptor/internal/internal-result.js';
 import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { type PlacedReference, takeBytes } from '../../acceptor/shards/reference.js';
+import { ReplyError } from '../../clients/in-process/reply-parser.js';
+import { commandId } from '../../commands/table.js';
 
 const HOLD = commandId('_hold');
 const RELEASE = commandId('_release');

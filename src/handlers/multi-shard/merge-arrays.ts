@@ -1,11 +1,11 @@
 /** Merges the per-shard replies of a divided MGET into one array. */
 
-import type { MemoryViews } from '../../wasm/copy.js';
 import type { LongText } from '../../acceptor/connection/long-text.js';
-import { Pieces } from '../../clients/handler.js';
 import type { InternalResult } from '../../acceptor/internal/internal-result.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { type PlacedReference, type Reference, releaseReferences } from '../../acceptor/shards/reference.js';
+import { Pieces } from '../../clients/handler.js';
+import type { MemoryViews } from '../../wasm/copy.js';
 
 const [LF, MINUS, ZERO, NINE, UNDERSCORE] = [0x0a, 0x2d, 0x30, 0x39, 0x5f];
 /** Elements to merge between yields: tens of microseconds. */

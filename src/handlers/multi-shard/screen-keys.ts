@@ -5,17 +5,17 @@
  * Next: back to handlers/router.ts.
  */
 
-import { eachKey } from '../../commands/find-keys.js';
-import type { Command } from '../../commands/table.js';
-import type { Failure } from '../../message/value.js';
-import type { Client } from '../../clients/client.js';
-import type { ClientParts } from '../../clients/parts.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { AcceptorRequest } from '../../acceptor/turn/acceptor-requests.js';
+import type { Client } from '../../clients/client.js';
+import type { ClientParts } from '../../clients/parts.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
 import { nameOf } from '../../clients/tracking/tracking.js';
-import type { AcceptorRequest } from '../../acceptor/turn/acceptor-requests.js';
+import { eachKey } from '../../commands/find-keys.js';
+import type { Command } from '../../commands/table.js';
+import type { Failure } from '../../message/value.js';
 import { indexArguments } from '../../request/decode-arguments.js';
 import { tracksReads } from '../../request/remember-keys.js';
 

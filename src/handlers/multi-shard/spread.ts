@@ -3,21 +3,21 @@
  * without awaiting in between are adjacent in every shard's queue, which makes the command atomic for other clients.
  */
 
-import { firstKey } from '../../commands/find-keys.js';
-import { shardOfCursor } from '../../message/scan-cursor.js';
-import { Failure } from '../../message/value.js';
-import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
-import { type Answer, type CommandContext, type Handler, type Handlers, Pieces } from '../../clients/handler.js';
 import { NO_MEMORY } from '../../acceptor/internal/internal-requests.js';
 import type { InternalResult } from '../../acceptor/internal/internal-result.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { type Answer, type CommandContext, type Handler, type Handlers, Pieces } from '../../clients/handler.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { firstKey } from '../../commands/find-keys.js';
+import { shardOfCursor } from '../../message/scan-cursor.js';
+import { Failure } from '../../message/value.js';
 import { errorAmong, optionsOf, piecesOf } from '../../request/replies.js';
-import { Division } from './division.js';
 import { runCrossShard } from './cross-shard.js';
+import { Division } from './division.js';
 import { mergeArrays } from './merge-arrays.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & ClusterParts & PersistenceParts;

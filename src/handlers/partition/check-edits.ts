@@ -1,6 +1,7 @@
 /** Checks a list of edits (engine/layout/edits.ts) from another node. The engine trusts the format. */
-import * as E from '../../engine/layout/edits.js';
+
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import * as E from '../../engine/layout/edits.js';
 import type { CollectionType } from '../multi-shard/collection-types.js';
 
 const EDITS_PER_STEP = 512;

@@ -1,21 +1,54 @@
 /** The GROUP command. Its handlers report a problem by throwing. */
-import { Failure } from '../../message/value.js';
+
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { type Answer, type CommandContext, type Handler, type Handlers, wrapHandlers } from '../../clients/handler.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
-import type { Environment } from '../../acceptor/environment.js';
-import { type Answer, type CommandContext, type Handler, type Handlers, wrapHandlers } from '../../clients/handler.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { LeaderlessParts } from '../../leaderless/requests/leaderless.js';
+import { Failure, OK, Verbatim } from '../../message/value.js';
+import { parseJoinRequest } from '../../partition/membership/join-protocol.js';
+import { parseGroupId } from '../../partition/protocol/parse.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { SYNTAX_ERROR } from '../../request/arguments.js';
 import { inCluster } from '../cluster/helpers.js';
 import { waiting } from './everywhere/helpers.js';
 import { EVERYWHERE_HANDLERS } from './everywhere/parts-of-groups.js';
 import { KEY_HANDLERS } from './keys.js';
 import { LINK_HANDLERS } from './link.js';
 import { MAP_HANDLERS } from './map.js';
-import { MEMBER_HANDLERS } from './members.js';
 import { MOVE_HANDLERS } from './moves.js';
+
+type Context = CommandContext<ClusterParts>;
+
+/** The one of `flags` that follows the first argument, if any. Throws if anything else does. */
+function flagOf<Flag extends string>([, ...rest]: readonly string[], ...flags: Flag[]): Flag | undefined {
+  const flag = flags.find((one) => one === rest[0]?.toUpperCase());
+  if (rest.length > (flag === undefined ? 0 : 1)) throw SYNTAX_ERROR;
+  return flag;
+}
+
+async function join({ server, words }: Context): Promise<Answer> {
+  return new Verbatim(JSON.stringify(await server.groups.membership.join(parseJoinRequest(words[0] as string))));
+}
+
+async function drain({ server, words }: Context): Promise<Answer> {
+  await server.groups.membership.drain(words[0] as string, flagOf(words, 'UNDO', 'REPLACE'));
+  return OK;
+}
+
+async function forget({ server, words }: Context): Promise<Answer> {
+  await server.groups.membership.forget(parseGroupId(words[0] as string), flagOf(words, 'HERE', 'CHECK'));
+  return OK;
+}
+
+/** GROUP JOIN, DRAIN and FORGET. */
+const MEMBER_HANDLERS: Handlers<ClusterParts> = {
+  'group|drain': drain,
+  'group|forget': forget,
+  'group|join': join,
+};
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & ClusterParts & LeaderlessParts;
 

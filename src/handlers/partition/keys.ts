@@ -2,17 +2,18 @@
  * GROUP INSPECT and CHANGE: the steps of HTTP's conditional writes and of its collections (multi-shard/owned-key.ts).
  * They have a key, so they are routed like any command.
  */
+
+import { parseReply } from '../../acceptor/internal/parse-reply.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { takeBytes } from '../../acceptor/shards/reference.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import { nameOf } from '../../clients/tracking/tracking.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { type Command, commandByName } from '../../commands/table.js';
 import { EDIT_CREATING } from '../../engine/layout/edits.js';
 import { Failure, type Value } from '../../message/value.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
-import { parseReply } from '../../acceptor/internal/parse-reply.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Replication } from '../../replication/replication.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import { takeBytes } from '../../acceptor/shards/reference.js';
-import { nameOf } from '../../clients/tracking/tracking.js';
 import { collectionTypeOf } from '../multi-shard/collection-types.js';
 import { COMPARE_AND_SET } from '../multi-shard/compare-and-set.js';
 import { type CallOnKey, elementsDigest, type Held, withHeld } from '../multi-shard/hold-keys.js';

@@ -1,19 +1,19 @@
 /** GROUP ENTER group, and GROUP LINK cluster [protocol database hops [user rule...]]: the receiving end of links. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { LOADING } from '../../acceptor/scheduling/gate.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { nameOf } from '../../clients/tracking/tracking.js';
+import { whyLoading } from '../../cluster/document.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { PROTOCOL_MEMCACHED, PROTOCOL_MEMCACHED_BINARY, PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
 import { CONN_MEMCACHED, CONN_RESTRICTED } from '../../engine/layout/connection.js';
 import { Failure, OK } from '../../message/value.js';
 import { parseCount, parseGroupId } from '../../partition/protocol/parse.js';
-import type { ClientParts } from '../../clients/parts.js';
-import { whyLoading } from '../../cluster/document.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { Environment } from '../../acceptor/environment.js';
 import { HOPS_MAX } from '../../partition/routing/routing.js';
-import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../clients/handler.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
-import { LOADING } from '../../acceptor/scheduling/gate.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import { nameOf } from '../../clients/tracking/tracking.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts & ClusterParts;
 type Context = CommandContext<Parts>;

@@ -1,13 +1,14 @@
 /** GROUP SPREAD, MEET, STATUS and GOSSIP. */
-import { hostPortOf } from '../../message/client-address.js';
-import { Failure, OK, Verbatim } from '../../message/value.js';
-import { checkMap, parseCount } from '../../partition/protocol/parse.js';
-import { REPLICAS_MAX } from '../../message/peer-address.js';
-import { whyLoading } from '../../cluster/document.js';
-import type { ClusterParts } from '../../cluster/parts.js';
+
 import type { Environment } from '../../acceptor/environment.js';
 import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import { whyLoading } from '../../cluster/document.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { type LeaderlessParts, NOT_PARTITIONED } from '../../leaderless/requests/leaderless.js';
+import { hostPortOf } from '../../message/client-address.js';
+import { REPLICAS_MAX } from '../../message/peer-address.js';
+import { Failure, OK, Verbatim } from '../../message/value.js';
+import { checkMap, parseCount } from '../../partition/protocol/parse.js';
 
 type Parts = ClusterParts & Environment & LeaderlessParts;
 type Context = CommandContext<Parts>;

@@ -1,11 +1,11 @@
-/** GROUP MOVE and CANCEL, and the requests that a move's source sends to its target (partition/remote-target.ts). */
+/** GROUP MOVE and CANCEL, and the requests that a move's source sends to its target (partition/moves.ts). */
 import { setTimeout as after } from 'node:timers/promises';
+import type { Environment } from '../../acceptor/environment.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { OK, Verbatim } from '../../message/value.js';
 import { parseBins, parseCount, parseGroupId } from '../../partition/protocol/parse.js';
 import type { MoveId } from '../../partition/protocol/state.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 
 type Context = CommandContext<ClusterParts & Environment>;
 

@@ -1,14 +1,14 @@
 /** COMMAND and its subcommands: introspection of the command table. */
 
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import { commandDocs } from '../../commands/replies/command-docs.js';
 import { commandCount, commandInfos, commandList } from '../../commands/replies/command-info.js';
 import { commandKeys } from '../../commands/replies/command-keys.js';
 import { commandByFullName } from '../../commands/table.js';
 import { Failure } from '../../message/value.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { knownNames } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
 import { arrayOf, LongMap } from '../../request/long-reply.js';

@@ -1,18 +1,18 @@
 /** CONFIG: reads and changes options while the server runs. */
 
 import { isUtf8 } from 'node:buffer';
-import { bytesOfText, ConfigError } from '../../config/index.js';
-import { Failure, OK } from '../../message/value.js';
-import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import type { ScriptParts } from '../../transactions/scripts/scripts.js';
-import type { StatsParts } from '../../stats/parts.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { bytesOfText, ConfigError } from '../../config/index.js';
+import { Failure, OK } from '../../message/value.js';
 import { limitOptions, SYNTAX_ERROR } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
+import type { StatsParts } from '../../stats/parts.js';
+import type { ScriptParts } from '../../transactions/scripts/scripts.js';
 
 type Parts = Environment & SchedulingParts & ClientParts & StatsParts & ScriptParts & PersistenceParts;
 

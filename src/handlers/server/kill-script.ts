@@ -1,10 +1,11 @@
 /** SCRIPT KILL, FUNCTION KILL. A script that writes holds up its whole group, so any node of that can end it. */
+
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { OK } from '../../message/value.js';
+import type { PeerQuestions } from '../../replication/peers/peer-questions.js';
 import type { UnitParts } from '../../transactions/parts.js';
 import { type Kind, NOT_BUSY } from '../../transactions/scripts/long-scripts.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
-import type { PeerQuestions } from '../../replication/peers/peer-questions.js';
 
 type Parts = UnitParts & Pick<ClusterParts, 'replication'>;
 

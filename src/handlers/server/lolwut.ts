@@ -1,10 +1,10 @@
 /** LOLWUT: a drawing, and the version. */
 
-import { Verbatim } from '../../message/value.js';
-import { REDIS_VERSION, VERSION } from '../../version.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import { Verbatim } from '../../message/value.js';
 import { integerOf } from '../../request/arguments.js';
+import { REDIS_VERSION, VERSION } from '../../version.js';
 
 const WIDTH = 64;
 const HEIGHT = 15;

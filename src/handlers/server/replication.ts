@@ -4,17 +4,17 @@
  */
 
 import { performance } from 'node:perf_hooks';
+import type { Environment } from '../../acceptor/environment.js';
 import { TIMER_MAX_MS } from '../../base/timer.js';
-import type { Topology } from '../../cluster/view/topology.js';
-import { Failure, type Value } from '../../message/value.js';
-import type { GroupId } from '../../partition/protocol/map.js';
 import { UNBLOCKED } from '../../clients/blocked.js';
+import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../clients/handler.js';
 import type { ClientParts } from '../../clients/parts.js';
 import { announcedRole } from '../../cluster/announced-role.js';
 import type { ClusterParts } from '../../cluster/parts.js';
-import type { Environment } from '../../acceptor/environment.js';
+import type { Topology } from '../../cluster/view/topology.js';
+import { Failure, type Value } from '../../message/value.js';
 import { type Acks, type Wait, waitInGroup } from '../../partition/everywhere/wait.js';
-import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../clients/handler.js';
+import type { GroupId } from '../../partition/protocol/map.js';
 import type { Replication } from '../../replication/replication.js';
 import { integerOf, timeoutOf } from '../../request/arguments.js';
 

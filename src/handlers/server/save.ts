@@ -1,10 +1,10 @@
 /** SAVE, BGSAVE, LASTSAVE; BGREWRITEAOF. */
 
-import { Failure, OK, Status } from '../../message/value.js';
-import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { Failure, OK, Status } from '../../message/value.js';
 import { SYNTAX_ERROR } from '../../request/arguments.js';
 
 type Parts = Environment & ClusterParts & PersistenceParts;

@@ -1,10 +1,10 @@
 /** TIME, SHUTDOWN. */
 
 import { performance } from 'node:perf_hooks';
-import { Failure, OK } from '../../message/value.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import { Failure, OK } from '../../message/value.js';
 import { limitOptions, SYNTAX_ERROR } from '../../request/arguments.js';
 
 type Parts = Environment & Lifecycle;

@@ -5,16 +5,16 @@
 
 import { randomBytes } from 'node:crypto';
 import type { FileHandle } from 'node:fs/promises';
-import { Failure, OK } from '../../message/value.js';
-import type { Client } from '../../clients/client.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { FunctionParts } from '../../transactions/functions/libraries.js';
-import { writePayload } from '../../transactions/functions/payload.js';
-import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../clients/handler.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { Client } from '../../clients/client.js';
+import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../clients/handler.js';
+import { Failure, OK } from '../../message/value.js';
 import { SYNTAX_ERROR } from '../../request/arguments.js';
+import type { FunctionParts } from '../../transactions/functions/libraries.js';
+import { writePayload } from '../../transactions/functions/payload.js';
 
 type Parts = Environment & PersistenceParts & SchedulingParts & FunctionParts;
 

@@ -1,17 +1,20 @@
 /** The Hono app: key listing, top keys and cluster routes, plus the OpenAPI document of the whole API. */
-
 import { createRoute, OpenAPIHono, type RouteConfig, type z } from '@hono/zod-openapi';
 import { HTTPException } from 'hono/http-exception';
+import type { User } from '../../acceptor/acl/user.js';
+import type { Word } from '../../clients/in-process/request-writer.js';
+import { BIG_KEYS_WAIT_MS } from '../../stats/top-keys/big-keys.js';
+import { hotKeys } from '../../stats/top-keys/hot-keys.js';
 import { VERSION } from '../../version.js';
-import { assertMayRun } from '../request-checks.js';
 import type { HttpContext } from '../context.js';
 import { PROBLEM_TYPE, Problem, problemOf } from '../problem.js';
+import { assertMayRun } from '../request-checks.js';
+import { databaseOf } from '../target.js';
 import { explain } from '../validation.js';
 import { addCluster } from './cluster.js';
 import { describeChannels } from './describe-channels.js';
 import { describeKeys } from './describe-keys.js';
 import type { ApiEnv } from './env.js';
-import { listKeys } from './list.js';
 import {
   BatchRequest,
   BatchResponse,
@@ -23,7 +26,6 @@ import {
   ListQuery,
   ProblemDocument,
 } from './schemas.js';
-import { biggestKeys, hottestKeys } from './top-keys.js';
 import { BiggestKeys, HottestKeys, TopKeysQuery } from './top-keys-schemas.js';
 
 export interface Api {
@@ -143,4 +145,33 @@ function describe(api: OpenAPIHono<ApiEnv>): object {
     security: [{}, { password: [] }, { bearer: [] }],
     tags: [{ name: 'keys' }, { name: 'commands' }, { name: 'channels' }, { name: 'cluster' }],
   });
+}
+
+/** `GET /v1/keys`: one page of SCAN. */
+async function listKeys(
+  context: HttpContext,
+  user: User,
+  { match, type, cursor, count, encoding, db }: z.infer<typeof ListQuery>,
+): Promise<z.infer<typeof KeyList>> {
+  const client = context.client('commands', databaseOf(db, context.server.config.current.databases), user);
+  const words: Word[] = ['SCAN', cursor, 'COUNT', count];
+  if (match !== undefined) words.push('MATCH', match);
+  if (type !== undefined) words.push('TYPE', type);
+  const [next, keys] = (await client.call(words, true)) as [Buffer, Buffer[]];
+  const after = next.toString('latin1');
+  return { keys: keys.map((key) => key.toString(encoding)), cursor: after === '0' ? null : after };
+}
+
+type Query = z.infer<typeof TopKeysQuery>;
+
+/** `GET /v1/keys:hottest`. */
+async function hottestKeys({ server }: HttpContext, { count, encoding }: Query): Promise<z.infer<typeof HottestKeys>> {
+  const { perSecond, sampledEvery, keys } = await hotKeys(server, count);
+  return { perSecond, sampledEvery, keys: keys.map((one) => ({ ...one, key: one.key.toString(encoding) })) };
+}
+
+async function biggestKeys({ server }: HttpContext, { count, encoding }: Query): Promise<z.infer<typeof BiggestKeys>> {
+  const { looked, of, isWhole, keys } = await server.bigKeys.fresh(BIG_KEYS_WAIT_MS);
+  const shown = keys.slice(0, count).map((one) => ({ ...one, key: one.key.toString(encoding) }));
+  return { lookedAt: looked, of, complete: isWhole, keys: shown };
 }

@@ -2,10 +2,10 @@
 
 import type { z } from '@hono/zod-openapi';
 import type { User } from '../../acceptor/acl/user.js';
-import { collectionTypeOf } from '../../handlers/multi-shard/collection-types.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { collectionTypeOf } from '../../handlers/multi-shard/collection-types.js';
 import type { HttpContext } from '../context.js';
 import { documentOf } from '../json/document.js';
 import { type Encoding, JsonText } from '../json/reply-text.js';

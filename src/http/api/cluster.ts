@@ -1,12 +1,12 @@
 /** `/v1/cluster`: cluster and log status, and the administrative actions. */
 
 import { createRoute, type OpenAPIHono, type RouteConfig, z } from '@hono/zod-openapi';
-import { clusterDocument, whyUnknown } from '../../cluster/document.js';
 import { ReplyError } from '../../clients/in-process/reply-parser.js';
+import { clusterDocument, whyUnknown } from '../../cluster/document.js';
 import type { AdminAction } from '../../message/consensus.js';
-import { assertMayRun } from '../request-checks.js';
 import type { HttpContext } from '../context.js';
 import { Problem } from '../problem.js';
+import { assertMayRun } from '../request-checks.js';
 import type { ApiEnv } from './env.js';
 import { Partitioning } from './partitioning.js';
 

@@ -1,11 +1,11 @@
 /** `POST /v1/commands`: runs Redis commands given as JSON arrays. */
 
 import type { User } from '../../acceptor/acl/user.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { type InProcessClient, WORDS_AT_ONCE } from '../../clients/in-process/client.js';
 import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
 import { transactionOutcome } from '../../clients/in-process/transaction.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { HttpContext } from '../context.js';
 import { documentOf, RawNumber } from '../json/document.js';
 import { type Encoding, JsonText, type ReplyEncoding } from '../json/reply-text.js';

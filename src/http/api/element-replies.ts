@@ -1,7 +1,8 @@
 /** Replies with elements. Replacing invalid UTF-8 could merge distinct names, so they fall back to base64. */
+
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { Reply } from '../../clients/in-process/reply-parser.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { commandByName } from '../../commands/table.js';
 import { isAllText, writeElement } from '../json/elements.js';
 import type { Encoding, JsonText } from '../json/reply-text.js';

@@ -6,9 +6,9 @@
 import type { Socket } from 'node:net';
 import { mayListen } from '../../acceptor/acl/check.js';
 import type { User } from '../../acceptor/acl/user.js';
-import type { ClientParts } from '../../clients/parts.js';
 import { exceedsOutputLimit, type Unread, type UnreadWatch } from '../../acceptor/connection/output-limit.js';
 import type { Environment } from '../../acceptor/environment.js';
+import type { ClientParts } from '../../clients/parts.js';
 import type { Delivery, MessageEncoder, Name } from '../../pubsub/delivery.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
 import { type Subscriber, Subscriptions, type TopicKind } from '../../pubsub/registry.js';

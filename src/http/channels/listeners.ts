@@ -1,8 +1,8 @@
 /** The set of HTTP subscribers: flushes them, sends heartbeats, enforces limits and closes them at shutdown. */
 
 import type { User } from '../../acceptor/acl/user.js';
-import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
+import type { ClientParts } from '../../clients/parts.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
 import type { Listener } from './listener.js';
 

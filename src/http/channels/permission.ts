@@ -1,11 +1,11 @@
 /** The permission check for every subscribe and publish over HTTP. */
 
 import type { User } from '../../acceptor/acl/user.js';
-import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { type Command, commandByName } from '../../commands/table.js';
 import type { Name } from '../../pubsub/delivery.js';
 import type { TopicKind } from '../../pubsub/registry.js';
-import { type Command, commandByName } from '../../commands/table.js';
 import { Problem } from '../problem.js';
 
 function named(name: string): Command {

@@ -1,6 +1,7 @@
 /** `/v1/socket`, and `/v1/channels/{name}` as a WebSocket: subscribe, unsubscribe and publish on one connection. */
 import type { IncomingMessage } from 'node:http';
 import type { WebSocket } from 'ws';
+import { z } from 'zod';
 import type { User } from '../../acceptor/acl/user.js';
 import type { Name } from '../../pubsub/delivery.js';
 import type { TopicKind } from '../../pubsub/registry.js';
@@ -10,8 +11,50 @@ import { explain } from '../validation.js';
 import type { Listener } from './listener.js';
 import { nameOfText } from './names.js';
 import { publish } from './publish.js';
-import { type PublishRequest, SocketRequest, type TopicsRequest } from './requests.js';
 import { attach, idOf, sendTo } from './web-socket.js';
+
+const Id = z.union([z.number(), z.string().max(100)]);
+const NameText = z.string().min(1);
+const Base64 = z.base64().min(1);
+
+const TOPICS = {
+  channels: z.array(NameText).default([]),
+  channelsBase64: z.array(Base64).default([]),
+  patterns: z.array(NameText).default([]),
+  patternsBase64: z.array(Base64).default([]),
+  id: Id.optional(),
+};
+
+const Publish = z
+  .strictObject({
+    type: z.literal('publish'),
+    channel: NameText.optional(),
+    channelBase64: Base64.optional(),
+    message: z.string().optional(),
+    messageBase64: z.base64().optional(),
+    id: Id.optional(),
+  })
+  .refine(({ channel, channelBase64 }) => (channel === undefined) !== (channelBase64 === undefined), {
+    error: 'expected channel or channelBase64',
+  })
+  .refine(({ message, messageBase64 }) => (message === undefined) !== (messageBase64 === undefined), {
+    error: 'expected message or messageBase64',
+  });
+
+/** The schema of a WebSocket request. Each message is one JSON document. */
+const SocketRequest = z.discriminatedUnion(
+  'type',
+  [
+    z.strictObject({ type: z.literal('subscribe'), ...TOPICS }),
+    z.strictObject({ type: z.literal('unsubscribe'), ...TOPICS }),
+    Publish,
+    z.strictObject({ type: z.literal('ping'), id: Id.optional() }),
+  ],
+  { error: 'type must be subscribe, unsubscribe, publish or ping' },
+);
+type SocketRequest = z.infer<typeof SocketRequest>;
+type TopicsRequest = Extract<SocketRequest, { type: 'subscribe' | 'unsubscribe' }>;
+type PublishRequest = Extract<SocketRequest, { type: 'publish' }>;
 
 /** Serves a connection, initially subscribed to `channel` if given. */
 export function serveSocket(

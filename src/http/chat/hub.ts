@@ -1,7 +1,8 @@
 /** Shares one subscription and one presence poll among this server's browser sessions in a chat room. */
+
+import { type Call, eventOf, movesBetween, Room } from '../../chat/index.js';
 import type { Delivery } from '../../pubsub/delivery.js';
 import { type Subscriber, Subscriptions } from '../../pubsub/registry.js';
-import { type Call, eventOf, movesBetween, Room } from '../../chat/index.js';
 import { nameOfText } from '../channels/names.js';
 import type { HttpContext } from '../context.js';
 

@@ -1,6 +1,7 @@
 /** What the commands did between two readings of their statistics: the most called ones, and their latency. */
-import type { CommandMetrics } from '../../stats/command-stats.js';
+
 import { STAT_SAMPLE_BUCKETS } from '../../engine/layout/stats.js';
+import type { CommandMetrics } from '../../stats/command-stats.js';
 import { type Point, TOP_COMMANDS } from './series.js';
 
 export type Metrics = ReadonlyMap<string, Pick<CommandMetrics, 'calls' | 'histogram'>>;

@@ -3,8 +3,8 @@
  * is on, so that someone who comes after an incident can still see it.
  */
 
-import type { InfoParts } from '../../handlers/info/index.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { InfoParts } from '../../handlers/info/index.js';
 import { JsonText } from '../json/reply-text.js';
 import { Problem } from '../problem.js';
 import { findElection, findEvents, findStates } from './findings.js';

@@ -1,10 +1,10 @@
 /** Reads the server's counters and gauges, and makes a point of the history from two such readings. */
 
-import type { InfoParts } from '../../handlers/info/index.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { InfoParts } from '../../handlers/info/index.js';
+import type { PaxosStatus } from '../../message/registers.js';
 import type { Totals } from '../../stats/counters.js';
 import { type ShardStats, shardStats } from '../../stats/shard-stats.js';
-import type { PaxosStatus } from '../../message/registers.js';
 import { activityBetween, type Metrics } from './activity.js';
 import type { Point } from './series.js';
 

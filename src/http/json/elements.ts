@@ -1,9 +1,10 @@
 /** The JSON form of collections. A shard's reply is converted a few elements at a time. */
-import type { CollectionType } from '../../handlers/multi-shard/collection-types.js';
-import { type Reply, ReplyParser } from '../../clients/in-process/reply-parser.js';
+
 import type { InternalResult } from '../../acceptor/internal/internal-result.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { releaseReferences, takeBytes } from '../../acceptor/shards/reference.js';
+import { type Reply, ReplyParser } from '../../clients/in-process/reply-parser.js';
+import type { CollectionType } from '../../handlers/multi-shard/collection-types.js';
 import { Problem } from '../problem.js';
 import { type Encoding, JsonText } from './reply-text.js';
 import { isText } from './walk.js';

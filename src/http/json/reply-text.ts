@@ -1,6 +1,7 @@
 /** Serializes command replies to JSON in slices. Unsafe integers become strings, and maps become objects. */
-import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
+
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import { withEscapes } from './escapes.js';
 
 export type Encoding = 'utf8' | 'base64';

@@ -1,10 +1,11 @@
 /** GET and HEAD of a collection. get.ts comes here after WRONGTYPE, so a cluster has already confirmed the read. */
+
+import { InternalResult } from '../../acceptor/internal/internal-result.js';
+import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import { type CollectionType, collectionTypeOf } from '../../handlers/multi-shard/collection-types.js';
 import { assertAllowed, assertInShards } from '../../handlers/multi-shard/compare-and-set.js';
 import { type CallOnKey, elementsDigest, type Held, withHeld } from '../../handlers/multi-shard/hold-keys.js';
 import { inspectKey } from '../../handlers/multi-shard/owned-key.js';
-import { InternalResult } from '../../acceptor/internal/internal-result.js';
-import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import { elementsJson } from '../json/elements.js';
 import type { Encoding } from '../json/reply-text.js';
 import { Problem } from '../problem.js';

@@ -1,8 +1,7 @@
 /** GET and HEAD of a key. Next: clients/in-process/client.ts sends the commands. */
-
 import { isUtf8 } from 'node:buffer';
-import { ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { ReplyError } from '../../clients/in-process/reply-parser.js';
 import { JsonText } from '../json/reply-text.js';
 import { walkJson, withoutBom } from '../json/walk.js';
 import { Problem } from '../problem.js';
@@ -13,7 +12,6 @@ import { getCollection } from './get-collection.js';
 import type { KeyRequest } from './key-request.js';
 import { checkPageParameters, PAGE_PARAMETERS } from './page.js';
 import { requestedEncoding } from './parameters.js';
-import { type ByteRange, rangeOf } from './range.js';
 
 /** Flat arrays of names and values are the header form that Node handles fastest. */
 const FIXED = ['Cache-Control', 'no-cache', 'Accept-Ranges', 'bytes', 'Vary', 'Accept, Origin'];
@@ -175,4 +173,31 @@ function* jsonForm(value: Buffer): Steps<Buffer> {
     yield* text.long(value, 'utf8');
     return Buffer.concat(text.end());
   }
+}
+
+interface ByteRange {
+  readonly start: number;
+  /** Inclusive. */
+  readonly end: number;
+}
+
+/**
+ * Byte range requests (RFC 9110, 14). A header with several ranges is ignored, as the RFC allows. Undefined if the
+ * header should be ignored; 'none' if the range is unsatisfiable.
+ */
+export function rangeOf(header: string, length: number): ByteRange | 'none' | undefined {
+  const match = /^bytes=[\s,]*(\d*)-(\d*)[\s,]*$/i.exec(header.trim());
+  if (match === null) return undefined;
+  const [, first = '', last = ''] = match;
+  if (first === '' && last === '') return undefined;
+  if (first === '') {
+    // A suffix of an empty value is empty, which Content-Range cannot express.
+    if (length === 0 && Number(last) !== 0) return undefined;
+    const count = Math.min(Number(last), length);
+    return count === 0 ? 'none' : { start: length - count, end: length - 1 };
+  }
+  const start = Number(first);
+  if (last !== '' && Number(last) < start) return undefined;
+  if (start >= length) return 'none';
+  return { start, end: last === '' ? length - 1 : Math.min(Number(last), length - 1) };
 }

@@ -3,17 +3,12 @@
  * response is written here. ETag conditions go through handlers/multi-shard/compare-and-set.ts to be atomic.
  */
 
-import { type CollectionType, collectionTypeOf } from '../../handlers/multi-shard/collection-types.js';
-import {
-  assertAllowed,
-  type Change,
-  compareAndSet,
-  KEEP_EXPIRY,
-} from '../../handlers/multi-shard/compare-and-set.js';
-import type { Held } from '../../handlers/multi-shard/hold-keys.js';
-import type { Word } from '../../clients/in-process/request-writer.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { Word } from '../../clients/in-process/request-writer.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
+import { type CollectionType, collectionTypeOf } from '../../handlers/multi-shard/collection-types.js';
+import { assertAllowed, type Change, compareAndSet, KEEP_EXPIRY } from '../../handlers/multi-shard/compare-and-set.js';
+import type { Held } from '../../handlers/multi-shard/hold-keys.js';
 import { mediaTypeOf, readBody } from '../body.js';
 import { readEdits } from '../json/edits/read.js';
 import { walkJson, withoutBom } from '../json/walk.js';
@@ -22,10 +17,24 @@ import { sendEmpty } from '../send.js';
 import { checkParameters } from '../target.js';
 import { collectionTagOf, conditionOf, etagInSlices, jsonTagOf, matches, type TagCondition } from './etag.js';
 import { notFound } from './get.js';
-import { existsBesideWrite, type KeyRequest } from './key-request.js';
-import { locationHeader } from './location.js';
+import { existsBesideWrite, KEYS_PATH, type KeyRequest } from './key-request.js';
 import { refuseEncoding, requestedEncoding, requestedType } from './parameters.js';
 import { ttlMs, ttlWords } from './ttl.js';
+
+/** `.` and `..`, which clients resolve, encoded or not. */
+const DOTS = /^(\.|%2e){1,2}$/i;
+
+/**
+ * The `Location` of a created key, escaped so that it survives URL normalization by clients. Empty for the keys `.` and
+ * `..`, which no path reaches from every client.
+ */
+function locationHeader({ path, database }: KeyRequest): Record<string, string> {
+  // Clients treat a backslash as a slash, and drop everything after `#`.
+  let name = path.slice(KEYS_PATH.length).replace(/[\\#]/g, encodeURIComponent);
+  if (DOTS.test(name)) return {};
+  if (name.split('/').some((segment) => DOTS.test(segment))) name = name.replaceAll('/', '%2F');
+  return { Location: `${KEYS_PATH}${name}${database === 0 ? '' : `?db=${database}`}` };
+}
 
 const FAILED = 'the key does not hold what the condition asks for';
 

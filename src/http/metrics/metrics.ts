@@ -1,5 +1,11 @@
 /** /metrics: INFO fields under redis_exporter's names, and this server's own metrics as `ringshard_*`. */
 
+import type { Environment } from '../../acceptor/environment.js';
+import type { Lifecycle } from '../../acceptor/lifecycle.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { FAILURE_REASONS } from '../../acceptor/tls/failures.js';
+import type { TlsParts } from '../../acceptor/tls/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { CLIENTS } from '../../handlers/info/clients.js';
 import { CPU } from '../../handlers/info/cpu.js';
 import type { InfoParts } from '../../handlers/info/index.js';
@@ -9,19 +15,13 @@ import { REPLICATION } from '../../handlers/info/replication.js';
 import type { Fields } from '../../handlers/info/section.js';
 import { SERVER } from '../../handlers/info/server.js';
 import { STATS } from '../../handlers/info/stats.js';
-import type { Environment } from '../../acceptor/environment.js';
-import type { Lifecycle } from '../../acceptor/lifecycle.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { StatsParts } from '../../stats/parts.js';
 import { shardStats } from '../../stats/shard-stats.js';
-import { FAILURE_REASONS } from '../../acceptor/tls/failures.js';
-import type { TlsParts } from '../../acceptor/tls/parts.js';
 import type { Listeners } from '../channels/listeners.js';
 import type { CommandTimes } from './command-times.js';
-import { addGroups } from './groups.js';
 import { COUNTERS, GAUGES } from './names.js';
-import { addPaxos } from './paxos.js';
 import { addRaft } from './raft.js';
+import type { Labels } from './text.js';
 import { type Histogram, MetricsText } from './text.js';
 
 const MICROS = 1e6;
@@ -215,4 +215,55 @@ function addTls(text: MetricsText, { tls }: TlsParts): void {
   if (!tls.isOn) return;
   const expires = Math.floor(tls.expires / 1000);
   text.add('gauge', name('certificate_expiry_seconds'), "Unix time at which the server's certificate expires", expires);
+}
+
+/** Metrics of a partitioned cluster. A move is counted only by the node that runs it, the source's leader. */
+function addGroups(text: MetricsText, { groups }: ClusterParts): void {
+  const document = groups.document();
+  const own = document?.groups.find(({ id }) => id === document.group);
+  if (document === undefined || own === undefined) return;
+  const add = (kind: 'gauge' | 'counter', name: string, help: string, value: number, labels: Labels = {}) =>
+    text.add(kind, `ringshard_${name}`, help, value, { group: own.id, ...labels });
+  const down = document.groups.filter(({ isUp, bins }) => !isUp && bins.length !== 0);
+  add('gauge', 'groups', 'Groups of the cluster', document.groups.length);
+  add('gauge', 'groups_down', 'Groups with bins whose leader this node has not heard of lately', down.length);
+  add('gauge', 'bins_owned', "Bins that this node's group owns", own.bins.length);
+  const guests = groups.guests.list();
+  for (const { group, usedBytes } of guests)
+    add('gauge', 'guest_used_bytes', "Bytes of data in each of this node's guests", usedBytes, { group });
+  for (const { group, role } of guests)
+    add('gauge', 'guest_leads', 'Whether a guest leads in place of the resident', Number(role === 'leader'), { group });
+  const { reports, totals } = groups.moves.mover;
+  const running = reports.filter(({ endMs }) => endMs === 0);
+  const sum = (field: 'sentKeys' | 'sentBytes') => running.reduce((total, move) => total + move[field], totals[field]);
+  add('gauge', 'moves_running', 'Moves to another group that this node is running', running.length);
+  for (const result of ['done', 'failed'] as const) {
+    add('counter', 'moves_total', 'Moves that this node has run', totals[result], { result });
+  }
+  add('counter', 'moved_keys_total', 'Keys that this node has sent to other groups', sum('sentKeys'));
+  add('counter', 'moved_bytes_total', 'Bytes that this node has sent for these', sum('sentBytes'));
+}
+
+/** Metrics of the leaderless database; none without it or a log. */
+function addPaxos(text: MetricsText, { replication }: ClusterParts): void {
+  const paxos = replication()?.status?.paxos;
+  if (paxos === undefined) return;
+  const add = (kind: 'gauge' | 'counter', name: string, help: string, value: number, labels = {}) =>
+    text.add(kind, `ringshard_paxos_${name}`, help, value, labels);
+  add('gauge', 'database', 'Number of the leaderless database', paxos.database);
+  add('gauge', 'ready', 'Whether this node can serve it', paxos.problem === '' ? 1 : 0);
+  add('gauge', 'epoch', 'Changes of its acceptors', paxos.epoch);
+  add('gauge', 'acceptors', 'Nodes that store its registers', paxos.acceptors.length);
+  add('gauge', 'changing', 'Whether other acceptors are taking over', paxos.nextAcceptors.length === 0 ? 0 : 1);
+  add('gauge', 'registers', 'Registers on this node, tombstones included', paxos.registers);
+  add('gauge', 'memory_bytes', 'Memory of these', paxos.memoryBytes);
+  add('gauge', 'disk_bytes', 'Size of their files', paxos.diskBytes);
+  add('counter', 'syncs_total', 'Syncs of their files', paxos.syncs);
+  const [changes, reads] = ['Changes by their round trips', 'Reads by what made them safe'];
+  add('counter', 'changes_total', changes, paxos.fastChanges, { round_trips: '1' });
+  add('counter', 'changes_total', changes, paxos.slowChanges, { round_trips: '2' });
+  add('counter', 'reads_total', reads, paxos.leaseReads, { by: 'lease' });
+  add('counter', 'reads_total', reads, paxos.quorumReads, { by: 'quorum' });
+  add('counter', 'conflicts_total', 'Rounds that lost against another node', paxos.conflicts);
+  add('counter', 'forgotten_total', 'Tombstones that were removed', paxos.forgotten);
 }

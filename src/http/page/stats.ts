@@ -1,13 +1,13 @@
 /** `/dashboard/figures`: the present state, for the dashboard. The past is in history/. */
 
-import type { ClientParts } from '../../clients/parts.js';
-import { clusterDocument } from '../../cluster/document.js';
-import type { ClusterParts } from '../../cluster/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { clusterDocument } from '../../cluster/document.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { memoryStats } from '../../stats/memory-stats.js';
 import type { StatsParts } from '../../stats/parts.js';
 import { shardStats } from '../../stats/shard-stats.js';

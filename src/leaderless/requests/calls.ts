@@ -1,4 +1,8 @@
 /** Turns a client's command into a call on a register. */
+
+import type { User } from '../../acceptor/acl/user.js';
+import type { Connection } from '../../acceptor/connection/connection.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { firstKey } from '../../commands/find-keys.js';
 import { runsScript } from '../../commands/queueing.js';
 import type { Command } from '../../commands/table.js';
@@ -6,9 +10,6 @@ import { ACCESS_READ, ACCESS_WRITE } from '../../engine/layout/rights.js';
 import type { KeyRules } from '../../message/registers.js';
 import { Failure } from '../../message/value.js';
 import { NO_WRITES, UNDECLARED } from '../../transactions/runner/flags.js';
-import type { User } from '../../acceptor/acl/user.js';
-import type { Connection } from '../../acceptor/connection/connection.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { ScriptParts } from '../../transactions/scripts/scripts.js';
 import type { RegisterCall } from './leaderless.js';
 

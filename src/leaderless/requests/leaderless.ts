@@ -2,11 +2,12 @@
  * The main thread's side of the leaderless database (docs/paxos.md). Its keys are registers on the consensus thread, to
  * which this file posts requests. Without a log there is no such thread, and the shards keep the keys.
  */
+
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { NO_DATABASE } from '../../config/options/leaderless.js';
 import type { RegisterReplies, RegisterRequest, RegisterRequests, RegistersAllowed } from '../../message/registers.js';
-import type { Environment } from '../../acceptor/environment.js';
 import type { Groups } from '../../partition/groups.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
 
 export interface LeaderlessParts {
   readonly leaderless: Leaderless;

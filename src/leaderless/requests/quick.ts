@@ -3,21 +3,22 @@
  * (acceptor/turn/unit-replies.ts) instead of holding the connection, so a pipeline's requests run concurrently. Any request
  * that might be refused or delayed is left to the router and handlers/leaderless.ts.
  */
+
+import { refusalOf } from '../../acceptor/acl/check.js';
+import type { Connection } from '../../acceptor/connection/connection.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { ARGS_AT_ONCE } from '../../acceptor/turn/acceptor-requests.js';
+import type { ClientParts } from '../../clients/parts.js';
 import { refusalOfKeyed } from '../../commands/leaderless.js';
 import { runsScript } from '../../commands/queueing.js';
 import { type Command, commandById } from '../../commands/table.js';
 import { ARG_EXTERNAL, FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER } from '../../engine/layout/batch.js';
 import { CONN_MONITOR, CONN_SINGLE, CONN_SUBSCRIBED } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
-import { textAt } from '../../transactions/runner/convert/text.js';
-import { refusalOf } from '../../acceptor/acl/check.js';
-import type { ClientParts } from '../../clients/parts.js';
-import type { Connection } from '../../acceptor/connection/connection.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { ScriptParts } from '../../transactions/scripts/scripts.js';
 import { isRefusal } from '../../stats/command-stats.js';
 import type { StatsParts } from '../../stats/parts.js';
-import { ARGS_AT_ONCE } from '../../acceptor/turn/acceptor-requests.js';
+import { textAt } from '../../transactions/runner/convert/text.js';
+import type { ScriptParts } from '../../transactions/scripts/scripts.js';
 import { callOf, errorOf } from './calls.js';
 import type { LeaderlessParts } from './leaderless.js';
 

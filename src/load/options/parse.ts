@@ -1,5 +1,4 @@
 /** Parses the arguments of `ringshard load` into a LoadRequest. Reads files only through the environment. */
-
 import type { Plan } from '../plan/plan.js';
 import { leastConnections } from '../plan/typed-workloads.js';
 import { UsageError } from '../plan/usage-error.js';
@@ -19,7 +18,6 @@ import {
   type SweepValues,
 } from './table.js';
 import { targetOf } from './target-of.js';
-import { typedCommand } from './typed-command.js';
 import { valuesOf } from './values.js';
 import { workloadOf } from './workload-of.js';
 
@@ -137,4 +135,29 @@ function outputOf({ json, hlog, html, quiet }: OutputValues): Output {
     ...(html === undefined ? {} : { html }),
     quiet: quiet === true,
   };
+}
+
+const HIDDEN = '***';
+
+/**
+ * The command line as a report shows it: ready for a shell, with passwords hidden. `args` are the arguments after
+ * `load`, and `options` what they were parsed into.
+ */
+function typedCommand(args: readonly string[], options: readonly GivenOption[]): string {
+  const secrets = options.filter(({ option }) => option.secret === true);
+  const words = args.map((word, at) => {
+    for (const { option, name, text } of secrets) {
+      // A short option may end a group of flags, and its value may follow without a space.
+      const isFlag = (flag: string) => new RegExp(`^(--${name}=?|-[a-zA-Z]*${option.short})$`).test(flag);
+      if (word === text && isFlag(args[at - 1] ?? '')) return HIDDEN;
+      const flag = word.slice(0, word.length - text.length);
+      if (text !== '' && word.endsWith(text) && isFlag(flag)) return flag + HIDDEN;
+    }
+    return word.replace(/^([\w+.-]+:\/\/[^:/?#]*:)[^/?#]*@/, `$1${HIDDEN}@`);
+  });
+  return ['ringshard', 'load', ...words].map(forShell).join(' ');
+}
+
+function forShell(word: string): string {
+  return /^[\w%+,./:=@-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }

@@ -3,19 +3,20 @@
  * rate (rates.ts), and finds the knee, the highest sustained rate.
  */
 import { findKnee } from '../model/knee.js';
+import type { ResponsePoint } from '../model/queueing.js';
 import { fitQueueing } from '../model/queueing.js';
 import { fitScalability } from '../model/scalability.js';
 import type { SweepSettings } from '../options/request.js';
 import type { Plan } from '../plan/plan.js';
 import type { LoadResult, Settings } from '../result/result.js';
 import type { RunPlan } from '../run/observer.js';
+import type { Judged } from './judge.js';
 import type { SweepObserver } from './observer.js';
 import { arrivalsOf, stepObjectives } from './plans.js';
 import { RateSearch } from './rates.js';
 import type { SweepResult } from './result.js';
 import { type PhaseEnd, StepRunner } from './runner.js';
 import { bestThroughput, measureScaling, type Scaling } from './scaling.js';
-import { steadyPoints } from './steady.js';
 
 /**
  * A failed step ends the sweep, except that the rate steps still follow a failed scaling step if some throughput was
@@ -76,4 +77,19 @@ function settingsOf(plan: Plan, { settings }: LoadResult): Settings {
   const { schedule, offered, ...rest } = settings;
   const { connections, threads } = plan;
   return { ...rest, load: 'open loop', arrivals: arrivalsOf(plan), connections, threads };
+}
+
+/**
+ * Selects the rate steps that the queueing model is fitted to: those that were clearly in a steady state. In
+ * overload the queue grows throughout the step, so its mean is meaningless, and a rate within the tolerated shortfall
+ * of the capacity may already be overload. Once a step has saturated the server, the highest achieved rate serves as
+ * the capacity.
+ */
+export function steadyPoints(judged: readonly Judged[]): ResponsePoint[] {
+  // A generator that falls short has not found the server's limit.
+  const saturated = judged.some(({ step, keptUp }) => step.generatorValid && !keptUp);
+  const most = saturated ? Math.max(...judged.map(({ step }) => step.achieved)) : Number.POSITIVE_INFINITY;
+  return judged
+    .filter(({ step, keptUp, shortfallAllowed }) => keptUp && step.offered < most * (1 - shortfallAllowed))
+    .map(({ step }) => ({ rate: step.offered, response: step.response ?? step.latency.mean }));
 }

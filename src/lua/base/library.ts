@@ -1,8 +1,9 @@
 /** The base library as Redis has it: without print, dofile, loadfile, module and require. */
 import { stringToNumberInBase } from '../number/parse.js';
 import { argumentError, checkAny, checkInt, checkString, checkTable, optInt, optString } from '../runtime/arguments.js';
-import { call } from '../runtime/calls.js';
-import { raise, STRING_BYTES } from '../runtime/errors.js';
+import { call, prepend, protectedCall } from '../runtime/calls.js';
+import { LuaError, raise, STRING_BYTES } from '../runtime/errors.js';
+import { MAX_NATIVE_DEPTH, where } from '../runtime/frames.js';
 import { next, nextElement } from '../runtime/loops.js';
 import { allocate, allocateList, bytesUsed, step } from '../runtime/meter.js';
 import { rawEquals } from '../runtime/operators.js';
@@ -19,11 +20,12 @@ import {
   numberText,
   tableOf,
   toNumber,
+  toText,
   typeName,
 } from '../runtime/values.js';
+import { untilNul } from '../syntax/source.js';
 import { coroutineLibrary } from './coroutines.js';
 import { getfenv, setfenv } from './environments.js';
-import { assert, error, pcall, xpcall } from './errors.js';
 import { load, loadstring } from './loading.js';
 
 const OBJECT_BYTES = 64;
@@ -157,4 +159,31 @@ export function baseLibrary(): LuaTable {
   });
   globals.set('_G', globals);
   return globals;
+}
+
+function assert(...args: LuaValue[]): LuaResults {
+  return isTruthy(checkAny(args, 1)) ? args : raise(untilNul(optString(args, 2, 'assertion failed!')));
+}
+
+function error(...args: LuaValue[]): never {
+  const level = optInt(args, 2, 1);
+  const message = level > 0 ? toText(args[0]) : undefined;
+  throw new LuaError(message === undefined ? args[0] : where(level) + message);
+}
+
+function pcall(...args: LuaValue[]): LuaResults {
+  const outcome = protectedCall(checkAny(args, 1), args, 1);
+  return outcome instanceof LuaError ? [false, outcome.value as LuaValue] : prepend(true, outcome);
+}
+
+/** The handler runs after the stack has been unwound. As in Lua, it also handles its own errors. */
+function xpcall(...args: LuaValue[]): LuaResults {
+  const handler = checkAny(args, 2);
+  let outcome = protectedCall(args[0], NONE);
+  if (!(outcome instanceof LuaError)) return prepend(true, outcome);
+  for (let tries = 0; tries < MAX_NATIVE_DEPTH && typeof handler === 'function'; tries++) {
+    outcome = protectedCall(handler, [outcome.value as LuaValue]);
+    if (!(outcome instanceof LuaError)) return [false, first(outcome)];
+  }
+  return [false, 'error in error handling'];
 }

@@ -2,9 +2,7 @@
  * Lua's table, and the types of the values in it. All access here is raw: no metamethod runs.
  * Traversal visits the array part in ascending order, then the hash part in the order of insertion.
  */
-
 import { LuaError } from './errors.js';
-import { findLongKey, isHashable } from './long-keys.js';
 import { allocate, step } from './meter.js';
 import { bestArraySize, capacityFor, findBorder, isIndex, MAX_ARRAY_SIZE } from './sizing.js';
 import { watch } from './watch.js';
@@ -299,4 +297,21 @@ export class LuaTable {
       }
     }
   }
+}
+
+const MAX_HASHED_LENGTH = 16_383;
+
+/** V8 hashes very long strings by their length alone. A Map of them would take quadratic time, uncharged. */
+function isHashable(key: unknown): boolean {
+  return typeof key !== 'string' || key.length <= MAX_HASHED_LENGTH;
+}
+
+/** The position of a key that is not hashable, or -1. */
+function findLongKey(keys: readonly unknown[], key: string): number {
+  step(keys.length >> 2);
+  return keys.findIndex((other) => {
+    if (typeof other !== 'string' || other.length !== key.length) return false;
+    step(key.length >> 8);
+    return other === key;
+  });
 }

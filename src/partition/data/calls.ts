@@ -1,12 +1,13 @@
 /** What the modules of this folder share: their parts, and their way of calling the engine (engine/bins). */
-import { BINS, SLOT_BINS } from '../../engine/layout/bins.js';
+
 import type { CallOptions } from '../../acceptor/internal/internal-requests.js';
 import type { InternalResult } from '../../acceptor/internal/internal-result.js';
 import { type Parsed, parseReply } from '../../acceptor/internal/parse-reply.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { Replication } from '../../replication/replication.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { type PlacedReference, takeBytes } from '../../acceptor/shards/reference.js';
+import { BINS, SLOT_BINS } from '../../engine/layout/bins.js';
+import type { Replication } from '../../replication/replication.js';
 
 export interface DataParts extends RequestParts, Pick<SchedulingParts, 'gate' | 'slices'> {
   readonly replication: () => Replication | undefined;

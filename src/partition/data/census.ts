@@ -2,12 +2,13 @@
  * Measures the bins. Keys and requests are counted by the engine. For the bytes, each call weighs the next keys of every
  * index (engine/bins/weigh.ts), and the average of the latest lap stands for all keys of a bin.
  */
+
+import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import { commandId } from '../../commands/table.js';
 import { BINS } from '../../engine/layout/bins.js';
 import { WEIGHT_ENTRY } from '../../engine/layout/transfer.js';
-import { databaseOfBin } from '../protocol/map.js';
-import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { BinSizes } from '../bin-data.js';
+import { databaseOfBin } from '../protocol/map.js';
 import { callShard, type DataParts } from './calls.js';
 
 const WEIGH = commandId('_weigh');

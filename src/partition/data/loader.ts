@@ -1,20 +1,16 @@
 /** Proposes the records of chunks as `_import` frames (engine/bins/frames.ts, import.ts), in the order of the calls. */
-import { commandId } from '../../commands/table.js';
-import { PARCEL_END, PARCEL_HEADER, PARCEL_NEXT, PARCEL_SHARD } from '../../engine/layout/reroute.js';
-import {
-  SNAPSHOT_FLAGS,
-  SNAPSHOT_NOT_FIRST,
-  SNAPSHOT_NOT_LAST,
-  SNAPSHOT_SIZE,
-} from '../../engine/layout/snapshot.js';
-import { RECORDS_MALFORMED, RECORDS_NO_MEMORY, TOKEN_BYTES } from '../../engine/layout/transfer.js';
-import { Failure } from '../../message/value.js';
-import { copyBytes, copyOf } from '../../wasm/copy.js';
-import { addLitter } from '../../wasm/litter.js';
+
 import type { DeferredBatch } from '../../acceptor/connection/exchange.js';
 import type { InternalResult } from '../../acceptor/internal/internal-result.js';
-import type { Replication } from '../../replication/replication.js';
 import { SerialQueue } from '../../acceptor/scheduling/serial-queue.js';
+import { commandId } from '../../commands/table.js';
+import { PARCEL_END, PARCEL_HEADER, PARCEL_NEXT, PARCEL_SHARD } from '../../engine/layout/reroute.js';
+import { SNAPSHOT_FLAGS, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_SIZE } from '../../engine/layout/snapshot.js';
+import { RECORDS_MALFORMED, RECORDS_NO_MEMORY, TOKEN_BYTES } from '../../engine/layout/transfer.js';
+import { Failure } from '../../message/value.js';
+import type { Replication } from '../../replication/replication.js';
+import { copyBytes, copyOf } from '../../wasm/copy.js';
+import { addLitter } from '../../wasm/litter.js';
 import { assertNoError, CHUNK_COPIES, callShard, type DataParts } from './calls.js';
 import { LongRecord } from './long-record.js';
 

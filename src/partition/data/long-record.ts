@@ -1,4 +1,6 @@
 /** Collects the pieces of a collection's record (engine/layout/transfer.ts), and makes a log entry of them. */
+
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { commandId } from '../../commands/table.js';
 import { ARG_LENGTH, BATCH_HEADER, FRAME_HEADER, PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
 import {
@@ -12,7 +14,6 @@ import { TRANSFER_TOKEN } from '../../engine/layout/transfer.js';
 import { EntryWriter } from '../../message/entry-writer.js';
 import { frameSize, writeBatchHeader, writeFrame } from '../../message/frames.js';
 import { copyInSteps } from '../../replication/frame-copy.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 
 const IMPORT = commandId('_import');
 const HEADER = { connection: 0, exchange: 0, flags: 0, database: 0, protocol: PROTOCOL_RESP2 };

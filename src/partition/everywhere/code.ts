@@ -1,7 +1,8 @@
 /** Keeps the function libraries and loaded scripts of all groups alike. Each group has them in its own log. */
-import { binsOf, type GroupId, liveGroups } from '../protocol/map.js';
+
 import type { Word } from '../../clients/in-process/request-writer.js';
 import type { Groups } from '../groups.js';
+import { binsOf, type GroupId, liveGroups } from '../protocol/map.js';
 import { type Everywhere, failureOfGroup } from './everywhere.js';
 
 /** A large library takes long to compile. */
@@ -27,7 +28,12 @@ export async function changeOthers(groups: Groups, all: Everywhere, words: reado
 }
 
 /** Gives this group's libraries and `scripts` to a group that is about to get its first bins. */
-export async function copyCode(groups: Groups, all: Everywhere, to: GroupId, scripts: readonly { readonly source: string }[]): Promise<void> {
+export async function copyCode(
+  groups: Groups,
+  all: Everywhere,
+  to: GroupId,
+  scripts: readonly { readonly source: string }[],
+): Promise<void> {
   if (binsOf(all.map, to).length !== 0) return;
   const call = (...words: Word[]) => groups.links.callGroup(to, words, OPTIONS);
   await call('FUNCTION', 'RESTORE', (await all.own.call(0, ['function', 'dump'])) as Buffer, 'FLUSH');

@@ -1,14 +1,14 @@
 /** Asks the groups of a partitioned cluster for their parts of a command. keyspace.ts and scan.ts put them together. */
 import { setTimeout as after } from 'node:timers/promises';
-import { longCursor } from '../../message/scan-cursor.js';
-import { Failure } from '../../message/value.js';
-import type { Claim, ClusterMap, GroupId } from '../protocol/map.js';
 import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { InProcessParts } from '../../clients/in-process/connection.js';
 import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { longCursor } from '../../message/scan-cursor.js';
+import { Failure } from '../../message/value.js';
 import type { Groups } from '../groups.js';
 import { Unreachable } from '../links/links.js';
+import type { Claim, ClusterMap, GroupId } from '../protocol/map.js';
 import { coverageOf, NOT_COVERED, OwnClients, type Part, type Request } from './part.js';
 import { Passes } from './passes.js';
 

@@ -1,11 +1,12 @@
 /** One group's part in a command over whole databases: its own answer, and the bins that this answer covers. */
-import { BIN_OWNED, BIN_SEALED } from '../../engine/layout/bins.js';
-import type { Claim } from '../protocol/map.js';
-import { binStates, type GroupState } from '../protocol/state.js';
+
 import { InProcessClient } from '../../clients/in-process/client.js';
 import type { InProcessParts } from '../../clients/in-process/connection.js';
 import type { Reply } from '../../clients/in-process/reply-parser.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
+import { BIN_OWNED, BIN_SEALED } from '../../engine/layout/bins.js';
+import type { Claim } from '../protocol/map.js';
+import { binStates, type GroupState } from '../protocol/state.js';
 
 /** The bin's keys were invisible throughout. */
 export const NOT_COVERED = 0;

@@ -3,10 +3,11 @@
  * node of each other group, which passes them on to its peers. Only one batch is on its way to a group at a time, so
  * messages stay in order even when the next batch goes to another node.
  */
-import { type GroupId, liveGroups } from '../protocol/map.js';
+
 import type { Environment } from '../../acceptor/environment.js';
 import type { Forward } from '../../pubsub/publisher.js';
 import type { Groups } from '../groups.js';
+import { type GroupId, liveGroups } from '../protocol/map.js';
 
 /** A message is a flag for shard channels, the lengths of channel and payload as u32, and these two. */
 const HEAD_BYTES = 9;

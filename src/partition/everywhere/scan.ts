@@ -1,6 +1,7 @@
 /** One page of a SCAN over all groups. A key that exists throughout is returned at least once, even if its bin moves. */
-import type { ClusterMap } from '../protocol/map.js';
+
 import type { Word } from '../../clients/in-process/request-writer.js';
+import type { ClusterMap } from '../protocol/map.js';
 import { decodeCursor, encodeCursor } from './cursor.js';
 import type { Everywhere } from './everywhere.js';
 import { isIn, type Scope } from './keyspace.js';

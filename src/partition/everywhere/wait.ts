@@ -1,10 +1,10 @@
 /** WAIT for writes that this node has passed on to other groups. */
 import { setTimeout as after } from 'node:timers/promises';
-import type { WaitResult } from '../../message/consensus.js';
-import type { GroupId } from '../protocol/map.js';
-import { REPLICAS_MAX } from '../../message/peer-address.js';
 import type { Environment } from '../../acceptor/environment.js';
+import type { WaitResult } from '../../message/consensus.js';
+import { REPLICAS_MAX } from '../../message/peer-address.js';
 import type { Groups } from '../groups.js';
+import type { GroupId } from '../protocol/map.js';
 
 /** The longest wait within one request, and what it may take besides. */
 const HOLD_MS = 1000;

@@ -1,12 +1,12 @@
 /** Opens a connection to another node's client port and logs in. */
 import { once } from 'node:events';
 import { connect, type OnReadOpts, type Socket } from 'node:net';
+import { readNodeTls } from '../../acceptor/tls/settings.js';
+import { ReplyError, ReplyParser } from '../../clients/in-process/reply-parser.js';
+import { RequestWriter, type Word } from '../../clients/in-process/request-writer.js';
 import type { Config } from '../../config/index.js';
 import { bytesOfText } from '../../config/text/byte-text.js';
 import type { HostPort } from '../../message/client-address.js';
-import { ReplyError, ReplyParser } from '../../clients/in-process/reply-parser.js';
-import { RequestWriter, type Word } from '../../clients/in-process/request-writer.js';
-import { readNodeTls } from '../../acceptor/tls/settings.js';
 
 /** A node's client port, and the group of the guest that is wanted there, if one is. */
 export interface LinkAddress extends HostPort {

@@ -1,11 +1,11 @@
 /** This node's links to other nodes, opened on demand. A node answers one link's requests in order, so each purpose has its own. */
 import type { Socket } from 'node:net';
-import { hostPortText } from '../../message/client-address.js';
-import { guestGroupOf } from '../../message/guest-address.js';
-import { type ClusterMap, findGroup, type GroupId, type GroupNode } from '../protocol/map.js';
 import type { Environment } from '../../acceptor/environment.js';
 import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
+import { hostPortText } from '../../message/client-address.js';
+import { guestGroupOf } from '../../message/guest-address.js';
+import { type ClusterMap, findGroup, type GroupId, type GroupNode } from '../protocol/map.js';
 import { dial, type LinkAddress } from './dial.js';
 import { type CallOptions, Link } from './link.js';
 

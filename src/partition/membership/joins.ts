@@ -5,12 +5,12 @@
 import { setTimeout as after } from 'node:timers/promises';
 import { hostPortText } from '../../message/client-address.js';
 import type { AdminAction, ConsensusStatus } from '../../message/consensus.js';
-import { type ClusterMap, findGroup, type Group, homeOf } from '../protocol/map.js';
 import { REPLICAS_MAX } from '../../message/peer-address.js';
+import { dial, isRefusal } from '../links/dial.js';
 import { groupToJoin } from '../plan/seats.js';
 import { mayAbandon } from '../plan/steps.js';
 import { coordinatorOf, type GroupView, hasData, type View } from '../plan/view.js';
-import { dial, isRefusal } from '../links/dial.js';
+import { type ClusterMap, findGroup, type Group, homeOf } from '../protocol/map.js';
 import type { JoinReply, JoinRequest } from './join-protocol.js';
 import { currentView, isDescribed, type MembershipParts, type OwnGroup } from './own-group.js';
 

@@ -1,10 +1,11 @@
 /** Whether a group is lost. One that is only cut off goes on serving, so to forget it would give its bins two owners. */
-import { isGuest } from '../../message/guest-address.js';
-import { type GroupId, type GroupNode, groupIdOf } from '../protocol/map.js';
-import type { GroupView, View } from '../plan/view.js';
+
 import { ReplyError } from '../../clients/in-process/reply-parser.js';
+import { isGuest } from '../../message/guest-address.js';
 import { dial, isRefusal, NoAnswer } from '../links/dial.js';
 import { Link } from '../links/link.js';
+import type { GroupView, View } from '../plan/view.js';
+import { type GroupId, type GroupNode, groupIdOf } from '../protocol/map.js';
 import { NOT_JOINED } from './join-protocol.js';
 import type { MembershipParts, OwnGroup } from './own-group.js';
 

@@ -1,9 +1,9 @@
 /** How nodes come and go, and bins follow them (docs/scaling.md). partition/plan decides; this folder acts. */
 import { setTimeout as after } from 'node:timers/promises';
 import type { GroupId } from '../protocol/map.js';
-import { Admission } from './joins.js';
 import { Balancing } from './balancing.js';
 import type { JoinReply, JoinRequest } from './join-protocol.js';
+import { Admission } from './joins.js';
 import { type DrainFlag, drain, type ForgetFlag, forget } from './operator.js';
 import { currentView, type MembershipParts, type OwnGroup } from './own-group.js';
 import { Upkeep } from './upkeep.js';

@@ -1,9 +1,10 @@
 /** GROUP DRAIN and GROUP FORGET. Any node takes them, and passes them on to the group whose log must have them. */
-import { binsOf, type ClusterMap, type GroupId, homeOf } from '../protocol/map.js';
-import { drainRefusal } from '../plan/drain.js';
-import { coordinatorOf, isComplete, upGroups } from '../plan/view.js';
+
 import { ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
+import { drainRefusal } from '../plan/drain.js';
+import { coordinatorOf, isComplete, upGroups } from '../plan/view.js';
+import { binsOf, type ClusterMap, type GroupId, homeOf } from '../protocol/map.js';
 import { assertLost, assertOthersAgree } from './lost-group.js';
 import { currentView, type MembershipParts, type OwnGroup } from './own-group.js';
 

@@ -1,12 +1,13 @@
 /** What the membership's parts need of this node (partition/groups.ts). */
-import type { GroupId } from '../protocol/map.js';
-import type { Transits } from '../plan/transits.js';
-import { type View, viewOf } from '../plan/view.js';
+
 import type { Environment } from '../../acceptor/environment.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import { DOWN_MS, type Gossip } from '../gossip.js';
 import type { Links } from '../links/links.js';
 import type { Moves } from '../moves.js';
+import type { Transits } from '../plan/transits.js';
+import { type View, viewOf } from '../plan/view.js';
+import type { GroupId } from '../protocol/map.js';
 import type { GroupReplica, ReplicaParts } from '../replica.js';
 
 export interface OwnGroup extends GroupReplica {

@@ -1,8 +1,7 @@
 /** Checks what other nodes and operators send, before it can reach the log. Each function throws on bad input. */
-import { REPLICAS_MAX } from '../../message/peer-address.js';
+
 import { BINS } from '../../engine/layout/bins.js';
 import type { ClusterMap } from './map.js';
-
 
 type Check = (value: unknown) => boolean;
 

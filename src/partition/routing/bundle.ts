@@ -2,11 +2,12 @@
  * The requests of one exchange for one group (engine/layout/routes.ts). Their replies become parts of the exchange, in
  * the format that shards use, and are gathered with theirs.
  */
+
+import type { Connection } from '../../acceptor/connection/connection.js';
+import type { Part } from '../../acceptor/connection/exchange.js';
 import { JOIN_NONE } from '../../engine/layout/batch.js';
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from '../../engine/layout/reply.js';
 import { BUNDLE_COUNT, BUNDLE_ENTRIES, BUNDLE_ENTRY, MARK_WRITES } from '../../engine/layout/routes.js';
-import type { Connection } from '../../acceptor/connection/connection.js';
-import type { Part } from '../../acceptor/connection/exchange.js';
 import { type Forwarded, GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
 
 /** The replies since the last flush, of whichever bundle is being answered. */

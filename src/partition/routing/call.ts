@@ -1,9 +1,10 @@
 /** A forwarded request that the acceptor awaits: one request, or several of which only the last reply matters. */
+
+import type { Connection } from '../../acceptor/connection/connection.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { RequestWriter, type Word } from '../../clients/in-process/request-writer.js';
 import { Failure } from '../../message/value.js';
 import { copyOf } from '../../wasm/copy.js';
-import type { Connection } from '../../acceptor/connection/connection.js';
-import { RequestWriter, type Word } from '../../clients/in-process/request-writer.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { type Forwarded, GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
 
 const WORDS_PER_STEP = 128;

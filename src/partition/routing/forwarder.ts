@@ -5,18 +5,52 @@
  * Forwarded replies are copies, which occupy memory until the client reads them. So a client has a window of requests
  * in flight, which follows the size of its replies.
  */
-import { SHARDS_MAX } from '../../engine/layout/placement.js';
-import { BUNDLE_COUNT, BUNDLE_ROUTE, ROUTES_BUNDLE, ROUTES_WINDOW } from '../../engine/layout/routes.js';
+
 import { type Connection, memcachedError } from '../../acceptor/connection/connection.js';
 import type { Exchange, Part } from '../../acceptor/connection/exchange.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Forwarding } from '../../acceptor/turn/forwarding.js';
+import { SHARDS_MAX } from '../../engine/layout/placement.js';
+import { BUNDLE_COUNT, BUNDLE_ROUTE, ROUTES_BUNDLE, ROUTES_WINDOW } from '../../engine/layout/routes.js';
+import { copyOf } from '../../wasm/copy.js';
 import { Bundle, type BundleHost } from './bundle.js';
-import { encodeBundle } from './memcached.js';
-import { MemcachedBundle } from './memcached-bundle.js';
+import { GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
+import { encodeBundle, MARK_CONTINUES, trimReply } from './memcached.js';
 import type { Relays } from './relays.js';
 import type { RouteTable } from './route-table.js';
 import { WholeBundle } from './whole-bundle.js';
+
+const NOTHING = Buffer.alloc(0);
+
+/** A bundle of memcached requests (memcached.ts). */
+class MemcachedBundle extends Bundle {
+  protocol = 0;
+  /** Ends the client's connection: an error amid the values of a `get` or quiet requests could not be told apart. */
+  failure: string | undefined;
+  #pieces: Buffer[] = [];
+
+  override rewind(): string {
+    this.#pieces = [];
+    return super.rewind();
+  }
+
+  override take(piece: Buffer): void {
+    this.#pieces.push(copyOf(piece, 0, piece.length));
+  }
+
+  override answer(bytes: Buffer, start: number, end: number): void {
+    const last = bytes.subarray(start, end);
+    const whole = this.#pieces.length === 0 ? last : Buffer.concat([...this.#pieces.splice(0), last]);
+    const reply = trimReply(whole, this.protocol, (this.markOf(this.answered) & MARK_CONTINUES) !== 0);
+    super.answer(reply, 0, reply.length);
+  }
+
+  override fail(): void {
+    this.failure = this.tries !== 0 && this.writes ? UNKNOWN_OUTCOME : GROUP_DOWN;
+    while (!this.isDone) super.answer(NOTHING, 0, 0);
+    this.flush();
+  }
+}
 
 const WINDOW_MAX = 2048;
 /** Roughly the bytes of replies that a window should bring. */

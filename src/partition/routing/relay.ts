@@ -3,11 +3,10 @@
  * is something to send, and keeps the order of its forwarded requests across a break.
  */
 import type { Socket } from 'node:net';
-import { Fifo } from '../../base/fifo.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
+import { Fifo } from '../../base/fifo.js';
 import type { Forwarded } from './forwarded.js';
 import { type ReplyEnds, replyEnds } from './reply-ends.js';
-import { writeRequests } from './write-requests.js';
 
 /** A read is sent at most this often. */
 const TRIES_MAX = 3;
@@ -167,7 +166,8 @@ export class Relay {
     const sent = Array.from({ length: this.#sent.size }, () => this.#sent.shift() as Forwarded);
     const writers = new Set<Connection>();
     for (const forwarded of sent.toReversed()) {
-      const isHopeless = this.isClosed || forwarded.isPatient || forwarded.tries >= TRIES_MAX || writers.has(forwarded.sender);
+      const isHopeless =
+        this.isClosed || forwarded.isPatient || forwarded.tries >= TRIES_MAX || writers.has(forwarded.sender);
       const { writes } = forwarded;
       if (writes) writers.add(forwarded.sender);
       if (writes || isHopeless) forwarded.fail(isHopeless ? 'all' : 'writes');
@@ -216,4 +216,34 @@ export class Relay {
     this.isClosed = true;
     this.#socket?.destroy();
   }
+}
+
+/** A longer chunk is not copied to save a write. */
+const JOINED_MAX = 16 * 1024;
+/** Far below the longest string. */
+const TEXT_MAX = 1024 ** 2;
+
+/** Writes the unanswered part of the queue to a link, in as few writes as their sizes allow. */
+function writeRequests(socket: Socket, queue: readonly Forwarded[]): void {
+  let text = '';
+  const flush = (): void => {
+    if (text !== '') socket.write(text, 'latin1');
+    text = '';
+  };
+  const add = (part: Uint8Array | string): void => {
+    if (typeof part === 'string') text += part;
+    else if (part.length < JOINED_MAX)
+      text += Buffer.from(part.buffer, part.byteOffset, part.length).toString('latin1');
+    else {
+      flush();
+      socket.write(part);
+    }
+    if (text.length > TEXT_MAX) flush();
+  };
+  for (const forwarded of queue) {
+    const requests = forwarded.rewind();
+    if (typeof requests === 'string') add(requests);
+    else for (const chunk of requests) add(chunk);
+  }
+  flush();
 }

@@ -3,13 +3,13 @@
  * long gets one for itself.
  */
 import type { Socket } from 'node:net';
-import { type ClusterMap, findGroup, type GroupId, type GroupNode } from '../protocol/map.js';
 import type { User } from '../../acceptor/acl/user.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { ConnectionRecords } from '../../acceptor/connection/connection-records.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
 import type { Links } from '../links/links.js';
+import { type ClusterMap, findGroup, type GroupId, type GroupNode } from '../protocol/map.js';
 import { Relay } from './relay.js';
 
 /** A spare relay is closed after this long. */

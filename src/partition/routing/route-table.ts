@@ -1,4 +1,6 @@
 /** The framer's table of routes (engine/layout/routes.ts), and where the keys of a request are. */
+
+import { type AcceptorRequest, ARGS_AT_ONCE } from '../../acceptor/turn/acceptor-requests.js';
 import { slotOf } from '../../base/slots.js';
 import { eachKey } from '../../commands/find-keys.js';
 import { runsScript } from '../../commands/queueing.js';
@@ -19,10 +21,9 @@ import {
   ROUTES_RECORDS,
   ROUTES_SIZE,
 } from '../../engine/layout/routes.js';
+import type { Engine } from '../../wasm/engine.js';
 import { binOf, type ClusterMap, type GroupId, soleOwnerOf } from '../protocol/map.js';
 import type { GroupState } from '../protocol/state.js';
-import type { Engine } from '../../wasm/engine.js';
-import { type AcceptorRequest, ARGS_AT_ONCE } from '../../acceptor/turn/acceptor-requests.js';
 
 export type Request = Pick<AcceptorRequest, 'args' | 'frame'>;
 

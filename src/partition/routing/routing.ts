@@ -2,28 +2,29 @@
  * Takes each request with keys to the group that owns them (docs/routing.md). The framer stages or forwards most
  * requests by itself (route-table.ts, forwarder.ts). For the others, the acceptor asks here before it runs them.
  */
-import { endpointOf } from '../../message/endpoint.js';
+
+import type { Connection } from '../../acceptor/connection/connection.js';
+import type { Environment } from '../../acceptor/environment.js';
 import { slotOf } from '../../base/slots.js';
+import type { Client } from '../../clients/client.js';
+import type { Answer } from '../../clients/handler.js';
+import type { Watch } from '../../clients/watcher.js';
 import { blocks } from '../../commands/blocking.js';
 import type { Command } from '../../commands/table.js';
 import { ROUTE_ELSEWHERE, ROUTE_HERE, ROUTE_WAIT } from '../../engine/layout/bins.js';
 import { CONN_CLUSTERED } from '../../engine/layout/connection.js';
 import { PLACE_AWAY, PLACE_REACHING, PLACE_SCATTERED, PLACE_SLOT } from '../../engine/layout/routes.js';
+import { endpointOf } from '../../message/endpoint.js';
 import { Failure } from '../../message/value.js';
-import { binOf, type Claim, type ClusterMap, findGroup, type GroupId } from '../protocol/map.js';
-import type { Client } from '../../clients/client.js';
-import type { Connection } from '../../acceptor/connection/connection.js';
-import type { Environment } from '../../acceptor/environment.js';
-import type { Answer } from '../../clients/handler.js';
 import type { Replication } from '../../replication/replication.js';
-import type { Watch } from '../../clients/watcher.js';
 import type { Groups } from '../groups.js';
-import { type ForwardingParts, SingleForwarder } from './single-forwarder.js';
+import { binOf, type Claim, type ClusterMap, findGroup, type GroupId } from '../protocol/map.js';
 import { Forwarder } from './forwarder.js';
 import { CROSS_SLOT, reachRefusal } from './refusals.js';
 import { Relays } from './relays.js';
 import { type Request, RouteTable, routeOf } from './route-table.js';
 import { settleRequests } from './settle.js';
+import { type ForwardingParts, SingleForwarder } from './single-forwarder.js';
 
 /** A request that has been passed on this often is passed on again only by a node that is up to date with its log. */
 export const CAREFUL_HOPS = 3;

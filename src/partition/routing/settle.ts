@@ -1,8 +1,8 @@
 /** Waits for the requests with keys that this node has begun to serve itself. Later requests are not waited for. */
 import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
-import type { ClientParts } from '../../clients/parts.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { ClientParts } from '../../clients/parts.js';
 import { hasKeys } from './route-table.js';
 
 /** Most requests end within a few turns. A timer takes a millisecond. */

@@ -1,19 +1,20 @@
 /** Forwards the requests that the acceptor sees one by one. Their client has nothing else in flight. */
+
+import type { Connection } from '../../acceptor/connection/connection.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { type BlockEnd, UNBLOCKED } from '../../clients/blocked.js';
+import type { Client } from '../../clients/client.js';
+import { type Answer, Pieces } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { TrackingParts } from '../../clients/tracking/parts.js';
+import { nameOf } from '../../clients/tracking/tracking.js';
 import { blocks } from '../../commands/blocking.js';
 import { eachKey, isWord } from '../../commands/find-keys.js';
 import { runsScript } from '../../commands/queueing.js';
 import type { Command } from '../../commands/table.js';
 import { Failure } from '../../message/value.js';
 import type { GroupId } from '../protocol/map.js';
-import { type BlockEnd, UNBLOCKED } from '../../clients/blocked.js';
-import type { Client } from '../../clients/client.js';
-import type { ClientParts } from '../../clients/parts.js';
-import type { Connection } from '../../acceptor/connection/connection.js';
-import { type Answer, Pieces } from '../../clients/handler.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import type { TrackingParts } from '../../clients/tracking/parts.js';
-import { nameOf } from '../../clients/tracking/tracking.js';
 import { Call, type CallOptions, encodeRequests, type Received, type Words } from './call.js';
 import type { Relay } from './relay.js';
 import type { Relays } from './relays.js';

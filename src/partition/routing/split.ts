@@ -1,8 +1,9 @@
 /** Takes MGET, MSET, DEL, UNLINK, EXISTS and TOUCH apart by group, and joins the replies. */
+
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { type Reply, ReplyError, ReplyParser } from '../../clients/in-process/reply-parser.js';
 import type { Command } from '../../commands/table.js';
 import { Failure, OK, type Value } from '../../message/value.js';
-import { type Reply, ReplyError, ReplyParser } from '../../clients/in-process/reply-parser.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { Received } from './call.js';
 
 const KEYS_PER_STEP = 128;

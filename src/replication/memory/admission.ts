@@ -8,24 +8,25 @@
  * have reserved. Of two nodes that do so at the same time, at least one counts the other's write. The room is that
  * of the fullest shard of any member (group-room.ts), and reads leave what has been admitted (engine/memory/reads.ts).
  */
-import { growthOf, movesElements } from '../../commands/growth.js';
-import { type Command, commandId } from '../../commands/table.js';
-import { SHARD_MAX_BYTES, shardCapacity } from '../../config/index.js';
-import { COMPUTED_FACTOR, GROWTH_ELEMENT } from '../../engine/layout/growth-kinds.js';
-import { MIB, PAGE } from '../../engine/layout/memory.js';
-import { Failure } from '../../message/value.js';
+
 import type { Environment } from '../../acceptor/environment.js';
 import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { SerialQueue } from '../../acceptor/scheduling/serial-queue.js';
 import { runWork, settled, type Work } from '../../acceptor/scheduling/work.js';
+import { growthOf, movesElements } from '../../commands/growth.js';
+import { type Command, commandId } from '../../commands/table.js';
+import { SHARD_MAX_BYTES, shardCapacity } from '../../config/index.js';
+import { COMPUTED_FACTOR, GROWTH_ELEMENT } from '../../engine/layout/growth-kinds.js';
+import { MIB, PAGE } from '../../engine/layout/memory.js';
+import { Failure } from '../../message/value.js';
+import type { LogLane } from '../log-lane.js';
+import type { PeerQuestions } from '../peers/peer-questions.js';
+import { Growth } from './estimate.js';
 import { overshootOf } from './evictor.js';
 import { gaugePayload } from './gauge.js';
 import { GroupRoom } from './group-room.js';
-import { Growth } from './estimate.js';
-import type { LogLane } from '../log-lane.js';
-import type { PeerQuestions } from '../peers/peer-questions.js';
 
 const USAGE = commandId('memory|usage');
 /** The part of a shard's room for unmeasured writes. The nodes of a cluster divide it. */

@@ -1,4 +1,6 @@
 /** Estimates the memory that a command or a transaction will take beyond its request (commands/growth.ts). */
+
+import type { Work } from '../../acceptor/scheduling/work.js';
 import { eachKey } from '../../commands/find-keys.js';
 import {
   editedOffset,
@@ -22,7 +24,6 @@ import {
   GROWTH_SORT,
 } from '../../engine/layout/growth-kinds.js';
 import { FrameArguments } from '../../message/frames.js';
-import type { Work } from '../../acceptor/scheduling/work.js';
 
 export interface Sizes {
   /** The longest string that a command may create. */

@@ -10,15 +10,16 @@
  *
  * There are two limits: the budget of all shards together, and each shard's capacity.
  */
-import { evictionRank, RANK_TOLERANCE } from '../../base/eviction-rank.js';
-import { commandId } from '../../commands/table.js';
-import { type LiveConfig, logBufferBytes, shardCapacity } from '../../config/index.js';
+
 import type { InternalRequests } from '../../acceptor/internal/internal-requests.js';
 import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import type { Gate } from '../../acceptor/scheduling/gate.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
-import { HeapGaps } from './heap-gaps.js';
+import { evictionRank, RANK_TOLERANCE } from '../../base/eviction-rank.js';
+import { commandId } from '../../commands/table.js';
+import { type LiveConfig, logBufferBytes, shardCapacity } from '../../config/index.js';
 import type { LogLane } from '../log-lane.js';
+import { HeapGaps } from './heap-gaps.js';
 
 const VICTIMS = commandId('_victims');
 const EVICT = commandId('_evict');

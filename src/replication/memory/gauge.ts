@@ -1,7 +1,8 @@
 /** Estimates the value in a DUMP payload, with engine/serial/gauge.ts. */
+
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { TOO_MUCH } from '../../commands/growth.js';
 import type { Engine } from '../../wasm/engine.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { copyInSteps } from '../frame-copy.js';
 
 /** `engine` is the acceptor's. Returns bytes, or TOO_MUCH if that engine has no memory to find out. */

@@ -2,11 +2,12 @@
  * What the shards of a group's members can still take. Every member applies every write, and one with fewer
  * shards, or with long reads under way, is full sooner than this node.
  */
+
+import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import { SHARD_MAX_BYTES } from '../../config/index.js';
 import { MIB, PAGE } from '../../engine/layout/memory.js';
-import type { ShardPort } from '../../acceptor/shards/shard-port.js';
-import { dataBytes } from './evictor.js';
 import type { PeerQuestions } from '../peers/peer-questions.js';
+import { dataBytes } from './evictor.js';
 
 /** Kept free for ordinary writes in flight. */
 const MARGIN = 64 * MIB;

@@ -3,8 +3,9 @@
  * log, a shard evicts until it has one. With a log it must take the value at once, and its heap grows for good. So when
  * a heap grows in spite of its gaps, evictor.ts frees more for a while, which joins the gaps.
  */
-import { PAGE } from '../../engine/layout/memory.js';
+
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+import { PAGE } from '../../engine/layout/memory.js';
 
 /** Bytes to free for each byte of such growth. */
 const GROWTH_FACTOR = 8;

@@ -3,12 +3,12 @@
  * length as a u32. Counts are names too, in decimal.
  */
 
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { matchesGlob } from '../../base/glob.js';
 import type { Name } from '../../pubsub/delivery.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
 import type { TopicKind } from '../../pubsub/registry.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { Answerer, PeerQuestions } from './peer-questions.js';
 
 /** `counts` has a count for each name of the question. `names` has the topics that match its pattern, if it has one. */

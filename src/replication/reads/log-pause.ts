@@ -9,12 +9,13 @@
  * On idle shards all this happens within one turn. A read that then waits or becomes a job needs the pause no longer:
  * the engine orders later writes after it, as it does without a log.
  */
-import type { CommitLock } from '../../ring/commit-lock.js';
-import { Doorbell } from '../../ring/doorbell.js';
-import type { LaneMemory } from '../../ring/lane-memory.js';
+
 import { CATCH_UP_POLL_MS } from '../../acceptor/shards/committed.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { Pause } from '../../acceptor/turn/log-route.js';
+import type { CommitLock } from '../../ring/commit-lock.js';
+import { Doorbell } from '../../ring/doorbell.js';
+import type { LaneMemory } from '../../ring/lane-memory.js';
 
 export interface LogPauseOptions {
   readonly ports: readonly ShardPort[];

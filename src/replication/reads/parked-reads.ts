@@ -2,10 +2,11 @@
  * The queue of reads that wait for a read index, because this node is a follower or has no lease. They run once the
  * leader has returned the index and the shards have applied the log up to it (Raft dissertation, section 6.4).
  */
-import { isAfter, numberAfter } from '../../base/serial-number.js';
-import type { ReadsAllowed } from '../../message/consensus.js';
+
 import { CATCH_UP_POLL_MS } from '../../acceptor/shards/committed.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+import { isAfter, numberAfter } from '../../base/serial-number.js';
+import type { ReadsAllowed } from '../../message/consensus.js';
 
 /** Batches of reads for one shard. */
 export interface ReadBatches {

@@ -10,6 +10,10 @@
  * do the later reads of its connection, but no others.
  */
 
+import type { Connection } from '../../acceptor/connection/connection.js';
+import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+import type { Pause } from '../../acceptor/turn/log-route.js';
+import type { StagedExchange, StagedExchanges } from '../../acceptor/turn/staged-exchanges.js';
 import { COMMANDS } from '../../commands/table.js';
 import {
   BATCH_FLAGS,
@@ -20,10 +24,6 @@ import {
   FRAME_SIZE,
 } from '../../engine/layout/batch.js';
 import type { Engine } from '../../wasm/engine.js';
-import type { Connection } from '../../acceptor/connection/connection.js';
-import type { ShardPort } from '../../acceptor/shards/shard-port.js';
-import type { Pause } from '../../acceptor/turn/log-route.js';
-import type { StagedExchange, StagedExchanges } from '../../acceptor/turn/staged-exchanges.js';
 import { eachSender, takeBatches } from '../batches.js';
 import type { ParkedReads, ReadBatches } from './parked-reads.js';
 

@@ -2,8 +2,9 @@
  * Whether the data from a log fits this server's options. That is known only after recovery, as the log may use a
  * database that it empties later.
  */
-import { SHARD_FULL } from '../../replication/memory/evictor.js';
+
 import { DATABASES_MAX } from '../../engine/layout/placement.js';
+import { SHARD_FULL } from '../../replication/memory/evictor.js';
 import type { Engine } from '../../wasm/engine.js';
 
 /** Returns why the server must not serve what its shards have recovered, or undefined if it may. */

@@ -4,13 +4,13 @@
  */
 import type { User } from '../../acceptor/acl/user.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
-import { GOSSIP_MS } from '../../partition/gossip.js';
-import type { GuestSummary, Guests } from '../../partition/guests.js';
 import type { Config } from '../../config/index.js';
 import { isGuest } from '../../message/guest-address.js';
-import { type ClusterMap, findGroup, type Group, type GroupId, liveGroups } from '../../partition/protocol/map.js';
+import { GOSSIP_MS } from '../../partition/gossip.js';
+import type { GuestSummary, Guests } from '../../partition/guests.js';
 import { memoryLimitOf } from '../../partition/plan/memory.js';
 import type { View } from '../../partition/plan/view.js';
+import { type ClusterMap, findGroup, type Group, type GroupId, liveGroups } from '../../partition/protocol/map.js';
 import { collectGarbage } from '../../wasm/collect-garbage.js';
 import { type Place, readPlace, writePlace } from '../place/place-file.js';
 import { peersOf, provesLeft } from '../place/watch.js';

@@ -1,10 +1,10 @@
 /** The name and the addresses that a node takes if its options give none. */
 import { lookup } from 'node:dns/promises';
 import { hostname, networkInterfaces } from 'node:os';
-import { isLoopback } from '../../message/client-address.js';
 import type { Address } from '../../acceptor/lifecycle.js';
 import { freePort } from '../../acceptor/sockets/free-port.js';
 import type { Config } from '../../config/index.js';
+import { isLoopback } from '../../message/client-address.js';
 
 /** As for Redis Cluster's bus. */
 const PEER_PORT_OFFSET = 10_000;

@@ -1,10 +1,10 @@
 /** Finds a place for a node that has no log, by GROUP JOIN (partition/membership/joins.ts). */
 import { setTimeout as after } from 'node:timers/promises';
 import type { Environment } from '../../acceptor/environment.js';
-import type { JoinReply, JoinRequest } from '../../partition/membership/join-protocol.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import { formatPeers, parseJoin, peerAddressOf } from '../../config/peers.js';
 import { hostPortOf, hostPortText } from '../../message/client-address.js';
+import type { JoinReply, JoinRequest } from '../../partition/membership/join-protocol.js';
 import { type Contact, contact, contactAll, type Setback, setback, setbackOf } from './contacts.js';
 import { defaultName, isOwnHost, peerPortOf, reachableHost } from './identity.js';
 import type { Place } from './place-file.js';

@@ -2,11 +2,12 @@
  * Keeps a running node's place file up to date, and finds out when the cluster no longer has the node. Its own log may
  * never say so: a removed node gets no more entries.
  */
+
+import { formatPeers, parseJoin } from '../../config/peers.js';
+import { isGuest } from '../../message/guest-address.js';
 import type { News } from '../../partition/gossip.js';
 import type { LinkAddress } from '../../partition/links/dial.js';
 import type { Seat } from '../../partition/membership/join-protocol.js';
-import { formatPeers, parseJoin } from '../../config/peers.js';
-import { isGuest } from '../../message/guest-address.js';
 import {
   binsOf,
   type ClusterMap,

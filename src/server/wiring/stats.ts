@@ -1,9 +1,9 @@
 /** Builds the collectors of statistics. */
 
-import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
+import type { ClientParts } from '../../clients/parts.js';
 import { ClientMemory } from '../../stats/client-memory.js';
 import { CommandStats } from '../../stats/command-stats.js';
 import type { Traffic } from '../../stats/counters.js';

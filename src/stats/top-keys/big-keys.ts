@@ -5,12 +5,56 @@
  */
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
-import { commandId } from '../../commands/table.js';
-import { shardOfCursor } from '../../message/scan-cursor.js';
 import type { InternalRequests } from '../../acceptor/internal/internal-requests.js';
 import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
-import { type BigKey, Largest } from './largest.js';
+import { commandId } from '../../commands/table.js';
+import { shardOfCursor } from '../../message/scan-cursor.js';
+
+interface BigKey {
+  /** Truncated to KEY_MAX bytes; `keyBytes` is the full length. */
+  readonly key: Buffer;
+  readonly keyBytes: number;
+  readonly database: number;
+  /** The size that MEMORY USAGE reports. */
+  readonly bytes: number;
+}
+
+const KEY_MAX = 1024;
+
+/** A bounded list of the largest keys seen. */
+class Largest {
+  readonly #capacity: number;
+  /** Largest first. */
+  readonly #keys: BigKey[] = [];
+
+  constructor(capacity: number) {
+    this.#capacity = capacity;
+  }
+
+  /** The size in bytes that a key must exceed to enter the list. */
+  get threshold(): number {
+    return this.#keys.length < this.#capacity ? 0 : (this.#keys.at(-1) as BigKey).bytes;
+  }
+
+  /** A scan may return a key twice during concurrent writes. The latest size wins. */
+  add(name: Buffer, database: number, bytes: number): void {
+    const key = Buffer.from(name.subarray(0, KEY_MAX));
+    const keyBytes = name.length;
+    const known = this.#keys.findIndex(
+      (one) => one.database === database && one.keyBytes === keyBytes && one.key.equals(key),
+    );
+    if (known >= 0) this.#keys.splice(known, 1);
+    if (bytes <= this.threshold) return;
+    const smaller = this.#keys.findIndex((one) => one.bytes < bytes);
+    this.#keys.splice(smaller < 0 ? this.#keys.length : smaller, 0, { key, keyBytes, database, bytes });
+    if (this.#keys.length > this.#capacity) this.#keys.pop();
+  }
+
+  list(): readonly BigKey[] {
+    return [...this.#keys];
+  }
+}
 
 export interface BigKeysReport {
   /** Keys scanned in this pass, and the total number of keys. */

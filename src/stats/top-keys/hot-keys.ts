@@ -1,8 +1,8 @@
 /** Reports the most accessed keys by merging the shards' tables (engine/hot). */
 
-import { commandId } from '../../commands/table.js';
 import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { commandId } from '../../commands/table.js';
 
 interface HotKey {
   /** Truncated to 128 bytes; `keyBytes` is the full length. */

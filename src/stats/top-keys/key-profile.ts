@@ -1,6 +1,7 @@
 /** A session of HOTKEYS START: the keys whose commands take the most time and network bytes, from a sample. */
-import { slotOf } from '../../base/slots.js';
+
 import type { Environment } from '../../acceptor/environment.js';
+import { slotOf } from '../../base/slots.js';
 
 export interface ProfileOptions {
   readonly metrics: readonly Metric[];

@@ -1,13 +1,14 @@
 /** Answers the acceptor commands that scripts call. A script cannot wait, so their handlers run without a pause. */
-import type { Command } from '../../commands/table.js';
-import { Failure, OK } from '../../message/value.js';
-import type { Client } from '../../clients/client.js';
+
 import { encodeReply } from '../../acceptor/connection/resp.js';
-import { type Answer, type Handler, type Handlers, NO_REPLY, Pieces } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { PubSubParts } from '../../pubsub/parts.js';
 import { atOnce } from '../../acceptor/scheduling/slices.js';
 import { takeBytes } from '../../acceptor/shards/reference.js';
+import type { Client } from '../../clients/client.js';
+import { type Answer, type Handler, type Handlers, NO_REPLY, Pieces } from '../../clients/handler.js';
+import type { Command } from '../../commands/table.js';
+import { Failure, OK } from '../../message/value.js';
+import type { PubSubParts } from '../../pubsub/parts.js';
 import { integerOf, timeoutOf } from '../../request/arguments.js';
 import { RequestContext } from '../../request/request-context.js';
 

@@ -3,8 +3,8 @@
  * held by its EVAL, so commands stay in its pending input. Polling that keeps the debugger out of the path of requests.
  */
 import { setTimeout as after } from 'node:timers/promises';
-import { Failure } from '../../message/value.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
+import { Failure } from '../../message/value.js';
 
 const POLL_MS = 10;
 const COMMAND_BYTES_MAX = 16 * 1024;

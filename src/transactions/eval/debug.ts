@@ -1,16 +1,17 @@
 /** SCRIPT DEBUG, and the acceptor's side of a debugging session. Start at runner/debug/messages.ts. */
-import { Failure, OK } from '../../message/value.js';
-import type { DebugMode, History, Stop } from '../runner/debug/messages.js';
-import type { ScriptResult, ScriptRun } from '../runner/run.js';
-import type { UnitParts } from '../parts.js';
-import type { DebugTask } from '../scripts/task.js';
-import type { Client } from '../../clients/client.js';
-import type { ClientParts } from '../../clients/parts.js';
+
 import type { Environment } from '../../acceptor/environment.js';
-import { type Answer, type CommandContext, type Handlers, Pieces } from '../../clients/handler.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { Client } from '../../clients/client.js';
+import { type Answer, type CommandContext, type Handlers, Pieces } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { Failure, OK } from '../../message/value.js';
+import type { UnitParts } from '../parts.js';
+import type { DebugMode, History, Stop } from '../runner/debug/messages.js';
+import type { ScriptResult, ScriptRun } from '../runner/run.js';
 import type { ScriptParts } from '../scripts/scripts.js';
+import type { DebugTask } from '../scripts/task.js';
 import { readCommand, sendLines } from './debug-console.js';
 
 export type DebugParts = Environment & Lifecycle & SchedulingParts & ClientParts & ScriptParts & UnitParts;

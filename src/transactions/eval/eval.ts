@@ -2,14 +2,14 @@
 
 import { constants } from 'node:buffer';
 import { performance } from 'node:perf_hooks';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { type Answer, type CommandContext, Displaced, type Handlers, NO_REPLY, Pieces } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { Failure } from '../../message/value.js';
 import { NO_WRITES } from '../runner/flags.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
-import type { ClientParts } from '../../clients/parts.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import { type Answer, type CommandContext, Displaced, type Handlers, NO_REPLY, Pieces } from '../../clients/handler.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { ScriptParts } from '../scripts/scripts.js';
 import { type DebugParts, debugScript } from './debug.js';
 import { type SubmitParts, submitScript } from './submit.js';

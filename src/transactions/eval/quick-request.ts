@@ -1,23 +1,24 @@
 /** A script on the fast path (quick.ts): sends its reply and records its time. */
+
+import { encodeReply } from '../../acceptor/connection/resp.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { ReplySlot } from '../../acceptor/turn/unit-replies.js';
+import type { Client } from '../../clients/client.js';
+import { Pieces } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { spelledNames } from '../../commands/spelling.js';
 import type { Command } from '../../commands/table.js';
 import { Failure } from '../../message/value.js';
-import type { ScriptResult, ScriptRun } from '../runner/run.js';
-import type { ScriptRequest } from '../scripts/task.js';
-import type { Client } from '../../clients/client.js';
-import type { ClientParts } from '../../clients/parts.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import { encodeReply } from '../../acceptor/connection/resp.js';
-import type { Environment } from '../../acceptor/environment.js';
-import { Pieces } from '../../clients/handler.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import type { ScriptParts } from '../scripts/scripts.js';
-import { isRefusal } from '../../stats/command-stats.js';
-import type { StatsParts } from '../../stats/parts.js';
-import type { ReplySlot } from '../../acceptor/turn/unit-replies.js';
 import { isLow, noteSizes } from '../../request/sizes.js';
 import { noteTime, reachesSlowThreshold } from '../../request/timing.js';
+import { isRefusal } from '../../stats/command-stats.js';
+import type { StatsParts } from '../../stats/parts.js';
+import type { ScriptResult, ScriptRun } from '../runner/run.js';
+import type { ScriptParts } from '../scripts/scripts.js';
+import type { ScriptRequest } from '../scripts/task.js';
 import { type SubmitParts, submitScript } from './submit.js';
 
 export type QuickParts = Environment &

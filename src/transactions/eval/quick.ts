@@ -4,6 +4,11 @@
  *
  * Next: submit.ts, or scripts/script-burst.ts.
  */
+
+import { refusalOf } from '../../acceptor/acl/check.js';
+import type { Connection } from '../../acceptor/connection/connection.js';
+import type { AfterBurst, ScriptInput } from '../../acceptor/turn/acceptor-requests.js';
+import type { Client } from '../../clients/client.js';
 import { type Command, commandByName } from '../../commands/table.js';
 import { FRAME_HASH, FRAME_HEADER } from '../../engine/layout/batch.js';
 import { SCRIPT_INPUT_END, SCRIPT_IS_REPEATED, SCRIPT_NO_KEY, SCRIPT_SHARD } from '../../engine/layout/burst.js';
@@ -11,12 +16,8 @@ import { CONN_REDIRECTED, CONN_SINGLE, CONN_SUBSCRIBED } from '../../engine/layo
 import { SCRATCH_LIST } from '../../engine/layout/memory.js';
 import { Failure } from '../../message/value.js';
 import type { ScriptRun } from '../runner/run.js';
-import { refusalOf } from '../../acceptor/acl/check.js';
-import { UpcomingKeys } from '../scripts/upcoming-keys.js';
-import type { Client } from '../../clients/client.js';
-import type { Connection } from '../../acceptor/connection/connection.js';
 import { type Program, repeat } from '../scripts/scripts.js';
-import type { AfterBurst, ScriptInput } from '../../acceptor/turn/acceptor-requests.js';
+import { UpcomingKeys } from '../scripts/upcoming-keys.js';
 import { type QuickParts, QuickRequest } from './quick-request.js';
 import { RecentScripts } from './recent-scripts.js';
 import { ScriptFrames } from './script-frames.js';

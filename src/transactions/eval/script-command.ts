@@ -1,23 +1,23 @@
 /** SCRIPT LOAD, EXISTS, SHOW and FLUSH. */
 
-import { Abort } from '../session/abort.js';
-import { UNITS_LEVEL } from '../../commands/levels.js';
-import { Failure, OK } from '../../message/value.js';
-import { COMPILE_ONLY, NO_WRITES } from '../runner/flags.js';
-import type { Code, ScriptResult } from '../runner/run.js';
 import { textOf } from '../../acceptor/acl/latin1.js';
-import type { UnitParts } from '../parts.js';
-import { checkSourceSize } from '../scripts/source-size.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import { scriptOf } from '../scripts/cache.js';
-import type { ScriptParts } from '../scripts/scripts.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { UNITS_LEVEL } from '../../commands/levels.js';
+import { Failure, OK } from '../../message/value.js';
 import { inSlices } from '../../request/in-slices.js';
 import { arrayOf } from '../../request/long-reply.js';
 import { upToDate } from '../../request/up-to-date.js';
+import type { UnitParts } from '../parts.js';
+import { COMPILE_ONLY, NO_WRITES } from '../runner/flags.js';
+import type { Code, ScriptResult } from '../runner/run.js';
+import { scriptOf } from '../scripts/cache.js';
+import type { ScriptParts } from '../scripts/scripts.js';
+import { checkSourceSize } from '../scripts/source-size.js';
+import { Abort } from '../session/abort.js';
 import { byteString } from './eval.js';
 
 type Parts = RequestParts & SchedulingParts & ScriptParts & UnitParts & ClusterParts;

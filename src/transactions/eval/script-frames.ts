@@ -3,8 +3,8 @@
  * six substrings, so a range of frames becomes one string.
  */
 import { ARG_EXTERNAL, FRAME_ARGC, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
-import { textAt } from '../runner/convert/text.js';
 import type { Engine } from '../../wasm/engine.js';
+import { textAt } from '../runner/convert/text.js';
 
 const ARGS_MAX = 1024;
 const NONE: readonly string[] = [];

@@ -1,9 +1,9 @@
 /** Where every run of a client's EVAL or FCALL starts. Next: scripts/executor.ts or logged/requests.ts. */
 
-import type { UnitParts } from '../parts.js';
-import type { ScriptRequest } from '../scripts/task.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { LoggedUnitParts } from '../logged/logged-units.js';
+import type { UnitParts } from '../parts.js';
+import type { ScriptRequest } from '../scripts/task.js';
 
 export type SubmitParts = UnitParts & LoggedUnitParts & ClusterParts;
 

@@ -3,20 +3,20 @@
  * request, and then on every node as a local change.
  */
 
+import type { Environment } from '../../acceptor/environment.js';
+import { OOM } from '../../acceptor/scheduling/gate.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { levelRefusal, SERVER_GLOBAL_LEVEL, UNITS_LEVEL } from '../../commands/levels.js';
 import { textOfBytes } from '../../config/index.js';
 import { Failure, OK } from '../../message/value.js';
+import { limitOptions, wrongArguments } from '../../request/arguments.js';
 import { type Library, SOURCE_BYTES_MAX, TOO_MUCH_SOURCE } from '../runner/libraries/library.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { Environment } from '../../acceptor/environment.js';
-import type { Inspected } from './inspect.js';
-import type { FunctionParts } from './libraries.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
-import { OOM } from '../../acceptor/scheduling/gate.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { logScriptLine } from '../scripts/effects.js';
 import type { ScriptParts } from '../scripts/scripts.js';
-import { limitOptions, wrongArguments } from '../../request/arguments.js';
+import type { Inspected } from './inspect.js';
+import type { FunctionParts } from './libraries.js';
 
 type Parts = Environment & SchedulingParts & ScriptParts & ClusterParts & FunctionParts;
 type Context = CommandContext<Parts>;

@@ -3,10 +3,10 @@
  * entries change them. Every change takes effect in one step, or not at all.
  */
 
+import { SerialQueue } from '../../acceptor/scheduling/serial-queue.js';
 import { Failure } from '../../message/value.js';
 import { type Library, SOURCE_BYTES_MAX, TOO_MUCH_SOURCE } from '../runner/libraries/library.js';
 import type { Code } from '../runner/run.js';
-import { SerialQueue } from '../../acceptor/scheduling/serial-queue.js';
 import type { Inspected, LogLine } from './inspect.js';
 import { Inspector } from './inspector.js';
 

@@ -1,4 +1,6 @@
 /** The payload of FUNCTION DUMP and RESTORE: each library as in an RDB file, then the RDB version and a checksum. */
+
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import {
   RDB_FOOTER,
   RDB_FUNCTION2,
@@ -9,7 +11,6 @@ import {
 } from '../../engine/layout/rdb.js';
 import { Crc64 } from '../../files/crc64.js';
 import { LibraryError, SOURCE_BYTES_MAX, TOO_MUCH_SOURCE } from '../runner/libraries/library.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 
 /** The opcode and a length of 32 bits. */
 const HEAD_BYTES = 6;

@@ -1,22 +1,22 @@
 /** FUNCTION LIST, DUMP and STATS. */
 
 import { performance } from 'node:perf_hooks';
-import { matchesGlob } from '../../base/glob.js';
-import { Failure, SetOf, Status, type Value } from '../../message/value.js';
-import { FLAGS_BY_NAME } from '../runner/flags.js';
-import type { FunctionInfo, Library } from '../runner/libraries/library.js';
-import type { UnitParts } from '../parts.js';
-import type { LongScript } from '../scripts/long-scripts.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { FunctionParts } from './libraries.js';
-import { writePayload } from './payload.js';
-import { type Answer, type CommandContext, type Handlers, Pieces } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { matchesGlob } from '../../base/glob.js';
+import { type Answer, type CommandContext, type Handlers, Pieces } from '../../clients/handler.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import { Failure, SetOf, Status, type Value } from '../../message/value.js';
 import { inSlices } from '../../request/in-slices.js';
 import { LongArray } from '../../request/long-reply.js';
 import { upToDate } from '../../request/up-to-date.js';
+import type { UnitParts } from '../parts.js';
+import { FLAGS_BY_NAME } from '../runner/flags.js';
+import type { FunctionInfo, Library } from '../runner/libraries/library.js';
+import type { LongScript } from '../scripts/long-scripts.js';
+import type { FunctionParts } from './libraries.js';
+import { writePayload } from './payload.js';
 
 type Parts = RequestParts & SchedulingParts & ClusterParts & FunctionParts & UnitParts;
 

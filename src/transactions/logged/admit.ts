@@ -1,10 +1,11 @@
 /** Reserves memory for a transaction's commands before it is proposed. For its scripts see level-4/script-room.ts. */
-import { Failure } from '../../message/value.js';
-import type { TransactionPart } from '../scripts/dry-run.js';
-import type { Admission, Admitted } from '../../replication/memory/admission.js';
-import { type Growth, mayGrow } from '../../replication/memory/estimate.js';
+
 import { type Gate, OOM } from '../../acceptor/scheduling/gate.js';
 import type { Work } from '../../acceptor/scheduling/work.js';
+import { Failure } from '../../message/value.js';
+import type { Admission, Admitted } from '../../replication/memory/admission.js';
+import { type Growth, mayGrow } from '../../replication/memory/estimate.js';
+import type { TransactionPart } from '../scripts/dry-run.js';
 
 /** Several longer transactions could pass the gate while they are still being copied. */
 const UNCOUNTED_MAX = 4 * 1024 ** 2;

@@ -1,19 +1,19 @@
 /** Runs a committed transaction or script on all shards. Nothing of this node may influence what it does to the data. */
 
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { runWork, settled, type Work } from '../../acceptor/scheduling/work.js';
+import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
 import { ShardSet } from '../../base/shard-set.js';
+import type { Client } from '../../clients/client.js';
 import { notDeterministic } from '../../commands/deterministic.js';
 import type { Mark } from '../../message/commit.js';
 import { Failure } from '../../message/value.js';
 import type { ScriptHost, ScriptResult } from '../runner/run.js';
-import type { Execution } from '../scheduler/execution.js';
-import type { ScriptTask } from '../scripts/task.js';
-import type { FramesPart } from '../scripts/dry-run.js';
-import { AGAIN, DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
-import type { Client } from '../../clients/client.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
-import { runWork, settled, type Work } from '../../acceptor/scheduling/work.js';
 import { ReplyBuilder } from '../scheduler/exec-replies.js';
-import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
+import type { Execution } from '../scheduler/execution.js';
+import { AGAIN, DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
+import type { FramesPart } from '../scripts/dry-run.js';
+import type { ScriptTask } from '../scripts/task.js';
 import type { Guards } from './guards.js';
 import type { ScriptRoom } from './level-4/script-room.js';
 import type { InPlace, Outcome, PartResult, Parts } from './types.js';
@@ -90,7 +90,9 @@ export function* runParts(
     if (part instanceof Failure) results.push(part);
     else if ('frames' in part) results.push(yield* runFrames(execution, part, reply));
     else
-      results.push(part.room.charge((yield* settled(server.executor.runInside(execution, part))) as ScriptResult | Failure));
+      results.push(
+        part.room.charge((yield* settled(server.executor.runInside(execution, part))) as ScriptResult | Failure),
+      );
     if (inPlace !== undefined) yield* inPlace(results.at(-1));
   }
   return results;

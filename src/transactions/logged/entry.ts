@@ -18,9 +18,9 @@
  * A number lets the origin find the request to reply to.
  */
 
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { ENTRY_HEADER, ENTRY_KIND, LOG_UNITS } from '../../message/log-entry.js';
 import { textAt } from '../runner/convert/text.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 
 export const BODY = 1;
 export const SETTINGS = 2;

@@ -7,8 +7,8 @@
  * Guards are replicated state. All methods that take a time need all shards locked.
  */
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import { WATCHES_PER_STEP, type Watches } from '../watches.js';
 import { type Watch, Watcher } from '../../clients/watcher.js';
+import { WATCHES_PER_STEP, type Watches } from '../watches.js';
 
 /** After this much of the log's time, a guard's transaction is taken for lost. */
 const LIFETIME_MS = 60_000;

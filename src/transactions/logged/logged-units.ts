@@ -2,18 +2,61 @@
  * Transactions and scripts on a server with a log (docs/replicated-scripts.md). This file connects their parts to the
  * consensus thread and to snapshots. To follow a unit, start at requests.ts.
  */
-import type { UnitsNext, WindowNews } from '../../message/consensus.js';
-import { AGAIN } from '../scheduler/unit.js';
+
 import { atOnce, type Steps } from '../../acceptor/scheduling/slices.js';
-import { UnitApplier } from './unit-applier.js';
+import type { UnitsNext, WindowNews } from '../../message/consensus.js';
+import { Failure } from '../../message/value.js';
+import type { Code } from '../runner/run.js';
+import { AGAIN } from '../scheduler/unit.js';
+import { type ScriptCache, scriptOf } from '../scripts/cache.js';
 import { Bodies } from './bodies.js';
 import { submitWork } from './committed-unit.js';
 import { DryRunQueue } from './dry-runs/queue.js';
 import { type Guard, Guards } from './guards.js';
-import { Proposer } from './unit-proposer.js';
 import { Requests } from './requests.js';
-import { readFields, writeFields } from './snapshot-fields.js';
 import type { Parts } from './types.js';
+import { UnitApplier } from './unit-applier.js';
+import { Proposer } from './unit-proposer.js';
+
+const INDEX_FIELD = 'ringshard-units';
+const SOURCE_PREFIX = 'ringshard-script-';
+
+/** Lists of SHA-1s. `loaded` and `cached` are in the script cache, from SCRIPT LOAD and from EVAL. */
+type Index = Record<'young' | 'old' | 'loaded' | 'cached', readonly string[]> & { readonly guards: readonly Guard[] };
+
+const EMPTY: Index = { young: [], old: [], loaded: [], cached: [], guards: [] };
+
+/** Stores sources, loaded scripts and guards in the aux fields of a log's snapshot: an index, and a field per source. */
+function writeFields(bodies: Bodies, cache: ScriptCache, guards: readonly Guard[]): Record<string, string> {
+  const fields: Record<string, string> = {};
+  const store = ({ sha, source }: Code): string => {
+    fields[SOURCE_PREFIX + sha] = source;
+    return sha;
+  };
+  const [young = [], old = []] = bodies.generations.map((codes) => codes.map(store));
+  const cached = [...old, ...young].filter((sha) => cache.find(sha) !== undefined);
+  fields[INDEX_FIELD] = JSON.stringify({ young, old, loaded: cache.kept.map(store), cached, guards } satisfies Index);
+  return fields;
+}
+
+/** Replaces the contents of `bodies` and `cache`, and returns the guards. */
+function readFields(
+  fields: Readonly<Record<string, Uint8Array>>,
+  bodies: Bodies,
+  cache: ScriptCache,
+): readonly Guard[] {
+  const text = (name: string): string => Buffer.from(fields[name] as Uint8Array).toString();
+  const codeOf = (sha: string): Code => ({ sha, source: text(SOURCE_PREFIX + sha) });
+  const { young, old, loaded, cached, guards }: Index = INDEX_FIELD in fields ? JSON.parse(text(INDEX_FIELD)) : EMPTY;
+  bodies.restore(young.map(codeOf), old.map(codeOf));
+  cache.clear();
+  for (const sha of loaded) {
+    const script = scriptOf(codeOf(sha).source, sha);
+    if (!(script instanceof Failure)) cache.keep(script);
+  }
+  for (const sha of cached) cache.remember((bodies.find(sha) as Code).source);
+  return guards;
+}
 
 export interface LoggedUnitParts {
   readonly loggedUnits: LoggedUnits;

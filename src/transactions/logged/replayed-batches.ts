@@ -2,12 +2,13 @@
  * During recovery, short entries of plain writes come with the units around them, and run on locked shards. Sending each
  * through the commit rings would cost a round trip between threads. No client reads or waits for a reply meanwhile.
  */
+
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import { DIRECT_IN, DIRECT_OUT, DIRECT_OUT_SIZE } from '../../engine/layout/memory.js';
 import { silence } from '../../message/commit.js';
 import { readSections } from '../../message/log-entry.js';
 import { AGAIN } from '../scheduler/unit.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
-import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 
 /** The work of a LOG_BATCHES or LOG_TICK entry. It returns AGAIN while a shard's thread has to finish a job. */
 export function replayOf(

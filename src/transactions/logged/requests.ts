@@ -5,25 +5,25 @@
  */
 
 import { randomUUID } from 'node:crypto';
+import type { Client } from '../../clients/client.js';
+import type { Watcher } from '../../clients/watcher.js';
 import { levelRefusal, UNITS_LEVEL, WRITES_LEVEL } from '../../commands/levels.js';
 import { type Command, commandByName } from '../../commands/table.js';
 import { Failure } from '../../message/value.js';
+import type { Replication } from '../../replication/replication.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
+import { CLIENT_KILLED } from '../scheduler/unit.js';
 import type { BurstOutcome } from '../scripts/executor.js';
 import { type ScriptOutcome, type ScriptRequest, WANTS_WRITE } from '../scripts/task.js';
 import type { UpcomingKeys } from '../scripts/upcoming-keys.js';
-import { CLIENT_KILLED } from '../scheduler/unit.js';
-import type { Client } from '../../clients/client.js';
-import type { Replication } from '../../replication/replication.js';
-import type { Watcher } from '../../clients/watcher.js';
 import { admitTransaction, isPlain } from './admit.js';
 import { ClientOrder, type Pipeline, type Way } from './client-order.js';
 import { currentRun } from './current-function.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
 import { describeWatches } from './guards.js';
-import type { Proposer } from './unit-proposer.js';
 import type { LoggedTransaction } from './transaction.js';
 import type { Outcome, Parts } from './types.js';
+import type { Proposer } from './unit-proposer.js';
 import type { WritingScripts } from './writing-scripts.js';
 
 const A_READ = commandByName('get') as Command;

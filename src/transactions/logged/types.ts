@@ -1,21 +1,22 @@
 /** What the files of this folder share. */
-import type { Failure } from '../../message/value.js';
-import type { ScriptResult, ScriptRun } from '../runner/run.js';
-import type { UnitParts } from '../parts.js';
-import type { ScriptTask } from '../scripts/task.js';
-import type { BlockingParts } from '../../blocking/blocking.js';
-import type { Client } from '../../clients/client.js';
-import type { ClusterParts } from '../../cluster/parts.js';
+
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Work } from '../../acceptor/scheduling/work.js';
-import type { ScriptParts } from '../scripts/scripts.js';
-import type { StatsParts } from '../../stats/parts.js';
-import type { TrackingParts } from '../../clients/tracking/parts.js';
-import type { WatchParts } from '../watches.js';
-import type { Watcher } from '../../clients/watcher.js';
 import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
+import type { BlockingParts } from '../../blocking/blocking.js';
+import type { Client } from '../../clients/client.js';
+import type { TrackingParts } from '../../clients/tracking/parts.js';
+import type { Watcher } from '../../clients/watcher.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { Failure } from '../../message/value.js';
+import type { StatsParts } from '../../stats/parts.js';
+import type { UnitParts } from '../parts.js';
+import type { ScriptResult, ScriptRun } from '../runner/run.js';
+import type { ScriptParts } from '../scripts/scripts.js';
+import type { ScriptTask } from '../scripts/task.js';
+import type { WatchParts } from '../watches.js';
 
 export type Parts = Environment &
   RequestParts &

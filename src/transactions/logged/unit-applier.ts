@@ -1,15 +1,15 @@
 /** Turns committed entries (entry.ts) into units, while the rest of the log waits. Next: committed-unit.ts. */
 
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { releaseReferences } from '../../acceptor/shards/reference.js';
 import type { UnitsEntry, UnitsNext } from '../../message/consensus.js';
 import { ENTRY_KIND, LOG_UNITS, LOG_WRITES } from '../../message/log-entry.js';
 import { Failure } from '../../message/value.js';
 import type { ScriptHost, ScriptResult } from '../runner/run.js';
-import type { ScriptRequest } from '../scripts/task.js';
-import { SHUT_DOWN } from '../scripts/limits.js';
 import { AGAIN, type Logged } from '../scheduler/unit.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { SHUT_DOWN } from '../scripts/limits.js';
 import type { Program } from '../scripts/scripts.js';
-import { releaseReferences } from '../../acceptor/shards/reference.js';
+import type { ScriptRequest } from '../scripts/task.js';
 import type { Bodies } from './bodies.js';
 import { answersAt, type CommittedPart, type CommittedScript, runParts, submitWork } from './committed-unit.js';
 import { currentFunction } from './current-function.js';
@@ -18,9 +18,9 @@ import { BODY, FRAMES, FUNCTION, GUARD, ROOM, readUnits, type ScriptRecord, SETT
 import type { Guard, Guards } from './guards.js';
 import { ScriptBatch } from './level-4/script-batch.js';
 import { ScriptRoom } from './level-4/script-room.js';
-import type { Proposer } from './unit-proposer.js';
 import { replayOf } from './replayed-batches.js';
 import type { Awaited, Outcome, Parts, Settings } from './types.js';
+import type { Proposer } from './unit-proposer.js';
 
 const NO_BODY = new Failure('TRYAGAIN The script has not run, because too many new scripts were logged at once');
 

@@ -1,13 +1,13 @@
 /** Collects the units of a turn in one entry (entry.ts), and remembers who waits for them. Next: unit-applier.ts. */
 
+import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { Fifo } from '../../base/fifo.js';
 import { Numbered } from '../../base/numbered.js';
 import { longestString } from '../../config/index.js';
 import { Failure } from '../../message/value.js';
+import type { Replication } from '../../replication/replication.js';
 import type { ScriptRun } from '../runner/run.js';
 import type { TransactionPart } from '../scripts/dry-run.js';
-import type { Replication } from '../../replication/replication.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { type Bodies, IN_FLIGHT_MAX, weightOf } from './bodies.js';
 import {
   BODY,

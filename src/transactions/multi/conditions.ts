@@ -1,9 +1,9 @@
 /** The state of the server that decides whether and how a transaction runs. */
 
-import { type Command, commandByName } from '../../commands/table.js';
-import { COMMAND_DENY_OOM, COMMAND_NOT_LOADING, COMMAND_WRITE } from '../../engine/layout/command.js';
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
+import { type Command, commandByName } from '../../commands/table.js';
+import { COMMAND_DENY_OOM, COMMAND_NOT_LOADING, COMMAND_WRITE } from '../../engine/layout/command.js';
 import { reachesSlowThreshold } from '../../request/timing.js';
 import type { TransactionParts } from './parts.js';
 

@@ -2,6 +2,13 @@
  * WATCH and EXEC in a cluster of several groups. A transaction is queued here and runs where its keys are. A client
  * that watches another group's keys has a relay of its own until its EXEC, and that group keeps the watches.
  */
+
+import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { Client } from '../../clients/client.js';
+import type { Answer } from '../../clients/handler.js';
+import { Watcher } from '../../clients/watcher.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { runsScript } from '../../commands/queueing.js';
 import { type Command, subcommandByName } from '../../commands/table.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
@@ -11,18 +18,12 @@ import { PLACE_AWAY, PLACE_CROSS, PLACE_SLOT } from '../../engine/layout/routes.
 import { readFrame } from '../../message/frames.js';
 import { Failure, Raw } from '../../message/value.js';
 import type { GroupId } from '../../partition/protocol/map.js';
-import type { Client } from '../../clients/client.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import type { Words } from '../../partition/routing/call.js';
-import { answerOf, begins, mayWrite } from '../../partition/routing/single-forwarder.js';
 import { CROSS_SLOT } from '../../partition/routing/refusals.js';
 import type { ExclusiveRelay } from '../../partition/routing/relays.js';
 import { hasKeys, joinPlaces, type Request, routeOf } from '../../partition/routing/route-table.js';
 import type { Diversion, Plan } from '../../partition/routing/routing.js';
-import type { Answer } from '../../clients/handler.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
-import { Watcher } from '../../clients/watcher.js';
+import { answerOf, begins, mayWrite } from '../../partition/routing/single-forwarder.js';
 import { execAbort } from './state.js';
 
 type Parts = RequestParts & ClusterParts;
@@ -77,7 +78,10 @@ async function watchElsewhere(
 ): Promise<Answer> {
   const { connection } = client;
   const watcher = client.watcher ?? new Watcher();
-  const remote = REMOTE.get(watcher) ?? { ...routing.singles.relays.exclusive(group, connection, connection.user), group };
+  const remote = REMOTE.get(watcher) ?? {
+    ...routing.singles.relays.exclusive(group, connection, connection.user),
+    group,
+  };
   client.watcher = watcher;
   REMOTE.set(watcher, remote);
   remote.relay.isPinned = true;

@@ -3,8 +3,14 @@
  * the order of key events could tell the difference, so nobody may be listening.
  */
 
-import { routeOf } from '../session/routes.js';
+import type { Connection } from '../../acceptor/connection/connection.js';
+import { OOM } from '../../acceptor/scheduling/gate.js';
+import { runWork, type Work } from '../../acceptor/scheduling/work.js';
+import { releaseReferences } from '../../acceptor/shards/reference.js';
+import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
+import type { ReplySlot } from '../../acceptor/turn/unit-replies.js';
 import { ShardSet } from '../../base/shard-set.js';
+import type { Client } from '../../clients/client.js';
 import { type Command, commandById, commandByName } from '../../commands/table.js';
 import { FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
 import {
@@ -18,23 +24,17 @@ import {
   BURST_TRANSACTIONS,
 } from '../../engine/layout/burst.js';
 import { Failure } from '../../message/value.js';
+import { encodeAnswer } from '../../request/measure.js';
 import { copyOf } from '../../wasm/copy.js';
+import { isPlain } from '../logged/admit.js';
+import { ReplyBuilder } from '../scheduler/exec-replies.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
-import type { Client } from '../../clients/client.js';
-import type { Connection } from '../../acceptor/connection/connection.js';
-import { isPlain } from '../logged/admit.js';
-import { OOM } from '../../acceptor/scheduling/gate.js';
-import { runWork, type Work } from '../../acceptor/scheduling/work.js';
-import { releaseReferences } from '../../acceptor/shards/reference.js';
-import { ReplyBuilder } from '../scheduler/exec-replies.js';
-import { SplitReplies } from './split-replies.js';
-import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
-import type { ReplySlot } from '../../acceptor/turn/unit-replies.js';
-import { encodeAnswer } from '../../request/measure.js';
+import { routeOf } from '../session/routes.js';
 import { isObserved } from './conditions.js';
 import { hasHolds, hasRoom, runFrames } from './frames.js';
 import type { TransactionParts } from './parts.js';
+import { SplitReplies } from './split-replies.js';
 import { execAbort } from './state.js';
 
 const MULTI = commandByName('multi') as Command;

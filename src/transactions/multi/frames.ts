@@ -1,14 +1,14 @@
 /** Checks and runs engine commands, for transactions and bursts. */
 import { performance } from 'node:perf_hooks';
+import type { Work } from '../../acceptor/scheduling/work.js';
 import type { ShardSet } from '../../base/shard-set.js';
+import type { Client } from '../../clients/client.js';
 import { type Command, commandById } from '../../commands/table.js';
 import { FRAME_COMMAND } from '../../engine/layout/batch.js';
-import type { Execution } from '../scheduler/execution.js';
-import type { Client } from '../../clients/client.js';
-import type { Work } from '../../acceptor/scheduling/work.js';
-import type { ReplyBuilder } from '../scheduler/exec-replies.js';
 import { wordsOfFrame } from '../../request/measure.js';
 import { noteIfSlow } from '../../request/timing.js';
+import type { ReplyBuilder } from '../scheduler/exec-replies.js';
+import type { Execution } from '../scheduler/execution.js';
 import type { TransactionParts } from './parts.js';
 
 interface Owner {

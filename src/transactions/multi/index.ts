@@ -1,11 +1,11 @@
 /** MULTI, EXEC, DISCARD, WATCH and UNWATCH (docs/transactions.md). Most transactions take exec-burst.ts or quick.ts. */
 
-import { COMMAND_NOT_LOADING, COMMAND_UNIT, COMMAND_WRITE } from '../../engine/layout/command.js';
-import { Failure, OK } from '../../message/value.js';
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
-import { type Answer, type CommandContext, type Handlers, NO_REPLY, Pieces } from '../../clients/handler.js';
 import { NO_MEMORY } from '../../acceptor/internal/internal-requests.js';
 import { runWork, settled, type Work } from '../../acceptor/scheduling/work.js';
+import { type Answer, type CommandContext, type Handlers, NO_REPLY, Pieces } from '../../clients/handler.js';
+import { COMMAND_NOT_LOADING, COMMAND_UNIT, COMMAND_WRITE } from '../../engine/layout/command.js';
+import { Failure, OK } from '../../message/value.js';
 import { encodeAnswer } from '../../request/measure.js';
 import { gateRefusal } from './conditions.js';
 import { divertExec } from './divert.js';

@@ -1,16 +1,17 @@
 /** Runs the acceptor's own commands within a transaction. */
-import type { Session } from '../session/session.js';
-import { type Command, commandById } from '../../commands/table.js';
-import { Failure, OK } from '../../message/value.js';
-import { copyOf } from '../../wasm/copy.js';
-import type { Client } from '../../clients/client.js';
-import { type Answer, type Handler, type Handlers, NO_REPLY, Pieces } from '../../clients/handler.js';
+
 import type { InternalRequests } from '../../acceptor/internal/internal-requests.js';
 import { InternalResult } from '../../acceptor/internal/internal-result.js';
-import { RespSubscriber } from '../../pubsub/resp-subscriber.js';
 import { settled, type Work } from '../../acceptor/scheduling/work.js';
+import type { Client } from '../../clients/client.js';
+import { type Answer, type Handler, type Handlers, NO_REPLY, Pieces } from '../../clients/handler.js';
+import { type Command, commandById } from '../../commands/table.js';
+import { Failure, OK } from '../../message/value.js';
+import { RespSubscriber } from '../../pubsub/resp-subscriber.js';
 import { failureOf, measure } from '../../request/measure.js';
 import { RequestContext } from '../../request/request-context.js';
+import { copyOf } from '../../wasm/copy.js';
+import type { Session } from '../session/session.js';
 import type { TransactionParts } from './parts.js';
 import type { QueuedCommand } from './queued-command.js';
 

@@ -3,24 +3,24 @@
  * databases and scripts. Every node runs the resulting parts. This node runs the acceptor's commands between them.
  */
 
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { settled, type Work } from '../../acceptor/scheduling/work.js';
+import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
+import { type Answer, Pieces } from '../../clients/handler.js';
 import { latin1 } from '../../commands/ascii.js';
 import { runsScript } from '../../commands/queueing.js';
 import { type Command, commandByName, subcommandByName } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
 import { frameSize, isWhole, writeFrame } from '../../message/frames.js';
 import { Failure } from '../../message/value.js';
-import type { ScriptResult, ScriptRun } from '../runner/run.js';
-import { copyOf } from '../../wasm/copy.js';
-import type { TransactionPart } from '../scripts/dry-run.js';
-import { type Answer, Pieces } from '../../clients/handler.js';
-import type { InPlace, Outcome, PartResult } from '../logged/types.js';
 import { copyArguments } from '../../replication/frame-copy.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
-import { settled, type Work } from '../../acceptor/scheduling/work.js';
-import { NO_SCRIPT } from '../scripts/scripts.js';
-import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
 import { readInteger } from '../../request/arguments.js';
+import { copyOf } from '../../wasm/copy.js';
 import { isFlush } from '../eval/script-command.js';
+import type { InPlace, Outcome, PartResult } from '../logged/types.js';
+import type { ScriptResult, ScriptRun } from '../runner/run.js';
+import type { TransactionPart } from '../scripts/dry-run.js';
+import { NO_SCRIPT } from '../scripts/scripts.js';
 import type { MixedTransaction } from './mixed.js';
 import type { TransactionParts } from './parts.js';
 import { checkAgain, decodeQueued, prepareScript, type QueuedCommand } from './queued-command.js';

@@ -4,21 +4,21 @@
  */
 
 import { performance } from 'node:perf_hooks';
-import { runsScript } from '../../commands/queueing.js';
-import { CONN_TRACKED } from '../../engine/layout/connection.js';
-import { Failure } from '../../message/value.js';
-import type { ScriptRun } from '../runner/run.js';
-import type { Execution } from '../scheduler/execution.js';
-import type { ScriptTask } from '../scripts/task.js';
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
-import { type Answer, type CommandContext, type Handlers, Pieces } from '../../clients/handler.js';
 import { outcomeOf, settled, type Work } from '../../acceptor/scheduling/work.js';
 import { releaseReferences } from '../../acceptor/shards/reference.js';
 import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
+import { type Answer, type CommandContext, type Handlers, Pieces } from '../../clients/handler.js';
+import { runsScript } from '../../commands/queueing.js';
+import { CONN_TRACKED } from '../../engine/layout/connection.js';
+import { Failure } from '../../message/value.js';
 import { encodeAnswer, wordsOfFrame } from '../../request/measure.js';
 import { rememberKeys } from '../../request/remember-keys.js';
 import { RequestContext } from '../../request/request-context.js';
 import { noteTime } from '../../request/timing.js';
+import type { ScriptRun } from '../runner/run.js';
+import type { Execution } from '../scheduler/execution.js';
+import type { ScriptTask } from '../scripts/task.js';
 import { isObserved, mayHaveLostRights } from './conditions.js';
 import { noteDuration, runFrames } from './frames.js';
 import { runLocal } from './local-commands.js';

@@ -1,19 +1,19 @@
 /** One queued command, decoded, and the rules for running it inside EXEC. */
 
+import { refusalInSteps } from '../../acceptor/acl/check.js';
+import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
+import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { Client } from '../../clients/client.js';
 import { runsScript } from '../../commands/queueing.js';
 import type { Spelled } from '../../commands/spelling.js';
 import { type Command, subcommandByName } from '../../commands/table.js';
 import { COMMAND_PAUSABLE, COMMAND_UNIT } from '../../engine/layout/command.js';
 import { Failure } from '../../message/value.js';
-import { NO_WRITES } from '../runner/flags.js';
-import type { ScriptRun } from '../runner/run.js';
-import { refusalInSteps } from '../../acceptor/acl/check.js';
-import type { Client } from '../../clients/client.js';
-import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { decodeArguments } from '../../request/decode-arguments.js';
 import { failureOf } from '../../request/measure.js';
 import { byteString } from '../eval/eval.js';
+import { NO_WRITES } from '../runner/flags.js';
+import type { ScriptRun } from '../runner/run.js';
 import type { TransactionParts } from './parts.js';
 
 /** The arguments exclude the names. They are views of the queue. */

@@ -1,12 +1,13 @@
 /** The router's part between MULTI and EXEC, for requests that the framer could not accept by itself. */
-import type { Command } from '../../commands/table.js';
-import { Failure, Status } from '../../message/value.js';
-import type { ClientParts } from '../../clients/parts.js';
+
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext } from '../../clients/handler.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { OOM } from '../../acceptor/scheduling/gate.js';
+import type { Answer, CommandContext } from '../../clients/handler.js';
+import type { ClientParts } from '../../clients/parts.js';
+import type { Command } from '../../commands/table.js';
+import { Failure, Status } from '../../message/value.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { WatchParts } from '../watches.js';
 import { discardTransaction, execAbort } from './state.js';

@@ -3,17 +3,17 @@
  * pipelined transactions share a lock round or a log entry. Anything unusual is left to the handlers (index.ts).
  */
 
-import { type Command, commandByName } from '../../commands/table.js';
-import { COMMAND_LOCAL, COMMAND_WRITE } from '../../engine/layout/command.js';
 import { refusalOf } from '../../acceptor/acl/check.js';
-import type { Execution } from '../scheduler/execution.js';
-import type { Client } from '../../clients/client.js';
 import type { Segment } from '../../acceptor/connection/command-queue.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { Work } from '../../acceptor/scheduling/work.js';
 import { releaseReferences } from '../../acceptor/shards/reference.js';
 import type { ReplySlot } from '../../acceptor/turn/unit-replies.js';
+import type { Client } from '../../clients/client.js';
+import { type Command, commandByName } from '../../commands/table.js';
+import { COMMAND_LOCAL, COMMAND_WRITE } from '../../engine/layout/command.js';
 import { encodeAnswer } from '../../request/measure.js';
+import type { Execution } from '../scheduler/execution.js';
 import { gateRefusal, isObserved, mayHaveLostRights } from './conditions.js';
 import { staysHere } from './divert.js';
 import { runFrames } from './frames.js';

@@ -1,7 +1,8 @@
 /** Finds the single replies in a sequence of chunks, so that they can be sent in another order. */
-import type { MemoryViews } from '../../wasm/copy.js';
+
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { Reference } from '../../acceptor/shards/reference.js';
+import type { MemoryViews } from '../../wasm/copy.js';
 import type { ReplyBuilder } from '../scheduler/exec-replies.js';
 
 const STEP_BYTES = 16 * 1024;

@@ -1,11 +1,12 @@
 /** Begins and ends a client's queueing and watching. */
-import { CONN_QUEUEING } from '../../engine/layout/connection.js';
-import { Failure } from '../../message/value.js';
-import type { Client } from '../../clients/client.js';
-import type { ClientParts } from '../../clients/parts.js';
+
 import { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { Client } from '../../clients/client.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { CONN_QUEUEING } from '../../engine/layout/connection.js';
+import { Failure } from '../../message/value.js';
 import type { WatchParts } from '../watches.js';
 
 /** Returns false if out of memory. */

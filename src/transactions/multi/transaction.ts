@@ -3,19 +3,19 @@
  * checked before its first command. quick.ts and mixed.ts run the commands.
  */
 
-import type { ShardSet } from '../../base/shard-set.js';
-import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
-import { COMMAND_DENY_OOM } from '../../engine/layout/command.js';
-import { Failure } from '../../message/value.js';
-import type { Execution } from '../scheduler/execution.js';
-import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
-import type { Client } from '../../clients/client.js';
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import { OOM } from '../../acceptor/scheduling/gate.js';
 import { runWork, type Work } from '../../acceptor/scheduling/work.js';
+import type { ShardSet } from '../../base/shard-set.js';
+import type { Client } from '../../clients/client.js';
+import type { Watcher } from '../../clients/watcher.js';
+import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
+import { COMMAND_DENY_OOM } from '../../engine/layout/command.js';
+import { Failure } from '../../message/value.js';
 import { ReplyBuilder } from '../scheduler/exec-replies.js';
+import type { Execution } from '../scheduler/execution.js';
+import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
 import { WATCHES_PER_STEP } from '../watches.js';
-import { type Watcher } from '../../clients/watcher.js';
 import { hasHolds, hasRoom } from './frames.js';
 import type { TransactionParts } from './parts.js';
 import { detachQueue, execAbort } from './state.js';

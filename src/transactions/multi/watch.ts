@@ -1,13 +1,14 @@
 /** WATCH. It locks the keys' shards like a transaction, and so has its place in the order of requests. */
+
+import type { Connection } from '../../acceptor/connection/connection.js';
+import { outcomeOf, runWork, settled, type Work } from '../../acceptor/scheduling/work.js';
 import { ShardSet } from '../../base/shard-set.js';
+import type { Answer, CommandContext } from '../../clients/handler.js';
+import { Watcher } from '../../clients/watcher.js';
 import { Failure, OK } from '../../message/value.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress } from '../scheduler/unit.js';
-import type { Connection } from '../../acceptor/connection/connection.js';
-import type { Answer, CommandContext } from '../../clients/handler.js';
-import { outcomeOf, runWork, settled, type Work } from '../../acceptor/scheduling/work.js';
 import { WATCHES_PER_STEP } from '../watches.js';
-import { Watcher } from '../../clients/watcher.js';
 import type { TransactionParts } from './parts.js';
 
 type Context = CommandContext<TransactionParts>;

@@ -1,8 +1,9 @@
 /** Finds the command of a `redis.call`, with its flags in a form that is quick to test. */
-import type { Argument } from '../session/types.js';
+
 import { levelOfCommand } from '../../commands/levels.js';
 import { isPausable } from '../../commands/pausable.js';
 import { type Command, commandByName, subcommandByName } from '../../commands/table.js';
+import type { Argument } from '../session/types.js';
 import { ORDERED } from './ordered/rewrites.js';
 
 export interface Callable {

@@ -1,12 +1,12 @@
 /** The commands that one run calls: checks each in Redis's order, runs it and converts its reply. */
 
-import type { Session } from '../session/session.js';
-import type { Reply } from '../session/types.js';
 import { refusalToEnter } from '../../commands/leaderless.js';
 import { levelRefusal } from '../../commands/levels.js';
 import type { Command } from '../../commands/table.js';
 import { TEXTS } from '../../commands/texts.js';
 import { LuaError, type LuaTable, type LuaValue, step } from '../../lua/index.js';
+import type { Session } from '../session/session.js';
+import type { Reply } from '../session/types.js';
 import { type Callable, findCallable, matchesArity } from './callable.js';
 import { commandError, errorTable, fail } from './convert/errors.js';
 import { fromResp, isError, replyOf } from './convert/from-resp.js';

@@ -4,7 +4,6 @@
  */
 
 import { performance } from 'node:perf_hooks';
-import type { Session } from '../session/session.js';
 import { SERVER_GLOBAL_LEVEL } from '../../commands/levels.js';
 import {
   beginRun,
@@ -24,6 +23,7 @@ import {
   watch,
 } from '../../lua/index.js';
 import { libraryHost } from '../../lua/lib/host.js';
+import type { Session } from '../session/session.js';
 import { Calls } from './calls.js';
 import { chunkOf } from './chunks.js';
 import { errorLine, toResp } from './convert/to-resp.js';

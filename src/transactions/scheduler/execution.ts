@@ -1,18 +1,18 @@
 /** One run of a unit: its shards, its session, and what it releases at its end. The objects are reused. */
 
-import { Abort } from '../session/abort.js';
-import { recoverShard, Session } from '../session/session.js';
-import type { SessionHost } from '../session/types.js';
-import { ShardSet } from '../../base/shard-set.js';
-import { BATCH_LOGGED, BATCH_NO_TOUCH, BATCH_TRACK, PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
-import { CONN_NO_TOUCH_FLAG, CONN_TRACKED } from '../../engine/layout/connection.js';
-import type { Client } from '../../clients/client.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
-import { batchesOf, type Notes } from './note-batches.js';
+import { ShardSet } from '../../base/shard-set.js';
+import type { Client } from '../../clients/client.js';
+import { BATCH_LOGGED, BATCH_NO_TOUCH, BATCH_TRACK, PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
+import { CONN_NO_TOUCH_FLAG, CONN_TRACKED } from '../../engine/layout/connection.js';
+import { Abort } from '../session/abort.js';
+import { recoverShard, Session } from '../session/session.js';
+import type { SessionHost } from '../session/types.js';
 import type { LockedShards } from './locked-shards.js';
+import { batchesOf, type Notes } from './note-batches.js';
 
 export interface ExecutionParts extends RequestParts, SchedulingParts {
   /** Called after a unit that has flushed. */

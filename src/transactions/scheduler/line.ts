@@ -1,6 +1,7 @@
 /** The unfinished units of one client, or of the log. Only the first may run. */
-import { Fifo } from '../../base/fifo.js';
+
 import { type LongLock, ShardWaiter } from '../../acceptor/turn/long-locks.js';
+import { Fifo } from '../../base/fifo.js';
 import type { Unit } from './unit.js';
 
 const LOG = {};

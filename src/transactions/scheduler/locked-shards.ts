@@ -1,7 +1,8 @@
 /** The shards that units may use right now: those of the lock round, if any, and idle ones locked on the spot. */
-import { ShardSet } from '../../base/shard-set.js';
+
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { Dispatcher } from '../../acceptor/turn/dispatcher.js';
+import { ShardSet } from '../../base/shard-set.js';
 
 const NONE: readonly ShardPort[] = [];
 

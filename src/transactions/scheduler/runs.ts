@@ -1,13 +1,13 @@
 /** Runs a unit once on locked shards. A unit that does not end at once gets a long lock on them. */
 
 import { performance } from 'node:perf_hooks';
-import { commandId } from '../../commands/table.js';
-import { REPORT_BUG } from '../../logger/index.js';
-import type { BlockingParts } from '../../blocking/blocking.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { atOnce } from '../../acceptor/scheduling/slices.js';
 import { runWork } from '../../acceptor/scheduling/work.js';
+import type { BlockingParts } from '../../blocking/blocking.js';
+import { commandId } from '../../commands/table.js';
+import { REPORT_BUG } from '../../logger/index.js';
 import { Execution, type ExecutionParts } from './execution.js';
 import type { LockedShards } from './locked-shards.js';
 import { DONE, type Logged, type Progress, type Unit } from './unit.js';
@@ -62,7 +62,12 @@ export class Runs {
     logged.mark = undefined;
   }
 
-  async #lockLong(unit: Unit, execution: Execution, run: Promise<Progress> | Promise<void>, since: number): Promise<Progress> {
+  async #lockLong(
+    unit: Unit,
+    execution: Execution,
+    run: Promise<Progress> | Promise<void>,
+    since: number,
+  ): Promise<Progress> {
     const { dispatcher, blocking, internal, slices } = this.#server;
     let progress: Progress = DONE;
     let error: string | undefined;

@@ -1,8 +1,8 @@
 /** A unit is one EXEC or one script run, from its submission to its reply (docs/atomic.md). */
 
 import type { ShardSet } from '../../base/shard-set.js';
-import type { Mark } from '../../message/commit.js';
 import type { Client } from '../../clients/client.js';
+import type { Mark } from '../../message/commit.js';
 import type { Execution } from './execution.js';
 
 export const DONE = 0;

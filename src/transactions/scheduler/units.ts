@@ -6,12 +6,12 @@
  */
 
 import { performance } from 'node:perf_hooks';
-import { Fifo } from '../../base/fifo.js';
-import { ShardSet } from '../../base/shard-set.js';
-import type { Client } from '../../clients/client.js';
 import type { LockUser } from '../../acceptor/internal/locking/lock-scheduler.js';
 import { LOADING } from '../../acceptor/scheduling/gate.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+import { Fifo } from '../../base/fifo.js';
+import { ShardSet } from '../../base/shard-set.js';
+import type { Client } from '../../clients/client.js';
 import { Line, ownerOf } from './line.js';
 import { LockedShards } from './locked-shards.js';
 import { PauseEntry } from './pause-entry.js';
@@ -243,7 +243,9 @@ export class Units implements LockUser {
     const { shards: unavailable, contended } = dispatcher.longLocks;
     if (unavailable.isEmpty || shards.isEmpty) return -1;
     const longLocked = ports.findIndex((port) => port.isLongLocked && shards.has(port.shard));
-    return longLocked < 0 && isLong === true && logged === undefined && line.longLock === undefined ? contended : longLocked;
+    return longLocked < 0 && isLong === true && logged === undefined && line.longLock === undefined
+      ? contended
+      : longLocked;
   }
 
   #waitForShard(line: Line, unit: Unit, shard: number): typeof DONE | undefined {

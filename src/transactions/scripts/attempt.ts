@@ -1,12 +1,13 @@
 /** One run of a script under a journal, on any thread. This module loads Lua, so the acceptor imports it lazily. */
-import { Abort, type AbortReason } from '../session/abort.js';
-import type { Session } from '../session/session.js';
+
 import { bytesUsed, type Supervisor, startMeter, stepsUsed } from '../../lua/runtime/meter.js';
 import type { ScriptHost, ScriptResult } from '../runner/run.js';
 import { runScript } from '../runner/runner.js';
+import { Abort, type AbortReason } from '../session/abort.js';
+import type { Session } from '../session/session.js';
+import { checkLimits } from './limits.js';
 import { checkAccess } from './script-user.js';
 import type { ScriptTask } from './task.js';
-import { checkLimits } from './limits.js';
 
 type Task = Pick<ScriptTask, 'run' | 'limits'>;
 

@@ -1,9 +1,10 @@
 /** Runs a script, or a transaction with scripts, on a session that records its commands. On any thread. */
+
+import type { ScriptResult, ScriptRun } from '../runner/run.js';
 import { Abort, type AbortReason } from '../session/abort.js';
 import type { Recording } from '../session/recording.js';
 import type { Session } from '../session/session.js';
 import type { ReplySink } from '../session/types.js';
-import type { ScriptResult, ScriptRun } from '../runner/run.js';
 
 /** Consecutive frames without external arguments. All have engine commands, whose numbers are permanent. */
 export interface FramesPart {

@@ -1,15 +1,16 @@
 /** Performs the effects of committed runs, in order: messages, log lines, MONITOR lines, ACL LOG and statistics. */
-import { Fifo } from '../../base/fifo.js';
-import { commandById } from '../../commands/table.js';
-import type { Effect, ScriptRun } from '../runner/run.js';
+
 import { textOf } from '../../acceptor/acl/latin1.js';
-import type { Client } from '../../clients/client.js';
-import type { ClientParts } from '../../clients/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
-import type { PubSubParts } from '../../pubsub/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { Fifo } from '../../base/fifo.js';
+import type { Client } from '../../clients/client.js';
+import type { ClientParts } from '../../clients/parts.js';
+import { commandById } from '../../commands/table.js';
+import type { PubSubParts } from '../../pubsub/parts.js';
 import type { StatsParts } from '../../stats/parts.js';
+import type { Effect, ScriptRun } from '../runner/run.js';
 
 export type EffectParts = Environment & SchedulingParts & ClientParts & PubSubParts & StatsParts;
 

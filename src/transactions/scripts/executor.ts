@@ -4,22 +4,23 @@
  *
  * Next: script-unit.ts.
  */
-import { Failure } from '../../message/value.js';
+
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { Failure } from '../../message/value.js';
 import type { Execution } from '../scheduler/execution.js';
-import type { ScriptOutcome, ScriptRequest, ScriptTask } from './task.js';
-import { ScriptBurst } from './script-burst.js';
+import type { Units } from '../scheduler/units.js';
 import type { Inline } from './inline.js';
 import { outcomeOf } from './limits.js';
 import { LongScripts } from './long-scripts.js';
 import { Needs } from './needs.js';
+import { ScriptBurst } from './script-burst.js';
 import { type ExecutorParts, ScriptUnit } from './script-unit.js';
+import type { ScriptOutcome, ScriptRequest, ScriptTask } from './task.js';
 import { ThreadedRun } from './threaded-run.js';
-import type { UpcomingKeys } from './upcoming-keys.js';
 import type { ThreadDryRun } from './threads/messages.js';
 import { ThreadPool } from './threads/pool.js';
-import type { Units } from '../scheduler/units.js';
+import type { UpcomingKeys } from './upcoming-keys.js';
 
 export type BurstOutcome = Pick<ScriptBurst, 'answered' | 'ms' | 'hasAborted'>;
 
@@ -81,7 +82,10 @@ export class ScriptExecutor implements ExecutorParts {
   }
 
   /** Runs `task.dryRun` on a script thread. `error` says why it was killed, or why there is no run. */
-  async runDry(execution: Execution, task: ScriptTask): Promise<{ run: ThreadDryRun | undefined; error: Failure | undefined }> {
+  async runDry(
+    execution: Execution,
+    task: ScriptTask,
+  ): Promise<{ run: ThreadDryRun | undefined; error: Failure | undefined }> {
     const script = this.long.begin(task);
     try {
       const threaded = new ThreadedRun(this, script, execution);

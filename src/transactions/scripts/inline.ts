@@ -1,15 +1,15 @@
 /** Runs scripts on the acceptor, and aborts those that would delay other clients. */
 
 import { performance } from 'node:perf_hooks';
-import { Abort, type AbortReason } from '../session/abort.js';
 import type { Command } from '../../commands/table.js';
 import type { Supervisor } from '../../lua/index.js';
 import type { ScriptHost, ScriptResult } from '../runner/run.js';
 import type { Execution } from '../scheduler/execution.js';
-import type { ScriptTask } from './task.js';
+import { Abort, type AbortReason } from '../session/abort.js';
 import { attempt, attemptInJournal } from './attempt.js';
 import { JOB_STEPS } from './limits.js';
 import { checkSourceSize } from './source-size.js';
+import type { ScriptTask } from './task.js';
 
 /** A script is long once it has exceeded both. Time alone would make any script long that V8 has not optimized yet. */
 const BUDGET_STEPS = 60_000;
@@ -39,7 +39,12 @@ export class Inline implements ScriptHost, Supervisor {
     return this.#supervise(attemptInJournal, task, execution, maxMemory);
   }
 
-  #supervise(run: typeof attempt, task: ScriptTask, execution: Execution, maxMemory: number): ScriptResult | AbortReason {
+  #supervise(
+    run: typeof attempt,
+    task: ScriptTask,
+    execution: Execution,
+    maxMemory: number,
+  ): ScriptResult | AbortReason {
     this.#task = task;
     this.#since = 0;
     this.#longestMs = 0;

@@ -1,6 +1,7 @@
 /** The limits that end a script by rollback, and their errors. */
-import { Abort, type AbortReason } from '../session/abort.js';
+
 import { Failure } from '../../message/value.js';
+import { Abort, type AbortReason } from '../session/abort.js';
 import { type ScriptOutcome, type ScriptTask, WANTS_WRITE } from './task.js';
 
 /** The steps that one step of a long command counts for. */

@@ -1,15 +1,15 @@
 /** The scripts that have left the acceptor: when they become busy, and how they are killed. */
 import { performance } from 'node:perf_hooks';
-import { ShardSet } from '../../base/shard-set.js';
-import { TIMER_MAX_MS } from '../../base/timer.js';
-import { Failure } from '../../message/value.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { LongLock } from '../../acceptor/turn/long-locks.js';
-import type { ScriptTask } from './task.js';
-import type { ScriptThread } from './threads/thread.js';
+import { ShardSet } from '../../base/shard-set.js';
+import { TIMER_MAX_MS } from '../../base/timer.js';
+import { Failure } from '../../message/value.js';
 import { SHUT_DOWN } from './limits.js';
 import { nameOf } from './needs.js';
+import type { ScriptTask } from './task.js';
+import type { ScriptThread } from './threads/thread.js';
 
 export type Kind = 'SCRIPT' | 'FUNCTION';
 

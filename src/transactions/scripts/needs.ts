@@ -1,8 +1,8 @@
 /** Predicts what a script needs, from its keys and its earlier runs. A wrong guess only costs a rerun. */
 
-import { shardOf } from '../session/routes.js';
 import type { ShardSet } from '../../base/shard-set.js';
 import type { ScriptRun } from '../runner/run.js';
+import { shardOf } from '../session/routes.js';
 
 const SCRIPTS_MAX = 1000;
 /** Further or longer keys are treated like undeclared ones. */

@@ -5,14 +5,14 @@
  */
 import { performance } from 'node:perf_hooks';
 import { ShardSet } from '../../base/shard-set.js';
+import type { Client } from '../../clients/client.js';
 import { Failure } from '../../message/value.js';
 import type { ScriptResult } from '../runner/run.js';
-import type { Client } from '../../clients/client.js';
 import type { Execution } from '../scheduler/execution.js';
-import type { ScriptRequest } from './task.js';
 import { DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
 import type { Inline } from './inline.js';
 import type { ExecutorParts } from './script-unit.js';
+import type { ScriptRequest } from './task.js';
 import type { UpcomingKeys } from './upcoming-keys.js';
 
 const SLICE_MS = 0.3;

@@ -1,17 +1,18 @@
 /** A script as a unit of its own. Each abort revises what it asks for: more shards, a later try, or a thread. */
-import type { AbortReason } from '../session/abort.js';
+
 import { ShardSet } from '../../base/shard-set.js';
-import { Failure } from '../../message/value.js';
 import type { Client } from '../../clients/client.js';
+import { Failure } from '../../message/value.js';
 import type { Execution } from '../scheduler/execution.js';
-import type { ScriptOutcome, ScriptRequest } from './task.js';
-import type { ThreadPool } from './threads/pool.js';
 import { AGAIN, DONE, type Logged, type Progress, REVISED, type Unit } from '../scheduler/unit.js';
+import type { AbortReason } from '../session/abort.js';
 import type { Inline } from './inline.js';
 import { outcomeOf } from './limits.js';
 import type { LongScript } from './long-scripts.js';
 import { addShardsOfKeys, type Need, type Needs } from './needs.js';
+import type { ScriptOutcome, ScriptRequest } from './task.js';
 import { type ThreadedParts, ThreadedRun } from './threaded-run.js';
+import type { ThreadPool } from './threads/pool.js';
 
 export interface ExecutorParts extends ThreadedParts {
   readonly threads: ThreadPool;

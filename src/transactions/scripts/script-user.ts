@@ -1,9 +1,10 @@
 /** ACL checks for the calls of scripts. A run carries its user's rules as text, to other threads and nodes. */
-import type { Command } from '../../commands/table.js';
-import type { Denial, ScriptUser } from '../runner/run.js';
+
 import { refusalOf, refusalText, sortDenied } from '../../acceptor/acl/check.js';
 import { Selector } from '../../acceptor/acl/selector.js';
 import { User } from '../../acceptor/acl/user.js';
+import type { Command } from '../../commands/table.js';
+import type { Denial, ScriptUser } from '../runner/run.js';
 
 const PARSED_MAX = 64;
 

@@ -1,4 +1,10 @@
 /** The acceptor's part before and after a script: turns a request into a run, and a run's result into a reply. */
+
+import { textOf } from '../../acceptor/acl/latin1.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { OOM } from '../../acceptor/scheduling/gate.js';
+import type { Client } from '../../clients/client.js';
+import type { ClusterParts } from '../../cluster/parts.js';
 import { LEADERLESS_LEVEL } from '../../commands/levels.js';
 import type { Command } from '../../commands/table.js';
 import { NO_DATABASE } from '../../config/options/leaderless.js';
@@ -6,14 +12,9 @@ import { PAGE } from '../../engine/layout/memory.js';
 import { Failure } from '../../message/value.js';
 import { ALLOW_OOM, NO_CLUSTER, NO_WRITES, UNDECLARED } from '../runner/flags.js';
 import type { Code, Conditions, ScriptResult, ScriptRun } from '../runner/run.js';
-import { textOf } from '../../acceptor/acl/latin1.js';
-import { scriptUserOf } from './script-user.js';
-import type { Client } from '../../clients/client.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
-import { OOM } from '../../acceptor/scheduling/gate.js';
 import { type CachedScript, ScriptCache } from './cache.js';
 import { type EffectParts, EffectQueue } from './effects.js';
+import { scriptUserOf } from './script-user.js';
 
 export interface ScriptParts {
   readonly scripts: Scripts;

@@ -1,12 +1,12 @@
 /** What callers give to the script executor (executor.ts), and what they get back. */
 
-import type { RecordingLimits } from '../session/recording.js';
+import type { Client } from '../../clients/client.js';
 import type { Failure } from '../../message/value.js';
 import type { History, Stop } from '../runner/debug/messages.js';
 import type { ScriptHost, ScriptResult, ScriptRun } from '../runner/run.js';
-import type { Client } from '../../clients/client.js';
-import type { TransactionPart } from './dry-run.js';
 import type { Logged } from '../scheduler/unit.js';
+import type { RecordingLimits } from '../session/recording.js';
+import type { TransactionPart } from './dry-run.js';
 
 /** A probe was stopped before its first write. */
 export const WANTS_WRITE = Symbol('wants to write');

@@ -1,21 +1,21 @@
 /** The acceptor's side of one run on a script thread: hands over the execution's shards, and gets it further ones. */
 
-import type { AbortReason } from '../session/abort.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { ShardSet } from '../../base/shard-set.js';
 import { type Command, commandById } from '../../commands/table.js';
 import { REPORT_BUG } from '../../logger/index.js';
 import { Failure } from '../../message/value.js';
-import type { Environment } from '../../acceptor/environment.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Execution } from '../scheduler/execution.js';
 import { hasNoRequests } from '../scheduler/locked-shards.js';
+import { DONE } from '../scheduler/unit.js';
+import type { Units } from '../scheduler/units.js';
+import type { AbortReason } from '../session/abort.js';
+import { THREAD_DIED } from './limits.js';
+import type { LongScript, LongScripts } from './long-scripts.js';
 import type { ScriptOutcome } from './task.js';
 import type { Question, ThreadDryRun } from './threads/messages.js';
 import type { ScriptThread } from './threads/thread.js';
-import { DONE } from '../scheduler/unit.js';
-import type { Units } from '../scheduler/units.js';
-import { THREAD_DIED } from './limits.js';
-import type { LongScript, LongScripts } from './long-scripts.js';
 
 export interface ThreadedParts {
   readonly server: Environment & RequestParts;

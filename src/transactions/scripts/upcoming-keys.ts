@@ -31,7 +31,8 @@ export class UpcomingKeys {
   prefetch(execution: Execution): void {
     for (let shard = this.#shards.next(0); shard >= 0; shard = this.#shards.next(shard + 1)) {
       const count = this.#counts[shard] as number;
-      if (count > 1 && execution.tryAcquire(shard)) execution.session.prefetch(shard, this.#hashes[shard] as Int32Array, count);
+      if (count > 1 && execution.tryAcquire(shard))
+        execution.session.prefetch(shard, this.#hashes[shard] as Int32Array, count);
     }
   }
 }

@@ -5,18 +5,27 @@
  *
  * Next: engine/unit/short-calls.ts, or any-command.ts.
  */
-import { FRAME_INDEX } from '../../engine/layout/batch.js';
+
+import { type Command, commandById, subcommandByName } from '../../commands/table.js';
+import {
+  ARG_EXTERNAL,
+  FRAME_ARGC,
+  FRAME_COMMAND,
+  FRAME_HEADER,
+  FRAME_INDEX,
+  FRAME_SIZE,
+} from '../../engine/layout/batch.js';
+import { CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from '../../engine/layout/chunk.js';
 import { DIRECT_IN, DIRECT_OUT } from '../../engine/layout/memory.js';
 import { REPLY_COUNT } from '../../engine/layout/reply.js';
 import { CALLS_COMPLEX, CALLS_DONE, CALLS_HELD, CALLS_JOB } from '../../engine/layout/unit.js';
 import { copyBetween, type MemoryViews } from '../../wasm/copy.js';
 import { runCommand } from './any-command.js';
 import type { OpenCall } from './open-call.js';
-import { frameSize, readFrame } from './read-frame.js';
 import { PAYLOAD, payloadEnd, referenceCount } from './reply-builder.js';
 import { PER_STEP } from './routes.js';
-import type { ReplySink, Steps } from './types.js';
-import { SHORT_MAX, writeShortFrame } from './write-frame.js';
+import type { Argument, ReplySink, Steps } from './types.js';
+import { COPY_STEP, SHORT_MAX, writeShortFrame } from './write-frame.js';
 
 const WINDOW_FRAMES = 16;
 
@@ -130,4 +139,42 @@ function endOfHint(source: MemoryViews, start: number, end: number): number {
   let at = start;
   while (at < end && hintOf(source, at) === hint) at += frameSize(source, at);
   return at;
+}
+
+interface Request {
+  /** The subcommand, if the frame is a container's. */
+  readonly command: Command;
+  readonly args: Argument[];
+}
+
+function frameSize({ view }: MemoryViews, frame: number): number {
+  return view.getUint32(frame + FRAME_SIZE, true);
+}
+
+function* readFrame(source: MemoryViews, frame: number): Steps<Request> {
+  const { view, bytes } = source;
+  const own = Buffer.from(bytes.buffer, bytes.byteOffset + frame, frameSize(source, frame));
+  const args = new Array<Argument>(view.getUint32(frame + FRAME_ARGC, true));
+  for (let i = 0, at = FRAME_HEADER, stepStart = 0; i < args.length; i++) {
+    const length = view.getUint32(frame + at, true);
+    const isExternal = (length & ARG_EXTERNAL) !== 0;
+    args[i] = isExternal ? chunksAt(source, frame + at + 4) : own.toString('latin1', at + 4, at + 4 + length);
+    at += isExternal ? 8 : (length + 7) & ~3;
+    if ((i + 1) % PER_STEP !== 0 && at - stepStart < COPY_STEP) continue;
+    stepStart = at;
+    yield;
+  }
+  const command = commandById(view.getUint16(frame + FRAME_COMMAND, true)) as Command;
+  const [name] = args;
+  const subcommand = command.subcommands.size !== 0 && typeof name === 'string' && subcommandByName(command, name);
+  return subcommand ? { command: subcommand, args: args.slice(1) } : { command, args };
+}
+
+function chunksAt({ view, bytes }: MemoryViews, link: number): Uint8Array[] {
+  const parts: Uint8Array[] = [];
+  for (let chunk = view.getUint32(link, true); chunk !== 0; chunk = view.getUint32(chunk + CHUNK_NEXT, true)) {
+    const start = chunk + CHUNK_HEADER;
+    parts.push(bytes.subarray(start, start + view.getUint32(chunk + CHUNK_USED, true)));
+  }
+  return parts;
 }

@@ -1,8 +1,8 @@
 /** A node added as a voter is promoted even if the leader that took the request fails. */
 import { mkdirSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it, onTestFailed } from 'vitest';
-import type { ClusterDocument } from '../../../src/cluster/document.js';
 import { runCluster } from '../../../src/cli/cluster/main.js';
+import type { ClusterDocument } from '../../../src/cluster/document.js';
 import { Cluster } from '../../support/cluster/cluster.js';
 import { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';

@@ -1,7 +1,7 @@
 /** With a log: writes that store far more than their request must be refused before they are committed. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { Replication } from '../../../dist/replication/replication.js';
 import type { ShardPort } from '../../../dist/acceptor/shards/shard-port.js';
+import type { Replication } from '../../../dist/replication/replication.js';
 import type { Engine } from '../../../dist/wasm/engine.js';
 import { MIB, PAGE } from '../../../src/engine/layout/memory.js';
 import { plain, request } from '../../support/raw-client.js';

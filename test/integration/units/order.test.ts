@@ -1,9 +1,9 @@
 /** Units among other requests: shared lock rounds, order, waiters and atomicity. */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { AGAIN, DONE } from '../../../dist/transactions/scheduler/unit.js';
-import { withHeld } from '../../../dist/handlers/multi-shard/hold-keys.js';
 import { ShardSet } from '../../../dist/base/shard-set.js';
+import { withHeld } from '../../../dist/handlers/multi-shard/hold-keys.js';
+import { AGAIN, DONE } from '../../../dist/transactions/scheduler/unit.js';
 import { plain, request, type Word } from '../../support/raw-client.js';
 import { LONG, UnitServer } from '../../support/unit-server.js';
 import { waitFor } from '../../support/wait.js';

@@ -4,10 +4,17 @@
  */
 import { BINS } from '../../../src/engine/layout/bins.js';
 import { NOWHERE } from '../../../src/message/client-address.js';
-import { binsOf, type ClusterMap, firstMap, liveGroups, newGroup, withGroup } from '../../../src/partition/protocol/map.js';
 import { Balancer } from '../../../src/partition/plan/balancer.js';
 import type { Move } from '../../../src/partition/plan/choose.js';
 import { coordinatorOf, viewOf } from '../../../src/partition/plan/view.js';
+import {
+  binsOf,
+  type ClusterMap,
+  firstMap,
+  liveGroups,
+  newGroup,
+  withGroup,
+} from '../../../src/partition/protocol/map.js';
 import type { GroupReport, MoveReport } from '../../../src/partition/protocol/report.js';
 import { Random } from '../../support/random.js';
 

@@ -1,7 +1,5 @@
 /** Bugs that the simulation must find. Each replaces a method, and returns the function that puts it back. */
-import { DryRunQueue } from '../../../src/transactions/logged/dry-runs/queue.js';
-import { Replication } from '../../../src/replication/replication.js';
-import { Recording } from '../../../src/transactions/session/recording.js';
+
 import { commandId } from '../../../src/commands/table.js';
 import { Applier } from '../../../src/consensus/apply/applier.js';
 import { OwnWindow } from '../../../src/consensus/propose/own-window.js';
@@ -9,6 +7,9 @@ import { Proposer } from '../../../src/consensus/propose/proposer.js';
 import { Windows } from '../../../src/consensus/propose/windows.js';
 import { readEntryHead } from '../../../src/message/log-entry.js';
 import { baseOf, WRITES_BASE } from '../../../src/message/writes-entry.js';
+import { Replication } from '../../../src/replication/replication.js';
+import { DryRunQueue } from '../../../src/transactions/logged/dry-runs/queue.js';
+import { Recording } from '../../../src/transactions/session/recording.js';
 
 function replace(target, name, make) {
   const original = Object.getOwnPropertyDescriptor(target, name) as PropertyDescriptor;

@@ -2,8 +2,7 @@
  * One simulated server: the real acceptor, engines and driver in one thread. Its disk, its network and the messages between
  * its threads take random, virtual time. It has no snapshots and no script threads.
  */
-import { Inline } from '../../../src/transactions/scripts/inline.js';
-import { Replication } from '../../../src/replication/replication.js';
+
 import { SteadyClock } from '../../../src/base/steady-clock.js';
 import { Rerouter } from '../../../src/consensus/apply/rerouter.js';
 import { ShardCommits } from '../../../src/consensus/apply/shard-commits.js';
@@ -18,11 +17,13 @@ import { writeGenesis } from '../../../src/message/genesis.js';
 import { writeEntryHead } from '../../../src/message/log-entry.js';
 import { RaftNode } from '../../../src/raft/node.js';
 import { RAFT_DEFAULTS } from '../../../src/raft/options.js';
+import { Replication } from '../../../src/replication/replication.js';
 import { monotonicMs } from '../../../src/ring/clocks.js';
 import { Doorbell } from '../../../src/ring/doorbell.js';
 import { LaneMemory, reserveLane } from '../../../src/ring/lane-memory.js';
 import { DOORBELL } from '../../../src/ring/shard-rings.js';
 import { useLevel } from '../../../src/server/feature-level.js';
+import { Inline } from '../../../src/transactions/scripts/inline.js';
 import { Engine } from '../../../src/wasm/engine.js';
 import { compileEngine } from '../../support/engine.js';
 import { FakeClock } from '../../support/fake-clock.js';

@@ -5,6 +5,11 @@
 import { BINS, SLOT_BINS } from '../../../src/engine/layout/bins.js';
 import { NOWHERE } from '../../../src/message/client-address.js';
 import { isGuest } from '../../../src/message/guest-address.js';
+import { evacuationOf } from '../../../src/partition/plan/drain.js';
+import { groupToJoin, isSeating } from '../../../src/partition/plan/seats.js';
+import { nextStep, type Step } from '../../../src/partition/plan/steps.js';
+import { Transits } from '../../../src/partition/plan/transits.js';
+import { type GroupView, isComplete, isOrphan, type View, viewOf } from '../../../src/partition/plan/view.js';
 import {
   binsOf,
   type ClusterMap,
@@ -17,11 +22,6 @@ import {
   newGroup,
   withGroup,
 } from '../../../src/partition/protocol/map.js';
-import { evacuationOf } from '../../../src/partition/plan/drain.js';
-import { groupToJoin, isSeating } from '../../../src/partition/plan/seats.js';
-import { nextStep, type Step } from '../../../src/partition/plan/steps.js';
-import { Transits } from '../../../src/partition/plan/transits.js';
-import { type GroupView, isComplete, isOrphan, type View, viewOf } from '../../../src/partition/plan/view.js';
 import type { GroupReport } from '../../../src/partition/protocol/report.js';
 import type { Random } from '../../support/random.js';
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { idleSince } from '../../../src/clients/idle.js';
 import type { Connection } from '../../../src/acceptor/connection/connection.js';
+import { idleSince } from '../../../src/clients/idle.js';
 
 /** Takes one connection state per second and returns `idleSince` for each. */
 function idleTimes(...steps: readonly object[]): number[] {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { keyDigest, valueDigest } from '../../../src/handlers/debug/digest.js';
-import { serializedLength } from '../../../src/handlers/debug/object.js';
-import { protocolReply } from '../../../src/handlers/debug/protocol.js';
-import { HELP_HANDLERS } from '../../../src/handlers/help.js';
-import { drawRing } from '../../../src/handlers/server/lolwut.js';
 import { encodeReply } from '../../../src/acceptor/connection/resp.js';
 import { PUBLIC_COMMANDS } from '../../../src/commands/table.js';
 import { PROTOCOL_RESP2, PROTOCOL_RESP3 } from '../../../src/engine/layout/batch.js';
+import { keyDigest, valueDigest } from '../../../src/handlers/debug/digest.js';
+import { serializedLength } from '../../../src/handlers/debug/object.js';
+import { protocolReply } from '../../../src/handlers/debug/protocol.js';
+import { HELP_HANDLERS } from '../../../src/handlers/index.js';
+import { drawRing } from '../../../src/handlers/server/lolwut.js';
 import { Failure } from '../../../src/message/value.js';
 import { Stack } from '../../support/stack.js';
 

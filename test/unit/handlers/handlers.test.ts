@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { HANDLERS } from '../../../src/handlers/index.js';
 import { COMMANDS, type Command } from '../../../src/commands/table.js';
+import { HANDLERS } from '../../../src/handlers/index.js';
 
 /** A container that requires a subcommand needs no handler of its own. */
 function needsSubcommand({ subcommands, arity }: Command): boolean {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { UnknownCommands } from '../../../src/handlers/unknown.js';
 import type { Connection } from '../../../src/acceptor/connection/connection.js';
 import { commandByName } from '../../../src/commands/table.js';
+import { UnknownCommands } from '../../../src/handlers/unknown.js';
 import { Logger } from '../../../src/logger/index.js';
 
 const connection = { socket: {} } as Connection;

@@ -1,9 +1,9 @@
 /** The latency histograms of /metrics. */
 import { expect, it } from 'vitest';
-import type { CommandMetrics } from '../../../src/stats/command-stats.js';
-import { Durations } from '../../../src/stats/durations.js';
 import { CommandTimes } from '../../../src/http/metrics/command-times.js';
 import { MetricsText } from '../../../src/http/metrics/text.js';
+import type { CommandMetrics } from '../../../src/stats/command-stats.js';
+import { Durations } from '../../../src/stats/durations.js';
 
 function scrape(times: CommandTimes, calls: number, histogram: number[], timedMicros: number, resets = 0) {
   const timed = histogram.reduce((sum, n) => sum + n, 0);

@@ -2,12 +2,11 @@
 import { describe, expect, it } from 'vitest';
 import { Users } from '../../../src/acceptor/acl/users.js';
 import { configOf, LiveConfig } from '../../../src/config/index.js';
-import { credentialsOf } from '../../../src/http/credentials.js';
-import { isKnownHost } from '../../../src/http/hosts.js';
 import { formOf } from '../../../src/http/keys/accept.js';
 import { conditionOf, etagOf, matches, TAGGED_MAX } from '../../../src/http/keys/etag.js';
-import { rangeOf } from '../../../src/http/keys/range.js';
+import { rangeOf } from '../../../src/http/keys/get.js';
 import { MetricsText } from '../../../src/http/metrics/text.js';
+import { credentialsOf, isKnownHost } from '../../../src/http/request-checks.js';
 import { decodeBytes, targetOf } from '../../../src/http/target.js';
 
 describe('rangeOf', () => {

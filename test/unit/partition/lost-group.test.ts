@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
+import { ReplyError } from '../../../src/clients/in-process/reply-parser.js';
 import { Unreachable } from '../../../src/partition/links/links.js';
 import { assertOthersAgree } from '../../../src/partition/membership/lost-group.js';
 import type { OwnGroup } from '../../../src/partition/membership/own-group.js';
-import { ReplyError } from '../../../src/clients/in-process/reply-parser.js';
 import type { GroupView, View } from '../../../src/partition/plan/view.js';
 
 /** Asks about the group of node `lost`. The other nodes fail as given. */

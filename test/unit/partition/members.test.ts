@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { NOWHERE } from '../../../src/message/client-address.js';
 import { guestAddress } from '../../../src/message/guest-address.js';
-import { type ClusterMap, findGroup, firstMap, type Group, newGroup, withGroup } from '../../../src/partition/protocol/map.js';
 import { Balancer } from '../../../src/partition/plan/balancer.js';
 import { drainRefusal, evacuationOf, gatheringOf } from '../../../src/partition/plan/drain.js';
 import { memoryLimitOf } from '../../../src/partition/plan/memory.js';
@@ -9,6 +8,14 @@ import { groupToJoin } from '../../../src/partition/plan/seats.js';
 import { nextStep } from '../../../src/partition/plan/steps.js';
 import { Transits } from '../../../src/partition/plan/transits.js';
 import { type Policy, type View, viewOf } from '../../../src/partition/plan/view.js';
+import {
+  type ClusterMap,
+  findGroup,
+  firstMap,
+  type Group,
+  newGroup,
+  withGroup,
+} from '../../../src/partition/protocol/map.js';
 import type { GroupReport } from '../../../src/partition/protocol/report.js';
 import { defaultName, reachableHost } from '../../../src/server/place/identity.js';
 import { provesLeft } from '../../../src/server/place/watch.js';

@@ -1,10 +1,10 @@
 /** Nodes that admit large writes at the same time. */
 import { expect, it } from 'vitest';
-import { Admission, type AdmissionOptions } from '../../../src/replication/memory/admission.js';
-import type { LogLane } from '../../../src/replication/log-lane.js';
-import { PeerQuestions } from '../../../src/replication/peers/peer-questions.js';
 import { MIB } from '../../../src/engine/layout/memory.js';
 import { Failure } from '../../../src/message/value.js';
+import type { LogLane } from '../../../src/replication/log-lane.js';
+import { Admission, type AdmissionOptions } from '../../../src/replication/memory/admission.js';
+import { PeerQuestions } from '../../../src/replication/peers/peer-questions.js';
 import { Stack } from '../../support/stack.js';
 
 /** The last node's shards hold `usedByLast` bytes each, and it has half as many as the others. */

@@ -1,13 +1,13 @@
 /** Reads of several shards see whole log entries. The test plays the consensus thread. */
 import { describe, expect, it } from 'vitest';
-import { entriesOf } from '../../../src/replication/batches.js';
-import { LogLane } from '../../../src/replication/log-lane.js';
 import { Slices } from '../../../src/acceptor/scheduling/slices.js';
 import { commandId } from '../../../src/commands/table.js';
 import { ShardCommits } from '../../../src/consensus/apply/shard-commits.js';
 import { BATCH_LOGGED } from '../../../src/engine/layout/batch.js';
 import { PLACES_MAX } from '../../../src/message/commit.js';
 import { writeBatch } from '../../../src/message/frames.js';
+import { entriesOf } from '../../../src/replication/batches.js';
+import { LogLane } from '../../../src/replication/log-lane.js';
 import { monotonicMs } from '../../../src/ring/clocks.js';
 import { LaneMemory, reserveLane } from '../../../src/ring/lane-memory.js';
 import { type Arg, request } from '../../support/resp.js';

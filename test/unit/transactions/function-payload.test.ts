@@ -1,7 +1,7 @@
 /** Payloads of FUNCTION RESTORE whose checksum is right. */
 import { expect, it } from 'vitest';
-import { readPayload } from '../../../src/transactions/functions/payload.js';
 import { Crc64 } from '../../../src/files/crc64.js';
+import { readPayload } from '../../../src/transactions/functions/payload.js';
 
 function sealed(hex: string): Buffer {
   const payload = Buffer.from(`${hex.replaceAll(' ', '')}0a00${'00'.repeat(8)}`, 'hex');

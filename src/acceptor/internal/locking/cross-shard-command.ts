@@ -20,8 +20,8 @@ import { REPLY_BYTES, REPLY_FLAGS, REPLY_HEADER, REPLY_LAST } from '../../../eng
 import type { BatchHeader } from '../../../message/frames.js';
 import type { KeyNote } from '../../../message/notes.js';
 import { copyBetween, type MemoryViews } from '../../../wasm/copy.js';
-import type { Engine } from '../../../wasm/engine.js';
 import type { ShardLinks } from '../../../wasm/cross-shard.js';
+import type { Engine } from '../../../wasm/engine.js';
 import { readWaitRequest, type WaitRequest } from '../../../wasm/waiting.js';
 import { chunksOf } from '../../connection/connection.js';
 import { OOM } from '../../scheduling/gate.js';

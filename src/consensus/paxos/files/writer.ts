@@ -6,7 +6,7 @@ import { Batch, batchBytes, CHANGE_BYTES, HEADER_BYTES, SEAL } from './format.js
 import type { OpenSegment, Segments } from './segments.js';
 
 const BATCH_BYTES = 1024 ** 2;
-/** Writes and syncs up to this size run synchronously if the disk is fast (log/in-place.ts). */
+/** Writes and syncs up to this size run synchronously if the disk is fast (log/node-disk.ts). */
 const BRIEF_BYTES = 256 * 1024;
 const SEAL_BYTES = batchBytes(CHANGE_BYTES);
 

@@ -1,4 +1,6 @@
 /** The memcached command counters, summed over all shards, since startup or the last `stats reset`. */
+
+import type { ShardPort } from '../../../acceptor/shards/shard-port.js';
 import { STATS } from '../../../engine/layout/memory.js';
 import {
   STAT_EVICTED,
@@ -21,7 +23,6 @@ import {
   STAT_MC_TOUCH_HITS,
   STAT_MC_TOUCH_MISSES,
 } from '../../../engine/layout/stats.js';
-import type { ShardPort } from '../../../acceptor/shards/shard-port.js';
 
 const COUNTERS = {
   getHits: STAT_MC_GET_HITS,

@@ -2,14 +2,21 @@
  * Makes the changes of scripts and function libraries reach all groups. Cluster clients send them to every master as
  * well, so a change that has been made already succeeds.
  */
+
+import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
+import {
+  type Answer,
+  type CommandContext,
+  type Handler,
+  type Handlers,
+  wrapHandlers,
+} from '../../../clients/handler.js';
+import type { ClusterParts } from '../../../cluster/parts.js';
 import { WRITES_LEVEL } from '../../../commands/levels.js';
 import { Failure, OK } from '../../../message/value.js';
-import { hasAllBins } from '../../../partition/protocol/state.js';
-import type { ClusterParts } from '../../../cluster/parts.js';
-import type { FunctionParts, Libraries } from '../../../transactions/functions/libraries.js';
 import { changeOthers } from '../../../partition/everywhere/code.js';
-import { type Answer, type CommandContext, type Handler, type Handlers, wrapHandlers } from '../../../clients/handler.js';
-import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
+import { hasAllBins } from '../../../partition/protocol/state.js';
+import type { FunctionParts, Libraries } from '../../../transactions/functions/libraries.js';
 import { waiting } from './helpers.js';
 
 type Parts = ClusterParts & FunctionParts & Pick<SchedulingParts, 'gate'>;

@@ -1,7 +1,8 @@
 /** Helpers shared by the commands that concern all groups. */
-import type { ClusterParts } from '../../../cluster/parts.js';
+
 import type { Environment } from '../../../acceptor/environment.js';
 import type { CommandContext } from '../../../clients/handler.js';
+import type { ClusterParts } from '../../../cluster/parts.js';
 
 /** Whether the client takes this node for the whole partitioned cluster. */
 export function speaksToAll({ server, client, connection }: CommandContext<ClusterParts & Environment>): boolean {

@@ -2,11 +2,15 @@
  * Commands on whole databases in a partitioned cluster. Clients that know the cluster ask each node themselves, so they
  * get its answer for the groups that it leads. All others get that of the whole cluster (partition/everywhere).
  */
+
+import type { Environment } from '../../../acceptor/environment.js';
+import type { RequestParts } from '../../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
+import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import type { Answer, CommandContext } from '../../../clients/handler.js';
+import type { ClusterParts } from '../../../cluster/parts.js';
 import { BINS } from '../../../engine/layout/bins.js';
 import { Failure, OK } from '../../../message/value.js';
-import { binsOfDatabase, type Claim } from '../../../partition/protocol/map.js';
-import type { ClusterParts } from '../../../cluster/parts.js';
-import type { Environment } from '../../../acceptor/environment.js';
 import { FIRST_CURSOR } from '../../../partition/everywhere/cursor.js';
 import {
   countKeys,
@@ -18,10 +22,7 @@ import {
   type Share,
 } from '../../../partition/everywhere/keyspace.js';
 import { scanPage } from '../../../partition/everywhere/scan.js';
-import type { Answer, CommandContext } from '../../../clients/handler.js';
-import type { RequestParts } from '../../../acceptor/internal/parts.js';
-import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
-import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import { binsOfDatabase, type Claim } from '../../../partition/protocol/map.js';
 import { limitOptions } from '../../../request/arguments.js';
 import { LongArray } from '../../../request/long-reply.js';
 import { speaksToAll, waiting } from './helpers.js';

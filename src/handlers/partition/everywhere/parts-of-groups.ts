@@ -1,21 +1,21 @@
 /** The requests of other groups for commands that concern all of them (partition/everywhere). */
 
-import { PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
-import { Failure, OK, type Value } from '../../../message/value.js';
-import { parseCount } from '../../../partition/protocol/parse.js';
-import type { ClusterParts } from '../../../cluster/parts.js';
 import { encodeReply } from '../../../acceptor/connection/resp.js';
 import type { Environment } from '../../../acceptor/environment.js';
-import { unpack } from '../../../partition/everywhere/relay.js';
-import { type Answer, type CommandContext, type Handlers, Pieces } from '../../../clients/handler.js';
-import { ReplyError } from '../../../clients/in-process/reply-parser.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
-import type { PubSubParts } from '../../../pubsub/parts.js';
-import { censusAnswerers } from '../../../replication/peers/census.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
-import { concernsAllKeys } from './keyspace.js';
+import { type Answer, type CommandContext, type Handlers, Pieces } from '../../../clients/handler.js';
+import { ReplyError } from '../../../clients/in-process/reply-parser.js';
+import type { ClusterParts } from '../../../cluster/parts.js';
+import { PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
+import { Failure, OK, type Value } from '../../../message/value.js';
+import { unpack } from '../../../partition/everywhere/relay.js';
+import { parseCount } from '../../../partition/protocol/parse.js';
+import type { PubSubParts } from '../../../pubsub/parts.js';
+import { censusAnswerers } from '../../../replication/peers/census.js';
 import { arrayOf } from '../../../request/long-reply.js';
+import { concernsAllKeys } from './keyspace.js';
 
 type Parts = Environment & ClusterParts & RequestParts & SchedulingParts & PubSubParts;
 type Context = CommandContext<Parts>;

@@ -3,13 +3,13 @@
  * its changes are kept, and each script runs once. Whatever does not end this way is left to queue.ts.
  */
 import type { Mark } from '../../../message/commit.js';
+import type { LogEnd } from '../../../replication/log-end.js';
 import type { Code, ScriptResult } from '../../runner/run.js';
 import type { Execution } from '../../scheduler/execution.js';
-import type { ScriptRequest } from '../../scripts/task.js';
-import { ScriptBurst } from '../../scripts/script-burst.js';
-import type { UpcomingKeys } from '../../scripts/upcoming-keys.js';
 import { DONE, type Progress } from '../../scheduler/unit.js';
-import type { LogEnd } from '../../../replication/log-end.js';
+import { ScriptBurst } from '../../scripts/script-burst.js';
+import type { ScriptRequest } from '../../scripts/task.js';
+import type { UpcomingKeys } from '../../scripts/upcoming-keys.js';
 import type { Parts } from '../types.js';
 import type { WritingScripts } from '../writing-scripts.js';
 import type { WritesEntries } from './entry.js';

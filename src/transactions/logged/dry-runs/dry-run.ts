@@ -3,19 +3,19 @@
  * have written becomes one entry. A single node commits and applies that within the same lock round. Otherwise it is proposed.
  */
 import { performance } from 'node:perf_hooks';
-import { Abort, type AbortReason } from '../../session/abort.js';
+import { runWork, settled, type Work } from '../../../acceptor/scheduling/work.js';
 import { ShardSet } from '../../../base/shard-set.js';
 import type { Mark } from '../../../message/commit.js';
 import { Failure } from '../../../message/value.js';
-import type { Code, ScriptRun } from '../../runner/run.js';
+import type { Replication } from '../../../replication/replication.js';
 import { copyBetween, type MemoryViews } from '../../../wasm/copy.js';
+import type { Code, ScriptRun } from '../../runner/run.js';
 import type { Execution } from '../../scheduler/execution.js';
-import type { ScriptTask } from '../../scripts/task.js';
+import { AGAIN, CLIENT_KILLED, DONE, type Logged, type Progress, REVISED, type Unit } from '../../scheduler/unit.js';
 import { type PartsRun, runParts, type TransactionPart } from '../../scripts/dry-run.js';
 import type { Inline } from '../../scripts/inline.js';
-import { AGAIN, CLIENT_KILLED, DONE, type Logged, type Progress, REVISED, type Unit } from '../../scheduler/unit.js';
-import type { Replication } from '../../../replication/replication.js';
-import { runWork, settled, type Work } from '../../../acceptor/scheduling/work.js';
+import type { ScriptTask } from '../../scripts/task.js';
+import { Abort, type AbortReason } from '../../session/abort.js';
 import { currentRun } from '../current-function.js';
 import type { Outcome, PartResult } from '../types.js';
 import type { DirectParts } from './direct-burst.js';

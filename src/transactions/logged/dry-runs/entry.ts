@@ -1,6 +1,5 @@
 /** Writes and reads an entry of writes (message/writes-entry.ts). */
 import { randomInt } from 'node:crypto';
-import { segmentAt } from '../../session/recording.js';
 import type { Mark } from '../../../message/commit.js';
 import { LOG_WRITES, readEntryHead, stampEntry, writeEntryHead } from '../../../message/log-entry.js';
 import {
@@ -13,9 +12,10 @@ import {
   WRITES_SEGMENTS,
   WRITES_STRING_MAX,
 } from '../../../message/writes-entry.js';
-import type { Code } from '../../runner/run.js';
 import { copyBetween, type MemoryViews } from '../../../wasm/copy.js';
+import type { Code } from '../../runner/run.js';
 import type { ScriptCache } from '../../scripts/cache.js';
+import { segmentAt } from '../../session/recording.js';
 import type { Bodies } from '../bodies.js';
 
 const SHA_BYTES = 40;

@@ -5,17 +5,18 @@
  *
  * Next: dry-run.ts, then consensus/propose/own-window.ts. The entry comes back to `apply`.
  */
+
+import type { Work } from '../../../acceptor/scheduling/work.js';
 import type { WindowNews } from '../../../message/consensus.js';
 import { Failure } from '../../../message/value.js';
 import { WRITES_SEGMENTS } from '../../../message/writes-entry.js';
+import type { Replication } from '../../../replication/replication.js';
 import type { MemoryViews } from '../../../wasm/copy.js';
 import type { Execution } from '../../scheduler/execution.js';
-import type { ScriptRequest } from '../../scripts/task.js';
-import { discardingSink } from '../../scripts/dry-run.js';
-import type { UpcomingKeys } from '../../scripts/upcoming-keys.js';
 import { AGAIN, type Logged } from '../../scheduler/unit.js';
-import type { Replication } from '../../../replication/replication.js';
-import type { Work } from '../../../acceptor/scheduling/work.js';
+import { discardingSink } from '../../scripts/dry-run.js';
+import type { ScriptRequest } from '../../scripts/task.js';
+import type { UpcomingKeys } from '../../scripts/upcoming-keys.js';
 import type { Bodies } from '../bodies.js';
 import { type Done, submitWork } from '../committed-unit.js';
 import type { Outcome, PartResult, Parts } from '../types.js';

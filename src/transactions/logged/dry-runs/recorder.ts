@@ -1,15 +1,16 @@
 /** Puts an execution's shards into a dry run of the log's next entry, and takes them out of it. */
-import type { AbortReason } from '../../session/abort.js';
-import { Recording, type RecordingLimits } from '../../session/recording.js';
+
+import type { Client } from '../../../clients/client.js';
 import { longestString } from '../../../config/index.js';
 import { MIB, PAGE } from '../../../engine/layout/memory.js';
 import type { Mark } from '../../../message/commit.js';
 import type { Failure } from '../../../message/value.js';
-import type { Execution } from '../../scheduler/execution.js';
-import { outcomeOf, SCRIPT_OOM } from '../../scripts/limits.js';
-import type { Client } from '../../../clients/client.js';
 import type { Evictor } from '../../../replication/memory/evictor.js';
 import type { Replication } from '../../../replication/replication.js';
+import type { Execution } from '../../scheduler/execution.js';
+import { outcomeOf, SCRIPT_OOM } from '../../scripts/limits.js';
+import type { AbortReason } from '../../session/abort.js';
+import { Recording, type RecordingLimits } from '../../session/recording.js';
 import type { Parts } from '../types.js';
 
 /** Peers refuse messages of over 1 GiB. */

@@ -1,17 +1,18 @@
 /** Applies the segments of a committed entry of writes, with all shards locked. */
+
+import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import type { Work } from '../../../acceptor/scheduling/work.js';
+import type { Client } from '../../../clients/client.js';
+import { CONN_NO_TOUCH_FLAG } from '../../../engine/layout/connection.js';
+import { Failure } from '../../../message/value.js';
+import type { MemoryViews } from '../../../wasm/copy.js';
+import type { ScriptResult } from '../../runner/run.js';
+import { ReplyBuilder } from '../../scheduler/exec-replies.js';
+import type { Execution } from '../../scheduler/execution.js';
+import { discardingSink } from '../../scripts/dry-run.js';
 import { segmentAt } from '../../session/recording.js';
 import type { Session } from '../../session/session.js';
 import type { ReplySink } from '../../session/types.js';
-import { CONN_NO_TOUCH_FLAG } from '../../../engine/layout/connection.js';
-import { Failure } from '../../../message/value.js';
-import type { ScriptResult } from '../../runner/run.js';
-import type { MemoryViews } from '../../../wasm/copy.js';
-import type { Execution } from '../../scheduler/execution.js';
-import { discardingSink } from '../../scripts/dry-run.js';
-import type { Client } from '../../../clients/client.js';
-import type { Steps } from '../../../acceptor/scheduling/slices.js';
-import type { Work } from '../../../acceptor/scheduling/work.js';
-import { ReplyBuilder } from '../../scheduler/exec-replies.js';
 import type { PartResult, Parts } from '../types.js';
 import type { Recorded, Request } from './types.js';
 
@@ -19,7 +20,12 @@ import type { Recorded, Request } from './types.js';
 const STEP_BYTES = 256 * 1024;
 
 /** Whether no long read of this node needs a key of the segments unchanged. */
-export function* avoidsHolds({ session, ports }: Execution, source: MemoryViews, from: number, to: number): Steps<boolean> {
+export function* avoidsHolds(
+  { session, ports }: Execution,
+  source: MemoryViews,
+  from: number,
+  to: number,
+): Steps<boolean> {
   for (const { shard, engine } of ports) {
     if (engine.exports.hasHolds() === 0) continue;
     for (let at = from; at < to; yield) {

@@ -1,11 +1,12 @@
 /** What the files of this folder share. */
-import type { Mark } from '../../../message/commit.js';
-import type { Failure } from '../../../message/value.js';
-import type { ScriptRun } from '../../runner/run.js';
-import type { MemoryViews } from '../../../wasm/copy.js';
-import type { PartsRun, TransactionPart } from '../../scripts/dry-run.js';
+
 import type { Client } from '../../../clients/client.js';
 import type { Watcher } from '../../../clients/watcher.js';
+import type { Mark } from '../../../message/commit.js';
+import type { Failure } from '../../../message/value.js';
+import type { MemoryViews } from '../../../wasm/copy.js';
+import type { ScriptRun } from '../../runner/run.js';
+import type { PartsRun, TransactionPart } from '../../scripts/dry-run.js';
 import type { InPlace, Outcome } from '../types.js';
 
 /** A script or transaction that waits for a dry run. */

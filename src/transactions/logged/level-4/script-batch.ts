@@ -2,9 +2,10 @@
  * Consecutive units of an entry that are one script each, of one client. They run in bursts while the shards are idle.
  * How they are grouped differs between replicas, and changes no result.
  */
+
+import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import type { ScriptExecutor } from '../../scripts/executor.js';
 import type { ScriptRequest } from '../../scripts/task.js';
-import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import type { ScriptRoom } from './script-room.js';
 
 const SCRIPTS_MAX = 32;

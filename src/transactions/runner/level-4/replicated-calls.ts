@@ -3,12 +3,13 @@
  * it sees, so every reply must be the same everywhere. Replies, charges and estimates are part of that stored format, and
  * must never change.
  */
-import { Abort } from '../../session/abort.js';
-import type { Session } from '../../session/session.js';
-import type { Reply } from '../../session/types.js';
+
 import { isDeterministic, notDeterministic } from '../../../commands/deterministic.js';
 import { COMMANDS, type Command } from '../../../commands/table.js';
 import { allocate, step } from '../../../lua/index.js';
+import { Abort } from '../../session/abort.js';
+import type { Session } from '../../session/session.js';
+import type { Reply } from '../../session/types.js';
 import type { Callable } from '../callable.js';
 import { isError, replyOf } from '../convert/from-resp.js';
 import { copyReply, headerOf, numberOf } from '../ordered/replies.js';

@@ -2,11 +2,12 @@
  * Charges a logged script for commands that read a whole value but have a short reply. Otherwise an endless loop of
  * them could stop the cluster for hours before it reaches the step limit. The charges follow from the data alone.
  */
-import type { Session } from '../../session/session.js';
-import type { Reply } from '../../session/types.js';
+
 import { eachKey } from '../../../commands/find-keys.js';
 import type { Command } from '../../../commands/table.js';
 import { step } from '../../../lua/index.js';
+import type { Session } from '../../session/session.js';
+import type { Reply } from '../../session/types.js';
 import { copyReply, numberOf } from '../ordered/replies.js';
 import { countOf } from './stored-bytes.js';
 

@@ -2,9 +2,10 @@
  * Estimates what a command of a logged script stores. A shard's real memory use differs between replicas, so the
  * estimate comes from the arguments and the data alone.
  */
+
+import { type Command, commandByName } from '../../../commands/table.js';
 import type { Session } from '../../session/session.js';
 import type { Reply } from '../../session/types.js';
-import { type Command, commandByName } from '../../../commands/table.js';
 import { headerOf, numberOf } from '../ordered/replies.js';
 
 type Words = readonly (string | number)[];

@@ -2,10 +2,11 @@
  * Replies that have the same order on every node. A script that writes gets sorted names and fields. Every script with a
  * log gets SCAN pages whose cursors hold on all nodes. The charges are part of the format of level 4 (../level-4).
  */
-import type { Session } from '../../session/session.js';
-import type { Reply } from '../../session/types.js';
+
 import { type Command, commandByName } from '../../../commands/table.js';
 import { allocate, step } from '../../../lua/index.js';
+import type { Session } from '../../session/session.js';
+import type { Reply } from '../../session/types.js';
 import { isError } from '../convert/from-resp.js';
 import { headerOf, listReply, numberOf, stringsOf } from './replies.js';
 import { scanPage } from './scan.js';

@@ -2,13 +2,14 @@
  * The SCAN family with pages that depend only on the data. The engine's pages follow its forms and shards, but all of
  * them advance by the names' keyed hashes. So a page here is the next matches by hash, and its cursor the hash after it.
  */
-import type { Session } from '../../session/session.js';
-import type { Reply } from '../../session/types.js';
-import { SHORT_MAX } from '../../session/write-frame.js';
+
 import type { Command } from '../../../commands/table.js';
 import { DIRECT_IN } from '../../../engine/layout/memory.js';
 import { SHARDS_MAX } from '../../../engine/layout/placement.js';
 import { cursorAtHash, hashReached } from '../../../message/scan-cursor.js';
+import type { Session } from '../../session/session.js';
+import type { Reply } from '../../session/types.js';
+import { SHORT_MAX } from '../../session/write-frame.js';
 import { isError, replyOf } from '../convert/from-resp.js';
 import { bulk, listReply, stringsOf } from './replies.js';
 

@@ -1,13 +1,13 @@
 /** What the acceptor and a script thread say to each other, and the words that they share. */
 
-import type { AbortReason } from '../../session/abort.js';
-import type { Unit } from '../../session/types.js';
 import { Doorbell } from '../../../ring/doorbell.js';
 import { Flag } from '../../../ring/flag.js';
 import type { History, Stop } from '../../runner/debug/messages.js';
 import type { ScriptResult } from '../../runner/run.js';
-import type { ScriptTask } from '../task.js';
+import type { AbortReason } from '../../session/abort.js';
+import type { Unit } from '../../session/types.js';
 import type { PartsRun } from '../dry-run.js';
+import type { ScriptTask } from '../task.js';
 
 export interface ThreadSetup {
   readonly module: WebAssembly.Module;

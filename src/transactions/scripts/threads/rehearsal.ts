@@ -4,12 +4,12 @@
  * exceeds a limit.
  */
 import { freemem } from 'node:os';
-import { Session } from '../../session/session.js';
 import { CONTROL, MIB, PAGE, REQUESTS } from '../../../engine/layout/memory.js';
 import { collectGarbage } from '../../../wasm/collect-garbage.js';
 import { copyBytes } from '../../../wasm/copy.js';
 import { Engine, reserveMemory } from '../../../wasm/engine.js';
 import { heapRanges } from '../../../wasm/heap-ranges.js';
+import { Session } from '../../session/session.js';
 import type { Done } from './messages.js';
 
 /** What the machine must have free beside a copy. */

@@ -4,7 +4,7 @@ import { Control, type Done, type FromThread, type Job, type Question, type Thre
 
 /**
  * The stack fits Lua's deepest recursion. The heap's limit is out of reach, because V8 may abort the whole process
- * there: heap-limit.ts stops a script long before.
+ * there: worker.ts stops a script long before.
  */
 const LIMITS = { stackSizeMb: 512, maxOldGenerationSizeMb: 32 * 1024 };
 

@@ -1,28 +1,67 @@
 /** A script thread. It runs one job at a time, with engines of its own over the memories of the shards. */
-
 import { getPriority, setPriority } from 'node:os';
 import { performance } from 'node:perf_hooks';
+import { getHeapStatistics } from 'node:v8';
 import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
-import { Abort } from '../../session/abort.js';
-import { Recording } from '../../session/recording.js';
-import { Session } from '../../session/session.js';
-import type { SessionHost } from '../../session/types.js';
 import type { Command } from '../../../commands/table.js';
 import { BATCH_LOGGED } from '../../../engine/layout/batch.js';
 import type { Supervisor } from '../../../lua/index.js';
 import { stepsUsed } from '../../../lua/runtime/meter.js';
 import { BudgetAccount } from '../../../ring/budget.js';
+import { collectGarbage } from '../../../wasm/collect-garbage.js';
+import { Engine } from '../../../wasm/engine.js';
 import type { Stop } from '../../runner/debug/messages.js';
 import { debugRunner } from '../../runner/debug/run.js';
 import type { ScriptHost } from '../../runner/run.js';
-import { Engine } from '../../../wasm/engine.js';
 import { packNotes } from '../../scheduler/note-batches.js';
+import { Abort } from '../../session/abort.js';
+import { Recording } from '../../session/recording.js';
+import { Session } from '../../session/session.js';
+import type { SessionHost } from '../../session/types.js';
 import { attempt, attemptInJournal } from '../attempt.js';
 import { runParts } from '../dry-run.js';
 import { checkLimits, JOB_STEPS } from '../limits.js';
-import { HeapLimit } from './heap-limit.js';
 import { Control, type Done, type FromThread, type Job, type Question, type ThreadSetup } from './messages.js';
 import { runRehearsed } from './rehearsal.js';
+
+/** Measurements are this part of the limit apart. A script may exceed the limit by as much. */
+const INTERVAL_PART = 1 / 4;
+
+/**
+ * Enforces `script-max-memory` on a script thread. Lua's meter counts garbage too, so it only tells when to measure the
+ * thread's heap.
+ */
+class HeapLimit {
+  #limit = 0;
+  /** What the thread uses without a script. */
+  readonly #base = usedBytes();
+  /** The meter's count beyond which `check` must be called. */
+  nextCheck = 0;
+
+  begin(limit: number): void {
+    this.#limit = limit;
+    this.nextCheck = limit * INTERVAL_PART;
+  }
+
+  /** `counted` includes an allocation that has yet to be made. */
+  check(counted: number): void {
+    if (counted <= this.nextCheck) return;
+    const allowed = this.#base + this.#limit - (counted - this.nextCheck);
+    // No collection makes room for an allocation above the limit.
+    if (allowed < this.#base) throw new Abort('memory');
+    if (usedBytes() > allowed) {
+      collectGarbage();
+      if (usedBytes() > allowed) throw new Abort('memory');
+    }
+    this.nextCheck = counted + this.#limit * INTERVAL_PART;
+  }
+}
+
+/** Long strings that come from buffers lie outside the heap. */
+function usedBytes(): number {
+  const heap = getHeapStatistics();
+  return heap.used_heap_size + heap.external_memory;
+}
 
 /** How much nicer this thread is than the others, which should get a core at once. */
 const NICENESS = 5;

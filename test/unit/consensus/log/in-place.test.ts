@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { InPlace } from '../../../../src/consensus/log/in-place.js';
+import { InPlace } from '../../../../src/consensus/log/node-disk.js';
 
 function spend(ms: number): void {
   for (const until = performance.now() + ms; performance.now() < until; );

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { histograms } from '../../../../src/handlers/diagnostics/latency.js';
 import { latencyReport } from '../../../../src/handlers/diagnostics/latency-doctor.js';
 import { latencyGraph } from '../../../../src/handlers/diagnostics/latency-graph.js';
-import { histograms } from '../../../../src/handlers/diagnostics/latency-histogram.js';
 import type { CommandMetrics } from '../../../../src/stats/command-stats.js';
 import { LatencyMonitor } from '../../../../src/stats/latency-monitor.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { percentage, ratio, secondsOf } from '../../../../src/handlers/info/units.js';
 import { humanBytes } from '../../../../src/base/human-bytes.js';
+import { percentage, ratio, secondsOf } from '../../../../src/handlers/info/units.js';
 
 describe('INFO number formats', () => {
   it.each([

@@ -1,12 +1,12 @@
 /** A write that the log or the gate refuses gets an error in the client's protocol. */
 import { expect, it, vi } from 'vitest';
 import { type Answer, Pieces } from '../../../../src/clients/handler.js';
-import { MemcachedCommands } from '../../../../src/handlers/memcached/commands.js';
 import { commandId } from '../../../../src/commands/table.js';
 import { PROTOCOL_MEMCACHED, PROTOCOL_MEMCACHED_BINARY } from '../../../../src/engine/layout/batch.js';
 import { LOCAL_COMMAND, LOCAL_PAUSED } from '../../../../src/engine/layout/connection.js';
 import { MC_BITS, MC_OPCODE, MC_QUIET } from '../../../../src/engine/layout/memcached.js';
 import { BINARY_FLUSH, BINARY_FLUSHQ } from '../../../../src/engine/layout/memcached-binary.js';
+import { MemcachedCommands } from '../../../../src/handlers/memcached/commands.js';
 import { Failure, OK } from '../../../../src/message/value.js';
 import { binaryReplies } from '../../../support/memcached-binary.js';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { CONFIG_HANDLERS } from '../../../../src/handlers/server/config.js';
-import type { Answer, CommandContext } from '../../../../src/clients/handler.js';
 import { SerialQueue } from '../../../../src/acceptor/scheduling/serial-queue.js';
 import { Slices } from '../../../../src/acceptor/scheduling/slices.js';
+import type { Answer, CommandContext } from '../../../../src/clients/handler.js';
 import { configOf, LiveConfig } from '../../../../src/config/index.js';
+import { CONFIG_HANDLERS } from '../../../../src/handlers/server/config.js';
 import { Failure, OK } from '../../../../src/message/value.js';
 
 const config = new LiveConfig(configOf({}).config);

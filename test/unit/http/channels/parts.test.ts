@@ -3,10 +3,10 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { User } from '../../../../src/acceptor/acl/user.js';
-import { Delivery } from '../../../../src/pubsub/delivery.js';
-import { Posts } from '../../../../src/pubsub/posts.js';
 import { asDocument, asEvent, asEventOfDocument } from '../../../../src/http/channels/forms.js';
 import { Tickets } from '../../../../src/http/channels/tickets.js';
+import { Delivery } from '../../../../src/pubsub/delivery.js';
+import { Posts } from '../../../../src/pubsub/posts.js';
 
 function deliveryOf(payload: Uint8Array, channel = 'c', pattern?: string): Delivery {
   const delivery = new Delivery(new Posts());

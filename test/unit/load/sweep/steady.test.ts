@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Judged } from '../../../../src/load/sweep/judge.js';
-import { steadyPoints } from '../../../../src/load/sweep/steady.js';
+import { steadyPoints } from '../../../../src/load/sweep/sweep.js';
 
 function judged(offered: number, achieved: number, generatorValid = true): Judged {
   const latency = { mean: offered / 10, p50: 1, p99: 1, p999: 1, max: 1 };

@@ -1,5 +1,7 @@
 /** The stored format of units, and how long their entries may omit a source. */
 import { expect, it } from 'vitest';
+import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
+import { ENTRY_HEADER } from '../../../../src/message/log-entry.js';
 import { Bodies } from '../../../../src/transactions/logged/bodies.js';
 import {
   BODY,
@@ -14,8 +16,6 @@ import {
   type UnitRecord,
   writeUnits,
 } from '../../../../src/transactions/logged/entry.js';
-import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
-import { ENTRY_HEADER } from '../../../../src/message/log-entry.js';
 
 it.each<[UnitRecord, string]>([
   [[BODY, 'a', 'b\xff'], '1 1 61 2 ff62 0'],

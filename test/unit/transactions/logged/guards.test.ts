@@ -1,5 +1,7 @@
 /** A guard decides the same on a node that saw its entry and on one that has it from a snapshot. */
 import { describe, expect, it } from 'vitest';
+import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
+import { type ClusterMap, newGroup, withGroup } from '../../../../src/partition/protocol/map.js';
 import {
   boundOf,
   FRAMES,
@@ -8,8 +10,6 @@ import {
   type UnitRecord,
   writeUnits,
 } from '../../../../src/transactions/logged/entry.js';
-import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
-import { type ClusterMap, newGroup, withGroup } from '../../../../src/partition/protocol/map.js';
 import { binOfKey } from '../../../support/groups.js';
 import { Stack, type StackOptions } from '../../../support/stack.js';
 import { framesOf } from '../../../support/test-session.js';

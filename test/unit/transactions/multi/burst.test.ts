@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
-import { ReplyBuilder } from '../../../../src/transactions/scheduler/exec-replies.js';
 import { SplitReplies } from '../../../../src/transactions/multi/split-replies.js';
+import { ReplyBuilder } from '../../../../src/transactions/scheduler/exec-replies.js';
 import { request } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';
 import { heard, speaker } from '../../../support/transactions.js';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { recoverShard } from '../../../../src/transactions/session/session.js';
 import { slotOf, slotOfText } from '../../../../src/base/slots.js';
 import { BATCH_LOGGED, BATCH_TRACK } from '../../../../src/engine/layout/batch.js';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../../src/engine/layout/connection.js';
+import { recoverShard } from '../../../../src/transactions/session/session.js';
 import { playSessions } from '../../../fuzz/sessions.js';
 import { interrupt, steppingStack } from '../../../support/midway.js';
 import { Random } from '../../../support/random.js';

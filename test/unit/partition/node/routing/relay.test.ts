@@ -4,14 +4,14 @@ import type { Socket } from 'node:net';
 import { expect, test, vi } from 'vitest';
 import type { Connection } from '../../../../../src/acceptor/connection/connection.js';
 import type { Part } from '../../../../../src/acceptor/connection/exchange.js';
+import { PROTOCOL_RESP2 } from '../../../../../src/engine/layout/batch.js';
+import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX } from '../../../../../src/engine/layout/reply.js';
+import { BUNDLE_COUNT, BUNDLE_ENTRIES, BUNDLE_ENTRY, MARK_WRITES } from '../../../../../src/engine/layout/routes.js';
 import { Bundle } from '../../../../../src/partition/routing/bundle.js';
 import { Call } from '../../../../../src/partition/routing/call.js';
 import { GROUP_DOWN, UNKNOWN_OUTCOME } from '../../../../../src/partition/routing/forwarded.js';
 import { Relay } from '../../../../../src/partition/routing/relay.js';
 import { WholeBundle } from '../../../../../src/partition/routing/whole-bundle.js';
-import { PROTOCOL_RESP2 } from '../../../../../src/engine/layout/batch.js';
-import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX } from '../../../../../src/engine/layout/reply.js';
-import { BUNDLE_COUNT, BUNDLE_ENTRIES, BUNDLE_ENTRY, MARK_WRITES } from '../../../../../src/engine/layout/routes.js';
 import { waitFor } from '../../../../support/wait.js';
 
 class Peer extends EventEmitter {

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { replyEnds } from '../../../../../src/partition/routing/reply-ends.js';
 import {
   PROTOCOL_MEMCACHED,
   PROTOCOL_MEMCACHED_BINARY,
   PROTOCOL_RESP3,
 } from '../../../../../src/engine/layout/batch.js';
+import { replyEnds } from '../../../../../src/partition/routing/reply-ends.js';
 import { binary } from '../../../../support/memcached-binary.js';
 
 const NOOP = binary(0x0a).toString('latin1');

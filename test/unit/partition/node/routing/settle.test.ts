@@ -4,8 +4,8 @@ import { expect, test } from 'vitest';
 import { Connection } from '../../../../../src/acceptor/connection/connection.js';
 import { Exchange } from '../../../../../src/acceptor/connection/exchange.js';
 import { WritePool } from '../../../../../src/acceptor/connection/write-pool.js';
-import { settleRequests } from '../../../../../src/partition/routing/settle.js';
 import { commandByName } from '../../../../../src/commands/table.js';
+import { settleRequests } from '../../../../../src/partition/routing/settle.js';
 import { FakeSocket } from '../../../../support/fake-socket.js';
 
 const POOL = new WritePool();
