@@ -25,13 +25,12 @@ export interface BlockingParts {
 }
 
 export class Blocking implements LockUser {
+  readonly sliceMs = 0.2;
   readonly keys: WaitedKeys;
   readonly #server: SchedulerParts;
   readonly #scheduler: Scheduler;
   /** Unanswered calls, by shard. */
   readonly #calls: Int32Array;
-  /** A lock round is requested or in use. */
-  #hasRound = false;
   #isSendScheduled = false;
   #isListening = false;
   /** Long units that have ended and are sending their signals, and the callers of `whenServed` meanwhile. */
@@ -121,7 +120,7 @@ export class Blocking implements LockUser {
   }
 
   get isBusy(): boolean {
-    return this.#hasRound || this.#isSendScheduled;
+    return this.#server.locks.hasRoundFor(this) || this.#isSendScheduled;
   }
 
   /** Whether waiters are about to be served. */
@@ -190,10 +189,10 @@ export class Blocking implements LockUser {
   }
 
   readonly #schedule = (): void => {
-    if (this.#hasRound) return;
+    const { locks } = this.#server;
+    if (locks.hasRoundFor(this)) return;
     if (this.#scheduler.hasWork) {
-      this.#hasRound = true;
-      this.#server.locks.runLater(this);
+      locks.runLater(this);
     } else if (this.#scheduler.finished.size !== 0 && !this.#isSendScheduled) {
       this.#isSendScheduled = true;
       setImmediate(() => {
@@ -205,17 +204,14 @@ export class Blocking implements LockUser {
 
   beforeRound(): readonly ShardPort[] {
     this.#updateFramer();
-    this.#scheduler.admit();
     return this.#server.ports.filter(({ shard }) => this.#calls[shard] !== 0);
   }
 
-  useRound(): void {
-    this.#hasRound = true;
-    this.#scheduler.run();
+  useRound(_ports: readonly ShardPort[], until: number): void {
+    this.#scheduler.run(until);
   }
 
   afterRound(): void {
-    this.#hasRound = false;
     this.#send();
   }
 

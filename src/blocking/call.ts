@@ -44,6 +44,8 @@ export class Call implements CrossShardRequest {
   readonly onEnd: (call: Call) => void;
 
   state: State = 'queued';
+  /** `LockScheduler.rounds` when the call was queued. */
+  arrival = 0;
   answer: Answer = NO_REPLY;
   /** Its connection is read while it lasts. */
   isWatched = true;

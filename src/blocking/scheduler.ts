@@ -21,7 +21,6 @@ import { type Wave, Waves } from './waves.js';
 
 export type SchedulerParts = AttemptParts & SleeperParts;
 
-const SLICE_MS = 0.2;
 /** Waiters of one key that get their turn before other keys and calls do. */
 const BURST = 64;
 /** This many get it even if the slice is over, so that readers see a push together with its pop. */
@@ -36,8 +35,6 @@ export class Scheduler {
   readonly #sleepers: Sleepers;
   readonly #onWork: () => void;
   readonly #arrived = new Fifo<Call>();
-  /** How many of those the next lock round may run. A later one's client may have seen a write that the lock round precedes. */
-  #admitted = 0;
   /** Calls that were admitted before, and go first. */
   readonly #resumed = new Fifo<Call>();
   readonly #ready = new Fifo<WaitedKey>();
@@ -92,12 +89,8 @@ export class Scheduler {
   }
 
   add(call: Call): void {
+    call.arrival = this.#server.locks.rounds;
     this.#arrived.push(call);
-  }
-
-  /** Call when a lock round is requested. */
-  admit(): void {
-    this.#admitted = this.#arrived.size;
   }
 
   #resume(call: Call): void {
@@ -133,21 +126,21 @@ export class Scheduler {
   }
 
   /** Works for a slice. The shards of all admitted calls must be locked. */
-  run(): void {
+  run(until: number): void {
     this.#hasLog = this.#server.replication() !== undefined;
     this.#time = performance.now();
-    const until = this.#time + SLICE_MS;
     this.#serveBurst(until);
     do {
-      let call = this.#resumed.shift();
-      if (call === undefined && this.#admitted !== 0) {
-        this.#admitted--;
-        call = this.#arrived.shift();
-      }
+      const call = this.#resumed.shift() ?? this.#takeArrived();
       if (call !== undefined) this.#start(call);
       else if (!this.hasReadyKeys) return;
       this.#serveBurst(until);
     } while (this.#time < until && this.finished.size < REPLIES_PER_SLICE);
+  }
+
+  #takeArrived(): Call | undefined {
+    const call = this.#arrived.first;
+    return call !== undefined && this.#server.locks.admits(call.arrival) ? this.#arrived.shift() : undefined;
   }
 
   #start(call: Call): void {

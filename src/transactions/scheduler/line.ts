@@ -14,9 +14,9 @@ export function ownerOf(unit: Unit): object {
 export class Line extends ShardWaiter {
   readonly owner: object;
   readonly #units = new Fifo<Unit>();
-  /** For each unit, the number of the last lock round that was requested before it arrived. */
+  /** For each unit: `LockScheduler.rounds` when it was submitted. */
   readonly #arrivals = new Fifo<number>();
-  /** Likewise for the moment at which the line became ready. */
+  /** `LockScheduler.rounds` when the line last became ready. */
   readyAfter = 0;
   /** When the first unit first met a held key. */
   heldSince: number | undefined;
@@ -32,14 +32,14 @@ export class Line extends ShardWaiter {
     return this.#units.first;
   }
 
-  /** A unit needs a lock round that is requested after it: its client may have seen a write that an earlier one precedes. */
-  mayRunIn(execution: number): boolean {
-    return this.readyAfter < execution && (this.#arrivals.first as number) < execution;
+  /** For `LockScheduler.admits`: the first unit needs a round that is requested after it came and its line was ready. */
+  get arrival(): number {
+    return Math.max(this.readyAfter, this.#arrivals.first as number);
   }
 
-  push(unit: Unit, lastRound: number): void {
+  push(unit: Unit, arrival: number): void {
     this.#units.push(unit);
-    this.#arrivals.push(lastRound);
+    this.#arrivals.push(arrival);
   }
 
   shift(): void {

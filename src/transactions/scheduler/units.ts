@@ -30,6 +30,7 @@ const RETRY_MAX_MS = 20;
 const PATIENCE_MS = 1000;
 
 export class Units implements LockUser {
+  readonly sliceMs = SLICE_MS;
   readonly #server: RunParts;
   readonly #runs: Runs;
   readonly #locked: LockedShards;
@@ -38,7 +39,7 @@ export class Units implements LockUser {
   readonly #ready = new Fifo<Line>();
   /** The shards for the next lock round. */
   readonly #wanted = new ShardSet();
-  /** Lock rounds requested so far. */
+  /** For INFO: the lock rounds that units have taken part in. */
   rounds = 0;
   #isRunning = false;
   /** The connection of the last unit that ran at once. */
@@ -56,7 +57,7 @@ export class Units implements LockUser {
     return this.#lines.size === 0;
   }
 
-  get #sliceMs(): number {
+  get #clientSliceMs(): number {
     return this.#server.gate.isLoading ? LOADING_SLICE_MS : SLICE_MS;
   }
 
@@ -64,7 +65,7 @@ export class Units implements LockUser {
   submit(unit: Unit): void {
     const line = this.#lines.size === 0 ? undefined : this.#lines.get(ownerOf(unit));
     if (line !== undefined) {
-      line.push(unit, this.rounds);
+      line.push(unit, this.#server.locks.rounds);
       this.#want(unit);
     } else if (this.#mayRunNow(unit.client) && unit.isLong !== true) {
       const progress = this.#runNow(unit);
@@ -86,7 +87,7 @@ export class Units implements LockUser {
 
   /** Whether the connection's units run at once again only from the next turn on. */
   hasUsedSlice(sender: number): boolean {
-    return sender === this.#lastSender && this.#isRenewing && this.#runs.spentMs >= this.#sliceMs;
+    return sender === this.#lastSender && this.#isRenewing && this.#runs.spentMs >= this.#clientSliceMs;
   }
 
   /** Staged requests and waiters go first. Other lines do not, or a busy server would never return to this path. */
@@ -96,7 +97,7 @@ export class Units implements LockUser {
     const sender = client?.connection.id;
     if (sender !== this.#lastSender) this.#runs.spentMs = 0;
     this.#lastSender = sender;
-    return this.#runs.spentMs < this.#sliceMs;
+    return this.#runs.spentMs < this.#clientSliceMs;
   }
 
   #runNow(unit: Unit): Progress | Promise<Progress> {
@@ -107,7 +108,7 @@ export class Units implements LockUser {
     locked.unlock();
     this.#pause.leave();
     this.#isRunning = false;
-    if (!this.#isRenewing && this.#runs.spentMs >= this.#sliceMs / 2) this.#renewSlice();
+    if (!this.#isRenewing && this.#runs.spentMs >= this.#clientSliceMs / 2) this.#renewSlice();
     if (progress === DONE) this.#server.blocking.serveNow(unit.client?.connection);
     return progress;
   }
@@ -123,7 +124,7 @@ export class Units implements LockUser {
 
   #open(unit: Unit): Line {
     const line = new Line(ownerOf(unit), this.#wake);
-    line.push(unit, this.rounds);
+    line.push(unit, this.#server.locks.rounds);
     this.#lines.set(line.owner, line);
     return line;
   }
@@ -134,7 +135,7 @@ export class Units implements LockUser {
   }
 
   readonly #wake = (line: Line): void => {
-    line.readyAfter = this.rounds;
+    line.readyAfter = this.#server.locks.rounds;
     this.#want(line.first as Unit);
     this.#ready.push(line);
     this.#askForLock();
@@ -153,16 +154,15 @@ export class Units implements LockUser {
     return this.#server.ports.filter(({ shard }) => this.#wanted.has(shard));
   }
 
-  useRound(ports: readonly ShardPort[]): void {
+  useRound(ports: readonly ShardPort[], until: number): void {
     const ready = this.#ready;
     this.#isRunning = true;
     this.#locked.include(ports);
-    const until = performance.now() + SLICE_MS;
     for (let left = ready.size; left > 0; left--) {
       // Each line has a slice of its own, because splitting a pipeline costs a further write.
       this.#runs.spentMs = 0;
       const line = ready.shift() as Line;
-      if (line.mayRunIn(this.rounds)) this.#advance(line);
+      if (this.#server.locks.admits(line.arrival)) this.#advance(line);
       else ready.push(line);
       if (performance.now() >= until) break;
     }
@@ -192,7 +192,7 @@ export class Units implements LockUser {
         blocking.holdWhileServing(line.first?.client?.connection);
       }
       if (!this.#moveOn(line)) return;
-    } while (this.#runs.spentMs < this.#sliceMs && line.mayRunIn(this.rounds));
+    } while (this.#runs.spentMs < this.#clientSliceMs && locks.admits(line.arrival));
     this.#wake(line);
   }
 
@@ -204,7 +204,7 @@ export class Units implements LockUser {
     const obstacle = this.#obstacleOf(line, unit);
     if (obstacle >= 0) return this.#waitForShard(line, unit, obstacle);
     if (unit.isLong === true && line.longLock === undefined) {
-      this.#reserve(line, unit);
+      this.#askForLongLock(line, unit);
       if (unit.logged === undefined && this.#waitsForReads(line)) return undefined;
       // Requests behind this lock round could not be refused with BUSY, so they run first.
       if (dispatcher.hasStaged || !this.#locked.isCurrent) return REVISED;
@@ -217,9 +217,9 @@ export class Units implements LockUser {
     const progress = this.#runs.run(unit, this.#locked);
     // Between two attempts of a unit that waits for held keys, no new command may begin.
     if (progress instanceof Promise && line.heldSince !== undefined) {
-      void progress.then((settled) => settled === AGAIN || this.#unreserve(line));
+      void progress.then((settled) => settled === AGAIN || this.#dropLongLock(line));
     } else if (progress !== AGAIN) {
-      this.#unreserve(line);
+      this.#dropLongLock(line);
     }
     return progress;
   }
@@ -252,13 +252,13 @@ export class Units implements LockUser {
     const { longLocks } = this.#server.dispatcher;
     const isRefused = unit.logged === undefined && longLocks.busy.overlaps(unit.shards);
     if (isRefused || unit.mayWait?.() === false) return this.#refuse(line, unit, longLocks.busyError);
-    this.#unreserve(line);
+    this.#dropLongLock(line);
     longLocks.wait(shard, line);
     return undefined;
   }
 
   #refuse(line: Line, unit: Unit, error: string): typeof DONE {
-    this.#unreserve(line);
+    this.#dropLongLock(line);
     unit.end(error, 0);
     return DONE;
   }
@@ -274,8 +274,8 @@ export class Units implements LockUser {
   #retryLater(line: Line, unit: Unit): void {
     line.heldSince ??= performance.now();
     const waited = performance.now() - line.heldSince;
-    if (waited >= PATIENCE_MS && line.longLock === undefined) this.#reserve(line, unit);
-    else if (waited < PATIENCE_MS) this.#unreserve(line);
+    if (waited >= PATIENCE_MS && line.longLock === undefined) this.#askForLongLock(line, unit);
+    else if (waited < PATIENCE_MS) this.#dropLongLock(line);
     setTimeout(line.wake, Math.min(Math.max(waited * RETRY_PART, RETRY_MIN_MS), RETRY_MAX_MS));
   }
 
@@ -286,12 +286,12 @@ export class Units implements LockUser {
     return line.first !== undefined;
   }
 
-  #reserve(line: Line, { shards }: Unit): void {
+  #askForLongLock(line: Line, { shards }: Unit): void {
     line.longLock = { shards: new ShardSet().addAll(shards) };
     this.#server.dispatcher.longLocks.add(line.longLock);
   }
 
-  #unreserve(line: Line): void {
+  #dropLongLock(line: Line): void {
     if (line.longLock !== undefined) this.#server.dispatcher.longLocks.remove(line.longLock);
     line.longLock = undefined;
   }

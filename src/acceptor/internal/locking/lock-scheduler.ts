@@ -1,6 +1,13 @@
 /**
- * Schedules cross-shard commands. A short command on idle shards runs at once. The others share lock rounds, one at a time
- * and each for a slice. Between two lock rounds the shards serve their other clients.
+ * The only scheduler of lock rounds. In a *lock round* the acceptor has locked a set of shards at one point in the
+ * order of requests, and runs commands on them itself. There is one round at a time. It lasts for a slice per user, and
+ * between two rounds the shards serve their other clients. Rounds serve:
+ *
+ *   cross-shard commands, such as RENAME     `run`; a short one on idle shards needs no round
+ *   blocking commands                        a `LockUser`: blocking/blocking.ts
+ *   transactions and scripts                 a `LockUser`: transactions/scheduler/units.ts
+ *
+ * The users only choose what runs next. When a round is requested, who may run in it and for how long is decided here.
  *
  * Next: shard-locks.ts, then cross-shard-command.ts.
  */
@@ -15,7 +22,7 @@ import type { InternalRequests } from '../internal-requests.js';
 import { CrossShardCommand, type CrossShardRequest, type Progress } from './cross-shard-command.js';
 import { ShardLocks } from './shard-locks.js';
 
-/** No step starts after this much of a lock round. */
+/** No step of a cross-shard command starts after this much of a lock round. */
 const SLICE_MS = 0.15;
 /** Interval of lock rounds while all commands wait for held keys. */
 const RETRY_MS = 1;
@@ -29,10 +36,16 @@ interface Task {
 
 /** Runs several commands in one lock round, and chooses each by the results of those before it. */
 export interface LockUser {
-  /** Returns the shards that it needs. */
+  /** For how many milliseconds of a round it may start further work. */
+  readonly sliceMs: number;
+  /** Called when the round is requested. Returns the shards that the user needs. */
   beforeRound(): readonly ShardPort[];
-  /** May call `run` for commands on `ports`. These lack the shards with a long lock. */
-  useRound(ports: readonly ShardPort[]): void;
+  /**
+   * Runs work that the round `admits`, and starts none after `until` (on the clock of `performance.now`). `ports` are
+   * the round's shards. They lack those that have a long lock.
+   */
+  useRound(ports: readonly ShardPort[], until: number): void;
+  /** Called when the shards are unlocked. If work is left, the user calls `runLater` again. */
   afterRound(): void;
 }
 
@@ -45,14 +58,15 @@ export class LockScheduler {
   readonly #notes: KeyNote[] = [];
   /** A round-robin queue of unfinished commands. */
   readonly #tasks: Task[] = [];
-  /** A lock round is scheduled, requested or in use. */
-  #hasRound = false;
-  /** A lock round is requested or in use. */
-  #isTaking = false;
-  /** They share the next lock round. */
-  #users: LockUser[] = [];
-  /** The users and the shards of the lock round that is in use now. */
-  #using: readonly LockUser[] = NONE;
+  /** The rounds requested so far. Work notes this number when it arrives, for `admits`. */
+  rounds = 0;
+  /** True from the moment at which a round is scheduled until it has ended. */
+  #isScheduled = false;
+  /** The users that wait for the next round, in the order in which they will run. */
+  #next: LockUser[] = [];
+  /** The users of the round that is requested or in use. Undefined between two rounds. */
+  #current: readonly LockUser[] | undefined;
+  /** The round's shards while its users run. */
   #locked: readonly ShardPort[] = NONE;
   #retry: NodeJS.Timeout | undefined;
   /** Callers of `betweenWrites`. No write starts while there are any. */
@@ -68,14 +82,17 @@ export class LockScheduler {
     this.#now = now;
   }
 
-  /** Returns the command when it has ended. */
+  /**
+   * Runs a cross-shard command, and returns it when it has ended: at once if it is short and its shards are idle or in
+   * the round in use.
+   */
   run(request: CrossShardRequest): CrossShardCommand | Promise<CrossShardCommand> {
     const command = new CrossShardCommand(this.#engine, this.#dispatcher.ports, request, this.#notes);
     if (command.ports.every(this.has)) {
       if (this.#advance(command) === 'ended') return command;
     } else if (this.#shards.tryTake(command.ports)) {
       const progress = this.#advance(command);
-      this.#endRound(command.ports);
+      this.#unlock(command.ports);
       if (progress === 'ended') return command;
     }
     return new Promise((resolve) => {
@@ -87,39 +104,55 @@ export class LockScheduler {
   /** Whether a lock user may use the shard now. */
   readonly has = (port: ShardPort): boolean => !port.isLongLocked && this.#locked.includes(port);
 
-  /** Returns false if one of the shards is busy. */
+  /**
+   * Whether the round in use may run work that arrived when `rounds` was `arrival`. Work that arrives after a round was
+   * requested needs a later one: its client may have seen the reply to a write that waits behind the round's locks.
+   */
+  admits(arrival: number): boolean {
+    return arrival < this.rounds;
+  }
+
+  /** Whether the user is sure to get a call of `afterRound`. */
+  hasRoundFor(user: LockUser): boolean {
+    return this.#next.includes(user) || this.#current?.includes(user) === true;
+  }
+
+  /** Gives the user a round of its own at once. Returns false if another round is under way, or a shard is busy. */
   runNow(user: LockUser): boolean {
-    if (this.#isTaking || this.#using !== NONE) return false;
+    if (this.#current !== undefined) return false;
+    this.rounds++;
     const ports = user.beforeRound().filter((port) => !port.isLongLocked);
     if (!this.#shards.tryTake(ports)) return false;
-    this.#runUsers([user], ports);
-    this.#endRound(ports);
-    user.afterRound();
+    this.#current = [user];
+    this.#runUsers(this.#current, ports);
     return true;
   }
 
+  /** Adds the user to the next round, unless it is in it already. */
   runLater(user: LockUser): void {
-    if (!this.#users.includes(user)) this.#users.push(user);
+    if (!this.#next.includes(user)) this.#next.push(user);
     this.#schedule();
   }
 
-  /** Gives a lock user of the current lock round another turn, in the middle of another's. */
+  /** Called by one user of the round in use, to let another one go first. Does nothing if that is not in the round. */
   runAgain(user: LockUser): void {
-    if (!this.#using.includes(user)) return;
-    user.useRound(this.#locked);
+    if (this.#current?.includes(user) !== true) return;
+    user.useRound(this.#locked, performance.now() + user.sliceMs);
     this.#passNotes();
   }
 
+  /** Gives each user its slice, and ends the round. */
   #runUsers(users: readonly LockUser[], ports: readonly ShardPort[]): void {
-    this.#using = users;
     this.#locked = ports;
     for (const user of users) {
-      // A lock user may report notes of its own, which must not overtake these.
+      // A user may report key notes of its own, which must not overtake the earlier ones.
       this.#passNotes();
-      user.useRound(ports);
+      user.useRound(ports, performance.now() + user.sliceMs);
     }
-    this.#using = NONE;
     this.#locked = NONE;
+    this.#unlock(ports);
+    this.#current = undefined;
+    for (const user of users) user.afterRound();
   }
 
   /**
@@ -132,8 +165,8 @@ export class LockScheduler {
   }
 
   readonly #schedule = (): void => {
-    if (this.#hasRound) return;
-    this.#hasRound = true;
+    if (this.#isScheduled) return;
+    this.#isScheduled = true;
     clearTimeout(this.#retry);
     setImmediate(this.#beginRound);
   };
@@ -143,15 +176,16 @@ export class LockScheduler {
     this.#schedule();
   });
 
-  /** A command that arrives later needs a later lock round: its client may have seen a write that this one precedes. */
+  /** Requests a round for the commands and users that are waiting now. Later ones need a later round: see `admits`. */
   readonly #beginRound = (): void => {
     // Waiting requests go first, and a shard with undelivered replies is not idle.
     this.#dispatcher.turn();
     const count = this.#tasks.length;
-    const users = this.#users;
+    const users = this.#next;
+    this.rounds++;
     const wanted = users.map((user) => user.beforeRound());
-    this.#users = [];
-    this.#isTaking = true;
+    this.#next = [];
+    this.#current = users;
     const ports = this.#dispatcher.ports.filter(
       (port) =>
         wanted.some((some) => some.includes(port)) || this.#tasks.some(({ command }) => command.ports.includes(port)),
@@ -164,19 +198,17 @@ export class LockScheduler {
     for (const { engine } of ports) engine.exports.reviewParts();
     let hasWorked = this.#runSlice(count, ports);
     this.#runUsers(users, ports);
-    this.#endRound(ports);
-    this.#isTaking = false;
-    for (const user of users) user.afterRound();
     if (this.#barriers.length !== 0 && !tasks.some(({ command }) => command.hasJob && command.request.writes)) {
       for (const send of this.#barriers.splice(0)) send();
       hasWorked = true;
     }
-    this.#hasRound = false;
-    if (tasks.length === 0 && this.#users.length === 0) return;
-    if (hasWorked || tasks.length > count || this.#users.length !== 0) this.#schedule();
+    this.#isScheduled = false;
+    if (tasks.length === 0 && this.#next.length === 0) return;
+    if (hasWorked || tasks.length > count || this.#next.length !== 0) this.#schedule();
     else this.#retryLater();
   }
 
+  /** All commands are blocked. Long locks tell when they end, but held keys do not, so those are polled. */
   #retryLater(): void {
     const longLocked = this.#tasks.map(({ command }) => command.ports.find((port) => port.isLongLocked));
     if (longLocked.includes(undefined)) this.#retry = setTimeout(this.#schedule, RETRY_MS).unref();
@@ -253,7 +285,7 @@ export class LockScheduler {
     return command.fail(`ERR a shard failed while it ran this command: ${error.message}`);
   }
 
-  #endRound(ports: readonly ShardPort[]): void {
+  #unlock(ports: readonly ShardPort[]): void {
     this.#shards.unlock(ports);
     this.#passNotes();
   }
