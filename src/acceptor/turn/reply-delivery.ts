@@ -15,12 +15,12 @@ import {
   REPLY_PART,
   REPLY_READY,
 } from '../../engine/layout/reply.js';
+import { readReferences } from '../../message/reply-records.js';
 import type { Connection } from '../connection/connection.js';
 import type { Part } from '../connection/exchange.js';
 import type { Gatherer } from '../connection/gather.js';
 import { INTERNAL } from '../shards/internal-connection.js';
 import { releaseReferences } from '../shards/reference.js';
-import { readReferences } from '../shards/reply-records.js';
 import type { ShardView } from '../shards/shard-view.js';
 import type { TurnVolume } from './turn-volume.js';
 

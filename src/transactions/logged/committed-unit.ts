@@ -9,7 +9,7 @@ import { notDeterministic } from '../../commands/deterministic.js';
 import type { Mark } from '../../message/commit.js';
 import { Failure } from '../../message/value.js';
 import type { ScriptHost, ScriptResult } from '../runner/run.js';
-import { ReplyBuilder } from '../scheduler/exec-replies.js';
+import { ExecReplies } from '../scheduler/exec-replies.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
 import type { FramesPart } from '../scripts/dry-run.js';
@@ -82,7 +82,7 @@ export function* runParts(
     guards.close(guard);
     if (!isIntact) return null;
   }
-  const reply = new ReplyBuilder(server.ports, client ?? { isGone: true, replyBytes: 0 });
+  const reply = new ExecReplies(server.ports, client ?? { isGone: true, replyBytes: 0 });
   const results: PartResult[] = [];
   if (inPlace !== undefined) yield* inPlace(undefined);
   for (const part of parts) {
@@ -114,7 +114,7 @@ function* avoidsHolds({ ports }: Parts, { session }: Execution, parts: readonly 
   return true;
 }
 
-function* runFrames({ session }: Execution, part: FramesPart, reply: ReplyBuilder): Steps<AcceptorReply> {
+function* runFrames({ session }: Execution, part: FramesPart, reply: ExecReplies): Steps<AcceptorReply> {
   const source = viewsOf(part);
   const end = part.frames.length;
   session.database = part.database;

@@ -27,7 +27,7 @@ import { Failure } from '../../message/value.js';
 import { encodeAnswer } from '../../request/measure.js';
 import { copyOf } from '../../wasm/copy.js';
 import { isPlain } from '../logged/admit.js';
-import { ReplyBuilder } from '../scheduler/exec-replies.js';
+import { ExecReplies } from '../scheduler/exec-replies.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
 import { routeOf } from '../session/routes.js';
@@ -78,7 +78,7 @@ class Burst implements Unit {
   readonly server: TransactionParts;
   readonly client: Client;
   readonly shards = new ShardSet();
-  readonly reply: ReplyBuilder;
+  readonly reply: ExecReplies;
   readonly #address: number;
   /** Opened only if it does not end at once. */
   slot: ReplySlot | undefined;
@@ -89,7 +89,7 @@ class Burst implements Unit {
     const { words } = server.acceptor.engine;
     this.server = server;
     this.client = client;
-    this.reply = new ReplyBuilder(server.ports);
+    this.reply = new ExecReplies(server.ports);
     this.#address = address;
     this.shards.low = words[(address + BURST_SHARDS) >>> 2] as number;
     this.shards.high = words[(address + BURST_SHARDS + 4) >>> 2] as number;

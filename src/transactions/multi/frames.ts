@@ -7,7 +7,7 @@ import { type Command, commandById } from '../../commands/table.js';
 import { FRAME_COMMAND } from '../../engine/layout/batch.js';
 import { wordsOfFrame } from '../../request/measure.js';
 import { noteIfSlow } from '../../request/timing.js';
-import type { ReplyBuilder } from '../scheduler/exec-replies.js';
+import type { ExecReplies } from '../scheduler/exec-replies.js';
 import type { Execution } from '../scheduler/execution.js';
 import type { TransactionParts } from './parts.js';
 
@@ -15,7 +15,7 @@ interface Owner {
   readonly server: TransactionParts;
   readonly client: Client;
   readonly shards: ShardSet;
-  readonly reply: ReplyBuilder;
+  readonly reply: ExecReplies;
 }
 
 /** Whether an unfinished command holds any key of its shards. */

@@ -3,7 +3,7 @@
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { Reference } from '../../acceptor/shards/reference.js';
 import type { MemoryViews } from '../../wasm/copy.js';
-import type { ReplyBuilder } from '../scheduler/exec-replies.js';
+import type { ExecReplies } from '../scheduler/exec-replies.js';
 
 const STEP_BYTES = 16 * 1024;
 const COPIED_MAX = 2048;
@@ -50,7 +50,7 @@ export class SplitReplies {
   }
 
   /** Each reply must be moved exactly once. Long parts are not copied. */
-  move(reply: number, to: ReplyBuilder): void {
+  move(reply: number, to: ExecReplies): void {
     const bounds = this.#bounds;
     const last = bounds[2 * reply + 2] as number;
     let start = bounds[2 * reply + 1] as number;

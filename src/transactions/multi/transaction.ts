@@ -12,7 +12,7 @@ import type { Watcher } from '../../clients/watcher.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { COMMAND_DENY_OOM } from '../../engine/layout/command.js';
 import { Failure } from '../../message/value.js';
-import { ReplyBuilder } from '../scheduler/exec-replies.js';
+import { ExecReplies } from '../scheduler/exec-replies.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
 import { WATCHES_PER_STEP } from '../watches.js';
@@ -26,7 +26,7 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
   readonly queue: CommandQueue;
   readonly watcher: Watcher | undefined;
   readonly shards: ShardSet;
-  readonly reply: ReplyBuilder;
+  readonly reply: ExecReplies;
   /** Replaces the reply. */
   failure: Failure | undefined;
   #hasBegun = false;
@@ -39,7 +39,7 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
     this.watcher = client.watcher;
     this.shards = queue.shards();
     if (this.watcher !== undefined) this.shards.addAll(this.watcher.shards);
-    this.reply = new ReplyBuilder(server.ports, client);
+    this.reply = new ExecReplies(server.ports, client);
     client.watcher = undefined;
     detachQueue(server, client.connection);
   }

@@ -26,7 +26,7 @@ interface Receiver {
   replyBytes: number;
 }
 
-export class ReplyBuilder implements ReplySink {
+export class ExecReplies implements ReplySink {
   readonly #ports: readonly ShardPort[];
   readonly #receiver: Receiver | undefined;
   #pieces: (Buffer | Reference)[] | undefined;

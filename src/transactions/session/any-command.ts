@@ -3,13 +3,14 @@
 import { type Command, commandById, commandId } from '../../commands/table.js';
 import { WRONG_ARITY } from '../../commands/texts/templates.js';
 import { UNDIVIDED_MAX } from '../../engine/layout/cross-shard.js';
-import { DIRECT_IN } from '../../engine/layout/memory.js';
+import { DIRECT_IN, DIRECT_OUT } from '../../engine/layout/memory.js';
 import { CALLS_FULL, CALLS_HELD, CONTEXT_DIVIDED, CONTEXT_UNCOUNTED } from '../../engine/layout/unit.js';
+import { payloadEnd } from '../../message/reply-records.js';
 import { binOf } from '../../partition/protocol/map.js';
 import type { Engine } from '../../wasm/engine.js';
+import { PAYLOAD } from './call-reply.js';
 import { KEYSPACE } from './keyspace.js';
 import type { OpenCall } from './open-call.js';
-import { PAYLOAD, payloadEnd } from './reply-builder.js';
 import { dividePairs, PER_STEP, routeOf, shardOf, sharesOf, slotOfKey } from './routes.js';
 import type { Argument, Steps } from './types.js';
 import { COPY_STEP, lengthOf, writeShortFrame } from './write-frame.js';
@@ -97,5 +98,5 @@ function runKey({ unit, reply }: OpenCall, shard: number, end: number, flags: nu
   if (result === CALLS_HELD) unit.host.held(shard);
   reply.addRecord(shard);
   if (result === CALLS_FULL) unit.checkJournal(shard);
-  return COPY_STEP / PER_STEP + (end - DIRECT_IN) + (payloadEnd(engine) - PAYLOAD);
+  return COPY_STEP / PER_STEP + (end - DIRECT_IN) + (payloadEnd(engine, DIRECT_OUT) - PAYLOAD);
 }

@@ -19,10 +19,11 @@ import { CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from '../../engine/layout/chunk.
 import { DIRECT_IN, DIRECT_OUT } from '../../engine/layout/memory.js';
 import { REPLY_COUNT } from '../../engine/layout/reply.js';
 import { CALLS_COMPLEX, CALLS_DONE, CALLS_HELD, CALLS_JOB } from '../../engine/layout/unit.js';
+import { payloadEnd, referenceCount } from '../../message/reply-records.js';
 import { copyBetween, type MemoryViews } from '../../wasm/copy.js';
 import { runCommand } from './any-command.js';
+import { PAYLOAD } from './call-reply.js';
 import type { OpenCall } from './open-call.js';
-import { PAYLOAD, payloadEnd, referenceCount } from './reply-builder.js';
 import { PER_STEP } from './routes.js';
 import type { Argument, ReplySink, Steps } from './types.js';
 import { COPY_STEP, SHORT_MAX, writeShortFrame } from './write-frame.js';
@@ -76,11 +77,11 @@ export class FrameRunner {
       const ran = engine.halves[(DIRECT_OUT + REPLY_COUNT) >> 1] as number;
       unit.sequence += ran;
       for (let i = 0; i < ran; i++) at += frameSize(source, at);
-      if (referenceCount(engine) !== 0) {
+      if (referenceCount(engine, DIRECT_OUT) !== 0) {
         reply.addRecord(shard);
         reply.moveTo(sink);
       } else if (ran !== 0) {
-        sink.write(engine, PAYLOAD, payloadEnd(engine));
+        sink.write(engine, PAYLOAD, payloadEnd(engine, DIRECT_OUT));
       }
       if (result === CALLS_HELD) unit.host.held(shard);
       if (unit.hasJournal) unit.checkJournal(shard);

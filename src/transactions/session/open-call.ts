@@ -9,12 +9,12 @@ import type { Command } from '../../commands/table.js';
 import { TEXTS } from '../../commands/texts.js';
 import { HOME_STAYS } from '../../engine/layout/cross-shard.js';
 import { DIRECT_IN, DIRECT_OUT, UNIT } from '../../engine/layout/memory.js';
-import { REPLY_FLAGS, REPLY_LAST } from '../../engine/layout/reply.js';
 import { CONTEXT_CROSS_SHARD, UNIT_PART } from '../../engine/layout/unit.js';
+import { isLastRecord, payloadEnd } from '../../message/reply-records.js';
 import { copyBetween, type MemoryViews } from '../../wasm/copy.js';
 import type { ShardLinks } from '../../wasm/cross-shard.js';
 import type { Engine } from '../../wasm/engine.js';
-import { PAYLOAD, payloadEnd, ReplyBuilder } from './reply-builder.js';
+import { CallReply, PAYLOAD } from './call-reply.js';
 import type { Share } from './routes.js';
 import type { Steps } from './types.js';
 import type { UnitShards } from './unit-shards.js';
@@ -24,7 +24,7 @@ const PART = UNIT + UNIT_PART;
 
 export class OpenCall implements ShardLinks {
   readonly unit: UnitShards;
-  readonly reply: ReplyBuilder;
+  readonly reply: CallReply;
   /** Array elements that KEYS has written. Its caller resets this. */
   elements = 0;
   /** The shards of the command, and the one that runs the handler. */
@@ -35,7 +35,7 @@ export class OpenCall implements ShardLinks {
 
   constructor(unit: UnitShards) {
     this.unit = unit;
-    this.reply = new ReplyBuilder(unit.engines);
+    this.reply = new CallReply(unit.engines);
   }
 
   /** Appends the command's reply. The first share is the home's. `flags` are CONTEXT_... */
@@ -94,7 +94,7 @@ export class OpenCall implements ShardLinks {
   /** Returns true when the command has ended. */
   #step(): boolean {
     const engine = this.unit.use(this.#home);
-    const { exports, halves } = engine;
+    const { exports } = engine;
     const nextHome = exports.runPart(PART, this.unit.nowMs);
     if (nextHome !== HOME_STAYS) {
       this.#home = nextHome;
@@ -102,8 +102,8 @@ export class OpenCall implements ShardLinks {
     }
     this.elements += exports.callElements();
     this.reply.addRecord(this.#home, this.#hasReplied);
-    this.#hasReplied ||= payloadEnd(engine) !== PAYLOAD;
-    const isLast = ((halves[(DIRECT_OUT + REPLY_FLAGS) >> 1] as number) & REPLY_LAST) !== 0;
+    this.#hasReplied ||= payloadEnd(engine, DIRECT_OUT) !== PAYLOAD;
+    const isLast = isLastRecord(engine, DIRECT_OUT);
     if (isLast) this.#close();
     for (const shard of this.#shards) this.unit.checkJournal(shard);
     return isLast;

@@ -16,9 +16,10 @@ import {
   UNDIVIDED_MAX,
 } from '../../../engine/layout/cross-shard.js';
 import { DIRECT_OUT, SCRATCH_LIST } from '../../../engine/layout/memory.js';
-import { REPLY_BYTES, REPLY_FLAGS, REPLY_HEADER, REPLY_LAST } from '../../../engine/layout/reply.js';
+import { REPLY_HEADER } from '../../../engine/layout/reply.js';
 import type { BatchHeader } from '../../../message/frames.js';
 import type { KeyNote } from '../../../message/notes.js';
+import { isLastRecord, payloadEnd, readReferences } from '../../../message/reply-records.js';
 import { copyBetween, type MemoryViews } from '../../../wasm/copy.js';
 import type { ShardLinks } from '../../../wasm/cross-shard.js';
 import type { Engine } from '../../../wasm/engine.js';
@@ -26,7 +27,6 @@ import { readWaitRequest, type WaitRequest } from '../../../wasm/waiting.js';
 import { chunksOf } from '../../connection/connection.js';
 import { OOM } from '../../scheduling/gate.js';
 import { type Reference, releaseReferences } from '../../shards/reference.js';
-import { readReferences } from '../../shards/reply-records.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 import type { FramedPart } from '../internal-requests.js';
 
@@ -191,18 +191,18 @@ export class CrossShardCommand implements ShardLinks {
 
   /** Takes the results of the step that the home has just run. */
   #collect(home: ShardPort): Progress {
-    const { exports, bytes, halves, unsigned, view } = home.engine;
+    const { exports, bytes, unsigned, view } = home.engine;
     if (this.request.mayWait === true) this.wait = readWaitRequest(view, unsigned);
     if (this.wait !== undefined) return this.#end();
     const start = DIRECT_OUT + REPLY_HEADER;
-    const end = start + (unsigned[(DIRECT_OUT + REPLY_BYTES) >> 2] as number);
+    const end = payloadEnd(home.engine, DIRECT_OUT);
     const references = readReferences(home, DIRECT_OUT);
     // The error of a job replaces the elements that it has written.
     if (this.hasJob && end > start && bytes[start] === MINUS) releaseReferences(this.reply.splice(0));
     const chunks = chunksOf({ shard: home.shard, from: bytes, start, end, references });
     if (this.reply.length === 0) this.reply = chunks;
     else for (const chunk of chunks) this.reply.push(chunk);
-    if (((halves[(DIRECT_OUT + REPLY_FLAGS) >> 1] as number) & REPLY_LAST) !== 0) return this.#end();
+    if (isLastRecord(home.engine, DIRECT_OUT)) return this.#end();
     this.hasJob = true;
     const pinsReads = exports.pinsReads((this.#parts[0] as Part).address) !== 0;
     for (const { port, address } of this.#parts) port.engine.exports.holdPart(address, pinsReads);

@@ -7,7 +7,7 @@ import { CONN_NO_TOUCH_FLAG } from '../../../engine/layout/connection.js';
 import { Failure } from '../../../message/value.js';
 import type { MemoryViews } from '../../../wasm/copy.js';
 import type { ScriptResult } from '../../runner/run.js';
-import { ReplyBuilder } from '../../scheduler/exec-replies.js';
+import { ExecReplies } from '../../scheduler/exec-replies.js';
 import type { Execution } from '../../scheduler/execution.js';
 import { discardingSink } from '../../scripts/dry-run.js';
 import { segmentAt } from '../../session/recording.js';
@@ -88,7 +88,7 @@ export function* replayOwn(
     if (inPlace !== undefined) yield* inPlace(undefined);
     for (let i = 0; i < parts.length; i++) {
       const part = parts[i] as Request['parts'][number];
-      const reply = 'frames' in part ? new ReplyBuilder(ports, client) : undefined;
+      const reply = 'frames' in part ? new ExecReplies(ports, client) : undefined;
       yield* replay(session, segments, ends[i - 1] ?? start, ends[i] as number, reply ?? discard);
       const result = part instanceof Failure ? part : (reply?.take() ?? (results[i] as ScriptResult));
       outcome.push(result);

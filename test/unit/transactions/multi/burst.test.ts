@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
 import { SplitReplies } from '../../../../src/transactions/multi/split-replies.js';
-import { ReplyBuilder } from '../../../../src/transactions/scheduler/exec-replies.js';
+import { ExecReplies } from '../../../../src/transactions/scheduler/exec-replies.js';
 import { request } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';
 import { heard, speaker } from '../../../support/transactions.js';
@@ -61,7 +61,7 @@ it('finds replies in chunks of any size', () => {
       all.subarray(i * size, (i + 1) * size),
     );
     const split = new SplitReplies(chunks);
-    const builder = new ReplyBuilder([]);
+    const builder = new ExecReplies([]);
     atOnce(split.index());
     for (let i = texts.length - 1; i >= 0; i--) split.move(i, builder);
     expect(builder.take().join('')).toBe([...texts].reverse().join(''));

@@ -1,17 +1,12 @@
-/** Collects a reply from several reply records (engine/layout/reply.ts). Long values stay pinned in their shards. */
+/**
+ * The reply of one command in a unit. A long command writes several reply records, and a command on several shards one
+ * on each: they are collected here. Long values stay pinned in their shards until the reply is moved, joined or
+ * cleared.
+ */
 import { TEXTS } from '../../commands/texts.js';
 import { DIRECT_OUT } from '../../engine/layout/memory.js';
-import {
-  REFERENCE_ADDRESS,
-  REFERENCE_AT,
-  REFERENCE_BLOB,
-  REFERENCE_LENGTH,
-  REFERENCE_SIZE,
-  REFERENCE_TEXT,
-  REPLY_BYTES,
-  REPLY_HEADER,
-  REPLY_REFERENCES,
-} from '../../engine/layout/reply.js';
+import { REPLY_HEADER } from '../../engine/layout/reply.js';
+import { payloadEnd, readReferences } from '../../message/reply-records.js';
 import { copyBetween, copyBytes, copyOf } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { PinnedBytes, Reply, ReplySink, Steps } from './types.js';
@@ -24,20 +19,12 @@ const TAIL_SIZE = 16 * 1024;
 const JOINED_MAX = 2 ** 30;
 const MINUS = 0x2d;
 
-export function payloadEnd({ words }: Engine): number {
-  return PAYLOAD + (words[(DIRECT_OUT + REPLY_BYTES) >> 2] as number);
-}
-
-export function referenceCount({ words }: Engine): number {
-  return words[(DIRECT_OUT + REPLY_REFERENCES) >> 2] as number;
-}
-
 /** The only error that can follow a part of a reply. */
 function isOutOfMemory(engine: Engine): boolean {
-  return engine.fixed.toString('latin1', PAYLOAD, payloadEnd(engine)) === TEXTS.OUT_OF_MEMORY;
+  return engine.fixed.toString('latin1', PAYLOAD, payloadEnd(engine, DIRECT_OUT)) === TEXTS.OUT_OF_MEMORY;
 }
 
-export class ReplyBuilder {
+export class CallReply {
   /** The reply is an error. */
   hasFailed = false;
   readonly #engines: readonly Engine[];
@@ -55,22 +42,14 @@ export class ReplyBuilder {
   /** Appends the shard's last record. An error replaces what came before. `continues`: it may begin inside a value. */
   addRecord(shard: number, continues = false): void {
     const engine = this.#engines[shard] as Engine;
-    const { unsigned } = engine;
-    const end = payloadEnd(engine);
+    const end = payloadEnd(engine, DIRECT_OUT);
     if (end !== PAYLOAD && engine.bytes[PAYLOAD] === MINUS && (!continues || isOutOfMemory(engine))) this.fail('');
     let done = PAYLOAD;
-    for (let i = referenceCount(engine) - 1; i >= 0; i--) {
-      const reference = ((end + 7) & ~7) + i * REFERENCE_SIZE;
-      const at = PAYLOAD + (unsigned[(reference + REFERENCE_AT) >> 2] as number);
-      this.#copy(engine, done, at);
-      done = at;
+    for (const { at, address, length, blob } of readReferences({ engine, epoch: 0 }, DIRECT_OUT)) {
+      this.#copy(engine, done, PAYLOAD + at);
+      done = PAYLOAD + at;
       this.#closeTail();
-      this.#chunks.push({
-        shard,
-        address: unsigned[(reference + REFERENCE_ADDRESS) >> 2] as number,
-        length: unsigned[(reference + REFERENCE_LENGTH) >> 2] as number,
-        blob: ((unsigned[(reference + REFERENCE_BLOB) >> 2] as number) & ~REFERENCE_TEXT) >>> 0,
-      });
+      this.#chunks.push({ shard, address, length, blob });
     }
     this.#copy(engine, done, end);
   }
