@@ -9,14 +9,12 @@ import type { ScriptHost, ScriptResult } from '../runner/run.js';
 import { AGAIN, type Logged } from '../scheduler/unit.js';
 import { SHUT_DOWN } from '../scripts/limits.js';
 import type { Program } from '../scripts/scripts.js';
-import type { ScriptRequest } from '../scripts/task.js';
 import type { Bodies } from './bodies.js';
 import { answersAt, type CommittedPart, type CommittedScript, runParts, submitWork } from './committed-unit.js';
 import { currentFunction } from './current-function.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
 import { BODY, FRAMES, FUNCTION, GUARD, ROOM, readUnits, type ScriptRecord, SETTINGS, UNIT } from './entry.js';
 import type { Guard, Guards } from './guards.js';
-import { ScriptBatch } from './level-4/script-batch.js';
 import { ScriptRoom } from './level-4/script-room.js';
 import { replayOf } from './replayed-batches.js';
 import type { Awaited, Outcome, Parts, Settings } from './types.js';
@@ -74,7 +72,6 @@ export class UnitApplier {
     const awaited = (number: number) => (entry.isOwn ? this.#proposer.take(number) : undefined);
     let parts: CommittedPart[] = [];
     let room = new ScriptRoom(Number.POSITIVE_INFINITY);
-    const scripts = new ScriptBatch(this.#server.executor);
     this.#bodies.age();
     const records = yield* readUnits(data);
     const settings = records.find((record) => record[0] === SETTINGS);
@@ -88,23 +85,17 @@ export class UnitApplier {
           this.#adopt(record[1]);
           break;
         case ROOM:
-          yield* scripts.submit(room);
           room = new ScriptRoom(record[1]);
           break;
         case FRAMES:
           parts.push({ database: record[1], protocol: record[2], frames: record[3] });
           break;
-        case UNIT: {
-          const unit = this.#unitOf(parts, record[2], logged, awaited(record[1]));
-          if (typeof unit === 'function' || !scripts.takes(unit)) yield* scripts.submit(room);
-          if (typeof unit === 'function') unit();
-          else scripts.add(unit);
+        case UNIT:
+          this.#submitUnit(parts, record[2], logged, awaited(record[1]));
           parts = [];
           break;
-        }
         case GUARD: {
           const [, number, id, deadline, keys] = record;
-          yield* scripts.submit(room);
           this.#submitGuard({ id, since: logged.timeMs, deadline: Number(deadline), keys }, logged, awaited(number));
           break;
         }
@@ -113,7 +104,6 @@ export class UnitApplier {
       }
       yield;
     }
-    yield* scripts.submit(room);
   }
 
   #adopt(json: string): Settings {
@@ -154,8 +144,7 @@ export class UnitApplier {
     return { code, flags };
   }
 
-  /** Returns a lone script's request, or else a function that submits the unit. */
-  #unitOf(parts: CommittedPart[], guard: string, logged: Logged, awaited?: Awaited): ScriptRequest | (() => void) {
+  #submitUnit(parts: CommittedPart[], guard: string, logged: Logged, awaited: Awaited | undefined): void {
     const server = this.#server;
     const client = awaited?.client.connection.closed === false ? awaited.client : undefined;
     const done = this.#begin(awaited);
@@ -163,22 +152,17 @@ export class UnitApplier {
     const [only] = all;
     if (only !== undefined && 'run' in only && all.length === 1 && guard === '' && awaited?.inPlace === undefined) {
       const { run, limits, ask, room } = only;
-      return {
-        client,
-        run,
-        logged,
-        limits,
-        ask,
-        done: (result, micros) => done([room.charge(result as ScriptResult | Failure)], micros),
-      };
+      const end = (result: unknown, micros: number): void =>
+        done([room.charge(result as ScriptResult | Failure)], micros);
+      server.executor.submit({ client, run, logged, limits, ask, done: end });
+      return;
     }
-    return () =>
-      submitWork(
-        server,
-        { client, logged },
-        (execution) => runParts(server, execution, all, this.#guards, guard, client, awaited?.inPlace),
-        done,
-      );
+    submitWork(
+      server,
+      { client, logged },
+      (execution) => runParts(server, execution, all, this.#guards, guard, client, awaited?.inPlace),
+      done,
+    );
   }
 
   #submitGuard(guard: Guard, logged: Logged, awaited: Awaited | undefined): void {

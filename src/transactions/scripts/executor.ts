@@ -67,12 +67,6 @@ export class ScriptExecutor implements ExecutorParts {
     return burst;
   }
 
-  /** Likewise for scripts of one entry, which may store `room` bytes together. Undefined if they would have to wait. */
-  tryLoggedBurst(requests: readonly ScriptRequest[], room: number): BurstOutcome | undefined {
-    const burst = new ScriptBurst(this, requests, undefined, room);
-    return this.units.tryNow(burst) ? burst : undefined;
-  }
-
   /** Runs a script within a unit that has all shards and no `hasHeldKeys`. The unit must await a promise. */
   runInside(execution: Execution, task: ScriptTask): ScriptOutcome | Promise<ScriptOutcome> {
     if (this.inline === undefined) return this.load().then(() => this.runInside(execution, task));
