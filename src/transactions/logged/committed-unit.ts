@@ -12,7 +12,7 @@ import type { ScriptHost, ScriptResult } from '../runner/run.js';
 import { ExecReplies } from '../scheduler/exec-replies.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
-import type { FramesPart } from '../scripts/dry-run.js';
+import { type FramesPart, viewsOf } from '../scripts/dry-run.js';
 import type { ScriptTask } from '../scripts/task.js';
 import type { Guards } from './guards.js';
 import type { ScriptRoom } from './level-4/script-room.js';
@@ -76,7 +76,7 @@ export function* runParts(
   client: Client | undefined,
   inPlace: InPlace | undefined,
 ): Work<Outcome | typeof AGAIN> {
-  if (!(yield* avoidsHolds(server, execution, parts))) return AGAIN;
+  if (execution.hasHeldKeys && !(yield* avoidsHolds(execution, parts))) return AGAIN;
   if (guard !== '') {
     const isIntact = yield* guards.isIntact(guard, execution.session.nowMs);
     guards.close(guard);
@@ -98,24 +98,17 @@ export function* runParts(
   return results;
 }
 
-function viewsOf({ frames }: FramesPart): { bytes: Uint8Array; view: DataView } {
-  return { bytes: frames, view: new DataView(frames.buffer, frames.byteOffset, frames.length) };
-}
-
-/** This node's long reads may still need their keys unchanged. */
-function* avoidsHolds({ ports }: Parts, { session }: Execution, parts: readonly CommittedPart[]): Steps<boolean> {
-  for (const { shard, engine } of ports) {
-    if (engine.exports.hasHolds() === 0) continue;
-    for (const part of parts) {
-      if (!('frames' in part) || !session.mayRun(shard, viewsOf(part), 0, part.frames.length)) return false;
-      yield;
-    }
+/** This node's long reads may still need their keys unchanged. A script does not name its keys, so it always waits. */
+function* avoidsHolds(execution: Execution, parts: readonly CommittedPart[]): Steps<boolean> {
+  for (const part of parts) {
+    if (!('frames' in part) || !execution.mayRun(viewsOf(part.frames), 0, part.frames.length)) return false;
+    yield;
   }
   return true;
 }
 
 function* runFrames({ session }: Execution, part: FramesPart, reply: ExecReplies): Steps<AcceptorReply> {
-  const source = viewsOf(part);
+  const source = viewsOf(part.frames);
   const end = part.frames.length;
   session.database = part.database;
   session.protocol = part.protocol;

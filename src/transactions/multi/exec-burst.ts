@@ -32,7 +32,7 @@ import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
 import { routeOf } from '../session/routes.js';
 import { isObserved } from './conditions.js';
-import { hasHolds, hasRoom, runFrames } from './frames.js';
+import { hasRoom, runFrames } from './frames.js';
 import type { TransactionParts } from './parts.js';
 import { SplitReplies } from './split-replies.js';
 import { execAbort } from './state.js';
@@ -99,8 +99,7 @@ class Burst implements Unit {
     const { engine } = this.server.acceptor;
     const start = this.#address + BURST_FRAMES;
     const end = engine.unsigned[(this.#address + BURST_FRAMES_END) >>> 2] as number;
-    if (hasHolds(this) && !execution.ports.every(({ shard }) => execution.session.mayRun(shard, engine, start, end)))
-      return AGAIN;
+    if (!execution.mayRun(engine, start, end)) return AGAIN;
     this.#hasBegun = this.#byte(BURST_NEEDS_MEMORY) === 0 || hasRoom(this, execution);
     return this.#hasBegun ? runWork(this.#run(execution, start, end)) : DONE;
   }

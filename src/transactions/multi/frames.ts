@@ -18,12 +18,6 @@ interface Owner {
   readonly reply: ExecReplies;
 }
 
-/** Whether an unfinished command holds any key of its shards. */
-export function hasHolds({ server, shards }: Owner): boolean {
-  for (const { shard, engine } of server.ports) if (shards.has(shard) && engine.exports.hasHolds() !== 0) return true;
-  return false;
-}
-
 export function hasRoom({ server, shards }: Owner, { session }: Execution): boolean {
   for (let shard = shards.next(0); shard >= 0; shard = shards.next(shard + 1)) {
     if (session.hasRoom(shard)) continue;

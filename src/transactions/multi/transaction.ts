@@ -16,7 +16,7 @@ import { ExecReplies } from '../scheduler/exec-replies.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
 import { WATCHES_PER_STEP } from '../watches.js';
-import { hasHolds, hasRoom } from './frames.js';
+import { hasRoom } from './frames.js';
 import type { TransactionParts } from './parts.js';
 import { detachQueue, execAbort } from './state.js';
 
@@ -71,7 +71,7 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
   }
 
   *#run(execution: Execution): Work<Progress> {
-    if (hasHolds(this) && !(yield* this.avoidsHolds(execution))) return AGAIN;
+    if (execution.hasHeldKeys && !(yield* this.avoidsHolds(execution))) return AGAIN;
     if (this.queue.has(COMMAND_DENY_OOM) && !hasRoom(this, execution)) {
       this.failure = execAbort(OOM);
       return DONE;
@@ -85,11 +85,10 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
   }
 
   /** Whether the commands need none of the keys that unfinished commands of other clients hold. */
-  protected *avoidsHolds({ session, ports }: Execution): Work<boolean> {
+  protected *avoidsHolds(execution: Execution): Work<boolean> {
     const { queue, server } = this;
     for (let segment = queue.segment(); segment !== undefined; segment = queue.segment(segment)) {
-      const { start, end } = segment;
-      if (!ports.every(({ shard }) => session.mayRun(shard, server.acceptor.engine, start, end))) return false;
+      if (!execution.mayRun(server.acceptor.engine, segment.start, segment.end)) return false;
       yield;
     }
     return true;

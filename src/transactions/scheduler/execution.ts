@@ -8,6 +8,7 @@ import { ShardSet } from '../../base/shard-set.js';
 import type { Client } from '../../clients/client.js';
 import { BATCH_LOGGED, BATCH_NO_TOUCH, BATCH_TRACK, PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
 import { CONN_NO_TOUCH_FLAG, CONN_TRACKED } from '../../engine/layout/connection.js';
+import type { MemoryViews } from '../../wasm/copy.js';
 import { Abort } from '../session/abort.js';
 import { recoverShard, Session } from '../session/session.js';
 import type { SessionHost } from '../session/types.js';
@@ -45,9 +46,24 @@ export class Execution implements SessionHost {
     return this.#server.ports.filter(({ shard }) => this.shards.has(shard));
   }
 
-  /** A unit with scripts inside must not start then: it can neither tell its keys in advance nor be undone. */
+  /**
+   * Whether an unfinished command of another client holds any key on the unit's shards. A transaction with scripts must
+   * not start then: it can neither tell its keys in advance nor be undone.
+   */
   get hasHeldKeys(): boolean {
-    return this.#server.ports.some(({ shard, engine }) => this.shards.has(shard) && engine.exports.hasHolds() !== 0);
+    for (const { shard, engine } of this.#server.ports) {
+      if (this.shards.has(shard) && engine.exports.hasHolds() !== 0) return true;
+    }
+    return false;
+  }
+
+  /** Whether the frames from `start` to `end` need no held key. Ask before the first of them: they cannot be undone. */
+  mayRun(source: MemoryViews, start: number, end: number): boolean {
+    for (const { shard, engine } of this.#server.ports) {
+      const hasHolds = this.shards.has(shard) && engine.exports.hasHolds() !== 0;
+      if (hasHolds && !this.session.mayRun(shard, source, start, end)) return false;
+    }
+    return true;
   }
 
   begin(locked: LockedShards, shards: ShardSet, client: Client | undefined, isLogged: boolean, nowMs: number): void {

@@ -1,5 +1,6 @@
 /** Runs a script, or a transaction with scripts, on a session that records its commands. On any thread. */
 
+import type { MemoryViews } from '../../wasm/copy.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
 import { Abort, type AbortReason } from '../session/abort.js';
 import type { Recording } from '../session/recording.js';
@@ -30,6 +31,10 @@ export interface PartsHost {
   step(isInsideFrame: boolean): void;
 }
 
+export function viewsOf(bytes: Uint8Array): MemoryViews {
+  return { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length) };
+}
+
 /** Drops replies. The session must own the shards. */
 export function discardingSink({ engines }: Session): ReplySink {
   return {
@@ -58,7 +63,7 @@ export function runParts(parts: readonly (TransactionPart | undefined)[], sessio
 
 function runFrames(part: FramesPart, session: Session, host: PartsHost): AbortReason | undefined {
   const { frames } = part;
-  const source = { bytes: frames, view: new DataView(frames.buffer, frames.byteOffset, frames.length) };
+  const source = viewsOf(frames);
   const sink = discardingSink(session);
   session.database = part.database;
   session.protocol = part.protocol;

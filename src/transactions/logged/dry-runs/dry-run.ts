@@ -12,7 +12,7 @@ import { copyBetween, type MemoryViews } from '../../../wasm/copy.js';
 import type { Code, ScriptRun } from '../../runner/run.js';
 import type { Execution } from '../../scheduler/execution.js';
 import { AGAIN, CLIENT_KILLED, DONE, type Logged, type Progress, REVISED, type Unit } from '../../scheduler/unit.js';
-import { type PartsRun, runParts, type TransactionPart } from '../../scripts/dry-run.js';
+import { type PartsRun, runParts, type TransactionPart, viewsOf } from '../../scripts/dry-run.js';
 import type { Inline } from '../../scripts/inline.js';
 import type { ScriptTask } from '../../scripts/task.js';
 import { Abort, type AbortReason } from '../../session/abort.js';
@@ -203,7 +203,7 @@ export class DryRun implements Unit {
       const { run, error } = yield* settled(server.executor.runDry(execution, task));
       if (run === undefined) return error as Failure;
       if (run.abort === 'killed') return this.#replace(request, run, error as Failure) ?? { ...run, abort: 'long' };
-      this.#segments = { bytes: run.segments, view: new DataView(run.segments.buffer) };
+      this.#segments = viewsOf(run.segments);
       return run;
     } finally {
       end();
@@ -298,9 +298,8 @@ export class DryRun implements Unit {
   /** The recording is reused before the entry is applied. */
   #ownSegments(): MemoryViews {
     if (this.#segments !== this.#owner.recorder.recording) return this.#segments;
-    const bytes = new Uint8Array(this.#end);
-    const copy = { bytes, view: new DataView(bytes.buffer) };
-    copyBetween(copy, 0, this.#segments, 0, bytes.length);
+    const copy = viewsOf(new Uint8Array(this.#end));
+    copyBetween(copy, 0, this.#segments, 0, this.#end);
     return copy;
   }
 

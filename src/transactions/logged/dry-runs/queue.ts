@@ -14,7 +14,7 @@ import type { Replication } from '../../../replication/replication.js';
 import type { MemoryViews } from '../../../wasm/copy.js';
 import type { Execution } from '../../scheduler/execution.js';
 import { AGAIN, type Logged } from '../../scheduler/unit.js';
-import { discardingSink } from '../../scripts/dry-run.js';
+import { discardingSink, viewsOf } from '../../scripts/dry-run.js';
 import type { ScriptRequest } from '../../scripts/task.js';
 import type { UpcomingKeys } from '../../scripts/upcoming-keys.js';
 import type { Bodies } from '../bodies.js';
@@ -167,7 +167,7 @@ export class DryRunQueue implements DryRunOwner {
   /** Submits the units of a committed entry. `begin` returns the function that ends one. */
   apply(data: Uint8Array, logged: Logged, begin: () => Done): void {
     const { server } = this;
-    const entry = { bytes: data, view: new DataView(data.buffer, data.byteOffset, data.length) };
+    const entry = viewsOf(data);
     const end = this.entries.read(entry);
     const draft = this.entries.sequenceOf(data) === this.#draftSequence ? this.#draft : undefined;
     if (draft === undefined) {

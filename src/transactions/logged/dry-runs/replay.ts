@@ -20,19 +20,12 @@ import type { Recorded, Request } from './types.js';
 const STEP_BYTES = 256 * 1024;
 
 /** Whether no long read of this node needs a key of the segments unchanged. */
-export function* avoidsHolds(
-  { session, ports }: Execution,
-  source: MemoryViews,
-  from: number,
-  to: number,
-): Steps<boolean> {
-  for (const { shard, engine } of ports) {
-    if (engine.exports.hasHolds() === 0) continue;
-    for (let at = from; at < to; yield) {
-      const { start, end } = segmentAt(source, at);
-      if (!session.mayRun(shard, source, start, end)) return false;
-      at = end;
-    }
+export function* avoidsHolds(execution: Execution, source: MemoryViews, from: number, to: number): Steps<boolean> {
+  if (!execution.hasHeldKeys) return true;
+  for (let at = from; at < to; yield) {
+    const { start, end } = segmentAt(source, at);
+    if (!execution.mayRun(source, start, end)) return false;
+    at = end;
   }
   return true;
 }
