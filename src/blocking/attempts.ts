@@ -51,8 +51,8 @@ export type AttemptParts = RequestParts & SchedulingParts & Pick<ClusterParts, '
 /** There is nothing to take. */
 export const WAIT = Symbol('wait');
 /** Another attempt must follow. */
-export const AGAIN = Symbol('again');
-export type Outcome = Answer | typeof WAIT | typeof AGAIN;
+export const RETRY = Symbol('retry');
+export type AttemptOutcome = Answer | typeof WAIT | typeof RETRY;
 
 /** A larger request is copied to the log in steps, so the next waiter's may overtake it. */
 const SHORT_MAX = 8192;
@@ -65,7 +65,7 @@ export class Attempts {
   }
 
   /** `served` is the place whose turn it is, if any. */
-  run(call: Call, served: Place | undefined): Outcome | Promise<Outcome> {
+  run(call: Call, served: Place | undefined): AttemptOutcome | Promise<AttemptOutcome> {
     const { locks, longChanges, replication } = this.#server;
     if (call.writes && replication() !== undefined) return this.#runLogged(call, served);
     const ended = call.writes ? longChanges.makeNow(() => locks.run(call)) : locks.run(call);
@@ -74,7 +74,7 @@ export class Attempts {
       : this.#outcomeOf(call, ended);
   }
 
-  #outcomeOf(call: Call, { error, reply, wait }: CrossShardCommand): Outcome {
+  #outcomeOf(call: Call, { error, reply, wait }: CrossShardCommand): AttemptOutcome {
     if (error !== undefined) return new Failure(error);
     if (wait === undefined) return new Pieces(reply);
     call.deadline ??= wait.timeoutMs === 0 ? Number.POSITIVE_INFINITY : performance.now() + wait.timeoutMs;
@@ -88,7 +88,7 @@ export class Attempts {
     return WAIT;
   }
 
-  #runLogged(call: Call, served: Place | undefined): Outcome | Promise<Outcome> {
+  #runLogged(call: Call, served: Place | undefined): AttemptOutcome | Promise<AttemptOutcome> {
     // Even a futile XREADGROUP creates its consumer, or notes that it was seen.
     const needsProbe = call.mayWait && (call.readsGroup ? call.wasLogged : call.deadline === undefined);
     if (!needsProbe) return this.#propose(call, served);
@@ -100,7 +100,7 @@ export class Attempts {
     return this.#afterProbe(call, probe, true);
   }
 
-  #afterProbe(call: Call, probe: CrossShardCommand, isInRound: boolean): Outcome | Promise<Outcome> {
+  #afterProbe(call: Call, probe: CrossShardCommand, isInRound: boolean): AttemptOutcome | Promise<AttemptOutcome> {
     const outcome = this.#outcomeOf(call, probe);
     if (call.isWithdrawn || !(call.readsGroup ? isNull(outcome) : outcome === WAIT)) return outcome;
     if (call.readsGroup || !isInRound || call.keyCount > HASHES_PER_STEP) return this.#propose(call);
@@ -109,12 +109,12 @@ export class Attempts {
   }
 
   /** A pop from several shards is narrowed to the key of `place`, because the whole log would wait for it. */
-  async #propose(call: Call, place?: Place): Promise<Outcome> {
+  async #propose(call: Call, place?: Place): Promise<AttemptOutcome> {
     const { acceptor, internal, replication } = this.#server;
     const { bytes, unsigned } = acceptor.engine;
     const { command, frame, frames } = call;
     const log = replication();
-    if (log === undefined) return AGAIN;
+    if (log === undefined) return RETRY;
     call.wasLogged = true;
     let shard = frames.length === 1 ? frames[0]?.shard : undefined;
     const isShort = (unsigned[(frame + FRAME_SIZE) >> 2] as number) <= SHORT_MAX && isWhole(bytes, frame);
@@ -135,7 +135,7 @@ export class Attempts {
       answer = await log.run(command, args ?? frame, call);
     }
     if (!call.mayWait || !isNull(answer)) return answer;
-    return call.readsGroup ? AGAIN : WAIT;
+    return call.readsGroup ? RETRY : WAIT;
   }
 }
 
@@ -144,7 +144,7 @@ function groupIn(args: readonly Uint8Array[]): string {
   return name === undefined ? '' : nameOf(name);
 }
 
-function isNull(outcome: Outcome): boolean {
+function isNull(outcome: AttemptOutcome): boolean {
   const first = outcome instanceof Pieces ? outcome.pieces[0] : undefined;
   return Buffer.isBuffer(first) && /^(?:_|[$*]-)/.test(first.toString('latin1', 0, 2));
 }

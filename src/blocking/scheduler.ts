@@ -12,7 +12,7 @@ import { Fifo } from '../base/fifo.js';
 import { type Answer, NO_REPLY } from '../clients/handler.js';
 import { wakes } from '../commands/blocking.js';
 import { WAITS_FOR_STREAM } from '../engine/layout/wait.js';
-import { AGAIN, type AttemptParts, Attempts, type Outcome, WAIT } from './attempts.js';
+import { type AttemptOutcome, type AttemptParts, Attempts, RETRY, WAIT } from './attempts.js';
 import type { Call, Place, WaitedKey } from './call.js';
 import { dependsOnMove, placeOfWoken } from './key-choice.js';
 import { type SleeperParts, Sleepers } from './sleepers.js';
@@ -299,7 +299,7 @@ export class Scheduler {
   }
 
   /** The group's other waiters are passed over meanwhile, since this one may take all entries. */
-  async #awaitConsumer(call: Call, key: WaitedKey | undefined, run: Promise<Outcome>): Promise<void> {
+  async #awaitConsumer(call: Call, key: WaitedKey | undefined, run: Promise<AttemptOutcome>): Promise<void> {
     if (key !== undefined) key.busyGroups = (key.busyGroups ?? new Set()).add(call.group);
     const outcome = await run;
     if (key?.busyGroups?.delete(call.group)) this.#makeReady(key);
@@ -312,7 +312,12 @@ export class Scheduler {
     return served === undefined ? this.#keys.of(call.frame) : [served.key];
   }
 
-  async #await(call: Call, cause: Call | undefined, keys: readonly WaitedKey[], run: Promise<Outcome>): Promise<void> {
+  async #await(
+    call: Call,
+    cause: Call | undefined,
+    keys: readonly WaitedKey[],
+    run: Promise<AttemptOutcome>,
+  ): Promise<void> {
     const since = this.#time;
     const hasLog = this.#hasLog;
     const count = hasLog ? call.count : 1;
@@ -331,13 +336,13 @@ export class Scheduler {
     this.#conclude(call, outcome);
   }
 
-  #conclude(call: Call, outcome: Outcome): void {
+  #conclude(call: Call, outcome: AttemptOutcome): void {
     const { missed } = call;
     call.missed = undefined;
-    if (outcome === AGAIN && call.lastAnswer === undefined) {
+    if (outcome === RETRY && call.lastAnswer === undefined) {
       call.state = 'queued';
       this.#resume(call);
-    } else if (outcome === WAIT || outcome === AGAIN) {
+    } else if (outcome === WAIT || outcome === RETRY) {
       this.#sleepers.sleep(call);
       missed?.forEach(this.#makeReady);
     } else {

@@ -14,9 +14,10 @@ import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
 import { type FramesPart, viewsOf } from '../scripts/dry-run.js';
 import type { ScriptTask } from '../scripts/task.js';
+import { NO_GUARD } from './entry.js';
 import type { Guards } from './guards.js';
 import type { ScriptRoom } from './level-4/script-room.js';
-import type { InPlace, Outcome, PartResult, Parts } from './types.js';
+import { type InPlace, NO_RESULTS, type Outcome, type PartResult, type Parts, WATCH_CHANGED } from './types.js';
 
 export type CommittedScript = ScriptTask & { readonly room: ScriptRoom };
 /** A Failure stands for a script that cannot be found. */
@@ -41,7 +42,7 @@ class WorkUnit implements Unit {
   readonly shards: ShardSet;
   readonly #work: LoggedWork;
   readonly #done: Done;
-  #outcome: Outcome = null;
+  #outcome: Outcome = NO_RESULTS;
 
   constructor(client: Client | undefined, logged: Logged, shards: ShardSet, work: LoggedWork, done: Done) {
     this.client = client;
@@ -53,10 +54,10 @@ class WorkUnit implements Unit {
 
   run(execution: Execution): Progress | Promise<Progress> {
     const result = runWork(this.#work(execution));
-    return result instanceof Promise ? result.then((settled) => this.#keep(settled)) : this.#keep(result);
+    return result instanceof Promise ? result.then((settled) => this.#progressOf(settled)) : this.#progressOf(result);
   }
 
-  #keep(result: Outcome | typeof AGAIN): Progress {
+  #progressOf(result: Outcome | typeof AGAIN): Progress {
     if (result === AGAIN) return AGAIN;
     this.#outcome = result;
     return DONE;
@@ -77,10 +78,10 @@ export function* runParts(
   inPlace: InPlace | undefined,
 ): Work<Outcome | typeof AGAIN> {
   if (execution.hasHeldKeys && !(yield* avoidsHolds(execution, parts))) return AGAIN;
-  if (guard !== '') {
+  if (guard !== NO_GUARD) {
     const isIntact = yield* guards.isIntact(guard, execution.session.nowMs);
     guards.close(guard);
-    if (!isIntact) return null;
+    if (!isIntact) return WATCH_CHANGED;
   }
   const reply = new ExecReplies(server.ports, client ?? { isGone: true, replyBytes: 0 });
   const results: PartResult[] = [];

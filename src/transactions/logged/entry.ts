@@ -22,6 +22,7 @@ import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { ENTRY_HEADER, ENTRY_KIND, LOG_UNITS } from '../../message/log-entry.js';
 import { textAt } from '../runner/convert/text.js';
 
+const PADDING = 0;
 export const BODY = 1;
 export const SETTINGS = 2;
 export const FRAMES = 3;
@@ -30,6 +31,9 @@ export const FUNCTION = 5;
 export const UNIT = 6;
 export const GUARD = 7;
 export const ROOM = 8;
+
+/** The guard of a UNIT record that runs without watches. */
+export const NO_GUARD = '';
 
 /** Strings have one byte per character. */
 export type UnitRecord =
@@ -54,8 +58,21 @@ export type ScriptRecord = readonly [
 
 type Field = UnitRecord[number];
 
-/** By tag: n for a number, t text, l texts, b bytes. */
-const SHAPES: readonly string[] = ['', 'tt', 't', 'nnb', 'nnnntll', 'nnnntll', 'nt', 'nttl', 'n'];
+const SCRIPT_FIELDS = ['u32', 'u32', 'u32', 'u32', 'text', 'texts', 'texts'] as const;
+
+/** The stored format: the types of each record's fields, by tag. `UnitRecord` names them. A row must never change. */
+const FIELDS: Readonly<Record<number, readonly ('u32' | 'text' | 'texts' | 'bytes')[]>> = {
+  [PADDING]: [],
+  [BODY]: ['text', 'text'],
+  [SETTINGS]: ['text'],
+  [FRAMES]: ['u32', 'u32', 'bytes'],
+  [SCRIPT]: SCRIPT_FIELDS,
+  [FUNCTION]: SCRIPT_FIELDS,
+  [UNIT]: ['u32', 'text'],
+  [GUARD]: ['u32', 'text', 'text', 'texts'],
+  [ROOM]: ['u32'],
+};
+
 /** Coding yields after this many bytes, or after a piece of a long field. */
 const STEP_BYTES = 4096;
 const PIECE_BYTES = 128 * 1024;
@@ -191,16 +208,16 @@ export function* readUnits(entry: Uint8Array): Steps<UnitRecord[]> {
   const records: UnitRecord[] = [];
   while (cursor.at < entry.length) {
     const tag = cursor.readNumber();
-    const shape = SHAPES[tag];
-    if (shape === undefined) throw new Error(`the log has a record of kind ${tag}, which this version does not know`);
-    const fields = new Array<unknown>(1 + shape.length);
+    const types = FIELDS[tag];
+    if (types === undefined) throw new Error(`the log has a record of kind ${tag}, which this version does not know`);
+    const fields = new Array<unknown>(1 + types.length);
     fields[0] = tag;
-    for (let i = 0; i < shape.length; i++) {
-      const kind = shape[i];
-      if (kind === 'l') fields[1 + i] = cursor.readFewTexts() ?? (yield* readTexts(cursor));
-      else fields[1 + i] = kind === 'n' ? cursor.readNumber() : cursor.readString(kind === 't');
+    for (let i = 0; i < types.length; i++) {
+      const type = types[i];
+      if (type === 'texts') fields[1 + i] = cursor.readFewTexts() ?? (yield* readTexts(cursor));
+      else fields[1 + i] = type === 'u32' ? cursor.readNumber() : cursor.readString(type === 'text');
     }
-    if (tag !== 0) records.push(fields as unknown as UnitRecord);
+    if (tag !== PADDING) records.push(fields as unknown as UnitRecord);
     if (cursor.endsStep()) yield;
   }
   return records;

@@ -14,7 +14,7 @@ import { submitWork } from './committed-unit.js';
 import { DryRunQueue } from './dry-runs/queue.js';
 import { type Guard, Guards } from './guards.js';
 import { Requests } from './requests.js';
-import type { Parts } from './types.js';
+import { NO_RESULTS, type Outcome, type Parts } from './types.js';
 import { UnitApplier } from './unit-applier.js';
 import { Proposer } from './unit-proposer.js';
 
@@ -113,7 +113,7 @@ export class LoggedUnits {
     if (!guards.isEmpty) {
       await this.#withShards(timeMs, function* () {
         intact = yield* guards.listIntact(Math.floor(timeMs));
-        return null;
+        return NO_RESULTS;
       });
     }
     return writeFields(this.#bodies, this.#server.scripts.cache, intact);
@@ -124,12 +124,12 @@ export class LoggedUnits {
     const guards = this.#guards;
     for (const guard of readFields(fields, this.#bodies, this.#server.scripts.cache)) {
       await this.#withShards(timeMs, function* () {
-        return (yield* guards.open(guard, Math.floor(timeMs))) ? null : AGAIN;
+        return (yield* guards.open(guard, Math.floor(timeMs))) ? NO_RESULTS : AGAIN;
       });
     }
   }
 
-  #withShards(timeMs: number, work: () => Steps<null | typeof AGAIN>): Promise<unknown> {
+  #withShards(timeMs: number, work: () => Steps<Outcome | typeof AGAIN>): Promise<unknown> {
     return new Promise((done) => submitWork(this.#server, { logged: { timeMs, sequence: 0 } }, work, done));
   }
 }

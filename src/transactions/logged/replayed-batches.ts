@@ -9,13 +9,14 @@ import { DIRECT_IN, DIRECT_OUT, DIRECT_OUT_SIZE } from '../../engine/layout/memo
 import { silence } from '../../message/commit.js';
 import { readSections } from '../../message/log-entry.js';
 import { AGAIN } from '../scheduler/unit.js';
+import { NO_RESULTS, type Outcome } from './types.js';
 
 /** The work of a LOG_BATCHES or LOG_TICK entry. It returns AGAIN while a shard's thread has to finish a job. */
 export function replayOf(
   ports: readonly ShardPort[],
   data: Uint8Array,
   nowMs: number,
-): () => Steps<null | typeof AGAIN> {
+): () => Steps<Outcome | typeof AGAIN> {
   const sections = readSections(data).map((section) => ({ ...section }));
   for (const { start, end } of sections) silence(data, start, end);
   return () => replay(ports, data, sections, nowMs);
@@ -27,14 +28,14 @@ function* replay(
   data: Uint8Array,
   sections: readonly { readonly shard: number; start: number; readonly end: number }[],
   nowMs: number,
-): Steps<null | typeof AGAIN> {
+): Steps<Outcome | typeof AGAIN> {
   for (const section of sections) {
     const port = ports[ports.length === 1 ? 0 : section.shard] as ShardPort;
     section.start += run(port, data.subarray(section.start, section.end), nowMs);
     if (port.engine.exports.suspendedLogged() !== 0) return AGAIN;
   }
   yield;
-  return null;
+  return NO_RESULTS;
 }
 
 /** Returns the bytes consumed. */

@@ -20,15 +20,19 @@ import { admitTransaction, isPlain } from './admit.js';
 import { ClientOrder, type Pipeline, type Way } from './client-order.js';
 import { currentRun } from './current-function.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
+import { NO_GUARD } from './entry.js';
 import { describeWatches } from './guards.js';
 import type { LoggedTransaction } from './transaction.js';
-import type { Outcome, Parts } from './types.js';
+import { hasResults, type Outcome, type Parts, WATCH_CHANGED } from './types.js';
 import type { Proposer } from './unit-proposer.js';
 import type { WritingScripts } from './writing-scripts.js';
 
 const A_READ = commandByName('get') as Command;
 const KILLED = new Failure(CLIENT_KILLED);
 const NOT_GUARDED = new Failure('CLUSTERDOWN the watched keys could not be checked in time: the write was not done');
+
+/** The outcome of a transaction that is not to be proposed. Undefined if nothing stops it. */
+type Stop = Failure | typeof WATCH_CHANGED | undefined;
 
 export class Requests {
   readonly #server: Parts;
@@ -117,14 +121,15 @@ export class Requests {
     const client = request.client as Client;
     const way = this.#writingWay;
     const settle = (outcome: Outcome, micros: number): void => {
-      const result = (outcome instanceof Failure ? outcome : outcome?.[0]) as ScriptResult | Failure;
+      const result = (hasResults(outcome) ? outcome[0] : outcome) as ScriptResult | Failure;
       this.#writers.note(run, !(result instanceof Failure) && result.hasWritten === true);
       request.done(result, micros);
       pipeline.end();
     };
     const refusal = client.isKilled ? KILLED : this.#levelRefusal('a script that writes');
     if (refusal !== undefined) settle(refusal, 0);
-    else if (way === 'entry') this.#proposer.unit([{ run }], '', { client, isMonitored: run.isMonitored, settle });
+    else if (way === 'entry')
+      this.#proposer.unit([{ run }], NO_GUARD, { client, isMonitored: run.isMonitored, settle });
     else this.#dryRuns.add({ client, parts: [{ run }], script: run, isLong: this.#isLong(run), settle });
     pipeline.pass(way);
   }
@@ -142,7 +147,7 @@ export class Requests {
   transact(transaction: LoggedTransaction): Promise<Outcome> {
     const { client, parts, watcher, inPlace } = transaction;
     const refusal = this.#levelRefusal('a transaction that writes');
-    if (refusal !== undefined || watcher?.isWritten === true) return Promise.resolve(refusal ?? null);
+    if (refusal !== undefined || watcher?.isWritten === true) return Promise.resolve(refusal ?? WATCH_CHANGED);
     const script = parts.find((part) => 'run' in part)?.run;
     // Where an entry is committed at once, a transaction loses nothing by waiting for its turn with the scripts.
     const isQueued = (): boolean => script !== undefined || (this.commitsAlone && parts.every(isPlain));
@@ -183,23 +188,23 @@ export class Requests {
       if (typeof admitted === 'number') admission.release(admitted);
       end(outcome);
     };
-    let guard: string | null | Failure = admitted instanceof Failure ? admitted : '';
-    if (client.isKilled) guard = KILLED;
-    if (guard === '' && watcher !== undefined) guard = await this.#guard(client, watcher);
+    const guard = watcher === undefined ? NO_GUARD : randomUUID();
+    let stop: Stop = admitted instanceof Failure ? admitted : undefined;
+    if (client.isKilled) stop = KILLED;
+    if (stop === undefined && watcher !== undefined) stop = await this.#openGuard(guard, client, watcher);
     const isMonitored = parts.some((part) => 'run' in part && part.run.isMonitored);
-    if (typeof guard === 'string') this.#proposer.unit(parts, guard, { client, isMonitored, inPlace, settle });
-    else settle(guard);
+    if (stop === undefined) this.#proposer.unit(parts, guard, { client, isMonitored, inPlace, settle });
+    else settle(stop);
   }
 
-  /** Resolves to the id of an open guard, or to the transaction's outcome. */
-  async #guard(client: Client, watcher: Watcher): Promise<string | null | Failure> {
-    const id = randomUUID();
+  /** Logs a guard with this id for the watcher's keys (guards.ts), and resolves when it has been applied. */
+  async #openGuard(id: string, client: Client, watcher: Watcher): Promise<Stop> {
     const guard = { id, ...(await this.#server.slices.run(describeWatches(watcher))) };
     const outcome = await new Promise<Outcome>((settle) => this.#proposer.guard(guard, { client, watcher, settle }));
     if (outcome instanceof Failure) return outcome.text.startsWith('UNKNOWNOUTCOME') ? NOT_GUARDED : outcome;
-    if (outcome !== null) return id;
+    if (outcome !== WATCH_CHANGED) return undefined;
     // An empty transaction closes the guard.
     this.#proposer.unit([], id, { client, settle: () => {} });
-    return null;
+    return WATCH_CHANGED;
   }
 }

@@ -32,8 +32,17 @@ export type Settings = Pick<ScriptRun & ScriptTask, 'user' | 'conditions' | 'lim
 
 export type PartResult = AcceptorReply | ScriptResult | Failure;
 
-/** A result for each part; null if a watched key has changed; or why the log has not confirmed the unit. */
-export type Outcome = readonly PartResult[] | null | Failure;
+/** The transaction has not run, because a watched key has changed. EXEC then replies null. */
+export const WATCH_CHANGED = Symbol('a watched key has changed');
+/** The outcome of logged work that has run and has nothing to report, such as a guard or another node's entry. */
+export const NO_RESULTS: readonly PartResult[] = [];
+
+/** A result for each part if the unit has run. A Failure says why it was refused, or why the log has not confirmed it. */
+export type Outcome = readonly PartResult[] | typeof WATCH_CHANGED | Failure;
+
+export function hasResults(outcome: Outcome): outcome is readonly PartResult[] {
+  return Array.isArray(outcome);
+}
 
 /**
  * Runs the acceptor's commands of a transaction in their place, on its client's node. It is called before the first part,

@@ -13,11 +13,30 @@ import type { Bodies } from './bodies.js';
 import { answersAt, type CommittedPart, type CommittedScript, runParts, submitWork } from './committed-unit.js';
 import { currentFunction } from './current-function.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
-import { BODY, FRAMES, FUNCTION, GUARD, ROOM, readUnits, type ScriptRecord, SETTINGS, UNIT } from './entry.js';
+import {
+  BODY,
+  FRAMES,
+  FUNCTION,
+  GUARD,
+  NO_GUARD,
+  ROOM,
+  readUnits,
+  type ScriptRecord,
+  SETTINGS,
+  UNIT,
+} from './entry.js';
 import type { Guard, Guards } from './guards.js';
 import { ScriptRoom } from './level-4/script-room.js';
 import { replayOf } from './replayed-batches.js';
-import type { Awaited, Outcome, Parts, Settings } from './types.js';
+import {
+  type Awaited,
+  hasResults,
+  NO_RESULTS,
+  type Outcome,
+  type Parts,
+  type Settings,
+  WATCH_CHANGED,
+} from './types.js';
 import type { Proposer } from './unit-proposer.js';
 
 const NO_BODY = new Failure('TRYAGAIN The script has not run, because too many new scripts were logged at once');
@@ -150,7 +169,13 @@ export class UnitApplier {
     const done = this.#begin(awaited);
     const all = awaited?.isMonitored === true ? parts.map(monitored) : parts;
     const [only] = all;
-    if (only !== undefined && 'run' in only && all.length === 1 && guard === '' && awaited?.inPlace === undefined) {
+    if (
+      only !== undefined &&
+      'run' in only &&
+      all.length === 1 &&
+      guard === NO_GUARD &&
+      awaited?.inPlace === undefined
+    ) {
       const { run, limits, ask, room } = only;
       const end = (result: unknown, micros: number): void =>
         done([room.charge(result as ScriptResult | Failure)], micros);
@@ -171,14 +196,16 @@ export class UnitApplier {
 
   *#openGuard(guard: Guard, { timeMs }: Logged, awaited: Awaited | undefined): Steps<Outcome | typeof AGAIN> {
     if (!(yield* this.#guards.open(guard, timeMs))) return AGAIN;
-    return awaited?.watcher && (yield* this.#server.watches.areUnchanged(awaited.watcher, timeMs)) ? [] : null;
+    // Only the client's node knows what has happened to the keys between WATCH and this entry.
+    if (awaited?.watcher === undefined) return NO_RESULTS;
+    return (yield* this.#server.watches.areUnchanged(awaited.watcher, timeMs)) ? NO_RESULTS : WATCH_CHANGED;
   }
 
   /** Returns the function that ends the unit. */
   #begin(awaited: Awaited | undefined): (outcome: Outcome, micros: number) => void {
     this.#unfinished++;
     return (outcome, micros) => {
-      const results = outcome instanceof Failure ? [] : (outcome ?? []);
+      const results = hasResults(outcome) ? outcome : NO_RESULTS;
       // This node is stopping, and lacks the unit's writes. Its log must not advance, or a snapshot would lose them.
       if (outcome instanceof Failure || results.includes(SHUT_DOWN)) this.#onFinished = undefined;
       if (awaited !== undefined) awaited.settle(outcome, micros);

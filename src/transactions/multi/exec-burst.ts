@@ -27,6 +27,7 @@ import { Failure } from '../../message/value.js';
 import { encodeAnswer } from '../../request/measure.js';
 import { copyOf } from '../../wasm/copy.js';
 import { isPlain } from '../logged/admit.js';
+import { hasResults } from '../logged/types.js';
 import { ExecReplies } from '../scheduler/exec-replies.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
@@ -121,7 +122,7 @@ class Burst implements Unit {
     }
     this.#hasBegun = true;
     void server.loggedUnits.requests.transact({ client, parts: [part], watcher: undefined }).then(async (outcome) => {
-      const arranging = outcome instanceof Failure ? undefined : runWork(this.#arrange(outcome?.[0] as AcceptorReply));
+      const arranging = hasResults(outcome) ? runWork(this.#arrange(outcome[0] as AcceptorReply)) : undefined;
       if (arranging instanceof Promise) await arranging;
       client.replyBytes = 0;
       this.end(outcome instanceof Failure ? outcome.text : undefined, 0);

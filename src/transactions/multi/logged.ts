@@ -17,7 +17,7 @@ import { copyArguments } from '../../replication/frame-copy.js';
 import { readInteger } from '../../request/arguments.js';
 import { copyOf } from '../../wasm/copy.js';
 import { isFlush } from '../eval/script-command.js';
-import type { InPlace, Outcome, PartResult } from '../logged/types.js';
+import { hasResults, type InPlace, type Outcome, type PartResult, WATCH_CHANGED } from '../logged/types.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
 import type { TransactionPart } from '../scripts/dry-run.js';
 import { NO_SCRIPT } from '../scripts/scripts.js';
@@ -74,8 +74,8 @@ function propose(
 /** If not, it sets the reply. The log's error is no EXECABORT: the outcome may be unknown. */
 function hasRun(transaction: Transaction, outcome: Outcome): outcome is readonly PartResult[] {
   if (outcome instanceof Failure) transaction.failure = outcome;
-  else if (outcome === null) transaction.replyNull();
-  return Array.isArray(outcome);
+  else if (outcome === WATCH_CHANGED) transaction.replyNull();
+  return hasResults(outcome);
 }
 
 /** Frames of the queue: those of a part, which may be a script, or a SCRIPT EXISTS with its answer. */

@@ -17,7 +17,7 @@ import type { Inline } from '../../scripts/inline.js';
 import type { ScriptTask } from '../../scripts/task.js';
 import { Abort, type AbortReason } from '../../session/abort.js';
 import { currentRun } from '../current-function.js';
-import type { Outcome, PartResult } from '../types.js';
+import { type Outcome, type PartResult, WATCH_CHANGED } from '../types.js';
 import type { DirectParts } from './direct-burst.js';
 import { avoidsHolds, mayShareUnit, replayOwn, senderOf } from './replay.js';
 import type { Draft, Recorded, Request } from './types.js';
@@ -154,12 +154,12 @@ export class DryRun implements Unit {
     return this.#log.lane.end.tail === undefined || mayShareUnit(server, last, request);
   }
 
-  /** Null if a watched key has changed. */
-  *#refusalOf({ client, watcher }: Request, { session }: Execution): Work<Failure | null | undefined> {
+  /** The outcome of a request that must not run. Undefined if it may. */
+  *#refusalOf({ client, watcher }: Request, { session }: Execution): Work<Outcome | undefined> {
     if (client.isKilled) return KILLED;
     return watcher === undefined || (yield* this.#owner.server.watches.areUnchanged(watcher, session.nowMs))
       ? undefined
-      : null;
+      : WATCH_CHANGED;
   }
 
   #runHere(request: Request, execution: Execution): PartsRun {

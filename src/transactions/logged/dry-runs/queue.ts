@@ -19,7 +19,7 @@ import type { ScriptRequest } from '../../scripts/task.js';
 import type { UpcomingKeys } from '../../scripts/upcoming-keys.js';
 import type { Bodies } from '../bodies.js';
 import { type Done, submitWork } from '../committed-unit.js';
-import type { Outcome, PartResult, Parts } from '../types.js';
+import { NO_RESULTS, type Outcome, type PartResult, type Parts } from '../types.js';
 import { WritingScripts } from '../writing-scripts.js';
 import { DirectBurst } from './direct-burst.js';
 import { DryRun, type DryRunOwner, type DryRunResult } from './dry-run.js';
@@ -194,7 +194,7 @@ export class DryRunQueue implements DryRunOwner {
     function* work(execution: Execution): Work<Outcome | typeof AGAIN> {
       if (!(yield* avoidsHolds(execution, segments, requests[0]?.start ?? 0, last.ends.at(-1) ?? 0))) return AGAIN;
       outcomes = yield* replayOwn(server, execution, segments, requests);
-      return null;
+      return NO_RESULTS;
     }
     submitWork(server, { client: senderOf(requests), logged }, work, (outcome, micros) => {
       if (last === draft.requests.at(-1)) this.#noteApplied(draft);
@@ -243,8 +243,8 @@ function refuse(requests: readonly Request[], error: string): void {
   for (const request of requests) request.settle(failure, 0);
 }
 
-function* replayOthers(execution: Execution, entry: MemoryViews, end: number): Work<null | typeof AGAIN> {
+function* replayOthers(execution: Execution, entry: MemoryViews, end: number): Work<Outcome | typeof AGAIN> {
   if (!(yield* avoidsHolds(execution, entry, WRITES_SEGMENTS, end))) return AGAIN;
   yield* replay(execution.session, entry, WRITES_SEGMENTS, end, discardingSink(execution.session));
-  return null;
+  return NO_RESULTS;
 }
