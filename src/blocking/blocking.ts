@@ -3,7 +3,7 @@
  * that clients wait for (engine/wait/route.ts). The calls of one turn share a lock round of their shards, and are answered
  * after it.
  *
- * Next: scheduler.ts.
+ * Next: call-order.ts.
  */
 
 import type { CommandQueue } from '../acceptor/connection/command-queue.js';
@@ -17,7 +17,7 @@ import { WAITS } from '../engine/layout/memory.js';
 import { DIVERTED_WRITES, DIVERTS_ALL, DIVERTS_NONE, DIVERTS_WAKING, NOTE_ALL_READY } from '../engine/layout/wait.js';
 import { Failure } from '../message/value.js';
 import type { Call } from './call.js';
-import { REPLIES_PER_SLICE, Scheduler, type SchedulerParts } from './scheduler.js';
+import { CallOrder, type CallParts, REPLIES_PER_SLICE } from './call-order.js';
 import { WaitedKeys } from './waited-keys.js';
 
 export interface BlockingParts {
@@ -27,8 +27,8 @@ export interface BlockingParts {
 export class Blocking implements LockUser {
   readonly sliceMs = 0.2;
   readonly keys: WaitedKeys;
-  readonly #server: SchedulerParts;
-  readonly #scheduler: Scheduler;
+  readonly #server: CallParts;
+  readonly #order: CallOrder;
   /** Unanswered calls, by shard. */
   readonly #calls: Int32Array;
   #isSendScheduled = false;
@@ -37,11 +37,11 @@ export class Blocking implements LockUser {
   #signalling = 0;
   readonly #afterSignals: (() => void)[] = [];
 
-  constructor(server: SchedulerParts) {
+  constructor(server: CallParts) {
     this.#server = server;
     this.#calls = new Int32Array(server.ports.length);
     this.keys = new WaitedKeys(server.acceptor.engine, server.ports);
-    this.#scheduler = new Scheduler(server, this.keys, this.#schedule);
+    this.#order = new CallOrder(server, this.keys, this.#schedule);
     server.acceptor.engine.mayWake = (id, command, low, high) => {
       const { lastRead } = server.acceptor.connections[id] as Connection;
       return wakes(commandById(command) as Command) && this.keys.find(low, high)?.hasWaiterSince(lastRead) === true;
@@ -63,7 +63,7 @@ export class Blocking implements LockUser {
 
   /** Whether waiters have been woken and not yet been served. With a log, that lasts until their pops are applied. */
   get isServing(): boolean {
-    return this.#scheduler.isServing || this.#signalling !== 0;
+    return this.#order.isServing || this.#signalling !== 0;
   }
 
   /**
@@ -71,7 +71,7 @@ export class Blocking implements LockUser {
    * delay that. The call comes in a microtask, so no shard is locked then.
    */
   whenServed(callback: () => void): void {
-    if (this.#signalling === 0) this.#scheduler.whenServed(callback);
+    if (this.#signalling === 0) this.#order.whenServed(callback);
     else this.#afterSignals.push(callback);
   }
 
@@ -97,11 +97,11 @@ export class Blocking implements LockUser {
   expectSignals(sender: Connection | undefined): () => void {
     if (!this.hasWaiters) return () => {};
     this.#signalling++;
-    this.#scheduler.isPaused = true;
+    this.#order.isPaused = true;
     this.holdWhileServing(sender);
     return () => {
       if (--this.#signalling !== 0) return;
-      this.#scheduler.isPaused = false;
+      this.#order.isPaused = false;
       for (const callback of this.#afterSignals.splice(0)) this.whenServed(callback);
       this.serveNow();
       this.#schedule();
@@ -125,7 +125,7 @@ export class Blocking implements LockUser {
 
   /** Whether waiters are about to be served. */
   get hasReadyKeys(): boolean {
-    return this.#scheduler.hasReadyKeys;
+    return this.#order.hasReadyKeys;
   }
 
   /** Serves them before any other request, if their shards are idle. `sender` has sent the unit that woke them. */
@@ -152,7 +152,7 @@ export class Blocking implements LockUser {
       void this.#startLater(call, rest);
       return;
     }
-    this.#scheduler.add(call);
+    this.#order.add(call);
     if (isUrgent) {
       dispatcher.turn();
       if (locks.runNow(this)) return;
@@ -165,10 +165,10 @@ export class Blocking implements LockUser {
     try {
       await this.#server.replication()?.confirmed();
     } catch (error) {
-      this.#scheduler.end(call, new Failure((error as Error).message));
+      this.#order.end(call, new Failure((error as Error).message));
       return;
     }
-    this.#scheduler.add(call);
+    this.#order.add(call);
     this.#schedule();
   }
 
@@ -179,21 +179,21 @@ export class Blocking implements LockUser {
       return;
     }
     const key = this.keys.find(view.getInt32(at, true), view.getInt32(at + 4, true));
-    if (key !== undefined) this.#scheduler.signal(key);
+    if (key !== undefined) this.#order.signal(key);
   }
 
   /** Any key may have changed. */
   signalAll(): void {
     this.#updateFramer();
-    if (!this.keys.isEmpty) void this.#server.slices.run(this.keys.forEach(this.#scheduler.signal));
+    if (!this.keys.isEmpty) void this.#server.slices.run(this.keys.forEach(this.#order.signal));
   }
 
   readonly #schedule = (): void => {
     const { locks } = this.#server;
     if (locks.hasRoundFor(this)) return;
-    if (this.#scheduler.hasWork) {
+    if (this.#order.hasWork) {
       locks.runLater(this);
-    } else if (this.#scheduler.finished.size !== 0 && !this.#isSendScheduled) {
+    } else if (this.#order.finished.size !== 0 && !this.#isSendScheduled) {
       this.#isSendScheduled = true;
       setImmediate(() => {
         this.#isSendScheduled = false;
@@ -208,7 +208,7 @@ export class Blocking implements LockUser {
   }
 
   useRound(_ports: readonly ShardPort[], until: number): void {
-    this.#scheduler.run(until);
+    this.#order.run(until);
   }
 
   afterRound(): void {
@@ -217,7 +217,7 @@ export class Blocking implements LockUser {
 
   #send(): void {
     const { acceptor, dispatcher } = this.#server;
-    const { finished } = this.#scheduler;
+    const { finished } = this.#order;
     for (let sent = 0; sent < 2 * REPLIES_PER_SLICE && finished.size !== 0; sent++) {
       const call = finished.shift() as Call;
       this.#count(call, -1);

@@ -8,7 +8,7 @@ import { EVAL_HANDLERS } from '../transactions/eval/eval.js';
 import { SCRIPT_CHANGE_HANDLERS, SCRIPT_HANDLERS } from '../transactions/eval/script-command.js';
 import { FUNCTION_CHANGE_HANDLERS } from '../transactions/functions/change.js';
 import { FUNCTION_SHOW_HANDLERS } from '../transactions/functions/show.js';
-import { withTransactions } from '../transactions/multi/index.js';
+import { withTransactions } from '../transactions/multi/multi.js';
 import { ACL_HANDLERS } from './acl/index.js';
 import { CLIENT_HANDLERS } from './client/client.js';
 import { CONNECTION_HANDLERS } from './client/connection.js';

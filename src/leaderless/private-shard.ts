@@ -3,7 +3,7 @@
 import { type Command, commandByFullName } from '../commands/table.js';
 import { PAGE } from '../engine/layout/memory.js';
 import { POLICY_NONE } from '../engine/layout/policy.js';
-import type { Argument, Reply, SessionHost } from '../transactions/session/types.js';
+import type { Argument, Reply, SessionHost } from '../transactions/session/contract.js';
 import { Engine, type HashKey, reserveMemory } from '../wasm/engine.js';
 
 const RESERVE_PAGES = 4096;

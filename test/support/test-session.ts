@@ -3,8 +3,8 @@
 import { type Command, commandByName, subcommandByName } from '../../src/commands/table.js';
 import { ARG_EXTERNAL, EXTERNAL_MIN, FRAME_EXTERNALS, FRAME_HEADER } from '../../src/engine/layout/batch.js';
 import { CHUNK_HEADER } from '../../src/engine/layout/chunk.js';
+import type { ReplySink, UnitSettings } from '../../src/transactions/session/contract.js';
 import { Session } from '../../src/transactions/session/session.js';
-import type { ReplySink, Unit } from '../../src/transactions/session/types.js';
 import type { MemoryViews } from '../../src/wasm/copy.js';
 import { type Arg, bytesOf } from './resp.js';
 import type { Stack } from './stack.js';
@@ -35,7 +35,7 @@ export class TestSession extends Session {
   }
 
   /** Begins a unit with a journal. */
-  start(unit: Partial<Unit> = {}): this {
+  start(unit: Partial<UnitSettings> = {}): this {
     this.acquired = [];
     this.stepsLeft = Number.POSITIVE_INFINITY;
     this.begin({ connection: 1, flags: 0, database: 0, protocol: 2, nowMs: this.#stack.clock.now(), ...unit });

@@ -39,7 +39,7 @@ import {
   UNIT,
   type UnitRecord,
   writeUnits,
-} from '../../transactions/logged/entry.js';
+} from '../../transactions/logged/units-entry.js';
 import { segmentAt } from '../../transactions/session/recording.js';
 
 /** A command's line shows this many arguments, and this many bytes of each. */

@@ -43,7 +43,7 @@ import { QuickScripts } from '../../transactions/eval/quick.js';
 import { Libraries } from '../../transactions/functions/libraries.js';
 import { LoggedUnits } from '../../transactions/logged/logged-units.js';
 import { takeBursts } from '../../transactions/multi/exec-burst.js';
-import { quickExec, quickMulti } from '../../transactions/multi/quick.js';
+import { quickExec, quickMulti } from '../../transactions/multi/quick-exec.js';
 import { endWatching } from '../../transactions/multi/state.js';
 import { Scripts } from '../../transactions/scripts/scripts.js';
 import { Watches } from '../../transactions/watches.js';

@@ -8,11 +8,13 @@ import { type Answer, type CommandContext, Displaced, type Handlers, NO_REPLY, P
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import { Failure } from '../../message/value.js';
+import type { LoggedUnitParts } from '../logged/logged-units.js';
+import type { UnitParts } from '../parts.js';
 import { NO_WRITES } from '../runner/flags.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
 import type { ScriptParts } from '../scripts/scripts.js';
+import type { ScriptRequest } from '../scripts/task.js';
 import { type DebugParts, debugScript } from './debug.js';
-import { type SubmitParts, submitScript } from './submit.js';
 
 type Parts = DebugParts & SchedulingParts & ClientParts & ClusterParts & ScriptParts & SubmitParts;
 
@@ -87,3 +89,10 @@ function submit(context: CommandContext<Parts>, run: ScriptRun): Answer | Promis
 }
 
 export const EVAL_HANDLERS: Handlers<Parts> = Object.fromEntries(RUN_COMMANDS.map((name) => [name, evaluate]));
+
+export type SubmitParts = UnitParts & LoggedUnitParts & ClusterParts;
+
+export function submitScript(server: SubmitParts, request: ScriptRequest): void {
+  if (server.replication() === undefined) server.executor.submit(request);
+  else server.loggedUnits.requests.script(request);
+}

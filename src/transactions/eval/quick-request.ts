@@ -19,7 +19,7 @@ import type { StatsParts } from '../../stats/parts.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
 import type { ScriptParts } from '../scripts/scripts.js';
 import type { ScriptRequest } from '../scripts/task.js';
-import { type SubmitParts, submitScript } from './submit.js';
+import { type SubmitParts, submitScript } from './eval.js';
 
 export type QuickParts = Environment &
   RequestParts &

@@ -15,8 +15,8 @@ import type { UnitParts } from '../parts.js';
 import { COMPILE_ONLY, NO_WRITES } from '../runner/flags.js';
 import type { Code, ScriptResult } from '../runner/run.js';
 import { scriptOf } from '../scripts/cache.js';
+import { checkSourceSize } from '../scripts/limits.js';
 import type { ScriptParts } from '../scripts/scripts.js';
-import { checkSourceSize } from '../scripts/source-size.js';
 import { Abort } from '../session/abort.js';
 import { byteString } from './eval.js';
 

@@ -13,7 +13,7 @@ import { textOfBytes } from '../../config/index.js';
 import { Failure, OK } from '../../message/value.js';
 import { limitOptions, wrongArguments } from '../../request/arguments.js';
 import { type Library, SOURCE_BYTES_MAX, TOO_MUCH_SOURCE } from '../runner/libraries/library.js';
-import { logScriptLine } from '../scripts/effects.js';
+import { logScriptLine } from '../scripts/effect-queue.js';
 import type { ScriptParts } from '../scripts/scripts.js';
 import type { Inspected } from './inspect.js';
 import type { FunctionParts } from './libraries.js';

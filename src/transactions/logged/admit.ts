@@ -5,7 +5,7 @@ import type { Work } from '../../acceptor/scheduling/work.js';
 import { Failure } from '../../message/value.js';
 import type { Admission, Admitted } from '../../replication/memory/admission.js';
 import { type Growth, mayGrow } from '../../replication/memory/estimate.js';
-import type { TransactionPart } from '../scripts/dry-run.js';
+import type { TransactionPart } from '../scripts/transaction-parts.js';
 
 /** Several longer transactions could pass the gate while they are still being copied. */
 const UNCOUNTED_MAX = 4 * 1024 ** 2;

@@ -12,12 +12,13 @@ import type { ScriptHost, ScriptResult } from '../runner/run.js';
 import { ExecReplies } from '../scheduler/exec-replies.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
-import { type FramesPart, viewsOf } from '../scripts/dry-run.js';
 import type { ScriptTask } from '../scripts/task.js';
-import { NO_GUARD } from './entry.js';
+import { type FramesPart, viewsOf } from '../scripts/transaction-parts.js';
 import type { Guards } from './guards.js';
 import type { ScriptRoom } from './level-4/script-room.js';
-import { type InPlace, NO_RESULTS, type Outcome, type PartResult, type Parts, WATCH_CHANGED } from './types.js';
+import { type InPlace, NO_RESULTS, type Outcome, type PartResult, WATCH_CHANGED } from './outcome.js';
+import type { Parts } from './parts.js';
+import { NO_GUARD } from './units-entry.js';
 
 export type CommittedScript = ScriptTask & { readonly room: ScriptRoom };
 /** A Failure stands for a script that cannot be found. */

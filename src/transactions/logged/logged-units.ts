@@ -13,10 +13,11 @@ import { Bodies } from './bodies.js';
 import { submitWork } from './committed-unit.js';
 import { DryRunQueue } from './dry-runs/queue.js';
 import { type Guard, Guards } from './guards.js';
+import { NO_RESULTS, type Outcome } from './outcome.js';
+import type { Parts } from './parts.js';
 import { Requests } from './requests.js';
-import { NO_RESULTS, type Outcome, type Parts } from './types.js';
 import { UnitApplier } from './unit-applier.js';
-import { Proposer } from './unit-proposer.js';
+import { UnitProposer } from './unit-proposer.js';
 
 const INDEX_FIELD = 'ringshard-units';
 const SOURCE_PREFIX = 'ringshard-script-';
@@ -67,14 +68,14 @@ export class LoggedUnits {
   readonly #server: Parts;
   readonly #bodies = new Bodies();
   readonly #guards: Guards;
-  readonly #proposer: Proposer;
+  readonly #proposer: UnitProposer;
   readonly #dryRuns: DryRunQueue;
   readonly #applier: UnitApplier;
 
   constructor(server: Parts) {
     this.#server = server;
     this.#guards = new Guards(server.watches);
-    this.#proposer = new Proposer(server, this.#bodies);
+    this.#proposer = new UnitProposer(server, this.#bodies);
     this.#dryRuns = new DryRunQueue(server, this.#bodies);
     this.#applier = new UnitApplier(server, this.#bodies, this.#guards, this.#proposer, this.#dryRuns);
     this.requests = new Requests(server, this.#proposer, this.#dryRuns);

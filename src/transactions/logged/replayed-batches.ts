@@ -9,7 +9,7 @@ import { DIRECT_IN, DIRECT_OUT, DIRECT_OUT_SIZE } from '../../engine/layout/memo
 import { silence } from '../../message/commit.js';
 import { readSections } from '../../message/log-entry.js';
 import { AGAIN } from '../scheduler/unit.js';
-import { NO_RESULTS, type Outcome } from './types.js';
+import { NO_RESULTS, type Outcome } from './outcome.js';
 
 /** The work of a LOG_BATCHES or LOG_TICK entry. It returns AGAIN while a shard's thread has to finish a job. */
 export function replayOf(

@@ -14,17 +14,18 @@ import type { Replication } from '../../replication/replication.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
 import { CLIENT_KILLED } from '../scheduler/unit.js';
 import type { BurstOutcome } from '../scripts/executor.js';
+import { currentRun } from '../scripts/scripts.js';
 import { type ScriptOutcome, type ScriptRequest, WANTS_WRITE } from '../scripts/task.js';
 import type { UpcomingKeys } from '../scripts/upcoming-keys.js';
 import { admitTransaction, isPlain } from './admit.js';
 import { ClientOrder, type Pipeline, type Way } from './client-order.js';
-import { currentRun } from './current-function.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
-import { NO_GUARD } from './entry.js';
 import { describeWatches } from './guards.js';
-import type { LoggedTransaction } from './transaction.js';
-import { hasResults, type Outcome, type Parts, WATCH_CHANGED } from './types.js';
-import type { Proposer } from './unit-proposer.js';
+import type { LoggedTransaction } from './outcome.js';
+import { hasResults, type Outcome, WATCH_CHANGED } from './outcome.js';
+import type { Parts } from './parts.js';
+import type { UnitProposer } from './unit-proposer.js';
+import { NO_GUARD } from './units-entry.js';
 import type { WritingScripts } from './writing-scripts.js';
 
 const A_READ = commandByName('get') as Command;
@@ -36,7 +37,7 @@ type Stop = Failure | typeof WATCH_CHANGED | undefined;
 
 export class Requests {
   readonly #server: Parts;
-  readonly #proposer: Proposer;
+  readonly #proposer: UnitProposer;
   readonly #dryRuns: DryRunQueue;
   readonly #writers: WritingScripts;
   readonly #order = new ClientOrder();
@@ -44,7 +45,7 @@ export class Requests {
   #arrivals = 0;
   #confirmed = 0;
 
-  constructor(server: Parts, proposer: Proposer, dryRuns: DryRunQueue) {
+  constructor(server: Parts, proposer: UnitProposer, dryRuns: DryRunQueue) {
     this.#server = server;
     this.#proposer = proposer;
     this.#dryRuns = dryRuns;

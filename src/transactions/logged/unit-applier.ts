@@ -1,4 +1,4 @@
-/** Turns committed entries (entry.ts) into units, while the rest of the log waits. Next: committed-unit.ts. */
+/** Turns committed entries (units-entry.ts) into units, while the rest of the log waits. Next: committed-unit.ts. */
 
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { releaseReferences } from '../../acceptor/shards/reference.js';
@@ -9,10 +9,16 @@ import type { ScriptHost, ScriptResult } from '../runner/run.js';
 import { AGAIN, type Logged } from '../scheduler/unit.js';
 import { SHUT_DOWN } from '../scripts/limits.js';
 import type { Program } from '../scripts/scripts.js';
+import { currentFunction } from '../scripts/scripts.js';
 import type { Bodies } from './bodies.js';
 import { answersAt, type CommittedPart, type CommittedScript, runParts, submitWork } from './committed-unit.js';
-import { currentFunction } from './current-function.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
+import type { Guard, Guards } from './guards.js';
+import { ScriptRoom } from './level-4/script-room.js';
+import { type Awaited, hasResults, NO_RESULTS, type Outcome, WATCH_CHANGED } from './outcome.js';
+import type { Parts } from './parts.js';
+import { replayOf } from './replayed-batches.js';
+import type { UnitProposer } from './unit-proposer.js';
 import {
   BODY,
   FRAMES,
@@ -23,21 +29,9 @@ import {
   readUnits,
   type ScriptRecord,
   SETTINGS,
-  UNIT,
-} from './entry.js';
-import type { Guard, Guards } from './guards.js';
-import { ScriptRoom } from './level-4/script-room.js';
-import { replayOf } from './replayed-batches.js';
-import {
-  type Awaited,
-  hasResults,
-  NO_RESULTS,
-  type Outcome,
-  type Parts,
   type Settings,
-  WATCH_CHANGED,
-} from './types.js';
-import type { Proposer } from './unit-proposer.js';
+  UNIT,
+} from './units-entry.js';
 
 const NO_BODY = new Failure('TRYAGAIN The script has not run, because too many new scripts were logged at once');
 
@@ -45,7 +39,7 @@ export class UnitApplier {
   readonly #server: Parts;
   readonly #bodies: Bodies;
   readonly #guards: Guards;
-  readonly #proposer: Proposer;
+  readonly #proposer: UnitProposer;
   readonly #dryRuns: DryRunQueue;
   /** Unfinished units, plus 1 while entries are being read. */
   #unfinished = 0;
@@ -54,7 +48,7 @@ export class UnitApplier {
   #json = '';
   #settings!: Settings;
 
-  constructor(server: Parts, bodies: Bodies, guards: Guards, proposer: Proposer, dryRuns: DryRunQueue) {
+  constructor(server: Parts, bodies: Bodies, guards: Guards, proposer: UnitProposer, dryRuns: DryRunQueue) {
     this.#server = server;
     this.#bodies = bodies;
     this.#guards = guards;

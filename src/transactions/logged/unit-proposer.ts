@@ -1,4 +1,4 @@
-/** Collects the units of a turn in one entry (entry.ts), and remembers who waits for them. Next: unit-applier.ts. */
+/** Collects the units of a turn in one entry (units-entry.ts), and remembers who waits for them. Next: unit-applier.ts. */
 
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { Fifo } from '../../base/fifo.js';
@@ -7,8 +7,13 @@ import { longestString } from '../../config/index.js';
 import { Failure } from '../../message/value.js';
 import type { Replication } from '../../replication/replication.js';
 import type { ScriptRun } from '../runner/run.js';
-import type { TransactionPart } from '../scripts/dry-run.js';
+import type { TransactionPart } from '../scripts/transaction-parts.js';
 import { type Bodies, IN_FLIGHT_MAX, weightOf } from './bodies.js';
+import type { Guard } from './guards.js';
+import { grantOf } from './level-4/script-room.js';
+import type { Awaited } from './outcome.js';
+import type { Parts } from './parts.js';
+import type { Settings } from './units-entry.js';
 import {
   BODY,
   boundOf,
@@ -22,10 +27,7 @@ import {
   UNIT,
   type UnitRecord,
   writeUnits,
-} from './entry.js';
-import type { Guard } from './guards.js';
-import { grantOf } from './level-4/script-room.js';
-import type { Awaited, Parts, Settings } from './types.js';
+} from './units-entry.js';
 
 /** An entry takes no further unit beyond this size. */
 const ENTRY_BYTES = 128 * 1024;
@@ -37,7 +39,7 @@ const STORED_DEFAULT = 128 * 1024 ** 2;
 const TOO_LARGE = new Failure('ERR the transaction or script is too large for the log: the limit is 768 MiB');
 
 /** An entry that is not encoded yet. */
-class Draft {
+class OpenEntry {
   readonly records: UnitRecord[] = [];
   readonly bodies = new Set<string>();
   /** The run of the last SETTINGS record. */
@@ -52,13 +54,13 @@ class Draft {
   }
 }
 
-export class Proposer {
+export class UnitProposer {
   readonly #server: Parts;
   readonly #bodies: Bodies;
   readonly #awaited = new Numbered<{ awaited: Awaited; bytes: number; bodyWeight: number }>();
-  readonly #drafts = new Fifo<Draft>();
+  readonly #drafts = new Fifo<OpenEntry>();
   /** The last of `#drafts`, while it takes more units. */
-  #draft: Draft | undefined;
+  #draft: OpenEntry | undefined;
   #number = 0;
   #bodyWeight = 0;
   /** The room of the entries in flight, and whether the first draft waits for some of it. */
@@ -113,10 +115,10 @@ export class Proposer {
     }
   }
 
-  #add(awaited: Awaited, write: (draft: Draft, number: number) => void): void {
+  #add(awaited: Awaited, write: (draft: OpenEntry, number: number) => void): void {
     if (this.#draft === undefined || this.#draft.bytes >= ENTRY_BYTES) {
       if (this.#drafts.size === 0) this.#sendSoon();
-      this.#draft = new Draft();
+      this.#draft = new OpenEntry();
       this.#drafts.push(this.#draft);
     }
     const draft = this.#draft;
@@ -128,7 +130,7 @@ export class Proposer {
     this.#log.lane.unanswered += draft.bytes - bytes;
   }
 
-  #addScript(draft: Draft, run: ScriptRun): void {
+  #addScript(draft: OpenEntry, run: ScriptRun): void {
     const { code, functionName, database, protocol, flags, seed, keys, args } = run;
     const isKnown = draft.bodies.has(code.sha) || (this.#bodies.isYoung(code.sha) && this.#bodyWeight < IN_FLIGHT_MAX);
     if (functionName === undefined && !isKnown) {
@@ -159,7 +161,7 @@ export class Proposer {
   }
 
   /** Sets memory aside for the draft's scripts until its last unit has ended. Returns false if it must wait. */
-  #grantRoom(draft: Draft): boolean {
+  #grantRoom(draft: OpenEntry): boolean {
     const bytes = grantOf(this.#log.admission.scriptRoom, this.#granted, this.#storeLimit);
     if (bytes === undefined) return false;
     const record = [ROOM, bytes] as const;

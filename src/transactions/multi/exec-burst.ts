@@ -27,16 +27,16 @@ import { Failure } from '../../message/value.js';
 import { encodeAnswer } from '../../request/measure.js';
 import { copyOf } from '../../wasm/copy.js';
 import { isPlain } from '../logged/admit.js';
-import { hasResults } from '../logged/types.js';
+import { hasResults } from '../logged/outcome.js';
 import { ExecReplies } from '../scheduler/exec-replies.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
 import { routeOf } from '../session/routes.js';
 import { isObserved } from './conditions.js';
-import { hasRoom, runFrames } from './frames.js';
 import type { TransactionParts } from './parts.js';
 import { SplitReplies } from './split-replies.js';
 import { execAbort } from './state.js';
+import { hasRoom, runFrames } from './transaction.js';
 
 const MULTI = commandByName('multi') as Command;
 const SET = commandByName('set') as Command;

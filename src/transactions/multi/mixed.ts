@@ -20,11 +20,10 @@ import type { ScriptRun } from '../runner/run.js';
 import type { Execution } from '../scheduler/execution.js';
 import type { ScriptTask } from '../scripts/task.js';
 import { isObserved, mayHaveLostRights } from './conditions.js';
-import { noteDuration, runFrames } from './frames.js';
 import { runLocal } from './local-commands.js';
 import type { TransactionParts } from './parts.js';
 import { checkAgain, decodeQueued, mustFollow, prepareScript, type QueuedCommand } from './queued-command.js';
-import { Transaction } from './transaction.js';
+import { noteDuration, runFrames, Transaction } from './transaction.js';
 
 export class MixedTransaction<Parts extends TransactionParts> extends Transaction<Parts> {
   readonly #handlers: Handlers<Parts>;

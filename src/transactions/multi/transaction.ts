@@ -1,22 +1,25 @@
 /**
  * A transaction from EXEC to its reply, as a unit. It cannot be undone, so all that could stop it is
- * checked before its first command. quick.ts and mixed.ts run the commands.
+ * checked before its first command. quick-exec.ts and mixed.ts run the commands.
  */
 
+import { performance } from 'node:perf_hooks';
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import { OOM } from '../../acceptor/scheduling/gate.js';
 import { runWork, type Work } from '../../acceptor/scheduling/work.js';
 import type { ShardSet } from '../../base/shard-set.js';
 import type { Client } from '../../clients/client.js';
 import type { Watcher } from '../../clients/watcher.js';
-import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
+import { type Command, commandById } from '../../commands/table.js';
+import { FRAME_COMMAND, PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { COMMAND_DENY_OOM } from '../../engine/layout/command.js';
 import { Failure } from '../../message/value.js';
+import { wordsOfFrame } from '../../request/measure.js';
+import { noteIfSlow } from '../../request/timing.js';
 import { ExecReplies } from '../scheduler/exec-replies.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
 import { WATCHES_PER_STEP } from '../watches.js';
-import { hasRoom } from './frames.js';
 import type { TransactionParts } from './parts.js';
 import { detachQueue, execAbort } from './state.js';
 
@@ -109,4 +112,42 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
     this.replyNull();
     return DONE;
   }
+}
+
+interface Runner {
+  readonly server: TransactionParts;
+  readonly client: Client;
+  readonly shards: ShardSet;
+  readonly reply: ExecReplies;
+}
+
+export function hasRoom({ server, shards }: Runner, { session }: Execution): boolean {
+  for (let shard = shards.next(0); shard >= 0; shard = shards.next(shard + 1)) {
+    if (session.hasRoom(shard)) continue;
+    server.acceptor.engine.exports.setMayBeFull(true);
+    return false;
+  }
+  return true;
+}
+
+/** A command that takes several steps is timed for the slow log. */
+export function* runFrames(runner: Runner, { session }: Execution, start: number, end: number): Work<void> {
+  const { engine } = runner.server.acceptor;
+  let since = 0;
+  for (let frame = start; ; yield) {
+    const next = session.runFrames(engine, frame, end, runner.reply);
+    if (next === frame) {
+      since ||= performance.now();
+    } else if (since !== 0) {
+      noteDuration(runner, frame, since);
+      since = 0;
+    }
+    if (next === end) return;
+    frame = next;
+  }
+}
+
+export function noteDuration({ server, client }: Runner, frame: number, since: number): void {
+  const command = commandById(server.acceptor.engine.halves[(frame + FRAME_COMMAND) >>> 1] as number) as Command;
+  noteIfSlow(server, command, client, (performance.now() - since) * 1000, () => wordsOfFrame(server, frame));
 }

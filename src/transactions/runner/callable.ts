@@ -3,7 +3,7 @@
 import { levelOfCommand } from '../../commands/levels.js';
 import { isPausable } from '../../commands/pausable.js';
 import { type Command, commandByName, subcommandByName } from '../../commands/table.js';
-import type { Argument } from '../session/types.js';
+import type { Argument } from '../session/contract.js';
 import { ORDERED } from './ordered/rewrites.js';
 
 export interface Callable {

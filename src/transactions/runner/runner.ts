@@ -31,8 +31,8 @@ import { raisedFailure, returnedFailure, syntaxFailure } from './failure.js';
 import { ALLOW_OOM, COMPILE_ONLY } from './flags.js';
 import { discardState, functionOf } from './libraries/instances.js';
 import { functionRealms } from './libraries/loading.js';
-import { current, libraryGlobals, SCRIPT_FIELDS } from './library.js';
 import { createRealm } from './realm.js';
+import { current, libraryGlobals, SCRIPT_FIELDS } from './redis-table.js';
 import type { CheckAccess, ScriptHost, ScriptResult, ScriptRun } from './run.js';
 
 const STEPS_PER_SECOND = 1e8;

@@ -6,7 +6,7 @@ import { isBuffered, releaseReferences } from '../../acceptor/shards/reference.j
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { ReplySlot, UnitReplies } from '../../acceptor/turn/unit-replies.js';
 import { copyBetween, type MemoryViews } from '../../wasm/copy.js';
-import type { PinnedBytes, ReplySink } from '../session/types.js';
+import type { PinnedBytes, ReplySink } from '../session/contract.js';
 
 const SLAB_BYTES = 64 * 1024;
 const COPIED_MAX = 2048;

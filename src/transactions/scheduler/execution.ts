@@ -10,8 +10,8 @@ import { BATCH_LOGGED, BATCH_NO_TOUCH, BATCH_TRACK, PROTOCOL_RESP2 } from '../..
 import { CONN_NO_TOUCH_FLAG, CONN_TRACKED } from '../../engine/layout/connection.js';
 import type { MemoryViews } from '../../wasm/copy.js';
 import { Abort } from '../session/abort.js';
+import type { SessionHost } from '../session/contract.js';
 import { recoverShard, Session } from '../session/session.js';
-import type { SessionHost } from '../session/types.js';
 import type { LockedShards } from './locked-shards.js';
 import { batchesOf, type Notes } from './note-batches.js';
 

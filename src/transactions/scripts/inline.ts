@@ -7,8 +7,7 @@ import type { ScriptHost, ScriptResult } from '../runner/run.js';
 import type { Execution } from '../scheduler/execution.js';
 import { Abort, type AbortReason } from '../session/abort.js';
 import { attempt, attemptInJournal } from './attempt.js';
-import { JOB_STEPS } from './limits.js';
-import { checkSourceSize } from './source-size.js';
+import { checkSourceSize, JOB_STEPS } from './limits.js';
 import type { ScriptTask } from './task.js';
 
 /** A script is long once it has exceeded both. Time alone would make any script long that V8 has not optimized yet. */

@@ -34,3 +34,11 @@ export function outcomeOf(reason: AbortReason): ScriptOutcome {
   if (outcome === undefined) throw new Error(`a script that cannot run again was aborted: ${reason}`);
   return outcome;
 }
+
+/** The acceptor serves nobody while it compiles, so it leaves larger sources to a script thread. */
+const INLINE_SOURCE_MAX = 64 * 1024;
+
+/** The acceptor's `ScriptHost.beforeCompile`. */
+export function checkSourceSize(size: number): void {
+  if (size > INLINE_SOURCE_MAX) throw new Abort('long');
+}

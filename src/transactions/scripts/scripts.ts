@@ -13,7 +13,7 @@ import { Failure } from '../../message/value.js';
 import { ALLOW_OOM, NO_CLUSTER, NO_WRITES, UNDECLARED } from '../runner/flags.js';
 import type { Code, Conditions, ScriptResult, ScriptRun } from '../runner/run.js';
 import { type CachedScript, ScriptCache } from './cache.js';
-import { type EffectParts, EffectQueue } from './effects.js';
+import { type EffectParts, EffectQueue } from './effect-queue.js';
 import { scriptUserOf } from './script-user.js';
 
 export interface ScriptParts {
@@ -36,6 +36,7 @@ export interface ScriptsOptions {
 type Parts = EffectParts & RequestParts & Pick<ClusterParts, 'replication' | 'cluster' | 'groups'>;
 
 export const NO_SCRIPT: Failure = new Failure('NOSCRIPT No matching script. Please use EVAL.');
+const NO_FUNCTION = new Failure('ERR Function not found');
 const NO_CODE_GENERATION = new Failure(
   'ERR Lua scripts are compiled to JavaScript, which this process forbids: ' +
     'start Node.js without --disallow-code-generation-from-strings',
@@ -64,7 +65,7 @@ export class Scripts {
     const [name = '', count = ''] = words;
     const isCall = command.name.startsWith('fcall');
     const called = isCall ? this.findFunction(name) : undefined;
-    if (isCall && called === undefined) return new Failure('ERR Function not found');
+    if (isCall && called === undefined) return NO_FUNCTION;
     if (!INTEGER.test(count)) {
       return new Failure(isCall ? 'ERR Bad number of keys provided' : 'ERR value is not an integer or out of range');
     }
@@ -186,4 +187,22 @@ function canCompile(): boolean {
   } catch {
     return false;
   }
+}
+
+/**
+ * Looks a function up again, because its library may have been replaced or deleted while the call waited for the log.
+ * `flags` are those that the call was admitted with: one that was read-only stays so.
+ */
+export function currentFunction(scripts: Scripts, name: string, flags: number): Program | Failure {
+  const found = scripts.findFunction(name);
+  if (found === undefined) return NO_FUNCTION;
+  return { code: found.code, functionName: found.functionName ?? name, flags: found.flags | (flags & NO_WRITES) };
+}
+
+/** Returns `run` itself unless it calls a function that has changed. */
+export function currentRun(scripts: Scripts, run: ScriptRun): ScriptRun | Failure {
+  if (run.functionName === undefined) return run;
+  const program = currentFunction(scripts, run.functionName, run.flags);
+  if (program instanceof Failure) return program;
+  return program.code === run.code ? run : { ...run, ...program };
 }

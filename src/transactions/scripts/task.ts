@@ -6,7 +6,7 @@ import type { History, Stop } from '../runner/debug/messages.js';
 import type { ScriptHost, ScriptResult, ScriptRun } from '../runner/run.js';
 import type { Logged } from '../scheduler/unit.js';
 import type { RecordingLimits } from '../session/recording.js';
-import type { TransactionPart } from './dry-run.js';
+import type { TransactionPart } from './transaction-parts.js';
 
 /** A probe was stopped before its first write. */
 export const WANTS_WRITE = Symbol('wants to write');

@@ -9,10 +9,10 @@ import { payloadEnd } from '../../message/reply-records.js';
 import { binOf } from '../../partition/protocol/map.js';
 import type { Engine } from '../../wasm/engine.js';
 import { PAYLOAD } from './call-reply.js';
+import type { Argument, Steps } from './contract.js';
 import { KEYSPACE } from './keyspace.js';
 import type { OpenCall } from './open-call.js';
 import { dividePairs, PER_STEP, routeOf, shardOf, sharesOf, slotOfKey } from './routes.js';
-import type { Argument, Steps } from './types.js';
 import { COPY_STEP, lengthOf, writeShortFrame } from './write-frame.js';
 
 /** With `needsRoom`, the command is refused if memory is full. */

@@ -6,7 +6,7 @@ import { FRAME_HEADER } from '../../engine/layout/batch.js';
 import { DIRECT_IN } from '../../engine/layout/memory.js';
 import { CONTEXT_SAME_FIRST } from '../../engine/layout/unit.js';
 import type { Engine } from '../../wasm/engine.js';
-import type { Argument } from './types.js';
+import type { Argument } from './contract.js';
 import { LOOPED_MAX, writeArgument } from './write-frame.js';
 
 const FIRST = DIRECT_IN + FRAME_HEADER;

@@ -9,7 +9,7 @@ import { REPLY_HEADER } from '../../engine/layout/reply.js';
 import { payloadEnd, readReferences } from '../../message/reply-records.js';
 import { copyBetween, copyBytes, copyOf } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
-import type { PinnedBytes, Reply, ReplySink, Steps } from './types.js';
+import type { PinnedBytes, Reply, ReplySink, Steps } from './contract.js';
 import { COPY_STEP } from './write-frame.js';
 
 /** Where the engine writes a unit's replies. */

@@ -23,9 +23,9 @@ import { payloadEnd, referenceCount } from '../../message/reply-records.js';
 import { copyBetween, type MemoryViews } from '../../wasm/copy.js';
 import { runCommand } from './any-command.js';
 import { PAYLOAD } from './call-reply.js';
+import type { Argument, ReplySink, Steps } from './contract.js';
 import type { OpenCall } from './open-call.js';
 import { PER_STEP } from './routes.js';
-import type { Argument, ReplySink, Steps } from './types.js';
 import { COPY_STEP, SHORT_MAX, writeShortFrame } from './write-frame.js';
 
 const WINDOW_FRAMES = 16;

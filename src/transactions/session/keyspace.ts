@@ -2,8 +2,8 @@
 import type { Command } from '../../commands/table.js';
 import { SHARDS_MAX } from '../../engine/layout/placement.js';
 import { CONTEXT_UNCOUNTED } from '../../engine/layout/unit.js';
+import type { Argument, Steps } from './contract.js';
 import type { OpenCall } from './open-call.js';
-import type { Argument, Steps } from './types.js';
 
 type Handler = (call: OpenCall, command: Command, args: readonly Argument[]) => Steps;
 

@@ -15,8 +15,8 @@ import { copyBetween, type MemoryViews } from '../../wasm/copy.js';
 import type { ShardLinks } from '../../wasm/cross-shard.js';
 import type { Engine } from '../../wasm/engine.js';
 import { CallReply, PAYLOAD } from './call-reply.js';
+import type { Steps } from './contract.js';
 import type { Share } from './routes.js';
-import type { Steps } from './types.js';
 import type { UnitShards } from './unit-shards.js';
 import { openLongFrame, writeShortFrame } from './write-frame.js';
 

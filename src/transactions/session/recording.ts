@@ -22,7 +22,7 @@ import {
 } from '../../message/writes-entry.js';
 import { copyBetween, copyBytes, type MemoryViews } from '../../wasm/copy.js';
 import { Abort } from './abort.js';
-import type { Argument } from './types.js';
+import type { Argument } from './contract.js';
 import { lengthOf } from './write-frame.js';
 
 const FIRST_BYTES = 64 * 1024;

@@ -4,7 +4,7 @@ import { shardOfSlot, slotOf, slotOfText } from '../../base/slots.js';
 import { spanOf, startOf } from '../../commands/find-keys.js';
 import type { KeySpec } from '../../commands/key-spec.js';
 import { COMMANDS, type Command } from '../../commands/table.js';
-import type { Argument, Steps } from './types.js';
+import type { Argument, Steps } from './contract.js';
 
 /** What each call needs to know of its command, without look-ups in sets. */
 export interface Route {

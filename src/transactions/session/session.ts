@@ -15,11 +15,11 @@ import type { Engine } from '../../wasm/engine.js';
 import { runCommand } from './any-command.js';
 import { CallArguments } from './call-arguments.js';
 import { PAYLOAD } from './call-reply.js';
+import type { Argument, Reply, ReplySink, Steps } from './contract.js';
 import { FrameRunner } from './frame-runner.js';
 import { OpenCall } from './open-call.js';
 import type { Recording } from './recording.js';
 import { routeOf, shardOf } from './routes.js';
-import type { Argument, Reply, ReplySink, Steps } from './types.js';
 import { UnitShards } from './unit-shards.js';
 
 export { recoverShard } from './unit-shards.js';

@@ -3,8 +3,8 @@ import { CONTEXT_PROTOCOL_SHIFT } from '../../engine/layout/unit.js';
 import type { KeyNote } from '../../message/notes.js';
 import type { Engine, OnNote } from '../../wasm/engine.js';
 import { Abort } from './abort.js';
+import type { SessionHost, UnitSettings } from './contract.js';
 import { UnitNotes } from './notes.js';
-import type { SessionHost, Unit } from './types.js';
 
 export class UnitShards {
   readonly engines: readonly Engine[];
@@ -66,7 +66,7 @@ export class UnitShards {
     return this.#hasJournal;
   }
 
-  begin(unit: Unit): void {
+  begin(unit: UnitSettings): void {
     this.#connection = unit.connection;
     this.#flags = unit.flags;
     this.database = unit.database;

@@ -10,8 +10,8 @@ import {
 import { DIRECT_IN, PAGES } from '../../engine/layout/memory.js';
 import { copyBytes } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
+import type { Argument, Steps } from './contract.js';
 import { PER_STEP } from './routes.js';
-import type { Argument, Steps } from './types.js';
 
 /** The frames of one step have at most about this many bytes. */
 export const SHORT_MAX = 32 * 1024;

@@ -10,10 +10,10 @@ import { DONE, type Progress } from '../../scheduler/unit.js';
 import { ScriptBurst } from '../../scripts/script-burst.js';
 import type { ScriptRequest } from '../../scripts/task.js';
 import type { UpcomingKeys } from '../../scripts/upcoming-keys.js';
-import type { Parts } from '../types.js';
+import type { Parts } from '../parts.js';
 import type { WritingScripts } from '../writing-scripts.js';
-import type { WritesEntries } from './entry.js';
 import type { Recorder } from './recorder.js';
+import type { WritesEntries } from './writes-entries.js';
 
 export interface DirectParts {
   readonly server: Parts;

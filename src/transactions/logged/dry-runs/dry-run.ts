@@ -12,15 +12,15 @@ import { copyBetween, type MemoryViews } from '../../../wasm/copy.js';
 import type { Code, ScriptRun } from '../../runner/run.js';
 import type { Execution } from '../../scheduler/execution.js';
 import { AGAIN, CLIENT_KILLED, DONE, type Logged, type Progress, REVISED, type Unit } from '../../scheduler/unit.js';
-import { type PartsRun, runParts, type TransactionPart, viewsOf } from '../../scripts/dry-run.js';
 import type { Inline } from '../../scripts/inline.js';
+import { currentRun } from '../../scripts/scripts.js';
 import type { ScriptTask } from '../../scripts/task.js';
+import { type PartsRun, runParts, type TransactionPart, viewsOf } from '../../scripts/transaction-parts.js';
 import { Abort, type AbortReason } from '../../session/abort.js';
-import { currentRun } from '../current-function.js';
-import { type Outcome, type PartResult, WATCH_CHANGED } from '../types.js';
+import { type Outcome, type PartResult, WATCH_CHANGED } from '../outcome.js';
 import type { DirectParts } from './direct-burst.js';
+import type { Draft, Recorded, Request } from './draft.js';
 import { avoidsHolds, mayShareUnit, replayOwn, senderOf } from './replay.js';
-import type { Draft, Recorded, Request } from './types.js';
 
 /** No further request starts after this long, or once the entry has this many bytes. Other clients wait meanwhile. */
 const RUN_MS = 1.5;

@@ -14,19 +14,20 @@ import type { Replication } from '../../../replication/replication.js';
 import type { MemoryViews } from '../../../wasm/copy.js';
 import type { Execution } from '../../scheduler/execution.js';
 import { AGAIN, type Logged } from '../../scheduler/unit.js';
-import { discardingSink, viewsOf } from '../../scripts/dry-run.js';
 import type { ScriptRequest } from '../../scripts/task.js';
+import { discardingSink, viewsOf } from '../../scripts/transaction-parts.js';
 import type { UpcomingKeys } from '../../scripts/upcoming-keys.js';
 import type { Bodies } from '../bodies.js';
 import { type Done, submitWork } from '../committed-unit.js';
-import { NO_RESULTS, type Outcome, type PartResult, type Parts } from '../types.js';
+import { NO_RESULTS, type Outcome, type PartResult } from '../outcome.js';
+import type { Parts } from '../parts.js';
 import { WritingScripts } from '../writing-scripts.js';
 import { DirectBurst } from './direct-burst.js';
+import type { Draft, Recorded, Request } from './draft.js';
 import { DryRun, type DryRunOwner, type DryRunResult } from './dry-run.js';
-import { WritesEntries } from './entry.js';
 import { Recorder } from './recorder.js';
 import { avoidsHolds, mayShareUnit, replay, replayOwn, senderOf } from './replay.js';
-import type { Draft, Recorded, Request } from './types.js';
+import { WritesEntries } from './writes-entries.js';
 
 export class DryRunQueue implements DryRunOwner {
   readonly server: Parts;

@@ -11,7 +11,7 @@ import type { Execution } from '../../scheduler/execution.js';
 import { outcomeOf, SCRIPT_OOM } from '../../scripts/limits.js';
 import type { AbortReason } from '../../session/abort.js';
 import { Recording, type RecordingLimits } from '../../session/recording.js';
-import type { Parts } from '../types.js';
+import type { Parts } from '../parts.js';
 
 /** Peers refuse messages of over 1 GiB. */
 const ENTRY_MAX = 768 * MIB;

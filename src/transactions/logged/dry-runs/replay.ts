@@ -9,12 +9,13 @@ import type { MemoryViews } from '../../../wasm/copy.js';
 import type { ScriptResult } from '../../runner/run.js';
 import { ExecReplies } from '../../scheduler/exec-replies.js';
 import type { Execution } from '../../scheduler/execution.js';
-import { discardingSink } from '../../scripts/dry-run.js';
+import { discardingSink } from '../../scripts/transaction-parts.js';
+import type { ReplySink } from '../../session/contract.js';
 import { segmentAt } from '../../session/recording.js';
 import type { Session } from '../../session/session.js';
-import type { ReplySink } from '../../session/types.js';
-import type { PartResult, Parts } from '../types.js';
-import type { Recorded, Request } from './types.js';
+import type { PartResult } from '../outcome.js';
+import type { Parts } from '../parts.js';
+import type { Recorded, Request } from './draft.js';
 
 /** Segments of this many bytes make one step. Work that does not end within a slice needs a long lock, which costs more. */
 const STEP_BYTES = 256 * 1024;

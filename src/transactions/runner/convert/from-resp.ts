@@ -1,7 +1,7 @@
 /** Converts a command's reply, in RESP2 or RESP3, to a Lua value. Replies come from this server and are well-formed. */
 
 import { allocateString, LuaTable, type LuaValue, step } from '../../../lua/index.js';
-import type { Reply } from '../../session/types.js';
+import type { Reply } from '../../session/contract.js';
 import { commandError, withCode } from './errors.js';
 import { textAt } from './text.js';
 

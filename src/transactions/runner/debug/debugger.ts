@@ -4,7 +4,7 @@ import { positions } from '../../../lua/runtime/frames.js';
 import { state } from '../../../lua/runtime/state.js';
 import type { Calls } from '../calls.js';
 import { fail } from '../convert/errors.js';
-import { current } from '../library.js';
+import { current } from '../redis-table.js';
 import type { ScriptResult } from '../run.js';
 import {
   evaluate,

@@ -8,8 +8,8 @@ import { isDeterministic, notDeterministic } from '../../../commands/determinist
 import { COMMANDS, type Command } from '../../../commands/table.js';
 import { allocate, step } from '../../../lua/index.js';
 import { Abort } from '../../session/abort.js';
+import type { Reply } from '../../session/contract.js';
 import type { Session } from '../../session/session.js';
-import type { Reply } from '../../session/types.js';
 import type { Callable } from '../callable.js';
 import { isError, replyOf } from '../convert/from-resp.js';
 import { copyReply, headerOf, numberOf } from '../ordered/replies.js';

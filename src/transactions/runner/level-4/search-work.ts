@@ -6,8 +6,8 @@
 import { eachKey } from '../../../commands/find-keys.js';
 import type { Command } from '../../../commands/table.js';
 import { step } from '../../../lua/index.js';
+import type { Reply } from '../../session/contract.js';
 import type { Session } from '../../session/session.js';
-import type { Reply } from '../../session/types.js';
 import { copyReply, numberOf } from '../ordered/replies.js';
 import { countOf } from './stored-bytes.js';
 

@@ -4,8 +4,8 @@
  */
 
 import { type Command, commandByName } from '../../../commands/table.js';
+import type { Reply } from '../../session/contract.js';
 import type { Session } from '../../session/session.js';
-import type { Reply } from '../../session/types.js';
 import { headerOf, numberOf } from '../ordered/replies.js';
 
 type Words = readonly (string | number)[];

@@ -21,8 +21,8 @@ import {
 } from '../../../lua/index.js';
 import { withoutShebang } from '../chunks.js';
 import { fail } from '../convert/errors.js';
-import { basicFields, current, FUNCTION_FIELDS, libraryGlobals } from '../library.js';
 import { createRealm, protect } from '../realm.js';
+import { basicFields, current, FUNCTION_FIELDS, libraryGlobals } from '../redis-table.js';
 import { LibraryError } from './library.js';
 import { type Registration, readRegistration } from './registration.js';
 

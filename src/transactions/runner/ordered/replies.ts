@@ -1,5 +1,5 @@
 /** Takes apart and puts together replies that consist of bulk strings. Nothing here is charged to the script. */
-import type { Reply } from '../../session/types.js';
+import type { Reply } from '../../session/contract.js';
 import { replyOf } from '../convert/from-resp.js';
 
 const BULK = 0x24;

@@ -5,8 +5,8 @@
 
 import { type Command, commandByName } from '../../../commands/table.js';
 import { allocate, step } from '../../../lua/index.js';
+import type { Reply } from '../../session/contract.js';
 import type { Session } from '../../session/session.js';
-import type { Reply } from '../../session/types.js';
 import { isError } from '../convert/from-resp.js';
 import { headerOf, listReply, numberOf, stringsOf } from './replies.js';
 import { scanPage } from './scan.js';

@@ -1,5 +1,5 @@
 /** Sorts the reply of HGETALL by field, bytewise. It makes no strings: queues read a job's hash for every job. */
-import type { Reply } from '../../session/types.js';
+import type { Reply } from '../../session/contract.js';
 import { lineEnd, numberAt } from './replies.js';
 
 /** Up to this size, a loop over the bytes costs less than a call into Node.js. */

@@ -5,9 +5,9 @@ import { Flag } from '../../../ring/flag.js';
 import type { History, Stop } from '../../runner/debug/messages.js';
 import type { ScriptResult } from '../../runner/run.js';
 import type { AbortReason } from '../../session/abort.js';
-import type { Unit } from '../../session/types.js';
-import type { PartsRun } from '../dry-run.js';
+import type { UnitSettings } from '../../session/contract.js';
 import type { ScriptTask } from '../task.js';
+import type { PartsRun } from '../transaction-parts.js';
 
 export interface ThreadSetup {
   readonly module: WebAssembly.Module;
@@ -20,7 +20,7 @@ export interface Job extends Pick<ScriptTask, 'run' | 'limits' | 'isProbe' | 'dr
   /** Set if the script is being debugged. */
   readonly history: History | undefined;
   readonly maxMemory: number;
-  readonly settings: Unit;
+  readonly settings: UnitSettings;
   readonly sequence: number;
   /** The shards that are locked for the thread from the start. */
   readonly shards: readonly number[];

@@ -9,7 +9,7 @@ import {
   UNIT,
   type UnitRecord,
   writeUnits,
-} from '../../../../src/transactions/logged/entry.js';
+} from '../../../../src/transactions/logged/units-entry.js';
 import { binOfKey } from '../../../support/groups.js';
 import { Stack, type StackOptions } from '../../../support/stack.js';
 import { framesOf } from '../../../support/test-session.js';

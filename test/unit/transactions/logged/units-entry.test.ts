@@ -15,7 +15,7 @@ import {
   UNIT,
   type UnitRecord,
   writeUnits,
-} from '../../../../src/transactions/logged/entry.js';
+} from '../../../../src/transactions/logged/units-entry.js';
 
 it.each<[UnitRecord, string]>([
   [[BODY, 'a', 'b\xff'], '1 1 61 2 ff62 0'],

@@ -1,8 +1,8 @@
 /** Runs a script under the debugger. Only script threads load this module. */
 import { call, compile, type LuaResults, type LuaValue } from '../../../lua/index.js';
 import { withoutShebang } from '../chunks.js';
-import { libraryGlobals, SCRIPT_FIELDS } from '../library.js';
 import { createRealm } from '../realm.js';
+import { libraryGlobals, SCRIPT_FIELDS } from '../redis-table.js';
 import { runScript } from '../runner.js';
 import { Debugger } from './debugger.js';
 import { CHUNK_NAME } from './inspection.js';

@@ -19,17 +19,17 @@ import { type SleeperParts, Sleepers } from './sleepers.js';
 import type { WaitedKeys } from './waited-keys.js';
 import { type Wave, Waves } from './waves.js';
 
-export type SchedulerParts = AttemptParts & SleeperParts;
+export type CallParts = AttemptParts & SleeperParts;
 
 /** Waiters of one key that get their turn before other keys and calls do. */
-const BURST = 64;
+const TURNS_MAX = 64;
 /** This many get it even if the slice is over, so that readers see a push together with its pop. */
-const BURST_MIN = 4;
+const TURNS_MIN = 4;
 /** A slice also ends at this many replies, each of which costs a system call. */
 export const REPLIES_PER_SLICE = 64;
 
-export class Scheduler {
-  readonly #server: SchedulerParts;
+export class CallOrder {
+  readonly #server: CallParts;
   readonly #keys: WaitedKeys;
   readonly #attempts: Attempts;
   readonly #sleepers: Sleepers;
@@ -61,7 +61,7 @@ export class Scheduler {
   #time = 0;
 
   /** `onWork` is called when there is something to run or to send. */
-  constructor(server: SchedulerParts, keys: WaitedKeys, onWork: () => void) {
+  constructor(server: CallParts, keys: WaitedKeys, onWork: () => void) {
     this.#server = server;
     this.#keys = keys;
     this.#onWork = onWork;
@@ -129,12 +129,12 @@ export class Scheduler {
   run(until: number): void {
     this.#hasLog = this.#server.replication() !== undefined;
     this.#time = performance.now();
-    this.#serveBurst(until);
+    this.#serveReady(until);
     do {
       const call = this.#resumed.shift() ?? this.#takeArrived();
       if (call !== undefined) this.#start(call);
       else if (!this.hasReadyKeys) return;
-      this.#serveBurst(until);
+      this.#serveReady(until);
     } while (this.#time < until && this.finished.size < REPLIES_PER_SLICE);
   }
 
@@ -183,12 +183,12 @@ export class Scheduler {
     return this.#server.gate.isLoading || (writes && this.#server.pause.mode !== undefined);
   }
 
-  #serveBurst(until: number): void {
+  #serveReady(until: number): void {
     const ready = this.#ready;
     for (let turns = 0; this.hasReadyKeys; turns++) {
       const key = ready.first as WaitedKey;
-      if (turns >= BURST_MIN && this.#time >= until) return;
-      if (++this.#turns === BURST) {
+      if (turns >= TURNS_MIN && this.#time >= until) return;
+      if (++this.#turns === TURNS_MAX) {
         this.#turns = 0;
         ready.push(ready.shift() as WaitedKey);
         this.#time = performance.now();
@@ -198,7 +198,7 @@ export class Scheduler {
       ready.shift();
       this.#turns = 0;
       this.#setWave(key, undefined);
-      if (turns % BURST === BURST - 1) this.#time = performance.now();
+      if (turns % TURNS_MAX === TURNS_MAX - 1) this.#time = performance.now();
       if (key.cursor === undefined && (this.#hasLog || key.writes === 0)) this.#settle(key);
     }
   }

@@ -3,9 +3,9 @@
 import type { MemoryViews } from '../../wasm/copy.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
 import { Abort, type AbortReason } from '../session/abort.js';
+import type { ReplySink } from '../session/contract.js';
 import type { Recording } from '../session/recording.js';
 import type { Session } from '../session/session.js';
-import type { ReplySink } from '../session/types.js';
 
 /** Consecutive frames without external arguments. All have engine commands, whose numbers are permanent. */
 export interface FramesPart {

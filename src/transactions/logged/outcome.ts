@@ -1,34 +1,12 @@
 /** What the files of this folder share. */
 
-import type { Environment } from '../../acceptor/environment.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Work } from '../../acceptor/scheduling/work.js';
 import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
-import type { BlockingParts } from '../../blocking/blocking.js';
 import type { Client } from '../../clients/client.js';
-import type { TrackingParts } from '../../clients/tracking/parts.js';
 import type { Watcher } from '../../clients/watcher.js';
-import type { ClusterParts } from '../../cluster/parts.js';
 import type { Failure } from '../../message/value.js';
-import type { StatsParts } from '../../stats/parts.js';
-import type { UnitParts } from '../parts.js';
-import type { ScriptResult, ScriptRun } from '../runner/run.js';
-import type { ScriptParts } from '../scripts/scripts.js';
-import type { ScriptTask } from '../scripts/task.js';
-import type { WatchParts } from '../watches.js';
-
-export type Parts = Environment &
-  RequestParts &
-  SchedulingParts &
-  UnitParts &
-  ScriptParts &
-  WatchParts &
-  BlockingParts &
-  Pick<StatsParts & ClusterParts & TrackingParts, 'stats' | 'replication' | 'keyNotes'>;
-
-/** The JSON of a SETTINGS record. One that no script follows may have only `stringMax` (message/string-max.ts). */
-export type Settings = Pick<ScriptRun & ScriptTask, 'user' | 'conditions' | 'limits'> & { readonly stringMax?: number };
+import type { ScriptResult } from '../runner/run.js';
+import type { TransactionPart } from '../scripts/transaction-parts.js';
 
 export type PartResult = AcceptorReply | ScriptResult | Failure;
 
@@ -58,4 +36,13 @@ export interface Awaited {
   readonly isMonitored?: boolean;
   readonly inPlace?: InPlace | undefined;
   settle(outcome: Outcome, micros: number): void;
+}
+
+/** A transaction as it goes through the log: only the commands that use data, with nothing left to look up. */
+export interface LoggedTransaction {
+  readonly client: Client;
+  readonly parts: readonly TransactionPart[];
+  /** The client's watches, which are checked where the transaction has its place in the log. The caller clears them. */
+  readonly watcher: Watcher | undefined;
+  readonly inPlace?: InPlace | undefined;
 }

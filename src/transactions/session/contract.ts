@@ -14,7 +14,7 @@ export interface SessionHost {
 }
 
 /** The settings of one transaction or script run. `Session.begin` copies them. */
-export interface Unit {
+export interface UnitSettings {
   /** The client's connection, for key notes. With 0, commands do not count in the total or for hot keys. */
   readonly connection: number;
   /** BATCH_NO_TOUCH, BATCH_TRACK, BATCH_LOGGED. A logged unit takes its time and version from the shards' last mark. */

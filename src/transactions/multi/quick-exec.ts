@@ -1,6 +1,6 @@
 /**
  * The fast paths of MULTI and EXEC, for short transactions of engine commands. They never hold the connection, so
- * pipelined transactions share a lock round or a log entry. Anything unusual is left to the handlers (index.ts).
+ * pipelined transactions share a lock round or a log entry. Anything unusual is left to the handlers (multi.ts).
  */
 
 import { refusalOf } from '../../acceptor/acl/check.js';
@@ -16,11 +16,10 @@ import { encodeAnswer } from '../../request/measure.js';
 import type { Execution } from '../scheduler/execution.js';
 import { gateRefusal, isObserved, mayHaveLostRights } from './conditions.js';
 import { staysHere } from './divert.js';
-import { runFrames } from './frames.js';
 import { logPlain } from './logged.js';
 import type { TransactionParts } from './parts.js';
 import { beginQueue } from './state.js';
-import { Transaction } from './transaction.js';
+import { runFrames, Transaction } from './transaction.js';
 
 const MULTI = commandByName('multi') as Command;
 const EXEC = commandByName('exec') as Command;

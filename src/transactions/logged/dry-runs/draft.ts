@@ -6,8 +6,8 @@ import type { Mark } from '../../../message/commit.js';
 import type { Failure } from '../../../message/value.js';
 import type { MemoryViews } from '../../../wasm/copy.js';
 import type { ScriptRun } from '../../runner/run.js';
-import type { PartsRun, TransactionPart } from '../../scripts/dry-run.js';
-import type { InPlace, Outcome } from '../types.js';
+import type { PartsRun, TransactionPart } from '../../scripts/transaction-parts.js';
+import type { InPlace, Outcome } from '../outcome.js';
 
 /** A script or transaction that waits for a dry run. */
 export interface Request {

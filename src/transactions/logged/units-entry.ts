@@ -21,6 +21,8 @@
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { ENTRY_HEADER, ENTRY_KIND, LOG_UNITS } from '../../message/log-entry.js';
 import { textAt } from '../runner/convert/text.js';
+import type { ScriptRun } from '../runner/run.js';
+import type { ScriptTask } from '../scripts/task.js';
 
 const PADDING = 0;
 export const BODY = 1;
@@ -55,6 +57,9 @@ export type ScriptRecord = readonly [
   keys: readonly string[],
   args: readonly string[],
 ];
+
+/** The JSON of a SETTINGS record. One that no script follows may have only `stringMax` (message/string-max.ts). */
+export type Settings = Pick<ScriptRun & ScriptTask, 'user' | 'conditions' | 'limits'> & { readonly stringMax?: number };
 
 type Field = UnitRecord[number];
 

@@ -1,4 +1,4 @@
-/** MULTI, EXEC, DISCARD, WATCH and UNWATCH (docs/transactions.md). Most transactions take exec-burst.ts or quick.ts. */
+/** MULTI, EXEC, DISCARD, WATCH and UNWATCH (docs/transactions.md). Most transactions take exec-burst.ts or quick-exec.ts. */
 
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import { NO_MEMORY } from '../../acceptor/internal/internal-requests.js';

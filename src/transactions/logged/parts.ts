@@ -1,0 +1,21 @@
+/** The parts of the server that logged units use. */
+
+import type { Environment } from '../../acceptor/environment.js';
+import type { RequestParts } from '../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { BlockingParts } from '../../blocking/blocking.js';
+import type { TrackingParts } from '../../clients/tracking/parts.js';
+import type { ClusterParts } from '../../cluster/parts.js';
+import type { StatsParts } from '../../stats/parts.js';
+import type { UnitParts } from '../parts.js';
+import type { ScriptParts } from '../scripts/scripts.js';
+import type { WatchParts } from '../watches.js';
+
+export type Parts = Environment &
+  RequestParts &
+  SchedulingParts &
+  UnitParts &
+  ScriptParts &
+  WatchParts &
+  BlockingParts &
+  Pick<StatsParts & ClusterParts & TrackingParts, 'stats' | 'replication' | 'keyNotes'>;
