@@ -48,9 +48,9 @@ function fixedFrame({ exports, unsigned }: Engine, frame: number, fixes: Uint32A
 
 export type AttemptParts = RequestParts & SchedulingParts & Pick<ClusterParts, 'replication'>;
 
-/** There is nothing to take. */
+/** The attempt has found nothing to take, so the call sleeps. */
 export const WAIT = Symbol('wait');
-/** Another attempt must follow. */
+/** The attempt has decided nothing, so another one follows at once. */
 export const RETRY = Symbol('retry');
 export type AttemptOutcome = Answer | typeof WAIT | typeof RETRY;
 
@@ -64,7 +64,10 @@ export class Attempts {
     this.#server = server;
   }
 
-  /** `served` is the place whose turn it is, if any. */
+  /**
+   * Makes one attempt. `served` is the call's place in the line of the key that has woken it; undefined for a new call.
+   * The result is a promise if the command outlasts the lock round or goes through the log.
+   */
   run(call: Call, served: Place | undefined): AttemptOutcome | Promise<AttemptOutcome> {
     const { locks, longChanges, replication } = this.#server;
     if (call.writes && replication() !== undefined) return this.#runLogged(call, served);
@@ -108,7 +111,10 @@ export class Attempts {
     return place === undefined ? WAIT : this.#propose(call, place);
   }
 
-  /** A pop from several shards is narrowed to the key of `place`, because the whole log would wait for it. */
+  /**
+   * Sends the command through the log. A pop from several shards is narrowed to the key of `place`, because the whole
+   * log would wait for it.
+   */
   async #propose(call: Call, place?: Place): Promise<AttemptOutcome> {
     const { acceptor, internal, replication } = this.#server;
     const { bytes, unsigned } = acceptor.engine;

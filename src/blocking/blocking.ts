@@ -1,7 +1,15 @@
 /**
- * The entry to blocking commands (docs/blocking.md). The framer passes them to the acceptor, and the writes to keys
- * that clients wait for (engine/wait/route.ts). The calls of one turn share a lock round of their shards, and are answered
- * after it.
+ * The entry to blocking commands. The whole way of a BLPOP:
+ *
+ *   1. The framer passes it to the acceptor, and so every write to a key that a client waits for
+ *      (engine/wait/route.ts). handlers/blocking.ts makes a call.ts of it, and calls `start`.
+ *   2. The call joins the line of each of its keys (waited-keys.ts), and gets a lock round of their shards.
+ *   3. In the round, call-order.ts gives it an *attempt*: one run of the command that does not wait (attempts.ts).
+ *   4. If that finds nothing, the call sleeps (sleepers.ts) until its timeout, or until a shard *signals* that one of
+ *      its keys has changed. The key's waiters then get their next attempts, longest waiter first.
+ *   5. After the round, `#send` hands the answer back to the handler.
+ *
+ * With a log, an attempt that takes something is proposed like any write. Other nodes know nothing of the waiters.
  *
  * Next: call-order.ts.
  */
@@ -29,9 +37,10 @@ export class Blocking implements LockUser {
   readonly keys: WaitedKeys;
   readonly #server: CallParts;
   readonly #order: CallOrder;
-  /** Unanswered calls, by shard. */
+  /** By shard: the unanswered calls that need it. A lock round includes the shards that have any. */
   readonly #calls: Int32Array;
   #isSendScheduled = false;
+  /** Whether the shards have been asked to wake the acceptor for their signals. */
   #isListening = false;
   /** Long units that have ended and are sending their signals, and the callers of `whenServed` meanwhile. */
   #signalling = 0;
@@ -53,7 +62,7 @@ export class Blocking implements LockUser {
     return !this.keys.isEmpty;
   }
 
-  /** Whether one waits for this key, or is about to. */
+  /** Whether a client of this node waits for this key, or is about to. */
   hasWaiter(database: number, key: Uint8Array): boolean {
     if (this.keys.isEmpty) return false;
     const hash = this.#server.internal.hashOf(key);
@@ -91,8 +100,9 @@ export class Blocking implements LockUser {
   }
 
   /**
-   * For a unit that ends on long-locked shards: it sends its signals after its reply, in slices. Call the result when the shards
-   * are free. Until then nobody is served, or the waiters on those shards would be passed over and lose their order.
+   * Call when a unit with a long lock ends: it passes on its signals after its reply, in slices. Call the result when
+   * its shards are free. Until then nobody is served, or the waiters on those shards would be passed over and lose
+   * their order.
    */
   expectSignals(sender: Connection | undefined): () => void {
     if (!this.hasWaiters) return () => {};
@@ -119,6 +129,7 @@ export class Blocking implements LockUser {
     return false;
   }
 
+  /** Whether a lock round or the sending of replies is still to come. */
   get isBusy(): boolean {
     return this.#server.locks.hasRoundFor(this) || this.#isSendScheduled;
   }
@@ -128,7 +139,10 @@ export class Blocking implements LockUser {
     return this.#order.hasReadyKeys;
   }
 
-  /** Serves them before any other request, if their shards are idle. `sender` has sent the unit that woke them. */
+  /**
+   * Serves the waiters that a unit has just woken, before any other request if their shards are idle. `sender` is the
+   * unit's client, whose next request waits for that.
+   */
   serveNow(sender?: Connection): void {
     if (!this.hasReadyKeys) return;
     if (!this.#server.dispatcher.hasStaged) this.#server.locks.runNow(this);
@@ -141,7 +155,10 @@ export class Blocking implements LockUser {
     return !this.keys.isEmpty && (this.#server.replication() === undefined ? feeds(command) : wakes(command));
   }
 
-  /** `isUrgent`: more requests of its client wait, so it runs now if the shards are idle, and may end at once. */
+  /**
+   * Starts a call. Its `onEnd` is called once, with the answer. `isUrgent`: more requests of its client wait, so it
+   * runs now if the shards are idle, and may end before this returns.
+   */
   start(call: Call, isUrgent: boolean): void {
     const { replication, dispatcher, locks } = this.#server;
     this.#count(call, 1);
@@ -160,6 +177,7 @@ export class Blocking implements LockUser {
     this.#schedule();
   }
 
+  /** Queues a call once it has joined the lines of all its keys (`rest`), and this node has all acknowledged writes. */
   async #startLater(call: Call, rest: Steps<void> | undefined): Promise<void> {
     if (rest !== undefined) await this.#server.slices.run(rest);
     try {
@@ -172,7 +190,7 @@ export class Blocking implements LockUser {
     this.#schedule();
   }
 
-  /** See `OnSignal`. */
+  /** Takes a shard's signal: a waited key has changed, whose hash is at offset `at`. See `OnSignal`. */
   signal(event: number, view: DataView, at: number): void {
     if (event === NOTE_ALL_READY) {
       this.signalAll();
@@ -182,12 +200,16 @@ export class Blocking implements LockUser {
     if (key !== undefined) this.#order.signal(key);
   }
 
-  /** Any key may have changed. */
+  /** Gives all waiters an attempt, because any key may have changed. */
   signalAll(): void {
     this.#updateFramer();
     if (!this.keys.isEmpty) void this.#server.slices.run(this.keys.forEach(this.#order.signal));
   }
 
+  /**
+   * Asks for a lock round if a call can run, or else for the sending of finished calls. After a round, `#send` does
+   * this again.
+   */
   readonly #schedule = (): void => {
     const { locks } = this.#server;
     if (locks.hasRoundFor(this)) return;
@@ -233,8 +255,9 @@ export class Blocking implements LockUser {
   }
 
   /**
-   * Not done when a call arrives: writes that are staged before its lock round run before its first attempt anyway. So the
-   * producers of a queue that is never empty keep the ordinary way.
+   * Tells the framer which writes must become calls. This is not done when a call arrives: writes that are staged
+   * before its lock round run before its first attempt anyway. So the producers of a queue that is never empty keep the
+   * ordinary way.
    */
   #updateFramer(): void {
     const { acceptor, replication } = this.#server;

@@ -1,7 +1,8 @@
 /**
- * Decides which call runs next. New calls start in order of arrival. After each, the waiters of the keys that it has
- * made ready get their attempts, longest waiter first. Without a log, no call starts on a key that is being served.
- * A write is answered when the waiters that it has woken are served. With a log, waves.ts tells when that is.
+ * Chooses the call that runs next in a lock round. New calls start in order of arrival. After each, the waiters of the
+ * keys that it has made ready get their attempts, longest waiter first. Without a log, no call starts on a key that is
+ * being served. A write is answered when the waiters that it has woken are served. With a log, waves.ts tells when that
+ * is.
  *
  * Next: attempts.ts.
  */
@@ -23,7 +24,7 @@ export type CallParts = AttemptParts & SleeperParts;
 
 /** Waiters of one key that get their turn before other keys and calls do. */
 const TURNS_MAX = 64;
-/** This many get it even if the slice is over, so that readers see a push together with its pop. */
+/** This many waiters get their turn even if the slice is over, so that readers see a push together with its pop. */
 const TURNS_MIN = 4;
 /** A slice also ends at this many replies, each of which costs a system call. */
 export const REPLIES_PER_SLICE = 64;
@@ -34,11 +35,14 @@ export class CallOrder {
   readonly #attempts: Attempts;
   readonly #sleepers: Sleepers;
   readonly #onWork: () => void;
+  /** New calls, in order of arrival. */
   readonly #arrived = new Fifo<Call>();
-  /** Calls that were admitted before, and go first. */
+  /** Calls that a lock round has admitted before. They go before the new ones. */
   readonly #resumed = new Fifo<Call>();
+  /** Keys that have changed, and whose waiters have not all had their turn. */
   readonly #ready = new Fifo<WaitedKey>();
   readonly #waves = new Waves();
+  /** Waiters that have missed a turn because of a long lock. */
   readonly #passedOver = new Set<Call>();
   /** Calls whose reply can be sent. */
   readonly finished = new Fifo<Call>();
@@ -55,7 +59,7 @@ export class CallOrder {
   #hasLog = false;
   /** The next waiter's choice of key depends on a move that is in the log. To keep their order, all others wait too. */
   #awaitsMove = false;
-  /** No waiter gets its turn. */
+  /** While this is set, no waiter gets its turn (`Blocking.expectSignals`). */
   isPaused = false;
   /** The last reading of the clock. */
   #time = 0;
@@ -125,7 +129,7 @@ export class CallOrder {
     if (old !== undefined) this.#waves.leave(old);
   }
 
-  /** Works for a slice. The shards of all admitted calls must be locked. */
+  /** Starts calls and serves waiters until the slice ends. Call in a lock round. */
   run(until: number): void {
     this.#hasLog = this.#server.replication() !== undefined;
     this.#time = performance.now();
@@ -178,7 +182,7 @@ export class CallOrder {
     for (let place = call.places; place !== undefined; place = place.sibling) this.#makeReady(place.key);
   }
 
-  /** When this ends, all keys are signalled. */
+  /** Whether loading or CLIENT PAUSE keeps the call from running. When either ends, all keys are signalled. */
   #isSuspended({ writes }: Call): boolean {
     return this.#server.gate.isLoading || (writes && this.#server.pause.mode !== undefined);
   }
@@ -243,6 +247,7 @@ export class CallOrder {
     return this.#hasLog ? key.elementsIn(call.database) : 1;
   }
 
+  /** Ends the serving of a key: the write that made it ready may be answered, and deferred calls may start. */
   #settle(key: WaitedKey): void {
     const { cause, deferred } = key;
     key.isReady = false;
@@ -361,7 +366,10 @@ export class CallOrder {
     else this.#finish(call);
   }
 
-  /** With a log, the signals of a write come after its attempt has left the lock round, so they have no `cause`. */
+  /**
+   * Whether the call's reply must wait for the waiters that are being served. With a log, the signals of a write come
+   * after its attempt has left the lock round, so they have no `cause`.
+   */
   #mayHaveWoken(call: Call): boolean {
     return call.wasLogged && this.isServing && wakes(call.command);
   }

@@ -47,18 +47,20 @@ export class Call implements CrossShardRequest {
   /** `LockScheduler.rounds` when the call was queued. */
   arrival = 0;
   answer: Answer = NO_REPLY;
-  /** Its connection is read while it lasts. */
+  /** The client's socket is read while the call lasts, which shows a disconnect. */
   isWatched = true;
   /** Time spent in attempts. */
   micros = 0;
   /** The place for its last key, and the number of keys, including repeated ones. */
   places: Place | undefined;
   keyCount = 0;
-  /** Keys that were served while it was running. Its attempt may have come too early for them. */
+  /** Keys that were served while the call's attempt was running. The attempt may have come too early for them. */
   missed: Set<WaitedKey> | undefined;
   /** The number of the last signal before its last attempt that covered all its keys. */
   triedAfter = -1;
-  /** Keys that it has made ready and that are still being served. Its reply waits for them. */
+  /**
+   * The number of keys that the call has made ready and that are still being served. Its reply waits until this is 0.
+   */
   unsettled = 0;
   /** An attempt has gone through the log. */
   wasLogged = false;
@@ -66,13 +68,14 @@ export class Call implements CrossShardRequest {
   group: string | undefined;
   /** The most elements that it takes, once `wasLogged`. */
   count = 1;
-  /** It has seen a value and made no attempt on it, so it may not simply time out. */
+  /** The call has seen a value and made no attempt on it, so it gets one more before it times out. */
   isOwedAttempt = false;
 
   /** On the clock of `performance.now`. The deadline is undefined until an attempt has waited. */
   deadline: number | undefined;
   retryAt: number | undefined;
   timer: NodeJS.Timeout | undefined;
+  /** The call has fallen asleep at least once, and counts among the blocked clients until it ends. */
   isBlocked = false;
   /** The acceptor's count of reads when it first fell asleep. */
   blockedAt = Number.POSITIVE_INFINITY;
@@ -112,6 +115,7 @@ export class Call implements CrossShardRequest {
     this.missed = (this.missed ?? new Set()).add(key);
   }
 
+  /** The client has gone, so the call must take nothing. */
   get isWithdrawn(): boolean {
     return this.mayWait && this.client.isGone;
   }
@@ -149,10 +153,12 @@ export class WaitedKey {
 
   /** The number of its last signal. */
   lastSignal = 0;
-  /** It has changed, and the waiters from `cursor` on have not had their turn. */
+  /** The key has changed, and the waiters from `cursor` on have not had their turn. */
   isReady = false;
   cursor: Place | undefined;
-  /** Set while it is in the scheduler's queue. A ready key that is not waits for `writes`. */
+  /**
+   * Set while the key is in the queue of call-order.ts. A ready key without a wave waits until its `writes` have ended.
+   */
   wave: Wave | undefined;
   /** Writes and attempts on it that outlast a lock round. With a log: the elements that the pops in flight may take. */
   writes = 0;
@@ -160,7 +166,7 @@ export class WaitedKey {
   moves = 0;
   /** With a log: the consumer groups in which a waiter's attempt is unfinished. These do not count as `writes`. */
   busyGroups: Set<Call['group']> | undefined;
-  /** The call that has made it ready. */
+  /** The call that has made the key ready, and whose reply waits until it has been served. */
   cause: Call | undefined;
   /** Calls that start when it has been served. */
   deferred: Call[] | undefined;

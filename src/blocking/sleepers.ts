@@ -123,7 +123,10 @@ export class Sleepers {
     this.#events.retry(call);
   }
 
-  /** An attempt in progress may already have taken an element, so its outcome comes first. */
+  /**
+   * Ends a wait for a timeout, CLIENT UNBLOCK or a disconnect. An attempt in progress may already have taken an
+   * element, so its outcome comes first.
+   */
   #interrupt(call: Call, how: BlockEnd): void {
     const nothing = call.protocol === PROTOCOL_RESP2 ? NULL_ARRAY : NULL;
     call.lastAnswer ??= how === 'error' ? UNBLOCKED : how === 'closed' ? NO_REPLY : nothing;

@@ -9,7 +9,9 @@ export interface Wave {
   readonly number: number;
   /** Ready keys and unfinished attempts that belong to it. */
   open: number;
-  /** The serial of the last place that it may serve. So it ends even if elements go round in a circle. */
+  /**
+   * The serial of the last place that the wave may serve. So it ends even if BLMOVEs pass elements round in a circle.
+   */
   lastPlace: number;
   onEnd: (() => void) | undefined;
 }

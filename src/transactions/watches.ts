@@ -79,7 +79,10 @@ export class Watches {
     return port.engine.exports.isUnsettled(hash) !== 0;
   }
 
-  /** The key's shard must be locked. */
+  /**
+   * Whether the key has been written, or has expired, gone or appeared, since the watch began. Its shard must be
+   * locked.
+   */
   hasChanged(watch: Watch, nowMs: number): boolean {
     const { watcher, port, database, hash, expiresAt } = watch;
     const existed = expiresAt !== 0;
@@ -114,6 +117,7 @@ export class Watches {
     }
   }
 
+  /** Marks the watchers of the keys that the shards report as written. */
   take(notes: readonly KeyNote[]): void {
     if (this.#byHash.size === 0) return;
     for (const { event, database, key } of notes) {

@@ -23,7 +23,10 @@ export class ScriptIntake {
     this.#options = options;
   }
 
-  /** Returns where the rest begins. A client that has used up its slice is held until the next turn. */
+  /**
+   * Runs the scripts at the start of a client's input, if its last request was one. Returns where the rest begins. A
+   * client that has used up its slice is held until the next turn.
+   */
   take(connection: Connection, at: number, end: number): number {
     if (!connection.runsScripts || at === end || !this.#isNext(connection)) return at;
     const input = { connection, at, end };
@@ -51,6 +54,7 @@ export class ScriptIntake {
     units.endRead();
   }
 
+  /** Whether the connection's next request may run now: all earlier ones are answered, and nothing holds it back. */
   #isNext(connection: Connection): boolean {
     const isIdle = connection.staged === 0 && connection.exchanges.length === 0;
     return isIdle && !connection.closed && !connection.isHeld && !this.#options.mustWait(connection);

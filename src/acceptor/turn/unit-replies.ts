@@ -51,15 +51,18 @@ export class UnitReplies {
   #text = '';
   /** The connection whose replies are last in the buffer. */
   #owner: Connection | undefined;
-  /** Where its replies begin. */
+  /** Where the owner's replies begin. */
   #start = 0;
-  /** The connections before it, and where their replies are. */
+  /** The connections before the owner, and where their replies are. */
   #earlier: { readonly connection: Connection; readonly start: number; readonly end: number }[] = [];
   /** The acceptor is framing a read, and calls `endRead` afterwards. */
   isFraming = false;
   /** Units from the log are being applied, so further replies will follow within a few turns. */
   expectsMore = false;
-  /** When the buffer got the first reply of those. Undefined if it has another, which must not wait for them. */
+  /**
+   * When the buffer got its first reply of a unit from the log. Undefined if it has any other reply, which must not
+   * wait for further ones.
+   */
   #expectingSince: number | undefined;
   /** The last replies may wait for those of the turn's other reads. */
   #mayWait = false;
@@ -98,7 +101,9 @@ export class UnitReplies {
     }
   }
 
-  /** Reserves the current request's place. It must be answered even if the connection closes. */
+  /**
+   * Takes the current request's place in the order of replies. The slot must be answered even if the connection closes.
+   */
   open(connection: Connection): ReplySlot {
     const slot = new ReplySlot(this.#records.beginExchange(connection), 1, 0, 0, connection.muted);
     slot.changes = true;
@@ -115,6 +120,7 @@ export class UnitReplies {
     return true;
   }
 
+  /** Fills a slot, and sends the replies of all slots that no unanswered one precedes. */
   answer(connection: Connection, slot: ReplySlot, reply: readonly (Buffer | Reference)[]): void {
     let bytes = 0;
     for (const { length } of reply) bytes += length;

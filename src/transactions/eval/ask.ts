@@ -31,7 +31,7 @@ const IN_SCRIPTS: Handlers = {
   asking: () => OK,
   readonly: () => OK,
   readwrite: () => OK,
-  // These would wait for shards that the script may own.
+  // These would wait for shards that the script may have locked.
   'memory|purge': () => NOT_ALLOWED,
   'cluster|countkeysinslot': () => NOT_ALLOWED,
   'cluster|getkeysinslot': () => NOT_ALLOWED,

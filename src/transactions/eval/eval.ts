@@ -1,4 +1,17 @@
-/** EVAL, EVALSHA, FCALL and their read-only forms, for the requests that quick.ts leaves to the router. */
+/**
+ * EVAL, EVALSHA, FCALL and their read-only forms. A request has one of two entrances:
+ *
+ *   quick.ts     a request that nothing can refuse or delay. It is read in place, and if possible joins a burst
+ *   this file    any request, as an ordinary handler. Its connection is held until it is answered
+ *
+ * Both describe the run (scripts/scripts.ts) and call `submitScript`. From there:
+ *
+ *   without a log    scripts/executor.ts > scheduler/units.ts > scripts/inline.ts > runner/runner.ts > Lua
+ *   with a log       logged/requests.ts > logged/dry-runs/queue.ts > the same run, whose writes are then logged
+ *
+ * Each `redis.call` goes through runner/calls.ts and session/session.ts to the engine. The result comes back to the
+ * request's `done`, which sends the reply.
+ */
 
 import { constants } from 'node:buffer';
 import { performance } from 'node:perf_hooks';
@@ -38,6 +51,9 @@ function evaluate(context: CommandContext<Parts>): Answer | Promise<Answer> {
   return words instanceof Promise ? words.then((decoded) => start(context, decoded)) : start(context, words);
 }
 
+/**
+ * `isCurrent`: this node has caught up with the log since the request arrived, so a missing script is really missing.
+ */
 function start(context: CommandContext<Parts>, words: readonly string[], isCurrent = false): Answer | Promise<Answer> {
   const { server, client, command } = context;
   if (client.isGone) return NO_REPLY;
@@ -92,6 +108,7 @@ export const EVAL_HANDLERS: Handlers<Parts> = Object.fromEntries(RUN_COMMANDS.ma
 
 export type SubmitParts = UnitParts & LoggedUnitParts & ClusterParts;
 
+/** Starts a client's script. `request.done` is called once, perhaps before this returns. Only bursts go another way. */
 export function submitScript(server: SubmitParts, request: ScriptRequest): void {
   if (server.replication() === undefined) server.executor.submit(request);
   else server.loggedUnits.requests.script(request);

@@ -33,9 +33,11 @@ export type QuickParts = Environment &
 export class QuickRequest implements ScriptRequest {
   readonly client: Client;
   readonly run: ScriptRun;
+  /** Set in a burst with a log, for a script that is not known to write. */
   isProbe = false;
   readonly #server: QuickParts;
   readonly #command: Command;
+  /** The reply's place in the connection's order. It is opened only if the script does not end at once. */
   #slot: ReplySlot | undefined;
   #isDone = false;
 
@@ -51,7 +53,7 @@ export class QuickRequest implements ScriptRequest {
     if (!this.#isDone) this.#slot = this.#server.acceptor.units.open(this.client.connection);
   }
 
-  /** Made on demand, because few scripts ask. */
+  /** The function is made on demand, because few scripts call a command of the acceptor. */
   get ask(): ScriptRequest['ask'] {
     return (...question) => this.#server.scripts.ask(this.client, ...question);
   }

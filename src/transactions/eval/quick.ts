@@ -1,8 +1,12 @@
 /**
- * The fast path of EVAL, EVALSHA and FCALL, from the frame to the reply. It reads the frame in place and does not hold
- * the connection. Any request that might be refused or delayed is left to the router and eval.ts.
+ * The fast path of EVAL, EVALSHA and FCALL. It reads the frame in place and does not hold the connection. Any request
+ * that might be refused or delayed is left to the router and eval.ts.
  *
- * Next: submit.ts, or scripts/script-burst.ts.
+ * A client's first script comes from the framer, to `handlerOf`. The next ones are offered to `takeScripts` before they
+ * are framed (acceptor/turn/script-intake.ts), and run as a burst. What a burst does not answer takes the framer again.
+ *
+ * Next: `submitScript` in eval.ts. For a burst, scripts/script-burst.ts; with a log, logged/dry-runs/direct-burst.ts.
+ * quick-request.ts sends the reply.
  */
 
 import { refusalOf } from '../../acceptor/acl/check.js';
@@ -23,13 +27,14 @@ import { RecentScripts } from './recent-scripts.js';
 import { ScriptFrames } from './script-frames.js';
 
 const UNUSUAL = CONN_REDIRECTED | CONN_SINGLE | CONN_SUBSCRIBED;
-/** Bounds the replies that bypass the check for a slow reader. */
+/** The most scripts in a burst. It bounds the replies that bypass the check for a slow reader. */
 const BURST_MAX = 32;
 
 /** One of the commands that run a script. */
 interface Kind {
   readonly command: Command;
   readonly isReadOnly: boolean;
+  /** Finds the script by the command's first argument. Undefined for FCALL. */
   readonly recent: RecentScripts | undefined;
 }
 
@@ -40,7 +45,10 @@ export class QuickScripts {
   readonly #sources: RecentScripts;
   /** The last request's command, which a burst continues with. */
   #kind: Kind | undefined;
-  /** How many requests the next burst reads. Those that it does not reach are read again. */
+  /**
+   * How many requests the next burst reads. Those that it does not get to are read again, so this follows what the last
+   * one answered.
+   */
   #burstSize = BURST_MAX;
   /** Where the input of each request of the burst ends. */
   readonly #inputEnds = new Uint32Array(BURST_MAX);
@@ -58,7 +66,7 @@ export class QuickScripts {
     };
   }
 
-  /** The handler returns whether it has taken the request at address `frame`. */
+  /** Returns the fast path of one of the commands. That returns whether it has taken the request at address `frame`. */
   handlerOf(name: string): (connection: Connection, frame: number) => boolean {
     const command = commandByName(name) as Command;
     const isReadOnly = command.flags.has('readonly');
@@ -76,7 +84,10 @@ export class QuickScripts {
     };
   }
 
-  /** Runs scripts from the first `count` inputs as one burst, and advances those. Nothing of theirs may be in flight. */
+  /**
+   * Runs scripts from the first `count` inputs as one burst, sends their replies, and advances the inputs past them.
+   * The clients must have no request in flight.
+   */
   takeScripts(inputs: readonly ScriptInput[], count: number): AfterBurst {
     const { acceptor, executor, units, replication, loggedUnits } = this.#server;
     const hasLog = replication() !== undefined;
@@ -121,7 +132,10 @@ export class QuickScripts {
     return refusalOf(user, command, [this.#frames.nameOf(frame), `${keys.length}`, ...keys]) === undefined;
   }
 
-  /** Returns where the frames end. The engine frames no burst for a restricted user, or one that tracks keys. */
+  /**
+   * Frames the scripts at SCRATCH_LIST without consuming the input, and returns where the frames end. The engine frames
+   * none for a restricted user, or for a client that tracks keys.
+   */
   #frameBurst(inputs: readonly ScriptInput[], count: number, { command }: Kind): number {
     const { acceptor, clients, units } = this.#server;
     const { exports } = acceptor.engine;

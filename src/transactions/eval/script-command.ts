@@ -53,7 +53,7 @@ async function load(context: CommandContext<Parts>): Promise<Answer> {
   const failure = context.isLogged ? undefined : await check(context, script.code);
   if (failure !== undefined) return failure;
   return commit(context, () => {
-    context.server.scripts.cache.keep(script);
+    context.server.scripts.cache.load(script);
     return script.code.sha;
   });
 }

@@ -10,7 +10,7 @@ const ARGS_MAX = 1024;
 const NONE: readonly string[] = [];
 
 export class ScriptFrames {
-  /** Of the frame that was read last. */
+  /** The keys and the other arguments of the frame that was read last. */
   keys = NONE;
   args = NONE;
   readonly #bytes: Buffer;
@@ -30,7 +30,7 @@ export class ScriptFrames {
     return frame + this.#word(frame + FRAME_SIZE);
   }
 
-  /** The length of the source, digest or function name, which follows this word. Negative if it is not in the frame. */
+  /** The length of the source, digest or function name. Negative if that is too long to be in the frame. */
   nameLength(frame: number): number {
     const length = this.#word(frame + FRAME_HEADER);
     return (length & ARG_EXTERNAL) === 0 ? length : -1;

@@ -7,11 +7,18 @@ import type { Admission, Admitted } from '../../replication/memory/admission.js'
 import { type Growth, mayGrow } from '../../replication/memory/estimate.js';
 import type { TransactionPart } from '../scripts/transaction-parts.js';
 
-/** Several longer transactions could pass the gate while they are still being copied. */
+/**
+ * The frames of a longer transaction count as growth themselves. Otherwise several such transactions could pass the
+ * gate while they are still being copied.
+ */
 const UNCOUNTED_MAX = 4 * 1024 ** 2;
 /** Frames of up to this many bytes are looked at in one step. */
 const SCANNED_MAX = 32 * 1024;
 
+/**
+ * Returns the bytes that have been set aside, which the caller releases when the transaction has ended, or the error if
+ * memory is short.
+ */
 export function admitTransaction(
   admission: Admission,
   gate: Gate,

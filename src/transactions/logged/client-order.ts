@@ -1,6 +1,7 @@
 /**
- * Keeps the pipelined units of a client in order. Units that take the same way to the log follow each other without waiting.
- * Any other one starts when the earlier ones are answered. One that reads here also holds back the later ones.
+ * Keeps the pipelined units of a client in order. Units that take the same way to the log (requests.ts) follow each
+ * other without waiting. A unit that takes another way, or only reads, starts when the earlier ones are answered. A
+ * read also holds back the later ones until it has ended.
  */
 import { Fifo } from '../../base/fifo.js';
 import type { Client } from '../../clients/client.js';
@@ -8,19 +9,23 @@ import type { Client } from '../../clients/client.js';
 export type Way = 'read' | 'dry run' | 'entry';
 
 export interface Ordered {
-  /** Asked when it is next: a script may have turned out to write while this one waited. */
+  /** Asked only when the unit is next: its script may have turned out to write while it waited. */
   way(): Way;
   /** Must call `pipeline.pass` once the unit is on its way or answered, and `pipeline.end` once it is answered. */
   start(pipeline: Pipeline, way: Way): void;
 }
 
+/** The units of one client. */
 export class Pipeline {
   readonly #waiting = new Fifo<Ordered>();
   readonly #onAnswered: () => void;
+  /** Units that have started and not ended. */
   #unanswered = 0;
+  /** The unit that started last has yet to call `pass`, so the next must not start. */
   #isTaken = false;
-  /** The way of the unanswered ones. */
+  /** The way of the unanswered units. */
   #way: Way = 'read';
+  /** Guards against recursion, because `start` may call `pass` and `end` at once. */
   #isAdvancing = false;
 
   constructor(onAnswered: () => void) {

@@ -69,6 +69,10 @@ class WorkUnit implements Unit {
   }
 }
 
+/**
+ * Runs a committed transaction if its guard is intact, and closes the guard. `client` and `inPlace` are given only on
+ * the client's node.
+ */
 export function* runParts(
   server: Parts,
   execution: Execution,

@@ -20,7 +20,7 @@ export interface Guard {
   readonly since: number;
   /** When the first of the keys expires, in Unix milliseconds. */
   readonly deadline: number;
-  /** Each after a byte for its database. */
+  /** Each key is preceded by a byte for its database. */
   readonly keys: readonly string[];
 }
 
@@ -47,7 +47,10 @@ export class Guards {
     return this.#open.size === 0;
   }
 
-  /** Returns false if it must be called again, after a long read has ended. */
+  /**
+   * Begins to watch the guard's keys, and closes guards that have outlived LIFETIME_MS. Returns false if a long read
+   * still holds a key; it must then be called again.
+   */
   *open(guard: Guard, timeMs: number): Steps<boolean> {
     for (const [id, other] of this.#open) {
       if (timeMs < other.guard.since + LIFETIME_MS) break;
@@ -62,7 +65,10 @@ export class Guards {
     return true;
   }
 
-  /** A broken guard never becomes intact again, so it is as good as a missing one. */
+  /**
+   * Whether the guard is open and none of its keys has changed. A broken guard never becomes intact again, so snapshots
+   * may leave it out.
+   */
   *isIntact(id: string, timeMs: number): Steps<boolean> {
     const open = this.#open.get(id);
     if (open === undefined || timeMs >= Math.min(open.guard.deadline, open.guard.since + LIFETIME_MS)) return false;
@@ -89,7 +95,12 @@ export class Guards {
   }
 }
 
-/** A watch's expiry time depends on unfreed hash fields, and its namesakes on the node's number of databases. */
+/**
+ * A guard must be decided alike on all nodes, so this hides the two facts of a watch that differ between them. The
+ * expiry time may be that of a hash field which only some nodes have freed: the guard's `deadline` takes its place.
+ * Whether another database has a key of the same name depends on the node's number of databases: it is assumed, so any
+ * SWAPDB of the key's database breaks the guard.
+ */
 function withoutLocalFacts(watch: Watch): Watch {
   return { ...watch, expiresAt: watch.expiresAt === 0 ? 0 : Number.POSITIVE_INFINITY, hasNamesake: true };
 }

@@ -1,6 +1,8 @@
 /**
- * Transactions and scripts on a server with a log (docs/replicated-scripts.md). This file connects their parts to the
- * consensus thread and to snapshots. To follow a unit, start at requests.ts.
+ * Transactions and scripts on a server with a log. This file connects their parts to the consensus thread and to
+ * snapshots.
+ *
+ * Next: requests.ts for a client's unit, and unit-applier.ts for a committed entry.
  */
 
 import { atOnce, type Steps } from '../../acceptor/scheduling/slices.js';
@@ -53,7 +55,7 @@ function readFields(
   cache.clear();
   for (const sha of loaded) {
     const script = scriptOf(codeOf(sha).source, sha);
-    if (!(script instanceof Failure)) cache.keep(script);
+    if (!(script instanceof Failure)) cache.load(script);
   }
   for (const sha of cached) cache.remember((bodies.find(sha) as Code).source);
   return guards;
@@ -93,6 +95,7 @@ export class LoggedUnits {
     await (gate.isLoading ? atOnce(steps) : slices.run(steps));
   }
 
+  /** Fails the units of an entry that the log has rejected, or whose outcome is unknown. */
   refuse(data: Uint8Array, error: string): void {
     void this.#server.slices.run(this.#proposer.refuse(data, error));
   }

@@ -1,4 +1,4 @@
-/** What the files of this folder share. */
+/** What a unit gives to the log, and what it gets back. */
 
 import type { Work } from '../../acceptor/scheduling/work.js';
 import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';

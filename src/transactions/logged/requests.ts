@@ -1,7 +1,14 @@
 /**
- * The way of a client's unit into the log. A script that is not known to write is first tried as a read, which costs no
- * entry. A script that writes gets a dry run (dry-runs/queue.ts), and so does a transaction with one. A transaction without
- * scripts is logged as it is (unit-proposer.ts); with watches, after its guard (guards.ts). Below level 8, scripts go that way too.
+ * Chooses a client's unit's way through the log. client-order.ts keeps the units of one client in order.
+ *
+ *   'read'       A script that is not known to write runs on this node, without an entry. At its first write it is
+ *                aborted, and takes the next way.
+ *   'dry run'    The unit runs here and is rolled back, and its write commands are logged (dry-runs/queue.ts). For
+ *                scripts, for transactions with scripts, and on a single node for plain transactions too.
+ *   'entry'      The unit is logged as it is, and every node runs it (unit-proposer.ts). For other transactions, and
+ *                below feature level 8 for scripts too. With watches, a guard goes first (guards.ts).
+ *
+ * A committed entry comes back through logged-units.ts to unit-applier.ts, which settles the unit.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -65,7 +72,10 @@ export class Requests {
     return this.#server.gate.level >= WRITES_LEVEL ? 'dry run' : 'entry';
   }
 
-  /** Whether this node commits its entries at once, if the consensus thread is not in the way. */
+  /**
+   * Whether this is a single node whose acceptor can append to the log itself, and so commit an entry within a lock
+   * round.
+   */
   get commitsAlone(): boolean {
     return this.#writingWay === 'dry run' && this.#log.lane.end.tail !== undefined;
   }
@@ -76,16 +86,18 @@ export class Requests {
     return this.#dryRuns.runBurst(requests, keys);
   }
 
+  /** Runs a client's script, and calls `request.done` once its writes, if any, are committed and applied. */
   script(request: ScriptRequest): void {
     const arrival = ++this.#arrivals;
     this.#order.add(request.client as Client, {
       way: () => (this.#writers.has(request.run) ? this.#writingWay : 'read'),
       start: (pipeline, way) =>
-        way === 'read' ? this.#try(request, arrival, pipeline) : this.#logScript(request, pipeline),
+        way === 'read' ? this.#tryAsRead(request, arrival, pipeline) : this.#logScript(request, pipeline),
     });
   }
 
-  #try(request: ScriptRequest, arrival: number, pipeline: Pipeline): void {
+  /** Runs the script as a probe, once this node has all writes that were acknowledged before `arrival`. */
+  #tryAsRead(request: ScriptRequest, arrival: number, pipeline: Pipeline): void {
     const { executor, gate, scripts } = this.#server;
     const { client, run, ask } = request;
     const done = (outcome: ScriptOutcome, micros: number): void => {
@@ -144,13 +156,18 @@ export class Requests {
     return level < UNITS_LEVEL ? new Failure(levelRefusal(what, UNITS_LEVEL, level)) : undefined;
   }
 
-  /** Resolves to a result for each part, or to null if a watched key has changed. */
+  /**
+   * Runs a transaction that may write, after the earlier units of its client. Resolves when it has been applied on this
+   * node, or is known not to run. Never rejects. After a Failure that begins with UNKNOWNOUTCOME, it may still take
+   * effect.
+   */
   transact(transaction: LoggedTransaction): Promise<Outcome> {
     const { client, parts, watcher, inPlace } = transaction;
     const refusal = this.#levelRefusal('a transaction that writes');
     if (refusal !== undefined || watcher?.isWritten === true) return Promise.resolve(refusal ?? WATCH_CHANGED);
     const script = parts.find((part) => 'run' in part)?.run;
-    // Where an entry is committed at once, a transaction loses nothing by waiting for its turn with the scripts.
+    // A single node commits a dry run's entry at once, so there a plain transaction loses nothing by queueing with the
+    // scripts.
     const isQueued = (): boolean => script !== undefined || (this.commitsAlone && parts.every(isPlain));
     return new Promise((resolve) => {
       const start = (pipeline: Pipeline, way: Way): void => {

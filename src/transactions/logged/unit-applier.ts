@@ -1,4 +1,10 @@
-/** Turns committed entries (units-entry.ts) into units, while the rest of the log waits. Next: committed-unit.ts. */
+/**
+ * Turns committed entries into units, while the rest of the log waits.
+ *
+ *   LOG_WRITES               the writes of a dry run: `apply` in dry-runs/queue.ts
+ *   LOG_UNITS                transactions, guards, and scripts below level 8 (units-entry.ts): committed-unit.ts
+ *   LOG_BATCHES, LOG_TICK    only during recovery: replayed-batches.ts
+ */
 
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { releaseReferences } from '../../acceptor/shards/reference.js';
@@ -60,7 +66,10 @@ export class UnitApplier {
     return this.#unfinished === 0;
   }
 
-  /** The shards must have run all earlier entries. */
+  /**
+   * Submits the entries' units in order, and calls `onFinished` when all have ended. The shards must have run all
+   * earlier entries.
+   */
   *apply({ entries, data }: UnitsNext, onFinished: () => void): Steps<void> {
     this.#onFinished = onFinished;
     this.#unfinished++;
@@ -195,7 +204,7 @@ export class UnitApplier {
     return (yield* this.#server.watches.areUnchanged(awaited.watcher, timeMs)) ? NO_RESULTS : WATCH_CHANGED;
   }
 
-  /** Returns the function that ends the unit. */
+  /** Counts a unit as unfinished. Returns the function that ends it, and answers its client if that is on this node. */
   #begin(awaited: Awaited | undefined): (outcome: Outcome, micros: number) => void {
     this.#unfinished++;
     return (outcome, micros) => {

@@ -39,7 +39,7 @@ const STORED_DEFAULT = 128 * 1024 ** 2;
 const TOO_LARGE = new Failure('ERR the transaction or script is too large for the log: the limit is 768 MiB');
 
 /** An entry that is not encoded yet. */
-class OpenEntry {
+class UnsentEntry {
   readonly records: UnitRecord[] = [];
   readonly bodies = new Set<string>();
   /** The run of the last SETTINGS record. */
@@ -58,12 +58,16 @@ export class UnitProposer {
   readonly #server: Parts;
   readonly #bodies: Bodies;
   readonly #awaited = new Numbered<{ awaited: Awaited; bytes: number; bodyWeight: number }>();
-  readonly #drafts = new Fifo<OpenEntry>();
-  /** The last of `#drafts`, while it takes more units. */
-  #draft: OpenEntry | undefined;
+  readonly #unsent = new Fifo<UnsentEntry>();
+  /** The last of `#unsent`, while it takes more units. */
+  #open: UnsentEntry | undefined;
   #number = 0;
+  /** The `weightOf` the new sources in entries that have not been applied (bodies.ts). */
   #bodyWeight = 0;
-  /** The room of the entries in flight, and whether the first draft waits for some of it. */
+  /**
+   * The bytes that the scripts of the entries in flight may store, and whether the first entry waits for some of them
+   * (level-4/script-room.ts).
+   */
   #granted = 0;
   #lacksRoom = false;
 
@@ -80,25 +84,28 @@ export class UnitProposer {
     return this.#server.replication() as Replication;
   }
 
+  /**
+   * Adds a unit to the next entry. `guard` is the id of its open guard, or NO_GUARD. `awaited` is settled exactly once.
+   */
   unit(parts: readonly TransactionPart[], guard: string, awaited: Awaited): void {
     if (parts.reduce((sum, part) => sum + bytesOf(part), 0) > UNIT_BYTES_MAX) {
       awaited.settle(TOO_LARGE, 0);
       return;
     }
-    this.#add(awaited, (draft, number) => {
+    this.#add(awaited, (entry, number) => {
       for (const part of parts) {
-        if ('run' in part) this.#addScript(draft, part.run);
-        else draft.add([FRAMES, part.database, part.protocol, part.frames]);
+        if ('run' in part) this.#addScript(entry, part.run);
+        else entry.add([FRAMES, part.database, part.protocol, part.frames]);
       }
-      draft.add([UNIT, number, guard]);
+      entry.add([UNIT, number, guard]);
     });
   }
 
   guard({ id, deadline, keys }: Omit<Guard, 'since'>, awaited: Awaited): void {
-    this.#add(awaited, (draft, number) => draft.add([GUARD, number, id, String(deadline), keys]));
+    this.#add(awaited, (entry, number) => entry.add([GUARD, number, id, String(deadline), keys]));
   }
 
-  /** The caller must settle it. */
+  /** Removes and returns the waiting unit with this number, if there is one. The caller must settle it. */
   take(number: number): Awaited | undefined {
     const found = this.#awaited.take(number);
     if (found === undefined) return undefined;
@@ -115,38 +122,38 @@ export class UnitProposer {
     }
   }
 
-  #add(awaited: Awaited, write: (draft: OpenEntry, number: number) => void): void {
-    if (this.#draft === undefined || this.#draft.bytes >= ENTRY_BYTES) {
-      if (this.#drafts.size === 0) this.#sendSoon();
-      this.#draft = new OpenEntry();
-      this.#drafts.push(this.#draft);
+  #add(awaited: Awaited, write: (entry: UnsentEntry, number: number) => void): void {
+    if (this.#open === undefined || this.#open.bytes >= ENTRY_BYTES) {
+      if (this.#unsent.size === 0) this.#sendSoon();
+      this.#open = new UnsentEntry();
+      this.#unsent.push(this.#open);
     }
-    const draft = this.#draft;
-    const { bytes, bodyWeight } = draft;
+    const entry = this.#open;
+    const { bytes, bodyWeight } = entry;
     this.#number = (this.#number + 1) >>> 0;
-    write(draft, this.#number);
-    draft.lastNumber = this.#number;
-    this.#awaited.add(this.#number, { awaited, bytes: draft.bytes - bytes, bodyWeight: draft.bodyWeight - bodyWeight });
-    this.#log.lane.unanswered += draft.bytes - bytes;
+    write(entry, this.#number);
+    entry.lastNumber = this.#number;
+    this.#awaited.add(this.#number, { awaited, bytes: entry.bytes - bytes, bodyWeight: entry.bodyWeight - bodyWeight });
+    this.#log.lane.unanswered += entry.bytes - bytes;
   }
 
-  #addScript(draft: OpenEntry, run: ScriptRun): void {
+  #addScript(entry: UnsentEntry, run: ScriptRun): void {
     const { code, functionName, database, protocol, flags, seed, keys, args } = run;
-    const isKnown = draft.bodies.has(code.sha) || (this.#bodies.isYoung(code.sha) && this.#bodyWeight < IN_FLIGHT_MAX);
+    const isKnown = entry.bodies.has(code.sha) || (this.#bodies.isYoung(code.sha) && this.#bodyWeight < IN_FLIGHT_MAX);
     if (functionName === undefined && !isKnown) {
-      draft.add([BODY, code.sha, code.source]);
-      draft.bodies.add(code.sha);
+      entry.add([BODY, code.sha, code.source]);
+      entry.bodies.add(code.sha);
       // A source that is young already does not bring the end of its generation closer.
       const weight = this.#bodies.isYoung(code.sha) ? 0 : weightOf(code);
-      draft.bodyWeight += weight;
+      entry.bodyWeight += weight;
       this.#bodyWeight += weight;
     }
-    if (draft.lastRun === undefined || !haveSameSettings(draft.lastRun, run)) {
-      draft.add(settingsRecord(this.#settingsOf(run)));
-      draft.lastRun = run;
+    if (entry.lastRun === undefined || !haveSameSettings(entry.lastRun, run)) {
+      entry.add(settingsRecord(this.#settingsOf(run)));
+      entry.lastRun = run;
     }
     const tag = functionName === undefined ? SCRIPT : FUNCTION;
-    draft.add([tag, database, protocol, flags, seed, functionName ?? code.sha, keys, args]);
+    entry.add([tag, database, protocol, flags, seed, functionName ?? code.sha, keys, args]);
   }
 
   #settingsOf({ user, conditions }: ScriptRun): Settings {
@@ -160,15 +167,15 @@ export class UnitProposer {
     return this.#server.config.current.scriptMaxStored || STORED_DEFAULT;
   }
 
-  /** Sets memory aside for the draft's scripts until its last unit has ended. Returns false if it must wait. */
-  #grantRoom(draft: OpenEntry): boolean {
+  /** Sets memory aside for the entry's scripts until its last unit has ended. Returns false if it must wait. */
+  #grantRoom(entry: UnsentEntry): boolean {
     const bytes = grantOf(this.#log.admission.scriptRoom, this.#granted, this.#storeLimit);
     if (bytes === undefined) return false;
     const record = [ROOM, bytes] as const;
-    draft.records.unshift(record);
-    draft.bytes += boundOf(record);
+    entry.records.unshift(record);
+    entry.bytes += boundOf(record);
     this.#granted += bytes;
-    const last = this.#awaited.get(draft.lastNumber) as { awaited: Awaited };
+    const last = this.#awaited.get(entry.lastNumber) as { awaited: Awaited };
     const { awaited } = last;
     const settle: Awaited['settle'] = (outcome, micros) => {
       this.#granted -= bytes;
@@ -186,17 +193,17 @@ export class UnitProposer {
 
   *#send(): Steps<void> {
     const { lane, evictor } = this.#log;
-    for (let draft = this.#drafts.first; draft !== undefined; draft = this.#drafts.first) {
-      this.#lacksRoom = draft.lastRun !== undefined && !this.#grantRoom(draft);
+    for (let entry = this.#unsent.first; entry !== undefined; entry = this.#unsent.first) {
+      this.#lacksRoom = entry.lastRun !== undefined && !this.#grantRoom(entry);
       if (this.#lacksRoom) return;
-      if (draft === this.#draft) this.#draft = undefined;
-      if (draft.lastRun === undefined)
-        draft.add(settingsRecord({ stringMax: longestString(this.#server.config.current) }));
-      lane.proposals.sendEntry(yield* writeUnits(draft.records, draft.bytes));
+      if (entry === this.#open) this.#open = undefined;
+      if (entry.lastRun === undefined)
+        entry.add(settingsRecord({ stringMax: longestString(this.#server.config.current) }));
+      lane.proposals.sendEntry(yield* writeUnits(entry.records, entry.bytes));
       lane.proposals.publish();
       lane.entries++;
       evictor.check();
-      this.#drafts.shift();
+      this.#unsent.shift();
     }
   }
 }

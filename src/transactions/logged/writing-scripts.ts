@@ -8,7 +8,7 @@ const IDLE_RUNS_MAX = 4;
 const SCRIPTS_MAX = 1024;
 
 export class WritingScripts {
-  /** The idle runs left to each. */
+  /** By script: how many more runs without a write it takes until it is tried as a read again. */
   readonly #left = new Map<string, number>();
 
   has(run: ScriptRun): boolean {

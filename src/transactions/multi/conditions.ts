@@ -7,11 +7,14 @@ import { COMMAND_DENY_OOM, COMMAND_NOT_LOADING, COMMAND_WRITE } from '../../engi
 import { reachesSlowThreshold } from '../../request/timing.js';
 import type { TransactionParts } from './parts.js';
 
-/** These stand for their classes of commands. */
+/** The gate is asked about these three in place of any read, any write, and any write that needs memory. */
 const GET = commandByName('get') as Command;
 const DEL = commandByName('del') as Command;
 const SET = commandByName('set') as Command;
-/** A command that takes longer needs several steps, and is timed even in bulk. */
+/**
+ * A command that takes longer than this needs several steps, and `runFrames` times those. A lower slow-log threshold
+ * needs every command timed.
+ */
 const STEP_MICROS = 500;
 
 /** The gate treats a transaction like its most demanding command. */

@@ -38,6 +38,7 @@ const PORTABLE: readonly string[] = ['publish', 'spublish', 'unwatch', 'time'];
 
 /** The slot, or else the database, of a plain client's watched keys. */
 const HOMES = new WeakMap<Watcher, { readonly database: number; readonly slot: number }>();
+/** The relay to the group that has the watches, if that is another group. */
 const REMOTE = new WeakMap<Watcher, ExclusiveRelay & { readonly group: GroupId }>();
 
 export function divertWatch(server: Parts, client: Client, command: Command, request: Request): Diversion {
@@ -106,6 +107,10 @@ export function staysHere({ routing, acceptor }: Parts, { connection, watcher }:
   return (place & (PLACE_CROSS | PLACE_AWAY)) === 0;
 }
 
+/**
+ * Undefined if the transaction runs in this group. Otherwise EXEC's reply: that of the group which has the keys, a
+ * redirect or an error.
+ */
 export function divertExec(server: Parts, client: Client, queue: CommandQueue): Diversion {
   if (queue.hasFailed || staysHere(server, client, queue)) return undefined;
   return server.routing.carryOut(client.connection, () => planExec(server, client, queue));
@@ -137,7 +142,10 @@ function planExec(server: Parts, client: Client, queue: CommandQueue): Plan {
   );
 }
 
-/** The rule must not depend on where the keys are now, or a program would begin to fail when they move. */
+/**
+ * Whether a command without keys may be in the transaction. The rule must not depend on where the keys are now, or a
+ * program would begin to fail when they move.
+ */
 function isAllowed(command: Command, hasKeys: boolean, isRedirected: boolean): boolean {
   const { name, place, container } = command;
   if (place === 'anywhere' || PORTABLE.includes(name) || runsScript(command)) return true;

@@ -1,6 +1,10 @@
 /**
- * The fastest path: the simple transactions of one read run as one unit, shard by shard (engine/layout/burst.ts). Only
- * the order of key events could tell the difference, so nobody may be listening.
+ * The fast path for transactions that arrive whole: those of one read run as one unit, or become one transaction in the
+ * log. The engine frames them (engine/wire/burst-framer.ts) and sorts their commands by shard, so the replies are put
+ * back in order afterwards (split-replies.ts). Only the order of key events could tell the difference, so there are no
+ * bursts while anybody listens to those.
+ *
+ * Next: scheduler/units.ts; with a log, logged/requests.ts.
  */
 
 import type { Connection } from '../../acceptor/connection/connection.js';
@@ -41,16 +45,21 @@ import { hasRoom, runFrames } from './transaction.js';
 const MULTI = commandByName('multi') as Command;
 const SET = commandByName('set') as Command;
 const EXEC = commandByName('exec') as Command;
-/** By number of commands: all that precedes their replies. */
+/**
+ * By a transaction's number of commands: the replies to MULTI and to the queued commands, and the head of EXEC's array.
+ */
 const HEADS: Buffer[] = [];
 
 const confirmations = (commands: number): string => `+OK\r\n${'+QUEUED\r\n'.repeat(commands)}`;
 
-/** Takes the bursts at the start of the input. Returns where the rest begins. */
+/**
+ * Starts the whole transactions at the start of the input, from address `at` to `end`. Returns where the rest begins,
+ * which is left to the framer.
+ */
 export function takeBursts(server: TransactionParts, connection: Connection, at: number, end: number): number {
   if (server.keyNotes.classes !== 0 || isObserved(server) || server.pause.mode !== undefined) return at;
   const hasLog = server.replication() !== undefined;
-  // A burst does not look at where its keys are, or whom it wakes.
+  // With a log, a burst is not checked for the group of its keys, for waiters that it wakes, or against the gate.
   if (hasLog && (server.routing.isDivided || server.blocking.hasWaiters || server.gate.refusal(SET) !== undefined))
     return at;
   const client = server.clients.of(connection);
@@ -80,10 +89,12 @@ class Burst implements Unit {
   readonly client: Client;
   readonly shards = new ShardSet();
   readonly reply: ExecReplies;
+  /** The burst in the acceptor's heap (engine/layout/burst.ts). `end` frees it. */
   readonly #address: number;
-  /** Opened only if it does not end at once. */
+  /** The replies' place in the connection's order. It is opened only if the burst does not end at once. */
   slot: ReplySlot | undefined;
   hasEnded = false;
+  /** Commands may have run, so an error is no EXECABORT. */
   #hasBegun = false;
 
   constructor(server: TransactionParts, client: Client, address: number) {
@@ -105,7 +116,10 @@ class Burst implements Unit {
     return this.#hasBegun ? runWork(this.#run(execution, start, end)) : DONE;
   }
 
-  /** Logs its frames as one transaction. Frees them and returns false unless they are plain, and some write. */
+  /**
+   * Logs all frames as one transaction. If they only read, or may store more than their arguments, it frees the burst
+   * and returns false.
+   */
   log(): boolean {
     const { server, client } = this;
     const { engine, records } = server.acceptor;
@@ -150,6 +164,7 @@ class Burst implements Unit {
     return DONE;
   }
 
+  /** Adds the commands' replies, which come sorted by shard, in the client's order and with each transaction's head. */
   *#arrange(pieces: AcceptorReply): Work<void> {
     const replies = new SplitReplies(pieces);
     yield* replies.index();

@@ -15,7 +15,10 @@ import type { Session } from '../session/session.js';
 import type { TransactionParts } from './parts.js';
 import type { QueuedCommand } from './queued-command.js';
 
-/** `session` is given while the transaction has the shards. */
+/**
+ * Runs a queued command's handler, and returns its element of EXEC's reply. `session` is given while the transaction
+ * has the shards.
+ */
 export function* runLocal<Parts extends TransactionParts>(
   server: Parts,
   handlers: Handlers<Parts>,
@@ -30,7 +33,7 @@ export function* runLocal<Parts extends TransactionParts>(
       `ERR ${name.toUpperCase()} isn't allowed for ${name === 'monitor' ? '' : 'a '}DENY BLOCKING client`,
     );
   }
-  // Nothing would turn it off again.
+  // The client has gone, so nothing would turn its tracking off again.
   if (client.isGone && name === 'client|tracking') return OK;
   if (name.endsWith('subscribe')) client.subscriber ??= new RespSubscriber(client.connection, server.posts);
   const held = client.subscriber?.hold();

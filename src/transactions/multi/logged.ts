@@ -1,6 +1,9 @@
 /**
  * Transactions that may write, when there is a log. This node resolves what depends on the client: permissions,
- * databases and scripts. Every node runs the resulting parts. This node runs the acceptor's commands between them.
+ * databases and scripts. Every node runs the resulting *parts*: runs of frames, and scripts. This node runs the
+ * acceptor's commands between them.
+ *
+ * Next: `transact` in logged/requests.ts.
  */
 
 import type { Steps } from '../../acceptor/scheduling/slices.js';
@@ -31,7 +34,10 @@ import { readBarrier } from './watch.js';
 const COPIED_AT_ONCE = 32 * 1024;
 const EXISTS = subcommandByName(commandByName('script') as Command, 'exists') as Command;
 
-/** For a short transaction of engine commands. It is proposed at once, which keeps a pipeline in order. */
+/**
+ * Logs a short transaction of engine commands, and ends it with the outcome. It is handed over before this returns,
+ * which keeps a pipeline in order.
+ */
 export function logPlain(transaction: Transaction): void {
   const { server, client, queue } = transaction;
   const { records, engine } = server.acceptor;
@@ -50,6 +56,7 @@ export function logPlain(transaction: Transaction): void {
   });
 }
 
+/** Logs any transaction, and returns EXEC's reply. */
 export function* logMixed<Parts extends TransactionParts>(transaction: MixedTransaction<Parts>): Work<Answer> {
   const plan = new Plan(transaction);
   yield* plan.make();
@@ -71,7 +78,10 @@ function propose(
   return server.loggedUnits.requests.transact({ client, parts, watcher, inPlace });
 }
 
-/** If not, it sets the reply. The log's error is no EXECABORT: the outcome may be unknown. */
+/**
+ * Whether the transaction has run. If not, this sets its reply. The log's error is no EXECABORT, because the outcome
+ * may be unknown.
+ */
 function hasRun(transaction: Transaction, outcome: Outcome): outcome is readonly PartResult[] {
   if (outcome instanceof Failure) transaction.failure = outcome;
   else if (outcome === WATCH_CHANGED) transaction.replyNull();
@@ -89,14 +99,18 @@ interface Span {
 /** Where the next replies come from. A number is the frame of an acceptor command. */
 type Source = Failure | number | Span;
 
+/**
+ * Divides a queue into the parts for the log (`make`), and later puts EXEC's reply together from their results and the
+ * acceptor's commands (`advance`).
+ */
 class Plan<Parts extends TransactionParts> {
   readonly parts: TransactionPart[] = [];
   readonly #sources: Source[] = [];
   readonly #transaction: MixedTransaction<Parts>;
-  /** What the connection will have after the commands so far. */
+  /** The connection's database and protocol after the commands that have been planned so far. */
   #database: number;
   #protocol: number;
-  /** After a SCRIPT FLUSH among them: the sources that the cache will have, by SHA-1. */
+  /** After a SCRIPT FLUSH in the transaction: the sources that the cache will have, by SHA-1. */
   #sinceFlush: Map<string, string> | undefined;
   /** The first source that has not been answered. */
   #next = 0;
@@ -147,7 +161,10 @@ class Plan<Parts extends TransactionParts> {
     yield;
   }
 
-  /** Another node may have acknowledged the loading of a script or function that this one has yet to apply. */
+  /**
+   * Finds a script or function. If it is missing, this node first catches up with the log: another node may have
+   * acknowledged its loading.
+   */
   *#prepare(queued: QueuedCommand): Work<ScriptRun | Failure> {
     const { server, client } = this.#transaction;
     let run = yield* prepareScript(server, client, queued);
@@ -180,7 +197,10 @@ class Plan<Parts extends TransactionParts> {
     if (database >= 0 && database < config.current.databases) this.#database = database;
   }
 
-  /** See `InPlace`. */
+  /**
+   * The transaction's `InPlace`: adds a part's result to the reply, and runs the acceptor's commands up to the next
+   * part.
+   */
   *advance(result: PartResult | undefined): Work<void> {
     const transaction = this.#transaction;
     const { server, client, queue } = transaction;

@@ -41,7 +41,7 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
     client.connection.isInUnit = server.pause.mode === undefined;
   }
 
-  /** Runs it on this node's shards. */
+  /** Runs the transaction on this node's shards, without the log. Returns EXEC's reply. */
   *submit(): Work<Answer> {
     yield* settled(
       outcomeOf<number>((done) => {
@@ -57,7 +57,10 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
     this.#onEnded?.(micros);
   }
 
-  /** Call after `end`. */
+  /**
+   * Runs the commands that had to wait until the shards are free, frees the queue, and returns EXEC's reply. Call after
+   * `end`.
+   */
   *finish(): Work<Answer> {
     if (this.#following.length !== 0) {
       const rest = this.reply.take();
@@ -84,7 +87,10 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
     this.addAnswer(yield* runLocal(this.server, this.#handlers, this.client, queued, execution?.session));
   }
 
-  /** Whether permissions must be checked again. */
+  /**
+   * Whether the client's user or its rules have changed since the commands were queued, so that each must be checked
+   * again.
+   */
   get isSuspect(): boolean {
     const { connection } = this.client;
     return connection.user !== this.#user || mayHaveLostRights(this.server, connection, this.queue);
@@ -94,7 +100,7 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
     return (this.server.acceptor.records.flags(this.client.connection) & CONN_TRACKED) !== 0;
   }
 
-  /** Scripts and DEBUG do not name their keys. */
+  /** Scripts and DEBUG do not name their keys, so a transaction with one waits until no key is held. */
   protected override *avoidsHolds(execution: Execution): Work<boolean> {
     for (const frame of this.queue.frames()) {
       const command = this.queue.commandOf(frame);
@@ -131,7 +137,10 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
     yield;
   }
 
-  /** Runs an acceptor command while the transaction has the shards, or else after the others. Without an execution it is logged. */
+  /**
+   * Runs an acceptor command now, while the transaction has the shards, or leaves it to `finish` if it might wait for
+   * them. `execution` is undefined if the transaction goes through the log.
+   */
   *runOrDefer(queued: QueuedCommand, execution?: Execution): Work<void> {
     // DEBUG would use the shards on this node alone.
     if (this.#follows(queued) || (execution === undefined && queued.command.name === 'debug'))
@@ -139,7 +148,10 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
     else yield* this.#runLocal(queued, execution);
   }
 
-  /** Changes of the configuration keep their order. */
+  /**
+   * Whether a command is left to `finish`. Once one is, so are later changes of the configuration, which keeps them in
+   * order.
+   */
   #follows(queued: QueuedCommand): boolean {
     const { container } = queued.command;
     const isOrdered = container === 'config' || container === 'acl';
@@ -160,6 +172,7 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
     return this.server.monitors.isActive || (this.#isTracked() && !this.#wasTracked);
   }
 
+  /** Shows a command to MONITOR, and remembers its keys if the transaction itself has turned tracking on. */
   report(frame: number, queued: QueuedCommand): void {
     const { server, client } = this;
     if (server.monitors.isActive) server.monitors.showFrame(client.connection, frame);

@@ -1,4 +1,20 @@
-/** MULTI, EXEC, DISCARD, WATCH and UNWATCH (docs/transactions.md). Most transactions take exec-burst.ts or quick-exec.ts. */
+/**
+ * MULTI, EXEC, DISCARD, WATCH and UNWATCH. Between MULTI and EXEC the framer copies the requests to the connection's
+ * queue (acceptor/connection/command-queue.ts); queueing.ts answers those that it cannot. A transaction then has one of
+ * three entrances. Each leaves to the next what it does not take:
+ *
+ *   exec-burst.ts    whole transactions in one read, with one key per command: many run as one unit
+ *   quick-exec.ts    a short transaction of engine commands that nothing can refuse or delay
+ *   this file        any transaction. Its connection is held until it is answered
+ *
+ * Here EXEC finds the group that has the keys (divert.ts), waits until it may run, and becomes a unit (mixed.ts). All
+ * entrances then go the same way:
+ *
+ *   without a log, or only reads    scheduler/units.ts > transaction.ts > session/frame-runner.ts > the engine
+ *   with a log                      logged/requests.ts; logged.ts turns a queue into the parts for it
+ *
+ * The replies are collected in scheduler/exec-replies.ts.
+ */
 
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import { NO_MEMORY } from '../../acceptor/internal/internal-requests.js';
@@ -59,7 +75,10 @@ function needsLog(server: TransactionParts, queue: CommandQueue): boolean {
   return server.replication() !== undefined && queue.has(COMMAND_WRITE | COMMAND_UNIT);
 }
 
-/** Like `admit`. If another group runs the transaction, returns its reply. */
+/**
+ * Like `admit`, but if another group has the keys, runs the transaction there and returns its reply. The keys may move
+ * while it waits, so they are located again afterwards.
+ */
 function* routeAndAdmit(context: Context, queue: CommandQueue): Work<Answer | undefined> {
   for (let isAdmitted = false; ; ) {
     const diverted = divertExec(context.server, context.client, queue);
@@ -83,7 +102,7 @@ function* admit({ server, client, connection }: Context, queue: CommandQueue): W
   let error = gateRefusal(server, queue);
   const reads = queue.has(COMMAND_NOT_LOADING) || client.watcher !== undefined;
   if (reads && !needsLog(server, queue)) error ??= (yield* settled(readBarrier(server, connection)))?.text;
-  // A disconnect has ended its watches.
+  // A disconnect has ended the client's watches, so the transaction would run unguarded.
   if (client.isGone) return NO_REPLY;
   return error === undefined ? undefined : execAbort(error);
 }

@@ -36,7 +36,7 @@ export function confirmQueued({ server, connection, command }: CommandContext<Pa
   return QUEUED;
 }
 
-/** Only the shards know exactly, so EXEC checks again. */
+/** Whether memory seems full. Only the shards know exactly, so EXEC checks again. */
 function exceedsMemory({ config, counters, acceptor }: Parts): boolean {
   const { maxmemory, maxmemoryPolicy } = config.current;
   const isFull = maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && counters.usedBytes >= config.memoryLimit;

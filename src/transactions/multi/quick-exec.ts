@@ -1,6 +1,8 @@
 /**
- * The fast paths of MULTI and EXEC, for short transactions of engine commands. They never hold the connection, so
+ * The fast path of MULTI and EXEC, for short transactions of engine commands. It never holds the connection, so
  * pipelined transactions share a lock round or a log entry. Anything unusual is left to the handlers (multi.ts).
+ *
+ * Next: scheduler/units.ts, which runs a transaction.ts; with a log, `logPlain` in logged.ts.
  */
 
 import { refusalOf } from '../../acceptor/acl/check.js';
@@ -27,6 +29,7 @@ const OK_TEXT = Buffer.from('+OK\r\n');
 /** A queue up to this size has no large request, and is copied to the log in one step. */
 const BYTES_MAX = 16 * 1024;
 
+/** Answers MULTI. Returns false, with nothing changed, if it is left to the handler. */
 export function quickMulti(server: TransactionParts, connection: Connection): boolean {
   if (connection.queue !== undefined || !isOrdinary(server, server.clients.of(connection), MULTI)) return false;
   if (!beginQueue(server, connection)) return false;
@@ -36,6 +39,10 @@ export function quickMulti(server: TransactionParts, connection: Connection): bo
   return true;
 }
 
+/**
+ * Starts the queued transaction, whose reply is sent when it ends. Returns false, with nothing changed, if EXEC is left
+ * to the handler.
+ */
 export function quickExec(server: TransactionParts, connection: Connection): boolean {
   const { queue } = connection;
   if (queue === undefined || queue.hasFailed || queue.length === 0) return false;
@@ -53,6 +60,7 @@ export function quickExec(server: TransactionParts, connection: Connection): boo
   return true;
 }
 
+/** Whether the command needs no refusal, no report to MONITOR or the slow log, and nothing done after it. */
 function isOrdinary(server: TransactionParts, client: Client, command: Command): boolean {
   const { user, afterRequest } = client.connection;
   if (isObserved(server) || client.isSubscribed || afterRequest !== undefined) return false;
@@ -60,7 +68,7 @@ function isOrdinary(server: TransactionParts, client: Client, command: Command):
 }
 
 class QuickTransaction extends Transaction {
-  /** Opened only if it does not end at once. */
+  /** The reply's place in the connection's order. It is opened only if the transaction does not end at once. */
   slot: ReplySlot | undefined;
   hasEnded = false;
 

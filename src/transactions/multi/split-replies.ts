@@ -35,6 +35,7 @@ export class SplitReplies {
     this.#pieces = pieces;
   }
 
+  /** Finds where each reply begins. It must have ended before the first `move`. */
   *index(): Steps<void> {
     for (const piece of this.#pieces) {
       const { length } = piece;
@@ -49,7 +50,7 @@ export class SplitReplies {
     }
   }
 
-  /** Each reply must be moved exactly once. Long parts are not copied. */
+  /** Appends the reply with this index to `to`. Each reply must be moved exactly once. Long parts are not copied. */
   move(reply: number, to: ExecReplies): void {
     const bounds = this.#bounds;
     const last = bounds[2 * reply + 2] as number;

@@ -1,6 +1,8 @@
 /**
- * A transaction from EXEC to its reply, as a unit. It cannot be undone, so all that could stop it is
- * checked before its first command. quick-exec.ts and mixed.ts run the commands.
+ * A transaction from EXEC to its reply, as a unit. It cannot be undone, so all that could stop it is checked before its
+ * first command: held keys, memory and watches. The subclasses in quick-exec.ts and mixed.ts run the commands.
+ *
+ * Next: session/frame-runner.ts.
  */
 
 import { performance } from 'node:perf_hooks';
@@ -30,8 +32,9 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
   readonly watcher: Watcher | undefined;
   readonly shards: ShardSet;
   readonly reply: ExecReplies;
-  /** Replaces the reply. */
+  /** If set, it is EXEC's reply, in place of what `reply` has collected. */
   failure: Failure | undefined;
+  /** Commands may have run, so an error is no EXECABORT. */
   #hasBegun = false;
 
   /** Takes over the client's queue and watches. */
@@ -97,7 +100,10 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
     return true;
   }
 
-  /** Returns undefined if the transaction may run. */
+  /**
+   * Returns undefined if the transaction may run, DONE if a watched key has changed, and AGAIN if a long command may
+   * yet change one.
+   */
   *#checkWatches({ keys, isWritten }: Watcher, { session }: Execution): Work<Progress | undefined> {
     const { watches } = this.server;
     let hasChanged = isWritten;
@@ -114,6 +120,7 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
   }
 }
 
+/** A transaction, or a burst of them. */
 interface Runner {
   readonly server: TransactionParts;
   readonly client: Client;
@@ -121,6 +128,10 @@ interface Runner {
   readonly reply: ExecReplies;
 }
 
+/**
+ * Whether all the runner's shards have memory left, or can evict. If not, the framer is told to check the next commands
+ * that are queued.
+ */
 export function hasRoom({ server, shards }: Runner, { session }: Execution): boolean {
   for (let shard = shards.next(0); shard >= 0; shard = shards.next(shard + 1)) {
     if (session.hasRoom(shard)) continue;
@@ -130,7 +141,10 @@ export function hasRoom({ server, shards }: Runner, { session }: Execution): boo
   return true;
 }
 
-/** A command that takes several steps is timed for the slow log. */
+/**
+ * Runs the engine commands from `start` to `end` in the acceptor's memory, and collects their replies. A command that
+ * takes several steps is timed for the slow log.
+ */
 export function* runFrames(runner: Runner, { session }: Execution, start: number, end: number): Work<void> {
   const { engine } = runner.server.acceptor;
   let since = 0;
@@ -147,6 +161,7 @@ export function* runFrames(runner: Runner, { session }: Execution, start: number
   }
 }
 
+/** Adds the command at `frame` to the slow log, if it has taken long enough since `since`. */
 export function noteDuration({ server, client }: Runner, frame: number, since: number): void {
   const command = commandById(server.acceptor.engine.halves[(frame + FRAME_COMMAND) >>> 1] as number) as Command;
   noteIfSlow(server, command, client, (performance.now() - since) * 1000, () => wordsOfFrame(server, frame));

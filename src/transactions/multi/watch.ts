@@ -13,7 +13,10 @@ import type { TransactionParts } from './parts.js';
 
 type Context = CommandContext<TransactionParts>;
 
-/** Watches are objects on the JavaScript heap, which is smaller than the limit may be. */
+/**
+ * The most memory for one client's watches. They are objects on the JavaScript heap, which may be smaller than
+ * `client-query-buffer-limit`.
+ */
 const BYTES_MAX = 128 * 1024 * 1024;
 
 export function watch(context: Context): Answer | Promise<Answer> {
@@ -37,7 +40,7 @@ export function readBarrier(
 
 function* watchAll(context: Context, watcher: Watcher): Work<Answer> {
   const { server, connection, args } = context;
-  // Loading may yet write any key, and changes their hashes.
+  // Loading may yet write any key, and changes the hashes by which watches know their keys.
   if (server.gate.isLoading) watcher.isWritten = true;
   let error = watcher.isWritten ? undefined : yield* settled(readBarrier(server, connection));
   for (let at = 0; at < args.length && error === undefined && !watcher.isWritten; at += WATCHES_PER_STEP) {

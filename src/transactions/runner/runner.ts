@@ -116,7 +116,7 @@ function setArguments(realm: ScriptRealm, keys: LuaTable | false, args: LuaTable
 }
 
 function callScript(chunk: Chunk | LuaFunction, { keys, args }: ScriptRun, realm: ScriptRealm): LuaResults | LuaError {
-  // Copies, because the script may change them and then be run again.
+  // The script gets copies of the keys and arguments, because it may change them and then be run again.
   const keyTable = new LuaTable(keys.slice());
   const argTable = new LuaTable(args.slice());
   if (typeof chunk === 'function') return protectedCall(chunk, [keyTable, argTable]);

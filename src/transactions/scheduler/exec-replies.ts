@@ -20,7 +20,7 @@ function newSlab(size: number): MemoryViews {
 let slab = newSlab(0);
 let used = 0;
 
-/** Its output limit applies to the collected bytes. Once it is gone, they are discarded. */
+/** The client. Its output limit applies to the collected bytes, and once it is gone they are discarded. */
 interface Receiver {
   readonly isGone: boolean;
   replyBytes: number;
@@ -29,8 +29,9 @@ interface Receiver {
 export class ExecReplies implements ReplySink {
   readonly #ports: readonly ShardPort[];
   readonly #receiver: Receiver | undefined;
+  /** The finished chunks, in order. Undefined while there are none. */
   #pieces: (Buffer | Reference)[] | undefined;
-  /** The text after `#pieces`. */
+  /** The text that follows `#pieces` lies in this slab, from `#start` to `#end`. */
   #slab = slab;
   #start = 0;
   #end = 0;
@@ -79,7 +80,10 @@ export class ExecReplies implements ReplySink {
     return pieces;
   }
 
-  /** Answers a unit, which has a slot if it had to wait. A short, immediate reply allocates nothing. */
+  /**
+   * Sends all that has been collected. `slot` is the unit's place among the replies, if it had to wait. A short reply
+   * without one allocates nothing.
+   */
   send(units: UnitReplies, connection: Connection, slot: ReplySlot | undefined): void {
     if (slot !== undefined || this.#pieces !== undefined) {
       units.answer(connection, slot ?? units.open(connection), this.take());

@@ -1,4 +1,9 @@
-/** One run of a unit: its shards, its session, and what it releases at its end. The objects are reused. */
+/**
+ * One run of a unit: the shards that it has locked, its session, and the key notes that are passed on after it. runs.ts
+ * reuses these objects, so a unit must not keep one beyond its run.
+ *
+ * Next: session/session.ts.
+ */
 
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
@@ -28,7 +33,7 @@ export class Execution implements SessionHost {
   readonly shards = new ShardSet();
   /** Called between the steps of a long command of a script. */
   onStep: (() => void) | undefined;
-  /** Called when its long lock has ended. */
+  /** Called once each, when the run's long lock has ended. */
   readonly onUnlocked: (() => void)[] = [];
   readonly #server: ExecutionParts;
   /** Undefined under a long lock: no further shards can be locked then. */
@@ -72,7 +77,10 @@ export class Execution implements SessionHost {
     this.#beginSession(client, isLogged, nowMs);
   }
 
-  /** Begins anew, as a part of the entry whose mark the shards have. Without a client, keys are not touched. */
+  /**
+   * Begins the session anew, as a part of the log entry whose mark the shards have. Without a client, commands do not
+   * count as uses of their keys.
+   */
   beginLogged(client: Client | undefined, nowMs: number): void {
     this.suspend();
     this.session.sequence = 0;
@@ -95,6 +103,7 @@ export class Execution implements SessionHost {
     this.session.begin(settings);
   }
 
+  /** Adds a shard that the unit did not name in advance. Throws an Abort if it cannot be locked now. */
   acquire(shard: number): void {
     if (this.shards.has(shard)) return;
     if (this.#locked === undefined) throw new Error(`a unit has used shard ${shard} without asking for it`);
@@ -103,7 +112,7 @@ export class Execution implements SessionHost {
     if (this.#server.gate.isLoading || !this.#locked.take(shard)) throw new Abort('shard');
   }
 
-  /** Like `acquire`, but only if the shard can be had. */
+  /** Like `acquire`, but returns false instead of aborting the unit. */
   tryAcquire(shard: number): boolean {
     const isLocked = this.#locked?.take(shard) === true;
     if (isLocked) this.shards.add(shard);
@@ -123,7 +132,7 @@ export class Execution implements SessionHost {
     this.onStep?.();
   }
 
-  /** Turns its locks into a long lock, which outlasts the lock round. */
+  /** Turns the run's locks into a long lock, which outlasts the lock round. */
   lockLong(): void {
     this.#locked = undefined;
     for (const port of this.ports) {

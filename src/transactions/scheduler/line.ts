@@ -20,7 +20,7 @@ export class Line extends ShardWaiter {
   readyAfter = 0;
   /** When the first unit first met a held key. */
   heldSince: number | undefined;
-  /** The first unit's shards, from before it runs. */
+  /** The long lock that has been asked for on behalf of the first unit, before it runs. */
   longLock: LongLock | undefined;
 
   constructor(owner: object, wake: (line: Line) => void) {

@@ -9,6 +9,7 @@ const NONE: readonly ShardPort[] = [];
 export class LockedShards {
   readonly #dispatcher: Dispatcher;
   readonly #locked = new ShardSet();
+  /** The first `#takenCount` elements are the shards that were locked on the spot, and that `unlock` must give back. */
   readonly #taken: ShardPort[];
   #takenCount = 0;
   #ofRound = NONE;
@@ -24,12 +25,18 @@ export class LockedShards {
     for (const { shard } of ofRound) this.#locked.add(shard);
   }
 
-  /** Whether no request has been sent to the locked shards after the lock round's. Other shards may have run such a request. */
+  /**
+   * Whether no request waits behind the lock round on any of its shards. Otherwise an idle shard may already have run a
+   * later request, and must not be added to the round.
+   */
   get isCurrent(): boolean {
     return this.#ofRound === NONE || this.#ofRound.every(hasNoRequests);
   }
 
-  /** Returns false if the shard cannot be had at the same point in the order of requests as the others. */
+  /**
+   * Locks a shard, unless it is locked already. Returns false if it cannot be had at the same point in the order of
+   * requests as the others.
+   */
   take(shard: number): boolean {
     const port = this.#dispatcher.ports[shard] as ShardPort;
     if (this.#locked.has(shard)) return !port.isLongLocked;

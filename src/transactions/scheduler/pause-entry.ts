@@ -1,13 +1,19 @@
-/** With a log, a unit outside it starts in a pause, so that it finds all shards at the same entry. */
+/**
+ * With a log and several shards, each shard applies the entries at its own pace. So a unit that does not come from the
+ * log starts during a pause of the log, in which it finds all shards at the same entry.
+ */
 import type { Dispatcher } from '../../acceptor/turn/dispatcher.js';
 import type { Pause } from '../../acceptor/turn/log-route.js';
 
 export class PauseEntry {
   readonly #dispatcher: Dispatcher;
+  /** The pause that the units are in now. */
   #entered: Pause | undefined;
-  /** The pause has begun for waiters, whose lock round has yet to be requested. */
+  /**
+   * The pause was entered for waiting lines, whose lock round has yet to be requested. It must last until that round.
+   */
   #isOwed = false;
-  /** Those for whom a pause has been requested. */
+  /** The `wake` functions of the lines for which a pause has been requested. */
   readonly #waiting: (() => void)[] = [];
 
   constructor(dispatcher: Dispatcher) {
@@ -23,7 +29,10 @@ export class PauseEntry {
     return true;
   }
 
-  /** After `tryEnter` has failed. `wake` must lead to a lock round. */
+  /**
+   * Requests a pause after `tryEnter` has failed, and calls `wake` in it. `wake` must lead to a lock round, which ends
+   * the pause.
+   */
   wait(wake: () => void): void {
     const pause = this.#dispatcher.log?.pause as Pause;
     if (this.#waiting.push(wake) !== 1) return;

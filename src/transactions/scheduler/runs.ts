@@ -1,4 +1,9 @@
-/** Runs a unit once on locked shards. A unit that does not end at once gets a long lock on them. */
+/**
+ * Runs a unit once on locked shards, ends it, and passes on its key notes. A unit that does not end at once gets a long
+ * lock on its shards.
+ *
+ * Next: the unit's own `run`, on an execution.ts.
+ */
 
 import { performance } from 'node:perf_hooks';
 import type { Environment } from '../../acceptor/environment.js';
@@ -18,6 +23,7 @@ const PING = commandId('ping');
 
 export class Runs {
   readonly #server: RunParts;
+  /** An execution that no unit uses, so that a run allocates none. */
   #spare: Execution | undefined;
   /** Milliseconds of synchronous runs. The caller resets it. */
   spentMs = 0;
@@ -26,7 +32,10 @@ export class Runs {
     this.#server = server;
   }
 
-  /** With DONE, the unit has been ended. */
+  /**
+   * Calls the unit's `run`, and its `end` too if the result is DONE. An exception is a bug: the unit is rolled back as
+   * far as possible, and ends with an internal error.
+   */
   run(unit: Unit, locked: LockedShards): Progress | Promise<Progress> {
     const { logged } = unit;
     const execution = this.#spare ?? new Execution(this.#server);
@@ -50,6 +59,7 @@ export class Runs {
     return progress;
   }
 
+  /** Prepares the shards for a unit from the log. The first unit of an entry tells them the entry's index and time. */
   #enterLog({ session }: Execution, logged: Logged): void {
     session.sequence = logged.sequence;
     if (logged.mark === undefined) return;
@@ -73,7 +83,10 @@ export class Runs {
     let error: string | undefined;
     const { ports } = execution;
     execution.lockLong();
-    // Only such a unit has waited for earlier reads, and only with several shards do later units wait for the log.
+    // With a log, a read waits until all shards have applied the committed entries. These shards apply none for now, so
+    // reads of the others need not wait for them, provided that no read can reach these shards before they catch up:
+    // - Earlier reads have been answered only if the unit asked for its long lock in advance (units.ts).
+    // - Later units wait for a pause of the log only if there are several shards (pause-entry.ts).
     const isBypassed = unit.isLong === true && unit.logged === undefined && dispatcher.ports.length > 1;
     for (const { committed } of ports) committed.isBypassed = isBypassed;
     dispatcher.longLocks.add(execution);

@@ -1,6 +1,14 @@
 /**
- * Decides when a unit runs (docs/atomic.md). On idle shards it runs at once. Otherwise it joins its client's line, and
- * the lines that are ready share the lock scheduler's next lock round.
+ * Chooses the unit (unit.ts) that runs next. A unit whose shards are idle runs at once, inside `submit`. Any other one
+ * joins the line of its client (line.ts), and the lines that are ready take turns in the next lock round
+ * (acceptor/internal/locking/lock-scheduler.ts). A line that is not ready waits for one of these:
+ *
+ *   a held key                    it tries again after a pause, and after a second asks for a long lock
+ *   another unit's long lock      it is woken when that ends, or refused with BUSY
+ *   a pause of the log            pause-entry.ts
+ *   `Unit.ready`                  for example, for a script thread
+ *
+ * A *long lock* outlasts the lock round. The framer parks other clients' requests for its shards meanwhile.
  *
  * Next: runs.ts.
  */
@@ -22,11 +30,13 @@ import { AGAIN, CLIENT_KILLED, DONE, type Progress, REVISED, type Unit } from '.
 const SLICE_MS = 0.3;
 /** A recovering node serves no data, and must apply the log faster than the cluster writes it. */
 const LOADING_SLICE_MS = 10;
-/** A unit that meets a held key tries again after this part of the time that it has waited, within these bounds. */
+/**
+ * A unit that meets a held key tries again after this part of the time that it has waited, within the next two bounds.
+ */
 const RETRY_PART = 1 / 8;
 const RETRY_MIN_MS = 1;
 const RETRY_MAX_MS = 20;
-/** After this long it asks for a long lock, so that no new commands can hold keys. */
+/** A unit that has waited this long for held keys asks for a long lock, so that no new command can hold keys. */
 const PATIENCE_MS = 1000;
 
 export class Units implements LockUser {
@@ -35,15 +45,19 @@ export class Units implements LockUser {
   readonly #runs: Runs;
   readonly #locked: LockedShards;
   readonly #pause: PauseEntry;
+  /** The lines that have a unit, by `ownerOf`. */
   readonly #lines = new Map<object, Line>();
+  /** The lines that wait for nothing but a lock round, in the order of their turns. */
   readonly #ready = new Fifo<Line>();
   /** The shards for the next lock round. */
   readonly #wanted = new ShardSet();
   /** For INFO: the lock rounds that units have taken part in. */
   rounds = 0;
+  /** True while units run. A unit that is submitted meanwhile must wait, because runs do not nest. */
   #isRunning = false;
   /** The connection of the last unit that ran at once. */
   #lastSender: number | undefined;
+  /** True from `#renewSlice` until the next turn, in which `#lastSender` gets a new slice. */
   #isRenewing = false;
 
   constructor(server: RunParts) {
@@ -61,7 +75,10 @@ export class Units implements LockUser {
     return this.#server.gate.isLoading ? LOADING_SLICE_MS : SLICE_MS;
   }
 
-  /** The unit may end before this returns. */
+  /**
+   * Runs the unit after the earlier ones of its client (or of the log), and then calls its `end`, exactly once. Both
+   * may happen before this returns.
+   */
   submit(unit: Unit): void {
     const line = this.#lines.size === 0 ? undefined : this.#lines.get(ownerOf(unit));
     if (line !== undefined) {
@@ -75,22 +92,34 @@ export class Units implements LockUser {
     }
   }
 
-  /** Runs a unit that always returns DONE, unless it would have to wait. Returns whether it has. */
+  /**
+   * Runs the unit now or never: returns false, without a call of `end`, if it would have to wait. Its `run` must return
+   * DONE.
+   */
   tryNow(unit: Unit): boolean {
     return !this.#lines.has(ownerOf(unit)) && this.#mayRunNow(unit.client) && this.#runNow(unit) === DONE;
   }
 
-  /** Whether a unit of the client would end within `submit`, if it starts with no shard and returns DONE. With a log, see `tryNow`. */
+  /**
+   * Whether a unit of this client would run inside `submit`, provided that it names no shard to start with. With a log
+   * it may still have to wait for a pause, so use `tryNow` there.
+   */
   mayRunAtOnce(client: Client): boolean {
     return (this.#lines.size === 0 || !this.#lines.has(client)) && this.#mayRunNow(client);
   }
 
-  /** Whether the connection's units run at once again only from the next turn on. */
+  /**
+   * Whether this connection's units have just run for a whole slice. Until the next turn its further units would wait
+   * for a lock round, so the caller does better to stop reading from it until then.
+   */
   hasUsedSlice(sender: number): boolean {
     return sender === this.#lastSender && this.#isRenewing && this.#runs.spentMs >= this.#clientSliceMs;
   }
 
-  /** Staged requests and waiters go first. Other lines do not, or a busy server would never return to this path. */
+  /**
+   * Whether a unit may skip the lock round. It must not overtake staged requests, nor waiters that have been woken. It
+   * may overtake the lines of other clients, or a busy server would never return to this path.
+   */
   #mayRunNow(client: Client | undefined): boolean {
     const { dispatcher, blocking } = this.#server;
     if (this.#isRunning || dispatcher.hasStaged || blocking.hasReadyKeys) return false;
@@ -100,6 +129,7 @@ export class Units implements LockUser {
     return this.#runs.spentMs < this.#clientSliceMs;
   }
 
+  /** Runs a unit on idle shards. Returns REVISED, without a run, if it cannot have them. */
   #runNow(unit: Unit): Progress | Promise<Progress> {
     const locked = this.#locked;
     this.#isRunning = true;
@@ -113,7 +143,7 @@ export class Units implements LockUser {
     return progress;
   }
 
-  /** Other clients get their turn before this takes effect. */
+  /** Gives the client a new slice in the next turn, after the other clients have been read. */
   #renewSlice(): void {
     this.#isRenewing = true;
     setImmediate(() => {
@@ -196,7 +226,7 @@ export class Units implements LockUser {
     this.#wake(line);
   }
 
-  /** Returns undefined if the line now waits for something that will wake it. */
+  /** Runs or refuses a line's first unit. Returns undefined if the line now waits for something that will wake it. */
   #attempt(line: Line, unit: Unit): Progress | Promise<Progress> | undefined {
     const { dispatcher, gate } = this.#server;
     if (gate.isLoading && unit.logged === undefined && !unit.shards.isEmpty) return this.#refuse(line, unit, LOADING);
@@ -206,7 +236,7 @@ export class Units implements LockUser {
     if (unit.isLong === true && line.longLock === undefined) {
       this.#askForLongLock(line, unit);
       if (unit.logged === undefined && this.#waitsForReads(line)) return undefined;
-      // Requests behind this lock round could not be refused with BUSY, so they run first.
+      // Requests that are already on their way to the shards could not be refused with BUSY, so they run first.
       if (dispatcher.hasStaged || !this.#locked.isCurrent) return REVISED;
     }
     if (unit.logged === undefined && !this.#pause.tryEnter()) {
@@ -224,7 +254,10 @@ export class Units implements LockUser {
     return progress;
   }
 
-  /** Lets the reads go first that were framed before the long lock and may need a read index. */
+  /**
+   * With a log, reads that were framed before the long lock may still wait for a read index. They go first, or they
+   * would be stuck behind the unit. Returns true if the line is woken after them.
+   */
   #waitsForReads(line: Line): boolean {
     const { dispatcher } = this.#server;
     const { log } = dispatcher;
@@ -237,7 +270,7 @@ export class Units implements LockUser {
     return true;
   }
 
-  /** The shard of a long unit that this one must wait for, or -1. */
+  /** A shard whose long lock, held or asked for by another unit, this unit must wait for. -1 if there is none. */
   #obstacleOf(line: Line, { shards, isLong, logged }: Unit): number {
     const { dispatcher, ports } = this.#server;
     const { shards: unavailable, contended } = dispatcher.longLocks;
@@ -263,6 +296,7 @@ export class Units implements LockUser {
     return DONE;
   }
 
+  /** Decides what a line does next, when its first unit has not ended within `run`. */
   #postpone(line: Line, progress: Progress | Promise<Progress>): void {
     const unit = line.first as Unit;
     if (progress instanceof Promise) void progress.then((settled) => this.#postpone(line, settled));

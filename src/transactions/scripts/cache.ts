@@ -16,7 +16,7 @@ const SHA_LENGTH = 40;
 export interface CachedScript {
   readonly code: Code;
   readonly flags: number;
-  /** A reading of the cache's use counter. */
+  /** The cache's count of uses when the script was last used. The lowest is evicted first. */
   usedAt: number;
 }
 
@@ -44,7 +44,7 @@ export class ScriptCache {
     return this.#bySha.size;
   }
 
-  /** The scripts that are never evicted. */
+  /** The scripts of SCRIPT LOAD, which are never evicted. */
   get kept(): Code[] {
     return [...this.#bySha.values()].filter((script) => !this.#evictable.has(script)).map(({ code }) => code);
   }
@@ -72,8 +72,8 @@ export class ScriptCache {
     return script;
   }
 
-  /** Adds a script that is never evicted. */
-  keep(script: CachedScript): void {
+  /** Adds a script of SCRIPT LOAD, which is never evicted. */
+  load(script: CachedScript): void {
     const known = this.#bySha.get(script.code.sha);
     if (known === undefined) this.#add(script);
     else this.#exempt(known);

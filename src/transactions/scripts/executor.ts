@@ -1,6 +1,12 @@
 /**
- * The entry for running scripts (docs/atomic.md). A script starts on the acceptor. If it is aborted there, it runs
- * again with more shards, later, or on a script thread.
+ * Runs scripts. A script starts on the acceptor (inline.ts), under a journal. If it cannot end there, it is aborted and
+ * rolled back, and runs again:
+ *
+ *   it needs a shard that is busy      in a lock round that includes that shard
+ *   it needs a held key                a little later
+ *   it takes long, or much memory      on a script thread (threaded-run.ts), with a long lock on its shards
+ *
+ * So a script never waits while it has changed something, and a client sees only its last run.
  *
  * Next: script-unit.ts.
  */
@@ -30,6 +36,7 @@ export class ScriptExecutor implements ExecutorParts {
   readonly threads: ThreadPool;
   readonly long: LongScripts;
   readonly needs = new Needs();
+  /** Undefined until `load` has resolved. */
   inline: Inline | undefined;
 
   constructor(server: Environment & RequestParts, units: Units, module: WebAssembly.Module) {
@@ -56,18 +63,25 @@ export class ScriptExecutor implements ExecutorParts {
     this.threads.retire();
   }
 
+  /** Runs a script as a unit of its own. `request.done` is called once, perhaps before this returns. */
   submit(request: ScriptRequest): void {
     this.units.submit(new ScriptUnit(this, request));
   }
 
-  /** Runs as many of the scripts as can end at once. Call only if `units.mayRunAtOnce` for all their clients. */
+  /**
+   * Runs and answers as many of the scripts, from the first on, as can end at once. The others stay untouched. Call
+   * only if `units.mayRunAtOnce` holds for all their clients.
+   */
   runBurst(requests: readonly ScriptRequest[], keys: UpcomingKeys): BurstOutcome {
     const burst = new ScriptBurst(this, requests, keys);
     this.units.submit(burst);
     return burst;
   }
 
-  /** Runs a script within a unit that has all shards and no `hasHeldKeys`. The unit must await a promise. */
+  /**
+   * Runs a script of a transaction. The unit must have all shards and no `hasHeldKeys`, because it cannot run again. A
+   * long script moves to a thread; the unit must then wait for the promise.
+   */
   runInside(execution: Execution, task: ScriptTask): ScriptOutcome | Promise<ScriptOutcome> {
     if (this.inline === undefined) return this.load().then(() => this.runInside(execution, task));
     const result = this.inline.run(task, execution, this.server.config.current.scriptMaxMemory);

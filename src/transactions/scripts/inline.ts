@@ -1,4 +1,8 @@
-/** Runs scripts on the acceptor, and aborts those that would delay other clients. */
+/**
+ * Runs scripts on the acceptor, and aborts those that would delay other clients.
+ *
+ * Next: attempt.ts, then runner/runner.ts.
+ */
 
 import { performance } from 'node:perf_hooks';
 import type { Command } from '../../commands/table.js';
@@ -10,10 +14,13 @@ import { attempt, attemptInJournal } from './attempt.js';
 import { checkSourceSize, JOB_STEPS } from './limits.js';
 import type { ScriptTask } from './task.js';
 
-/** A script is long once it has exceeded both. Time alone would make any script long that V8 has not optimized yet. */
+/**
+ * A script is long once it has exceeded both of these. Time alone would make any script long that V8 has not optimized
+ * yet.
+ */
 const BUDGET_STEPS = 60_000;
 const BUDGET_MS = 0.5;
-/** It is also long after this time, because steps do not reflect what a command costs. */
+/** A script is also long after this time, because steps do not reflect what a command costs. */
 const SLOW_MS = 3;
 const BYTES_MAX = 4 * 1024 ** 2;
 
@@ -54,7 +61,8 @@ export class Inline implements ScriptHost, Supervisor {
     const result = run(task, execution.session, this);
     execution.onStep = undefined;
     this.#task = undefined;
-    // Other nodes may have more room, so only a rehearsal can tell how it ends.
+    // Other nodes may have room for this logged script's journal. Only a script thread can find out how it ends there
+    // (threads/rehearsal.ts).
     if (result === 'full' && task.logged !== undefined) return 'long';
     if (result !== 'stack') return result;
     if (execution.ports.some(({ engine }) => engine.exports.isChanging() !== 0))
@@ -93,7 +101,10 @@ export class Inline implements ScriptHost, Supervisor {
 
   readonly beforeCompile = checkSourceSize;
 
-  /** A stack overflow in the engine would cost a shard its data, and one in V8's own code the process. */
+  /**
+   * Deep recursion needs the large stack of a script thread. An overflow in the engine would cost a shard its data, and
+   * one in V8's own code the process.
+   */
   beforeDeepCall(): void {
     throw new Abort('long');
   }

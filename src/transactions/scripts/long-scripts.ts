@@ -20,18 +20,22 @@ const HAS_WRITTEN = new Failure(
 );
 const IS_LOGGED = new Failure('UNKILLABLE The busy script is being applied from the log. It ends at its step limit.');
 
-/** As a long lock it is in effect only while it is overdue. */
+/**
+ * A script on a script thread, or between two runs there. Once it is overdue, it is registered as a long lock whose
+ * shards answer BUSY.
+ */
 export class LongScript implements LongLock {
   readonly task: ScriptTask;
   readonly kind: Kind;
   readonly busy: string;
   readonly since = performance.now();
-  /** The shards that it holds. */
+  /** The shards that are locked for it. */
   readonly shards = new ShardSet();
-  /** Undefined while one starts, and between two runs. */
+  /** Undefined while its thread starts, and between two runs. */
   thread: ScriptThread | undefined;
   /** Set when it is killed. */
   error: Failure | undefined;
+  /** It has run for longer than `busy-reply-threshold`. */
   isOverdue = false;
   timer: NodeJS.Timeout | undefined;
   /** Called when it becomes overdue or ends. */
@@ -73,12 +77,12 @@ export class LongScripts {
     return script;
   }
 
-  /** Call when its shards have changed. */
+  /** Call when the script's shards have changed. */
   update(script: LongScript): void {
     if (script.isOverdue) this.#server.dispatcher.longLocks.add(script);
   }
 
-  /** Call when it gives up its shards. */
+  /** Call when the script gives up its shards. */
   leaveShards(script: LongScript): void {
     this.#server.dispatcher.longLocks.remove(script);
     script.shards.clear();

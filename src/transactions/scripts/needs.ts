@@ -14,19 +14,22 @@ const SPREAD_RUNS = 1024;
 const LONG_RUNS_MAX = 64;
 
 export class Need {
+  /** How many of the next runs want all shards, and how many start on a script thread. */
   #spreadRuns = 0;
   #longRuns = 0;
+  /** What `#longRuns` becomes when the script next proves long. 0 if its last run was short. */
   #nextLongRuns = 0;
 
   get wasLong(): boolean {
     return this.#nextLongRuns !== 0;
   }
 
-  /** Each of these two counts as a run. */
+  /** Whether the next run should ask for all shards. The call counts as that run. */
   takeSpread(): boolean {
     return this.#spreadRuns !== 0 && this.#spreadRuns-- > 0;
   }
 
+  /** Whether the next run should start on a script thread. The call counts as that run. */
   takeLong(): boolean {
     return this.#longRuns !== 0 && this.#longRuns-- > 0;
   }

@@ -19,20 +19,25 @@ const SLICE_MS = 0.3;
 
 export class ScriptBurst implements Unit {
   /**
-   * The first script's. Shards could tell the clients apart only if they tracked keys or did not touch them. At the end
-   * it is the last one's, which may have woken waiters.
+   * The first script's client stands for all: the shards could tell clients apart only by tracking and NO-TOUCH, which
+   * keep a client out of bursts. At the end it is the last script's client, because only that script may have woken
+   * waiters.
    */
   client: Client | undefined;
   readonly shards = new ShardSet();
   readonly #parts: ExecutorParts;
   protected readonly requests: readonly ScriptRequest[];
   readonly #keys: UpcomingKeys;
+  /**
+   * The results of the scripts that have run under the open journal, or have been committed. `#micros` has their times.
+   */
   #results: ScriptResult[] = [];
   readonly #micros: number[] = [];
   /** The number of requests that have been answered, from the first on. */
   answered = 0;
-  /** The run time of all of them. */
+  /** The run time of the whole burst. */
   ms = 0;
+  /** The script after the answered ones has been aborted, so it should not be tried in a burst again. */
   hasAborted = false;
 
   constructor(parts: ExecutorParts, requests: readonly ScriptRequest[], keys: UpcomingKeys) {

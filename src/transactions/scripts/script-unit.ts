@@ -1,4 +1,8 @@
-/** A script as a unit of its own. Each abort revises what it asks for: more shards, a later try, or a thread. */
+/**
+ * A script as a unit of its own. Each abort revises what it asks for: more shards, a later try, or a thread.
+ *
+ * Next: inline.ts, or threaded-run.ts.
+ */
 
 import { ShardSet } from '../../base/shard-set.js';
 import type { Client } from '../../clients/client.js';
@@ -37,7 +41,9 @@ export class ScriptUnit implements Unit {
   readonly #parts: ExecutorParts;
   readonly #request: ScriptRequest;
   readonly #need: Need | undefined;
+  /** Set while the script counts as running for BUSY and SCRIPT KILL. */
   #long: LongScript | undefined;
+  /** Runs that were aborted for a missing shard. */
   #misses = 0;
   #loadError: unknown;
   #outcome: ScriptOutcome | undefined;
@@ -93,6 +99,10 @@ export class ScriptUnit implements Unit {
     });
   }
 
+  /**
+   * Keeps a run's outcome and returns DONE, or prepares the next run after an abort. `used` are the shards that the run
+   * has asked for.
+   */
   #review(result: ScriptOutcome | AbortReason, used: ShardSet): Progress {
     if (result !== 'shard' && result !== 'held' && result !== 'long') {
       this.#outcome = typeof result === 'string' ? outcomeOf(result) : result;
@@ -112,7 +122,10 @@ export class ScriptUnit implements Unit {
     return REVISED;
   }
 
-  /** Time spent waiting for others does not make a script busy. One that has been killed waits no more. */
+  /**
+   * Stops the clock for BUSY, because time spent waiting for others does not count. Returns false if the script has
+   * been killed: it then waits no more.
+   */
   mayWait(): boolean {
     this.#outcome = this.#long?.error;
     if (this.#long !== undefined) this.#parts.long.end(this.#long);

@@ -141,7 +141,7 @@ export class Scripts {
   #conditions(): Conditions {
     const { gate, config, replication } = this.#server;
     const hasLog = replication() !== undefined;
-    // Nodes of earlier levels would ignore it, and so get another result from the log.
+    // Nodes of earlier levels would ignore the leaderless database, and so get another result from the log.
     const leaderless = hasLog && gate.level < LEADERLESS_LEVEL ? NO_DATABASE : config.current.leaderlessDatabase;
     return {
       level: gate.level,
@@ -163,7 +163,10 @@ export class Scripts {
     return isReadOnly ? 'ERR Can not execute a script with write flag using *_ro command.' : conditions.writeRefusal;
   }
 
-  /** Closer to the limit, or with an eviction policy, the shard of the script's first write decides. */
+  /**
+   * Whether memory is certainly full. Closer to the limit, or with an eviction policy, the shard of the script's first
+   * write decides.
+   */
   exceedsMemory(): boolean {
     const { maxmemory, maxmemoryPolicy } = this.#server.config.current;
     return maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && this.#server.counters.usedBytes + PAGE > maxmemory;

@@ -8,7 +8,7 @@ import type { Logged } from '../scheduler/unit.js';
 import type { RecordingLimits } from '../session/recording.js';
 import type { TransactionPart } from './transaction-parts.js';
 
-/** A probe was stopped before its first write. */
+/** The outcome of a probe (see `isProbe`) that was stopped before its first write. */
 export const WANTS_WRITE = Symbol('wants to write');
 
 /** Without a result, the script has left no trace. A Failure is BUSY, a kill or a limit. */
@@ -24,15 +24,19 @@ export interface DebugTask {
 export interface ScriptTask {
   readonly client: Client | undefined;
   readonly run: ScriptRun;
+  /** Set for a script from an entry of feature levels 4 to 7. */
   readonly logged?: Logged | undefined;
   /** Deterministic limits, in place of `script-max-memory`: `bytes` counts garbage too. */
   readonly limits?: { readonly steps: number; readonly bytes: number } | undefined;
-  /** It is aborted at its first write. */
+  /** With a log, a script is first tried as a read. Such a *probe* is aborted at its first write. */
   readonly isProbe?: boolean;
   /** Makes a script thread record these parts in place of `run`, and roll them back. An undefined one is left out. */
   readonly dryRun?: { readonly parts: readonly (TransactionPart | undefined)[]; readonly limits: RecordingLimits };
   readonly debug?: DebugTask;
-  /** Called on the main thread, wherever the script runs, and again in each rerun. */
+  /**
+   * Answers the script's calls of acceptor commands. It is called on the main thread, wherever the script runs, and
+   * again in each rerun.
+   */
   readonly ask: ScriptHost['ask'];
 }
 

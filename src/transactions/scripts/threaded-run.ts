@@ -1,4 +1,8 @@
-/** The acceptor's side of one run on a script thread: hands over the execution's shards, and gets it further ones. */
+/**
+ * The acceptor's side of one run on a script thread: hands over the execution's shards, and locks further ones for it.
+ *
+ * Next: threads/thread.ts, then threads/worker.ts.
+ */
 
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
@@ -30,9 +34,9 @@ export class ThreadedRun {
   /** The executions that have locked further shards, and how to end each. */
   readonly #further = new Map<Execution, () => void>();
   #hasEnded = false;
-  /** The further shards that it has asked for. */
+  /** The further shards that the script has asked for. */
   readonly asked = new ShardSet();
-  /** The time that it took on the thread. */
+  /** The time that the script took on the thread. */
   ms = Number.POSITIVE_INFINITY;
   dryRun: ThreadDryRun | undefined;
 
@@ -111,7 +115,7 @@ export class ThreadedRun {
     const { server, units, long } = this.#parts;
     const script = this.#script;
     this.asked.add(shard);
-    // It would wait for a pause of the log, which may be waiting for the shards that the script has.
+    // The new unit would wait for a pause of the log, which may be waiting for the shards that the script has.
     if (server.dispatcher.log !== undefined && !script.shards.isEmpty) return false;
     return new Promise((answer) =>
       units.submit({
@@ -131,7 +135,10 @@ export class ThreadedRun {
     );
   }
 
-  /** A request behind the script on one of its shards, such as a snapshot's cut, may have run on the new one. */
+  /**
+   * Whether the script may still get a further shard. Not if a request waits behind it on one of its shards: that
+   * request, such as a snapshot's cut, may already have run on the new one.
+   */
   #mayExtend(): boolean {
     const { shards, thread } = this.#script;
     if (this.#hasEnded || thread?.isRetired === true) return false;

@@ -1,4 +1,7 @@
-/** Runs a script, or a transaction with scripts, on a session that records its commands. On any thread. */
+/**
+ * The *parts* of a transaction as the log sees them, and their dry run: on a session that records their commands, on
+ * any thread. A lone script is a transaction of one part.
+ */
 
 import type { MemoryViews } from '../../wasm/copy.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
@@ -35,7 +38,7 @@ export function viewsOf(bytes: Uint8Array): MemoryViews {
   return { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length) };
 }
 
-/** Drops replies. The session must own the shards. */
+/** Drops replies. The shards must be locked for the session. */
 export function discardingSink({ engines }: Session): ReplySink {
   return {
     write: () => {},
@@ -45,7 +48,7 @@ export function discardingSink({ engines }: Session): ReplySink {
   };
 }
 
-/** The journal must be open. An undefined part is left out. */
+/** Runs the parts in order, up to the first abort. The journal must be open. An undefined part is left out. */
 export function runParts(parts: readonly (TransactionPart | undefined)[], session: Session, host: PartsHost): PartsRun {
   const recording = session.recording as Recording;
   const run: PartsRun = { ends: [], results: [], abort: undefined };

@@ -1,11 +1,14 @@
-/** The first keys of a burst's scripts, which are prefetched together. */
+/**
+ * The first key of each script of a burst. They are prefetched together, because scripts run one at a time and could
+ * not overlap their cache misses.
+ */
 import { ShardSet } from '../../base/shard-set.js';
 import type { Execution } from '../scheduler/execution.js';
 
 export class UpcomingKeys {
   readonly #capacity: number;
   readonly #shards = new ShardSet();
-  /** By shard: pairs of words, and their number. */
+  /** By shard: the keys' hashes as pairs of words, and how many there are. Valid only for the shards in `#shards`. */
   readonly #hashes: Int32Array[] = [];
   readonly #counts: number[] = [];
 

@@ -7,20 +7,23 @@ export class Abort {
   }
 }
 
-/**
- * `shard`: it needs one that is not available. `held`: it needs a held key. `long`: it is too much for the acceptor.
- * `write`: a probe is about to write. `steps`, `memory`, `stored`, `stack`: it has reached that limit.
- * `debug`: the debugger gives up its shards. `full`: a shard has no memory for its writes or its journal.
- */
 export type AbortReason =
+  /** The script needs a shard that cannot be locked now. */
   | 'shard'
+  /** It needs a key that another client's unfinished command holds. */
   | 'held'
+  /** It takes too much time or memory for the acceptor. */
   | 'long'
+  /** It was tried as a read, and is about to write. */
   | 'write'
+  /** SCRIPT KILL or a shutdown has ended it. */
   | 'killed'
+  /** It has reached `script-max-steps`, `script-max-memory`, `script-max-stored`, or the end of the stack. */
   | 'steps'
   | 'memory'
   | 'stored'
   | 'stack'
+  /** The debugger gives up its shards. */
   | 'debug'
+  /** A shard has no memory for the script's writes or its journal. */
   | 'full';

@@ -1,4 +1,4 @@
-/** The general path of a unit: runs any engine command in steps, and leaves its reply in the call's builder. */
+/** The general path of a unit: runs any engine command in steps, and leaves its reply in `call.reply`. */
 
 import { type Command, commandById, commandId } from '../../commands/table.js';
 import { WRONG_ARITY } from '../../commands/texts/templates.js';
@@ -39,7 +39,10 @@ function isLarge(args: readonly Argument[]): boolean {
   return args.length > PER_STEP || args.reduce<number>((sum, arg) => sum + lengthOf(arg), 0) > UNDIVIDED_MAX;
 }
 
-/** Handlers rely on this check, which the framer makes for requests of clients. */
+/**
+ * Refuses a key without a value. The engine's handlers rely on this check, which the framer makes for the requests of
+ * clients.
+ */
 function hasWholePairs({ reply }: OpenCall, command: Command, args: readonly Argument[]): boolean {
   if (routeOf(command).hasPairs && args.length % 2 !== 0) reply.fail(WRONG_ARITY(command.name));
   return !reply.hasFailed;

@@ -13,7 +13,7 @@ const FIRST = DIRECT_IN + FRAME_HEADER;
 const NO_SHARD = -1;
 
 export class CallArguments {
-  /** The shard whose frame has the following. */
+  /** The shard whose frame the next fields describe. */
   #shard = NO_SHARD;
   /** The first argument, and where it ends; 0 if there is none. */
   #first: Argument = '';

@@ -19,7 +19,7 @@ const TAIL_SIZE = 16 * 1024;
 const JOINED_MAX = 2 ** 30;
 const MINUS = 0x2d;
 
-/** The only error that can follow a part of a reply. */
+/** Whether the last record is the out-of-memory error, which is the only error that can follow a part of a reply. */
 function isOutOfMemory(engine: Engine): boolean {
   return engine.fixed.toString('latin1', PAYLOAD, payloadEnd(engine, DIRECT_OUT)) === TEXTS.OUT_OF_MEMORY;
 }
@@ -93,7 +93,7 @@ export class CallReply {
     return count;
   }
 
-  /** For a reply that is a string or null. */
+  /** Whether the reply is null or missing. Valid only for a command that replies with a string or null. */
   get isNull(): boolean {
     return this.#chunks.length === 0 && this.#used <= '$-1\r\n'.length;
   }

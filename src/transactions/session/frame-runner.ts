@@ -96,7 +96,10 @@ export class FrameRunner {
     yield* runCommand(this.#call, command, args, false);
   }
 
-  /** Frames that are too large to check in one step may run only while no key at all is held. */
+  /**
+   * Whether no other command holds a key of the frames on this shard. Frames that are too large to check in one step
+   * may run only while no key at all is held.
+   */
   mayRun(shard: number, source: MemoryViews, start: number, end: number): boolean {
     const { unit } = this.#call;
     const engine = unit.use(shard);

@@ -14,7 +14,7 @@ const FEW = 256;
 export class UnitNotes {
   #notes: KeyNote[] = [];
   #bytes = 0;
-  /** Notes since `save` of changes that are not the unit's own. */
+  /** Notes since `save` of changes that the journal does not cover. A rollback does not drop them. */
   #foreign: KeyNote[] = [];
   /** The number of notes at `save`; -1 outside a script. */
   #savedCount = -1;

@@ -30,7 +30,10 @@ const READS = 2 ** 27;
 export class Session extends UnitShards {
   /** Set during a dry run. Only its writes count in `sequence` then, as they will when the log applies them. */
   recording: Recording | undefined;
-  /** Random draws depend on a command's version, and must differ between runs that see the same entry. */
+  /**
+   * Numbers a dry run's reads. It starts at random: the draws of SRANDMEMBER and its like depend on a command's
+   * version, and must differ between runs that see the same entry.
+   */
   #reads = Math.floor(Math.random() * READS);
   readonly #call = new OpenCall(this);
   readonly #frames = new FrameRunner(this.#call);
@@ -145,7 +148,10 @@ export class Session extends UnitShards {
     exports.prefetchKeys(this.database, count);
   }
 
-  /** Another script's strings are other objects, and comparing those costs as much as copying them. */
+  /**
+   * The last script's arguments are forgotten: the next one's strings are other objects, and comparing those costs as
+   * much as copying them.
+   */
   override openJournal(): void {
     this.#arguments.forget();
     this.recording?.clear();

@@ -9,7 +9,7 @@ import { UnitNotes } from './notes.js';
 export class UnitShards {
   readonly engines: readonly Engine[];
   readonly host: SessionHost;
-  /** These two may change between commands. */
+  /** The database and the protocol of the next command. They may change between commands. */
   database = 0;
   protocol = 2;
   /** Counts commands; with a log it is the low 28 bits of their versions. `begin` does not reset it. */
@@ -19,7 +19,7 @@ export class UnitShards {
   /** The widest flush of the unit. The host must then invalidate tracked keys, as it must after dropped notes. */
   flushed: 'flushdb' | 'flushall' | undefined;
   nowMs = 0;
-  /** The cause of the last abort for memory. */
+  /** The shard that has caused the last abort for memory. */
   fullShard = 0;
   #connection = 0;
   #flags = 0;
@@ -30,7 +30,7 @@ export class UnitShards {
   readonly #noteTakers: OnNote[];
   readonly #notes = new UnitNotes();
   #hasJournal = false;
-  /** The journal also has the changes of scripts that have ended. */
+  /** The open journal also has the changes of scripts that have ended (`shareJournal`). */
   #isJournalShared = false;
   /** What `rollback` restores. */
   readonly #saved = { sequence: 0, allowsOom: false, flushed: undefined as UnitShards['flushed'] };

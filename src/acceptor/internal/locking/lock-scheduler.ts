@@ -295,7 +295,10 @@ export class LockScheduler {
   }
 }
 
-/** A write from the log runs alone, and a probe of the empty database sees no data. */
+/**
+ * Whether the command reads several shards, which it must find at the same entry of the log. A write from the log runs
+ * alone anyway, and a probe of the empty database sees no data.
+ */
 function needsPause({ request, ports, isPlaced }: CrossShardCommand): boolean {
   return !request.writes && ports.length > 1 && !isPlaced && request.database !== EMPTY_DATABASE;
 }

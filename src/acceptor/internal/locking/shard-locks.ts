@@ -38,7 +38,7 @@ export class ShardLocks {
         else requests.push(this.#internal.askForLock(port.shard));
       }
       if (requests.length !== 0) await Promise.all(requests);
-      // A shard that failed or moved to a new memory meanwhile has been seized.
+      // A shard that has failed or moved to a new memory meanwhile is no longer locked, so all are asked for again.
       const locked = ports.filter(({ lock, isLongLocked }) => lock.isHandedOver && !isLongLocked);
       if (locked.length === ports.length) return use(ports);
       this.unlock(locked);

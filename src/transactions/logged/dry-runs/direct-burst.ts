@@ -1,6 +1,7 @@
 /**
- * A burst of scripts on a single node. With the log's tail at hand, its entry is committed before its journal closes. So
- * its changes are kept, and each script runs once. Whatever does not end this way is left to queue.ts.
+ * A burst of scripts on a single node. The acceptor appends to the log itself, so the entry is committed before the
+ * journal closes. The changes then need no rollback and replay, and each script runs once. Whatever does not end this
+ * way is left to queue.ts.
  */
 import type { Mark } from '../../../message/commit.js';
 import type { LogEnd } from '../../../replication/log-end.js';
@@ -26,6 +27,7 @@ export class DirectBurst extends ScriptBurst {
   readonly #parts: DirectParts;
   readonly #end: LogEnd;
   #mark: Mark | undefined;
+  /** The burst has written, and its entry is committed. */
   isLogged = false;
 
   constructor(parts: DirectParts, end: LogEnd, requests: readonly ScriptRequest[], keys: UpcomingKeys) {

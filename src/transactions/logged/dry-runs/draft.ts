@@ -1,4 +1,4 @@
-/** What the files of this folder share. */
+/** A request on its way through a dry run (queue.ts): waiting, then recorded, then part of a draft. */
 
 import type { Client } from '../../../clients/client.js';
 import type { Watcher } from '../../../clients/watcher.js';
@@ -16,10 +16,10 @@ export interface Request {
   readonly parts: (TransactionPart | Failure)[];
   /** Its first script, if it has one. */
   readonly script: ScriptRun | undefined;
-  /** It has not been checked yet. */
+  /** The client's watches, which are checked when the request's dry run begins. */
   readonly watcher?: Watcher | undefined;
   readonly inPlace?: InPlace | undefined;
-  /** It needs a script thread, and so a window. */
+  /** The request needs a script thread, and so a window. */
   isLong: boolean;
   settle(outcome: Outcome, micros: number): void;
 }
@@ -33,6 +33,7 @@ export interface Recorded extends Pick<PartsRun, 'ends' | 'results'> {
 
 /** The outcome of a dry run that has been rolled back. */
 export interface Draft {
+  /** The index and time that the entry must get. */
   readonly mark: Mark;
   readonly requests: readonly Recorded[];
   /** The segments, local ones included. */

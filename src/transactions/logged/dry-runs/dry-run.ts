@@ -22,10 +22,10 @@ import type { DirectParts } from './direct-burst.js';
 import type { Draft, Recorded, Request } from './draft.js';
 import { avoidsHolds, mayShareUnit, replayOwn, senderOf } from './replay.js';
 
-/** No further request starts after this long, or once the entry has this many bytes. Other clients wait meanwhile. */
+/** No further request starts after this long, or once the entry has ENTRY_BYTES. Other clients wait meanwhile. */
 const RUN_MS = 1.5;
 const ENTRY_BYTES = 128 * 1024;
-/** RUN_MS where each entry waits for a sync or for peers, which takes milliseconds itself. */
+/** Replaces RUN_MS where each entry waits for a sync or for peers, which takes milliseconds itself. */
 const PROPOSED_RUN_MS = 5;
 /** A transaction's frames are long after this many steps. A step inside a command counts for more. */
 const FRAME_STEPS = 256;
@@ -53,7 +53,7 @@ export interface DryRunOwner extends DirectParts {
 
 export class DryRun implements Unit {
   readonly client = undefined;
-  /** Set once its entry is committed: a failure must then stop the node. */
+  /** Set once the entry is committed. A failure of the unit must then stop the node. */
   logged: Logged | undefined;
   readonly shards = new ShardSet();
   readonly isLong: boolean;
@@ -63,7 +63,9 @@ export class DryRun implements Unit {
   readonly #recorded: Recorded[] = [];
   /** Requests that have ended without a run. */
   readonly #refused: (readonly [Request, Outcome])[] = [];
+  /** The recorded commands: the recorder's buffer, or what a script thread has sent. */
   #segments: MemoryViews;
+  /** The last recorded request may wake waiters, so no other one follows it in this entry. */
   #wakes = false;
   #result: DryRunResult = {};
 
@@ -111,7 +113,10 @@ export class DryRun implements Unit {
     }
   }
 
-  /** Returns true if it has stopped at a key that a long read holds. */
+  /**
+   * Runs and records requests from the head of the queue. Returns true if it has stopped at a key that a long read
+   * holds.
+   */
   *#record(execution: Execution): Work<boolean> {
     const { server, recorder, waiting } = this.#owner;
     const { session } = execution;
@@ -167,7 +172,7 @@ export class DryRun implements Unit {
     const { recording } = recorder;
     const parts = this.#partsOf(request);
     if (request.script === undefined) {
-      // Nothing needs their results before the entry is applied.
+      // Frames are recorded without a run: nothing needs their replies before the entry is applied.
       const ends = parts.map((part) => {
         if (part !== undefined && 'frames' in part) recording.addFrames(part, part.frames);
         return recording.endSegment();
@@ -210,7 +215,10 @@ export class DryRun implements Unit {
     }
   }
 
-  /** A library may have changed while the request waited. */
+  /**
+   * The request's parts, with each function looked up again: its library may have changed while the request waited. A
+   * part that has failed is undefined.
+   */
   #partsOf({ parts }: Request): (TransactionPart | undefined)[] {
     return parts.map((part, i) => {
       if (part instanceof Failure || 'frames' in part) return part instanceof Failure ? undefined : part;
@@ -234,7 +242,8 @@ export class DryRun implements Unit {
     if (reason === 'long') {
       request.isLong = true;
     } else if (isFirst) {
-      // Behind others, it has shared their limits.
+      // Only the first request is refused. A later one has shared its limits with those before it, so it runs again as
+      // the first.
       const failure = this.#replace(request, run, recorder.failureOf(reason));
       if (failure !== undefined) this.#refused.push([waiting.shift() as Request, failure]);
     }
@@ -251,7 +260,7 @@ export class DryRun implements Unit {
     return undefined;
   }
 
-  /** Undefined if nothing has written. */
+  /** The scripts that the entry must name. Undefined if nothing has written, so that no entry is needed. */
   #scriptsThatWrote(): Code[] | undefined {
     const scripts: Code[] = [];
     let writes = false;
@@ -284,6 +293,10 @@ export class DryRun implements Unit {
     );
   }
 
+  /**
+   * Appends and commits the entry on the acceptor. Returns false unless this is a single node whose log is free for
+   * that now.
+   */
   #commitHere(entry: Uint8Array, mark: Mark, scripts: readonly Code[] = []): boolean {
     const { end } = this.#log.lane;
     if (end.tail?.tryTake() !== true) return false;
@@ -295,7 +308,7 @@ export class DryRun implements Unit {
     return true;
   }
 
-  /** The recording is reused before the entry is applied. */
+  /** The segments in a buffer of their own, because the recorder's is reused before the entry is applied. */
   #ownSegments(): MemoryViews {
     if (this.#segments !== this.#owner.recorder.recording) return this.#segments;
     const copy = viewsOf(new Uint8Array(this.#end));

@@ -1,9 +1,11 @@
 /**
- * The scripts and transactions that wait for a dry run (docs/replicated-scripts.md), and the one entry that is in flight.
- * A run first assumes that nobody else writes. If another entry takes its place, its requests run again, and later runs ask
- * the leader for a window until they find the log quiet again.
+ * The scripts and transactions that wait for a dry run, and the one entry that is in flight. A run's entry counts only
+ * as the successor of the last entry that the run has seen, its *base*. A run first assumes that nobody else writes. If
+ * another entry takes its place, its requests run again, and later runs ask the leader for a *window*, in which it
+ * appends nothing else, until they find the log quiet again.
  *
- * Next: dry-run.ts, then consensus/propose/own-window.ts. The entry comes back to `apply`.
+ * Next: dry-run.ts, then consensus/propose/own-window.ts. The committed entry comes back to `apply`, which replays its
+ * writes (replay.ts) and answers the clients with the results of the dry run.
  */
 
 import type { Work } from '../../../acceptor/scheduling/work.js';
@@ -35,17 +37,24 @@ export class DryRunQueue implements DryRunOwner {
   readonly recorder: Recorder;
   readonly entries: WritesEntries;
   readonly waiting: Request[] = [];
-  /** `proposed` lasts until the entry has been applied. `serving`: it has woken waiters, whose pops go first. */
+  /**
+   * `running`: a dry run has been submitted. `proposed`: its entry has not been applied yet. `serving`: the entry has
+   * woken waiters, whose pops go before the next run.
+   */
   #state: 'idle' | 'running' | 'proposed' | 'serving' = 'idle';
   /** The draft whose entry has been proposed and has not come back. */
   #draft: Draft | undefined;
+  /** The `sequenceOf` that draft's entry, by which it is recognized when it comes back. */
   #draftSequence = 0;
-  /** A single node gets the tail back when the entry after this base has been decided. */
+  /**
+   * Set while a single node has left an entry with this base to the consensus thread. No run starts until that thread
+   * has decided it, and given the end of the log back.
+   */
   #tailAfter: number | undefined;
   #window: 'none' | 'asked' | 'granted' = 'none';
-  /** Others have written since the last run or the one before. */
+  /** Other entries have come between the last runs, so the next one asks for a window. */
   #isContended = false;
-  /** The index of the last entry that has come back. */
+  /** The index of this queue's last entry that has been applied. */
   #lastIndex = 0;
   #isScheduled = false;
 
@@ -78,7 +87,9 @@ export class DryRunQueue implements DryRunOwner {
     return burst;
   }
 
-  /** For an entry that this node has committed itself. A replay takes at most `micros`. */
+  /**
+   * Counts an entry that the acceptor has committed itself. `micros` bounds what its replay will take after a restart.
+   */
   #noteEntry(micros: number): void {
     const { lane, evictor } = this.#log;
     lane.entries++;
@@ -86,7 +97,7 @@ export class DryRunQueue implements DryRunOwner {
     evictor.check();
   }
 
-  /** The requests of a turn share a run. */
+  /** Advances in the next turn, so that all requests of this one share a run. */
   #schedule(): void {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -96,6 +107,10 @@ export class DryRunQueue implements DryRunOwner {
     });
   }
 
+  /**
+   * Starts the next run if nothing is in its way, or asks for the window that it needs, or gives an unneeded window
+   * back.
+   */
   #advance(): void {
     const first = this.waiting[0];
     if (this.#state === 'running' || this.#draft?.wakes === true || this.#tailAfter !== undefined) return;
@@ -116,7 +131,10 @@ export class DryRunQueue implements DryRunOwner {
     this.#log.tellWindow({ type: 'window', action: 'release' });
   }
 
-  /** Keeps the window. The requests behind a long script get BUSY like all others. */
+  /**
+   * Renews the window while a script thread runs the first request, and refuses those behind it with BUSY like all
+   * others. Returns the function that ends this.
+   */
   whileLong(): () => void {
     const { config, dispatcher } = this.server;
     const timer = setInterval(() => {
@@ -146,6 +164,7 @@ export class DryRunQueue implements DryRunOwner {
     this.#schedule();
   }
 
+  /** Takes what the consensus thread reports about the window, or about a proposed entry that will not take effect. */
   take(news: WindowNews): void {
     if (news.news !== 'refused' && news.base === this.#tailAfter) this.#tailAfter = undefined;
     if (news.news === 'granted') {
@@ -205,7 +224,10 @@ export class DryRunQueue implements DryRunOwner {
     });
   }
 
-  /** The next run may follow before the consensus thread knows. */
+  /**
+   * Notes that the draft's entry has been applied. The next run may build on it before the consensus thread hears of
+   * that.
+   */
   #noteApplied({ mark }: Draft): void {
     const { lane, evictor } = this.#log;
     lane.end.noteApplied(mark);
@@ -228,7 +250,7 @@ export class DryRunQueue implements DryRunOwner {
   #afterServing(settle: () => void): void {
     this.#state = 'serving';
     this.#release();
-    // The signals follow the unit's end.
+    // The shards' signals for the waiters are passed on only after the unit's end, so they are not known yet.
     setImmediate(() =>
       this.server.blocking.whenServed(() => {
         this.#state = 'idle';

@@ -32,7 +32,7 @@ export class Recorder {
   /** Whether `script-max-stored` is the tightest limit on the growth of a shard, and on the entry's size. */
   #limitsGrowth = false;
   #limitsEntry = false;
-  /** Paused by the run in progress. */
+  /** The evictor that the run in progress has paused. */
   #evictor: Evictor | undefined;
 
   constructor(server: Parts) {
@@ -40,8 +40,9 @@ export class Recorder {
   }
 
   /**
-   * The execution must have all shards. Returns undefined if they have yet to run some entries. `client` is given if the run's
-   * changes will be kept.
+   * Starts recording, and returns the index and time of the entry to come. The execution must have all shards. Returns
+   * undefined if those have yet to apply earlier entries. `client` is given if the run's changes will stay
+   * (direct-burst.ts).
    */
   begin(execution: Execution, client: Client | undefined): Mark | undefined {
     const { ports, config, replication } = this.#server;
@@ -87,7 +88,7 @@ export class Recorder {
     for (const { engine } of this.#server.ports) engine.exports.endDryRun(isLogged);
   }
 
-  /** The error for a script that was aborted although it ran first. */
+  /** The error for a script that was aborted although it ran first, with all limits to itself. */
   failureOf(reason: AbortReason): Failure {
     if (reason !== 'full' && reason !== 'stored') return outcomeOf(reason) as Failure;
     return (reason === 'full' ? this.#limitsGrowth : this.#limitsEntry) ? (outcomeOf('stored') as Failure) : SCRIPT_OOM;

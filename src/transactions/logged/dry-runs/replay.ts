@@ -31,7 +31,10 @@ export function* avoidsHolds(execution: Execution, source: MemoryViews, from: nu
   return true;
 }
 
-/** Runs the segments between two byte offsets. Local ones use up no versions. */
+/**
+ * Runs the segments between two byte offsets. Local segments, which only this node runs, use up no versions, so that
+ * the writes get the same ones everywhere.
+ */
 export function* replay(session: Session, source: MemoryViews, from: number, to: number, sink: ReplySink): Steps<void> {
   for (let at = from, stepStart = from; at < to; ) {
     const { database, protocol, isLocal, start, end } = segmentAt(source, at);
@@ -51,8 +54,8 @@ export function* replay(session: Session, source: MemoryViews, from: number, to:
 }
 
 /**
- * Whether two neighbours may be replayed as one unit. Its shards know only the first client, and its key events follow
- * the messages of all its scripts.
+ * Whether two consecutive requests may be replayed as one unit. The shards know only a unit's first client, and its key
+ * events follow the messages of all its scripts, so nobody may be able to tell.
  */
 export function mayShareUnit({ keyNotes, acceptor }: Parts, first: Request, next: Request): boolean {
   if (keyNotes.classes !== 0 || first.inPlace !== undefined || next.inPlace !== undefined) return false;

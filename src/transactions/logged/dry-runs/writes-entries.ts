@@ -78,6 +78,7 @@ export class WritesEntries {
     return new Uint8Array(bytes.buffer, 0, at);
   }
 
+  /** The source to store in an entry. Empty if all nodes know it by its SHA-1. */
   #sourceOf({ sha, source }: Code): string {
     return this.#bodies.isYoung(sha) ? '' : source;
   }
@@ -87,13 +88,16 @@ export class WritesEntries {
     return data.buffer === this.#scratch.bytes.buffer ? data.slice() : data;
   }
 
-  /** Counts the entries that `write` has returned. 0 for any other one. */
+  /** The entry's number among those that `write` has returned in this process, from 1. 0 for any other entry. */
   sequenceOf(data: Uint8Array): number {
     const { boot, sequence } = readEntryHead(data);
     return boot === this.#boot ? sequence : 0;
   }
 
-  /** Every node does this with the scripts of every entry that takes effect. */
+  /**
+   * Adds the sources to those that later entries may omit. That is replicated state, so every node does this for every
+   * entry that takes effect.
+   */
   adoptScripts(scripts: readonly Code[]): void {
     const added = scripts.filter((code) => this.#sourceOf(code) !== '');
     this.#bodies.age();

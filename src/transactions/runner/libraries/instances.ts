@@ -29,7 +29,7 @@ export function functionOf(code: Code, name: string, host: ScriptHost): LuaFunct
   const known = instances.get(code.sha);
   // SHA-1 has collisions.
   const instance = known?.code.source === code.source ? known : create(code, host);
-  // The next comparison is then one of addresses.
+  // With the same string object, the next comparison of the sources is one of addresses.
   instance.code = code;
   instance.functions ??= load(instance.chunk, host);
   return (instance.functions.get(name) as Registration).callback;

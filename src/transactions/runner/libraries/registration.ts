@@ -14,7 +14,7 @@ const REGISTER = 'redis.register_function';
 export function readRegistration(args: readonly LuaValue[]): Registration {
   if (args.length !== 1 && args.length !== 2) fail(`wrong number of arguments to ${REGISTER}`);
   const registration = args.length === 1 ? readNamed(args[0]) : readPositional(args[0], args[1]);
-  // Both are copied to the main thread.
+  // The name and the description are copied to the main thread.
   step(registration.name.length + (registration.description?.length ?? 0));
   return isValidName(registration.name) ? registration : fail(BAD_NAME);
 }
