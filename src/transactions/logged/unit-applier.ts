@@ -16,10 +16,12 @@ import { AGAIN, type Logged } from '../scheduler/unit.js';
 import { SHUT_DOWN } from '../scripts/limits.js';
 import type { Program } from '../scripts/scripts.js';
 import { currentFunction } from '../scripts/scripts.js';
+import type { ScriptRequest } from '../scripts/task.js';
 import type { Bodies } from './bodies.js';
 import { answersAt, type CommittedPart, type CommittedScript, runParts, submitWork } from './committed-unit.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
 import type { Guard, Guards } from './guards.js';
+import { ScriptBatch } from './level-4/script-batch.js';
 import { ScriptRoom } from './level-4/script-room.js';
 import { type Awaited, hasResults, NO_RESULTS, type Outcome, WATCH_CHANGED } from './outcome.js';
 import type { Parts } from './parts.js';
@@ -94,6 +96,7 @@ export class UnitApplier {
     const awaited = (number: number) => (entry.isOwn ? this.#proposer.take(number) : undefined);
     let parts: CommittedPart[] = [];
     let room = new ScriptRoom(Number.POSITIVE_INFINITY);
+    const scripts = new ScriptBatch(this.#server.executor);
     this.#bodies.age();
     const records = yield* readUnits(data);
     const settings = records.find((record) => record[0] === SETTINGS);
@@ -107,17 +110,23 @@ export class UnitApplier {
           this.#adopt(record[1]);
           break;
         case ROOM:
+          yield* scripts.submit(room);
           room = new ScriptRoom(record[1]);
           break;
         case FRAMES:
           parts.push({ database: record[1], protocol: record[2], frames: record[3] });
           break;
-        case UNIT:
-          this.#submitUnit(parts, record[2], logged, awaited(record[1]));
+        case UNIT: {
+          const unit = this.#unitOf(parts, record[2], logged, awaited(record[1]));
+          if (typeof unit === 'function' || !scripts.takes(unit)) yield* scripts.submit(room);
+          if (typeof unit === 'function') unit();
+          else scripts.add(unit);
           parts = [];
           break;
+        }
         case GUARD: {
           const [, number, id, deadline, keys] = record;
+          yield* scripts.submit(room);
           this.#submitGuard({ id, since: logged.timeMs, deadline: Number(deadline), keys }, logged, awaited(number));
           break;
         }
@@ -126,6 +135,7 @@ export class UnitApplier {
       }
       yield;
     }
+    yield* scripts.submit(room);
   }
 
   #adopt(json: string): Settings {
@@ -166,7 +176,8 @@ export class UnitApplier {
     return { code, flags };
   }
 
-  #submitUnit(parts: CommittedPart[], guard: string, logged: Logged, awaited: Awaited | undefined): void {
+  /** Returns a lone script's request, or else a function that submits the unit. */
+  #unitOf(parts: CommittedPart[], guard: string, logged: Logged, awaited?: Awaited): ScriptRequest | (() => void) {
     const server = this.#server;
     const client = awaited?.client.connection.closed === false ? awaited.client : undefined;
     const done = this.#begin(awaited);
@@ -180,17 +191,22 @@ export class UnitApplier {
       awaited?.inPlace === undefined
     ) {
       const { run, limits, ask, room } = only;
-      const end = (result: unknown, micros: number): void =>
-        done([room.charge(result as ScriptResult | Failure)], micros);
-      server.executor.submit({ client, run, logged, limits, ask, done: end });
-      return;
+      return {
+        client,
+        run,
+        logged,
+        limits,
+        ask,
+        done: (result, micros) => done([room.charge(result as ScriptResult | Failure)], micros),
+      };
     }
-    submitWork(
-      server,
-      { client, logged },
-      (execution) => runParts(server, execution, all, this.#guards, guard, client, awaited?.inPlace),
-      done,
-    );
+    return () =>
+      submitWork(
+        server,
+        { client, logged },
+        (execution) => runParts(server, execution, all, this.#guards, guard, client, awaited?.inPlace),
+        done,
+      );
   }
 
   #submitGuard(guard: Guard, logged: Logged, awaited: Awaited | undefined): void {

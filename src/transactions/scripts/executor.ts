@@ -79,6 +79,15 @@ export class ScriptExecutor implements ExecutorParts {
   }
 
   /**
+   * Like `runBurst`, for the scripts of one entry of feature levels 4 to 7, which may store `room` bytes together.
+   * Undefined if they would have to wait.
+   */
+  tryLoggedBurst(requests: readonly ScriptRequest[], room: number): BurstOutcome | undefined {
+    const burst = new ScriptBurst(this, requests, undefined, room);
+    return this.units.tryNow(burst) ? burst : undefined;
+  }
+
+  /**
    * Runs a script of a transaction. The unit must have all shards and no `hasHeldKeys`, because it cannot run again. A
    * long script moves to a thread; the unit must then wait for the promise.
    */

@@ -311,17 +311,24 @@ it('below level 8, a script whose journal outgrows its shard is applied whole or
   expect([await send(state), exports.logFailures(), exports.dropsJournal()]).toEqual([['3', 'y', 'y'], 0, 0]);
 });
 
-it("below level 8, an entry's scripts share its room, and one that is rolled back uses none of it", async () => {
+it("below level 8, an entry's scripts end alike in bursts and one by one, as they may on two replicas", async () => {
   const { s, send, setRoom } = await start({ scriptMaxSteps: 50_000, maxFeatureLevel: 7 });
   setRoom(20_000);
   const store = "redis.call('rpush', 'list', string.rep('x', 1000)) local n = redis.call('incr', 'runs') ";
   const [short, long] = [`${store} return n`, `${store} if n == 3 then for i = 1, 1e5 do end end return n`];
   await send([short, long]);
-  await send(['DEL list runs']);
-  // The clock stands still, so that the pipeline is read in one turn and becomes one entry.
+  const run = async (): Promise<unknown[]> => {
+    await send(['DEL list runs']);
+    return send([short, short, long, ...times(12, short), 'LLEN list', 'GET runs']);
+  };
   const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
   onTestFinished(() => clock.mockRestore());
+  const bursts = vi.spyOn(s.server.parts.executor, 'tryLoggedBurst');
   const tooLong = expect.stringMatching(/script-max-steps/);
   const expected = [1, 2, tooLong, 3, 4, 5, 6, 7, 8, 9, ...Array(5).fill(OOM), 9, '9'];
-  expect(await send([short, short, long, ...times(12, short), 'LLEN list', 'GET runs'])).toEqual(expected);
+  // A shard's own thread may have it at that moment, and then no burst runs.
+  do expect(await run()).toEqual(expected);
+  while (!bursts.mock.results.some(({ value }) => value?.answered === 7));
+  bursts.mockReturnValue(undefined);
+  expect(await run()).toEqual(expected);
 });

@@ -26,6 +26,10 @@ export class ScriptRoom {
     this.#left = bytes;
   }
 
+  get left(): number {
+    return this.#left;
+  }
+
   /** Returns the conditions with a `storeLimit` that shrinks with the room. */
   limit(conditions: Conditions): Conditions {
     const { storeLimit = 0 } = conditions;
