@@ -62,14 +62,6 @@ export class Blocking implements LockUser {
     return !this.keys.isEmpty;
   }
 
-  /** Whether a client of this node waits for this key, or is about to. */
-  hasWaiter(database: number, key: Uint8Array): boolean {
-    if (this.keys.isEmpty) return false;
-    const hash = this.#server.internal.hashOf(key);
-    const found = this.keys.find(Number(BigInt.asIntN(32, hash)), Number(BigInt.asIntN(32, hash >> 32n)));
-    return (found?.waiters[database] ?? 0) !== 0;
-  }
-
   /** Whether waiters have been woken and not yet been served. With a log, that lasts until their pops are applied. */
   get isServing(): boolean {
     return this.#order.isServing || this.#signalling !== 0;

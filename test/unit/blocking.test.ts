@@ -41,13 +41,11 @@ it('wakes many in steps, and lets no write come between', async () => {
   expect([heard(pusher), heard(thief)]).toEqual([':401', 'spare']);
 });
 
-it('tells who waits, and when the woken have been served', async () => {
+it('tells whether anybody waits, and when the woken have been served', async () => {
   const stack = new Stack();
   const { blocking } = stack.parts;
-  const waitsFor = (database: number, key: string) => blocking.hasWaiter(database, Buffer.from(key));
-  expect([blocking.hasWaiters, waitsFor(1, 'a')]).toEqual([false, false]);
+  expect(blocking.hasWaiters).toBe(false);
   const waiter = await send(stack, 'SELECT 1; BLPOP a b 0');
-  expect([waitsFor(1, 'a'), waitsFor(1, 'b'), waitsFor(0, 'a'), waitsFor(1, 'c')]).toEqual([true, true, false, false]);
   expect([blocking.hasWaiters, blocking.isServing]).toEqual([true, false]);
 
   const pusher = await send(stack, 'SELECT 1');

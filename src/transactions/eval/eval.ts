@@ -39,7 +39,8 @@ export function byteString({ buffer, byteOffset, length }: Uint8Array): string {
   return Buffer.from(buffer, byteOffset, length).toString('latin1');
 }
 
-function* decode(args: readonly Uint8Array[]): Steps<string[]> {
+/** The arguments of a script, with one byte per character. Throws a Failure if one is too long for that. */
+export function* byteStrings(args: readonly Uint8Array[]): Steps<string[]> {
   const words: string[] = [];
   for (const arg of args) if (words.push(byteString(arg)) % ARGS_PER_STEP === 0) yield;
   return words;
@@ -47,7 +48,7 @@ function* decode(args: readonly Uint8Array[]): Steps<string[]> {
 
 function evaluate(context: CommandContext<Parts>): Answer | Promise<Answer> {
   const { server, args } = context;
-  const words = args.length < ARGS_PER_STEP ? args.map(byteString) : server.slices.run(decode(args), context);
+  const words = args.length < ARGS_PER_STEP ? args.map(byteString) : server.slices.run(byteStrings(args), context);
   return words instanceof Promise ? words.then((decoded) => start(context, decoded)) : start(context, words);
 }
 

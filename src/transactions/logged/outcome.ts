@@ -12,7 +12,7 @@ export type PartResult = AcceptorReply | ScriptResult | Failure;
 
 /** The transaction has not run, because a watched key has changed. EXEC then replies null. */
 export const WATCH_CHANGED = Symbol('a watched key has changed');
-/** The outcome of logged work that has run and has nothing to report, such as a guard or another node's entry. */
+/** The outcome of logged work that has run and has nothing to report, such as a guard or another node's writes. */
 export const NO_RESULTS: readonly PartResult[] = [];
 
 /** A result for each part if the unit has run. A Failure says why it was refused, or why the log has not confirmed it. */

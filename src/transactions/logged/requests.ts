@@ -1,5 +1,5 @@
 /**
- * Chooses a client's unit's way through the log. client-order.ts keeps the units of one client in order.
+ * Chooses the way of a client's unit through the log. client-order.ts keeps the units of one client in order.
  *
  *   'read'       A script that is not known to write runs on this node, without an entry. At its first write it is
  *                aborted, and takes the next way.
@@ -28,8 +28,7 @@ import { admitTransaction, isPlain } from './admit.js';
 import { ClientOrder, type Pipeline, type Way } from './client-order.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
 import { describeWatches } from './guards.js';
-import type { LoggedTransaction } from './outcome.js';
-import { hasResults, type Outcome, WATCH_CHANGED } from './outcome.js';
+import { hasResults, type LoggedTransaction, type Outcome, WATCH_CHANGED } from './outcome.js';
 import type { Parts } from './parts.js';
 import type { UnitProposer } from './unit-proposer.js';
 import { NO_GUARD } from './units-entry.js';

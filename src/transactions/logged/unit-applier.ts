@@ -14,8 +14,7 @@ import { Failure } from '../../message/value.js';
 import type { ScriptHost, ScriptResult } from '../runner/run.js';
 import { AGAIN, type Logged } from '../scheduler/unit.js';
 import { SHUT_DOWN } from '../scripts/limits.js';
-import type { Program } from '../scripts/scripts.js';
-import { currentFunction } from '../scripts/scripts.js';
+import { currentFunction, type Program } from '../scripts/scripts.js';
 import type { ScriptRequest } from '../scripts/task.js';
 import type { Bodies } from './bodies.js';
 import { answersAt, type CommittedPart, type CommittedScript, runParts, submitWork } from './committed-unit.js';
@@ -183,13 +182,8 @@ export class UnitApplier {
     const done = this.#begin(awaited);
     const all = awaited?.isMonitored === true ? parts.map(monitored) : parts;
     const [only] = all;
-    if (
-      only !== undefined &&
-      'run' in only &&
-      all.length === 1 &&
-      guard === NO_GUARD &&
-      awaited?.inPlace === undefined
-    ) {
+    const isAlone = all.length === 1 && guard === NO_GUARD && awaited?.inPlace === undefined;
+    if (isAlone && only !== undefined && 'run' in only) {
       const { run, limits, ask, room } = only;
       return {
         client,

@@ -13,7 +13,6 @@ import type { Guard } from './guards.js';
 import { grantOf } from './level-4/script-room.js';
 import type { Awaited } from './outcome.js';
 import type { Parts } from './parts.js';
-import type { Settings } from './units-entry.js';
 import {
   BODY,
   boundOf,
@@ -24,6 +23,7 @@ import {
   readUnits,
   SCRIPT,
   SETTINGS,
+  type Settings,
   UNIT,
   type UnitRecord,
   writeUnits,

@@ -11,7 +11,6 @@ import { Watcher } from '../../clients/watcher.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import { runsScript } from '../../commands/queueing.js';
 import { type Command, subcommandByName } from '../../commands/table.js';
-import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { ROUTE_HERE } from '../../engine/layout/bins.js';
 import { COMMAND_LOCAL } from '../../engine/layout/command.js';
 import { PLACE_AWAY, PLACE_CROSS, PLACE_SLOT } from '../../engine/layout/routes.js';
@@ -24,7 +23,7 @@ import type { ExclusiveRelay } from '../../partition/routing/relays.js';
 import { hasKeys, joinPlaces, type Request, routeOf } from '../../partition/routing/route-table.js';
 import type { Diversion, Plan } from '../../partition/routing/routing.js';
 import { answerOf, begins, mayWrite } from '../../partition/routing/single-forwarder.js';
-import { execAbort } from './state.js';
+import { execAbort, nullReply } from './state.js';
 
 type Parts = RequestParts & ClusterParts;
 
@@ -135,7 +134,8 @@ function planExec(server: Parts, client: Client, queue: CommandQueue): Plan {
   const odd = [...keyless].find((command) => !isAllowed(command, hasHome, isRedirected));
   if (odd !== undefined) return execAbort(`'${odd.name}' is not allowed in this transaction in a partitioned cluster`);
   if (routing.table.isCross(place) || (place !== 0 && !isAtHome(server, watcher, database, place))) return CROSS_SLOT;
-  if (watcher !== undefined && isSpoiled(server, watcher, place)) return async () => nullReply(server, client);
+  if (watcher !== undefined && isSpoiled(server, watcher, place))
+    return async () => new Raw(Buffer.from(nullReply(server, client)));
   if (remote !== undefined) return () => execElsewhere(server, client, queue, remote);
   return routing.planFor(connection, place, (group) =>
     execElsewhere(server, client, queue, routing.singles.relays.exclusive(group, connection, connection.user)),
@@ -168,10 +168,6 @@ function isSpoiled({ routing: { table } }: Parts, watcher: Watcher, place: numbe
     watcher.keys.length !== 0 ||
     (place !== 0 && table.ownerOf(routeOf(place)) !== remote.group)
   );
-}
-
-function nullReply({ acceptor }: Parts, { connection }: Client): Answer {
-  return new Raw(Buffer.from(acceptor.records.protocol(connection) === PROTOCOL_RESP3 ? '_\r\n' : '*-1\r\n'));
 }
 
 function readQueued({ acceptor }: Parts, queue: CommandQueue, frame: number): Queued {

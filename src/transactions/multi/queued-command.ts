@@ -11,7 +11,7 @@ import { COMMAND_PAUSABLE, COMMAND_UNIT } from '../../engine/layout/command.js';
 import { Failure } from '../../message/value.js';
 import { decodeArguments } from '../../request/decode-arguments.js';
 import { failureOf } from '../../request/measure.js';
-import { byteString } from '../eval/eval.js';
+import { byteStrings } from '../eval/eval.js';
 import { NO_WRITES } from '../runner/flags.js';
 import type { ScriptRun } from '../runner/run.js';
 import type { TransactionParts } from './parts.js';
@@ -59,9 +59,9 @@ export function* prepareScript(
   client: Client,
   { command, args }: QueuedCommand,
 ): Steps<ScriptRun | Failure> {
-  const words: string[] = [];
+  let words: string[];
   try {
-    for (const arg of args) if (words.push(byteString(arg)) % 64 === 0) yield;
+    words = yield* byteStrings(args);
   } catch (error) {
     return failureOf(server, error);
   }

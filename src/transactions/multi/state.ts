@@ -5,6 +5,7 @@ import type { Connection } from '../../acceptor/connection/connection.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Client } from '../../clients/client.js';
 import type { ClientParts } from '../../clients/parts.js';
+import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { CONN_QUEUEING } from '../../engine/layout/connection.js';
 import { Failure } from '../../message/value.js';
 import type { WatchParts } from '../watches.js';
@@ -31,6 +32,11 @@ export function discardTransaction(server: RequestParts & WatchParts, client: Cl
   client.connection.queue?.free();
   detachQueue(server, client.connection);
   endWatching(server, client);
+}
+
+/** The reply to an EXEC whose watched keys have changed, as protocol text. */
+export function nullReply({ acceptor }: RequestParts, { connection }: Client): string {
+  return acceptor.records.protocol(connection) === PROTOCOL_RESP3 ? '_\r\n' : '*-1\r\n';
 }
 
 /** The reply to an EXEC that is refused with this error. */

@@ -13,7 +13,7 @@ import type { ShardSet } from '../../base/shard-set.js';
 import type { Client } from '../../clients/client.js';
 import type { Watcher } from '../../clients/watcher.js';
 import { type Command, commandById } from '../../commands/table.js';
-import { FRAME_COMMAND, PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
+import { FRAME_COMMAND } from '../../engine/layout/batch.js';
 import { COMMAND_DENY_OOM } from '../../engine/layout/command.js';
 import { Failure } from '../../message/value.js';
 import { wordsOfFrame } from '../../request/measure.js';
@@ -23,7 +23,7 @@ import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Progress, type Unit } from '../scheduler/unit.js';
 import { WATCHES_PER_STEP } from '../watches.js';
 import type { TransactionParts } from './parts.js';
-import { detachQueue, execAbort } from './state.js';
+import { detachQueue, execAbort, nullReply } from './state.js';
 
 export abstract class Transaction<Parts extends TransactionParts = TransactionParts> implements Unit {
   readonly server: Parts;
@@ -72,8 +72,7 @@ export abstract class Transaction<Parts extends TransactionParts = TransactionPa
   }
 
   replyNull(): void {
-    const protocol = this.server.acceptor.records.protocol(this.client.connection);
-    this.reply.writeText(protocol === PROTOCOL_RESP3 ? '_\r\n' : '*-1\r\n');
+    this.reply.writeText(nullReply(this.server, this.client));
   }
 
   *#run(execution: Execution): Work<Progress> {

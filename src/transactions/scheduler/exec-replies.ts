@@ -1,8 +1,7 @@
 /** Collects the replies of a transaction's commands. Short ones are joined into chunks; long values stay in place. */
 
 import type { Connection } from '../../acceptor/connection/connection.js';
-import type { Reference } from '../../acceptor/shards/reference.js';
-import { isBuffered, releaseReferences } from '../../acceptor/shards/reference.js';
+import { isBuffered, type Reference, releaseReferences } from '../../acceptor/shards/reference.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { ReplySlot, UnitReplies } from '../../acceptor/turn/unit-replies.js';
 import { copyBetween, type MemoryViews } from '../../wasm/copy.js';

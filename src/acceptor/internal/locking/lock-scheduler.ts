@@ -178,6 +178,8 @@ export class LockScheduler {
 
   /** Requests a round for the commands and users that are waiting now. Later ones need a later round: see `admits`. */
   readonly #beginRound = (): void => {
+    // Two rounds at once would each wait for shards that the other has locked.
+    if (this.#current !== undefined) throw new Error('a lock round was requested during another one');
     // Waiting requests go first, and a shard with undelivered replies is not idle.
     this.#dispatcher.turn();
     const count = this.#tasks.length;

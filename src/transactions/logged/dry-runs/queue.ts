@@ -44,7 +44,7 @@ export class DryRunQueue implements DryRunOwner {
   #state: 'idle' | 'running' | 'proposed' | 'serving' = 'idle';
   /** The draft whose entry has been proposed and has not come back. */
   #draft: Draft | undefined;
-  /** The `sequenceOf` that draft's entry, by which it is recognized when it comes back. */
+  /** The number of the draft's entry (`sequenceOf`), by which it is recognized when it comes back. */
   #draftSequence = 0;
   /**
    * Set while a single node has left an entry with this base to the consensus thread. No run starts until that thread

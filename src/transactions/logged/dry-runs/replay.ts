@@ -55,7 +55,8 @@ export function* replay(session: Session, source: MemoryViews, from: number, to:
 
 /**
  * Whether two consecutive requests may be replayed as one unit. The shards know only a unit's first client, and its key
- * events follow the messages of all its scripts, so nobody may be able to tell.
+ * events follow the messages of all its scripts. So nobody may listen to key events, and clients must not differ by
+ * NO-TOUCH.
  */
 export function mayShareUnit({ keyNotes, acceptor }: Parts, first: Request, next: Request): boolean {
   if (keyNotes.classes !== 0 || first.inPlace !== undefined || next.inPlace !== undefined) return false;
