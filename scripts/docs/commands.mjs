@@ -1,4 +1,4 @@
-/** docs/commands.md: every command, from the command table. */
+/** docs/reference/commands.md: every command, from the command table. */
 import { requestText } from '../../dist/commands/replies/command-docs.js';
 import { PUBLIC_COMMANDS } from '../../dist/commands/table.js';
 import { cell, code } from './table-cell.mjs';

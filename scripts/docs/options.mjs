@@ -1,4 +1,4 @@
-/** docs/options.md: every option, from the option table. */
+/** docs/reference/options.md: every option, from the option table. */
 import { defaultText } from '../../dist/cli/help.js';
 import { OPTION_GROUPS, OPTION_LIST } from '../../dist/config/index.js';
 import { cell, code } from './table-cell.mjs';

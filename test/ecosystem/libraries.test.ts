@@ -1,4 +1,4 @@
-/** Runs every library against embedded servers and a cluster of three, and checks the README's list of them. */
+/** Runs every library against embedded servers and a cluster of three, and checks the manual's list of them. */
 import { readFileSync } from 'node:fs';
 import { Redis } from 'ioredis';
 import { createServer } from 'ringshard';
@@ -70,7 +70,7 @@ describe('a cluster of three', () => {
   beforeEach(() => onTestFinished(() => vi.waitFor(expectSameData, 60_000)));
 });
 
-it("the README's table lists the versions that are tested", () => {
+it("the manual's table lists the versions that are tested", () => {
   const read = (path: string) => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
   const labelOf = (folder: string) => {
     const { name, version } = JSON.parse(read(`node_modules/${folder}/package.json`));
@@ -79,5 +79,5 @@ it("the README's table lists the versions that are tested", () => {
   const rows = Object.entries(KINDS).map(
     ([kind, libraries]) => `| ${kind} | ${libraries.flatMap(({ packages }) => packages.map(labelOf)).join(', ')} |`,
   );
-  expect(/\| works with \|\n.*\n((?:\|.*\n)+)/.exec(read('README.md'))?.[1]?.trimEnd().split('\n')).toEqual(rows);
+  expect(/\| works with \|\n.*\n((?:\|.*\n)+)/.exec(read('docs/guide/start.md'))?.[1]?.trimEnd().split('\n')).toEqual(rows);
 });

@@ -17,7 +17,7 @@ export interface Target {
 }
 
 export interface Library {
-  /** As in node_modules. The README's table has their names and major versions. */
+  /** As in node_modules. The table in docs/guide/start.md has their names and major versions. */
   readonly packages: readonly string[];
   readonly cases: Readonly<Record<string, (target: Target) => Promise<void>>>;
   /** Cases that use the cluster protocol. */

@@ -1,6 +1,7 @@
 /**
- * A newcomer's path through the README: its examples run as they are written, on free ports and in a directory of their
- * own. What needs root or the registry is left out; the systemd unit's command line runs instead.
+ * A newcomer's path through the README and the first guides: their examples run as they are written, on free ports and in
+ * a directory of their own. What needs root or the registry is left out;
+ * the systemd unit's command line runs instead.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -15,7 +16,7 @@ import { waitFor } from '../support/wait.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const read = (path: string) => readFileSync(join(ROOT, path), 'utf8');
-const README = read('README.md');
+const PAGES = ['README.md', 'docs/guide/start.md', 'docs/guide/load.md'].map(read).join('\n');
 const PORT = /\b(6379|8080|11211|1?70\d\d)\b/g;
 const READY = 'Ready to accept connections';
 
@@ -26,8 +27,8 @@ let folder: string;
 
 /** The first block of a language after `marker`. */
 function block(marker: string, language = 'sh'): string {
-  expect(README).toContain(marker);
-  const blocks = [...README.slice(README.indexOf(marker)).matchAll(/^```(\w*)\n(.*?)^```/gms)];
+  expect(PAGES).toContain(marker);
+  const blocks = [...PAGES.slice(PAGES.indexOf(marker)).matchAll(/^```(\w*)\n(.*?)^```/gms)];
   return blocks.find((found) => found[1] === language)?.[2] as string;
 }
 
@@ -84,13 +85,13 @@ async function serve(script: string, variables?: Record<string, string>) {
 
 const runProgram = (text: string) => run(`node --input-type=module <<'END'\n${text}END`);
 
-describe.skipIf(!['redis-cli', 'curl'].every(isInstalled))('the README', () => {
+describe.skipIf(!['redis-cli', 'curl'].every(isInstalled))('the README and the first guides', () => {
   beforeAll(async () => {
     folder = mkdtempSync(join(tmpdir(), 'ringshard-readme-'));
     for (const name of ['dist', 'node_modules']) symlinkSync(join(ROOT, name), join(folder, name));
     copyFileSync(join(ROOT, 'package.json'), join(folder, 'package.json'));
-    for (const port of new Set([...(README.match(PORT) ?? []), '17011', '17012'])) ports.set(port, await steadyPort());
-    const line = /^npm ci && (npm start)/.exec(block('**Alone**'))?.[1] as string;
+    for (const port of new Set([...(PAGES.match(PORT) ?? []), '17011', '17012'])) ports.set(port, await steadyPort());
+    const line = /^npm ci && (npm start)/.exec(block('# ringshard'))?.[1] as string;
     const variables = { RINGSHARD_PORT: '6379', RINGSHARD_HTTP_PORT: '8080', RINGSHARD_MEMCACHED_PORT: '11211' };
     await serve(line, JSON.parse(onFreePorts(JSON.stringify(variables))));
   });
@@ -102,11 +103,11 @@ describe.skipIf(!['redis-cli', 'curl'].every(isInstalled))('the README', () => {
 
   it('serves the first commands, the first program and the pages that it links to', async () => {
     // Not every machine has nc. Bash can open the connection too.
-    const script = block('## Use it').replace(/(.*) \| nc (\S+) (\d+)/, 'exec 3<>/dev/tcp/$2/$3; $1 >&3; cat <&3');
+    const script = block('## Clients').replace(/(.*) \| nc (\S+) (\d+)/, 'exec 3<>/dev/tcp/$2/$3; $1 >&3; cat <&3');
     expect(await run(script)).toBe('OK\nhello\n2\n2\nVALUE greeting 0 5\r\nhello\r\nEND\r\n');
-    expect(await runProgram(block('## Use it', 'js'))).toBe('hello\n');
-    expect(await run(block('### HTTP'))).toBe(block('### HTTP', ''));
-    const links = README.match(/(?<=[(<])http:\/\/localhost:8080[\w/]*/g) ?? [];
+    expect(await runProgram(block('## Clients', 'js'))).toBe('hello\n');
+    expect(await run(block('## HTTP'))).toBe(block('## HTTP', ''));
+    const links = PAGES.match(/(?<=[(<])http:\/\/localhost:8080[\w/]*/g) ?? [];
     expect(links.length).toBeGreaterThan(2);
     for (const link of links) expect((await fetch(onFreePorts(link))).status, link).toBe(200);
   });
@@ -116,17 +117,17 @@ describe.skipIf(!['redis-cli', 'curl'].every(isInstalled))('the README', () => {
   });
 
   it.concurrent('starts a cluster of three', async () => {
-    expect(await run(block('### A three-node cluster'))).toMatch(/^OK\n(.*\n)*hello\n(.*\n)*.*leader/m);
+    expect(await run(block('## A three-node cluster'))).toMatch(/^OK\n(.*\n)*hello\n(.*\n)*.*leader/m);
   });
 
   it.concurrent('grows a cluster', async () => {
     // The default peer port, the client port plus 10000, may be taken.
-    const script = block('### A cluster that grows').replace(/--port (\d+)/g, '$& --cluster-port 1$1');
+    const script = block('## A cluster that grows').replace(/--port (\d+)/g, '$& --cluster-port 1$1');
     expect(await run(script)).toMatch(/^OK$/m);
   });
 
   it.concurrent('writes a load report', async () => {
-    await run(block('### Load tests').replace('--duration 10s', '--duration 100ms --keys 1000'));
+    await run(block('# Load tests').replace('--duration 10s', '--duration 100ms --keys 1000'));
     expect(readFileSync(join(folder, 'report.html'), 'utf8')).toContain('Load test of');
   });
 

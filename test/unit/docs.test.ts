@@ -6,8 +6,8 @@ import { commandsPage } from '../../scripts/docs/commands.mjs';
 import { optionsPage } from '../../scripts/docs/options.mjs';
 
 it.each([
-  ['docs/commands.md', commandsPage],
-  ['docs/options.md', optionsPage],
+  ['docs/reference/commands.md', commandsPage],
+  ['docs/reference/options.md', optionsPage],
 ])('%s is what `npm run docs` writes', (path, page) => {
   expect(readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8')).toBe(page());
 });
