@@ -1,18 +1,17 @@
 /**
  * The composition root: creates the memories and threads, builds the main thread's parts (wiring/index.ts), and starts
- * and stops them. Requests enter at acceptor/sockets/listeners.ts, or at http/index.ts for HTTP.
+ * and stops them. Requests enter at listeners.ts, or at http/index.ts for HTTP.
  */
 
 import { randomBytes } from 'node:crypto';
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import type { Address, Lifecycle, ShutdownOptions } from '../acceptor/lifecycle.js';
-import type { MemcachedCommands } from '../acceptor/memcached/commands.js';
-import type { Replication } from '../acceptor/replicated/replication.js';
-import { Listeners } from '../acceptor/sockets/listeners.js';
 import { hasLog, type LiveConfig } from '../config/index.js';
+import type { MemcachedCommands } from '../handlers/memcached/commands.js';
 import type { HttpService } from '../http/index.js';
 import type { Logger } from '../logger/index.js';
+import type { Replication } from '../replication/replication.js';
 import { watchBudget } from '../ring/budget.js';
 import type { ShardPool } from '../shard/pool.js';
 import type { Snapshots } from '../snapshot/snapshots.js';
@@ -22,6 +21,7 @@ import { ServerClock } from './clock.js';
 import { type Durability, guestOrigin, type LogOrigin } from './durability/durability.js';
 import { LogSwitch } from './durability/log-switch.js';
 import { StoredData } from './durability/stored-data.js';
+import { Listeners } from './listeners.js';
 import { Maintenance } from './maintenance.js';
 import { hashKey, makeMemories } from './memories.js';
 import { withHeldClients } from './place/held-clients.js';
@@ -106,7 +106,7 @@ export class Server {
       this.parts.gate.set({ isLoading: true });
       if (this.#snapshots.savedBytes <= SHORT_FILE_BYTES) this.parts.pause.start('all', SHORT_FILE_MS);
     }
-    if (this.#options.preloadsLua === true) await this.parts.ladder.load();
+    if (this.#options.preloadsLua === true) await this.parts.executor.load();
     await durability?.ready(config.current.clusterEnabled);
     if (this.#options.guestOf === undefined) await this.#listen();
     else durability?.announce();
@@ -371,8 +371,8 @@ export class Server {
 
   async #stop(how: ShutdownOptions): Promise<string | undefined> {
     const { save, shutdownTimeout } = this.#options.config.current;
-    const { ladder } = this.parts;
-    ladder.long.stop(shutdownTimeout * SCRIPT_GRACE_MS);
+    const { executor } = this.parts;
+    executor.long.stop(shutdownTimeout * SCRIPT_GRACE_MS);
     await Promise.all([this.#logSwitch.settle(), this.#options.guests?.stop()]);
     // A save during startup, or between two groups, could replace the saved file with partial data.
     const hasData = this.#hasStarted && (this.durability !== undefined || !this.parts.cluster.isEnabled);
@@ -380,7 +380,7 @@ export class Server {
     const problem = await this.#shutdown.run({ ...how, saves }, this.#hasStarted ? shutdownTimeout * 1000 : 0);
     if (problem !== undefined && how.isForced !== true) {
       this.#stopping = undefined;
-      ladder.long.resume();
+      executor.long.resume();
       const { log } = this.#options;
       log.warning(`Error trying to save the DB, can't exit: ${problem}. SHUTDOWN NOSAVE ends without the data`);
       return problem;
@@ -390,7 +390,7 @@ export class Server {
     this.parts.groups.close();
     this.parts.routing.close();
     this.#unwatchBudget();
-    await ladder.close();
+    await executor.close();
     await this.#pool.stop();
     await Promise.all([this.#snapshots.close(), this.parts.libraries.close()]);
     this.parts.dispatcher.awaited.close();

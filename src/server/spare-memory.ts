@@ -9,18 +9,18 @@
 
 import { performance } from 'node:perf_hooks';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { UnitParts } from '../acceptor/atomic/parts.js';
-import type { ClusterParts } from '../acceptor/cluster/parts.js';
 import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Lifecycle } from '../acceptor/lifecycle.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
+import type { ClusterParts } from '../cluster/parts.js';
 import { CONTROL, HEAP, PAGE, REQUESTS } from '../engine/layout/memory.js';
 import { isEmpty, type RingMemory } from '../ring/ring.js';
 import { commitRing, replyRing, requestRing } from '../ring/shard-rings.js';
 import type { ShardPool } from '../shard/pool.js';
 import type { Snapshots } from '../snapshot/snapshots.js';
+import type { UnitParts } from '../transactions/parts.js';
 import { collectGarbage } from '../wasm/collect-garbage.js';
 import { copyBytes } from '../wasm/copy.js';
 import { Engine, reserveMemory } from '../wasm/engine.js';
@@ -49,7 +49,7 @@ const SLICE_BYTES = 256 * 1024;
 export interface SpareMemoryOptions {
   readonly server: Pick<
     Environment & Lifecycle & RequestParts & SchedulingParts & ClusterParts & UnitParts,
-    'config' | 'ports' | 'log' | 'gate' | 'replication' | 'isStopping' | 'elapsed' | 'dispatcher' | 'ladder'
+    'config' | 'ports' | 'log' | 'gate' | 'replication' | 'isStopping' | 'elapsed' | 'dispatcher' | 'executor'
   >;
   readonly module: WebAssembly.Module;
   readonly pool: ShardPool;
@@ -164,7 +164,7 @@ export class SpareMemory {
   async #move(port: ShardPort): Promise<boolean> {
     const { pool, memories, clock, server } = this.#options;
     const { shard, engine } = port;
-    if (port.isKept) return false;
+    if (port.isLongLocked) return false;
     const log = server.replication();
     const memory = reserveMemory();
     await log?.holdShard(shard);
@@ -172,8 +172,8 @@ export class SpareMemory {
       log?.shardMoved(shard, engine.memory);
       return false;
     }
-    while (port.isKept) await server.dispatcher.reservations.whenFree([port]);
-    port.ownership.seize();
+    while (port.isLongLocked) await server.dispatcher.longLocks.whenFree([port]);
+    port.lock.seize();
     const from = engine.bytes;
     const { bytes: to, exports: moved } = new Engine(this.#options.module, memory);
     const copy = async (start: number, end: number) => {
@@ -197,10 +197,10 @@ export class SpareMemory {
     clock.replace(shard + 1, memory);
     this.#oldMemories.push(new WeakRef(engine.memory));
     port.moveTo(memory);
-    server.ladder.threads.retire();
+    server.executor.threads.retire();
     log?.shardMoved(shard, memory);
     pool.start(shard, true);
-    port.ownership.release();
+    port.lock.release();
     port.wake();
     return true;
   }

@@ -3,7 +3,7 @@
 export interface TransactionExports {
   /** Acceptor: whether the input begins or continues a transaction or a request to run a script. */
   continuesUnits(record: number, start: number, end: number): number;
-  /** Acceptor: see engine/wire/burst.ts. */
+  /** Acceptor: see engine/wire/burst-framer.ts. */
   frameBurst(connection: number, start: number, end: number, multi: number, exec: number): number;
   beginScripts(most: number): void;
   peekScripts(connection: number, start: number, end: number, command: number): number;
@@ -12,7 +12,7 @@ export interface TransactionExports {
   beginQueue(connection: number): number;
   freeQueue(queue: number): number;
   setMayBeFull(on: boolean): void;
-  /** Lent shard: see engine/watch/probe.ts. */
+  /** On a locked shard: see engine/watch/probe.ts. */
   nextExpiryOf(database: number, hash: bigint, nowMs: number): number;
   existsElsewhere(database: number, hash: bigint, nowMs: number): number;
   isUnsettled(hash: bigint): number;

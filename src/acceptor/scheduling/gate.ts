@@ -1,6 +1,6 @@
 /**
  * The gate blocks classes of commands for all clients, for example while loading or out of memory. The framer returns a
- * blocked command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
+ * bcross-shard command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
  */
 
 import { lastCommandOf, levelOfCommand, levelRefusal, NEWEST_LEVEL } from '../../commands/levels.js';
@@ -33,7 +33,7 @@ export interface GateState {
   readonly isPaused: boolean;
   /** The data is still being loaded or recovered. */
   readonly isLoading: boolean;
-  /** The data may be outdated (groups/membership/log-check.ts). That counts as loading. */
+  /** The data may be outdated (partition/membership/log-check.ts). That counts as loading. */
   readonly isUnchecked: boolean;
   /** Commands that need more memory are refused. */
   readonly isFull: boolean;

@@ -3,7 +3,7 @@
  * caches when no system call comes between, and the scripts of all clients can form one burst. A kept read has had no
  * effect yet, and every later read of a TCP socket comes after it.
  *
- * Next: ../commands/scripts/quick.ts for the scripts at the start, and `received` in framing.ts for the rest.
+ * Next: transactions/eval/quick.ts for the scripts at the start, and `received` in framing.ts for the rest.
  */
 import { copyWords } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
@@ -48,10 +48,10 @@ export class ShortReads {
 
   /** Takes a read of `length` bytes, or returns false. The read buffer must be free: earlier reads may be run first. */
   offer(connection: Connection, words: BigInt64Array, length: number): boolean {
-    const isKept = connection.readsMayWait && length <= SHORT_BYTES;
-    if (!isKept || this.#count === READS_MAX) this.run();
-    if (isKept) this.#keep(connection, words, length);
-    return isKept;
+    const isLongLocked = connection.readsMayWait && length <= SHORT_BYTES;
+    if (!isLongLocked || this.#count === READS_MAX) this.run();
+    if (isLongLocked) this.#keep(connection, words, length);
+    return isLongLocked;
   }
 
   #keep(connection: Connection, words: BigInt64Array, length: number): void {

@@ -1,13 +1,7 @@
 /** Options, queue limits and counters of the peer transport. */
-import type { SecureContextOptions } from 'node:tls';
-import type { NodeId } from '../../raft/entry.js';
-import type { OwnHello } from './hello.js';
 
-export interface Peer {
-  readonly id: NodeId;
-  /** host:port */
-  readonly address: string;
-}
+import type { SecureContextOptions } from 'node:tls';
+import type { OwnHello } from './hello.js';
 
 export interface PeersOptions {
   own: OwnHello;

@@ -54,7 +54,7 @@ export const CONN_SUBSCRIBED: u32 = 32;
 export const CONN_TRACKED: u32 = 64;
 /** The user is restricted; see CONN_RIGHTS. */
 export const CONN_RESTRICTED: u32 = 128;
-/** In the second byte. Requests with keys are redirected to the leader (acceptor/cluster/redirects.ts). */
+/** In the second byte. Requests with keys are redirected to the leader (cluster/redirects.ts). */
 export const CONN_REDIRECTED: u32 = 256;
 /** Reads are not redirected (READONLY). */
 export const CONN_READS_HERE: u32 = 512;
@@ -81,7 +81,7 @@ export const FRAMED_LOCAL: u32 = 2;
 export const FRAMED_REMOTE: u32 = 3;
 /** A protocol error; the connection is closed. */
 export const FRAMED_BROKEN: u32 = 4;
-/** The request waits for the reserved shard in `stoppedReason`. Call `routeParked` before framing more. */
+/** The request waits for the long-locked shard in `stoppedReason`. Call `routeParked` before framing more. */
 export const FRAMED_PARKED: u32 = 7;
 
 /** Why a request came back with FRAMED_LOCAL. */

@@ -64,10 +64,10 @@ export class Framer {
   lastAllowed: u32;
   /** Not 0 while a client runs MONITOR. */
   isMonitored: u32;
-  /** wire/reserved.ts */
-  checksReserved: bool;
+  /** long-locks.ts */
+  checksLongLocks: bool;
   hasBusy: bool;
-  reserved: u64;
+  longLocked: u64;
   busy: u64;
   /** wire/queue.ts */
   mayBeFull: bool;

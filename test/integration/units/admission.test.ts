@@ -1,7 +1,7 @@
 /** With a log: writes that store far more than their request must be refused before they are committed. */
 import { expect, it, onTestFinished, vi } from 'vitest';
-import type { Replication } from '../../../dist/acceptor/replicated/replication.js';
 import type { ShardPort } from '../../../dist/acceptor/shards/shard-port.js';
+import type { Replication } from '../../../dist/replication/replication.js';
 import type { Engine } from '../../../dist/wasm/engine.js';
 import { MIB, PAGE } from '../../../src/engine/layout/memory.js';
 import { plain, request } from '../../support/raw-client.js';
@@ -323,7 +323,7 @@ it("below level 8, an entry's scripts end alike in bursts and one by one, as the
   };
   const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
   onTestFinished(() => clock.mockRestore());
-  const bursts = vi.spyOn(s.server.parts.ladder, 'tryLoggedBurst');
+  const bursts = vi.spyOn(s.server.parts.executor, 'tryLoggedBurst');
   const tooLong = expect.stringMatching(/script-max-steps/);
   const expected = [1, 2, tooLong, 3, 4, 5, 6, 7, 8, 9, ...Array(5).fill(OOM), 9, '9'];
   // A shard's own thread may have it at that moment, and then no burst runs.

@@ -2,8 +2,7 @@
  * One simulated server: the real acceptor, engines and driver in one thread. Its disk, its network and the messages between
  * its threads take random, virtual time. It has no snapshots and no script threads.
  */
-import { Inline } from '../../../src/acceptor/atomic/scripts/inline.js';
-import { Replication } from '../../../src/acceptor/replicated/replication.js';
+
 import { SteadyClock } from '../../../src/base/steady-clock.js';
 import { Rerouter } from '../../../src/consensus/apply/rerouter.js';
 import { ShardCommits } from '../../../src/consensus/apply/shard-commits.js';
@@ -18,11 +17,13 @@ import { writeGenesis } from '../../../src/message/genesis.js';
 import { writeEntryHead } from '../../../src/message/log-entry.js';
 import { RaftNode } from '../../../src/raft/node.js';
 import { RAFT_DEFAULTS } from '../../../src/raft/options.js';
+import { Replication } from '../../../src/replication/replication.js';
 import { monotonicMs } from '../../../src/ring/clocks.js';
 import { Doorbell } from '../../../src/ring/doorbell.js';
 import { LaneMemory, reserveLane } from '../../../src/ring/lane-memory.js';
 import { DOORBELL } from '../../../src/ring/shard-rings.js';
 import { useLevel } from '../../../src/server/feature-level.js';
+import { Inline } from '../../../src/transactions/scripts/inline.js';
 import { Engine } from '../../../src/wasm/engine.js';
 import { compileEngine } from '../../support/engine.js';
 import { FakeClock } from '../../support/fake-clock.js';
@@ -98,7 +99,7 @@ export class SimulatedNode {
     this.stack = new Stack({ shards, clock, hashKey: HASH_KEY, enableDebugCommand: 'yes', replication: () => log });
     // Both would take real time. The steps stand in for the doorbell.
     this.stack.dispatcher.awaited.close();
-    this.stack.parts.ladder.inline = new Inline();
+    this.stack.parts.executor.inline = new Inline();
     log = this.#replication((message) => toConsensus.push(message));
     this.log = log;
     for (const { exports } of this.stack.shards) exports.setReplicated(1);

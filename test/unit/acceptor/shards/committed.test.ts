@@ -1,9 +1,9 @@
 /** Committed batches are applied in order by the shard's thread or the acceptor, whichever comes first. */
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import type { LogLane } from '../../../../src/acceptor/replicated/log-lane.js';
 import type { ShardPort } from '../../../../src/acceptor/shards/shard-port.js';
 import { commandId } from '../../../../src/commands/table.js';
 import { ShardCommits } from '../../../../src/consensus/apply/shard-commits.js';
+import type { LogLane } from '../../../../src/replication/log-lane.js';
 import { Doorbell } from '../../../../src/ring/doorbell.js';
 import { DOORBELL } from '../../../../src/ring/shard-rings.js';
 import { Engine, reserveMemory } from '../../../../src/wasm/engine.js';
@@ -104,6 +104,6 @@ describe('a committed batch', () => {
     void commit('append', KEY, Buffer.from('abc'));
     stack.dispatcher.turn();
     expect(onFailure).toHaveBeenCalledWith(port, { error: new Error('unreachable'), changing: true, lost: [] });
-    expect(port.ownership.tryBorrow()).toBe(false);
+    expect(port.lock.tryLock()).toBe(false);
   });
 });
