@@ -79,5 +79,7 @@ it("the manual's table lists the versions that are tested", () => {
   const rows = Object.entries(KINDS).map(
     ([kind, libraries]) => `| ${kind} | ${libraries.flatMap(({ packages }) => packages.map(labelOf)).join(', ')} |`,
   );
-  expect(/\| works with \|\n.*\n((?:\|.*\n)+)/.exec(read('docs/guide/start.md'))?.[1]?.trimEnd().split('\n')).toEqual(rows);
+  expect(/\| works with \|\n.*\n((?:\|.*\n)+)/.exec(read('docs/guide/start.md'))?.[1]?.trimEnd().split('\n')).toEqual(
+    rows,
+  );
 });

@@ -34,6 +34,12 @@ it('links in the docs lead to existing files and headings', () => {
   expect(broken).toEqual([]);
 });
 
+it('pages for users name no source file', () => {
+  const pages = FILES.filter((path) => /^(README|docs\/(guide|operate|reference)\/.*)\.md$/.test(path));
+  expect(pages.length).toBeGreaterThan(20);
+  expect(pages.filter((page) => /\]\([./]*src\/|\w\.ts\b/.test(read(page)))).toEqual([]);
+});
+
 it('docs and comments name only files that exist', () => {
   const suffixes = new Set(FILES.flatMap((path) => path.split('/').map((_, i, parts) => parts.slice(i).join('/'))));
   const mentions = FILES.flatMap((file) => {
