@@ -1,7 +1,6 @@
 /**
- * A newcomer's path through the README and the first guides: their examples run as they are written, on free ports and in
- * a directory of their own. What needs root or the registry is left out;
- * the systemd unit's command line runs instead.
+ * A newcomer's path through the README and the first guides: their examples run as they are written, on free ports and
+ * in a directory of their own. What needs root or the registry is left out; the systemd unit's command line runs instead.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
