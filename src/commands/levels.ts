@@ -5,38 +5,35 @@
  */
 import { NUMBERED } from './numbers.js';
 
-/** The last command (numbers.ts) of each level from 1 on, except the newest level, which has all the rest. */
-const LAST_COMMANDS: readonly string[] = [
-  '_go',
-  '_edit',
-  'xinfo|consumers',
-  'xinfo|consumers',
-  '_weigh',
-  '_weigh',
-  '_weigh',
-];
+/**
+ * Stored format. Each level allows the engine's commands up to its `lastCommand`, in the order of numbers.ts. A released
+ * row never changes. The last row is the open one, and has all further commands.
+ */
+const LEVELS = [
+  { level: 1, adds: 'strings, key commands and memcached', lastCommand: '_go' },
+  { level: 2, adds: 'hashes and sets', lastCommand: '_edit' },
+  { level: 3, adds: 'lists, sorted sets, streams, blocking commands and SORT', lastCommand: 'xinfo|consumers' },
+  { level: 4, adds: 'transactions, scripts and function libraries', lastCommand: 'xinfo|consumers' },
+  { level: 5, adds: 'the changes of a partitioned cluster, and keys from other groups', lastCommand: '_weigh' },
+  { level: 6, adds: 'the acceptors of a leaderless database', lastCommand: '_weigh' },
+  { level: 7, adds: 'guests as members of a group', lastCommand: '_weigh' },
+  {
+    level: 8,
+    adds: "the writes of scripts in place of their code, entries without an origin, and Valkey's Lua global `server`",
+    lastCommand: NUMBERED.at(-1),
+  },
+] as const;
 
-/** From this level on, the log may contain transactions, scripts and function libraries. */
+// The first level of each feature that code asks for.
 export const UNITS_LEVEL = 4;
-
-/** From this level on, the log may contain the changes of a partitioned cluster, and keys from other groups. */
 export const GROUPS_LEVEL = 5;
-
-/** From this level on, the log may name the acceptors of a leaderless database. */
 export const LEADERLESS_LEVEL = 6;
-
-/** From this level on, a group's members may be guests. */
 export const GUESTS_LEVEL = 7;
-
-/** From this level on, the log gets the writes of scripts instead of the scripts, and entries without an origin. */
 export const WRITES_LEVEL = 8;
-
-/** From this level on, scripts and functions have Valkey's global `server`. */
 export const SERVER_GLOBAL_LEVEL = 8;
+export const NEWEST_LEVEL: number = LEVELS.length;
 
-export const NEWEST_LEVEL: number = LAST_COMMANDS.length + 1;
-
-const LAST_IDS: readonly number[] = [...LAST_COMMANDS.map((name) => NUMBERED.indexOf(name) + 1), NUMBERED.length];
+const LAST_IDS: readonly number[] = LEVELS.map(({ lastCommand }) => NUMBERED.indexOf(lastCommand as string) + 1);
 
 /** The id of the last engine command that `level` allows. */
 export function lastCommandOf(level: number): number {

@@ -1,7 +1,25 @@
 /**
- * Routes the RESP requests that the framer leaves to the acceptor, checks permissions and records statistics. Invalid
- * requests get their error here. Acceptor commands go to their handler (index.ts), multi-shard commands to
- * multi-shard/spread.ts, and PUBLISH to pubsub/quick-publish.ts.
+ * The ways to run a command. The framer (engine/wire/route.ts) chooses among the first four by itself. It stops at any
+ * other request, and this file checks it, records its statistics and chooses its way.
+ *
+ *   request                                  way                                  start reading at
+ *   keys on one shard, or split by key       batch, on the shard or this thread   acceptor/turn/dispatcher.ts
+ *     with a log, if it writes               batch in a log entry                 replication/log-lane.ts
+ *     if it outlasts a slice                 job, continued by the shard          engine/job/job.ts
+ *   short, with keys in another group        forwarded in a bundle                partition/routing/forwarder.ts
+ *   any other with keys in another group     forwarded alone, or MOVED            partition/routing/routing.ts
+ *   very many keys, or whole databases       a part for each shard                multi-shard/spread.ts
+ *   RENAME, SINTER, ... over several shards  cross-shard command in a lock round  multi-shard/cross-shard.ts
+ *     with a log, if either writes           local change, on every node          replication/local-changes.ts
+ *   BLPOP, ...; a write to a waited key      call in a lock round                 blocking/blocking.ts
+ *   EXEC, EVAL, FCALL                        unit on locked shards                transactions/scheduler/units.ts
+ *     with a log, if it writes               dry run or entry of units            transactions/logged/requests.ts
+ *   any in the leaderless database           call on a Paxos register             leaderless/requests/leaderless.ts
+ *   INFO, CLIENT, PUBLISH, ...               handler on this thread               index.ts
+ *   HTTP's PATCH and conditional requests    steps on a held key                  compare-and-set/compare-and-set.ts
+ *
+ * A fast path (`runQuickly`, `startQuickly`) only skips promises and decoding. It ends in one of these ways, and leaves
+ * any unusual request to `run`.
  */
 
 import { refusalOf } from '../acceptor/acl/check.js';
@@ -282,7 +300,11 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     return serve();
   }
 
-  /** Runs a command on this node, unless a redirect to the leader or the gate prevents that. */
+  /**
+   * Runs a command on this node. The request has passed the checks of arity and ACL, and its keys belong to this group.
+   * It may still be redirected to the leader, refused by the gate, queued in a transaction, or delayed by CLIENT PAUSE;
+   * after a delay the gate is asked again. A refusal counts as a rejected call, anything else as a call.
+   */
   #serve(connection: Connection, command: Command, resolved: Resolved, reason: number): Answer | Promise<Answer> {
     const { clients, gate, redirects } = this.#server;
     const { request } = resolved;
@@ -294,12 +316,7 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     // A pause delays EXEC instead.
     if (reason === LOCAL_QUEUED) return confirmQueued(context);
     if (reason === LOCAL_SUBSCRIBED && resolved.command.name === 'ping') return measure(pongToSubscriber, context);
-    // Engine subcommands (OBJECT ENCODING) arrive here because their container command belongs to the acceptor.
-    const isOfEngine = resolved.command.place !== 'acceptor';
-    const isSpread = reason === LOCAL_SPREAD || reason === LOCAL_PAUSED || reason === LOCAL_REDIRECTED || isOfEngine;
-    if (isSpread && request.frame === undefined) rememberKeys(context);
-    const ofEngine = reason === LOCAL_SPREAD ? this.#runMultiShard : this.#runUncharged;
-    const handler = isSpread ? ofEngine : this.#handlers[resolved.command.name];
+    const handler = this.#handlerOf(context, reason);
     if (handler === undefined) return new Failure(`ERR ${requestText(command.name, command)} is not supported`);
     const { pause } = this.#server;
     if (pause.mode === undefined || !isPausable(resolved.command)) return this.#measure(handler, context);
@@ -310,6 +327,19 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
       this.#server.stats.noteRejected(resolved.command);
       return new Failure(refusal);
     });
+  }
+
+  /**
+   * Engine commands come here if they need several shards, or if the framer did not stage them: they were paused or
+   * to be redirected, or are subcommands of an acceptor command (OBJECT ENCODING).
+   */
+  #handlerOf(context: CommandContext<Parts>, reason: number): Handler<Parts> | undefined {
+    const wasHeldBack = reason === LOCAL_PAUSED || reason === LOCAL_REDIRECTED;
+    if (context.command.place === 'acceptor' && reason !== LOCAL_SPREAD && !wasHeldBack)
+      return this.#handlers[context.command.name];
+    if (context.frame === undefined) rememberKeys(context);
+    // With a log, the framer has counted only a LOCAL_SPREAD request against the free memory.
+    return reason === LOCAL_SPREAD ? this.#runMultiShard : this.#admitAndRun;
   }
 
   /** A command that waits may find afterwards that its keys have moved. */
@@ -374,7 +404,7 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     return answer instanceof Promise ? answer.then(afterServing) : afterServing(answer);
   }
 
-  readonly #runUncharged = afterAdmission(this.#runMultiShard);
+  readonly #admitAndRun = afterAdmission(this.#runMultiShard);
 
   #context(connection: Connection, { command, request }: Resolved): CommandContext<Parts> {
     const client = this.#server.clients.of(connection);

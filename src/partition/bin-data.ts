@@ -3,7 +3,7 @@ import type { BinExport } from './protocol/ports.js';
 
 export type { BinExport };
 
-/** By bin. */
+/** The sizes of the bins. Each array is indexed by bin. */
 export interface BinSizes {
   readonly keys: readonly number[];
   /** An estimate of the memory in use. */

@@ -10,11 +10,11 @@ export interface GuestSummary {
 }
 
 export interface Guests {
-  /** Those that run. */
+  /** The guests that are running. */
   list(): readonly GuestSummary[];
-  /** Whether all have been up to date at some time since the node started. */
+  /** Whether all guests have been up to date at some time since the node started. */
   readonly haveCaughtUp: boolean;
-  /** Whether one of them can't write its log. */
+  /** Whether some guest can't write its log. */
   readonly hasFailedLog: boolean;
   /** Hands an idle connection over to a guest, which then sends OK. Returns false if there is no such guest. */
   admit(group: GroupId, connection: Connection): boolean;

@@ -134,9 +134,9 @@ export class Moves {
   }
 }
 
-/** Beginning may first have to delete the keys of an earlier attempt. */
+/** The time that a target gets to begin an import. It may first have to delete the keys of an earlier attempt. */
 const BEGIN_MS = 60_000;
-/** Clients wait meanwhile. */
+/** The time that a target gets to accept or refuse a move. It is short, because clients wait meanwhile. */
 const DECIDE_MS = 2000;
 
 /** The target of a move, reached over a link. handlers/partition/moves.ts answers on the other side. */

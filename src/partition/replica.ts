@@ -62,7 +62,7 @@ export class GroupReplica implements GroupLog {
     return this.apply(JSON.parse(json));
   }
 
-  /** Only while the log waits, and alike on all replicas. */
+  /** Applies a committed change. Call it only while the log waits; it must have the same result on all replicas. */
   async apply(change: Change): Promise<Answer> {
     const next = applyChange(this.state, change);
     if (typeof next === 'string') return new Failure(`ERR ${next}`);

@@ -2,7 +2,7 @@
  * Publishes a client's message on this node and forwards it to the rest of the cluster.
  *
  * Next: registry.ts for this node's subscribers, replication/peers/broadcast.ts for the other nodes of its group, and
- * partition/everywhere/relay.ts for other groups.
+ * partition/everywhere/publish.ts for other groups.
  */
 import { copyOf } from '../wasm/copy.js';
 import type { Name } from './delivery.js';

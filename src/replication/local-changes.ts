@@ -176,7 +176,7 @@ export class LocalChanges {
   }
 
   #prepareConnection(database: number, protocol: number): { readonly connection: Connection; readonly client: Client } {
-    // CLIENT KILL may have ended it.
+    // CLIENT KILL may have closed the connection.
     if (this.#connection?.isClosed !== false) {
       this.#connection = new InProcessConnection(this.#options.server, { received: () => {}, closed: () => {} }, true);
     }

@@ -38,8 +38,8 @@ export class LogEnd {
   }
 
   /**
-   * The mark of an entry that would follow those in the commit rings. With the tail taken, it will be the next. Otherwise
-   * the log may have gone on.
+   * The index and time of the entry that would follow those in the commit rings. While the acceptor has the tail, that
+   * is the log's next entry. Otherwise the log may have gone on meanwhile.
    */
   nextMark(stringMax: number): Required<Omit<Mark, 'position'>> {
     const { server, lane } = this.#options;

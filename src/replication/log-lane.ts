@@ -93,7 +93,7 @@ export class LogLane implements LogRoute {
   readonly durations = new Durations();
   readonly #stagedReads: StagedReads;
   readonly #options: LogLaneOptions;
-  /** What has been reserved for large writes in flight. */
+  /** The bytes that admission has reserved for each large write in flight. */
   readonly #reserved = new Map<Exchange, number>();
   /** Entries proposed, and batches in them, for INFO. */
   entries = 0;
@@ -134,12 +134,15 @@ export class LogLane implements LogRoute {
     const until = performance.now() + CATCH_UP_POLL_MS;
     while (!this.catchUp()) {
       const late = performance.now() - until;
-      // A script may keep a shard for seconds, so the polling slows down.
+      // A script may lock a shard for seconds, so the polling slows down.
       await (late < 0 ? nextTurn() : after(Math.min(CATCH_UP_POLL_MS + late / 32, SLOWEST_POLL_MS)));
     }
   }
 
-  /** Whether a connection may read now. It may accept stale data, but must not overtake parked reads. */
+  /**
+   * Whether a read of this connection may start now. A READONLY client needs no lease, but no read may overtake parked
+   * ones.
+   */
   mayRead(connection: Connection): boolean {
     return this.reads.isEmpty && (this.hasLease() || (connection.readsStale && this.isFresh()));
   }

@@ -134,6 +134,7 @@ export class Replication {
       nodes: () => this.status?.peers.length || 1,
       confirmed: () => this.confirmed(),
       checkMemory: () => this.evictor.check(),
+      // A local change runs once all earlier entries have been applied, so one that does nothing serves as a barrier.
       barrier: () => {
         dispatcher.turn();
         return this.run(commandByName('ping') as Command, [], { database: 0, protocol: 2 });

@@ -6,12 +6,11 @@
  */
 
 import { isAfter } from '../../base/serial-number.js';
-import { copyOf } from '../../wasm/copy.js';
 import type { User } from '../acl/user.js';
 import { type Reference, releaseReferences } from '../shards/reference.js';
 import type { ClientSocket } from './client-socket.js';
 import type { CommandQueue } from './command-queue.js';
-import type { DeferredBatch, Exchange, Part } from './exchange.js';
+import { chunksOf, type DeferredBatch, type Exchange, type Part } from './exchange.js';
 import type { Gatherer } from './gather.js';
 import { Output } from './output.js';
 import type { Text } from './slab.js';
@@ -21,105 +20,147 @@ import type { WritePool } from './write-pool.js';
 const COMMAND = 'command';
 export type Answering = number | typeof COMMAND;
 
+/**
+ * The fields are grouped by the code that writes them; all other code only reads them. They are on one object, because
+ * the path of a request reads several groups, and each further object would cost it a cache miss.
+ */
 export class Connection {
   readonly id: number;
   readonly socket: ClientSocket;
   readonly output: Output;
-  /** Id of the last exchange that ended. All earlier ones have ended too. */
-  delivered = -1;
-  /** Number of replies already sent for the next exchange, if it is partly answered. */
-  deliveredPart = 0;
-  /** Number of exchanges staged in this turn and not yet dispatched. */
-  staged = 0;
-  /** Some requests of this turn change data (replication/log-lane.ts). */
-  writes = false;
-  /** Whether the last requests that were staged did. Undefined before the first. */
-  hasWritten: boolean | undefined;
-  /** This turn's batches go to the log. `defers`: only after earlier reads have been answered. */
-  goesToLog = false;
-  defers = false;
-  /** Open exchanges that go through the log. */
-  logged = 0;
-  deferred: DeferredBatch[] = [];
-  /** Bytes staged for the log in this turn. */
-  logBytes = 0;
-  /** Frame address of a request that waits for all earlier ones to be answered, or 0. */
-  waitingFrame = 0;
-  /** The client accepts stale reads (READONLY). */
-  readsStale = false;
+
+  // Written by this class, as requests are answered. turn/reply-delivery.ts does it for exchanges that were never opened.
+
   /** Exchanges that have not ended, oldest first. */
   readonly exchanges: Exchange[] = [];
-  /** How many of them are slots of units (turn/unit-replies.ts). */
-  units = 0;
-  /** At this many slots, framing waits for their replies. It adapts to the size of those. */
-  unitWindow = 32;
-  /** The current acceptor command is a unit without a slot, and may write. */
-  isInUnit = false;
-  /** Sends the collected replies of units, which precede all further output. */
-  beforeSend: (() => void) | undefined;
-  /** Set between MULTI and EXEC. */
-  queue: CommandQueue | undefined;
-  /** Bytes received but not yet framed (pending-input.ts). */
-  input: Buffer | undefined;
-  /** Number of `hold` calls not yet released. */
+  /** How many of `exchanges` go through the log. */
+  logged = 0;
+  /** Id of the last exchange that has ended. All earlier ones have ended too. */
+  delivered = -1;
+  /** Replies that have been sent for the exchange after `delivered`, if it is partly answered. */
+  deliveredPart = 0;
+  /** How many acceptor commands have ended. */
+  commands = 0;
+  /** The connection closes once its pending output is sent. */
+  endsAfterReply = false;
+  /** Calls of `hold` that have not been released. The socket is read only at 0, or while it is watched. */
   #holds = 0;
   #watches = 0;
   #ending = false;
   #aborted = false;
+
+  // Written by turn/acceptor.ts and turn/framing.ts, as bytes arrive.
+
   closed = false;
-  /** The connection closes once its pending output is sent. */
-  endsAfterReply = false;
-  /** Request bytes received since the connection was last fully answered. */
-  unanswered = 0;
-  /** The connection is held until those requests are answered. */
-  awaitsAnswers = false;
-  /** The client has closed its sending side. */
+  /** The client has closed its sending side. Its requests are still answered. */
   ended = false;
+  /** Bytes received but not yet framed (pending-input.ts). Later bytes must queue behind them. */
+  input: Buffer | undefined;
   /** When the client last sent data, in monotonic milliseconds. */
   lastActive = 0;
   /** The same moment, as the acceptor's count of reads. */
   lastRead = 0;
-  /** Called once, when no request is in flight any more. */
-  onIdle: (() => void) | undefined;
-  /** The acceptor is running a command for this client. */
-  isInCommand = false;
-  /** That command waits for a key, and has read nothing yet. */
-  isAsleep = false;
-  /** That command waits for a route, or for another group. */
-  isDiverted = false;
-  /** The number of acceptor commands that have ended. */
-  commands = 0;
-  /** Requests that the framer has forwarded to other groups, and that have no reply yet. */
-  forwarded = 0;
-  /** At this many, framing waits for their replies. It adapts to the size of those. */
-  forwardWindow = 32;
-  /** The connection is held until they are answered. */
-  awaitsForwarded = false;
-  /** For a relay from another node: how many nodes have passed its requests on. */
-  hops = 0;
-  /** Called after each acceptor command and each exchange has been answered. */
-  onAnswered: (() => void) | undefined;
-  /** Called after each request is framed, and again when an acceptor command ends. Requires CONN_SINGLE. */
-  afterRequest: (() => void) | undefined;
-  /** The client has used PUBLISH, so the framer tries to gather runs of it. */
-  publishes = false;
-  /** Likewise for MULTI and bursts. */
-  transacts = false;
-  /** Likewise for scripts, until a try fails. */
-  runsScripts = false;
-  /** Its last read was answered at the end of the turn, so the next loses nothing by waiting (turn/short-reads.ts). */
+  /** Request bytes framed since the connection last had no open exchange. */
+  unanswered = 0;
+  /** `unanswered` has reached its limit, and the connection is held until all those requests are answered. */
+  awaitsAnswers = false;
+  /** The last read was answered at the end of its turn, so the next loses nothing by waiting (turn/short-reads.ts). */
   readsMayWait = false;
-  /** Its database is the leaderless one. */
-  isLeaderless = false;
-  /** Replies are not sent (CLIENT REPLY OFF, or SKIP while it applies). */
-  muted = false;
-  /** Number of upcoming requests whose replies are dropped (CLIENT REPLY SKIP). */
-  skips = 0;
+
+  // Written by turn/dispatcher.ts and turn/staged-exchanges.ts, about the current turn.
+
+  /** Exchanges that are staged and not yet dispatched. */
+  staged = 0;
+  /** With a log: some staged requests change data. */
+  writes = false;
+  /** Whether the requests that were staged last, in any turn, change data. Undefined before the first. */
+  hasWritten: boolean | undefined;
+
+  // Written by replication/log-lane.ts.
+
+  /** This turn's batches go to the log. */
+  goesToLog = false;
+  /** This turn's batches must wait until the connection's earlier reads are answered, or a read could see them. */
+  defers = false;
+  /** The batches that wait for that, oldest first. */
+  deferred: DeferredBatch[] = [];
+  /** Bytes that are staged for the log in this turn. */
+  logBytes = 0;
+
+  // Written by turn/acceptor-requests.ts and the handlers, about the one acceptor command that may be in progress.
+
+  /** The frame of a request that waits for all earlier ones to be answered, or 0. It is freed if the client leaves. */
+  waitingFrame = 0;
+  /** The acceptor is running a command for this client. The next three flags imply this one. */
+  isInCommand = false;
+  /** The command is a transaction or script that may write. */
+  isInUnit = false;
+  /** The command waits for a key, and has read nothing yet. */
+  isAsleep = false;
+  /** The command waits for a route, or for another group. */
+  isDiverted = false;
+
+  // Written by transactions/ and turn/unit-replies.ts.
+
+  /** The commands since MULTI. Undefined outside a transaction. */
+  queue: CommandQueue | undefined;
+  /** How many of `exchanges` stand for a transaction or script, to keep its place among the replies. */
+  units = 0;
+  /** At this many `units`, framing waits for their replies. Long replies lower it, and short ones raise it. */
+  unitWindow = 32;
+
+  // Hints, each set by its fast path. A wrong one costs time, and changes no result.
+
+  /** The client has sent PUBLISH, so the framer looks for consecutive messages to one channel. */
+  publishes = false;
+  /** The client has sent MULTI, so the framer looks for whole transactions. */
+  transacts = false;
+  /** The client's last request was a script, so its input is tried as a burst of scripts. */
+  runsScripts = false;
+
+  // Written by partition/routing/forwarder.ts.
+
+  /** Requests that have been forwarded to other groups and have no reply yet. */
+  forwarded = 0;
+  /** At this many `forwarded`, framing waits for their replies. It adapts like `unitWindow`. */
+  forwardWindow = 32;
+  /** The connection is held until all `forwarded` requests are answered. */
+  awaitsForwarded = false;
+
+  // Settings, written by the client's own commands: AUTH, SELECT, READONLY, CLIENT REPLY and GROUP LINK.
 
   /** The ACL user. A connection without one is unrestricted. */
   user: User | undefined;
-
   isMemcached: boolean;
+  /** The selected database is the leaderless one. */
+  isLeaderless = false;
+  /** The client accepts stale reads. */
+  readsStale = false;
+  /** Replies are not sent: CLIENT REPLY OFF, or SKIP while it applies. */
+  muted = false;
+  /** How many of the next requests get no reply, after CLIENT REPLY SKIP. */
+  skips = 0;
+  /** For a link from another node: how many nodes have forwarded its requests. */
+  hops = 0;
+
+  // Callbacks. Each has room for one listener, which the comment names.
+
+  /** turn/acceptor.ts: an exchange has ended. */
+  onEnd: ((exchange: Exchange) => void) | undefined;
+  /** turn/acceptor.ts: a shard has answered an exchange that can't end yet, while batches are `deferred`. */
+  onRead: (() => void) | undefined;
+  /** turn/acceptor.ts: the client may be read from again. */
+  onReleased: (() => void) | undefined;
+  /** Whoever has stopped the input: no request is in flight any more. Called once. */
+  onIdle: (() => void) | undefined;
+  /** turn/unit-replies.ts: output is about to be sent, which the collected replies of units must precede. */
+  beforeSend: (() => void) | undefined;
+  /** clients/clients.ts: there is input or output. Called once. */
+  onActive: ((connection: Connection) => void) | undefined;
+  /** Client tracking: an acceptor command or an exchange has been answered. */
+  onAnswered: (() => void) | undefined;
+  /** CLIENT CACHING: a request has been framed, or an acceptor command has ended. Requires CONN_SINGLE. */
+  afterRequest: (() => void) | undefined;
 
   constructor(id: number, socket: ClientSocket, pool: WritePool, isMemcached = false) {
     this.isMemcached = isMemcached;
@@ -127,9 +168,6 @@ export class Connection {
     this.socket = socket;
     this.output = new Output(socket, pool);
   }
-
-  /** Called once, at the next input or output. */
-  onActive: ((connection: Connection) => void) | undefined;
 
   noteActivity(): void {
     const { onActive } = this;
@@ -333,15 +371,6 @@ export class Connection {
     return this.closed || this.#aborted;
   }
 
-  /** Called when an exchange has ended. */
-  onEnd: ((exchange: Exchange) => void) | undefined;
-
-  /** Called when a shard has answered an exchange that can't end yet, while batches are deferred. */
-  onRead: (() => void) | undefined;
-
-  /** Called when the client may be read from again. */
-  onReleased: (() => void) | undefined;
-
   /** Sends a copy of the bytes. */
   sendBytes(from: Uint8Array, start: number, end: number): void {
     this.noteActivity();
@@ -399,19 +428,4 @@ export class Connection {
 /** Converts a RESP error to memcached's format. */
 export function memcachedError(error: Buffer): Buffer {
   return Buffer.from(error.toString('latin1').replace(/^-(ERR )?/, 'SERVER_ERROR '), 'latin1');
-}
-
-/** Splits a payload at its references. The text is copied, because its memory will be reused. */
-export function chunksOf({ from, start, end, references }: Part): (Buffer | Reference)[] {
-  if (references.length === 0 && end > start) return [copyOf(from, start, end)];
-  const pieces: (Buffer | Reference)[] = [];
-  let at = start;
-  for (const reference of references) {
-    const to = start + reference.at;
-    if (to > at) pieces.push(copyOf(from, at, to));
-    pieces.push(reference);
-    at = to;
-  }
-  if (end > at) pieces.push(copyOf(from, at, end));
-  return pieces;
 }

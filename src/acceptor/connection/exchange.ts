@@ -2,7 +2,9 @@
  * An exchange: the requests of one connection that were framed together, and their outstanding replies. Exchanges end
  * in the order they began, so replies that arrive early are buffered.
  */
+
 import { SHARDS_MAX } from '../../engine/layout/placement.js';
+import { copyOf } from '../../wasm/copy.js';
 import type { PlacedReference, Reference } from '../shards/reference.js';
 
 const TIMER_MASK = 2 ** 30 - 1;
@@ -100,4 +102,19 @@ export class Exchange {
 export interface DeferredBatch {
   readonly shard: number;
   readonly bytes: Uint8Array;
+}
+
+/** Splits a payload at its references. The text is copied, because its memory will be reused. */
+export function chunksOf({ from, start, end, references }: Part): (Buffer | Reference)[] {
+  if (references.length === 0 && end > start) return [copyOf(from, start, end)];
+  const pieces: (Buffer | Reference)[] = [];
+  let at = start;
+  for (const reference of references) {
+    const to = start + reference.at;
+    if (to > at) pieces.push(copyOf(from, at, to));
+    pieces.push(reference);
+    at = to;
+  }
+  if (end > at) pieces.push(copyOf(from, at, end));
+  return pieces;
 }

@@ -7,12 +7,13 @@ export type Work<T> = Generator<void | Promise<unknown>, T, void>;
 
 const SLICE_MS = 0.2;
 
+/** Runs the first slice now. Returns the result itself if the work ends within that, and else a promise. */
 export function runWork<T>(work: Work<T>): T | Promise<T> {
   const result = runSlice(work);
   return result.done === true ? result.value : runRest(work, result);
 }
 
-/** `await` within work. */
+/** The `await` of a Work generator: `const value = yield* settled(promise)`. */
 export function* settled<T>(value: T | Promise<T>): Work<T> {
   if (!(value instanceof Promise)) return value;
   let outcome: PromiseSettledResult<T> | undefined;

@@ -23,7 +23,10 @@ export class Committed {
   readonly #engine: Engine;
   readonly #producer: RingProducer;
   readonly #done: Flag;
-  /** A long script has locked the shard, and no read is on its way there. So reads need not wait for this ring. */
+  /**
+   * Set while a script outside the log has a long lock on the shard. No other read can be on its way there, so reads of
+   * other shards need not wait for this ring.
+   */
   isBypassed = false;
 
   constructor(engine: Engine) {

@@ -5,7 +5,7 @@ export interface Keeper {
   readonly engine: { readonly bytes: Uint8Array };
   /** References with a different epoch are invalid. */
   readonly epoch: number;
-  /** Its bytes are copies that exist only to be sent. */
+  /** The referenced bytes are no stored value but a copy, which exists only to be sent. */
   readonly hasCopies?: boolean;
   /** Releases a blob that has been read or is no longer needed. */
   noteRead(blob: number, epoch?: number): void;

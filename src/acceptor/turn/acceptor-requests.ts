@@ -46,7 +46,10 @@ export interface AcceptorCommands {
   run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply>;
   /** Tries a fast path for the request at `frame`, and returns true if taken. Only units may be in flight. */
   runQuickly(connection: Connection, frame: number): boolean;
-  /** Likewise for a LOCAL_SPREAD request. If it returns true, it holds the connection until it has answered. */
+  /**
+   * Tries the fast path of blocking commands for a LOCAL_SPREAD request. If it returns true, it holds the connection
+   * until it has answered.
+   */
   startQuickly(connection: Connection, frame: number, hasMore: boolean): boolean;
   /** Takes whole transactions from the start of the input. Returns where the rest begins. Only units may be in flight. */
   takeBursts(connection: Connection, start: number, end: number): number;
@@ -116,7 +119,13 @@ export class AcceptorRequests {
     for (const go of waiting) go();
   }
 
-  /** Handles the request at which the framer stopped. `hasMore`: further input follows it. */
+  /**
+   * Takes the request at which the framer has stopped. `hasMore`: further input follows it.
+   *
+   * A fast path may answer it at once. Otherwise the connection's staged requests are dispatched, and the request runs
+   * when they have been answered. The connection is held until its reply, so the framer reads nothing behind it. The
+   * request is copied or has a frame of its own, because the framer reuses its buffer.
+   */
   take(connection: Connection, hasMore: boolean, reason = this.#engine.exports.stoppedReason()): void {
     const { exports } = this.#engine;
     const frame = exports.stoppedFrame() >>> 0;

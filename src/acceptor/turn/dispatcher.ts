@@ -2,7 +2,7 @@
  * The acceptor's turn. While the event loop reads sockets, the framer stages their requests by shard; at the end of the
  * turn each shard's batches take one of three lanes:
  *
- *   direct   the shard is idle: lock it and run them on this thread     next: shards/direct-lane.ts
+ *   direct   the shard is idle: lock it and run them on this thread       next: shards/direct-lane.ts
  *   ring     pass them to the shard's thread, with at most one wake-up    next: shards/shard-port.ts
  *   log      writes, if there is a log: propose them, run them on commit  next: replication/log-lane.ts
  *
@@ -142,7 +142,13 @@ export class Dispatcher {
     while (this.#feeds.length !== 0) this.readFeeds();
   }
 
-  /** Runs one turn: delivers replies from the rings, applies committed batches and dispatches staged ones. */
+  /**
+   * Runs one turn: delivers the replies in the rings, applies committed batches, and dispatches the staged ones.
+   * Afterwards nothing is staged, the rings are published, and the doorbell is armed if replies are outstanding.
+   *
+   * Besides the scheduled call, anyone may call it who must get in line behind the staged requests. Not from inside the
+   * delivery of a reply: the reply ring is being read then.
+   */
   readonly turn = (): void => {
     this.#scheduled = false;
     if (this.awaited.isExpecting) this.drain(this.awaited.expectsNotes);

@@ -205,7 +205,10 @@ export class Framing {
     }
   }
 
-  /** Only further units are framed behind outstanding ones, and only a window of them. */
+  /**
+   * Whether framing must wait for outstanding transactions or scripts. Only more of their kind may follow them, up to
+   * `unitWindow`.
+   */
   #awaitsUnits(connection: Connection, record: number, at: number, end: number): boolean {
     if (at === end) return false;
     return this.#engine.exports.continuesUnits(record, at, end) === 0 || this.units.fillsWindow(connection);
@@ -230,7 +233,8 @@ export class Framing {
     const wasParked = this.#parked.forget(connection);
     // Each branch dispatches the connection's staged requests first.
     if (result === FRAMED_LOCAL) this.#takeRequest(connection, hasMore);
-    // Its keys may move while it waits for other groups' replies, so the acceptor routes it when they have come.
+    // A large request must wait for the replies of other groups. Its keys may move meanwhile, so the router routes it
+    // afterwards.
     else if (result === FRAMED_REMOTE && connection.forwarded !== 0)
       this.#requests.take(connection, hasMore, LOCAL_UNROUTED);
     else if (result === FRAMED_REMOTE)
@@ -264,7 +268,7 @@ export class Framing {
     return this.#stops % CHECK_EVERY === 0 && performance.now() - this.#firstStop >= BUDGET_MS;
   }
 
-  /** Like `frameSome`, and passes on what the framer has staged or forwarded. */
+  /** Runs the framer once, and tells the dispatcher what it has staged or forwarded. Returns FRAMED_... */
   #stageSome(connection: Connection, record: number, start: number, end: number): number {
     const dispatcher = this.#dispatcher;
     const { forwarding } = dispatcher;

@@ -11,17 +11,17 @@ import type { ConnectionRecords } from '../connection/connection-records.js';
 
 /** A request is long from this size on. No read buffer is smaller. */
 const LONG_BYTES = 4096;
-/** Clients that go on in one step, before memory is looked at again. */
+/** So many held clients are released at a time. Memory is checked again before the next ones. */
 const RELEASED_MAX = 16;
-/** A client loses its turn to finish a request if it sends less than this during so many reviews. */
+/** A finisher is replaced if it sends less than PROGRESS_MIN bytes during IDLE_REVIEWS_MAX reviews. */
 const PROGRESS_MIN = 128 * 1024;
 const IDLE_REVIEWS_MAX = 3;
 
 export interface IntakeOptions {
   readonly records: Pick<ConnectionRecords, 'partial'>;
-  /** The use of the acceptor's memory. */
+  /** The bytes in use in the acceptor's memory. */
   readonly usedBytes: () => number;
-  /** How much requests may add to that. */
+  /** The bytes that partly received requests may add to the use at the start. */
   readonly budget: number;
 }
 
@@ -30,17 +30,20 @@ export class Intake {
   readonly #limit: number;
   #holdsWriters = false;
   #isScheduled = false;
-  /** The connections that wait for either reason, oldest first. */
+  /** The held connections, oldest first: writers that wait for the log, and clients in the middle of a long request. */
   readonly #writers = new Set<Connection>();
   readonly #amidRequests = new Set<Connection>();
-  /** The one that may finish its request beyond the budget. It is set while others wait. */
+  /**
+   * The one connection that may finish its request although the budget is spent. Without it, all could wait for each
+   * other. It is set whenever `#amidRequests` is not empty.
+   */
   #finisher: Connection | undefined;
-  /** Its request's size at the last read. Infinity while the finished request takes memory. */
+  /** The size of the finisher's request at its last read. Infinity once that is complete but still takes memory. */
   #size = 0;
-  /** The bytes that it has sent since its idle reviews were last reset. */
+  /** The bytes that the finisher has sent since `#idleReviews` was last reset. */
   #progress = 0;
   #idleReviews = 0;
-  /** How many clients in a row have lost their turn. */
+  /** How many finishers in a row have been replaced for stalling. */
   #stalls = 0;
 
   constructor(options: IntakeOptions) {
@@ -71,7 +74,7 @@ export class Intake {
     return true;
   }
 
-  /** Input is not parsed yet, so this goes by the client's last requests. */
+  /** Guesses whether the next input writes. It is not parsed yet, so the guess follows the client's last requests. */
   #mayWrite(connection: Connection, length: number): boolean {
     if (connection.hasWritten === true || connection.runsScripts || connection.transacts) return true;
     return (connection.hasWritten === undefined && length >= LONG_BYTES) || this.#partial(connection) >= LONG_BYTES;
@@ -126,7 +129,8 @@ export class Intake {
       this.#progress = 0;
       this.#idleReviews = 0;
     } else if (++this.#idleReviews === IDLE_REVIEWS_MAX) {
-      // Many may have stalled. Those that are released and do send more will wait again.
+      // Many clients may have stalled, so each stall releases four times as many. Those that do send more are held
+      // again.
       for (const waiting of takeFirst(this.#amidRequests, 4 ** this.#stalls++ - 1)) waiting.release();
       this.#passTurn();
     }
@@ -147,7 +151,7 @@ export class Intake {
     return this.#options.usedBytes() > this.#limit;
   }
 
-  /** A transaction counts as one request. */
+  /** The bytes of the request that a connection has partly sent. An open transaction counts as one request. */
   #partial(connection: Connection): number {
     return this.#options.records.partial(connection) + (connection.queue?.bytes ?? 0);
   }

@@ -44,7 +44,8 @@ export class LargeRequests {
       send();
       return;
     }
-    // Its earlier requests are not in the request ring, so this one could overtake them.
+    // The connection's earlier requests are in the log or parked, not in the request ring, so this one could overtake
+    // them.
     connection.waitingFrame = frame;
     connection.whenIdle(send);
   }

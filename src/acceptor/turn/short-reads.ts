@@ -13,7 +13,7 @@ import type { Dispatcher } from './dispatcher.js';
 import type { UnitReplies } from './unit-replies.js';
 
 const READS_MAX = 32;
-/** A multiple of 8. A longer read has enough work of its own. */
+/** The longest read that is kept, a multiple of 8. A longer one is enough work to be framed by itself. */
 const SHORT_BYTES = 512;
 
 export interface ShortReadsOptions {
@@ -48,10 +48,10 @@ export class ShortReads {
 
   /** Takes a read of `length` bytes, or returns false. The read buffer must be free: earlier reads may be run first. */
   offer(connection: Connection, words: BigInt64Array, length: number): boolean {
-    const isLongLocked = connection.readsMayWait && length <= SHORT_BYTES;
-    if (!isLongLocked || this.#count === READS_MAX) this.run();
-    if (isLongLocked) this.#keep(connection, words, length);
-    return isLongLocked;
+    const mayWait = connection.readsMayWait && length <= SHORT_BYTES;
+    if (!mayWait || this.#count === READS_MAX) this.run();
+    if (mayWait) this.#keep(connection, words, length);
+    return mayWait;
   }
 
   #keep(connection: Connection, words: BigInt64Array, length: number): void {

@@ -69,7 +69,7 @@ export const INTERNAL: readonly InternalSpec[] = [
   { name: '_weigh', arity: 2 },
 
   /**
-   * An atomic HTTP write through the log: key, guard, change (handlers/multi-shard/compare-and-set.ts).
+   * An atomic HTTP write through the log: key, guard, change (handlers/compare-and-set/compare-and-set.ts).
    */
   { name: '_compare-and-set', arity: -3, keys: [1, 1], write: true, place: 'acceptor' },
   /** A change to the group's state in a partitioned cluster, as JSON (partition/protocol/changes.ts). */

@@ -15,7 +15,7 @@ import { MC_BITS, MC_MODE, MC_QUIET, MODE_SET } from '../../engine/layout/memcac
 import { REPORT_BUG } from '../../logger/index.js';
 import { Failure } from '../../message/value.js';
 import type { GroupId } from '../../partition/protocol/map.js';
-import { continues, encodeMemcached, isRefusal, trimReply } from '../../partition/routing/memcached.js';
+import { continues, encodeMemcached, isRefusal, trimReply } from '../../partition/routing/memcached-requests.js';
 import type { Diversion } from '../../partition/routing/routing.js';
 import { piecesOf } from '../../request/replies.js';
 import { binaryCommand, failure, readRequest, refuseBinary, tooLarge } from './binary.js';

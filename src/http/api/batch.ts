@@ -5,7 +5,7 @@ import type { User } from '../../acceptor/acl/user.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
-import { collectionTypeOf } from '../../handlers/multi-shard/collection-types.js';
+import { collectionTypeOf } from '../../handlers/compare-and-set/collection-types.js';
 import type { HttpContext } from '../context.js';
 import { documentOf } from '../json/document.js';
 import { type Encoding, JsonText } from '../json/reply-text.js';

@@ -4,7 +4,7 @@ import type { InternalResult } from '../../acceptor/internal/internal-result.js'
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { releaseReferences, takeBytes } from '../../acceptor/shards/reference.js';
 import { type Reply, ReplyParser } from '../../clients/in-process/reply-parser.js';
-import type { CollectionType } from '../../handlers/multi-shard/collection-types.js';
+import type { CollectionType } from '../../handlers/compare-and-set/collection-types.js';
 import { Problem } from '../problem.js';
 import { type Encoding, JsonText } from './reply-text.js';
 import { isText } from './walk.js';

@@ -4,7 +4,7 @@ import { createHash, hash } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import type { CollectionType } from '../../handlers/multi-shard/collection-types.js';
+import type { CollectionType } from '../../handlers/compare-and-set/collection-types.js';
 import { Problem } from '../problem.js';
 
 /** Longer values get no ETag, because hashing them would take too long. */

@@ -2,10 +2,10 @@
 
 import { InternalResult } from '../../acceptor/internal/internal-result.js';
 import { parseReply } from '../../acceptor/internal/parse-reply.js';
-import { type CollectionType, collectionTypeOf } from '../../handlers/multi-shard/collection-types.js';
-import { assertAllowed, assertInShards } from '../../handlers/multi-shard/compare-and-set.js';
-import { type CallOnKey, elementsDigest, type Held, withHeld } from '../../handlers/multi-shard/hold-keys.js';
-import { inspectKey } from '../../handlers/multi-shard/owned-key.js';
+import { inspectKey } from '../../handlers/compare-and-set/at-owner.js';
+import { type CollectionType, collectionTypeOf } from '../../handlers/compare-and-set/collection-types.js';
+import { assertAllowed, assertInShards } from '../../handlers/compare-and-set/compare-and-set.js';
+import { type CallOnKey, elementsDigest, type Held, withHeld } from '../../handlers/compare-and-set/hold-key.js';
 import { elementsJson } from '../json/elements.js';
 import type { Encoding } from '../json/reply-text.js';
 import { Problem } from '../problem.js';

@@ -1,7 +1,7 @@
 /** The parameters that select a part of a list, sorted set or stream, and the command that reads it. */
 
 import { type Command, commandByName } from '../../commands/table.js';
-import type { CollectionType } from '../../handlers/multi-shard/collection-types.js';
+import type { CollectionType } from '../../handlers/compare-and-set/collection-types.js';
 import { integerOf } from '../json/values.js';
 import { Problem } from '../problem.js';
 

@@ -1,5 +1,5 @@
 /** The query parameters for collections. Invalid values get 400. */
-import { type CollectionType, collectionTypeOf } from '../../handlers/multi-shard/collection-types.js';
+import { type CollectionType, collectionTypeOf } from '../../handlers/compare-and-set/collection-types.js';
 import type { Encoding } from '../json/reply-text.js';
 import { Problem } from '../problem.js';
 

@@ -1,8 +1,8 @@
 /** PATCH of a key: atomically applies a JSON Merge Patch (RFC 7396) to a string, or edits to a collection. */
 
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import { type CollectionType, collectionTypeOf } from '../../handlers/multi-shard/collection-types.js';
-import { type Change, compareAndSet, type Edits, KEEP_EXPIRY } from '../../handlers/multi-shard/compare-and-set.js';
+import { type CollectionType, collectionTypeOf } from '../../handlers/compare-and-set/collection-types.js';
+import { type Change, compareAndSet, type Edits, KEEP_EXPIRY } from '../../handlers/compare-and-set/compare-and-set.js';
 import { mediaTypeOf, readBody } from '../body.js';
 import { readEdits } from '../json/edits/read.js';
 import { mergePatch } from '../json/merge-patch.js';

@@ -1,14 +1,19 @@
 /**
  * PUT, POST (create only) and DELETE of a key. Next: clients/in-process/client.ts sends the SET or DEL, and the
- * response is written here. ETag conditions go through handlers/multi-shard/compare-and-set.ts to be atomic.
+ * response is written here. ETag conditions go through handlers/compare-and-set/compare-and-set.ts to be atomic.
  */
 
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
-import { type CollectionType, collectionTypeOf } from '../../handlers/multi-shard/collection-types.js';
-import { assertAllowed, type Change, compareAndSet, KEEP_EXPIRY } from '../../handlers/multi-shard/compare-and-set.js';
-import type { Held } from '../../handlers/multi-shard/hold-keys.js';
+import { type CollectionType, collectionTypeOf } from '../../handlers/compare-and-set/collection-types.js';
+import {
+  assertAllowed,
+  type Change,
+  compareAndSet,
+  KEEP_EXPIRY,
+} from '../../handlers/compare-and-set/compare-and-set.js';
+import type { Held } from '../../handlers/compare-and-set/hold-key.js';
 import { mediaTypeOf, readBody } from '../body.js';
 import { readEdits } from '../json/edits/read.js';
 import { walkJson, withoutBom } from '../json/walk.js';

@@ -78,7 +78,7 @@ export class Admission {
   }
 
   #begin({ name }: JoinRequest, { groups, isAutomatic, awaitsNode }: View, { cluster }: ClusterMap): JoinReply {
-    // The residents that the first group releases come here too.
+    // Not only new nodes ask to join: so do the members that the first group has released.
     if (isAutomatic && groups.filter(hasData).length === 1 && (groups.length === 1 || !awaitsNode)) {
       this.#parts.log.warning('With this node, the keys will be spread over groups', {
         node: name,
@@ -111,7 +111,7 @@ export class Admission {
     return this.#admit(request, hasData(group));
   }
 
-  /** A report can be seconds older than its sender's death. */
+  /** Whether the group's leader answers now. Its last report may be some seconds older than its death. */
   #isAnswering({ id }: GroupView): boolean {
     return this.#own.gossip.heardOf(id).error === '';
   }

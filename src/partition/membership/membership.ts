@@ -58,7 +58,7 @@ export class Membership {
   /** Called before an operator removes a node, which would otherwise join again at once. */
   async dismiss(node: string): Promise<void> {
     if (this.#own.state === undefined) return;
-    // The removal says what is wrong, if anything is.
+    // A failure is ignored here: the removal that follows reports the same problem.
     await this.#own.propose({ type: 'drain', node, isDraining: true }).then(
       () => after(DISMISS_MS),
       () => {},

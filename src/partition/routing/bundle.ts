@@ -29,7 +29,7 @@ export interface BundleHost {
 export class Bundle implements Forwarded {
   readonly sender: Connection;
   readonly exchange: number;
-  /** Stands for a shard among the exchange's parts. */
+  /** The number under which the exchange knows this group's replies, in place of a shard's. */
   readonly source: number;
   readonly count: number;
   readonly isPatient = false;
@@ -38,7 +38,7 @@ export class Bundle implements Forwarded {
   replyBytes = 0;
   protected readonly host: BundleHost;
   protected answered = 0;
-  /** One byte a character. Buffers at this rate would cause full garbage collections. */
+  /** The requests, one byte per character. A Buffer for each bundle would cause full garbage collections. */
   readonly #text: string;
   #delivered = 0;
   /** What has arrived of a reply that spans chunks. */

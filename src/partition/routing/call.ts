@@ -77,7 +77,10 @@ export class Call implements Forwarded {
 /** A command's full name, such as `xgroup|create`, and its arguments. */
 export type Words = readonly [name: string, args: readonly Word[]];
 
-/** Shared, because a writer of its own would cost a short request more than all else. It is empty at every yield. */
+/**
+ * The chunks of the request that is being encoded. All calls share them, because a writer per request would cost more
+ * than the rest of a short one. They are empty at every yield.
+ */
 const written: Uint8Array[] = [];
 const writer = new RequestWriter((chunk) => written.push(chunk));
 

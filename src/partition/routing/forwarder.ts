@@ -15,14 +15,14 @@ import { BUNDLE_COUNT, BUNDLE_ROUTE, ROUTES_BUNDLE, ROUTES_WINDOW } from '../../
 import { copyOf } from '../../wasm/copy.js';
 import { Bundle, type BundleHost } from './bundle.js';
 import { GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
-import { encodeBundle, MARK_CONTINUES, trimReply } from './memcached.js';
+import { encodeBundle, MARK_CONTINUES, trimReply } from './memcached-requests.js';
 import type { Relays } from './relays.js';
 import type { RouteTable } from './route-table.js';
 import { WholeBundle } from './whole-bundle.js';
 
 const NOTHING = Buffer.alloc(0);
 
-/** A bundle of memcached requests (memcached.ts). */
+/** A bundle of memcached requests (memcached-requests.ts). */
 class MemcachedBundle extends Bundle {
   protocol = 0;
   /** Ends the client's connection: an error amid the values of a `get` or quiet requests could not be told apart. */
@@ -62,7 +62,7 @@ export class Forwarder implements Forwarding, BundleHost {
   readonly #server: RequestParts;
   readonly #table: RouteTable;
   readonly #relays: Relays;
-  /** The acceptor's. */
+  /** The acceptor's memory. */
   readonly #memory: Buffer;
 
   constructor(server: RequestParts, table: RouteTable, relays: Relays) {

@@ -1,6 +1,9 @@
 /**
  * A link that carries clients' requests to another group, whose node serves it like any client. It connects when there
- * is something to send, and keeps the order of its forwarded requests across a break.
+ * is something to send, and keeps the requests in order if it has to reconnect. Replies come in the order of the
+ * requests, so the first of `#sent` is always the one that is being answered.
+ *
+ * Next: the other node's framer. The replies go back through forwarded.ts.
  */
 import type { Socket } from 'node:net';
 import type { Connection } from '../../acceptor/connection/connection.js';
@@ -13,9 +16,9 @@ const TRIES_MAX = 3;
 /** Others should not queue behind a reply of this size. */
 const LONG_REPLY = 4 * 1024 * 1024;
 
-/** While reads are on their way to a node that has answered within this time, later forwarded requests gather for one write. */
+/** While reads are on their way to a node that has answered within this time, later requests gather for one write. */
 const NEAR_MS = 2;
-/** Several forwarded requests leave after a turn that has brought no more, or after this time. A single one leaves at once. */
+/** Several requests leave after a turn that has brought no more, or after this time. A single one leaves at once. */
 const LINGER_MS = 0.5;
 
 export interface RelayHost {
@@ -34,24 +37,27 @@ export class Relay {
   #sent = new Fifo<Forwarded>();
   /** A flush is scheduled, or a connection is being opened. */
   #isFlushing = false;
-  /** The forwarded requests that waited at the last turn, and when they must leave. */
+  /** The length of `#unsent` at the last turn, and the time by which those requests must leave. */
   #counted = 0;
   #dueAt = 0;
   #isRetired = false;
   #hangsUp = false;
-  /** When it last began to wait for replies, and how long it waited the time before. */
+  /** When the relay last began to wait for replies, and how long it waited the time before. */
   #sentAt = 0;
   #roundTripMs = 0;
-  /** See NEAR_MS. A round trip costs both nodes more than a hundred requests do. */
+  /**
+   * New requests wait for the replies in flight (NEAR_MS): a round trip costs both nodes more than a hundred requests
+   * do.
+   */
   #gathers = false;
-  /** The bytes so far of an unfinished reply. */
+  /** The bytes that have arrived of an unfinished reply. */
   #begun = 0;
   /** The socket's traffic at the last review, and when that last changed. */
   #traffic = -1;
   #activeAt = 0;
   /** The other node keeps state for this connection, so it is never replaced. */
   isPinned = false;
-  /** All its forwarded requests fail from now on. */
+  /** All requests fail from now on. */
   isClosed = false;
 
   constructor(host: RelayHost) {
@@ -67,7 +73,7 @@ export class Relay {
     return this.#sent.size === 0 && this.#unsent.length === 0;
   }
 
-  /** The forwarded requests of one turn leave in one write. */
+  /** Queues requests. Those of one turn leave in one write. */
   send(forwarded: Forwarded): void {
     this.#unsent.push(forwarded);
     if (!this.#gathers) this.#flushSoon();
@@ -109,7 +115,7 @@ export class Relay {
 
   #write(): void {
     const socket = this.#socket;
-    // Its `close` event is about to come, and must deal with the earlier forwarded requests first.
+    // The socket's `close` event is about to come, and must put the sent requests back first.
     const isClosing = socket !== undefined && !socket.writable;
     const queue = isClosing ? [] : this.#unsent;
     if (!isClosing) this.#unsent = [];
@@ -158,7 +164,10 @@ export class Relay {
     this.#closeIfDone();
   }
 
-  /** A read is asked again, unless it could then see a write that its client sent after it, or would wait anew. */
+  /**
+   * Handles a lost connection. A sent write fails, because its outcome is unknown. A read is sent again, unless it
+   * could then see a write that its client sent after it, or is a blocking command whose timeout would start anew.
+   */
   #broken(): void {
     this.#socket = undefined;
     this.#gathers = false;
@@ -194,7 +203,7 @@ export class Relay {
     return this.#sent.first?.isPatient === true ? this.#socket : undefined;
   }
 
-  /** Closes it once its forwarded requests are done. */
+  /** Closes the relay once all its requests are answered. */
   retire(): void {
     this.#isRetired = true;
     this.#closeIfDone();
@@ -204,7 +213,10 @@ export class Relay {
     if (this.#isRetired && this.isIdle) this.close();
   }
 
-  /** Closes the sending side after its one forwarded request. The other node answers it, but no longer waits for a key. */
+  /**
+   * Closes the sending side of a relay with one blocking request. The other node answers that, but no longer waits for
+   * a key.
+   */
   hangUp(): void {
     this.#hangsUp = true;
     if (this.#sent.size === 0) return;

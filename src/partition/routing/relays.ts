@@ -35,7 +35,7 @@ interface Destination {
   readonly shared: Map<number, Relay>;
   /** By the settings of the link, newest last. */
   spare: Map<string, { readonly relay: Relay; readonly since: number }[]>;
-  /** Its leader and nodes, to notice a change. */
+  /** The group's leader and nodes as text, to notice a change. */
   nodes: string;
   /** No node could be reached. Requests fail at once, until a probe succeeds. */
   isDown: boolean;

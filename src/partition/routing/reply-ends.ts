@@ -10,7 +10,7 @@ export interface ReplyEnds {
 const [LF, MINUS, ZERO] = [0x0a, 0x2d, 0x30];
 const [BULK, BLOB_ERROR, VERBATIM] = [0x24, 0x21, 0x3d];
 const [ARRAY, SET, MAP, ATTRIBUTE] = [0x2a, 0x7e, 0x25, 0x7c];
-/** Stays negative, whatever digits follow. */
+/** Stands for a length that begins with a minus sign. It stays negative, whatever digits follow. */
 const NEGATIVE = -1000;
 
 class RespEnds implements ReplyEnds {

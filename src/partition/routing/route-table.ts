@@ -31,7 +31,7 @@ const MAY_REACH: readonly string[] = ['move', 'copy', 'sort', 'sort_ro'];
 
 export const routeOf = (place: number): number => place >>> PLACE_ROUTE_SHIFT;
 
-/** Shard channels have slots, but belong to no group. */
+/** Whether a command is routed by its keys. Shard channels have slots too, but belong to no group. */
 export const hasKeys = ({ keys }: Command): boolean => keys.length !== 0 && keys[0]?.access !== 'not_key';
 
 export class RouteTable {
@@ -43,7 +43,7 @@ export class RouteTable {
   /** The keys are in several groups, or are about to be. Otherwise requests may mix them freely. */
   hasSlotRules = false;
   #routes = Buffer.alloc(0);
-  /** By route. */
+  /** The group that each route number stands for. */
   #owners: GroupId[] = [];
 
   constructor(engine: Engine) {

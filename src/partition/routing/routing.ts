@@ -77,7 +77,10 @@ export class Routing {
     return this.table.isDivided;
   }
 
-  /** The routes also depend on what this node has heard, so guards must not follow them. */
+  /**
+   * Breaks the logged watches on the bins that a move closes. They follow the log's change and not the routes, because
+   * routes also depend on gossip, which differs between replicas.
+   */
   #breakGuards(): void {
     const { bins = [] } = this.#groups.state?.outgoing ?? {};
     this.#server.watches.spoil(({ database, key }) => bins.includes(binOf(database, slotOf(key))), true);
@@ -105,7 +108,9 @@ export class Routing {
     if (routes?.some((route, bin) => route === ROUTE_ELSEWHERE && before?.[bin] !== route)) tracking.invalidateAll();
   }
 
-  /** For a command that has passed the ACL check. */
+  /**
+   * Decides where a request with keys runs, and takes it there unless that is here. It must have passed the ACL check.
+   */
   divert(client: Client, command: Command, request: Request): Diversion {
     return this.carryOut(client.connection, () => this.plan(client, command, request));
   }
@@ -118,7 +123,8 @@ export class Routing {
     const refusal = this.#refusal(place, maySplit, command, request, database);
     if (refusal !== undefined) return refusal;
     if ((place & PLACE_SCATTERED) === 0) {
-      // As in the framer. Otherwise the end of a move would open a link for every client that it has held.
+      // Plain commands share a relay, as in the framer. Otherwise the end of a move would open a link for every client
+      // that it has held.
       const mayShare = command.place === 'shard' && !blocks(command) && (place & PLACE_REACHING) === 0;
       return this.planFor(connection, place, (group) =>
         this.singles[mayShare ? 'forwardShared' : 'forward'](group, client, command, request.args),
@@ -161,13 +167,16 @@ export class Routing {
     return this.#moved(connection, place) ?? (() => forward(group));
   }
 
-  /** MOVED names a slot, which only database 0 has. */
+  /** Whether the client gets MOVED in place of forwarding. MOVED names a slot, which only database 0 has. */
   isRedirected(connection: Connection): boolean {
     const { records } = this.#server.acceptor;
     return (records.flags(connection) & CONN_CLUSTERED) !== 0 && records.database(connection) === 0;
   }
 
-  /** Undefined also if the owner's leader is a guest of this node, or the client could not reach it. */
+  /**
+   * The MOVED error for keys of another group. Undefined if the request is to be forwarded: also if the owner's leader
+   * is a guest of this node, or has no port for this client.
+   */
   #moved(connection: Connection, place: number): Failure | undefined {
     if (routeOf(place) < ROUTE_ELSEWHERE || !this.isRedirected(connection)) return undefined;
     const group = findGroup(this.#groups.map as ClusterMap, this.table.ownerOf(routeOf(place)));

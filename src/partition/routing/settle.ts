@@ -7,7 +7,7 @@ import { hasKeys } from './route-table.js';
 
 /** Most requests end within a few turns. A timer takes a millisecond. */
 const QUICK_POLLS = 8;
-/** The move has gone on long before. */
+/** Polling ends after this many polls. By then the move has long gone on without these requests. */
 const POLLS_MAX = 3000;
 
 type Parts = RequestParts & Pick<ClientParts, 'clients' | 'blocked'>;

@@ -127,7 +127,10 @@ export class SingleForwarder {
     return ended === 'error' && (begins(reply, '*-1') || begins(reply, '_')) ? UNBLOCKED : reply;
   }
 
-  /** This node's own share takes a relay too, and so is served like any request. */
+  /**
+   * Sends each group its keys of an MGET, DEL or the like, and joins the replies. This node's own share takes a relay
+   * too, and so is served like any request.
+   */
   async split(
     ownerOf: (key: Uint8Array) => GroupId,
     client: Client,

@@ -1,12 +1,17 @@
 /**
- * Keeps writes that store far more than their request from exhausting a shard: once in the log, they cannot be refused.
- * They pass at once while their upper bounds fit an allowance (engine/wire/charge.ts). Any other one waits until the
- * earlier ones are applied. Then its sources are measured, and it is proposed or refused. If it is large, or copies many
- * values, it runs alone: the node's other writers wait from the measurement to its reply, so its sources cannot grow.
+ * Admission control for writes that store far more than their request, such as SUNIONSTORE or SETRANGE. Once in the
+ * log, a write cannot be refused, so it must be known to fit before it is proposed. The caller reserves its bytes here,
+ * and releases them with the reply. There are three cases, from cheap to costly:
  *
- * In a cluster each node has a share of the room. For more, it reserves the bytes and then asks the others what they
- * have reserved. Of two nodes that do so at the same time, at least one counts the other's write. The room is that
- * of the fullest shard of any member (group-room.ts), and reads leave what has been admitted (engine/memory/reads.ts).
+ *   1. An upper bound on the write fits the allowance: it is proposed at once (the framer checks most: wire/charge.ts).
+ *   2. Otherwise it waits until the earlier writes are applied. Its sources are measured, and it is proposed or refused.
+ *   3. If it is large or copies many values, it also runs alone: the node's other writers wait from the measurement to
+ *      its reply, so that its sources cannot grow.
+ *
+ * The room is the free memory of the fullest shard of any member (group-room.ts). Each node of a cluster may use a
+ * share of it. For more, a node reserves the bytes and then asks the others what they have reserved. Of two nodes that
+ * do so at the same time, at least one counts the other's write. Long reads take memory too, and must leave the
+ * admitted bytes free (engine/memory/reads.ts).
  */
 
 import type { Environment } from '../../acceptor/environment.js';
@@ -29,20 +34,24 @@ import { gaugePayload } from './gauge.js';
 import { GroupRoom } from './group-room.js';
 
 const USAGE = commandId('memory|usage');
-/** The part of a shard's room for unmeasured writes. The nodes of a cluster divide it. */
+/** Unmeasured writes may take the room divided by this. The nodes of a cluster divide that among them. */
 const ROOM_SHARE = { single: 2, cluster: 4 };
-/** The most that all other nodes use unasked. With the margin, it is what reads always leave. */
+/**
+ * The bytes that all other nodes together may admit without asking. Reads always leave this much free, plus a margin.
+ */
 const UNASKED_MAX = 448 * MIB;
 /** A write with more sources than this runs alone when it is measured. */
 const SHARED_COPIES_MAX = 8;
 /** The most that one LMOVEM or BLMOVEM moves: the limit in engine/type/list/move-job.ts, and one more element. */
 const MOVED_MAX = 1024 * MIB;
-/** A request is checked for its own size from this size on, or from this part of the longest free run. */
+/** A request needs admission for its own bytes from REQUEST_MIN on, or from 1/RUN_SHARE of the longest free block. */
 const REQUEST_MIN = 4 * MIB;
 const RUN_SHARE = 16;
-/** The topic of the question to other nodes. It has the bytes that are needed, the answer those in flight, in decimal. */
+/**
+ * The topic under which nodes ask each other. The question is the bytes needed, the answer those reserved, in decimal.
+ */
 const IN_FLIGHT = 'in-flight';
-/** A measurement ignores this much in flight. */
+/** Earlier writes of up to this many bytes are not waited for before a measurement. */
 const NEGLIGIBLE = MIB;
 /** A string gets up to an eighth of spare capacity. */
 const CAPACITY_FACTOR = 9 / 8;
@@ -75,17 +84,24 @@ export class Admission {
   readonly #options: AdmissionOptions;
   readonly #waiting = new SerialQueue();
   #waiters = 0;
+  /** The bytes of admitted writes that have not been released. Never negative. */
   #reserved = 0;
+  /** Eviction is behind, so no write is admitted. */
   #lags = false;
-  /** A write that runs alone is being measured, or has been admitted. */
+  /** The stage of the write that runs alone, if there is one. Other writers are held while this is set. */
   #alone: 'measured' | 'admitted' | undefined;
   readonly #group: GroupRoom;
-  /** Memory for writes that nobody will release, until they have been applied or have timed out. */
+  /**
+   * Bytes that reads must leave free for writes without a `release`: other nodes', and the framer's. They lapse at
+   * `#keptUntil`, when those writes have been applied or have timed out.
+   */
   #kept = 0;
   #keptUntil = 0;
   #charged = 0;
   #onChange: (() => void) | undefined;
-  /** The results of `review`. */
+  /**
+   * Set by `review`, in bytes: the data, the allowance for unmeasured writes, and the bounds of `Sizes` in estimate.ts.
+   */
   #used = 0;
   #allowance = 0;
   #largest = 0;
@@ -125,7 +141,7 @@ export class Admission {
     return Math.min(config.memoryBudget, this.#group.budget(shardCapacity(config.current)));
   }
 
-  /** This node's part of the room. */
+  /** The bytes that this node's scripts may store: an equal share of the room. */
   get scriptRoom(): number {
     return this.room / this.#options.nodes();
   }
@@ -167,7 +183,7 @@ export class Admission {
     this.#onChange?.();
   }
 
-  /** What reads must leave beyond UNASKED_MAX. */
+  /** The pages that reads must leave free for admitted writes, in addition to UNASKED_MAX. */
   #admittedPages(): number {
     const { server, nodes } = this.#options;
     if (this.#kept !== 0 && server.elapsed() > this.#keptUntil) this.#kept = 0;
@@ -191,12 +207,12 @@ export class Admission {
     for (const { engine } of ports) engine.exports.keepAdmitted(0);
   }
 
-  /** For a write that the framer has not seen. */
+  /** Admits a write that the framer has not checked. Returns at once if its upper bound fits the allowance. */
   admit(describe: Describe): Admitted | Promise<Admitted> {
     return runWork(this.#admit(describe));
   }
 
-  /** For a request that may be large itself. */
+  /** Admits a write whose own `count` arguments, of `bytes` in all, may not fit. */
   admitArguments(bytes: number, count: number): Admitted | Promise<Admitted> {
     if (bytes < Math.min(REQUEST_MIN, this.#group.longestRun / RUN_SHARE)) return 0;
     return this.admit(function* (growth) {
@@ -205,10 +221,13 @@ export class Admission {
     });
   }
 
-  /** For a local change of this size. Other commands that can grow have been admitted with their arguments. */
+  /**
+   * Admits a local change with `count` arguments of `bytes` in all. Only its arguments and moved elements count here:
+   * the router has admitted any other growth (handlers/admitted.ts).
+   */
   admitChange(command: Command, bytes: number, count: number): Admitted | Promise<Admitted> {
     const kind = growthOf(command.id);
-    // A shard holds the frame and what it stores.
+    // Twice the bytes, because a shard has both the frame and the stored copy for a while.
     if (kind === 0) return command.flags.has('denyoom') ? this.admitArguments(2 * bytes, count) : 0;
     if (!this.mustAdmit(command)) return 0;
     const moved = this.#movedBy(command);
@@ -219,7 +238,10 @@ export class Admission {
     return this.#admitMove(moved);
   }
 
-  /** A move must not wait for other reservations: a write keeps its own until the waiters that it wakes have moved. */
+  /**
+   * Admits a move of elements, such as LMOVE. It must not wait for other reservations to end, or it could deadlock: a
+   * push keeps its reservation until the BLMOVE that it has woken is done.
+   */
   async #admitMove(bytes: number): Promise<Admitted> {
     // The caller may be inside the delivery of a reply, where no turn may begin.
     await Promise.resolve();
@@ -234,7 +256,7 @@ export class Admission {
     return answer.text.startsWith('UNKNOWNOUTCOME') ? NOT_CHECKED : answer;
   }
 
-  /** Whether it is a move that is not measured on arrival, and may be large. It must then be a local change. */
+  /** Whether the command moves elements of unknown and possibly large size. It must then take `admitChange`. */
   mustAdmit(command: Command): boolean {
     const isUnmeasured = growthOf(command.id) === GROWTH_ELEMENT || command.flags.has('blocking');
     return isUnmeasured && movesElements(command.name) && this.#movedBy(command) >= REQUEST_MIN;
@@ -250,7 +272,7 @@ export class Admission {
     return yield* settled(this.admitMeasured(describe));
   }
 
-  /** Returns false if these upper bounds do not fit the allowance. */
+  /** Reserves a write by its upper bounds. Returns false if they do not fit the allowance. */
   #reserveUnmeasured({ bytes, copies }: Estimate): boolean {
     const { exports } = this.#options.server.acceptor.engine;
     const reserved = bytes + this.#reserved;
@@ -262,7 +284,9 @@ export class Admission {
     return true;
   }
 
-  /** For a write beyond the allowance. */
+  /**
+   * Admits a write by the measured sizes of its sources. Such writes are decided one at a time, in order of arrival.
+   */
   async admitMeasured(describe: Describe): Promise<Admitted> {
     const isQueued = this.#waiters++ !== 0;
     // The caller may be inside the delivery of a reply, where no turn may begin.
@@ -276,6 +300,7 @@ export class Admission {
     }
   }
 
+  /** Call once for each admitted write, with the bytes that it got, when it has been answered or has failed. */
   release(bytes: number): void {
     this.#reserved -= bytes;
     this.#onChange?.();
@@ -286,7 +311,8 @@ export class Admission {
   }
 
   async #decide(describe: Describe, isQueued: boolean): Promise<Admitted> {
-    // Most have only waited behind another. If each were measured, new ones would arrive before the queue is empty.
+    // A write that has only queued behind another may fit the allowance by now. If each were measured, new writes would
+    // arrive faster than the queue empties.
     if (isQueued && this.#options.server.acceptor.engine.exports.worstGrowth() <= NEGLIGIBLE) {
       const bounds = await runWork(this.#estimate(describe, false));
       if (this.#reserveUnmeasured(bounds)) return bounds.bytes;
@@ -308,7 +334,7 @@ export class Admission {
     }
   }
 
-  /** Measures a write after those that it has to count on have been applied. */
+  /** Measures a write's sources, after all earlier writes that could still enlarge them have been applied. */
   async #measureAll(describe: Describe): Promise<Estimate | Failure> {
     const { server, nodes } = this.#options;
     const { exports } = server.acceptor.engine;
@@ -342,11 +368,14 @@ export class Admission {
     }
   }
 
-  /** Whether there is room for the other nodes' writes, and for `spare` bytes beyond this node's reservations. */
+  /**
+   * Refuses a reserved write unless the room also holds what the other nodes have reserved or may use unasked, and
+   * `spare` bytes.
+   */
   async #checkOthers(needed: number, spare: number): Promise<Failure | undefined> {
     const { peers, nodes } = this.#options;
     const answers = await peers.ask(IN_FLIGHT, Buffer.from(String(Math.ceil(needed))));
-    // What a node no longer counts has been committed.
+    // A write that another node no longer counts has been committed. Catching up makes it part of the room here.
     if (!(await this.#catchUp())) return NOT_CHECKED;
     const elsewhere = answers.reduce((sum, answer) => sum + numberIn(answer), 0);
     const shares = this.#shareOf(this.room + this.#reserved) * (nodes() - 1);

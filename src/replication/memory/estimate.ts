@@ -53,7 +53,10 @@ const BLOCK_FACTOR = 1.5;
 const FRAME_FACTOR = 2;
 /** Copies of a large request on its way through the log. */
 const REQUEST_COPIES = 3;
-/** These keep scores or weights beside their result, and may turn members of sets into those of sorted sets. */
+/**
+ * The commands that need working memory beside their result, for scores or weights. They may also turn members of sets
+ * into larger ones of sorted sets.
+ */
 const WORKERS: ReadonlySet<string> = new Set(['zunionstore', 'zinterstore', 'zdiffstore']);
 
 interface Value {
@@ -64,9 +67,12 @@ interface Value {
 
 export class Growth {
   bytes = 0;
-  /** The most of them that may have to be contiguous. */
+  /** The largest part of `bytes` that may have to be one contiguous block. */
   longest = 0;
-  /** What the process needs beyond `bytes`. Negative if these include a bound that is seldom reached. */
+  /**
+   * The bytes that the process needs in addition to the shard's `bytes`. Negative if `bytes` includes a bound that is
+   * seldom reached.
+   */
   besides = 0;
   /** How often the commands read a value to store it again. Each time counts if that value grows. */
   copies = 0;
@@ -89,7 +95,7 @@ export class Growth {
     this.#sizes = sizes;
   }
 
-  /** For frames without external arguments. */
+  /** Adds a transaction's frames. They must have no external arguments. */
   *addFrames(database: number, frames: Uint8Array): Work<void> {
     const view = new DataView(frames.buffer, frames.byteOffset, frames.length);
     let read = 0;
@@ -143,7 +149,7 @@ export class Growth {
     yield;
   }
 
-  /** For what a request stores of its own arguments. */
+  /** Adds what a request stores of its own arguments. */
   addArguments(bytes: number, count: number): void {
     this.bytes += bytes + count * ELEMENT_OVERHEAD;
     this.besides += bytes * REQUEST_COPIES;

@@ -140,7 +140,7 @@ export class Evictor {
   /** Waiting does not help if nobody evicts, as on a follower with a lower `maxmemory` than its leader. */
   #isWorthWaiting(excess: number): boolean {
     const before = this.#excess;
-    // There the excess goes up and down with the leader's evictions, so only a new low counts.
+    // On a follower the excess goes up and down with the leader's evictions, so only a new low counts as progress.
     this.#excess = before <= 0 || this.#options.leads() ? excess : Math.min(excess, before);
     if (excess <= 0) return false;
     const now = this.#options.elapsed();

@@ -9,9 +9,12 @@ import { MIB, PAGE } from '../../engine/layout/memory.js';
 import type { PeerQuestions } from '../peers/peer-questions.js';
 import { dataBytes } from './evictor.js';
 
-/** Kept free for ordinary writes in flight. */
+/** Bytes of each shard that never count as room, for ordinary writes in flight. */
 const MARGIN = 64 * MIB;
-/** The topic of the question. The answer is the numbers of a Report, in decimal and separated by spaces. */
+/**
+ * The topic under which nodes ask each other. The answer is the numbers of a Report, in decimal and separated by
+ * spaces.
+ */
 const ROOM = 'room';
 /** Less data than this fits any member, so nobody is asked unless a write is large. */
 const ASKED_FROM = 256 * MIB;
@@ -43,7 +46,7 @@ export class GroupRoom {
   #isAsking = false;
   #askedAt = Number.NEGATIVE_INFINITY;
   #askedTotal = 0;
-  /** This node's data. */
+  /** The bytes of this node's data. */
   #total = 0;
 
   constructor(options: GroupRoomOptions) {
@@ -96,7 +99,10 @@ export class GroupRoom {
     this.#isAsking = false;
   }
 
-  /** The least of the other members' values, less their part of the data that they did not have yet. */
+  /**
+   * The smallest such value among the other members. Data that has grown since a member's report is subtracted, as if
+   * it were spread evenly over that member's shards.
+   */
   #least(what: 'room' | 'run'): number {
     let least = Number.POSITIVE_INFINITY;
     for (const report of this.#reports)

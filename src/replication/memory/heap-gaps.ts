@@ -7,13 +7,13 @@
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import { PAGE } from '../../engine/layout/memory.js';
 
-/** Bytes to free for each byte of such growth. */
+/** Bytes to evict for each byte by which a heap has grown although it had gaps. */
 const GROWTH_FACTOR = 8;
-/** The part of them that is left after a review: half in about 7 s. */
+/** The share of those bytes that is still due after a review. They halve in about 7 s. */
 const DECAY = 0.99;
 
 export class HeapGaps {
-  /** By shard, at the last call. */
+  /** Each shard's resident pages at the last call of `toFree`. */
   readonly #residentPages: number[] = [];
   #bytes = 0;
 

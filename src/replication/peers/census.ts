@@ -17,7 +17,7 @@ export type CensusTopic = `${TopicKind}-${'counts' | 'names'}`;
 const KINDS: readonly TopicKind[] = ['channel', 'pattern', 'shard'];
 const FIRST_BYTES = 256;
 
-/** Leaves out undefined. */
+/** Encodes names as one buffer. Undefined entries are left out. */
 export function* packNames(names: Iterable<Name | undefined>): Steps<Uint8Array> {
   let bytes = Buffer.alloc(FIRST_BYTES);
   let at = 0;
@@ -45,7 +45,7 @@ export function* mapped<From, To>(items: Iterable<From>, map: (item: From) => To
   for (const item of items) yield map(item);
 }
 
-/** By topic. */
+/** The functions that answer other nodes' questions, by topic. */
 export function censusAnswerers({ pubsub, slices }: PubSubParts & SchedulingParts): Map<string, Answerer> {
   const answerers = new Map<string, Answerer>();
   for (const kind of KINDS) {

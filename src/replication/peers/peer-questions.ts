@@ -29,12 +29,15 @@ export class PeerQuestions {
     this.#post = post;
   }
 
-  /** Other topics get an empty answer. */
+  /** Registers the function that answers a topic. A topic without one gets an empty answer. */
   answer(topic: string, answerer: Answerer): void {
     this.#answerers.set(topic, answerer);
   }
 
-  /** The caller must validate the answers. */
+  /**
+   * Resolves to the answers of the nodes that could be reached. They may run another release, so the caller must
+   * validate them.
+   */
   ask(topic: string, question: Uint8Array): Promise<Uint8Array[]> {
     const number = this.#number++;
     const answers: Uint8Array[] = [];

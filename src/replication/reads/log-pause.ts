@@ -122,14 +122,16 @@ export class LogPause implements Pause {
     return true;
   }
 
-  /** Replies cause a turn anyway, but other nodes' entries and suspended requests have none. */
+  /**
+   * Polls, because not every step of a shard causes a turn: other nodes' entries and suspended requests have no reply.
+   */
   #pollLater(): void {
     if (this.#isPolling) return;
     this.#isPolling = true;
     setTimeout(() => {
       this.#isPolling = false;
       this.#options.turn();
-      // Turns no longer do this once the log has been turned off.
+      // Turns call `advance` only while the log is on.
       this.advance();
     }, CATCH_UP_POLL_MS);
   }

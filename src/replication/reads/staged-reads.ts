@@ -72,7 +72,10 @@ export class StagedReads {
     return this.#awaitingPause.has(connection);
   }
 
-  /** For a turn whose reads need no read index. */
+  /**
+   * Lets this turn's reads run, which need no read index. Those of several shards may still have to wait for a pause of
+   * the log.
+   */
   admit(staged: StagedExchanges): void {
     if (!this.#anyNeedsPause(staged)) return;
     if (this.#awaitingPause.size === 0 && (this.#isInPause || this.#options.pause.tryEnter())) this.#isInPause = true;
@@ -124,7 +127,7 @@ export class StagedReads {
       const exchange = staged.at(i);
       if (this.#needsPause(exchange) && isChosen(exchange.connection)) senders.add(exchange.connection);
     }
-    // Closed connections are not found. Their reads need no order.
+    // A closed connection is not found, and its reads stay: nobody sees their order.
     const reads = this.#take(staged, (connection) => senders.has(connection as Connection));
     if (reads.length === 0) return undefined;
     const group = { senders, reads };

@@ -24,7 +24,7 @@ import { TailWriter } from '../../consensus/log/tail-writer.js';
 import type { ConsensusSettings } from '../../consensus/settings.js';
 import { lendsTail } from '../../consensus/settings.js';
 import { Consensus } from '../../consensus/thread.js';
-import { compareAndSetChange } from '../../handlers/multi-shard/compare-and-set.js';
+import { compareAndSetChange } from '../../handlers/compare-and-set/compare-and-set.js';
 import { spread } from '../../handlers/multi-shard/spread.js';
 import { answerKills } from '../../handlers/server/kill-script.js';
 import { type LeaderlessParts, NOT_PARTITIONED } from '../../leaderless/requests/leaderless.js';

@@ -29,7 +29,7 @@ import { Leaderless } from '../../leaderless/requests/leaderless.js';
 import { makeBinData } from '../../partition/data/index.js';
 import { copyCode } from '../../partition/everywhere/code.js';
 import { Everywhere } from '../../partition/everywhere/everywhere.js';
-import { Relay } from '../../partition/everywhere/relay.js';
+import { Relay } from '../../partition/everywhere/publish.js';
 import { Groups } from '../../partition/groups.js';
 import { Routing } from '../../partition/routing/routing.js';
 import type { Replication } from '../../replication/replication.js';

@@ -23,7 +23,7 @@ import { copyBetween, type MemoryViews } from '../../../wasm/copy.js';
 import type { ShardLinks } from '../../../wasm/cross-shard.js';
 import type { Engine } from '../../../wasm/engine.js';
 import { readWaitRequest, type WaitRequest } from '../../../wasm/waiting.js';
-import { chunksOf } from '../../connection/connection.js';
+import { chunksOf } from '../../connection/exchange.js';
 import { OOM } from '../../scheduling/gate.js';
 import { type Reference, releaseReferences } from '../../shards/reference.js';
 import { readReferences } from '../../shards/reply-records.js';

@@ -10,7 +10,7 @@ import { ReplyError } from '../../../clients/in-process/reply-parser.js';
 import type { ClusterParts } from '../../../cluster/parts.js';
 import { PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
 import { Failure, OK, type Value } from '../../../message/value.js';
-import { unpack } from '../../../partition/everywhere/relay.js';
+import { unpack } from '../../../partition/everywhere/publish.js';
 import { parseCount } from '../../../partition/protocol/parse.js';
 import type { PubSubParts } from '../../../pubsub/parts.js';
 import { censusAnswerers } from '../../../replication/peers/census.js';

@@ -1,8 +1,8 @@
 /** Converts the JSON body of a write to a collection into a list of edits. */
 
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
-import type { CollectionType } from '../../../handlers/multi-shard/collection-types.js';
-import type { Edits } from '../../../handlers/multi-shard/compare-and-set.js';
+import type { CollectionType } from '../../../handlers/compare-and-set/collection-types.js';
+import type { Edits } from '../../../handlers/compare-and-set/compare-and-set.js';
 import { Problem } from '../../problem.js';
 import type { Encoding } from '../reply-text.js';
 import { listPatch, listValue, streamPatch, streamValue, zsetPatch, zsetValue } from './ordered.js';

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { expect, it, vi } from 'vitest';
 import type { Environment } from '../../../../src/acceptor/environment.js';
-import { Relay, unpack } from '../../../../src/partition/everywhere/relay.js';
+import { Relay, unpack } from '../../../../src/partition/everywhere/publish.js';
 import { firstMap } from '../../../../src/partition/protocol/map.js';
 
 /** A relay to one group, which answers when `answer` is called. */

@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest';
 import { Slices } from '../../../../../src/acceptor/scheduling/slices.js';
 import * as E from '../../../../../src/engine/layout/edits.js';
-import { type CollectionType, collectionTypeOf } from '../../../../../src/handlers/multi-shard/collection-types.js';
-import { areEdits } from '../../../../../src/handlers/partition/check-edits.js';
+import { areEdits } from '../../../../../src/handlers/compare-and-set/check-edits.js';
+import { type CollectionType, collectionTypeOf } from '../../../../../src/handlers/compare-and-set/collection-types.js';
 
 function edit(name: Buffer, value: string | undefined): Buffer {
   const head = Buffer.alloc(E.EDIT_HEADER);

@@ -1,9 +1,9 @@
-/** In a cluster of several groups, HTTP's work on a held key is done by the group that owns it (partition/keys.ts). */
+/** In a cluster of several groups, HTTP's work on a held key is done by the group that owns it (for-other-groups.ts). */
 import { InProcessClient } from '../../clients/in-process/client.js';
 import type { InProcessParts } from '../../clients/in-process/connection.js';
 import type { Reply } from '../../clients/in-process/reply-parser.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
-import type { Held } from './hold-keys.js';
+import type { Held } from './hold-key.js';
 
 export interface Inspected extends Held {
   /** The number of a collection's elements. */

@@ -1,4 +1,7 @@
-/** Holds a key on its shard (engine/command/hold.ts) while the acceptor works with its value. */
+/**
+ * Holds a key on its shard (engine/command/hold.ts) while the acceptor works with its value. A transaction would lock
+ * the whole shard instead, and the digest or the JSON of a large value takes tenths of a second.
+ */
 
 import type { CallOptions } from '../../acceptor/internal/internal-requests.js';
 import type { InternalResult } from '../../acceptor/internal/internal-result.js';

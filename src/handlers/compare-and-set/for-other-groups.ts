@@ -1,5 +1,5 @@
 /**
- * GROUP INSPECT and CHANGE: the steps of HTTP's conditional writes and of its collections (multi-shard/owned-key.ts).
+ * GROUP INSPECT and CHANGE: the steps of HTTP's conditional writes and of its collections (at-owner.ts).
  * They have a key, so they are routed like any command.
  */
 
@@ -14,10 +14,10 @@ import { type Command, commandByName } from '../../commands/table.js';
 import { EDIT_CREATING } from '../../engine/layout/edits.js';
 import { Failure, type Value } from '../../message/value.js';
 import type { Replication } from '../../replication/replication.js';
-import { collectionTypeOf } from '../multi-shard/collection-types.js';
-import { COMPARE_AND_SET } from '../multi-shard/compare-and-set.js';
-import { type CallOnKey, elementsDigest, type Held, withHeld } from '../multi-shard/hold-keys.js';
 import { areEdits } from './check-edits.js';
+import { collectionTypeOf } from './collection-types.js';
+import { COMPARE_AND_SET } from './compare-and-set.js';
+import { type CallOnKey, elementsDigest, type Held, withHeld } from './hold-key.js';
 
 type Parts = RequestParts & SchedulingParts & ClusterParts;
 type Context = CommandContext<Parts>;

@@ -19,9 +19,9 @@ import { EDIT_CREATING, EDIT_EXISTING, EDIT_REPLACING } from '../../engine/layou
 import { Failure } from '../../message/value.js';
 import type { Replication } from '../../replication/replication.js';
 import { optionsOf } from '../../request/replies.js';
+import { changeKey, inspectKey } from './at-owner.js';
 import { type CollectionType, collectionTypeOf } from './collection-types.js';
-import { type CallOnKey, elementsDigest, type Held, withHeld } from './hold-keys.js';
-import { changeKey, inspectKey } from './owned-key.js';
+import { type CallOnKey, elementsDigest, type Held, withHeld } from './hold-key.js';
 
 type Parts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts & ClusterParts;
 

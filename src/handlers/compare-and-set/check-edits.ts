@@ -2,7 +2,7 @@
 
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import * as E from '../../engine/layout/edits.js';
-import type { CollectionType } from '../multi-shard/collection-types.js';
+import type { CollectionType } from './collection-types.js';
 
 const EDITS_PER_STEP = 512;
 const OPERAND = 8;
