@@ -45,7 +45,7 @@ import type { TrackingParts } from '../clients/tracking/parts.js';
 import { noteGreeting } from '../cluster/announced-role.js';
 import type { ClusterParts } from '../cluster/parts.js';
 import { isPausable } from '../commands/pausable.js';
-import { requestText } from '../commands/replies/command-docs.js';
+import { requestText, SHOWN_MAX } from '../commands/replies/command-docs.js';
 import { spelledNames } from '../commands/spelling.js';
 import { COMMANDS, type Command, commandById, commandId, subcommandByName } from '../commands/table.js';
 import { textOfBytes } from '../config/index.js';
@@ -88,7 +88,7 @@ import { flushLeaderlessToo, isLeaderless, leaderlessRefusal, runLeaderless } fr
 import { screenKeys } from './multi-shard/screen-keys.js';
 import { runOnGroups, scopeOf } from './partition/everywhere/keyspace.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
-import { SHOWN_MAX, UnknownCommands } from './unknown.js';
+import { UnknownCommands } from './unknown.js';
 
 /** The command or subcommand to run, and its arguments without the names. */
 interface Resolved {

@@ -2,14 +2,12 @@
 
 import type { Connection } from '../acceptor/connection/connection.js';
 import { absentTopic } from '../commands/absent.js';
-import { unknownSubcommand } from '../commands/replies/command-docs.js';
+import { SHOWN_MAX, unknownSubcommand } from '../commands/replies/command-docs.js';
 import type { Command } from '../commands/table.js';
 import { textOfBytes } from '../config/index.js';
 import type { Logger } from '../logger/index.js';
 import { Failure } from '../message/value.js';
 
-/** Errors quote at most this many characters of the arguments, as in Redis. */
-export const SHOWN_MAX = 128;
 /** Maximum number of distinct commands to warn about. Module commands can have arbitrary names. */
 const WARNED_MAX = 500;
 

@@ -2,6 +2,7 @@
 
 import type { Steps } from '../acceptor/scheduling/slices.js';
 import type { CommandContext } from '../clients/handler.js';
+import { SHOWN_MAX } from '../commands/replies/command-docs.js';
 import { textOfBytes } from '../config/index.js';
 import { Failure } from '../message/value.js';
 
@@ -46,7 +47,7 @@ export function choice(word: string | undefined, first: string, second: string):
 /** Redis's error for a known subcommand with invalid arguments. */
 export function wrongArguments({ command, subcommandWord }: CommandContext, word = subcommandWord): Failure {
   const [container = '', name = ''] = command.name.split('|');
-  const subcommand = word === undefined ? name : textOfBytes(word.subarray(0, 128));
+  const subcommand = word === undefined ? name : textOfBytes(word.subarray(0, SHOWN_MAX));
   return new Failure(
     `ERR unknown subcommand or wrong number of arguments for '${subcommand}'. ` +
       `Try ${container.toUpperCase()} HELP.`,

@@ -6,6 +6,9 @@ import { parseSyntax } from '../syntax.js';
 import { type Command, commandByFullName, PUBLIC_COMMANDS } from '../table.js';
 import { statuses } from './command-info.js';
 
+/** An error repeats at most this many bytes of a client's words, as in Redis. */
+export const SHOWN_MAX = 128;
+
 /** A command's argument tree; empty if its entry has no `syntax`. */
 export function argumentsOf(command: Command): readonly Argument[] {
   return parseSyntax(command.spec.syntax ?? '', publicSpecs(command.keys).length);
@@ -28,7 +31,7 @@ export function commandHelp(command: Command): Value {
 
 export function unknownSubcommand(command: Command, word: string): Failure {
   const name = command.name.toUpperCase();
-  return new Failure(`ERR unknown subcommand '${word.slice(0, 128)}'. Try ${name} HELP.`);
+  return new Failure(`ERR unknown subcommand '${word.slice(0, SHOWN_MAX)}'. Try ${name} HELP.`);
 }
 
 /** A usage line: the name in capitals, then the arguments. */
