@@ -150,7 +150,7 @@ export const CONSENSUS = {
   }),
   'move-rate': effective(memory(64 * 1024), {
     default: 64 * MIB,
-    summary: 'bytes per second at which a group copies bins to another; a key counts as at least 512 bytes',
+    summary: 'bytes per second at which a group copies keys to another; a key counts as at least 512 bytes',
     live: true,
   }),
   'cluster-compare-interval': effective(integer(0, INT_MAX), {

@@ -21,7 +21,7 @@ export const SHARDING = {
   dispatch: effective(oneOf('auto', 'direct', 'ring'), {
     default: 'auto',
     summary:
-      'where cheap commands run; direct: on the acceptor if the shard is idle; ring: always on the shard; auto: adaptive',
+      'where cheap commands run; direct: on the main thread if the shard is idle; ring: always on the shard; auto: adaptive',
   }),
   'hash-seed': effective(text(/^([0-9a-f]{32})?$/i, '32 hexadecimal digits', '<hex>'), {
     default: '',
