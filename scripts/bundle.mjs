@@ -1,7 +1,7 @@
 /**
- * Builds dist/lib, which the package ships: the CLI and the library in a few files, with dependencies and engines
- * inlined. Node takes longer to resolve and open hundreds of modules than to run them. The unbundled modules stay in
- * dist for tests and benchmarks.
+ * Builds dist/lib, which the package ships: the CLI and the library in a few files, with dependencies, engines and
+ * pages inlined. Node takes longer to resolve and open hundreds of modules than to run them. The unbundled modules stay
+ * in dist for tests and benchmarks.
  */
 import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
@@ -12,6 +12,7 @@ import { inlineFiles } from './bundle/inline-files.mjs';
 import { libraries } from './bundle/libraries.mjs';
 import { nodeModules } from './bundle/node-modules.mjs';
 import { noticesOf } from './bundle/notices.mjs';
+import { buildPages } from './bundle/pages.mjs';
 import { threadText } from './bundle/threads.mjs';
 import { copyTypes } from './bundle/types.mjs';
 
@@ -42,6 +43,9 @@ const noThreads = inlineFiles((module) => {
   throw new Error(`${module}: nested workers cannot be bundled`);
 });
 
+// First, because the bundle includes the pages.
+const metafiles = [await buildPages(ROOT)];
+
 const { outputFiles, metafile } = await build({
   ...OPTIONS,
   entryPoints: [join(DIST, 'index.js'), join(DIST, 'cli/run.js')],
@@ -55,7 +59,7 @@ const { outputFiles, metafile } = await build({
   write: false,
   plugins: [files, libraries, nodeModules],
 });
-const metafiles = [metafile];
+metafiles.push(metafile);
 
 rmSync(LIB, { recursive: true, force: true });
 mkdirSync(LIB, { recursive: true });

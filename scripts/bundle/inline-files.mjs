@@ -3,7 +3,6 @@
  * runs inside a user's own bundle. It recognizes only the patterns below, with literal paths.
  */
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
 const NAMESPACE = 'inline';
@@ -12,9 +11,8 @@ const NOT_SHIPPED = 'engine-checked.wasm';
 
 const PLACE = String.raw`new URL\('([^']+)', import\.meta\.url\)`;
 const FORMS = [
-  [new RegExp(String.raw`readFileSync\(${PLACE}, 'utf8'\)`, 'g'), 'text', (text) => text],
-  [new RegExp(String.raw`readFileSync\(${PLACE}\)`, 'g'), 'bytes', (bytes) => bytes],
-  [/readFileSync\(require\.resolve\('([^']+)'\), 'utf8'\)/g, 'text', (text) => text],
+  [new RegExp(String.raw`readFileSync\(${PLACE}, 'utf8'\)`, 'g'), 'text'],
+  [new RegExp(String.raw`readFileSync\(${PLACE}\)`, 'g'), 'bytes'],
 ];
 /** Matches a plain Worker or a Piscina task URL (see libraries.mjs). */
 const THREAD = new RegExp(String.raw`new Worker\(${PLACE}(?:, (\{[^{}]*\}))?\)|${PLACE}\.href`, 'g');
@@ -49,19 +47,17 @@ function inline(source, path, textOf) {
     if (own === undefined) return text;
     return `new Worker(...threadOf(${text}, ${options ?? '{}'}))`;
   });
-  for (const [form, kind, use] of FORMS) {
-    result = result.replace(form, (found, file) => {
+  for (const [form, kind] of FORMS) {
+    result = result.replace(form, (_, file) => {
       const name = `inlined${imports.length}`;
       imports.push(`import ${name} from ${JSON.stringify(`inline:${kind}:${find(file, path)}`)};`);
-      return use(name, found);
+      return name;
     });
   }
-  result = result.replace(/^const require = createRequire\(import\.meta\.url\);$/m, '');
   if (result.includes('import.meta')) throw new Error(`${path}: 'import.meta' in a form that cannot be bundled`);
   return `${imports.join('')}${result}`;
 }
 
 function find(file, from) {
-  if (file.startsWith('.')) return fileURLToPath(new URL(file, pathToFileURL(from)));
-  return createRequire(from).resolve(file);
+  return fileURLToPath(new URL(file, pathToFileURL(from)));
 }

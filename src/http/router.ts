@@ -95,12 +95,12 @@ export class Router {
         },
       ],
       ['/openapi.json', (res) => this.#sendDescription(res)],
-      ['/', async (res) => sendConstant(res, PAGE_HEADERS, (await import('./page/dashboard.js')).dashboardPage())],
+      ['/', async (res) => sendConstant(res, PAGE_HEADERS, (await import('./page/pages.js')).DASHBOARD_PAGE)],
       [STATS_PATH, async (res) => sendUncached(res, await server.slices.run(dashboardStats(server)))],
       [HISTORY_PATH, (res, query) => this.#sendHistory(res, query)],
       [TOP_KEYS_PATH, async (res) => sendUncached(res, await topKeys(server))],
       ['/chat', (res) => this.#sendChat(res)],
-      ['/docs', async (res) => sendConstant(res, PAGE_HEADERS, (await import('./page/docs.js')).DOCS_PAGE)],
+      ['/docs', async (res) => sendConstant(res, PAGE_HEADERS, (await import('./page/pages.js')).DOCS_PAGE)],
     ]);
   }
 
@@ -113,7 +113,7 @@ export class Router {
   async #sendChat(res: ServerResponse): Promise<void> {
     const { httpChat } = this.#context.server.config.current;
     if (!httpChat) throw new Problem(404, 'the chat room is closed (http-chat)');
-    sendConstant(res, PAGE_HEADERS, (await import('./page/chat.js')).CHAT_PAGE);
+    sendConstant(res, PAGE_HEADERS, (await import('./page/pages.js')).CHAT_PAGE);
   }
 
   async #sendDescription(res: ServerResponse): Promise<void> {

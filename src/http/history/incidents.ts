@@ -11,7 +11,7 @@ export interface Finding {
   readonly lingers?: boolean;
 }
 
-interface Incident extends Finding {
+export interface Incident extends Finding {
   /** When it was first and last found. */
   readonly from: number;
   readonly to: number;

@@ -19,7 +19,10 @@ type Parts = Environment & Lifecycle & RequestParts & ClientParts & StatsParts &
 const SLOW_ENTRIES = 12;
 const WORD_MAX = 60;
 
-export function* dashboardStats(server: Parts): Steps<object> {
+/** The response, as src/browser/dashboard reads it. */
+export type DashboardStats = ReturnType<typeof dashboardStats> extends Steps<infer Stats> ? Stats : never;
+
+export function* dashboardStats(server: Parts) {
   const { config, counters, clients, blocked, ports, stats, slowLog, since, now, toWallClock, elapsed } = server;
   const { databases, maxmemory, maxmemoryPolicy, httpWrites } = config.current;
   const time = now();

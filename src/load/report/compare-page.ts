@@ -5,10 +5,11 @@ import type { LoadResult, SeriesPoint } from '../result/result.js';
 import { metricText, NOISE_NOTE, VERDICTS } from '../show/compare.js';
 import { durationText, ratioText } from '../show/numbers.js';
 import { latencyMeaning, machinePairs, type Pair, serverText, settingsPairs } from '../show/settings.js';
-import type { Chart, Colour, Line } from './page/chart.js';
+import { latencyByPercentile, latencyOverTime, linesOver, throughputOverTime } from './chart-kinds.js';
+import type { Chart, Line } from './page/chart.js';
 import { type Html, html } from './page/html.js';
 import { figures, pageText } from './page/shell.js';
-import { achieved, latencies, percentileCurve } from './run-charts.js';
+import { achieved, latencyAt, percentileCurve } from './run-charts.js';
 import { badge } from './run-notices.js';
 import { commandBox, dateText, notices, table } from './tables.js';
 
@@ -80,62 +81,22 @@ function sideBySide(caption: string, before: readonly Pair[], after: readonly Pa
   return table(caption, columns, rows);
 }
 
-const RUNS: readonly { readonly name: string; readonly colour: Colour }[] = [
-  { name: 'before', colour: 'grey' },
-  { name: 'after', colour: 'blue' },
-];
-
 export function compareCharts(before: LoadResult, after: LoadResult): Chart[] {
-  const results = [before, after];
-  const overlay = (of: (series: readonly SeriesPoint[]) => readonly (number | undefined)[], suffix = ''): Line[] =>
-    results.map(({ series }, at) => ({
-      label: `${RUNS[at]?.name ?? ''}${suffix}`,
-      colour: RUNS[at]?.colour ?? 'grey',
-      form: 'line',
-      // Two runs' seconds end a few milliseconds apart, and a line has a gap at each x that only the other one has.
-      x: series.map((_, second) => second + 1),
-      y: of(series),
-    }));
-  const time = { label: 'time', unit: 'seconds' } as const;
-  const latency = { label: 'latency', unit: 'latency', log: true } as const;
-  const overTime = (id: string, title: string, of: (point: SeriesPoint) => number): Chart => ({
-    id,
-    title: `${title} over time`,
-    note: `${title} of each second; the scale is logarithmic.`,
-    x: time,
-    y: latency,
-    lines: overlay((series) => latencies(series, of)),
-    group: 'time',
-    reach: [0],
+  const runs = [
+    { label: 'before', colour: 'grey', result: before },
+    { label: 'after', colour: 'blue', result: after },
+  ] as const;
+  // Two runs' seconds end a few milliseconds apart, and a line has a gap at each x that only the other one has.
+  const overlay = (yOf: (point: SeriesPoint) => number | undefined): Line[] =>
+    runs.map(({ label, colour, result }) => linesOver(result.series, (_, second) => second + 1)(label, colour, yOf));
+  const curves = runs.flatMap(({ label, colour, result: { totals } }): Line[] => {
+    if (totals.succeeded === 0) return [];
+    return [{ label, colour, form: 'line', ...percentileCurve(decodeHistogram(totals.latency.histogram)) }];
   });
   return [
-    {
-      id: 'percentiles',
-      title: 'Latency by percentile',
-      note: 'All operations together; every step to the right is a tenth of the slower rest.',
-      x: { label: 'percentile (%)', unit: 'percentile' },
-      y: latency,
-      lines: percentileLines(results),
-    },
-    {
-      id: 'throughput',
-      title: 'Throughput',
-      note: 'Successful replies a second.',
-      x: time,
-      y: { label: 'requests a second', unit: 'rate', log: false },
-      lines: overlay(achieved),
-      group: 'time',
-      reach: [0],
-    },
-    overTime('median', 'p50', (point) => point.p50),
-    overTime('tail', 'p99', (point) => point.p99),
+    latencyByPercentile('All operations together', curves),
+    throughputOverTime('Successful replies a second.', overlay(achieved)),
+    latencyOverTime('median', 'p50', 'p50', overlay(latencyAt('p50'))),
+    latencyOverTime('tail', 'p99', 'p99', overlay(latencyAt('p99'))),
   ];
-}
-
-function percentileLines(results: readonly LoadResult[]): Line[] {
-  return results.flatMap(({ totals }, at): Line[] => {
-    if (totals.succeeded === 0) return [];
-    const curve = percentileCurve(decodeHistogram(totals.latency.histogram));
-    return [{ label: RUNS[at]?.name ?? '', colour: RUNS[at]?.colour ?? 'grey', form: 'line', ...curve }];
-  });
 }

@@ -3,7 +3,8 @@ import { responseAt } from '../model/queueing.js';
 import { throughputAt } from '../model/scalability.js';
 import { countText, latencyText, rateText } from '../show/numbers.js';
 import type { RateStep, ScalabilityFit, ScalingPoint, SweepResult } from '../sweep/result.js';
-import type { Chart, Line, Mark } from './page/chart.js';
+import { LATENCY, type LineMaker, linesOver, OVER_CONNECTIONS, OVER_OFFERED, THROUGHPUT } from './chart-kinds.js';
+import type { Chart, Mark } from './page/chart.js';
 
 /** Points of a model's curve. */
 const CURVE_POINTS = 160;
@@ -24,34 +25,26 @@ export function sweepCharts(sweep: SweepResult): Chart[] {
 }
 
 function scalingChart({ scaling, scalability: fit }: SweepResult): Chart {
-  const lines: Line[] = [
-    {
-      label: 'measured',
-      colour: 'blue',
-      form: 'points',
-      x: scaling.map(({ connections }) => connections),
-      y: scaling.map(({ throughput }) => throughput),
-    },
-  ];
+  const points = linesOver(scaling, ({ connections }) => connections, 'points');
+  const lines = [points('measured', 'blue', ({ throughput }) => throughput)];
   const marks: Mark[] = [];
   if (fit !== undefined) {
     const end = scalingEnd(scaling, fit);
-    const x = curve(0, end);
-    lines.push({ label: 'model', colour: 'amber', form: 'dashes', x, y: x.map((at) => throughputAt(fit, at)) });
+    lines.push(modelUpTo(end)('model', 'amber', (connections) => throughputAt(fit, connections)));
     if (fit.peakConnections !== null && fit.peakConnections <= end) {
       const label = `peak ${rateText(fit.peakThroughput)} at ${countText(fit.peakConnections)}`;
       marks.push({ x: fit.peakConnections, label, colour: 'amber', low: true });
     }
   }
+  const note = 'Closed loop, against the Universal Scalability Law.';
   return {
     id: 'scaling',
     title: 'Throughput over connections',
-    note: 'Closed loop, against the Universal Scalability Law.',
-    x: { label: 'connections', unit: 'count' },
-    y: { label: 'requests a second', unit: 'rate', log: false },
+    note,
+    ...OVER_CONNECTIONS,
+    y: THROUGHPUT,
     lines,
     marks,
-    reach: [0],
   };
 }
 
@@ -62,44 +55,26 @@ function scalingEnd(scaling: readonly ScalingPoint[], { peakConnections }: Scala
 }
 
 function connectionsChart(scaling: readonly ScalingPoint[]): Chart {
-  const x = scaling.map(({ connections }) => connections);
+  const line = linesOver(scaling, ({ connections }) => connections);
   return {
     id: 'connections',
     title: 'Latency over connections',
     note: 'Closed loop: more connections wait for the same server. The scale is logarithmic.',
-    x: { label: 'connections', unit: 'count' },
-    y: { label: 'latency', unit: 'latency', log: true },
-    lines: [
-      { label: 'p99', colour: 'amber', form: 'line', x, y: scaling.map(({ latency }) => latency.p99) },
-      { label: 'mean', colour: 'blue', form: 'line', x, y: scaling.map(({ latency }) => latency.mean) },
-    ],
-    reach: [0],
+    ...OVER_CONNECTIONS,
+    y: LATENCY,
+    lines: [line('p99', 'amber', ({ latency }) => latency.p99), line('mean', 'blue', ({ latency }) => latency.mean)],
   };
 }
 
 function queueingChart({ steps, queueing: fit, knee }: SweepResult): Chart {
-  const x = steps.map(({ offered }) => offered);
-  const lines: Line[] = [
-    { label: 'p99', colour: 'amber', form: 'points', x, y: steps.map(({ latency }) => latency.p99) },
-    {
-      label: 'mean response',
-      colour: 'blue',
-      form: 'points',
-      x,
-      y: steps.map(({ latency, response }) => response ?? latency.mean),
-    },
+  const points = linesOver(steps, ({ offered }) => offered, 'points');
+  const lines = [
+    points('p99', 'amber', ({ latency }) => latency.p99),
+    points('mean response', 'blue', ({ latency, response }) => response ?? latency.mean),
   ];
-  const marks: Mark[] = [];
-  if (knee !== undefined) marks.push({ x: knee.offered, label: `knee ${rateText(knee.offered)}`, colour: 'green' });
+  const marks = kneeMarks(knee);
   if (fit !== undefined) {
-    const at = curve(0, fit.capacity * LOAD_MAX);
-    lines.push({
-      label: 'model of the mean',
-      colour: 'blue',
-      form: 'dashes',
-      x: at,
-      y: at.map((rate) => responseAt(fit, rate)),
-    });
+    lines.push(modelUpTo(fit.capacity * LOAD_MAX)('model of the mean', 'blue', (rate) => responseAt(fit, rate)));
     marks.push({ x: fit.capacity, label: `capacity ${rateText(fit.capacity)}`, colour: 'red' });
   }
   return {
@@ -109,55 +84,50 @@ function queueingChart({ steps, queueing: fit, knee }: SweepResult): Chart {
       fit === undefined
         ? 'Open loop: latency from the intended send time. The scale is logarithmic.'
         : `Open loop, against ${latencyText(fit.base)} and a queue that grows with load. The scale is logarithmic.`,
-    x: { label: 'offered requests a second', unit: 'rate' },
-    y: { label: 'latency', unit: 'latency', log: true },
+    ...OVER_OFFERED,
+    y: LATENCY,
     lines,
     marks,
     // Extend the axis to the capacity mark.
-    reach: [0, ...(fit === undefined ? [] : [fit.capacity * 1.02])],
+    ...(fit !== undefined && { reach: [0, fit.capacity * 1.02] }),
   };
 }
 
 function achievedChart({ steps, knee }: SweepResult): Chart {
-  const x = steps.map(({ offered }) => offered);
+  const points = linesOver(steps, ({ offered }) => offered, 'points');
   return {
     id: 'achieved',
     title: 'Achieved over offered rate',
     note: 'Below the dashed line the server, or the generator, did not keep up.',
-    x: { label: 'offered requests a second', unit: 'rate' },
-    y: { label: 'achieved', unit: 'rate', log: false },
+    ...OVER_OFFERED,
+    y: { label: 'achieved', unit: 'rate' },
     lines: [
-      { label: 'achieved', colour: 'blue', form: 'points', x, y: steps.map(({ achieved }) => achieved) },
-      { label: 'as offered', colour: 'grey', form: 'dashes', x, y: x },
+      points('achieved', 'blue', ({ achieved }) => achieved),
+      { ...points('as offered', 'grey', ({ offered }) => offered), form: 'dashes' },
     ],
-    reach: [0],
-    ...(knee !== undefined && {
-      marks: [{ x: knee.offered, label: `knee ${rateText(knee.offered)}`, colour: 'green', low: true }],
-    }),
+    marks: kneeMarks(knee).map((mark) => ({ ...mark, low: true })),
   };
 }
 
 function lossChart(steps: readonly RateStep[]): Chart {
+  const line = linesOver(steps, ({ offered }) => offered);
   return {
     id: 'loss',
     title: 'Loss over offered rate',
     note: 'Share of requests without a reply in time.',
-    x: { label: 'offered requests a second', unit: 'rate' },
-    y: { label: 'lost', unit: 'share', log: false },
-    lines: [
-      {
-        label: 'lost',
-        colour: 'red',
-        form: 'line',
-        x: steps.map(({ offered }) => offered),
-        y: steps.map(({ loss }) => loss),
-      },
-    ],
+    ...OVER_OFFERED,
+    y: { label: 'lost', unit: 'share' },
+    lines: [line('lost', 'red', ({ loss }) => loss)],
     wide: true,
-    reach: [0],
   };
 }
 
-function curve(from: number, to: number): number[] {
-  return Array.from({ length: CURVE_POINTS + 1 }, (_, at) => from + ((to - from) * at) / CURVE_POINTS);
+function kneeMarks(knee: SweepResult['knee']): Mark[] {
+  return knee === undefined ? [] : [{ x: knee.offered, label: `knee ${rateText(knee.offered)}`, colour: 'green' }];
+}
+
+/** Makes a model's curve from 0 to `end`. */
+function modelUpTo(end: number): LineMaker<number> {
+  const xs = Array.from({ length: CURVE_POINTS + 1 }, (_, at) => (end * at) / CURVE_POINTS);
+  return linesOver(xs, (x) => x, 'dashes');
 }

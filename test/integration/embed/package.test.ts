@@ -114,6 +114,22 @@ describe('the package', () => {
     }
   });
 
+  it('serves its pages from within an application', async () => {
+    write(
+      'pages.mjs',
+      `import { createServer } from 'ringshard';
+      const server = await createServer({ port: 0, httpPort: 'any', httpChat: true });
+      for (const path of ['/', '/chat', '/docs']) {
+        const page = await (await fetch(new URL(path, server.httpUrl))).text();
+        console.log(/<title>(.*)<.title>.*<style>.+<.style>.*<script>.+<.script>/s.exec(page)?.[1]);
+      }
+      await server.close();`,
+    );
+    const outfile = join(folder, 'elsewhere', 'pages.mjs');
+    await build({ entryPoints: [join(folder, 'pages.mjs')], outfile, format: 'esm', bundle: true, platform: 'node' });
+    expect(run(process.execPath, outfile)).toBe('ringshard\nringshard chat\nringshard: HTTP API\n');
+  });
+
   it.each([
     ['program.mts', 'nodenext'],
     ['program.cts', 'node16'],

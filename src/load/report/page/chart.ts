@@ -1,17 +1,20 @@
-/** Chart descriptions as plain data. script.ts draws them in the browser. */
+/** Chart descriptions as plain data. src/browser/report draws them. */
 
 /** Number format of an axis and the legend. Latencies are microseconds; shares range from 0 to 1. */
-type Unit = 'latency' | 'rate' | 'share' | 'seconds' | 'count' | 'percentile';
+export type Unit = 'latency' | 'rate' | 'share' | 'seconds' | 'count' | 'percentile';
 
-/** CSS variables in style.ts. */
+/** CSS variables in the report's style sheet. */
 export type Colour = 'blue' | 'amber' | 'red' | 'grey' | 'violet' | 'green';
 
-export interface Line {
+export interface LineStyle {
   readonly label: string;
   readonly colour: Colour;
   /** Dashes are for a model or the offered rate. */
   readonly form: 'points' | 'line' | 'dashes';
-  readonly fill?: boolean;
+  readonly fill?: boolean | undefined;
+}
+
+export interface Line extends LineStyle {
   readonly x: readonly number[];
   readonly y: readonly (number | undefined)[];
 }
@@ -25,13 +28,19 @@ export interface Mark {
   readonly low?: boolean;
 }
 
+export interface Axis {
+  readonly label: string;
+  readonly unit: Unit;
+  readonly log?: boolean;
+}
+
 export interface Chart {
   readonly id: string;
   readonly title: string;
   /** A one-sentence caption, also used for screen readers. */
   readonly note: string;
-  readonly x: { readonly label: string; readonly unit: Unit };
-  readonly y: { readonly label: string; readonly unit: Unit; readonly log: boolean };
+  readonly x: Axis;
+  readonly y: Axis;
   readonly lines: readonly Line[];
   readonly marks?: readonly Mark[];
   /** Extra values that the x axis must include. */
@@ -45,8 +54,8 @@ export interface Chart {
 
 /** uPlot's data format: one ascending x array for all lines, with null where a line has no point. */
 export interface Aligned {
-  readonly x: readonly number[];
-  readonly y: readonly (readonly (number | null)[])[];
+  readonly x: number[];
+  readonly y: (number | null)[][];
 }
 
 export function align(lines: readonly Line[], log: boolean): Aligned {
@@ -58,8 +67,14 @@ export function align(lines: readonly Line[], log: boolean): Aligned {
   return { x, y };
 }
 
-/** The chart's JSON for script.ts. */
-export function drawingOf({ id, x, y, lines, marks = [], reach = [], group }: Chart): object {
+/** A chart as the JSON that the page's script reads. */
+export interface Drawing extends Required<Pick<Chart, 'id' | 'x' | 'y' | 'marks' | 'reach'>> {
+  readonly group: string | undefined;
+  readonly lines: readonly LineStyle[];
+  readonly data: Aligned;
+}
+
+export function drawingOf({ id, x, y, lines, marks = [], reach = [], group }: Chart): Drawing {
   return {
     id,
     x,
@@ -68,7 +83,7 @@ export function drawingOf({ id, x, y, lines, marks = [], reach = [], group }: Ch
     reach,
     group,
     lines: lines.map(({ label, colour, form, fill }) => ({ label, colour, form, fill })),
-    data: align(lines, y.log),
+    data: align(lines, y.log === true),
   };
 }
 

@@ -19,11 +19,6 @@ export function json(data: unknown): Html {
   return new Html(JSON.stringify(data).replace(/[<>&\u2028\u2029]/g, unicodeEscape));
 }
 
-/** Unescaped text. Use it only for bundled styles and scripts, never for external input. */
-export function raw(text: string): Html {
-  return new Html(text);
-}
-
 function textOf(value: Interpolation): string {
   if (value === undefined) return '';
   if (value instanceof Html) return value.text;

@@ -1,15 +1,12 @@
-/** Assembles a self-contained HTML page with inline style, chart data and scripts. */
+/** Fills in the frame of a report (src/browser/report), which has its style sheet and script inline. */
 import { readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
 import { type Chart, drawingOf } from './chart.js';
-import { type Html, html, json, raw } from './html.js';
-import { SCRIPT } from './script.js';
-import { STYLE } from './style.js';
+import { type Html, html, json } from './html.js';
 
-const require = createRequire(import.meta.url);
-
-/** Everything is inline, so the policy blocks all external resources. */
-const POLICY = "default-src 'none'; style-src 'unsafe-inline'; script-src 'unsafe-inline'; img-src data:";
+/** The path holds from src and from dist alike. */
+const FRAME = readFileSync(new URL('../../../../dist/browser/report.html', import.meta.url), 'utf8');
+/** The slot for JSON is in quotes, so that the frame is valid without it. */
+const SLOT = /"?%%(title|header|body|footer|charts)%%"?/g;
 
 export interface Page {
   readonly title: string;
@@ -20,30 +17,9 @@ export interface Page {
   readonly charts: readonly Chart[];
 }
 
-export function pageText({ title, header, body, footer, charts }: Page): string {
-  const plotStyle = raw(readFileSync(require.resolve('uplot/dist/uPlot.min.css'), 'utf8'));
-  const plotScript = raw(readFileSync(require.resolve('uplot/dist/uPlot.iife.min.js'), 'utf8'));
-  return html`<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta http-equiv="Content-Security-Policy" content="${POLICY}">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<meta name="color-scheme" content="light dark">
-<link rel="icon" href="data:,">
-<title>${title}</title>
-<style>${plotStyle}${raw(STYLE)}</style>
-</head>
-<body>
-<header>${header}</header>
-<main>${body}</main>
-<footer>${footer}</footer>
-<script type="application/json" id="charts">${json(charts.filter(hasPoints).map(drawingOf))}</script>
-<script>${plotScript}</script>
-<script>${raw(SCRIPT)}</script>
-</body>
-</html>
-`.text;
+export function pageText({ title, charts, ...parts }: Page): string {
+  const slots = { ...parts, title: html`${title}`, charts: json(charts.filter(hasPoints).map(drawingOf)) };
+  return FRAME.replace(SLOT, (_, name: keyof typeof slots) => slots[name].text);
 }
 
 /** The element that a chart is drawn into, with its caption. */

@@ -2,12 +2,12 @@ import { describe, expect, it } from 'vitest';
 import { responseAt } from '../../../../src/load/model/queueing.js';
 import { throughputAt } from '../../../../src/load/model/scalability.js';
 import { align } from '../../../../src/load/report/page/chart.js';
-import { html, json, raw } from '../../../../src/load/report/page/html.js';
+import { html, json } from '../../../../src/load/report/page/html.js';
 
 describe('HTML', () => {
   it('escapes interpolated values except Html', () => {
-    expect(html`<a title="${'"<&\''}">${html`<b>${1}</b>`}${undefined}${raw('<i>')}</a>`.text).toBe(
-      '<a title="&#34;&#60;&#38;&#39;"><b>1</b><i></a>',
+    expect(html`<a title="${'"<&\''}">${html`<b>${1}</b>`}${undefined}</a>`.text).toBe(
+      '<a title="&#34;&#60;&#38;&#39;"><b>1</b></a>',
     );
     expect(html`${[html`<li>`, html`</li>`]}`.text).toBe('<li></li>');
   });

@@ -65,7 +65,7 @@ describe('pages', () => {
     expect(outside).not.toContain('NaN');
     expect(page.match(/<h1>/g)).toHaveLength(1);
     expect(page).not.toContain('<img');
-    expect(scripts(page)).toHaveLength(2);
+    expect(scripts(page)).toHaveLength(1);
     for (const text of scripts(page)) expect(() => new Script(text)).not.toThrow();
   });
 

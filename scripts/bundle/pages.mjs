@@ -1,0 +1,44 @@
+/**
+ * Builds each page of src/browser into one self-contained file, dist/browser/NAME.html. The pages' policy allows no
+ * external resource, and a load report is passed on as a single file, so styles and scripts go inline.
+ */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+
+const PAGES = ['dashboard', 'chat', 'docs', 'report'];
+
+/** Resolves to esbuild's metafile. */
+export async function buildPages(root) {
+  const from = join(root, 'src/browser');
+  const to = join(root, 'dist/browser');
+  const { outputFiles, metafile } = await build({
+    absWorkingDir: root,
+    entryPoints: PAGES.flatMap((page) => [join(from, page, 'main.ts'), join(from, page, 'style.css')]),
+    outbase: from,
+    outdir: to,
+    bundle: true,
+    format: 'iife',
+    target: 'es2022',
+    // Not minifySyntax: the charts append an opacity to colours of the style sheet, which must keep their six digits.
+    minifyWhitespace: true,
+    minifyIdentifiers: true,
+    legalComments: 'none',
+    metafile: true,
+    write: false,
+    logLevel: 'warning',
+  });
+  mkdirSync(to, { recursive: true });
+  for (const page of PAGES) {
+    const source = (file) => readFileSync(join(from, page, file), 'utf8');
+    const output = (file) => outputFiles.find(({ path }) => path === join(to, page, file)).text;
+    const html = source('index.html')
+      .replace(/<!--#include file="(.+?)" -->/g, (_, file) => source(file))
+      .replace(/<!--.*?-->\s*/gs, '')
+      .replace(/^ +/gm, '')
+      .replace('<link rel="stylesheet" href="style.css">', () => `<style>${output('style.css')}</style>`)
+      .replace('<script src="main.ts"></script>', () => `<script>${output('main.js')}</script>`);
+    writeFileSync(join(to, `${page}.html`), html);
+  }
+  return metafile;
+}

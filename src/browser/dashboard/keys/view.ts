@@ -1,0 +1,82 @@
+/** Reads a key, and shows it in the way of its type. */
+import { $, $button, messageOf, setHidden } from '../../dom.js';
+import { nameOf } from '../bytes.js';
+import { duration, WRITE } from '../numbers.js';
+import { ask, askAll, type Database } from '../requests.js';
+import { ORDERED, showOrdered } from './ordered.js';
+import { choose, closeEditor, type KeyFacts, selection, showNothing } from './selection.js';
+import { readString, showString } from './string.js';
+import { isUnordered, showUnordered, UNORDERED } from './unordered.js';
+
+/** Undefined for a type without elements. */
+function kindOf(type: string): { readonly noun: string; readonly count: string } | undefined {
+  return isUnordered(type) ? UNORDERED[type] : ORDERED[type];
+}
+
+/** With `keepsPage`, the page of elements that is shown is read again, in place of the first. */
+export async function view(key: Uint8Array, db: Database, keepsPage = false): Promise<void> {
+  const request = ++selection.viewRequests;
+  closeEditor();
+  const found = await readKey(key, db).catch(messageOf);
+  if (request !== selection.viewRequests) return;
+  closeEditor();
+  if (typeof found === 'string') showNothing(`${nameOf(key)}: ${found}`);
+  else if (found.type === 'none') showNothing(`${nameOf(key)} is gone`);
+  else await showKey(found, keepsPage);
+  reveal($('.card:has(#facts)'));
+}
+
+async function readKey(key: Uint8Array, db: Database): Promise<KeyFacts> {
+  const [type, ttl, memory, encoding] = await askAll<[string, number, number | null, string | null]>(db, [
+    ['TYPE', key],
+    ['PTTL', key],
+    ['MEMORY', 'USAGE', key],
+    ['OBJECT', 'ENCODING', key],
+  ]);
+  const facts = { key, db, type, ttl, memory, encoding: atob(encoding ?? '') };
+  const kind = kindOf(type);
+  if (kind !== undefined) return { ...facts, count: await ask<number>(db, kind.count, key) };
+  return type === 'string' ? { ...facts, string: await readString(facts) } : facts;
+}
+
+async function showKey(facts: KeyFacts, keepsPage: boolean): Promise<void> {
+  const { type, string, count } = facts;
+  const ordered = ORDERED[type];
+  choose(facts);
+  $('#facts').textContent = factsText(facts);
+  setHidden(string === undefined, '#views', '#value');
+  setHidden(!isUnordered(type), '#elements');
+  setHidden(ordered === undefined, '#ordered');
+  setHidden(type !== 'stream', '#groups');
+  setHidden(count === undefined, '#element-add');
+  $button('#edit-button').disabled = string?.isCut === true;
+  $('#edit-button').textContent = string === undefined ? 'Edit TTL' : 'Edit';
+  if (string !== undefined) showString(string);
+  else if (ordered !== undefined) await showOrdered(ordered, facts, keepsPage);
+  else if (isUnordered(type)) await showUnordered(type, facts, keepsPage);
+}
+
+function factsText({ key, type, ttl, memory, encoding, string, count }: KeyFacts): string {
+  const noun = kindOf(type)?.noun ?? '';
+  return [
+    nameOf(key),
+    type,
+    encoding !== type && encoding,
+    count !== undefined && `${count.toLocaleString('en-US')} ${count === 1 ? noun : `${noun.replace(/y$/, 'ie')}s`}`,
+    string !== undefined && `${WRITE.bytes(string.length)} long`,
+    memory !== null && `${WRITE.bytes(memory)} of memory`,
+    ttl < 0 ? 'does not expire' : `expires in ${duration(ttl)}`,
+  ]
+    .filter(Boolean)
+    .join(' · ');
+}
+
+/** In a narrow window the value is below the key list and may be off screen. */
+function reveal(card: HTMLElement): void {
+  const { top } = card.getBoundingClientRect();
+  if (top < 0 || top > innerHeight - 150) card.scrollIntoView({ block: 'nearest' });
+}
+
+$('#ordered-refresh').addEventListener('click', () => {
+  if (selection.chosen !== undefined) view(selection.chosen.key, selection.chosen.db, true);
+});
