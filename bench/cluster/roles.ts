@@ -28,7 +28,7 @@ export async function measureRoles(options: Options, metrics: Metrics): Promise<
 }
 
 /** A node in this role. Its CPU time is that of all three. */
-async function serverOf(name: string, cluster: Cluster, role: (typeof ROLES)[number]): Promise<RunningServer> {
+export async function serverOf(name: string, cluster: Cluster, role: (typeof ROLES)[number]): Promise<RunningServer> {
   const leader = await cluster.leader();
   const node = role === 'leader' ? leader : (cluster.others(leader.id)[0] as ClusterNode);
   return {

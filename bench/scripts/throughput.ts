@@ -20,13 +20,20 @@ export async function measureThroughput(context: Context, all: readonly Workload
     await withServers(context.contestants, (servers) => runWorkloads(context, servers, workloads));
 }
 
+/** The keys that the servers are filled with, and that the workloads draw from. */
+interface Data {
+  readonly keys: number;
+  readonly value: string;
+}
+
 export async function runWorkloads(
-  { options, metrics }: Sizes,
+  { options, metrics }: Pick<Sizes, 'metrics'> & { readonly options: Omit<Sizes['options'], 'jobs'> },
   servers: readonly RunningServer[],
   workloads: readonly Workload[],
+  data: Data = { keys: KEYS, value: VALUE },
 ): Promise<void> {
-  const cases = workloads.map((workload) => ({ ...workload, batches: encode(workload, options.requests) }));
-  for (const server of servers) await prepare(server, workloads);
+  const cases = workloads.map((workload) => ({ ...workload, batches: encode(workload, options.requests, data) }));
+  for (const server of servers) await prepare(server, workloads, data);
   // Round -1 is a warm-up.
   for (let round = -1; round < options.rounds; round++) {
     for (const { name, batches, reply, connections } of cases) {
@@ -42,10 +49,10 @@ export async function runWorkloads(
   }
 }
 
-function encode({ commands, depth, share }: Workload, requests: number): Batch[] {
+function encode({ commands, depth, share }: Workload, requests: number, { keys }: Data): Batch[] {
   const random = new Random(1);
   const request = (): string =>
-    commands(() => `key:${random.below(KEYS)}`)
+    commands(() => `key:${random.below(keys)}`)
       .map(encodeRequest)
       .join('');
   return Array.from({ length: Math.ceil((requests * share) / depth) }, () => ({
@@ -55,8 +62,8 @@ function encode({ commands, depth, share }: Workload, requests: number): Batch[]
   }));
 }
 
-async function prepare(server: RunningServer, workloads: readonly Workload[]): Promise<void> {
-  const fill = batchesOf(KEYS, 100, (i) => ['SET', `key:${i}`, VALUE]);
+async function prepare(server: RunningServer, workloads: readonly Workload[], { keys, value }: Data): Promise<void> {
+  const fill = batchesOf(keys, 100, (i) => ['SET', `key:${i}`, value]);
   await drive(server, fill, '+OK\r\n', 1);
   await withClient(server.port, async (client) => {
     for (const { script } of workloads) if (script !== undefined) await client.send('SCRIPT', 'LOAD', script);

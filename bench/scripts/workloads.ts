@@ -24,16 +24,17 @@ function shaOf(script: string): string {
 
 const SWAP = "local old = redis.call('GET', KEYS[1]) redis.call('SET', KEYS[1], ARGV[1]) return old";
 const SWAP_SHA = shaOf(SWAP);
-const PIPELINED = { connections: 50, depth: 16, share: 1 };
-const SINGLE = { connections: 50, depth: 1, share: 1 / 5 };
-const ALONE = { connections: 1, depth: 1, share: 1 / 20 };
+export const PIPELINED = { connections: 50, depth: 16, share: 1 };
+export const SINGLE = { connections: 50, depth: 1, share: 1 / 5 };
+export const ALONE = { connections: 1, depth: 1, share: 1 / 20 };
 const swap: Workload['commands'] = (key) => [['EVALSHA', SWAP_SHA, '1', key(), VALUE]];
 
-const SET = { commands: (key: () => string) => [['SET', key(), VALUE]], reply: '+OK\r\n' };
-const EVALSHA = { script: SWAP, commands: swap, reply: VALUE_REPLY };
+export const GET = { commands: (key: () => string) => [['GET', key()]], reply: VALUE_REPLY };
+export const SET = { commands: (key: () => string) => [['SET', key(), VALUE]], reply: '+OK\r\n' };
+export const EVALSHA = { script: SWAP, commands: swap, reply: VALUE_REPLY };
 const EVALSHA_PIPELINED: Workload = { name: 'EVALSHA-p16', ...EVALSHA, ...PIPELINED };
 const EVALSHA_SINGLE: Workload = { name: 'EVALSHA-p1', ...EVALSHA, ...SINGLE };
-const MULTI: Workload = {
+export const MULTI: Workload = {
   name: 'MULTI-p16',
   commands: (key) => [
     ['MULTI'],
@@ -59,7 +60,7 @@ export const LOGGED_REQUESTS: readonly Workload[] = [
 export const REQUESTS: readonly Workload[] = [
   EVALSHA_PIPELINED,
   EVALSHA_SINGLE,
-  { name: 'GET-p1', commands: (key) => [['GET', key()]], reply: VALUE_REPLY, ...SINGLE },
+  { name: 'GET-p1', ...GET, ...SINGLE },
   MULTI,
   lua(
     'calls',

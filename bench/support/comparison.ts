@@ -46,7 +46,7 @@ function directionOf(metric: Metric): string {
 }
 
 /** Redis or Valkey, whichever has the better median. Redis, if they tie or the metric does not rank servers. */
-function bestPeer(metric: Metric): RedisPeer | undefined {
+export function bestPeer(metric: Metric): RedisPeer | undefined {
   const sign = { more: 1, less: -1 }[directionOf(metric)] ?? 0;
   const measured = REDIS_PEERS.flatMap((peer) => {
     const median = spreadOf(metric.samples[peer.name] ?? [])?.median;

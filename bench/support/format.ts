@@ -32,7 +32,7 @@ export function countText(n: number, thing: string): string {
   return `${n.toLocaleString('en-US')} ${thing}${n === 1 ? '' : 's'}`;
 }
 
-function formatRatio(n: number): string {
+export function formatRatio(n: number): string {
   if (n >= 10) return n.toFixed(1);
   return n >= 0.1 ? n.toFixed(2) : n.toPrecision(2);
 }

@@ -1,4 +1,5 @@
 /** Describes the hardware and software for a report's header. */
+import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { availableParallelism, cpus, release, totalmem, type } from 'node:os';
 
@@ -34,6 +35,23 @@ export function machineLine({ cpu, cores, memoryGib, system, node, ringshard, pe
     `ringshard ${ringshard}`,
     ...versions,
   ].join('; ');
+}
+
+/** The measured commit; undefined outside a repository. Documents, which bench:figures writes, count as no change. */
+export function commitText(): string | undefined {
+  const git = (...args: string[]) =>
+    execFileSync('git', args, {
+      cwd: new URL('../../', import.meta.url),
+      encoding: 'utf8',
+      stdio: ['ignore', 'pipe', 'ignore'],
+    }).trim();
+  try {
+    const commit = git('rev-parse', '--short=10', 'HEAD');
+    const changes = git('status', '--porcelain', '--', '.', ':!README.md', ':!docs', ':!bench/figures/measured.json');
+    return changes === '' ? commit : `${commit} with changes`;
+  } catch {
+    return undefined;
+  }
 }
 
 function ringshardVersion(): string {

@@ -54,7 +54,6 @@ const COMMON = {
   ports: { kind: 'text', value: '<from-to>', help: 'ports for servers (default: any free ones)' },
   json: { kind: 'text', value: '<file>', help: 'write all samples' },
   markdown: { kind: 'text', value: '<file>', help: 'write the tables' },
-  results: { kind: 'flag', help: 'put the tables into bench/RESULTS.md' },
   note: { kind: 'text', value: '<text>', help: 'add a note to the report, for example about background load' },
 } as const satisfies OptionTable;
 
@@ -93,9 +92,6 @@ export function commandLine<const T extends OptionTable>(
     }
     const given = command.parse([...args], { from: 'user' }).opts<Record<string, string | boolean | undefined>>();
     const smoke = given.smoke === true;
-    if (smoke && given.results === true) {
-      throw new InvalidArgumentError("--results is for full runs: a smoke run's results are meaningless");
-    }
     if (typeof given.ports === 'string' && !usePorts(given.ports)) {
       throw new InvalidArgumentError(`--ports must be a range such as 21000-21999, not '${given.ports}'`);
     }

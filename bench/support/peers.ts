@@ -4,9 +4,9 @@ import { printProgress } from './run.js';
 
 /** How to get each program. */
 const HINTS = {
-  'redis-server': 'see docs/development.md#peers',
-  'valkey-server': 'see docs/development.md#peers',
-  'redis-benchmark': 'see docs/development.md#peers',
+  'redis-server': 'see docs/contribute/development.md#peers',
+  'valkey-server': 'see docs/contribute/development.md#peers',
+  'redis-benchmark': 'see docs/contribute/development.md#peers',
   memcached: 'apt-get install memcached',
   etcd: 'apt-get install etcd-server',
 } as const;

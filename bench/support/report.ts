@@ -1,4 +1,4 @@
-/** Writes a benchmark's report to the terminal, Markdown, JSON and bench/RESULTS.md. */
+/** Writes a benchmark's report to the terminal, Markdown and JSON. */
 import { writeFileSync } from 'node:fs';
 import {
   BEST_PEER_NOTE,
@@ -8,12 +8,10 @@ import {
   RATIO_NOTE,
   REDIS_COLUMNS,
 } from './comparison.js';
-import { describeMachine, type Machine, machineLine } from './machine.js';
+import { commitText, describeMachine, type Machine, machineLine } from './machine.js';
 import type { Metric, Metrics } from './metrics.js';
 import type { CommonOptions, Purpose } from './options.js';
 import type { Peers } from './peers.js';
-import { commitText, writeResults } from './results-file.js';
-import { printProgress } from './run.js';
 import { alignedTable, type HeadedTable, markdownTable } from './table.js';
 
 export interface Report {
@@ -74,8 +72,6 @@ export function publish({ name, about }: Purpose, report: Report, options: Commo
     writeFileSync(options.json, `${JSON.stringify({ ...written, ...report.more }, undefined, 1)}\n`);
   }
   if (options.markdown !== undefined) writeFileSync(options.markdown, `${body}\n`);
-  if (options.results && failures.length === 0) printProgress(`written: ${writeResults(name, body)}\n`);
-  else if (options.results) printProgress('not written to bench/RESULTS.md: not everything could be measured\n');
   if (failures.length > 0) process.exitCode = 1;
   return { head, notes, failures, tables };
 }

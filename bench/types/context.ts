@@ -40,7 +40,7 @@ export function ourCommand(shards: number, nodeOptions: readonly string[] = []):
 }
 
 /** The baseline, if there is one, and this build. */
-export function buildCommands({ baseline }: Context, shards: number): ServerCommand[] {
+export function buildCommands({ baseline }: Pick<Context, 'baseline'>, shards: number): ServerCommand[] {
   const ours = ourCommand(shards);
   if (baseline === undefined) return [ours];
   return [{ ...ours, name: BASELINE, args: ours.args.map((arg) => (arg === MAIN ? baseline : arg)) }, ours];

@@ -51,7 +51,7 @@ describe.each(NAMES)('%s', (name) => {
 
   it('rejects invalid arguments with a one-line error', async () => {
     const line = await commandLineOf(name);
-    for (const args of [['--nonsense'], ['--smoke', '--results'], ['--ports', '9-1'], ['more']]) {
+    for (const args of [['--nonsense'], ['--ports', '9-1'], ['more']]) {
       const { stdout, stderr, exitCode } = await run(line, ...args);
       expect([stdout, exitCode], args.join(' ')).toEqual(['', 2]);
       expect(stderr).toMatch(new RegExp(`^${name}: [^\n]+; see --help\n$`));

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { MIXES, mixName } from '../../bench/peers/mix.js';
 import type { JsonReport } from '../../bench/support/report.js';
-import { withSection } from '../../bench/support/results-file.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
 const OURS = 'shards-1';
@@ -83,14 +82,3 @@ function checkMetrics(json: JsonReport, ids: readonly string[], servers: readonl
     for (const value of Object.values(samples)) expect(value, id).toBeGreaterThan(0);
   }
 }
-
-describe('the results file', () => {
-  it('has one section per benchmark, which the next run replaces', () => {
-    const first = withSection('# Results\n\nWords.\n', 'bench:a', 'one\n\n### table');
-    expect(first).toBe('# Results\n\nWords.\n\n## bench:a\n\none\n\n### table\n');
-    const both = withSection(first, 'bench:b', 'two');
-    expect(withSection(both, 'bench:a', 'three')).toBe(
-      '# Results\n\nWords.\n\n## bench:a\n\nthree\n\n## bench:b\n\ntwo\n',
-    );
-  });
-});

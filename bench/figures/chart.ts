@@ -1,0 +1,86 @@
+/** The chart of docs/performance.md: throughput ratios as bars from 1x. Its scale gives a loss as much room as a win. */
+import { formatRatio } from '../support/format.js';
+import type { Spread } from '../support/statistics.js';
+import { type Measured, throughputOf } from './measured.js';
+import { LARGE_ROWS, REQUEST_ROWS } from './rows.js';
+
+export const CHART_TITLE = 'Throughput against the better of Redis and Valkey';
+
+const SERIES = [
+  { mode: 'plain', label: 'no log', colour: '#1f63c8' },
+  { mode: 'log', label: 'with a log', colour: '#e08a1e' },
+] as const;
+const ROWS = [...REQUEST_ROWS, ...LARGE_ROWS];
+const INK = '#1b1d22';
+
+/** In pixels. The plot is inset, so that a label fits beside the longest bar. */
+const WIDTH = 780;
+const TITLES_RIGHT = 230;
+const PLOT = { left: 285, right: 725, top: 64 };
+const ROW_HEIGHT = 38;
+const BAR_HEIGHT = 14;
+
+type Scale = (ratio: number) => number;
+
+function tag(name: string, attributes: Record<string, string | number>, content?: string): string {
+  const written = Object.entries(attributes).map(
+    ([key, value]) => ` ${key}="${typeof value === 'number' ? Number(value.toFixed(1)) : value}"`,
+  );
+  return `<${name}${written.join('')}${content === undefined ? '/>' : `>${content}</${name}>`}`;
+}
+
+const text = (x: number, y: number, anchor: string, content: string): string =>
+  tag('text', { x, y, 'text-anchor': anchor }, content);
+
+/** The median as a bar, the range of the rounds as a line, and the label beyond both. */
+function bar({ median, min, max }: Spread, y: number, colour: string, xOf: Scale): string[] {
+  const [from, to] = [xOf(Math.min(1, median)), xOf(Math.max(1, median))];
+  const middle = y + BAR_HEIGHT / 2;
+  const label = `${formatRatio(median)}x`;
+  return [
+    tag('rect', { x: from, y, width: to - from, height: BAR_HEIGHT, fill: colour }),
+    tag('line', { x1: xOf(min), x2: xOf(max), y1: middle, y2: middle, stroke: INK }),
+    median >= 1 ? text(xOf(max) + 5, middle + 4, 'start', label) : text(xOf(min) - 5, middle + 4, 'end', label),
+  ];
+}
+
+export function chartOf(measured: Measured): string {
+  const ratios = ROWS.map((row) => SERIES.map(({ mode }) => throughputOf(measured, mode, row)?.ratio));
+  const extremes = ratios.flat().flatMap((spread) => (spread === undefined ? [] : [spread.max, 1 / spread.min]));
+  /** The axis runs from 2 ** -reach to 2 ** reach. */
+  const reach = Math.ceil(Math.log2(Math.max(2, ...extremes)));
+  const xOf: Scale = (ratio) => PLOT.left + ((Math.log2(ratio) + reach) / (2 * reach)) * (PLOT.right - PLOT.left);
+  const bottom = PLOT.top + ROWS.length * ROW_HEIGHT;
+  const height = bottom + 48;
+
+  const legend = SERIES.flatMap(({ label, colour }, i) => [
+    tag('rect', { x: 16 + 90 * i, y: 38, width: 12, height: 12, fill: colour }),
+    text(34 + 90 * i, 48, 'start', label),
+  ]);
+  const grid = Array.from({ length: 2 * reach + 1 }, (_, i) => 2 ** (i - reach)).flatMap((ratio) => [
+    tag('line', { x1: xOf(ratio), x2: xOf(ratio), y1: PLOT.top, y2: bottom, stroke: ratio === 1 ? INK : '#d9d9d4' }),
+    text(xOf(ratio), bottom + 16, 'middle', `${ratio}x`),
+  ]);
+  const rows = ROWS.flatMap(({ title }, i) => {
+    const top = PLOT.top + i * ROW_HEIGHT + 4;
+    const bars = SERIES.flatMap(({ colour }, series) => {
+      const spread = ratios[i]?.[series];
+      return spread === undefined ? [] : bar(spread, top + series * (BAR_HEIGHT + 1), colour, xOf);
+    });
+    return [text(TITLES_RIGHT, top + BAR_HEIGHT + 4, 'end', title), ...bars];
+  });
+  const parts = [
+    tag('title', {}, CHART_TITLE),
+    // A ground of its own keeps it legible on a dark page.
+    tag('rect', { width: WIDTH, height, fill: '#fff' }),
+    tag('text', { x: 16, y: 26, 'font-size': 15, 'font-weight': 600 }, CHART_TITLE),
+    ...legend,
+    ...grid,
+    ...rows,
+    text(xOf(1) - 12, bottom + 36, 'end', 'ringshard is slower'),
+    text(xOf(1) + 12, bottom + 36, 'start', 'ringshard is faster'),
+  ];
+  const frame = { xmlns: 'http://www.w3.org/2000/svg', viewBox: `0 0 ${WIDTH} ${height}`, width: WIDTH, height };
+  const style = { 'font-family': 'system-ui, sans-serif', 'font-size': 12, fill: INK };
+  return `${tag('svg', { ...frame, ...style }, `\n${parts.join('\n')}\n`)}\n`;
+}

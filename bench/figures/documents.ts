@@ -1,0 +1,126 @@
+/** The page of figures and the README's table, as pure functions of what was measured. */
+import { REDIS_PEERS } from '../../test/support/installed.js';
+import { KEYS } from '../scripts/workloads.js';
+import { countText, formatNumber, formatRatio, formatWithUnit, type Unit } from '../support/format.js';
+import { markdownTable } from '../support/table.js';
+import { CHART_TITLE, chartOf } from './chart.js';
+import { cpuOf, type Figure, figureOf, type Measured, throughputOf } from './measured.js';
+import { CLUSTER_ROWS, LARGE_DATA, LARGE_ROWS, MEMORY_IDS, type Mode, REQUEST_ROWS, type Row } from './rows.js';
+
+export const README_TABLE = /(?<=<!-- figures -->\n)[\s\S]*?(?=<!-- \/figures -->)/;
+
+const ONE_NODE_HEAD = ['', 'throughput', 'CPU time', 'with a log: throughput', 'CPU time'];
+const ONE_NODE_ROWS = [...REQUEST_ROWS, ...LARGE_ROWS];
+
+/** The text of each generated file, by its path from the project's root. Of the README, only the table changes. */
+export function documentsOf(measured: Measured, readme: string): Record<string, string> {
+  return {
+    'docs/performance.md': pageOf(measured),
+    'docs/performance.svg': chartOf(measured),
+    'README.md': readme.replace(README_TABLE, () => readmeTableOf(measured)),
+  };
+}
+
+type Cell = (figure: Figure | undefined, unit: Unit) => string;
+
+const ratioCell: Cell = (figure) => (figure === undefined ? '' : `${formatRatio(figure.ratio.median)}x`);
+const fullCell: Cell = (figure, unit) =>
+  figure === undefined ? '' : `**${ratioCell(figure, unit)}** (${formatWithUnit(figure.ours, unit)})`;
+const mebibytes = (bytes: number | undefined): string => (bytes === undefined ? '?' : formatWithUnit(bytes, 'bytes'));
+
+function rowsOf(measured: Measured, rows: readonly Row[], modes: readonly Mode[], cell: Cell): string[][] {
+  return rows.map((row) => [
+    row.title,
+    ...modes.flatMap((mode) => [
+      cell(throughputOf(measured, mode, row), 'per second'),
+      cell(cpuOf(measured, mode, row), 'us'),
+    ]),
+  ]);
+}
+
+function peersText({ machine }: Measured): string {
+  return REDIS_PEERS.map(({ title, program }) => `${title} ${machine.peers[program]}`).join(' and ');
+}
+
+function readmeTableOf(measured: Measured): string {
+  const shown = ONE_NODE_ROWS.filter(({ isInReadme }) => isInReadme);
+  const [empty, filled] = [MEMORY_IDS.empty, MEMORY_IDS.filled].map((id) => figureOf(measured, id));
+  return `Ratios to the better of ${peersText(measured)}, on ${countText(measured.machine.cores, 'core')} shared with the client.
+More throughput is better, and less CPU time per request. ${measured.note ?? ''}
+
+${markdownTable([ONE_NODE_HEAD, ...rowsOf(measured, shown, ['plain', 'log'], ratioCell)])}
+
+The process takes ${mebibytes(empty?.ours)} when empty and ${mebibytes(filled?.ours)} with ${countText(measured.keys, 'key')}, against ${mebibytes(empty?.theirs)} and ${mebibytes(filled?.theirs)}.
+[All figures, and the method](docs/performance.md).
+`.replace(/ +$/gm, '');
+}
+
+function memoryTable(measured: Measured): string {
+  const states = [
+    ['empty', MEMORY_IDS.empty],
+    [`${countText(measured.keys, 'key')} of 16 B with values of 64 B`, MEMORY_IDS.filled],
+  ] as const;
+  const rows = states.map(([title, id]) => {
+    const figure = figureOf(measured, id);
+    return [title, mebibytes(figure?.ours), mebibytes(figure?.theirs), `**${ratioCell(figure, 'bytes')}**`];
+  });
+  return markdownTable([['', 'ringshard', 'the better peer', 'ratio'], ...rows]);
+}
+
+function pageOf(measured: Measured): string {
+  const { date, commit, machine, rounds, requests, note } = measured;
+  return `# Performance
+
+<!-- Written by \`npm run bench:figures\` from bench/figures/measured.json. Change bench/figures, not this file. -->
+
+Each ratio is ringshard's figure divided by that of Redis or Valkey, whichever is better at that figure in the same run.
+Above 1x is better for throughput. Below 1x is better for CPU time and memory.
+
+![${CHART_TITLE}](performance.svg)
+
+The bars are medians, and the lines span the rounds.
+
+## One node
+
+ringshard's own requests a second and CPU time per request are in brackets. With a log, all servers run with
+\`appendonly yes\` and \`appendfsync everysec\`.
+
+${markdownTable([ONE_NODE_HEAD, ...rowsOf(measured, ONE_NODE_ROWS, ['plain', 'log'], fullCell)])}
+
+The script of EVALSHA has a GET and a SET, and the transaction five of each. Either counts as one request.
+
+## Three nodes
+
+The clients talk to the leader, which answers when two of the three nodes have synced the write. The peer is a *single*
+server with \`appendfsync always\`, so these ratios show the price of replication. CPU time is that of all three nodes,
+which share the machine's cores and disk.
+
+${markdownTable([['', 'throughput', 'CPU time'], ...rowsOf(measured, CLUSTER_ROWS, ['cluster'], fullCell)])}
+
+## Memory
+
+Resident memory of the whole process, without a log. ringshard's includes Node.js.
+
+${memoryTable(measured)}
+
+## Method
+
+| | |
+| --- | --- |
+| measured | ${date}, commit ${commit}${note === undefined ? '' : `. ${note}`} |
+| machine | ${machine.cpu}, ${countText(machine.cores, 'core')}, ${machine.memoryGib} GiB; ${machine.system} |
+| ringshard | ${machine.ringshard} with one shard, on Node.js ${machine.node} |
+| peers | ${peersText(measured)}, without snapshots and otherwise with their defaults |
+| length | ${countText(rounds, 'round')} after one to warm up, each with up to ${formatNumber(requests)} requests for a figure |
+
+The servers and one client process run on the same machine, over loopback. Within a round the servers take turns in
+short slices, so that changes in the machine's speed hit all alike. A ratio is the median of the rounds' ratios.
+Each connection waits for its replies before it sends more, and every reply is checked. Requests go to ${formatNumber(KEYS)} random
+keys with values of 64 B, or to ${formatNumber(LARGE_DATA.keys)} with large values.
+
+Without a pipeline the client is often the limit, and CPU time then says more than throughput. It counts all threads of
+a server, but not the process that a peer forks to rewrite its log.
+
+\`npm run bench:figures\` repeats the run in a checkout. To measure your own workload, use [the load generator](guide/load.md).
+`;
+}

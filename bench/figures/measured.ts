@@ -1,0 +1,52 @@
+/** The stored result of a run, from which all documents with figures are made. */
+import { bestPeer, ratioOf } from '../support/comparison.js';
+import type { Machine } from '../support/machine.js';
+import type { Metric } from '../support/metrics.js';
+import { type Spread, spreadOf } from '../support/statistics.js';
+import { BASELINE, OURS } from '../types/context.js';
+import { caseOf, type Mode, type Row } from './rows.js';
+
+/** bench/figures/measured.json */
+export interface Measured {
+  /** As YYYY-MM-DD. */
+  readonly date: string;
+  readonly commit: string;
+  readonly machine: Machine;
+  readonly rounds: number;
+  readonly requests: number;
+  /** The keys of the figure of memory. */
+  readonly keys: number;
+  readonly note?: string | undefined;
+  readonly metrics: readonly Metric[];
+}
+
+/** Without the other build's samples, and with no more digits than a measurement can mean. */
+export function toStore(metric: Metric): Metric {
+  const samples = Object.entries(metric.samples)
+    .filter(([server]) => server !== BASELINE)
+    .map(([server, values]) => [server, values.map((value) => value && Number(value.toPrecision(4)))]);
+  return { ...metric, samples: Object.fromEntries(samples) };
+}
+
+export interface Figure {
+  /** Of the rounds' ratios to the better peer. */
+  readonly ratio: Spread;
+  /** The medians of ringshard and of that peer. */
+  readonly ours: number;
+  readonly theirs: number;
+}
+
+/** Undefined if it was not measured. */
+export function figureOf({ metrics }: Measured, id: string): Figure | undefined {
+  const metric = metrics.find((one) => one.id === id);
+  if (metric === undefined) return undefined;
+  const median = (server = '') => spreadOf(metric.samples[server] ?? [])?.median;
+  const [ratio, ours, theirs] = [ratioOf(metric, OURS), median(OURS), median(bestPeer(metric)?.name)];
+  return ratio && ours !== undefined && theirs !== undefined ? { ratio, ours, theirs } : undefined;
+}
+
+export const throughputOf = (measured: Measured, mode: Mode, row: Row): Figure | undefined =>
+  figureOf(measured, `${caseOf(mode, row)}/per-second`);
+
+export const cpuOf = (measured: Measured, mode: Mode, row: Row): Figure | undefined =>
+  figureOf(measured, `${caseOf(mode, row)}/cpu`);

@@ -1,0 +1,42 @@
+/** The published figures are those that bench:figures has stored. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { documentsOf } from '../../bench/figures/documents.js';
+import { type Measured, toStore } from '../../bench/figures/measured.js';
+import type { Metric } from '../../bench/support/metrics.js';
+
+const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+const measured: Measured = JSON.parse(read('bench/figures/measured.json'));
+
+it.each(Object.entries(documentsOf(measured, read('README.md'))))(
+  '%s is what `npm run bench:figures -- --stored` writes',
+  (path, text) => expect(read(path)).toBe(text),
+);
+
+const metric = (id: string, unit: Metric['unit'], samples: Metric['samples']): Metric => {
+  return { id, unit, samples, group: '', label: '', bounded: [] };
+};
+
+it('shows the median of the ratios to the peer that is better at each figure', () => {
+  const metrics = [
+    metric('log/SET-p1/per-second', 'per second', {
+      redis: [90, 90, 90],
+      valkey: [100, 200, 400],
+      ringshard: [50, 150, 100],
+    }),
+    metric('log/SET-p1/cpu', 'us', { redis: [2, 2, 2], valkey: [3, 3, 3], ringshard: [5, 6, 9] }),
+  ];
+  const readme = 'Before.\n<!-- figures -->\nold\n<!-- /figures -->\nAfter.\n';
+  const documents = documentsOf({ ...measured, metrics }, readme);
+  expect(documents['docs/performance.md']).toContain(
+    '| SET, 50 clients |  |  | **0.50x** (100/s) | **3.00x** (6 us) |',
+  );
+  expect(documents['docs/performance.svg']).toContain('>0.50x<');
+  expect(documents['README.md']).toContain('| SET, 50 clients |  |  | 0.50x | 3.00x |');
+  expect(documents['README.md']).toMatch(/^Before\.\n<!-- figures -->\nRatios .*\.\n<!-- \/figures -->\nAfter\.\n$/s);
+});
+
+it("stores no other build's samples", () => {
+  const samples = { redis: [1.23456], baseline: [2], ringshard: [3] };
+  expect(toStore(metric('a', 'us', samples)).samples).toEqual({ redis: [1.235], ringshard: [3] });
+});
