@@ -1,4 +1,4 @@
-# docs/containers.md says how to run this image.
+# docs/operate/containers.md says how to run this image.
 ARG NODE_IMAGE=node:22-slim
 
 FROM ${NODE_IMAGE} AS build

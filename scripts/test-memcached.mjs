@@ -1,7 +1,7 @@
 /**
  * Runs memcached's own Perl tests (t/*.t) against ringshard. Each test starts its servers through
  * memcached-stand-in.mjs. MEMCACHED_SUITE is memcached's source folder, by default `memcached-1*` in the working
- * directory (apt-get source memcached). The results are in docs/test-suites.md.
+ * directory (apt-get source memcached). The results are in docs/contribute/test-suites.md.
  *
  *   npm run test:memcached -- [--all] [--verbose] [test ...]
  *

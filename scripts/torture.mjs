@@ -1,6 +1,6 @@
 /**
  * Injects faults into a real cluster (test/torture) until the time is up, and checks the clients' histories. Stops at
- * the first violation and prints the seed, the server logs and the faults. See docs/torture.md.
+ * the first violation and prints the seed, the server logs and the faults. See docs/contribute/fault-tests.md.
  *
  *   npm run torture -- [--minutes 5] [--seed N] [--rounds N] [--nodes 1|3|5] [--groups 1] [--clients 6]
  *     [--fault-seconds 4] [--churn] [--leaderless] [--scripts]

@@ -1,4 +1,4 @@
-# docs/containers.md explains these files.
+# docs/operate/containers.md explains these files.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,6 +1,6 @@
 /**
- * The layers of the source tree, lowest first (docs/architecture.md). Within each folder, an entry may import only
- * entries before it. Type imports count too.
+ * The layers of the source tree, lowest first (docs/internals/architecture.md). Within each folder, an entry may import
+ * only entries before it. Type imports count too.
  */
 export const LAYERS = {
   src: `

@@ -1,4 +1,4 @@
-/** Accounts for each test in the output of Redis's suite, and formats the tables of docs/test-suites.md. */
+/** Accounts for each test in the output of Redis's suite, and formats the counts and the lists by reason. */
 
 /** As in the suite, a leading slash makes a regular expression. */
 function matches(pattern, name) {

@@ -47,7 +47,7 @@ function mark(text, pattern, reason) {
   return text.replace(new RegExp(`^(?![ \\t]*})(?=.*?(?:${pattern}))`, 'gm'), `note_patch ${reason}\n`);
 }
 
-/** Applies a unit's settings (docs/test-suites.md) to its source. */
+/** Applies a unit's settings (docs/contribute/test-suites.md) to its source. */
 export function adapt(suite, unit, { external = false, until, close = '', patch = {} }) {
   const file = join(suite, 'tests', `${unit}.tcl`);
   let text = readFileSync(file, 'latin1');

@@ -1,4 +1,4 @@
-/** The commands that matter to blocked clients (docs/blocking.md). */
+/** The commands that matter to blocked clients (docs/internals/architecture.md). */
 import { COMMANDS, type Command } from './table.js';
 
 const WAITED_GROUPS: readonly string[] = ['list', 'sorted-set', 'geo', 'stream'];

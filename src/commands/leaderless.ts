@@ -1,4 +1,6 @@
-/** The commands that the leaderless database refuses (docs/paxos.md). Arguments exclude the command's names. */
+/**
+ * The commands that the leaderless database refuses (docs/guide/leaderless.md). Arguments exclude the command's names.
+ */
 import { latin1 } from './ascii.js';
 import { blocks } from './blocking.js';
 import { eachKey, isWord, spanOf, type Word } from './find-keys.js';

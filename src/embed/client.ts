@@ -34,7 +34,7 @@ export class Client extends KeyMethods {
     this.#transport = transport;
   }
 
-  /** Takes the lock `key` for a lease. Null if another owner still has it after `wait`. See docs/locks.md. */
+  /** Takes the lock `key` for a lease. Null if another owner still has it after `wait`. See docs/guide/locks.md. */
   lock(key: Key, options: LockOptions): Promise<Lock | null> {
     return Lock.acquire(this, key, options);
   }

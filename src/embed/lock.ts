@@ -1,6 +1,6 @@
 /**
- * A lock with a lease and a fencing token (docs/locks.md). It is one hash: `owner` expires with the lease, and `token`
- * is never deleted. Each step is a script over that key, so it also works in the leaderless database.
+ * A lock with a lease and a fencing token (docs/guide/locks.md). It is one hash: `owner` expires with the lease, and
+ * `token` is never deleted. Each step is a script over that key, so it also works in the leaderless database.
  */
 import { randomUUID } from 'node:crypto';
 import { performance } from 'node:perf_hooks';

@@ -54,7 +54,7 @@ export class UnknownCommands {
   #unsupportedHint(name: string): string {
     const topic = absentTopic(name);
     if (topic === undefined) return '';
-    const missing = `ringshard has no ${topic}: see docs/protocol.md`;
+    const missing = `ringshard has no ${topic}: see docs/reference/differences.md`;
     const shown = name.toUpperCase().replace('|', ' ');
     if (!this.#warned.has(shown) && this.#warned.size < WARNED_MAX) {
       this.#warned.add(shown);

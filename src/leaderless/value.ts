@@ -1,5 +1,5 @@
 /**
- * A key's value as a register holds it. This is a stored format (docs/registers.md); numbers are little endian.
+ * A key's value as a register holds it. This is a stored format (docs/internals/storage.md); numbers are little endian.
  *
  *   u8 tag | the key's expiry in ms: nothing, u48 or i64 | a string's bytes, or a DUMP payload without its checksum
  */

@@ -1,4 +1,6 @@
-/** Lua 5.1, compiled to JavaScript: what a host uses (docs/lua.md). Libraries import from runtime/ directly. */
+/**
+ * Lua 5.1, compiled to JavaScript: what a host uses (docs/internals/lua.md). Libraries import from runtime/ directly.
+ */
 export { baseLibrary, tostring } from './base/library.js';
 export { type Chunk, compile } from './compile.js';
 export * from './runtime/arguments.js';

@@ -1,6 +1,6 @@
 /**
- * A guest has no port of its own (docs/guests.md). Its peer address is its host's, followed by its group:
- * `10.0.0.1:16379/b7cb3f53`. So the Raft membership says which members are guests. This is stored format.
+ * A guest has no port of its own (docs/internals/partitioning.md). Its peer address is its host's, followed by its
+ * group: `10.0.0.1:16379/b7cb3f53`. So the Raft membership says which members are guests. This is stored format.
  */
 
 const GUEST = /\/([0-9a-f]{8})$/;

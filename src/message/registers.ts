@@ -1,6 +1,6 @@
 /**
- * Messages about the leaderless database between the main thread and the consensus thread (docs/paxos.md). Strings
- * have one byte per character.
+ * Messages about the leaderless database between the main thread and the consensus thread (docs/internals/paxos.md).
+ * Strings have one byte per character.
  */
 import type { PaxosCounters } from '../paxos/counters.js';
 

@@ -1,4 +1,7 @@
-/** A node's part in a partitioned cluster (docs/partitioning.md). It is idle while the cluster is not partitioned. */
+/**
+ * A node's part in a partitioned cluster (docs/internals/partitioning.md). It is idle while the cluster is not
+ * partitioned.
+ */
 import type { HostPort } from '../message/client-address.js';
 import type { ConsensusStatus } from '../message/consensus.js';
 import type { PeerQuestions } from '../replication/peers/peer-questions.js';

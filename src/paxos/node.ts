@@ -1,6 +1,6 @@
 /**
- * A node of CASPaxos (docs/paxos.md): acceptor, proposer, and the upkeep of both. It has no clock, disk or network of
- * its own. After any input, after a sync of the store, and at `dueAt`, the host calls work().
+ * A node of CASPaxos (docs/internals/paxos.md): acceptor, proposer, and the upkeep of both. It has no clock, disk or
+ * network of its own. After any input, after a sync of the store, and at `dueAt`, the host calls work().
  */
 import { Acceptor } from './acceptor.js';
 import type { Task } from './batch.js';

@@ -1,4 +1,4 @@
-/** What the Paxos core needs from its host (docs/paxos.md). Keys have one byte per character. */
+/** What the Paxos core needs from its host (docs/internals/paxos.md). Keys have one byte per character. */
 
 /** A register's value, opaque to the core and never modified. Undefined: the key does not exist. */
 export type Value = Uint8Array | undefined;

@@ -6,7 +6,7 @@
  * After a failed log write the node must not continue: call restart() once the log has been reloaded. State that was
  * only in memory was never acknowledged.
  *
- * Section numbers in this folder refer to Ongaro's Raft dissertation (docs/raft.md).
+ * Section numbers in this folder refer to Ongaro's Raft dissertation (docs/internals/raft.md).
  */
 import { proposeChange, proposeLeave, proposeWriteQuorum, takeOver } from './change.js';
 import { Collector } from './collect.js';

@@ -22,8 +22,8 @@ export class Progress {
   /** The node's log durably matches the leader's up to this index. */
   match = 0;
   /**
-   * The connection has broken since `match` was confirmed. A node that acknowledges before it syncs (docs/log.md) may
-   * have lost entries in a power failure.
+   * The connection has broken since `match` was confirmed. A node that acknowledges before it syncs
+   * (docs/operate/durability.md) may have lost entries in a power failure.
    */
   isDoubtful = false;
   /** The next index to send, above `match`. In state replicate, the entries in between are in flight. */

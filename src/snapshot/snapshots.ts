@@ -1,6 +1,6 @@
 /**
- * The main thread's entry point for all saving and loading (docs/snapshots.md). A snapshot is an RDB file: either the
- * saved file (`dbfilename`) or one of the log's snapshots. Both kinds use the same code.
+ * The main thread's entry point for all saving and loading (docs/internals/storage.md). A snapshot is an RDB file:
+ * either the saved file (`dbfilename`) or one of the log's snapshots. Both kinds use the same code.
  *
  *              thread      file
  *   Triggers   main        save/saves.ts            SAVE, BGSAVE, save points, shutdown
@@ -352,6 +352,7 @@ function sum<T>(all: readonly T[], of: (each: T) => number): number {
 /** Warns if a loaded file had duplicate keys. The shards hold each key only once. */
 export function warnOfDuplicates(log: Pick<Logger, 'warning'>, { path, duplicates }: LoadedSnapshot): void {
   if (duplicates === 0) return;
-  const message = 'Keys were in a file twice: each is there once now, but maybe with an old value (docs/operations.md)';
+  const message =
+    'Keys were in a file twice: each is there once now, but maybe with an old value (docs/operate/upgrades.md)';
   log.warning(message, { file: path, keys: duplicates });
 }

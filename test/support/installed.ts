@@ -1,4 +1,7 @@
-/** Finds the programs that tests and benchmarks compare ringshard with. docs/development.md says how to get them. */
+/**
+ * Finds the programs that tests and benchmarks compare ringshard with. docs/contribute/development.md says how to get
+ * them.
+ */
 import { spawnSync } from 'node:child_process';
 import { basename, resolve } from 'node:path';
 

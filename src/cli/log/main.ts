@@ -1,6 +1,7 @@
 /**
  * `ringshard log show` lists the writes in a stopped node's log, and `ringshard log skip` takes out those of an entry
- * that no start gets past (docs/log.md). Exit codes: 0 success, 1 the log or entry is unsuitable, 2 usage error.
+ * that no start gets past (docs/operate/repair.md). Exit codes: 0 success, 1 the log or entry is unsuitable, 2 usage
+ * error.
  */
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
 import { readEntryHead } from '../../message/log-entry.js';

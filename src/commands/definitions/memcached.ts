@@ -1,7 +1,7 @@
 /**
  * The internal commands that memcached requests are framed as (engine/layout/memcached.ts). Several memcached commands
  * may share one. Arity is not checked, because the framer builds the frames. `needs` is the Redis command whose ACL
- * permission applies (docs/protocol.md).
+ * permission applies (docs/reference/memcached.md).
  */
 import type { InternalSpec } from '../spec.js';
 

@@ -1,4 +1,4 @@
-/** Options for the leaderless database (docs/paxos.md). */
+/** Options for the leaderless database (docs/guide/leaderless.md). */
 
 import { DATABASES_MAX } from '../../engine/layout/placement.js';
 import { integer, memory } from '../types/number.js';

@@ -73,7 +73,8 @@ export class ConfiguredQuorum {
       this.#warn(`the cluster has chosen ${chosen || 'a majority'}; 'ringshard cluster quorum' changes that`);
     } else if (role === 'leader') {
       if (level() >= GROUPS_LEVEL) raft.changeWriteQuorum(size);
-      else if (isLevelKnown) this.#warn(`it needs feature level ${GROUPS_LEVEL}: upgrade all nodes (docs/upgrades.md)`);
+      else if (isLevelKnown)
+        this.#warn(`it needs feature level ${GROUPS_LEVEL}: upgrade all nodes (docs/operate/upgrades.md)`);
     }
   }
 

@@ -1,7 +1,7 @@
 /**
- * Log compaction (docs/snapshots.md): the driver's entry point to this folder. Snapshots are taken in taking.ts, loaded
- * in restoring.ts and transferred in sender.ts, receiver.ts and rescue.ts. comparing.ts checks that replicas agree.
- * jobs.ts requests the main thread's part of all this.
+ * Log compaction (docs/internals/storage.md): the driver's entry point to this folder. Snapshots are taken in
+ * taking.ts, loaded in restoring.ts and transferred in sender.ts, receiver.ts and rescue.ts. comparing.ts checks that
+ * replicas agree. jobs.ts requests the main thread's part of all this.
  */
 import type { SnapshotProgress, SnapshotStatus } from '../../message/consensus.js';
 import type { NodeId, SnapshotMeta } from '../../raft/entry.js';

@@ -1,6 +1,7 @@
 /**
- * Accounts for the disk space of the log and its snapshots (docs/log.md, "Disk space"). The next snapshot's size is held
- * in reserve, since only a snapshot makes the log shorter. taking.ts acts on what is found here.
+ * Accounts for the disk space of the log and its snapshots (docs/operate/durability.md, "Disk space"). The next
+ * snapshot's size is held in reserve, since only a snapshot makes the log shorter. taking.ts acts on what is found
+ * here.
  */
 import { freeBytesOf, SEGMENT_MIN } from '../log/segment-sizes.js';
 import type { CompactionParts } from './parts.js';

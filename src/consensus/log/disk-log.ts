@@ -1,6 +1,6 @@
 /**
- * The durable Raft log (docs/log.md). Appends go on to appender.ts. All I/O goes through a Disk, and there are no
- * timers: for `everysec` the caller runs flush() every second.
+ * The durable Raft log (docs/internals/storage.md). Appends go on to appender.ts. All I/O goes through a Disk, and
+ * there are no timers: for `everysec` the caller runs flush() every second.
  *
  * The view may be ahead of what is synced, so callers must not rely on an append before it completes. After a failure,
  * appends are rejected until tryResume() has rolled the log back to its synced state.

@@ -1,5 +1,5 @@
 /**
- * Replays the log at startup and decides what can be trusted (docs/log.md has the rules for operators).
+ * Replays the log at startup and decides what can be trusted (docs/internals/storage.md has the rules).
  *
  * - Any file other than segments and the spare is foreign. A gap in the sequence is a missing segment.
  * - Every segment but the last was synced before the next was named, so all its records must be intact up to the

@@ -1,7 +1,7 @@
 /**
- * The TCP transport between nodes (docs/peers.md). Each node dials every other and sends only on the connections it
- * dialled. So nodes need not agree on who dials, each direction fails and recovers independently, and "connected" means
- * "can send". Received messages go to consensus/peer-messages.ts.
+ * The TCP transport between nodes (docs/internals/peers.md). Each node dials every other and sends only on the
+ * connections it dialled. So nodes need not agree on who dials, each direction fails and recovers independently, and
+ * "connected" means "can send". Received messages go to consensus/peer-messages.ts.
  */
 import type { Server } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';

@@ -1,6 +1,6 @@
 /**
- * Bins in a partitioned cluster (docs/partitioning.md). Database 0 has a bin for each BIN_SLOTS slots. Every other
- * database is one bin, numbered SLOT_BINS - 1 + database.
+ * Bins in a partitioned cluster (docs/internals/partitioning.md). Database 0 has a bin for each BIN_SLOTS slots. Every
+ * other database is one bin, numbered SLOT_BINS - 1 + database.
  *
  * Compiled by `tsc` and by `asc`.
  */

@@ -1,6 +1,6 @@
 /**
- * How keys travel between groups (docs/moving-keys.md). A chunk is a sequence of snapshot records (snapshot.ts) with
- * inline values and wall-clock times:
+ * How keys travel between groups (docs/internals/partitioning.md). A chunk is a sequence of snapshot records
+ * (snapshot.ts) with inline values and wall-clock times:
  *
  *   type                        value
  *   0                           none: the key is gone

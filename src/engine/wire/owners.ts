@@ -1,6 +1,6 @@
 /**
- * In a partitioned cluster, checks which group owns a request's keys (docs/routing.md). A request for another group is
- * forwarded (forward.ts). The acceptor gets all that is not that simple (partition/routing).
+ * In a partitioned cluster, checks which group owns a request's keys (docs/reference/clusters.md). A request for
+ * another group is forwarded (forward.ts). The acceptor gets all that is not that simple (partition/routing).
  */
 import { COPY, MOVE } from "../generated/commands";
 import { FRAME_ARGC, FRAME_COMMAND } from "../layout/batch";

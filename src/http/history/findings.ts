@@ -1,4 +1,4 @@
-/** The rules behind the dashboard's answer to "is it well?". docs/dashboard.md lists them. */
+/** The rules behind the dashboard's answer to "is it well?". docs/operate/monitoring.md lists them. */
 import type { InfoParts } from '../../handlers/info/index.js';
 import { statusOf } from '../health.js';
 import type { Finding } from './incidents.js';

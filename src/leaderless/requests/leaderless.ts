@@ -1,6 +1,6 @@
 /**
- * The main thread's side of the leaderless database (docs/paxos.md). Its keys are registers on the consensus thread, to
- * which this file posts requests. Without a log there is no such thread, and the shards keep the keys.
+ * The main thread's side of the leaderless database (docs/guide/leaderless.md). Its keys are registers on the consensus
+ * thread, to which this file posts requests. Without a log there is no such thread, and the shards keep the keys.
  */
 
 import type { Environment } from '../../acceptor/environment.js';

@@ -1,4 +1,4 @@
-/** The keys of this node by bin (docs/moving-keys.md). The work for each key is in engine/bins. */
+/** The keys of this node by bin (docs/internals/partitioning.md). The work for each key is in engine/bins. */
 
 import { setTimeout as after } from 'node:timers/promises';
 import type { TrackingParts } from '../../clients/tracking/parts.js';

@@ -1,4 +1,4 @@
-/** How nodes come and go, and bins follow them (docs/scaling.md). partition/plan decides; this folder acts. */
+/** How nodes come and go, and bins follow them (docs/operate/scaling.md). partition/plan decides; this folder acts. */
 import { setTimeout as after } from 'node:timers/promises';
 import type { GroupId } from '../protocol/map.js';
 import { Balancing } from './balancing.js';

@@ -1,6 +1,6 @@
 /**
- * Decides when to move bins, and between which groups (docs/scaling.md). Every leader keeps one up to date, so that
- * any can take over as coordinator.
+ * Decides when to move bins, and between which groups (docs/operate/scaling.md). Every leader keeps one up to date, so
+ * that any can take over as coordinator.
  */
 import { isGuest } from '../../message/guest-address.js';
 import type { GroupId } from '../protocol/map.js';

@@ -1,4 +1,4 @@
-/** How a node's groups divide its `maxmemory` (docs/guests.md). */
+/** How a node's groups divide its `maxmemory` (docs/internals/partitioning.md). */
 import type { GroupId } from '../protocol/map.js';
 import { lists, type View } from './view.js';
 

@@ -1,6 +1,6 @@
 /**
- * Which node sits in which group (docs/guests.md). Up to `replicas` nodes are residents of one group. With more, each
- * node is the only resident of its own group, and a guest in `replicas - 1` others.
+ * Which node sits in which group (docs/internals/partitioning.md). Up to `replicas` nodes are residents of one group.
+ * With more, each node is the only resident of its own group, and a guest in `replicas - 1` others.
  */
 import { isGuest } from '../../message/guest-address.js';
 import type { GroupId } from '../protocol/map.js';

@@ -1,7 +1,7 @@
 /**
- * Runs a group's outgoing moves on its leader (docs/partitioning.md). A move is never resumed: after any failure, or on a
- * new leader, it is rolled back unless the target has accepted it. A deposed leader may go on without harm, because the
- * two logs check each step (changes.ts).
+ * Runs a group's outgoing moves on its leader (docs/internals/partitioning.md). A move is never resumed: after any
+ * failure, or on a new leader, it is rolled back unless the target has accepted it. A deposed leader may go on without
+ * harm, because the two logs check each step (changes.ts).
  */
 import { CANCELLED } from './changes.js';
 import { Copy } from './copy.js';

@@ -1,6 +1,6 @@
 /**
- * Takes each request with keys to the group that owns them (docs/routing.md). The framer stages or forwards most
- * requests by itself (route-table.ts, forwarder.ts). For the others, the acceptor asks here before it runs them.
+ * Takes each request with keys to the group that owns them (docs/reference/clusters.md). The framer stages or forwards
+ * most requests by itself (route-table.ts, forwarder.ts). For the others, the acceptor asks here before it runs them.
  */
 
 import type { Connection } from '../../acceptor/connection/connection.js';

@@ -1,6 +1,6 @@
 /**
- * Starts and ends a node's guests (docs/guests.md). The map says which there are to be. Those on disk start without it,
- * because after a restart of all nodes no group has a quorum without its guests.
+ * Starts and ends a node's guests (docs/internals/partitioning.md). The map says which there are to be. Those on disk
+ * start without it, because after a restart of all nodes no group has a quorum without its guests.
  */
 import type { User } from '../../acceptor/acl/user.js';
 import type { Connection } from '../../acceptor/connection/connection.js';

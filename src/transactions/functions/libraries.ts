@@ -1,6 +1,6 @@
 /**
- * The server's function libraries (docs/functions.md). They are data: snapshots contain them, and with a log only its
- * entries change them. Every change takes effect in one step, or not at all.
+ * The server's function libraries (docs/guide/scripts.md). They are data: snapshots contain them, and with a log only
+ * its entries change them. Every change takes effect in one step, or not at all.
  */
 
 import { SerialQueue } from '../../acceptor/scheduling/serial-queue.js';

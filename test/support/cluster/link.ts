@@ -1,6 +1,6 @@
 /**
  * A TCP proxy from one node to another that can be slowed, stalled or broken. A node sends only on connections that it
- * opened (docs/peers.md), so a link carries the messages of `from`, and only acknowledgements flow back.
+ * opened (docs/internals/peers.md), so a link carries the messages of `from`, and only acknowledgements flow back.
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';

@@ -17,7 +17,7 @@ const LEVELS = [
   { level: 8, last: 'xidmprecord', digest: '500a27cdc17af385' },
 ];
 
-it('a released level keeps its commands: open a new level for new ones (docs/adding-a-command.md)', () => {
+it('a released level keeps its commands: open a new level for new ones (docs/contribute/adding-a-command.md)', () => {
   const levels = Array.from({ length: NEWEST_LEVEL }, (_, i) => {
     const names = NUMBERED.slice(0, lastCommandOf(i + 1));
     const digest = createHash('sha256').update(names.join(' ')).digest('hex').slice(0, 16);

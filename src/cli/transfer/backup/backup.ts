@@ -1,6 +1,6 @@
 /**
- * `ringshard backup` (docs/backups.md) downloads a snapshot of each group. Bins may move meanwhile, so each snapshot
- * says which it has, and groups are asked again until every bin is in one.
+ * `ringshard backup` (docs/operate/backups.md) downloads a snapshot of each group. Bins may move meanwhile, so each
+ * snapshot says which it has, and groups are asked again until every bin is in one.
  */
 import { readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';

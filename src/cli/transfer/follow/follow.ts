@@ -1,5 +1,6 @@
 /**
- * `ringshard import --follow` (docs/moving-in.md) is a replica of the source and a client of the destination:
+ * `ringshard import --follow` (docs/guide/coming-from-redis.md) is a replica of the source and a client of the
+ * destination:
  *
  *   primary-link.ts ─┬─► snapshot-file.ts ─┬─► postpone.ts ─► destination.ts        driven by follower.ts
  *                    └─► stream.ts ────────┘

@@ -1,5 +1,5 @@
 /**
- * The files of an acceptor's registers (docs/registers.md). Numbers are little endian.
+ * The files of an acceptor's registers (docs/internals/storage.md). Numbers are little endian.
  *
  *   segment   header | batch ... | zeros
  *   header    "RINGSREG" | u32 version | u32 salt | u48 sequence | u16 0 | u32 size of the file | u32 CRC32
@@ -49,7 +49,7 @@ export function sequenceOf(name: string): number {
 
 export function damaged(where: string, what: string): LogError {
   const advice =
-    'Do not remove single files: the node would forget its promises. See "Damaged files" in docs/registers.md';
+    'Do not remove single files: the node would forget its promises. See "Damaged files" in docs/operate/repair.md';
   return new LogError('damaged', `${where}: ${what}. ${advice}`);
 }
 

@@ -1,5 +1,5 @@
 /**
- * An acceptor's Store: the registers in memory, and every change on the disk (docs/registers.md).
+ * An acceptor's Store: the registers in memory, and every change on the disk (docs/internals/storage.md).
  *
  * Compaction appends all live registers to the ordinary stream of changes, a few at a time. A copy has the value that
  * the changes before it give, so every prefix of the stream stays valid. Then the older segments go.

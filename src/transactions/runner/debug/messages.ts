@@ -1,5 +1,5 @@
 /**
- * What the debugger on a script thread and its console on the acceptor exchange (docs/debugging-scripts.md).
+ * What the debugger on a script thread and its console on the acceptor exchange (docs/guide/scripts.md).
  *
  * A run can be aborted at any time. The next run gets to the same place by replaying the user's commands. In mode YES
  * that happens at every stop, so no shard or thread is blocked while the user thinks.
