@@ -1,8 +1,12 @@
 /**
- * Runs a call's command once, while its shards are locked.
+ * Runs a call's command once, while its shards are locked. It runs as a cross-shard command, even with one key.
  *
  * With a log, a write is proposed as an ordinary command, which replies null instead of waiting. So replicas know
- * nothing of waiters. A *probe*, a read-only run on this node, tells the timeout and spares the log futile attempts.
+ * nothing of waiters. A pop first gets a *probe*: a run on this node in an empty database, which only checks the
+ * arguments and yields the timeout. key-choice.ts then tells whether a key has something to take, which spares the log
+ * futile attempts. XREADGROUP is proposed first, and later probed in its own database.
+ *
+ * Next: `run` in acceptor/internal/locking/lock-scheduler.ts, or replication/log-lane.ts for a proposal.
  */
 
 import { NO_MEMORY } from '../acceptor/internal/internal-requests.js';

@@ -1,17 +1,17 @@
 /**
  * The entry to blocking commands. The whole way of a BLPOP:
  *
- *   1. The framer passes it to the acceptor, and so every write to a key that a client waits for
- *      (engine/wait/route.ts). handlers/blocking.ts makes a call.ts of it, and calls `start`.
+ *   1. The framer stops at it, as it does at a write to a key that a client waits for (engine/wait/route.ts).
+ *      handlers/blocking.ts makes it a *call* (call.ts), and passes that to `start`.
  *   2. The call joins the line of each of its keys (waited-keys.ts), and gets a lock round of their shards.
  *   3. In the round, call-order.ts gives it an *attempt*: one run of the command that does not wait (attempts.ts).
  *   4. If that finds nothing, the call sleeps (sleepers.ts) until its timeout, or until a shard *signals* that one of
- *      its keys has changed. The key's waiters then get their next attempts, longest waiter first.
+ *      its keys has changed (`signal`). The key's waiters then get their next attempts, longest waiter first.
  *   5. After the round, `#send` hands the answer back to the handler.
  *
  * With a log, an attempt that takes something is proposed like any write. Other nodes know nothing of the waiters.
  *
- * Next: call-order.ts.
+ * Next: acceptor/internal/locking/lock-scheduler.ts locks the shards and calls `useRound`, which runs call-order.ts.
  */
 
 import type { CommandQueue } from '../acceptor/connection/command-queue.js';

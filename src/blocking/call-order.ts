@@ -4,7 +4,7 @@
  * being served. A write is answered when the waiters that it has woken are served. With a log, waves.ts tells when that
  * is.
  *
- * Next: attempts.ts.
+ * Next: attempts.ts. `#conclude` then puts the call to sleep (sleepers.ts), or ends it for `#send` in blocking.ts.
  */
 
 import { performance } from 'node:perf_hooks';

@@ -22,15 +22,16 @@ type Parts = RequestParts & Pick<ClusterParts, 'replication'> & ClientParts & Bl
 type Conclude = (call: Call) => AcceptorReply | Promise<AcceptorReply>;
 
 /**
- * Goes on reading from the client, which shows a disconnect and costs less than pausing its socket. Not amid a pipeline
- * of logged pushes: after each read, its rest would have to serve the clients that have begun to wait meanwhile.
+ * Keeps reading the client's socket during the call: that detects a disconnect, and costs less than pausing it. The
+ * exception is a pipeline of pushes with a log. Each further read would make its remaining pushes count as later than
+ * the clients that have begun to wait meanwhile (`Connection.lastRead`), so they would have to become calls too.
  */
 function watch({ replication }: Parts, call: Call, mayHaveMore: boolean): void {
   call.isWatched = call.mayWait || !mayHaveMore || replication() === undefined;
   if (call.isWatched) call.sender.watch(true);
 }
 
-/** As an ordinary handler. */
+/** Runs a request as a call from an ordinary handler, for what `QuickCalls` does not take. */
 export async function runAsCall(context: CommandContext<Parts>): Promise<Answer> {
   const { server, client, connection, command } = context;
   const { acceptor, internal, blocking } = server;
@@ -48,7 +49,7 @@ export async function runAsCall(context: CommandContext<Parts>): Promise<Answer>
   return call.answer;
 }
 
-/** Without promises, for a short request that has passed the framer's checks and has none before it. */
+/** Starts calls without promises, for short requests that have passed the framer's checks and have none before them. */
 export class QuickCalls {
   readonly #server: Parts;
   readonly #conclude: Conclude;

@@ -147,7 +147,7 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     );
   }
 
-  /** Gives an acceptor command a fast path, which is tried before its handler. */
+  /** Gives an acceptor command a fast path, which is tried before its handler. server/wiring/index.ts sets them. */
   setQuick(name: string, take: QuickHandler): void {
     this.#quickHandlers[commandId(name)] = take;
   }

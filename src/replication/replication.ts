@@ -1,6 +1,7 @@
 /**
  * The acceptor's interface to the consensus thread. It wires up the log lane, local changes, eviction and broadcast,
- * and handles control messages. To follow a replicated write, start at log-lane.ts.
+ * and handles control messages. To follow a replicated write, start at log-lane.ts. Committed transactions and the
+ * writes of scripts go from `take` to transactions/logged/logged-units.ts.
  */
 
 import type { Environment } from '../acceptor/environment.js';

@@ -1,6 +1,7 @@
 /**
- * One client connection: its socket, open exchanges and pending input. Replies arrive from turn/reply-delivery.ts and
- * leave in request order, whichever lane each request took. gather.ts merges the replies of several shards.
+ * One client connection: its socket, open exchanges and pending input. Replies arrive from turn/reply-delivery.ts, or
+ * from other groups through `deliverRemote` in turn/dispatcher.ts. They leave in request order, whichever lane each
+ * request took. gather.ts merges the replies of several shards or groups.
  *
  * Next: output.ts.
  */

@@ -3,7 +3,7 @@
  * one read buffer (turn/read-window.ts), which is free again when the read callback returns. TLS clients first pass
  * through tls/handshaker.ts.
  *
- * Next: `received` in turn/framing.ts.
+ * Next: `received` in turn/framing.ts. A short read may first wait in turn/short-reads.ts.
  */
 import {
   type AddressInfo,

@@ -1,8 +1,10 @@
 /**
- * Requests that the acceptor answers itself, such as INFO, CLIENT and PUBLISH. Each runs after all earlier requests of
- * its connection have been answered, and later ones wait for it.
+ * Requests that the acceptor answers itself, such as INFO, PUBLISH, EVAL and BLPOP. Each runs after all earlier
+ * requests of its connection have been answered, and later ones wait for it. Only transactions and scripts on the fast
+ * path may follow each other without waiting (unit-replies.ts).
  *
- * Next: handlers/router.ts, which passes PUBLISH to pubsub/quick-publish.ts.
+ * Next: handlers/router.ts. Its `runQuickly` passes PUBLISH to pubsub/quick-publish.ts and EVAL to
+ * transactions/eval/quick.ts, its `startQuickly` passes BLPOP to handlers/blocking.ts, and `run` takes the rest.
  */
 
 import { feeds } from '../../commands/blocking.js';
@@ -47,8 +49,8 @@ export interface AcceptorCommands {
   /** Tries a fast path for the request at `frame`, and returns true if taken. Only units may be in flight. */
   runQuickly(connection: Connection, frame: number): boolean;
   /**
-   * Tries the fast path of blocking commands for a LOCAL_SPREAD request. If it returns true, it holds the connection
-   * until it has answered.
+   * Tries the fast path of blocking commands and writes to waited keys. The framer reports these as LOCAL_SPREAD, like
+   * multi-shard commands, even if they have one key. If this returns true, it holds the connection until the reply.
    */
   startQuickly(connection: Connection, frame: number, hasMore: boolean): boolean;
   /** Takes whole transactions from the start of the input. Returns where the rest begins. Only units may be in flight. */

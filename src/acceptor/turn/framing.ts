@@ -3,7 +3,8 @@
  * stages them by shard. This file handles its stops, and applies backpressure.
  *
  * Next: dispatcher.ts for staged requests (GET, SET), acceptor-requests.ts for those that the acceptor answers itself
- * (PUBLISH, INFO), large-requests.ts for those too large to stage.
+ * (PUBLISH, INFO, EVAL, BLPOP), large-requests.ts for those too large to stage, and partition/routing/forwarder.ts for
+ * those whose keys are in another group.
  */
 
 import { performance } from 'node:perf_hooks';

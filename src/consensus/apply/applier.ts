@@ -1,7 +1,9 @@
 /**
- * Applies committed entries in order. Batches go to the shards' commit rings (next: shard-commits.ts), and local
- * changes go to the acceptor. The applier does not wait for the shards unless too much is queued for one of them.
- * Batches that were written for other shards go through rerouter.ts first.
+ * Applies committed entries in order. Batches go to the shards' commit rings. The applier does not wait for the shards
+ * unless too much is queued for one of them. Batches that were written for other shards go through rerouter.ts first.
+ * Local changes, transactions and the writes of scripts go to the acceptor, and later entries wait for `localDone`.
+ *
+ * Next: shard-commits.ts for batches, and `take` in replication/replication.ts for the rest.
  */
 
 import { type Acceptors, applyAcceptors } from '../../message/acceptors.js';

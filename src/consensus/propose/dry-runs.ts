@@ -1,4 +1,8 @@
-/** Connects both sides of dry runs (own-window.ts, windows.ts) to the acceptor, to each other and to the peers. */
+/**
+ * Connects both sides of dry runs (own-window.ts, windows.ts) to the acceptor, to each other and to the peers.
+ *
+ * Next: own-window.ts for the acceptor's messages, which arrive through consensus/main-messages.ts.
+ */
 import type { FromConsensus, WindowAction } from '../../message/consensus.js';
 import { baseOf, isWrites } from '../../message/writes-entry.js';
 import type { NodeId } from '../../raft/entry.js';

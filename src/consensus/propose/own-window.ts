@@ -3,7 +3,8 @@
  * has become of that. One entry is in flight at a time. The entry after its base decides it, so it may be sent any number
  * of times.
  *
- * Next: windows.ts on the leader, and transactions/logged/dry-runs/queue.ts.
+ * Next: `offer` in windows.ts on the leader, through dry-runs.ts. Reports go back to `take` in
+ * transactions/logged/dry-runs/queue.ts.
  */
 import type { FromConsensus, WindowAction } from '../../message/consensus.js';
 import { baseOf } from '../../message/writes-entry.js';

@@ -1,6 +1,9 @@
 /**
  * The requests of one exchange for one group (engine/layout/routes.ts). Their replies become parts of the exchange, in
- * the format that shards use, and are gathered with theirs.
+ * the format that shards use, and are gathered with theirs. If the exchange has no other requests, as with a single
+ * GET, whole-bundle.ts skips that format.
+ *
+ * Next: `deliver` in forwarder.ts.
  */
 
 import type { Connection } from '../../acceptor/connection/connection.js';

@@ -4,6 +4,9 @@
  *
  * Forwarded replies are copies, which occupy memory until the client reads them. So a client has a window of requests
  * in flight, which follows the size of its replies.
+ *
+ * Next: relays.ts chooses the relay.ts that sends each bundle. Replies return to `deliver`, and go through
+ * `deliverRemote` in acceptor/turn/dispatcher.ts to the connection.
  */
 
 import { type Connection, memcachedError } from '../../acceptor/connection/connection.js';

@@ -3,7 +3,7 @@
  * is something to send, and keeps the requests in order if it has to reconnect. Replies come in the order of the
  * requests, so the first of `#sent` is always the one that is being answered.
  *
- * Next: the other node's framer. The replies go back through forwarded.ts.
+ * Next: the other node's framer. `#read` passes each reply to its `Forwarded`, usually a bundle (bundle.ts).
  */
 import type { Socket } from 'node:net';
 import type { Connection } from '../../acceptor/connection/connection.js';
@@ -11,7 +11,7 @@ import { Fifo } from '../../base/fifo.js';
 import type { Forwarded } from './forwarded.js';
 import { type ReplyEnds, replyEnds } from './reply-ends.js';
 
-/** A read is sent at most this often. */
+/** The most times that a read-only request is sent, if connections break before its reply. */
 const TRIES_MAX = 3;
 /** Others should not queue behind a reply of this size. */
 const LONG_REPLY = 4 * 1024 * 1024;

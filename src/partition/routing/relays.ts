@@ -1,6 +1,6 @@
 /**
- * This node's relays. Clients with the same database and protocol share one for each group. A request that may take
- * long gets one for itself.
+ * This node's relays (relay.ts): its connections that carry clients' requests to other groups. Clients with the same
+ * database, protocol and hop count share one for each group. A request that may take long gets one for itself.
  */
 import type { Socket } from 'node:net';
 import type { User } from '../../acceptor/acl/user.js';

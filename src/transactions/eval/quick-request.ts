@@ -1,4 +1,8 @@
-/** A script on the fast path (quick.ts): sends its reply and records its time. */
+/**
+ * A script on the fast path (quick.ts): submits it, sends its reply and records its time.
+ *
+ * Next: `submitScript` in eval.ts. The reply goes from `done` to acceptor/turn/unit-replies.ts.
+ */
 
 import { encodeReply } from '../../acceptor/connection/resp.js';
 import type { Environment } from '../../acceptor/environment.js';

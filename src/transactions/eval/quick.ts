@@ -5,8 +5,8 @@
  * A client's first script comes from the framer, to `handlerOf`. The next ones are offered to `takeScripts` before they
  * are framed (acceptor/turn/script-intake.ts), and run as a burst. What a burst does not answer takes the framer again.
  *
- * Next: `submitScript` in eval.ts. For a burst, scripts/script-burst.ts; with a log, logged/dry-runs/direct-burst.ts.
- * quick-request.ts sends the reply.
+ * Next: quick-request.ts, which calls `submitScript` in eval.ts and later sends the reply. A burst goes to
+ * scripts/script-burst.ts, or with a log to logged/dry-runs/direct-burst.ts.
  */
 
 import { refusalOf } from '../../acceptor/acl/check.js';

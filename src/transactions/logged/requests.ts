@@ -8,6 +8,7 @@
  *   'entry'      The unit is logged as it is, and every node runs it (unit-proposer.ts). For other transactions, and
  *                below feature level 8 for scripts too. With watches, a guard goes first (guards.ts).
  *
+ * Next: scripts/executor.ts for a read, otherwise the file named above.
  * A committed entry comes back through logged-units.ts to unit-applier.ts, which settles the unit.
  */
 

@@ -2,6 +2,8 @@
  * Runs one script on a session, on any thread (docs/guide/scripts.md). The caller begins the session, and commits it
  * after a result or rolls it back after an exception. This module loads the Lua compiler, so the server imports it
  * lazily.
+ *
+ * Next: calls.ts for each `redis.call`, then session/session.ts.
  */
 
 import { performance } from 'node:perf_hooks';

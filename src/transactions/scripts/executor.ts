@@ -7,6 +7,7 @@
  *   it takes long, or much memory      on a script thread (threaded-run.ts), with a long lock on its shards
  *
  * So a script never waits while it has changed something, and a client sees only its last run.
+ * With a log, a script that is tried as a read ends at its first write with WANTS_WRITE (logged/requests.ts).
  *
  * Next: script-unit.ts.
  */

@@ -1,6 +1,10 @@
 /**
- * One dry run: takes requests from the head of the queue, runs them in order under one journal, and rolls back. What they
- * have written becomes one entry. A single node commits and applies that within the same lock round. Otherwise it is proposed.
+ * One dry run: takes requests from the head of the queue, runs them in order under one journal, and rolls back. What
+ * they have written becomes one entry. A single node without `appendfsync always` usually commits and applies that
+ * within the same lock round (`#commitHere`). Otherwise it is proposed.
+ *
+ * Next: `runInJournal` in scripts/inline.ts runs a short script, and session/recording.ts collects its commands. The
+ * result goes to `ended` in queue.ts.
  */
 import { performance } from 'node:perf_hooks';
 import { runWork, settled, type Work } from '../../../acceptor/scheduling/work.js';

@@ -4,8 +4,9 @@
  * another entry takes its place, its requests run again, and later runs ask the leader for a *window*, in which it
  * appends nothing else, until they find the log quiet again.
  *
- * Next: dry-run.ts, then consensus/propose/own-window.ts. The committed entry comes back to `apply`, which replays its
- * writes (replay.ts) and answers the clients with the results of the dry run.
+ * Next: dry-run.ts, which calls `ended`. That posts the entry to consensus/propose/dry-runs.ts, with `tellWindow` in
+ * replication/replication.ts. The committed entry comes back to `apply`, which replays its writes (replay.ts) and
+ * answers the clients with the results of the dry run.
  */
 
 import type { Work } from '../../../acceptor/scheduling/work.js';

@@ -1,4 +1,7 @@
-/** Applies the segments of a committed entry of writes, with all shards locked. */
+/**
+ * Applies a committed entry of writes, with all shards locked. Its commands come in *segments*: consecutive frames
+ * with one database and protocol (message/writes-entry.ts).
+ */
 
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import type { Work } from '../../../acceptor/scheduling/work.js';
@@ -32,8 +35,8 @@ export function* avoidsHolds(execution: Execution, source: MemoryViews, from: nu
 }
 
 /**
- * Runs the segments between two byte offsets. Local segments, which only this node runs, use up no versions, so that
- * the writes get the same ones everywhere.
+ * Runs the segments between two byte offsets. Local segments hold a script's reads, which only this node runs. They use
+ * up no versions (CAS ids), so that the writes get the same ones everywhere.
  */
 export function* replay(session: Session, source: MemoryViews, from: number, to: number, sink: ReplySink): Steps<void> {
   for (let at = from, stepStart = from; at < to; ) {
