@@ -71,13 +71,20 @@ function readyText(config: Config, { listeners, httpAddresses, httpsAddresses }:
   const shards = `${config.shards} shard${config.shards === 1 ? '' : 's'}`;
   const memory = `maxmemory ${roughly(config.maxmemory)} (${config.maxmemoryPolicy})`;
   const [plain] = addresses;
-  const otherWay = socketPath === undefined ? `--tls -p ${tlsAddresses[0]?.port}` : `-s ${socketPath}`;
-  const client = `redis-cli ${plain === undefined ? otherWay : `-p ${plain.port}`}`;
+  const otherWay = socketPath === undefined ? `--tls ${cliTarget(tlsAddresses[0])}` : `-s ${socketPath}`;
+  const client = `redis-cli ${plain === undefined ? otherWay : cliTarget(plain)}`;
   return (
     `Ready to accept connections: ringshard ${VERSION} on ${where.join(' and ')}, ${shards}, ${memory}, ` +
     `dispatch ${config.dispatch}${webText('HTTP', httpAddresses)}${webText('HTTPS', httpsAddresses)}; ` +
     `${describePersistence(config)}; connect with: ${client}`
   );
+}
+
+/** The options with which redis-cli reaches an address. Without `-h` it connects to 127.0.0.1. */
+function cliTarget(address: Address | undefined): string {
+  const isDefault = address === undefined || ['127.0.0.1', '0.0.0.0', '*'].includes(address.host);
+  if (isDefault) return `-p ${address?.port}`;
+  return `-h ${address.host === '::' ? '::1' : address.host} -p ${address.port}`;
 }
 
 function webText(name: 'HTTP' | 'HTTPS', [address]: readonly Address[]): string {

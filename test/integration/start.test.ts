@@ -26,6 +26,11 @@ describe('start', () => {
     expect(await (await servers.open(server)).call('PING')).toBe('PONG');
   });
 
+  it('names the host to connect to, unless redis-cli takes it by default', async () => {
+    const { output, port } = await servers.start({ bind: '127.0.0.2 127.0.0.1' });
+    expect(output).toContain(`connect with: redis-cli -h 127.0.0.2 -p ${port}`);
+  });
+
   it('reports a port in use in one line, and exits with 1', async () => {
     const { port } = await servers.start();
     const { code, output } = await runProgram(['--port', String(port), '--bind', '127.0.0.1']);

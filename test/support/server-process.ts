@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { waitFor } from './wait.js';
 
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
-const READY = /Ready to accept connections.* on 127\.0\.0\.1:(\d+)/;
+const READY = /Ready to accept connections.* on 127\.0\.0\.\d:(\d+)/;
 const START_MS = 100_000;
 
 /** Options as on the command line, without the dashes. */

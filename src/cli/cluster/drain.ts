@@ -3,7 +3,8 @@ import { setTimeout as after } from 'node:timers/promises';
 import type { GroupDocument, GroupsDocument } from '../../partition/document.js';
 import { type Target, TransientError } from './connection.js';
 import { askGroups, isDissolving, targetsOf } from './groups.js';
-import { count, isRunning, moveText } from './show-groups.js';
+import { count } from './show.js';
+import { isRunning, moveText } from './show-groups.js';
 
 const POLL_MS = 250;
 const ANSWER_MS = 2000;

@@ -17,8 +17,8 @@ import { ask, type Target, TransientError } from './connection.js';
 import { untilDrained } from './drain.js';
 import { askGroups } from './groups.js';
 import { untilReady } from './ready.js';
-import { statusText } from './show.js';
-import { count, groupsText } from './show-groups.js';
+import { count, statusText } from './show.js';
+import { groupsText } from './show-groups.js';
 
 const EXIT_USAGE = 2;
 const EXIT_NOT_YET = 3;

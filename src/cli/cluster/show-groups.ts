@@ -4,7 +4,7 @@ import { humanBytes } from '../../base/human-bytes.js';
 import type { GroupDocument, GroupNodeDocument, GroupsDocument } from '../../partition/document.js';
 import type { MoveReport } from '../../partition/protocol/report.js';
 import { isDissolving, nodeNamesOf, workingNodes } from './groups.js';
-import { tableLines } from './show.js';
+import { count, tableLines } from './show.js';
 
 const GROUP_HEAD = ['group', 'leader', 'other nodes', 'slots', 'keys', 'memory', 'requests/s'];
 const NODE_HEAD = ['node', 'state', 'clients', 'groups', 'leads', 'keys', 'memory', '', 'requests/s', ''];
@@ -32,10 +32,6 @@ export function groupsText(document: GroupsDocument): string {
 
 export function isRunning({ endMs }: MoveReport): boolean {
   return endMs === 0;
-}
-
-export function count(number: number, noun: string): string {
-  return `${number.toLocaleString('en')} ${noun}${number === 1 ? '' : 's'}`;
 }
 
 function sumOf(groups: readonly GroupDocument[], field: 'keys' | 'bytes' | 'requestsPerSecond'): number {

@@ -42,9 +42,9 @@ export function statusText(document: ClusterDocument): string {
   const lines = [
     leader === ''
       ? `no leader, term ${term}${missing === '' ? '' : `: ${missing}`}`
-      : `${leader} leads, term ${term}, ${elections} changes seen`,
+      : `${leader} leads, term ${term}, ${count(elections, 'change')} seen`,
     `committed ${commit}, applied ${applied}, waiting ${pending.entries}`,
-    `log ${humanBytes(log.bytes)} in ${log.segments} files, entries ${log.first} to ${log.last}` +
+    `log ${humanBytes(log.bytes)} in ${count(log.segments, 'file')}, entries ${log.first} to ${log.last}` +
       (log.error === '' ? '' : `, can't be written: ${log.error}`),
     ...snapshotLines(snapshots),
     levelLine(document),
@@ -96,4 +96,8 @@ function snapshotLines({
     ...(received === 0 ? [] : [`receiving an image, ${humanBytes(received)} so far`]),
     ...(mismatch === '' ? [] : [`WARNING: nodes have different data: ${mismatch}`]),
   ];
+}
+
+export function count(number: number, noun: string): string {
+  return `${number.toLocaleString('en')} ${noun}${number === 1 ? '' : 's'}`;
 }
