@@ -10,6 +10,8 @@ export interface Lifecycle {
   readonly tlsAddresses: () => readonly Address[];
   /** The Unix socket's path, if one is open. */
   readonly socketPath: () => string | undefined;
+  /** The number of connections of each running I/O thread. */
+  readonly ioThreads: () => readonly number[];
   readonly isStopping: () => boolean;
   /** How many shards were restarted, and how many emptied, after a crash. */
   readonly recoveries: () => Recoveries;

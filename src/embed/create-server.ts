@@ -70,6 +70,7 @@ const DEFAULTS = {
   memcachedPort: 0,
   httpBind: ['127.0.0.1'],
   shards: 1,
+  ioThreads: 1,
 } satisfies Partial<Config>;
 
 /**

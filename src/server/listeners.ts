@@ -6,7 +6,6 @@
  */
 
 import { chmodSync } from 'node:fs';
-import type { Socket } from 'node:net';
 import type { Connection } from '../acceptor/connection/connection.js';
 import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
@@ -14,7 +13,8 @@ import type { Address, Lifecycle } from '../acceptor/lifecycle.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
 import { isTaken, listenOn } from '../acceptor/sockets/listen-on.js';
 import { RejectedSockets } from '../acceptor/sockets/rejected-sockets.js';
-import { TcpListener, type TcpOptions } from '../acceptor/sockets/tcp.js';
+import { type Stream, TcpListener, type TcpOptions } from '../acceptor/sockets/tcp.js';
+import { IoThreads } from '../acceptor/sockets/threads/io-threads.js';
 import { UdpGuard } from '../acceptor/sockets/udp/guard.js';
 import { UdpListener } from '../acceptor/sockets/udp/listener.js';
 import { clearSocketPath } from '../acceptor/sockets/unix.js';
@@ -46,6 +46,7 @@ export class Listeners {
   readonly #memcached: TcpListener;
   readonly #memcachedTls: TcpListener;
   readonly udp: UdpListener;
+  readonly threads: IoThreads;
   /** The bound addresses, per protocol. */
   addresses: readonly Address[] = [];
   tlsAddresses: readonly Address[] = [];
@@ -58,6 +59,7 @@ export class Listeners {
     const { config, acceptor, access, clients, blocked, redirects, tls, elapsed, isStopping } = server;
     const { users } = access;
     this.#server = server;
+    this.threads = new IoThreads(server);
     const guard = new UdpGuard({
       replyFactor: () => config.current.udpReplyFactor,
       rate: () => config.current.udpRate,
@@ -77,6 +79,7 @@ export class Listeners {
       keepAlive: () => Math.min(config.current.tcpKeepalive, KEEPALIVE_MAX_S),
       refuse: (socket) => clients.refuse(socket),
       rejected: new RejectedSockets(),
+      threads: this.threads,
       failed: (error) => clients.failed(error),
       opened: (connection) => {
         access.begin(connection);
@@ -117,7 +120,7 @@ export class Listeners {
 
   /** Moves an idle RESP connection to another server of this process. Returns it as that server has it. */
   handOver(connection: Connection, to: Listeners): Connection {
-    return to.#resp.adopt((this.#resp.release(connection) ?? this.#respTls.release(connection)) as Socket);
+    return to.#resp.adopt((this.#resp.release(connection) ?? this.#respTls.release(connection)) as Stream);
   }
 
   /** Updates the traffic counters. */
@@ -144,6 +147,7 @@ export class Listeners {
     const { config, log, access } = this.#server;
     const { port, tlsPort, unixsocket, bind, memcachedPort, memcachedTlsPort, memcachedUdpPort, udpBind } =
       config.current;
+    this.threads.enable();
     this.tlsAddresses = await this.#listenIfWanted(this.#respTls, tlsPort);
     // As in Redis, port 0 disables the port. If there is no other way in, the system chooses one.
     const isOnlyWay = tlsPort === 0 && unixsocket === '';

@@ -260,6 +260,7 @@ export class Server {
       server: this.parts,
       saves: snapshots.saves,
       udp: this.listeners.udp,
+      threads: this.listeners.threads,
       http: () => this.#http,
       durability: () => this.#logSwitch.durability,
       stopAccepting: () => {
@@ -286,6 +287,7 @@ export class Server {
       since: this.clock.elapsed(),
       runId: randomBytes(20).toString('hex'),
       addresses: () => listeners().addresses,
+      ioThreads: () => listeners().threads.sizes,
       socketPath: () => listeners().socketPath,
       tlsAddresses: () => listeners().tlsAddresses,
       isStopping: () => this.isStopping,

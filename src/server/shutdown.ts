@@ -13,6 +13,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { ShutdownOptions } from '../acceptor/lifecycle.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { IoThreads } from '../acceptor/sockets/threads/io-threads.js';
 import type { UdpListener } from '../acceptor/sockets/udp/listener.js';
 import type { Client } from '../clients/client.js';
 import type { ClientParts } from '../clients/parts.js';
@@ -30,6 +31,7 @@ export interface ShutdownParts {
   readonly server: RequestParts & SchedulingParts & ClientParts;
   readonly saves: Saves;
   readonly udp: UdpListener;
+  readonly threads: IoThreads;
   readonly http: () => HttpService | undefined;
   readonly durability: () => Durability | undefined;
   /** Stops accepting connections. */
@@ -183,7 +185,7 @@ export class Shutdown {
     await waitUntil(until, () => !this.#closeFinished() && !hasWeb);
     udp.close();
     for (const { connection } of clients) connection.socket.destroy();
-    await web;
+    await Promise.all([web, this.#parts.threads.stop(Math.max(until - performance.now(), 0))]);
     await this.#parts.saves.stop();
   }
 

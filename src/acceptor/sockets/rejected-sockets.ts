@@ -2,7 +2,10 @@
  * Keeps rejected sockets open so that their clients can read the error. Only a few are kept, so that clients which
  * never disconnect cannot exhaust the file descriptors.
  */
-import type { Socket } from 'node:net';
+import type { EventEmitter } from 'node:events';
+import type { ClientSocket } from '../connection/client-socket.js';
+
+type Socket = EventEmitter & Pick<ClientSocket, 'write' | 'end' | 'resume' | 'destroy'>;
 
 const SOCKETS_MAX = 8;
 
@@ -14,7 +17,8 @@ export class RejectedSockets {
     this.#sockets.add(socket);
     socket.on('error', () => socket.destroy());
     socket.on('close', () => this.#sockets.delete(socket));
-    socket.end(reason);
+    socket.write(Buffer.from(reason));
+    socket.end();
     socket.resume();
     if (this.#sockets.size <= SOCKETS_MAX) return;
     // Close the oldest. Its error has already been written.

@@ -1,43 +1,42 @@
 /**
  * The first step of a request: accepts TCP and Unix socket connections and reads from them. All connections share
  * one read buffer (turn/read-window.ts), which is free again when the read callback returns. TLS clients first pass
- * through tls/handshaker.ts.
+ * through tls/handshaker.ts. A TCP socket may be handed to an I/O thread (threads/io-threads.ts), and its bytes then
+ * arrive here from that thread's ring.
  *
  * Next: `received` in turn/framing.ts. A short read may first wait in turn/short-reads.ts.
  */
-import {
-  type AddressInfo,
-  createServer,
-  type ListenOptions,
-  type OnReadOpts,
-  type Server,
-  Socket,
-  type SocketConstructorOpts,
-} from 'node:net';
+import type { EventEmitter } from 'node:events';
+import { type AddressInfo, createServer, type ListenOptions, type Server, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import type { ClientSocket } from '../connection/client-socket.js';
 import type { Connection } from '../connection/connection.js';
 import { MEASURE_ON_DEMAND_MAX } from '../connection/output-limit.js';
 import type { TlsHandshaker } from '../tls/handshaker.js';
+import type { Handshake } from '../tls/handshakes.js';
 import { beginsTls } from '../tls/hello.js';
 import type { Acceptor } from '../turn/acceptor.js';
 import { ReadWindow } from '../turn/read-window.js';
 import { PlainSocket } from './plain-socket.js';
 import type { RejectedSockets } from './rejected-sockets.js';
+import { takeOver } from './take-over.js';
+import type { IoThreads } from './threads/io-threads.js';
+import { ThreadSocket } from './threads/thread-socket.js';
 
 export interface TcpOptions {
   readonly backlog: number;
   /** Seconds, 0: off. */
   readonly keepAlive: () => number;
   /** Returns the error to reject a client with, or undefined to accept it. */
-  readonly refuse: (socket: Socket) => string | undefined;
+  readonly refuse: (socket: ClientSocket) => string | undefined;
   /** Creates the handshaker of a TLS port. Throws if the TLS configuration is invalid. */
   readonly handshaker?: (opened: (socket: TLSSocket) => void) => TlsHandshaker;
   /** Called before closing a client that speaks TLS to a plaintext port. */
-  readonly unwantedTls: (socket: Socket) => void;
+  readonly unwantedTls: (socket: ClientSocket) => void;
   /** Encodes an error from `refuse` in the port's protocol. */
   readonly refusal: (error: string) => string;
   readonly rejected: RejectedSockets;
+  readonly threads: IoThreads;
   /** Called when accepting fails, for example for lack of file descriptors. */
   readonly failed: (error: Error) => void;
   readonly opened: (connection: Connection) => void;
@@ -49,16 +48,14 @@ export interface TcpOptions {
   readonly flags: () => number;
 }
 
-/**
- * Node's undocumented socket handle. An accepted socket needs it to read into an existing buffer (`onread`) instead of
- * allocating one per read. Without it, sockets fall back to 'data' events.
- */
-interface WithHandle {
-  readonly _handle?: object | null;
-}
+/** A socket, or the stand-in for one that is on an I/O thread. */
+export type Stream = Socket | ThreadSocket;
 
 interface Opened {
-  readonly socket: Socket;
+  readonly socket: Stream;
+  readonly connection: Connection;
+  /** It is a plaintext socket that has not sent anything yet. */
+  mayBeginTls: boolean;
   /** `socket.bytesWritten` when it was last counted. */
   counted: number;
   /** This listener's own handlers of the socket's events. */
@@ -86,20 +83,19 @@ export class TcpListener {
 
   /** Listens on an address; resolves to the port (0 asks for any). */
   async listen(host: string, port: number): Promise<number> {
-    this.#handshaker ??= this.#options.handshaker?.((socket) => this.#admitSecure(socket));
-    const server = createServer({ pauseOnConnect: this.#handshaker === undefined, noDelay: true }, (socket) => {
-      const seconds = this.#options.keepAlive();
-      if (seconds > 0) socket.setKeepAlive(true, seconds * 1000);
-      if (this.#handshaker === undefined) this.#admit(socket);
-      else this.#handshaker.admit(socket);
-    });
+    this.#handshaker ??= this.#options.handshaker?.((socket) => this.#isRefused(socket) || this.#open(socket, socket));
+    const server = createServer({ pauseOnConnect: this.#handshaker === undefined, noDelay: true }, (socket) =>
+      this.#accept(socket),
+    );
     await this.#start(server, { host, port, ipv6Only: true });
     return (server.address() as AddressInfo | null)?.port ?? port;
   }
 
   /** Listens on a Unix socket. Its clients get the `path` of a ClientSocket. */
   listenAt(path: string): Promise<void> {
-    const server = createServer({ pauseOnConnect: true }, (socket) => this.#admit(Object.assign(socket, { path })));
+    const server = createServer({ pauseOnConnect: true }, (socket) => {
+      if (!this.#isRefused(Object.assign(socket, { path })) && !socket.destroyed) this.#openPlain(socket);
+    });
     return this.#start(server, { path });
   }
 
@@ -132,18 +128,20 @@ export class TcpListener {
   }
 
   /** Closes an idle connection, but leaves its socket open for `adopt`. Ignores the connections of other listeners. */
-  release(connection: Connection): Socket | undefined {
+  release(connection: Connection): Stream | undefined {
     const opened = this.#opened.get(connection);
     if (opened === undefined) return undefined;
     const { socket, data, end, close } = opened;
-    socket.pause().off('data', data).off('end', end).off('close', close);
+    socket.pause();
+    (socket as EventEmitter).off('data', data).off('end', end).off('close', close);
     close();
     return socket;
   }
 
   /** Serves a socket that another server's listener has released. */
-  adopt(socket: Socket): Connection {
-    return 'encrypted' in socket ? this.#openSecure(socket as TLSSocket) : this.#openPlain(socket);
+  adopt(socket: Stream): Connection {
+    if (socket instanceof ThreadSocket) return this.#openOnThread(socket).connection;
+    return ('encrypted' in socket ? this.#open(socket, socket as TLSSocket) : this.#openPlain(socket)).connection;
   }
 
   /** Stops the listener from keeping the process alive. Open connections still do. */
@@ -158,60 +156,80 @@ export class TcpListener {
     this.#handshaker?.close();
   }
 
-  #admit(accepted: Socket): void {
-    if (!this.#isRefused(accepted) && !accepted.destroyed) this.#openPlain(accepted);
+  #accept(socket: Socket): void {
+    const { keepAlive, threads } = this.#options;
+    const seconds = keepAlive();
+    if (seconds > 0) socket.setKeepAlive(true, seconds * 1000);
+    const handshaker = this.#handshaker;
+    if (handshaker === undefined && (this.#isRefused(socket) || socket.destroyed)) return;
+    const thread = threads.choose();
+    if (thread === undefined && handshaker === undefined) this.#openPlain(socket);
+    else if (thread === undefined) {
+      // A TLS socket counts from now on, or all clients that connect together would stay here.
+      threads.kept++;
+      handshaker?.admit(socket.once('close', () => threads.kept--));
+    } else if (handshaker === undefined) this.#openOnThread(thread.adopt(socket, this.#readBytes));
+    else {
+      const run = (handshake: Handshake<ThreadSocket>): ThreadSocket =>
+        thread.adopt(socket, this.#readBytes, handshake);
+      handshaker.admitWith(socket, run, (secure) => this.#isRefused(secure) || this.#openOnThread(secure));
+    }
   }
 
-  #admitSecure(socket: TLSSocket): void {
-    if (!this.#isRefused(socket)) this.#openSecure(socket);
-  }
-
-  #isRefused(socket: Socket): boolean {
+  #isRefused(socket: Stream): boolean {
     const reason = this.#options.refuse(socket);
     if (reason === undefined) return false;
     this.#options.rejected.add(socket, this.#options.refusal(reason));
     return true;
   }
 
-  #openPlain(accepted: Socket): Connection {
-    let connection: Connection | undefined;
-    let isFirst = true;
-    const received = (length: number): void => {
-      if (isFirst) {
-        isFirst = false;
-        if (beginsTls(this.#acceptor.readBuffer, length)) {
-          this.#options.unwantedTls(socket);
-          socket.destroy();
-          return;
-        }
-      }
-      if (connection !== undefined) this.#received(connection, length);
-    };
-    const callback = (length: number): boolean => {
-      if (connection !== undefined && this.#acceptor.shortReads.offer(connection, this.#window.words, length)) {
-        this.#countRead(length);
-      } else {
-        this.#window.pass(length);
-        received(length);
-      }
-      return true;
-    };
-    const { bytes } = this.#window;
-    const buffer = bytes.subarray(0, this.#acceptor.intake.readBytes(this.#opened.size, bytes.length));
-    const socket = takeOver(accepted, { buffer, callback }) ?? accepted;
-    connection = this.#open(socket, new PlainSocket(socket), received);
-    return connection;
+  /** The size of a new connection's reads. */
+  get #readBytes(): number {
+    return this.#acceptor.intake.readBytes(this.#opened.size, this.#window.bytes.length);
   }
 
-  #openSecure(socket: TLSSocket): Connection {
-    const connection: Connection = this.#open(socket, socket, (length) => this.#received(connection, length));
-    return connection;
+  #openPlain(accepted: Socket): Opened {
+    const callback = (length: number): boolean => {
+      this.#read(opened, length);
+      return true;
+    };
+    const buffer = this.#window.bytes.subarray(0, this.#readBytes);
+    const socket = takeOver(accepted, { buffer, callback }) ?? accepted;
+    const opened = this.#open(socket, new PlainSocket(socket));
+    return opened;
+  }
+
+  #openOnThread(socket: ThreadSocket): Opened {
+    const opened = this.#open(socket, socket);
+    socket.onread = (records, at, length) => {
+      this.#window.fill(records, at, length);
+      this.#read(opened, length);
+    };
+    return opened;
+  }
+
+  /** Called with `length` new bytes in the window. */
+  #read(opened: Opened, length: number): void {
+    if (this.#acceptor.shortReads.offer(opened.connection, this.#window.words, length)) {
+      this.#countRead(length);
+    } else {
+      this.#window.pass(length);
+      this.#received(opened, length);
+    }
   }
 
   /** Called with `length` new bytes in the engine's read buffer. */
-  #received(connection: Connection, length: number): void {
+  #received(opened: Opened, length: number): void {
+    if (opened.mayBeginTls) {
+      opened.mayBeginTls = false;
+      if (beginsTls(this.#acceptor.readBuffer, length)) {
+        this.#options.unwantedTls(opened.socket);
+        opened.socket.destroy();
+        return;
+      }
+    }
     this.#countRead(length);
-    this.#acceptor.received(connection, length);
+    this.#acceptor.received(opened.connection, length);
   }
 
   #countRead(length: number): void {
@@ -219,12 +237,13 @@ export class TcpListener {
     this.reads++;
   }
 
-  /** Starts reading. A socket with `onread` emits no 'data' events. */
-  #open(socket: Socket, client: ClientSocket, received: (length: number) => void): Connection {
+  /** Starts reading. A socket with `onread` needs no 'data' events. */
+  #open(socket: Stream, client: ClientSocket): Opened {
     socket.allowHalfOpen = true;
     const connection = this.#acceptor.open(client, this.#options.flags());
     const address = socket.remoteAddress;
     this.#options.opened(connection);
+    const received = (length: number): void => this.#received(opened, length);
     const data = (bytes: Buffer): void => {
       this.#acceptor.shortReads.run();
       this.#window.passAll(bytes, received);
@@ -236,26 +255,20 @@ export class TcpListener {
     const close = (): void => {
       this.count(connection);
       this.#opened.delete(connection);
+      if (client instanceof PlainSocket) this.#options.threads.kept--;
       this.#acceptor.close(connection);
       this.#options.closed(connection, address);
     };
-    this.#opened.set(connection, { socket, counted: 0, data, end, close });
-    socket.on('error', () => socket.destroy());
-    socket.on('data', data).on('end', end).on('close', close);
+    const opened: Opened = { socket, connection, mayBeginTls: client.encrypted !== true, counted: 0, data, end, close };
+    this.#opened.set(connection, opened);
+    if (client instanceof PlainSocket) this.#options.threads.kept++;
+    (socket as EventEmitter)
+      .on('error', () => socket.destroy())
+      .on('data', data)
+      .on('end', end)
+      .on('close', close);
     if (connection.isHeld && !connection.isWatched) socket.pause();
     else socket.resume();
-    return connection;
-  }
-}
-
-/** Wraps the handle in a new socket with `onread`. Returns undefined if Node.js does not support that. */
-function takeOver(accepted: Socket, onread: OnReadOpts): Socket | undefined {
-  const { _handle: handle, path } = accepted as WithHandle & Pick<ClientSocket, 'path'>;
-  if (handle === undefined || handle === null) return undefined;
-  try {
-    const socket = new Socket({ handle, allowHalfOpen: true, onread } as SocketConstructorOpts);
-    return (socket as WithHandle)._handle === handle ? Object.assign(socket, { path }) : undefined;
-  } catch {
-    return undefined;
+    return opened;
   }
 }

@@ -1,5 +1,5 @@
 /** Converts the `tls-*` options to node:tls options. Reads and validates the files, with one-line errors. */
-import { constants, createPrivateKey, X509Certificate } from 'node:crypto';
+import { constants, createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions, type TlsOptions } from 'node:tls';
@@ -19,6 +19,7 @@ export interface TlsSettings {
 
 /** Separates our sessions from those of other servers with the same certificate. */
 const SESSION_CONTEXT = 'ringshard';
+const TICKET_KEYS_BYTES = 48;
 const CERTIFICATE = /-----BEGIN (TRUSTED |X509 )?CERTIFICATE-----/;
 
 /** Throws if the configuration is invalid. */
@@ -42,6 +43,8 @@ export function readTlsSettings(config: Config): TlsSettings {
     honorCipherOrder: config.tlsPreferServerCiphers,
     sessionTimeout: config.tlsSessionCacheTimeout,
     sessionIdContext: SESSION_CONTEXT,
+    // With the same keys, a session can be resumed on any I/O thread.
+    ticketKeys: randomBytes(TICKET_KEYS_BYTES),
     requestCert: tlsAuthClients !== 'no',
     // Client certificates are checked after the handshake, so that the address and reason can be logged.
     rejectUnauthorized: false,

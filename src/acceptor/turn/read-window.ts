@@ -2,7 +2,7 @@
  * Copies socket input into the engine's read buffer, for framing.ts to frame. The engine can read only its own memory,
  * which is shared. Node.js supports reads only into unshared memory, and some versions abort otherwise.
  */
-import { copyBytes, copyWords } from '../../wasm/copy.js';
+import { copyBytes, copyWords, WORDS_MOST } from '../../wasm/copy.js';
 
 /** Reads of more than one block and up to BLOCKS_MOST are copied in whole blocks, through views that are made once. */
 const BLOCK = 128;
@@ -24,6 +24,12 @@ export class ReadWindow {
     this.#blocks = Array.from({ length: BLOCKS_MOST + 1 }, (_, blocks) => this.bytes.subarray(0, blocks * BLOCK));
     this.#target = target;
     this.#targetWords = new BigInt64Array(target.buffer, target.byteOffset, target.length / 8);
+  }
+
+  /** Takes the place of a read, with bytes that an I/O thread has read. `at` is a multiple of 8. */
+  fill(from: { readonly bytes: Uint8Array; readonly words: BigInt64Array }, at: number, length: number): void {
+    if (length <= WORDS_MOST) copyWords(this.words, 0, from.words, at >> 3, (length + 7) >> 3);
+    else copyBytes(this.bytes, 0, from.bytes, at, length);
   }
 
   /** Copies the first `length` bytes to the engine. */

@@ -1,7 +1,9 @@
 /** Memory limits of a shard, and the defaults of `shards` and `maxmemory` that follow from them. */
+
 import { ARG_LENGTH } from '../../engine/layout/batch.js';
 import { SHARD_MAX_PAGES } from '../../engine/layout/budget.js';
 import { PAGE } from '../../engine/layout/memory.js';
+import { shardsForCores } from './cores.js';
 import type { Machine } from './machine.js';
 
 /** The option values that other defaults depend on. 0: not resolved yet. */
@@ -46,14 +48,15 @@ export function automaticMaxmemory({ memoryBytes }: Machine, sizes: Sizes): numb
 /** Minimum memory per shard when the shard count is automatic. */
 const SHARD_AUTO_MIN_BYTES = 32 * MIB;
 
-/** Default `shards`. Leaves one core to the acceptor. `maxmemory` is 0 if it is unset too. */
+/** Default `shards`. `maxmemory` is 0 if it is unset too: then further cores may be used to hold half of the memory. */
 export function automaticShards(machine: Machine, most: number, sizes: Sizes): number {
   const { maxmemory } = sizes;
   const data = maxmemory === 0 ? machine.memoryBytes / 2 : maxmemory;
   const free = machine.memoryBytes - memoryWhenFull({ ...sizes, maxmemory: data, shards: 0 });
   const fitting = Math.floor(Math.min(data / SHARD_AUTO_MIN_BYTES, free / SHARD_COST_BYTES));
   const needed = Math.ceil(maxmemory / SHARD_MAX_BYTES);
-  return Math.min(most, Math.max(1, needed, Math.min(machine.cores - 1, fitting)));
+  const wanted = Math.max(shardsForCores(machine), Math.min(Math.ceil(data / SHARD_MAX_BYTES), machine.cores - 1));
+  return Math.min(most, Math.max(1, needed, Math.min(wanted, fitting)));
 }
 
 /** Approximate memory use of the process when all shards are full. */

@@ -9,7 +9,7 @@ import { effective } from './option.js';
 export const SHARDING = {
   shards: effective(integer(1, SHARDS_MAX), {
     default: (machine, sizes): number => automaticShards(machine, SHARDS_MAX, sizes),
-    defaultText: 'cores - 1, fewer with little memory',
+    defaultText: 'cores / 4; more for much memory, fewer for little',
     summary: 'worker threads, each of which owns a part of the keys',
     unit: 'n',
   }),

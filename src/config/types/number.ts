@@ -94,3 +94,12 @@ function within(min: number, max: number, value: number, radix = 10): number | P
   if (value >= min && value <= max) return value;
   return new ParseFailure(`argument must be between ${min.toString(radix)} and ${max.toString(radix)} inclusive`);
 }
+
+/** Also accepts `auto`, which stands for the number that `automatic` returns. */
+export function orAuto(type: OptionType<number>, automatic: () => number): OptionType<number> {
+  return {
+    ...type,
+    placeholder: '<n|auto>',
+    parse: (words) => type.parse(words.map((word) => (word.toLowerCase() === 'auto' ? String(automatic()) : word))),
+  };
+}

@@ -29,6 +29,7 @@ function fields(
     addresses,
     tlsAddresses,
     socketPath,
+    ioThreads,
   }: Environment & Lifecycle & ClusterParts & SchedulingParts,
   _asker?: Asker,
   role?: AnnouncedRole,
@@ -67,7 +68,8 @@ function fields(
     lru_clock: Math.floor(time / 1000) & LRU_CLOCK_MASK,
     executable: resolve(process.argv[1] ?? process.execPath),
     config_file: config.file === undefined ? '' : resolve(config.file),
-    io_threads_active: 0,
+    io_threads_active: ioThreads().length === 0 ? 0 : 1,
+    ...Object.fromEntries(ioThreads().map((clients, i) => [`io_thread_${i + 1}`, `clients=${clients}`])),
     ...Object.fromEntries(listeners.map((text, i) => [`listener${i}`, text])),
   };
 }

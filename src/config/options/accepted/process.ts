@@ -35,7 +35,6 @@ export const HOST = {
   'req-res-logfile': accepted(text(), '', { fixed: true, hidden: true }),
   hz: accepted(clamped(1, 500, integer(0, INT_MAX)), 10),
   'dynamic-hz': accepted(boolean(), true),
-  'io-threads': accepted(integer(1, 128), 1, { fixed: true }),
   'io-threads-do-reads': accepted(boolean(), false, { fixed: true }),
   'server-cpulist': accepted(text(), '', { fixed: true, alias: 'server_cpulist' }),
   'bio-cpulist': accepted(text(), '', { fixed: true, alias: 'bio_cpulist' }),

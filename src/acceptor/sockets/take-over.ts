@@ -1,0 +1,20 @@
+/** Makes an accepted socket read into an existing buffer (`onread`) instead of allocating one per read. */
+import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net';
+import type { ClientSocket } from '../connection/client-socket.js';
+
+/** Node's undocumented socket handle. */
+interface WithHandle {
+  readonly _handle?: object | null;
+}
+
+/** Wraps the handle in a new socket. Returns undefined if Node.js does not support that; 'data' events still work. */
+export function takeOver(accepted: Socket, onread: OnReadOpts): Socket | undefined {
+  const { _handle: handle, path } = accepted as WithHandle & Pick<ClientSocket, 'path'>;
+  if (handle === undefined || handle === null) return undefined;
+  try {
+    const socket = new Socket({ handle, allowHalfOpen: true, onread } as SocketConstructorOpts);
+    return (socket as WithHandle)._handle === handle ? Object.assign(socket, { path }) : undefined;
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,89 @@
+/**
+ * Decides which thread serves a new TCP connection. The acceptor keeps the first few, because a request that passes
+ * through an I/O thread costs two more wake-ups. A thread starts when it gets its first connection.
+ */
+import { Socket } from 'node:net';
+import type { Environment } from '../../environment.js';
+import { IoThread } from './io-thread.js';
+
+/** Node.js marks the classes that `postMessage` can transfer with a symbol that it does not export. */
+function canTransferSockets(): boolean {
+  const names = Object.getOwnPropertySymbols(Socket.prototype).map(({ description }) => description);
+  return process.platform !== 'win32' && names.includes('messaging_transfer_symbol');
+}
+
+export class IoThreads {
+  readonly #environment: Environment;
+  readonly #threads = new Set<IoThread>();
+  /** How many threads may run. */
+  #most = 0;
+  /** The open sockets that the acceptor serves itself. The listeners count them. */
+  kept = 0;
+
+  constructor(environment: Environment) {
+    this.#environment = environment;
+  }
+
+  /** Call before the first connection. */
+  enable(): void {
+    const { config, log } = this.#environment;
+    // As in Redis, the main thread counts as one.
+    const wanted = config.current.ioThreads - 1;
+    if (canTransferSockets()) this.#most = wanted;
+    else if (wanted !== 0) {
+      log.notice('Going on without I/O threads: they need Node.js 24.20 or later, on a system other than Windows', {
+        node: process.versions.node,
+      });
+    }
+  }
+
+  /** The number of connections of each running thread. */
+  get sizes(): readonly number[] {
+    return [...this.#threads].map(({ size }) => size);
+  }
+
+  /** Returns the thread for a socket that has just been accepted, or undefined if the acceptor keeps it. */
+  choose(): IoThread | undefined {
+    if (this.#most === 0 || this.kept < this.#environment.config.current.ioThreadsMinClients) return undefined;
+    let least: IoThread | undefined;
+    for (const thread of this.#threads) if (least === undefined || thread.size < least.size) least = thread;
+    return least?.size === 0 || this.#threads.size === this.#most ? least : (this.#start() ?? least);
+  }
+
+  #start(): IoThread | undefined {
+    try {
+      const thread: IoThread = new IoThread((error) => this.#exited(thread, error));
+      this.#threads.add(thread);
+      return thread;
+    } catch (error) {
+      this.#startNoMore(error as Error);
+      return undefined;
+    }
+  }
+
+  #exited(thread: IoThread, error: Error | undefined): void {
+    if (!this.#threads.delete(thread)) return;
+    this.#environment.log.warning('An I/O thread has died, and its clients are disconnected', {
+      clients: thread.size,
+      ...(error === undefined ? {} : { error: error.stack ?? error.message }),
+      action: 'none if this is rare: the clients can connect again',
+    });
+    if (!thread.hasWorked) this.#startNoMore(error);
+  }
+
+  #startNoMore(error: Error | undefined): void {
+    this.#most = this.#threads.size;
+    this.#environment.log.warning(`An I/O thread could not start: going on with ${this.#most}`, {
+      ...(error === undefined ? {} : { error: error.message }),
+      action: 'raise the limits on threads and open files, or lower io-threads',
+    });
+  }
+
+  /** Ends the threads. Each has up to `limitMs` to write its remaining output. */
+  async stop(limitMs: number): Promise<void> {
+    const threads = [...this.#threads];
+    this.#threads.clear();
+    this.#most = 0;
+    await Promise.all(threads.map((thread) => thread.stop(limitMs)));
+  }
+}
