@@ -23,3 +23,4 @@ export { DOORBELL, heartbeat } from '../../dist/ring/shard-rings.js';
 export { ShardPool } from '../../dist/shard/pool.js';
 export { Engine, reserveMemory } from '../../dist/wasm/engine.js';
 export { compileEngine } from '../../dist/wasm/load.js';
+export { writeTables } from '../../dist/wasm/tables.js';

@@ -12,6 +12,7 @@ import {
   REPLY_COUNT,
   REPLY_HEADER,
   reserveMemory,
+  writeTables,
 } from './built.js';
 import { type Keys, Pipeline, valueText } from './requests.js';
 
@@ -35,12 +36,12 @@ export class EnginePair {
     if (exports.initAcceptor(1, connections + 1, READ_BYTES, LIMIT_PAGES, ...KEY) === 0) {
       throw new Error('too little memory for the connections');
     }
-    this.acceptor.writeTables();
+    writeTables(this.acceptor);
     for (let id = 1; id <= connections; id++) exports.openConnection(id, CONN_AUTHENTICATED);
     this.#buffer = exports.takeRoom(BUFFER_BYTES) >>> 0;
     this.shard.exports.initShard(0, 1, 16, LIMIT_PAGES, RESERVE_PAGES, Date.now(), ...KEY);
     this.shard.exports.configure(LIMIT_PAGES, LIMIT_PAGES, RESERVE_PAGES, POLICY_NONE, 0, MAX_BULK, 0);
-    this.shard.writeTables();
+    writeTables(this.shard);
   }
 
   /**

@@ -35,3 +35,10 @@ delifeq xcfgset xidmprecord
 `
   .trim()
   .split(/\s+/);
+
+/** Like `commandId`, for a thread that has no other need for the command table. */
+export function engineCommandId(name: string): number {
+  const place = NUMBERED.indexOf(name);
+  if (place < 0) throw new Error(`no engine command '${name}'`);
+  return place + 1;
+}

@@ -14,6 +14,7 @@ import { LaneMemory } from '../ring/lane-memory.js';
 import { DOORBELL } from '../ring/shard-rings.js';
 import { collectGarbage } from '../wasm/collect-garbage.js';
 import { Engine } from '../wasm/engine.js';
+import { writeTables } from '../wasm/tables.js';
 import { Rerouter } from './apply/rerouter.js';
 import { ShardCommits } from './apply/shard-commits.js';
 import { Duties } from './cluster/duties.js';
@@ -92,7 +93,7 @@ export class ConsensusNode implements ThreadControl {
     const own = memories.length - 1;
     const allocator = new Engine(module, memories[own] as WebAssembly.Memory);
     allocator.exports.initRooms(LARGE_BATCH_BYTES / PAGE);
-    allocator.writeTables();
+    writeTables(allocator);
     const acceptorBell = new Doorbell(new Int32Array((memories[0] as WebAssembly.Memory).buffer), DOORBELL);
     const runner = settings.acceptorRuns ? acceptorBell : undefined;
     this.#shards = memories.slice(1, own).map((memory, i) => new ShardCommits(i, memory, allocator, own, runner));

@@ -5,6 +5,7 @@ import { PAGE } from '../engine/layout/memory.js';
 import { POLICY_NONE } from '../engine/layout/policy.js';
 import type { Argument, Reply, SessionHost } from '../transactions/session/contract.js';
 import { Engine, type HashKey, reserveMemory } from '../wasm/engine.js';
+import { writeTables } from '../wasm/tables.js';
 
 const RESERVE_PAGES = 4096;
 const STRING_MAX = 512 * 1024 ** 2;
@@ -19,7 +20,7 @@ export function privateShard(module: WebAssembly.Module, limitPages: number, tar
   const target = Math.min(limitPages, Math.ceil(targetBytes / PAGE));
   engine.exports.initShard(0, 1, 1, limitPages, RESERVE_PAGES, 0, ...key);
   engine.exports.configure(limitPages, target, RESERVE_PAGES, POLICY_NONE, 0, STRING_MAX, 0);
-  engine.writeTables();
+  writeTables(engine);
   return engine;
 }
 

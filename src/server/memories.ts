@@ -4,6 +4,7 @@ import { READ_BYTES } from '../acceptor/turn/framing.js';
 import type { Config, LiveConfig } from '../config/index.js';
 import { BudgetAccount } from '../ring/budget.js';
 import { Engine, type HashKey, reserveMemory } from '../wasm/engine.js';
+import { writeTables } from '../wasm/tables.js';
 import { applyToAcceptor, initShard } from './shard-settings.js';
 
 /** Memory limit for the incomplete requests of all clients together. */
@@ -62,11 +63,11 @@ export function makeMemories(
   if (acceptor.exports.initAcceptor(count, connections, READ_BYTES, bytes / PAGE, ...key) === 0) {
     throw new Error(`too little memory for ${clientCapacity(config.current)} clients`);
   }
-  acceptor.writeTables();
+  writeTables(acceptor);
   applyToAcceptor(config, acceptor);
   for (const [i, shard] of shards.entries()) {
     initShard(shard, i, config, key, now);
-    shard.writeTables();
+    writeTables(shard);
   }
   return { all, acceptor, shards };
 }

@@ -4,7 +4,7 @@
  *
  *   batch   header | u32 memory | u32 address of the frame | u32 bytes of the frame | spare, so that a frame fits
  */
-import { commandId } from '../commands/table.js';
+import { engineCommandId } from '../commands/numbers.js';
 import {
   BATCH_FLAGS,
   BATCH_HEADER,
@@ -31,7 +31,7 @@ interface Copy {
 
 /** Header of the `_fail` frame that replaces a request for `command`. */
 function headerOfFailure(command: number): number[] {
-  return [FRAME_HEADER, commandId('_fail'), 0, command << FRAME_SPELLING_SHIFT, 0, 0];
+  return [FRAME_HEADER, engineCommandId('_fail'), 0, command << FRAME_SPELLING_SHIFT, 0, 0];
 }
 
 interface Load {

@@ -5,9 +5,7 @@
  */
 
 import { performance } from 'node:perf_hooks';
-import { type EncodedCommand, encodeTable } from '../commands/encode.js';
-import { encodeTexts } from '../commands/texts.js';
-import { MEMORY_PAGES, PAGES, TEXTS } from '../engine/layout/memory.js';
+import { MEMORY_PAGES, PAGES } from '../engine/layout/memory.js';
 import type { BudgetAccount } from '../ring/budget.js';
 import type { GrowthExports } from './admission-exports.js';
 import type { BinExports } from './bins.js';
@@ -305,8 +303,6 @@ export type HashKey = readonly [bigint, bigint];
  * the call. `connection` sent the command, or is 0 if no client did.
  */
 export type OnNote = (event: number, database: number, key: number, keyBytes: number, connection: number) => void;
-/** Encoded once per process. */
-let tables: { readonly commands: readonly EncodedCommand[]; readonly texts: Uint8Array } | undefined;
 
 const micros = (): number => performance.now() * 1000;
 
@@ -368,16 +364,6 @@ export class Engine {
 
   get hashKey(): HashKey {
     return [this.exports.hashKeyLow(), this.exports.hashKeyHigh()];
-  }
-
-  /** Writes the command table and the constant replies. Call once per memory, right after initializing it. */
-  writeTables(): void {
-    tables ??= { commands: encodeTable(), texts: encodeTexts() };
-    for (const { id, bytes } of tables.commands) {
-      this.bytes.set(bytes, this.exports.commandEntry(id) >>> 0);
-      this.exports.defineCommand(id);
-    }
-    this.bytes.set(tables.texts, TEXTS);
   }
 }
 

@@ -25,6 +25,7 @@ import { DOORBELL } from '../../../src/ring/shard-rings.js';
 import { useLevel } from '../../../src/server/feature-level.js';
 import { Inline } from '../../../src/transactions/scripts/inline.js';
 import { Engine } from '../../../src/wasm/engine.js';
+import { writeTables } from '../../../src/wasm/tables.js';
 import { compileEngine } from '../../support/engine.js';
 import { FakeClock } from '../../support/fake-clock.js';
 import type { Random } from '../../support/random.js';
@@ -152,7 +153,7 @@ export class SimulatedNode {
     const own = stack.memories.length - 1;
     const allocator = new Engine(compileEngine(), stack.memories[own] as WebAssembly.Memory);
     allocator.exports.initRooms(4096);
-    allocator.writeTables();
+    writeTables(allocator);
     const shards = stack.shards.map(({ memory }, i) => new ShardCommits(i, memory, allocator, own));
     const { hardState, firstIndex } = log;
     const fraction = () => random.word() / 2 ** 32;

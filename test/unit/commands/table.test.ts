@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { countWords } from '../../../src/commands/arguments.js';
 import type { KeySpec } from '../../../src/commands/key-spec.js';
 import { keyRange } from '../../../src/commands/key-spec.js';
-import { NUMBERED } from '../../../src/commands/numbers.js';
+import { engineCommandId, NUMBERED } from '../../../src/commands/numbers.js';
 import { argumentsOf } from '../../../src/commands/replies/command-docs.js';
 import {
   COMMANDS,
@@ -40,6 +40,7 @@ describe('the command table', () => {
     // These ids are stored in existing logs.
     const known = { get: 1, set: 2, del: 30, flushall: 52, _evict: 74, 'mc|binary|local': 101 };
     for (const [name, id] of Object.entries(known)) expect([name, commandId(name)]).toEqual([name, id]);
+    expect(names.map(engineCommandId)).toEqual(names.map(commandId));
   });
 
   it('puts engine commands first', () => {

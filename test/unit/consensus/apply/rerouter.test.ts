@@ -14,6 +14,7 @@ import { EntryWriter } from '../../../../src/message/entry-writer.js';
 import { eachBatch, readFrame, writeBatch } from '../../../../src/message/frames.js';
 import { readLocalChange } from '../../../../src/message/local-change.js';
 import { Engine, reserveMemory } from '../../../../src/wasm/engine.js';
+import { writeTables } from '../../../../src/wasm/tables.js';
 import { compileEngine } from '../../../support/engine.js';
 
 /** A batch of a connection. `requests` are by the index of their reply. */
@@ -59,7 +60,7 @@ function route(...sections: Buffer[][]): string[] {
   }));
   const engine = new Engine(compileEngine(), reserveMemory());
   engine.exports.initRooms(4096);
-  engine.writeTables();
+  writeTables(engine);
   const rerouter = new Rerouter(engine, shards);
   const used = engine.exports.usedBytes();
   const mark = { index: 1, timeMs: 1, aheadMs: 0, databases: 16 };
