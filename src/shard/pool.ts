@@ -46,6 +46,8 @@ export class ShardPool {
       concurrentTasksPerWorker: 1,
       // Unused, and loading its histograms would slow startup.
       recordTiming: false,
+      // A shard's thread hardly allocates, and would never give back what V8 adds while it loads its code.
+      resourceLimits: { maxYoungGenerationSizeMb: 1 },
     });
     // Piscina replaces an idle thread that dies. A busy thread's death rejects its task.
     this.#piscina.on('error', () => {});
