@@ -126,7 +126,7 @@ export class Server {
       // Only after recovery is it known which files the log covers.
       this.#reportUnread();
     });
-    if (durability !== undefined || config.current.save.length !== 0) this.#snapshots.prepare();
+    if (config.current.save.length !== 0) this.#snapshots.prepare();
   }
 
   async #listen(): Promise<void> {

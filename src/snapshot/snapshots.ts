@@ -146,7 +146,7 @@ export class Snapshots {
   /** Ends the snapshot thread to drop its references to replaced shard memories. Starts a new one if needed. */
   async forgetMemories(): Promise<void> {
     await this.#parts.thread.end();
-    if (this.#server.replication() !== undefined || this.#server.config.current.save.length !== 0) this.prepare();
+    if (this.#server.config.current.save.length !== 0) this.prepare();
   }
 
   /** Call after the last snapshot. */
