@@ -6,9 +6,9 @@ import { init, parse } from 'es-module-lexer';
 
 await init;
 
-/** A placeholder for a worker's source. It becomes a `require` that runs when the worker first starts. */
-export function threadFile(name) {
-  return `THREAD_TEXT(${JSON.stringify(`./${name}`)})`;
+/** A placeholder that esbuild leaves alone. It becomes a `require` of a file in the bundle's folder. */
+export function requireLater(name) {
+  return `REQUIRE_LATER(${JSON.stringify(`./${name}`)})`;
 }
 
 export function toCommonJs(source) {
@@ -29,7 +29,7 @@ export function toCommonJs(source) {
   // Node detects a CommonJS module's named exports by this pattern.
   const named = exports.map(({ n }) => n).filter((name) => name !== 'default');
   if (named.length > 0) pieces.push(`0 && (module.exports = { ${named.join(', ')} });\n`);
-  return `"use strict";\n${pieces.join('').replaceAll('THREAD_TEXT(', 'require(')}`;
+  return `"use strict";\n${pieces.join('').replaceAll('REQUIRE_LATER(', 'require(')}`;
 }
 
 /** `beginning` is the statement from `import` through the opening quote. */

@@ -17,15 +17,18 @@ const FORMS = [
 /** Matches a plain Worker or a Piscina task URL (see libraries.mjs). */
 const THREAD = new RegExp(String.raw`new Worker\(${PLACE}(?:, (\{[^{}]*\}))?\)|${PLACE}\.href`, 'g');
 
-/** `textOf` maps a worker's module path to an expression that yields its source. */
-export function inlineFiles(textOf) {
+/**
+ * `textOf` maps a worker's module path to an expression that yields its source. `engine`, if given, is an expression
+ * that yields the engine's bytes.
+ */
+export function inlineFiles(textOf, engine) {
   return {
     name: 'inline-files',
     setup(build) {
       build.onLoad({ filter: /[\\/]dist[\\/].*\.js$/, namespace: 'file' }, ({ path }) => {
         const source = readFileSync(path, 'utf8');
         if (!source.includes('import.meta')) return undefined;
-        return { contents: inline(source, path, textOf), loader: 'js' };
+        return { contents: inline(source, path, textOf, engine), loader: 'js' };
       });
       build.onResolve({ filter: /^inline:/ }, ({ path }) => ({
         path: path.slice('inline:'.length),
@@ -40,7 +43,7 @@ export function inlineFiles(textOf) {
   };
 }
 
-function inline(source, path, textOf) {
+function inline(source, path, textOf, engine) {
   const imports = [];
   let result = source.replace(THREAD, (_, own, options, pooled) => {
     const text = textOf(find(own ?? pooled, path));
@@ -49,6 +52,7 @@ function inline(source, path, textOf) {
   });
   for (const [form, kind] of FORMS) {
     result = result.replace(form, (_, file) => {
+      if (engine !== undefined && file.endsWith('/engine.wasm')) return engine;
       const name = `inlined${imports.length}`;
       imports.push(`import ${name} from ${JSON.stringify(`inline:${kind}:${find(file, path)}`)};`);
       return name;
