@@ -7,6 +7,7 @@ import { describePersistence } from '../server/durability/stored-data.js';
 import { Node } from '../server/node.js';
 import type { Address, Server } from '../server/server.js';
 import { VERSION } from '../version.js';
+import { shrinkHeapWhenIdle } from '../wasm/shrink-heap.js';
 import { EXIT_RUNTIME, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';
 import { PidFile } from './pid-file.js';
@@ -49,6 +50,7 @@ export async function serve(config: Config, file: string | undefined, warnings: 
     reloadOnSignal(server, log);
     // Log readiness last: a supervisor waiting for that line may send a signal at once.
     logReady(server, log);
+    shrinkHeapWhenIdle();
   } catch (error) {
     log.warning(startFailure(error, config));
     exit(pidFile, log, EXIT_RUNTIME);

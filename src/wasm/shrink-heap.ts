@@ -1,0 +1,33 @@
+/**
+ * Returns the garbage of a thread's start to the operating system. Loading code grows V8's young generation and leaves
+ * the old one fragmented, and a thread that then allocates little keeps those pages for good.
+ */
+import { performance } from 'node:perf_hooks';
+
+const CHECK_MS = 500;
+/** The thread is idle if it has worked for less than this fraction of the time since the last check. */
+const IDLE_UTILIZATION = 0.05;
+/** A thread that is busy for this many checks has other garbage, and a heap whose collection may take long. */
+const CHECKS_MAX = 60;
+
+/** Shrinks this thread's heap once, as soon as it is idle. Not for a thread that belongs to an embedding program. */
+export function shrinkHeapWhenIdle(checksLeft = CHECKS_MAX): void {
+  const before = performance.eventLoopUtilization();
+  const check = (): void => {
+    if (performance.eventLoopUtilization(before).utilization < IDLE_UTILIZATION) shrinkHeap();
+    else if (checksLeft > 1) shrinkHeapWhenIdle(checksLeft - 1);
+  };
+  setTimeout(check, CHECK_MS).unref();
+}
+
+/** Unlike `gc()`, the inspector's collection compacts the heap and unmaps free pages. The session opens no port. */
+function shrinkHeap(): void {
+  try {
+    const session = new (process.getBuiltinModule('node:inspector').Session)();
+    session.connect();
+    // V8 holds a lock during the callback that disconnecting needs too.
+    session.post('HeapProfiler.collectGarbage', () => setImmediate(() => session.disconnect()));
+  } catch {
+    // Node.js was built without the inspector, or its permission model forbids it. The heap stays as it is.
+  }
+}
