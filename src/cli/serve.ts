@@ -7,10 +7,10 @@ import { describePersistence } from '../server/durability/stored-data.js';
 import { Node } from '../server/node.js';
 import type { Address, Server } from '../server/server.js';
 import { VERSION } from '../version.js';
-import { shrinkHeapWhenIdle } from '../wasm/shrink-heap.js';
 import { EXIT_RUNTIME, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';
 import { PidFile } from './pid-file.js';
+import { shrinkHeapWhenIdle } from './shrink-heap.js';
 import { StopSignals } from './stop-signals.js';
 
 export async function serve(config: Config, file: string | undefined, warnings: readonly string[]): Promise<void> {

@@ -2,7 +2,6 @@
 import type { LockOptions } from '../files/lock/lock-directory.js';
 import type { ToConsensus } from '../message/consensus.js';
 import { limitLitter } from '../wasm/litter.js';
-import { shrinkHeapWhenIdle } from '../wasm/shrink-heap.js';
 import { finishFirstSnapshot, forgetEnds } from './compaction/first-snapshot.js';
 import { takeSaved } from './compaction/take-saved.js';
 import { openLog } from './log/disk-log.js';
@@ -88,6 +87,4 @@ function start(directories: Directories, leaderless: Leaderless | undefined): vo
 }
 
 limitLitter(2 * settings.bufferBytes);
-// In a cluster the pause could cause an election. V8 shrinks the heap by itself, later and in steps.
-if (settings.peers.length === 0) shrinkHeapWhenIdle();
 openDisks().then((opened) => start(...opened), fatal);

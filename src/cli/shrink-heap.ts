@@ -1,6 +1,6 @@
 /**
- * Returns the garbage of a thread's start to the operating system. Loading code grows V8's young generation and leaves
- * the old one fragmented, and a thread that then allocates little keeps those pages for good.
+ * Returns the garbage of the start to the operating system. Loading code grows V8's young generation and leaves the
+ * old one fragmented. V8's own memory reducer may take half a minute to notice.
  */
 import { performance } from 'node:perf_hooks';
 
@@ -10,7 +10,7 @@ const IDLE_UTILIZATION = 0.05;
 /** A thread that is busy for this many checks has other garbage, and a heap whose collection may take long. */
 const CHECKS_MAX = 60;
 
-/** Shrinks this thread's heap once, as soon as it is idle. Not for a thread that belongs to an embedding program. */
+/** Shrinks the main thread's heap once, as soon as it is idle. That blocks it for two full collections. */
 export function shrinkHeapWhenIdle(checksLeft = CHECKS_MAX): void {
   const before = performance.eventLoopUtilization();
   const check = (): void => {

@@ -2,7 +2,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
 
-const MODULE = new URL('../../../dist/wasm/shrink-heap.js', import.meta.url).href;
+const MODULE = new URL('../../../dist/cli/shrink-heap.js', import.meta.url).href;
 
 /** Fragments its heap, is busy for two checks, and then idles until the heap has halved. */
 const PROGRAM = `
