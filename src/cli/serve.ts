@@ -10,6 +10,7 @@ import { VERSION } from '../version.js';
 import { EXIT_RUNTIME, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';
 import { PidFile } from './pid-file.js';
+import { shrinkHeapWhenIdle } from './shrink-heap.js';
 import { StopSignals } from './stop-signals.js';
 
 export async function serve(config: Config, file: string | undefined, warnings: readonly string[]): Promise<void> {
@@ -49,6 +50,7 @@ export async function serve(config: Config, file: string | undefined, warnings: 
     reloadOnSignal(server, log);
     // Log readiness last: a supervisor waiting for that line may send a signal at once.
     logReady(server, log);
+    shrinkHeapWhenIdle();
   } catch (error) {
     log.warning(startFailure(error, config));
     exit(pidFile, log, EXIT_RUNTIME);
