@@ -1,5 +1,5 @@
 # docs/operate/containers.md says how to run this image.
-ARG NODE_IMAGE=node:22-slim
+ARG NODE_IMAGE=node:26-slim
 
 FROM ${NODE_IMAGE} AS build
 WORKDIR /src

@@ -113,6 +113,7 @@ async function main() {
   // The quick tests have shown that they do without these.
   process.env.PATH = PEERS_BIN + delimiter + process.env.PATH;
   const first = [quick, await test('npm', ['run', 'test:all', '--', '--project=!quick-*'])];
+  failedSteps.push(...(await runSteps(['npm', 'run', 'test:io-threads', '--', '--short', '--retry=1'])));
   const again = [];
   for (const file of first.flatMap(filesToRepeat)) {
     if (Date.now() < deadline) again.push(await test(process.execPath, [VITEST, 'run', file]));

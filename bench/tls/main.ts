@@ -1,9 +1,7 @@
 /** `npm run bench:tls`: GET and SET over TLS from redis-benchmark, compared with Redis and Valkey. See `--help`. */
 
-import { rmSync } from 'node:fs';
-import { makeAuthority, writeFiles } from '../../test/support/certificates.js';
 import { runRedisBenchmark } from '../server/redis-benchmark.js';
-import { onEnd } from '../support/children.js';
+import { makeCertificates } from '../support/certificates.js';
 import { REDIS_COLUMNS } from '../support/comparison.js';
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
@@ -26,19 +24,6 @@ interface Load {
 const LOADS: readonly Load[] = [16, 1].flatMap((pipeline) =>
   (['SET', 'GET'] as const).map((command) => ({ name: `${command}, pipeline ${pipeline}`, command, pipeline })),
 );
-
-/** Returns the TLS options for all servers and the path of the CA certificate. */
-async function makeCertificates(): Promise<{ options: readonly string[]; tlsAuthority: string }> {
-  const authority = await makeAuthority();
-  const { cert, key } = await authority.issue('localhost');
-  const { folder, path } = writeFiles({ 'ca.crt': authority.cert, 'server.crt': cert, 'server.key': key });
-  onEnd(() => rmSync(folder, { recursive: true, force: true }));
-  const options = [
-    ...['--port', '0', '--tls-port', '{port}', '--tls-auth-clients', 'no', '--tls-ca-cert-file', path('ca.crt')],
-    ...['--tls-cert-file', path('server.crt'), '--tls-key-file', path('server.key')],
-  ];
-  return { options, tlsAuthority: path('ca.crt') };
-}
 
 async function measure(
   { port, pid }: RunningServer,

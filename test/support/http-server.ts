@@ -1,6 +1,8 @@
 /** An embedded server with HTTP on a free port. */
+
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterAll, beforeAll } from 'vitest';
+import { IO_THREAD_OPTIONS } from './io-threads.js';
 
 export type HttpOptions = Parameters<typeof createServer>[0];
 
@@ -20,7 +22,7 @@ export interface HttpServer {
 }
 
 export async function startHttpServer(options: HttpOptions = {}): Promise<HttpServer> {
-  const server = await createServer({ httpPort: 'any', ...options });
+  const server = await createServer({ ...IO_THREAD_OPTIONS, httpPort: 'any', ...options });
   const url = server.httpUrl as string;
   const ask: HttpServer['ask'] = async (method, path, body, headers = {}) => {
     const sent = typeof body === 'string' ? body : body === undefined ? null : new Uint8Array(body);

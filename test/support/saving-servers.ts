@@ -7,6 +7,7 @@ import { type CreateServerOptions, createServer, type EmbeddedServer } from 'rin
 import { expect } from 'vitest';
 import { runTransfer } from '../../dist/cli/transfer/main.js';
 import type { RedisPeer } from './installed.js';
+import { IO_THREAD_OPTIONS } from './io-threads.js';
 import { redisServer } from './load/real-servers.js';
 import { RawClient, request } from './raw-client.js';
 import { useServers } from './servers.js';
@@ -43,7 +44,7 @@ export function useSavingServers(): SavingServers {
       return dir;
     },
     async start(options = {}) {
-      const server = await createServer({ enableDebugCommand: 'yes', ...options });
+      const server = await createServer({ ...IO_THREAD_OPTIONS, enableDebugCommand: 'yes', ...options });
       servers.later(() => server.close());
       return { server, ...(await connect(server.url)) };
     },

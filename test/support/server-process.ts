@@ -1,7 +1,9 @@
 /** A server in a process of its own, from dist/, on a free port of the loopback interface. */
+
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { IO_THREAD_VARIABLES } from './io-threads.js';
 import { waitFor } from './wait.js';
 
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
@@ -38,7 +40,8 @@ export class ServerProcess {
     node = process.execPath,
     main = MAIN,
   ) {
-    this.child = spawn(node, [main, ...args], { env: { ...cleanEnvironment(), ...env }, stdio: 'pipe' });
+    const own = main === MAIN ? IO_THREAD_VARIABLES : {};
+    this.child = spawn(node, [main, ...args], { env: { ...cleanEnvironment(), ...own, ...env }, stdio: 'pipe' });
     running.add(this.child);
     this.child.stdin?.end();
     this.child.stdout?.on('data', (text: Buffer) => {

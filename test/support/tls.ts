@@ -1,10 +1,12 @@
 /** Fixtures for TLS tests: a CA, certificates, their files, servers and clients. */
+
 import { spawnSync } from 'node:child_process';
 import { rmSync } from 'node:fs';
 import type { ConnectionOptions } from 'node:tls';
 import { type CreateServerOptions, createServer, type EmbeddedServer } from 'ringshard';
 import { afterAll, afterEach, beforeAll } from 'vitest';
 import { type Authority, type Identity, makeAuthority, writeFiles } from './certificates.js';
+import { IO_THREAD_OPTIONS } from './io-threads.js';
 import { RawClient } from './raw-client.js';
 
 /** There is a redis-cli, and it was built with TLS. */
@@ -68,7 +70,13 @@ export function useTls(): TlsTests {
     world: made,
     async start(options = {}) {
       const { files } = made();
-      const server = await createServer({ tlsPort: 'any', tlsAuthClients: 'no', ...files, ...options });
+      const server = await createServer({
+        ...IO_THREAD_OPTIONS,
+        tlsPort: 'any',
+        tlsAuthClients: 'no',
+        ...files,
+        ...options,
+      });
       servers.push(server);
       return server;
     },

@@ -1,10 +1,12 @@
 /** A server in the test's process, with scripts that run until the test lets them end. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { configOf, LiveConfig } from '../../dist/config/index.js';
 import { Logger } from '../../dist/logger/index.js';
 import { Server } from '../../dist/server/server.js';
+import { IO_THREAD_OPTIONS } from './io-threads.js';
 import { RawClient } from './raw-client.js';
 import { waitFor } from './wait.js';
 
@@ -33,7 +35,10 @@ export class UnitServer {
   static async start(options: Parameters<typeof configOf>[0]): Promise<UnitServer> {
     const dir = options?.dir ?? mkdtempSync(join(tmpdir(), 'ringshard-units-'));
     const ports = { port: 0, httpPort: 0, memcachedPort: 0, bind: ['127.0.0.1'] };
-    const config = new LiveConfig(configOf({ ...ports, shards: 4, busyReplyThreshold: 0, ...options, dir }).config);
+    const config = new LiveConfig(
+      configOf({ ...ports, ioThreads: 1, ...IO_THREAD_OPTIONS, shards: 4, busyReplyThreshold: 0, ...options, dir })
+        .config,
+    );
     return new UnitServer(await Server.start({ config, log: new Logger({ write: () => {} }), checked: true }));
   }
 

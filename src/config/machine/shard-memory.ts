@@ -48,14 +48,18 @@ export function automaticMaxmemory({ memoryBytes }: Machine, sizes: Sizes): numb
 /** Minimum memory per shard when the shard count is automatic. */
 const SHARD_AUTO_MIN_BYTES = 32 * MIB;
 
-/** Default `shards`. `maxmemory` is 0 if it is unset too: then further cores may be used to hold half of the memory. */
+/**
+ * Default `shards`. `maxmemory` is 0 if it is unset too. As far as there are cores, the shards can hold half of the
+ * machine's memory, because their number can't be raised while the server runs.
+ */
 export function automaticShards(machine: Machine, most: number, sizes: Sizes): number {
   const { maxmemory } = sizes;
   const data = maxmemory === 0 ? machine.memoryBytes / 2 : maxmemory;
   const free = machine.memoryBytes - memoryWhenFull({ ...sizes, maxmemory: data, shards: 0 });
   const fitting = Math.floor(Math.min(data / SHARD_AUTO_MIN_BYTES, free / SHARD_COST_BYTES));
   const needed = Math.ceil(maxmemory / SHARD_MAX_BYTES);
-  const wanted = Math.max(shardsForCores(machine), Math.min(Math.ceil(data / SHARD_MAX_BYTES), machine.cores - 1));
+  const forMemory = Math.min(Math.ceil(machine.memoryBytes / 2 / SHARD_MAX_BYTES), machine.cores - 1);
+  const wanted = Math.max(shardsForCores(machine), forMemory);
   return Math.min(most, Math.max(1, needed, Math.min(wanted, fitting)));
 }
 

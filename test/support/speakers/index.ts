@@ -1,6 +1,8 @@
 /** A server that speaks every protocol, and a client for each. */
+
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { freePort } from '../free-port.js';
+import { IO_THREAD_OPTIONS } from '../io-threads.js';
 import { RawClient } from '../raw-client.js';
 import { TextClient } from '../text-client.js';
 import { UdpClient } from '../udp-client.js';
@@ -40,7 +42,13 @@ async function overUdp(port: number): Promise<Carrier> {
 
 export async function startAllProtocols(options: Parameters<typeof createServer>[0] = {}): Promise<AllProtocols> {
   const port = await freePort();
-  const server = await createServer({ memcachedPort: port, memcachedUdpPort: port, httpPort: 'any', ...options });
+  const server = await createServer({
+    ...IO_THREAD_OPTIONS,
+    memcachedPort: port,
+    memcachedUdpPort: port,
+    httpPort: 'any',
+    ...options,
+  });
   const speakers = {
     RESP: redisSpeaker(await RawClient.open(server.port)),
     text: textSpeaker(await overTcp(port)),

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { type ConfigOptions, configOf } from '../../../src/config/index.js';
+import { automaticIoThreads } from '../../../src/config/machine/cores.js';
 import { memoryWithin, thisMachine } from '../../../src/config/machine/machine.js';
 import {
   automaticMaxmemory,
@@ -50,15 +51,21 @@ it('leaves room for a log and its buffers in a small container', () => {
   }
 });
 
+it('gives half of the cores to I/O threads, from four cores on and up to six threads', () =>
+  expect([1, 3, 4, 8, 12, 64].map((cores) => automaticIoThreads(machine(GIB, cores)))).toEqual([1, 1, 3, 5, 7, 7]));
+
 describe('the default shard count', () => {
   const shards = (memoryBytes: number, cores: number, maxmemory = 0) =>
     automaticShards(machine(memoryBytes, cores), 64, { shards: 0, maxmemory });
 
-  it('is the core count minus one for the acceptor', () =>
-    expect([1, 2, 8, 200].map((cores) => shards(64 * GIB, cores))).toEqual([1, 1, 7, 64]));
+  it('is a quarter of the cores', () =>
+    expect([1, 2, 8, 16, 400].map((cores) => shards(6 * GIB, cores))).toEqual([1, 1, 2, 4, 64]));
+
+  it('holds half of the memory, as far as there are cores beside the main thread', () =>
+    expect([1, 2, 8, 16, 64].map((cores) => shards(64 * GIB, cores))).toEqual([1, 1, 7, 9, 16]));
 
   it('is limited by memory, as in a small container on a large machine', () => {
-    expect([128, 256, 512, 1024, 4096].map((mib) => shards(mib * MIB, 64))).toEqual([1, 2, 8, 16, 63]);
+    expect([128, 256, 512, 1024, 4096].map((mib) => shards(mib * MIB, 64))).toEqual([1, 2, 8, 16, 16]);
     for (const mib of [256, 512, 1024, 4096]) {
       const memoryBytes = mib * MIB;
       const count = shards(memoryBytes, 64);

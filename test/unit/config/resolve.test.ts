@@ -30,7 +30,7 @@ function config(...assignments: readonly Assignment[]) {
 
 describe('resolveConfig', () => {
   it('has a value for every option', () => {
-    expect(config()).toMatchObject({ port: 6379, shards: 4, maxmemory: 4 * GIB, databases: 16, dir: '/data' });
+    expect(config()).toMatchObject({ port: 6379, shards: 2, maxmemory: 4 * GIB, databases: 16, dir: '/data' });
   });
 
   it('lets the last assignment win', () => {

@@ -1,0 +1,18 @@
+/** The command line of bench:threads. */
+import { commandLine, type OptionsOf } from '../support/options.js';
+
+export const COMMAND_LINE = commandLine(
+  {
+    name: 'bench:threads',
+    about:
+      'CPU time per GET by thread, with and without an I/O thread, and the rate that this projects for more cores. Requires Linux, redis-benchmark and `npm run nodes`.',
+    example: '--chart docs/cores.svg',
+  },
+  {
+    rounds: { kind: 'whole', help: 'rounds over all servers', default: 5, smoke: 1 },
+    requests: { kind: 'whole', help: 'requests per measurement', default: 100_000, smoke: 2000 },
+    chart: { kind: 'text', value: '<file>', help: 'writes the projection as an SVG chart' },
+  },
+);
+
+export type Options = OptionsOf<typeof COMMAND_LINE>;
