@@ -114,6 +114,8 @@ export interface EngineExports
   endedMs(): number;
   /** Frees expired keys for up to `budget` steps. Returns whether more are due. */
   expireDue(nowMs: number, budget: number): number;
+  /** Unix milliseconds before which `expireDue` has nothing to do; Infinity if no key or field expires. */
+  nextExpiry(): number;
   /** Runs one step of housekeeping. Returns false if there was nothing to do. */
   housekeep(): number;
 

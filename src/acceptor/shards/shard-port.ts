@@ -65,6 +65,8 @@ export class ShardPort implements ShardView {
   failures = 0;
   /** A long unit has locked the shard, perhaps for another thread, until `unlock`. */
   isLongLocked = false;
+  /** The shard may have housekeeping to do, or an earlier expiry, that its sleeping thread does not know of. */
+  isUntidy = false;
   /** Blobs that have been read and can be unpinned. */
   #readBlobs: number[] = [];
 
@@ -196,6 +198,7 @@ export class ShardPort implements ShardView {
     const { exports } = this.engine;
     const left = exports.suspendedBatches() !== 0 && exports.wantsRescan() !== 0;
     this.isLongLocked = false;
+    this.isUntidy = true;
     this.lock.release();
     if (left) this.wake();
   }
@@ -317,6 +320,11 @@ export class ShardPort implements ShardView {
 
   wake(): void {
     if (!this.isLongLocked && this.#bell.ring()) this.rings++;
+  }
+
+  /** Call periodically. A thread that is not asleep yet may have looked too early, so the next call tries again. */
+  wakeIfUntidy(): void {
+    if (this.isUntidy && !this.isLongLocked && this.#bell.ring()) this.isUntidy = false;
   }
 
   /** Notes that the bytes a reply referred to have been read. */
