@@ -36,15 +36,27 @@ export function ownCpuSeconds(of: 'self' | 'thread-self'): number {
 
 /** Sums the scheduler's nanosecond counters into seconds. Misses exited threads, but server threads are long-lived. */
 function cpuOfThreads(pid: number): number | undefined {
+  const nanos = sumOfThreads(pid, 0);
+  return nanos === undefined ? undefined : nanos / 1e9;
+}
+
+/** How often the threads of these processes have been given a core; Linux only. When idle, that is their wake-ups. */
+export function totalWakeUps(pids: readonly number[]): number | undefined {
+  const sum = pids.reduce((total, pid) => total + (sumOfThreads(pid, 2) ?? Number.NaN), 0);
+  return Number.isNaN(sum) ? undefined : sum;
+}
+
+/** Sums a field of the threads' scheduler statistics. */
+function sumOfThreads(pid: number, field: number): number | undefined {
   let sum = 0;
   try {
     for (const thread of readdirSync(`/proc/${pid}/task`)) {
-      sum += Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'), 10);
+      sum += Number(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1').split(' ')[field]);
     }
   } catch {
     return undefined;
   }
-  return sum > 0 ? sum / 1e9 : undefined;
+  return sum > 0 ? sum : undefined;
 }
 
 /** utime + stime, or cutime + cstime. `field` counts from after the process name, which may contain spaces. */

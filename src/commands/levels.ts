@@ -31,6 +31,8 @@ export const LEADERLESS_LEVEL = 6;
 export const GUESTS_LEVEL = 7;
 export const WRITES_LEVEL = 8;
 export const SERVER_GLOBAL_LEVEL = 8;
+/** Followers get the leader's time without entries. */
+export const IDLE_LOG_LEVEL = 8;
 export const NEWEST_LEVEL: number = LEVELS.length;
 
 const LAST_IDS: readonly number[] = LEVELS.map(({ lastCommand }) => NUMBERED.indexOf(lastCommand as string) + 1);

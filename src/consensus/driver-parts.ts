@@ -43,7 +43,7 @@ export interface DriverParts extends Pick<ApplierOptions, 'shards' | 'rerouter'>
   readonly monotonic: () => number;
   /** The wall clock in Unix milliseconds. */
   readonly now: () => number;
-  /** The log's time, by which keys expire. The leader sets it, and followers take it from entries. */
+  /** The log's time, by which keys expire. The leader sets it, and followers take it from entries and leader-time.ts. */
   readonly clock: SteadyClock;
   /** Creates the genesis entry, for the leader of a log that has none. */
   readonly genesis: (level: number) => Uint8Array;

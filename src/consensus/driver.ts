@@ -16,6 +16,7 @@ import { Origins } from './apply/origins.js';
 import { Compaction } from './compaction/compaction.js';
 import type { DriverParts, DriverSettings } from './driver-parts.js';
 import { Leadership } from './leadership.js';
+import { LeaderTime } from './leader-time.js';
 import type { LogError } from './log/log-error.js';
 import { Outage } from './outage.js';
 import { DryRuns } from './propose/dry-runs.js';
@@ -47,6 +48,7 @@ export class Driver {
   readonly origins = new Origins();
   readonly #own: OwnWrites;
   readonly #proposer: Proposer;
+  readonly leaderTime: LeaderTime;
   readonly dryRuns: DryRuns;
   readonly #tail: TailLender | undefined;
   readonly applier: Applier;
@@ -114,6 +116,7 @@ export class Driver {
       applied: (index) => raft.advance({ type: 'applied', index }),
     });
     this.#proposer = new Proposer(settings, { ...parts, applier: this.applier });
+    this.leaderTime = new LeaderTime({ ...parts, time: () => this.#proposer.time() });
     this.dryRuns = new DryRuns(settings, {
       ...parts,
       proposer: this.#proposer,
@@ -211,6 +214,7 @@ export class Driver {
     // Run overdue ticks first, or they would shorten the promise that this message renews to the leader.
     this.#tick(monotonic());
     if (message.type === 'timeout-now' && this.#outage.isOn) return;
+    if (message.type === 'read-index') this.leaderTime.tell(message.from);
     if (message.type === 'snapshot') this.compaction.receive(message);
     else raft.step(message);
   }

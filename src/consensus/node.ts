@@ -37,7 +37,7 @@ import { ALONE, type Transport } from './transport.js';
 
 /** Sync interval of `everysec`. */
 const SYNC_MS = 1000;
-/** The status goes with the first round after this time, so that it costs no wake-up. Rounds have a longest pause. */
+/** A changed status goes with the first round after this time, so that it costs no wake-up. Rounds have a longest pause. */
 const STATUS_MS = 190;
 const PAUSE_MAX_MS = 250;
 /** Capacity of this thread's memory for large batches that shards fetch, and for rerouting. */
@@ -77,6 +77,7 @@ export class ConsensusNode implements ThreadControl {
   #reportedLevel = 1;
   #reportedFull = false;
   #reportedAt = monotonicMs();
+  #reportedText = '';
   #clusterId = '';
 
   /** `early`: messages that the main thread has sent during startup. */
@@ -308,8 +309,12 @@ export class ConsensusNode implements ThreadControl {
     this.#reportedLevel = this.#driver.applier.level;
     this.#reportedFull = this.#driver.compaction.isDiskFull;
     const standing = { missing: this.#missing, isRemoved: this.#duties.isRemoved };
-    const status = statusOf(settings, this.#raft.status, this.#log, this.#driver, this.#transport, standing);
-    post({ ...status, paxos: this.#paxos?.status });
+    const own = statusOf(settings, this.#raft.status, this.#log, this.#driver, this.#transport, standing);
+    const status = { ...own, paxos: this.#paxos?.status };
+    const text = JSON.stringify(status);
+    // During a start, the main thread looks for a stuck entry at each report (server/durability/apply-watch.ts).
+    if (text !== this.#reportedText || !this.#driver.isRecovered) post(status);
+    this.#reportedText = text;
   }
 
   get #missing(): string {

@@ -33,7 +33,7 @@ export { countSlots } from "./index/slot-counts";
 export { execute } from "./command/execute";
 export { runJobs } from "./job/resume";
 export { expiringHashesIn } from "./expiry/field-timer";
-export { expireDue } from "./expiry/expire";
+export { expireDue, nextExpiry } from "./expiry/expire";
 export { keepUp } from "./keep-up";
 export { housekeep } from "./background";
 export { checkValues } from "./value/check";

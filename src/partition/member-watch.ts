@@ -2,7 +2,7 @@
 import type { ConsensusStatus } from '../message/consensus.js';
 import type { NodeReport } from './protocol/report.js';
 
-/** Several times the pause between the entries of an idle leader. */
+/** Far longer than a working member takes to store an entry. */
 const STALLED_MS = 5000;
 
 type Members = Pick<ConsensusStatus, 'id' | 'peers'>;

@@ -86,6 +86,11 @@ export class BudgetAccount {
     return Atomics.load(this.#words, ASKED + this.#shard) !== 0;
   }
 
+  /** Whether the shards together hold more than the budget. */
+  get isOverdrawn(): boolean {
+    return Atomics.load(this.#words, TOTAL) > Atomics.load(this.#words, LIMIT);
+  }
+
   /**
    * Raises the shard's holding to `pages`, for a run of `count`; with 0 it never overdraws. False: it must make space by
    * itself.

@@ -4,7 +4,7 @@ import {
   COMMITS_DONE,
   COMMITS_HEAD,
   COMMITS_TAIL,
-  HEARTBEAT,
+  NEXT_EXPIRY,
   ORDER,
   REPLIES_HEAD,
   REPLIES_TAIL,
@@ -75,6 +75,7 @@ export function ringCount(words: Int32Array): Flag {
   return new Flag(words, CONTROL + RINGS);
 }
 
-export function heartbeat(words: Int32Array): Flag {
-  return new Flag(words, CONTROL + HEARTBEAT);
+/** One element, which the shard's thread writes and the consensus thread reads. */
+export function nextExpiry({ buffer }: Int32Array): Float64Array {
+  return new Float64Array(buffer, CONTROL + NEXT_EXPIRY, 1);
 }

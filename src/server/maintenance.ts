@@ -14,6 +14,8 @@ import type { ServerParts } from './wiring/index.js';
 const REVIEW_MS = 100;
 /** A timer may fire this much before its time, and must not be set for the same time again. */
 const EARLY_MS = 5;
+/** A smaller change of the server's clock is not worth waking the shards. */
+const JUMP_MS = 20;
 
 export interface MaintenanceParts {
   readonly server: ServerParts;
@@ -32,6 +34,8 @@ export class Maintenance {
   #isReviewingClients = false;
   /** By the machine's clock, so that advancing the server's is no stall. */
   #dueAt = 0;
+  /** The server's clock minus the machine's, as of the last jump. */
+  #clockOffset = 0;
 
   constructor(parts: MaintenanceParts) {
     this.#parts = parts;
@@ -67,6 +71,7 @@ export class Maintenance {
     if (!server.gate.isLoading) clock.reportSkew(server.log);
     const { now, toWallClock, elapsed } = server;
     server.acceptor.time = elapsed();
+    this.#wakeShards();
     server.sampler.tick(elapsed());
     void this.#reviewClients();
     server.acceptor.pool.trim();
@@ -83,6 +88,18 @@ export class Maintenance {
     spareMemory.review();
     this.#reviewFullShards();
     http()?.review(Math.max(0, performance.now() - dueAt));
+  }
+
+  /** A shard's thread sleeps until its next expiry, which the main thread's commands or a clock jump may bring forward. */
+  #wakeShards(): void {
+    const { ports, now } = this.#parts.server;
+    const offset = now() - performance.now();
+    const hasJumped = Math.abs(offset - this.#clockOffset) > JUMP_MS;
+    if (hasJumped) this.#clockOffset = offset;
+    for (const port of ports) {
+      port.isUntidy ||= hasJumped;
+      port.wakeIfUntidy();
+    }
   }
 
   /** Runs in slices, because there may be very many clients. */

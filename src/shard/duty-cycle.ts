@@ -27,7 +27,7 @@ import {
   commitRing,
   commitsDone,
   DOORBELL,
-  heartbeat,
+  nextExpiry,
   orderFlag,
   replyRing,
   requestRing,
@@ -55,8 +55,10 @@ const SLICE_MS = 0.25;
 const PAUSE_MS = 0.05;
 /** Steps of the expiry wheel between two clock readings. */
 const EXPIRE_STEPS = 256;
-/** Interval of active expiry and housekeeping. */
+/** Shortest interval of active expiry and housekeeping. */
 const TICK_MS = 100;
+/** Longest sleep. The engine's idea of the time, by which it ranks victims for eviction, is no older than this. */
+const SLEEP_MAX_MS = 2000;
 /** Longest sleep while snapshot chunks wait to be written. The snapshot thread also rings the doorbell. */
 const SNAPSHOT_PAUSE_MS = 1;
 /** Longest sleep while the shard is locked. The acceptor rings when it unlocks, if requests wait. */
@@ -87,7 +89,7 @@ export class DutyCycle {
   readonly #walker: ShardWalker;
   readonly #order;
   readonly #roomWanted;
-  readonly #heartbeat;
+  readonly #nextExpiry;
   readonly #rings;
   readonly #slowThreshold;
   readonly #meter: Meter;
@@ -98,6 +100,8 @@ export class DutyCycle {
   #lockRequest = 0;
   #nextTick = 0;
   #dueLeft = false;
+  /** The last round ended with housekeeping, which left nothing to do. */
+  #isTidy = false;
   /** The round came to an end because the reply ring was full. */
   #isReplyRingFull = false;
 
@@ -117,7 +121,7 @@ export class DutyCycle {
     this.#walker = new ShardWalker(engine);
     this.#order = orderFlag(words);
     this.#roomWanted = roomWantedFlag(words);
-    this.#heartbeat = heartbeat(words);
+    this.#nextExpiry = nextExpiry(words);
     this.#rings = ringCount(words);
     const threshold = slowThreshold(words);
     this.#slowThreshold = threshold;
@@ -129,24 +133,31 @@ export class DutyCycle {
   /** Loops until ORDER_STOP is set and all work is done. */
   run(): void {
     while (this.#order.get() !== ORDER_STOP || this.#hasMore() || this.#isBusy() || this.#notes.hasBacklog) {
-      this.#heartbeat.add(1);
       const worked = this.doWork();
       if (this.#isReplyRingFull) this.#waitForSpace();
       else if (!this.#owns) this.#sleepWhileLocked();
-      else if ((!worked || this.#hasLongWork()) && this.rest()) this.#bell.wait(this.#pauseMs(worked));
+      else if ((!worked || this.#hasLongWork()) && this.rest()) this.#bell.wait(this.pauseMs(worked));
     }
     this.#release();
   }
 
-  /** Call after `rest`: a request for pages that came before it has not rung the doorbell. */
-  #pauseMs(worked: boolean): number {
-    if (worked || this.#engine.account?.isAsked === true) return PAUSE_MS;
-    return this.#walker.isBusy ? SNAPSHOT_PAUSE_MS : TICK_MS;
+  /**
+   * How long the thread may sleep. Call after `rest`: a request for pages that came before it has not rung the doorbell.
+   * The acceptor rings if it has used the shard meanwhile, or the clock has jumped (server/maintenance.ts).
+   */
+  pauseMs(worked: boolean): number {
+    const { account } = this.#engine;
+    if (worked || account?.isAsked === true) return PAUSE_MS;
+    if (this.#walker.isBusy) return SNAPSHOT_PAUSE_MS;
+    if (!this.#isTidy) return Math.max(PAUSE_MS, this.#nextTick - this.#clock.elapsed());
+    if (account?.isOverdrawn === true || this.#isBusy()) return TICK_MS;
+    return Math.min(Math.max(TICK_MS, (this.#nextExpiry[0] as number) - this.#clock.now()), SLEEP_MAX_MS);
   }
 
   /** Runs one round, blocking while the shard is locked. Returns false if there was no work or it is locked. */
   doWork(): boolean {
     this.#isReplyRingFull = false;
+    this.#isTidy = false;
     if (!this.#owns && this.#lock.isHandedOver) return false;
     this.#acquire();
     if (this.#notes.hasBacklog) this.#publish();
@@ -354,8 +365,11 @@ export class DutyCycle {
     }
     this.#publish();
     this.#dueLeft = more;
-    if (!more) this.#nextTick = now + TICK_MS;
-    return more;
+    if (more) return true;
+    this.#nextTick = now + TICK_MS;
+    this.#nextExpiry[0] = exports.nextExpiry();
+    this.#isTidy = true;
+    return false;
   }
 
   /** Backpressure: waits until the acceptor has freed space in the reply ring. */

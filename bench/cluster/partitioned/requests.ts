@@ -2,7 +2,7 @@
 import { sleep } from '../../../test/support/wait.js';
 import { lengthArgs, runLoad } from '../../support/load.js';
 import type { Metrics } from '../../support/metrics.js';
-import { totalCpuSeconds } from '../../support/process-stats.js';
+import { totalCpuSeconds, totalWakeUps } from '../../support/process-stats.js';
 import { rotated } from '../../support/rounds.js';
 import { type RunningServer, withServer } from '../../support/servers.js';
 import type { Options } from '../options.js';
@@ -45,11 +45,17 @@ async function compare(
   }
 }
 
-async function idlePercent(pids: readonly number[], seconds: number): Promise<number | undefined> {
-  const before = totalCpuSeconds(pids);
+/** The growth of a counter, per second and node. */
+async function rateOf(count: typeof totalWakeUps, pids: readonly number[], seconds: number): Promise<number | undefined> {
+  const before = count(pids);
   await sleep(1000 * seconds);
-  const after = totalCpuSeconds(pids);
-  return before === undefined || after === undefined ? undefined : (100 * (after - before)) / seconds / pids.length;
+  const after = count(pids);
+  return before === undefined || after === undefined ? undefined : (after - before) / seconds / pids.length;
+}
+
+async function idlePercent(pids: readonly number[], seconds: number): Promise<number | undefined> {
+  const rate = await rateOf(totalCpuSeconds, pids, seconds);
+  return rate === undefined ? undefined : 100 * rate;
 }
 
 /** One cluster grows through all sizes. */
@@ -110,9 +116,17 @@ export function measureGuests(options: Options, metrics: Metrics): Promise<void>
           workload,
         );
       const idle = { id: 'guests-idle', group, label: 'an idle node', unit: 'percent', better: 'less' } as const;
-      const [own, peer] = await Promise.all([four, three].map(({ pids }) => idlePercent(pids, 3 * options.seconds)));
-      metrics.add(idle, 'groups', 0, own);
-      metrics.add(idle, 'residents', 0, peer);
+      const wakeUps = { ...idle, id: 'guests-wake-ups', label: 'its wake-ups a second', unit: 'count' } as const;
+      // The last tick entry and the shards' housekeeping follow the load.
+      await sleep(1000 * options.seconds);
+      const seconds = 3 * options.seconds;
+      await Promise.all(
+        Object.entries(routes).map(async ([name, { pids }]) => {
+          const [percent, rate] = await Promise.all([idlePercent(pids, seconds), rateOf(totalWakeUps, pids, seconds)]);
+          metrics.add(idle, name, 0, percent);
+          metrics.add(wakeUps, name, 0, rate);
+        }),
+      );
     }),
   );
 }

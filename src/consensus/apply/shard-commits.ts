@@ -11,7 +11,7 @@ import { MARK_SIZE, type Mark, silence, writeMark } from '../../message/commit.j
 import { Doorbell } from '../../ring/doorbell.js';
 import type { Flag } from '../../ring/flag.js';
 import { RingProducer } from '../../ring/ring.js';
-import { applyMicros, commitRing, commitsDone, DOORBELL } from '../../ring/shard-rings.js';
+import { applyMicros, commitRing, commitsDone, DOORBELL, nextExpiry } from '../../ring/shard-rings.js';
 import { copyBytes } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
 import { STEP_BYTES } from '../own-bytes.js';
@@ -49,6 +49,7 @@ export class ShardCommits {
   readonly #runner: Doorbell | undefined;
   #done!: Flag;
   #applyMicros!: Flag;
+  #nextExpiry!: Float64Array;
   /** The ring must not be written: the shard is moving to a new memory. */
   #isHeld = false;
   readonly #backlog: Waiting[] = [];
@@ -85,6 +86,7 @@ export class ShardCommits {
     this.#bell = new Doorbell(words, DOORBELL);
     this.#done = commitsDone(words);
     this.#applyMicros = applyMicros(words);
+    this.#nextExpiry = nextExpiry(words);
     this.#isHeld = false;
   }
 
@@ -128,6 +130,11 @@ export class ShardCommits {
   /** The memory that the shard's data takes. */
   get usedBytes(): number {
     return this.#view.getUint32(USED_BYTES, true);
+  }
+
+  /** The log's time from which the shard has expired data to free; Infinity if nothing expires. */
+  get nextExpiry(): number {
+    return this.#nextExpiry[0] as number;
   }
 
   /** Microseconds spent on applying entries since the last call. */

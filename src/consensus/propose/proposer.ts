@@ -1,8 +1,9 @@
 /**
  * On the leader, stamps entries with a time that never decreases and proposes them (next: raft/propose.ts). Also
- * proposes the genesis entry, a higher feature level, and tick entries when idle so that keys expire.
+ * proposes the genesis entry, a higher feature level, and tick entries when an idle log needs the time.
  */
 import type { SteadyClock } from '../../base/steady-clock.js';
+import { IDLE_LOG_LEVEL } from '../../commands/levels.js';
 import {
   ENTRY_HEADER,
   LOG_LEVEL,
@@ -15,11 +16,15 @@ import { REFUSALS } from '../../raft/codes.js';
 import { votersOf } from '../../raft/membership.js';
 import type { RaftNode } from '../../raft/node.js';
 import type { Applier } from '../apply/applier.js';
+import type { ShardCommits } from '../apply/shard-commits.js';
 import type { Transport } from '../transport.js';
+
+/** A jump of the clock by more than this goes into the log, so that it outlasts a restart. */
+const JUMP_MS = 1000;
 
 export interface ProposerSettings {
   readonly id: string;
-  /** An idle leader appends a LOG_TICK entry at this interval, so that keys expire. */
+  /** The shortest time between an entry and a LOG_TICK entry after it. */
   readonly idleTickMs: number;
   /** The highest feature level that this node supports. */
   readonly maxLevel: number;
@@ -28,6 +33,8 @@ export interface ProposerSettings {
 export interface ProposerParts {
   readonly raft: RaftNode;
   readonly applier: Applier;
+  readonly shards: readonly Pick<ShardCommits, 'nextExpiry'>[];
+  readonly monotonic: () => number;
   /** The log's time. */
   readonly clock: SteadyClock;
   /** Creates the genesis entry. */
@@ -47,6 +54,8 @@ export class Proposer {
   #raised: { readonly level: number; readonly term: number } | undefined;
   /** Time of the newest entry that this node has put into the log. */
   #stampedMs = 0;
+  /** The latest idle tick: its index, and its time minus the monotonic clock. */
+  #ticked = { index: 0, offsetMs: 0 };
   /** The refusal code of the last proposal (raft/codes.ts); 0 if it was accepted. */
   #refusal = 0;
 
@@ -85,12 +94,29 @@ export class Proposer {
 
   /** Call on every tick. Proposes the leader's own entries that are due. `isHeld`: a window is open. */
   tick(isRecovered: boolean, isHeld: boolean): void {
-    const { raft, applier } = this.#parts;
-    const { idleTickMs } = this.#settings;
+    const { raft } = this.#parts;
     if (isRecovered) this.raiseLevel();
-    if (raft.role !== 'leader') this.#isGenesisProposed = false;
+    if (raft.role !== 'leader') this.restart();
     else if (!this.hasGenesis) this.#maybeProposeGenesis();
-    else if (!isHeld && this.time() - Math.max(this.#stampedMs, applier.timeMs) >= idleTickMs) this.proposeTick();
+    else if (!isHeld) this.#maybeProposeTick();
+  }
+
+  #maybeProposeTick(): void {
+    const { raft, applier, monotonic } = this.#parts;
+    const timeMs = this.time();
+    if (timeMs - Math.max(this.#stampedMs, applier.timeMs) < this.#settings.idleTickMs) return;
+    const offsetMs = timeMs - monotonic();
+    if (this.#needsTick(timeMs, offsetMs) && this.proposeTick()) this.#ticked = { index: raft.lastIndex, offsetMs };
+  }
+
+  #needsTick(timeMs: number, offsetMs: number): boolean {
+    const { raft, applier, shards, clock } = this.#parts;
+    // A write gives its time only to the shards that it touches, and other nodes may divide their keys differently.
+    if (applier.level < IDLE_LOG_LEVEL || raft.lastIndex !== this.#ticked.index) return true;
+    if (Math.abs(offsetMs - this.#ticked.offsetMs) > JUMP_MS) return true;
+    // While the wall clock is behind, a restart continues from the last entry's time, and keys would live longer.
+    const horizonMs = clock.ahead === 0 ? timeMs : Number.MAX_VALUE;
+    return shards.some(({ nextExpiry }) => nextExpiry <= horizonMs);
   }
 
   /** The current feature level, or the one that this leader has proposed. */
@@ -133,9 +159,10 @@ export class Proposer {
     return Math.max(clock.now(), latest);
   }
 
-  /** Call after a log rollback, which may have lost the proposed genesis or level entry. */
+  /** Call after a log rollback or a change of leader, which may have lost the proposed genesis, level or tick entry. */
   restart(): void {
     this.#raised = undefined;
+    this.#ticked.index = 0;
     this.#isGenesisProposed = false;
   }
 

@@ -6,7 +6,12 @@ import { state } from "../state";
 import { count } from "../stats";
 import { announceRemoval } from "./announce";
 import { expireFields, reclaimTime } from "./fields";
-import { fieldWheel, followJump, keyWheel, nextDue } from "./wheel";
+import { fieldWheel, followJump, keyWheel, nextDue, nextWork } from "./wheel";
+
+/** Unix milliseconds before which `expireDue` has nothing to do; Infinity if no key or field expires. */
+export function nextExpiry(): f64 {
+  return min(nextWork(keyWheel()), nextWork(fieldWheel()));
+}
 
 /** Spends up to `budget` steps on keys and as many on fields; true when more is due now. */
 export function expireDue(nowMs: f64, budget: i32): bool {

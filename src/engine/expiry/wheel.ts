@@ -182,6 +182,22 @@ export function nextDue(wheel: Wheel, now: i64, budget: i32): Pair {
   return pair(0, budget);
 }
 
+/** The time from which `nextDue` has an item to return or a list to cascade; Infinity if the wheel is empty. */
+export function nextWork(wheel: Wheel): f64 {
+  if (wheel.count == 0) return Infinity;
+  if ((wheel.cascading | wheel.stale | wheel.levels) != 0) return 0;
+  let first = i64.MAX_VALUE;
+  for (let level: u32 = 0; level < WHEEL_LEVELS; level++) {
+    const shift = SLOT_BITS * <i64>level;
+    // A slot of level 0 is due at its end. A higher one cascades at its start, so the current one is a whole turn away.
+    const from = (wheel.tick >> shift) + <i64>(level != 0);
+    for (let at = from; at <= from + SLOT_MASK && at << shift < first; at++) {
+      if (load<u32>(slot(wheel, level, <u32>(at & SLOT_MASK))) != 0) first = level == 0 ? at + 1 : at << shift;
+    }
+  }
+  return <f64>(first << TICK_SHIFT);
+}
+
 /** Detaches the list at `head` for cascading. */
 function detach(wheel: Wheel, head: usize): void {
   const first = load<u32>(head);

@@ -24,8 +24,8 @@ export const SLEEPING: u32 = 384;
 export const SPACE_WANTED: u32 = 448;
 /** An instruction to the shard's thread: ORDER_... */
 export const ORDER: u32 = 512;
-/** Counts the shard's duty cycles, so that a hung thread can be detected. */
-export const HEARTBEAT: u32 = 576;
+/** f64 Unix milliseconds before which active expiry has nothing to do, as of the shard's last housekeeping. */
+export const NEXT_EXPIRY: u32 = 576;
 /** Slow log threshold in microseconds, signed; negative disables it. */
 export const SLOW_THRESHOLD: u32 = 768;
 /**

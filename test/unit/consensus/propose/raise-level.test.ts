@@ -16,6 +16,8 @@ function leader(maxLevels: Readonly<Record<string, number>>) {
     {
       raft: { role: 'leader', commit: 0, hasCommittedInTerm: true, status, propose } as unknown as RaftNode,
       applier: { level: 1, index: 0, timeMs: 0 } as Applier,
+      shards: [],
+      monotonic: () => 0,
       clock: new SteadyClock({ monotonic: () => 0, system: () => 0, publish: () => {} }),
       genesis: (level) => new Uint8Array(ENTRY_HEADER + 1).fill(level),
       transport: { maxLevelOf: (id) => maxLevels[id] },
