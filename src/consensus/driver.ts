@@ -15,8 +15,8 @@ import { Applier } from './apply/applier.js';
 import { Origins } from './apply/origins.js';
 import { Compaction } from './compaction/compaction.js';
 import type { DriverParts, DriverSettings } from './driver-parts.js';
-import { Leadership } from './leadership.js';
 import { LeaderTime } from './leader-time.js';
+import { Leadership } from './leadership.js';
 import type { LogError } from './log/log-error.js';
 import { Outage } from './outage.js';
 import { DryRuns } from './propose/dry-runs.js';
@@ -34,6 +34,11 @@ const FRESHNESS_CHECKS = 4;
 const RETRY_TICKS = 5;
 /** An idle node sleeps through at most this many ticks. The lease of one without peers must outlast them. */
 const SKIPPED_MAX = 4;
+/**
+ * An idle follower's timer is this much later than its tick, so that the next heartbeat often comes first and the timer
+ * never fires. A whole tick would count as a stall.
+ */
+const SLACK_TICKS = 0.6;
 /** Write timeout on a removed node: enough to apply what was committed, and nothing more will arrive. */
 const REMOVED_MS = 500;
 
@@ -270,7 +275,8 @@ export class Driver {
     if (this.applier.isWaiting) return 1;
     const { raft, monotonic } = this.#parts;
     const skipped = mayRest && this.#isIdle ? Math.min(SKIPPED_MAX, raft.quietTicks) : 0;
-    return Math.min(this.compaction.untilNext, this.#clock.sleep(monotonic(), skipped));
+    const slackMs = skipped !== 0 && raft.role !== 'leader' ? SLACK_TICKS * this.#settings.tickMs : 0;
+    return Math.min(this.compaction.untilNext, this.#clock.sleep(monotonic(), skipped) + slackMs);
   }
 
   /** Whether only the core has a use for ticks. */

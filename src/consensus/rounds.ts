@@ -4,8 +4,9 @@
  */
 import type { Doorbell } from '../ring/doorbell.js';
 
-/** A running timer is replaced only if the new deadline is earlier by more than this. */
+/** A running timer is replaced only if the new deadline is earlier, or later, by more than this. */
 const EARLY_MS = 0.5;
+const LATE_MS = 75;
 
 export interface RoundsOptions {
   readonly bell: Doorbell;
@@ -71,7 +72,7 @@ export class Rounds {
     const { untilNext, monotonic } = this.#options;
     const pause = untilNext();
     const at = monotonic() + pause;
-    if (this.#timer !== undefined && this.#timerAt <= at + EARLY_MS) return;
+    if (this.#timer !== undefined && this.#timerAt <= at + EARLY_MS && this.#timerAt >= at - LATE_MS) return;
     clearTimeout(this.#timer);
     this.#timerAt = at;
     this.#timer = setTimeout(this.#onTimer, pause);

@@ -46,7 +46,11 @@ async function compare(
 }
 
 /** The growth of a counter, per second and node. */
-async function rateOf(count: typeof totalWakeUps, pids: readonly number[], seconds: number): Promise<number | undefined> {
+async function rateOf(
+  count: typeof totalWakeUps,
+  pids: readonly number[],
+  seconds: number,
+): Promise<number | undefined> {
   const before = count(pids);
   await sleep(1000 * seconds);
   const after = count(pids);

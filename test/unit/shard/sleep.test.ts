@@ -1,7 +1,9 @@
 /** How long an idle shard's thread sleeps, and what wakes it. */
 import { expect, it } from 'vitest';
+import type { ShardPort } from '../../../src/acceptor/shards/shard-port.js';
 import { Doorbell } from '../../../src/ring/doorbell.js';
 import { DOORBELL, nextExpiry } from '../../../src/ring/shard-rings.js';
+import type { DutyCycle } from '../../../src/shard/duty-cycle.js';
 import { Stack } from '../../support/stack.js';
 
 /** The resolution of the timer wheel. */
@@ -9,7 +11,9 @@ const SLOT_MS = 64;
 
 function idleShard() {
   const stack = new Stack({ shards: 1, dispatch: 'direct' });
-  const [cycle, port, engine] = [stack.cycles[0]!, stack.ports[0]!, stack.shards[0]!];
+  const cycle = stack.cycles[0] as DutyCycle;
+  const port = stack.ports[0] as ShardPort;
+  const { engine } = port;
   /** Runs the thread's loop up to its next sleep, and returns the length of that. */
   const wake = (afterMs: number): number => {
     stack.clock.advance(afterMs);
