@@ -15,6 +15,7 @@ import { Applier } from './apply/applier.js';
 import { Origins } from './apply/origins.js';
 import { Compaction } from './compaction/compaction.js';
 import type { DriverParts, DriverSettings } from './driver-parts.js';
+import { LeaderTime } from './leader-time.js';
 import { Leadership } from './leadership.js';
 import type { LogError } from './log/log-error.js';
 import { Outage } from './outage.js';
@@ -33,6 +34,11 @@ const FRESHNESS_CHECKS = 4;
 const RETRY_TICKS = 5;
 /** An idle node sleeps through at most this many ticks. The lease of one without peers must outlast them. */
 const SKIPPED_MAX = 4;
+/**
+ * An idle follower's timer is this much later than its tick, so that the next heartbeat often comes first and the timer
+ * never fires. A whole tick would count as a stall.
+ */
+const SLACK_TICKS = 0.6;
 /** Write timeout on a removed node: enough to apply what was committed, and nothing more will arrive. */
 const REMOVED_MS = 500;
 
@@ -47,6 +53,7 @@ export class Driver {
   readonly origins = new Origins();
   readonly #own: OwnWrites;
   readonly #proposer: Proposer;
+  readonly leaderTime: LeaderTime;
   readonly dryRuns: DryRuns;
   readonly #tail: TailLender | undefined;
   readonly applier: Applier;
@@ -114,6 +121,7 @@ export class Driver {
       applied: (index) => raft.advance({ type: 'applied', index }),
     });
     this.#proposer = new Proposer(settings, { ...parts, applier: this.applier });
+    this.leaderTime = new LeaderTime({ ...parts, time: () => this.#proposer.time() });
     this.dryRuns = new DryRuns(settings, {
       ...parts,
       proposer: this.#proposer,
@@ -211,6 +219,7 @@ export class Driver {
     // Run overdue ticks first, or they would shorten the promise that this message renews to the leader.
     this.#tick(monotonic());
     if (message.type === 'timeout-now' && this.#outage.isOn) return;
+    if (message.type === 'read-index') this.leaderTime.tell(message.from);
     if (message.type === 'snapshot') this.compaction.receive(message);
     else raft.step(message);
   }
@@ -266,7 +275,8 @@ export class Driver {
     if (this.applier.isWaiting) return 1;
     const { raft, monotonic } = this.#parts;
     const skipped = mayRest && this.#isIdle ? Math.min(SKIPPED_MAX, raft.quietTicks) : 0;
-    return Math.min(this.compaction.untilNext, this.#clock.sleep(monotonic(), skipped));
+    const slackMs = skipped !== 0 && raft.role !== 'leader' ? SLACK_TICKS * this.#settings.tickMs : 0;
+    return Math.min(this.compaction.untilNext, this.#clock.sleep(monotonic(), skipped) + slackMs);
   }
 
   /** Whether only the core has a use for ticks. */
