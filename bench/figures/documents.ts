@@ -3,14 +3,24 @@ import { REDIS_PEERS } from '../../test/support/installed.js';
 import { KEYS } from '../scripts/workloads.js';
 import { countText, formatNumber, formatRatio, formatWithUnit, type Unit } from '../support/format.js';
 import { markdownTable } from '../support/table.js';
+import { FLOOR, OURS } from '../types/context.js';
 import { CHART_TITLE, chartOf } from './chart.js';
 import { cpuOf, type Figure, figureOf, type Measured, throughputOf } from './measured.js';
-import { CLUSTER_ROWS, LARGE_DATA, LARGE_ROWS, MEMORY_IDS, type Mode, REQUEST_ROWS, type Row } from './rows.js';
+import {
+  CLUSTER_ROWS,
+  LARGE_DATA,
+  LARGEST_DATA,
+  MEMORY_MODES,
+  MEMORY_STEPS,
+  type Mode,
+  memoryIdOf,
+  ONE_NODE_ROWS,
+  type Row,
+} from './rows.js';
 
 export const README_TABLE = /(?<=<!-- figures -->\n)[\s\S]*?(?=<!-- \/figures -->)/;
 
 const ONE_NODE_HEAD = ['', 'throughput', 'CPU time', 'with a log: throughput', 'CPU time'];
-const ONE_NODE_ROWS = [...REQUEST_ROWS, ...LARGE_ROWS];
 
 /** The text of each generated file, by its path from the project's root. Of the README, only the table changes. */
 export function documentsOf(measured: Measured, readme: string): Record<string, string> {
@@ -26,7 +36,7 @@ type Cell = (figure: Figure | undefined, unit: Unit) => string;
 const ratioCell: Cell = (figure) => (figure === undefined ? '' : `${formatRatio(figure.ratio.median)}x`);
 const fullCell: Cell = (figure, unit) =>
   figure === undefined ? '' : `**${ratioCell(figure, unit)}** (${formatWithUnit(figure.ours, unit)})`;
-const mebibytes = (bytes: number | undefined): string => (bytes === undefined ? '?' : formatWithUnit(bytes, 'bytes'));
+const mebibytes = (bytes: number): string => formatWithUnit(bytes, 'bytes');
 
 function rowsOf(measured: Measured, rows: readonly Row[], modes: readonly Mode[], cell: Cell): string[][] {
   return rows.map((row) => [
@@ -44,27 +54,37 @@ function peersText({ machine }: Measured): string {
 
 function readmeTableOf(measured: Measured): string {
   const shown = ONE_NODE_ROWS.filter(({ isInReadme }) => isInReadme);
-  const [empty, filled] = [MEMORY_IDS.empty, MEMORY_IDS.filled].map((id) => figureOf(measured, id));
   return `Ratios to the better of ${peersText(measured)}, on ${countText(measured.machine.cores, 'core')} shared with the client.
 More throughput is better, and less CPU time per request. ${measured.note ?? ''}
 
 ${markdownTable([ONE_NODE_HEAD, ...rowsOf(measured, shown, ['plain', 'log'], ratioCell)])}
 
-The process takes ${mebibytes(empty?.ours)} when empty and ${mebibytes(filled?.ours)} with ${countText(measured.keys, 'key')}, against ${mebibytes(empty?.theirs)} and ${mebibytes(filled?.theirs)}.
+${memoryTable(measured)}
+
 [All figures, and the method](docs/performance.md).
 `.replace(/ +$/gm, '');
 }
 
+function floorTable(measured: Measured): string {
+  const rows = ONE_NODE_ROWS.filter(({ workload }) => workload.hasFloor).map((row) => [
+    row.title,
+    ...[OURS, FLOOR].map((server) => ratioCell(throughputOf(measured, 'plain', row, server), 'per second')),
+    ...[OURS, FLOOR].map((server) => ratioCell(cpuOf(measured, 'plain', row, server), 'us')),
+  ]);
+  return markdownTable([['', 'throughput: ringshard', 'floor', 'CPU time: ringshard', 'floor'], ...rows]);
+}
+
 function memoryTable(measured: Measured): string {
-  const states = [
-    ['empty', MEMORY_IDS.empty],
-    [`${countText(measured.keys, 'key')} of 16 B with values of 64 B`, MEMORY_IDS.filled],
-  ] as const;
-  const rows = states.map(([title, id]) => {
-    const figure = figureOf(measured, id);
-    return [title, mebibytes(figure?.ours), mebibytes(figure?.theirs), `**${ratioCell(figure, 'bytes')}**`];
-  });
-  return markdownTable([['', 'ringshard', 'the better peer', 'ratio'], ...rows]);
+  const rows = MEMORY_STEPS.map((step) => [
+    step === 0 ? 'empty' : countText(step * measured.keys, 'key'),
+    ...MEMORY_MODES.map((mode) => {
+      const figure = figureOf(measured, memoryIdOf(mode, step));
+      return figure
+        ? `${ratioCell(figure, 'bytes')} (${mebibytes(figure.ours)} against ${mebibytes(figure.theirs)})`
+        : '';
+    }),
+  ]);
+  return markdownTable([['resident memory', 'without a log', 'with a log'], ...rows]);
 }
 
 function pageOf(measured: Measured): string {
@@ -89,6 +109,13 @@ ${markdownTable([ONE_NODE_HEAD, ...rowsOf(measured, ONE_NODE_ROWS, ['plain', 'lo
 
 The script of EVALSHA has a GET and a SET, and the transaction five of each. Either counts as one request.
 
+## The floor
+
+The floor is a Node.js server that parses and stores nothing: it reads, and writes a fixed reply. Its ratios to the same
+peer show how much of a gap is due to Node.js. There is no log.
+
+${floorTable(measured)}
+
 ## Three nodes
 
 The clients talk to the leader, which answers when two of the three nodes have synced the write. The peer is a *single*
@@ -99,7 +126,8 @@ ${markdownTable([['', 'throughput', 'CPU time'], ...rowsOf(measured, CLUSTER_ROW
 
 ## Memory
 
-Resident memory of the whole process, without a log. ringshard's includes Node.js.
+Resident memory of the whole process, measured once: ringshard's, which includes Node.js, against the better peer's. Keys
+have 16 B and values 64 B.
 
 ${memoryTable(measured)}
 
@@ -116,7 +144,7 @@ ${memoryTable(measured)}
 The servers and one client process run on the same machine, over loopback. Within a round the servers take turns in
 short slices, so that changes in the machine's speed hit all alike. A ratio is the median of the rounds' ratios.
 Each connection waits for its replies before it sends more, and every reply is checked. Requests go to ${formatNumber(KEYS)} random
-keys with values of 64 B, or to ${formatNumber(LARGE_DATA.keys)} with large values.
+keys with values of 64 B, to ${formatNumber(LARGE_DATA.keys)} with 16 KiB, or to ${formatNumber(LARGEST_DATA.keys)} with 256 KiB. LPUSH and SADD add the names of those keys.
 
 Without a pipeline the client is often the limit, and CPU time then says more than throughput. It counts all threads of
 a server, but not the process that a peer forks to rewrite its log.

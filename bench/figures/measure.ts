@@ -4,12 +4,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { RedisPeer } from '../../test/support/installed.js';
 import { serverOf } from '../cluster/roles.js';
 import { startCluster } from '../cluster/run.js';
-import { runWorkloads } from '../scripts/throughput.js';
-import { VALUE } from '../scripts/workloads.js';
+import { type Data, runWorkloads } from '../scripts/throughput.js';
+import { VALUE, type Workload } from '../scripts/workloads.js';
+import { countText } from '../support/format.js';
 import type { Metrics } from '../support/metrics.js';
 import { residentBytes } from '../support/process-stats.js';
 import { keyOf } from '../support/requests.js';
-import { rotated } from '../support/rounds.js';
 import { printProgress } from '../support/run.js';
 import {
   MAIN,
@@ -17,15 +17,27 @@ import {
   redisCommand,
   type ServerCommand,
   withLog,
+  withServer,
   withServers,
 } from '../support/servers.js';
 import { BASELINE, buildCommands, OURS } from '../types/context.js';
 import { batchesOf, drive } from '../types/drive.js';
+import { floorCommand } from '../types/floor.js';
 import type { Options } from './options.js';
-import { CLUSTER_ROWS, caseOf, LARGE_DATA, LARGE_ROWS, MEMORY_IDS, type Mode, REQUEST_ROWS, type Row } from './rows.js';
+import {
+  CLUSTER_ROWS,
+  caseOf,
+  MEMORY_MODES,
+  MEMORY_STEPS,
+  type Mode,
+  memoryIdOf,
+  PLAIN_RUNS,
+  REQUEST_ROWS,
+  type Row,
+} from './rows.js';
 
-/** Memory hardly differs between rounds, and each needs fresh servers. */
-const MEMORY_ROUNDS_MOST = 3;
+/** The servers are filled with this many keys at a time, which bounds the memory of the encoded requests. */
+const FILL_KEYS = 250_000;
 /** Time for allocators and garbage collectors to settle. */
 const SETTLE_MS = 1500;
 
@@ -43,8 +55,10 @@ export async function measureAll(run: Run, peers: readonly RedisPeer[]): Promise
 
   printProgress('no log ');
   await withServers(commands, async (servers) => {
-    await runWorkloads(run, servers, workloadsOf('plain', REQUEST_ROWS));
-    await runWorkloads(run, servers, workloadsOf('plain', LARGE_ROWS), LARGE_DATA);
+    for (const { rows, data } of PLAIN_RUNS) {
+      const workloads = workloadsOf('plain', rows);
+      await withServer(floorOf(workloads, data), (floor) => runWorkloads(run, [...servers, floor], workloads, data));
+    }
   });
   printProgress('\nwith a log ');
   await withServers(commands.map(withLog), (servers) => runWorkloads(run, servers, workloadsOf('log', REQUEST_ROWS)));
@@ -56,6 +70,15 @@ export async function measureAll(run: Run, peers: readonly RedisPeer[]): Promise
   printProgress('\nmemory ');
   await measureMemory(run, commands);
   printProgress('\n');
+}
+
+function floorOf(workloads: readonly Workload[], { keys }: Data): ServerCommand {
+  const canned = workloads.flatMap(({ hasFloor, commands, reply }) =>
+    hasFloor && typeof reply === 'string'
+      ? [{ request: () => commands(() => `key:${keys - 1}`).flat(), canned: reply }]
+      : [],
+  );
+  return floorCommand(canned);
 }
 
 /** `builds` has the entry point for each column. */
@@ -74,20 +97,30 @@ async function measureCluster(run: Run, peers: readonly RedisPeer[], builds: Rec
   }
 }
 
+/** One round, because memory hardly differs between rounds. */
 async function measureMemory({ options, metrics }: Run, commands: readonly ServerCommand[]): Promise<void> {
-  const keys = { prefix: 'key:', count: options.keys };
-  for (let round = 0; round < Math.min(options.rounds, MEMORY_ROUNDS_MOST); round++) {
-    await withServers(rotated(commands, round), async (servers) => {
-      const record = async (state: keyof typeof MEMORY_IDS) => {
+  for (const mode of MEMORY_MODES) {
+    await withServers(mode === 'log' ? commands.map(withLog) : commands, async (servers) => {
+      let stored = 0;
+      for (const step of MEMORY_STEPS) {
+        const keys = step * options.keys;
+        await fill(servers, stored, keys);
+        stored = keys;
         await sleep(options.smoke ? 0 : SETTLE_MS);
-        const metric = { id: MEMORY_IDS[state], group: 'Resident memory', label: state, unit: 'bytes' } as const;
-        for (const { name, pid } of servers) metrics.add(metric, name, round, residentBytes(pid));
-      };
-      await record('empty');
-      const sets = [...batchesOf(keys.count, 100, (i) => ['SET', keyOf(keys, i), VALUE])];
-      for (const server of servers) await drive(server, sets, '+OK\r\n', 1);
-      await record('filled');
+        const label = `${mode}, ${countText(keys, 'key')}`;
+        const metric = { id: memoryIdOf(mode, step), group: 'Resident memory', label, unit: 'bytes' } as const;
+        for (const { name, pid } of servers) metrics.add(metric, name, 0, residentBytes(pid));
+        printProgress('.');
+      }
     });
-    printProgress('.');
+  }
+}
+
+/** Stores the keys with the numbers from `first` to before `end`. */
+async function fill(servers: readonly RunningServer[], first: number, end: number): Promise<void> {
+  const keys = { prefix: 'key:', count: end };
+  for (let from = first; from < end; from += FILL_KEYS) {
+    const sets = [...batchesOf(Math.min(FILL_KEYS, end - from), 100, (i) => ['SET', keyOf(keys, from + i), VALUE])];
+    await Promise.all(servers.map((server) => drive(server, sets, '+OK\r\n', 1)));
   }
 }

@@ -14,7 +14,7 @@ export interface Measured {
   readonly machine: Machine;
   readonly rounds: number;
   readonly requests: number;
-  /** The keys of the figure of memory. */
+  /** The unit of MEMORY_STEPS. */
   readonly keys: number;
   readonly note?: string | undefined;
   readonly metrics: readonly Metric[];
@@ -31,22 +31,22 @@ export function toStore(metric: Metric): Metric {
 export interface Figure {
   /** Of the rounds' ratios to the better peer. */
   readonly ratio: Spread;
-  /** The medians of ringshard and of that peer. */
+  /** The medians of the server and of that peer. */
   readonly ours: number;
   readonly theirs: number;
 }
 
 /** Undefined if it was not measured. */
-export function figureOf({ metrics }: Measured, id: string): Figure | undefined {
+export function figureOf({ metrics }: Measured, id: string, server = OURS): Figure | undefined {
   const metric = metrics.find((one) => one.id === id);
   if (metric === undefined) return undefined;
-  const median = (server = '') => spreadOf(metric.samples[server] ?? [])?.median;
-  const [ratio, ours, theirs] = [ratioOf(metric, OURS), median(OURS), median(bestPeer(metric)?.name)];
+  const median = (name = '') => spreadOf(metric.samples[name] ?? [])?.median;
+  const [ratio, ours, theirs] = [ratioOf(metric, server), median(server), median(bestPeer(metric)?.name)];
   return ratio && ours !== undefined && theirs !== undefined ? { ratio, ours, theirs } : undefined;
 }
 
-export const throughputOf = (measured: Measured, mode: Mode, row: Row): Figure | undefined =>
-  figureOf(measured, `${caseOf(mode, row)}/per-second`);
+export const throughputOf = (measured: Measured, mode: Mode, row: Row, server = OURS): Figure | undefined =>
+  figureOf(measured, `${caseOf(mode, row)}/per-second`, server);
 
-export const cpuOf = (measured: Measured, mode: Mode, row: Row): Figure | undefined =>
-  figureOf(measured, `${caseOf(mode, row)}/cpu`);
+export const cpuOf = (measured: Measured, mode: Mode, row: Row, server = OURS): Figure | undefined =>
+  figureOf(measured, `${caseOf(mode, row)}/cpu`, server);

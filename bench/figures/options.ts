@@ -9,9 +9,14 @@ export const COMMAND_LINE = commandLine(
     example: '--rounds 3 --baseline ../ringshard-before',
   },
   {
-    rounds: { kind: 'whole', help: 'rounds; memory has at most 3', default: 5, smoke: 1 },
+    rounds: { kind: 'whole', help: 'rounds; memory has one', default: 5, smoke: 1 },
     requests: { kind: 'whole', help: 'requests per run; fewer of the slow ones', default: 120_000, smoke: 200 },
-    keys: { kind: 'whole', help: 'keys for the figure of memory', default: 1_000_000, smoke: 1000 },
+    keys: {
+      kind: 'whole',
+      help: 'keys for the figures of memory, which also have four times as many',
+      default: 1_000_000,
+      smoke: 1000,
+    },
     baseline: { kind: 'text', value: '<directory>', help: 'another built checkout, as a column on the terminal only' },
     stored: { kind: 'flag', help: 'measure nothing, and write the documents from the stored figures' },
   },

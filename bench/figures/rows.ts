@@ -1,5 +1,17 @@
 /** The headline figures: what is measured, and what the documents call it. */
-import { ALONE, EVALSHA, GET, MULTI, PIPELINED, SET, SINGLE, type Workload } from '../scripts/workloads.js';
+import type { Data } from '../scripts/throughput.js';
+import {
+  ALONE,
+  EVALSHA,
+  GET,
+  KEYS,
+  MULTI,
+  PIPELINED,
+  SET,
+  SINGLE,
+  VALUE,
+  type Workload,
+} from '../scripts/workloads.js';
 import { valueText } from '../support/requests.js';
 
 /** How the servers keep their data. `cluster` is three nodes against a single peer that syncs every write. */
@@ -18,32 +30,49 @@ const row = (title: string, name: string, workload: Omit<Workload, 'name'>, isIn
   isInReadme,
 });
 
+const FLOORED = { hasFloor: true };
+const LPUSH = { commands: (key: () => string) => [['LPUSH', 'list', key()]], reply: /:\d+\r\n/ };
+const SADD = { commands: (key: () => string) => [['SADD', 'set', key()]], reply: /:[01]\r\n/ };
+
 /** Measured without and with a log. */
 export const REQUEST_ROWS: readonly Row[] = [
-  row('GET, one client', 'GET-c1', { ...GET, ...ALONE }),
-  row('GET, 50 clients', 'GET-p1', { ...GET, ...SINGLE }, true),
+  row('GET, one client', 'GET-c1', { ...GET, ...ALONE, ...FLOORED }),
+  row('GET, 50 clients', 'GET-p1', { ...GET, ...SINGLE, ...FLOORED }, true),
   row('GET, 50 clients, pipeline 16', 'GET-p16', { ...GET, ...PIPELINED }, true),
-  row('SET, one client', 'SET-c1', { ...SET, ...ALONE }, true),
-  row('SET, 50 clients', 'SET-p1', { ...SET, ...SINGLE }, true),
+  row('SET, one client', 'SET-c1', { ...SET, ...ALONE, ...FLOORED }, true),
+  row('SET, 50 clients', 'SET-p1', { ...SET, ...SINGLE, ...FLOORED }, true),
   row('SET, 50 clients, pipeline 16', 'SET-p16', { ...SET, ...PIPELINED }, true),
+  row('LPUSH on one key, 50 clients, pipeline 16', 'LPUSH-p16', { ...LPUSH, ...PIPELINED }),
+  row('SADD on one key, 50 clients, pipeline 16', 'SADD-p16', { ...SADD, ...PIPELINED }),
   row('EVALSHA, 50 clients', 'EVALSHA-p1', { ...EVALSHA, ...SINGLE }),
   row('EVALSHA, 50 clients, pipeline 16', 'EVALSHA-p16', { ...EVALSHA, ...PIPELINED }, true),
   row('MULTI, 50 clients, pipeline 16', 'MULTI-p16', MULTI),
 ];
 
-export const LARGE_DATA = { keys: 1000, value: valueText(16 * 1024) };
-const LARGE = { ...SINGLE, share: 1 / 20 };
-const largeReply = `$${LARGE_DATA.value.length}\r\n${LARGE_DATA.value}\r\n`;
+export const LARGE_DATA: Data = { keys: 1000, value: valueText(16 * 1024) };
+export const LARGEST_DATA: Data = { keys: 200, value: valueText(256 * 1024) };
 
-/** Measured without a log only: with one, they would measure the disk. */
-export const LARGE_ROWS: readonly Row[] = [
-  row('GET of 16 KiB, 50 clients', 'GET-16k', { ...GET, ...LARGE, reply: largeReply }, true),
-  row('SET of 16 KiB, 50 clients', 'SET-16k', {
-    ...SET,
-    ...LARGE,
-    commands: (key) => [['SET', key(), LARGE_DATA.value]],
-  }),
+const largeGet = ({ value }: Data, share: number) => {
+  return { ...GET, ...SINGLE, ...FLOORED, share, reply: `$${value.length}\r\n${value}\r\n` };
+};
+const largeSet = ({ value }: Data, share: number) => {
+  return { ...SET, ...SINGLE, ...FLOORED, share, commands: (key: () => string) => [['SET', key(), value]] };
+};
+
+/** The rows without a log, by the data that they run on. With a log, large values would measure the disk. */
+export const PLAIN_RUNS: readonly { readonly data: Data; readonly rows: readonly Row[] }[] = [
+  { data: { keys: KEYS, value: VALUE }, rows: REQUEST_ROWS },
+  {
+    data: LARGE_DATA,
+    rows: [
+      row('GET of 16 KiB, 50 clients', 'GET-16k', largeGet(LARGE_DATA, 1 / 10), true),
+      row('SET of 16 KiB, 50 clients', 'SET-16k', largeSet(LARGE_DATA, 1 / 10)),
+    ],
+  },
+  { data: LARGEST_DATA, rows: [row('SET of 256 KiB, 50 clients', 'SET-256k', largeSet(LARGEST_DATA, 1 / 60))] },
 ];
+
+export const ONE_NODE_ROWS: readonly Row[] = PLAIN_RUNS.flatMap(({ rows }) => rows);
 
 export const CLUSTER_ROWS: readonly Row[] = [
   row('SET, 50 clients', 'SET-p1', { ...SET, ...SINGLE, share: 1 / 15 }),
@@ -53,4 +82,8 @@ export const CLUSTER_ROWS: readonly Row[] = [
 /** The name under which a row is measured. Its metrics are this, a slash, and `per-second` or `cpu`. */
 export const caseOf = (mode: Mode, { workload }: Row): string => `${mode}/${workload.name}`;
 
-export const MEMORY_IDS = { empty: 'memory/empty', filled: 'memory/filled' };
+/** Memory is measured with these multiples of `--keys`. */
+export const MEMORY_STEPS = [0, 1, 4] as const;
+export const MEMORY_MODES = ['plain', 'log'] as const;
+
+export const memoryIdOf = (mode: Mode, step: number): string => `memory/${mode}/${step}x`;

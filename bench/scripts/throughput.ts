@@ -6,6 +6,7 @@ import { addMeasurement, rotated } from '../support/rounds.js';
 import { printProgress } from '../support/run.js';
 import { type RunningServer, withServers } from '../support/servers.js';
 import { runAlternately } from '../types/alternate.js';
+import { FLOOR } from '../types/context.js';
 import { type Batch, batchesOf, drive } from '../types/drive.js';
 import type { Context, Sizes } from './options.js';
 import { KEYS, VALUE, type Workload } from './workloads.js';
@@ -21,7 +22,7 @@ export async function measureThroughput(context: Context, all: readonly Workload
 }
 
 /** The keys that the servers are filled with, and that the workloads draw from. */
-interface Data {
+export interface Data {
   readonly keys: number;
   readonly value: string;
 }
@@ -33,11 +34,15 @@ export async function runWorkloads(
   data: Data = { keys: KEYS, value: VALUE },
 ): Promise<void> {
   const cases = workloads.map((workload) => ({ ...workload, batches: encode(workload, options.requests, data) }));
-  for (const server of servers) await prepare(server, workloads, data);
+  const storing = servers.filter(({ name }) => name !== FLOOR);
+  for (const server of storing) await prepare(server, workloads, data);
   // Round -1 is a warm-up.
   for (let round = -1; round < options.rounds; round++) {
-    for (const { name, batches, reply, connections } of cases) {
-      const shares = rotated(servers, round + 1).map((server) => ({ server, loads: [{ batches, reply }] }));
+    for (const { name, batches, reply, connections, hasFloor } of cases) {
+      const shares = rotated(hasFloor ? servers : storing, round + 1).map((server) => ({
+        server,
+        loads: [{ batches, reply }],
+      }));
       const roundTrips = connections === 1 ? LONE_SLICE_ROUND_TRIPS : SLICE_ROUND_TRIPS;
       const totals = await runAlternately(shares, connections, roundTrips);
       for (const { server, requests, seconds, serverCpuSeconds } of round < 0 ? [] : totals) {

@@ -1,6 +1,7 @@
 /** The requests and scripts whose throughput is measured, each with its exact reply. */
 import { createHash } from 'node:crypto';
 import { valueText } from '../support/requests.js';
+import type { Expected } from '../types/drive.js';
 
 export const KEYS = 10_000;
 export const VALUE = valueText(64);
@@ -11,11 +12,13 @@ export interface Workload {
   readonly script?: string;
   /** The commands that count as one request. `key` draws an existing key. */
   readonly commands: (key: () => string) => string[][];
-  readonly reply: string;
+  readonly reply: Expected;
   readonly connections: number;
   readonly depth: number;
   /** Its share of `--requests`. */
   readonly share: number;
+  /** The floor (types/floor.ts) runs it too, if that is among the servers. */
+  readonly hasFloor?: boolean;
 }
 
 function shaOf(script: string): string {

@@ -1,27 +1,30 @@
 /**
  * A server that parses and stores nothing, as a bound on what any server in Node can reach. It does one read and one
- * write per batch, on the socket's handle. A connection's first bytes choose a canned reply, and the length of a read
- * says how many are due.
+ * write per batch, on the socket's handle. A connection's first bytes choose a canned reply, and the bytes received
+ * say how many are due.
  *
- * Arguments: port, and JSON pairs of a sample request and its reply.
+ * Arguments: port, and a JSON list with each kind of request's `start`, `requestBytes` and `reply`.
  */
 import { createServer } from 'node:net';
 
 const { streamBaseState, kReadBytesOrError, WriteWrap } = process.binding('stream_wrap');
 const DEPTH_MAX = 16;
+/** A request may be this much shorter than `requestBytes`, because its numbers have fewer digits. */
+const SHORTER_MAX = 12;
 const readBuffer = Buffer.alloc(64 * 1024);
-/** From Node 24 on, a write creates its own request object. These short writes complete at once and never use it. */
+/** From Node 24 on, a write creates its own request object. These writes complete at once and never use it. */
 const request = Number.parseInt(process.versions.node, 10) >= 24 ? null : new WriteWrap();
 
-const kinds = JSON.parse(process.argv[3]).map(([sample, reply]) => ({
-  start: `${sample.split('\n', 3).join('\n')}\n`,
-  requestBytes: sample.length,
+const kinds = JSON.parse(process.argv[3]).map(({ start, requestBytes, reply }) => ({
+  start,
+  requestBytes,
   replies: Array.from({ length: DEPTH_MAX + 1 }, (_, count) => Buffer.from(reply.repeat(count))),
 }));
 
 const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) => {
   const { _handle: handle } = socket;
   let kind;
+  let received = 0;
   handle.useUserBuffer(readBuffer);
   handle.onread = () => {
     const bytes = streamBaseState[kReadBytesOrError];
@@ -30,8 +33,11 @@ const server = createServer({ pauseOnConnect: true, noDelay: true }, (socket) =>
       return;
     }
     kind ??= kinds.find(({ start }) => readBuffer.latin1Slice(0, start.length) === start);
+    received += bytes;
+    if (received < kind.requestBytes - SHORTER_MAX) return;
     // Rounded, because a number in a request may have a digit more or less.
-    handle.writeBuffer(request, kind.replies[Math.round(bytes / kind.requestBytes)]);
+    handle.writeBuffer(request, kind.replies[Math.round(received / kind.requestBytes)]);
+    received = 0;
   };
   handle.readStart();
 });

@@ -11,11 +11,13 @@ interface Canned {
 }
 
 export function floorCommand(workloads: readonly Canned[]): ServerCommand {
-  const pairs = workloads.flatMap(({ request, canned }) =>
-    canned === undefined ? [] : [[encodeRequest(request(new Random(1), 0)), canned]],
-  );
+  const kinds = workloads.flatMap(({ request, canned }) => {
+    if (canned === undefined) return [];
+    const sample = encodeRequest(request(new Random(1), 0));
+    return [{ start: `${sample.split('\n', 3).join('\n')}\n`, requestBytes: sample.length, reply: canned }];
+  });
   const file = fileURLToPath(new URL('floor.mjs', import.meta.url));
-  return { name: FLOOR, file: process.execPath, args: [file, '{port}', JSON.stringify(pairs)] };
+  return { name: FLOOR, file: process.execPath, args: [file, '{port}', JSON.stringify(kinds)] };
 }
 
 /** The same requests, with the replies that the floor gives. The client checks them as it does the real ones. */

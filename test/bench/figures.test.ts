@@ -14,5 +14,7 @@ it('bench:figures measures the stored figures of one node, and a smoke run keeps
   const ids = (JSON.parse(before) as Measured).metrics.map(({ id }) => id).filter((id) => !id.startsWith('cluster/'));
   expect(json.figures.map(({ id }) => id)).toEqual(ids);
   for (const id of ids) expect(sampled(json, id).ringshard, id).toBeGreaterThan(0);
+  for (const name of ['GET-c1', 'GET-16k', 'SET-256k'])
+    expect(sampled(json, `plain/${name}/per-second`).floor, name).toBeGreaterThan(0);
   expect(stored()).toBe(before);
 });
