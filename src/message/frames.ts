@@ -179,7 +179,7 @@ export function wrapBatch(
   return new Uint8Array(bytes.buffer, view.byteOffset, size);
 }
 
-/** A batch that refers to a frame stored at `address` in memory number `memory` (shard/loader.ts). */
+/** A batch that refers to a frame stored at `address` in memory number `memory` (wasm/loader.ts). */
 export function writeRemoteBatch(header: BatchHeader, memory: number, address: number, frameBytes: number): Uint8Array {
   // Leave space for a frame without arguments, which replaces the real one if loading fails.
   const bytes = new Uint8Array(BATCH_HEADER + FRAME_HEADER);

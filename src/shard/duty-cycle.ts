@@ -37,8 +37,8 @@ import {
 } from '../ring/shard-rings.js';
 import { ShardWalker } from '../snapshot/save/shard-walker.js';
 import type { Engine } from '../wasm/engine.js';
+import { Loader } from '../wasm/loader.js';
 import { Meter } from '../wasm/meter.js';
-import { Loader } from './loader.js';
 import { NoteSender } from './note-sender.js';
 
 /** Reply area per engine call: enough to fill a socket buffer, but only a small part of the ring. */

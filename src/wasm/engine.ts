@@ -132,7 +132,7 @@ export interface EngineExports
   /** Time of the last log entry that was started. */
   logMs(): number;
 
-  // Shard: fetching large requests (shard/loader.ts).
+  // Shard: fetching large requests (wasm/loader.ts).
   /** Suspends a batch until its frame of `bytes` bytes is copied in. Returns an entry, or 0 if out of memory. */
   loadBegin(batch: number, bytes: number): number;
   /** Destination address of the frame. */

@@ -1,6 +1,6 @@
 /**
  * Requests too large for a staging area, each sent as its own batch. The frame stays in the acceptor's memory, and the
- * shard fetches it in slices (shard/loader.ts). With a log, a write is proposed instead (replication/log-lane.ts).
+ * shard fetches it in slices (wasm/loader.ts). With a log, a write is proposed instead (replication/log-lane.ts).
  */
 
 import { commandById } from '../../commands/table.js';

@@ -15,8 +15,8 @@ import {
   LOAD_MORE,
 } from '../engine/layout/batch.js';
 import { CHUNK_ELSEWHERE, CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from '../engine/layout/chunk.js';
-import { copyBytes } from '../wasm/copy.js';
-import type { Engine } from '../wasm/engine.js';
+import { copyBytes } from './copy.js';
+import type { Engine } from './engine.js';
 
 /** Bytes that are copied at a time. */
 const SLICE = 512 * 1024;
