@@ -13,6 +13,7 @@ import type { GrowthExports } from './admission-exports.js';
 import type { BinExports } from './bins.js';
 import { type BudgetExports, budgetImports } from './budget.js';
 import type { CodecExports } from './codec-exports.js';
+import { copyBytes } from './copy.js';
 import type { CrossShardExports, ShardLinks } from './cross-shard.js';
 import type { PlacementExports } from './placement.js';
 import type { TransactionExports } from './transactions.js';
@@ -350,10 +351,12 @@ export class Engine {
       (this.links as ShardLinks).callShard(shard, task, a, b, c);
     const copyFrom = (to: number, shard: number, from: number, bytes: number): void =>
       (this.links as ShardLinks).copyFrom(this, to, shard, from, bytes);
+    const copyWithin = (to: number, from: number, bytes: number): void =>
+      copyBytes(this.bytes, to >>> 0, this.bytes, from >>> 0, bytes);
     const monitor = (connection: number, frame: number): void => this.onMonitored?.(connection, frame >>> 0);
     const mayWake: MayWake = (connection, command, low, high) =>
       this.mayWake?.(connection, command, low, high) === true;
-    const callbacks = { abort: failAssertion, note, monitor, mayWake, callShard, copyFrom, micros };
+    const callbacks = { abort: failAssertion, note, monitor, mayWake, callShard, copyFrom, copyWithin, micros };
     const env = { memory, ...callbacks, ...budgetImports(this.account) };
     const instance = new WebAssembly.Instance(this.#module, { env });
     this.exports = instance.exports as unknown as EngineExports;

@@ -17,6 +17,12 @@ import { buildAt, FRAME_MAX, framer } from "./staging";
 
 const CHUNK_MAX: u32 = 256 * 1024;
 const CHUNK_MIN: u32 = 8 * 1024;
+/** From this size on, the host's memcpy is faster than `moveBytes`, despite the call. */
+const HOST_COPY_MIN: u32 = 32 * 1024;
+
+/** The host's copy within this memory, between regions that don't overlap. */
+@external("env", "copyWithin")
+declare function hostCopy(to: usize, from: usize, bytes: u32): void;
 
 /** The builder's state, shared by all framers: the frame, the next byte to write, and whether it is a heap block. */
 export let frameAt: usize = 0;
@@ -133,7 +139,8 @@ export function appendExternal(connection: usize, from: usize, bytes: u32, left:
       used = 0;
     }
     const part = min<u32>(bytes, load<u32>(chunk, CHUNK_CAPACITY) - used);
-    moveBytes(chunk + CHUNK_HEADER + used, from, part);
+    if (part < HOST_COPY_MIN) moveBytes(chunk + CHUNK_HEADER + used, from, part);
+    else hostCopy(chunk + CHUNK_HEADER + used, from, part);
     store<u32>(chunk, used + part, CHUNK_USED);
     from += part;
     bytes -= part;
