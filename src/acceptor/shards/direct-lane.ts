@@ -12,6 +12,7 @@ import { ORDER_NONE, ORDER_TRAP } from '../../engine/layout/control.js';
 import { DIRECT_IN, DIRECT_OUT, DIRECT_OUT_SIZE, STATS } from '../../engine/layout/memory.js';
 import { STAT_COMMANDS } from '../../engine/layout/stats.js';
 import { copyBytes } from '../../wasm/copy.js';
+import type { Loader } from '../../wasm/loader.js';
 import type { Deliver, LostBatch, ShardView } from './shard-view.js';
 
 export interface DirectFailure {
@@ -54,6 +55,42 @@ export class DirectLane {
     this.commands += ((unsigned[this.#counted] as number) - before) >>> 0;
   }
 
+  /**
+   * Fetches the request of a remote batch into the locked shard, and starts it. No batch may be suspended. Returns false,
+   * without any effect, if the shard has no memory to begin with.
+   */
+  fetch(batch: Uint8Array, loader: Loader, nowMs: number, deliver: Deliver, onFailure: OnDirectFailure): boolean {
+    const port = this.#port;
+    const { bytes, exports, unsigned } = port.engine;
+    const before = unsigned[this.#counted] as number;
+    let written = 0;
+    bytes.set(batch, DIRECT_IN);
+    try {
+      if (!loader.begin(DIRECT_IN)) return false;
+      if (this.order !== ORDER_NONE) this.#injectFault();
+      while (loader.step());
+      written = exports.runJobs(DIRECT_OUT, DIRECT_OUT + DIRECT_OUT_SIZE, nowMs);
+    } catch (error) {
+      port.passKeyNotes();
+      this.#failFetch(errorOf(error), onFailure);
+      loader.forgetLost();
+    }
+    port.deliverAll(DIRECT_OUT, DIRECT_OUT + written, deliver);
+    port.passKeyNotes();
+    this.commands += ((unsigned[this.#counted] as number) - before) >>> 0;
+    return true;
+  }
+
+  #failFetch(error: Error, onFailure: OnDirectFailure): void {
+    const { exports } = this.#port.engine;
+    const changing = exports.isChanging() !== 0;
+    if (!changing && exports.currentBatch() !== 0) exports.abandonBatch();
+    else if (!changing && exports.firstLoad() !== 0) exports.abandonLoad(exports.firstLoad());
+    // A batch that is still suspended is answered by the shard's thread, or fails when the shard is emptied.
+    const lost = exports.suspendedBatches() === 0 ? [this.#port.senderOf(DIRECT_IN)] : [];
+    onFailure(this.#port, { error, changing, lost });
+  }
+
   /** Calls the engine once. Returns the address to continue at. */
   #run(at: number, last: number, nowMs: number, deliver: Deliver, onFailure: OnDirectFailure): number {
     const port = this.#port;
@@ -68,7 +105,7 @@ export class DirectLane {
       // If the run never started, `recordsEnd` still describes the previous one.
       port.deliverAll(DIRECT_OUT, begun ? exports.recordsEnd() >>> 0 : DIRECT_OUT, deliver);
       port.passKeyNotes();
-      return this.#fail(at, last, error instanceof Error ? error : new Error(String(error)), onFailure);
+      return this.#fail(at, last, errorOf(error), onFailure);
     }
     const next = exports.consumed() >>> 0;
     port.deliverAll(DIRECT_OUT, DIRECT_OUT + written, deliver);
@@ -113,4 +150,8 @@ export class DirectLane {
   #sizeOf(batch: number): number {
     return this.#port.engine.unsigned[(batch + BATCH_SIZE) >> 2] as number;
   }
+}
+
+function errorOf(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(String(thrown));
 }

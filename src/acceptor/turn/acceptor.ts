@@ -112,7 +112,8 @@ export class Acceptor {
 
   #closeIfDone(connection: Connection): void {
     if (!connection.ended || connection.closed || connection.isHeld) return;
-    if (connection.exchanges.length === 0 && connection.input === undefined) connection.endAfterReply();
+    // An exchange may end while the rest of its read is still to be framed.
+    if (connection.exchanges.length === 0 && this.unframed(connection) === 0) connection.endAfterReply();
   }
 
   /** Handles a disconnect. */

@@ -10,6 +10,7 @@
  */
 
 import type { Engine } from '../../wasm/engine.js';
+import { Loader } from '../../wasm/loader.js';
 import type { Connection } from '../connection/connection.js';
 import type { Exchange, Part } from '../connection/exchange.js';
 import type { Gatherer } from '../connection/gather.js';
@@ -63,6 +64,8 @@ export class Dispatcher {
   readonly #staged: StagedExchanges;
   readonly #volume = new TurnVolume();
   readonly #deliver: ReplyDelivery['deliver'];
+  /** By shard. They fetch large requests from the acceptor's memory. */
+  readonly #loaders: readonly Loader[];
   #scheduled = false;
   /** The rings take turns at being drained first. */
   #lastDrained = 0;
@@ -76,6 +79,7 @@ export class Dispatcher {
   constructor({ engine, ports, gatherer, dispatch, cores, now, connection, onInternal }: DispatcherOptions) {
     this.#engine = engine;
     this.ports = ports;
+    this.#loaders = ports.map((port) => new Loader(port.engine, [engine.memory]));
     this.#gatherer = gatherer;
     this.dispatch = dispatch;
     this.#handsOver = dispatch === 'auto' && cores >= AUTO_RING_CORES;
@@ -113,6 +117,14 @@ export class Dispatcher {
   beforeTurn(feed: () => void): void {
     this.#feeds.push(feed);
     this.#schedule();
+  }
+
+  /** Like `beforeTurn`, but runs that turn now, unless one is scheduled already. The read buffer must be free. */
+  turnNow(feed: () => void): void {
+    this.#feeds.push(feed);
+    if (this.#scheduled) return;
+    this.#scheduled = true;
+    this.#begin();
   }
 
   #schedule(): void {
@@ -255,6 +267,22 @@ export class Dispatcher {
   send(port: ShardPort, batch: Uint8Array): void {
     port.send(batch, 0, batch.byteLength);
     this.#noteSent(port);
+  }
+
+  /** Runs a remote batch directly if the shard is idle, while its bytes are in this core's cache. Otherwise like `send`. */
+  sendRemote(port: ShardPort, batch: Uint8Array): void {
+    if (this.dispatch !== 'ring' && port.tryLock()) {
+      const loader = this.#loaders[port.shard] as Loader;
+      const hasRun = port.direct.fetch(batch, loader, this.#now(), this.#deliver, this.#onFailure);
+      port.unlock();
+      if (hasRun) {
+        this.directTurns++;
+        // Values that the reply referred to are unpinned in a turn, and a job's reply comes through the ring.
+        this.#schedule();
+        return;
+      }
+    }
+    this.send(port, batch);
   }
 
   /** Like `sendShort`, but publishes the ring immediately. */

@@ -1,10 +1,19 @@
 /**
  * Requests too large for a staging area, each sent as its own batch. The frame stays in the acceptor's memory, and the
- * shard fetches it in slices (wasm/loader.ts). With a log, a write is proposed instead (replication/log-lane.ts).
+ * shard fetches it in slices (wasm/loader.ts). If it takes only one slice, the acceptor does that for an idle shard. With
+ * a log, a write is proposed instead (replication/log-lane.ts).
  */
 
 import { commandById } from '../../commands/table.js';
-import { BATCH_TRACK, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
+import {
+  ARG_EXTERNAL,
+  ARG_LENGTH,
+  BATCH_TRACK,
+  FRAME_ARGC,
+  FRAME_COMMAND,
+  FRAME_HEADER,
+  FRAME_SIZE,
+} from '../../engine/layout/batch.js';
 import { CONN_TRACKED } from '../../engine/layout/connection.js';
 import { writeRemoteBatch } from '../../message/frames.js';
 import type { Engine } from '../../wasm/engine.js';
@@ -14,6 +23,10 @@ import { Exchange } from '../connection/exchange.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import type { Dispatcher } from './dispatcher.js';
 import type { LogRoute } from './log-route.js';
+
+/** The most arguments, and bytes in them, that the acceptor fetches itself. Other clients wait meanwhile. */
+const DIRECT_ARGUMENTS = 32;
+const DIRECT_BYTES = 512 * 1024;
 
 export class LargeRequests {
   readonly #engine: Engine;
@@ -54,6 +67,19 @@ export class LargeRequests {
     return commandById(this.#engine.halves[(frame + FRAME_COMMAND) >> 1] as number)?.flags.has('write') === true;
   }
 
+  #takesOneSlice(frame: number): boolean {
+    const { unsigned } = this.#engine;
+    const count = unsigned[(frame + FRAME_ARGC) >>> 2] as number;
+    if (count > DIRECT_ARGUMENTS) return false;
+    let bytes = 0;
+    for (let i = 0, at = frame + FRAME_HEADER; i < count; i++) {
+      const word = unsigned[at >>> 2] as number;
+      bytes += word & ARG_LENGTH;
+      at += (word & ARG_EXTERNAL) === 0 ? (word + 7) & ~3 : 8;
+    }
+    return bytes <= DIRECT_BYTES;
+  }
+
   #sendByReference(connection: Connection, frame: number, shard: number, muted: boolean): void {
     const dispatcher = this.#dispatcher;
     const isTracked = (this.#records.flags(connection) & CONN_TRACKED) !== 0;
@@ -62,8 +88,15 @@ export class LargeRequests {
     exchange.changes = this.#isWrite(frame);
     const header = this.#headerOf(connection, exchange, isTracked ? BATCH_TRACK : 0);
     const size = this.#engine.unsigned[(frame + FRAME_SIZE) >> 2] as number;
-    const send = () => dispatcher.send(dispatcher.ports[shard] as ShardPort, writeRemoteBatch(header, 0, frame, size));
+    const port = dispatcher.ports[shard] as ShardPort;
+    const batch = writeRemoteBatch(header, 0, frame, size);
     const { log } = dispatcher;
+    // With a log this may be called during the delivery of a reply, when no shard may be run.
+    if (log === undefined && this.#takesOneSlice(frame)) {
+      dispatcher.sendRemote(port, batch);
+      return;
+    }
+    const send = () => dispatcher.send(port, batch);
     if (log === undefined || log.mayRead(connection)) {
       send();
       return;

@@ -1,0 +1,44 @@
+/** The reads and writes that a request costs the whole process, as Linux counts them. Waking the acceptor is a write. */
+import { existsSync, readFileSync } from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { useServers } from '../support/servers.js';
+
+const servers = useServers();
+const REQUESTS = 101;
+
+function callsOf(pid: number): { readonly reads: number; readonly writes: number } {
+  const text = readFileSync(`/proc/${pid}/io`, 'latin1');
+  return { reads: Number(/syscr: (\d+)/.exec(text)?.[1]), writes: Number(/syscw: (\d+)/.exec(text)?.[1]) };
+}
+
+/** The median leaves out the calls of timers and of the compiler's threads. */
+async function callsPer(pid: number, request: () => Promise<unknown>): Promise<ReturnType<typeof callsOf>> {
+  const reads: number[] = [];
+  const writes: number[] = [];
+  for (let i = 0, before = callsOf(pid); i < REQUESTS; i++) {
+    await request();
+    const after = callsOf(pid);
+    reads.push(after.reads - before.reads);
+    writes.push(after.writes - before.writes);
+    before = after;
+  }
+  const median = (counts: number[]): number => counts.sort((a, b) => a - b)[REQUESTS >> 1] as number;
+  return { reads: median(reads), writes: median(writes) };
+}
+
+describe.runIf(existsSync('/proc/self/io'))('a client that waits for each reply', () => {
+  it('costs one read and one write for a GET, and one write for a SET of any size', async () => {
+    const server = await servers.start();
+    const client = await servers.open(server);
+    for (const bytes of [64, 16 * 1024, 64 * 1024, 256 * 1024]) {
+      const value = 'v'.repeat(bytes);
+      // The reads of a long request depend on how its packets arrive.
+      const set = await callsPer(server.pid, () => client.call('SET', 'key', value));
+      expect(set.writes, `SET of ${bytes} B`).toBe(1);
+      expect(await client.call('STRLEN', 'key')).toBe(bytes);
+      if (bytes > 16 * 1024) continue;
+      const get = await callsPer(server.pid, () => client.call('GET', 'key'));
+      expect(get, `GET of ${bytes} B`).toEqual({ reads: 1, writes: 1 });
+    }
+  });
+});
