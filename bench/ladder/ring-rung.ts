@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import {
   DOORBELL,
   Doorbell,
-  heartbeat,
+  nextExpiry,
   REPLY_CONNECTION,
   REPLY_COUNT,
   REPLY_FLAGS,
@@ -34,9 +34,10 @@ export class RingRung {
   /** Hands the shard's memory over to its thread. */
   static async start(pair: EnginePair): Promise<RingRung> {
     const rung = new RingRung(pair);
-    const beats = heartbeat(pair.shard.words);
+    // The thread's first housekeeping sets this.
+    const expiry = nextExpiry(pair.shard.words);
     const until = performance.now() + START_LIMIT_MS;
-    while (beats.get() === 0) {
+    while (expiry[0] === 0) {
       if (performance.now() > until) throw new Error('the shard does not start');
       await sleep(5);
     }

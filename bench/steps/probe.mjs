@@ -6,7 +6,7 @@
 import { openSync, readSync } from 'node:fs';
 import { constants, PerformanceObserver } from 'node:perf_hooks';
 import { getEnvironmentData, isMainThread, setEnvironmentData, threadId, workerData } from 'node:worker_threads';
-import { HEARTBEAT } from '../../dist/engine/layout/control.js';
+import { ORDER } from '../../dist/engine/layout/control.js';
 import { CONTROL } from '../../dist/engine/layout/memory.js';
 
 const THREADS_MAX = 256;
@@ -57,10 +57,10 @@ if (isMainThread) {
 } else if (isConsensus) {
   endIteration();
 } else {
-  // The shard's code is bundled and cannot be wrapped, but each round starts by incrementing its heartbeat.
-  const { add } = Atomics;
-  Atomics.add = (words, index, value) => {
-    if (index === (CONTROL + HEARTBEAT) >> 2) endStep();
-    return add(words, index, value);
+  // The shard's code is bundled and cannot be wrapped, but each round starts by reading its order.
+  const { load } = Atomics;
+  Atomics.load = (words, index) => {
+    if (index === (CONTROL + ORDER) >> 2) endStep();
+    return load(words, index);
   };
 }

@@ -19,7 +19,7 @@ export { compileLoadEngine, LoadEngine } from '../../dist/load/worker/load-engin
 export { ENTRY_COMMANDS, type Entry } from '../../dist/raft/entry.js';
 export { Doorbell } from '../../dist/ring/doorbell.js';
 export { RingConsumer, type RingMemory, RingProducer, recordSize } from '../../dist/ring/ring.js';
-export { DOORBELL, heartbeat } from '../../dist/ring/shard-rings.js';
+export { DOORBELL, nextExpiry } from '../../dist/ring/shard-rings.js';
 export { ShardPool } from '../../dist/shard/pool.js';
 export { Engine, reserveMemory } from '../../dist/wasm/engine.js';
 export { compileEngine } from '../../dist/wasm/load.js';

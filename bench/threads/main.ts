@@ -20,6 +20,15 @@ const SHAPE = { keys: 10_000, valueBytes: 64, connections: 50, pipeline: 1 };
 const NODE: number = MAJORS.at(-1);
 const QUANTITIES = { main: 'main thread', all: 'all threads', kernel: 'main thread, in the kernel' } as const;
 type Quantity = keyof typeof QUANTITIES;
+/**
+ * By default the main thread keeps two connections. Where the threads share cores, those two send far more than their
+ * share of the requests, so the projection is made from a run in which it keeps none.
+ */
+const FLAGS = {
+  without: ['--io-threads', '1'],
+  with: ['--io-threads', '2', '--io-threads-min-clients', '0'],
+  keeping: ['--io-threads', '2'],
+} as const;
 
 /** The main thread's nanoseconds on a core, and its clock ticks in user mode and in the kernel. */
 function mainThreadOf(pid: number): { readonly ns: number; readonly user: number; readonly kernel: number } {
@@ -64,8 +73,8 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     ['TCP', [], {}],
     ['TLS', secure, { tlsAuthority }],
   ] as const) {
-    const ours = ['without', 'with'].map((name, i) => ({
-      ...ringshardCommand(name, ['--shards', '1', '--http-port', '0', '--io-threads', String(i + 1), ...more]),
+    const ours = Object.entries(FLAGS).map(([name, flags]) => ({
+      ...ringshardCommand(name, ['--shards', '1', '--http-port', '0', ...flags, ...more]),
       file: programOf(NODE) as string,
     }));
     const valkey = peers.redisPeers.filter(({ name }) => name === 'valkey').map((peer) => redisCommand(peer, more));
@@ -102,7 +111,8 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       columns: [
         { name: 'valkey', title: 'Valkey', role: 'aside' },
         { name: 'without', title: 'io-threads 1', role: 'peer' },
-        { name: 'with', title: 'io-threads 2', role: 'ours' },
+        { name: 'with', title: 'io-threads 2, all clients', role: 'ours' },
+        { name: 'keeping', title: 'all but two', role: 'aside' },
       ],
       notes: MODEL,
       tables: [{ heading: 'Projected rate by cores, over TCP', rows: [['', ...CORES.map(String)], ...rows] }],

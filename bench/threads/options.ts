@@ -1,5 +1,5 @@
 /** The command line of bench:threads. */
-import { commandLine, type OptionsOf } from '../support/options.js';
+import { commandLine } from '../support/options.js';
 
 export const COMMAND_LINE = commandLine(
   {
@@ -14,5 +14,3 @@ export const COMMAND_LINE = commandLine(
     chart: { kind: 'text', value: '<file>', help: 'writes the projection as an SVG chart' },
   },
 );
-
-export type Options = OptionsOf<typeof COMMAND_LINE>;

@@ -157,23 +157,30 @@ export class TcpListener {
   }
 
   #accept(socket: Socket): void {
-    const { keepAlive, threads } = this.#options;
-    const seconds = keepAlive();
+    const seconds = this.#options.keepAlive();
     if (seconds > 0) socket.setKeepAlive(true, seconds * 1000);
-    const handshaker = this.#handshaker;
-    if (handshaker === undefined && (this.#isRefused(socket) || socket.destroyed)) return;
+    if (this.#handshaker === undefined) this.#acceptPlain(socket);
+    else this.#acceptTls(socket, this.#handshaker);
+  }
+
+  #acceptPlain(socket: Socket): void {
+    if (this.#isRefused(socket) || socket.destroyed) return;
+    const thread = this.#options.threads.choose();
+    if (thread === undefined) this.#openPlain(socket);
+    else this.#openOnThread(thread.adopt(socket, this.#readBytes));
+  }
+
+  #acceptTls(socket: Socket, handshaker: TlsHandshaker): void {
+    const { threads } = this.#options;
     const thread = threads.choose();
-    if (thread === undefined && handshaker === undefined) this.#openPlain(socket);
-    else if (thread === undefined) {
+    if (thread === undefined) {
       // A TLS socket counts from now on, or all clients that connect together would stay here.
       threads.kept++;
-      handshaker?.admit(socket.once('close', () => threads.kept--));
-    } else if (handshaker === undefined) this.#openOnThread(thread.adopt(socket, this.#readBytes));
-    else {
-      const run = (handshake: Handshake<ThreadSocket>): ThreadSocket =>
-        thread.adopt(socket, this.#readBytes, handshake);
-      handshaker.admitWith(socket, run, (secure) => this.#isRefused(secure) || this.#openOnThread(secure));
+      handshaker.admit(socket.once('close', () => threads.kept--));
+      return;
     }
+    const run = (handshake: Handshake<ThreadSocket>): ThreadSocket => thread.adopt(socket, this.#readBytes, handshake);
+    handshaker.admitWith(socket, run, (secure) => this.#isRefused(secure) || this.#openOnThread(secure));
   }
 
   #isRefused(socket: Stream): boolean {

@@ -7,7 +7,7 @@ import type { Machine } from './machine.js';
 
 /** With fewer cores, I/O threads would take their time from the main thread, and add wake-ups. */
 const IO_CORES_MIN = 4;
-/** The main thread is fully busy with the requests of this many I/O threads. */
+/** The main thread is fully busy with the requests of this many I/O threads over TLS, and of half as many without. */
 const IO_THREADS_MAX = 6;
 
 /** Default `io-threads`, which includes the main thread. */

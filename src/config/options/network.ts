@@ -43,6 +43,7 @@ export const NETWORK = {
     default: 2,
     summary: 'connections that the main thread serves itself; further ones go to I/O threads',
     unit: 'n',
+    live: true,
   }),
   'tcp-backlog': effective(integer(0, INT_MAX), {
     default: 511,

@@ -4,8 +4,10 @@
  *
  * Next: thread-socket.ts for input, worker.ts for output.
  */
+
 import type { Socket } from 'node:net';
 import { MessageChannel, type MessagePort, type TransferListItem, Worker } from 'node:worker_threads';
+import { TIMER_MAX_MS } from '../../../base/timer.js';
 import { copyBytes } from '../../../wasm/copy.js';
 import type { Handshake } from '../../tls/handshakes.js';
 import type { TlsSettings } from '../../tls/settings.js';
@@ -175,7 +177,7 @@ export class IoThread implements Carrier {
   stop(limitMs: number): Promise<void> {
     for (const socket of this.#sockets.values()) socket.destroy();
     this.#worker.ref();
-    this.signal(STOP, 0, limitMs);
+    this.signal(STOP, 0, Math.min(limitMs, TIMER_MAX_MS));
     return this.#exited;
   }
 }
