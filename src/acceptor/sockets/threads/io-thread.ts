@@ -4,7 +4,6 @@
  *
  * Next: thread-socket.ts for input, worker.ts for output.
  */
-
 import type { Socket } from 'node:net';
 import { MessageChannel, type MessagePort, type TransferListItem, Worker } from 'node:worker_threads';
 import { TIMER_MAX_MS } from '../../../base/timer.js';
