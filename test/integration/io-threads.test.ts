@@ -47,6 +47,16 @@ describe.runIf(existsSync(NEW))('I/O threads', () => {
     expect(await shares(first)).toEqual([2, 2, 2]);
   });
 
+  it('get the next connections when io-threads-min-clients is lowered, and none when it is raised', async () => {
+    const server = await start({ 'io-threads-min-clients': 5 });
+    const first = await servers.open(server);
+    await first.call('CONFIG', 'SET', 'io-threads-min-clients', 1);
+    const second = await servers.open(server);
+    expect(await shares(second)).toEqual([1]);
+    await second.call('CONFIG', 'SET', 'io-threads-min-clients', 5);
+    expect(await shares(await servers.open(server))).toEqual([1]);
+  });
+
   it.runIf(process.platform === 'linux')('leave the main thread no write to a socket', async () => {
     const server = await start();
     const client = await servers.open(server);
