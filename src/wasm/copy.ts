@@ -10,12 +10,15 @@ const FILL_MISALIGNED = 256;
 /** Up to this size, a loop over the bytes costs less than a view. */
 const LOOPED_MAX = 64;
 
+/** It takes any Uint8Array as `this`, which saves a view of the target. */
+const fill: (this: Uint8Array, pattern: Uint8Array, start: number, end: number) => unknown = Buffer.prototype.fill;
+
 /** Copies `length` bytes from offset `start` of one array to offset `at` of another. */
 export function copyBytes(to: Uint8Array, at: number, from: Uint8Array, start: number, length: number): void {
   const source = from.subarray(start, start + length);
   const isMisaligned = ((to.byteOffset + at - source.byteOffset) & 7) !== 0;
   if (length < (isMisaligned ? FILL_MISALIGNED : FILL_ALIGNED)) to.set(source, at);
-  else Buffer.from(to.buffer, to.byteOffset + at, length).fill(source);
+  else fill.call(to, source, at, at + length);
 }
 
 /** Copies the bytes from `start` to `end` into a new Buffer. */

@@ -236,6 +236,8 @@ export interface EngineExports
   frameResp(connection: number, id: number, start: number, end: number): number;
   /** Like `frameResp`, for memcached's protocols. */
   frameMemcached(connection: number, id: number, start: number, end: number): number;
+  /** Makes space for the next bytes of a long argument (engine/wire/request.ts). Returns its address, or 0. */
+  claimExternal(connection: number, arrived: number): number;
   /** Address at which to resume, unless the result was FRAMED_ALL. */
   stoppedAt(): number;
   /** Address of the frame that the host must handle. */

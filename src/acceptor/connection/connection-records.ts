@@ -1,8 +1,10 @@
 /** Accessors for the engine's per-connection record (engine/layout/connection.ts). */
 import {
   CONN_ARGS_LEFT,
+  CONN_BYTES_LEFT,
   CONN_CARRY,
   CONN_CARRY_LENGTH,
+  CONN_CHUNK,
   CONN_COMMAND,
   CONN_DATABASE,
   CONN_EXCHANGE,
@@ -101,6 +103,13 @@ export class ConnectionRecords {
     const { unsigned } = this.#engine;
     const record = this.#record(connection) >> 2;
     return unsigned[record + (CONN_FRAME >> 2)] === 0 ? 0 : (unsigned[record + (CONN_FRAME_USED >> 2)] as number);
+  }
+
+  /** Bytes that a partly received long argument still lacks, or 0 if there is none. */
+  outstanding(connection: Connection): number {
+    const { unsigned } = this.#engine;
+    const record = this.#record(connection) >> 2;
+    return unsigned[record + (CONN_CHUNK >> 2)] === 0 ? 0 : (unsigned[record + (CONN_BYTES_LEFT >> 2)] as number);
   }
 
   /** Whether a request has been partly received. */

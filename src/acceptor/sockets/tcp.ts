@@ -16,6 +16,7 @@ import type { TlsHandshaker } from '../tls/handshaker.js';
 import type { Handshake } from '../tls/handshakes.js';
 import { beginsTls } from '../tls/hello.js';
 import type { Acceptor } from '../turn/acceptor.js';
+import { READ_BYTES } from '../turn/framing.js';
 import { ReadWindow } from '../turn/read-window.js';
 import { PlainSocket } from './plain-socket.js';
 import type { RejectedSockets } from './rejected-sockets.js';
@@ -63,6 +64,9 @@ interface Opened {
   readonly end: () => void;
   readonly close: () => void;
 }
+
+/** A client yields after this many long reads in a row that filled their buffer: Node.js would make up to 32. */
+const LONG_READS_MAX = 4;
 
 export class TcpListener {
   readonly #acceptor: Acceptor;
@@ -192,18 +196,32 @@ export class TcpListener {
 
   /** The size of a new connection's reads. */
   get #readBytes(): number {
-    return this.#acceptor.intake.readBytes(this.#opened.size, this.#window.bytes.length);
+    return this.#acceptor.intake.readBytes(this.#opened.size, READ_BYTES);
   }
 
   #openPlain(accepted: Socket): Opened {
+    const usual = this.#window.bytes.subarray(0, this.#readBytes);
+    let next = usual;
+    let longReads = 0;
     const callback = (length: number): boolean => {
       this.#read(opened, length);
+      longReads = length > usual.length && length === next.length ? longReads + 1 : 0;
+      if (longReads >= LONG_READS_MAX) opened.connection.yieldToOthers();
+      next = length < usual.length && next === usual ? usual : this.#nextBuffer(opened.connection, usual);
       return true;
     };
-    const buffer = this.#window.bytes.subarray(0, this.#readBytes);
-    const socket = takeOver(accepted, { buffer, callback }) ?? accepted;
+    const socket = takeOver(accepted, { buffer: () => next, callback }) ?? accepted;
     const opened = this.#open(socket, new PlainSocket(socket));
     return opened;
+  }
+
+  /** The rest of a long argument comes in larger reads, which hold no more of later requests than a usual one. */
+  #nextBuffer(connection: Connection, usual: Buffer): Buffer {
+    const { intake, records } = this.#acceptor;
+    const { bytes } = this.#window;
+    const outstanding = connection.input === undefined ? records.outstanding(connection) : 0;
+    const size = Math.min(usual.length + outstanding, intake.readBytes(this.#opened.size, bytes.length));
+    return size > usual.length ? bytes.subarray(0, size) : usual;
   }
 
   #openOnThread(socket: ThreadSocket): Opened {
@@ -219,10 +237,22 @@ export class TcpListener {
   #read(opened: Opened, length: number): void {
     if (this.#acceptor.shortReads.offer(opened.connection, this.#window.words, length)) {
       this.#countRead(length);
+    } else if (length > READ_BYTES || this.#acceptor.records.outstanding(opened.connection) !== 0) {
+      this.#readLong(opened.connection, length);
     } else {
       this.#window.pass(length);
       this.#received(opened, length);
     }
+  }
+
+  /** The bytes of a long argument bypass the engine's read buffer. */
+  #readLong(connection: Connection, length: number): void {
+    const { bytes } = this.#window;
+    this.#countRead(length);
+    const taken = this.#acceptor.continueArgument(connection, bytes, length);
+    this.#window.passAll(bytes.subarray(taken, length), (part) => {
+      if (!connection.closed) this.#acceptor.received(connection, part);
+    });
   }
 
   /** Called with `length` new bytes in the engine's read buffer. */

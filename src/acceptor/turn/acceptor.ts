@@ -155,6 +155,11 @@ export class Acceptor {
     this.#framing.received(connection, length);
   }
 
+  /** See `Framing.continueArgument`. */
+  continueArgument(connection: Connection, bytes: Uint8Array, length: number): number {
+    return this.#framing.continueArgument(connection, bytes, length);
+  }
+
   /** See `Framing.unframed`. */
   unframed(connection: Connection): number {
     return this.#framing.unframed(connection);

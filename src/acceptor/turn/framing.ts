@@ -22,6 +22,7 @@ import {
 } from '../../engine/layout/connection.js';
 import { DIRECT_IN } from '../../engine/layout/memory.js';
 import { PUBLISH_COMMAND, PUBLISH_COUNT } from '../../engine/layout/publish.js';
+import { copyBytes } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
@@ -55,7 +56,7 @@ interface Owner {
   end(connection: Connection): void;
 }
 
-/** Maximum size of one read. */
+/** Maximum size of the input that is framed at once. */
 export const READ_BYTES = 64 * 1024;
 /** Time budget for the acceptor requests of one read, and the number of requests between clock checks. */
 const BUDGET_MS = 0.5;
@@ -128,12 +129,38 @@ export class Framing {
   /** Handles `length` bytes that a client's socket has put in the read buffer. */
   received(connection: Connection, length: number): void {
     this.#noteRead(connection);
-    const waits = connection.isHeld || connection.input !== undefined || this.#mustPause(connection);
-    if (waits || this.#owner.intake.delays(connection, length)) {
-      this.#pendingInput.keep(connection, 0, length);
-      return;
+    if (this.#mustWait(connection, length)) this.#pendingInput.keep(connection, 0, length);
+    else this.#frame(connection, length);
+  }
+
+  /**
+   * Copies the start of a read straight to the long argument that it continues. Returns how many of the first `length`
+   * bytes it took. The rest, which includes the argument's end, must go through `received`.
+   */
+  continueArgument(connection: Connection, bytes: Uint8Array, length: number): number {
+    if (connection.closed || this.#mustWait(connection, length)) return 0;
+    const { exports } = this.#engine;
+    const { records } = this.#owner;
+    const record = exports.recordOf(connection.id) >>> 0;
+    const outstanding = records.outstanding(connection);
+    let taken = 0;
+    while (taken < length) {
+      const to = exports.claimExternal(record, length - taken) >>> 0;
+      if (to === 0) break;
+      const end = outstanding - records.outstanding(connection);
+      copyBytes(this.#engine.bytes, to, bytes, taken, end - taken);
+      taken = end;
     }
-    this.#frame(connection, length);
+    this.#noteRead(connection);
+    connection.readsMayWait = false;
+    connection.unanswered += taken;
+    this.#owner.intake.noteFramed(connection, taken);
+    return taken;
+  }
+
+  #mustWait(connection: Connection, length: number): boolean {
+    const waits = connection.isHeld || connection.input !== undefined || this.#mustPause(connection);
+    return waits || this.#owner.intake.delays(connection, length);
   }
 
   #noteRead(connection: Connection): void {

@@ -1,12 +1,14 @@
 /**
  * Copies socket input into the engine's read buffer, for framing.ts to frame. The engine can read only its own memory,
- * which is shared. Node.js supports reads only into unshared memory, and some versions abort otherwise.
+ * which is shared. Node.js supports reads only into unshared memory, and Node.js 26 throws otherwise.
  */
 import { copyBytes, copyWords, WORDS_MOST } from '../../wasm/copy.js';
 
 /** Reads of more than one block and up to BLOCKS_MOST are copied in whole blocks, through views that are made once. */
 const BLOCK = 128;
 const BLOCKS_MOST = 32;
+/** Maximum size of a read that continues a long argument. */
+const LONG_READ_BYTES = 256 * 1024;
 
 export class ReadWindow {
   /** For Node.js to read into. */
@@ -19,7 +21,7 @@ export class ReadWindow {
 
   /** `target` is the engine's read buffer. Its offset and length must be multiples of 8. */
   constructor(target: Uint8Array) {
-    this.bytes = Buffer.allocUnsafeSlow(target.length);
+    this.bytes = Buffer.allocUnsafeSlow(LONG_READ_BYTES);
     this.words = new BigInt64Array(this.bytes.buffer);
     this.#blocks = Array.from({ length: BLOCKS_MOST + 1 }, (_, blocks) => this.bytes.subarray(0, blocks * BLOCK));
     this.#target = target;
@@ -32,7 +34,7 @@ export class ReadWindow {
     else copyBytes(this.bytes, 0, from.bytes, at, length);
   }
 
-  /** Copies the first `length` bytes to the engine. */
+  /** Copies the first `length` bytes to the engine. They must fit its read buffer. */
   pass(length: number): void {
     // May copy extra bytes, which are ignored.
     if (length <= BLOCK) copyWords(this.#targetWords, 0, this.words, 0, (length + 7) >> 3);
@@ -40,7 +42,7 @@ export class ReadWindow {
     else copyBytes(this.#target, 0, this.bytes, 0, length);
   }
 
-  /** Copies bytes from another buffer in chunks that fit, calling `received` after each. */
+  /** Copies any bytes in chunks that fit, calling `received` after each. */
   passAll(bytes: Uint8Array, received: (length: number) => void): void {
     for (let at = 0; at < bytes.length; at += this.#target.length) {
       const length = Math.min(bytes.length - at, this.#target.length);

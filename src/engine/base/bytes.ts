@@ -3,6 +3,12 @@
  * moves unaligned bytes one at a time.
  */
 
+/** From this size on, the host's memcpy is faster than the loops, despite the call. */
+const HOST_COPY_MIN: u32 = 8 * 1024;
+
+@external("env", "copyWithin")
+declare function hostCopy(to: usize, from: usize, bytes: u32): void;
+
 @inline
 export function equalBytes(a: usize, b: usize, length: u32): bool {
   if (length >= 8) return equalLong(a, b, length);
@@ -46,6 +52,12 @@ export function copyBytes(to: usize, from: usize, length: u32): void {
   } else {
     copyShort(to, from, length);
   }
+}
+
+/** Like `copyBytes`, for what may be many kilobytes. */
+export function copyLong(to: usize, from: usize, length: u32): void {
+  if (length < HOST_COPY_MIN) copyBytes(to, from, length);
+  else hostCopy(to, from, length);
 }
 
 @inline

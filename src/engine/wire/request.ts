@@ -3,26 +3,23 @@
  * acceptor's heap if it spans reads or is too large for a batch. Long arguments go into chains of chunks, so that they
  * are never moved twice and a client gets memory only for bytes it has actually sent.
  */
-import { copyBytes, moveBytes } from "../base/bytes";
+import { copyLong, moveBytes } from "../base/bytes";
 import {
   ARG_EXTERNAL, FRAME_ARGC, FRAME_COMMAND, FRAME_EXTERNALS, FRAME_HASH, FRAME_HEADER, FRAME_JOIN, FRAME_SIZE,
   FRAME_SPELLING_SHIFT,
 } from "../layout/batch";
 import { CHUNK_CAPACITY, CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from "../layout/chunk";
 import {
-  CONN_CHUNK, CONN_EXTERNALS, CONN_FLAGS, CONN_FRAME, CONN_FRAME_CAPACITY, CONN_FRAME_USED, CONN_HELD, CONN_SPELLING,
+  CONN_BYTES_LEFT, CONN_CHUNK, CONN_EXTERNALS, CONN_FLAGS, CONN_FRAME, CONN_FRAME_CAPACITY, CONN_FRAME_USED, CONN_HELD,
+  CONN_SPELLING,
 } from "../layout/connection";
 import { allocateWork, extend, free, sizeOf } from "../memory/heap";
 import { buildAt, FRAME_MAX, framer } from "./staging";
 
 const CHUNK_MAX: u32 = 256 * 1024;
 const CHUNK_MIN: u32 = 8 * 1024;
-/** From this size on, the host's memcpy is faster than `moveBytes`, despite the call. */
-const HOST_COPY_MIN: u32 = 32 * 1024;
-
-/** The host's copy within this memory, between regions that don't overlap. */
-@external("env", "copyWithin")
-declare function hostCopy(to: usize, from: usize, bytes: u32): void;
+/** `claimExternal` leaves so many bytes to the framer, which ends the argument: CR LF, if any, and one before. */
+const UNCLAIMED: u32 = 3;
 
 /** The builder's state, shared by all framers: the frame, the next byte to write, and whether it is a heap block. */
 export let frameAt: usize = 0;
@@ -101,11 +98,11 @@ export function reservedUntil(length: u32): usize {
   return inHeap ? 0 : frameAt + FRAME_MAX - 16 - length;
 }
 
-/** Starts an external argument; `appendExternal` adds its bytes. */
-export function beginExternal(connection: usize, length: u32): bool {
+/** Starts an external argument; `appendExternal` adds its bytes. `arrived` is the size of the unframed input. */
+export function beginExternal(connection: usize, length: u32, arrived: u32): bool {
   if (!reserveArgument(connection, 8)) return false;
   store<u32>(writeAt, length | ARG_EXTERNAL);
-  const chunk = newChunk(connection, length);
+  const chunk = newChunk(connection, length, arrived);
   if (chunk == 0) return false;
   store<u32>(writeAt, <u32>chunk, 4);
   writeAt += 8;
@@ -114,39 +111,73 @@ export function beginExternal(connection: usize, length: u32): bool {
   return true;
 }
 
-function newChunk(connection: usize, bytes: u32): usize {
+/** A chunk for the `arrived` bytes, and perhaps more of the `left` that are outstanding. Returns 0 at a limit. */
+function newChunk(connection: usize, left: u32, arrived: u32): usize {
   // Chunks grow with the request, so that clients that have only begun one take little memory.
   const most = max(min(load<u32>(connection, CONN_HELD), CHUNK_MAX / 2) * 2, CHUNK_MIN);
-  const size = min<u32>(bytes, most - CHUNK_HEADER) + CHUNK_HEADER;
+  const size = min<u32>(left, max(most - CHUNK_HEADER, arrived)) + CHUNK_HEADER;
   const chunk = allocateWork(size);
   if (chunk == 0) return 0;
+  if (!hold(connection, sizeOf(chunk))) {
+    free(chunk);
+    return 0;
+  }
   memory.fill(chunk, 0, CHUNK_HEADER);
   store<u32>(chunk, size - CHUNK_HEADER, CHUNK_CAPACITY);
-  return hold(connection, sizeOf(chunk)) ? chunk : 0;
+  return chunk;
+}
+
+/** The open argument's last chunk, or a new one if that is full. Returns 0 at a limit. */
+function chunkWithSpace(connection: usize, left: u32, arrived: u32): usize {
+  const last: usize = load<u32>(connection, CONN_CHUNK);
+  if (spaceIn(last) != 0) return last;
+  const chunk = newChunk(connection, left, arrived);
+  if (chunk == 0) return 0;
+  store<u32>(last, <u32>chunk, CHUNK_NEXT);
+  store<u32>(connection, <u32>chunk, CONN_CHUNK);
+  return chunk;
+}
+
+@inline
+function spaceIn(chunk: usize): u32 {
+  return load<u32>(chunk, CHUNK_CAPACITY) - load<u32>(chunk, CHUNK_USED);
+}
+
+/** Counts `bytes` more as used, and returns their address. */
+@inline
+function use(chunk: usize, bytes: u32): usize {
+  const used = load<u32>(chunk, CHUNK_USED);
+  store<u32>(chunk, used + bytes, CHUNK_USED);
+  return chunk + CHUNK_HEADER + used;
 }
 
 /** Appends to the open external argument. `left` is the number of bytes outstanding, including these. */
 export function appendExternal(connection: usize, from: usize, bytes: u32, left: u32): bool {
-  let chunk: usize = load<u32>(connection, CONN_CHUNK);
   while (bytes != 0) {
-    let used = load<u32>(chunk, CHUNK_USED);
-    if (used == load<u32>(chunk, CHUNK_CAPACITY)) {
-      const next = newChunk(connection, left);
-      if (next == 0) return false;
-      store<u32>(chunk, <u32>next, CHUNK_NEXT);
-      store<u32>(connection, <u32>next, CONN_CHUNK);
-      chunk = next;
-      used = 0;
-    }
-    const part = min<u32>(bytes, load<u32>(chunk, CHUNK_CAPACITY) - used);
-    if (part < HOST_COPY_MIN) moveBytes(chunk + CHUNK_HEADER + used, from, part);
-    else hostCopy(chunk + CHUNK_HEADER + used, from, part);
-    store<u32>(chunk, used + part, CHUNK_USED);
+    const chunk = chunkWithSpace(connection, left, bytes);
+    if (chunk == 0) return false;
+    const part = min(bytes, spaceIn(chunk));
+    copyLong(use(chunk, part), from, part);
     from += part;
     bytes -= part;
     left -= part;
   }
   return true;
+}
+
+/**
+ * Extends the open external argument by up to `arrived` bytes, which the host then copies to the returned address. It
+ * sees their number by how CONN_BYTES_LEFT has fallen. Returns 0 if the framer must go on: the argument is nearly
+ * complete, or has hit a limit.
+ */
+export function claimExternal(connection: usize, arrived: u32): usize {
+  const left = load<u32>(connection, CONN_BYTES_LEFT);
+  if (!isExternalOpen(connection) || left <= UNCLAIMED) return 0;
+  const chunk = chunkWithSpace(connection, left, arrived);
+  if (chunk == 0) return 0;
+  const part = min(min(arrived, left - UNCLAIMED), spaceIn(chunk));
+  store<u32>(connection, left - part, CONN_BYTES_LEFT);
+  return use(chunk, part);
 }
 
 @inline
@@ -162,7 +193,7 @@ export function closeExternal(connection: usize): void {
 @inline
 export function writeArgument(from: usize, length: u32): void {
   store<u32>(writeAt, length);
-  copyBytes(writeAt + 4, from, length);
+  copyLong(writeAt + 4, from, length);
   writeAt += 4 + ((length + 3) & ~3);
 }
 

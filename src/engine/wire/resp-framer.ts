@@ -206,14 +206,14 @@ function readArgument(connection: usize, end: usize, left: u32): u32 {
     return COMPLETE;
   }
   if (length > UNAUTHENTICATED_BYTES && !isAuthenticated(connection)) return fail(BROKEN_UNAUTHENTICATED_BULK);
-  if (!beginArgument(connection, length)) return fail(BROKEN_TOO_LARGE);
+  if (!beginArgument(connection, length, <u32>(end - data))) return fail(BROKEN_TOO_LARGE);
   cursor = data;
   return readBytes(connection, end, length + 2);
 }
 
 /** Begins an argument that is long or has not arrived in full. */
-function beginArgument(connection: usize, length: u32): bool {
-  if (length > EXTERNAL_MIN) return beginExternal(connection, length);
+function beginArgument(connection: usize, length: u32, arrived: u32): bool {
+  if (length > EXTERNAL_MIN) return beginExternal(connection, length, arrived);
   if (!reserveArgument(connection, length)) return false;
   store<u32>(writeAt, length);
   moveWrite(writeAt + 4);

@@ -2,7 +2,7 @@
  * Stores string values: short ones in the item, after the key, and long ones in a blob (keyspace/blob.ts). A value is
  * overwritten in place if it needs the same size class, as most cache writes do.
  */
-import { copyBytes, moveBytes } from "../../base/bytes";
+import { copyBytes, copyLong } from "../../base/bytes";
 import { clock, database, root } from "../../command/context";
 import { BLOB_HEADER, blobData, blobLength, formatBlob } from "../../keyspace/blob";
 import {
@@ -68,7 +68,7 @@ export function putString(
   const blob = allocateRun(BLOB_HEADER + length, 0);
   if (blob == 0) return 0;
   formatBlob(blob, length);
-  if (value != 0) moveBytes(blobData(blob), value, length);
+  if (value != 0) copyLong(blobData(blob), value, length);
   else memory.fill(blobData(blob), 0, length);
   const fresh = putBlob(item, key, keyBytes, hash, blob, expiry);
   if (fresh == 0) free(blob);

@@ -157,7 +157,7 @@ function readHead(connection: usize, end: usize): u32 {
 function beginValue(connection: usize, end: usize, length: u32, binary: bool): u32 {
   const left = binary ? length : length + 2;
   if (length > EXTERNAL_MIN) {
-    if (!beginExternal(connection, length)) return tooLarge();
+    if (!beginExternal(connection, length, <u32>(end - cursor))) return tooLarge();
   } else {
     if (!reserveArgument(connection, length)) return tooLarge();
     store<u32>(writeAt, length);
