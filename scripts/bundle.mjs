@@ -8,12 +8,14 @@ import { basename, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
 import { requireLater, toCommonJs } from './bundle/common-js.mjs';
+import { ENTRIES } from './bundle/entries.mjs';
 import { inlineFiles } from './bundle/inline-files.mjs';
 import { libraries } from './bundle/libraries.mjs';
 import { nodeModules } from './bundle/node-modules.mjs';
 import { noticesOf } from './bundle/notices.mjs';
 import { buildPages } from './bundle/pages.mjs';
 import { threadText } from './bundle/threads.mjs';
+import { timeModules } from './bundle/time-modules.mjs';
 import { copyTypes } from './bundle/types.mjs';
 
 const ROOT = fileURLToPath(new URL('../', import.meta.url));
@@ -54,16 +56,19 @@ const metafiles = [await buildPages(ROOT)];
 
 const { outputFiles, metafile } = await build({
   ...OPTIONS,
-  entryPoints: [join(DIST, 'index.js'), join(DIST, 'cli/run.js')],
-  entryNames: '[name]',
+  entryPoints: {
+    index: join(DIST, 'index.js'),
+    run: join(DIST, 'cli/run.js'),
+    testing: join(DIST, 'testing/index.js'),
+  },
   chunkNames: '[name]-[hash]',
   outdir: LIB,
   splitting: true,
   inject: ['own-time', 'thread-of'].map((name) => join(ROOT, `scripts/bundle/${name}.mjs`)),
-  define: { 'process.nextTick': 'ownNextTick', 'Date.now': 'ownDateNow' },
+  define: { 'process.nextTick': 'ownNextTick', 'process.hrtime': 'ownHrtime', 'Date.now': 'ownDateNow' },
   format: 'esm',
   write: false,
-  plugins: [files, libraries, nodeModules],
+  plugins: [files, libraries, timeModules, nodeModules],
 });
 metafiles.push(metafile);
 
@@ -80,6 +85,7 @@ for (const [name, module] of threads) {
   writeFileSync(join(LIB, name), `module.exports = ${JSON.stringify(thread.text)};\n`);
 }
 writeFileSync(join(LIB, ENGINE_FILE), `module.exports = ["${readFileSync(join(DIST, 'engine.wasm'), 'base64')}"];\n`);
+for (const [name, text] of Object.entries(ENTRIES)) writeFileSync(join(LIB, name), text);
 writeFileSync(join(LIB, 'package.json'), '{ "type": "commonjs" }\n');
 writeFileSync(join(LIB, 'third-party-licences.txt'), noticesOf(metafiles));
 copyTypes(DIST, join(LIB, 'types'), 'index.d.ts');

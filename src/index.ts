@@ -4,7 +4,8 @@ export type { Word } from './clients/in-process/request-writer.js';
 export { type Config, ConfigError, type ConfigOptions } from './config/index.js';
 export type { Client, ClientOptions, TransactionOptions } from './embed/client.js';
 export type { BlockingOptions } from './embed/connection.js';
-export { type Clock, type CreateServerOptions, createServer, type EmbeddedServer } from './embed/create-server.js';
+export type { Clock, Snapshot } from './embed/controls.js';
+export { type CreateServerOptions, createServer, type EmbeddedServer } from './embed/create-server.js';
 export type {
   Claimed,
   ConsumerInfo,
@@ -29,4 +30,5 @@ export type {
   TrimOptions,
 } from './embed/stream-methods.js';
 export type { Key, Keys, MatchOptions, Pairs, Value, WaitOptions } from './embed/words.js';
+export { dropInServer } from './testing/drop-in-server.js';
 export { VERSION } from './version.js';

@@ -12,6 +12,7 @@ import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { redisCommand, withServer } from '../support/servers.js';
 import { COMMAND_LINE, type Options } from './options.js';
+import { DROP_IN, installMock, testFileRound } from './test-file.js';
 
 /** Label and unit of each metric. */
 const METRICS = {
@@ -20,6 +21,9 @@ const METRICS = {
   nextReadyMs: ['starting each further server (median)', 'ms'],
   firstReplyMs: ['first reply to the client', 'ms'],
   closeMs: ['closing a server', 'ms'],
+  resetMs: ['reset() of 1000 keys (median)', 'ms'],
+  restoreMs: ['restore() of 1000 keys (median)', 'ms'],
+  testFileMs: ['a file of 100 small tests, whole Vitest run', 'ms'],
   serialUs: ['sequential GET latency', 'us'],
   batchedPerSecond: ['GETs, 1000 at once', 'per second'],
 } as const satisfies Record<string, readonly [string, Unit]>;
@@ -48,8 +52,11 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds, servers, calls } = options;
   const peers = findPeers(REDIS_AND_VALKEY);
   const metrics = new Metrics();
-  const contestants = [
+  const mock = options.smoke ? undefined : await installMock();
+  const contestants: { name: string; take: () => Promise<Round> }[] = [
     { name: 'ringshard', take: () => ringshardRound(options) },
+    { name: 'ringshard', take: () => testFileRound(DROP_IN) },
+    ...(mock === undefined ? [] : [{ name: 'mock', take: () => testFileRound(mock) }]),
     ...peers.redisPeers.map((peer) => ({ name: peer.name, take: () => redisRound(peer, options) })),
   ];
   for (let round = 0; round < rounds; round++) {
@@ -73,6 +80,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       metrics,
       columns: [
         ...REDIS_COLUMNS.map((column) => ({ ...column, title: `${column.title}, ioredis` })),
+        { name: 'mock', title: 'ioredis-mock', role: 'peer' },
         { name: 'ringshard', title: 'ringshard', role: 'ours' },
       ],
     },

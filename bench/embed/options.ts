@@ -5,7 +5,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:embed',
     about:
-      'Start-up time of an embedded server and speed of its in-process client, compared with a spawned Redis or Valkey and ioredis.',
+      'Start-up time of an embedded server and speed of its in-process client, compared with a spawned Redis or Valkey and ioredis. Also resets, and a test file with the drop-in client against ioredis-mock, which it installs in .cache.',
     example: '--rounds 3 --servers 5',
   },
   {

@@ -20,6 +20,22 @@ if (replies.some((reply) => reply !== 'PONG')) throw new Error('a server does no
 await Promise.all(more.map((server) => server.close()));
 
 const gets = await timeGets(client, calls);
+
+const KEYS = 1000;
+const RESTORES = 21;
+await first.reset();
+await Promise.all(Array.from({ length: KEYS }, (_, i) => client.set(`key:${i}`, 'x'.repeat(64))));
+const snapshot = await first.snapshot();
+const [restores, resets] = [[], []];
+for (let i = 0; i < RESTORES; i++) {
+  restores.push((await timed(() => first.restore(snapshot)))[0]);
+  resets.push((await timed(() => first.reset()))[0]);
+}
+
 const [closeMs] = await timed(() => first.close());
-const nextReadyMs = readyMs.sort((a, b) => a - b)[readyMs.length >> 1];
-process.stdout.write(JSON.stringify({ importMs, firstReadyMs, firstReplyMs, nextReadyMs, closeMs, ...gets }));
+const [nextReadyMs, resetMs, restoreMs] = [readyMs, resets, restores].map(
+  (times) => times.sort((a, b) => a - b)[times.length >> 1],
+);
+process.stdout.write(
+  JSON.stringify({ importMs, firstReadyMs, firstReplyMs, nextReadyMs, closeMs, resetMs, restoreMs, ...gets }),
+);

@@ -6,6 +6,8 @@ import { init, parse } from 'es-module-lexer';
 
 await init;
 
+const START_OWN_TIME = 'init_own_time';
+
 /** A placeholder that esbuild leaves alone. It becomes a `require` of a file in the bundle's folder. */
 export function requireLater(name) {
   return `REQUIRE_LATER(${JSON.stringify(`./${name}`)})`;
@@ -25,7 +27,9 @@ export function toCommonJs(source) {
   }
   const end = exports.length === 0 ? source.length : source.lastIndexOf('export {');
   const names = exports.map(({ n, ln }) => `  ${n}: ${ln}`);
-  pieces.push(source.slice(from, end), `module.exports = {\n${names.join(',\n')}\n};\n`);
+  // esbuild runs an injected module at its first use, but CommonJS exports the values that its variables have here.
+  const start = exports.some(({ n }) => n === START_OWN_TIME) ? `${START_OWN_TIME}();\n` : '';
+  pieces.push(source.slice(from, end), start, `module.exports = {\n${names.join(',\n')}\n};\n`);
   // Node detects a CommonJS module's named exports by this pattern.
   const named = exports.map(({ n }) => n).filter((name) => name !== 'default');
   if (named.length > 0) pieces.push(`0 && (module.exports = { ${named.join(', ')} });\n`);

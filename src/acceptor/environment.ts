@@ -9,6 +9,9 @@ export interface Environment {
   readonly now: () => number;
   /** Converts server time to wall-clock time, for display and for comparison with times from outside. */
   readonly toWallClock: (at: number) => number;
-  /** Monotonic milliseconds, for all durations and timeouts. */
+  /** Monotonic milliseconds, for durations and timeouts. */
   readonly elapsed: () => number;
+  /** Monotonic fractional milliseconds, for the timeouts of waits for keys. A test can freeze them with `now`. */
+  readonly waitTime: () => number;
+  readonly isFrozen: () => boolean;
 }

@@ -7,6 +7,8 @@ export interface SteadyClockParts {
   readonly monotonic: () => number;
   /** The wall clock, in Unix milliseconds. */
   readonly system: () => number;
+  /** Milliseconds that `ahead` is to have beyond the measured ones, because a test has set the time back. */
+  readonly back?: () => number;
   /**
    * Receives every change once publishing has started: the offset to the monotonic clock and the lead over the wall
    * clock.
@@ -41,9 +43,13 @@ export class SteadyClock {
   /** Unix time in milliseconds. Valid only after the clock has been set once. */
   readonly now = (): number => Math.floor(this.#parts.monotonic() + this.#offset);
 
-  /** Milliseconds ahead of the wall clock; exactly representable as a float32. */
+  /** Milliseconds ahead of the wall clock. The measured ones are exactly representable as a float32. */
   get ahead(): number {
-    return this.#ahead;
+    return this.#ahead + this.#back;
+  }
+
+  get #back(): number {
+    return this.#parts.back?.() ?? 0;
   }
 
   /** Starts publishing the time. Until then it may come from an old log that is being replayed. */
@@ -80,7 +86,7 @@ export class SteadyClock {
     const at = this.#parts.monotonic();
     this.#windowOffset = Math.max(this.#windowOffset, timeMs - at);
     this.#offset = Math.max(this.#offset, this.#windowOffset);
-    this.#ahead = ahead;
+    this.#ahead = ahead - this.#back;
     if (at >= this.#windowEnd) {
       // After a gap, a single and possibly stale entry is no reason to step back.
       const isWhole = at < this.#windowEnd + WINDOW_MS;
@@ -94,9 +100,9 @@ export class SteadyClock {
   /** Publishes only changes, because many threads read the published values. */
   #publish(): void {
     if (!this.#isPublishing) return;
-    if (this.#offset === this.#publishedOffset && this.#ahead === this.#publishedAhead) return;
+    if (this.#offset === this.#publishedOffset && this.ahead === this.#publishedAhead) return;
     this.#publishedOffset = this.#offset;
-    this.#publishedAhead = this.#ahead;
-    this.#parts.publish(this.#offset, this.#ahead);
+    this.#publishedAhead = this.ahead;
+    this.#parts.publish(this.#offset, this.ahead);
   }
 }

@@ -9,6 +9,7 @@
  * Next: `run` in acceptor/internal/locking/lock-scheduler.ts, or replication/log-lane.ts for a proposal.
  */
 
+import type { Environment } from '../acceptor/environment.js';
 import { NO_MEMORY } from '../acceptor/internal/internal-requests.js';
 import { type CrossShardCommand, partsOf } from '../acceptor/internal/locking/cross-shard-command.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
@@ -50,7 +51,7 @@ function fixedFrame({ exports, unsigned }: Engine, frame: number, fixes: Uint32A
   return copy;
 }
 
-export type AttemptParts = RequestParts & SchedulingParts & Pick<ClusterParts, 'replication'>;
+export type AttemptParts = Environment & RequestParts & SchedulingParts & Pick<ClusterParts, 'replication'>;
 
 /** The attempt has found nothing to take, so the call sleeps. */
 export const WAIT = Symbol('wait');
@@ -84,8 +85,9 @@ export class Attempts {
   #outcomeOf(call: Call, { error, reply, wait }: CrossShardCommand): AttemptOutcome {
     if (error !== undefined) return new Failure(error);
     if (wait === undefined) return new Pieces(reply);
-    call.deadline ??= wait.timeoutMs === 0 ? Number.POSITIVE_INFINITY : performance.now() + wait.timeoutMs;
-    call.retryAt = wait.retryMs === 0 ? undefined : performance.now() + wait.retryMs;
+    const now = this.#server.waitTime();
+    call.deadline ??= wait.timeoutMs === 0 ? Number.POSITIVE_INFINITY : now + wait.timeoutMs;
+    call.retryAt = wait.retryMs === 0 ? undefined : now + wait.retryMs;
     if (wait.fixes === undefined || call.frame !== call.request) return WAIT;
     const { engine } = this.#server.acceptor;
     const frame = fixedFrame(engine, call.request, wait.fixes);

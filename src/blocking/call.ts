@@ -71,7 +71,7 @@ export class Call implements CrossShardRequest {
   /** The call has seen a value and made no attempt on it, so it gets one more before it times out. */
   isOwedAttempt = false;
 
-  /** On the clock of `performance.now`. The deadline is undefined until an attempt has waited. */
+  /** On the clock of `waitTime`. The deadline is undefined until an attempt has waited. */
   deadline: number | undefined;
   retryAt: number | undefined;
   timer: NodeJS.Timeout | undefined;

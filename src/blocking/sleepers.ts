@@ -1,5 +1,6 @@
 /** Calls between two attempts: their timers, their entries among the blocked clients, and the checks on waking. */
 
+import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import { TIMER_MAX_MS } from '../base/timer.js';
@@ -16,7 +17,7 @@ import { Failure } from '../message/value.js';
 import type { Engine } from '../wasm/engine.js';
 import type { Call } from './call.js';
 
-export type SleeperParts = RequestParts & SchedulingParts & ClientParts & TrackingParts;
+export type SleeperParts = Environment & RequestParts & SchedulingParts & ClientParts & TrackingParts;
 
 interface Events {
   /** The call needs an attempt. */
@@ -56,7 +57,10 @@ export class Sleepers {
     if (!call.isBlocked) {
       call.blockedAt = this.#server.acceptor.reads;
       const end = (how: BlockEnd): void => this.#interrupt(call, how);
-      this.#server.blocked.add(client, { reason: 'keys', end, review: () => this.#checkOwner(call) });
+      const review = (): void => this.#checkOwner(call);
+      const checkTimeout = (): void => this.#checkTimeout(call);
+      const isEndless = call.deadline === Number.POSITIVE_INFINITY;
+      this.#server.blocked.add(client, { reason: 'keys', end, review, checkTimeout, isEndless });
     }
     call.isBlocked = true;
     if (call.timer === undefined || call.retryAt !== undefined) this.#arm(call);
@@ -67,7 +71,7 @@ export class Sleepers {
     const { engine } = this.#server.acceptor;
     if (call.lastAnswer !== undefined || (engine.exports.locateFrame(call.frame, call.database) & PLACE_AWAY) === 0)
       return;
-    call.lastAnswer = displace(engine, call);
+    call.lastAnswer = displace(engine, call, this.#server.waitTime());
     if (call.state === 'asleep') this.#events.end(call, call.lastAnswer);
   }
 
@@ -97,6 +101,7 @@ export class Sleepers {
     // The rest of its pipeline follows the waits that have begun meanwhile.
     call.sender.lastRead = ++this.#server.acceptor.reads;
     clearTimeout(call.timer);
+    call.timer = undefined;
     this.#server.blocked.remove(call.client);
   }
 
@@ -104,13 +109,19 @@ export class Sleepers {
     const at = Math.min(call.deadline as number, call.retryAt ?? Number.POSITIVE_INFINITY);
     if (at === Number.POSITIVE_INFINITY) return;
     clearTimeout(call.timer);
-    const ms = Math.min(Math.max(Math.ceil(at - performance.now()), 1), TIMER_MAX_MS);
+    const ms = Math.min(Math.max(Math.ceil(at - this.#server.waitTime()), 1), TIMER_MAX_MS);
     call.timer = setTimeout(this.#onTimer, ms, call).unref();
   }
 
-  /** A timer may fire a little early. */
+  #checkTimeout(call: Call): void {
+    if (call.timer === undefined) return;
+    clearTimeout(call.timer);
+    this.#onTimer(call);
+  }
+
+  /** A timer may fire a little early, or long before its time if the clock is frozen. */
   readonly #onTimer = (call: Call): void => {
-    const now = performance.now();
+    const now = this.#server.waitTime();
     call.timer = undefined;
     if (now >= (call.deadline as number)) this.#interrupt(call, 'timeout');
     else if (call.retryAt === undefined || now < call.retryAt) this.#arm(call);
@@ -140,10 +151,10 @@ export class Sleepers {
  * Turns a sleeping call whose keys are leaving this node's group into a request that can be routed again. The request
  * keeps what its first attempt has fixed, such as the ID that `$` stood for, and the rest of its timeout.
  */
-function displace({ bytes }: Engine, { command, frame, deadline }: Call): Displaced {
+function displace({ bytes }: Engine, { command, frame, deadline }: Call, now: number): Displaced {
   const args = [...readFrame(bytes, frame).args];
   if (deadline === undefined || deadline === Number.POSITIVE_INFINITY) return new Displaced(args);
-  const ms = Math.max(Math.ceil(deadline - performance.now()), 1);
+  const ms = Math.max(Math.ceil(deadline - now), 1);
   if (command.group !== 'stream') {
     const at = command.name.endsWith('mpop') ? 0 : command.name === 'blmovem' ? 4 : args.length - 1;
     args[at] = Buffer.from(((ms + 0.5) / 1000).toFixed(4));

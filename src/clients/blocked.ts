@@ -16,6 +16,9 @@ interface Waiting {
   readonly reason: BlockReason;
   readonly end: (end: BlockEnd) => void;
   readonly review?: () => void;
+  readonly checkTimeout?: () => void;
+  /** It has no timeout. */
+  readonly isEndless?: boolean;
 }
 
 export class Blocked {
@@ -34,6 +37,11 @@ export class Blocked {
   isIdle(client: Client): boolean {
     const reason = this.#waiting.get(client)?.[0]?.reason;
     return reason === 'keys' ? client.connection.isAsleep : reason !== undefined;
+  }
+
+  /** Whether only another client can end its wait for keys. */
+  isEndless(client: Client): boolean {
+    return client.connection.isAsleep && this.#waiting.get(client)?.[0]?.isEndless === true;
   }
 
   /** Waits until `end` or `unblock` is called for the client, or `ms` milliseconds pass (0 for no timeout). */
@@ -88,6 +96,11 @@ export class Blocked {
   /** Call when keys may have moved to another group. */
   review(): void {
     for (const waiting of [...this.#waiting.values()].flat()) waiting.review?.();
+  }
+
+  /** Call when the clock has been moved. */
+  checkTimeouts(): void {
+    for (const waiting of [...this.#waiting.values()].flat()) waiting.checkTimeout?.();
   }
 
   /** Unblocks all clients blocked for `reason`, oldest first. */

@@ -53,6 +53,8 @@ export class Client {
   isKilled = false;
   /** If not, a blocking command that finds nothing replies null at once. */
   mayBlock = true;
+  /** For a drop-in client, the address that it means. It may log in as anyone, and take the server for a cluster. */
+  dropInFor: { readonly host: string; readonly port: number } | undefined;
   /** The last command or subcommand that the acceptor handled for this client. */
   lastLocal: Command | undefined;
   /** The connection came from this machine. */

@@ -8,7 +8,7 @@ import type { ToConsensus } from '../message/consensus.js';
 import { groupIdOf } from '../partition/protocol/map.js';
 import { RaftNode } from '../raft/node.js';
 import { RAFT_DEFAULTS } from '../raft/options.js';
-import { monotonic, monotonicMs, systemMs } from '../ring/clocks.js';
+import { monotonicMs } from '../ring/clocks.js';
 import { Doorbell } from '../ring/doorbell.js';
 import { LaneMemory } from '../ring/lane-memory.js';
 import { DOORBELL } from '../ring/shard-rings.js';
@@ -350,11 +350,12 @@ export class ConsensusNode implements ThreadControl {
   }
 }
 
-/** The log's clock, shared with all threads. Time that an embedding program has skipped counts as elapsed. */
+/** The log's clock, shared with all threads. An embedding program's changes of the time count as real. */
 function logClock(): SteadyClock {
   const clock = new SteadyClock({
-    monotonic: () => monotonic() + sharedClock.moved,
-    system: () => systemMs() + sharedClock.moved,
+    monotonic: sharedClock.waitTime,
+    system: sharedClock.system,
+    back: sharedClock.back,
     publish: (offset, ahead) => sharedClock.set(offset, ahead),
   });
   if (settings.successor !== undefined) clock.advanceTo(settings.successor.timeMs);

@@ -3,6 +3,7 @@
  * prints nothing by default.
  */
 
+import { InProcessClient } from '../clients/in-process/client.js';
 import {
   ANY,
   type Config,
@@ -17,8 +18,11 @@ import { describePersistence } from '../server/durability/stored-data.js';
 import { Node } from '../server/node.js';
 import type { Address, Server } from '../server/server.js';
 import { Client, type ClientOptions } from './client.js';
+import { ServerTime } from './clock.js';
+import type { Clock, Snapshot } from './controls.js';
+import { despiteFakeTicks } from './fake-ticks.js';
 import { KeepAlive } from './keep-alive.js';
-import { msOf, type Span } from './span.js';
+import { MemorySnapshot } from './snapshot.js';
 import { Transport } from './transport.js';
 
 /**
@@ -30,14 +34,6 @@ export interface CreateServerOptions extends ConfigOptions {
   readonly onLog?: (line: string) => void;
   /** Called when the server stops by itself: after SHUTDOWN (exit code 0) or a fatal error. */
   readonly onEnd?: (exitCode: number, reason?: string) => void;
-}
-
-/** The server's clock. It can be advanced, and keeps running from the new time. */
-export interface Clock {
-  /** Milliseconds since 1970. */
-  now(): number;
-  /** Advances the clock by milliseconds, or by a duration such as `1h`. */
-  advance(span: Span): void;
 }
 
 export interface EmbeddedServer extends AsyncDisposable {
@@ -54,6 +50,12 @@ export interface EmbeddedServer extends AsyncDisposable {
   readonly clock: Clock;
   /** Creates an in-process client, which needs no socket. It is closed with the server. */
   client(options?: ClientOptions): Client;
+  /** Removes all keys and functions, and lets the clock run at the machine's time. Clients and settings stay. */
+  reset(): Promise<void>;
+  /** Copies the keys and functions. Writes that arrive meanwhile may be included or not. */
+  snapshot(): Promise<Snapshot>;
+  /** Replaces the keys and functions. Each key has the time left that it had in the snapshot. */
+  restore(snapshot: Snapshot): Promise<void>;
   /** Reloads certificates and keys, as SIGHUP does. If they are unusable, throws and keeps the old ones. */
   reloadTls(): void;
   /**
@@ -77,7 +79,12 @@ const DEFAULTS = {
  * Starts a server. Rejects if it cannot listen, or with a `ConfigError` for invalid options. With `join`, it resolves
  * only when a member has given this node a place.
  */
-export async function createServer(options: CreateServerOptions = {}): Promise<EmbeddedServer> {
+export function createServer(options: CreateServerOptions = {}): Promise<EmbeddedServer> {
+  return startServer(options, false);
+}
+
+/** @internal A server without a port is for drop-in clients, and stays open until the process ends. */
+export async function startServer(options: CreateServerOptions, hasNoPort: boolean): Promise<Embedded> {
   const { onLog, onEnd, ...given } = options;
   const { config } = configOf(given, thisMachine(), DEFAULTS);
   const isLogged = onLog !== undefined || given.loglevel !== undefined || given.logfile !== undefined;
@@ -94,11 +101,14 @@ export async function createServer(options: CreateServerOptions = {}): Promise<E
       embedded?.ended();
       onEnd?.(...how);
     };
-    const node = await Node.start({ config: new LiveConfig(config), log, isFresh, onEnd: ended });
+    const node = await despiteFakeTicks(
+      Node.start({ config: new LiveConfig(config), log, isFresh, hasNoPort, onEnd: ended }),
+    );
     const { current } = node.server.parts.config;
     node.server.unref();
     log.notice(`Ready: ${describePersistence(current)}`);
-    embedded = new Embedded(node, log, hasFixedAddress(current));
+    embedded = new Embedded(node, log, hasNoPort);
+    if (hasFixedAddress(current)) embedded.markExposed();
     return embedded;
   } catch (error) {
     log.close();
@@ -113,29 +123,34 @@ function hasFixedAddress(config: Config): boolean {
   return clusterEnabled || config.unixsocket !== '' || ports.some((one) => one !== 0 && one !== ANY);
 }
 
-class Embedded implements EmbeddedServer {
+/** @internal */
+export class Embedded implements EmbeddedServer {
   readonly #node: Node;
   readonly #log: Logger;
-  readonly #alive = new KeepAlive(() => this.close());
+  readonly #alive: KeepAlive;
+  readonly #time: ServerTime;
   readonly clock: Clock;
 
-  constructor(node: Node, log: Logger, hasFixedAddress: boolean) {
+  constructor(node: Node, log: Logger, staysOpen: boolean) {
     this.#node = node;
     this.#log = log;
-    if (hasFixedAddress) this.#alive.markExposed();
-    this.clock = {
-      now: () => Math.floor(this.#server.clock.toWallClock(this.#server.clock.now())),
-      advance: (span) => this.#server.advance(msOf(span)),
-    };
+    this.#alive = new KeepAlive(staysOpen ? () => Promise.resolve() : () => this.close());
+    this.#time = new ServerTime(node.server);
+    this.clock = this.#time.clock;
   }
 
   get #server(): Server {
     return this.#node.server;
   }
 
-  /** Called when the server has stopped by itself. */
+  /** Called when the server has stopped. */
   ended(): void {
+    this.#time.stop();
     this.#alive.end();
+  }
+
+  markExposed(): void {
+    this.#alive.markExposed();
   }
 
   /** The server, for the address getters: once an address has been read, it may be passed to other processes. */
@@ -170,16 +185,49 @@ class Embedded implements EmbeddedServer {
     this.#server.reloadTls();
   }
 
+  get isClosed(): boolean {
+    return this.#server.isStopping;
+  }
+
+  /** Throws once the server is closed. */
+  get parts(): Server['parts'] {
+    if (this.#server.isStopping) throw new Error('the server is closed');
+    return this.#server.parts;
+  }
+
+  readonly #onBusy = (isBusy: boolean): void => this.#alive.need(isBusy);
+
   client(options: ClientOptions = {}): Client {
-    if (this.#server.parts.isStopping()) throw new Error('the server is closed');
-    const onBusy = (isBusy: boolean) => this.#alive.need(isBusy);
-    return new Client(new Transport(this.#server.parts, { ...options, onBusy }));
+    return new Client(new Transport(this.parts, { ...options, onBusy: this.#onBusy }));
+  }
+
+  async reset(): Promise<void> {
+    await this.restore(MemorySnapshot.EMPTY);
+    this.#time.reset();
+  }
+
+  snapshot(): Promise<Snapshot> {
+    return this.#withOwnClient((client) => MemorySnapshot.take(client, this.#server.parts.config.current.databases));
+  }
+
+  async restore(snapshot: Snapshot): Promise<void> {
+    if (!(snapshot instanceof MemorySnapshot)) throw new TypeError('restore takes what snapshot has resolved to');
+    await this.#withOwnClient((client) => snapshot.restore(client));
+  }
+
+  async #withOwnClient<T>(use: (client: InProcessClient) => Promise<T>): Promise<T> {
+    const client = new InProcessClient(this.parts, { isOwn: true, onBusy: this.#onBusy });
+    try {
+      return await use(client);
+    } finally {
+      await client.close();
+    }
   }
 
   async close(): Promise<void> {
     this.#alive.need(true);
-    const problem = await this.#node.stop();
-    this.#alive.end();
+    const problem = await despiteFakeTicks(this.#node.stop());
+    this.ended();
     this.#log.close();
     if (problem !== undefined) process.emitWarning(`the data was not saved: ${problem}`, 'RingshardWarning');
   }

@@ -1,5 +1,5 @@
 /**
- * The main thread's side of the shared clock. It follows the wall clock but never goes back, and tests can advance it.
+ * The main thread's side of the shared clock. It follows the wall clock but never goes back, and tests can control it.
  * With a log it follows the log's time, and the consensus thread sets it.
  */
 import { SteadyClock } from '../base/steady-clock.js';
@@ -10,6 +10,7 @@ import { SharedClock } from '../ring/shared-clock.js';
 /** Clock skew is reported only if it changes by at least SKEW_MS for SKEW_CHECKS checks in a row. */
 const SKEW_MS = 2000;
 const SKEW_CHECKS = 20;
+const FLOAT32_BITS = 24;
 
 export class ServerClock extends SharedClock {
   readonly #steady: SteadyClock;
@@ -25,6 +26,7 @@ export class ServerClock extends SharedClock {
     this.#steady = new SteadyClock({
       monotonic,
       system: systemMs,
+      back: this.back,
       publish: (offset, ahead) => this.set(offset, ahead),
     });
     this.#steady.followSystem();
@@ -35,19 +37,19 @@ export class ServerClock extends SharedClock {
   followLog(on: boolean): void {
     this.#hasLog = on;
     // The log's time may have run ahead of this thread's.
-    if (!on) this.#steady.advanceTo(this.now() - this.moved);
+    if (!on) this.#steady.advanceTo(this.now() - (this.waitTime() - monotonic()));
   }
 
   /** Call periodically. */
   review(): void {
-    if (!this.#hasLog) this.#steady.followSystem();
+    if (!this.#hasLog && !this.isFrozen()) this.#steady.followSystem();
   }
 
   /** Warns about clock skew, once per change. Call after `review`. */
   reportSkew(log: Logger): void {
     const now = this.now();
-    const ahead = now - this.toWallClock(now);
-    const leaderSkew = systemMs() + this.moved - this.toWallClock(now);
+    const ahead = now - this.toWallClock(now) - this.back();
+    const leaderSkew = this.system() - this.back() - this.toWallClock(now);
     if (Math.abs(ahead - this.#ahead) < SKEW_MS && Math.abs(leaderSkew - this.#leaderSkew) < SKEW_MS) {
       this.#checks = 0;
       return;
@@ -62,8 +64,11 @@ export class ServerClock extends SharedClock {
     });
   }
 
-  /** Advances the clock. Keys that expire in the skipped time are gone for all later requests. */
-  advance(ms: number): void {
-    this.move(ms);
+  /** A log stores the lead over the wall clock as a float32. What it takes to round that up passes as time. */
+  override setBack(ms: number): void {
+    const step = this.#hasLog ? 2 ** Math.max(0, Math.ceil(Math.log2(ms)) - FLOAT32_BITS) : 1;
+    const rounded = Math.ceil(ms / step) * step;
+    super.setBack(rounded);
+    this.advance(rounded - ms);
   }
 }

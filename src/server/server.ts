@@ -48,6 +48,8 @@ export interface ServerOptions {
   readonly onEnd?: (exitCode: number, reason?: string) => void;
   /** Starts empty even if there is a saved file. */
   readonly isFresh?: boolean;
+  /** Serves only clients within the process. */
+  readonly hasNoPort?: boolean;
   /** Loads Lua at the start. Otherwise the first script does, and delays all clients for some milliseconds. */
   readonly preloadsLua?: boolean;
   /** Uses the build of the engine that has assertions. */
@@ -108,7 +110,7 @@ export class Server {
     }
     if (this.#options.preloadsLua === true) await this.parts.executor.load();
     await durability?.ready(config.current.clusterEnabled);
-    if (this.#options.guestOf === undefined) await this.#listen();
+    if (this.#options.guestOf === undefined && this.#options.hasNoPort !== true) await this.#listen();
     else durability?.announce();
     if (placement !== undefined) {
       durability = await this.#takePlace(placement);
@@ -197,12 +199,12 @@ export class Server {
     const key = hashKey(config.current.hashSeed);
     const memories = makeMemories(module, config, key, Date.now());
     this.clock = new ServerClock(memories.all.slice(0, -1), hasLog(config.current));
-    const { now, toWallClock, elapsed } = this.clock;
+    const { now, toWallClock, elapsed, waitTime, isFrozen } = this.clock;
     const { acceptor: engine } = memories;
     const isLogged = hasLog(config.current);
     const replication = (): Replication | undefined => this.#logSwitch?.durability?.replication;
     const { parts, snapshots, memcached, configureShards } = wire({
-      environment: { config, log, now, toWallClock, elapsed },
+      environment: { config, log, now, toWallClock, elapsed, waitTime, isFrozen },
       lifecycle: this.#lifecycle(),
       module,
       memories,
@@ -326,12 +328,14 @@ export class Server {
     this.#http = await startHttp(this.parts);
   }
 
-  /** Advances the clock. Client activity so far is recorded at the old time. */
-  advance(ms: number): void {
+  /** Lets `change` move the clock. Client activity so far is recorded at the old time. */
+  changeClock(change: () => void): void {
+    if (this.isStopping) return;
     this.#maintenance.review();
-    this.clock.advance(ms);
+    change();
     // Requests that arrive before the next review must get the new time.
     this.parts.acceptor.time = this.parts.elapsed();
+    this.parts.blocked.checkTimeouts();
   }
 
   /** Stops the server and calls `onEnd`. Resolves only if startup fails, or a failed save keeps the server running. */

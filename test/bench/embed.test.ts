@@ -10,6 +10,9 @@ it('bench:embed starts servers and calls them', { timeout: LIMIT_MS }, async () 
     'nextReadyMs',
     'firstReplyMs',
     'closeMs',
+    'resetMs',
+    'restoreMs',
+    'testFileMs',
     'serialUs',
     'batchedPerSecond',
   ];

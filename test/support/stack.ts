@@ -20,6 +20,7 @@ import { OWNER_SHARD } from '../../src/engine/layout/control.js';
 import { Logger } from '../../src/logger/index.js';
 import type { ConsensusStatus } from '../../src/message/consensus.js';
 import type { Replication } from '../../src/replication/replication.js';
+import { monotonic } from '../../src/ring/clocks.js';
 import { type Memories, makeMemories } from '../../src/server/memories.js';
 import { type ServerParts, wire } from '../../src/server/wiring/index.js';
 import { DutyCycle } from '../../src/shard/duty-cycle.js';
@@ -89,7 +90,15 @@ export class Stack {
     const memories = makeMemories(module, config, hashKey, now(), { ...CAPACITY, connections });
     const log = new Logger({ level: 'nothing', write: () => {} });
     const { parts } = wire({
-      environment: { config, log, now, toWallClock: (at) => at, elapsed: now },
+      environment: {
+        config,
+        log,
+        now,
+        toWallClock: (at) => at,
+        elapsed: now,
+        waitTime: monotonic,
+        isFrozen: () => false,
+      },
       lifecycle: {
         since: now(),
         runId: '0'.repeat(40),

@@ -72,6 +72,12 @@ export class InProcessConnection {
     return this.#socket.isClosed;
   }
 
+  /** Whether there are unanswered requests or undelivered replies. */
+  get isBusy(): boolean {
+    const connection = this.#connection;
+    return this.#waiting.length !== 0 || connection.isBusy || connection.isHeld || this.#socket.writableLength !== 0;
+  }
+
   /** The protocol that replies are written in (PROTOCOL_...). */
   setProtocol(protocol: number): void {
     this.#parts.acceptor.records.setProtocol(this.#connection, protocol);

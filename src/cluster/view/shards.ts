@@ -34,6 +34,14 @@ export interface Partitioning {
   readonly portOf: PortOf;
 }
 
+/** A server without a cluster, as the only node of one. */
+export function loneShard({ host, port }: { readonly host: string; readonly port: number }, id: string): ClusterShard {
+  const address = { host, port, tlsPort: 0, hostname: '' };
+  const roles = { isSelf: true, isMember: true, isConnected: true, isGuest: false };
+  const master: ShardNode = { name: host, id, host, port, address, busPort: 0, offset: 0, ...roles };
+  return { nodes: [master], master, slots: [[0, SLOTS - 1]], epoch: 0, isUp: true };
+}
+
 export function soleShard({ nodes, master, leader, term }: Topology): ClusterShard {
   return { nodes, master, slots: [[0, SLOTS - 1]], epoch: term, isUp: leader !== undefined };
 }

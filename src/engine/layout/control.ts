@@ -34,8 +34,8 @@ export const SLOW_THRESHOLD: u32 = 768;
  */
 export const CLOCK_OFFSET: u32 = 640;
 export const CLOCK_AHEAD: u32 = 648;
-/** How far an embedding program has advanced both clocks. */
-export const CLOCK_MOVED: u32 = 656;
+/** Four more f64 words, by which an embedding program controls the clock. */
+export const CLOCK_CONTROLS: u32 = 656;
 /** How often the shard's thread has woken the acceptor. */
 export const RINGS: u32 = 704;
 /**

@@ -47,7 +47,7 @@ function select({ server, connection, words }: CommandContext<Parts>): Answer {
 function auth(context: CommandContext<Parts>): Answer {
   const { args } = context;
   if (args.length > 2) return new Failure('ERR syntax error');
-  if (args.length === 1 && context.server.access.users.default.noPassword) {
+  if (args.length === 1 && context.server.access.users.default.noPassword && context.client.dropInFor === undefined) {
     return new Failure(
       'ERR AUTH <password> called without any password configured for the default user. ' +
         'Are you sure your configuration is correct?',
@@ -60,11 +60,12 @@ function auth(context: CommandContext<Parts>): Answer {
 
 /** Returns undefined on success. */
 function logIn(
-  { server, connection }: CommandContext<Parts>,
+  { server, connection, client }: CommandContext<Parts>,
   user: string,
   password: Uint8Array,
   way: LoginMethod,
 ): Failure | undefined {
+  if (client.dropInFor !== undefined && server.access.users.get(user) === undefined) return undefined;
   return server.access.logIn(connection, user, password, way) ? undefined : WRONG_PASSWORD;
 }
 

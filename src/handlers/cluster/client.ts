@@ -3,7 +3,7 @@
 import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import { OK } from '../../message/value.js';
-import { inCluster, markClusterAware } from './helpers.js';
+import { inAnyCluster, markClusterAware } from './helpers.js';
 
 function readStale(on: boolean) {
   return (context: CommandContext<ClusterParts>): Answer => {
@@ -19,7 +19,7 @@ function asking(context: CommandContext<ClusterParts>): Answer {
   return OK;
 }
 
-export const CLUSTER_CLIENT_HANDLERS: Handlers<ClusterParts> = inCluster({
+export const CLUSTER_CLIENT_HANDLERS: Handlers<ClusterParts> = inAnyCluster({
   readonly: readStale(true),
   readwrite: readStale(false),
   asking,

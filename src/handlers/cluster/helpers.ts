@@ -3,7 +3,7 @@
 import { SLOTS } from '../../base/slots.js';
 import { type CommandContext, type Handler, type Handlers, wrapHandlers } from '../../clients/handler.js';
 import type { ClusterParts } from '../../cluster/parts.js';
-import type { ClusterShard } from '../../cluster/view/shards.js';
+import { type ClusterShard, loneShard } from '../../cluster/view/shards.js';
 import type { Topology } from '../../cluster/view/topology.js';
 import { Failure } from '../../message/value.js';
 import { integerOf } from '../../request/arguments.js';
@@ -20,6 +20,13 @@ export function inCluster<Parts extends ClusterParts>(handlers: Handlers<Parts>)
   return wrapHandlers(handlers, guarded);
 }
 
+/** Like `inCluster`, but a drop-in client gets an answer too. It sees a cluster of one node. */
+export function inAnyCluster<Parts extends ClusterParts>(handlers: Handlers<Parts>): Handlers<Parts> {
+  return wrapHandlers(handlers, (handler) => (context) => {
+    return context.server.cluster.isEnabled || context.client.dropInFor !== undefined ? handler(context) : DISABLED;
+  });
+}
+
 /** Returns the topology with the addresses that suit this client. Throws a Failure if it is not known yet. */
 export function topologyFor({ server, connection }: CommandContext<ClusterParts>): Topology {
   const topology = server.cluster.topology(connection.socket);
@@ -28,7 +35,8 @@ export function topologyFor({ server, connection }: CommandContext<ClusterParts>
 }
 
 /** Like `topologyFor`, for all groups. */
-export function shardsFor({ server, connection }: CommandContext<ClusterParts>): ClusterShard[] {
+export function shardsFor({ server, connection, client }: CommandContext<ClusterParts>): ClusterShard[] {
+  if (client.dropInFor !== undefined) return [loneShard(client.dropInFor, server.cluster.ownId)];
   const shards = server.cluster.shards(connection.socket);
   if (shards === undefined) throw NO_TOPOLOGY;
   return shards;

@@ -8,7 +8,7 @@ import { infoText, nodeLine, nodesText } from '../../cluster/view/nodes-text.js'
 import { type ClusterShard, replicasOf, type ShardNode } from '../../cluster/view/shards.js';
 import { endpointOf, otherEndpointsOf } from '../../message/endpoint.js';
 import { Failure, type Value, Verbatim } from '../../message/value.js';
-import { inCluster, markClusterAware, shardsFor } from './helpers.js';
+import { inAnyCluster, markClusterAware, shardsFor } from './helpers.js';
 
 type Parts = Environment & SchedulingParts & ClusterParts;
 
@@ -103,7 +103,7 @@ function countFailureReports(context: CommandContext<Parts>): Answer {
   return namedNode(context).node.isConnected ? 0 : 1;
 }
 
-export const CLUSTER_SHOW_HANDLERS: Handlers<Parts> = inCluster({
+export const CLUSTER_SHOW_HANDLERS: Handlers<Parts> = inAnyCluster({
   'cluster|info': (context) => new Verbatim(infoText(shardsFor(context))),
   'cluster|myid': ({ server }) => server.cluster.ownId,
   'cluster|myshardid': ({ server }) => server.cluster.shardId,

@@ -12,7 +12,7 @@ import { commandId } from '../../commands/table.js';
 import { shardOfCursor } from '../../message/scan-cursor.js';
 import { Failure } from '../../message/value.js';
 import { integerOf } from '../../request/arguments.js';
-import { inCluster } from './helpers.js';
+import { inAnyCluster } from './helpers.js';
 
 type Parts = RequestParts & ClusterParts;
 
@@ -59,7 +59,7 @@ async function getKeysInSlot({ server, words }: CommandContext<Parts>): Promise<
   return [...found.values()];
 }
 
-export const CLUSTER_SLOT_HANDLERS: Handlers<Parts> = inCluster({
+export const CLUSTER_SLOT_HANDLERS: Handlers<Parts> = inAnyCluster({
   'cluster|keyslot': ({ args }) => slotOf(args[0] as Uint8Array),
   'cluster|countkeysinslot': ({ server, words }) => keysInSlot(server, slotNumber(words[0], 'ERR Invalid slot')),
   'cluster|getkeysinslot': getKeysInSlot,

@@ -16,7 +16,8 @@ const MAX_CLOCK_SKEW_MS = 2;
 function time({ server }: CommandContext<Parts>): Answer {
   const now = server.toWallClock(server.now());
   const fine = performance.timeOrigin + performance.now();
-  const micros = Math.floor((Math.abs(fine - now) < MAX_CLOCK_SKEW_MS ? fine : now) * 1000);
+  const isFine = Math.abs(fine - now) < MAX_CLOCK_SKEW_MS && !server.isFrozen();
+  const micros = Math.floor((isFine ? fine : now) * 1000);
   return [String(Math.floor(micros / 1e6)), String(micros % 1e6)];
 }
 

@@ -1,40 +1,13 @@
 /** The output of `npm pack`, installed in another project. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { usePackedProject } from '../../support/packed-project.js';
 
-const ROOT = fileURLToPath(new URL('../../../', import.meta.url));
-const folder = mkdtempSync(join(tmpdir(), 'ringshard-package-'));
-const installed = join(folder, 'node_modules', 'ringshard');
-const LIMIT_MS = 60_000;
-let packed: { filename: string; size: number; files: { path: string }[] };
-
-function run(command: string, ...args: string[]): string {
-  return execFileSync(command, args, { cwd: folder, encoding: 'utf8', stdio: ['ignore', 'pipe', 'pipe'] });
-}
-
-function write(name: string, text: string): void {
-  writeFileSync(join(folder, name), text);
-}
-
-/** Unpacks the package as npm would install it. */
-function install(): void {
-  mkdirSync(installed, { recursive: true });
-  const output = execFileSync('npm', ['pack', '--ignore-scripts', '--json', '--pack-destination', folder], {
-    cwd: ROOT,
-    encoding: 'utf8',
-  });
-  const text = output.slice(output.search(/[[{]/));
-  packed = (Object.values(JSON.parse(text)) as (typeof packed)[])[0] as typeof packed;
-  run('tar', '-xzf', packed.filename, '-C', installed, '--strip-components=1');
-}
-
-beforeAll(install, LIMIT_MS);
-afterAll(() => rmSync(folder, { recursive: true, force: true }));
+const project = usePackedProject();
+const { folder, installed, run, write } = project;
 
 const PROGRAM = `
   const server = await createServer({ port: 0 });
@@ -54,9 +27,11 @@ describe('the package', () => {
     expect([dependencies, optionalDependencies, scripts.install, scripts.postinstall]).toEqual(
       Array(4).fill(undefined),
     );
-    expect(packed.files.map(({ path }) => path).filter((path) => /^(src|test|bench)|\.map$/.test(path))).toEqual([]);
-    expect(packed.files.length).toBeLessThan(220);
-    expect(packed.size).toBeLessThan(2_100_000);
+    expect(
+      project.packed.files.map(({ path }) => path).filter((path) => /^(src|test|bench)|\.map$/.test(path)),
+    ).toEqual([]);
+    expect(project.packed.files.length).toBeLessThan(220);
+    expect(project.packed.size).toBeLessThan(2_100_000);
   });
 
   it('includes the licences of bundled code', () => {
@@ -135,11 +110,7 @@ describe('the package', () => {
     ['program.cts', 'node16'],
     ['program.ts', 'bundler'],
   ])('has types for %s (%s)', (name, resolution) => {
-    mkdirSync(join(folder, 'node_modules/@types'), { recursive: true });
-    for (const types of ['@types/node', 'undici-types']) {
-      const place = join(folder, 'node_modules', types);
-      if (!existsSync(place)) symlinkSync(join(ROOT, 'node_modules', types), place, 'dir');
-    }
+    project.link('@types/node', 'undici-types', 'typescript');
     write(
       name,
       `
@@ -170,6 +141,6 @@ describe('the package', () => {
       'es2022',
     ];
     const lib = ['--lib', 'es2023,esnext.disposable', '--types', 'node'];
-    run(process.execPath, join(ROOT, 'node_modules/typescript/bin/tsc'), ...options, ...lib, name);
+    run(process.execPath, 'node_modules/typescript/bin/tsc', ...options, ...lib, name);
   });
 });

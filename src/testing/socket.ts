@@ -1,0 +1,129 @@
+/**
+ * What ioredis and node-redis use of a `net.Socket`, over an in-process connection. It is no stream, because Node's
+ * streams stop under a fake `process.nextTick`.
+ */
+import { EventEmitter } from 'node:events';
+import { InProcessConnection } from '../clients/in-process/connection.js';
+import type { Embedded } from '../embed/create-server.js';
+import { type Address, type Hosted, hostedAt } from './servers.js';
+
+/** A socket keeps the process alive while it awaits a reply, and checks that this often. */
+const CHECK_MS = 10;
+
+export class DropInSocket extends EventEmitter {
+  connecting = true;
+  destroyed = false;
+  writable = true;
+  readable = true;
+  readonly writableNeedDrain = false;
+  readonly remoteAddress: string;
+  readonly remotePort: number;
+  readonly #hosted: Hosted;
+  #connection: InProcessConnection | undefined;
+  #isAwaiting: () => boolean = () => false;
+  #corked: Uint8Array[] | undefined;
+  #timer: NodeJS.Timeout | undefined;
+  #idleTimer: NodeJS.Timeout | undefined;
+
+  constructor(address: Address) {
+    super();
+    this.remoteAddress = address.host;
+    this.remotePort = address.port;
+    this.#hosted = hostedAt(address);
+    // The client adds its listeners in microtasks.
+    const open = (server: Embedded): unknown => setImmediate(() => this.#open(server, address));
+    this.#hosted.whenStarted(open, (error) => this.destroy(error));
+  }
+
+  #open(server: Embedded, address: Address): void {
+    if (this.destroyed) return;
+    try {
+      const { parts } = server;
+      const connection = new InProcessConnection(parts, {
+        // A client's listeners must not run within the server's turn.
+        received: (bytes) => process.nextTick(this.#receive, Buffer.from(bytes)),
+        closed: () => this.destroy(),
+      });
+      connection.client.dropInFor = address;
+      this.#connection = connection;
+      this.#isAwaiting = () => connection.isBusy && !parts.blocked.isEndless(connection.client);
+    } catch (error) {
+      this.destroy(error as Error);
+      return;
+    }
+    this.connecting = false;
+    this.emit('connect');
+    this.emit('secureConnect');
+  }
+
+  readonly #receive = (bytes: Buffer): void => {
+    this.#idleTimer?.refresh();
+    if (!this.#hosted.isAbandoned) this.emit('data', bytes);
+  };
+
+  write(data: string | Uint8Array): boolean {
+    if (!this.writable) return false;
+    const bytes = typeof data === 'string' ? Buffer.from(data) : data;
+    if (this.#corked !== undefined) {
+      this.#corked.push(bytes);
+      return true;
+    }
+    this.#connection?.write(bytes);
+    this.#idleTimer?.refresh();
+    this.#timer ??= setTimeout(this.#check, CHECK_MS);
+    return true;
+  }
+
+  readonly #check = (): void => {
+    this.#timer = this.#isAwaiting() ? setTimeout(this.#check, CHECK_MS) : undefined;
+  };
+
+  cork(): void {
+    this.#corked ??= [];
+  }
+
+  uncork(): void {
+    const pieces = this.#corked ?? [];
+    this.#corked = undefined;
+    if (pieces.length !== 0) this.write(Buffer.concat(pieces));
+  }
+
+  /** As over TCP, the requests sent are answered, but a client that waits for keys counts as gone. */
+  end(): this {
+    const connection = this.#connection;
+    if (connection === undefined) return this.destroy();
+    this.writable = false;
+    if (connection.client.connection.isAsleep) return this.destroy();
+    connection.client.mayBlock = false;
+    connection.end();
+    return this;
+  }
+
+  destroy(error?: Error): this {
+    if (this.destroyed) return this;
+    this.destroyed = true;
+    this.connecting = this.writable = this.readable = false;
+    clearTimeout(this.#timer);
+    clearTimeout(this.#idleTimer);
+    this.#connection?.destroy();
+    process.nextTick(() => {
+      if (this.#hosted.isAbandoned) return;
+      if (error !== undefined) this.emit('error', error);
+      this.emit('close', error !== undefined);
+    });
+    return this;
+  }
+
+  /** Emits `timeout` after `ms` without traffic. */
+  setTimeout(ms: number, listener?: () => void): this {
+    clearTimeout(this.#idleTimer);
+    this.#idleTimer = ms === 0 ? undefined : setTimeout(() => this.emit('timeout'), ms).unref();
+    return listener === undefined ? this : this.once('timeout', listener);
+  }
+
+  readonly setNoDelay = (): this => this;
+  readonly setKeepAlive = (): this => this;
+  readonly resume = (): this => this;
+  readonly ref = (): this => this;
+  readonly unref = (): this => this;
+}
