@@ -31,7 +31,9 @@ describe("the guide's examples", () => {
     const files = [...examplesFor('Jest'), 'jest-timers.cjs', 'jest-bullmq.cjs', 'jest-threads.cjs'];
     for (const copy of [1, 2, 3]) write(`${copy}.jest-threads.cjs`, readFileSync(`${folder}/jest-threads.cjs`, 'utf8'));
     const match = files.map((name) => `--testMatch=**/*${name}`);
-    const args = ['--runInBand', '--json', '--no-cache', '--transform={}', ...match];
+    // The linked packages really are in the checkout, from where Jest would not find ringshard.
+    const paths = `--modulePaths=${folder}/node_modules`;
+    const args = ['--runInBand', '--json', '--no-cache', '--transform={}', paths, ...match];
     expect(JSON.parse(node('node_modules/jest/bin/jest.js', ...args))).toMatchObject({ numPassedTestSuites: 7 });
   });
 
