@@ -11,7 +11,7 @@ export interface Environment {
   readonly toWallClock: (at: number) => number;
   /** Monotonic milliseconds, for durations and timeouts. */
   readonly elapsed: () => number;
-  /** Monotonic fractional milliseconds, for the timeouts of waits for keys. A test can freeze them with `now`. */
+  /** Monotonic fractional milliseconds, for waits for keys and delayed flushes. A test can freeze them with `now`. */
   readonly waitTime: () => number;
   readonly isFrozen: () => boolean;
 }

@@ -79,7 +79,7 @@ export class ServerTime {
   }
 
   #follow(): void {
-    const { clock, parts } = this.#server;
+    const { clock } = this.#server;
     let followed = globalDate();
     let time = followed.now();
     this.#change(() => {
@@ -99,7 +99,7 @@ export class ServerTime {
     let checked = time;
     this.#timer = setInterval(() => {
       clock.waitTime();
-      if (time !== checked) parts.blocked.checkTimeouts();
+      if (time !== checked) this.#server.checkTimeouts();
       checked = time;
     }, FOLLOW_MS).unref();
   }

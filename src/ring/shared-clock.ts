@@ -35,7 +35,7 @@ export class SharedClock {
     this.#copies[number] = clockWordsOf(memory);
   }
 
-  /** Monotonic fractional milliseconds that advance and freeze with `now`, for the timeouts of waits for keys. */
+  /** Monotonic fractional milliseconds that advance and freeze with `now`, for waits for keys and delayed flushes. */
   readonly waitTime = (): number => {
     if (this.#words[FROZEN] === 0) return monotonic() + (this.#words[SHIFT] as number);
     this.beforeFrozenRead?.();

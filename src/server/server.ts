@@ -335,7 +335,13 @@ export class Server {
     change();
     // Requests that arrive before the next review must get the new time.
     this.parts.acceptor.time = this.parts.elapsed();
+    this.checkTimeouts();
+  }
+
+  /** Call when the clock has been moved. */
+  checkTimeouts(): void {
     this.parts.blocked.checkTimeouts();
+    this.#memcached.parts.flusher.checkTimeout();
   }
 
   /** Stops the server and calls `onEnd`. Resolves only if startup fails, or a failed save keeps the server running. */

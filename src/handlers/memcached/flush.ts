@@ -24,7 +24,7 @@ const RELATIVE_MAX_SECONDS = 30 * 24 * 3600;
 export class Flusher {
   readonly #server: Parts;
   #timer: NodeJS.Timeout | undefined;
-  /** The deadline on the monotonic clock. */
+  /** The deadline on the clock of `waitTime`. */
   #due = 0;
   /** Number of flush requests. */
   calls = 0;
@@ -40,9 +40,9 @@ export class Flusher {
     if (refusal !== undefined) return refusal;
     this.cancel();
     if (seconds <= 0) return this.#empty();
-    const { now, toWallClock, elapsed } = this.#server;
+    const { now, toWallClock, waitTime } = this.#server;
     const ms = seconds * 1000;
-    this.#due = elapsed() + (seconds > RELATIVE_MAX_SECONDS ? ms - toWallClock(now()) : ms);
+    this.#due = waitTime() + (seconds > RELATIVE_MAX_SECONDS ? ms - toWallClock(now()) : ms);
     this.#wait();
     return undefined;
   }
@@ -52,8 +52,14 @@ export class Flusher {
     this.#timer = undefined;
   }
 
+  /** Call when the clock has been moved. */
+  checkTimeout(): void {
+    if (this.#timer !== undefined) this.#wait();
+  }
+
   #wait(): void {
-    const left = this.#due - this.#server.elapsed();
+    this.cancel();
+    const left = this.#due - this.#server.waitTime();
     if (left <= 0) void this.#emptyDelayed();
     else this.#timer = setTimeout(() => this.#wait(), Math.min(left, TIMER_MAX_MS)).unref();
   }

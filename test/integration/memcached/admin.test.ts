@@ -43,6 +43,16 @@ it('cache_memlimit changes maxmemory', async () => {
   expect(await stat('limit_maxbytes')).toBe(String(16 << 20));
 });
 
+it("a delayed flush_all follows the server's clock", async () => {
+  await start();
+  server.clock.freeze();
+  expect(await client.ask('set a 0 0 1\r\nx\r\nflush_all 3600\r\n', 2)).toBe('STORED\r\nOK\r\n');
+  server.clock.advance('59m');
+  expect(await server.client().get('a')).toBe('x');
+  server.clock.advance('1m');
+  await expect.poll(() => server.client().get('a')).toBe(null);
+});
+
 it('flush_all can be forbidden', async () => {
   await start({ memcachedFlushAll: false });
   await client.ask('set a 0 0 1\r\nx\r\n');

@@ -34,7 +34,7 @@ function serverWith(protocol: number, answer: Answer = new Failure(ERROR), gateE
     routing: { isDivided: false },
     now: () => PAST_SECONDS * 2000,
     toWallClock: (at: number) => at,
-    elapsed: () => 0,
+    waitTime: () => 0,
   };
   const commands = new MemcachedCommands(server as never, vi.fn());
   const run = async (name: string, reason: number, args: Buffer[]) =>
