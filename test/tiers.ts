@@ -45,7 +45,7 @@ export const QUICK_SERVERS: string[] = [
   ...filesIn('integration', 'pubsub key-events tracking monitor chat/room'),
   // The other protocols
   ...filesIn('integration/memcached', 'clients admin udp'),
-  ...filesIn('integration/http', 'keys api dashboard channels/channels'),
+  ...filesIn('integration/http', 'keys api dashboard channels/channels upstash'),
   // Configuration and security
   ...filesIn('integration', 'config acl/acl tls/other-protocols'),
   // Snapshots, import and export, and a restart from the log

@@ -1,10 +1,10 @@
-/** A minimal `node:http` server as a baseline. Arguments: port, response size in bytes. */
+/** A minimal `node:http` server as a baseline. Arguments: port, response body. */
 import { createServer } from 'node:http';
 
-const [port, bytes] = process.argv.slice(2).map(Number);
-const body = Buffer.alloc(bytes, 'x');
-const headers = { 'Content-Type': 'application/octet-stream', 'Content-Length': bytes };
+const [port, text] = process.argv.slice(2);
+const body = Buffer.from(text);
+const headers = { 'Content-Type': 'application/octet-stream', 'Content-Length': body.length };
 createServer((_req, res) => {
   res.writeHead(200, headers);
   res.end(body);
-}).listen(port, '127.0.0.1');
+}).listen(Number(port), '127.0.0.1');

@@ -66,7 +66,7 @@ function logReady(server: Server, log: Logger): void {
 }
 
 /** The startup line: version, addresses, limits, persistence and how to connect. */
-function readyText(config: Config, { listeners, httpAddresses, httpsAddresses }: Server): string {
+function readyText(config: Config, { listeners, httpAddresses, httpsAddresses, upstashAddresses }: Server): string {
   const { addresses, tlsAddresses, socketPath } = listeners;
   const where = [...addresses.map(formatAddress), ...tlsAddresses.map((address) => `${formatAddress(address)} (TLS)`)];
   if (socketPath !== undefined) where.push(socketPath);
@@ -77,8 +77,8 @@ function readyText(config: Config, { listeners, httpAddresses, httpsAddresses }:
   const client = `redis-cli ${plain === undefined ? otherWay : cliTarget(plain)}`;
   return (
     `Ready to accept connections: ringshard ${VERSION} on ${where.join(' and ')}, ${shards}, ${memory}, ` +
-    `dispatch ${config.dispatch}${webText('HTTP', httpAddresses)}${webText('HTTPS', httpsAddresses)}; ` +
-    `${describePersistence(config)}; connect with: ${client}`
+    `dispatch ${config.dispatch}${webText('HTTP', httpAddresses)}${webText('HTTPS', httpsAddresses)}` +
+    `${webText('Upstash REST', upstashAddresses)}; ${describePersistence(config)}; connect with: ${client}`
   );
 }
 
@@ -89,8 +89,8 @@ function cliTarget(address: Address | undefined): string {
   return `-h ${address.host === '::' ? '::1' : address.host} -p ${address.port}`;
 }
 
-function webText(name: 'HTTP' | 'HTTPS', [address]: readonly Address[]): string {
-  return address === undefined ? '' : `, ${name} at ${name.toLowerCase()}://${formatAddress(address)}`;
+function webText(name: string, [address]: readonly Address[]): string {
+  return address === undefined ? '' : `, ${name} at ${name === 'HTTPS' ? 'https' : 'http'}://${formatAddress(address)}`;
 }
 
 /** Rounds sizes that are not whole megabytes, such as a default computed from the machine's memory. */

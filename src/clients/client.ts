@@ -56,7 +56,7 @@ export class Client {
   /** The last command or subcommand that the acceptor handled for this client. */
   lastLocal: Command | undefined;
   /** The connection came from this machine. */
-  readonly isLocal: boolean;
+  isLocal: boolean;
 
   get user(): string {
     return textOf(this.connection.user?.name ?? DEFAULT_USER);

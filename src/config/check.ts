@@ -22,6 +22,7 @@ export function checkConstraints(
   checkCluster(config, assignments);
   checkSockets(config, assignments);
   checkLeaderless(config, assignments);
+  checkUpstash(config, assignments);
   const { maxmemory, shards } = config;
   const [least, most] = [shards * SHARD_MIN_BYTES, shards * SHARD_MAX_BYTES];
   const given = `${sourceLabel('maxmemory', assignments)} ${formatMemory(maxmemory)}`;
@@ -117,6 +118,17 @@ function checkLeaderless(config: Config, assignments: readonly Assignment[]): vo
     refuse('a partitioned cluster (replicas, join) has no leaderless database; list the nodes in peers instead');
   if (leaderlessDirname === config.appenddirname || leaderlessDirname === config.snapshotDirname)
     refuse('leaderless-dirname must differ from appenddirname and snapshot-dirname');
+}
+
+function checkUpstash(config: Config, assignments: readonly Assignment[]): void {
+  const { upstashPort, upstashToken, upstashReadonlyToken } = config;
+  if (upstashPort === 0 || upstashToken !== upstashReadonlyToken) return;
+  throw new ConfigError(
+    'INVALID_VALUE',
+    upstashToken === ''
+      ? `${sourceLabel('upstash-port', assignments)} ${upstashPort}: needs an upstash-token`
+      : `${sourceLabel('upstash-readonly-token', assignments)} must differ from upstash-token`,
+  );
 }
 
 /** Names an option in a message the way it was last set: as a flag, a variable or a line of a file. */

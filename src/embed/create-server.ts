@@ -3,6 +3,7 @@
  * prints nothing by default.
  */
 
+import { randomUUID } from 'node:crypto';
 import {
   ANY,
   type Config,
@@ -51,6 +52,10 @@ export interface EmbeddedServer extends AsyncDisposable {
   readonly httpUrl: string | undefined;
   /** `https://127.0.0.1:8443`; undefined without `httpTlsPort`. */
   readonly httpsUrl: string | undefined;
+  /** The URL for Upstash's clients; undefined without `upstashPort` (`'any'` takes a free port). */
+  readonly upstashUrl: string | undefined;
+  /** Their token: the option `upstashToken`, or else a random one. */
+  readonly upstashToken: string;
   readonly clock: Clock;
   /** Creates an in-process client, which needs no socket. It is closed with the server. */
   client(options?: ClientOptions): Client;
@@ -79,7 +84,7 @@ const DEFAULTS = {
  */
 export async function createServer(options: CreateServerOptions = {}): Promise<EmbeddedServer> {
   const { onLog, onEnd, ...given } = options;
-  const { config } = configOf(given, thisMachine(), DEFAULTS);
+  const { config } = configOf(given, thisMachine(), { ...DEFAULTS, upstashToken: randomUUID() });
   const isLogged = onLog !== undefined || given.loglevel !== undefined || given.logfile !== undefined;
   const log = new Logger({
     level: isLogged ? config.loglevel : 'nothing',
@@ -109,7 +114,7 @@ export async function createServer(options: CreateServerOptions = {}): Promise<E
 /** Whether other processes can know the server's address in advance. */
 function hasFixedAddress(config: Config): boolean {
   const { port, tlsPort, httpPort, httpTlsPort, memcachedPort, memcachedTlsPort, clusterEnabled } = config;
-  const ports = [port, tlsPort, httpPort, httpTlsPort, memcachedPort, memcachedTlsPort];
+  const ports = [port, tlsPort, httpPort, httpTlsPort, memcachedPort, memcachedTlsPort, config.upstashPort];
   return clusterEnabled || config.unixsocket !== '' || ports.some((one) => one !== 0 && one !== ANY);
 }
 
@@ -164,6 +169,14 @@ class Embedded implements EmbeddedServer {
 
   get httpsUrl(): string | undefined {
     return urlOf('https', this.#exposed.httpsAddresses);
+  }
+
+  get upstashUrl(): string | undefined {
+    return urlOf('http', this.#exposed.upstashAddresses);
+  }
+
+  get upstashToken(): string {
+    return this.#server.parts.config.current.upstashToken;
   }
 
   reloadTls(): void {

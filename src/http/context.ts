@@ -3,6 +3,7 @@
 import type { User } from '../acceptor/acl/user.js';
 import type { Connection } from '../acceptor/connection/connection.js';
 import { InProcessClient } from '../clients/in-process/client.js';
+import { PROTOCOL_RESP2 } from '../engine/layout/batch.js';
 import { ROUTE_HERE } from '../engine/layout/bins.js';
 import { SHARDS_MAX } from '../engine/layout/placement.js';
 import type { InfoParts } from '../handlers/info/index.js';
@@ -14,8 +15,11 @@ import { Problem } from './problem.js';
 /** /metrics and the dashboard report on every part of the server. */
 export type HttpParts = InfoParts;
 
-/** Key and pub/sub requests use separate connections, so that slow commands do not delay them. */
-export type Purpose = 'keys' | `keys-${number}` | 'commands' | 'channels';
+/**
+ * Key and pub/sub requests use separate connections, so that slow commands do not delay them. Upstash's connections
+ * speak RESP2, and the others RESP3.
+ */
+export type Purpose = 'keys' | `keys-${number}` | 'commands' | 'channels' | 'upstash';
 
 export class HttpContext {
   readonly server: HttpParts;
@@ -57,8 +61,13 @@ export class HttpContext {
   }
 
   /** Runs `use` with a dedicated client, then closes it. */
-  async withDedicatedClient<T>(database: number, user: User, use: (client: InProcessClient) => Promise<T>): Promise<T> {
-    const client = this.#open('commands', database, user);
+  async withDedicatedClient<T>(
+    database: number,
+    user: User,
+    use: (client: InProcessClient) => Promise<T>,
+    purpose: Purpose = 'commands',
+  ): Promise<T> {
+    const client = this.#open(purpose, database, user);
     this.#dedicated.add(client);
     try {
       return await use(client);
@@ -74,6 +83,11 @@ export class HttpContext {
       throw new Problem(401, 'the user is gone');
     const client = new InProcessClient(this.server, { database, name: `http-${purpose}`, isOwn: true });
     if (user !== undefined) this.server.access.attach(client.identity.connection, user);
+    if (purpose === 'upstash') {
+      this.server.acceptor.records.setProtocol(client.identity.connection, PROTOCOL_RESP2);
+      // Its requests may come from any machine.
+      client.identity.isLocal = false;
+    }
     return client;
   }
 

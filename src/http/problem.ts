@@ -62,15 +62,24 @@ export function problemOf(error: unknown): Problem | undefined {
   return new Problem(status, message, {}, code);
 }
 
-export function sendProblem(res: ServerResponse, problem: Problem): void {
+/** How a protocol writes its errors. */
+export interface ProblemFormat {
+  readonly type: string;
+  bodyOf(problem: Problem): string;
+}
+
+export const PROBLEM_JSON: ProblemFormat = { type: PROBLEM_TYPE, bodyOf: ({ body }) => body };
+
+export function sendProblem(res: ServerResponse, problem: Problem, format: ProblemFormat = PROBLEM_JSON): void {
   if (res.headersSent) {
     res.destroy();
     return;
   }
-  const { status, body, headers } = problem;
+  const { status, headers } = problem;
+  const body = format.bodyOf(problem);
   // Close the connection instead of draining an unread body.
   const ends = res.req.complete ? {} : { Connection: 'close' };
   const length = Buffer.byteLength(body);
-  res.writeHead(status, { 'Content-Type': PROBLEM_TYPE, 'Content-Length': length, ...ends, ...headers });
+  res.writeHead(status, { 'Content-Type': format.type, 'Content-Length': length, ...ends, ...headers });
   res.end(res.req.method === 'HEAD' ? undefined : body);
 }

@@ -95,7 +95,7 @@ export function assertMayRun(
 }
 
 /** Describes the client for ACL LOG; HTTP clients have no CLIENT LIST entry. */
-function clientInfo({ socket }: IncomingMessage): string {
+export function clientInfo({ socket }: IncomingMessage): string {
   return `addr=${socket.remoteAddress ?? '?'}:${socket.remotePort ?? 0} name=http`;
 }
 
@@ -112,7 +112,7 @@ export function isForbiddenOrigin(origin: string, host: string, allowed: readonl
  * Applies CORS. An unlisted origin gets 403 for unsafe methods, and otherwise no CORS headers, so it cannot read the
  * response. Returns true after answering a preflight.
  */
-function applyCors(
+export function applyCors(
   req: IncomingMessage,
   res: ServerResponse,
   origin: string,

@@ -1,6 +1,6 @@
 /**
  * The HTTP server: listening, connection limits, pipelining order and graceful shutdown. Next: router.ts, or upgrade.ts
- * for a WebSocket.
+ * for a WebSocket, or upstash/router.ts on Upstash's port.
  */
 
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
@@ -17,7 +17,7 @@ import { REPORT_BUG } from '../logger/index.js';
 import { expectBody } from './body.js';
 import type { HttpParts } from './context.js';
 import { HttpContext } from './context.js';
-import { Problem, problemOf, sendProblem } from './problem.js';
+import { PROBLEM_JSON, Problem, type ProblemFormat, problemOf, sendProblem } from './problem.js';
 import { Router } from './router.js';
 import { Upgrades } from './upgrade.js';
 
@@ -31,10 +31,19 @@ const DRAIN_POLL_MS = 5;
 const TOO_MANY = 'HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nRetry-After: 1\r\nContent-Length: 0\r\n\r\n';
 const ENDING = 'the server is ending';
 
+/** What a port serves. */
+interface Protocol {
+  /** Sends the response. On rejection, the service sends the error. */
+  serve(req: IncomingMessage, res: ServerResponse): Promise<void>;
+  readonly errors: ProblemFormat;
+  /** Whether a URL may contain a token, and must stay out of the server log. */
+  readonly hasSecretUrls: boolean;
+}
+
 export class HttpService {
   readonly #server: HttpParts;
   readonly #context: HttpContext;
-  readonly #router: Router;
+  readonly #own: Protocol;
   readonly #upgrades: Upgrades;
   readonly #listeners: Server[] = [];
   readonly #tlsEndpoints: TlsHandshaker[] = [];
@@ -44,16 +53,18 @@ export class HttpService {
   maxConnections = Number.POSITIVE_INFINITY;
   #addresses: readonly Address[] = [];
   #secureAddresses: readonly Address[] = [];
+  #upstashAddresses: readonly Address[] = [];
   /** The response to each connection's latest request. */
   readonly #last = new WeakMap<Socket, ServerResponse>();
   /** Responses in progress. Excludes pipelined requests that are still queued. */
-  readonly #open = new Set<ServerResponse>();
+  readonly #open = new Map<ServerResponse, Protocol>();
 
   constructor(server: HttpParts) {
     this.#server = server;
     this.#context = new HttpContext(server);
-    this.#router = new Router(this.#context);
-    this.#upgrades = new Upgrades(this.#context, (req, res) => this.#serve(req, res));
+    const router = new Router(this.#context);
+    this.#own = { serve: (req, res) => router.serve(req, res), errors: PROBLEM_JSON, hasSecretUrls: false };
+    this.#upgrades = new Upgrades(this.#context, (req, res) => this.#serve(req, res, this.#own));
   }
 
   get addresses(): readonly Address[] {
@@ -64,9 +75,18 @@ export class HttpService {
     return this.#secureAddresses;
   }
 
+  get upstashAddresses(): readonly Address[] {
+    return this.#upstashAddresses;
+  }
+
   /** Rejects if an address cannot be bound. */
   async listen(): Promise<void> {
-    const { httpPort, httpTlsPort, httpBind } = this.#server.config.current;
+    const { httpPort, httpTlsPort, upstashPort, httpBind } = this.#server.config.current;
+    if (upstashPort !== 0) {
+      const upstash = new (await import('./upstash/router.js')).UpstashRouter(this.#context);
+      const listen = (host: string, at: number) => this.#listen(this.#newListener(upstash), host, at);
+      this.#upstashAddresses = await listenOn(listen, httpBind, upstashPort === 'any' ? 0 : upstashPort);
+    }
     if (httpTlsPort !== 0) {
       const port = httpTlsPort === 'any' ? 0 : httpTlsPort;
       this.#secureAddresses = await listenOn((host, at) => this.#listenSecurely(host, at), httpBind, port);
@@ -84,12 +104,12 @@ export class HttpService {
   }
 
   #listenPlainly(host: string, port: number): Promise<number> {
-    return this.#listen(this.#newListener(), host, port);
+    return this.#listen(this.#newListener(this.#own), host, port);
   }
 
   /** Runs the listener's connection handlers after the TLS handshake, on the decrypted socket. */
   #listenSecurely(host: string, port: number): Promise<number> {
-    const listener = this.#newListener();
+    const listener = this.#newListener(this.#own);
     const serve = listener.listeners('connection');
     listener.removeAllListeners('connection');
     const endpoint = this.#server.tls.handshaker(
@@ -116,7 +136,7 @@ export class HttpService {
     });
   }
 
-  #newListener(): Server {
+  #newListener(protocol: Protocol): Server {
     const { current } = this.#server.config;
     const options = {
       maxHeaderSize: current.httpHeaderLimit,
@@ -128,16 +148,18 @@ export class HttpService {
       connectionsCheckingInterval: CHECK_MS,
       noDelay: true,
     };
-    const listener = createServer(options, (req, res) => this.#serve(req, res));
+    const listener = createServer(options, (req, res) => this.#serve(req, res, protocol));
     listener.maxHeadersCount = MAX_HEADERS;
     this.#limit(listener);
     listener.on('checkContinue', (req: IncomingMessage, res: ServerResponse) => {
       expectBody(req, res);
-      this.#serve(req, res);
+      this.#serve(req, res, protocol);
     });
     listener.on('checkExpectation', (_req, res: ServerResponse) =>
-      sendProblem(res, new Problem(417, 'unknown expectation')),
+      sendProblem(res, new Problem(417, 'unknown expectation'), protocol.errors),
     );
+    // Without a handler, Node treats a request to upgrade like any other.
+    if (protocol !== this.#own) return listener;
     listener.on('upgrade', (req: IncomingMessage, socket: Socket, head: Buffer) => {
       void this.#upgrades.serve(req, socket, head);
     });
@@ -165,32 +187,32 @@ export class HttpService {
     });
   }
 
-  #serve(req: IncomingMessage, res: ServerResponse): void {
+  #serve(req: IncomingMessage, res: ServerResponse, protocol: Protocol): void {
     // Pipelined requests run one at a time, so that each sees the effects of the earlier ones.
     const before = this.#last.get(req.socket);
     this.#last.set(req.socket, res);
-    if (before === undefined || before.writableEnded) this.#route(req, res);
-    else before.once('close', () => this.#route(req, res));
+    if (before === undefined || before.writableEnded) this.#route(req, res, protocol);
+    else before.once('close', () => this.#route(req, res, protocol));
   }
 
-  #route(req: IncomingMessage, res: ServerResponse): void {
-    this.#open.add(res);
+  #route(req: IncomingMessage, res: ServerResponse, protocol: Protocol): void {
+    this.#open.set(res, protocol);
     res.once('close', () => this.#open.delete(res));
-    this.#router.serve(req, res).catch((error: unknown) => this.#fail(error, req, res));
+    protocol.serve(req, res).catch((error: unknown) => this.#fail(error, req, res, protocol));
   }
 
-  #fail(error: unknown, { method, url }: IncomingMessage, res: ServerResponse): void {
+  #fail(error: unknown, { method, url }: IncomingMessage, res: ServerResponse, protocol: Protocol): void {
     const problem = problemOf(error);
     if (problem === undefined && !this.#server.isStopping()) {
       this.#server.log.warning('an HTTP request failed unexpectedly', {
         method,
-        url,
+        ...(protocol.hasSecretUrls ? {} : { url }),
         error: String(error),
         action: REPORT_BUG,
       });
     }
-    if (this.#server.isStopping()) sendProblem(res, problem ?? new Problem(503, ENDING));
-    else sendProblem(res, problem ?? new Problem(500, 'internal error'));
+    if (this.#server.isStopping()) sendProblem(res, problem ?? new Problem(503, ENDING), protocol.errors);
+    else sendProblem(res, problem ?? new Problem(500, 'internal error'), protocol.errors);
   }
 
   /** See `History.review`. */
@@ -205,7 +227,7 @@ export class HttpService {
 
   /** Whether a fully received request is still waiting for its response. */
   get isAnswering(): boolean {
-    for (const { req, headersSent } of this.#open) if (req.complete && !headersSent) return true;
+    for (const { req, headersSent } of this.#open.keys()) if (req.complete && !headersSent) return true;
     return false;
   }
 
@@ -227,7 +249,9 @@ export class HttpService {
   async stop(until: number): Promise<void> {
     this.stopAccepting();
     this.#context.listeners.end();
-    for (const res of this.#open) if (!res.req.complete && !res.headersSent) sendProblem(res, new Problem(503, ENDING));
+    for (const [res, { errors }] of this.#open) {
+      if (!res.req.complete && !res.headersSent) sendProblem(res, new Problem(503, ENDING), errors);
+    }
     for (;;) {
       for (const listener of this.#listeners) listener.closeIdleConnections();
       if ((this.#open.size === 0 && this.#context.listeners.isEmpty) || performance.now() >= until) break;

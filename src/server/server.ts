@@ -311,6 +311,10 @@ export class Server {
     return this.#http?.secureAddresses ?? [];
   }
 
+  get upstashAddresses(): readonly Address[] {
+    return this.#http?.upstashAddresses ?? [];
+  }
+
   /** Reloads the TLS files. If they are unusable, throws and keeps the old ones. */
   reloadTls(): void {
     this.parts.tls.reload();
@@ -320,8 +324,8 @@ export class Server {
 
   /** The HTTP code is imported only if it is enabled, to keep startup fast. */
   async #startHttp(): Promise<void> {
-    const { httpPort, httpTlsPort } = this.#options.config.current;
-    if (httpPort === 0 && httpTlsPort === 0) return;
+    const { httpPort, httpTlsPort, upstashPort } = this.#options.config.current;
+    if (httpPort === 0 && httpTlsPort === 0 && upstashPort === 0) return;
     const { startHttp } = await import('../http/index.js');
     this.#http = await startHttp(this.parts);
   }

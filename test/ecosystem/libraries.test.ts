@@ -12,7 +12,8 @@ import { CLIENTS } from './libraries/clients.js';
 import { LIMITS } from './libraries/limits.js';
 import { MESSAGING } from './libraries/messaging.js';
 import { QUEUES } from './libraries/queues.js';
-import type { Library, Target } from './library.js';
+import { UPSTASH } from './libraries/upstash.js';
+import { type Library, type Target, UPSTASH_TOKEN } from './library.js';
 
 const KINDS = {
   clients: CLIENTS,
@@ -20,6 +21,7 @@ const KINDS = {
   'caches, sessions': CACHES,
   'rate limits, locks': LIMITS,
   messaging: MESSAGING,
+  "Upstash's REST protocol": UPSTASH,
 };
 const host = '127.0.0.1';
 let target: Target;
@@ -39,9 +41,10 @@ function runAll(casesOf: (library: Library) => Library['cases']) {
 describe.each([1, 4])('an embedded server with %i shards', (shards) => {
   beforeAll(async () => {
     const memcachedPort = await steadyPort();
-    const server = await createServer({ shards, memcachedPort });
+    const server = await createServer({ shards, memcachedPort, upstashPort: 'any', upstashToken: UPSTASH_TOKEN });
+    const url = server.upstashUrl as string;
     const address = { host, port: server.port };
-    target = { first: address, second: address, memcached: `${host}:${memcachedPort}` };
+    target = { first: address, second: address, memcached: `${host}:${memcachedPort}`, upstash: [url, url] };
     return () => server.close();
   });
   runAll(({ cases }) => cases);
@@ -50,14 +53,17 @@ describe.each([1, 4])('an embedded server with %i shards', (shards) => {
 describe('a cluster of three', () => {
   let cluster: Cluster;
   beforeAll(async () => {
-    cluster = await Cluster.start(3, { shards: 2, 'enable-debug-command': 'yes' }, false);
+    const upstash = { 'upstash-port': 'any', 'upstash-token': UPSTASH_TOKEN };
+    cluster = await Cluster.start(3, { shards: 2, 'enable-debug-command': 'yes', ...upstash }, false);
     const leader = await cluster.leader();
-    const { ports } = cluster.others(leader.id)[0] as ClusterNode;
+    const follower = cluster.others(leader.id)[0] as ClusterNode;
+    const { ports } = follower;
+    const urlOf = ({ output }: ClusterNode) => /Upstash REST at ([^;,]+)/.exec(output)?.[1] as string;
     const [first, second] = [
       { host, port: leader.ports.client },
       { host, port: ports.client },
     ];
-    target = { first, second, memcached: `${host}:${ports.memcached}` };
+    target = { first, second, memcached: `${host}:${ports.memcached}`, upstash: [urlOf(leader), urlOf(follower)] };
     return () => cluster.end();
   });
   runAll(({ cases, clusterCases }) => ({ ...cases, ...clusterCases }));

@@ -14,7 +14,11 @@ export interface Target {
   readonly second: Address;
   /** `host:port` */
   readonly memcached: string;
+  /** The URLs of Upstash's protocol on the same two nodes. */
+  readonly upstash: readonly [string, string];
 }
+
+export const UPSTASH_TOKEN = 'token-of-the-tests';
 
 export interface Library {
   /** As in node_modules. The table in docs/guide/start.md has their names and major versions. */

@@ -27,12 +27,14 @@ import { SECURITY } from './security.js';
 import { SHARDING } from './sharding.js';
 import { SNAPSHOTS } from './snapshots.js';
 import { TLS } from './tls.js';
+import { UPSTASH } from './upstash.js';
 
 /** Groups in --help order. Accepted options have no group. */
 const GROUPS = {
   Network: NETWORK,
   memcached: MEMCACHED,
   HTTP: HTTP,
+  Upstash: UPSTASH,
   TLS: TLS,
   Security: SECURITY,
   Memory: { ...MEMORY, ...ENCODING_LIMITS },
@@ -54,6 +56,7 @@ const OPTIONS = {
   ...NETWORK,
   ...MEMCACHED,
   ...HTTP,
+  ...UPSTASH,
   ...TLS,
   ...SECURITY,
   ...MEMORY,

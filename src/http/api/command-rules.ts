@@ -6,6 +6,8 @@ import type { Word } from '../../clients/in-process/request-writer.js';
 import { type Command, commandByName, subcommandByName } from '../../commands/table.js';
 import { Problem } from '../problem.js';
 
+const KEYWORD_MAX = 128;
+
 const CONNECTION_COMMANDS: ReadonlySet<string> = new Set([
   ...['auth', 'hello', 'select', 'quit', 'reset', 'asking', 'readonly', 'readwrite'],
   ...['multi', 'exec', 'discard', 'watch', 'unwatch', 'monitor', 'sync', 'psync', 'replconf', 'wait', 'waitaof'],
@@ -42,12 +44,18 @@ function changesState({ name, flags }: Command, words: readonly Word[]): boolean
   return flags.has('write') || SIDE_EFFECTS.has(name) || (flags.has('admin') && !ADMIN_READS.has(name));
 }
 
-function keywordOf(word: Word = ''): string {
-  return String(word instanceof Uint8Array ? Buffer.from(word) : word).toLowerCase();
+/** The word in lower case; '' if it is too long for a keyword. */
+export function keywordOf(word: Word = ''): string {
+  const text = word instanceof Uint8Array ? word : String(word);
+  if (text.length > KEYWORD_MAX) return '';
+  return (typeof text === 'string' ? text : Buffer.from(text).toString()).toLowerCase();
 }
 
-/** Throws a Problem if the command is not allowed. `words` must be exactly the request that will run. */
-export function checkCommand(words: readonly Word[], mayWrite: boolean): void {
+/**
+ * Throws a Problem if the command is not allowed. `words` must be exactly the request that will run. Returns the command,
+ * if it is known.
+ */
+export function checkCommand(words: readonly Word[], mayWrite: boolean): Command | undefined {
   const name = keywordOf(words[0]);
   const container = commandByName(name);
   const sub = container?.subcommands.size ? subcommandByName(container, keywordOf(words[1])) : undefined;
@@ -61,8 +69,8 @@ export function checkCommand(words: readonly Word[], mayWrite: boolean): void {
   }
   // Shutdown waits for open requests, and this request would wait for the shutdown.
   if (name === 'shutdown') throw new Problem(422, 'a server is not ended over HTTP');
-  if (mayWrite || command === undefined) return;
-  if (changesState(command, words)) {
+  if (!mayWrite && command !== undefined && changesState(command, words)) {
     throw new Problem(403, `${names.at(-1)?.replace('|', ' ')} changes something, and only reading is allowed here`);
   }
+  return command;
 }

@@ -2,10 +2,9 @@
 
 import type { User } from '../../acceptor/acl/user.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import { type InProcessClient, WORDS_AT_ONCE } from '../../clients/in-process/client.js';
 import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
-import { transactionOutcome } from '../../clients/in-process/transaction.js';
+import { callCommands } from '../calls.js';
 import type { HttpContext } from '../context.js';
 import { documentOf, RawNumber } from '../json/document.js';
 import { type Encoding, JsonText, type ReplyEncoding } from '../json/reply-text.js';
@@ -56,37 +55,8 @@ export async function runCommands(
   const database = databaseOf(db, databases);
   const requests = await slices.run(wordsOf(commands, encoding, mayWrite));
   const wantsBytes = replyEncoding !== 'utf8' || requests.some(isElementCommand);
-  const call = (client: InProcessClient) =>
-    (isAtomic ? callAtomically : callAll)(context, client, requests, wantsBytes);
-  const settled =
-    isAtomic || requests.some(({ length }) => length > WORDS_AT_ONCE)
-      ? await context.withDedicatedClient(database, user, call)
-      : await call(context.client('commands', database, user));
+  const settled = await callCommands(context, requests, { purpose: 'commands', database, user, isAtomic, wantsBytes });
   return slices.run(responseOf(requests, settled, isOne, replyEncoding));
-}
-
-async function callAll(
-  { server }: HttpContext,
-  client: InProcessClient,
-  commands: readonly Word[][],
-  wantsBytes: boolean,
-): Promise<readonly PromiseSettledResult<Reply>[]> {
-  return Promise.allSettled(await server.slices.run(client.callEach(commands, wantsBytes)));
-}
-
-/** Rejects with a ReplyError if a command is refused. None has run then. */
-async function callAtomically(
-  { server }: HttpContext,
-  client: InProcessClient,
-  commands: readonly Word[][],
-  wantsBytes: boolean,
-): Promise<readonly PromiseSettledResult<Reply>[]> {
-  // Not pipelined: after a refused MULTI, the commands would run one by one.
-  await client.call(['MULTI']);
-  const sent = await server.slices.run(client.callEach([...commands, ['EXEC']], wantsBytes));
-  return ((await transactionOutcome(sent)) as Reply[]).map((reply) =>
-    reply instanceof ReplyError ? { status: 'rejected', reason: reply } : { status: 'fulfilled', value: reply },
-  );
 }
 
 function* commandsIn(document: unknown): Steps<ParsedCommands> {

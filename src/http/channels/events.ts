@@ -56,13 +56,33 @@ export function listenToMany(
 
 function stream(
   context: HttpContext,
-  { method, socket }: IncomingMessage,
+  req: IncomingMessage,
   res: ServerResponse,
   { query }: Target,
   user: User,
   form: MessageEncoder,
   subscribe: (listener: Listener) => void,
 ): void {
+  const listener = openEventStream(context, req, res, user, form, subscribe);
+  if (listener === undefined) return;
+  listener.send(BEGIN);
+  // Messages are not stored. The event id authenticates a reconnect; it is not a position in the stream.
+  const ticket = query?.get('ticket');
+  if (typeof ticket !== 'string') return;
+  const { server, tickets } = context;
+  listener.send(Buffer.from(`id: ${tickets.begin(ticket, user)}\n\n`));
+  req.socket.once('close', () => tickets.end(ticket, server.elapsed()));
+}
+
+/** Starts the response, unless `subscribe` throws. Returns undefined after answering a HEAD. */
+export function openEventStream(
+  context: HttpContext,
+  { method, socket }: IncomingMessage,
+  res: ServerResponse,
+  user: User,
+  form: MessageEncoder,
+  subscribe: (listener: Listener) => void,
+): Listener | undefined {
   const transport: Transport = {
     kind: 'events',
     socket,
@@ -84,14 +104,8 @@ function stream(
   if (method === 'HEAD') {
     context.server.pubsub.unsubscribeAll(listener);
     res.end();
-    return;
+    return undefined;
   }
   context.listeners.add(listener);
-  listener.send(BEGIN);
-  // Messages are not stored. The event id authenticates a reconnect; it is not a position in the stream.
-  const ticket = query?.get('ticket');
-  if (typeof ticket !== 'string') return;
-  const { server, tickets } = context;
-  listener.send(Buffer.from(`id: ${tickets.begin(ticket, user)}\n\n`));
-  socket.once('close', () => tickets.end(ticket, server.elapsed()));
+  return listener;
 }

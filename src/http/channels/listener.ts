@@ -51,9 +51,9 @@ export class Listener implements Subscriber {
   }
 
   /** Throws a Problem if the user lacks permission or the connection has too many subscriptions. */
-  listen(kind: TopicKind, name: Name): void {
+  listen(kind: TopicKind, name: Name, check: typeof checkChannel = checkChannel): void {
     const { server } = this.#context;
-    checkChannel(this.#context, 'subscribe', kind, name, this.user);
+    check(this.#context, 'subscribe', kind, name, this.user);
     const limit = server.config.current.httpBatchLimit;
     if (this.subscriptions.size >= limit && !this.subscriptions[kind].has(name)) {
       throw new Problem(413, `at most ${limit} channels and patterns on one connection (http-batch-limit)`);

@@ -29,6 +29,17 @@ export function checkChannel(
   const { httpApi } = server.config.current;
   if (httpApi === 'off') throw new Problem(404, 'the API is off (http-api)');
   if (access === 'publish' && httpApi !== 'read-write') throw new Problem(403, 'the API is read-only (http-api)');
+  checkChannelRights({ server }, access, kind, name, user);
+}
+
+/** Throws a Problem if the user's ACL forbids the access. */
+export function checkChannelRights(
+  { server }: { readonly server: ClientParts },
+  access: 'publish' | 'subscribe',
+  kind: TopicKind,
+  name: Name,
+  user: User,
+): void {
   const refusal = server.access.refusalTo(user, COMMANDS[access][kind], [name], () => 'name=http');
   if (refusal !== undefined) throw new Problem(403, refusal.text, {}, 'NOPERM');
 }

@@ -21,6 +21,8 @@ export interface ReadOptions {
   readonly isExact?: boolean;
   /** Maximum number of arrays and objects. */
   readonly maxContainers?: number;
+  /** Accept lone surrogates. Each becomes U+FFFD when its string is encoded. */
+  readonly isLossy?: boolean;
 }
 
 const MAX_CONTAINERS = 1000;
@@ -30,11 +32,11 @@ const MAX_DEPTH = 64;
 /** Throws a Problem on invalid JSON, exceeded limits, or lone surrogates, which have no UTF-8 encoding. */
 export function* documentOf(
   bytes: Buffer,
-  { isExact = false, maxContainers = MAX_CONTAINERS }: ReadOptions = {},
+  { isExact = false, maxContainers = MAX_CONTAINERS, isLossy = false }: ReadOptions = {},
 ): Steps<unknown> {
   const builder = new Builder(bytes, isExact, maxContainers);
   const { hasLoneSurrogates } = yield* walkJson(bytes, builder);
-  if (hasLoneSurrogates)
+  if (hasLoneSurrogates && !isLossy)
     throw new Problem(400, 'the body has half of a character (a lone surrogate), which has no bytes');
   return builder.document;
 }

@@ -1,5 +1,6 @@
 /** Serializes command replies to JSON in slices. Unsafe integers become strings, and maps become objects. */
 
+import { isUtf8 } from 'node:buffer';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import { withEscapes } from './escapes.js';
@@ -20,6 +21,17 @@ export class JsonText {
   add(text: string): void {
     this.#text += text;
     if (this.#text.length >= CHUNK) this.#flush();
+  }
+
+  /** Adds bytes as they are, for output that is not JSON. */
+  addBytes(bytes: Buffer): void {
+    if (bytes.length <= CHUNK && isUtf8(bytes)) {
+      this.add(bytes.toString());
+      return;
+    }
+    this.#flush();
+    this.bytes += bytes.length;
+    this.#parts.push(bytes);
   }
 
   #flush(): void {

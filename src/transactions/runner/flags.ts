@@ -15,4 +15,6 @@ export const FLAGS_BY_NAME: ReadonlyMap<string, number> = new Map([
   ['allow-stale', 4],
   ['no-cluster', NO_CLUSTER],
   ['allow-cross-slot-keys', 16],
+  // Upstash's hint to lock only the declared keys. It changes no result, so it has no bit.
+  ['allow-key-locking', 0],
 ]);
