@@ -10,5 +10,17 @@ export function variablesOf(server: EmbeddedServer, password = ''): Record<strin
     REDIS_HOST: hostname.replace(/^\[|\]$/g, ''),
     REDIS_PORT: port,
     ...(password !== '' && { REDIS_PASSWORD: password }),
+    ...upstashVariablesOf(server),
+  };
+}
+
+/** Under the names of Upstash's clients, and of Vercel KV. */
+function upstashVariablesOf({ upstashUrl: url, upstashToken: token }: EmbeddedServer): Record<string, string> {
+  if (url === undefined) return {};
+  return {
+    UPSTASH_REDIS_REST_URL: url,
+    UPSTASH_REDIS_REST_TOKEN: token,
+    KV_REST_API_URL: url,
+    KV_REST_API_TOKEN: token,
   };
 }

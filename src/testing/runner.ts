@@ -26,7 +26,7 @@ export const server = new Proxy({} as EmbeddedServer, {
 });
 
 async function start(): Promise<void> {
-  if (current === undefined || current.isClosed) current = await startServer({}, false);
+  if (current === undefined || current.isClosed) current = await startServer({ upstashPort: 'any' }, false);
   host(addressOf(current.url), Promise.resolve(current));
   Object.assign(process.env, variablesOf(current));
 }

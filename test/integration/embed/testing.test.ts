@@ -12,7 +12,18 @@ const EXAMPLES = [...GUIDE.matchAll(/```js\n(\/\/ ([\w.-]+)(?:, for (\S+))?\n[\s
 const examplesFor = (runner: string) => EXAMPLES.filter((one) => one[3] === runner).map((one) => one[2] as string);
 
 beforeAll(() => {
-  link('ioredis', 'redis', 'bullmq', 'vitest', 'jest', 'sinon', 'typescript', '@types/node', 'undici-types');
+  link(
+    'ioredis',
+    'redis',
+    'bullmq',
+    '@upstash/redis',
+    'vitest',
+    'jest',
+    'sinon',
+    'typescript',
+    '@types/node',
+    'undici-types',
+  );
   for (const [, text = '', name = ''] of EXAMPLES) write(name, text);
   cpSync(new URL('../../fixtures/testing', import.meta.url), folder, { recursive: true });
 });
