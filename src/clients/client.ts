@@ -53,6 +53,8 @@ export class Client {
   isKilled = false;
   /** If not, a blocking command that finds nothing replies null at once. */
   mayBlock = true;
+  /** It carries the HTTP requests of many clients. */
+  isShared = false;
   /** The last command or subcommand that the acceptor handled for this client. */
   lastLocal: Command | undefined;
   /** The connection came from this machine. */

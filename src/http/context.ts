@@ -82,6 +82,7 @@ export class HttpContext {
     if (user !== undefined && this.server.access.users.get(user.name) !== user)
       throw new Problem(401, 'the user is gone');
     const client = new InProcessClient(this.server, { database, name: `http-${purpose}`, isOwn: true });
+    client.identity.isShared = true;
     if (user !== undefined) this.server.access.attach(client.identity.connection, user);
     if (purpose === 'upstash') {
       this.server.acceptor.records.setProtocol(client.identity.connection, PROTOCOL_RESP2);

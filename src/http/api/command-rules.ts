@@ -21,6 +21,8 @@ const CONNECTION_COMMANDS: ReadonlySet<string> = new Set([
     'client|no-evict',
     'client|no-touch',
     'script|debug',
+    'group|enter',
+    'group|link',
   ],
 ]);
 

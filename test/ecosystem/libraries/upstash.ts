@@ -14,7 +14,7 @@ const redis: Library = {
       const one = new Redis({ url, token });
       const user = { name: 'Zoë', tags: [1, true] };
       expect(await one.set('user', user, { ex: 600 })).toBe('OK');
-      await Promise.all([one.hset('h', { a: 1, b: 'OK' }), one.rpush('l', 'OK', true, 1.5)]);
+      await Promise.all([one.hset('h', { a: 1, b: 'OK' }), one.rpush<unknown>('l', 'OK', true, 1.5)]);
       await one.zadd('z', { score: 1, member: 'a' }, { score: 2.5, member: 'b' }, { score: 3, member: 'c' });
       await one.xadd('s', '1-1', { f: 'v' });
       for (const responseEncoding of [false, 'base64'] as const) {

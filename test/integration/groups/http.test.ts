@@ -25,6 +25,17 @@ test('HTTP shows the groups, and counts a move at its source', async () => {
     });
   }
 
+  // CLUSTER SLOTS does not make a cluster client of the connection that requests share.
+  for (const [words, result] of [
+    [['CLUSTER', 'SLOTS'], expect.any(Array)],
+    [['DBSIZE'], 2],
+  ]) {
+    const request = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(words) };
+    expect(await (await fetch(`http://127.0.0.1:${source.ports.http}/v1/commands`, request)).json()).toEqual({
+      result,
+    });
+  }
+
   const metrics = async (node: ClusterNode) => (await (await get(node, '/metrics')).text()).split('\n');
   expect(await metrics(source)).toEqual(
     expect.arrayContaining([

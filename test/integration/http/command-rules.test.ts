@@ -24,6 +24,8 @@ describe.each(['utf8', 'base64'] as const)('with %s arguments', (encoding) => {
     ['FUNCTION FLUSH', 403],
     ['SCRIPT DEBUG yes', 422],
     ['CLIENT SETNAME a', 422],
+    ['GROUP ENTER a', 422],
+    ['GROUP LINK a', 422],
   ])('refuses %s', async (request, status) => {
     expect((await post('/v1/commands', request)).status).toBe(status);
     expect((await post('/dashboard/commands', request)).body).toMatchObject({ error: { code: 'REFUSED' } });
