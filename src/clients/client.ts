@@ -55,6 +55,8 @@ export class Client {
   mayBlock = true;
   /** For a drop-in client, the address that it means. It may log in as anyone, and take the server for a cluster. */
   dropInFor: { readonly host: string; readonly port: number } | undefined;
+  /** It carries the HTTP requests of many clients. */
+  isShared = false;
   /** The last command or subcommand that the acceptor handled for this client. */
   lastLocal: Command | undefined;
   /** The connection came from this machine. */
