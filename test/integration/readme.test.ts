@@ -112,7 +112,7 @@ describe.skipIf(!['redis-cli', 'curl'].every(isInstalled))('the README and the f
   });
 
   it.concurrent('runs a server in a test', async () => {
-    expect(await runProgram(block('**In a test**', 'js'))).toBe('null\n');
+    expect(await runProgram(block('Or start one yourself', 'js'))).toBe('null\n');
   });
 
   it.concurrent('starts a cluster of three', async () => {
