@@ -60,6 +60,12 @@ describe("the guide's examples", () => {
   });
 });
 
+it("runs the example of Upstash's guide", () => {
+  const page = readFileSync(new URL('../../../docs/guide/upstash.md', import.meta.url), 'utf8');
+  write('upstash.mjs', /```js\n(.*?)```/s.exec(page)?.[1] as string);
+  expect(node('upstash.mjs')).toBe("{ name: 'Ada' }\n");
+});
+
 it('gives each file of Vitest its resets, also without isolation', () => {
   write('vitest.setup.mjs', "export default { test: { setupFiles: ['ringshard/vitest'], include: ['*.reset.mjs'] } };");
   for (const copy of [1, 2]) write(`${copy}.reset.mjs`, readFileSync(`${folder}/vitest-resets.mjs`, 'utf8'));
