@@ -1,7 +1,7 @@
 /** Helpers shared by the cluster commands. */
 
 import { SLOTS } from '../../base/slots.js';
-import { type CommandContext, type Handler, type Handlers, wrapHandlers } from '../../clients/handler.js';
+import { type CommandContext, type Handlers, wrapHandlers } from '../../clients/handler.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import { type ClusterShard, loneShard } from '../../cluster/view/shards.js';
 import type { Topology } from '../../cluster/view/topology.js';
@@ -12,20 +12,21 @@ const DISABLED = new Failure('ERR This instance has cluster support disabled');
 const NO_TOPOLOGY = new Failure('CLUSTERDOWN the node has not found out about the cluster yet');
 const BAD_SLOT = new Failure('ERR Invalid or out of range slot');
 
-/** Wraps handlers so that they return an error unless cluster mode is enabled. */
-export function inCluster<Parts extends ClusterParts>(handlers: Handlers<Parts>): Handlers<Parts> {
-  const guarded = (handler: Handler<Parts>): Handler<Parts> => {
-    return (context) => (context.server.cluster.isEnabled ? handler(context) : DISABLED);
-  };
-  return wrapHandlers(handlers, guarded);
+type Guard = <Parts extends ClusterParts>(handlers: Handlers<Parts>) => Handlers<Parts>;
+
+/** Returns a wrapper of handlers that makes them return an error unless `isAllowed`. */
+function onlyIf(isAllowed: (context: CommandContext<ClusterParts>) => boolean): Guard {
+  return (handlers) =>
+    wrapHandlers(handlers, (handler) => (context) => (isAllowed(context) ? handler(context) : DISABLED));
 }
 
-/** Like `inCluster`, but a drop-in client gets an answer too. It sees a cluster of one node. */
-export function inAnyCluster<Parts extends ClusterParts>(handlers: Handlers<Parts>): Handlers<Parts> {
-  return wrapHandlers(handlers, (handler) => (context) => {
-    return context.server.cluster.isEnabled || context.client.dropInFor !== undefined ? handler(context) : DISABLED;
-  });
-}
+/** Requires cluster mode. */
+export const inCluster: Guard = onlyIf(({ server }) => server.cluster.isEnabled);
+
+/** Requires cluster mode or a drop-in client, which sees a cluster of one node. */
+export const inAnyCluster: Guard = onlyIf(
+  ({ server, client }) => server.cluster.isEnabled || client.dropInFor !== undefined,
+);
 
 /** Returns the topology with the addresses that suit this client. Throws a Failure if it is not known yet. */
 export function topologyFor({ server, connection }: CommandContext<ClusterParts>): Topology {
