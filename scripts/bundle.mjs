@@ -59,7 +59,7 @@ const { outputFiles, metafile } = await build({
   chunkNames: '[name]-[hash]',
   outdir: LIB,
   splitting: true,
-  inject: ['own-time', 'thread-of'].map((name) => join(ROOT, `scripts/bundle/${name}.mjs`)),
+  inject: ['own-time', 'start-thread'].map((name) => join(ROOT, `scripts/bundle/${name}.mjs`)),
   define: { 'process.nextTick': 'ownNextTick', 'Date.now': 'ownDateNow' },
   format: 'esm',
   write: false,

@@ -48,7 +48,7 @@ function inline(source, path, textOf, engine) {
   let result = source.replace(THREAD, (_, own, options, pooled) => {
     const text = textOf(find(own ?? pooled, path));
     if (own === undefined) return text;
-    return `new Worker(...threadOf(${text}, ${options ?? '{}'}))`;
+    return `startThread(${text}, ${options ?? '{}'})`;
   });
   for (const [form, kind] of FORMS) {
     result = result.replace(form, (_, file) => {

@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 
 const CHANGES = [
   ['piscina/dist/index.js', "(0, node_path_1.resolve)(__dirname, 'worker.js')", 'this.options.filename'],
-  ['piscina/dist/worker_pool/index.js', 'Worker(filename, workerOpts)', 'Worker(...threadOf(filename, workerOpts))'],
+  ['piscina/dist/worker_pool/index.js', /new [\w.]*Worker(?=\(filename, workerOpts\))/, 'startThread'],
   ['piscina/dist/worker.js', '__importStar(require(s))', "require('ringshard:task').default"],
   ['zod/v4/locales/index.js', /^[\s\S]+$/, 'export { default as en } from "./en.js";'],
 ];

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** Where `npm run peers` links Redis and Valkey: outside of `node_modules`, which a clean installation removes. */
+/** Where `npm run peers` links its programs: outside of `node_modules`, which a clean installation removes. */
 export const PEERS_BIN = fileURLToPath(new URL('../../.cache/peers/bin', import.meta.url));
 
 /** By program. */

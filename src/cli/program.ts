@@ -68,6 +68,10 @@ function createProgram(): Command {
   addServe(serve);
   // The following commands are declared only to be listed in the help; run.ts dispatches them.
   program
+    .command('run')
+    .argument('<command...>')
+    .description('Run a command with a server of its own, named by REDIS_URL. See: ringshard run --help.');
+  program
     .command('load')
     .argument('<url>')
     .description('Put a Redis, memcached or HTTP server under load and measure it. See: ringshard load --help.');

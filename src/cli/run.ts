@@ -1,6 +1,6 @@
 /**
  * Dispatches the command line to the server (serve.ts) or a tool, loading only the code that is needed. Exit codes: 0
- * success, 1 runtime error, 2 usage error; `load`, `cluster` and `script` have more.
+ * success, 1 runtime error, 2 usage error; `run`, `load`, `cluster` and `script` have more.
  */
 import nodeModule from 'node:module';
 import { exactArguments } from '../config/text/exact-words.js';
@@ -11,6 +11,7 @@ import { onNpmGone } from './npm-start.js';
 
 /** The subcommands other than `serve`. */
 const TOOLS: Readonly<Record<string, (args: readonly string[]) => Promise<number>>> = {
+  run: async (args) => (await import('./run-with-server/main.js')).runWithServer(args),
   load: async (args) => (await import('../load/main.js')).runLoad(args),
   cluster: async (args) => (await import('./cluster/main.js')).runCluster(args),
   import: async (args) => (await import('./transfer/main.js')).runTransfer('import', args),

@@ -50,7 +50,7 @@ const FOREIGN_FLAGS: Readonly<Record<string, string>> = {
 
 /** Other programs' command names, mapped to their equivalents here. */
 const FOREIGN_COMMANDS: Readonly<Record<string, string>> = {
-  ...all('serve', 'start', 'run', 'up', 'server', 'memcached'),
+  ...all('serve', 'start', 'up', 'server', 'memcached'),
   ...all('load', 'bench', 'benchmark', 'redis-benchmark', 'memtier'),
   ...all('export', 'dump'),
   ...all('--version', 'version'),

@@ -3,11 +3,12 @@
 import { humanBytes } from '../base/human-bytes.js';
 import { parseAddress } from '../message/peer-address.js';
 import { majorityOf } from '../raft/quorum.js';
+import { RUNTIME } from '../ring/runtime.js';
 import { ConfigError } from './error.js';
 import type { Machine } from './machine/machine.js';
 import { memoryWhenFull, SHARD_MAX_BYTES, SHARD_MIN_BYTES } from './machine/shard-memory.js';
 import { NO_DATABASE } from './options/leaderless.js';
-import type { Config, OptionName } from './options/table.js';
+import { type Config, type OptionName, propertyOf } from './options/table.js';
 import { parsePeers, problemWithPeers } from './peers.js';
 import { type Assignment, labelOf, locationPrefix } from './sources/assignment.js';
 import { formatMemory } from './text/memory-text.js';
@@ -18,6 +19,7 @@ export function checkConstraints(
   assignments: readonly Assignment[],
   { memoryBytes }: Machine,
 ): readonly string[] {
+  checkRuntime(config, assignments);
   checkUsers(config, assignments);
   checkCluster(config, assignments);
   checkSockets(config, assignments);
@@ -48,6 +50,19 @@ export function checkConstraints(
     );
   }
   return warnings;
+}
+
+/** Bun cannot begin TLS on a socket that it has already accepted. */
+function checkRuntime(config: Config, assignments: readonly Assignment[]): void {
+  if (RUNTIME !== 'Bun') return;
+  const name = (['tls-port', 'http-tls-port', 'memcached-tls-port', 'tls-cluster'] as const).find(
+    (one) => config[propertyOf(one)],
+  );
+  if (name === undefined) return;
+  throw new ConfigError(
+    'NOT_SUPPORTED',
+    `${sourceLabel(name, assignments)}: serving TLS needs Node.js or Deno, and this is Bun`,
+  );
 }
 
 function checkUsers({ user, aclfile }: Config, assignments: readonly Assignment[]): void {

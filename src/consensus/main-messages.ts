@@ -24,7 +24,7 @@ export interface ThreadControl {
 }
 
 export interface MainMessagesParts {
-  readonly port: MessagePort;
+  readonly largePort: MessagePort;
   readonly post: (message: FromConsensus) => void;
   readonly thread: ThreadControl;
   readonly driver: Driver;
@@ -37,8 +37,6 @@ export interface MainMessagesParts {
 
 export class MainMessages {
   readonly #parts: MainMessagesParts;
-  /** Data of large proposals whose ring records have not been read yet, by number. */
-  readonly #large = new Map<number, Uint8Array>();
 
   constructor(parts: MainMessagesParts) {
     this.#parts = parts;
@@ -52,9 +50,6 @@ export class MainMessages {
       case 'window':
         driver.dryRuns.take(message);
         break;
-      case 'large':
-        this.#large.set(message.number, message.data);
-        return;
       case 'local-done':
         driver.applier.localDone(message.index);
         break;
@@ -134,18 +129,10 @@ export class MainMessages {
 
   /** Returns the data for a PROPOSAL_LARGE record. */
   takeLarge(number: number): Uint8Array {
-    // The message was posted before its ring record, so it is at least queued on the port.
-    for (let data = this.#large.get(number); ; data = this.#large.get(number)) {
-      if (data !== undefined) {
-        this.#large.delete(number);
-        return data;
-      }
-      const received = receiveMessageOnPort(this.#parts.port);
-      if (received === undefined) throw new Error(`proposal ${number} has no data`);
-      const message = received.message as ToConsensus;
-      // This runs inside a round, so other messages are deferred until it is over.
-      if (message.type === 'large') this.#large.set(message.number, message.data);
-      else setImmediate(() => this.handle(message));
-    }
+    // The message was posted before its ring record, and both keep their order.
+    const large = receiveMessageOnPort(this.#parts.largePort)?.message as readonly [number, DataView] | undefined;
+    if (large?.[0] !== number) throw new Error(`proposal ${number} has no data`);
+    const [, { buffer, byteOffset, byteLength }] = large;
+    return new Uint8Array(buffer, byteOffset, byteLength);
   }
 }

@@ -33,7 +33,7 @@ import { Rounds } from './rounds.js';
 import { lendsTail } from './settings.js';
 import { statusOf } from './status.js';
 import { Succession, type Successors } from './succession.js';
-import { genesis, lane, memories, module, port, post, settings, sharedClock } from './task.js';
+import { genesis, lane, largePort, memories, module, port, post, settings, sharedClock } from './task.js';
 import { ALONE, type Transport } from './transport.js';
 
 /** Sync interval of `everysec`. */
@@ -170,7 +170,7 @@ export class ConsensusNode implements ThreadControl {
     const { compaction } = this.#driver;
     if (successors !== undefined) this.#succession = new Succession({ successors, log, compaction });
     const messages = new MainMessages({
-      port,
+      largePort,
       post,
       thread: this,
       driver: this.#driver,

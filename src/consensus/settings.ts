@@ -1,6 +1,8 @@
 /** The consensus thread's settings and worker data. */
+import type { MessagePort } from 'node:worker_threads';
 import type { ClientAddress } from '../message/client-address.js';
 import type { NodeTls } from '../message/consensus.js';
+import { RUNTIME } from '../ring/runtime.js';
 import type { HashKey } from '../wasm/engine.js';
 import type { SnapshotSettings } from './compaction/parts.js';
 
@@ -65,7 +67,15 @@ export interface ConsensusTask {
   readonly lane: SharedArrayBuffer;
 }
 
-/** Whether the acceptor may write the log itself (tail.ts). With `always`, it would have to wait for each sync. */
+export interface ConsensusData extends ConsensusTask {
+  /** Carries the data of large proposals. It has no listener, so that a round can read it without waiting. */
+  readonly largePort: MessagePort;
+}
+
+/**
+ * Whether the acceptor may write the log itself (tail.ts). With `always`, it would have to wait for each sync. In Deno a
+ * thread cannot use another's file descriptor.
+ */
 export function lendsTail({ peers, fsync }: ConsensusSettings): boolean {
-  return peers.length === 0 && fsync !== 'always';
+  return peers.length === 0 && fsync !== 'always' && RUNTIME !== 'Deno';
 }

@@ -1,11 +1,11 @@
 /** What the main thread has given the consensus thread, and the way back to it. Only that thread imports this. */
-import { parentPort, workerData } from 'node:worker_threads';
+import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import type { FromConsensus } from '../message/consensus.js';
 import { SharedClock } from '../ring/shared-clock.js';
 import { genesisOf } from './propose/first-entry.js';
-import type { ConsensusSettings, ConsensusTask } from './settings.js';
+import type { ConsensusData, ConsensusSettings } from './settings.js';
 
-const task = workerData as ConsensusTask;
+const task = workerData as ConsensusData;
 export const settings: ConsensusSettings = task.settings;
 export const module: WebAssembly.Module = task.module;
 export const lane: SharedArrayBuffer = task.lane;
@@ -13,6 +13,7 @@ export const lane: SharedArrayBuffer = task.lane;
 export const memories = task.memories as WebAssembly.Memory[];
 export const sharedClock: SharedClock = new SharedClock(memories.slice(0, -1));
 export const port = parentPort as NonNullable<typeof parentPort>;
+export const largePort: MessagePort = task.largePort;
 export const post = (message: FromConsensus): void =>
   port.postMessage(
     message,

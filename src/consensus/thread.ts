@@ -1,8 +1,9 @@
 /** The main thread's handle on the consensus thread (worker.ts). */
 
-import { type MessagePort, Worker } from 'node:worker_threads';
+import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
 import type { FromConsensus, ToConsensus } from '../message/consensus.js';
-import type { ConsensusTask } from './settings.js';
+import type { LargeProposal } from '../message/to-consensus.js';
+import type { ConsensusData, ConsensusTask } from './settings.js';
 
 /** A thread that has not stopped within this time is terminated. */
 const STOP_MS = 5000;
@@ -16,10 +17,13 @@ export interface ConsensusEvents {
 export class Consensus {
   readonly #worker: Worker;
   readonly #ended: Promise<void>;
+  readonly #large = new MessageChannel();
   #stopping = false;
 
   constructor(task: ConsensusTask, { message, failed }: ConsensusEvents) {
-    this.#worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: task });
+    const workerData: ConsensusData = { ...task, largePort: this.#large.port2 };
+    const transferList = [workerData.largePort];
+    this.#worker = new Worker(new URL('./worker.js', import.meta.url), { workerData, transferList });
     this.#worker.on('message', message);
     this.#worker.on('error', (error) => failed(error instanceof Error ? error : new Error(String(error))));
     this.#ended = new Promise((resolve) => {
@@ -31,8 +35,15 @@ export class Consensus {
   }
 
   post(message: ToConsensus): void {
-    if (message.type === 'guest-channel') this.#worker.postMessage(message, [message.port as MessagePort]);
+    if (message.type === 'large') this.#postLarge(message);
+    else if (message.type === 'guest-channel') this.#worker.postMessage(message, [message.port as MessagePort]);
     else this.#worker.postMessage(message, 'data' in message ? [message.data.buffer as ArrayBuffer] : []);
+  }
+
+  /** As a DataView, because Deno visits every element of a typed array in a message. */
+  #postLarge({ number, data }: LargeProposal): void {
+    const view = new DataView(data.buffer, data.byteOffset, data.byteLength);
+    this.#large.port1.postMessage([number, view], [data.buffer as ArrayBuffer]);
   }
 
   /** Stops the thread from keeping the process alive. */

@@ -18,8 +18,8 @@ export function limitIn(text: string): number | undefined {
 
 /** Fallback for systems without /proc, such as macOS. */
 function reportedLimit(): number | undefined {
-  const report = process.report.getReport() as { userLimits?: { open_files?: { soft?: unknown } } };
-  const limit = Number(report.userLimits?.open_files?.soft);
+  const report = process.report?.getReport() as { userLimits?: { open_files?: { soft?: unknown } } } | undefined;
+  const limit = Number(report?.userLimits?.open_files?.soft);
   return Number.isInteger(limit) ? limit : undefined;
 }
 

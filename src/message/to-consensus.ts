@@ -7,7 +7,7 @@ import type { RegisterRequests, RegistersAllowed } from './registers.js';
 export type NodeTls = Readonly<Record<string, unknown>>;
 
 /** Data of an entry that is too long for the proposal ring. Posted before its PROPOSAL_LARGE. */
-interface LargeProposal {
+export interface LargeProposal {
   readonly type: 'large';
   readonly number: number;
   readonly data: Uint8Array;

@@ -1,6 +1,8 @@
 /** A run of messages to one channel, which the framer has already encoded in RESP2 (engine/wire/publish.ts). */
+
 import { DIRECT_IN } from '../engine/layout/memory.js';
 import { PUBLISH_CHANNEL, PUBLISH_COUNT, PUBLISH_END, PUBLISH_HEAD, PUBLISH_TEXTS } from '../engine/layout/publish.js';
+import { bufferOver } from '../wasm/buffer-over.js';
 import { copyBytes } from '../wasm/copy.js';
 import type { Engine } from '../wasm/engine.js';
 
@@ -16,7 +18,7 @@ export class MessageRun {
 
   constructor(engine: Engine) {
     this.#engine = engine;
-    this.bytes = Buffer.from(engine.memory.buffer);
+    this.bytes = bufferOver(engine.bytes);
   }
 
   #word(at: number): number {

@@ -1,7 +1,19 @@
 /** The machine's clocks: a monotonic clock that reads the same in all threads, and the wall clock. */
 import { performance } from 'node:perf_hooks';
+import { getEnvironmentData } from 'node:worker_threads';
 
 const SAMPLES = 5;
+/** The high-resolution clock ignores changes to the wall clock. It is not used once they differ by this many ms. */
+const CLOCKS_DIFFER = 2;
+
+/**
+ * The process-wide clock, while this thread starts. In Bun and Deno `hrtime` begins at 0 in each thread, so the parent
+ * passes on how far the wall clock is ahead of its own (scripts/bundle/start-thread.mjs).
+ */
+function processClock(): number {
+  const offset = getEnvironmentData('ringshard:clock-offset') as number | undefined;
+  return offset === undefined ? Number(process.hrtime.bigint() / 1000n) / 1000 : systemMs() - offset;
+}
 
 /**
  * Offset from this thread's `performance.now()` to the process-wide clock. Sampled several times because the thread may
@@ -10,7 +22,7 @@ const SAMPLES = 5;
 function findOrigin(): number {
   let origin = Number.NEGATIVE_INFINITY;
   for (let i = 0; i < SAMPLES; i++) {
-    origin = Math.max(origin, Number(process.hrtime.bigint() / 1000n) / 1000 - performance.now());
+    origin = Math.max(origin, processClock() - performance.now());
   }
   return origin;
 }
@@ -26,9 +38,6 @@ export function monotonic(): number {
 export function monotonicMs(): number {
   return Math.floor(monotonic());
 }
-
-/** The high-resolution clock ignores changes to the wall clock. It is not used once they differ by this many ms. */
-const CLOCKS_DIFFER = 2;
 
 /** The wall clock, in fractional milliseconds since 1970. */
 export function systemMs(): number {

@@ -1,8 +1,10 @@
 /** Creates a server's Wasm memories, and the engines of the acceptor and the shards. */
+
 import { randomBytes } from 'node:crypto';
 import { READ_BYTES } from '../acceptor/turn/framing.js';
 import type { Config, LiveConfig } from '../config/index.js';
 import { BudgetAccount } from '../ring/budget.js';
+import { RUNTIME } from '../ring/runtime.js';
 import { Engine, type HashKey, reserveMemory } from '../wasm/engine.js';
 import { writeTables } from '../wasm/tables.js';
 import { applyToAcceptor, initShard } from './shard-settings.js';
@@ -56,7 +58,8 @@ export function makeMemories(
   try {
     for (let i = 0; i <= count + 1; i++) all.push(reserveMemory());
   } catch {
-    throw new Error(`too little address space for ${count} shards: each reserves 4 GiB`);
+    const hint = RUNTIME === 'Bun' ? '. Bun allows a process 15 such memories, and closed servers keep theirs' : '';
+    throw new Error(`too little address space for ${count} shards: each reserves 4 GiB${hint}`);
   }
   const acceptor = new Engine(module, all[0] as WebAssembly.Memory);
   const shards = all.slice(1, -1).map((memory, i) => new Engine(module, memory, new BudgetAccount(acceptor.memory, i)));

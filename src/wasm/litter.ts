@@ -31,8 +31,7 @@ export function addLitter(bytes: number): void {
   litter += bytes;
   if (litter < COLLECT_BYTES) return;
   litter = 0;
-  collectYoungGarbage();
-  if (growthMax === Number.POSITIVE_INFINITY) return;
+  if (!collectYoungGarbage() || growthMax === Number.POSITIVE_INFINITY) return;
   const total = getHeapStatistics().external_memory;
   least = Math.min(least, total);
   if (total - least <= growthMax) return;

@@ -13,12 +13,15 @@ const START_MS = 100_000;
 /** Options as on the command line, without the dashes. */
 export type Options = Readonly<Record<string, string | number>>;
 
+/** The executable that runs JavaScript, alone or with arguments. */
+export type Runtime = string | readonly string[];
+
 export interface Launch {
   /** Arguments before the options, such as a config file. */
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string>>;
-  /** The Node.js executable. Default: the one that runs the tests. */
-  readonly node?: string;
+  /** Default: the Node.js that runs the tests. */
+  readonly node?: Runtime;
 }
 
 const running = new Set<ChildProcess>();
@@ -37,11 +40,12 @@ export class ServerProcess {
   constructor(
     args: readonly string[],
     env: Readonly<Record<string, string>> = {},
-    node = process.execPath,
+    node: Runtime = process.execPath,
     main = MAIN,
   ) {
     const own = main === MAIN ? IO_THREAD_VARIABLES : {};
-    this.child = spawn(node, [main, ...args], { env: { ...cleanEnvironment(), ...own, ...env }, stdio: 'pipe' });
+    const [program, ...words] = [node, main, args].flat();
+    this.child = spawn(program as string, words, { env: { ...cleanEnvironment(), ...own, ...env }, stdio: 'pipe' });
     running.add(this.child);
     this.child.stdin?.end();
     this.child.stdout?.on('data', (text: Buffer) => {
@@ -85,7 +89,7 @@ export class ServerProcess {
 export async function runProgram(
   args: readonly string[],
   env: Readonly<Record<string, string>> = {},
-  node?: string,
+  node?: Runtime,
 ): Promise<{ readonly code: number | null; readonly output: string; readonly errors: string }> {
   const server = new ServerProcess(args, env, node);
   const code = await server.exited;

@@ -5,8 +5,10 @@
  *   up to Node 22   writeBuffer(request, bytes) returns an error code or 0; the request tracks a pending write
  *   since Node 24   writeBuffer(null, bytes) returns a request where one is needed
  *
- * If neither form is detected, all writes go through streams.
+ * If neither form is detected, all writes go through streams. So they do in Bun and Deno, whose handles only resemble
+ * those of Node.js.
  */
+import { RUNTIME } from '../../ring/runtime.js';
 
 /** A write that did not complete synchronously. */
 export interface WriteRequest {
@@ -36,7 +38,7 @@ export function handleWriter(): WriteToHandle | undefined {
 
 /** Observes the handle's next write to detect the API. The caller must then write through the stream. */
 export function learnFrom(handle: Handle): void {
-  if (handle.writeBuffer === undefined) return;
+  if (RUNTIME !== 'Node.js' || handle.writeBuffer === undefined) return;
   // Shadow the prototype's method for one call.
   handle.writeBuffer = (request, bytes) => {
     delete handle.writeBuffer;

@@ -1,5 +1,6 @@
 /** Makes an accepted socket read into an existing buffer (`onread`) instead of allocating one per read. */
 import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net';
+import { RUNTIME } from '../../ring/runtime.js';
 import type { ClientSocket } from '../connection/client-socket.js';
 
 /** Node's undocumented socket handle. */
@@ -7,10 +8,10 @@ interface WithHandle {
   readonly _handle?: object | null;
 }
 
-/** Wraps the handle in a new socket. Returns undefined if Node.js does not support that; 'data' events still work. */
+/** Wraps the handle in a new socket. Returns undefined if the runtime does not support that; 'data' events still work. */
 export function takeOver(accepted: Socket, onread: OnReadOpts): Socket | undefined {
   const { _handle: handle, path } = accepted as WithHandle & Pick<ClientSocket, 'path'>;
-  if (handle === undefined || handle === null) return undefined;
+  if (RUNTIME !== 'Node.js' || handle === undefined || handle === null) return undefined;
   try {
     const socket = new Socket({ handle, allowHalfOpen: true, onread } as SocketConstructorOpts);
     return (socket as WithHandle)._handle === handle ? Object.assign(socket, { path }) : undefined;

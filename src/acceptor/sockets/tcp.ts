@@ -9,6 +9,7 @@
 import type { EventEmitter } from 'node:events';
 import { type AddressInfo, createServer, type ListenOptions, type Server, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
+import { RUNTIME } from '../../ring/runtime.js';
 import type { ClientSocket } from '../connection/client-socket.js';
 import type { Connection } from '../connection/connection.js';
 import { MEASURE_ON_DEMAND_MAX } from '../connection/output-limit.js';
@@ -68,6 +69,9 @@ interface Opened {
 /** A client yields after this many long reads in a row that filled their buffer: Node.js would make up to 32. */
 const LONG_READS_MAX = 4;
 
+/** Bun ignores `allowHalfOpen` on a socket that exists already. */
+const HALF_OPEN = { allowHalfOpen: RUNTIME === 'Bun' };
+
 export class TcpListener {
   readonly #acceptor: Acceptor;
   readonly #options: TcpOptions;
@@ -88,8 +92,9 @@ export class TcpListener {
   /** Listens on an address; resolves to the port (0 asks for any). */
   async listen(host: string, port: number): Promise<number> {
     this.#handshaker ??= this.#options.handshaker?.((socket) => this.#isRefused(socket) || this.#open(socket, socket));
-    const server = createServer({ pauseOnConnect: this.#handshaker === undefined, noDelay: true }, (socket) =>
-      this.#accept(socket),
+    const server = createServer(
+      { ...HALF_OPEN, pauseOnConnect: this.#handshaker === undefined, noDelay: true },
+      (socket) => this.#accept(socket),
     );
     await this.#start(server, { host, port, ipv6Only: true });
     return (server.address() as AddressInfo | null)?.port ?? port;
@@ -97,7 +102,7 @@ export class TcpListener {
 
   /** Listens on a Unix socket. Its clients get the `path` of a ClientSocket. */
   listenAt(path: string): Promise<void> {
-    const server = createServer({ pauseOnConnect: true }, (socket) => {
+    const server = createServer({ ...HALF_OPEN, pauseOnConnect: true }, (socket) => {
       if (!this.#isRefused(Object.assign(socket, { path })) && !socket.destroyed) this.#openPlain(socket);
     });
     return this.#start(server, { path });

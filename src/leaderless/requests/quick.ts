@@ -19,6 +19,7 @@ import { isRefusal } from '../../stats/command-stats.js';
 import type { StatsParts } from '../../stats/parts.js';
 import { textAt } from '../../transactions/runner/convert/text.js';
 import type { ScriptParts } from '../../transactions/scripts/scripts.js';
+import { bufferOver } from '../../wasm/buffer-over.js';
 import { callOf, errorOf } from './calls.js';
 import type { LeaderlessParts } from './leaderless.js';
 
@@ -36,9 +37,8 @@ export class QuickLeaderless {
   readonly #bytes: Buffer;
 
   constructor(server: Parts) {
-    const { buffer, byteOffset, length } = server.acceptor.engine.bytes;
     this.#server = server;
-    this.#bytes = Buffer.from(buffer, byteOffset, length);
+    this.#bytes = bufferOver(server.acceptor.engine.bytes);
   }
 
   /** Returns whether it has taken the request at address `frame`. Only its arity and the login have been checked. */

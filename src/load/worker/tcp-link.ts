@@ -2,7 +2,9 @@
  * A TCP or TLS connection. All links of a thread read into one buffer in the engine's memory, and write directly from
  * that memory. A broken connection reconnects with exponential backoff.
  */
+
 import type { Socket } from 'node:net';
+import { HAS_ONREAD } from '../../ring/runtime.js';
 import { EVENT_BROKEN, EVENT_CLOSING, FAIL_PROTOCOL, FAIL_RESET } from '../engine/layout.js';
 import type { Dialer } from './dialer.js';
 import type { Handshake } from './handshake.js';
@@ -50,7 +52,8 @@ export class TcpLink implements Link {
     const { engine, owner, dialer, readAt, readBytes, connectMs } = this.#options;
     const buffer = engine.bytes.subarray(readAt, readAt + readBytes);
     const onread = { buffer, callback: (length: number): boolean => this.#onRead(length) };
-    const socket = dialer.dial(this.#address, { noDelay: true, onread });
+    const socket = dialer.dial(this.#address, { noDelay: true, ...(HAS_ONREAD && { onread }) });
+    if (!HAS_ONREAD) socket.on('data', (bytes: Buffer) => this.#onData(socket, bytes, buffer));
     this.#socket = socket;
     let failure: NodeJS.ErrnoException | undefined;
     const limit = setTimeout(() => socket.destroy(new Error(`no connection within ${connectMs} ms`)), connectMs);
@@ -77,6 +80,12 @@ export class TcpLink implements Link {
     engine.exports.opened(this.number, this.#node, handshake.requests, owner.time());
     if (handshake.requests > 0) socket.write(handshake.bytes);
     else owner.onOpen(this);
+  }
+
+  #onData(socket: Socket, bytes: Buffer, buffer: Uint8Array): void {
+    for (let at = 0; at < bytes.length && socket === this.#socket; at += buffer.length) {
+      this.#onRead(bytes.copy(buffer, 0, at));
+    }
   }
 
   #onRead(length: number): boolean {

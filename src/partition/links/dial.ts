@@ -1,4 +1,5 @@
 /** Opens a connection to another node's client port and logs in. */
+
 import { once } from 'node:events';
 import { connect, type OnReadOpts, type Socket } from 'node:net';
 import { readNodeTls } from '../../acceptor/tls/settings.js';
@@ -7,6 +8,7 @@ import { RequestWriter, type Word } from '../../clients/in-process/request-write
 import type { Config } from '../../config/index.js';
 import { bytesOfText } from '../../config/text/byte-text.js';
 import type { HostPort } from '../../message/client-address.js';
+import { HAS_ONREAD } from '../../ring/runtime.js';
 
 /** A node's client port, and the group of the guest that is wanted there, if one is. */
 export interface LinkAddress extends HostPort {
@@ -41,7 +43,11 @@ export async function dial(
   settings: readonly Word[],
   lendsData = false,
 ): Promise<Socket> {
-  const target = { host, port, ...(lendsData && { onread: lentReads((bytes) => socket.emit('data', bytes)) }) };
+  const target = {
+    host,
+    port,
+    ...(lendsData && HAS_ONREAD && { onread: lentReads((bytes) => socket.emit('data', bytes)) }),
+  };
   const socket: Socket = config.tlsCluster ? await connectSecurely(config, target) : connect(target);
   const timer = setTimeout(() => socket.destroy(new NoAnswer(!socket.connecting)), HANDSHAKE_MS);
   socket.on('error', () => {});

@@ -15,6 +15,7 @@ import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Forwarding } from '../../acceptor/turn/forwarding.js';
 import { SHARDS_MAX } from '../../engine/layout/placement.js';
 import { BUNDLE_COUNT, BUNDLE_ROUTE, ROUTES_BUNDLE, ROUTES_WINDOW } from '../../engine/layout/routes.js';
+import { bufferOver } from '../../wasm/buffer-over.js';
 import { copyOf } from '../../wasm/copy.js';
 import { Bundle, type BundleHost } from './bundle.js';
 import { GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
@@ -73,7 +74,7 @@ export class Forwarder implements Forwarding, BundleHost {
     this.#table = table;
     this.#relays = relays;
     const { bytes } = server.acceptor.engine;
-    this.#memory = Buffer.from(bytes.buffer, 0, bytes.length);
+    this.#memory = bufferOver(bytes);
   }
 
   prepare({ forwardWindow, forwarded }: Connection): void {

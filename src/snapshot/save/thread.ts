@@ -3,7 +3,7 @@
  * blocks the main thread, and so all clients, for several milliseconds.
  */
 
-import { Worker } from 'node:worker_threads';
+import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
 import { SnapshotError } from '../file.js';
 import type { FromSnapshot, Progress, RegisterPages, SaveTask, ToSnapshot } from './messages.js';
 
@@ -27,6 +27,8 @@ interface Listener {
 
 export class SnapshotThread {
   #worker: Worker | undefined;
+  /** For what the thread waits for during a snapshot. */
+  #answers: MessagePort | undefined;
   #listener: Listener | undefined;
   /** Resolves when the threads that were told to end have done so. */
   #ended: Promise<unknown> = Promise.resolve();
@@ -34,8 +36,11 @@ export class SnapshotThread {
   /** Starts the thread unless it is running. Call it early if snapshots are expected. */
   start(): Worker {
     if (this.#worker !== undefined) return this.#worker;
-    const worker = new Worker(new URL('./worker.js', import.meta.url));
+    const { port1, port2 } = new MessageChannel();
+    const workerData = { answers: port2 };
+    const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData, transferList: [port2] });
     this.#worker = worker;
+    this.#answers = port1;
     // A thread that has been replaced must not fail the next snapshot.
     const listener = (): Listener | undefined => (this.#listener?.worker === worker ? this.#listener : undefined);
     worker.on('message', (message: FromSnapshot) => listener()?.take(message));
@@ -57,7 +62,8 @@ export class SnapshotThread {
     const ready = new Promise<void>((resolve) => {
       isReady = resolve;
     });
-    const answer = (page: string | Error): void => worker.postMessage(page);
+    const answers = this.#answers;
+    const answer = (page: string | Error): void => answers?.postMessage(page);
     const done = new Promise<Done>((resolve, reject) => {
       const take = (message: FromSnapshot) => {
         if (message.type === 'ready') isReady();
@@ -76,7 +82,7 @@ export class SnapshotThread {
 
   /** Notifies the thread that the cut has been made. */
   begin(cut: ToSnapshot): void {
-    this.#worker?.postMessage(cut);
+    this.#answers?.postMessage(cut);
   }
 
   /** Terminates the thread. Once this resolves, it no longer reads any shard's memory. */

@@ -4,7 +4,7 @@
  * would cause priority inversion.
  */
 import { performance } from 'node:perf_hooks';
-import { type MessagePort, parentPort, receiveMessageOnPort } from 'node:worker_threads';
+import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { NewFile } from '../../files/new-file.js';
 import { entriesOfPage, headOfPage } from '../../leaderless/saved-page.js';
 import { bodyForFile, expiryText, isDumped } from '../../leaderless/value.js';
@@ -20,6 +20,8 @@ import { ShardChunks } from './shard-chunks.js';
 const PAUSE_MS = 0.5;
 const PROGRESS_MS = 100;
 
+/** Answers have a port of their own, because only Node.js can read `parentPort` synchronously. */
+const { answers } = workerData as { readonly answers: MessagePort };
 /** An engine over the codec's own memory, reused for all snapshots. */
 let codec: Engine | undefined;
 
@@ -29,7 +31,7 @@ function post(message: FromSnapshot): void {
 
 function receive<Message>(): Message {
   for (;;) {
-    const received = receiveMessageOnPort(parentPort as MessagePort);
+    const received = receiveMessageOnPort(answers);
     if (received !== undefined) return received.message;
     sleepThread(PAUSE_MS);
   }

@@ -2,7 +2,9 @@
  * Reads the arguments of EVAL, EVALSHA and FCALL from their frames. Each call into Node.js for a string costs as much as
  * six substrings, so a range of frames becomes one string.
  */
+
 import { ARG_EXTERNAL, FRAME_ARGC, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
+import { bufferOver } from '../../wasm/buffer-over.js';
 import type { Engine } from '../../wasm/engine.js';
 import { textAt } from '../runner/convert/text.js';
 
@@ -22,7 +24,7 @@ export class ScriptFrames {
   #at = 0;
 
   constructor({ bytes, words }: Engine) {
-    this.#bytes = Buffer.from(bytes.buffer, 0, bytes.length);
+    this.#bytes = bufferOver(bytes);
     this.#words = words;
   }
 

@@ -3,6 +3,7 @@
  * only while it is in use. It locks no shard, so a library that never ends holds up only other libraries.
  */
 import { Worker } from 'node:worker_threads';
+import { ENDS_IDLE_THREADS } from '../../ring/runtime.js';
 import type { Inspected } from './inspect.js';
 import type { Report } from './worker.js';
 
@@ -38,7 +39,7 @@ export class Inspector {
       this.#waiters.shift()?.resolve(report);
       if (this.#waiters.length !== 0) return;
       worker.unref();
-      this.#idle = setTimeout(() => void this.close(), IDLE_MS).unref();
+      if (ENDS_IDLE_THREADS) this.#idle = setTimeout(() => void this.close(), IDLE_MS).unref();
     });
     worker.on('error', (error) => {
       this.#worker = undefined;

@@ -1,5 +1,6 @@
 /** What the acceptor and a script thread say to each other, and the words that they share. */
 
+import type { MessagePort } from 'node:worker_threads';
 import { Doorbell } from '../../../ring/doorbell.js';
 import { Flag } from '../../../ring/flag.js';
 import type { History, Stop } from '../../runner/debug/messages.js';
@@ -8,6 +9,16 @@ import type { AbortReason } from '../../session/abort.js';
 import type { UnitSettings } from '../../session/contract.js';
 import type { ScriptTask } from '../task.js';
 import type { PartsRun } from '../transaction-parts.js';
+
+export interface ThreadData extends ThreadSetup {
+  /** Of its `Control`. */
+  readonly words: Int32Array;
+  /**
+   * Carries the answers to questions, because only Node.js can read `parentPort` synchronously. Each is in an array,
+   * because Bun drops a message that is undefined.
+   */
+  readonly answers: MessagePort;
+}
 
 export interface ThreadSetup {
   readonly module: WebAssembly.Module;

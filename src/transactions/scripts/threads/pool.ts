@@ -1,4 +1,5 @@
 /** The script threads. They start on demand, one at a time, and end when they have been idle for a while. */
+import { ENDS_IDLE_THREADS } from '../../../ring/runtime.js';
 import type { ThreadSetup } from './messages.js';
 import { ScriptThread } from './thread.js';
 
@@ -14,7 +15,7 @@ export class ThreadPool {
   /** Jobs so far. */
   runs = 0;
   /** Each with the timer that ends it. */
-  readonly #idle = new Map<ScriptThread, NodeJS.Timeout>();
+  readonly #idle = new Map<ScriptThread, NodeJS.Timeout | undefined>();
   readonly #waiting: (() => void)[] = [];
   /** The last thread died before it was ready. */
   #hasFailed = false;
@@ -69,7 +70,7 @@ export class ThreadPool {
     this.#leaveIdle(thread);
     if (hasEnded) this.all.delete(thread);
     else if (thread.isRetired) this.#end(thread);
-    else this.#idle.set(thread, setTimeout(() => this.#end(thread), IDLE_MS).unref());
+    else this.#idle.set(thread, ENDS_IDLE_THREADS ? setTimeout(() => this.#end(thread), IDLE_MS).unref() : undefined);
     for (const wake of this.#waiting.splice(0)) wake();
   };
 

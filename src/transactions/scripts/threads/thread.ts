@@ -1,6 +1,14 @@
 /** The acceptor's handle on a script thread (worker.ts). The thread keeps the process alive only while it is needed. */
-import { Worker } from 'node:worker_threads';
-import { Control, type Done, type FromThread, type Job, type Question, type ThreadSetup } from './messages.js';
+import { MessageChannel, Worker } from 'node:worker_threads';
+import {
+  Control,
+  type Done,
+  type FromThread,
+  type Job,
+  type Question,
+  type ThreadData,
+  type ThreadSetup,
+} from './messages.js';
 
 /**
  * The stack fits Lua's deepest recursion. The heap's limit is out of reach, because V8 may abort the whole process
@@ -17,6 +25,7 @@ interface Running {
 export class ScriptThread {
   readonly #worker: Worker | undefined;
   readonly #control = new Control();
+  readonly #answers = new MessageChannel();
   readonly #onChange: (thread: ScriptThread) => void;
   #running: Running | undefined;
   #error = new Error('the thread has ended');
@@ -27,11 +36,12 @@ export class ScriptThread {
   /** `onChange` is called when it has become idle or has ended. */
   constructor(setup: ThreadSetup, onChange: (thread: ScriptThread) => void) {
     this.#onChange = onChange;
-    const workerData = { ...setup, words: this.#control.words };
+    const workerData: ThreadData = { ...setup, words: this.#control.words, answers: this.#answers.port2 };
     try {
       // By way of dist, so that tests which import the sources get threads too.
       this.#worker = new Worker(new URL('../../../../dist/transactions/scripts/threads/worker.js', import.meta.url), {
         workerData,
+        transferList: [workerData.answers],
         resourceLimits: LIMITS,
       });
     } catch (error) {
@@ -73,7 +83,10 @@ export class ScriptThread {
 
   async terminate(): Promise<void> {
     this.isRetired = true;
-    await this.#worker?.terminate();
+    const ended = this.#worker?.terminate();
+    // In Bun, a thread that waits for an answer must wake up to end.
+    this.#control.answered.ring();
+    await ended;
   }
 
   #take(message: FromThread): void {
@@ -92,7 +105,7 @@ export class ScriptThread {
 
   async #answer(question: Question): Promise<void> {
     try {
-      this.#worker?.postMessage(await this.#running?.answer(question));
+      this.#answers.port1.postMessage([await this.#running?.answer(question)]);
       this.#control.answered.ring();
     } catch (error) {
       this.#error = error as Error;
@@ -102,6 +115,7 @@ export class ScriptThread {
 
   #ended(): void {
     this.state = 'ended';
+    this.#answers.port1.close();
     this.#running?.reject(this.#error);
     this.#onChange(this);
   }

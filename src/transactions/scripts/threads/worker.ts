@@ -8,6 +8,7 @@ import { BATCH_LOGGED } from '../../../engine/layout/batch.js';
 import type { Supervisor } from '../../../lua/index.js';
 import { stepsUsed } from '../../../lua/runtime/meter.js';
 import { BudgetAccount } from '../../../ring/budget.js';
+import { RUNTIME } from '../../../ring/runtime.js';
 import { collectGarbage } from '../../../wasm/collect-garbage.js';
 import { Engine } from '../../../wasm/engine.js';
 import { debugRunner } from '../../runner/debug/debug-runner.js';
@@ -21,7 +22,7 @@ import { Session } from '../../session/session.js';
 import { attempt, attemptInJournal } from '../attempt.js';
 import { checkLimits, JOB_STEPS } from '../limits.js';
 import { runParts } from '../transaction-parts.js';
-import { Control, type Done, type FromThread, type Job, type Question, type ThreadSetup } from './messages.js';
+import { Control, type Done, type FromThread, type Job, type Question, type ThreadData } from './messages.js';
 import { runRehearsed } from './rehearsal.js';
 
 /** Measurements are this part of the limit apart. A script may exceed the limit by as much. */
@@ -49,7 +50,8 @@ class HeapLimit {
     const allowed = this.#base + this.#limit - (counted - this.nextCheck);
     // No collection makes room for an allocation above the limit.
     if (allowed < this.#base) throw new Abort('memory');
-    if (usedBytes() > allowed) {
+    // Bun's figures date from the last collection.
+    if (RUNTIME === 'Bun' || usedBytes() > allowed) {
       collectGarbage();
       if (usedBytes() > allowed) throw new Abort('memory');
     }
@@ -67,7 +69,7 @@ function usedBytes(): number {
 const NICENESS = 5;
 
 const port = parentPort as MessagePort;
-const { module, acceptor, memories, words } = workerData as ThreadSetup & { readonly words: Int32Array };
+const { module, acceptor, memories, words, answers } = workerData as ThreadData;
 const engines = memories.map((memory, shard) => new Engine(module, memory, new BudgetAccount(acceptor, shard)));
 const control = new Control(words);
 
@@ -193,8 +195,8 @@ function askAcceptor(question: Question): unknown {
   port.postMessage(question);
   for (;;) {
     control.answered.announce();
-    const received = receiveMessageOnPort(port);
-    if (received !== undefined) return received.message;
+    const received = receiveMessageOnPort(answers);
+    if (received !== undefined) return received.message[0];
     control.answered.wait(Number.POSITIVE_INFINITY);
   }
 }
