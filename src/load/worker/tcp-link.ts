@@ -11,6 +11,8 @@ import type { LoadEngine } from './load-engine.js';
 import type { Address } from './messages.js';
 import type { WritePool } from './write-pool.js';
 
+/** Only Node.js is known to read into the buffer of a socket's `onread` option. */
+const HAS_ONREAD = process.versions.bun === undefined && process.versions.deno === undefined;
 const BACKOFF_MIN_MS = 10;
 const BACKOFF_MAX_MS = 1000;
 const NOTHING = new Uint8Array(0);
@@ -50,7 +52,8 @@ export class TcpLink implements Link {
     const { engine, owner, dialer, readAt, readBytes, connectMs } = this.#options;
     const buffer = engine.bytes.subarray(readAt, readAt + readBytes);
     const onread = { buffer, callback: (length: number): boolean => this.#onRead(length) };
-    const socket = dialer.dial(this.#address, { noDelay: true, onread });
+    const socket = dialer.dial(this.#address, { noDelay: true, ...(HAS_ONREAD && { onread }) });
+    if (!HAS_ONREAD) socket.on('data', (bytes: Buffer) => this.#onData(socket, bytes, buffer));
     this.#socket = socket;
     let failure: NodeJS.ErrnoException | undefined;
     const limit = setTimeout(() => socket.destroy(new Error(`no connection within ${connectMs} ms`)), connectMs);
@@ -77,6 +80,12 @@ export class TcpLink implements Link {
     engine.exports.opened(this.number, this.#node, handshake.requests, owner.time());
     if (handshake.requests > 0) socket.write(handshake.bytes);
     else owner.onOpen(this);
+  }
+
+  #onData(socket: Socket, bytes: Buffer, buffer: Uint8Array): void {
+    for (let at = 0; at < bytes.length && socket === this.#socket; at += buffer.length) {
+      this.#onRead(bytes.copy(buffer, 0, at));
+    }
   }
 
   #onRead(length: number): boolean {
