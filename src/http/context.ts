@@ -17,9 +17,9 @@ export type HttpParts = InfoParts;
 
 /**
  * Key and pub/sub requests use separate connections, so that slow commands do not delay them. Upstash's connections
- * speak RESP2, and the others RESP3.
+ * speak RESP2, and the others RESP3. Only those for `local-commands` count as clients on this machine.
  */
-export type Purpose = 'keys' | `keys-${number}` | 'commands' | 'channels' | 'upstash';
+export type Purpose = 'keys' | `keys-${number}` | 'commands' | 'local-commands' | 'channels' | 'upstash';
 
 export class HttpContext {
   readonly server: HttpParts;
@@ -81,14 +81,15 @@ export class HttpContext {
     // The user may have been deleted while the request was being received.
     if (user !== undefined && this.server.access.users.get(user.name) !== user)
       throw new Problem(401, 'the user is gone');
-    const client = new InProcessClient(this.server, { database, name: `http-${purpose}`, isOwn: true });
+    const client = new InProcessClient(this.server, {
+      database,
+      name: `http-${purpose.replace('local-', '')}`,
+      isOwn: true,
+    });
     client.identity.isShared = true;
+    client.identity.isLocal = purpose === 'local-commands';
     if (user !== undefined) this.server.access.attach(client.identity.connection, user);
-    if (purpose === 'upstash') {
-      this.server.acceptor.records.setProtocol(client.identity.connection, PROTOCOL_RESP2);
-      // Its requests may come from any machine.
-      client.identity.isLocal = false;
-    }
+    if (purpose === 'upstash') this.server.acceptor.records.setProtocol(client.identity.connection, PROTOCOL_RESP2);
     return client;
   }
 

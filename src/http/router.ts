@@ -6,8 +6,10 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import type { User } from '../acceptor/acl/user.js';
+import { isLoopback } from '../message/client-address.js';
 import type { Api } from './api/app.js';
 import type { BulkHandler } from './api/bulk.js';
+import type { Caller } from './api/commands.js';
 import { mediaTypeOf, readBody } from './body.js';
 import { isChannelsPath, SOCKET_PATH, serveChannels, serveTicket, TICKETS_PATH } from './channels/resource.js';
 import type { HttpContext } from './context.js';
@@ -72,6 +74,10 @@ const BULK_PATHS: ReadonlySet<string> = new Set(['/v1/keys:batch', '/v1/commands
 const NOTHING = Buffer.alloc(0);
 const PAGE_METHODS = 'GET, HEAD, OPTIONS';
 const READS: ReadonlySet<string> = new Set(['GET', 'HEAD', 'OPTIONS']);
+
+function callerOf({ socket }: IncomingMessage, user: User): Caller {
+  return { user, isLocal: isLoopback(socket.remoteAddress) };
+}
 
 export class Router {
   readonly #context: HttpContext;
@@ -169,7 +175,7 @@ export class Router {
     const body = method === 'POST' ? await readJson(req, this.#context) : NOTHING;
     if (method === 'POST' && BULK_PATHS.has(path)) {
       const { BULK_HANDLERS } = await import('./api/bulk.js');
-      const text = await (BULK_HANDLERS[path] as BulkHandler)(this.#context, user, body, query);
+      const text = await (BULK_HANDLERS[path] as BulkHandler)(this.#context, callerOf(req, user), body, query);
       return this.#context.server.slices.run(sendChunks(res, text));
     }
     const parsed = body.length === 0 ? {} : { document: await this.#context.server.slices.run(documentOf(body)) };
@@ -200,7 +206,7 @@ export class Router {
     const { runDashboardCommands } = await import('./api/dashboard-commands.js');
     res.setHeader('Cache-Control', 'no-store');
     await this.#context.server.slices.run(
-      sendChunks(res, await runDashboardCommands(this.#context, user, body, query)),
+      sendChunks(res, await runDashboardCommands(this.#context, callerOf(req, user), body, query)),
     );
   }
 

@@ -1,6 +1,6 @@
 /** Smoke test on Bun and Deno. It targets their differences from Node.js: threads, clocks, sockets and files. */
 import { execFile } from 'node:child_process';
-import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -82,11 +82,12 @@ for (const runtime of [BUN, DENO]) {
           recursive: true,
         });
       cpSync(new URL('../fixtures/embedding-program.mjs', import.meta.url), join(cwd, 'main.mjs'));
-      writeFileSync(join(cwd, 'package.json'), '{ "dependencies": { "ringshard": "*" } }');
+      symlinkSync(new URL('../../node_modules/ioredis', import.meta.url), join(cwd, 'node_modules/ioredis'));
+      writeFileSync(join(cwd, 'package.json'), '{ "dependencies": { "ringshard": "*", "ioredis": "*" } }');
       const [program, ...args] = [...node, 'main.mjs'];
       const options = { cwd, env: { ...process.env, NO_COLOR: '1' }, timeout: 100_000 };
       const { stdout } = await promisify(execFile)(program as string, args, options);
-      expect(stdout).toBe(`3000001\n3000002\n${runtime === BUN ? 'value\n' : ''}`);
+      expect(stdout).toBe(`3000001\n3000002\nOK\n${runtime === BUN ? 'value\n' : ''}`);
     });
   });
 }

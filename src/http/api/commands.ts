@@ -24,6 +24,13 @@ export interface CommandOptions {
   readonly mayWrite: boolean;
 }
 
+/** Who sends a request. */
+export interface Caller {
+  readonly user: User;
+  /** The request comes from this machine. */
+  readonly isLocal: boolean;
+}
+
 type JsonWord = string | number | RawNumber;
 
 export interface ParsedCommands {
@@ -45,7 +52,7 @@ export async function readCommands({ server }: HttpContext, body: Buffer): Promi
 /** Runs the commands and returns the response body. */
 export async function runCommands(
   context: HttpContext,
-  user: User,
+  { user, isLocal }: Caller,
   { commands, isOne, isAtomic }: ParsedCommands,
   { encoding, replyEncoding = encoding, db, mayWrite }: CommandOptions,
 ): Promise<JsonText> {
@@ -55,7 +62,8 @@ export async function runCommands(
   const database = databaseOf(db, databases);
   const requests = await slices.run(wordsOf(commands, encoding, mayWrite));
   const wantsBytes = replyEncoding !== 'utf8' || requests.some(isElementCommand);
-  const settled = await callCommands(context, requests, { purpose: 'commands', database, user, isAtomic, wantsBytes });
+  const purpose = isLocal ? 'local-commands' : 'commands';
+  const settled = await callCommands(context, requests, { purpose, database, user, isAtomic, wantsBytes });
   return slices.run(responseOf(requests, settled, isOne, replyEncoding));
 }
 

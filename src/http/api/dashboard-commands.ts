@@ -2,17 +2,16 @@
  * `POST /dashboard/commands?db=&encoding=`: the dashboard's commands. Read-only unless `http-writes` is set. With the
  * encoding `escapes`, arguments are base64 and replies are text with escapes.
  */
-import type { User } from '../../acceptor/acl/user.js';
 import type { HttpContext } from '../context.js';
 import { JsonText } from '../json/reply-text.js';
 import { Problem } from '../problem.js';
 import { explain } from '../validation.js';
-import { readCommands, runCommands } from './commands.js';
+import { type Caller, readCommands, runCommands } from './commands.js';
 import { Encoding } from './schemas.js';
 
 export async function runDashboardCommands(
   context: HttpContext,
-  user: User,
+  caller: Caller,
   body: Buffer,
   query: URLSearchParams | undefined,
 ): Promise<JsonText> {
@@ -24,7 +23,7 @@ export async function runDashboardCommands(
   const mayWrite = context.server.config.current.httpWrites;
   const replyEncoding = asked === 'escapes' ? asked : encoding.data;
   try {
-    return await runCommands(context, user, commands, { encoding: encoding.data, replyEncoding, db, mayWrite });
+    return await runCommands(context, caller, commands, { encoding: encoding.data, replyEncoding, db, mayWrite });
   } catch (error) {
     // The dashboard shows a refusal as an ordinary error reply.
     if (!(error instanceof Problem)) throw error;

@@ -162,10 +162,5 @@ async function load(task: LoadTask): Promise<void> {
   post({ type: 'done', bytes, keys, duplicates, expired, digest, aux, libraries, skipped });
 }
 
-load(workerData as LoadTask).then(
-  () => port.close(),
-  (error: Error) => {
-    post({ type: 'failed', message: error.message });
-    port.close();
-  },
-);
+// The main thread ends this one after its last message.
+load(workerData as LoadTask).catch((error: Error) => post({ type: 'failed', message: error.message }));

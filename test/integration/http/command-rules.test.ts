@@ -1,5 +1,6 @@
 /** The rules for commands over HTTP apply to the decoded request. */
-import { describe, expect, it } from 'vitest';
+import { Socket } from 'node:net';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { useHttpServer } from '../../support/http-server.js';
 
 const http = useHttpServer({ httpApi: 'read-only' });
@@ -37,4 +38,23 @@ describe.each(['utf8', 'base64'] as const)('with %s arguments', (encoding) => {
       expect((await post('/v1/commands', request)).body).toHaveProperty('result');
     },
   );
+});
+
+describe('commands that only local clients may run', () => {
+  const open = useHttpServer({ httpWrites: true, protectedMode: false, enableProtectedConfigs: 'local' });
+  const commands = [
+    ['DEBUG', 'SLEEP', 0],
+    ['CONFIG', 'SET', 'dbfilename', 'other.rdb'],
+  ];
+
+  it.each(['/v1/commands', '/dashboard/commands'])('%s goes by the address of its caller', async (path) => {
+    const post = async () => JSON.stringify((await open().json('POST', path, commands)).body);
+    expect(await post()).not.toContain('error');
+    // Node's `remoteAddress` cannot be replaced, but the method behind it can.
+    const address = vi
+      .spyOn(Socket.prototype as never, '_getpeername')
+      .mockReturnValue({ address: '192.0.2.1' } as never);
+    onTestFinished(() => address.mockRestore());
+    expect(await post()).toMatch(/DEBUG command not allowed.*protected/);
+  });
 });
