@@ -51,6 +51,7 @@ export class HttpService {
   /** Connection count and limit over all listeners. `http-max-connections` also limits each listener. */
   #connections = 0;
   maxConnections = Number.POSITIVE_INFINITY;
+  #isUnref = false;
   #addresses: readonly Address[] = [];
   #secureAddresses: readonly Address[] = [];
   #upstashAddresses: readonly Address[] = [];
@@ -177,6 +178,7 @@ export class HttpService {
         this.#rejected.add(socket, TOO_MANY);
         return;
       }
+      if (this.#isUnref) socket.unref();
       count++;
       this.#connections++;
       socket.once('close', () => {
@@ -231,8 +233,9 @@ export class HttpService {
     return false;
   }
 
-  /** Stops the listening sockets from keeping the process alive. */
+  /** Stops the sockets from keeping the process alive: `fetch` leaves its idle ones open for a minute. */
   unref(): void {
+    this.#isUnref = true;
     for (const listener of this.#listeners) listener.unref();
   }
 
