@@ -4,7 +4,7 @@
  */
 import { state } from "./state";
 
-/** Adds idempotent producers, MAXCOUNT and MAXSIZE, polygons, and the present rule for trimming with `~`. */
+/** Adds idempotent producers, MAXCOUNT and MAXSIZE, polygons, module values, and the present rule for trimming with `~`. */
 export const LEVEL_8: u32 = 8;
 
 export function setLevel(level: u32): void {
@@ -30,6 +30,8 @@ export function levelOfRdbType(type: u32): u32 {
     case 3: case 5: case 12: case 17: return 3;
     // Streams.
     case 15: case 19: case 21: case 26: case 27: return 3;
+    // Module values.
+    case 7: return LEVEL_8;
     default: return 1;
   }
 }

@@ -10,6 +10,7 @@ export const PAYLOAD_TEXTS = {
   WRONG_PAYLOAD: '-ERR DUMP payload version or checksum are wrong\r\n',
   DUPLICATE_ELEMENT: '-ERR it is damaged: a hash or set has an element twice\r\n',
   INCONSISTENT_STREAM: "-ERR it is damaged: a stream's IDs, counters or groups contradict each other\r\n",
+  INCONSISTENT_MODULE: "-ERR it is damaged: a module's value is not valid\r\n",
   BAD_PAYLOAD: '-ERR Bad data format\r\n',
   DUMP_TOO_LARGE: '-ERR the value is too large for DUMP\r\n',
   NO_SETS: NO_TYPE('a set whose members expire'),

@@ -18,17 +18,20 @@ import { bucketAt, HOME_BUCKETS, homeIndex, SEGMENT_BUCKETS } from "../index/seg
 import { keysInSlots } from "../index/slot-counts";
 import { entryOfPrefix, highOf, localDepth, nextPrefix, segmentOf } from "../index/table";
 import { Job, JOB_KEYS, startJob } from "../job/job";
-import { flagsOf, keyLength, keyOf, TYPE_MASK } from "../keyspace/item";
+import { flagsOf, keyLength, keyOf, TYPE_MASK, TYPE_MODULE } from "../keyspace/item";
 import { CURSOR_BUCKET_SHIFT, CURSOR_DEPTH_SHIFT, CURSOR_PREFIX_SHIFT, CURSOR_SHORT } from "../layout/cursor";
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../layout/memory";
+import { MODULE_NUMBER_MASK } from "../layout/modules";
 import { BIN_SLOTS, SHARDS_MAX } from "../layout/placement";
+import { moduleNamed } from "../module/names";
 import { state } from "../state";
+import { moduleOf } from "../tree/header";
 import { dumpItem } from "../type/memcached/dump";
-import { hasExpired } from "../value/value";
+import { hasExpired, treesOf } from "../value/value";
 import { numberLine } from "../wire/memcached/reply";
 import { array, bulk, bulkInteger, integer } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
-import { argc, argData, argLength, firstArg, logicalDatabase, nextArg, now, root } from "./context";
+import { argc, argData, argLength, argSpan, firstArg, logicalDatabase, nextArg, now, root } from "./context";
 import { error, outOfMemory, syntaxError } from "./errors";
 import { bytesOfItem } from "./object";
 import { typeOfWord } from "./type";
@@ -46,6 +49,8 @@ let pattern: usize = 0;
 let patternBytes: u32 = 0;
 /** Type filter; 0 for none. An unknown type name gives a value that matches no item. */
 let wantedType: u32 = 0;
+/** The module's number, if `wantedType` is TYPE_MODULE. */
+let wantedModule: u32 = 0;
 /** Size filter: only items larger than this many bytes; 0 for none. */
 let moreThan: u32 = 0;
 
@@ -147,7 +152,8 @@ function readScanOptions(): i64 {
     } else if (word == MATCH) {
       setPattern(arg);
     } else {
-      wantedType = typeOfWord(wordOf(arg));
+      wantedModule = moduleNamed(argSpan(arg));
+      wantedType = wantedModule != 0 ? TYPE_MODULE : typeOfWord(wordOf(arg));
     }
     arg = nextArg(arg);
   }
@@ -216,6 +222,7 @@ function listSlots(bucket: usize, homeOnly: u32): void {
 function isWanted(item: usize): bool {
   const flags = flagsOf(item);
   if (wantedType != 0 && (flags & TYPE_MASK) != wantedType) return false;
+  if (wantedType == TYPE_MODULE && (moduleOf(treesOf(item)) & MODULE_NUMBER_MASK) != wantedModule) return false;
   if (hasExpired(item, now) || isHidden(logicalDatabase, item)) return false;
   if (moreThan != 0 && bytesOfItem(item) <= moreThan) return false;
   return pattern == 0 || matchesGlob(pattern, patternBytes, keyOf(item), keyLength(item));

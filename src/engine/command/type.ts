@@ -1,8 +1,11 @@
 /** TYPE, and names of types. */
 import {
-  TYPE_HASH, TYPE_LIST, TYPE_SET, TYPE_STREAM, TYPE_STRING, TYPE_ZSET, typeOf,
+  TYPE_HASH, TYPE_LIST, TYPE_MODULE, TYPE_SET, TYPE_STREAM, TYPE_STRING, TYPE_ZSET, typeOf,
 } from "../keyspace/item";
 import * as Text from "../generated/texts";
+import { replyModuleName } from "../module/names";
+import { moduleOf } from "../tree/header";
+import { treesOf } from "../value/value";
 import { text } from "../wire/resp";
 import { peekKey } from "./key";
 
@@ -11,7 +14,8 @@ const UNKNOWN: u32 = 99;
 
 export function typeCommand(): void {
   const item = peekKey();
-  text(item == 0 ? Text.TYPE_NONE : nameOf(typeOf(item)));
+  if (item != 0 && typeOf(item) == TYPE_MODULE) replyModuleName(moduleOf(treesOf(item)));
+  else text(item == 0 ? Text.TYPE_NONE : nameOf(typeOf(item)));
 }
 
 function nameOf(type: u32): u32 {

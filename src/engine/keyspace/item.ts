@@ -39,6 +39,8 @@ export const TYPE_SET: u32 = 3;
 export const TYPE_ZSET: u32 = 4;
 export const TYPE_HASH: u32 = 5;
 export const TYPE_STREAM: u32 = 6;
+/** All further types (module/value.ts). */
+export const TYPE_MODULE: u32 = 7;
 
 export const HAS_EXTENSION: u32 = 1 << 3;
 export const RAW: u32 = 1 << 4;

@@ -38,7 +38,10 @@ export const CLASS_TYPE_CHANGED: u32 = 8192;
  * a u32 length and its bytes: the key, and then the fields.
  */
 export const CLASS_FIELDS: u32 = 16384;
-export const CLASS_TYPES: u32 = CLASS_STRING + CLASS_HASH + CLASS_SET + CLASS_LIST + CLASS_ZSET + CLASS_STREAM;
+/** d */
+export const CLASS_MODULE: u32 = 65536;
+export const CLASS_TYPES: u32 =
+  CLASS_STRING + CLASS_HASH + CLASS_SET + CLASS_LIST + CLASS_ZSET + CLASS_STREAM + CLASS_MODULE;
 /** A: every class of event that changes a key. */
 export const CLASS_CHANGES: u32 = CLASS_GENERIC + CLASS_TYPES + CLASS_EXPIRED + CLASS_EVICTED;
 

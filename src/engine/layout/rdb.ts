@@ -37,6 +37,7 @@ export const RDB_ENTERPRISE_SLOT: u32 = 121;
 export const RDB_STRING: u32 = 0;
 export const RDB_SET: u32 = 2;
 export const RDB_HASH: u32 = 4;
+export const RDB_MODULE: u32 = 7;
 export const RDB_HASH_ZIPMAP: u32 = 9;
 export const RDB_SET_INTSET: u32 = 11;
 export const RDB_HASH_ZIPLIST: u32 = 13;

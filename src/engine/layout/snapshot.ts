@@ -20,6 +20,9 @@
  *   list                              element
  *   sorted set     f64 score          member
  *   stream         see snapshot/rdb/stream/fact.ts
+ *   module value   u64 id                               first, and then for each record:
+ *                  bytes in the leaf  bytes in the text   or, in Redis's encoding, for each field:
+ *                  u64 number, kind   string
  *
  * The elements may be spread over several records, the key's *parts*, with no other record between them. A part with
  * SNAPSHOT_BLOB has one element, whose value is handed over separately. Only the last part may be empty.

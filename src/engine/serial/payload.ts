@@ -34,7 +34,7 @@ export function problemOfType(type: u32): u32 {
   switch (type) {
     case 34: case 35: return NO_SETS;
     case 23: case 29: case 31: return NO_HASHES;
-    case 6: case 7: return NO_MODULES;
+    case 6: return NO_MODULES;
     default: return BAD_PAYLOAD;
   }
 }

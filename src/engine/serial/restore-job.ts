@@ -10,7 +10,7 @@ import { SCRATCH_LIST } from "../layout/memory";
 import { hasLevel, LEVEL_8 } from "../level";
 import { allocateWork, free } from "../memory/heap";
 import { SLAB_BLOCK_MAX } from "../memory/slab";
-import { addToDraft, Builder, freeBuilder, isBuildComplete } from "../snapshot/build";
+import { addToDraft, Builder, endBuild, freeBuilder } from "../snapshot/build";
 import { openContainer } from "../snapshot/rdb/container";
 import { inputIsCorrupt, isStopped, readPosition } from "../snapshot/rdb/read";
 import {
@@ -92,7 +92,7 @@ export function restoreElements(job: RestoreJob): u32 {
     }
     if (isStopped()) return RESTORE_CORRUPT;
     if (job.pending == READ_END) {
-      const isWhole = job.hasElements && readPosition() == reader.payloadEnd && isBuildComplete(builder);
+      const isWhole = job.hasElements && readPosition() == reader.payloadEnd && endBuild(builder, reader.left != 0);
       return isWhole ? RESTORE_DONE : RESTORE_CORRUPT;
     }
     let outcome = RESTORE_DONE;

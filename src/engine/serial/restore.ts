@@ -6,19 +6,21 @@ import { EMPTY_SPAN, Span, spanData, spanLength } from "../base/span";
 import { argData, argLength, argSpan, firstArg, hash, now, root } from "../command/context";
 import { error, outOfMemory } from "../command/errors";
 import { findKey, keyBytes, keyData } from "../command/key";
-import { BAD_PAYLOAD, BUSY_KEY, NEWER_TYPE, WRONG_PAYLOAD } from "../generated/texts";
+import { BAD_PAYLOAD, BUSY_KEY, NEWER_TYPE, NO_MODULES, WRONG_PAYLOAD } from "../generated/texts";
 import { isAtOnce, tryAtOnce } from "../job/at-once";
 import { newCas } from "../keyspace/extension";
 import { TYPE_STRING } from "../keyspace/item";
 import { findEvenIfExpired, lastSlot, noteChange, removeItem } from "../keyspace/keys";
 import { NO_EXPIRY } from "../keyspace/link";
 import { SCRATCH_LIST } from "../layout/memory";
+import { MODULE_UNFINISHED } from "../layout/modules";
 import { NOTE_DEL, NOTE_NEW, NOTE_RESTORE } from "../layout/note";
-import { RDB_FOOTER, RDB_STRING, RDB_VERSION_VALKEY } from "../layout/rdb";
+import { RDB_FOOTER, RDB_MODULE, RDB_STRING, RDB_VERSION_VALKEY } from "../layout/rdb";
 import { hasLevel, levelOfRdbType } from "../level";
 import { noteKey, noteOverwrite, replacedType } from "../notify";
 import { newBuilder, storeBuilt } from "../snapshot/build";
 import { crc64 } from "../snapshot/rdb/crc64";
+import { peekModule } from "../snapshot/rdb/module-reader";
 import { inputIsCorrupt, openChunk, readPosition, readStored } from "../snapshot/rdb/read";
 import { storedValue } from "../snapshot/rdb/reader";
 import { typeOfRdbType } from "../snapshot/rdb/types";
@@ -94,6 +96,10 @@ function openPayload(job: RestoreJob): bool {
   if (type == RDB_STRING) return readStored(storedValue(job.reader)) || refuse(BAD_PAYLOAD);
   const isValkey = <u32>load<u16>(job.reader.payloadEnd) >= RDB_VERSION_VALKEY;
   if (typeOfRdbType(type, isValkey) == 0) return refuse(problemOfType(type));
+  if (type == RDB_MODULE) {
+    const module = peekModule();
+    if (module == 0 || (module & MODULE_UNFINISHED) != 0) return refuse(module == 0 ? NO_MODULES : BAD_PAYLOAD);
+  }
   if (!openValue(job.reader, type, isValkey)) return refuse(BAD_PAYLOAD);
   job.builder = newBuilder(job.reader.type);
   if (job.builder == null) outOfMemory();

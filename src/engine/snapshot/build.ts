@@ -3,11 +3,13 @@ import { isBlobSpan, Span, spanData, spanLength } from "../base/span";
 import { putInDict } from "../dict/dict";
 import { ADDED, asTrie, Dict, EXISTED, isTrie, NOT_ALLOCATED } from "../dict/header";
 import { newDraft } from "../dict/version";
-import { TYPE_LIST, TYPE_STREAM, TYPE_ZSET } from "../keyspace/item";
+import { TYPE_LIST, TYPE_MODULE, TYPE_STREAM, TYPE_ZSET } from "../keyspace/item";
 import { PAGE } from "../layout/memory";
 import { allocateWork, free } from "../memory/heap";
 import { nodeAt } from "../memory/node";
 import { SLAB_BLOCK_MAX, SLAB_SIZE } from "../memory/slab";
+import { addToModule, endModule, ModuleBuilder, newModuleBuilder } from "../module/build";
+import { moduleFormat } from "../module/value";
 import { hasTreeFailed, setTreeFailed } from "../tree/change";
 import { TreeValue } from "../tree/header";
 import { newTrees, pinTrees } from "../tree/version";
@@ -33,6 +35,7 @@ export class Builder {
   /** A Dict or TreeValue. */
   draft: usize;
   stream: StreamBuilder | null;
+  module: ModuleBuilder | null;
 }
 
 /** Null if out of memory. */
@@ -41,13 +44,16 @@ export function newBuilder(type: u32): Builder | null {
   if (builder == null) return null;
   builder.draft = emptyDraftOf(type);
   builder.stream = type == TYPE_STREAM ? newStreamBuilder(changetype<Stream>(builder.draft)) : null;
-  if (builder.draft != 0 && (type != TYPE_STREAM || builder.stream != null)) return builder;
+  builder.module = type == TYPE_MODULE ? newModuleBuilder() : null;
+  const hasPart = type == TYPE_STREAM ? builder.stream != null : type != TYPE_MODULE || builder.module != null;
+  if (builder.draft != 0 && hasPart) return builder;
   freeBuilder(builder);
   return null;
 }
 
 function emptyDraftOf(type: u32): usize {
   if (isDictType(type)) return changetype<usize>(newDraft(type, null));
+  if (type == TYPE_MODULE) return changetype<usize>(newTrees(moduleFormat(0)));
   const format = type == TYPE_LIST ? listFormat() : type == TYPE_ZSET ? zsetFormat() : streamFormat();
   return changetype<usize>(newTrees(format));
 }
@@ -67,6 +73,7 @@ export function freeBuilder(builder: Builder | null): void {
   if (builder == null) return;
   freeVersion(builder.draft);
   if (builder.stream != null) free(changetype<usize>(builder.stream));
+  if (builder.module != null) free(changetype<usize>(builder.module));
   free(changetype<usize>(builder));
 }
 
@@ -91,7 +98,9 @@ export function addToDraft(
   if (type == TYPE_ZSET) return putMember(trees, value, load<f64>(spanData(name)));
   if (type == TYPE_LIST) return pushElement(elementsOf(trees), true, value) ? ADDED : NOT_ALLOCATED;
   setTreeFailed(false);
-  const isValid = addToStream(changetype<StreamBuilder>(builder.stream), name, value);
+  const isValid = type == TYPE_MODULE
+    ? addToModule(changetype<ModuleBuilder>(builder.module), trees, name, value)
+    : addToStream(changetype<StreamBuilder>(builder.stream), name, value);
   return hasTreeFailed ? NOT_ALLOCATED : isValid ? ADDED : EXISTED;
 }
 
@@ -115,8 +124,10 @@ function addToStream(b: StreamBuilder, name: Span, value: Span): bool {
   }
 }
 
-/** Whether the value may end here. */
-export function isBuildComplete(builder: Builder): bool {
+/** Call after the last element. Returns whether the value may end here. `isCut`: the rest may come with a later draft. */
+export function endBuild(builder: Builder, isCut: bool): bool {
+  const module = builder.module;
+  if (module != null) return isCut || endModule(module, changetype<TreeValue>(builder.draft));
   const stream = builder.stream;
   return stream == null || isStreamComplete(stream);
 }

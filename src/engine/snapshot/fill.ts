@@ -12,7 +12,7 @@ import {
 import { error, outOfMemory } from "../command/errors";
 import { ADDED, EXISTED, NOT_ALLOCATED } from "../dict/header";
 import { LOOKUPS_MAX } from "../dict/prefetch";
-import { DUPLICATE_ELEMENT, INCONSISTENT_STREAM } from "../generated/texts";
+import { DUPLICATE_ELEMENT, INCONSISTENT_MODULE, INCONSISTENT_STREAM } from "../generated/texts";
 import { hashOf } from "../index/hash";
 import { reserve } from "../index/table";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../keyspace/blob";
@@ -20,7 +20,7 @@ import { physicalOf, rootOf } from "../keyspace/databases";
 import { noteCas, setExtension } from "../keyspace/extension";
 import {
   EXTENSION_FIELDS, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX, overhead, RAW, SEPARATE,
-  setInlineLength, TYPE_MASK, TYPE_STREAM, TYPE_STRING, valueField,
+  setInlineLength, TYPE_MASK, TYPE_MODULE, TYPE_STREAM, TYPE_STRING, valueField,
 } from "../keyspace/item";
 import { findEvenIfExpired } from "../keyspace/keys";
 import { linkItem } from "../keyspace/link";
@@ -34,7 +34,7 @@ import { state } from "../state";
 import { versionSize } from "../value/any-version";
 import { countLoad } from "../watch/touch";
 import { integer, ok } from "../wire/resp";
-import { addToDraft, Builder, freeBuilder, isBuildComplete, newBuilder, storeBuilt } from "./build";
+import { addToDraft, Builder, endBuild, freeBuilder, newBuilder, storeBuilt } from "./build";
 import { endOverdraft, makeLoadSpace } from "./overdraft";
 import { prefetchElements } from "./prefetch";
 import {
@@ -89,12 +89,16 @@ function loadPart(record: usize, value: usize): bool {
     result = addToDraft(builder, elementName(element), bytes, elementExpiry(element), makeLoadSpace);
   }
   if (result == ADDED && hasFlag(record, SNAPSHOT_NOT_LAST)) return true;
-  if (result == ADDED && !isBuildComplete(builder)) result = EXISTED;
+  if (result == ADDED && !endBuild(builder, false)) result = EXISTED;
   const isStored = result == ADDED && storeParts(record, builder.draft);
   discardParts();
-  if (result == EXISTED) error(recordType(record) == TYPE_STREAM ? INCONSISTENT_STREAM : DUPLICATE_ELEMENT);
+  if (result == EXISTED) error(contradictionOf(recordType(record)));
   else if (!isStored) outOfMemory();
   return isStored;
+}
+
+function contradictionOf(type: u32): u32 {
+  return type == TYPE_STREAM ? INCONSISTENT_STREAM : type == TYPE_MODULE ? INCONSISTENT_MODULE : DUPLICATE_ELEMENT;
 }
 
 function storeParts(record: usize, draft: usize): bool {

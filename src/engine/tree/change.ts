@@ -3,22 +3,24 @@
  * of memory. The tree is then still valid, but a removal may be incomplete.
  */
 import { moveBytes } from "../base/bytes";
-import { Span, spanData, spanLength } from "../base/span";
+import { Span, span, spanData, spanLength } from "../base/span";
 import { dropText, newText } from "../dict/text";
+import { BLOB_HEADER, isShared } from "../keyspace/blob";
 import { SCRATCH_RECORD } from "../layout/memory";
 import { sizeOf } from "../memory/heap";
 import { nodeAt } from "../memory/node";
 import { childrenIn, recordsBefore, recordsBelow } from "./branch";
+import { placeOfRank } from "./cursor";
 import { LARGE_TREE, removableEnd, removeEnd, tryAddAtEnd } from "./ends";
 import { Tree } from "./header";
 import {
-  bytesOfRecords, capacityOf, cutRecords, EMPTY_LEAF_BYTES, newTreeLeaf, putRecord, RECORD_OVERHEAD, RECORDS_MAX,
-  recordsIn, TREE_LEAF_MAX, usedInLeaf,
+  bytesOfRecords, capacityOf, cutRecords, EMPTY_LEAF_BYTES, hasText, newTreeLeaf, putRecord, RECORD_OVERHEAD,
+  RECORDS_MAX, recordsIn, TREE_LEAF_MAX, usedInLeaf,
 } from "./leaf";
 import {
   descend, nodeChanged, pathBranch, pathDepth, pathRank, pathSlot, renewNode, replaceSubtrees, setRoot,
 } from "./path";
-import { headAt, NO_PLACE, placeIn, RECORD_INLINE_MAX } from "./record";
+import { headAt, NO_PLACE, placeIn, RECORD_INLINE_MAX, tailAt } from "./record";
 import { AT_BACK, AT_FRONT, canAddSibling, INSIDE, splitOnce, tidyNode } from "./reshape";
 import { clearTree } from "./version";
 
@@ -60,6 +62,21 @@ export function overwriteHead(tree: Tree, rank: u32, bytes: Span): bool {
   moveBytes(headAt(placeIn(leaf, pathRank)), spanData(bytes), spanLength(bytes));
   if (pathRank == 0) nodeChanged(tree, leaf, recordsIn(leaf), nodeAt(leaf).size, true);
   return true;
+}
+
+/**
+ * The address of a record's tail, which may be overwritten until the tree is next changed or shared; 0 if out of
+ * memory. A shared tail is copied first. The record's first 8 bytes must stay as they are: branches repeat them.
+ */
+export function writableTail(tree: Tree, rank: u32, headLength: u32): usize {
+  let leaf = descend(tree, rank, 0);
+  if (leaf != 0 && nodeAt(leaf).references != 1) leaf = renewNode(tree, leaf, 0);
+  if (leaf == 0) return <usize>fail();
+  const place = placeIn(leaf, pathRank);
+  const tail = tailAt(place, headLength);
+  if (!hasText(leaf, pathRank) || !isShared(spanData(tail) - BLOB_HEADER)) return spanData(tail);
+  if (!replaceRecord(tree, rank, span(headAt(place), headLength), span(spanData(tail), spanLength(tail)))) return 0;
+  return spanData(tailAt(placeOfRank(tree, rank), headLength));
 }
 
 /** `replaced` is 0 or 1. */

@@ -1,6 +1,6 @@
 /**
- * A tree is a sequence of records (record.ts): a counted B+ tree of nodes that are copied on write. Lists, sorted sets
- * and streams consist of trees. Their inline value is
+ * A tree is a sequence of records (record.ts): a counted B+ tree of nodes that are copied on write. Lists, sorted sets,
+ * streams and module values consist of trees. Their inline value is
  *
  *   TreeValue | Tree ... | fields of the type, without addresses
  *
@@ -23,13 +23,13 @@ export class TreeValue {
   trees: u8;
   /** Bytes of the inline value. */
   size: u8;
-  /** For OBJECT ENCODING: Redis would no longer use a listpack. */
+  /** For OBJECT ENCODING: Redis would no longer use a listpack. A module value has `moduleOf` here instead. */
   isLarge: bool;
 }
 
 export const TREE_VALUE_MAX: u32 = 255;
 
-/** The first three fields of a TreeValue: all that is needed to make an empty one. */
+/** The first word of an empty TreeValue: all that is needed to make one. */
 export type TreeFormat = u32;
 
 @inline
@@ -44,7 +44,29 @@ export function typeOfFormat(format: TreeFormat): u32 {
 
 @inline
 export function sizeOfFormat(format: TreeFormat): u32 {
-  return format >> 16;
+  return (format >> 16) & 0xff;
+}
+
+@inline
+export function withModule(format: TreeFormat, module: u32): TreeFormat {
+  return format | (module << 24);
+}
+
+/** 0 unless it is the format of a module value. */
+@inline
+export function moduleOfFormat(format: TreeFormat): u32 {
+  return format >> 24;
+}
+
+/** The tag of a module value (layout/modules.ts). */
+@inline
+export function moduleOf(value: TreeValue): u32 {
+  return load<u8>(changetype<usize>(value), offsetof<TreeValue>("isLarge"));
+}
+
+@inline
+export function setModule(value: TreeValue, module: u32): void {
+  store<u8>(changetype<usize>(value), module, offsetof<TreeValue>("isLarge"));
 }
 
 @inline

@@ -5,7 +5,7 @@ import {
   ENCODING_EMBSTR, ENCODING_HASHTABLE, ENCODING_INT, ENCODING_INTSET, ENCODING_LISTPACK, ENCODING_LISTPACK_EX,
   ENCODING_QUICKLIST, ENCODING_RAW, ENCODING_SKIPLIST, ENCODING_STREAM,
 } from "../generated/texts";
-import { flagsOf, RAW, TYPE_LIST, TYPE_STREAM, typeOf } from "../keyspace/item";
+import { flagsOf, RAW, TYPE_LIST, TYPE_MODULE, TYPE_STREAM, typeOf } from "../keyspace/item";
 import { fitsListpack } from "../type/list/encoding";
 import { stringData, stringLength } from "../type/string/value";
 import { dictOf, hasTrees, isDict, treesOf } from "./value";
@@ -16,6 +16,7 @@ const EMBSTR_MAX: u32 = 44;
 /** Returns the id of a reply text. */
 export function encodingOf(item: usize): u32 {
   if (typeOf(item) == TYPE_STREAM) return ENCODING_STREAM;
+  if (typeOf(item) == TYPE_MODULE) return ENCODING_RAW;
   if (typeOf(item) == TYPE_LIST) return fitsListpack(treesOf(item)) ? ENCODING_LISTPACK : ENCODING_QUICKLIST;
   if (hasTrees(item)) return treesOf(item).isLarge ? ENCODING_SKIPLIST : ENCODING_LISTPACK;
   if (isDict(item)) {

@@ -1,12 +1,11 @@
 /**
- * A short write to a list, sorted set or stream: `openTrees`, changes to the value (tree/change.ts), `closeTrees`. It
+ * A short write to a value made of trees: `openTrees`, changes to the value (tree/change.ts), `closeTrees`. It
  * happens whole or not at all. One key is open at a time, and `makeSpace` must not run meanwhile.
  */
 import { Span } from "../base/span";
 import { argData, argLength, argSpan, noTouch, root } from "../command/context";
 import { outOfMemory, wrongType } from "../command/errors";
 import { reweigh } from "../eviction/queues";
-import { typeOf } from "../keyspace/item";
 import { find, lastSlot, removeItem, touch } from "../keyspace/keys";
 import { NO_EXPIRY } from "../keyspace/link";
 import { PAGE, SCRATCH_TREES } from "../layout/memory";
@@ -14,12 +13,12 @@ import { fitsWithReserve } from "../memory/pages";
 import { SLAB_PAGES } from "../memory/slab";
 import { preserve } from "../snapshot/copy-on-write";
 import { hasTreeFailed, setTreeFailed } from "../tree/change";
-import { bytesOfTrees, isEmptyValue, TreeFormat, TreeValue, typeOfFormat } from "../tree/header";
+import { bytesOfTrees, isEmptyValue, TreeFormat, TreeValue } from "../tree/header";
 import { adoptTrees, cloneTrees, formatTrees, releaseTrees } from "../tree/version";
 import { failReply } from "../wire/reply";
 import { WRITE_DONE, WRITE_EMPTIED, WRITE_FAILED } from "./edit";
 import { makeSpaceForElements, storeTrees } from "./store";
-import { treesOf } from "./value";
+import { hasFormat, treesOf } from "./value";
 
 /** A change may copy and split a path, and each new node may begin a slab. */
 const PAGES_PER_CHANGE: u32 = 2;
@@ -46,7 +45,7 @@ export function openTrees(key: usize, keyHash: u64, format: TreeFormat, changes:
     return null;
   }
   const item = find(root, argData(key), argLength(key), keyHash);
-  if (item != 0 && typeOf(item) != typeOfFormat(format)) {
+  if (item != 0 && !hasFormat(item, format)) {
     wrongType();
     return null;
   }

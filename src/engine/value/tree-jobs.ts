@@ -1,20 +1,19 @@
-/** Long commands on lists, sorted sets and streams. They read a pinned version, or change a draft, or both. */
+/** Long commands on values made of trees. They read a pinned version, or change a draft, or both. */
 import { Span } from "../base/span";
 import { noTouch } from "../command/context";
 import { wrongType } from "../command/errors";
 import { readKey } from "../command/key";
 import { cancelStartedJob, keepTime, startSteps } from "../job/job";
-import { typeOf } from "../keyspace/item";
 import { touch } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
 import { SCRATCH_EMPTY } from "../layout/memory";
 import { hasTreeFailed, setTreeFailed } from "../tree/change";
-import { isEmptyValue, TreeFormat, TreeValue, typeOfFormat } from "../tree/header";
+import { isEmptyValue, TreeFormat, TreeValue } from "../tree/header";
 import { formatTrees, freeTrees, newTrees, pinTrees } from "../tree/version";
 import { failReply } from "../wire/reply";
 import { ELEMENTS_AT_ONCE, WRITE_DONE, WRITE_EMPTIED, WRITE_FAILED } from "./edit";
 import { beginStore, makeSpaceForElements, StoreJob, storeResult, storeTrees } from "./store";
-import { treesOf } from "./value";
+import { hasFormat, treesOf } from "./value";
 
 @unmanaged
 export class TreeJob extends StoreJob {
@@ -33,7 +32,7 @@ export function releaseTreeJob(job: TreeJob): void {
 export function readTrees(format: TreeFormat): TreeValue | null {
   const item = readKey();
   if (item == 0) return formatTrees(SCRATCH_EMPTY, format);
-  if (typeOf(item) == typeOfFormat(format)) return treesOf(item);
+  if (hasFormat(item, format)) return treesOf(item);
   wrongType();
   return null;
 }
@@ -57,7 +56,7 @@ export function startTreeRead<T extends TreeJob>(value: TreeValue, step: (job: T
  * `beginTreeStep`, and the last calls `endTreeWrite`. Null after an error reply.
  */
 export function startTreeWrite<T extends TreeJob>(item: usize, format: TreeFormat, step: (job: T) => bool): T | null {
-  if (item != 0 && typeOf(item) != typeOfFormat(format)) {
+  if (item != 0 && !hasFormat(item, format)) {
     wrongType();
     return null;
   }

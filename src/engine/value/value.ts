@@ -10,14 +10,14 @@ import { fieldTimerMoved, hasFieldTimer, startFieldTimer, stopFieldTimer } from 
 import { dropBlob, shareBlob } from "../keyspace/blob";
 import { databaseRoot, USE_LIVE } from "../keyspace/databases";
 import {
-  blobOfItem, expiryOf, FIELD_TIMER, flagsOf, inlineLength, SEPARATE, setInlineLength, TYPE_LIST, TYPE_STREAM,
-  TYPE_STRING, TYPE_ZSET, typeOf, valueField, VOLATILE,
+  blobOfItem, expiryOf, FIELD_TIMER, flagsOf, inlineLength, SEPARATE, setInlineLength, TYPE_LIST, TYPE_MODULE,
+  TYPE_STREAM, TYPE_STRING, TYPE_ZSET, typeOf, valueField, VOLATILE,
 } from "../keyspace/item";
 import { sizeOf } from "../memory/heap";
 import { noteValueSize } from "../memory/largest";
 import { nodeAt } from "../memory/node";
 import { state } from "../state";
-import { bytesOfTrees, TreeValue } from "../tree/header";
+import { bytesOfTrees, moduleOf, moduleOfFormat, TreeFormat, TreeValue, typeOfFormat } from "../tree/header";
 import { adoptTrees, cloneTrees } from "../tree/version";
 import { isDictType, releaseVersion, versionNodeBytes } from "./any-version";
 
@@ -31,10 +31,10 @@ export function dictOf(item: usize): Dict {
   return changetype<Dict>(valueField(item));
 }
 
-/** Whether it is a list, a sorted set or a stream. */
+/** Whether it is a list, a sorted set, a stream or a module value. */
 @inline
 export function isTreeType(type: u32): bool {
-  return ((1 << type) & ((1 << TYPE_LIST) | (1 << TYPE_ZSET) | (1 << TYPE_STREAM))) != 0;
+  return ((1 << type) & ((1 << TYPE_LIST) | (1 << TYPE_ZSET) | (1 << TYPE_STREAM) | (1 << TYPE_MODULE))) != 0;
 }
 
 @inline
@@ -45,6 +45,13 @@ export function hasTrees(item: usize): bool {
 @inline
 export function treesOf(item: usize): TreeValue {
   return changetype<TreeValue>(valueField(item));
+}
+
+/** Whether the item has that type, and belongs to that module if any. */
+@inline
+export function hasFormat(item: usize, format: TreeFormat): bool {
+  if (typeOf(item) != typeOfFormat(format)) return false;
+  return moduleOfFormat(format) == 0 || moduleOf(treesOf(item)) == moduleOfFormat(format);
 }
 
 /** Memory that the value uses outside its item. Shared memory counts for each item that refers to it. */

@@ -14,6 +14,7 @@ import {
   CLASS_HASH,
   CLASS_LIST,
   CLASS_MISS,
+  CLASS_MODULE,
   CLASS_NEW,
   CLASS_OVERWRITTEN,
   CLASS_SET,
@@ -71,7 +72,7 @@ function stringsOf({ buffer, byteOffset, byteLength }: Uint8Array): string[] {
   return strings;
 }
 
-/** Event classes by option letter. `d` and `a`, for modules and arrays, have no events. */
+/** Event classes by option letter. `a`, for arrays, has no events. */
 const CLASSES: Readonly<Record<string, number>> = {
   g: CLASS_GENERIC,
   $: CLASS_STRING,
@@ -80,6 +81,7 @@ const CLASSES: Readonly<Record<string, number>> = {
   l: CLASS_LIST,
   z: CLASS_ZSET,
   t: CLASS_STREAM,
+  d: CLASS_MODULE,
   x: CLASS_EXPIRED,
   e: CLASS_EVICTED,
   n: CLASS_NEW,

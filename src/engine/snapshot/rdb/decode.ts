@@ -4,7 +4,7 @@
  * end, so clients must not see the data before then.
  */
 import { moveBytes } from "../../base/bytes";
-import { TYPE_STREAM } from "../../keyspace/item";
+import { TYPE_MODULE, TYPE_STREAM } from "../../keyspace/item";
 import {
   CODEC_KEY, CODEC_STRING_MAX, CODEC_VALUE, DECODE_AUX, DECODE_DAMAGED, DECODE_DATABASE, DECODE_END, DECODE_FULL,
   DECODE_LIBRARY, DECODE_MORE, DECODE_SIZE, DECODE_TOO_LARGE, DECODE_UNKNOWN,
@@ -17,9 +17,10 @@ import {
 import { SNAPSHOT_EXTENSION, SNAPSHOT_PAYLOAD } from "../../layout/snapshot";
 import { hasLevel, levelOfRdbType } from "../../level";
 import { beginElements, decodeElements } from "./decode-elements";
+import { peekModule } from "./module-reader";
 import {
-  inputIsCorrupt, inputIsShort, inputShortfall, lastStringData, lastStringLength, openChunk, readByte, readBytes,
-  readPlainLength, readPosition, readString,
+  inputIsCorrupt, inputIsShort, inputShortfall, isStopped, lastStringData, lastStringLength, openChunk, readByte,
+  readBytes, readPlainLength, readPosition, readString,
 } from "./read";
 import { EXTENSION_NAME, EXTENSION_NAME_BYTES, EXTENSION_NAME_LAST } from "./record";
 import { dropIfExpired, forgetAttributes, putStringRecord } from "./record-buffer";
@@ -179,12 +180,14 @@ function decodeOther(type: u32): u32 {
   }
   if (!readString(CODEC_KEY)) return DECODE_MORE;
   const itemType = typeOfRdbType(type, codec().isValkey != 0);
-  if (itemType == 0 || !hasLevel(levelOfRdbType(type))) {
+  const isUnknown = itemType == 0 || (itemType == TYPE_MODULE && peekModule() == 0);
+  if (isStopped()) return DECODE_MORE;
+  if (isUnknown || !hasLevel(levelOfRdbType(type))) {
     countAndSkip(type, layout);
     forgetAttributes();
   } else if (dropIfExpired()) {
     beginSkip(layout);
-  } else if (itemType == TYPE_STREAM && codec().forRequests) {
+  } else if ((itemType == TYPE_STREAM || itemType == TYPE_MODULE) && codec().forRequests) {
     beginPayload(type, lastStringData(), lastStringLength());
     beginSkip(layout);
   } else {
@@ -231,7 +234,7 @@ function decodeString(): u32 {
   return dropIfExpired() ? DECODE_MORE : putStringRecord(key, keyBytes, lastStringData(), lastStringLength(), 0);
 }
 
-/** No command but RESTORE recreates a stream exactly, so its bytes are collected while they are skipped. */
+/** No command but RESTORE recreates a stream or module value exactly, so its bytes are collected while skipped. */
 function beginPayload(rdbType: u32, key: usize, keyBytes: u32): void {
   moveBytes(CODEC_KEY, key, keyBytes);
   store<u8>(CODEC_VALUE, rdbType);

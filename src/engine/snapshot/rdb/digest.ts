@@ -2,7 +2,7 @@
  * The digest by which replicas compare their data: the sum of a hash of each key with its value and metadata. It is
  * independent of key order and shard count. It detects accidents, not tampering.
  */
-import { TYPE_LIST, TYPE_STREAM } from "../../keyspace/item";
+import { TYPE_LIST, TYPE_MODULE, TYPE_STREAM } from "../../keyspace/item";
 const FACTOR: u64 = 0x9e3779b97f4a7c15;
 
 @inline
@@ -28,7 +28,7 @@ export function beginElementHash(nameBytes: u32, valueBytes: u32, expiry: i64): 
 /** Adds an element's hash to that of its value. Order matters unless it is arbitrary or follows from the elements. */
 @inline
 export function addElementHash(type: u32, sum: u64, hash: u64): u64 {
-  return type == TYPE_LIST || type == TYPE_STREAM ? mixWord(sum, hash) : sum + hash;
+  return type == TYPE_LIST || type == TYPE_STREAM || type == TYPE_MODULE ? mixWord(sum, hash) : sum + hash;
 }
 
 /** Finalises a hash before it is added to the sum. */

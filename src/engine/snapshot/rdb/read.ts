@@ -194,6 +194,12 @@ export function readPosition(): usize {
   return at;
 }
 
+/** Goes back to an earlier `readPosition`. */
+@inline
+export function rewindTo(position: usize): void {
+  at = position;
+}
+
 /** Whether a read went past the end of the chunk. */
 @inline
 export function inputIsShort(): bool {

@@ -4,13 +4,14 @@
  */
 import { parseDouble } from "../../base/parse-double";
 import { NEVER } from "../../dict/entry";
-import { TYPE_SET, TYPE_STREAM, TYPE_ZSET } from "../../keyspace/item";
+import { TYPE_MODULE, TYPE_SET, TYPE_STREAM, TYPE_ZSET } from "../../keyspace/item";
 import {
   RDB_HASH_EXPIRING, RDB_HASH_LISTPACK_EXPIRING, RDB_QUICKLIST, RDB_QUICKLIST_2, RDB_ZSET, RDB_ZSET_TEXT,
 } from "../../layout/rdb";
 import { SCORE_SIZE } from "../../layout/snapshot";
 import { isDictType } from "../../value/any-version";
 import { hasEntry, NO_CONTAINER, readEntry } from "./container";
+import { ModuleReader, openModuleReader, readInModule } from "./module-reader";
 import { expectValid, isStopped, readByte, readBytes, readInt64, readPlainLength, readStored } from "./read";
 import {
   READ_BODY, READ_ELEMENT, READ_END, READ_OTHER, readIntegerEntry, storedBody, storedName, storedSpare, storedValue,
@@ -40,6 +41,10 @@ export function openValue(reader: ValueReader, rdbType: u32, isValkey: bool): bo
   reader.isInContainer = false;
   setStored(storedName(reader), 0, 0);
   setStored(storedValue(reader), 0, 0);
+  if (reader.type == TYPE_MODULE) {
+    openModuleReader(changetype<ModuleReader>(reader));
+    return !isStopped();
+  }
   if (rdbType == RDB_HASH_EXPIRING || rdbType == RDB_HASH_LISTPACK_EXPIRING) reader.earliest = readInt64();
   if (reader.type == TYPE_STREAM) openStreamReader(changetype<StreamReader>(reader));
   const hasNodes = reader.type == TYPE_STREAM || rdbType == RDB_QUICKLIST || rdbType == RDB_QUICKLIST_2;
@@ -51,6 +56,7 @@ export function openValue(reader: ValueReader, rdbType: u32, isValkey: bool): bo
 export function readNext(reader: ValueReader): u32 {
   reader.expiry = NEVER;
   if (reader.type == TYPE_STREAM) return readInStream(changetype<StreamReader>(reader));
+  if (reader.type == TYPE_MODULE) return readInModule(changetype<ModuleReader>(reader));
   if (reader.isInContainer && hasEntry(reader)) {
     readContainedElement(reader);
     return READ_ELEMENT;

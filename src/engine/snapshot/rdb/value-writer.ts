@@ -7,12 +7,13 @@
  *   RDB_HASH            count | field, value ...
  *   RDB_HASH_EXPIRING   i64 earliest expiry | count | (expiry - earliest + 1, or 0), field, value ...
  *   streams             stream/format.ts
+ *   RDB_MODULE          module-writer.ts
  */
 import { spanLength } from "../../base/span";
 import { NEVER } from "../../dict/entry";
-import { TYPE_HASH, TYPE_LIST, TYPE_SET, TYPE_STREAM, TYPE_ZSET } from "../../keyspace/item";
+import { TYPE_HASH, TYPE_LIST, TYPE_MODULE, TYPE_SET, TYPE_STREAM, TYPE_ZSET } from "../../keyspace/item";
 import { RDB_WRITER_SIZE } from "../../layout/memory";
-import { RDB_HASH, RDB_LIST, RDB_SET, RDB_STREAM, RDB_ZSET } from "../../layout/rdb";
+import { RDB_HASH, RDB_LIST, RDB_MODULE, RDB_SET, RDB_STREAM, RDB_ZSET } from "../../layout/rdb";
 import { SCORE_SIZE } from "../../layout/snapshot";
 import { placeOfRank, stepPlace } from "../../tree/cursor";
 import { Tree, treeOf, TreeValue } from "../../tree/header";
@@ -21,8 +22,9 @@ import { recordMember, recordScore } from "../../type/zset/record";
 import { isDictType } from "../../value/any-version";
 import { surveyDict, writeDictElements } from "./dict-writer";
 import { beginElementHash, mixWord } from "./digest";
+import { idOfWriter, writeModuleElements } from "./module-writer";
 import { StreamWriter, surveyStream, writeStreamElements } from "./stream/stream-writer";
-import { writeInt64, writeLength } from "./write";
+import { writeInt64, writeLength, writeLongLength } from "./write";
 import { endElement, ValueWriter, writePiece, WRITER_PIECE, WRITTEN_PER_STEP } from "./writer";
 
 export function beginWriter(writer: ValueWriter, type: u32, value: usize, time: i64, aheadMs: i64): void {
@@ -41,6 +43,7 @@ function plainRdbType(type: u32): u32 {
     case TYPE_SET: return RDB_SET;
     case TYPE_ZSET: return RDB_ZSET;
     case TYPE_HASH: return RDB_HASH;
+    case TYPE_MODULE: return RDB_MODULE;
     default: return RDB_STREAM;
   }
 }
@@ -58,15 +61,17 @@ export function writeSome(writer: ValueWriter, to: usize): usize {
   if (!writer.hasBegun) to = writeValueHead(writer, to);
   writer.hasBegun = true;
   if (writer.type == TYPE_STREAM) return writeStreamElements(changetype<StreamWriter>(writer), to);
+  if (writer.type == TYPE_MODULE) return writeModuleElements(writer, to);
   return isDictType(writer.type) ? writeDictElements(writer, to) : writeTreeElements(writer, to);
 }
 
 /** Writes what precedes the elements. */
 export function writeValueHead(writer: ValueWriter, to: usize): usize {
+  if (writer.type == TYPE_MODULE) return writeLongLength(to, idOfWriter(writer));
   return writeLength(writer.earliest == NEVER ? to : writeInt64(to, writer.earliest - writer.ahead), writer.live);
 }
 
-/** The tree of a list or sorted set that has its elements in order. */
+/** The tree of a list, sorted set or module value that has its elements in order. */
 @inline
 function orderedTreeOf(writer: ValueWriter): Tree {
   return treeOf(changetype<TreeValue>(writer.value), 0);

@@ -1,0 +1,78 @@
+/** Builds a module value from its elements (layout/snapshot.ts), for snapshot/build.ts. */
+import { EMPTY_SPAN, Span, spanData, spanLength } from "../base/span";
+import { MODULE_FIELD_END, MODULE_UNFINISHED } from "../layout/modules";
+import { allocateWork } from "../memory/heap";
+import { insertRecord } from "../tree/change";
+import { moduleOf, setModule, TreeValue } from "../tree/header";
+import { RECORD_INLINE_MAX } from "../tree/record";
+import { Conversion, CONVERSION_STATE_BYTES } from "./conversion";
+import { convertedModule, convertField, isKnownModule, isValidRecord, isWhole } from "./hooks";
+import { isOwnId, moduleOfRedisId, versionOfId } from "./names";
+import { recordsOf } from "./value";
+
+/** Followed in memory by a Conversion. */
+@unmanaged
+export class ModuleBuilder {
+  /** The value's id; 0 before the first element. */
+  id: u64;
+}
+
+@inline
+function conversionOf(builder: ModuleBuilder): Conversion {
+  return changetype<Conversion>(changetype<usize>(builder) + offsetof<ModuleBuilder>());
+}
+
+/** Null if out of memory. */
+export function newModuleBuilder(): ModuleBuilder | null {
+  const size = <u32>(offsetof<ModuleBuilder>() + offsetof<Conversion>()) + CONVERSION_STATE_BYTES;
+  const block = allocateWork(size);
+  if (block != 0) memory.fill(block, 0, size);
+  return changetype<ModuleBuilder | null>(block);
+}
+
+/** The tag that a saved value with this id gets; 0 if it cannot be loaded. */
+export function moduleOfId(id: u64): u32 {
+  const version = versionOfId(id);
+  if (!isOwnId(id)) return convertedModule(moduleOfRedisId(id), version);
+  return isKnownModule(version & ~MODULE_UNFINISHED) ? version : 0;
+}
+
+/** Returns false if the element is invalid, or if a change of the tree has failed. */
+export function addToModule(builder: ModuleBuilder, draft: TreeValue, name: Span, value: Span): bool {
+  if (builder.id == 0) return beginModule(builder, draft, load<u64>(spanData(name)));
+  if (!isOwnId(builder.id)) return convert(builder, draft, load<u8>(spanData(name), 8), load<u64>(spanData(name)), value);
+  const records = recordsOf(draft);
+  return spanLength(name) <= RECORD_INLINE_MAX && insertRecord(records, records.count, name, value)
+    && isValidRecord(moduleOf(draft) & ~MODULE_UNFINISHED, records);
+}
+
+/** The draft may have the earlier records of a value that is moving. */
+function beginModule(builder: ModuleBuilder, draft: TreeValue, id: u64): bool {
+  const module = moduleOfId(id);
+  const continues = isOwnId(id) && moduleOf(draft) == (module | MODULE_UNFINISHED);
+  if (module == 0 || (recordsOf(draft).count != 0 && !continues)) return false;
+  builder.id = id;
+  setModule(draft, module | MODULE_UNFINISHED);
+  return true;
+}
+
+function convert(builder: ModuleBuilder, draft: TreeValue, kind: u32, number: u64, bytes: Span): bool {
+  const conversion = conversionOf(builder);
+  conversion.kind = kind;
+  conversion.number = number;
+  conversion.bytes = bytes;
+  conversion.version = versionOfId(builder.id);
+  conversion.records = recordsOf(draft);
+  const isValid = convertField(moduleOf(draft) & ~MODULE_UNFINISHED, conversion);
+  conversion.index++;
+  return isValid;
+}
+
+/** Call after the last element. Returns false if the value may not end here. */
+export function endModule(builder: ModuleBuilder, draft: TreeValue): bool {
+  if (builder.id == 0) return false;
+  if (!isOwnId(builder.id) && !convert(builder, draft, MODULE_FIELD_END, 0, EMPTY_SPAN)) return false;
+  const module = moduleOfId(builder.id);
+  setModule(draft, module);
+  return recordsOf(draft).count != 0 && ((module & MODULE_UNFINISHED) != 0 || isWhole(module, recordsOf(draft)));
+}

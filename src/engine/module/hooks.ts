@@ -1,0 +1,44 @@
+/**
+ * What a module contributes to loading its values from files, payloads and other groups. The input may be corrupt, and
+ * the module's commands must be safe on all that these functions accept. None may reply or call `makeSpace`.
+ */
+import { Tree } from "../tree/header";
+import { Conversion } from "./conversion";
+
+/** Whether this build has commands for values with this tag. */
+export function isKnownModule(module: u32): bool {
+  switch (module) {
+    default: return false;
+  }
+}
+
+/** Checks the last record, which has just been appended. The earlier ones have been checked. */
+export function isValidRecord(module: u32, records: Tree): bool {
+  switch (module) {
+    default: return false;
+  }
+}
+
+/** Whether the value may end here. It has at least one record. */
+export function isWhole(module: u32, records: Tree): bool {
+  switch (module) {
+    default: return true;
+  }
+}
+
+/** The tag that a value in that version of Redis's encoding gets; 0 if it cannot be converted. */
+export function convertedModule(moduleNumber: u32, version: u32): u32 {
+  switch (moduleNumber) {
+    default: return 0;
+  }
+}
+
+/**
+ * Takes the next field of a value in Redis's encoding; the last is MODULE_FIELD_END. Returns false if it is invalid, or
+ * if a change of the tree has failed. The records that it makes are not checked again.
+ */
+export function convertField(module: u32, conversion: Conversion): bool {
+  switch (module) {
+    default: return false;
+  }
+}
