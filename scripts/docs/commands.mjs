@@ -14,6 +14,7 @@ const GROUPS = new Map([
   ['sorted-set', 'Sorted sets'],
   ['geo', 'Geo'],
   ['stream', 'Streams'],
+  ['bf', 'Bloom filters'],
   ['generic', 'Keys'],
   ['connection', 'Connection'],
   ['cluster', 'Cluster'],

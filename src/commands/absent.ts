@@ -25,7 +25,6 @@ const MODULES: ReadonlyMap<string, readonly [category: string, topic: string]> =
   ['json', ['json', 'JSON documents over this protocol']],
   ['ft', ['search', 'search indexes']],
   ['ts', ['timeseries', 'time series']],
-  ['bf', ['bloom', 'Bloom filters']],
   ['cf', ['cuckoo', 'cuckoo filters']],
   ['topk', ['topk', 'Top-K lists']],
   ['cms', ['cms', 'count-min sketches']],

@@ -1,5 +1,6 @@
 /** The writes that can store far more than their request, and what their arguments tell about the result's size. */
 import {
+  GROWTH_BITS,
   GROWTH_COMPUTED,
   GROWTH_COPY,
   GROWTH_EDIT,
@@ -22,6 +23,7 @@ const KINDS: ReadonlyMap<string, number> = new Map([
   ...named('sinterstore sunionstore sdiffstore zinterstore zunionstore zdiffstore zrangestore', GROWTH_COMPUTED),
   ...named('geosearchstore georadius georadiusbymember', GROWTH_COMPUTED),
   ...named('rename renamenx move swapdb', GROWTH_MOVE),
+  ...named('bf.madd bf.insert', GROWTH_BITS),
   ['sort', GROWTH_SORT],
   ['restore', GROWTH_PAYLOAD],
 ]);

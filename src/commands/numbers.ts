@@ -32,6 +32,7 @@ xgroup|create xgroup|setid xgroup|destroy xgroup|createconsumer xgroup|delconsum
 xinfo|consumers
 _bins _import _begin-export _export _end-export _tombstones _weigh
 delifeq xcfgset xidmprecord
+bf.reserve bf.add bf.madd bf.insert bf.exists bf.mexists bf.info bf.card bf.debug bf.scandump bf.loadchunk
 `
   .trim()
   .split(/\s+/);

@@ -52,6 +52,7 @@ export const CATEGORIES = [
   'connection',
   'transaction',
   'scripting',
+  'bloom',
 ] as const;
 export type Category = (typeof CATEGORIES)[number];
 
@@ -67,6 +68,7 @@ export type Group =
   | 'geo'
   | 'set'
   | 'stream'
+  | 'bf'
   | 'connection'
   | 'server'
   | 'transactions'

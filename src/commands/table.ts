@@ -7,6 +7,7 @@
  */
 import { COMMAND_MAX } from '../engine/layout/command.js';
 import { BITS } from './definitions/bits.js';
+import { BLOOM } from './definitions/bloom.js';
 import { CLIENT } from './definitions/client.js';
 import { CLUSTER } from './definitions/cluster.js';
 import { CONNECTION } from './definitions/connection.js';
@@ -78,6 +79,7 @@ const ENTRIES: readonly CommandSpec[] = [
   ...SORTED_SET_ALGEBRA,
   ...GEO,
   ...STREAMS,
+  ...BLOOM,
   ...KEY_COMMANDS,
   ...SORT,
   ...CONNECTION,
@@ -218,7 +220,7 @@ function resolve({ spec, container, internal }: Draft, id: number): Command & { 
 
 /** `mget|part` becomes MGET_PART, `_hold` HOLD. */
 function constantOf(name: string): string {
-  return name.replace(/^_/, '').replace(/[|-]/g, '_').toUpperCase();
+  return name.replace(/^_/, '').replace(/[|.-]/g, '_').toUpperCase();
 }
 
 function mayHaveSeveral({ keys = [], keyPatterns }: CommandSpec): boolean {

@@ -8,6 +8,7 @@ import { asciiBytes } from './ascii.js';
 import { BIN_TEXTS } from './texts/bins.js';
 import { BIT_TEXTS } from './texts/bits.js';
 import { BLOCKING_TEXTS } from './texts/blocking.js';
+import { BLOOM_TEXTS } from './texts/bloom.js';
 import { GEO_TEXTS } from './texts/geo.js';
 import { HASH_TEXTS } from './texts/hashes.js';
 import { LIST_TEXTS } from './texts/lists.js';
@@ -90,6 +91,7 @@ export const TEXTS = {
   ...SORTED_SET_ALGEBRA_TEXTS,
   ...GEO_TEXTS,
   ...STREAM_TEXTS,
+  ...BLOOM_TEXTS,
   ...BLOCKING_TEXTS,
   ...PAYLOAD_TEXTS,
   ...MEMCACHED_TEXTS,

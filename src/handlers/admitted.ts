@@ -34,7 +34,7 @@ async function admit<P extends Parts>(
   const args = count > READ_ARGS_MAX ? undefined : context.args;
   const bytes = await admission.admitMeasured((growth) => {
     growth.addArguments(args?.reduce((sum, { length }) => sum + length, 0) ?? 0, count);
-    return growth.add(command, records.database(connection), args);
+    return growth.add(command, records.database(connection), args ?? count);
   });
   if (bytes instanceof Failure) return bytes;
   try {

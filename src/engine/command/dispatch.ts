@@ -20,6 +20,7 @@ import { bitop } from "../type/bits/combine";
 import { bitcount } from "../type/bits/count";
 import { bitfield } from "../type/bits/field";
 import { bitpos } from "../type/bits/position";
+import { dispatchBloom } from "../type/bloom/dispatch";
 import { dispatchGeo } from "../type/geo/dispatch";
 import { dispatchHash } from "../type/hash/dispatch";
 import { pfadd } from "../type/hyperloglog/add";
@@ -205,7 +206,7 @@ export function dispatch(): void {
     case C.MC_BINARY_STATUS: binaryStatus(); break;
     default:
       if (dispatchHash() || dispatchList() || dispatchSet() || dispatchZset()) break;
-      if (!dispatchStream() && !dispatchGeo()) unreachable();
+      if (!dispatchStream() && !dispatchGeo() && !dispatchBloom()) unreachable();
   }
 }
 

@@ -18,6 +18,12 @@ export const GROWTH_SORT: u32 = 5;
 export const GROWTH_PAYLOAD: u32 = 6;
 /** It moves one element to its second key. That takes no more memory, but the value may be copied next. */
 export const GROWTH_ELEMENT: u32 = 7;
+/** It sets bits of a Bloom filter, whose size it does not show. */
+export const GROWTH_BITS: u32 = 8;
+
+/** The most bits that one item sets (type/bloom), and the memory that they can take, each in a record of its own. */
+export const BLOOM_HASHES_MAX: u32 = 64;
+export const BLOOM_ITEM_BYTES: u32 = 1024;
 
 /** Scores, indexes and work memory can make a computed value this much larger than its sources. */
 export const COMPUTED_FACTOR: u32 = 3;

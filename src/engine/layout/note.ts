@@ -123,6 +123,9 @@ export const NOTE_XGROUP_DELCONSUMER: u32 = 0x80007;
 export const NOTE_XGROUP_DESTROY: u32 = 0x80008;
 export const NOTE_XGROUP_SETID: u32 = 0x80009;
 
+/** A Bloom filter changed. Redis has no event for that, so only tracking and WATCH see it. */
+export const NOTE_BLOOM: u32 = 0x1000001;
+
 /**
  * A command that was large or sampled (hot/measure.ts). No class enables it. In place of the key, the note has
  *

@@ -37,6 +37,18 @@ export function moduleOfId(id: u64): u32 {
   return isKnownModule(version & ~MODULE_UNFINISHED) ? version : 0;
 }
 
+/** Whether `addToModule` must get the last element again. */
+@inline
+export function repeatsElement(builder: ModuleBuilder): bool {
+  return conversionOf(builder).repeats;
+}
+
+/** Whether the next element is a new field in Redis's encoding. Its string may be copied, even if it is a blob. */
+@inline
+export function convertsNext(builder: ModuleBuilder): bool {
+  return builder.id != 0 && !isOwnId(builder.id) && !repeatsElement(builder);
+}
+
 /** Returns false if the element is invalid, or if a change of the tree has failed. */
 export function addToModule(builder: ModuleBuilder, draft: TreeValue, name: Span, value: Span): bool {
   if (builder.id == 0) return beginModule(builder, draft, load<u64>(spanData(name)));
@@ -63,8 +75,9 @@ function convert(builder: ModuleBuilder, draft: TreeValue, kind: u32, number: u6
   conversion.bytes = bytes;
   conversion.version = versionOfId(builder.id);
   conversion.records = recordsOf(draft);
+  conversion.repeats = false;
   const isValid = convertField(moduleOf(draft) & ~MODULE_UNFINISHED, conversion);
-  conversion.index++;
+  if (!conversion.repeats) conversion.index++;
   return isValid;
 }
 

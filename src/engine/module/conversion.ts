@@ -15,6 +15,8 @@ export class Conversion {
   /** The version of Redis's encoding. */
   version: u32;
   records: Tree;
+  /** Set by the module to get the same field again in the next step, so that a long string stalls nobody. */
+  repeats: bool;
 }
 
 /** CONVERSION_STATE_BYTES for the module's own use. They start as zeros. */

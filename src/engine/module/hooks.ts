@@ -2,12 +2,16 @@
  * What a module contributes to loading its values from files, payloads and other groups. The input may be corrupt, and
  * the module's commands must be safe on all that these functions accept. None may reply or call `makeSpace`.
  */
+import { MODULE_BLOOM } from "../layout/modules";
 import { Tree } from "../tree/header";
+import { isValidBloomRecord } from "../type/bloom/check";
+import { convertBloomField, REDIS_BLOOM_VERSION } from "../type/bloom/convert";
 import { Conversion } from "./conversion";
 
 /** Whether this build has commands for values with this tag. */
 export function isKnownModule(module: u32): bool {
   switch (module) {
+    case MODULE_BLOOM: return true;
     default: return false;
   }
 }
@@ -15,6 +19,7 @@ export function isKnownModule(module: u32): bool {
 /** Checks the last record, which has just been appended. The earlier ones have been checked. */
 export function isValidRecord(module: u32, records: Tree): bool {
   switch (module) {
+    case MODULE_BLOOM: return isValidBloomRecord(records);
     default: return false;
   }
 }
@@ -29,6 +34,7 @@ export function isWhole(module: u32, records: Tree): bool {
 /** The tag that a value in that version of Redis's encoding gets; 0 if it cannot be converted. */
 export function convertedModule(moduleNumber: u32, version: u32): u32 {
   switch (moduleNumber) {
+    case MODULE_BLOOM: return version == REDIS_BLOOM_VERSION ? MODULE_BLOOM : 0;
     default: return 0;
   }
 }
@@ -39,6 +45,7 @@ export function convertedModule(moduleNumber: u32, version: u32): u32 {
  */
 export function convertField(module: u32, conversion: Conversion): bool {
   switch (module) {
+    case MODULE_BLOOM: return convertBloomField(conversion);
     default: return false;
   }
 }

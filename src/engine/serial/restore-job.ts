@@ -10,7 +10,7 @@ import { SCRATCH_LIST } from "../layout/memory";
 import { hasLevel, LEVEL_8 } from "../level";
 import { allocateWork, free } from "../memory/heap";
 import { SLAB_BLOCK_MAX } from "../memory/slab";
-import { addToDraft, Builder, endBuild, freeBuilder } from "../snapshot/build";
+import { addToDraft, Builder, endBuild, freeBuilder, PARTLY_ADDED } from "../snapshot/build";
 import { openContainer } from "../snapshot/rdb/container";
 import { inputIsCorrupt, isStopped, readPosition } from "../snapshot/rdb/read";
 import {
@@ -136,6 +136,7 @@ function addElement(reader: ValueReader, builder: Builder, expiry: i64): u32 {
   const value = unpackedSpan(storedValue(reader), SCRATCH_LIST + SLAB_BLOCK_MAX);
   if (inputIsCorrupt()) return RESTORE_CORRUPT;
   const result = addToDraft(builder, name, value, expiry, (size: u32): bool => makeSpace(size));
+  if (result == PARTLY_ADDED) return RESTORE_MORE;
   dropUnpacked(storedName(reader));
   dropUnpacked(storedValue(reader));
   return result == ADDED ? RESTORE_DONE : result == EXISTED ? RESTORE_CORRUPT : RESTORE_NO_MEMORY;

@@ -8,7 +8,7 @@ import { PAGE } from "../layout/memory";
 import { allocateWork, free } from "../memory/heap";
 import { nodeAt } from "../memory/node";
 import { SLAB_BLOCK_MAX, SLAB_SIZE } from "../memory/slab";
-import { addToModule, endModule, ModuleBuilder, newModuleBuilder } from "../module/build";
+import { addToModule, convertsNext, endModule, ModuleBuilder, newModuleBuilder, repeatsElement } from "../module/build";
 import { moduleFormat } from "../module/value";
 import { hasTreeFailed, setTreeFailed } from "../tree/change";
 import { TreeValue } from "../tree/header";
@@ -77,9 +77,12 @@ export function freeBuilder(builder: Builder | null): void {
   free(changetype<usize>(builder));
 }
 
+/** A result of `addToDraft`: call it again with the same element. */
+export const PARTLY_ADDED: i32 = -2;
+
 /**
- * `findSpace` works like `makeSpace`, and may evict or move any item. Returns ADDED, NOT_ALLOCATED, or EXISTED if the
- * element contradicts an earlier one.
+ * `findSpace` works like `makeSpace`, and may evict or move any item. Returns ADDED, PARTLY_ADDED, NOT_ALLOCATED, or
+ * EXISTED if the element contradicts an earlier one.
  */
 export function addToDraft(
   builder: Builder, name: Span, value: Span, expiry: i64, findSpace: (size: u32) => bool,
@@ -87,7 +90,8 @@ export function addToDraft(
   const draft = builder.draft;
   const type = versionType(draft);
   const dict = changetype<Dict>(draft);
-  const copied = copiedBytes(name) + copiedBytes(value);
+  const module = builder.module;
+  const copied = copiedBytes(name) + (module != null && convertsNext(module) ? spanLength(value) : copiedBytes(value));
   const hasTrie = isDictType(type) && isTrie(dict);
   // Growing leaves keep changing their size class. A known parent lets compaction recover the blocks they leave.
   if (hasTrie) nodeAt(asTrie(dict).root).parent = draft;
@@ -98,10 +102,11 @@ export function addToDraft(
   if (type == TYPE_ZSET) return putMember(trees, value, load<f64>(spanData(name)));
   if (type == TYPE_LIST) return pushElement(elementsOf(trees), true, value) ? ADDED : NOT_ALLOCATED;
   setTreeFailed(false);
-  const isValid = type == TYPE_MODULE
-    ? addToModule(changetype<ModuleBuilder>(builder.module), trees, name, value)
+  const isValid = module != null
+    ? addToModule(module, trees, name, value)
     : addToStream(changetype<StreamBuilder>(builder.stream), name, value);
-  return hasTreeFailed ? NOT_ALLOCATED : isValid ? ADDED : EXISTED;
+  if (hasTreeFailed || !isValid) return hasTreeFailed ? NOT_ALLOCATED : EXISTED;
+  return module != null && repeatsElement(module) ? PARTLY_ADDED : ADDED;
 }
 
 function addToStream(b: StreamBuilder, name: Span, value: Span): bool {

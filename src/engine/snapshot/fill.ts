@@ -34,7 +34,7 @@ import { state } from "../state";
 import { versionSize } from "../value/any-version";
 import { countLoad } from "../watch/touch";
 import { integer, ok } from "../wire/resp";
-import { addToDraft, Builder, endBuild, freeBuilder, newBuilder, storeBuilt } from "./build";
+import { addToDraft, Builder, endBuild, freeBuilder, newBuilder, PARTLY_ADDED, storeBuilt } from "./build";
 import { endOverdraft, makeLoadSpace } from "./overdraft";
 import { prefetchElements } from "./prefetch";
 import {
@@ -86,7 +86,8 @@ function loadPart(record: usize, value: usize): bool {
   for (let element = recordValue(record); element < end && result == ADDED; element = elementAfter(record, element)) {
     if (value == 0 && added++ % LOOKUPS_MAX == 0) prefetchElements(builder.draft, record, element);
     const bytes = value == 0 ? elementValue(element) : argSpan(value);
-    result = addToDraft(builder, elementName(element), bytes, elementExpiry(element), makeLoadSpace);
+    do result = addToDraft(builder, elementName(element), bytes, elementExpiry(element), makeLoadSpace);
+    while (result == PARTLY_ADDED);
   }
   if (result == ADDED && hasFlag(record, SNAPSHOT_NOT_LAST)) return true;
   if (result == ADDED && !endBuild(builder, false)) result = EXISTED;

@@ -11,8 +11,8 @@ import { CHUNK_HEADER } from "../layout/chunk";
 import { COMMAND_GROWTH } from "../layout/command";
 import { CONN_DATABASE } from "../layout/connection";
 import {
-  COMPUTED_FACTOR, FOUND_MEMORY_MAX, GROWTH_COMPUTED, GROWTH_EDIT, GROWTH_ELEMENT, GROWTH_MOVE, GROWTH_PAYLOAD,
-  GROWTH_SORT, PAYLOAD_FACTOR, STREAM_TYPES,
+  BLOOM_ITEM_BYTES, COMPUTED_FACTOR, FOUND_MEMORY_MAX, GROWTH_BITS, GROWTH_COMPUTED, GROWTH_EDIT, GROWTH_ELEMENT,
+  GROWTH_MOVE, GROWTH_PAYLOAD, GROWTH_SORT, PAYLOAD_FACTOR, STREAM_TYPES,
 } from "../layout/growth-kinds";
 import { UNIT } from "../layout/memory";
 import { beginGauge, endGauge, stepGauge } from "../serial/gauge";
@@ -111,6 +111,7 @@ export function admitGrowth(connection: usize, entry: usize): bool {
 function charge(connection: usize, kind: u32): bool {
   if (kind == GROWTH_EDIT) return chargeEdit(connection);
   if (kind == GROWTH_PAYLOAD) return spendOnValue(payloadBound(nextArg(nextArg(frameAt + FRAME_HEADER))));
+  if (kind == GROWTH_BITS) return spendOnValue(<f64>load<u32>(frameAt, FRAME_ARGC) * <f64>BLOOM_ITEM_BYTES);
   if (kind == GROWTH_ELEMENT) {
     gather(account().largestElement);
     return true;

@@ -14,8 +14,10 @@ import {
 import { type Command, commandById } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
 import {
+  BLOOM_ITEM_BYTES,
   COMPUTED_FACTOR,
   FOUND_MEMORY_MAX,
+  GROWTH_BITS,
   GROWTH_COMPUTED,
   GROWTH_EDIT,
   GROWTH_ELEMENT,
@@ -108,8 +110,8 @@ export class Growth {
         read = at + size;
       }
       if (growthOf(id) !== 0) {
-        const isShort = view.getUint32(at + FRAME_ARGC, true) <= READ_ARGS_MAX;
-        yield* this.add(commandById(id) as Command, database, isShort ? argumentsOf(frames, at) : undefined);
+        const argc = view.getUint32(at + FRAME_ARGC, true);
+        yield* this.add(commandById(id) as Command, database, argc <= READ_ARGS_MAX ? argumentsOf(frames, at) : argc);
       }
       if (count % FRAMES_PER_STEP === 0) yield;
       this.#largestFrame = Math.max(this.#largestFrame, size);
@@ -137,10 +139,12 @@ export class Growth {
     }
   }
 
-  *add(command: Command, database: number, args: readonly Uint8Array[] | undefined): Work<void> {
+  /** `args` is only their number if they have not been read. */
+  *add(command: Command, database: number, args: readonly Uint8Array[] | number): Work<void> {
     this.needsMemory ||= command.isRefusedWhenFull;
     const kind = growthOf(command.id);
-    if (args === undefined) this.bytes += this.#worstOf(kind);
+    if (kind === GROWTH_BITS) this.#addBits(typeof args === 'number' ? args : args.length);
+    else if (typeof args === 'number') this.bytes += this.#worstOf(kind);
     else if (kind === GROWTH_EDIT) yield* this.#addEdit(command, database, args);
     else if (kind === GROWTH_PAYLOAD) yield* this.#addPayload(database, args);
     else if (kind === GROWTH_SORT) yield* this.#addSort(command, database, args);
@@ -159,6 +163,11 @@ export class Growth {
   #worstOf(kind: number): number {
     if (kind === GROWTH_PAYLOAD) return TOO_MUCH;
     return this.#sizes.largest + (kind === GROWTH_SORT ? FOUND_MEMORY_MAX : 0);
+  }
+
+  #addBits(items: number): void {
+    this.bytes += items * BLOOM_ITEM_BYTES;
+    this.besides -= items * BLOOM_ITEM_BYTES;
   }
 
   *#addPayload(database: number, [key, , payload]: readonly Uint8Array[]): Work<void> {

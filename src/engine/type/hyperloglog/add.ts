@@ -1,4 +1,5 @@
 /** PFADD. A short request changes a dense string in place. All others work on a sketch, in steps if need be. */
+import { addMurmurWords, beginMurmur, endMurmur } from "../../base/murmur";
 import { argc, argData, argLength, firstArg, frame, nextArg, noTouch } from "../../command/context";
 import { error } from "../../command/errors";
 import { findKey } from "../../command/key";
@@ -9,7 +10,7 @@ import { FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE } from "../../layout/batch";
 import { NOTE_PFADD } from "../../layout/note";
 import { boolean } from "../../wire/resp";
 import { denseRegister, raiseDense } from "./dense";
-import { addMurmurWords, beginMurmur, endMurmur, murmur, registerIndex, registerValue } from "./element";
+import { murmur, registerIndex, registerValue, SEED } from "./element";
 import { beginInPlace, Hll, HLL_DENSE, hllOf, markStale } from "./format";
 import {
   beginWithSketch, commitSketch, HLL_STEP, HllJob, mustStartAgain, passArgument, raiseCost, startHllJob,
@@ -77,7 +78,7 @@ function stepPfadd(job: PfaddJob): bool {
     const arg = firstArg + job.argOffset;
     const data = argData(arg) + job.bytesDone;
     const left = argLength(arg) - job.bytesDone;
-    if (job.bytesDone == 0) job.partialHash = beginMurmur(left);
+    if (job.bytesDone == 0) job.partialHash = beginMurmur(SEED, left);
     budget -= raiseCost(sketch) + <i32>min(left, PIECE) / 2;
     if (left > PIECE) {
       job.partialHash = addMurmurWords(job.partialHash, data, PIECE);

@@ -1,0 +1,40 @@
+/** Constant replies of the commands on Bloom filters. Some of Redis's errors have no code. */
+
+const wrongArity = (name: string): string => `-ERR wrong number of arguments for '${name}' command\r\n`;
+
+export const BLOOM_TEXTS = {
+  RESP3_TRUE: '#t\r\n',
+  RESP3_FALSE: '#f\r\n',
+  // The fields of BF.INFO, in its order.
+  BLOOM_CAPACITY: '+Capacity\r\n',
+  BLOOM_SIZE: '+Size\r\n',
+  BLOOM_FILTERS: '+Number of filters\r\n',
+  BLOOM_ITEMS: '+Number of items inserted\r\n',
+  BLOOM_EXPANSION: '+Expansion rate\r\n',
+  BLOOM_UNKNOWN_FIELD: '-Invalid information value\r\n',
+  BLOOM_NOT_FOUND: '-ERR not found\r\n',
+  BLOOM_EXISTS: '-ERR item exists\r\n',
+  BLOOM_FULL: '-ERR non scaling filter is full\r\n',
+  BLOOM_TOO_LARGE: '-ERR problem inserting into filter\r\n',
+  BLOOM_NOT_CREATED: '-ERR Insufficient memory to create filter\r\n',
+  BLOOM_BAD_ERROR: '-ERR bad error rate\r\n',
+  BLOOM_ERROR_RANGE: '-ERR error rate must be in the range (0.000000, 1.000000)\r\n',
+  BLOOM_BAD_CAPACITY: '-ERR bad capacity\r\n',
+  BLOOM_CAPACITY_RANGE: '-ERR capacity must be in the range [1, 1073741824]\r\n',
+  BLOOM_NO_EXPANSION: '-ERR no expansion\r\n',
+  BLOOM_BAD_EXPANSION: '-ERR bad expansion\r\n',
+  BLOOM_EXPANSION_RANGE: '-ERR expansion must be in the range [0, 32768]\r\n',
+  BLOOM_CANNOT_EXPAND: '-Nonscaling filters cannot expand\r\n',
+  BLOOM_INSERT_ERROR: '-Bad error rate\r\n',
+  BLOOM_INSERT_CAPACITY: '-Bad capacity\r\n',
+  BLOOM_INSERT_EXPANSION: '-Bad expansion\r\n',
+  BLOOM_UNKNOWN_ARGUMENT: '-Unknown argument received\r\n',
+  BLOOM_SCAN_CURSOR: '-Second argument must be numeric\r\n',
+  BLOOM_LOAD_CURSOR: '-ERR Second argument must be numeric\r\n',
+  BLOOM_BAD_DATA: '-ERR received bad data\r\n',
+  BLOOM_BAD_OFFSET: '-ERR invalid offset - no link found\r\n',
+  BLOOM_CHUNK_TOO_BIG: '-ERR invalid chunk - Too big for current filter\r\n',
+  WRONG_ARITY_BF_RESERVE: wrongArity('bf.reserve'),
+  WRONG_ARITY_BF_INSERT: wrongArity('bf.insert'),
+  WRONG_ARITY_BF_INFO: wrongArity('bf.info'),
+} as const;
