@@ -6,6 +6,7 @@ import { cell, code } from './table-cell.mjs';
 /** Section titles, in page order. */
 const GROUPS = new Map([
   ['string', 'Strings'],
+  ['cache', 'Tags and leases'],
   ['bitmap', 'Bitmaps'],
   ['hyperloglog', 'HyperLogLog'],
   ['hash', 'Hashes'],

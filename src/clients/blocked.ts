@@ -1,11 +1,11 @@
-/** Tracks clients that are blocked, possibly indefinitely, by a pause, by WAIT or on keys. */
+/** Tracks clients that are blocked, possibly indefinitely, by a pause, by WAIT, on keys or by another's lease. */
 
 import { TIMER_MAX_MS } from '../base/timer.js';
 import { Failure } from '../message/value.js';
 import type { Client } from './client.js';
 
 /** Why a client is blocked. CLIENT UNBLOCK has no effect on `pause`. */
-export type BlockReason = 'pause' | 'wait' | 'keys';
+export type BlockReason = 'pause' | 'wait' | 'keys' | 'lease';
 
 /** How a wait ended. CLIENT UNBLOCK causes `timeout` or `error`; `closed` means that the client disconnected. */
 export type BlockEnd = 'done' | 'timeout' | 'error' | 'closed';
@@ -90,7 +90,8 @@ export class Blocked {
   /** Ends a client's wait for keys as a timeout would, and also those that it has requested but not yet begun. */
   forbid(client: Client): void {
     client.mayBlock = false;
-    if (this.#waiting.get(client)?.[0]?.reason === 'keys') this.end(client, 'timeout');
+    const reason = this.#waiting.get(client)?.[0]?.reason;
+    if (reason === 'keys' || reason === 'lease') this.end(client, 'timeout');
   }
 
   /** Call when keys may have moved to another group. */

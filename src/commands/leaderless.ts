@@ -17,6 +17,7 @@ const OTHER_DATABASE = 'ERR keys cannot pass between the leaderless database and
 const SEVERAL_KEYS = refusal('a command cannot have several keys', ONE_KEY);
 
 export const NO_TRANSACTIONS: string = refusal('there are no transactions', `${ONE_KEY}; use a script over one key`);
+export const NO_TAGS: string = refusal('there are no tags or leases', ONE_KEY);
 export const NO_TRACKING: string = refusal('there is no CLIENT TRACKING', NO_NEWS);
 
 export const isOnWholeDatabase = ({ name }: Command): boolean => WHOLE_DATABASE.has(name);
@@ -64,6 +65,7 @@ export function refusalOfKeyed(command: Command, args: readonly Word[]): string 
   const { name } = command;
   if (name === 'move' || name === 'copy') return refusal(`there is no ${name.toUpperCase()}`, ONE_KEY);
   if (name === 'watch') return NO_TRANSACTIONS;
+  if (command.group === 'cache') return NO_TAGS;
   if (name.startsWith('fcall'))
     return refusal('there is no FCALL', 'functions are kept in the Raft log; use EVAL or EVALSHA');
   if (command.container === 'group') return refusal('there is no GROUP', 'it is not partitioned');

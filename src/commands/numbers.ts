@@ -32,6 +32,7 @@ xgroup|create xgroup|setid xgroup|destroy xgroup|createconsumer xgroup|delconsum
 xinfo|consumers
 _bins _import _begin-export _export _end-export _tombstones _weigh
 delifeq xcfgset xidmprecord
+cache.get cache.set cache.lease cache.release cache.tags cache.invalidate cache.stale
 `
   .trim()
   .split(/\s+/);

@@ -59,6 +59,7 @@ export type Category = (typeof CATEGORIES)[number];
 export type Group =
   | 'generic'
   | 'string'
+  | 'cache'
   | 'bitmap'
   | 'hyperloglog'
   | 'hash'

@@ -7,6 +7,7 @@
  */
 import { COMMAND_MAX } from '../engine/layout/command.js';
 import { BITS } from './definitions/bits.js';
+import { CACHE } from './definitions/cache.js';
 import { CLIENT } from './definitions/client.js';
 import { CLUSTER } from './definitions/cluster.js';
 import { CONNECTION } from './definitions/connection.js';
@@ -70,6 +71,7 @@ const ENTRIES: readonly CommandSpec[] = [
   ...STRINGS,
   ...BITS,
   ...HYPERLOGLOG,
+  ...CACHE,
   ...HASHES,
   ...HASH_EXPIRY,
   ...LISTS,
@@ -218,7 +220,7 @@ function resolve({ spec, container, internal }: Draft, id: number): Command & { 
 
 /** `mget|part` becomes MGET_PART, `_hold` HOLD. */
 function constantOf(name: string): string {
-  return name.replace(/^_/, '').replace(/[|-]/g, '_').toUpperCase();
+  return name.replace(/^_/, '').replace(/[|.-]/g, '_').toUpperCase();
 }
 
 function mayHaveSeveral({ keys = [], keyPatterns }: CommandSpec): boolean {

@@ -8,6 +8,7 @@ import { asciiBytes } from './ascii.js';
 import { BIN_TEXTS } from './texts/bins.js';
 import { BIT_TEXTS } from './texts/bits.js';
 import { BLOCKING_TEXTS } from './texts/blocking.js';
+import { CACHE_TEXTS } from './texts/cache.js';
 import { GEO_TEXTS } from './texts/geo.js';
 import { HASH_TEXTS } from './texts/hashes.js';
 import { LIST_TEXTS } from './texts/lists.js';
@@ -94,6 +95,7 @@ export const TEXTS = {
   ...PAYLOAD_TEXTS,
   ...MEMCACHED_TEXTS,
   ...BIN_TEXTS,
+  ...CACHE_TEXTS,
 } as const satisfies Readonly<Record<string, string>>;
 
 /** u16 offset and u16 length of a text. */

@@ -1,6 +1,7 @@
-/** The client of an embedded server. This file has its transactions and locks; it inherits the methods of single commands. */
+/** The client of an embedded server. This file has its transactions, locks and cached loads; it inherits the methods of single commands. */
 import type { Reply } from '../clients/in-process/reply-parser.js';
 import type { Word } from '../clients/in-process/request-writer.js';
+import { Cache, type CachedOptions, type InvalidateOptions } from './cache.js';
 import type { Caller } from './connection.js';
 import { KeyMethods } from './key-methods.js';
 import { Lock, type LockOptions } from './lock.js';
@@ -28,10 +29,21 @@ const ATTEMPTS = 1000;
 
 export class Client extends KeyMethods {
   readonly #transport: Transactor;
+  readonly #cache = new Cache((words) => this.callWords(words));
 
   constructor(transport: Transactor) {
     super(transport);
     this.#transport = transport;
+  }
+
+  /** The key's value, as JSON, or else that of `load`, which only one caller runs. See docs/guide/caching.md. */
+  cached<T>(key: string, options: CachedOptions, load: () => T | Promise<T>): Promise<T> {
+    return this.#cache.cached(key, options, load);
+  }
+
+  /** Deletes all keys that have one of the tags, at once. */
+  invalidate(tags: string | readonly string[], options?: InvalidateOptions): Promise<void> {
+    return this.#cache.invalidate(tags, options);
   }
 
   /** Takes the lock `key` for a lease. Null if another owner still has it after `wait`. See docs/guide/locks.md. */

@@ -61,6 +61,11 @@ export class KeyMethods extends GroupMethods {
     return this.call('DEL', ...keys);
   }
 
+  /** Deletes the keys that match a glob-style pattern, and returns their number. */
+  delMatch(pattern: string): Promise<number> {
+    return this.call('DELMATCH', pattern);
+  }
+
   /** Counts the keys that exist. A key given twice counts twice. */
   exists(...keys: Key[]): Promise<number> {
     return this.call('EXISTS', ...keys);

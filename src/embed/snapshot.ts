@@ -7,7 +7,8 @@ import type { Snapshot } from './controls.js';
 type Request = readonly Word[];
 
 const SCAN_COUNT = 1000;
-/** The RDB type of a hash with expiring fields, whose times a dump has as dates. */
+/** RDB types. A dump has no tags, and the times of a hash's fields as dates. */
+const STRING = 0;
 const HASH_WITH_EXPIRY = 24;
 
 export class MemorySnapshot implements Snapshot {
@@ -59,9 +60,19 @@ async function keysOf(client: InProcessClient): Promise<Buffer[]> {
 async function copyOf(client: InProcessClient, key: Buffer): Promise<Request[]> {
   const [dump, ttl] = await Promise.all([client.call(['DUMP', key], true), client.call(['PTTL', key])]);
   if (dump === null || !lives(ttl)) return [];
+  const tagged = (dump as Buffer)[0] === STRING ? await copyOfTagged(client, key, ttl) : undefined;
+  if (tagged !== undefined) return tagged;
   if ((dump as Buffer)[0] !== HASH_WITH_EXPIRY) return [['RESTORE', key, ttl === -1 ? 0 : ttl, dump as Buffer]];
   const fields = await copyOfFields(client, key);
   return ttl === -1 ? fields : [...fields, ['PEXPIRE', key, ttl]];
+}
+
+/** Undefined for a key without tags. A value that is not fresh is left out, as if it had been evicted. */
+async function copyOfTagged(client: InProcessClient, key: Buffer, ttl: Word): Promise<Request[] | undefined> {
+  const tags = (await client.call(['CACHE.TAGS', key], true)) as Buffer[];
+  if (tags.length === 0) return undefined;
+  const [state, value] = (await client.call(['CACHE.GET', key], true)) as [string, Buffer];
+  return state === 'fresh' ? [['CACHE.SET', key, value, ...(ttl === -1 ? [] : ['PX', ttl]), 'TAGS', ...tags]] : [];
 }
 
 async function copyOfFields(client: InProcessClient, key: Buffer): Promise<Request[]> {

@@ -3,7 +3,7 @@ import { givePages, reviewBudget } from "./eviction/budget";
 import { adoptSome, pickVictim } from "./eviction/policy";
 import { closeGaps, overTarget } from "./eviction/reclaim";
 import { expireFields } from "./expiry/fields";
-import { freeGarbage } from "./keyspace/flush";
+import { freeDeadKeys } from "./keyspace/flush";
 import { removeByAddress } from "./keyspace/keys";
 import { NOTE_EVICTED } from "./layout/note";
 import { STAT_EVICTED } from "./layout/stats";
@@ -22,8 +22,8 @@ export const SPARE_SLABS: u32 = 4;
 /** Makes one step of housekeeping; false when there is nothing to do. */
 export function housekeep(): bool {
   state().changing = 1;
-  // Keep flushed databases during a snapshot: freeing their items would force copies.
-  const busy = freeNodes(BLOCKS_PER_STEP) || (state().snapshotPhase != SAVING && freeGarbage()) || adoptSome()
+  // Keep flushed and invalidated keys during a snapshot: freeing them would force copies.
+  const busy = freeNodes(BLOCKS_PER_STEP) || (state().snapshotPhase != SAVING && freeDeadKeys()) || adoptSome()
     || givePages() || (overTarget() ? compactNodes(0) || shrink() : compactNodes(SPARE_SLABS) || closeGaps());
   reviewBudget();
   state().excessPages = min(state().excessPages, pagesOverLimit());

@@ -55,6 +55,7 @@ export { loadPart, openPart } from "./cross-shard/load";
 export { closePart, mayStartPart, pinsReads, runPart, serveCall } from "./cross-shard/run";
 export { runShortPart } from "./cross-shard/short";
 export { existsElsewhere, isUnsettled, nextExpiryOf } from "./watch/probe";
+export { tagBytes } from "./tags/tag";
 export { describeKey } from "./wait/describe";
 
 // A shard's memory during a transaction or a script.
@@ -101,6 +102,7 @@ export {
 } from "./snapshot/rdb/encode";
 export { beginNodes, encodeNodes } from "./snapshot/rdb/encode-nodes";
 export { fingerprintRecord } from "./snapshot/rdb/fingerprint";
+export { recordKey } from "./snapshot/rdb/record";
 export { roomEnd, setRoom } from "./snapshot/rdb/record-buffer";
 export { keysSet, requestCount, writeRequests } from "./snapshot/rdb/request";
 export {
@@ -390,9 +392,9 @@ export function volatileKeysIn(logical: u32): u32 {
   return visibleShare(logical, rootOf(physicalOf(logical)).volatileKeys);
 }
 
-/** Removed keys whose memory is not freed yet. */
+/** Removed keys whose memory is not freed yet. Those of invalidated tags count as one. */
 export function garbageKeys(): u32 {
-  return state().garbageKeys + state().garbageValues;
+  return state().garbageKeys + state().garbageValues + <u32>(state().sweptTag != 0);
 }
 
 /** For tests of recovery: dies as if in the middle of a change. */

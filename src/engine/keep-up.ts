@@ -4,7 +4,7 @@
  */
 import { SPARE_SLABS } from "./background";
 import { expireDue } from "./expiry/expire";
-import { freeGarbage } from "./keyspace/flush";
+import { freeDeadKeys } from "./keyspace/flush";
 import { MIB, PAGE } from "./layout/memory";
 import { compactNodes, compactOne } from "./memory/compact";
 import { evenPages } from "./memory/grant";
@@ -35,7 +35,7 @@ function freeSome(): bool {
   const s = state();
   const isMoreDue = expireDue(0, EXPIRE_STEPS);
   s.changing = 1;
-  const isBusy = freeNodes(BLOCKS_PER_STEP) || (s.snapshotPhase != SAVING && freeGarbage()) || isMoreDue
+  const isBusy = freeNodes(BLOCKS_PER_STEP) || (s.snapshotPhase != SAVING && freeDeadKeys()) || isMoreDue
     || compactNodes(SPARE_SLABS) || (s.usedPages > evenPages() && compactOne());
   s.changing = 0;
   return isBusy;

@@ -267,6 +267,12 @@ export class State {
   followsChanges: u32;
   changedKeys: u32;
   exportedValue: usize;
+
+  /** tags/: the top of the sweep's stack; the last stamp, now and at the cut; the memory of tags and tag sets. */
+  sweptTag: usize;
+  tagClock: u64;
+  tagClockAtCut: u64;
+  tagBytes: u64;
 }
 
 @inline
@@ -321,8 +327,11 @@ export const BIN_STATES: u32 = SNAPSHOT_MAP + DATABASE_COUNT;
 export const SNAPSHOT_BINS: u32 = BIN_STATES + BIN_ENTRIES;
 export const BIN_REQUESTS: u32 = SNAPSHOT_BINS + BIN_ENTRIES;
 
+/** The root of the index of tags (tags/tag.ts). */
+export const TAG_INDEX: u32 = BIN_REQUESTS + BIN_ENTRIES * 8;
+
 /** Space for one out-structure; see `outStructure`. */
-const OUT_STRUCTURE: u32 = BIN_REQUESTS + BIN_ENTRIES * 8;
+const OUT_STRUCTURE: u32 = TAG_INDEX + DATABASE_ENTRY;
 const OUT_STRUCTURE_SIZE: u32 = 80;
 
 export const STATE_END: u32 = OUT_STRUCTURE + OUT_STRUCTURE_SIZE;

@@ -10,6 +10,8 @@ import { FUNCTION_CHANGE_HANDLERS } from '../transactions/functions/change.js';
 import { FUNCTION_SHOW_HANDLERS } from '../transactions/functions/show.js';
 import { withTransactions } from '../transactions/multi/multi.js';
 import { ACL_HANDLERS } from './acl/index.js';
+import { blockingLease } from './cache/blocking-lease.js';
+import { deleteMatching } from './cache/delete-matching.js';
 import { CLIENT_HANDLERS } from './client/client.js';
 import { CONNECTION_HANDLERS } from './client/connection.js';
 import { CLIENT_KILL_HANDLERS } from './client/kill.js';
@@ -61,6 +63,8 @@ export const HANDLERS: Handlers<InfoParts> = withTransactions<InfoParts>({
   ...CLIENT_KILL_HANDLERS,
   ...CLIENT_LIST_HANDLERS,
   ...CLIENT_TRACKING_HANDLERS,
+  'cache.blease': blockingLease,
+  delmatch: deleteMatching,
   ...CONFIG_HANDLERS,
   ...INFO_HANDLERS,
   ...COMMAND_HANDLERS,

@@ -7,6 +7,7 @@ import type { ClientParts } from '../clients/parts.js';
 import { isWord } from '../commands/find-keys.js';
 import {
   isOnWholeDatabase,
+  NO_TAGS,
   NO_TRACKING,
   NO_TRANSACTIONS,
   namesDatabase,
@@ -49,6 +50,7 @@ function refusalWithin(context: Context): string | undefined {
   // MULTI itself is accepted. Otherwise the commands behind it in a pipeline would run one by one.
   if (connection.queue !== undefined && !['exec', 'discard', 'quit', 'reset'].includes(name)) return NO_TRANSACTIONS;
   if (name === 'client|tracking' && isWord(context.args[0], 'on')) return NO_TRACKING;
+  if (name.startsWith('cache.')) return NO_TAGS;
   if (name === 'debug' && DEBUG_OF_KEYS.some((word) => isWord(context.args[0], word)))
     return 'ERR DEBUG cannot reach the keys of the leaderless database';
   if (runsScript(command) && client.debugMode !== undefined)

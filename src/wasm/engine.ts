@@ -39,6 +39,8 @@ export interface EngineExports
   defineCommand(id: number): void;
   /** Hashes the key at address `key` with this memory's hash key. */
   hashOf(key: number, length: number): bigint;
+  /** The address of a snapshot record's key. */
+  recordKey(record: number): number;
   /** First half of the hash key. */
   hashKeyLow(): bigint;
   /** Second half of the hash key. */
@@ -195,6 +197,7 @@ export interface EngineExports
   expiringHashesIn(database: number): number;
   /** Number of flushed keys that have yet to be freed. */
   garbageKeys(): number;
+  tagBytes(): number;
 
   // Shard: for tests.
   /** Asserts the invariants of all values. Returns the number of nodes in use. */

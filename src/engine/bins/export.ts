@@ -16,10 +16,12 @@ import { SNAPSHOT_HEADER } from "../layout/snapshot";
 import { EXPORT_IN_RECORD, EXPORT_SCANNED } from "../layout/transfer";
 import { allocateWork, free } from "../memory/heap";
 import { state } from "../state";
+import { sweepTags } from "../tags/sweep";
 import { hasExpired } from "../value/value";
 import { array, integer, ok } from "../wire/resp";
 import {
-  addChanged, changedQueue, currentExport, EXPORT_SIZE, exportedBins, scannedQueue, stopFollowing, unchainOldest,
+  addChanged, changedKeys, changedQueue, currentExport, EXPORT_SIZE, exportedBins, scannedQueue, stopFollowing,
+  unchainOldest,
 } from "./follow";
 import { clearKeys, dropOldestKey, KeyQueue, oldestKey, pushKey, QueuedKey, queuedName } from "./key-queue";
 import { cursorDatabase, listBins, listed, LISTED_ALL, listedItem, skipEmpty } from "./list";
@@ -83,6 +85,7 @@ export function exportCommand(): void {
     error(EXPORT_LOST);
     return;
   }
+  sweepTags();
   const queue = hasScanned() ? changedQueue() : scannedQueue();
   const first = oldestKey(queue);
   if (!openBuffer(first == null ? 0 : first.keyBytes)) {
@@ -104,7 +107,7 @@ export function exportCommand(): void {
   replyBuffer();
   integer(weight);
   integer(currentExport().keys);
-  integer(s.changedKeys + <u32>hasLongValue());
+  integer(changedKeys() + <u32>hasLongValue());
   integer((hasScanned() ? EXPORT_SCANNED : 0) | (isInRecord() ? EXPORT_IN_RECORD : 0));
 }
 

@@ -5,10 +5,12 @@
 import { equalBytes } from "../base/bytes";
 import { hashOf } from "../index/hash";
 import { rootOf, USE_LIVE } from "../keyspace/databases";
+import { hasTagSet } from "../keyspace/extension";
 import { databaseOf, keyLength, keyOf } from "../keyspace/item";
 import { BIN_SEALED, BINS } from "../layout/bins";
 import { logicalOf } from "../notify";
 import { state } from "../state";
+import { hasStaleTag, isGone, tagsOf } from "../tags/tag-set";
 import { KeyQueue, oldestKey, pushKey, QueuedKey, queuedName } from "./key-queue";
 import { binOfItem, hasBinWith, stateOfBin } from "./table";
 
@@ -63,8 +65,10 @@ export function followChange(item: usize): void {
   if (rootOf(databaseOf(item)).use != USE_LIVE) return;
   const logical = logicalOf(databaseOf(item));
   const bin = binOfItem(logical, item);
-  // A sealed bin changes only by expiry and eviction. Following those could keep its clients waiting for ever.
-  if (load<u8>(exportedBins() + bin) == 0 || stateOfBin(bin) == BIN_SEALED) return;
+  if (load<u8>(exportedBins() + bin) == 0) return;
+  // A sealed bin changes by expiry and eviction. Following those could keep its clients waiting for ever. It also changes
+  // by the sweep after an earlier invalidation, which its target may have missed.
+  if (stateOfBin(bin) == BIN_SEALED && !(hasTagSet(item) && (isGone(tagsOf(item)) || hasStaleTag(tagsOf(item))))) return;
   const hash = hashOf(keyOf(item), keyLength(item));
   const isAheadOfScan = ((<u64>logical << 32) | <u32>hash) >= currentExport().cursor;
   if (!isAheadOfScan) addChanged(logical, keyOf(item), keyLength(item), hash);
@@ -104,6 +108,7 @@ export function noteFlushed(logical: u32): void {
   if (state().followsChanges != 0 && hasBinWith(exportedBins(), logical, 1)) stopFollowing();
 }
 
+/** The sweep may add more. */
 export function changedKeys(): u32 {
-  return state().changedKeys;
+  return state().changedKeys + <u32>(state().sweptTag != 0);
 }

@@ -12,12 +12,14 @@ import { SCRATCH_LIST, SCRATCH_TEXT } from "../layout/memory";
 import { DATABASES_MAX } from "../layout/placement";
 import {
   SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES,
-  SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_PAYLOAD, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_PAYLOAD, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TAGS,
+  SNAPSHOT_VALUE_BYTES,
 } from "../layout/snapshot";
 import {
   RECORDS_MALFORMED, RECORDS_NO_MEMORY, TOTAL_BYTES, TRANSFER_ADDS, TRANSFER_PARTIAL, TRANSFER_TOKEN,
 } from "../layout/transfer";
-import { hasFlag, recordKey, recordType, recordValue } from "../snapshot/rdb/record";
+import { hasFlag, isExtended, recordKey, recordType, recordValue, tagBytesOf } from "../snapshot/rdb/record";
+import { isValidEncoding } from "../tags/encoded";
 import { claimFrame, detachParcels, Parcels } from "../wire/parcels";
 import { framer } from "../wire/staging";
 
@@ -63,12 +65,13 @@ export function begunBytes(): f64 {
 }
 
 function isWellFormed(record: usize, left: u32): bool {
-  if (left < SNAPSHOT_HEADER) return false;
+  if (left < SNAPSHOT_HEADER || (isExtended(record) && left < SNAPSHOT_TAGS)) return false;
   const keyBytes: u64 = load<u32>(record, SNAPSHOT_KEY_BYTES);
   const valueBytes: u64 = load<u32>(record, SNAPSHOT_VALUE_BYTES);
   const size: u64 = load<u32>(record, SNAPSHOT_SIZE);
   if (size > left || size != ((<u64>(recordKey(record) - record) + keyBytes + valueBytes + 7) & ~7)) return false;
   if (<u32>load<u8>(record, SNAPSHOT_DATABASE) >= DATABASES_MAX || load<i64>(record, SNAPSHOT_EXPIRY) < 0) return false;
+  if (tagBytesOf(record) != 0 && !isValidEncoding(record + SNAPSHOT_TAGS, tagBytesOf(record))) return false;
   const flags: u32 = load<u8>(record, SNAPSHOT_FLAGS);
   if ((flags & SNAPSHOT_NOT_FIRST) != 0) return (flags & ~PIECE) == 0 && keyBytes == 0;
   if (recordType(record) == 0) return flags == 0 && valueBytes == 0;

@@ -6,7 +6,7 @@ import { copyBytes } from "../base/bytes";
 import { ahead, now } from "../command/context";
 import { Dict } from "../dict/header";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, shareBlob } from "../keyspace/blob";
-import { casOf, clientFlagsOf, hasExtension, marksOf } from "../keyspace/extension";
+import { hasExtension } from "../keyspace/extension";
 import {
   blobOfItem, flagsOf, inlineLength, RAW, SEPARATE, TYPE_STREAM, TYPE_STRING, typeOf, valueField,
 } from "../keyspace/item";
@@ -14,18 +14,21 @@ import { expiryOrNone, NO_EXPIRY } from "../keyspace/link";
 import { RDB_WRITER_SIZE } from "../layout/memory";
 import { RDB_HASH, RDB_STREAM_ACTIVITY } from "../layout/rdb";
 import {
-  SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
-  SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_PAYLOAD,
-  SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES,
+  SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_PAYLOAD, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TAGS, SNAPSHOT_TYPE,
+  SNAPSHOT_VALUE_BYTES,
 } from "../layout/snapshot";
+import { ENCODED_MAX } from "../layout/tags";
 import { TOTAL_BYTES, TRANSFER_ADDS, TRANSFER_PARTIAL } from "../layout/transfer";
 import { allocateWork, free } from "../memory/heap";
-import { addFlag, recordKey, recordValue } from "../snapshot/rdb/record";
+import { addFlag, describeExtension, recordKey, recordValue, tagBytesOf } from "../snapshot/rdb/record";
 import { isBeforeNode, nodesLeft, StreamWriter } from "../snapshot/rdb/stream/stream-writer";
 import { beginWriter, surveySome, writeSome, writeValueHead } from "../snapshot/rdb/value-writer";
 import { writeLength } from "../snapshot/rdb/write";
 import { ValueWriter, WRITER_STEP_BYTES } from "../snapshot/rdb/writer";
 import { state } from "../state";
+import { encodedBytes, shiftLease } from "../tags/encoded";
+import { marksWithTags } from "../tags/tag-set";
 import { cloneVersion, releaseVersion, versionSize } from "../value/any-version";
 import { bulkOfBlob } from "../wire/resp";
 
@@ -33,7 +36,7 @@ import { bulkOfBlob } from "../wire/resp";
 const BUFFER_BYTES: u32 = 64 * 1024;
 const BUFFER_WEIGHT: u32 = 1024;
 /** What a record that begins in a buffer may need beside its key. */
-const RECORD_SLACK: u32 = WRITER_STEP_BYTES + 128;
+const RECORD_SLACK: u32 = WRITER_STEP_BYTES + ENCODED_MAX + 128;
 /** A key weighs 1. An element weighs more, because a single shard stores all those of a key. */
 const ELEMENT_WEIGHT: u32 = 2;
 const SURVEY_WEIGHT: u32 = 256;
@@ -106,9 +109,8 @@ function describeItem(record: usize, item: usize): void {
   if ((flagsOf(item) & RAW) != 0) addFlag(record, SNAPSHOT_RAW);
   if (!hasExtension(item)) return;
   addFlag(record, SNAPSHOT_EXTENDED);
-  store<u64>(record, casOf(item), SNAPSHOT_CAS);
-  store<u32>(record, clientFlagsOf(item), SNAPSHOT_CLIENT_FLAGS);
-  store<u32>(record, marksOf(item), SNAPSHOT_MARKS);
+  describeExtension(record, item, marksWithTags(item));
+  if (tagBytesOf(record) != 0) shiftLease(record + SNAPSHOT_TAGS, -ahead);
 }
 
 /** Completes the record at `at`, whose value ends at `end`. */
@@ -154,7 +156,7 @@ function longWriter(): ValueWriter {
 
 function beginLongValue(logical: u32, key: usize, keyBytes: u32, item: usize): bool {
   const isString = typeOf(item) == TYPE_STRING;
-  const version = (HEAD + SNAPSHOT_HEADER + SNAPSHOT_EXTENSION + keyBytes + 7) & ~7;
+  const version = (HEAD + SNAPSHOT_HEADER + SNAPSHOT_EXTENSION + encodedBytes(item) + keyBytes + 7) & ~7;
   const block = allocateWork(version + (isString ? 0 : versionSize(valueField(item))));
   if (block == 0) return false;
   state().exportedValue = block;
@@ -203,7 +205,7 @@ function writeStringPart(): void {
   const value = longValue();
   const total = blobLength(value.blob);
   let to = beginRecord();
-  const room = <u32>(blobData(buffer) + BUFFER_BYTES + keyRoom + WRITER_STEP_BYTES - to);
+  const room = <u32>(blobData(buffer) + BUFFER_BYTES + keyRoom + WRITER_STEP_BYTES + tagBytesOf(at) - to);
   const bytes = min(total - value.written, room);
   if (bytes != total) {
     addFlag(at, value.written == 0 ? TRANSFER_PARTIAL : TRANSFER_PARTIAL | TRANSFER_ADDS);

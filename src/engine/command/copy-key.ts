@@ -17,6 +17,8 @@ import { NOTE_COPY_TO, NOTE_MISS, NOTE_NEW, NOTE_RENAME_FROM, NOTE_RENAME_TO } f
 import { onShardOf, thisShard } from "../cross-shard/remote";
 import { noteSharedSize } from "../memory/largest";
 import { noteBytes, noteKey, noteOverwrite, replacedType } from "../notify";
+import { attachCopy, copyTagSet } from "../tags/copy";
+import { releaseTagSet, TagSet } from "../tags/tag-set";
 import { locate, Located } from "../value/located";
 import { beginTransfer, itemHere, needsTransfer, releaseTransfer, stepTransfer, TransferJob } from "../value/transfer";
 import { failed } from "../wire/reply";
@@ -29,6 +31,7 @@ import { findKey } from "./key";
 class CopyJob extends TransferJob {
   /** Physical. */
   targetDatabase: u32;
+  hasTagSet: bool;
 }
 
 /** Gives the second key the value of the first, and replies. */
@@ -54,7 +57,7 @@ export function copyKey(targetDatabase: u32, replace: bool): void {
   } else if (needsTransfer(source)) {
     startCopy(source, targetDatabase);
   } else {
-    storeCopy(itemHere(source), targetDatabase);
+    storeCopy(itemHere(source), targetDatabase, source.hasTagSet ? source : null);
   }
 }
 
@@ -83,28 +86,40 @@ function startCopy(source: Located, targetDatabase: u32): void {
     return;
   }
   job.targetDatabase = targetDatabase;
+  job.hasTagSet = source.hasTagSet;
+  // The tags are copied in the last step, so the source stays held.
+  if (job.hasTagSet) job.pinsReads = false;
   tryAtOnce(job);
 }
 
 function stepCopy(job: CopyJob): bool {
   const item = stepTransfer(job);
-  if (item != 0) storeCopy(item, job.targetDatabase);
-  return item != 0 || failed;
+  if (item == 0) return failed;
+  const tagged: Located | null = job.hasTagSet ? locate(firstArg, false) : null;
+  // A tag may have been invalidated meanwhile.
+  if (tagged != null && !tagged.hasTagSet) replyMissing();
+  else storeCopy(item, job.targetDatabase, tagged);
+  return true;
 }
 
-function storeCopy(item: usize, targetDatabase: u32): void {
+/** `tagged` is the source, if that has a tag set. */
+function storeCopy(item: usize, targetDatabase: u32, tagged: Located | null): void {
   const target = nextArg(firstArg);
   const nameHash = targetHash();
-  const fresh = copyItem(item, targetDatabase, argData(target), argLength(target));
+  const tags: TagSet | null = tagged == null ? null : copyTagSet(tagged.shard, tagged.item, targetDatabase);
+  const hasFailed = tagged != null && tags == null;
+  const fresh = hasFailed ? 0 : copyItem(item, targetDatabase, argData(target), argLength(target), tags != null);
   const old = findTarget(targetDatabase, nameHash);
   const oldType = replacedType(old);
   const type = typeOf(item);
   if (fresh == 0 || !linkItem(rootOf(targetDatabase), old, fresh, nameHash, expiryOrNone(item))) {
     // `linkItem` freed the copy, but not its reference to the blob.
     if (fresh != 0 && (flagsOf(item) & SEPARATE) != 0) dropBlob(blobOfItem(item));
+    releaseTagSet(tags);
     outOfMemory();
     return;
   }
+  if (tags != null) attachCopy(fresh, tags);
   if (command == COPY && (flagsOf(fresh) & SEPARATE) != 0) noteSharedSize(blobLength(blobOfItem(fresh)));
   // In Redis these commands delete the target first.
   if (old != 0) noteBytes(NOTE_NEW, targetDatabase, argData(target), argLength(target));

@@ -20,6 +20,9 @@ import { bitop } from "../type/bits/combine";
 import { bitcount } from "../type/bits/count";
 import { bitfield } from "../type/bits/field";
 import { bitpos } from "../type/bits/position";
+import { cacheInvalidate } from "../type/cache/invalidate";
+import { cacheGet, cacheLease, cacheRelease, cacheTags } from "../type/cache/read";
+import { cacheSet } from "../type/cache/set";
 import { dispatchGeo } from "../type/geo/dispatch";
 import { dispatchHash } from "../type/hash/dispatch";
 import { pfadd } from "../type/hyperloglog/add";
@@ -102,6 +105,14 @@ export function dispatch(): void {
     case C.DUMP: dump(); break;
     case C.RESTORE: restore(); break;
     case C.LCS: lcs(); break;
+
+    case C.CACHE_GET: cacheGet(); break;
+    case C.CACHE_SET: cacheSet(); break;
+    case C.CACHE_LEASE: cacheLease(); break;
+    case C.CACHE_RELEASE: cacheRelease(); break;
+    case C.CACHE_TAGS: cacheTags(); break;
+    case C.CACHE_INVALIDATE:
+    case C.CACHE_STALE: cacheInvalidate(); break;
 
     case C.SETBIT: setbit(); break;
     case C.GETBIT: getbit(); break;

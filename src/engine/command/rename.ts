@@ -4,6 +4,7 @@ import { isJournaling } from "../unit/records";
 import { equalBytes } from "../base/bytes";
 import { DB, REPLACE, wordOf } from "../base/words";
 import { confinesToBins } from "../bins/table";
+import { thisShard } from "../cross-shard/remote";
 import { hasFieldTimer } from "../expiry/field-timer";
 import { RENAME } from "../generated/commands";
 import {
@@ -11,11 +12,14 @@ import {
 } from "../generated/texts";
 import { insert, remove } from "../index/table";
 import { physicalOf, rootOf } from "../keyspace/databases";
+import { hasTagSet } from "../keyspace/extension";
 import { flagsOf, setDatabase, VOLATILE } from "../keyspace/item";
 import { find, lastSlot, noteChange } from "../keyspace/keys";
 import { NOTE_MOVE_FROM, NOTE_MOVE_TO, NOTE_NEW } from "../layout/note";
 import { noteBytes } from "../notify";
 import { preserve } from "../snapshot/copy-on-write";
+import { attachCopy, copyTagSet } from "../tags/copy";
+import { releaseTagSet } from "../tags/tag-set";
 import { signalKey } from "../wait/signal";
 import { boolean, ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
@@ -94,7 +98,9 @@ export function move(): void {
     boolean(false);
     return;
   }
-  if (insert(targetRoot, item, hash) == 0) {
+  const tags = hasTagSet(item) ? copyTagSet(thisShard(), item, target) : null;
+  if ((hasTagSet(item) && tags == null) || insert(targetRoot, item, hash) == 0) {
+    releaseTagSet(tags);
     outOfMemory();
     return;
   }
@@ -103,6 +109,7 @@ export function move(): void {
   preserve(item);
   if (isJournaling()) journalNewKey(item, target, hash);
   setDatabase(item, target);
+  if (tags != null) attachCopy(item, tags);
   if ((flagsOf(item) & VOLATILE) != 0) {
     root.volatileKeys--;
     targetRoot.volatileKeys++;

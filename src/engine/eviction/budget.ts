@@ -6,7 +6,7 @@ import { expireFields } from "../expiry/fields";
 import { keyWheel } from "../expiry/wheel";
 import { unfilledSegments } from "../index/table";
 import { physicalOf, rootOf } from "../keyspace/databases";
-import { freeGarbage } from "../keyspace/flush";
+import { freeDeadKeys } from "../keyspace/flush";
 import { removeByAddress } from "../keyspace/keys";
 import { BUDGET_GIVE, BUDGET_MET, BUDGET_STUCK, LIMIT_SHARED } from "../layout/budget";
 import { PAGE } from "../layout/memory";
@@ -128,7 +128,7 @@ export function givePages(): bool {
   // Empty slabs are not reported as loose, and an idle shard would keep them for ever.
   releaseIdle();
   if (settleBudget() != BUDGET_GIVE) return false;
-  if (freeGarbage() || compactOne() || expireFields()) return true;
+  if (freeDeadKeys() || compactOne() || expireFields()) return true;
   s.hasFixedNodes = true;
   // It may have been asked only for its loose pages.
   return settleBudget() == BUDGET_GIVE && evictSome();

@@ -2,7 +2,7 @@
 import { firstOf } from "../base/pair";
 import { expireFields } from "../expiry/fields";
 import { fieldWheel, keyWheel, nextDue } from "../expiry/wheel";
-import { freeGarbage } from "../keyspace/flush";
+import { freeDeadKeys } from "../keyspace/flush";
 import { removeByAddress } from "../keyspace/keys";
 import { PAGE } from "../layout/memory";
 import { NOTE_EVICTED, NOTE_EXPIRED } from "../layout/note";
@@ -39,7 +39,7 @@ export function makeSpace(size: u32): bool {
 function reclaim(size: u32): bool {
   if (!canEverAllocate(size)) return false;
   if (freeNodesFor(size)) return true;
-  while (freeGarbage()) if (canAllocate(size) || freeNodesFor(size)) return true;
+  while (freeDeadKeys()) if (canAllocate(size) || freeNodesFor(size)) return true;
   return state().unitPages == 0 ? evictFor(size) : evictInUnit(size);
 }
 

@@ -16,7 +16,7 @@ import { keyLength, keyOf } from "../keyspace/item";
 import { PAGE, SCRATCH } from "../layout/memory";
 import { evenPages } from "../memory/grant";
 import { allocateRun, free } from "../memory/heap";
-import { state } from "../state";
+import { state, TAG_INDEX } from "../state";
 import { matches, slotAt, stashed, usedSlots } from "./bucket";
 import { hashOf } from "./hash";
 import {
@@ -164,7 +164,7 @@ export function remove(root: Root, slot: usize, hash: u64): void {
 
 /** Returns false if out of memory. */
 function prepareSlotCounts(root: Root): bool {
-  if (state().countsSlots == 0) return true;
+  if (state().countsSlots == 0 || changetype<usize>(root) == TAG_INDEX) return true;
   if (root.slotCounts == 0) root.slotCounts = <u32>newSlotCounts();
   return root.slotCounts != 0;
 }

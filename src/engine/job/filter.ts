@@ -9,7 +9,7 @@
  */
 import { Span, spanData, spanLength } from "../base/span";
 import { argData, argLength } from "../command/context";
-import { FLUSHALL, FLUSHDB, HOLD, SWAPDB } from "../generated/commands";
+import { CACHE_INVALIDATE, FLUSHALL, FLUSHDB, HOLD, SWAPDB } from "../generated/commands";
 import { hashOf } from "../index/hash";
 import { FRAME_ARGC, FRAME_COMMAND } from "../layout/batch";
 import {
@@ -110,10 +110,10 @@ export function holdEveryKey(): void {
   state().heldKeys++;
 }
 
-/** Whether the frame changes whole databases. */
+/** Whether the frame changes keys of whole databases, without naming them. */
 export function isFlush(frame: usize): bool {
   const id: u32 = load<u16>(frame, FRAME_COMMAND);
-  return id == FLUSHALL || id == FLUSHDB || id == SWAPDB;
+  return id == FLUSHALL || id == FLUSHDB || id == SWAPDB || id == CACHE_INVALIDATE;
 }
 
 export function holdFlushes(): void {

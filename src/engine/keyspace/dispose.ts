@@ -5,7 +5,9 @@ import { Root } from "../index/table";
 import { free } from "../memory/heap";
 import { countUnowned } from "../snapshot/allowance";
 import { preserve } from "../snapshot/copy-on-write";
+import { detachTagSet } from "../tags/tag-set";
 import { dropValue, outsideBytes } from "../value/value";
+import { hasTagSet } from "./extension";
 import { flagsOf, TYPE_STRING, typeOf, VOLATILE } from "./item";
 
 export function disposeItem(root: Root, item: usize): void {
@@ -16,6 +18,7 @@ export function disposeItem(root: Root, item: usize): void {
   }
   dequeueIfQueued(item);
   if (typeOf(item) != TYPE_STRING) countUnowned(outsideBytes(item));
+  if (hasTagSet(item)) detachTagSet(item);
   dropValue(item);
   free(item);
 }

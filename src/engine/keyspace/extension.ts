@@ -1,10 +1,11 @@
 /**
- * An item's extension: memcached's CAS id, client flags and state bits. Items written over RESP have none until a
- * client asks for their CAS id.
+ * A string's extension: memcached's CAS id, client flags and marks, and the address of its tag set (tags/tag-set.ts).
+ * Items written with SET have none until a client asks for their CAS id.
  */
 import { frameVersion } from "../command/context";
 import { hashOf, unkeyedHashOf } from "../index/hash";
 import { state } from "../state";
+import { marksWithTags } from "../tags/tag-set";
 import { blobData, blobLength } from "./blob";
 import {
   blobOfItem, flagsOf, HAS_EXPIRY_FIELDS, HAS_EXTENSION, HEADER, inlineLength, SEPARATE, TYPE_STRING, typeOf,
@@ -19,6 +20,8 @@ export const STALE: u32 = 2;
 export const TOKEN_SENT: u32 = 4;
 /** Its key was given in base64. */
 export const BINARY_KEY: u32 = 8;
+/** The other bits of their word are the address of the tag set. */
+export const MARKS: u32 = 15;
 
 @inline
 export function hasExtension(item: usize): bool {
@@ -30,7 +33,22 @@ export function extensionOf(item: usize): usize {
   return item + HEADER + ((flagsOf(item) & HAS_EXPIRY_FIELDS) >> 2);
 }
 
-/** Set only in CAS ids that are derived from the value. */
+/** 0 if the item has none. */
+@inline
+export function tagSetOf(item: usize): usize {
+  return hasExtension(item) ? load<u32>(extensionOf(item), 12) & ~MARKS : 0;
+}
+
+@inline
+export function hasTagSet(item: usize): bool {
+  return tagSetOf(item) != 0;
+}
+
+export function setTagSet(item: usize, set: usize): void {
+  store<u32>(extensionOf(item), marksOf(item) | <u32>set, 12);
+}
+
+/** Set only in CAS ids that are not stored: those derived from the value, and those that a tag has revoked. */
 const OF_VALUE: u64 = 0x8000000000000000;
 
 /**
@@ -39,8 +57,18 @@ const OF_VALUE: u64 = 0x8000000000000000;
  */
 @inline
 export function casOf(item: usize): u64 {
-  if (hasExtension(item)) return load<u64>(extensionOf(item));
+  if (hasExtension(item)) return storedCasOf(item) | (hasTagSet(item) && isRevoked(item) ? OF_VALUE : 0);
   return state().replicated != 0 && typeOf(item) == TYPE_STRING ? casOfValue(item) : 0;
+}
+
+@inline
+export function storedCasOf(item: usize): u64 {
+  return load<u64>(extensionOf(item));
+}
+
+/** Marking a tag stale visits no item, but a value that was loaded before must not pass a compare-and-set. */
+function isRevoked(item: usize): bool {
+  return (marksWithTags(item) & (STALE | TOKEN_SENT)) == STALE;
 }
 
 /** The same on all replicas, because they share the hash key. Groups do not, and the id must survive a move. */
@@ -58,12 +86,12 @@ export function clientFlagsOf(item: usize): u32 {
 
 @inline
 export function marksOf(item: usize): u32 {
-  return hasExtension(item) ? load<u32>(extensionOf(item), 12) : 0;
+  return hasExtension(item) ? load<u32>(extensionOf(item), 12) & MARKS : 0;
 }
 
 @inline
 export function setMarks(item: usize, marks: u32): void {
-  store<u32>(extensionOf(item), marks, 12);
+  store<u32>(extensionOf(item), marks | <u32>tagSetOf(item), 12);
 }
 
 @inline
@@ -71,12 +99,13 @@ export function setCas(item: usize, cas: u64): void {
   store<u64>(extensionOf(item), cas);
 }
 
+/** For an item without a tag set. */
 @inline
 export function setExtension(item: usize, cas: u64, clientFlags: u32, marks: u32): void {
   const at = extensionOf(item);
   store<u64>(at, cas);
   store<u32>(at, clientFlags, 8);
-  store<u32>(at, marks, 12);
+  store<u32>(at, marks & MARKS, 12);
 }
 
 @inline

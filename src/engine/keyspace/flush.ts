@@ -6,6 +6,7 @@ import { dropTable, entryOfPrefix, localDepth, nextPrefix, Root, segmentOf } fro
 import { STAT_LAZY_FREED } from "../layout/stats";
 import { DATABASE_COUNT, DATABASE_MAP, state } from "../state";
 import { countMany } from "../stats";
+import { sweepTags } from "../tags/sweep";
 import { physicalOf, rootOf, USE_FREE, USE_GARBAGE, USE_LIVE } from "./databases";
 import { disposeItem } from "./dispose";
 
@@ -41,8 +42,13 @@ function freeDatabase(): u32 {
   return DATABASE_COUNT;
 }
 
-/** One step of freeing emptied databases: at most one segment of the index. False when there is nothing to free. */
-export function freeGarbage(): bool {
+/** One step of freeing the keys of flushed databases and invalidated tags. False when there is nothing to free. */
+export function freeDeadKeys(): bool {
+  return freeGarbage() || sweepTags();
+}
+
+/** Frees at most one segment of a flushed database's index. */
+function freeGarbage(): bool {
   const s = state();
   if (s.garbageDatabases == 0) return false;
   let root = rootOf(s.sweptDatabase);

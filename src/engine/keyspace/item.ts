@@ -2,7 +2,7 @@
  * An item: one key and its value, in a block of the ITEMS heap.
  *
  *   word 0   bits 0-2    type; 0 = the block is free
- *            bit  3      HAS_EXTENSION: fields of other protocols (keyspace/extension.ts)
+ *            bit  3      HAS_EXTENSION: memcached's fields, and tags (keyspace/extension.ts)
  *            bit  4      RAW: edited in place, so it never counts as a short or an integer string
  *                        for a hash, FIELD_TIMER: it has expiring fields (expiry/field-timer.ts)
  *            bit  5      ERA: of its queue entry; entries of another era are stale (eviction/queues.ts)
@@ -20,7 +20,7 @@
  *            bits 15-31  time of the last access, seconds modulo 2^17
  *   [ i64 expiry in ms | u32 previous | u32 next in its wheel slot ]       if HAS_EXPIRY_FIELDS
  *     bit 0 of `previous`: ANNOUNCED, its expiry has been reported already (expiry/announce.ts)
- *   [ u64 CAS id | u32 client's flags | u32 marks ]                        if HAS_EXTENSION
+ *   [ u64 CAS id | u32 client's flags | u32 marks and tag set ]            if HAS_EXTENSION
  *   [ u32 length of the key ]                                              if 255
  *   key bytes
  *   value bytes, or u32 address of the value's block                       if SEPARATE

@@ -6,7 +6,7 @@ import { keyWheel, schedule, unschedule } from "../expiry/wheel";
 import { noteExpiredFields } from "../field-notes";
 import { hashOf } from "../index/hash";
 import { findSlot, remove, Root, slotOf } from "../index/table";
-import { NOTE_DEL, NOTE_HEXPIRED, NOTE_MISS } from "../layout/note";
+import { NOTE_DEL, NOTE_EXPIRED, NOTE_HEXPIRED, NOTE_MISS } from "../layout/note";
 import { STAT_DIRTY, STAT_EXPIRED, STAT_EXPIRED_FIELDS, STAT_HITS, STAT_MISSES } from "../layout/stats";
 import { noteArgument, noteBytes, noteItem, noteKey, wanted } from "../notify";
 import { preserve } from "../snapshot/copy-on-write";
@@ -16,6 +16,7 @@ import { dictOf, hasExpired } from "../value/value";
 import { hasWaitedKeys, signalRemoval } from "../wait/signal";
 import { databaseRoot, noteRemoved } from "./databases";
 import { disposeItem } from "./dispose";
+import { hasTagSet } from "./extension";
 import {
   accessClock, COUNT_MASK, COUNT_ONE, expiryOf, flagsOf, keyLength, keyOf, setAccessClock, setExpiryField, setFlags,
   VOLATILE,
@@ -56,8 +57,10 @@ export function find(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize
 
 /** Counts and notes an item for which `hasExpired` holds. */
 export function noteExpired(item: usize, time: i64): void {
-  if ((flagsOf(item) & VOLATILE) != 0 && expiryOf(item) <= time) {
-    announceRemoval(item);
+  const isVolatile = (flagsOf(item) & VOLATILE) != 0;
+  if (hasTagSet(item) || (isVolatile && expiryOf(item) <= time)) {
+    if (isVolatile) announceRemoval(item);
+    else noteItem(NOTE_EXPIRED, item);
     count(STAT_EXPIRED);
   } else {
     noteItem(NOTE_HEXPIRED, item);

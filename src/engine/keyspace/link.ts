@@ -12,9 +12,10 @@ import { state } from "../state";
 import { dropValue, shareValue } from "../value/value";
 import { hasWaitedKeys, signalStore } from "../wait/signal";
 import { disposeItem } from "./dispose";
+import { setExtension } from "./extension";
 import {
-  databaseOf, expiryOf, flagsOf, formatItem, HAS_EXPIRY_FIELDS, inlineLength, keyLength, keyOf, overhead, RAW, SEPARATE,
-  TYPE_MASK, TYPE_STRING, typeOf, VOLATILE,
+  databaseOf, expiryOf, EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, inlineLength,
+  keyLength, keyOf, overhead, RAW, SEPARATE, TYPE_MASK, TYPE_STRING, typeOf, VOLATILE,
 } from "./item";
 import { initExpiry, lastSlot, setLastSlot } from "./keys";
 
@@ -55,19 +56,19 @@ export function expiryOrNone(item: usize): i64 {
   return (flagsOf(item) & VOLATILE) != 0 ? expiryOf(item) : NO_EXPIRY;
 }
 
-/** Size of the block that a copy of the item under a key of that length needs. */
-function copySize(item: usize, keyBytes: u32): u32 {
-  const expires = (flagsOf(item) & VOLATILE) != 0;
-  return overhead(keyBytes, expires) + ((flagsOf(item) & SEPARATE) != 0 ? 4 : inlineLength(item));
-}
-
-/** Copies an item under another key, without indexing it. The value is shared. Returns 0 if out of memory. */
-export function copyItem(item: usize, database: u32, key: usize, keyBytes: u32): usize {
-  const fresh = allocateItemWithReserve(copySize(item, keyBytes));
-  if (fresh == 0) return 0;
+/**
+ * Copies an item under another key, without indexing it. The value is shared. With `isExtended` the copy gets an empty
+ * extension. Returns 0 if out of memory.
+ */
+export function copyItem(item: usize, database: u32, key: usize, keyBytes: u32, isExtended: bool): usize {
   const flags = flagsOf(item);
-  const kept = flags & (TYPE_MASK | RAW | SEPARATE);
-  formatItem(fresh, kept | ((flags & VOLATILE) != 0 ? HAS_EXPIRY_FIELDS : 0), database, key, keyBytes, clock);
+  const expires = (flags & VOLATILE) != 0;
+  const valueBytes = (flags & SEPARATE) != 0 ? 4 : inlineLength(item);
+  const fresh = allocateItemWithReserve(overhead(keyBytes, expires) + (isExtended ? EXTENSION_FIELDS : 0) + valueBytes);
+  if (fresh == 0) return 0;
+  const kept = (flags & (TYPE_MASK | RAW | SEPARATE)) | (isExtended ? HAS_EXTENSION : 0);
+  formatItem(fresh, kept | (expires ? HAS_EXPIRY_FIELDS : 0), database, key, keyBytes, clock);
+  if (isExtended) setExtension(fresh, 0, 0, 0);
   shareValue(fresh, item);
   return fresh;
 }

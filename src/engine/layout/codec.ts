@@ -13,6 +13,8 @@ export const CODEC_VALUE: u32 = 0x44000000;
 export const CODEC_KEY: u32 = 0x64000000;
 /** Output: a chunk of a file, or snapshot records. */
 export const CODEC_OUTPUT: u32 = 0x84000000;
+/** The encoded tags of the file's next key. */
+export const CODEC_TAGS: u32 = 0xbfff0000;
 /** RESP requests generated from records. */
 export const CODEC_REQUESTS: u32 = 0xc0000000;
 

@@ -64,6 +64,9 @@ export const ENDED_FRAME: u32 = SCRATCH + 56 * KIB;
 export const ENDED_FRAME_SIZE: u32 = 8 * KIB;
 export const SCRATCH_LIST: u32 = SCRATCH + 20 * KIB;
 export const SCRATCH_LIST_SIZE: u32 = 36 * KIB;
+/** Within SCRATCH_LIST, beyond any inline value: a key's encoded tags (tags.ts), and the name of one tag. */
+export const SCRATCH_TAGS: u32 = SCRATCH_LIST + 19 * KIB;
+export const SCRATCH_TAG: u32 = SCRATCH_LIST + 35 * KIB;
 /** For dicts (dict/): the open key's draft, the entry being put, a trie being built, and a missing key's dict. */
 export const SCRATCH_DRAFT: u32 = SCRATCH + 64 * KIB;
 export const SCRATCH_ENTRY: u32 = SCRATCH + 80 * KIB;

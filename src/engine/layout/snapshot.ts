@@ -5,6 +5,7 @@
  *   u32 size of the record, a multiple of 8 | u8 type (keyspace/item.ts) | u8 logical database | u8 flags | u8 0
  *   u32 length of the key | u32 length of the value | i64 expiry in ms since 1970, 0: none
  *   [ u64 CAS id | u32 client's flags | u32 marks ]    if SNAPSHOT_EXTENDED (keyspace/extension.ts)
+ *   [ encoded tags (tags.ts) ]                         their length is the upper half of the marks
  *   key | value, or u32 address of its blob if SNAPSHOT_BLOB
  *
  * Little endian. Records are contiguous and 8-byte aligned; the padding after a value is undefined.
@@ -43,6 +44,8 @@ export const SNAPSHOT_HEADER: u32 = 24;
 export const SNAPSHOT_CAS: u32 = 24;
 export const SNAPSHOT_CLIENT_FLAGS: u32 = 32;
 export const SNAPSHOT_MARKS: u32 = 36;
+export const SNAPSHOT_TAG_BYTES: u32 = 38;
+export const SNAPSHOT_TAGS: u32 = 40;
 export const SNAPSHOT_EXTENSION: u32 = 16;
 
 export const SNAPSHOT_EXTENDED: u32 = 1;

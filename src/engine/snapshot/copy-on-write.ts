@@ -15,7 +15,7 @@ import { binOfItem, isHiddenState } from "../bins/table";
 import { clock } from "../command/context";
 import { blobLength } from "../keyspace/blob";
 import { physicalOf } from "../keyspace/databases";
-import { casOf, clientFlagsOf, FETCHED, marksOf } from "../keyspace/extension";
+import { FETCHED, hasTagSet } from "../keyspace/extension";
 import {
   blobOfItem, databaseOf, expiryOf, flagsOf, flipMark, HAS_EXTENSION, inlineLength, keyLength, keyOf, MARK,
   markModified, markOf, RAW, SEPARATE, TYPE_MASK, TYPE_STRING, valueField, VOLATILE,
@@ -24,14 +24,16 @@ import { BINS } from "../layout/bins";
 import { PAGE } from "../layout/memory";
 import { DATABASES_MAX } from "../layout/placement";
 import {
-  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED,
-  SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_NODES, SNAPSHOT_RAW,
-  SNAPSHOT_SIZE, SNAPSHOT_TOO_LARGE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES, SNAPSHOT_VERSION,
+  SNAPSHOT_BLOB, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS,
+  SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_NODES, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TOO_LARGE, SNAPSHOT_TYPE,
+  SNAPSHOT_VALUE_BYTES, SNAPSHOT_VERSION,
 } from "../layout/snapshot";
 import { BIN_STATES, DATABASE_COUNT, SNAPSHOT_BINS, SNAPSHOT_MAP, state } from "../state";
+import { encodedBytes } from "../tags/encoded";
+import { isGone, marksWithTags, tagsOf } from "../tags/tag-set";
 import { cloneVersion, versionNodeBytes, versionSize } from "../value/any-version";
 import { canKeep, claimRecord, closeChunk, referTo, referToNodes, releaseChunk } from "./chunks";
-import { addFlag } from "./rdb/record";
+import { addFlag, describeExtension } from "./rdb/record";
 
 /** Values of `state().snapshotPhase`: no work; writing records; only flipping marks, after an abort. */
 export const IDLE: u32 = 0;
@@ -51,6 +53,7 @@ export function cut(snapshotNumber: u32, chunkLimit: u32, freeBytes: u32, now: i
   s.snapshotHides = isForUsers && s.isPartitioned;
   s.snapshotNumber = snapshotNumber;
   s.snapshotMs = now;
+  s.tagClockAtCut = s.tagClock;
   s.snapshotEnd = 0;
   s.snapshotUnfound = 0;
   s.snapshotMark ^= MARK;
@@ -108,9 +111,10 @@ export function saveItem(item: usize, changes: bool): void {
   const logical: u32 = load<u8>(SNAPSHOT_MAP + databaseOf(item));
   if (logical == UNMAPPED) return;
   if (s.snapshotHides && isHiddenState(load<u8>(SNAPSHOT_BINS + binOfItem(logical, item)))) return;
-  // Omit expired keys: whether they have been freed yet is not deterministic.
+  // Omit expired and invalidated keys: whether they have been freed yet is not deterministic.
   const flags = flagsOf(item);
   if ((flags & VOLATILE) != 0 && expiryOf(item) <= s.snapshotMs) return;
+  if (hasTagSet(item) && isGone(tagsOf(item), true)) return;
   if (!writeRecord(item, flags, logical, changes)) abortSnapshot();
 }
 
@@ -130,7 +134,8 @@ function writeRecord(item: usize, flags: u32, logical: u32, changes: bool): bool
   if (isSeparate && changes && !canKeep(blob)) return false;
   const isString = (flags & TYPE_MASK) == TYPE_STRING;
   const stored: u32 = isSeparate ? 4 : isString ? inlineLength(item) : SNAPSHOT_VERSION + versionSize(valueField(item));
-  const size = (SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION : 0) + keyBytes + stored + 7) & ~7;
+  const head = SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION + encodedBytes(item) : 0);
+  const size = (head + keyBytes + stored + 7) & ~7;
   const record = claimRecord(size, !changes);
   if (record == 0) return false;
   store<u32>(record, size, SNAPSHOT_SIZE);
@@ -141,16 +146,10 @@ function writeRecord(item: usize, flags: u32, logical: u32, changes: bool): bool
   store<u32>(record, keyBytes, SNAPSHOT_KEY_BYTES);
   store<u32>(record, isSeparate ? blobLength(blob) : stored, SNAPSHOT_VALUE_BYTES);
   store<i64>(record, (flags & VOLATILE) != 0 ? expiryOf(item) : 0, SNAPSHOT_EXPIRY);
-  let at = record + SNAPSHOT_HEADER;
-  if (isExtended) {
-    store<u64>(record, casOf(item), SNAPSHOT_CAS);
-    store<u32>(record, clientFlagsOf(item), SNAPSHOT_CLIENT_FLAGS);
-    // FETCHED differs between replicas.
-    store<u32>(record, marksOf(item) & ~FETCHED, SNAPSHOT_MARKS);
-    at += SNAPSHOT_EXTENSION;
-  }
-  copyBytes(at, keyOf(item), keyBytes);
-  at += keyBytes;
+  // FETCHED differs between replicas.
+  if (isExtended) describeExtension(record, item, marksWithTags(item, true) & ~FETCHED);
+  copyBytes(record + head, keyOf(item), keyBytes);
+  const at = record + head + keyBytes;
   if (isSeparate) {
     store<u32>(at, <u32>blob);
     referTo(blob, changes);

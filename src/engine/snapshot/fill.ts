@@ -6,12 +6,13 @@ import { copyBytes } from "../base/bytes";
 import { span } from "../base/span";
 import { lastInteger, readInteger } from "../command/arguments";
 import {
-  adoptBlob, argc, argData, argLength, argSpan, clock, database, firstArg, isExternal, nextArg, root, selectDatabase,
-  suppressNotes,
+  adoptBlob, argc, argData, argLength, argSpan, clock, command, database, firstArg, isExternal, nextArg, root,
+  selectDatabase, suppressNotes, toEngineTime,
 } from "../command/context";
 import { error, outOfMemory } from "../command/errors";
 import { ADDED, EXISTED, NOT_ALLOCATED } from "../dict/header";
 import { LOOKUPS_MAX } from "../dict/prefetch";
+import { IMPORT } from "../generated/commands";
 import { DUPLICATE_ELEMENT, INCONSISTENT_STREAM } from "../generated/texts";
 import { hashOf } from "../index/hash";
 import { reserve } from "../index/table";
@@ -22,15 +23,17 @@ import {
   EXTENSION_FIELDS, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX, overhead, RAW, SEPARATE,
   setInlineLength, TYPE_MASK, TYPE_STREAM, TYPE_STRING, valueField,
 } from "../keyspace/item";
-import { findEvenIfExpired } from "../keyspace/keys";
+import { findEvenIfExpired, lastSlot } from "../keyspace/keys";
 import { linkItem } from "../keyspace/link";
 import {
   SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_FLAGS,
-  SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TYPE,
-  SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TAGS,
+  SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
 } from "../layout/snapshot";
 import { allocateItem, allocateRun } from "../memory/heap";
 import { state } from "../state";
+import { newTagSet } from "../tags/encoded";
+import { attachTagSet, releaseTagSet } from "../tags/tag-set";
 import { versionSize } from "../value/any-version";
 import { countLoad } from "../watch/touch";
 import { integer, ok } from "../wire/resp";
@@ -39,6 +42,7 @@ import { endOverdraft, makeLoadSpace } from "./overdraft";
 import { prefetchElements } from "./prefetch";
 import {
   elementAfter, elementExpiry, elementName, elementValue, hasFlag, partEnd, recordKey, recordType, recordValue,
+  tagBytesOf,
 } from "./rdb/record";
 
 /** Keys that the current command has replaced. */
@@ -128,6 +132,19 @@ export function reserveCommand(): void {
  * reference is consumed), else at `value`. Returns false if out of memory.
  */
 export function loadRecord(record: usize, key: usize, expiry: i64, value: usize, blob: usize): bool {
+  selectDatabase(load<u8>(record, SNAPSHOT_DATABASE));
+  if (tagBytesOf(record) == 0) return loadItem(record, key, expiry, value, blob);
+  const set = newTagSet(database, record + SNAPSHOT_TAGS, record + SNAPSHOT_TAGS + tagBytesOf(record));
+  if (set == null) return failLoad(blob);
+  // Times from another group are those of the wall clock.
+  if (command == IMPORT && set.leaseEnd != 0) set.leaseEnd = toEngineTime(set.leaseEnd);
+  const isLoaded = loadItem(record, key, expiry, value, blob);
+  if (isLoaded) attachTagSet(load<u32>(lastSlot()), set);
+  else releaseTagSet(set);
+  return isLoaded;
+}
+
+function loadItem(record: usize, key: usize, expiry: i64, value: usize, blob: usize): bool {
   const flags: u32 = load<u8>(record, SNAPSHOT_FLAGS);
   const isExtended = (flags & SNAPSHOT_EXTENDED) != 0;
   const keyBytes = load<u32>(record, SNAPSHOT_KEY_BYTES);
@@ -138,7 +155,6 @@ export function loadRecord(record: usize, key: usize, expiry: i64, value: usize,
     blob = newBlob(value, length);
     if (blob == 0) return false;
   }
-  selectDatabase(load<u8>(record, SNAPSHOT_DATABASE));
   const size = base + (isInline ? length : 4);
   const item = makeLoadSpace(size) ? allocateItem(size) : 0;
   if (item == 0) return failLoad(blob);

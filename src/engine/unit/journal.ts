@@ -7,6 +7,7 @@ import { hashOf } from "../index/hash";
 import { Root } from "../index/table";
 import { blobData, blobLength, blobReferences, isShared, JOURNAL_REFERENCE, setBlobReferences } from "../keyspace/blob";
 import { physicalOf, rootOf, USE_JOURNALED, USE_LIVE } from "../keyspace/databases";
+import { hasTagSet } from "../keyspace/extension";
 import {
   blobOfItem, databaseOf, flagsOf, formatItem, itemBytes, keyLength, keyOf, overhead, SEPARATE, TYPE_STRING, typeOf,
   valueField,
@@ -14,6 +15,7 @@ import {
 import { DATABASES_MAX } from "../layout/placement";
 import { sizeOf } from "../memory/heap";
 import { DATABASE_COUNT, DATABASE_MAP } from "../state";
+import { tagsOf } from "../tags/tag-set";
 import { cloneVersion } from "../value/any-version";
 import {
   addRecord, countKept, isJournaling, journal, journalBytes, NEW_DATABASES, RangeRecord, RECORD_BLOB, RECORD_KEY,
@@ -50,6 +52,7 @@ export function journalItem(item: usize): void {
   const saved = addKeyRecord(link, keyHash, bytes);
   if (typeOf(item) == TYPE_STRING) {
     moveBytes(saved, item, itemBytes(item));
+    if (hasTagSet(item)) tagsOf(item).references++;
   } else {
     moveBytes(saved, item, <u32>(valueField(item) - item));
     cloneVersion(valueField(saved), valueField(item));

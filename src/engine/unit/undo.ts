@@ -6,6 +6,7 @@ import { findSlot, insert, remove } from "../index/table";
 import { blobReferences, dropBlob, JOURNAL_REFERENCE, setBlobLength, setBlobReferences } from "../keyspace/blob";
 import { databaseRoot, rootOf, USE_JOURNALED, USE_LIVE } from "../keyspace/databases";
 import { disposeItem } from "../keyspace/dispose";
+import { hasTagSet } from "../keyspace/extension";
 import { discardDatabase } from "../keyspace/flush";
 import {
   expiryOf, flagsOf, isAnnounced, keyLength, keyOf, QUEUED, setAnnounced, setFlags, TYPE_STRING, typeOf, valueField,
@@ -16,6 +17,7 @@ import { ALL_PAGES } from "../memory/grant";
 import { allocateItem, free } from "../memory/heap";
 import { countUnowned } from "../snapshot/allowance";
 import { DATABASE_COUNT, state } from "../state";
+import { releaseTagSet, shareTagSet, tagsOf } from "../tags/tag-set";
 import { releaseVersion } from "../value/any-version";
 import { freeNodes } from "../value/nodes";
 import { outsideBytes, shareValue } from "../value/value";
@@ -80,6 +82,7 @@ function releaseRecord(record: UndoRecord): void {
   if (record.kind == RECORD_KEY) {
     const saved = savedItem(changetype<KeyRecord>(record));
     if (typeOf(saved) > TYPE_STRING) releaseCollection(saved);
+    else if (hasTagSet(saved)) releaseTagSet(tagsOf(saved));
   } else if (record.kind == RECORD_BLOB) {
     const blob = changetype<RangeRecord>(record).address;
     setBlobReferences(blob, blobReferences(blob) - JOURNAL_REFERENCE + 1);
@@ -125,6 +128,7 @@ function itemFrom(saved: usize, blockBytes: u32): usize {
   moveBytes(item, saved, <u32>(valueField(saved) - saved));
   setFlags(item, flagsOf(saved) & ~(VOLATILE | QUEUED));
   shareValue(item, saved);
+  if (hasTagSet(item)) shareTagSet(item);
   if (typeOf(item) != TYPE_STRING) countUnowned(-<i64>outsideBytes(item));
   return item;
 }

@@ -10,7 +10,7 @@ import { makeSpace } from "../eviction/reclaim";
 import { hashOf } from "../index/hash";
 import { isHeld } from "../job/filter";
 import { batchOf } from "../job/suspended";
-import { freeGarbage } from "../keyspace/flush";
+import { freeDeadKeys } from "../keyspace/flush";
 import { HEADER } from "../keyspace/item";
 import {
   BATCH_CONNECTION, BATCH_DATABASE, BATCH_FLAGS, BATCH_FRAMES, BATCH_HEADER, BATCH_PROTOCOL, BATCH_VERSION,
@@ -81,7 +81,7 @@ export function repayOverdraft(): bool {
   const overdraft = s.unitPages;
   s.unitPages = 0;
   s.changing = 1;
-  const isBusy = mustEvict() && (freeNodes(BLOCKS_PER_STEP) || freeGarbage() || compactOne() || evictSome());
+  const isBusy = mustEvict() && (freeNodes(BLOCKS_PER_STEP) || freeDeadKeys() || compactOne() || evictSome());
   s.changing = 0;
   s.unitPages = overdraft;
   return isBusy;

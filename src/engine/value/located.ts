@@ -2,6 +2,7 @@
 import { argData, argLength, frame, root } from "../command/context";
 import { hashOf } from "../index/hash";
 import { blobData, blobLength } from "../keyspace/blob";
+import { hasTagSet } from "../keyspace/extension";
 import { blobOfItem, flagsOf, inlineLength, SEPARATE, TYPE_MASK, valueField } from "../keyspace/item";
 import { find, findToRead } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
@@ -22,6 +23,7 @@ export class Located {
   length: u32;
   /** The value has a blob or nodes. */
   hasOutside: bool;
+  hasTagSet: bool;
 }
 
 /** With `isRead`, counts a hit or miss and the access. The result is valid until the next call. */
@@ -50,6 +52,7 @@ function describeKey(offset: usize, isRead: usize, _: usize): i64 {
   located.data = isSeparate ? blobData(blobOfItem(item)) : valueField(item);
   located.length = isSeparate ? blobLength(blobOfItem(item)) : inlineLength(item);
   located.hasOutside = outsideBytes(item) != 0;
+  located.hasTagSet = hasTagSet(item);
   return 0;
 }
 

@@ -9,14 +9,16 @@ import { cloneDict } from "../dict/version";
 import { fieldTimerMoved, hasFieldTimer, startFieldTimer, stopFieldTimer } from "../expiry/field-timer";
 import { dropBlob, shareBlob } from "../keyspace/blob";
 import { databaseRoot, USE_LIVE } from "../keyspace/databases";
+import { hasTagSet, tagSetOf } from "../keyspace/extension";
 import {
-  blobOfItem, expiryOf, FIELD_TIMER, flagsOf, inlineLength, SEPARATE, setInlineLength, TYPE_LIST, TYPE_STREAM,
-  TYPE_STRING, TYPE_ZSET, typeOf, valueField, VOLATILE,
+  blobOfItem, expiryOf, FIELD_TIMER, flagsOf, HAS_EXTENSION, inlineLength, SEPARATE, setInlineLength, TYPE_LIST,
+  TYPE_STREAM, TYPE_STRING, TYPE_ZSET, typeOf, valueField, VOLATILE,
 } from "../keyspace/item";
 import { sizeOf } from "../memory/heap";
 import { noteValueSize } from "../memory/largest";
 import { nodeAt } from "../memory/node";
 import { state } from "../state";
+import { isGone, tagsOf } from "../tags/tag-set";
 import { bytesOfTrees, TreeValue } from "../tree/header";
 import { adoptTrees, cloneTrees } from "../tree/version";
 import { isDictType, releaseVersion, versionNodeBytes } from "./any-version";
@@ -54,9 +56,9 @@ export function outsideBytes(item: usize): u32 {
   return typeOf(item) == TYPE_STRING ? 0 : versionNodeBytes(valueField(item));
 }
 
-/** Memory of an item and its value. */
+/** Memory of an item, its value and its tag set. */
 export function weightOfItem(item: usize): u32 {
-  return sizeOf(item) + outsideBytes(item);
+  return sizeOf(item) + outsideBytes(item) + (hasTagSet(item) ? sizeOf(tagSetOf(item)) : 0);
 }
 
 /** Gives the new item `to` the value of `from`, in constant time. Both have the same type and SEPARATE flag. */
@@ -103,6 +105,7 @@ export function valueMoved(item: usize): void {
   if (isDict(item)) adoptRoot(item);
   else if (hasTrees(item)) adoptTrees(treesOf(item));
   if (hasFieldTimer(item)) fieldTimerMoved(item);
+  if (hasTagSet(item)) tagsOf(item).item = item;
 }
 
 /** Call after writing the dict of a new item, or changing one whose timer was stopped. */
@@ -119,11 +122,12 @@ function adoptRoot(item: usize): void {
   if (isTrie(dictOf(item))) nodeAt(asTrie(dictOf(item)).root).parent = valueField(item);
 }
 
-/** Whether the key counts as missing at `time`: it has expired, or all its fields have. */
+/** Whether the key counts as missing at `time`: it has expired, or all its fields have, or a tag is invalidated. */
 @inline
 export function hasExpired(item: usize, time: i64): bool {
   const flags = flagsOf(item);
-  if ((flags & (VOLATILE | FIELD_TIMER)) == 0) return false;
+  if ((flags & (VOLATILE | FIELD_TIMER | HAS_EXTENSION)) == 0) return false;
   if ((flags & VOLATILE) != 0 && expiryOf(item) <= time) return true;
+  if (hasTagSet(item)) return isGone(tagsOf(item));
   return hasFieldTimer(item) && !hasLiveEntry(dictOf(item), time);
 }

@@ -64,6 +64,7 @@ function fields(server: Parts): Fields {
     mem_clients_normal: clients,
     mem_cluster_links: 0,
     mem_aof_buffer: 0,
+    mem_tags: sumOfShards(server, (exports) => exports.tagBytes()),
     mem_allocator: 'ringshard',
     active_defrag_running: 0,
     lazyfree_pending_objects: sumOfShards(server, (exports) => exports.garbageKeys()),

@@ -145,6 +145,8 @@ const SPREAD: Handlers<Parts> = {
   flushall: flush,
   flushdb: flush,
   swapdb: allOk,
+  'cache.invalidate': allOk,
+  'cache.stale': allOk,
   keys,
   randomkey,
   scan,

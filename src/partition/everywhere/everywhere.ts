@@ -67,7 +67,7 @@ export class Everywhere {
       const [cursor, keys] = reply as [Buffer, Reply];
       return { reply: [Buffer.from(String(longCursor(Number(String(cursor))))), keys], coverage, shards };
     } catch (error) {
-      // The engine refuses a flush while a bin is sealed.
+      // The engine refuses a flush or an invalidation while a bin is sealed.
       if ((error as ReplyError).code !== 'TRYAGAIN') throw error;
       return { reply: null, coverage: before.map.claims.map(() => NOT_COVERED), shards };
     }
@@ -75,6 +75,7 @@ export class Everywhere {
 
   /** Throws a Failure. */
   async ask(group: GroupId, database: number, request: Request): Promise<Part> {
+    // An invalidation may be repeated, like a read.
     const isWrite = request[0].startsWith('flush');
     const remote = () => this.#askRemote(group, database, request);
     try {

@@ -17,7 +17,7 @@ export interface Share {
 }
 
 /** Runs a request at the bins' owners, and again for the bins that have moved meanwhile. */
-function cover(all: Everywhere, { bins, database }: Scope, request: Request): Promise<Share[]> {
+export function cover(all: Everywhere, { bins, database }: Scope, request: Request): Promise<Share[]> {
   const open = new Set(bins);
   const shares: Share[] = [];
   return all.persist(async () => {

@@ -9,7 +9,6 @@ import { type Answer, Pieces } from '../../clients/handler.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
 import { nameOf } from '../../clients/tracking/tracking.js';
-import { blocks } from '../../commands/blocking.js';
 import { eachKey, isWord } from '../../commands/find-keys.js';
 import { runsScript } from '../../commands/queueing.js';
 import type { Command } from '../../commands/table.js';
@@ -40,7 +39,8 @@ export const begins = (reply: Received, text: string): boolean =>
   !(reply instanceof Failure) && Buffer.concat(reply, text.length).toString('latin1') === text;
 
 const mayBlock = (command: Command, args: readonly Uint8Array[]): boolean =>
-  blocks(command) && (command.group !== 'stream' || args.slice(0, OPTIONS_MAX).some((word) => isWord(word, 'block')));
+  command.flags.has('blocking') &&
+  (command.group !== 'stream' || args.slice(0, OPTIONS_MAX).some((word) => isWord(word, 'block')));
 
 export const mayWrite = (command: Command): boolean =>
   command.flags.has('write') || (runsScript(command) && !command.flags.has('readonly'));

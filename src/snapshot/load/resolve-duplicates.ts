@@ -9,9 +9,7 @@ import {
   SNAPSHOT_CAS,
   SNAPSHOT_DATABASE,
   SNAPSHOT_EXTENDED,
-  SNAPSHOT_EXTENSION,
   SNAPSHOT_FLAGS,
-  SNAPSHOT_HEADER,
   SNAPSHOT_KEY_BYTES,
   SNAPSHOT_NOT_FIRST,
   SNAPSHOT_SIZE,
@@ -83,7 +81,7 @@ function isExtended({ bytes }: Engine, record: number): boolean {
 }
 
 function keyAt(engine: Engine, record: number): Uint8Array {
-  const key = record + SNAPSHOT_HEADER + (isExtended(engine, record) ? SNAPSHOT_EXTENSION : 0);
+  const key = engine.exports.recordKey(record) >>> 0;
   return engine.bytes.subarray(key, key + (engine.unsigned[(record + SNAPSHOT_KEY_BYTES) >>> 2] as number));
 }
 

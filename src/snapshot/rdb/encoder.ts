@@ -13,10 +13,7 @@ import {
   RDB_VERSION_WRITTEN,
 } from '../../engine/layout/rdb.js';
 import {
-  SNAPSHOT_EXTENDED,
-  SNAPSHOT_EXTENSION,
   SNAPSHOT_FLAGS,
-  SNAPSHOT_HEADER,
   SNAPSHOT_KEY_BYTES,
   SNAPSHOT_NODES,
   SNAPSHOT_SIZE,
@@ -171,9 +168,7 @@ export class Encoder {
   #addBlob(source: Uint8Array, record: number): void {
     const { exports, bytes, unsigned } = this.#engine;
     this.#flush();
-    const flags = bytes[record + SNAPSHOT_FLAGS] as number;
-    const extension = (flags & SNAPSHOT_EXTENDED) === 0 ? 0 : SNAPSHOT_EXTENSION;
-    const keyEnd = record + SNAPSHOT_HEADER + extension + (unsigned[(record + SNAPSHOT_KEY_BYTES) >> 2] as number);
+    const keyEnd = (exports.recordKey(record) >>> 0) + (unsigned[(record + SNAPSHOT_KEY_BYTES) >> 2] as number);
     const value = new DataView(bytes.buffer).getUint32(keyEnd, true) + BLOB_HEADER;
     const length = unsigned[(record + SNAPSHOT_VALUE_BYTES) >> 2] as number;
     if (this.#write !== undefined && length <= LONG_BYTES) {

@@ -1,4 +1,4 @@
-/** A unit's commands on whole databases: DBSIZE, KEYS, SCAN, RANDOMKEY, FLUSHDB, FLUSHALL and SWAPDB. */
+/** A unit's commands on whole databases: DBSIZE, KEYS, SCAN, RANDOMKEY, FLUSHDB, FLUSHALL, SWAPDB and invalidations. */
 import type { Command } from '../../commands/table.js';
 import { SHARDS_MAX } from '../../engine/layout/placement.js';
 import { CONTEXT_UNCOUNTED } from '../../engine/layout/unit.js';
@@ -56,6 +56,7 @@ const randomkey: Handler = function* (call, command, args) {
   }
 };
 
-export const KEYSPACE: ReadonlyMap<string, Handler> = new Map(
-  Object.entries({ dbsize, keys, scan, randomkey, flushdb: change, flushall: change, swapdb: change }),
-);
+export const KEYSPACE: ReadonlyMap<string, Handler> = new Map([
+  ...Object.entries({ dbsize, keys, scan, randomkey }),
+  ...['flushdb', 'flushall', 'swapdb', 'cache.invalidate', 'cache.stale'].map((name) => [name, change] as const),
+]);

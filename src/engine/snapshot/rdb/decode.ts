@@ -4,9 +4,10 @@
  * end, so clients must not see the data before then.
  */
 import { moveBytes } from "../../base/bytes";
+import { MARKS } from "../../keyspace/extension";
 import { TYPE_STREAM } from "../../keyspace/item";
 import {
-  CODEC_KEY, CODEC_STRING_MAX, CODEC_VALUE, DECODE_AUX, DECODE_DAMAGED, DECODE_DATABASE, DECODE_END, DECODE_FULL,
+  CODEC_KEY, CODEC_STRING_MAX, CODEC_TAGS, CODEC_VALUE, DECODE_AUX, DECODE_DAMAGED, DECODE_DATABASE, DECODE_END, DECODE_FULL,
   DECODE_LIBRARY, DECODE_MORE, DECODE_SIZE, DECODE_TOO_LARGE, DECODE_UNKNOWN,
 } from "../../layout/codec";
 import {
@@ -29,6 +30,7 @@ import {
 } from "./skip";
 import { codec, SKIPPED } from "./state";
 import { typeOfRdbType } from "./types";
+import { isValidEncoding } from "../../tags/encoded";
 
 /** Starts decoding; call after `initCodec`. With `now` 0, expired keys are kept. */
 export function beginDecode(shards: u32, databases: u32, now: f64, isValkey: bool, forRequests: bool): void {
@@ -200,13 +202,16 @@ function decodeAux(): u32 {
   if (!readString(CODEC_VALUE)) return DECODE_MORE;
   const c = codec();
   if (
-    nameBytes == EXTENSION_NAME_BYTES && lastStringLength() == SNAPSHOT_EXTENSION && load<u64>(name) == EXTENSION_NAME
+    nameBytes == EXTENSION_NAME_BYTES && lastStringLength() >= SNAPSHOT_EXTENSION && load<u64>(name) == EXTENSION_NAME
     && load<u8>(name, 8) == EXTENSION_NAME_LAST
   ) {
     c.isExtended = 1;
     c.cas = load<u64>(lastStringData());
     c.clientFlags = load<u32>(lastStringData(), 8);
-    c.marks = load<u32>(lastStringData(), 12);
+    c.marks = load<u32>(lastStringData(), 12) & MARKS;
+    c.tagBytes = lastStringLength() - SNAPSHOT_EXTENSION;
+    if (c.tagBytes != 0 && !isValidEncoding(lastStringData() + SNAPSHOT_EXTENSION, c.tagBytes)) return DECODE_DAMAGED;
+    moveBytes(CODEC_TAGS, lastStringData() + SNAPSHOT_EXTENSION, c.tagBytes);
     return DECODE_MORE;
   }
   c.first = <u32>name;

@@ -2,7 +2,7 @@
  * Encodes snapshot records as an RDB file. The host supplies records in chunks and takes the output. It supplies blob
  * values (SNAPSHOT_BLOB) separately, the longest of them in chunks, and has nodes encoded in place (encode-nodes.ts).
  *
- * RDB has no place for memcached's fields. They go into an AUX field before the key, which other readers skip.
+ * RDB has no place for memcached's fields and tags. They go into an AUX field before the key, which other readers skip.
  */
 import { moveBytes } from "../../base/bytes";
 import { spanData, spanLength } from "../../base/span";
@@ -15,6 +15,7 @@ import {
   SNAPSHOT_NODES, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_PAYLOAD, SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
 } from "../../layout/snapshot";
 import { readPayloadType } from "../../serial/payload";
+import { shiftLease } from "../../tags/encoded";
 import { isDictType } from "../../value/any-version";
 import { crc64, crc64OfZeros } from "./crc64";
 import { surveyElement, writeElementExpiry } from "./dict-writer";
@@ -24,6 +25,7 @@ import { readPosition } from "./read";
 import {
   countRecord, countValue, elementAfter, elementExpiry, elementName, elementValue, EXTENSION_NAME, EXTENSION_NAME_BYTES,
   EXTENSION_NAME_LAST, hasFlag, hashElement, hashHead, isExtended, partEnd, recordKey, recordType, recordValue,
+  tagBytesOf,
 } from "./record";
 import { codec, SIZES } from "./state";
 import { versionOfRdbType } from "./types";
@@ -71,9 +73,11 @@ function writeExtension(to: usize, record: usize): usize {
   store<u8>(to, EXTENSION_NAME_BYTES, 1);
   store<u64>(to, EXTENSION_NAME, 2);
   store<u8>(to, EXTENSION_NAME_LAST, 10);
-  store<u8>(to, SNAPSHOT_EXTENSION, 11);
-  memory.copy(to + 12, record + SNAPSHOT_CAS, SNAPSHOT_EXTENSION);
-  return to + 12 + SNAPSHOT_EXTENSION;
+  const bytes = SNAPSHOT_EXTENSION + tagBytesOf(record);
+  to = writeLength(to + 11, bytes);
+  memory.copy(to, record + SNAPSHOT_CAS, bytes);
+  if (bytes != SNAPSHOT_EXTENSION) shiftLease(to + SNAPSHOT_EXTENSION, -codec().ahead);
+  return to + bytes;
 }
 
 /** Writes all that comes before the value. */

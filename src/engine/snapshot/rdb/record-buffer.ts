@@ -2,10 +2,11 @@
 import { copyBytes } from "../../base/bytes";
 import { shardAmong } from "../../index/placement";
 import { TYPE_STRING } from "../../keyspace/item";
-import { DECODE_FULL, DECODE_LONG, DECODE_MORE } from "../../layout/codec";
+import { CODEC_TAGS, DECODE_FULL, DECODE_LONG, DECODE_MORE } from "../../layout/codec";
 import {
   SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
-  SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_SIZE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_SIZE, SNAPSHOT_TAG_BYTES, SNAPSHOT_TAGS, SNAPSHOT_TYPE,
+  SNAPSHOT_VALUE_BYTES,
 } from "../../layout/snapshot";
 import { mixBytes } from "./digest";
 import { addFlag, countRecord, hashHead } from "./record";
@@ -53,7 +54,9 @@ export function beginRecord(record: usize, type: u32, size: u32, key: usize, key
     store<u64>(record, c.cas, SNAPSHOT_CAS);
     store<u32>(record, c.clientFlags, SNAPSHOT_CLIENT_FLAGS);
     store<u32>(record, c.marks, SNAPSHOT_MARKS);
-    to += SNAPSHOT_EXTENSION;
+    store<u16>(record, c.tagBytes, SNAPSHOT_TAG_BYTES);
+    memory.copy(record + SNAPSHOT_TAGS, CODEC_TAGS, c.tagBytes);
+    to += SNAPSHOT_EXTENSION + c.tagBytes;
   }
   copyBytes(to, key, keyBytes);
 }
@@ -91,7 +94,7 @@ export function handOver(record: usize, value: usize, valueBytes: u32): u32 {
 export function putStringRecord(key: usize, keyBytes: u32, value: usize, valueBytes: u32, flags: u32): u32 {
   const c = codec();
   const isLong = valueBytes >= LONG_VALUE;
-  const base = SNAPSHOT_HEADER + (c.isExtended != 0 ? SNAPSHOT_EXTENSION : 0) + keyBytes;
+  const base = SNAPSHOT_HEADER + (c.isExtended != 0 ? SNAPSHOT_EXTENSION + c.tagBytes : 0) + keyBytes;
   const size = (base + (isLong ? 4 : valueBytes) + 7) & ~7;
   c.shard = shardAmong(key, keyBytes, c.shards);
   c.firstBytes = size;

@@ -1,13 +1,16 @@
 /** Records of a snapshot (engine/layout/snapshot.ts), as the codec sees them. */
 import { span, Span, spanData, spanLength } from "../../base/span";
 import { NEVER } from "../../dict/entry";
+import { clientFlagsOf, hasTagSet, storedCasOf } from "../../keyspace/extension";
 import { TYPE_STRING } from "../../keyspace/item";
 import {
   ELEMENT_EXPIRY, ELEMENT_HEADER, ELEMENT_NAME_BYTES, ELEMENT_VALUE_BYTES, SNAPSHOT_BLOB, SNAPSHOT_CAS,
   SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS,
-  SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_NODES, SNAPSHOT_SIZE, SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES,
-  SNAPSHOT_VERSION,
+  SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_MARKS, SNAPSHOT_NODES, SNAPSHOT_SIZE, SNAPSHOT_TAG_BYTES, SNAPSHOT_TAGS,
+  SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES, SNAPSHOT_VERSION,
 } from "../../layout/snapshot";
+import { encodeTagSet } from "../../tags/encoded";
+import { tagsOf } from "../../tags/tag-set";
 import { versionNodeBytes } from "../../value/any-version";
 import { beginElementHash, endHash, mixBytes, mixWord } from "./digest";
 import { codec } from "./state";
@@ -22,9 +25,24 @@ export function isExtended(record: usize): bool {
   return hasFlag(record, SNAPSHOT_EXTENDED);
 }
 
+/** The length of the encoded tags at SNAPSHOT_TAGS. */
+@inline
+export function tagBytesOf(record: usize): u32 {
+  return isExtended(record) ? load<u16>(record, SNAPSHOT_TAG_BYTES) : 0;
+}
+
 @inline
 export function recordKey(record: usize): usize {
-  return record + SNAPSHOT_HEADER + (isExtended(record) ? SNAPSHOT_EXTENSION : 0);
+  return record + SNAPSHOT_HEADER + (isExtended(record) ? SNAPSHOT_EXTENSION + tagBytesOf(record) : 0);
+}
+
+/** Writes an item's extension and tags into a record with SNAPSHOT_EXTENDED. */
+export function describeExtension(record: usize, item: usize, marks: u32): void {
+  store<u64>(record, storedCasOf(item), SNAPSHOT_CAS);
+  store<u32>(record, clientFlagsOf(item), SNAPSHOT_CLIENT_FLAGS);
+  store<u32>(record, marks, SNAPSHOT_MARKS);
+  const tags = record + SNAPSHOT_TAGS;
+  if (hasTagSet(item)) store<u16>(record, encodeTagSet(tags, tagsOf(item)) - tags, SNAPSHOT_TAG_BYTES);
 }
 
 @inline
@@ -100,6 +118,7 @@ export function hashHead(record: usize): u64 {
   if (isExtended(record)) {
     hash = mixWord(hash, load<u64>(record, SNAPSHOT_CAS));
     hash = mixWord(hash, load<u64>(record, SNAPSHOT_CLIENT_FLAGS));
+    hash = mixBytes(hash, record + SNAPSHOT_TAGS, tagBytesOf(record));
   }
   return mixBytes(hash, recordKey(record), keyBytes);
 }

@@ -4,19 +4,24 @@ import { digitCount, writeUnsigned } from "../../base/decimal";
 import { writeDouble } from "../../base/print-double";
 import { Span, spanData, spanLength } from "../../base/span";
 import { NEVER } from "../../dict/entry";
+import { STALE } from "../../keyspace/extension";
 import { TYPE_HASH, TYPE_LIST, TYPE_SET, TYPE_STRING, TYPE_ZSET } from "../../keyspace/item";
 import { SCRATCH_LIST } from "../../layout/memory";
 import { RDB_FOOTER, RDB_STRING, RDB_VERSION_WRITTEN } from "../../layout/rdb";
 import {
   SNAPSHOT_CLIENT_FLAGS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_KEY_BYTES, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST,
   SNAPSHOT_PAYLOAD, SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_MARKS, SNAPSHOT_TAGS,
 } from "../../layout/snapshot";
+import { ENCODED_HEADER, ENCODED_IS_VALUELESS, ENCODED_STALE_MS } from "../../layout/tags";
 import { readPayloadType, writeFooter } from "../../serial/payload";
+import { countEncoded, encodedName, nextEncoded } from "../../tags/encoded";
 import { isDictType } from "../../value/any-version";
 import { readPosition } from "./read";
 import {
   elementAfter, elementExpiry, elementName, elementValue, hasFlag, isExtended, partEnd, recordKey, recordType,
   recordValue,
+  tagBytesOf,
 } from "./record";
 import { codec } from "./state";
 import { versionOfRdbType } from "./types";
@@ -72,6 +77,28 @@ function writeSet(to: usize, record: usize, value: usize): usize {
   to = writeKeyCommand(to, "SET", record, expiry == 0 ? 1 : 3);
   to = writeBulk(to, value == 0 ? recordValue(record) : value, load<u32>(record, SNAPSHOT_VALUE_BYTES));
   return expiry == 0 ? to : writeNumber(writeWord(to, "PXAT"), expiry);
+}
+
+/** Whether a string with tags is not worth a request: only an invalidation could make it stale again. */
+function isOutdated(record: usize): bool {
+  if (tagBytesOf(record) == 0) return false;
+  return (load<u32>(record, SNAPSHOT_MARKS) & STALE) != 0 || load<bool>(record + SNAPSHOT_TAGS, ENCODED_IS_VALUELESS);
+}
+
+function writeTagged(to: usize, record: usize, value: usize): usize {
+  const tags = record + SNAPSHOT_TAGS;
+  const end = tags + tagBytesOf(record);
+  const count = countEncoded(tags, end);
+  const expiry = load<i64>(record, SNAPSHOT_EXPIRY);
+  const staleMs = expiry == 0 ? 0 : min(load<i64>(tags, ENCODED_STALE_MS), expiry - 1);
+  const options = (expiry == 0 ? 0 : 2) + (staleMs == 0 ? 0 : 2) + (count == 0 ? 0 : 1 + count);
+  to = writeKeyCommand(to, "CACHE.SET", record, 1 + options);
+  to = writeBulk(to, value == 0 ? recordValue(record) : value, load<u32>(record, SNAPSHOT_VALUE_BYTES));
+  if (expiry != 0) to = writeNumber(writeWord(to, "PXAT"), expiry - staleMs);
+  if (staleMs != 0) to = writeNumber(writeWord(to, "STALE"), staleMs);
+  if (count != 0) to = writeWord(to, "TAGS");
+  for (let at = tags + ENCODED_HEADER; at < end; at = nextEncoded(at)) to = writeSpan(to, encodedName(at));
+  return to;
 }
 
 /** Begins a RESTORE up to its payload, which has `bytes` before its footer. `more` counts further options. */
@@ -154,6 +181,7 @@ export function writeRequests(from: usize, end: usize, to: usize, now: f64, valu
   for (; from < end; from += load<u32>(from, SNAPSHOT_SIZE)) {
     const expiry = load<i64>(from, SNAPSHOT_EXPIRY);
     if (expiry != 0 && expiry <= <i64>now && !hasFlag(from, SNAPSHOT_NOT_FIRST | SNAPSHOT_NOT_LAST)) continue;
+    if (isOutdated(from)) continue;
     const database: u32 = load<u8>(from, SNAPSHOT_DATABASE);
     if (c.selected != database + 1) {
       to = writeNumber(writeCommand(to, "SELECT", 1), database);
@@ -161,6 +189,7 @@ export function writeRequests(from: usize, end: usize, to: usize, now: f64, valu
     }
     if (recordType(from) != TYPE_STRING) to = writePart(to, from, value);
     else if (hasFlag(from, SNAPSHOT_PAYLOAD)) to = writeRestore(to, from, value);
+    else if (tagBytesOf(from) != 0) to = writeTagged(to, from, value);
     else if (keepsFlags && hasClientFlags(from)) to = writeFlagged(to, from, value);
     else to = writeSet(to, from, value);
     if (!hasFlag(from, SNAPSHOT_NOT_LAST)) c.keysSet++;

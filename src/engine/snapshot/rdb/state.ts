@@ -27,6 +27,8 @@ export class Codec {
   cas: u64;
   clientFlags: u32;
   marks: u32;
+  /** At CODEC_TAGS. */
+  tagBytes: u32;
   isExtended: u32;
 
   /** decode-elements.ts: the length of the key at CODEC_KEY, whose elements are being decoded if `isInValue`. */

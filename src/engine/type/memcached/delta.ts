@@ -74,7 +74,7 @@ export function makeNumber(counter: Counter, initial: u64, expiry: i64): u32 {
 }
 
 function putNumber(counter: Counter, item: usize, bytes: u32, expiry: i64, flags: u32, marks: u32): u32 {
-  counter.item = putJoined(item, SCRATCH_TEXT, bytes, 0, 0, expiry, flags, marks, casToAssign());
+  counter.item = putJoined(item, SCRATCH_TEXT, bytes, 0, 0, expiry, flags, marks, casToAssign(), true);
   if (counter.item == 0) return NO_MEMORY;
   noteChange(item == 0 ? NOTE_SET : NOTE_INCRBY);
   return STORED;

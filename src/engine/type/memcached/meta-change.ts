@@ -15,6 +15,7 @@ import { outStructure } from "../../state";
 import { count } from "../../stats";
 import { line, numberLine } from "../../wire/memcached/reply";
 import { ensureSpace, moveOut, out } from "../../wire/reply";
+import { marksNow } from "../cache/lease";
 import { isString, NO_EXPIRY } from "../string/value";
 import { extended, isPast, makeSpaceForExpiry, NO_SPACE, setTime } from "./access";
 import { changeNumber, Counter, makeNumber } from "./delta";
@@ -109,7 +110,7 @@ function clearValue(found: usize): bool {
   if (!makeSpaceForValue(0, true)) return false;
   let item = findKey();
   if (item == 0) return true;
-  let marks = marksOf(item);
+  let marks = marksNow(item);
   if (has(MC_INVALIDATE)) marks = (marks | STALE) & ~TOKEN_SENT;
   item = putJoined(item, 0, 0, 0, 0, expiryOrNone(item), 0, marks, casToAssign());
   if (item == 0) return false;

@@ -1,8 +1,9 @@
 /** mg: reads or creates an item, and grants one client the right to recache it. */
 import { writeUnsigned } from "../../base/decimal";
-import { clock } from "../../command/context";
+import { clock, command, now } from "../../command/context";
+import { MC_META_CHANGE } from "../../generated/commands";
 import {
-  BINARY_KEY, casOf, clientFlagsOf, FETCHED, hasExtension, marksOf, setMarks, STALE, TOKEN_SENT,
+  BINARY_KEY, casOf, clientFlagsOf, FETCHED, hasExtension, hasTagSet, marksOf, setMarks, STALE, TOKEN_SENT,
 } from "../../keyspace/extension";
 import { accessClock, clockDistance } from "../../keyspace/item";
 import { touch } from "../../keyspace/keys";
@@ -16,6 +17,7 @@ import { preserve } from "../../snapshot/copy-on-write";
 import { count } from "../../stats";
 import { line, writeData } from "../../wire/memcached/reply";
 import { COPY_MAX, ensureSpace, moveOut, out } from "../../wire/reply";
+import { encodeTagsOf, grantLease, isLeased, marksNow, needsLoad } from "../cache/lease";
 import { isString, NO_EXPIRY, stringLength } from "../string/value";
 import { extended, isPast, makeSpaceForExpiry, NO_SPACE, readItem, setTime } from "./access";
 import { expiryOfTime, secondsLeft } from "./exptime";
@@ -27,6 +29,8 @@ import {
 } from "./words";
 import * as Text from "../../generated/texts";
 
+const LEASE_MS: i64 = 10000;
+
 export function metaGet(): void {
   count(STAT_MC_META);
   if (has(MC_TOUCH)) makeSpaceForExpiry();
@@ -37,10 +41,19 @@ export function metaGet(): void {
   const made = item == 0 && has(MC_MAKE);
   if (made) item = hasSpace ? make() : NO_SPACE;
   else if (item != 0 && has(MC_NEEDS_EXTENSION | MC_RECACHE) && !hasExtension(item)) item = extended(item);
+  const wins = item > NO_SPACE && hasTagSet(item) && command == MC_META_CHANGE && needsLoad(item) && !isLeased(item);
+  if (wins) item = leaseTagged(item);
   if (item == NO_SPACE) line(Text.MC_OUT_OF_MEMORY_GET);
   else if (item == 0) miss();
   else if (!isString(item)) line(Text.MC_WRONG_TYPE);
-  else hit(item, made);
+  else hit(item, made, wins);
+}
+
+/** The lease on a key with tags has an end, like those of CACHE.LEASE: N's time, if that is given. */
+function leaseTagged(item: usize): usize {
+  const asked = has(MC_MAKE) && !isPast(makeTime()) ? expiryOfTime(makeTime()) : NO_EXPIRY;
+  const leased = grantLease(item, asked == NO_EXPIRY ? now + LEASE_MS : asked, encodeTagsOf(item));
+  return leased == 0 ? NO_SPACE : leased;
 }
 
 /** Creates the key with an empty value, which the requesting client is to fill. */
@@ -63,7 +76,7 @@ function miss(): void {
   writeLineEnd();
 }
 
-function hit(item: usize, made: bool): void {
+function hit(item: usize, made: bool, hasLease: bool): void {
   const length = stringLength(item);
   const withValue = has(MC_WITH_VALUE);
   if (!ensureSpace(maxReplyBytes() + (withValue && length <= COPY_MAX ? length : 0))) return;
@@ -73,8 +86,8 @@ function hit(item: usize, made: bool): void {
   } else {
     writePair(0x4448); // HD
   }
-  let won = made;
-  const marks = marksOf(item);
+  let won = made || hasLease;
+  const marks = marksNow(item) & (hasLease ? ~TOKEN_SENT : ~0);
   const binaryKey = (marks & BINARY_KEY) != 0;
   let expiry = expiryOrNone(item);
   for (let letter = firstWord(); letter != 0; letter = nextWord()) {
@@ -94,11 +107,11 @@ function hit(item: usize, made: bool): void {
   const stale = (marks & STALE) != 0;
   if (sent) writeLetter(0x5a); // Z
   if (stale) writeLetter(0x58); // X
-  won = won || (stale && !sent);
+  won = won || (stale && !sent && !hasTagSet(item));
   if (won) writeLetter(0x57); // W
   writeLineEnd();
   if (withValue) writeData(item, length);
-  recordAccess(item, marks, won, made);
+  recordAccess(item, marksOf(item), won, made);
 }
 
 /** Whether the remaining TTL is below the R flag's threshold. */

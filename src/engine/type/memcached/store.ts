@@ -1,7 +1,7 @@
 /** Storing a value: set, add, replace, append, prepend and cas, whichever protocol asks for it. */
 import { argData, argLength, firstArg, hash, now, root } from "../../command/context";
 import { findKey } from "../../command/key";
-import { BINARY_KEY, casOf, clientFlagsOf, marksOf, STALE, TOKEN_SENT } from "../../keyspace/extension";
+import { BINARY_KEY, casOf, clientFlagsOf, STALE, TOKEN_SENT } from "../../keyspace/extension";
 import { TYPE_STRING } from "../../keyspace/item";
 import { lastSlot, noteChange, removeItem, touch } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
@@ -14,6 +14,7 @@ import {
 } from "../../layout/stats";
 import { noteOverwrite, replacedType } from "../../notify";
 import { count } from "../../stats";
+import { marksNow } from "../cache/lease";
 import { isString, KEEP_EXPIRY, NO_EXPIRY, stringData, stringLength } from "../string/value";
 import { expiryOfTime } from "./exptime";
 import { casToAssign, clientFlags, expectedCas, has, mode as modeGiven, time } from "./options";
@@ -58,7 +59,7 @@ export function storeValue(result: StoreResult, value: usize): u32 {
   if (has(MC_INVALIDATE) && expected != 0 && expected < casOf(item)) {
     // A late recache with an old CAS id: store the value, but leave it stale.
     count(STAT_MC_CAS_HITS);
-    marks |= STALE | (marksOf(item) & TOKEN_SENT);
+    marks |= STALE | (marksNow(item) & TOKEN_SENT);
     return put(result, item, value, KEEP_EXPIRY, marks);
   }
   count(STAT_MC_CAS_BADVAL);
@@ -113,8 +114,8 @@ function joinValue(result: StoreResult, found: usize, value: usize, mode: u32): 
   const flags = clientFlagsOf(item);
   result.cas = casToAssign();
   const fresh = mode == MODE_APPEND
-    ? putJoined(item, old, oldBytes, more, moreBytes, expiry, flags, 0, result.cas)
-    : putJoined(item, more, moreBytes, old, oldBytes, expiry, flags, 0, result.cas);
+    ? putJoined(item, old, oldBytes, more, moreBytes, expiry, flags, 0, result.cas, true)
+    : putJoined(item, more, moreBytes, old, oldBytes, expiry, flags, 0, result.cas, true);
   if (fresh == 0) return NO_MEMORY;
   noteChange(NOTE_APPEND);
   return STORED;

@@ -4,7 +4,7 @@ import { adoptBlob, argData, argLength, clock, database, hash, isExternal, root 
 import { keyBytes, keyData } from "../../command/key";
 import { makeSpace } from "../../eviction/reclaim";
 import { BLOB_HEADER, dropBlob, formatBlob } from "../../keyspace/blob";
-import { setExtension } from "../../keyspace/extension";
+import { hasTagSet, setExtension } from "../../keyspace/extension";
 import {
   EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX, inlineLength, overhead,
   SEPARATE, setInlineLength, TYPE_MASK, TYPE_STRING, valueField,
@@ -14,6 +14,7 @@ import { expiryOrNone, linkItem } from "../../keyspace/link";
 import { allocateItem, allocateRun } from "../../memory/heap";
 import { classOf } from "../../memory/slab";
 import { preserve } from "../../snapshot/copy-on-write";
+import { inheritTags } from "../../tags/tag-set";
 import { KEEP_EXPIRY, NO_EXPIRY, stringData } from "../string/value";
 import { makeSpaceWithBlob } from "../string/space";
 
@@ -55,13 +56,14 @@ export function putValue(item: usize, value: usize, expiry: i64, flags: u32, mar
 /** Like `putValue`, for the concatenation of two byte ranges. Either may be part of the key's old value. */
 export function putJoined(
   item: usize, first: usize, firstBytes: u32, second: usize, secondBytes: u32,
-  expiry: i64, flags: u32, marks: u32, cas: u64,
+  expiry: i64, flags: u32, marks: u32, cas: u64, keepsTags: bool = false,
 ): usize {
   const fresh = newItem(firstBytes + secondBytes, 0, expiry != NO_EXPIRY);
   if (fresh == 0) return 0;
   memory.copy(stringData(fresh), first, firstBytes);
   memory.copy(stringData(fresh) + firstBytes, second, secondBytes);
   setExtension(fresh, cas, flags, marks);
+  if (keepsTags && item != 0 && hasTagSet(item)) inheritTags(fresh, item);
   return install(item, fresh, expiry);
 }
 
@@ -102,6 +104,7 @@ function install(item: usize, fresh: usize, expiry: i64): usize {
 function fitsInPlace(item: usize, length: u32, expiry: i64): bool {
   const flags = flagsOf(item);
   if ((flags & (TYPE_MASK | SEPARATE | HAS_EXTENSION)) != (TYPE_STRING | HAS_EXTENSION)) return false;
+  if (hasTagSet(item)) return false;
   const fields = (flags & HAS_EXPIRY_FIELDS) != 0;
   if (expiry > NO_EXPIRY && !fields) return false;
   const base = baseSize(fields);

@@ -7,16 +7,19 @@ import { findKey, readKey } from "../../command/key";
 import { makeSpace } from "../../eviction/reclaim";
 import { INVALID_EXPIRE_GETEX } from "../../generated/texts";
 import { expire, EXPIRED_NOW, NO_MEMORY } from "../../keyspace/expire";
+import { hasTagSet } from "../../keyspace/extension";
 import { failReply } from "../../wire/reply";
 import { blobOfItem, EXPIRY_FIELDS, flagsOf, itemBytes, SEPARATE } from "../../keyspace/item";
 import { clearExpiry, findToRead, lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../../layout/note";
 import { bulk, bulkOfBlob, integer, nil } from "../../wire/resp";
+import { isValueless } from "../cache/lease";
 import { isString, NO_EXPIRY, stringData, stringLength } from "./value";
 
-/** Replies with the value of a string item. */
+/** Replies with the value of a string item, or nil if the key exists only for a lease. */
 export function replyString(item: usize): void {
   if ((flagsOf(item) & SEPARATE) != 0) bulkOfBlob(blobOfItem(item), 0, stringLength(item));
+  else if (hasTagSet(item) && isValueless(item)) nil();
   else bulk(stringData(item), stringLength(item));
 }
 

@@ -8,8 +8,10 @@ import { INVALID_TIME, readExpiry, SECONDS } from "../../command/expiry-option";
 import { findKey, keyBytes, readKey } from "../../command/key";
 import { INVALID_EXPIRE_PSETEX, INVALID_EXPIRE_SETEX } from "../../generated/texts";
 import { dropBlob } from "../../keyspace/blob";
+import { expire, NO_MEMORY } from "../../keyspace/expire";
+import { hasTagSet } from "../../keyspace/extension";
 import { TYPE_STRING } from "../../keyspace/item";
-import { find, lastSlot, noteChange, noteChangeOf, removeItem } from "../../keyspace/keys";
+import { clearExpiry, find, lastSlot, noteChange, noteChangeOf, removeItem } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
 import { NOTE_DEL, NOTE_EXPIRE, NOTE_SET } from "../../layout/note";
 import { hasLevel, LEVEL_8 } from "../../level";
@@ -46,18 +48,27 @@ export function putArgument(item: usize, key: usize, keyHash: u64, value: usize,
 }
 
 /**
- * Makes space and sets the frame's first key, the argument `key`, to a computed string. That may evict the key first,
- * so `expiry` cannot be KEEP_EXPIRY. Returns the item, or 0 after an out-of-memory reply.
+ * Makes space and sets the frame's first key, the argument `key`, to a computed string, which keeps the tags. That may
+ * evict the key first, so `expiry` cannot be KEEP_EXPIRY. Returns the item, or 0 after an out-of-memory reply.
  */
 export function replaceString(key: usize, data: usize, length: u32, expiry: i64): usize {
   let item: usize = 0;
   if (makeSpaceForString(argLength(key), length, expiry != NO_EXPIRY)) {
     const old = find(root, argData(key), argLength(key), hash);
     const isSameExpiry = old != 0 && expiryOrNone(old) == expiry;
-    item = putString(old, argData(key), argLength(key), hash, data, length, isSameExpiry ? KEEP_EXPIRY : expiry);
+    const keeps = isSameExpiry || (old != 0 && hasTagSet(old));
+    item = putString(old, argData(key), argLength(key), hash, data, length, keeps ? KEEP_EXPIRY : expiry);
+    if (item != 0 && keeps && !isSameExpiry) item = changeExpiry(item, expiry);
   }
   if (item == 0) outOfMemory();
   return item;
+}
+
+/** For the item last stored, and a time in the future or NO_EXPIRY. Returns the item, or 0 if out of memory. */
+function changeExpiry(item: usize, expiry: i64): usize {
+  if (expiry == NO_EXPIRY) clearExpiry(root, item);
+  else if (expire(item, lastSlot(), hash, expiry) == NO_MEMORY) return 0;
+  return findKey();
 }
 
 export function set(): void {

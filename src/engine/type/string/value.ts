@@ -5,15 +5,17 @@
 import { copyBytes, copyLong } from "../../base/bytes";
 import { clock, database, root } from "../../command/context";
 import { BLOB_HEADER, blobData, blobLength, formatBlob } from "../../keyspace/blob";
+import { hasTagSet, newCas, setExtension } from "../../keyspace/extension";
 import {
-  blobOfItem, expiryOf, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX, inlineLength, overhead,
-  RAW, SEPARATE, setFlags, setInlineLength, TYPE_MASK, TYPE_STRING, valueField, VOLATILE,
+  blobOfItem, expiryOf, EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX,
+  inlineLength, overhead, RAW, SEPARATE, setFlags, setInlineLength, TYPE_MASK, TYPE_STRING, valueField, VOLATILE,
 } from "../../keyspace/item";
 import { clearExpiry, setExpiry, touch } from "../../keyspace/keys";
 import { linkItem } from "../../keyspace/link";
-import { allocateItem, allocateRun, free } from "../../memory/heap";
+import { allocateItem, allocateItemWithReserve, allocateRun, free } from "../../memory/heap";
 import { classOf } from "../../memory/slab";
 import { preserve } from "../../snapshot/copy-on-write";
+import { inheritTags } from "../../tags/tag-set";
 
 /** Special expiry values: none, and keep the key's current one. */
 export const NO_EXPIRY: i64 = 0;
@@ -53,17 +55,16 @@ export function putString(
     touch(item);
     return item;
   }
-  if (expiry == KEEP_EXPIRY) expiry = expiryOrNone(item);
-  const expires = expiry != NO_EXPIRY;
-  const base = overhead(keyBytes, expires);
+  const time = expiry == KEEP_EXPIRY ? expiryOrNone(item) : expiry;
+  const tagged = taggedSource(item, expiry);
+  const base = overhead(keyBytes, time != NO_EXPIRY) + (tagged != 0 ? EXTENSION_FIELDS : 0);
   if (base + length <= INLINE_ITEM_MAX) {
-    const fresh = allocateItem(base + length);
+    const fresh = newItem(base + length, time != NO_EXPIRY ? HAS_EXPIRY_FIELDS : 0, key, keyBytes, tagged);
     if (fresh == 0) return 0;
-    formatItem(fresh, TYPE_STRING | (expires ? HAS_EXPIRY_FIELDS : 0), database, key, keyBytes, clock);
     setInlineLength(fresh, length);
     if (value != 0) copyBytes(fresh + base, value, length);
     else memory.fill(fresh + base, 0, length);
-    return linkItem(root, item, fresh, hash, expiry) ? fresh : 0;
+    return linkItem(root, item, fresh, hash, time) ? fresh : 0;
   }
   const blob = allocateRun(BLOB_HEADER + length, 0);
   if (blob == 0) return 0;
@@ -77,14 +78,34 @@ export function putString(
 
 /** `putString` with a value that is a blob already. The blob becomes the key's unless 0 is returned. */
 export function putBlob(item: usize, key: usize, keyBytes: u32, hash: u64, blob: usize, expiry: i64): usize {
+  const tagged = taggedSource(item, expiry);
   if (expiry == KEEP_EXPIRY) expiry = expiryOrNone(item);
   const expires = expiry != NO_EXPIRY;
-  const fresh = allocateItem(overhead(keyBytes, expires) + 4);
+  const size = overhead(keyBytes, expires) + (tagged != 0 ? EXTENSION_FIELDS : 0) + 4;
+  const fresh = newItem(size, SEPARATE | (expires ? HAS_EXPIRY_FIELDS : 0), key, keyBytes, tagged);
   if (fresh == 0) return 0;
-  const flags = TYPE_STRING | SEPARATE | (expires ? HAS_EXPIRY_FIELDS : 0);
-  formatItem(fresh, flags, database, key, keyBytes, clock);
   store<u32>(valueField(fresh), <u32>blob);
   return linkItem(root, item, fresh, hash, expiry) ? fresh : 0;
+}
+
+/** A write that keeps the expiry keeps the tags. Returns the item that has them, or 0. */
+@inline
+function taggedSource(item: usize, expiry: i64): usize {
+  return expiry == KEEP_EXPIRY && item != 0 && hasTagSet(item) ? item : 0;
+}
+
+/** Allocates an item that is to replace `tagged`, or has no tags if that is 0. Returns 0 if out of memory. */
+@inline
+function newItem(size: u32, flags: u32, key: usize, keyBytes: u32, tagged: usize): usize {
+  // The caller has made space without the extension.
+  const item = tagged == 0 ? allocateItem(size) : allocateItemWithReserve(size);
+  if (item == 0) return 0;
+  formatItem(item, TYPE_STRING | flags | (tagged == 0 ? 0 : HAS_EXTENSION), database, key, keyBytes, clock);
+  if (tagged != 0) {
+    setExtension(item, newCas(), 0, 0);
+    inheritTags(item, tagged);
+  }
+  return item;
 }
 
 @inline

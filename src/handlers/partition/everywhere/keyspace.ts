@@ -10,10 +10,12 @@ import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import type { Answer, CommandContext } from '../../../clients/handler.js';
 import type { ClusterParts } from '../../../cluster/parts.js';
 import { BINS } from '../../../engine/layout/bins.js';
+import { INVALIDATED_MAX } from '../../../engine/layout/tags.js';
 import { Failure, OK } from '../../../message/value.js';
 import { FIRST_CURSOR } from '../../../partition/everywhere/cursor.js';
 import {
   countKeys,
+  cover,
   flushKeys,
   isIn,
   listKeys,
@@ -66,6 +68,11 @@ async function flush({ server, command, args }: Context, scope: Scope): Promise<
   return OK;
 }
 
+async function invalidate({ server, command, args }: Context, scope: Scope): Promise<Answer> {
+  await cover(server.everywhere, scope, [command.name, ...args.slice(0, INVALIDATED_MAX + 1)]);
+  return OK;
+}
+
 const COMMANDS: Readonly<Record<string, Run>> = {
   dbsize: ({ server }, scope) => countKeys(server.everywhere, scope),
   randomkey: ({ server }, scope) => randomKey(server.everywhere, scope, Math.random()),
@@ -73,6 +80,8 @@ const COMMANDS: Readonly<Record<string, Run>> = {
   scan,
   flushdb: flush,
   flushall: flush,
+  'cache.invalidate': invalidate,
+  'cache.stale': invalidate,
 };
 
 /** The commands that GROUP PART runs. */
@@ -87,7 +96,8 @@ export function scopeOf(context: Context): Scope | undefined {
   if (!groups.isPartitioned || !concernsAllKeys(command.name) || client.isLink) return undefined;
   const database = server.acceptor.records.database(connection);
   const bins = command.name === 'flushall' ? ALL_BINS : binsOfDatabase(database);
-  if (speaksToAll(context)) return { database, bins };
+  // No cluster client knows that it would have to send an invalidation to every node.
+  if (speaksToAll(context) || command.group === 'cache') return { database, bins };
   const ownerOf = (bin: number): string => (server.everywhere.map.claims[bin] as Claim).owner;
   const { ledByGuests } = groups;
   if (bins.some((bin) => ledByGuests.includes(ownerOf(bin)))) {
@@ -99,6 +109,6 @@ export function scopeOf(context: Context): Scope | undefined {
 }
 
 export function runOnGroups(context: Context, scope: Scope): Promise<Answer> {
-  limitOptions(context.args);
+  if (context.command.group !== 'cache') limitOptions(context.args);
   return waiting(context, (COMMANDS[context.command.name] as Run)(context, scope));
 }

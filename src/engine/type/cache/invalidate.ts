@@ -1,0 +1,39 @@
+/** CACHE.INVALIDATE and CACHE.STALE, which run on every shard, and in a partitioned cluster in every group. */
+import { firstBinOf, hasBinWith, ownsBin } from "../../bins/table";
+import { argc, argSpan, command, database, firstArg, logicalDatabase, nextArg } from "../../command/context";
+import { error } from "../../command/errors";
+import { CACHE_STALE } from "../../generated/commands";
+import { INVALIDATE_ACROSS_GROUPS, INVALIDATE_WHILE_SEALED } from "../../generated/texts";
+import { countChange } from "../../keyspace/keys";
+import { BIN_SEALED } from "../../layout/bins";
+import { INVALIDATED_MAX } from "../../layout/tags";
+import { BIN_STATES, state } from "../../state";
+import { findTag, invalidateTag } from "../../tags/tag";
+import { ok } from "../../wire/resp";
+import { checkTags } from "./arguments";
+
+export function cacheInvalidate(): void {
+  if (!checkTags(firstArg, argc, INVALIDATED_MAX) || (state().isPartitioned && !checkBins())) return;
+  for (let i: u32 = 0, arg = firstArg; i < argc; i++, arg = nextArg(arg)) {
+    const tag = findTag(database, argSpan(arg));
+    if (tag != null) invalidateTag(tag, command == CACHE_STALE);
+  }
+  if (state().shard == 0) countChange();
+  ok();
+}
+
+/** Returns false after an error reply. */
+function checkBins(): bool {
+  // The target of a sealed bin may accept its copy at any time. The acceptor tries again.
+  if (hasBinWith(BIN_STATES, logicalDatabase, BIN_SEALED) && state().unitPages == 0) return fail(INVALIDATE_WHILE_SEALED);
+  if (state().unitPages == 0) return true;
+  for (let bin = firstBinOf(logicalDatabase); bin < firstBinOf(logicalDatabase + 1); bin++) {
+    if (!ownsBin(bin)) return fail(INVALIDATE_ACROSS_GROUPS);
+  }
+  return true;
+}
+
+function fail(text: u32): bool {
+  error(text);
+  return false;
+}

@@ -1,0 +1,84 @@
+/**
+ * Leases: the right of one client to load a key's value. They are memcached's: TOKEN_SENT says that one is out, the CAS
+ * id is its token, and a missing key gets an empty item. The tag set adds the tags and the end of the lease.
+ */
+import { database, now } from "../../command/context";
+import { findKey } from "../../command/key";
+import {
+  BINARY_KEY, hasExtension, hasTagSet, marksOf, newCas, setCas, setMarks, STALE, TOKEN_SENT,
+} from "../../keyspace/extension";
+import { expiryOf, flagsOf, VOLATILE } from "../../keyspace/item";
+import { countChange, noteChange } from "../../keyspace/keys";
+import { SCRATCH_TAGS } from "../../layout/memory";
+import { NOTE_SET } from "../../layout/note";
+import { ENCODED_HEADER } from "../../layout/tags";
+import { preserve } from "../../snapshot/copy-on-write";
+import { encodeHeader, encodeTagSet, newTagSet } from "../../tags/encoded";
+import { attachTagSet, marksWithTags, releaseTagSet, tagsOf } from "../../tags/tag-set";
+import { extended, NO_SPACE } from "../memcached/access";
+import { makeSpaceForValue, putJoined } from "../memcached/value";
+import { stringLength } from "../string/value";
+
+/** A string's marks at this time: its stale period may have begun, and its lease may have ended. */
+export function marksNow(item: usize): u32 {
+  let marks = marksWithTags(item);
+  if (!hasTagSet(item)) return marks;
+  const set = tagsOf(item);
+  if ((flagsOf(item) & VOLATILE) != 0 && expiryOf(item) - now <= set.staleMs) marks |= STALE;
+  return set.leaseEnd != 0 && set.leaseEnd <= now ? marks & ~TOKEN_SENT : marks;
+}
+
+/** Whether a string exists only for a lease. */
+export function isValueless(item: usize): bool {
+  if (!hasExtension(item) || stringLength(item) != 0) return false;
+  return hasTagSet(item) ? tagsOf(item).isValueless : (marksOf(item) & (STALE | TOKEN_SENT)) == TOKEN_SENT;
+}
+
+/**
+ * memcached's lease on a stale value without a tag set does not count. It never ends, and with a log, a read may have
+ * granted it on one replica alone.
+ */
+export function isLeased(item: usize): bool {
+  return hasTagSet(item) ? (marksNow(item) & TOKEN_SENT) != 0 : isValueless(item);
+}
+
+export function needsLoad(item: usize): bool {
+  return item == 0 || isValueless(item) || (marksNow(item) & STALE) != 0;
+}
+
+/** Begins the encoded form at SCRATCH_TAGS with the tags of `item`, which may be 0. Returns its end. */
+export function encodeTagsOf(item: usize): usize {
+  return item != 0 && hasTagSet(item) ? encodeTagSet(SCRATCH_TAGS, tagsOf(item)) : SCRATCH_TAGS + ENCODED_HEADER;
+}
+
+/**
+ * Grants a lease on the current key, found as `item` or 0. The tags are encoded at SCRATCH_TAGS, up to `end`. Returns
+ * the key's item, or 0 if out of memory.
+ */
+export function grantLease(item: usize, leaseEnd: i64, end: usize): usize {
+  const hasValue = item != 0 && !isValueless(item);
+  encodeHeader(SCRATCH_TAGS, leaseEnd, hasValue && hasTagSet(item) ? tagsOf(item).staleMs : 0, !hasValue);
+  const set = newTagSet(database, SCRATCH_TAGS, end);
+  if (set == null) return 0;
+  item = hasValue ? markLeased(item) : putValueless(leaseEnd, item == 0 ? 0 : marksOf(item) & BINARY_KEY);
+  if (item == 0) releaseTagSet(set);
+  else attachTagSet(item, set);
+  return item;
+}
+
+function markLeased(found: usize): usize {
+  const item = extended(found);
+  if (item == NO_SPACE) return 0;
+  preserve(item);
+  setMarks(item, marksWithTags(item) | TOKEN_SENT);
+  setCas(item, newCas());
+  countChange();
+  return item;
+}
+
+function putValueless(expiry: i64, marks: u32): usize {
+  if (!makeSpaceForValue(0, true)) return 0;
+  const item = putJoined(findKey(), 0, 0, 0, 0, expiry, 0, marks | TOKEN_SENT, newCas());
+  if (item != 0) noteChange(NOTE_SET);
+  return item;
+}

@@ -1,0 +1,51 @@
+/** DELMATCH: SCAN and UNLINK through a client of the server's own, so it covers all groups and stalls nobody. */
+import { performance } from 'node:perf_hooks';
+import { refusalOf } from '../../acceptor/acl/check.js';
+import type { Answer, CommandContext } from '../../clients/handler.js';
+import { InProcessClient } from '../../clients/in-process/client.js';
+import type { InProcessParts } from '../../clients/in-process/connection.js';
+import { ReplyError } from '../../clients/in-process/reply-parser.js';
+import { type Command, commandByName } from '../../commands/table.js';
+import { Failure } from '../../message/value.js';
+
+/** Keys that one step looks at. */
+const PAGE_KEYS = 256;
+/** Deletions in flight. With a log, each page would otherwise wait for a commit. */
+const PAGES_IN_FLIGHT = 16;
+const UNLINK = commandByName('unlink') as Command;
+
+export async function deleteMatching(context: CommandContext<InProcessParts>): Promise<Answer> {
+  const { server, connection, args } = context;
+  const since = performance.now();
+  const options = { database: server.acceptor.records.database(connection), name: 'delmatch', isOwn: true };
+  const [scanner, deleter] = [new InProcessClient(server, options), new InProcessClient(server, options)];
+  const { user } = connection;
+  const mayDelete = (key: Buffer): boolean =>
+    user === undefined || user.isUnrestricted || refusalOf(user, UNLINK, [key]) === undefined;
+  let deleted = 0;
+  try {
+    let cursor = '0';
+    do {
+      const deletions: Promise<unknown>[] = [];
+      do {
+        const page = await scanner.call(['SCAN', cursor, 'MATCH', args[0] as Uint8Array, 'COUNT', PAGE_KEYS], true);
+        const [next, found] = page as [Buffer, Buffer[]];
+        const keys = found.filter(mayDelete);
+        cursor = String(next);
+        if (keys.length !== 0) deletions.push(deleter.call(['UNLINK', ...keys]).catch((error: unknown) => error));
+      } while (cursor !== '0' && deletions.length < PAGES_IN_FLIGHT);
+      for (const result of await Promise.all(deletions)) {
+        if (typeof result !== 'number') throw result;
+        deleted += result;
+      }
+    } while (cursor !== '0');
+    return deleted;
+  } catch (error) {
+    if (error instanceof ReplyError) return new Failure(error.message);
+    throw error;
+  } finally {
+    context.waited = performance.now() - since;
+    void scanner.close();
+    void deleter.close();
+  }
+}
