@@ -8,6 +8,7 @@
 import { COMMAND_MAX } from '../engine/layout/command.js';
 import { BITS } from './definitions/bits.js';
 import { BLOOM } from './definitions/bloom.js';
+import { CACHE } from './definitions/cache.js';
 import { CLIENT } from './definitions/client.js';
 import { CLUSTER } from './definitions/cluster.js';
 import { CONNECTION } from './definitions/connection.js';
@@ -71,6 +72,7 @@ const ENTRIES: readonly CommandSpec[] = [
   ...STRINGS,
   ...BITS,
   ...HYPERLOGLOG,
+  ...CACHE,
   ...HASHES,
   ...HASH_EXPIRY,
   ...LISTS,

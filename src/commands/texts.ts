@@ -9,6 +9,7 @@ import { BIN_TEXTS } from './texts/bins.js';
 import { BIT_TEXTS } from './texts/bits.js';
 import { BLOCKING_TEXTS } from './texts/blocking.js';
 import { BLOOM_TEXTS } from './texts/bloom.js';
+import { CACHE_TEXTS } from './texts/cache.js';
 import { GEO_TEXTS } from './texts/geo.js';
 import { HASH_TEXTS } from './texts/hashes.js';
 import { LIST_TEXTS } from './texts/lists.js';
@@ -96,6 +97,7 @@ export const TEXTS = {
   ...PAYLOAD_TEXTS,
   ...MEMCACHED_TEXTS,
   ...BIN_TEXTS,
+  ...CACHE_TEXTS,
 } as const satisfies Readonly<Record<string, string>>;
 
 /** u16 offset and u16 length of a text. */
