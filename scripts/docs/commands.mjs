@@ -15,6 +15,7 @@ const GROUPS = new Map([
   ['sorted-set', 'Sorted sets'],
   ['geo', 'Geo'],
   ['stream', 'Streams'],
+  ['json', 'JSON'],
   ['bf', 'Bloom filters'],
   ['generic', 'Keys'],
   ['connection', 'Connection'],

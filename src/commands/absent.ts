@@ -20,9 +20,8 @@ export const ABSENT_COMMANDS = {
   'such options of clients': 'client|capa client|import-source',
 } as const;
 
-/** Maps a module's command prefix (`json` for `JSON.SET`) to its ACL category and feature name. */
+/** Maps a module's command prefix (`ts` for `TS.ADD`) to its ACL category and feature name. */
 const MODULES: ReadonlyMap<string, readonly [category: string, topic: string]> = new Map([
-  ['json', ['json', 'JSON documents over this protocol']],
   ['ft', ['search', 'search indexes']],
   ['ts', ['timeseries', 'time series']],
   ['cf', ['cuckoo', 'cuckoo filters']],

@@ -34,6 +34,9 @@ _bins _import _begin-export _export _end-export _tombstones _weigh
 delifeq xcfgset xidmprecord
 cache.get cache.set cache.lease cache.release cache.tags cache.invalidate cache.stale
 bf.reserve bf.add bf.madd bf.insert bf.exists bf.mexists bf.info bf.card bf.debug bf.scandump bf.loadchunk
+json.set json.get json.mget json.mset json.merge json.del json.forget json.clear json.type json.toggle json.numincrby
+json.nummultby json.strlen json.strappend json.objkeys json.objlen json.arrappend json.arrindex json.arrinsert json.arrlen
+json.arrpop json.arrtrim json.resp json.debug|memory
 `
   .trim()
   .split(/\s+/);

@@ -53,6 +53,7 @@ export const CATEGORIES = [
   'transaction',
   'scripting',
   'bloom',
+  'json',
 ] as const;
 export type Category = (typeof CATEGORIES)[number];
 
@@ -69,6 +70,7 @@ export type Group =
   | 'geo'
   | 'set'
   | 'stream'
+  | 'json'
   | 'bf'
   | 'connection'
   | 'server'

@@ -20,6 +20,7 @@ import { HASHES } from './definitions/hashes.js';
 import { HYPERLOGLOG } from './definitions/hyperloglog.js';
 import { INTERNAL } from './definitions/internal.js';
 import { INTROSPECTION } from './definitions/introspection.js';
+import { JSON_COMMANDS } from './definitions/json.js';
 import { KEY_COMMANDS } from './definitions/keys.js';
 import { LISTS } from './definitions/lists.js';
 import { PUBSUB } from './definitions/pubsub.js';
@@ -81,6 +82,7 @@ const ENTRIES: readonly CommandSpec[] = [
   ...SORTED_SET_ALGEBRA,
   ...GEO,
   ...STREAMS,
+  ...JSON_COMMANDS,
   ...BLOOM,
   ...KEY_COMMANDS,
   ...SORT,

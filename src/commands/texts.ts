@@ -12,6 +12,7 @@ import { BLOOM_TEXTS } from './texts/bloom.js';
 import { CACHE_TEXTS } from './texts/cache.js';
 import { GEO_TEXTS } from './texts/geo.js';
 import { HASH_TEXTS } from './texts/hashes.js';
+import { JSON_TEXTS } from './texts/json.js';
 import { LIST_TEXTS } from './texts/lists.js';
 import { MEMCACHED_TEXTS } from './texts/memcached.js';
 import { PAYLOAD_TEXTS } from './texts/payloads.js';
@@ -93,6 +94,7 @@ export const TEXTS = {
   ...GEO_TEXTS,
   ...STREAM_TEXTS,
   ...BLOOM_TEXTS,
+  ...JSON_TEXTS,
   ...BLOCKING_TEXTS,
   ...PAYLOAD_TEXTS,
   ...MEMCACHED_TEXTS,

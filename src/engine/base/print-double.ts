@@ -18,7 +18,7 @@ export function writeDouble(to: usize, x: f64): usize {
   if (reinterpret<i64>(x) < 0 && !isNaN(x)) store<u8>(to++, 0x2d);
   x = abs(x);
   if (x <= INTEGER_MAX && trunc(x) == x) return writeUnsigned(to, <i64>x);
-  if (isFinite(x)) return writeGrisu(to, reinterpret<u64>(x));
+  if (isFinite(x)) return layOut(to, grisuDigits(reinterpret<u64>(x)), digitsPower);
   store<u32>(to, isNaN(x) ? 0x6e616e : 0x666e69); // nan, inf
   return to + 3;
 }
@@ -32,7 +32,11 @@ function scalingPower(exponent: i32): i32 {
   return power;
 }
 
-function writeGrisu(to: usize, bits: u64): usize {
+/** The power of ten by which the last result of `grisuDigits` is to be multiplied. */
+export let digitsPower: i32 = 0;
+
+/** The digits of a positive, finite double. */
+export function grisuDigits(bits: u64): u64 {
   const biased = <i32>(bits >> 52);
   const mantissa = biased == 0 ? bits : (bits & (HIDDEN_BIT - 1)) | HIDDEN_BIT;
   const shift = clz(mantissa);
@@ -69,7 +73,8 @@ function writeGrisu(to: usize, bits: u64): usize {
   }
   // Among the numbers of that length, take the nearest.
   for (; rest < target && target - rest > unit >> 1 && width - rest >= unit; rest += unit) digits--;
-  return layOut(to, digits, power);
+  digitsPower = power;
+  return digits;
 }
 
 /** Writes `digits` * 10^power. */
@@ -91,13 +96,13 @@ function layOut(to: usize, digits: u64, power: i32): usize {
   return writeUnsigned(end + 2, abs(whole - 1));
 }
 
-function insertPoint(at: usize, end: usize): usize {
+export function insertPoint(at: usize, end: usize): usize {
   moveBytes(at + 1, at, <u32>(end - at));
   store<u8>(at, 0x2e);
   return end + 1;
 }
 
-function writeZeros(to: usize, count: i32): usize {
+export function writeZeros(to: usize, count: i32): usize {
   for (; count > 0; count--) store<u8>(to++, 0x30);
   return to;
 }

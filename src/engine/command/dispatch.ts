@@ -20,6 +20,7 @@ import { bitop } from "../type/bits/combine";
 import { bitcount } from "../type/bits/count";
 import { bitfield } from "../type/bits/field";
 import { bitpos } from "../type/bits/position";
+import { dispatchJson } from "../type/json/dispatch";
 import { dispatchBloom } from "../type/bloom/dispatch";
 import { cacheInvalidate } from "../type/cache/invalidate";
 import { cacheGet, cacheLease, cacheRelease, cacheTags } from "../type/cache/read";
@@ -217,7 +218,7 @@ export function dispatch(): void {
     case C.MC_BINARY_STATUS: binaryStatus(); break;
     default:
       if (dispatchHash() || dispatchList() || dispatchSet() || dispatchZset()) break;
-      if (!dispatchStream() && !dispatchGeo() && !dispatchBloom()) unreachable();
+      if (!dispatchStream() && !dispatchGeo() && !dispatchJson() && !dispatchBloom()) unreachable();
   }
 }
 

@@ -18,6 +18,7 @@
  *            UNIT       the running transaction or script, and its undo journal (layout/unit.ts)
  *            WATCHES    filter of the watched keys (layout/watch.ts)
  *            NOTE_TEXT  a note that is being put together (field-notes.ts, hot/measure.ts)
+ *            JSON_WORK  the buffers of a JSON command, while they are small (type/json/work.ts)
  *            REQUESTS   ring acceptor -> shard
  *            REPLIES    ring shard -> acceptor
  *            COMMITS    ring consensus -> shard
@@ -115,7 +116,10 @@ export const NOTE_TEXT_SIZE: u32 = 63 * KIB;
 /** What a short write has done to each of its fields (type/hash/fields.ts). */
 export const FIELD_OUTCOMES: u32 = NOTE_TEXT + NOTE_TEXT_SIZE;
 
-export const REQUESTS: u32 = FIELD_OUTCOMES + KIB;
+export const JSON_WORK: u32 = FIELD_OUTCOMES + KIB;
+export const JSON_WORK_SIZE: u32 = 100 * KIB;
+
+export const REQUESTS: u32 = JSON_WORK + JSON_WORK_SIZE;
 export const REQUESTS_SIZE: u32 = 2 * MIB;
 
 export const REPLIES: u32 = REQUESTS + REQUESTS_SIZE;

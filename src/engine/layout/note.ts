@@ -126,6 +126,20 @@ export const NOTE_XGROUP_SETID: u32 = 0x80009;
 /** A Bloom filter changed. Redis has no event for that, so only tracking and WATCH see it. */
 export const NOTE_BLOOM: u32 = 0x1000001;
 
+export const NOTE_JSON_SET: u32 = 0x1000010;
+export const NOTE_JSON_MSET: u32 = 0x1000011;
+export const NOTE_JSON_MERGE: u32 = 0x1000012;
+export const NOTE_JSON_DEL: u32 = 0x1000013;
+export const NOTE_JSON_CLEAR: u32 = 0x1000014;
+export const NOTE_JSON_TOGGLE: u32 = 0x1000015;
+export const NOTE_JSON_NUMINCRBY: u32 = 0x1000016;
+export const NOTE_JSON_NUMMULTBY: u32 = 0x1000017;
+export const NOTE_JSON_STRAPPEND: u32 = 0x1000018;
+export const NOTE_JSON_ARRAPPEND: u32 = 0x1000019;
+export const NOTE_JSON_ARRINSERT: u32 = 0x100001a;
+export const NOTE_JSON_ARRPOP: u32 = 0x100001b;
+export const NOTE_JSON_ARRTRIM: u32 = 0x100001c;
+
 /**
  * A command that was large or sampled (hot/measure.ts). No class enables it. In place of the key, the note has
  *

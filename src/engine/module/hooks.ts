@@ -2,16 +2,19 @@
  * What a module contributes to loading its values from files, payloads and other groups. The input may be corrupt, and
  * the module's commands must be safe on all that these functions accept. None may reply or call `makeSpace`.
  */
-import { MODULE_BLOOM } from "../layout/modules";
+import { MODULE_BLOOM, MODULE_JSON } from "../layout/modules";
 import { Tree } from "../tree/header";
 import { isValidBloomRecord } from "../type/bloom/check";
 import { convertBloomField, REDIS_BLOOM_VERSION } from "../type/bloom/convert";
+import { isValidJsonRecord } from "../type/json/load/check";
+import { convertJsonField, isConvertedJson } from "../type/json/load/convert";
 import { Conversion } from "./conversion";
 
 /** Whether this build has commands for values with this tag. */
 export function isKnownModule(module: u32): bool {
   switch (module) {
     case MODULE_BLOOM: return true;
+    case MODULE_JSON: return true;
     default: return false;
   }
 }
@@ -20,6 +23,7 @@ export function isKnownModule(module: u32): bool {
 export function isValidRecord(module: u32, records: Tree): bool {
   switch (module) {
     case MODULE_BLOOM: return isValidBloomRecord(records);
+    case MODULE_JSON: return isValidJsonRecord(records);
     default: return false;
   }
 }
@@ -35,6 +39,7 @@ export function isWhole(module: u32, records: Tree): bool {
 export function convertedModule(moduleNumber: u32, version: u32): u32 {
   switch (moduleNumber) {
     case MODULE_BLOOM: return version == REDIS_BLOOM_VERSION ? MODULE_BLOOM : 0;
+    case MODULE_JSON: return isConvertedJson(version) ? MODULE_JSON : 0;
     default: return 0;
   }
 }
@@ -46,6 +51,7 @@ export function convertedModule(moduleNumber: u32, version: u32): u32 {
 export function convertField(module: u32, conversion: Conversion): bool {
   switch (module) {
     case MODULE_BLOOM: return convertBloomField(conversion);
+    case MODULE_JSON: return convertJsonField(conversion);
     default: return false;
   }
 }

@@ -1,0 +1,118 @@
+/** JSON.MERGE, which applies a merge patch (RFC 7396). */
+import { span, spanLength } from "../../../base/span";
+import { argc, argSpan } from "../../../command/context";
+import { JSON_NOT_AT_ROOT, SYNTAX } from "../../../generated/texts";
+import { NOTE_JSON_MERGE } from "../../../layout/note";
+import { openedItem } from "../../../value/tree-edit";
+import { nil, ok } from "../../../wire/resp";
+import {
+  addMembers, discardEdits, editCount, Insert, insertOf, insertOfEdit, insertSince, removeMember, replaceValue, settleEdits,
+} from "../document/edits";
+import { findMember, firstMember, nameOf, nextMember, NO_NODE, Node, textOf, valueOf } from "../document/members";
+import { compilePath, isRootPath } from "../path/compile";
+import { matchAt, matchCount, selectAll } from "../path/select";
+import { parsedDepth, parseJson } from "../text/parse";
+import { CLOSE_OBJECT, COMMA, isNull, isObject, OPEN_OBJECT, skipValue } from "../text/scan";
+import {
+  append, appendByte, appendSpan, fail, hasFailed, inserts, mayContinue, packed, push, recordAt, temporary,
+} from "../work";
+import { applyToKey, argument, checkDepth, commit, openToWrite, pathArgument } from "./run";
+import { planAddition, replaceDocument } from "./set";
+
+const MEMBER_COST: u32 = 32;
+
+@unmanaged
+class Target {
+  match: u32;
+}
+
+export function merge(): void {
+  if (argc > 3) fail(SYNTAX);
+  if (!openToWrite(true)) return;
+  const text = parseJson(argSpan(argument(2)));
+  const nesting = parsedDepth;
+  if (openedItem == 0 && !isRootPath(pathArgument())) fail(JSON_NOT_AT_ROOT);
+  if (hasFailed()) return;
+  let isMerged = true;
+  if (openedItem == 0) {
+    // As in Redis, a patch that has nothing to change is stored with its nulls.
+    replaceDocument(text);
+  } else {
+    // No chunk is filled until the edits are applied, so the patch can stay in that buffer.
+    appendSpan(packed(), text);
+    appendByte(packed(), COMMA);
+    const path = compilePath(pathArgument());
+    selectAll(path);
+    isMerged = matchCount() != 0;
+    if (isMerged) mergeIntoMatches(packed().data, nesting);
+    else planAddition(path, insertOf(span(packed().data, spanLength(text))), nesting);
+    isMerged = applyToKey() != 0 || isMerged;
+  }
+  if (isMerged) commit(NOTE_JSON_MERGE);
+  if (isMerged) ok();
+  else nil();
+}
+
+/** A match inside another is left to the patch of that one. Planning to replace them all shows which these are. */
+function mergeIntoMatches(patch: usize, nesting: u32): void {
+  if (matchCount() > 1) {
+    for (let i: u32 = 0; i < matchCount() && !hasFailed(); i++) replaceValue(matchAt(i).value, <Insert>i);
+    settleEdits();
+  }
+  const targets = matchCount() > 1 ? editCount() : 1;
+  temporary().length = 0;
+  for (let i: u32 = 0; i < targets; i++) push<Target>(temporary()).match = matchCount() > 1 ? <u32>insertOfEdit(i) : 0;
+  discardEdits();
+  for (let i: u32 = 0; i < targets && !hasFailed(); i++) {
+    const match = matchAt(recordAt<Target>(temporary(), i).match);
+    checkDepth(match.depth, nesting);
+    mergeValue(match.value, patch);
+  }
+}
+
+function mergeValue(target: Node, patch: usize): void {
+  if (!isObject(patch) || !isObject(textOf(target))) {
+    const start = inserts().length;
+    appendWithoutNulls(patch);
+    replaceValue(target, insertSince(start));
+    return;
+  }
+  // The new members come first, so that they are one insert.
+  const start = inserts().length;
+  for (let member = firstMember(patch); member != NO_NODE && mayContinue(MEMBER_COST); member = nextMember(patch, member)) {
+    const value = textOf(valueOf(patch, member));
+    if (isNull(value) || findMember(target, nameOf(member)) != NO_NODE) continue;
+    appendByte(inserts(), COMMA);
+    append(inserts(), textOf(member), value);
+    appendWithoutNulls(value);
+  }
+  if (inserts().length != start) {
+    appendByte(inserts(), COMMA);
+    addMembers(target, NO_NODE, insertSince(start));
+  }
+  for (let member = firstMember(patch); member != NO_NODE && mayContinue(MEMBER_COST); member = nextMember(patch, member)) {
+    const old = findMember(target, nameOf(member));
+    if (old == NO_NODE) continue;
+    const value = textOf(valueOf(patch, member));
+    if (isNull(value)) removeMember(old, valueOf(target, old));
+    else mergeValue(valueOf(target, old), value);
+  }
+}
+
+/** What a patch makes of an empty object. */
+function appendWithoutNulls(patch: usize): void {
+  if (!isObject(patch)) {
+    append(inserts(), patch, skipValue(patch));
+    return;
+  }
+  appendByte(inserts(), OPEN_OBJECT);
+  const start = inserts().length;
+  for (let member = firstMember(patch); member != NO_NODE && mayContinue(MEMBER_COST); member = nextMember(patch, member)) {
+    const value = textOf(valueOf(patch, member));
+    if (isNull(value)) continue;
+    if (inserts().length != start) appendByte(inserts(), COMMA);
+    append(inserts(), textOf(member), value);
+    appendWithoutNulls(value);
+  }
+  appendByte(inserts(), CLOSE_OBJECT);
+}

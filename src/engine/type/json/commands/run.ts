@@ -1,0 +1,175 @@
+/**
+ * Runs a command whole or not at all. A handler reports a failure with `fail`, at any point before `commit`: its reply
+ * so far is then replaced by the error.
+ */
+import { writeUnsigned } from "../../../base/decimal";
+import { Span, span } from "../../../base/span";
+import { argc, argSpan, command, firstArg, frame, hash, nextArg } from "../../../command/context";
+import { error, outOfMemory } from "../../../command/errors";
+import { readKey } from "../../../command/key";
+import { makeSpace } from "../../../eviction/reclaim";
+import { JSON_NO_KEY, JSON_TOO_DEEP, OUT_OF_MEMORY, WRONG_TYPE } from "../../../generated/texts";
+import { noteChange } from "../../../keyspace/keys";
+import { FRAME_SIZE } from "../../../layout/batch";
+import { JSON_DEPTH_MAX } from "../../../layout/json";
+import { MIB } from "../../../layout/memory";
+import { MODULE_JSON } from "../../../layout/modules";
+import { moduleFormat, recordsOf } from "../../../module/value";
+import { countError } from "../../../stats";
+import { setTreeFailed } from "../../../tree/change";
+import { TreeValue } from "../../../tree/header";
+import { cloneTrees, releaseTrees } from "../../../tree/version";
+import { closeTrees, leaveTrees, openedItem, openTrees, replaceTrees } from "../../../value/tree-edit";
+import { hasFormat, treesOf } from "../../../value/value";
+import { failed, out, references, rewind } from "../../../wire/reply";
+import { textNaming } from "../../../wire/resp";
+import { applyEdits, areEditsLocal, editCount, settleEdits, tidyDocument } from "../document/edits";
+import { useRecords } from "../document/records";
+import { compilePath, isLegacy } from "../path/compile";
+import { selectAll } from "../path/select";
+import { POINT } from "../text/scan";
+import {
+  beginWork, endWork, fail, failure, failureOffset, hasFailed, NO_OFFSET, WORK_DRAFT, WORK_TOKEN,
+} from "../work";
+
+/** No command needs more memory for its buffers, its draft and its reply. */
+const SPACE_MAX: u32 = 512 * MIB;
+const DEFAULT_PATH: usize = memory.data<u8>([<u8>POINT]);
+
+/** The value of the key that is open for writing, or null. */
+let opened: TreeValue | null = null;
+/** The command's path is a legacy one. */
+export let hasLegacyPath: bool = false;
+
+/**
+ * How much memory a command needs shows only while it runs, and then nothing may be evicted. So a command that runs out
+ * of memory is repeated with more and more space made for it.
+ */
+export function run(handler: () => void): void {
+  const start = out;
+  const referencesBefore = references;
+  for (let space = MIB; ; space *= 2) {
+    beginWork();
+    opened = null;
+    handler();
+    if (opened != null) leaveTrees();
+    if (failed) fail(OUT_OF_MEMORY);
+    endWork();
+    if (!hasFailed()) return;
+    rewind(start, referencesBefore);
+    if (failure != OUT_OF_MEMORY || space > SPACE_MAX || !makeSpace(space)) break;
+  }
+  if (failure == OUT_OF_MEMORY) {
+    outOfMemory();
+  } else if (failureOffset == NO_OFFSET) {
+    error(failure);
+  } else {
+    countError(command, failure);
+    textNaming(failure, WORK_TOKEN, <u32>(writeUnsigned(WORK_TOKEN, failureOffset) - WORK_TOKEN));
+  }
+}
+
+/** The argument at this position after the key. */
+export function argument(position: u32): usize {
+  let arg = firstArg;
+  for (; position != 0; position--) arg = nextArg(arg);
+  return arg;
+}
+
+export function defaultPath(): Span {
+  return span(DEFAULT_PATH, 1);
+}
+
+/** The argument after the key, if there is one. */
+export function pathArgument(): Span {
+  return argc > 1 ? argSpan(nextArg(firstArg)) : defaultPath();
+}
+
+export function usePath(path: Span): void {
+  hasLegacyPath = isLegacy(path);
+}
+
+/** Appends what the path selects in the document to `matches()`. Returns false after a failure. */
+export function selectPath(path: Span): bool {
+  usePath(path);
+  selectAll(compilePath(path));
+  return !hasFailed();
+}
+
+/** Makes an item's value the document. Returns false if there is no item, or after a failure. */
+export function useItem(item: usize): bool {
+  if (item != 0 && !hasFormat(item, moduleFormat(MODULE_JSON))) fail(WRONG_TYPE);
+  if (item == 0 || hasFailed()) return false;
+  useRecords(recordsOf(treesOf(item)));
+  return true;
+}
+
+@inline
+export function openToRead(): bool {
+  return useItem(readKey());
+}
+
+/** Makes the first key's value the document, even if it is missing. Returns false after a failure or an error reply. */
+export function openToWrite(grows: bool): bool {
+  if (hasFailed()) return false;
+  opened = openTrees(firstArg, hash, moduleFormat(MODULE_JSON), 2, grows ? min(load<u32>(frame, FRAME_SIZE), 8192) : 0);
+  if (opened != null) useRecords(recordsOf(opened));
+  return opened != null;
+}
+
+/** Opens the first key, which must exist, and selects the path in it. Returns false if the command is over. */
+export function selectToWrite(path: Span, grows: bool): bool {
+  if (!openToWrite(grows)) return false;
+  if (openedItem == 0) fail(JSON_NO_KEY);
+  return selectPath(path);
+}
+
+/** For a value with `nesting` levels that is put inside `depth` containers. */
+export function checkDepth(depth: u32, nesting: u32): void {
+  if (depth + nesting > JSON_DEPTH_MAX) fail(JSON_TOO_DEEP);
+}
+
+/** Directs the changes up to `commit` to a draft, which a failure discards. */
+export function beginDraft(): TreeValue {
+  const draft = cloneTrees(WORK_DRAFT, changetype<TreeValue>(opened));
+  useRecords(recordsOf(draft));
+  return draft;
+}
+
+export function endDraft(draft: TreeValue): void {
+  if (!hasFailed()) replaceTrees(changetype<TreeValue>(opened), draft);
+  releaseTrees(draft);
+  useRecords(recordsOf(opened));
+  setTreeFailed(false);
+}
+
+/** Applies the planned edits to the open key. Returns how many had an effect. */
+export function applyToKey(): u32 {
+  settleEdits();
+  if (failed) fail(OUT_OF_MEMORY);
+  if (hasFailed() || editCount() == 0) return 0;
+  if (areEditsLocal()) {
+    applyEdits();
+  } else {
+    const draft = beginDraft();
+    applyEdits();
+    tidyDocument();
+    endDraft(draft);
+  }
+  return editCount();
+}
+
+/** Ends a write that has changed the open key, unless it has failed. Only a short reply may follow. */
+export function commit(event: u32): void {
+  if (hasFailed()) return;
+  opened = null;
+  closeTrees();
+  if (!failed) noteChange(event);
+}
+
+/** `applyToKey` and `commit`. Call after writing the reply, unless that is short. */
+export function commitEdits(event: u32): u32 {
+  const changes = applyToKey();
+  if (changes != 0) commit(event);
+  return changes;
+}

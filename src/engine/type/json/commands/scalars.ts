@@ -1,0 +1,114 @@
+/** JSON.NUMINCRBY, JSON.NUMMULTBY, JSON.TOGGLE and JSON.STRAPPEND. */
+import { parsedInteger, writeSigned } from "../../../base/decimal";
+import { span, spanData, spanLength } from "../../../base/span";
+import { argc, argSpan, protocol } from "../../../command/context";
+import {
+  JSON_BAD_NUMBER, JSON_EXPECTED_STRING, JSON_NO_BOOLEAN, JSON_NO_NUMBER, JSON_NO_STRING, JSON_NOT_A_NUMBER,
+  JSON_OVERFLOW, SYNTAX,
+} from "../../../generated/texts";
+import { PROTOCOL_RESP3 } from "../../../layout/batch";
+import { NOTE_JSON_NUMINCRBY, NOTE_JSON_NUMMULTBY, NOTE_JSON_STRAPPEND, NOTE_JSON_TOGGLE } from "../../../layout/note";
+import { array, bulk, integer, nil } from "../../../wire/resp";
+import { extendString, Insert, insertOf, replaceValue } from "../document/edits";
+import { textOf } from "../document/members";
+import { Match, matchAt, matchCount } from "../path/select";
+import { doubleOf, readLong, writeFloat } from "../text/numbers";
+import { parseJson } from "../text/parse";
+import {
+  byteAt, CLOSE_ARRAY, COMMA, FALSE, FALSE_WORD, isBoolean, isNumber, isString, NULL_WORD, OPEN_ARRAY, TRUE_WORD,
+} from "../text/scan";
+import { append, appendByte, fail, hasFailed, inserts, mayContinue, output, WORK_TOKEN } from "../work";
+import { changeMatches } from "./change";
+import { replyNumber, stringLength } from "./inspect";
+import { replyOutput } from "./replies";
+import { argument, commitEdits, defaultPath, hasLegacyPath, pathArgument, selectToWrite } from "./run";
+
+/** The argument of JSON.STRAPPEND, without its quotes, and the bytes that it stands for. */
+let suffix: Insert = 0;
+let suffixLength: u32 = 0;
+
+/** RESP3 has an array of numbers. RESP2 has their JSON: an array, or for a legacy path the last. */
+export function calculate(multiplies: bool): void {
+  if (!selectToWrite(pathArgument(), false)) return;
+  insertOf(parseJson(argSpan(argument(2))));
+  appendByte(inserts(), COMMA);
+  if (hasFailed()) return;
+  if (!isNumber(inserts().data)) fail(JSON_BAD_NUMBER);
+  const isResp3 = protocol == PROTOCOL_RESP3;
+  const isList = !isResp3 && !hasLegacyPath;
+  if (isResp3) array(matchCount());
+  if (isList) appendByte(output(), OPEN_ARRAY);
+  for (let i: u32 = 0; i < matchCount() && mayContinue(16); i++) {
+    const value = matchAt(i).value;
+    if (isList && i != 0) appendByte(output(), COMMA);
+    if (isNumber(textOf(value))) {
+      const end = writeResult(textOf(value), inserts().data, multiplies);
+      if (hasFailed()) return;
+      replaceValue(value, insertOf(span(WORK_TOKEN, <u32>(end - WORK_TOKEN))));
+      store<u8>(end, COMMA);
+      if (!isList) output().length = 0;
+      if (isResp3) replyNumber(WORK_TOKEN);
+      else append(output(), WORK_TOKEN, end);
+    } else if (isResp3) {
+      nil();
+    } else if (isList) {
+      store<u32>(WORK_TOKEN, NULL_WORD);
+      append(output(), WORK_TOKEN, WORK_TOKEN + 4);
+    }
+  }
+  if (isList) appendByte(output(), CLOSE_ARRAY);
+  if (!isResp3 && output().length == 0) fail(JSON_NO_NUMBER);
+  if (!isResp3) replyOutput();
+  commitEdits(multiplies ? NOTE_JSON_NUMMULTBY : NOTE_JSON_NUMINCRBY);
+}
+
+/** Writes at WORK_TOKEN, and returns the end. Two signed 64-bit integers give another; all else gives a double. */
+function writeResult(value: usize, operand: usize, multiplies: bool): usize {
+  if (readLong(value)) {
+    const a = parsedInteger();
+    if (readLong(operand)) {
+      const b = parsedInteger();
+      const result = multiplies ? a * b : a + b;
+      if (multiplies ? overflowsProduct(a, b) : ((a ^ result) & (b ^ result)) < 0) fail(JSON_OVERFLOW);
+      return writeSigned(WORK_TOKEN, result);
+    }
+  }
+  const x = multiplies ? doubleOf(value) * doubleOf(operand) : doubleOf(value) + doubleOf(operand);
+  if (isFinite(x)) return writeFloat(WORK_TOKEN, x);
+  fail(JSON_NOT_A_NUMBER);
+  return WORK_TOKEN;
+}
+
+function overflowsProduct(a: i64, b: i64): bool {
+  return a == -1 ? b == i64.MIN_VALUE : a != 0 && (a * b) / a != b;
+}
+
+export function toggle(): void {
+  if (!selectToWrite(pathArgument(), false)) return;
+  changeMatches((value: usize): bool => isBoolean(value), toggleOne, NOTE_JSON_TOGGLE, JSON_NO_BOOLEAN);
+}
+
+function toggleOne(match: Match, replies: bool): void {
+  const becomesTrue = byteAt(textOf(match.value)) == FALSE;
+  const length: u32 = becomesTrue ? 4 : 5;
+  store<u64>(WORK_TOKEN, becomesTrue ? <u64>TRUE_WORD : (<u64>FALSE_WORD << 8) | FALSE);
+  replaceValue(match.value, insertOf(span(WORK_TOKEN, length)));
+  if (replies && hasLegacyPath) bulk(WORK_TOKEN, length);
+  else if (replies) integer(<i64>becomesTrue);
+}
+
+export function strappend(): void {
+  if (argc > 3) fail(SYNTAX);
+  if (!selectToWrite(argc == 3 ? pathArgument() : defaultPath(), true)) return;
+  const text = parseJson(argSpan(argument(argc - 1)));
+  if (!hasFailed() && !isString(spanData(text))) fail(JSON_EXPECTED_STRING);
+  if (hasFailed()) return;
+  suffix = insertOf(span(spanData(text) + 1, spanLength(text) - 2));
+  suffixLength = stringLength(spanData(text));
+  changeMatches((value: usize): bool => isString(value), appendToOne, NOTE_JSON_STRAPPEND, JSON_NO_STRING);
+}
+
+function appendToOne(match: Match, replies: bool): void {
+  extendString(match.value, suffix);
+  if (replies) integer(stringLength(textOf(match.value)) + suffixLength);
+}

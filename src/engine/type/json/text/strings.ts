@@ -1,0 +1,117 @@
+/** Converts between bytes and normalized strings. These escape only the quote, the backslash and control characters. */
+import { Span, span, spanData, spanLength } from "../../../base/span";
+import { append, appendByte, Buffer, charge, contentOf, WORK_TOKEN } from "../work";
+import { BACKSLASH, byteAt, isDigit, QUOTE, skipString, ZERO } from "./scan";
+
+export const UNICODE_ESCAPE: u32 = 0x75;
+export const NOT_ESCAPED: u32 = u32.MAX_VALUE;
+/** The letters of the control characters 8 to 13, "btn fr". Character 11 has none. */
+const CONTROL_LETTERS: u64 = 0x7266006e7462;
+
+/** The letter that follows the backslash in a byte's escape. */
+function escapeLetter(byte: u32): u32 {
+  if (byte >= 0x20) return byte;
+  const letter = byte - 8 < 6 ? <u32>(CONTROL_LETTERS >> <u64>((byte - 8) << 3)) & 0xff : 0;
+  return letter != 0 ? letter : UNICODE_ESCAPE;
+}
+
+/** The byte that a backslash and this letter stand for in a normalized string, or NOT_ESCAPED. */
+export function escapedByte(letter: u32): u32 {
+  if (letter == QUOTE || letter == BACKSLASH) return letter;
+  for (let byte: u32 = 8; byte < 14; byte++) if (byte != 11 && escapeLetter(byte) == letter) return byte;
+  return NOT_ESCAPED;
+}
+
+/** 16 or more if it is no hexadecimal digit. */
+export function hexValue(digit: u32): u32 {
+  if (isDigit(digit)) return digit - ZERO;
+  return (digit | 0x20) - 0x61 < 6 ? (digit | 0x20) - 0x57 : 16;
+}
+
+@inline
+function needsEscape(byte: u32): bool {
+  return byte < 0x20 || byte == QUOTE || byte == BACKSLASH;
+}
+
+/** Writes up to 6 bytes. Returns the end. */
+export function writeEscaped(to: usize, byte: u32): usize {
+  if (!needsEscape(byte)) {
+    store<u8>(to, byte);
+    return to + 1;
+  }
+  const letter = escapeLetter(byte);
+  store<u16>(to, BACKSLASH | (letter << 8));
+  if (letter != UNICODE_ESCAPE) return to + 2;
+  const low = byte & 15;
+  store<u32>(to, 0x00303030 | ((byte >> 4) << 16) | ((low + (low < 10 ? ZERO : 0x57)) << 24), 2);
+  return to + 6;
+}
+
+export function appendQuoted(buffer: Buffer, bytes: Span): void {
+  const end = spanData(bytes) + spanLength(bytes);
+  let plain = spanData(bytes);
+  appendByte(buffer, QUOTE);
+  for (let at = plain; at < end; at++) {
+    if (!needsEscape(byteAt(at))) continue;
+    append(buffer, plain, at);
+    append(buffer, WORK_TOKEN, writeEscaped(WORK_TOKEN, byteAt(at)));
+    plain = at + 1;
+  }
+  append(buffer, plain, end);
+  appendByte(buffer, QUOTE);
+}
+
+/** The bytes of a string. If it has escapes, they are put into `buffer`, in place of its content. */
+export function decodeString(value: usize, buffer: Buffer): Span {
+  const end = skipString(value) - 1;
+  let plain = value + 1;
+  buffer.length = 0;
+  charge(<u32>(end - value) * 2);
+  for (let at = plain; at < end; at++) {
+    if (byteAt(at) != BACKSLASH) continue;
+    append(buffer, plain, at);
+    const isLong = byteAt(at + 1) == UNICODE_ESCAPE;
+    appendByte(buffer, isLong ? (hexValue(byteAt(at + 4)) << 4) | hexValue(byteAt(at + 5)) : escapedByte(byteAt(at + 1)));
+    at += isLong ? 5 : 1;
+    plain = at + 1;
+    charge(16);
+  }
+  if (plain == value + 1) return span(plain, <u32>(end - plain));
+  append(buffer, plain, end);
+  return contentOf(buffer);
+}
+
+/** The length of the UTF-8 sequence that begins with a byte above 127; 0 if it is invalid or passes `end`. */
+export function sequenceLength(at: usize, end: usize): u32 {
+  const lead = byteAt(at);
+  const length = leadingOnes(lead);
+  if (length - 2 > 2 || length > <u32>(end - at)) return 0;
+  for (let i: u32 = 1; i < length; i++) if ((byteAt(at + i) & 0xc0) != 0x80) return 0;
+  const code = codePointAt(at, length);
+  return code >> 11 != 0x1b && code <= 0x10ffff && encodedLength(code) == length ? length : 0;
+}
+
+@inline
+function leadingOnes(byte: u32): u32 {
+  return clz(~(byte << 24));
+}
+
+export function codePointAt(at: usize, length: u32): u32 {
+  let code = byteAt(at) & (0xff >> leadingOnes(byteAt(at)));
+  for (let i: u32 = 1; i < length; i++) code = (code << 6) | (byteAt(at + i) & 0x3f);
+  return code;
+}
+
+@inline
+function encodedLength(code: u32): u32 {
+  return code < 0x80 ? 1 : code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
+}
+
+/** Writes up to 6 bytes of a normalized string. Returns the end. */
+export function writeCodePoint(to: usize, code: u32): usize {
+  const length = encodedLength(code);
+  if (length == 1) return writeEscaped(to, code);
+  for (let i = length; --i != 0; code >>= 6) store<u8>(to + i, 0x80 | (code & 0x3f));
+  store<u8>(to, (0xff00 >> length) | code);
+  return to + length;
+}

@@ -1,0 +1,246 @@
+/**
+ * What one JSON command uses while it runs: buffers, a budget of work, and its first failure. After a failure the
+ * buffers ignore what does not fit, so callers need to check only before they rely on a buffer's content.
+ */
+import { copyBytes, copyLong } from "../../base/bytes";
+import { Span, span, spanData, spanLength } from "../../base/span";
+import { JSON_TOO_DEEP, JSON_TOO_LARGE, JSON_TOO_MUCH_WORK, OUT_OF_MEMORY } from "../../generated/texts";
+import { BLOB_HEADER, blobCapacity, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
+import { JSON_DEPTH_MAX, JSON_REPLY_MAX } from "../../layout/json";
+import { JSON_WORK, JSON_WORK_SIZE } from "../../layout/memory";
+import { allocateWork } from "../../memory/heap";
+
+/** Starts in the fixed area, and moves to a blob when it outgrows that. */
+@unmanaged
+export class Buffer {
+  data: usize;
+  length: u32;
+  capacity: u32;
+  blob: usize;
+}
+
+const BUFFERS: u32 = 12;
+const FIXED_BYTES: u32 = 8192;
+/** Takes the records that `push` has no memory for. */
+const SINK: usize = JSON_WORK + 256;
+/** The head of a record, or a key to search for (document/records.ts). */
+export const WORK_HEAD: usize = JSON_WORK + 320;
+/** A number or another short token that is being written. */
+export const WORK_TOKEN: usize = JSON_WORK + 384;
+/** A draft of the open document. */
+export const WORK_DRAFT: usize = JSON_WORK + 512;
+/** The state of a command with several keys (commands/many.ts). It outlives `endWork`. */
+export const WORK_SHARED: usize = JSON_WORK + 768;
+const FIXED_START: usize = JSON_WORK + 1024;
+
+@inline
+function bufferAt(index: u32): Buffer {
+  return changetype<Buffer>(JSON_WORK + index * offsetof<Buffer>());
+}
+
+/** The normalized form of the last text parsed, and the names of its open objects. */
+@inline export function parsed(): Buffer { return bufferAt(0); }
+@inline export function names(): Buffer { return bufferAt(1); }
+/** A compiled path, its names and constants, and its last regular expression. */
+@inline export function steps(): Buffer { return bufferAt(2); }
+@inline export function literals(): Buffer { return bufferAt(3); }
+@inline export function program(): Buffer { return bufferAt(4); }
+@inline export function matches(): Buffer { return bufferAt(5); }
+/** The planned changes, the text that they insert, and the split containers that they remove. */
+@inline export function edits(): Buffer { return bufferAt(6); }
+@inline export function inserts(): Buffer { return bufferAt(7); }
+@inline export function dropped(): Buffer { return bufferAt(8); }
+/** The chunks that are being filled, as a stack. */
+@inline export function packed(): Buffer { return bufferAt(9); }
+/** A rendered value, or an edited chunk. */
+@inline export function output(): Buffer { return bufferAt(10); }
+/** For use within a function. */
+@inline export function temporary(): Buffer { return bufferAt(11); }
+
+/** In units of about a byte scanned. It depends only on the request and the records, so replicas agree on it. */
+const WORK_MAX: u64 = 400_000_000;
+export const NO_FAILURE: u32 = u32.MAX_VALUE;
+export const NO_OFFSET: u32 = u32.MAX_VALUE;
+
+/** The text of the error reply, and the offset that it ends with. */
+export let failure: u32 = NO_FAILURE;
+export let failureOffset: u32 = NO_OFFSET;
+export let workDone: u64 = 0;
+let hasBlobs: bool = false;
+
+export function beginWork(): void {
+  if (FIXED_START + BUFFERS * FIXED_BYTES > JSON_WORK + JSON_WORK_SIZE) ERROR("The buffers exceed JSON_WORK_SIZE.");
+  for (let i: u32 = 0; i < BUFFERS; i++) makeFixed(bufferAt(i));
+  failure = NO_FAILURE;
+  workDone = 0;
+  hasBlobs = false;
+}
+
+/** Frees the buffers. The failure stays. */
+export function endWork(): void {
+  if (hasBlobs) for (let i: u32 = 0; i < BUFFERS; i++) release(bufferAt(i));
+}
+
+@inline
+function makeFixed(buffer: Buffer): void {
+  buffer.data = FIXED_START + (changetype<usize>(buffer) - JSON_WORK) / offsetof<Buffer>() * FIXED_BYTES;
+  buffer.length = 0;
+  buffer.capacity = FIXED_BYTES;
+  buffer.blob = 0;
+}
+
+/** Empties a buffer, and gives up its blob. */
+export function release(buffer: Buffer): void {
+  if (buffer.blob != 0) dropBlob(buffer.blob);
+  makeFixed(buffer);
+}
+
+/** Only the first failure counts. */
+export function fail(text: u32, offset: u32 = NO_OFFSET): void {
+  if (hasFailed()) return;
+  failure = text;
+  failureOffset = offset;
+}
+
+export function forgetFailure(): void {
+  failure = NO_FAILURE;
+}
+
+@inline
+export function hasFailed(): bool {
+  return failure != NO_FAILURE;
+}
+
+@inline
+export function charge(units: u64): void {
+  workDone += units;
+}
+
+/** Charges for a step of a loop. Returns false if the loop must end, because the budget is spent or anything failed. */
+@inline
+export function mayContinue(units: u32): bool {
+  charge(units);
+  if (workDone > WORK_MAX) fail(JSON_TOO_MUCH_WORK);
+  return !hasFailed();
+}
+
+/** Guards every recursion over a document: a forged payload can have any depth, and cycles. */
+@inline
+export function isWithinDepth(depth: u32): bool {
+  if (depth > JSON_DEPTH_MAX) fail(JSON_TOO_DEEP);
+  return !hasFailed();
+}
+
+/** Ensures space for `bytes` more bytes, which may move the buffer. Returns false after a failure. */
+@inline
+export function reserve(buffer: Buffer, bytes: u32): bool {
+  return bytes <= buffer.capacity - buffer.length || grow(buffer, <u64>buffer.length + bytes);
+}
+
+function grow(buffer: Buffer, needed: u64): bool {
+  if (needed > JSON_REPLY_MAX) fail(JSON_TOO_LARGE);
+  if (hasFailed()) return false;
+  const capacity = min(max(<u32>needed, buffer.capacity * 2), JSON_REPLY_MAX);
+  const blob = allocateWork(BLOB_HEADER + capacity);
+  if (blob == 0) {
+    fail(OUT_OF_MEMORY);
+    return false;
+  }
+  formatBlob(blob, capacity);
+  copyLong(blobData(blob), buffer.data, buffer.length);
+  if (buffer.blob != 0) dropBlob(buffer.blob);
+  buffer.blob = blob;
+  buffer.data = blobData(blob);
+  buffer.capacity = min(blobCapacity(blob), JSON_REPLY_MAX);
+  hasBlobs = true;
+  return true;
+}
+
+@inline
+export function endOf(buffer: Buffer): usize {
+  return buffer.data + buffer.length;
+}
+
+/** The bytes from `offset` on. Valid until the buffer grows. */
+@inline
+export function contentOf(buffer: Buffer, offset: u32 = 0): Span {
+  return span(buffer.data + offset, buffer.length - offset);
+}
+
+/** The bytes must not be in the buffer. */
+export function append(buffer: Buffer, from: usize, to: usize): void {
+  const bytes = <u32>(to - from);
+  if (!reserve(buffer, bytes)) return;
+  if (bytes <= 64) copyBytes(endOf(buffer), from, bytes);
+  else copyLong(endOf(buffer), from, bytes);
+  buffer.length += bytes;
+}
+
+@inline
+export function appendSpan(buffer: Buffer, bytes: Span): void {
+  append(buffer, spanData(bytes), spanData(bytes) + spanLength(bytes));
+}
+
+export function appendByte(buffer: Buffer, byte: u32): void {
+  if (reserve(buffer, 1)) store<u8>(buffer.data + buffer.length++, byte);
+}
+
+/** Adds a record to a buffer that is an array of them. */
+@inline
+export function push<T>(buffer: Buffer): T {
+  if (!reserve(buffer, <u32>offsetof<T>())) return changetype<T>(SINK);
+  buffer.length += <u32>offsetof<T>();
+  return changetype<T>(endOf(buffer) - offsetof<T>());
+}
+
+@inline
+export function countOf<T>(buffer: Buffer): u32 {
+  return buffer.length / <u32>offsetof<T>();
+}
+
+@inline
+export function setCount<T>(buffer: Buffer, count: u32): void {
+  buffer.length = count * <u32>offsetof<T>();
+}
+
+@inline
+export function recordAt<T>(buffer: Buffer, index: u32): T {
+  return changetype<T>(buffer.data + index * offsetof<T>());
+}
+
+/** Heapsort by the u64 with which each record begins. The size of a record is a multiple of 8. */
+export function sortRecords<T>(buffer: Buffer): void {
+  const count = countOf<T>(buffer);
+  let sorted: u32 = 1;
+  while (sorted < count && keyAt<T>(buffer, sorted - 1) <= keyAt<T>(buffer, sorted)) sorted++;
+  if (sorted >= count) return;
+  for (let i = count / 2; i-- != 0; ) siftDown<T>(buffer, i, count);
+  for (let end = count; --end != 0; ) {
+    swap<T>(buffer, 0, end);
+    siftDown<T>(buffer, 0, end);
+  }
+}
+
+@inline
+function keyAt<T>(buffer: Buffer, index: u32): u64 {
+  return load<u64>(buffer.data + index * offsetof<T>());
+}
+
+function siftDown<T>(buffer: Buffer, parent: u32, end: u32): void {
+  for (let child = parent * 2 + 1; child < end; parent = child, child = child * 2 + 1) {
+    if (child + 1 < end && keyAt<T>(buffer, child + 1) > keyAt<T>(buffer, child)) child++;
+    if (keyAt<T>(buffer, parent) >= keyAt<T>(buffer, child)) return;
+    swap<T>(buffer, parent, child);
+  }
+}
+
+@inline
+function swap<T>(buffer: Buffer, i: u32, j: u32): void {
+  const a = buffer.data + i * offsetof<T>();
+  const b = buffer.data + j * offsetof<T>();
+  for (let at: usize = 0; at < offsetof<T>(); at += 8) {
+    const word = load<u64>(a + at);
+    store<u64>(a + at, load<u64>(b + at));
+    store<u64>(b + at, word);
+  }
+}
