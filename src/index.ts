@@ -2,6 +2,7 @@
 export { type Reply, ReplyError } from './clients/in-process/reply-parser.js';
 export type { Word } from './clients/in-process/request-writer.js';
 export { type Config, ConfigError, type ConfigOptions } from './config/index.js';
+export type { BloomInfo, BloomInsertOptions, BloomOptions } from './embed/bloom-methods.js';
 export type { CachedOptions, InvalidateOptions } from './embed/cache.js';
 export type { Client, ClientOptions, TransactionOptions } from './embed/client.js';
 export type { BlockingOptions } from './embed/connection.js';

@@ -3,7 +3,8 @@
  *
  *   u8 tag | the key's expiry in ms: nothing, u48 or i64 | a string's bytes, or a DUMP payload without its checksum
  */
-import { RDB_HASH, RDB_HASH_EXPIRING, RDB_LIST, RDB_SET, RDB_ZSET } from '../engine/layout/rdb.js';
+import { moduleTypeOf } from '../commands/module-types.js';
+import { RDB_HASH, RDB_HASH_EXPIRING, RDB_LIST, RDB_MODULE, RDB_SET, RDB_ZSET } from '../engine/layout/rdb.js';
 
 const EXPIRES = 1;
 const EXPIRES_LATE = 2;
@@ -11,7 +12,7 @@ const EXPIRY_MASK = 3;
 const DUMPED = 4;
 const EXPIRY_BYTES = [0, 6, 8];
 const LATE = 2 ** 48;
-/** What DUMP writes, apart from the forms of streams. */
+/** What DUMP writes, apart from module values and the forms of streams. */
 const TYPES = new Map([
   [RDB_LIST, 'list'],
   [RDB_SET, 'set'],
@@ -34,7 +35,9 @@ export function isDumped(value: Uint8Array): boolean {
 
 /** As TYPE names it. */
 export function typeOf(value: Uint8Array): string {
-  return isDumped(value) ? (TYPES.get(value[bodyAt(value)] as number) ?? 'stream') : 'string';
+  if (!isDumped(value)) return 'string';
+  const payload = value.subarray(bodyAt(value));
+  return payload[0] === RDB_MODULE ? moduleTypeOf(payload) : (TYPES.get(payload[0] as number) ?? 'stream');
 }
 
 /** Where the string or the payload begins. */

@@ -1,5 +1,7 @@
 /** Reads keys from a running server with SCAN. Other clients may change them meanwhile. */
 import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
+import type { Word } from '../../clients/in-process/request-writer.js';
+import { isModuleType } from '../../commands/module-types.js';
 import { CODEC_INPUT, CODEC_STRING_MAX } from '../../engine/layout/codec.js';
 import { RDB_FOOTER } from '../../engine/layout/rdb.js';
 import { type ExactKey, writeRecords } from '../../snapshot/rdb/snapshot-key.js';
@@ -9,26 +11,37 @@ import type { Link } from './link.js';
 import { GONE, isScanned, type KeyHead, orNull, ServerElements } from './server-elements.js';
 import { newCodec, type Requests, requestsOf, type Source, type Survey } from './source.js';
 
-const LENGTHS = { list: 'LLEN', stream: 'XLEN' } as const;
+const LENGTHS: Readonly<Record<string, string>> = { list: 'LLEN', stream: 'XLEN' };
 /** Keys are fetched together until they have this many elements. */
 const ELEMENTS_AT_ONCE = 16_384;
+/** A module value counts as an element for this many bytes of its memory, or if that is not told, as this many. */
+const MODULE_WEIGHT = 256;
 
-type DumpedKey = Omit<ExactKey, 'value'> & { readonly type: keyof typeof LENGTHS };
+type DumpedKey = Omit<ExactKey, 'value' | 'type'> & { readonly type: string };
 
 /**
- * Lists and streams are read with DUMP. Page by page, a list that changes would lose or repeat elements, and a stream's
- * groups would not match its entries.
+ * Lists, streams and module values are read with DUMP. Page by page, a list that changes would lose or repeat elements,
+ * and a stream's groups would not match its entries.
  */
-function isDumped(type: string): type is DumpedKey['type'] {
-  return Object.hasOwn(LENGTHS, type);
+function isDumped(type: string): boolean {
+  return Object.hasOwn(LENGTHS, type) || isModuleType(type);
+}
+
+function lengthRequest({ key, type }: DumpedKey): Word[] {
+  return isModuleType(type) ? ['MEMORY', 'USAGE', key] : [LENGTHS[type] as string, key];
+}
+
+function elementsOf({ type }: DumpedKey, reply: Reply | undefined): number {
+  if (!isModuleType(type)) return Number(orNull(reply));
+  return typeof reply === 'number' ? reply / MODULE_WEIGHT : MODULE_WEIGHT;
 }
 
 /** Yields the keys that still exist, in batches. */
 async function* dumpKeys(link: Link, keys: readonly DumpedKey[]): AsyncGenerator<ExactKey[]> {
-  const lengths = await link.callAll(keys.map(({ key, type }) => [LENGTHS[type], key]));
+  const lengths = await link.callAll(keys.map(lengthRequest));
   for (let from = 0, end = 0; from < keys.length; from = end) {
     for (let elements = 0; end < keys.length && elements < ELEMENTS_AT_ONCE; end++) {
-      elements += Number(orNull(lengths[end]));
+      elements += elementsOf(keys[end] as DumpedKey, lengths[end]);
     }
     yield await dumpBatch(link, keys.slice(from, end));
   }

@@ -62,7 +62,7 @@ const PATCHES =
 const READ = {
   ...ETAG,
   'Ringshard-Type': {
-    description: 'hash, set, list, zset or stream; absent for a string.',
+    description: 'As TYPE names it; absent for a string.',
     schema: { type: 'string' },
   },
   'Ringshard-Length': { description: 'Elements in the whole collection.', schema: { type: 'integer' } },
@@ -87,6 +87,7 @@ export function describeKeys({ openAPIRegistry }: Pick<OpenAPIHono, 'openAPIRegi
           headers: READ,
           content: VALUE,
         },
+        204: { description: 'A Bloom filter, which has no form here.', headers: READ },
         206: { description: 'A part of the value.', content: { 'application/octet-stream': BYTES } },
         304: { description: 'Not modified.' },
         ...problems,

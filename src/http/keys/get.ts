@@ -9,6 +9,7 @@ import { checkParameters } from '../target.js';
 import { formOf } from './accept.js';
 import { etagInSlices, isNotModified, jsonTagOf, TAGGED_MAX } from './etag.js';
 import { getCollection } from './get-collection.js';
+import { getModuleValue } from './get-module.js';
 import type { KeyRequest } from './key-request.js';
 import { checkPageParameters, PAGE_PARAMETERS } from './page.js';
 import { requestedEncoding } from './parameters.js';
@@ -53,6 +54,7 @@ export async function getKey(request: KeyRequest, attempt = 1): Promise<void> {
 async function getOtherType(request: KeyRequest, error: unknown, attempt: number): Promise<void> {
   if (!(error instanceof ReplyError) || error.code !== 'WRONGTYPE') throw error;
   if (await getCollection(request, requestedEncoding(request.query))) return;
+  if (await getModuleValue(request)) return;
   if (attempt === TRIES) throw new Problem(503, 'the type of the key keeps changing', { 'Retry-After': '1' });
   return getKey(request, attempt + 1);
 }

@@ -1,6 +1,7 @@
 /** PATCH of a key: atomically applies a JSON Merge Patch (RFC 7396) to a string, or edits to a collection. */
 
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { MODULE_TYPE_ID } from '../../commands/module-types.js';
 import { type CollectionType, collectionTypeOf } from '../../handlers/compare-and-set/collection-types.js';
 import { type Change, compareAndSet, type Edits, KEEP_EXPIRY } from '../../handlers/compare-and-set/compare-and-set.js';
 import { mediaTypeOf, readBody } from '../body.js';
@@ -68,6 +69,7 @@ function typeToPatch(
   mustMatch: boolean,
 ): CollectionType | undefined {
   if (heldType === 0 && wanted === undefined) throw notFound();
+  if (heldType === MODULE_TYPE_ID) throw new Problem(409, 'a key of this type cannot be patched', {}, 'WRONGTYPE');
   const type = heldType === 0 ? wanted : collectionTypeOf(heldType);
   if (mustMatch && type !== wanted)
     throw new Problem(409, `the key holds a ${type?.name ?? 'string'}`, {}, 'WRONGTYPE');

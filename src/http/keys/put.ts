@@ -6,6 +6,7 @@
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
+import { MODULE_TYPE_ID } from '../../commands/module-types.js';
 import { type CollectionType, collectionTypeOf } from '../../handlers/compare-and-set/collection-types.js';
 import {
   assertAllowed,
@@ -153,6 +154,7 @@ function expiryOf(ttl: string | null | undefined, held: Held, now: number): numb
 }
 
 function tagOfHeld(server: SchedulingParts, held: Held): ReturnType<typeof etagInSlices> {
+  if (held.type === MODULE_TYPE_ID) return undefined;
   const type = collectionTypeOf(held.type);
   return type === undefined ? etagInSlices(server, held.value) : collectionTagOf(type, held.value);
 }

@@ -40,7 +40,7 @@ export interface SnapshotKey<Time = number> {
 export type ExactKey = SnapshotKey<number | bigint>;
 
 /** Item types (engine/keyspace/item.ts). */
-export const TYPES = { string: 1, list: 2, set: 3, zset: 4, hash: 5, stream: 6 } as const;
+export const TYPES = { string: 1, list: 2, set: 3, zset: 4, hash: 5, stream: 6, module: 7 } as const;
 
 /** Size of a record with an inline value. */
 function recordSize({ key, value, extension }: ExactKey): number {

@@ -8,8 +8,11 @@ import { choose, closeEditor, type KeyFacts, selection, showNothing } from './se
 import { readString, showString } from './string.js';
 import { isUnordered, showUnordered, UNORDERED } from './unordered.js';
 
+const BLOOM_FILTER = { noun: 'item', count: 'BF.CARD' };
+
 /** Undefined for a type without elements. */
 function kindOf(type: string): { readonly noun: string; readonly count: string } | undefined {
+  if (type === 'MBbloom--') return BLOOM_FILTER;
   return isUnordered(type) ? UNORDERED[type] : ORDERED[type];
 }
 
@@ -40,7 +43,7 @@ async function readKey(key: Uint8Array, db: Database): Promise<KeyFacts> {
 }
 
 async function showKey(facts: KeyFacts, keepsPage: boolean): Promise<void> {
-  const { type, string, count } = facts;
+  const { type, string } = facts;
   const ordered = ORDERED[type];
   choose(facts);
   $('#facts').textContent = factsText(facts);
@@ -48,7 +51,7 @@ async function showKey(facts: KeyFacts, keepsPage: boolean): Promise<void> {
   setHidden(!isUnordered(type), '#elements');
   setHidden(ordered === undefined, '#ordered');
   setHidden(type !== 'stream', '#groups');
-  setHidden(count === undefined, '#element-add');
+  setHidden(ordered === undefined && !isUnordered(type), '#element-add');
   $button('#edit-button').disabled = string?.isCut === true;
   $('#edit-button').textContent = string === undefined ? 'Edit TTL' : 'Edit';
   if (string !== undefined) showString(string);

@@ -4,6 +4,7 @@
  */
 import { type Reply, ReplyError } from '../../../clients/in-process/reply-parser.js';
 import type { Word } from '../../../clients/in-process/request-writer.js';
+import { isRedisModuleValue } from '../../../commands/module-types.js';
 import { RDB_FOOTER } from '../../../engine/layout/rdb.js';
 import { RdbError } from '../../../snapshot/rdb/decoder.js';
 import type { Engine } from '../../../wasm/engine.js';
@@ -111,8 +112,13 @@ export class Comparison {
       ...(payload === null ? [] : [requestOf('RESTORE', key, expiry < 0 ? '0' : `${expiry}`, payload, 'ABSTTL')]),
     ]);
     await this.#parts.destination.apply(repairs);
-    for (const { key } of differing) this.#parts.onRepair(this.#describe(key));
-    const [stubborn] = await this.#findDiffering(differing.map(({ key }) => key));
+    // A module's value never has Redis's encoding here, so only the new copy makes it certain that they are equal.
+    const repaired = differing.flatMap(({ key, payload }) =>
+      payload !== null && isRedisModuleValue(payload) ? [] : [key],
+    );
+    if (repaired.length === 0) return;
+    for (const key of repaired) this.#parts.onRepair(this.#describe(key));
+    const [stubborn] = await this.#findDiffering(repaired);
     if (stubborn !== undefined) throw new Error(`${this.#describe(stubborn.key)} differs, also after a new copy`);
   }
 
