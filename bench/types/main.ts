@@ -9,6 +9,7 @@ import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { redisCommand } from '../support/servers.js';
 import { judge, targetTable } from '../support/targets.js';
+import { measureBloom } from './bloom.js';
 import { CONNECTIONS } from './compare.js';
 import { COLUMNS, type Context, ourCommand } from './context.js';
 import { measureDelete } from './delete.js';
@@ -38,6 +39,7 @@ const MEASURE: Readonly<Record<Part, (context: Context) => Promise<void>>> = {
   queue: measureQueue,
   'ordered-memory': (context) => measureMemory(context, 'ordered-memory'),
   'ordered-long': (context) => measureLong(context, 'ordered-long'),
+  bloom: measureBloom,
 };
 
 const NOTES = [

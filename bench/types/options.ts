@@ -4,6 +4,7 @@ import { commandLine, type OptionsOf } from '../support/options.js';
 export const PARTS = [
   ...(['small', 'large', 'strings', 'memory', 'long', 'delete', 'shards', 'save'] as const),
   ...(['ordered-small', 'ordered-large', 'ranges', 'queue', 'ordered-memory', 'ordered-long'] as const),
+  ...(['bloom'] as const),
 ];
 
 const WORKLOADS = [
@@ -12,6 +13,7 @@ const WORKLOADS = [
   ...(['ZRANK', 'LINDEX', 'LRANGE-100', 'LRANGE-300', 'LRANGE-600', 'ZRANGE-100', 'XRANGE-100', 'BRPOP'] as const),
   ...(['HGETALL', 'SMEMBERS', 'SUNIONSTORE', 'LRANGE', 'ZRANGEBYSCORE', 'SORT', 'ZUNIONSTORE'] as const),
   ...(['DEL', 'BGSAVE', 'hash', 'set', 'small-hashes', 'zset', 'list', 'stream', 'pending'] as const),
+  ...(['BF.ADD', 'BF.EXISTS'] as const),
 ];
 
 export type WorkloadName = (typeof WORKLOADS)[number];
@@ -20,7 +22,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:types',
     about:
-      'Hashes, sets and the ordered types (lists, sorted sets, streams) against Redis, Valkey and their targets: throughput on small keys and on one large key, ranges, a queue, memory, long commands, DEL, commands over several shards, and saves. Also strings against another build.',
+      'Hashes, sets and the ordered types (lists, sorted sets, streams) against Redis, Valkey and their targets: throughput on small keys and on one large key, ranges, a queue, memory, long commands, DEL, commands over several shards, and saves. Also strings against another build, and Bloom filters against SADD.',
     example: '--only ordered-large --workloads ZRANK,LINDEX --no-redis',
   },
   {

@@ -4,6 +4,7 @@ import { ratioOf } from '../support/comparison.js';
 import { countText } from '../support/format.js';
 import type { Metrics } from '../support/metrics.js';
 import { below, type Limits, shareOf, type Target, timesFaster } from '../support/targets.js';
+import { BLOOM_WORKLOADS } from './bloom.js';
 import { PIPELINES } from './compare.js';
 import { BASELINE, OURS } from './context.js';
 
@@ -78,5 +79,8 @@ export function targetsOf(metrics: Metrics): Target[] {
     ...PIPELINES.flatMap(shardTargets),
     target('resident growth during a save (% of the data)', 'save/resident', below(110, 100)),
     ...orderedTargets(metrics),
+    ...BLOOM_WORKLOADS.map((name) =>
+      target(`${name} against our SADD, pipeline 16`, `bloom/${name}-p16/share`, { ...timesFaster(0.5, 1), of: 'value' }),
+    ),
   ];
 }

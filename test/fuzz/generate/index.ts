@@ -4,6 +4,7 @@ import type { Random } from '../../support/random.js';
 import { type Arg, bytesOf } from '../../support/resp.js';
 import type { Model } from '../model/index.js';
 import { BITS } from './bits.js';
+import { BLOOM } from './bloom.js';
 import type { Weighted } from './command.js';
 import { GEO } from './geo.js';
 import { HASHES } from './hashes.js';
@@ -32,6 +33,7 @@ const ALL: Weighted = [
   ...GEO,
   ...TIMES,
   ...STREAMS,
+  ...BLOOM,
   ...KEYSPACE,
 ];
 const TOTAL = ALL.reduce((total, [weight]) => total + weight, 0);

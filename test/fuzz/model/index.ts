@@ -2,6 +2,7 @@
 
 import { BITFIELD } from './bitfield.js';
 import { BITS } from './bits.js';
+import { BLOOM } from './bloom.js';
 import { CONDITIONS } from './conditions.js';
 import { CONNECTION } from './connection.js';
 import { COUNTERS } from './counters.js';
@@ -37,6 +38,7 @@ export const RULES: Rules = {
   ...SORT,
   ...EXPIRY,
   ...STREAMS,
+  ...BLOOM,
   ...KEYSPACE,
   ...CONNECTION,
 };

@@ -33,11 +33,11 @@ function readRuns(body: Buffer): Run[] {
 
 const sizeOf = (runs: readonly Run[]): number => runs.reduce((size, run) => size + run.bytes.length, 0);
 
-function murmur(element: Buffer): bigint {
+export function murmur(element: Buffer, seed = 0xadc83b19n): bigint {
   const times = (n: bigint) => BigInt.asUintN(64, n * 0xc6a4a7935bd1e995n);
   const mix = (n: bigint) => n ^ (n >> 47n);
   const padded = Buffer.concat([element, Buffer.alloc(8)]);
-  let hash = 0xadc83b19n ^ times(BigInt(element.length));
+  let hash = seed ^ times(BigInt(element.length));
   for (let at = 0; at < element.length; at += 8) {
     const word = padded.readBigUInt64LE(at);
     hash = times(hash ^ (at + 8 > element.length ? word : times(mix(times(word)))));

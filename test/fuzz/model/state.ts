@@ -19,9 +19,11 @@ interface Dict {
 
 export type ValueType = 'string' | DictType | Tree['type'];
 
-/** An immutable list, sorted set or stream. Each type implements this beside its rules. */
+/** An immutable list, sorted set, stream or module value. Each type implements this beside its rules. */
 export interface Tree {
-  readonly type: 'list' | 'zset' | 'stream';
+  readonly type: 'list' | 'zset' | 'stream' | 'MBbloom--';
+  /** Its type in a snapshot, if that is another. */
+  readonly savedType?: 'module';
   /** Requests that together read the whole value. */
   reads(key: string): string[][];
   /** Whether a snapshot's value (support/snapshot-reader.ts) equals this one. */

@@ -20,6 +20,8 @@ export function isComparable(words: readonly Buffer[]): boolean {
   const name = nameOf(words);
   const has = (word: string) => words.some((one) => one.length === word.length && String(one).toUpperCase() === word);
   if (NEWER.has(name) || NEWER_OPTIONS.some(has)) return false;
+  // The peers have no modules.
+  if (name.includes('.')) return false;
   // The fuzzer `modes` compares blocking commands. Ranges by name are undefined where scores differ.
   if (/^b[lrz]|^z.*lex/.test(name) || has('BYLEX')) return false;
   // Equal weights leave the order open.
