@@ -17,6 +17,7 @@ export type {
   PendingOptions,
 } from './embed/group-methods.js';
 export type { FieldExpireOptions, HashGetOptions, HashSetOptions } from './embed/hash-methods.js';
+export type { Json, JsonSetOptions } from './embed/json-methods.js';
 export type { ScanOptions, SetOptions } from './embed/key-methods.js';
 export type { ListEnd, PositionOptions } from './embed/list-methods.js';
 export { LOCK_SCRIPTS, type Lock, type LockOptions } from './embed/lock.js';

@@ -114,6 +114,8 @@ export interface SubcommandSpec {
 export interface CommandSpec extends SubcommandSpec {
   readonly group: Group;
   readonly split?: Split;
+  /** Like `split`, but only between the groups of a partitioned cluster. Within one, its handler has all keys. */
+  readonly splitByGroup?: Split;
   /** The command that runs for each key when a request is split. Required with `split`. */
   readonly part?: string;
   /** May be slow regardless of its arguments, so it always takes the ring lane. */

@@ -1,7 +1,7 @@
 /** The embedded client's methods for strings, keys and scripts. */
 import type { Reply } from '../clients/in-process/reply-parser.js';
 import type { Word } from '../clients/in-process/request-writer.js';
-import { BloomMethods } from './bloom-methods.js';
+import { JsonMethods } from './json-methods.js';
 import { msOf, type Span } from './span.js';
 import {
   countedKeys,
@@ -25,7 +25,7 @@ export interface ScanOptions extends MatchOptions {
   readonly type?: string;
 }
 
-export class KeyMethods extends BloomMethods {
+export class KeyMethods extends JsonMethods {
   get(key: Key): Promise<string | null> {
     return this.call('GET', key);
   }

@@ -25,11 +25,13 @@ export const JSON_COMMANDS: readonly CommandSpec[] = [
   },
   {
     ...READS, name: 'json.mget', arity: -3, summary: 'Returns the values at a path in several documents.',
-    complexity: PER_BYTE, syntax: 'key... path', keys: [{ ...keysFrom(1, 'RO', 'access'), last: -2 }],
+    complexity: PER_BYTE, syntax: 'key... path', splitByGroup: 'array',
+    keys: [{ ...keysFrom(1, 'RO', 'access'), last: -2 }],
   },
   {
-    ...GROWS, name: 'json.mset', arity: -4, summary: 'Sets values in several documents atomically.',
+    ...GROWS, name: 'json.mset', arity: -4, summary: 'Sets values in several documents, all or none.',
     syntax: '(triplet: key path value)...', keys: [{ ...keysFrom(1, 'RW', 'access', 'update'), step: 3 }],
+    splitByGroup: 'ok',
   },
   {
     ...GROWS, name: 'json.merge', arity: -4, summary: 'Applies a JSON merge patch to the values at a path.',

@@ -9,12 +9,16 @@ import { dropBlob } from "../keyspace/blob";
 import { blobOfItem, flagsOf, SEPARATE, TYPE_STRING, typeOf } from "../keyspace/item";
 import { find, findToRead, noteChange } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
+import { EDIT_TYPE_JSON } from "../layout/edits";
+import { MODULE_JSON } from "../layout/modules";
 import { NOTE_EXPIRE, NOTE_SET } from "../layout/note";
+import { moduleFormat } from "../module/value";
 import { noteKey } from "../notify";
 import { state } from "../state";
 import { putArgument } from "../type/string/put";
 import { makeSpaceForArgument } from "../type/string/space";
 import { stringData, stringLength } from "../type/string/value";
+import { hasFormat } from "../value/value";
 import { array, bulk, bulkOfBlob, integer, nil, ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
 import { argc, argData, argLength, firstArg, hash, nextArg, root, suppressNotes } from "./context";
@@ -66,7 +70,7 @@ function describe(key: usize, fetch: bool): void {
     return;
   }
   array(3);
-  integer(typeOf(item));
+  integer(hasFormat(item, moduleFormat(MODULE_JSON)) ? EDIT_TYPE_JSON : typeOf(item));
   integer(expiryOrNone(item));
   if (typeOf(item) != TYPE_STRING) nil();
   else if ((flagsOf(item) & SEPARATE) != 0) bulkOfBlob(blobOfItem(item), 0, stringLength(item));

@@ -39,3 +39,9 @@ export const EDIT_XADD: u32 = 8;
 export const EDIT_XTRIM: u32 = 9;
 /** A field's name or value. */
 export const EDIT_STRING: u32 = 10;
+
+/** The type by which `_hold` and `_edit` tell a JSON document from other module values. No item has it. */
+export const EDIT_TYPE_JSON: u32 = 8;
+/* For a JSON document, the list is instead one of these as a byte, and then a text. */
+export const EDIT_JSON_SET: u32 = 0;
+export const EDIT_JSON_MERGE: u32 = 1;

@@ -23,6 +23,8 @@ interface Sequence {
 }
 
 export function* areEdits(bytes: Uint8Array, type: CollectionType): Steps<boolean> {
+  // The engine parses the text.
+  if (type.name === 'json') return bytes[0] === E.EDIT_JSON_SET || bytes[0] === E.EDIT_JSON_MERGE;
   const list = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
   const sequence: Sequence = { strings: 0, hasPrepended: false, mayPrepend: true };
   for (let at = 0, edits = 1; at < list.length; edits++) {

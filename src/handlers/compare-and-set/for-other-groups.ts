@@ -3,7 +3,6 @@
  * They have a key, so they are routed like any command.
  */
 
-import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { takeBytes } from '../../acceptor/shards/reference.js';
@@ -17,7 +16,7 @@ import type { Replication } from '../../replication/replication.js';
 import { areEdits } from './check-edits.js';
 import { collectionTypeOf } from './collection-types.js';
 import { COMPARE_AND_SET } from './compare-and-set.js';
-import { type CallOnKey, elementsDigest, type Held, withHeld } from './hold-key.js';
+import { type CallOnKey, elementsDigest, type Held, lengthOf, withHeld } from './hold-key.js';
 
 type Parts = RequestParts & SchedulingParts & ClusterParts;
 type Context = CommandContext<Parts>;
@@ -48,7 +47,7 @@ async function inspect(context: Context): Promise<Answer> {
   const describe = async ({ type: id, expiry, value }: Held, call: CallOnKey): Promise<Value> => {
     const type = collectionTypeOf(id);
     if (type === undefined) return [id, expiry, nameOf(reads) === 'type' ? NOTHING : value, 0, NOTHING];
-    const length = parseReply((await call(type.count.id)).payload, []) as number;
+    const length = await lengthOf(type, call);
     const digest = nameOf(reads) === 'digest' ? await elementsDigest(call) : NOTHING;
     const isOwnRead = read === type.read || (type.name === 'stream' && read?.name === 'xrevrange');
     const elements = read && isOwnRead ? (await call(read.id, ...rest)).pieces.map(takeBytes) : [];

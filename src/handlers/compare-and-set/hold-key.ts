@@ -10,6 +10,7 @@ import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { type PlacedReference, takeBytes } from '../../acceptor/shards/reference.js';
 import { ReplyError } from '../../clients/in-process/reply-parser.js';
 import { commandId } from '../../commands/table.js';
+import type { CollectionType } from './collection-types.js';
 
 const HOLD = commandId('_hold');
 const RELEASE = commandId('_release');
@@ -58,6 +59,11 @@ export async function elementsDigest(call: CallOnKey): Promise<Uint8Array> {
   const { payload, references } = await call(DIGEST);
   const reply = parseReply(payload, references);
   return Array.isArray(reply) ? bytesOf(reply[2]) : EMPTY;
+}
+
+/** The number of elements of a collection. */
+export async function lengthOf({ count }: CollectionType, call: CallOnKey): Promise<number> {
+  return count === undefined ? 0 : (parseReply((await call(count.id)).payload, []) as number);
 }
 
 function checked(result: InternalResult): InternalResult {

@@ -3,6 +3,7 @@ import { createRoute, OpenAPIHono, type RouteConfig, type z } from '@hono/zod-op
 import { HTTPException } from 'hono/http-exception';
 import type { User } from '../../acceptor/acl/user.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
+import { JSON_TYPE_NAME } from '../../commands/module-types.js';
 import { BIG_KEYS_WAIT_MS } from '../../stats/top-keys/big-keys.js';
 import { hotKeys } from '../../stats/top-keys/hot-keys.js';
 import { VERSION } from '../../version.js';
@@ -156,7 +157,7 @@ async function listKeys(
   const client = context.client('commands', databaseOf(db, context.server.config.current.databases), user);
   const words: Word[] = ['SCAN', cursor, 'COUNT', count];
   if (match !== undefined) words.push('MATCH', match);
-  if (type !== undefined) words.push('TYPE', type);
+  if (type !== undefined) words.push('TYPE', type === 'json' ? JSON_TYPE_NAME : type);
   const [next, keys] = (await client.call(words, true)) as [Buffer, Buffer[]];
   const after = next.toString('latin1');
   return { keys: keys.map((key) => key.toString(encoding)), cursor: after === '0' ? null : after };

@@ -106,8 +106,14 @@ function* responseOf(
   return text;
 }
 
+function* writeDocument(text: JsonText, document: Buffer | null): Steps<void> {
+  text.addBytes(document ?? Buffer.from('null'));
+  yield;
+}
+
 function writeValue(text: JsonText, type: string, value: Reply, encoding: Encoding): Steps<void> {
   if (type === 'string') return text.reply(value, encoding);
+  if (type === 'json') return writeDocument(text, value as Buffer | null);
   const size = Array.isArray(value) ? value.length : (value as Set<Reply>).size;
   return writeElements(text, size === 0 ? null : value, encoding, type);
 }

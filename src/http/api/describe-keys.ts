@@ -53,7 +53,7 @@ const WRITTEN = {
 
 const FORMS =
   'A hash is an object, a set or list an array of strings, a zset an array of {"member", "score"}, ' +
-  'and a stream an array of {"id", "fields"}.';
+  'and a stream an array of {"id", "fields"}. A json value is any JSON.';
 const PATCHES =
   'A document, hash or zset takes a merge patch; null removes. A set takes {"add": [], "remove": []}. ' +
   'A list takes {"set": {"0": "a"}, "remove": [], "prepend": [], "append": [], "trim": [0, 99]}. ' +
@@ -62,7 +62,7 @@ const PATCHES =
 const READ = {
   ...ETAG,
   'Ringshard-Type': {
-    description: 'As TYPE names it; absent for a string.',
+    description: 'As in ?type, or else as TYPE names it; absent for a string.',
     schema: { type: 'string' },
   },
   'Ringshard-Length': { description: 'Elements in the whole collection.', schema: { type: 'integer' } },

@@ -15,8 +15,9 @@ export const ProblemDocument = z
 export const Encoding = z.enum(['utf8', 'base64']).default('utf8').openapi({
   description: 'How keys and values are written in JSON. Bytes that are not valid UTF-8 need base64.',
 });
-export const ValueType = z.enum(['string', 'hash', 'set', 'list', 'zset', 'stream']).default('string').openapi({
-  description: 'The type of the value. In JSON, a hash is an object and the other collections are arrays.',
+export const ValueType = z.enum(['string', 'hash', 'set', 'list', 'zset', 'stream', 'json']).default('string').openapi({
+  description:
+    'The type of the value. In JSON, a hash is an object, a document is itself, and the other types are arrays.',
 });
 const ScoredMember = z
   .object({ member: z.string(), score: z.union([z.number(), z.enum(['Infinity', '-Infinity'])]) })

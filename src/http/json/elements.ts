@@ -27,6 +27,7 @@ export function* elementsJson(
   encoding: Encoding,
   limit?: number,
 ): Steps<Elements> {
+  if (name === 'json') return yield* documentOf(result);
   const text = new JsonText();
   let count = 0;
   let next: string | undefined;
@@ -43,6 +44,19 @@ export function* elementsJson(
   }
   text.add(name === 'hash' ? '}' : ']');
   return { text, count, next };
+}
+
+/** The reply of JSON.GET is the text. A null, which has no bytes, counts as no element. */
+function* documentOf(result: InternalResult): Steps<Elements> {
+  const pieces: Buffer[] = [];
+  for (const piece of piecesOf(result)) {
+    pieces.push(piece);
+    yield;
+  }
+  const text = new JsonText();
+  const whole = Buffer.concat(pieces);
+  text.addBytes(whole.subarray(0, -'\r\n'.length));
+  return { text, count: whole.length === 0 ? 0 : 1, next: undefined };
 }
 
 /** An element is a string, or a pair: field and value, member and score, or an entry's ID and strings. */
@@ -93,7 +107,7 @@ function* elementsOf(result: InternalResult, isPaired: boolean): Generator<Reply
   }
 }
 
-/** The reply without its array header, so that each element parses as a reply of its own. */
+/** The reply without its first line, so that each element of an array parses as a reply of its own. */
 function* piecesOf({ chunks, references }: InternalResult): Generator<Buffer> {
   let offset = 0;
   let taken = 0;

@@ -1,11 +1,16 @@
 /** GET and HEAD of a collection. get.ts comes here after WRONGTYPE, so a cluster has already confirmed the read. */
 
 import { InternalResult } from '../../acceptor/internal/internal-result.js';
-import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import { inspectKey } from '../../handlers/compare-and-set/at-owner.js';
 import { type CollectionType, collectionTypeOf } from '../../handlers/compare-and-set/collection-types.js';
 import { assertAllowed, assertInShards } from '../../handlers/compare-and-set/compare-and-set.js';
-import { type CallOnKey, elementsDigest, type Held, withHeld } from '../../handlers/compare-and-set/hold-key.js';
+import {
+  type CallOnKey,
+  elementsDigest,
+  type Held,
+  lengthOf,
+  withHeld,
+} from '../../handlers/compare-and-set/hold-key.js';
 import { elementsJson } from '../json/elements.js';
 import type { Encoding } from '../json/reply-text.js';
 import { Problem } from '../problem.js';
@@ -41,8 +46,8 @@ export async function getCollection(request: KeyRequest, encoding: Encoding): Pr
     Vary: 'Accept, Origin',
     'X-Content-Type-Options': 'nosniff',
     'Ringshard-Type': type.name,
-    'Ringshard-Length': String(page === undefined ? count : length),
   };
+  if (type.count !== undefined) headers['Ringshard-Length'] = String(page === undefined ? count : length);
   if (etag !== undefined) headers.ETag = etag;
   if (page !== undefined && next !== undefined) headers.Link = `<?${page.next(next)}>; rel="next"`;
   if (expiry !== 0) headers['Ringshard-TTL'] = (Math.max(Number(expiry) - server.now(), 0) / 1000).toFixed(3);
@@ -55,7 +60,7 @@ export async function getCollection(request: KeyRequest, encoding: Encoding): Pr
 async function startReading(request: KeyRequest, { type: id, expiry }: Held, call: CallOnKey) {
   const type = readableType(request, id);
   if (type === undefined) return undefined;
-  const length = type.isOrdered ? (parseReply((await call(type.count.id)).payload, []) as number) : 0;
+  const length = type.isOrdered ? await lengthOf(type, call) : 0;
   const page = requestedPage(request, type, length);
   const args = (page?.args ?? type.all).map((word) => Buffer.from(String(word)));
   // A page has no ETag, which would take reading the whole value.

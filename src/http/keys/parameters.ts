@@ -9,7 +9,7 @@ export function requestedType(query: URLSearchParams | undefined): CollectionTyp
   if (name === 'string') return undefined;
   const type = collectionTypeOf(name);
   if (type === undefined)
-    throw new Problem(400, `unknown type '${name}': expected string, hash, set, list, zset or stream`);
+    throw new Problem(400, `unknown type '${name}': expected string, hash, set, list, zset, stream or json`);
   return type;
 }
 

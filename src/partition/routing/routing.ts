@@ -25,6 +25,7 @@ import { Relays } from './relays.js';
 import { type Request, RouteTable, routeOf } from './route-table.js';
 import { settleRequests } from './settle.js';
 import { type ForwardingParts, SingleForwarder } from './single-forwarder.js';
+import { splitOf } from './split.js';
 
 /** A request that has been passed on this often is passed on again only by a node that is up to date with its log. */
 export const CAREFUL_HOPS = 3;
@@ -119,7 +120,7 @@ export class Routing {
     const { connection } = client;
     const database = this.#server.acceptor.records.database(connection);
     const place = this.table.locate(command, request, database);
-    const maySplit = command.spec.split !== undefined && !this.isRedirected(connection);
+    const maySplit = splitOf(command) !== undefined && !this.isRedirected(connection);
     const refusal = this.#refusal(place, maySplit, command, request, database);
     if (refusal !== undefined) return refusal;
     if ((place & PLACE_SCATTERED) === 0) {

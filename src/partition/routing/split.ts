@@ -1,7 +1,8 @@
-/** Takes MGET, MSET, DEL, UNLINK, EXISTS and TOUCH apart by group, and joins the replies. */
+/** Takes MGET, MSET, DEL and their like apart by group, and joins the replies. */
 
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { type Reply, ReplyError, ReplyParser } from '../../clients/in-process/reply-parser.js';
+import type { Split } from '../../commands/spec.js';
 import type { Command } from '../../commands/table.js';
 import { Failure, OK, type Value } from '../../message/value.js';
 import type { Received } from './call.js';
@@ -15,6 +16,10 @@ export interface Share {
   readonly positions: number[];
 }
 
+export function splitOf({ spec }: Command): Split | undefined {
+  return spec.split ?? spec.splitByGroup;
+}
+
 /** Returns the shares by owner. */
 export function* divide(
   { keys }: Command,
@@ -22,8 +27,10 @@ export function* divide(
   ownerOf: (key: Uint8Array) => string,
 ): Steps<Map<string, Share>> {
   const step = keys[0]?.step ?? 1;
+  // What follows the keys, such as the path of JSON.MGET, goes into every share.
+  const keysEnd = args.length + 1 + (keys[0]?.last ?? -1);
   const shares = new Map<string, Share>();
-  for (let at = 0, position = 0; at < args.length; position++) {
+  for (let at = 0, position = 0; at < keysEnd; position++) {
     const owner = ownerOf(args.at(at) as Uint8Array);
     const share = shares.get(owner) ?? { args: [], positions: [] };
     shares.set(owner, share);
@@ -31,6 +38,8 @@ export function* divide(
     for (const end = at + step; at < end; at++) share.args.push(args.at(at) as Uint8Array);
     if (position % KEYS_PER_STEP === KEYS_PER_STEP - 1) yield;
   }
+  for (const share of shares.values())
+    for (let at = keysEnd; at < args.length; at++) share.args.push(args.at(at) as Uint8Array);
   return shares;
 }
 
@@ -48,8 +57,9 @@ function* decodeReply(pieces: Received): Steps<Reply | Failure> {
 }
 
 /** The first error stands for the whole request, though other groups may have done their shares. */
-export function* join({ spec }: Command, shares: readonly Share[], replies: readonly Received[]): Steps<Value> {
-  const values: Value[] = new Array(spec.split === 'array' ? shares.reduce((n, one) => n + one.args.length, 0) : 0);
+export function* join(command: Command, shares: readonly Share[], replies: readonly Received[]): Steps<Value> {
+  const split = splitOf(command);
+  const values: Value[] = new Array(split === 'array' ? shares.reduce((n, one) => n + one.positions.length, 0) : 0);
   let sum = 0;
   for (const [i, { positions }] of shares.entries()) {
     const reply = yield* decodeReply(replies[i] as Received);
@@ -57,5 +67,5 @@ export function* join({ spec }: Command, shares: readonly Share[], replies: read
     if (typeof reply === 'number') sum += reply;
     if (Array.isArray(reply)) for (const [j, position] of positions.entries()) values[position] = reply[j] as Value;
   }
-  return spec.split === 'array' ? values : spec.split === 'sum' ? sum : OK;
+  return split === 'array' ? values : split === 'sum' ? sum : OK;
 }

@@ -122,7 +122,7 @@ it('replaces the data at a new full sync, unless the source has come back empty'
 });
 
 it.each([
-  [/refuses JSON.SET "k": ERR unknown command/, commands('JSON.SET k $ 1')],
+  [/refuses TS.ADD "k": ERR unknown command/, commands('TS.ADD k 1 1')],
   [/stream is damaged after offset 1000/, Buffer.from(':1\r\n')],
 ])('stops with %s', async (message, bytes) => {
   const { primary, call, follow } = await setUp();

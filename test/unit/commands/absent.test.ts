@@ -20,9 +20,9 @@ it('knows every command of Redis and Valkey', () => {
 it.each([
   ['VADD', 'vector sets'],
   ['function|nix', undefined],
-  ['JSON.SET', 'JSON documents over this protocol'],
+  ['TS.ADD', 'time series'],
   ['module|load', 'modules'],
-  ['json', undefined],
+  ['ts', undefined],
   ['x.set', undefined],
   ['nix', undefined],
   ['get', undefined],

@@ -132,6 +132,7 @@ $('#element-add').addEventListener('click', () => {
 for (const button of document.querySelectorAll('[id^=new-]')) {
   const type = button.id.slice('new-'.length);
   button.addEventListener('click', () => {
+    if (type === 'json') return openKey(undefined, button, type);
     showNothing(`A new ${type}.`);
     addElement(type);
   });

@@ -24,6 +24,13 @@ export interface StringValue {
   readonly distinct: number | undefined;
 }
 
+export interface StoredDocument {
+  /** Indented, or if it is cut a description. */
+  readonly text: string;
+  readonly length: number;
+  readonly isCut: boolean;
+}
+
 export interface KeyFacts extends KeyAddress {
   readonly type: string;
   readonly encoding: string;
@@ -33,6 +40,7 @@ export interface KeyFacts extends KeyAddress {
   /** The number of elements, unless it is a string. */
   readonly count?: number;
   readonly string?: StringValue;
+  readonly json?: StoredDocument;
 }
 
 /** An open form. At most one is open. */

@@ -72,7 +72,7 @@ function jsonText({ bytes, isCut }: StringValue): string | undefined {
 }
 
 /** Pretty-prints JSON token by token, because parsing it would alter numbers. */
-function indented(json: string): string {
+export function indented(json: string): string {
   let depth = 0;
   let before = '';
   let text = '';

@@ -3,6 +3,7 @@ import { $, $button, messageOf, setHidden } from '../../dom.js';
 import { nameOf } from '../bytes.js';
 import { duration, WRITE } from '../numbers.js';
 import { ask, askAll, type Database } from '../requests.js';
+import { DOCUMENT_TYPE, readDocument, showDocument } from './document.js';
 import { ORDERED, showOrdered } from './ordered.js';
 import { choose, closeEditor, type KeyFacts, selection, showNothing } from './selection.js';
 import { readString, showString } from './string.js';
@@ -39,34 +40,39 @@ async function readKey(key: Uint8Array, db: Database): Promise<KeyFacts> {
   const facts = { key, db, type, ttl, memory, encoding: atob(encoding ?? '') };
   const kind = kindOf(type);
   if (kind !== undefined) return { ...facts, count: await ask<number>(db, kind.count, key) };
+  if (type === DOCUMENT_TYPE) return { ...facts, json: await readDocument(facts) };
   return type === 'string' ? { ...facts, string: await readString(facts) } : facts;
 }
 
 async function showKey(facts: KeyFacts, keepsPage: boolean): Promise<void> {
-  const { type, string } = facts;
+  const { type, string, json } = facts;
+  const value = string ?? json;
   const ordered = ORDERED[type];
   choose(facts);
   $('#facts').textContent = factsText(facts);
-  setHidden(string === undefined, '#views', '#value');
+  setHidden(string === undefined, '#views');
+  setHidden(value === undefined, '#value');
   setHidden(!isUnordered(type), '#elements');
   setHidden(ordered === undefined, '#ordered');
   setHidden(type !== 'stream', '#groups');
   setHidden(ordered === undefined && !isUnordered(type), '#element-add');
   $button('#edit-button').disabled = string?.isCut === true;
-  $('#edit-button').textContent = string === undefined ? 'Edit TTL' : 'Edit';
+  $('#edit-button').textContent = value === undefined || json?.isCut ? 'Edit TTL' : 'Edit';
   if (string !== undefined) showString(string);
+  else if (json !== undefined) showDocument(json);
   else if (ordered !== undefined) await showOrdered(ordered, facts, keepsPage);
   else if (isUnordered(type)) await showUnordered(type, facts, keepsPage);
 }
 
-function factsText({ key, type, ttl, memory, encoding, string, count }: KeyFacts): string {
+function factsText({ key, type, ttl, memory, encoding, string, json, count }: KeyFacts): string {
+  const length = (string ?? json)?.length;
   const noun = kindOf(type)?.noun ?? '';
   return [
     nameOf(key),
     type,
     encoding !== type && encoding,
     count !== undefined && `${count.toLocaleString('en-US')} ${count === 1 ? noun : `${noun.replace(/y$/, 'ie')}s`}`,
-    string !== undefined && `${WRITE.bytes(string.length)} long`,
+    length !== undefined && `${WRITE.bytes(length)} long`,
     memory !== null && `${WRITE.bytes(memory)} of memory`,
     ttl < 0 ? 'does not expire' : `expires in ${duration(ttl)}`,
   ]

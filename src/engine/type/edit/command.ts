@@ -5,9 +5,10 @@ import { wrongType } from "../../command/errors";
 import { findKey } from "../../command/key";
 import { typeOf } from "../../keyspace/item";
 import { expiryOrNone } from "../../keyspace/link";
-import { EDIT_EXISTING, EDIT_REPLACING } from "../../layout/edits";
+import { EDIT_EXISTING, EDIT_REPLACING, EDIT_TYPE_JSON } from "../../layout/edits";
 import { isDictType } from "../../value/any-version";
 import { ok } from "../../wire/resp";
+import { editDocument } from "../json/commands/edit";
 import { startDictEdits } from "./dicts";
 import { startTreeEdits } from "./trees";
 
@@ -23,6 +24,7 @@ export function editCommand(): void {
   const item = findKey();
   // The caller saw the key. If it has expired or been evicted since, the edits are gone with it.
   if (item == 0 && mode == EDIT_EXISTING) return ok();
+  if (type == EDIT_TYPE_JSON) return editDocument(mode == EDIT_REPLACING, expiry);
   const base: usize = mode == EDIT_REPLACING ? 0 : item;
   if (base != 0 && typeOf(base) != type) return wrongType();
   const keyExpiry = expiry >= 0 ? expiry : item == 0 ? 0 : expiryOrNone(item);

@@ -105,7 +105,7 @@ describe('commands', () => {
   });
 
   it('rules for unsupported commands are kept but have no effect', () => {
-    const rules = '+@all -@admin -vadd -xinfo|stream -json.set -@search -@array';
+    const rules = '+@all -@admin -vadd -xinfo|stream -ts.add -@search -@array';
     expect(commandsOf(userOf(rules))).toBe(rules);
     expect(commandsOf(userOf('+hget +xinfo|stream +select|0'))).toBe('-@all +hget +xinfo|stream +select|0');
     expect(userOf('on ~* &* +@all -vadd').isUnrestricted).toBe(true);

@@ -18,6 +18,8 @@ const NEWLINE: u64 = 0x656e696c77656e;
 const SPACE: u64 = 0x6563617073;
 /** Accepted without effect, as in Redis. */
 const NOESCAPE: u64 = 0x6570616373656f6e;
+/** An option that Redis does not document. It must not be taken for a path. */
+const FORMAT: u64 = 0x74616d726f66;
 const PATHS_MAX: u32 = 1024;
 
 /** A read plans no edits, so their buffer lists the paths. */
@@ -60,6 +62,8 @@ function readArguments(): bool {
       if (word == INDENT) indent = argSpan(arg);
       else if (word == NEWLINE) newline = argSpan(arg);
       else space = argSpan(arg);
+    } else if (word == FORMAT) {
+      fail(SYNTAX);
     } else if (word != NOESCAPE) {
       push<Path>(edits()).text = argSpan(arg);
       areLegacy = areLegacy && isLegacy(argSpan(arg));

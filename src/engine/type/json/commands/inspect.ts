@@ -1,5 +1,5 @@
 /** The reads that reply with something about each selected value: its type, length, names, size or RESP form. */
-import { parsedInteger } from "../../../base/decimal";
+import { parsedInteger, readSigned } from "../../../base/decimal";
 import { spanLength } from "../../../base/span";
 import { argc, protocol } from "../../../command/context";
 import {
@@ -12,8 +12,10 @@ import { array, double, integer, nil, text } from "../../../wire/resp";
 import { countMembers, firstMember, nextMember, NO_NODE, Node, textOf, valueOf } from "../document/members";
 import { renderCompact } from "../document/render";
 import { matchAt, matchCount } from "../path/select";
-import { doubleOf, isInteger, readLong } from "../text/numbers";
-import { byteAt, isArray, isBoolean, isContainer, isNull, isNumber, isObject, isString, TRUE } from "../text/scan";
+import { doubleOf, isInteger } from "../text/numbers";
+import {
+  byteAt, isArray, isBoolean, isContainer, isNull, isNumber, isObject, isString, skipValue, TRUE,
+} from "../text/scan";
 import { decodeString } from "../text/strings";
 import { fail, isWithinDepth, mayContinue, NO_FAILURE, output, temporary } from "../work";
 import { replyDecoded } from "./replies";
@@ -22,7 +24,7 @@ import { hasLegacyPath, openToRead, pathArgument, selectPath, usePath } from "./
 /** Replies for a value, or returns false if the command does not apply to its type. */
 type Describe = (value: Node) => bool;
 /** In place of an error: the reply is null. */
-export const NIL: u32 = NO_FAILURE;
+const NIL: u32 = NO_FAILURE;
 const REPLY_COST: u32 = 40;
 
 function failOrNil(error: u32): void {
@@ -140,8 +142,9 @@ function describeAsResp(value: Node, depth: u32): bool {
   return true;
 }
 
+/** An integer above 2^63 - 1 becomes a double, as in Redis. */
 export function replyNumber(value: usize): void {
-  if (readLong(value)) integer(parsedInteger());
+  if (readSigned(value, <u32>(skipValue(value) - value))) integer(parsedInteger());
   else double(doubleOf(value));
 }
 

@@ -5,6 +5,7 @@
 import { EMPTY_SPAN, equalSpans } from "../../../base/span";
 import { argc, argData, argLength, argSpan, firstArg, frame, nextArg, noTouch, root } from "../../../command/context";
 import { copyFrom, onShard, ownerOf, Task, thisShard } from "../../../cross-shard/remote";
+import { makeSpace } from "../../../eviction/reclaim";
 import {
   JSON_NO_PATH, JSON_NOT_AT_ROOT, JSON_TOO_LARGE, JSON_WRONG_ARITY_MSET, OUT_OF_MEMORY,
 } from "../../../generated/texts";
@@ -25,8 +26,7 @@ import { makeSpaceForElements, storeTrees } from "../../../value/store";
 import { hasFormat, treesOf } from "../../../value/value";
 import { ensureSpace, moveOut, out } from "../../../wire/reply";
 import { array, bulkHeader, nil, ok } from "../../../wire/resp";
-import { makeSpace } from "../../../eviction/reclaim";
-import { applyEdits, editCount, settleEdits, tidyDocument } from "../document/edits";
+import { editDraft } from "../document/edits";
 import { storeDocument } from "../document/pack";
 import { records, useRecords } from "../document/records";
 import { setLayout } from "../document/render";
@@ -194,12 +194,7 @@ function changeDraft(keyOffset: usize, workBefore: usize, isFirst: usize): i64 {
     draft.isChanged = 1;
   } else if (!hasFailed()) {
     planSet(path, text, 0);
-    settleEdits();
-    if (!hasFailed() && editCount() != 0) {
-      applyEdits();
-      tidyDocument();
-      draft.isChanged = 1;
-    }
+    if (editDraft()) draft.isChanged = 1;
   }
   endWork();
   // Storing the drafts must not run out of memory halfway.

@@ -1,36 +1,26 @@
 /** JSON.MERGE, which applies a merge patch (RFC 7396). */
-import { span, spanLength } from "../../../base/span";
+import { Span, span, spanLength } from "../../../base/span";
 import { argc, argSpan } from "../../../command/context";
 import { JSON_NOT_AT_ROOT, SYNTAX } from "../../../generated/texts";
 import { NOTE_JSON_MERGE } from "../../../layout/note";
 import { openedItem } from "../../../value/tree-edit";
 import { nil, ok } from "../../../wire/resp";
-import {
-  addMembers, discardEdits, editCount, Insert, insertOf, insertOfEdit, insertSince, removeMember, replaceValue, settleEdits,
-} from "../document/edits";
+import { addMembers, insertOf, insertSince, removeMember, replaceValue } from "../document/edits";
 import { findMember, firstMember, nameOf, nextMember, NO_NODE, Node, textOf, valueOf } from "../document/members";
 import { compilePath, isRootPath } from "../path/compile";
 import { matchAt, matchCount, selectAll } from "../path/select";
 import { parsedDepth, parseJson } from "../text/parse";
 import { CLOSE_OBJECT, COMMA, isNull, isObject, OPEN_OBJECT, skipValue } from "../text/scan";
-import {
-  append, appendByte, appendSpan, fail, hasFailed, inserts, mayContinue, packed, push, recordAt, temporary,
-} from "../work";
+import { append, appendByte, appendSpan, fail, hasFailed, inserts, mayContinue, packed } from "../work";
 import { applyToKey, argument, checkDepth, commit, openToWrite, pathArgument } from "./run";
 import { planAddition, replaceDocument } from "./set";
 
 const MEMBER_COST: u32 = 32;
 
-@unmanaged
-class Target {
-  match: u32;
-}
-
 export function merge(): void {
   if (argc > 3) fail(SYNTAX);
   if (!openToWrite(true)) return;
   const text = parseJson(argSpan(argument(2)));
-  const nesting = parsedDepth;
   if (openedItem == 0 && !isRootPath(pathArgument())) fail(JSON_NOT_AT_ROOT);
   if (hasFailed()) return;
   let isMerged = true;
@@ -38,14 +28,7 @@ export function merge(): void {
     // As in Redis, a patch that has nothing to change is stored with its nulls.
     replaceDocument(text);
   } else {
-    // No chunk is filled until the edits are applied, so the patch can stay in that buffer.
-    appendSpan(packed(), text);
-    appendByte(packed(), COMMA);
-    const path = compilePath(pathArgument());
-    selectAll(path);
-    isMerged = matchCount() != 0;
-    if (isMerged) mergeIntoMatches(packed().data, nesting);
-    else planAddition(path, insertOf(span(packed().data, spanLength(text))), nesting);
+    isMerged = planMerge(pathArgument(), text);
     isMerged = applyToKey() != 0 || isMerged;
   }
   if (isMerged) commit(NOTE_JSON_MERGE);
@@ -53,21 +36,25 @@ export function merge(): void {
   else nil();
 }
 
-/** A match inside another is left to the patch of that one. Planning to replace them all shows which these are. */
-function mergeIntoMatches(patch: usize, nesting: u32): void {
-  if (matchCount() > 1) {
-    for (let i: u32 = 0; i < matchCount() && !hasFailed(); i++) replaceValue(matchAt(i).value, <Insert>i);
-    settleEdits();
+/** Plans to apply the last text parsed at a path. Returns whether the path selects anything. */
+export function planMerge(path: Span, text: Span): bool {
+  const nesting = parsedDepth;
+  // No chunk is filled until the edits are applied, so the patch can stay in that buffer.
+  packed().length = 0;
+  appendSpan(packed(), text);
+  appendByte(packed(), COMMA);
+  const steps = compilePath(path);
+  selectAll(steps);
+  if (hasFailed()) return false;
+  if (matchCount() == 0) {
+    planAddition(steps, insertOf(span(packed().data, spanLength(text))), nesting);
+    return false;
   }
-  const targets = matchCount() > 1 ? editCount() : 1;
-  temporary().length = 0;
-  for (let i: u32 = 0; i < targets; i++) push<Target>(temporary()).match = matchCount() > 1 ? <u32>insertOfEdit(i) : 0;
-  discardEdits();
-  for (let i: u32 = 0; i < targets && !hasFailed(); i++) {
-    const match = matchAt(recordAt<Target>(temporary(), i).match);
-    checkDepth(match.depth, nesting);
-    mergeValue(match.value, patch);
+  for (let i: u32 = 0; i < matchCount() && !hasFailed(); i++) {
+    checkDepth(matchAt(i).depth, nesting);
+    mergeValue(matchAt(i).value, packed().data);
   }
+  return true;
 }
 
 function mergeValue(target: Node, patch: usize): void {

@@ -1,5 +1,5 @@
 /** JSON.NUMINCRBY, JSON.NUMMULTBY, JSON.TOGGLE and JSON.STRAPPEND. */
-import { parsedInteger, writeSigned } from "../../../base/decimal";
+import { writeUnsigned } from "../../../base/decimal";
 import { span, spanData, spanLength } from "../../../base/span";
 import { argc, argSpan, protocol } from "../../../command/context";
 import {
@@ -12,10 +12,10 @@ import { array, bulk, integer, nil } from "../../../wire/resp";
 import { extendString, Insert, insertOf, replaceValue } from "../document/edits";
 import { textOf } from "../document/members";
 import { Match, matchAt, matchCount } from "../path/select";
-import { doubleOf, readLong, writeFloat } from "../text/numbers";
+import { doubleOf, isInteger, magnitudeOf, writeFloat } from "../text/numbers";
 import { parseJson } from "../text/parse";
 import {
-  byteAt, CLOSE_ARRAY, COMMA, FALSE, FALSE_WORD, isBoolean, isNumber, isString, NULL_WORD, OPEN_ARRAY, TRUE_WORD,
+  byteAt, CLOSE_ARRAY, COMMA, FALSE, FALSE_WORD, isBoolean, isNumber, isString, MINUS, NULL_WORD, OPEN_ARRAY, TRUE_WORD,
 } from "../text/scan";
 import { append, appendByte, fail, hasFailed, inserts, mayContinue, output, WORK_TOKEN } from "../work";
 import { changeMatches } from "./change";
@@ -62,25 +62,26 @@ export function calculate(multiplies: bool): void {
   commitEdits(multiplies ? NOTE_JSON_NUMMULTBY : NOTE_JSON_NUMINCRBY);
 }
 
-/** Writes at WORK_TOKEN, and returns the end. Two signed 64-bit integers give another; all else gives a double. */
+/** Writes at WORK_TOKEN, and returns the end. Two integers give an exact one; all else gives a double. */
 function writeResult(value: usize, operand: usize, multiplies: bool): usize {
-  if (readLong(value)) {
-    const a = parsedInteger();
-    if (readLong(operand)) {
-      const b = parsedInteger();
-      const result = multiplies ? a * b : a + b;
-      if (multiplies ? overflowsProduct(a, b) : ((a ^ result) & (b ^ result)) < 0) fail(JSON_OVERFLOW);
-      return writeSigned(WORK_TOKEN, result);
-    }
-  }
+  if (isInteger(value) && isInteger(operand)) return writeInteger(value, operand, multiplies);
   const x = multiplies ? doubleOf(value) * doubleOf(operand) : doubleOf(value) + doubleOf(operand);
   if (isFinite(x)) return writeFloat(WORK_TOKEN, x);
   fail(JSON_NOT_A_NUMBER);
   return WORK_TOKEN;
 }
 
-function overflowsProduct(a: i64, b: i64): bool {
-  return a == -1 ? b == i64.MIN_VALUE : a != 0 && (a * b) / a != b;
+/** By sign and magnitude, because the integers span more than 64 bits. */
+function writeInteger(value: usize, operand: usize, multiplies: bool): usize {
+  const a = magnitudeOf(value);
+  const b = magnitudeOf(operand);
+  const signsDiffer = (byteAt(value) == MINUS) != (byteAt(operand) == MINUS);
+  const result = multiplies ? a * b : signsDiffer ? max(a, b) - min(a, b) : a + b;
+  const isNegative = result != 0 && (multiplies ? signsDiffer : byteAt(a > b ? value : operand) == MINUS);
+  const hasWrapped = multiplies ? a != 0 && result / a != b : !signsDiffer && result < a;
+  if (hasWrapped || (isNegative && result > <u64>1 << 63)) fail(JSON_OVERFLOW);
+  store<u8>(WORK_TOKEN, MINUS);
+  return writeUnsigned(WORK_TOKEN + <usize>isNegative, result);
 }
 
 export function toggle(): void {

@@ -1,6 +1,7 @@
 /**
  * A write first plans edits to the unchanged document, and then applies them all. An edit replaces a range of one
- * record by a text in `inserts()`. One inside a range that another removes is left out, and so is a repeated one.
+ * record by a text in `inserts()`. One inside a range that another removes is left out. Of several at one place, one
+ * is kept.
  */
 import { equalSpans, Span, span, spanData, spanLength } from "../../../base/span";
 import { JSON_TOO_LARGE } from "../../../generated/texts";
@@ -139,16 +140,6 @@ function editAt(index: u32): Edit {
 @inline
 function startOf(edit: Edit): u32 {
   return edit.order >> 1;
-}
-
-/** The `Insert` of an edit that `settleEdits` has kept. */
-export function insertOfEdit(index: u32): Insert {
-  return editAt(index).insert;
-}
-
-export function discardEdits(): void {
-  edits().length = 0;
-  dropped().length = 0;
 }
 
 /** Sorts the edits, leaves out those without effect, and lists the split containers that the others remove. */
@@ -325,4 +316,13 @@ function updateIndex(owner: u32, rank: u32): void {
   for (; next != NO_NODE && !hasFailed(); next = nextMember(edited, next)) {
     addToIndex(owner, hashOfName(nameOf(next)), position);
   }
+}
+
+/** Settles and applies the planned edits to a draft. Returns whether any had an effect. */
+export function editDraft(): bool {
+  settleEdits();
+  if (hasFailed() || editCount() == 0) return false;
+  applyEdits();
+  tidyDocument();
+  return true;
 }

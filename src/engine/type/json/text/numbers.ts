@@ -3,7 +3,7 @@
  * double.
  */
 import { moveBytes } from "../../../base/bytes";
-import { digitCount, parsedInteger, readSigned, writeSigned, writeUnsigned } from "../../../base/decimal";
+import { digitCount, writeSigned, writeUnsigned } from "../../../base/decimal";
 import { parseLooseDouble } from "../../../base/parse-double";
 import { digitsPower, grisuDigits, insertPoint, writeZeros } from "../../../base/print-double";
 import { charge } from "../work";
@@ -19,13 +19,19 @@ const LONG_NUMBER: u32 = 19;
 const LONG_CONVERSION_COST: u32 = 500;
 
 export function isInteger(value: usize): bool {
-  do value++; while (isDigit(byteAt(value)));
-  return byteAt(value) != POINT && (byteAt(value) | 0x20) != EXPONENT;
+  let at = value + 1;
+  while (isDigit(byteAt(at))) at++;
+  charge(<u32>(at - value));
+  return byteAt(at) != POINT && (byteAt(at) | 0x20) != EXPONENT;
 }
 
-/** Whether the number is an integer that fits 64 bits with a sign. `parsedInteger` then has it. */
-export function readLong(value: usize): bool {
-  return readSigned(value, <u32>(skipValue(value) - value));
+/** The absolute value of an integer. */
+export function magnitudeOf(value: usize): u64 {
+  let n: u64 = 0;
+  let at = value + <usize>(byteAt(value) == MINUS);
+  while (isDigit(byteAt(at))) n = n * 10 + (byteAt(at++) - ZERO);
+  charge(<u32>(at - value) * 2);
+  return n;
 }
 
 export function doubleOf(value: usize): f64 {
@@ -41,17 +47,16 @@ export function doubleBetween(start: usize, end: usize): f64 {
 
 /** Negative, 0 or positive. Two integers are compared exactly. */
 export function compareNumbers(a: usize, b: usize): i32 {
-  if (readLong(a)) {
-    const first = parsedInteger();
-    if (readLong(b)) return <i32>(first > parsedInteger()) - <i32>(first < parsedInteger());
+  if (!isInteger(a) || !isInteger(b)) {
+    const x = doubleOf(a);
+    const y = doubleOf(b);
+    return <i32>(x > y) - <i32>(x < y);
   }
-  const x = doubleOf(a);
-  const y = doubleOf(b);
-  if (x != y || !isInteger(a) || !isInteger(b)) return <i32>(x > y) - <i32>(x < y);
-  // Integers near 2^63 or above that round to the same double, and so have the same sign.
-  const length = <i32>(skipValue(a) - a);
-  const longer = length - <i32>(skipValue(b) - b);
-  return longer != 0 ? longer : memory.compare(a, b, length);
+  const sign = byteAt(a) == MINUS ? -1 : 1;
+  if ((byteAt(a) == MINUS) != (byteAt(b) == MINUS)) return sign;
+  const first = magnitudeOf(a);
+  const second = magnitudeOf(b);
+  return sign * (<i32>(first > second) - <i32>(first < second));
 }
 
 /** Writes a finite double, so that it reads back as the same one. It may use 32 bytes. Returns the end. */
