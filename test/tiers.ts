@@ -23,6 +23,7 @@ export const SLOW_UNITS: string[] = [
   ...filesIn('unit/engine', 'many-keys many-keys-amid-others memory memory-limit scan shared-budget'),
   ...filesIn('unit/engine/dict', 'memory model versions'),
   ...filesIn('unit/engine/hash', 'model'),
+  ...filesIn('unit/engine/json', 'commands model payloads'),
   ...filesIn('unit/engine/list', 'jobs model'),
   ...filesIn('unit/engine/set', 'jobs model'),
   ...filesIn('unit/engine/snapshot', 'copy-on-write dicts pressure'),

@@ -9,6 +9,7 @@ import type { Weighted } from './command.js';
 import { GEO } from './geo.js';
 import { HASHES } from './hashes.js';
 import { HYPERLOGLOG } from './hyperloglog.js';
+import { JSON_COMMANDS } from './json.js';
 import { KEYSPACE } from './keyspace.js';
 import { LISTS } from './lists.js';
 import { partialPop, SETS } from './sets.js';
@@ -34,6 +35,7 @@ const ALL: Weighted = [
   ...TIMES,
   ...STREAMS,
   ...BLOOM,
+  ...JSON_COMMANDS,
   ...KEYSPACE,
 ];
 const TOTAL = ALL.reduce((total, [weight]) => total + weight, 0);

@@ -10,6 +10,7 @@ import { EXPIRY } from './expiry.js';
 import { GEO } from './geo.js';
 import { HASHES } from './hashes.js';
 import { HYPERLOGLOG } from './hyperloglog.js';
+import { JSON_RULES } from './json.js';
 import { KEYSPACE } from './keyspace.js';
 import { LCS } from './lcs.js';
 import { LISTS } from './lists.js';
@@ -39,6 +40,7 @@ export const RULES: Rules = {
   ...EXPIRY,
   ...STREAMS,
   ...BLOOM,
+  ...JSON_RULES,
   ...KEYSPACE,
   ...CONNECTION,
 };

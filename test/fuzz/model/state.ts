@@ -21,7 +21,7 @@ export type ValueType = 'string' | DictType | Tree['type'];
 
 /** An immutable list, sorted set, stream or module value. Each type implements this beside its rules. */
 export interface Tree {
-  readonly type: 'list' | 'zset' | 'stream' | 'MBbloom--';
+  readonly type: 'list' | 'zset' | 'stream' | 'MBbloom--' | 'ReJSON-RL';
   /** Its type in a snapshot, if that is another. */
   readonly savedType?: 'module';
   /** Requests that together read the whole value. */

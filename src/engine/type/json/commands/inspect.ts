@@ -1,5 +1,5 @@
 /** The reads that reply with something about each selected value: its type, length, names, size or RESP form. */
-import { parsedInteger, readSigned } from "../../../base/decimal";
+import { parsedInteger } from "../../../base/decimal";
 import { spanLength } from "../../../base/span";
 import { argc, protocol } from "../../../command/context";
 import {
@@ -12,10 +12,8 @@ import { array, double, integer, nil, text } from "../../../wire/resp";
 import { countMembers, firstMember, nextMember, NO_NODE, Node, textOf, valueOf } from "../document/members";
 import { renderCompact } from "../document/render";
 import { matchAt, matchCount } from "../path/select";
-import { doubleOf, isInteger } from "../text/numbers";
-import {
-  byteAt, isArray, isBoolean, isContainer, isNull, isNumber, isObject, isString, skipValue, TRUE,
-} from "../text/scan";
+import { doubleOf, isInteger, readLong } from "../text/numbers";
+import { byteAt, isArray, isBoolean, isContainer, isNull, isNumber, isObject, isString, TRUE } from "../text/scan";
 import { decodeString } from "../text/strings";
 import { fail, isWithinDepth, mayContinue, NO_FAILURE, output, temporary } from "../work";
 import { replyDecoded } from "./replies";
@@ -144,7 +142,7 @@ function describeAsResp(value: Node, depth: u32): bool {
 
 /** An integer above 2^63 - 1 becomes a double, as in Redis. */
 export function replyNumber(value: usize): void {
-  if (readSigned(value, <u32>(skipValue(value) - value))) integer(parsedInteger());
+  if (readLong(value)) integer(parsedInteger());
   else double(doubleOf(value));
 }
 

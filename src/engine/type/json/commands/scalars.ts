@@ -12,7 +12,7 @@ import { array, bulk, integer, nil } from "../../../wire/resp";
 import { extendString, Insert, insertOf, replaceValue } from "../document/edits";
 import { textOf } from "../document/members";
 import { Match, matchAt, matchCount } from "../path/select";
-import { doubleOf, isInteger, magnitudeOf, writeFloat } from "../text/numbers";
+import { doubleOf, isInteger, magnitudeOf, readLong, writeFloat } from "../text/numbers";
 import { parseJson } from "../text/parse";
 import {
   byteAt, CLOSE_ARRAY, COMMA, FALSE, FALSE_WORD, isBoolean, isNumber, isString, MINUS, NULL_WORD, OPEN_ARRAY, TRUE_WORD,
@@ -62,16 +62,21 @@ export function calculate(multiplies: bool): void {
   commitEdits(multiplies ? NOTE_JSON_NUMMULTBY : NOTE_JSON_NUMINCRBY);
 }
 
-/** Writes at WORK_TOKEN, and returns the end. Two integers give an exact one; all else gives a double. */
+/** Writes at WORK_TOKEN, and returns the end. Two integers give an exact one if that fits; all else gives a double. */
 function writeResult(value: usize, operand: usize, multiplies: bool): usize {
-  if (isInteger(value) && isInteger(operand)) return writeInteger(value, operand, multiplies);
+  if (isInteger(value) && isInteger(operand)) {
+    const end = writeInteger(value, operand, multiplies);
+    if (end != 0) return end;
+    // As in Redis, only arithmetic on signed 64-bit integers can overflow.
+    if (readLong(value) && readLong(operand)) fail(JSON_OVERFLOW);
+  }
   const x = multiplies ? doubleOf(value) * doubleOf(operand) : doubleOf(value) + doubleOf(operand);
   if (isFinite(x)) return writeFloat(WORK_TOKEN, x);
   fail(JSON_NOT_A_NUMBER);
   return WORK_TOKEN;
 }
 
-/** By sign and magnitude, because the integers span more than 64 bits. */
+/** By sign and magnitude, because the integers span more than 64 bits. Returns 0 if the result does not fit. */
 function writeInteger(value: usize, operand: usize, multiplies: bool): usize {
   const a = magnitudeOf(value);
   const b = magnitudeOf(operand);
@@ -79,7 +84,7 @@ function writeInteger(value: usize, operand: usize, multiplies: bool): usize {
   const result = multiplies ? a * b : signsDiffer ? max(a, b) - min(a, b) : a + b;
   const isNegative = result != 0 && (multiplies ? signsDiffer : byteAt(a > b ? value : operand) == MINUS);
   const hasWrapped = multiplies ? a != 0 && result / a != b : !signsDiffer && result < a;
-  if (hasWrapped || (isNegative && result > <u64>1 << 63)) fail(JSON_OVERFLOW);
+  if (hasWrapped || (isNegative && result > <u64>1 << 63)) return 0;
   store<u8>(WORK_TOKEN, MINUS);
   return writeUnsigned(WORK_TOKEN + <usize>isNegative, result);
 }

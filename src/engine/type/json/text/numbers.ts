@@ -3,7 +3,7 @@
  * double.
  */
 import { moveBytes } from "../../../base/bytes";
-import { digitCount, writeSigned, writeUnsigned } from "../../../base/decimal";
+import { digitCount, readSigned, writeSigned, writeUnsigned } from "../../../base/decimal";
 import { parseLooseDouble } from "../../../base/parse-double";
 import { digitsPower, grisuDigits, insertPoint, writeZeros } from "../../../base/print-double";
 import { charge } from "../work";
@@ -23,6 +23,11 @@ export function isInteger(value: usize): bool {
   while (isDigit(byteAt(at))) at++;
   charge(<u32>(at - value));
   return byteAt(at) != POINT && (byteAt(at) | 0x20) != EXPONENT;
+}
+
+/** Whether the number is an integer that fits 64 bits with a sign. `parsedInteger` then has it. */
+export function readLong(value: usize): bool {
+  return readSigned(value, <u32>(skipValue(value) - value));
 }
 
 /** The absolute value of an integer. */
