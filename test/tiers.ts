@@ -21,6 +21,7 @@ export const SLOW_UNITS: string[] = [
   ...filesIn('unit/config', 'byte-text rewritten'),
   ...filesIn('unit/consensus', 'driver'),
   ...filesIn('unit/engine', 'many-keys many-keys-amid-others memory memory-limit scan shared-budget'),
+  ...filesIn('unit/engine/bloom', 'commands payloads'),
   ...filesIn('unit/engine/dict', 'memory model versions'),
   ...filesIn('unit/engine/hash', 'model'),
   ...filesIn('unit/engine/list', 'jobs model'),

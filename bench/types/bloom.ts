@@ -13,8 +13,18 @@ export async function measureBloom(context: Context): Promise<void> {
   const item = (index: number): string => elementName(index, ITEM_BYTES);
   const fill: Fill = async (server) => {
     const reserve = ['BF.RESERVE', 'filter', '0.01', `${elements + (rounds + 1) * requests}`];
-    await drive(server, batchesOf(1, 1, () => reserve), OK, 1);
-    await drive(server, batchesOf(elements, 500, (i) => ['BF.ADD', 'filter', item(i)]), { type: ':', bytes: ONE.length }, 1);
+    await drive(
+      server,
+      batchesOf(1, 1, () => reserve),
+      OK,
+      1,
+    );
+    await drive(
+      server,
+      batchesOf(elements, 500, (i) => ['BF.ADD', 'filter', item(i)]),
+      { type: ':', bytes: ONE.length },
+      1,
+    );
   };
   const workloads: Workload[] = [
     {

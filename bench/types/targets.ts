@@ -80,7 +80,10 @@ export function targetsOf(metrics: Metrics): Target[] {
     target('resident growth during a save (% of the data)', 'save/resident', below(110, 100)),
     ...orderedTargets(metrics),
     ...BLOOM_WORKLOADS.map((name) =>
-      target(`${name} against our SADD, pipeline 16`, `bloom/${name}-p16/share`, { ...timesFaster(0.5, 1), of: 'value' }),
+      target(`${name} against our SADD, pipeline 16`, `bloom/${name}-p16/share`, {
+        ...timesFaster(0.5, 1),
+        of: 'value',
+      }),
     ),
   ];
 }

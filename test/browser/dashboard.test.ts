@@ -78,6 +78,7 @@ describeBrowser('dashboard', () => {
     const { server, url } = await start();
     const client = server.client();
     await client.call('PFADD', 'visitors', 'a', 'b', 'c');
+    await client.call('BF.MADD', 'seen', 'a', 'b');
     await client.call('GEOADD', 'cities', -58.38, -34.6, 'Buenos Aires');
     await client.call('ZADD', 'due', Date.UTC(2030, 0, 2), 'job');
     const registers = await client.call('DUMP', 'visitors');
@@ -105,6 +106,8 @@ describeBrowser('dashboard', () => {
       expect(await page.locator('#views input:checked').inputValue()).toBe(view);
     }
     expect(await page.locator('#views input[value=json]').isHidden()).toBe(true);
+    await choose(page, 'seen');
+    await showsSoon(page, '#facts').toMatch(/^seen · MBbloom-- · raw · 2 items · .* of memory/);
     await choose(page, 'bytes');
     await showsSoon(page, '#facts').toContain('bytes');
     await page.check('#views input[value=text]');

@@ -99,7 +99,8 @@ function compare({ keys }: SnapshotReader, expected: Expected, databases: number
     const found = keys.get(name);
     const shown = JSON.stringify(name.slice(0, 40));
     if (found === undefined) throw new Error(`the snapshot lacks ${shown}`);
-    if (found.type !== (tree?.savedType ?? (dict ?? tree)?.type)) throw new Error(`the snapshot has another type of ${shown}`);
+    if (found.type !== (tree?.savedType ?? (dict ?? tree)?.type))
+      throw new Error(`the snapshot has another type of ${shown}`);
     const isSame = tree?.isSavedAs(found.value) ?? (live ? hasElements(found.value, live) : found.value.equals(value));
     if (!isSame) throw new Error(`the snapshot has another value of ${shown}`);
     if (found.expiry !== Number(expiry ?? 0n)) throw new Error(`the snapshot has another expiry time for ${shown}`);

@@ -120,6 +120,12 @@ const TAKEN = [
   ['3+', 'geodist, zdiffstore, zinterstore, zunionstore'],
   ['4+', 'geoadd, georadiusbymember, georadiusbymember_ro'],
   ['5+', 'georadius, georadius_ro'],
+  // Bloom filters.
+  ['1', 'bf.card, bf.debug'],
+  ['1-2', 'bf.info'],
+  ['2', 'bf.add, bf.exists, bf.scandump'],
+  ['2+', 'bf.madd, bf.mexists'],
+  ['3', 'bf.loadchunk'],
 ] as const;
 /** Enough: every command that accepts five arguments also accepts more. */
 const MOST = 5;

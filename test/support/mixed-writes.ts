@@ -44,6 +44,8 @@ function randomWrite(random: Random): Word[] {
     () => ['PFMERGE', `hll:${set()}`, `hll:${set()}`],
     // It runs on one replica only, so it must not cache its result.
     () => ['PFCOUNT', `hll:${set()}`],
+    () => ['BF.MADD', `bf:${set()}`, ...Array.from({ length: random.pick([1, 5, 40]) }, value)],
+    () => ['COPY', `bf:${set()}`, `bf:${set()}`, 'REPLACE'],
     () => ['SADD', set(), member(), member(), member(), member()],
     // Its choice depends on the frame's version.
     () => ['SPOP', set()],

@@ -21,10 +21,13 @@ export function fileOf(payload: Buffer): Buffer {
   return Buffer.concat(parts.map((part) => Buffer.from(part)));
 }
 
-/** Cuts a payload without a checksum off at each byte, and flips each bit. What is accepted must restore again. */
-export async function expectDamageHandled(codec: Engine, intact: Buffer): Promise<void> {
+/**
+ * Cuts a payload without a checksum off at each byte from `first` on, and flips each bit. What is accepted must restore
+ * again.
+ */
+export async function expectDamageHandled(codec: Engine, intact: Buffer, first = 1): Promise<void> {
   const stack = new Stack();
-  for (let at = 1; at < intact.length - RDB_FOOTER; at++) {
+  for (let at = first; at < intact.length - RDB_FOOTER; at++) {
     const cut = Buffer.concat([intact.subarray(0, at), intact.subarray(-RDB_FOOTER)]);
     expect(await stack.ask('RESTORE', 'cut', 0, cut), `${at} bytes`).toBe(BAD_FORMAT);
     for (let bit = 0; bit < 8; bit++) {

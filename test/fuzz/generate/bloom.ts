@@ -25,13 +25,20 @@ const growth = ({ random }: Tools): Arg[] => random.pick([[], ['NONSCALING'], ['
 
 function insert(tools: Tools): Arg[] {
   const options = [['ERROR', errorRate(tools)], ['CAPACITY', capacity(tools)], ['NOCREATE'], growth(tools)];
-  return ['BF.INSERT', filterKey(tools), ...options.filter(() => tools.random.chance(0.5)).flat(), 'ITEMS', ...items(tools)];
+  return [
+    'BF.INSERT',
+    filterKey(tools),
+    ...options.filter(() => tools.random.chance(0.5)).flat(),
+    'ITEMS',
+    ...items(tools),
+  ];
 }
 
 function loadChunk(tools: Tools): Arg[] {
   const { random } = tools;
   const chunk = Buffer.alloc(random.pick([1, 20, 600, 3000, 40_000]));
-  for (let left = random.pick([0, 5, chunk.length]); left > 0; left--) chunk[random.below(chunk.length)] = random.below(256);
+  for (let left = random.pick([0, 5, chunk.length]); left > 0; left--)
+    chunk[random.below(chunk.length)] = random.below(256);
   return ['BF.LOADCHUNK', filterKey(tools), 1 + chunk.length + random.below(random.pick([9, 2000])), chunk];
 }
 

@@ -25,7 +25,10 @@ function newLayer(capacity: number, wanted: number): Layer {
 }
 
 function* bitsOf({ hashes, bitmap }: Layer, [first, second]: readonly [bigint, bigint]): Generator<number> {
-  for (let i = 0n; i < hashes; i++) yield Number(BigInt.asUintN(64, first + i * second) % BigInt(bitmap.length * 8));
+  const fold = (n: bigint) => BigInt.asUintN(64, n) ^ (BigInt.asUintN(64, n) >> 32n);
+  for (let i = 0n; i < hashes; i++) {
+    yield Number(fold(fold(first + i * second) * 0x9e3779b97f4a7c15n) % BigInt(bitmap.length * 8));
+  }
 }
 
 function hashesOf(item: Buffer): [bigint, bigint] {
@@ -66,7 +69,8 @@ export class BloomFilter implements Tree {
 
   has(item: Buffer, hashes = hashesOf(item)): boolean {
     return this.layers.some((layer) => {
-      for (const bit of bitsOf(layer, hashes)) if (!(((layer.bitmap[bit >> 3] as number) >> (bit & 7)) & 1)) return false;
+      for (const bit of bitsOf(layer, hashes))
+        if (!(((layer.bitmap[bit >> 3] as number) >> (bit & 7)) & 1)) return false;
       return true;
     });
   }

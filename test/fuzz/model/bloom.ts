@@ -15,7 +15,8 @@ function truth({ protocol }: Model, isTrue: boolean): Buffer {
 }
 
 function newFilter(words: readonly string[]): BloomFilter {
-  const option = (name: string, usual: number) => (words.includes(name) ? Number(words[words.indexOf(name) + 1]) : usual);
+  const option = (name: string, usual: number) =>
+    words.includes(name) ? Number(words[words.indexOf(name) + 1]) : usual;
   const expansion = option('EXPANSION', 2);
   const scales = expansion !== 0 && !words.includes('NONSCALING');
   return BloomFilter.create(option('ERROR', 0.01), option('CAPACITY', 100), expansion, scales);

@@ -61,6 +61,7 @@ describe('a move', () => {
       ['SETBIT', key, random.below(5000), 1],
       ['INCR', key],
       ['PFADD', `hll:${key}`, random.word()],
+      ['BF.INSERT', `bf:${key}`, 'CAPACITY', random.pick([3, 900_000]), 'ITEMS', ...range(30).map(() => random.word())],
       ['MSET', `filler:${random.below(6000)}`, random.word(), `new:${random.word()}`, 1],
       ['DEL', key, `filler:${random.below(6000)}`],
       ['RENAME', key, random.pick(STRINGS)],
@@ -140,6 +141,21 @@ describe('a move', () => {
     const [digest] = await source.digests();
     expect(await target.digests()).toEqual([digest, digest]);
     expect(await target.call(['DBSIZE'])).toBe(8);
+  });
+
+  it('carries a module value in parts, which snapshots keep while it is unfinished', async () => {
+    const items = range(40_000);
+    await source.call(['BF.INSERT', AWAY, 'CAPACITY', 400_000, 'ITEMS', ...items]);
+    const token = await beginImport([BIN]);
+    const chunks = await exportAll([BIN]);
+    expect(chunks.length).toBeGreaterThan(1);
+    for (const chunk of chunks) {
+      await Promise.all([target.parts.replication()?.snapshot(), target.data.load(token, chunk)]);
+    }
+    await target.setStates([], BIN_OWNED);
+    const [digest] = await source.digests();
+    expect(await target.digests()).toEqual([digest, digest]);
+    expect(await target.call(['BF.MEXISTS', AWAY, ...items], 1)).toEqual(items.map(() => 1));
   });
 
   it('follows changes that Redis does not announce', async () => {

@@ -22,6 +22,7 @@ const FAMILIES = linesOf(`
   INCR @n | APPEND @s x | MSET @a 1 @b 2 | MGET @a @b | MSETNX @a 1 @c 1 | LCS @a @b | GETEX @a EX 9999 | PERSIST @a
   SETBIT @bits 9 1 | BITOP OR @or @bits @s | BITFIELD @bits INCRBY u8 16 1 | PFADD @p a b | PFMERGE @q @p | PFCOUNT @p @q
   HINCRBY @h f 1 | HEXPIRE @h 9999 FIELDS 1 f | HGET @h f | SADD @set 1 2 | SUNIONSTORE @u @set | SMOVE @set @u 1
+  BF.ADD @bf a | BF.MADD @bf a b | BF.MEXISTS @bf a c | BF.INFO @bf | COPY @bf @bf2 REPLACE | TYPE @bf2
   GEOADD @g 13 52 x | GEOSEARCHSTORE @near @g FROMLONLAT 13 52 BYRADIUS 1 km | ZUNIONSTORE @zu 2 @g @set
   RPUSH @l 1 2 3 4 5 6 7 | SORT @l BY @w* GET @v* | SORT @l STORE @sorted | LMOVE @l @m LEFT RIGHT
   BLPOP @none @l 1 | BRPOP @l 1 | BLMOVE @l @m LEFT LEFT 1 | BRPOPLPUSH @l @m 1 | BLMPOP 1 2 @none @l LEFT

@@ -20,8 +20,8 @@ it("names the unsupported feature after Redis's standard error text", () => {
   expect(errorFor('arset', 'h', 'f')).toBe(
     `${begin('arset')}'h' 'f' (ringshard has no arrays: see docs/reference/differences.md)`,
   );
-  expect(errorFor('BF.ADD')).toBe(
-    `${begin('BF.ADD')}(ringshard has no Bloom filters: see docs/reference/differences.md)`,
+  expect(errorFor('CF.ADD')).toBe(
+    `${begin('CF.ADD')}(ringshard has no cuckoo filters: see docs/reference/differences.md)`,
   );
   const container = commandByName('module');
   if (container === undefined) throw new Error('no MODULE');

@@ -44,7 +44,10 @@ export function asClientRequests(request: Request): readonly Request[] {
   return request.name === 'XADD' || request.name === 'XTRIM' ? streamRequests(request) : [request];
 }
 
-/** Recording an idempotent id fails if its entry is trimmed, or the destination has not yet forgotten an earlier use. */
-export function mayFail([name]: readonly Word[]): boolean {
-  return String(name).toUpperCase() === RECORD_ID;
+/**
+ * Recording an idempotent id fails if its entry is trimmed, or the destination has not yet forgotten an earlier use. And
+ * a source passes on a BF.ADD that its own full filter has refused.
+ */
+export function mayFail([name]: readonly Word[], error: string): boolean {
+  return String(name).toUpperCase() === RECORD_ID || error.endsWith('non scaling filter is full');
 }

@@ -135,7 +135,7 @@ export class Destination {
   }
 
   #check(words: readonly Word[], reply: unknown): void {
-    if (!(reply instanceof ReplyError) || mayFail(words)) return;
+    if (!(reply instanceof ReplyError) || mayFail(words, reply.message)) return;
     this.#refusal ??= new Error(`the destination refuses ${words[0]} ${showKey(words[1] ?? '')}: ${reply.message}`);
   }
 

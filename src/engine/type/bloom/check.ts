@@ -31,7 +31,7 @@ function isValidFilter(bytes: Span): bool {
   const filter = changetype<Filter>(spanData(bytes));
   if (spanLength(bytes) < filterBytes(1) || filter.layers > LAYERS_MAX) return false;
   if (spanLength(bytes) != filterBytes(filter.layers) || <u32>filter.expansion > EXPANSION_MAX) return false;
-  const again = newFilter(filter.expansion, filter.scales != 0);
+  const again = newFilter(filter.expansion, filter.scales != 0, filter.isFromRedis != 0);
   for (let i: u32 = 0; i < filter.layers; i++) {
     const layer = layerOf(filter, i);
     if (!appendLayer(again, layer.error, layer.bytes, layer.hashes, layer.capacity, layer.items)) return false;

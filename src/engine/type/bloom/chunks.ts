@@ -4,6 +4,8 @@
  *
  *   u64 items | u32 layers | u32 options | u32 expansion, and for each layer:
  *   u64 bytes | u64 bits | u64 items | f64 error | f64 bits per item | u32 hashes | u64 capacity | u8 0
+ *
+ * A filter that was not made by Redis has other bits (`bitOf`). Its first chunk has one more byte, so Redis refuses it.
  */
 import { Span, span, spanData, spanLength } from "../../base/span";
 import { isInteger, lastInteger } from "../../command/arguments";
@@ -30,18 +32,19 @@ import { overwriteBitmap, readBitmap } from "./pages";
 
 const HEADER_BYTES: u32 = 20;
 const LAYER_BYTES: u32 = 53;
-/** Redis's options: sizes are no powers of two, and hashes have 64 bits. Filters without them are from before 2020. */
+/** Redis's options: sizes are no powers of two, and hashes have 64 bits. Only old filters lack them. */
 const USUAL_OPTIONS: u32 = 5;
 const NO_SCALING: u32 = 8;
+const OWN_MARK: u8 = 1;
 const CHUNK_BYTES: u32 = 128 * 1024;
 /** Bytes of a bitmap that one step stores. They must fit the reserve. */
 export const LOADED_PER_STEP: u32 = 32 * 1024;
 
 /** A Filter without layers in scratch space, or null if Redis's options and expansion are not supported. */
-export function filterOfRedis(options: u64, expansion: u64): Filter | null {
+export function filterWithOptions(options: u64, expansion: u64, isFromRedis: bool): Filter | null {
   const scales = options == USUAL_OPTIONS;
   if ((!scales && options != (USUAL_OPTIONS | NO_SCALING)) || expansion > EXPANSION_MAX) return null;
-  return newFilter(<u32>expansion, scales);
+  return newFilter(<u32>expansion, scales, isFromRedis);
 }
 
 /** The layer that has this byte of all bitmaps together. */
@@ -89,8 +92,10 @@ function reserveBulk(bytes: u32): usize {
 }
 
 function replyHeader(filter: Filter): void {
-  const header = reserveBulk(HEADER_BYTES + filter.layers * LAYER_BYTES);
+  const bytes = HEADER_BYTES + filter.layers * LAYER_BYTES;
+  const header = reserveBulk(filter.isFromRedis != 0 ? bytes : bytes + 1);
   if (header == 0) return;
+  if (filter.isFromRedis == 0) store<u8>(header + bytes, OWN_MARK);
   store<u64>(header, itemsOf(filter));
   store<u32>(header, filter.layers, 8);
   store<u32>(header, filter.scales != 0 ? USUAL_OPTIONS : USUAL_OPTIONS | NO_SCALING, 12);
@@ -112,8 +117,11 @@ function replyHeader(filter: Filter): void {
 function readHeader(chunk: Span): Filter | null {
   const header = spanData(chunk);
   const layers: u32 = spanLength(chunk) < HEADER_BYTES ? 0 : load<u32>(header, 8);
-  if (layers - 1 >= LAYERS_MAX || spanLength(chunk) != HEADER_BYTES + layers * LAYER_BYTES) return null;
-  const filter = filterOfRedis(load<u32>(header, 12), load<u32>(header, 16));
+  if (layers - 1 >= LAYERS_MAX) return null;
+  const length = HEADER_BYTES + layers * LAYER_BYTES;
+  const isFromRedis = spanLength(chunk) == length;
+  if (!isFromRedis && (spanLength(chunk) != length + 1 || load<u8>(header + length) != OWN_MARK)) return null;
+  const filter = filterWithOptions(load<u32>(header, 12), load<u32>(header, 16), isFromRedis);
   if (filter == null) return null;
   for (let from = header + HEADER_BYTES; filter.layers < layers; from += LAYER_BYTES) {
     const bytes = load<u64>(from);

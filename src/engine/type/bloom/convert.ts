@@ -6,7 +6,7 @@ import { span, spanData, spanLength } from "../../base/span";
 import { MODULE_FIELD_DOUBLE, MODULE_FIELD_END, MODULE_FIELD_STRING, MODULE_FIELD_UNSIGNED } from "../../layout/modules";
 import { Conversion, stateOfConversion } from "../../module/conversion";
 import { writableTail } from "../../tree/change";
-import { filterOfRedis, LOADED_PER_STEP } from "./chunks";
+import { filterWithOptions, LOADED_PER_STEP } from "./chunks";
 import {
   appendLayer, copyFilter, Filter, filterOf, itemsOf, KEY_BYTES, lastLayer, LAYERS_MAX, storeFilter,
 } from "./filter";
@@ -56,7 +56,7 @@ function convertFilterField(c: Conversion, fields: Fields): bool {
   else if (c.index == 1) fields.layers = c.number;
   else if (c.index == 2) fields.options = c.number;
   if (c.index < 3) return true;
-  const filter = filterOfRedis(fields.options, c.number);
+  const filter = filterWithOptions(fields.options, c.number, true);
   return fields.layers - 1 < LAYERS_MAX && filter != null && storeFilter(c.records, filter);
 }
 

@@ -1,7 +1,7 @@
 /**
  * A Bloom filter is a module value whose records begin with a big-endian u64. Record 0 is the Filter, followed by its
  * layers; the others are the pages of their bits (pages.ts). A full filter grows by a larger layer with half the error
- * rate, so the rates add up to less than the one asked for. Sizes and hashes are Redis's, so filters can be exchanged.
+ * rate, so the rates add up to less than the one asked for. The sizes are Redis's.
  */
 import { moveBytes } from "../../base/bytes";
 import { Span, span, spanData } from "../../base/span";
@@ -27,14 +27,16 @@ const ERROR_MIN: f64 = 6e-20;
 /** Redis's approximations of ln 2 and its square, on which the sizes depend. */
 const LN2: f64 = 0.693147180559945;
 const LN2_SQUARED: f64 = 0.480453013918201;
+const MIXER: u64 = 0x9e3779b97f4a7c15;
 
 @unmanaged
 export class Filter {
   layers: u32;
   /** A new layer's capacity is this many times the last one's. */
   expansion: u16;
-  /** 0 or 1. */
-  scales: u16;
+  /** Each is 0 or 1. The second says that the filter was made by Redis; see `bitOf`. */
+  scales: u8;
+  isFromRedis: u8;
 }
 
 @unmanaged
@@ -89,6 +91,16 @@ export function pagesOf(layer: Layer): u32 {
   return (layer.bytes + PAGE_BYTES - 1) / PAGE_BYTES;
 }
 
+/**
+ * An item's i-th bit in a layer of that many bytes, where `sum` is its first hash plus i times its second. Redis takes
+ * the sum as it is. Its bits then follow a pattern, with which a small layer can exceed a low error rate a hundredfold.
+ */
+@inline
+export function bitOf(sum: u64, bytes: u32, isFromRedis: bool): u64 {
+  const mixed = (sum ^ (sum >> 32)) * MIXER;
+  return (isFromRedis ? sum : mixed ^ (mixed >> 32)) % (<u64>bytes << 3);
+}
+
 export function itemsOf(filter: Filter): u64 {
   let items: u64 = 0;
   for (let i: u32 = 0; i < filter.layers; i++) items += layerOf(filter, i).items;
@@ -107,11 +119,12 @@ export function countItem(records: Tree): bool {
 }
 
 /** A Filter without layers, in scratch space. */
-export function newFilter(expansion: u32, scales: bool): Filter {
+export function newFilter(expansion: u32, scales: bool, isFromRedis: bool): Filter {
   const filter = changetype<Filter>(SCRATCH_LIST);
   filter.layers = 0;
   filter.expansion = <u16>expansion;
-  filter.scales = <u16>scales;
+  filter.scales = <u8>scales;
+  filter.isFromRedis = <u8>isFromRedis;
   return filter;
 }
 

@@ -1,9 +1,11 @@
-/** Hashes an item, looks for it, and adds it. Its i-th bit in a layer is (first + i * second) modulo the layer's bits. */
+/** Hashes an item, looks for it, and adds it. Its two hashes are Redis's. */
 import { addMurmurWords, beginMurmur, endMurmur } from "../../base/murmur";
 import { argData, argLength } from "../../command/context";
 import { Tree } from "../../tree/header";
-import { appendNewLayer, copyFilter, countItem, Filter, filterOf, lastLayer, Layer, layerOf, storeFilter } from "./filter";
-import { setBit, testBit } from "./pages";
+import {
+  appendNewLayer, bitOf, copyFilter, countItem, Filter, filterOf, lastLayer, Layer, layerOf, storeFilter,
+} from "./filter";
+import { setBit, testBit, unsetBits } from "./pages";
 
 const SEED: u64 = 0xc6a4a7935bd1e995;
 /** Bytes of a long item that are hashed at a time. */
@@ -70,27 +72,37 @@ export function hashSome(state: LongHash, arg: usize): bool {
 }
 
 @inline
-function isInLayer(records: Tree, layer: Layer): bool {
-  const bits = <u64>layer.bytes << 3;
+function isInLayer(records: Tree, layer: Layer, isFromRedis: bool): bool {
   for (let left = layer.hashes, sum = first; left != 0; left--, sum += second) {
     probes++;
-    if (!testBit(records, layer, sum % bits)) return false;
+    if (!testBit(records, layer, bitOf(sum, layer.bytes, isFromRedis))) return false;
   }
   return true;
 }
 
+/** A mask of the hashed item's bits that the last layer lacks; 0 if the item may have been added. */
+function missingBits(records: Tree, filter: Filter): u64 {
+  probes += lastLayer(filter).hashes;
+  const isFromRedis = filter.isFromRedis != 0;
+  const missing = unsetBits(records, lastLayer(filter), first, second, isFromRedis);
+  // Half of the bits of a full layer are set, so two probes usually show that it lacks the item.
+  for (let i = filter.layers - 1; missing != 0 && i-- != 0; ) {
+    if (isInLayer(records, layerOf(filter, i), isFromRedis)) return 0;
+  }
+  return missing;
+}
+
 /** Whether the hashed item may have been added. */
 export function hasItem(records: Tree): bool {
-  if (records.count == 0) return false;
-  const filter = filterOf(records);
-  for (let i = filter.layers; i-- != 0; ) if (isInLayer(records, layerOf(filter, i))) return true;
-  return false;
+  return records.count != 0 && missingBits(records, filterOf(records)) == 0;
 }
 
 /** Adds the hashed item. The result means nothing if a change of the tree has failed. */
 export function addItem(records: Tree): u32 {
-  if (hasItem(records)) return ITEM_EXISTED;
   const filter = filterOf(records);
+  let missing = missingBits(records, filter);
+  if (missing == 0) return ITEM_EXISTED;
+  const isFromRedis = filter.isFromRedis != 0;
   let layer = lastLayer(filter);
   if (layer.items == layer.capacity) {
     if (filter.scales == 0) return FILTER_FULL;
@@ -98,12 +110,13 @@ export function addItem(records: Tree): u32 {
     if (!appendNewLayer(grown, <u64>layer.capacity * filter.expansion, layer.error / 2)) return FILTER_TOO_LARGE;
     if (!storeFilter(records, grown)) return ITEM_EXISTED;
     layer = lastLayer(grown);
+    missing = u64.MAX_VALUE >> <u64>(64 - layer.hashes);
   }
   const firstPage = layer.firstPage;
   const bytes = layer.bytes;
   probes += 4 * layer.hashes;
-  for (let left = layer.hashes, sum = first; left != 0; left--, sum += second) {
-    if (!setBit(records, firstPage, bytes, sum % (<u64>bytes << 3))) return ITEM_EXISTED;
+  for (; missing != 0; missing &= missing - 1) {
+    if (!setBit(records, firstPage, bytes, bitOf(first + ctz(missing) * second, bytes, isFromRedis))) return ITEM_EXISTED;
   }
   countItem(records);
   return ITEM_ADDED;

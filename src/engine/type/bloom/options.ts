@@ -39,7 +39,7 @@ export function useDefaults(): void {
 /** A Filter in scratch space with these settings. Null after an error reply. */
 export function filterOfOptions(): Filter | null {
   const scales = !isNonScaling && expansion != 0;
-  const filter = newFilter(<u32>expansion, scales);
+  const filter = newFilter(<u32>expansion, scales, false);
   if (appendNewLayer(filter, capacity, min(errorRate, ERROR_CAP) / (scales ? 2 : 1))) return filter;
   error(Text.BLOOM_NOT_CREATED);
   return null;

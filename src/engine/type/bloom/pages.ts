@@ -5,17 +5,21 @@
  */
 import { moveBytes } from "../../base/bytes";
 import { EMPTY_SPAN, Span, span, spanData, spanLength } from "../../base/span";
+import { keepLoads } from "../../dict/prefetch";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { findRecord, foundRank } from "../../module/value";
 import { insertRecord, removeRecords, replaceRecord, writableTail } from "../../tree/change";
-import { placeOfRank } from "../../tree/cursor";
+import { findPlaces, placeOfRank } from "../../tree/cursor";
 import { Tree } from "../../tree/header";
-import { headAt, NO_PLACE, tailAt } from "../../tree/record";
-import { KEY_BYTES, Layer, PAGE_BYTES, recordKey } from "./filter";
+import { headAt, NO_PLACE, Place, placeIn, tailAt } from "../../tree/record";
+import { bitOf, KEY_BYTES, Layer, PAGE_BYTES, recordKey } from "./filter";
 
 const PAGE_BITS: u32 = PAGE_BYTES * 8;
 const BITMAP: usize = SCRATCH_TEXT;
 const OFFSETS: usize = SCRATCH_TEXT + 512;
+/** A u64 each for BLOOM_HASHES_MAX bits: their place; their page's index and their offset in it. */
+const PLACES: usize = SCRATCH_TEXT + 1024;
+const POSITIONS: usize = SCRATCH_TEXT + 1536;
 
 /** The rank of the record that `findPage` has found, or else the rank at which to insert it. */
 let pageRank: u32 = 0;
@@ -23,8 +27,12 @@ let pageRank: u32 = 0;
 /** The page's stored bytes; EMPTY_SPAN if it has none. */
 @inline
 function findPage(records: Tree, page: u32): Span {
-  // Soon no page is missing, and a rank is found faster than a key.
-  let place = placeOfRank(records, page);
+  return pageAt(records, page, placeOfRank(records, page));
+}
+
+/** `findPage`, given the place whose rank is the page's number. Soon no page is missing, and then that is its record. */
+@inline
+function pageAt(records: Tree, page: u32, place: Place): Span {
   pageRank = page;
   if (place == NO_PLACE || load<u64>(headAt(place)) != bswap<u64>(page)) {
     place = findRecord(records, recordKey(page));
@@ -72,6 +80,32 @@ function writeBitmap(to: usize, stored: Span, length: u32): void {
 export function testBit(records: Tree, layer: Layer, bit: u64): bool {
   const index = <u32>(bit / PAGE_BITS);
   return isSet(findPage(records, layer.firstPage + index), bitmapBytes(layer.bytes, index), <u32>bit - index * PAGE_BITS);
+}
+
+/** `testBit` for all of an item's bits, so that their cache misses overlap. Returns a mask of those that are not set. */
+export function unsetBits(records: Tree, layer: Layer, first: u64, second: u64, isFromRedis: bool): u64 {
+  const end = layer.hashes << 3;
+  for (let at: u32 = 0, sum = first; at < end; at += 8, sum += second) {
+    const bit = bitOf(sum, layer.bytes, isFromRedis);
+    const index = <u32>(bit / PAGE_BITS);
+    store<u32>(at, index, POSITIONS);
+    store<u32>(at, <u32>bit - index * PAGE_BITS, POSITIONS + 4);
+    store<Place>(at, placeIn(records.root, min(layer.firstPage + index, records.count - 1)), PLACES);
+  }
+  findPlaces(PLACES, layer.hashes);
+  let loaded: u32 = 0;
+  for (let at: u32 = 0; at < end; at += 8) {
+    const head = headAt(load<Place>(at, PLACES));
+    loaded += load<u32>(head) + load<u8>(head + (load<u32>(at, POSITIONS + 4) >> 3), KEY_BYTES);
+  }
+  keepLoads(loaded);
+  let unset: u64 = 0;
+  for (let at: u32 = 0; at < end; at += 8) {
+    const index = load<u32>(at, POSITIONS);
+    const stored = pageAt(records, layer.firstPage + index, load<Place>(at, PLACES));
+    unset |= <u64>!isSet(stored, bitmapBytes(layer.bytes, index), load<u32>(at, POSITIONS + 4)) << <u64>(at >> 3);
+  }
+  return unset;
 }
 
 /** Takes a layer's fields, because a change may move the layer. Returns false if out of memory. */
