@@ -20,7 +20,7 @@ export const SLOW_UNITS: string[] = [
   ...filesIn('unit/transactions/session', 'memory session'),
   ...filesIn('unit/config', 'byte-text rewritten'),
   ...filesIn('unit/consensus', 'driver'),
-  ...filesIn('unit/engine', 'many-keys many-keys-amid-others memory memory-limit scan shared-budget'),
+  ...filesIn('unit/engine', 'many-keys many-keys-amid-others memory memory-limit scan shared-budget tags'),
   ...filesIn('unit/engine/dict', 'memory model versions'),
   ...filesIn('unit/engine/hash', 'model'),
   ...filesIn('unit/engine/list', 'jobs model'),
@@ -41,6 +41,8 @@ export const QUICK_SERVERS: string[] = [
   // The Redis protocol, the data types, scripts and the embedded client
   ...filesIn('integration', 'protocol arity large-sets script-run script-clients run-with-server tour'),
   ...filesIn('integration/embed', 'types ordered waiting transactions lock'),
+  // Tags and leases
+  ...filesIn('integration/cache', 'cached'),
   // Messages, and the events of expiry and eviction
   ...filesIn('integration', 'pubsub key-events tracking monitor chat/room'),
   // The other protocols

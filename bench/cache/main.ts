@@ -1,4 +1,4 @@
-/** `npm run bench:cache`: hit ratios under eviction, on generated traces. See `--help`. */
+/** `npm run bench:cache`: hit ratios under eviction, on generated traces; and tags. See `--help`. */
 import type { RedisPeer } from '../../test/support/installed.js';
 import { UsageError } from '../support/options.js';
 import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
@@ -8,6 +8,7 @@ import { type Comparison, compareAll, type Limits } from './compare.js';
 import { bytesForItems, itemsHeld, peerWith, ringshardLimit, ringshardWith } from './contestants.js';
 import { COMMAND_LINE, type Options } from './options.js';
 import { comparisonRows } from './report.js';
+import { measureTags } from './tags.js';
 import { makeTraces, type Trace } from './traces.js';
 
 /** A shard's minimum memory (machine/shard-memory.ts), plus headroom for the limit search. */
@@ -55,11 +56,15 @@ function notesOf({ memory, sameItems, peers }: Limits): string[] {
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { value, seed, smoke, only } = options;
+  const peers = findPeers(REDIS_AND_VALKEY);
+  if (options.tags) {
+    publish(COMMAND_LINE, await measureTags(options, peers), options);
+    return;
+  }
   const least = Math.ceil(LEAST_BYTES / (value + 40) / 1000) * 1000;
   if (!smoke && options.items < least) {
     throw new UsageError(`--items must be ${least} or more: a shard needs 4 MiB`);
   }
-  const peers = findPeers(REDIS_AND_VALKEY);
   const { limits, items } = await findLimits(options, peers.redisPeers);
   const traces = makeTraces({ ...options, items }, only);
   const comparisons = await compareAll(traces, limits, value);

@@ -116,6 +116,12 @@ describe('traces', () => {
 });
 
 describe('bench:cache', () => {
+  it('measures tags', { timeout: LIMIT_MS }, async () => {
+    const { json } = await runBench<JsonReport>('cache', ['--smoke', '--tags']);
+    expect(json.failures).toEqual([]);
+    expect(json.figures.map(({ id }) => id).sort()).toEqual(['get', 'memory', 'p999', 'reply']);
+  });
+
   it('compares all policies on the traces asked for', { timeout: LIMIT_MS }, async () => {
     const { stdout, json } = await runBench<JsonReport>('cache', ['--smoke', '--only', 'Zipf 0.8,loop of 1.1']);
     expect(json.comparisons.map(({ trace }) => trace)).toEqual(['Zipf 0.8', 'loop of 1.1 x items']);

@@ -14,6 +14,7 @@ import {
   SNAPSHOT_KEY_BYTES,
   SNAPSHOT_MARKS,
   SNAPSHOT_SIZE,
+  SNAPSHOT_TAG_BYTES,
   SNAPSHOT_TYPE,
   SNAPSHOT_VALUE_BYTES,
 } from '../../src/engine/layout/snapshot.js';
@@ -106,7 +107,7 @@ export class SnapshotReader {
     const isExtended = (flags & SNAPSHOT_EXTENDED) !== 0;
     const keyBytes = record.getUint32(SNAPSHOT_KEY_BYTES, true);
     const valueBytes = record.getUint32(SNAPSHOT_VALUE_BYTES, true);
-    const keyAt = SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION : 0);
+    const keyAt = SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION + record.getUint16(SNAPSHOT_TAG_BYTES, true) : 0);
     const copy = (at: number, bytes: number) => Buffer.from(new Uint8Array(buffer, at, bytes).slice());
     const key = copy(record.byteOffset + keyAt, keyBytes);
     const isBlob = (flags & SNAPSHOT_BLOB) !== 0;
@@ -123,7 +124,7 @@ export class SnapshotReader {
             extension: {
               cas: record.getBigUint64(SNAPSHOT_CAS, true),
               flags: record.getUint32(SNAPSHOT_CLIENT_FLAGS, true),
-              marks: record.getUint32(SNAPSHOT_MARKS, true),
+              marks: record.getUint16(SNAPSHOT_MARKS, true),
             },
           }
         : {}),

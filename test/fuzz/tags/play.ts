@@ -25,8 +25,10 @@ export interface Table {
 
 type Move = (table: Table, key: string) => Promise<void> | void;
 
-const someTags = ({ random }: Table, least = 0) => Array.from({ length: random.between(least, 3) }, () => random.pick(TAGS));
-const newValue = ({ random }: Table) => String(random.below(10)).repeat(random.pick(random.chance(0.9) ? LENGTHS.slice(0, 7) : LENGTHS));
+const someTags = ({ random }: Table, least = 0) =>
+  Array.from({ length: random.between(least, 3) }, () => random.pick(TAGS));
+const newValue = ({ random }: Table) =>
+  String(random.below(10)).repeat(random.pick(random.chance(0.9) ? LENGTHS.slice(0, 7) : LENGTHS));
 const tagWords = (tags: string[]) => (tags.length === 0 ? [] : ['TAGS', ...tags]);
 
 function tokenFor({ random, model, tokens }: Table, key: string): string {
@@ -110,7 +112,12 @@ const copy: Move = async ({ random, model, call }, key) => {
   const [entry, command] = [model.find(key), random.pick(['RENAME', 'COPY', 'MOVE'])];
   const target = command === 'MOVE' ? key : random.pick(KEYS.filter((other) => other !== key));
   const keys = command === 'MOVE' ? model.databases[1 - model.database] : model.keys;
-  await call(command, key, ...{ RENAME: [target], COPY: [target, 'REPLACE'], MOVE: [1 - model.database] }[command]!);
+  await call(
+    command,
+    key,
+    command === 'MOVE' ? 1 - model.database : target,
+    ...(command === 'COPY' ? ['REPLACE'] : []),
+  );
   if (entry === undefined || (command === 'MOVE' && model.find(key, keys))) return;
   if (command !== 'COPY') model.keys.delete(key);
   keys?.set(target, { ...entry, lease: undefined });
@@ -134,7 +141,8 @@ const databases: Move = async ({ random, model, call }) => {
   if (command === 'SELECT') model.database = 1 - model.database;
   if (command === 'SWAPDB') model.databases.reverse();
   if (command === 'FLUSHDB') model.keys.clear();
-  if (command !== 'DELMATCH') return void (await call(command, ...{ SELECT: [model.database], SWAPDB: [0, 1], FLUSHDB: [] }[command]!));
+  const args: Record<string, number[]> = { SELECT: [model.database], SWAPDB: [0, 1] };
+  if (command !== 'DELMATCH') return void (await call(command, ...(args[command] ?? [])));
   const matching = KEYS.filter((key) => key.startsWith('key:1') && model.find(key));
   expect(await call('DELMATCH', 'key:1*')).toBe(matching.length);
   for (const key of matching) model.keys.delete(key);

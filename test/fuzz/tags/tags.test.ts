@@ -27,12 +27,23 @@ it.each([
   onTestFinished(() => rmSync(dir, { recursive: true, force: true }));
   const [random, model, tokens] = [new Random(SEED + (shards[0] as number)), new TagModel(START), []];
   for (let round = 0; round < ROUNDS; round++) {
-    await using server = await createServer({ dir, appendonly, save: '3600 1', shards: shards[round % shards.length] as number });
+    await using server = await createServer({
+      dir,
+      appendonly,
+      save: '3600 1',
+      shards: shards[round % shards.length] as number,
+    });
     server.clock.freeze();
     // A log keeps the time.
     if (!appendonly) server.clock.set(new Date(model.now));
     const client = await RawClient.open(server.port);
-    const table = { random, model, tokens, call: client.call.bind(client), advance: (ms: number) => server.clock.advance(ms) };
+    const table = {
+      random,
+      model,
+      tokens,
+      call: client.call.bind(client),
+      advance: (ms: number) => server.clock.advance(ms),
+    };
     await client.call('SELECT', model.database);
     await play(table, MOVES / 2);
     await client.call(...(appendonly ? ['RAFT', 'SNAPSHOT'] : ['BGSAVE']));

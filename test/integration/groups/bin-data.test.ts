@@ -160,6 +160,24 @@ describe('a move', () => {
     keys.close();
   });
 
+  it('sends the effect of an invalidation that came just before the seal, and refuses later ones', async () => {
+    const names = range(6000).map((i) => `${AWAY}${i}`);
+    await source.pipeline(names.map((key, i) => ['CACHE.SET', key, 'v', 'TAGS', i % 3]));
+    const [token, keys] = [await beginImport([BIN]), await source.data.export([BIN])];
+    for (const chunk of await chunksOf(keys)) await target.data.load(token, chunk);
+    await source.pipeline([
+      ['CACHE.INVALIDATE', 0],
+      ['CACHE.STALE', 1],
+    ]);
+    await source.setStates([BIN], BIN_SEALED);
+    expect(await source.call(['CACHE.INVALIDATE', 2])).toEqual(TRYAGAIN);
+    for (const chunk of await chunksOf(keys)) await target.data.load(token, chunk);
+    keys.close();
+    await target.setStates([], BIN_OWNED);
+    const entries = (await target.pipeline(names.map((key) => ['CACHE.GET', key]))) as string[][];
+    expect(entries.map(([state]) => state)).toEqual(names.map((_, i) => ['miss', 'stale', 'fresh'][i % 3]));
+  });
+
   it('ignores expiry in a sealed bin, which may never end', async () => {
     const keys = await source.data.export([BIN]);
     await source.call(['SET', AWAY, 1, 'PX', 100]);
