@@ -59,6 +59,7 @@ const { outputFiles, metafile } = await build({
   entryPoints: {
     index: join(DIST, 'index.js'),
     run: join(DIST, 'cli/run.js'),
+    cache: join(DIST, 'adapters/index.js'),
     testing: join(DIST, 'testing/index.js'),
   },
   chunkNames: '[name]-[hash]',
@@ -88,7 +89,7 @@ writeFileSync(join(LIB, ENGINE_FILE), `module.exports = ["${readFileSync(join(DI
 for (const [name, text] of Object.entries(ENTRIES)) writeFileSync(join(LIB, name), text);
 writeFileSync(join(LIB, 'package.json'), '{ "type": "commonjs" }\n');
 writeFileSync(join(LIB, 'third-party-licences.txt'), noticesOf(metafiles));
-copyTypes(DIST, join(LIB, 'types'), 'index.d.ts');
+for (const name of ['index.d.ts', 'adapters/index.d.ts']) copyTypes(DIST, join(LIB, 'types'), name);
 
 // Tests start many servers from dist. Their threads load a bundle in two thirds of the time of its modules.
 await build({

@@ -102,7 +102,7 @@ function testFiles() {
 
 async function main() {
   const installing = [
-    runSteps(['npm', 'ci'], ['npm', 'run', 'nodes'], ['npm', 'run', 'peers']),
+    runSteps(['npm', 'ci'], ['npm', 'run', 'nodes'], ['npm', 'run', 'peers'], ['npm', 'run', 'frameworks']),
     installDebianPackages(),
   ];
   const failedSteps = (await Promise.all(installing)).flat();

@@ -6,7 +6,7 @@ export const LAYERS = {
   src: `
     version.ts engine base lua raft paxos chat files message commands ring wasm logger config load acceptor pubsub clients stats
     replication partition cluster request blocking transactions leaderless consensus handlers snapshot shard http server embed
-    testing cli index.ts main.ts browser`,
+    adapters testing cli index.ts main.ts browser`,
   'src/acceptor':
     'environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal sockets',
   'src/transactions': 'session runner watches.ts scheduler scripts parts.ts functions logged eval multi',

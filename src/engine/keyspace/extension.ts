@@ -3,14 +3,9 @@
  * Items written with SET have none until a client asks for their CAS id.
  */
 import { frameVersion } from "../command/context";
-import { hashOf, unkeyedHashOf } from "../index/hash";
+import { hashOf } from "../index/hash";
 import { state } from "../state";
-import { marksWithTags } from "../tags/tag-set";
-import { blobData, blobLength } from "./blob";
-import {
-  blobOfItem, flagsOf, HAS_EXPIRY_FIELDS, HAS_EXTENSION, HEADER, inlineLength, SEPARATE, TYPE_STRING, typeOf,
-  valueField,
-} from "./item";
+import { flagsOf, HAS_EXPIRY_FIELDS, HAS_EXTENSION, HEADER } from "./item";
 
 /** The item has been read. */
 export const FETCHED: u32 = 1;
@@ -49,34 +44,11 @@ export function setTagSet(item: usize, set: usize): void {
 }
 
 /** Set only in CAS ids that are not stored: those derived from the value, and those that a tag has revoked. */
-const OF_VALUE: u64 = 0x8000000000000000;
-
-/**
- * An item's CAS id. Without an extension it is 0, which never matches, or on a replicated shard a hash of the string.
- * The bytes of other types differ between replicas.
- */
-@inline
-export function casOf(item: usize): u64 {
-  if (hasExtension(item)) return storedCasOf(item) | (hasTagSet(item) && isRevoked(item) ? OF_VALUE : 0);
-  return state().replicated != 0 && typeOf(item) == TYPE_STRING ? casOfValue(item) : 0;
-}
+export const OF_VALUE: u64 = 0x8000000000000000;
 
 @inline
 export function storedCasOf(item: usize): u64 {
   return load<u64>(extensionOf(item));
-}
-
-/** Marking a tag stale visits no item, but a value that was loaded before must not pass a compare-and-set. */
-function isRevoked(item: usize): bool {
-  return (marksWithTags(item) & (STALE | TOKEN_SENT)) == STALE;
-}
-
-/** The same on all replicas, because they share the hash key. Groups do not, and the id must survive a move. */
-function casOfValue(item: usize): u64 {
-  const isSeparate = (flagsOf(item) & SEPARATE) != 0;
-  const data = isSeparate ? blobData(blobOfItem(item)) : valueField(item);
-  const length = isSeparate ? blobLength(blobOfItem(item)) : inlineLength(item);
-  return (state().isPartitioned ? unkeyedHashOf(data, length) : hashOf(data, length)) | OF_VALUE;
 }
 
 @inline

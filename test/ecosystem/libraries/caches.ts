@@ -6,7 +6,10 @@ import { Cacheable } from 'cacheable';
 import { RedisStore } from 'connect-redis';
 import express from 'express';
 import session from 'express-session';
+import { Cluster } from 'ioredis';
 import { Keyv } from 'keyv';
+import { createCluster } from 'redis';
+import { type ClientSource, createCache as cacheOver, KeyvStore } from 'ringshard/cache';
 import { expect } from 'vitest';
 import { type Address, closing, ioredis, type Library, nodeRedis, urlOf } from '../library.js';
 import { listen } from '../listen.js';
@@ -14,6 +17,21 @@ import { listen } from '../listen.js';
 const TTL_MS = 600_000;
 
 const keyvAt = (address: Address) => closing(new Keyv(new KeyvRedis(urlOf(address))), (keyv) => keyv.disconnect());
+
+async function checkAdapters(...clients: [ClientSource, ClientSource]): Promise<void> {
+  const stores = clients.map((client) => new KeyvStore(client, { tags: (key) => [key.slice(0, 1)] }));
+  const [one, other] = stores.map((store) => createCache({ stores: [new Keyv({ store })], ttl: TTL_MS }));
+  await one?.mset(['a1', 'a2', 'b1', 'b2'].map((key) => ({ key, value: key })));
+  await stores[1]?.invalidate('a');
+  await other?.mdel(['b2']);
+  expect(await other?.mget(['a1', 'a2', 'b1', 'b2'])).toEqual([undefined, undefined, 'b1', undefined]);
+  await other?.clear();
+  expect(await one?.get('b1')).toBeUndefined();
+
+  let loads = 0;
+  const values = clients.map((client) => cacheOver(client).cached('loaded', { tags: ['t'] }, () => ++loads));
+  expect(await Promise.all(values)).toEqual([1, 1]);
+}
 
 const keyv: Library = {
   packages: ['keyv'],
@@ -51,6 +69,16 @@ const cacheManager: Library = {
       expect([await one.wrap('a', () => 1), await other.wrap('a', () => 2)]).toEqual([1, 1]);
       await one.del('a');
       expect(await other.wrap('a', () => 3)).toBe(3);
+    },
+    async "invalidates through ringshard's store"({ first, second }) {
+      await checkAdapters(ioredis(first), nodeRedis(second));
+    },
+  },
+  clusterCases: {
+    async "invalidates through ringshard's store, with cluster clients"({ first, second }) {
+      const one = closing(new Cluster([first]), (client) => client.disconnect());
+      const other = closing(createCluster({ rootNodes: [{ url: urlOf(second) }] }), (client) => client.destroy());
+      await checkAdapters(one, other.connect());
     },
   },
 };

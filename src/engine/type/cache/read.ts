@@ -5,7 +5,8 @@ import { argc, firstArg, hash, nextArg, now, root } from "../../command/context"
 import { outOfMemory, wrongType } from "../../command/errors";
 import { findKey, inspectKey, readKey } from "../../command/key";
 import { STATE_FRESH, STATE_LOADING, STATE_MISS, STATE_REFRESHING, STATE_STALE } from "../../generated/texts";
-import { casOf, hasTagSet, marksOf, setMarks, TOKEN_SENT } from "../../keyspace/extension";
+import { casOf } from "../../keyspace/cas";
+import { hasTagSet, marksOf, setMarks, TOKEN_SENT } from "../../keyspace/extension";
 import { countChange, lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { NOTE_DEL } from "../../layout/note";

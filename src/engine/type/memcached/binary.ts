@@ -3,7 +3,8 @@ import { copyBytes } from "../../base/bytes";
 import { command, firstArg, hash, root } from "../../command/context";
 import { findKey, keyBytes, keyData } from "../../command/key";
 import { MC_BINARY_GAT, MC_BINARY_STATUS } from "../../generated/commands";
-import { casOf, clientFlagsOf } from "../../keyspace/extension";
+import { casOf } from "../../keyspace/cas";
+import { clientFlagsOf } from "../../keyspace/extension";
 import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import {
   MC_INITIAL, MC_MAKE, MC_MODE, MC_OPAQUE, MC_OPCODE, MC_QUIET, MC_WITH_KEY, MC_WITH_VALUE, MODE_ADD, MODE_REPLACE,

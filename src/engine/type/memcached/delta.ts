@@ -2,7 +2,8 @@
 import { parsedUnsigned, readCUnsigned } from "../../base/c-number";
 import { writeUnsigned } from "../../base/decimal";
 import { findKey } from "../../command/key";
-import { casOf, clientFlagsOf, hasExtension, marksOf, setCas } from "../../keyspace/extension";
+import { casOf } from "../../keyspace/cas";
+import { clientFlagsOf, hasExtension, marksOf, setCas } from "../../keyspace/extension";
 import { flagsOf, RAW, SEPARATE, setFlags } from "../../keyspace/item";
 import { noteChange, touch } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";

@@ -2,7 +2,8 @@
 import { writeUnsigned } from "../../base/decimal";
 import { hash, nextArg, root } from "../../command/context";
 import { findKey } from "../../command/key";
-import { BINARY_KEY, casOf, marksOf, setCas, setMarks, STALE, TOKEN_SENT } from "../../keyspace/extension";
+import { casOf } from "../../keyspace/cas";
+import { BINARY_KEY, marksOf, setCas, setMarks, STALE, TOKEN_SENT } from "../../keyspace/extension";
 import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
 import {

@@ -2,8 +2,9 @@
 import { writeUnsigned } from "../../base/decimal";
 import { clock, command, now } from "../../command/context";
 import { MC_META_CHANGE } from "../../generated/commands";
+import { casOf } from "../../keyspace/cas";
 import {
-  BINARY_KEY, casOf, clientFlagsOf, FETCHED, hasExtension, hasTagSet, marksOf, setMarks, STALE, TOKEN_SENT,
+  BINARY_KEY, clientFlagsOf, FETCHED, hasExtension, hasTagSet, marksOf, setMarks, STALE, TOKEN_SENT,
 } from "../../keyspace/extension";
 import { accessClock, clockDistance } from "../../keyspace/item";
 import { touch } from "../../keyspace/keys";

@@ -1,7 +1,8 @@
 /** Storing a value: set, add, replace, append, prepend and cas, whichever protocol asks for it. */
 import { argData, argLength, firstArg, hash, now, root } from "../../command/context";
 import { findKey } from "../../command/key";
-import { BINARY_KEY, casOf, clientFlagsOf, STALE, TOKEN_SENT } from "../../keyspace/extension";
+import { casOf } from "../../keyspace/cas";
+import { BINARY_KEY, clientFlagsOf, STALE, TOKEN_SENT } from "../../keyspace/extension";
 import { TYPE_STRING } from "../../keyspace/item";
 import { lastSlot, noteChange, removeItem, touch } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";

@@ -2,7 +2,8 @@
 import { command, firstArg, hash, root } from "../../command/context";
 import { findKey } from "../../command/key";
 import { MC_GAT } from "../../generated/commands";
-import { casOf, clientFlagsOf, hasExtension } from "../../keyspace/extension";
+import { casOf } from "../../keyspace/cas";
+import { clientFlagsOf, hasExtension } from "../../keyspace/extension";
 import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { MC_END, MC_MODE, MC_QUIET, MC_WITH_CAS, MODE_SET } from "../../layout/memcached";
 import { NOTE_DEL } from "../../layout/note";

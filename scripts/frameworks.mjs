@@ -1,0 +1,24 @@
+/**
+ * `npm run frameworks`: installs the frameworks with which the adapters are tested. They are no dependencies, because
+ * Next.js alone is larger than all of those.
+ */
+import { execFileSync } from 'node:child_process';
+import { fileURLToPath } from 'node:url';
+
+const PACKAGES = [
+  ...['next@16', 'react@19', 'react-dom@19'],
+  ...[
+    '@nestjs/common@11',
+    '@nestjs/core@11',
+    '@nestjs/cache-manager@3',
+    'cache-manager@7',
+    'rxjs@7',
+    'reflect-metadata',
+  ],
+  ...['keyv@5', 'keyv6@npm:keyv@6', 'ioredis@6'],
+];
+const prefix = fileURLToPath(new URL('../.cache/frameworks', import.meta.url));
+
+execFileSync('npm', ['install', '--ignore-scripts', '--no-audit', '--prefix', prefix, ...PACKAGES], {
+  stdio: 'inherit',
+});
