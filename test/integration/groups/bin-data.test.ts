@@ -61,6 +61,7 @@ describe('a move', () => {
       ['SETBIT', key, random.below(5000), 1],
       ['INCR', key],
       ['PFADD', `hll:${key}`, random.word()],
+      ['BF.INSERT', `bf:${key}`, 'CAPACITY', random.pick([3, 900_000]), 'ITEMS', ...range(30).map(() => random.word())],
       ['MSET', `filler:${random.below(6000)}`, random.word(), `new:${random.word()}`, 1],
       ['DEL', key, `filler:${random.below(6000)}`],
       ['RENAME', key, random.pick(STRINGS)],
@@ -142,6 +143,21 @@ describe('a move', () => {
     expect(await target.call(['DBSIZE'])).toBe(8);
   });
 
+  it('carries a module value in parts, which snapshots keep while it is unfinished', async () => {
+    const items = range(40_000);
+    await source.call(['BF.INSERT', AWAY, 'CAPACITY', 400_000, 'ITEMS', ...items]);
+    const token = await beginImport([BIN]);
+    const chunks = await exportAll([BIN]);
+    expect(chunks.length).toBeGreaterThan(1);
+    for (const chunk of chunks) {
+      await Promise.all([target.parts.replication()?.snapshot(), target.data.load(token, chunk)]);
+    }
+    await target.setStates([], BIN_OWNED);
+    const [digest] = await source.digests();
+    expect(await target.digests()).toEqual([digest, digest]);
+    expect(await target.call(['BF.MEXISTS', AWAY, ...items], 1)).toEqual(items.map(() => 1));
+  });
+
   it('follows changes that Redis does not announce', async () => {
     await source.pipeline([
       ['XADD', AWAY, '1-1', 'field', 'value'],
@@ -158,6 +174,24 @@ describe('a move', () => {
     await source.call(['SET', HERE, 1]);
     expect(await keys.next()).toBeUndefined();
     keys.close();
+  });
+
+  it('sends the effect of an invalidation that came just before the seal, and refuses later ones', async () => {
+    const names = range(6000).map((i) => `${AWAY}${i}`);
+    await source.pipeline(names.map((key, i) => ['CACHE.SET', key, 'v', 'TAGS', i % 3]));
+    const [token, keys] = [await beginImport([BIN]), await source.data.export([BIN])];
+    for (const chunk of await chunksOf(keys)) await target.data.load(token, chunk);
+    await source.pipeline([
+      ['CACHE.INVALIDATE', 0],
+      ['CACHE.STALE', 1],
+    ]);
+    await source.setStates([BIN], BIN_SEALED);
+    expect(await source.call(['CACHE.INVALIDATE', 2])).toEqual(TRYAGAIN);
+    for (const chunk of await chunksOf(keys)) await target.data.load(token, chunk);
+    keys.close();
+    await target.setStates([], BIN_OWNED);
+    const entries = (await target.pipeline(names.map((key) => ['CACHE.GET', key]))) as string[][];
+    expect(entries.map(([state]) => state)).toEqual(names.map((_, i) => ['miss', 'stale', 'fresh'][i % 3]));
   });
 
   it('ignores expiry in a sealed bin, which may never end', async () => {
