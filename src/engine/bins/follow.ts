@@ -66,12 +66,16 @@ export function followChange(item: usize): void {
   const logical = logicalOf(databaseOf(item));
   const bin = binOfItem(logical, item);
   if (load<u8>(exportedBins() + bin) == 0) return;
-  // A sealed bin changes by expiry and eviction. Following those could keep its clients waiting for ever. It also changes
-  // by the sweep after an earlier invalidation, which its target may have missed.
-  if (stateOfBin(bin) == BIN_SEALED && !(hasTagSet(item) && (isGone(tagsOf(item)) || hasStaleTag(tagsOf(item))))) return;
+  // A sealed bin changes by expiry and eviction. Following those could keep its clients waiting for ever. It also
+  // changes by the sweep after an earlier invalidation, which its target may have missed.
+  if (stateOfBin(bin) == BIN_SEALED && !isInvalidated(item)) return;
   const hash = hashOf(keyOf(item), keyLength(item));
   const isAheadOfScan = ((<u64>logical << 32) | <u32>hash) >= currentExport().cursor;
   if (!isAheadOfScan) addChanged(logical, keyOf(item), keyLength(item), hash);
+}
+
+function isInvalidated(item: usize): bool {
+  return hasTagSet(item) && (isGone(tagsOf(item)) || hasStaleTag(tagsOf(item)));
 }
 
 export function addChanged(logical: u32, name: usize, keyBytes: u32, hash: u64): void {

@@ -4,7 +4,7 @@ import type { Random } from '../../support/random.js';
 import type { Word } from '../../support/raw-client.js';
 import type { TagModel } from './model.js';
 
-export const KEYS = Array.from({ length: 12 }, (_, i) => `key:${i}`);
+const KEYS = Array.from({ length: 12 }, (_, i) => `key:${i}`);
 const TAGS = ['a', 'b', 'c', '', 'long'.repeat(250)];
 /** Within the item, in a blob, and copied by a job. */
 const LENGTHS = [0, 1, 5, 5, 5, 40, 300, 16_330, 17_000, 600_000];
@@ -36,7 +36,7 @@ function tokenFor({ random, model, tokens }: Table, key: string): string {
   return own !== undefined && own !== NO_TOKEN && random.chance(0.7) ? own : (tokens.at(-random.between(1, 6)) ?? '1');
 }
 
-export async function check({ model, call }: Table, key: string): Promise<void> {
+async function check({ model, call }: Table, key: string): Promise<void> {
   const entry = model.find(key);
   const seen = [await call('CACHE.GET', key), await call('GET', key), await call('CACHE.TAGS', key)];
   const value = entry?.value ?? null;

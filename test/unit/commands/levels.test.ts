@@ -14,7 +14,7 @@ const LEVELS = [
   { level: 5, last: '_weigh', digest: '0fd44d7383e40f00' },
   { level: 6, last: '_weigh', digest: '0fd44d7383e40f00' },
   { level: 7, last: '_weigh', digest: '0fd44d7383e40f00' },
-  { level: 8, last: 'xidmprecord', digest: '500a27cdc17af385' },
+  { level: 8, last: 'cache.stale', digest: '8117736e69d56a4e' },
 ];
 
 it('a released level keeps its commands: open a new level for new ones (docs/contribute/adding-a-command.md)', () => {

@@ -51,7 +51,7 @@ describe('the command table', () => {
   it('has unique lower-case names and unique upper-case constants', () => {
     const names = COMMANDS.map((command) => command.name);
     expect(new Set(names).size).toBe(names.length);
-    for (const name of names) expect(name).toMatch(/^[a-z_][a-z_|-]*$/);
+    for (const name of names) expect(name).toMatch(/^[a-z_][a-z_|.-]*$/);
     const constants = COMMANDS.flatMap((command) => command.constant ?? []);
     expect(new Set(constants).size).toBe(constants.length);
     for (const constant of constants) expect(constant).toMatch(/^[A-Z][A-Z_]*$/);
@@ -88,7 +88,9 @@ describe('the command table', () => {
     const asked = COMMANDS.filter(({ internal, place }) => !internal || place !== 'acceptor').filter(
       ({ group, container }) => group !== 'transactions' && group !== 'scripting' && container !== 'group',
     );
-    for (const { name, keys, place } of asked) if (keys.some(isKey)) expect([name, place]).toEqual([name, 'shard']);
+    // CACHE.BLEASE is a loop of other commands.
+    for (const { name, keys, place } of asked)
+      if (keys.some(isKey) && name !== 'cache.blease') expect([name, place]).toEqual([name, 'shard']);
   });
 
   it('names an engine command as the part of every split command', () => {

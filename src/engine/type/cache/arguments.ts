@@ -49,8 +49,8 @@ export function isTagOf(item: usize, arg: usize): bool {
 }
 
 /**
- * Appends checked arguments to the encoded tags at SCRATCH_TAGS, except those that `item` has. Returns their new end, or
- * 0 after an error reply.
+ * Appends checked arguments to the encoded tags at SCRATCH_TAGS, except those that `item` has. Returns their new end,
+ * or 0 after an error reply.
  */
 export function encodeArguments(end: usize, arg: usize, count: u32, item: usize): usize {
   let tags = countEncoded(SCRATCH_TAGS, end);

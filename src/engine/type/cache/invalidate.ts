@@ -24,9 +24,10 @@ export function cacheInvalidate(): void {
 
 /** Returns false after an error reply. */
 function checkBins(): bool {
-  // The target of a sealed bin may accept its copy at any time. The acceptor tries again.
-  if (hasBinWith(BIN_STATES, logicalDatabase, BIN_SEALED) && state().unitPages == 0) return fail(INVALIDATE_WHILE_SEALED);
-  if (state().unitPages == 0) return true;
+  if (state().unitPages == 0) {
+    // The target of a sealed bin may accept its copy at any time. The acceptor tries again.
+    return hasBinWith(BIN_STATES, logicalDatabase, BIN_SEALED) ? fail(INVALIDATE_WHILE_SEALED) : true;
+  }
   for (let bin = firstBinOf(logicalDatabase); bin < firstBinOf(logicalDatabase + 1); bin++) {
     if (!ownsBin(bin)) return fail(INVALIDATE_ACROSS_GROUPS);
   }
