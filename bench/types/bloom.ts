@@ -1,7 +1,7 @@
 /** Throughput of Bloom filters, as a share of that of SADD to one set of as many elements. */
 import { countText } from '../support/format.js';
-import { compare, type Workload } from './compare.js';
-import { type Context, OURS, ourCommand } from './context.js';
+import { compare, recordShare, type Workload } from './compare.js';
+import { type Context, ourCommand } from './context.js';
 import { elementName, type Fill, OK, ONE, store, VALUE } from './data.js';
 import { batchesOf, drive } from './drive.js';
 
@@ -46,14 +46,5 @@ export async function measureBloom(context: Context): Promise<void> {
   ];
   const title = `A Bloom filter and a set of ${countText(elements, 'item')}`;
   await compare(context, [ourCommand(shards)], { id: 'bloom', title, workloads, pipelined: requests });
-  for (const name of BLOOM_WORKLOADS) recordShare(context, title, name);
-}
-
-function recordShare({ metrics }: Context, title: string, name: string): void {
-  const [own = [], sadd = []] = [name, 'SADD'].map((one) => metrics.get(`bloom/${one}-p16/per-second`)?.samples[OURS]);
-  const info = { id: `bloom/${name}-p16/share`, group: `${title}: throughput against SADD`, label: name } as const;
-  for (const [round, rate] of own.entries()) {
-    const other = sadd[round];
-    if (rate && other) metrics.add({ ...info, unit: 'times', better: 'more' }, OURS, round, rate / other);
-  }
+  for (const name of BLOOM_WORKLOADS) recordShare(context, { id: 'bloom', title }, name, 'SADD');
 }

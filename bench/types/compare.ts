@@ -137,3 +137,18 @@ function record(
   if (options.floor) add('generator', 'client CPU time per request', 'us', (clientCpuSeconds * 1e6) / requests);
   if (clientCpuSeconds / seconds > CLIENT_BOUND) metrics.markBounded(`${prefix}/per-second`, server);
 }
+
+/** Records our pipelined throughput in one workload as a share of that in another, round by round. */
+export function recordShare(
+  { metrics }: Context,
+  { id, title }: Pick<Comparison, 'id' | 'title'>,
+  name: WorkloadName,
+  base: WorkloadName,
+): void {
+  const [own = [], others = []] = [name, base].map((one) => metrics.get(`${id}/${one}-p16/per-second`)?.samples[OURS]);
+  const info = { id: `${id}/${name}-p16/share`, group: `${title}: throughput against ${base}`, label: name } as const;
+  for (const [round, rate] of own.entries()) {
+    const other = others[round];
+    if (rate && other) metrics.add({ ...info, unit: 'times', better: 'more' }, OURS, round, rate / other);
+  }
+}

@@ -1,6 +1,6 @@
 /** Throughput on JSON documents: whole ones against strings, and one number in a large one against that in a small one. */
-import { compare, type Workload } from './compare.js';
-import { type Context, OURS, ourCommand } from './context.js';
+import { compare, recordShare, type Workload } from './compare.js';
+import { type Context, ourCommand } from './context.js';
 import { type Fill, OK } from './data.js';
 import { batchesOf, drive } from './drive.js';
 import type { WorkloadName } from './options.js';
@@ -42,10 +42,21 @@ const ORDER = {
 /** Requests are encoded as Latin-1. */
 const bytesOf = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('latin1');
 
-function increments(name: WorkloadName, document: unknown, places: number, pathOf: (place: number) => string): Workload {
+function increments(
+  name: WorkloadName,
+  document: unknown,
+  places: number,
+  pathOf: (place: number) => string,
+): Workload {
   return {
     name,
-    fill: async (server) => void (await drive(server, batchesOf(1, 1, () => ['JSON.SET', name, '$', bytesOf(document)]), OK, 1)),
+    fill: async (server) =>
+      void (await drive(
+        server,
+        batchesOf(1, 1, () => ['JSON.SET', name, '$', bytesOf(document)]),
+        OK,
+        1,
+      )),
     request: (random) => ['JSON.NUMINCRBY', name, pathOf(random.below(places)), '1'],
     reply: SUM,
   };

@@ -13,6 +13,7 @@ import { measureBloom } from './bloom.js';
 import { CONNECTIONS } from './compare.js';
 import { COLUMNS, type Context, ourCommand } from './context.js';
 import { measureDelete } from './delete.js';
+import { measureJson } from './json.js';
 import { measureLong } from './long.js';
 import { measureMemory } from './memory.js';
 import { COMMAND_LINE, PARTS } from './options.js';
@@ -40,6 +41,7 @@ const MEASURE: Readonly<Record<Part, (context: Context) => Promise<void>>> = {
   'ordered-memory': (context) => measureMemory(context, 'ordered-memory'),
   'ordered-long': (context) => measureLong(context, 'ordered-long'),
   bloom: measureBloom,
+  json: measureJson,
 };
 
 const NOTES = [

@@ -4,7 +4,7 @@ import { commandLine, type OptionsOf } from '../support/options.js';
 export const PARTS = [
   ...(['small', 'large', 'strings', 'memory', 'long', 'delete', 'shards', 'save'] as const),
   ...(['ordered-small', 'ordered-large', 'ranges', 'queue', 'ordered-memory', 'ordered-long'] as const),
-  ...(['bloom'] as const),
+  ...(['bloom', 'json'] as const),
 ];
 
 const WORKLOADS = [
@@ -14,6 +14,8 @@ const WORKLOADS = [
   ...(['HGETALL', 'SMEMBERS', 'SUNIONSTORE', 'LRANGE', 'ZRANGEBYSCORE', 'SORT', 'ZUNIONSTORE'] as const),
   ...(['DEL', 'BGSAVE', 'hash', 'set', 'small-hashes', 'zset', 'list', 'stream', 'pending'] as const),
   ...(['BF.ADD', 'BF.EXISTS'] as const),
+  ...(['JSON.GET', 'JSON.SET', 'JSON.NUMINCRBY'] as const),
+  ...(['JSON.NUMINCRBY-nested', 'JSON.NUMINCRBY-wide', 'JSON.NUMINCRBY-long'] as const),
 ];
 
 export type WorkloadName = (typeof WORKLOADS)[number];
@@ -22,7 +24,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:types',
     about:
-      'Hashes, sets and the ordered types (lists, sorted sets, streams) against Redis, Valkey and their targets: throughput on small keys and on one large key, ranges, a queue, memory, long commands, DEL, commands over several shards, and saves. Also strings against another build, and Bloom filters against SADD.',
+      'Hashes, sets and the ordered types (lists, sorted sets, streams) against Redis, Valkey and their targets: throughput on small keys and on one large key, ranges, a queue, memory, long commands, DEL, commands over several shards, and saves. Also strings against another build, Bloom filters against SADD, and JSON documents against strings.',
     example: '--only ordered-large --workloads ZRANK,LINDEX --no-redis',
   },
   {

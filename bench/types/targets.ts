@@ -7,6 +7,7 @@ import { below, type Limits, shareOf, type Target, timesFaster } from '../suppor
 import { BLOOM_WORKLOADS } from './bloom.js';
 import { PIPELINES } from './compare.js';
 import { BASELINE, OURS } from './context.js';
+import { JSON_SHARES } from './json.js';
 
 /** The reference for commands over shards: CPU microseconds of a COPY done with messages instead of lent shards. */
 const COPY_US = 154;
@@ -85,5 +86,11 @@ export function targetsOf(metrics: Metrics): Target[] {
         of: 'value',
       }),
     ),
+    ...JSON_SHARES.map(([name, base]) => {
+      const isWhole = !base.startsWith('JSON');
+      const what = isWhole ? `${name} of 1 kB against our ${base}` : `${name} in 1 MB against that in 1 kB`;
+      const limits = isWhole ? timesFaster(0.4, 0.7) : timesFaster(0.3, 0.8);
+      return target(`${what}, pipeline 16`, `json/${name}-p16/share`, { ...limits, of: 'value' });
+    }),
   ];
 }

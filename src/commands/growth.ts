@@ -6,11 +6,13 @@ import {
   GROWTH_EDIT,
   GROWTH_ELEMENT,
   GROWTH_MOVE,
+  GROWTH_PATH,
   GROWTH_PAYLOAD,
   GROWTH_SORT,
   PAYLOAD_FACTOR,
   STREAM_TYPES,
 } from '../engine/layout/growth-kinds.js';
+import { JSON_PATH_MAX } from '../engine/layout/json.js';
 import { latin1 } from './ascii.js';
 import { isWord, type Word } from './find-keys.js';
 import { COMMANDS, type Command } from './table.js';
@@ -24,6 +26,7 @@ const KINDS: ReadonlyMap<string, number> = new Map([
   ...named('geosearchstore georadius georadiusbymember', GROWTH_COMPUTED),
   ...named('rename renamenx move swapdb', GROWTH_MOVE),
   ...named('bf.madd bf.insert', GROWTH_BITS),
+  ...named('json.set json.mset json.merge json.strappend json.arrappend json.arrinsert', GROWTH_PATH),
   ['sort', GROWTH_SORT],
   ['restore', GROWTH_PAYLOAD],
 ]);
@@ -91,6 +94,11 @@ function elementLimit(name: string, args: readonly Word[]): number {
     if (start < 0 === stop < 0) count = stop - start + 1;
   }
   return count > 0 ? count : Number.POSITIVE_INFINITY;
+}
+
+/** For GROWTH_PATH: whether a JSON path may select more than one value. */
+export function maySelectSeveral(path: Word): boolean {
+  return path.length <= JSON_PATH_MAX && /[*?:,]|\.\./.test(latin1(path));
 }
 
 /** For GROWTH_PAYLOAD: the most that it can unpack to, by its length and type. */

@@ -278,6 +278,34 @@ describeBrowser('dashboard', () => {
     await showsSoon(page, '#facts').toContain('user:1');
   });
 
+  it('creates, shows and edits a JSON document, and describes a large one', async () => {
+    const { server, url } = await start({ httpWrites: true });
+    const client = server.client();
+    await client.jsonSet(
+      'large',
+      Array.from({ length: 30_000 }, (_, i) => i),
+    );
+    const { page } = await visit(url);
+    const save = async (text: string) => {
+      await page.fill('#edit-value', text);
+      await page.click('#edit button:has-text("Save")');
+    };
+    await page.click('#new-json');
+    await page.fill('#edit-key', 'doc');
+    await page.fill('#edit-ttl', '900');
+    await save('{"id": 9007199254740993, "name": "Zoë"');
+    await showsSoon(page, '#outcome').toContain('invalid JSON at offset');
+    await save('{"id": 9007199254740993, "name": "Zoë"}');
+    await showsSoon(page, '#value').toBe('{\n  "id": 9007199254740993,\n  "name": "Zoë"\n}');
+    await page.click('#edit-button');
+    await save((await page.inputValue('#edit-value')).replace('Zoë', 'Ada'));
+    await showsSoon(page, '#facts').toMatch(/^doc · ReJSON-RL · raw · 36 B long · .* expires in/);
+    expect(await client.call('JSON.GET', 'doc')).toBe('{"id":9007199254740993,"name":"Ada"}');
+    await choose(page, 'large');
+    await showsSoon(page, '#value').toContain('The array has 30,000 elements');
+    await showsSoon(page, '#edit-button').toBe('Edit TTL');
+  });
+
   it('edits binary values as hex', async () => {
     const { server, url } = await start({ httpWrites: true });
     const { page } = await visit(url, { viewport: { width: 1400, height: 900 } });

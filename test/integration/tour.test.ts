@@ -10,6 +10,7 @@ it.each([
   ['geo', ['GEOADD map 13.361389 38.115556 a 15.087269 37.502669 b', 'GEODIST map a b km'], '166.2742'],
   ['HyperLogLog', ['PFADD one a b c', 'PFADD two c d', 'PFMERGE both one two', 'PFCOUNT both'], 4],
   ['Bloom filters', ['BF.RESERVE seen 0.001 10', 'BF.MADD seen a b', 'BF.MEXISTS seen a c'], [1, 0]],
+  ['JSON', ['JSON.SET doc $ {"n":[1]}', 'JSON.NUMINCRBY doc $..[0] 2', 'JSON.GET doc'], '{"n":[3]}'],
   ['bitmaps', ['SETBIT x 7 1', 'SETBIT y 100 1', 'BITOP OR z x y', 'BITCOUNT z'], 2],
   ['SORT', ['RPUSH ids 1 2', 'MSET rank:1 20 rank:2 10', 'SORT ids BY rank:* GET rank:*'], ['10', '20']],
 ])('serves %s', async (_, commands, last) => {

@@ -46,6 +46,9 @@ function randomWrite(random: Random): Word[] {
     () => ['PFCOUNT', `hll:${set()}`],
     () => ['BF.MADD', `bf:${set()}`, ...Array.from({ length: random.pick([1, 5, 40]) }, value)],
     () => ['COPY', `bf:${set()}`, `bf:${set()}`, 'REPLACE'],
+    () => ['JSON.MERGE', `json:${set()}`, '$', `{"n${random.below(9)}":[${'1,'.repeat(random.pick([0, 1500]))}2]}`],
+    () => ['JSON.MSET', `json:${set()}`, '$', '{"n0":[3]}', `json:${set()}`, '$', '{}'],
+    () => ['JSON.DEL', `json:${set()}`, `$.*[${random.below(3)}::7]`],
     () => ['SADD', set(), member(), member(), member(), member()],
     // Its choice depends on the frame's version.
     () => ['SPOP', set()],

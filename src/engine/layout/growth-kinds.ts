@@ -20,6 +20,11 @@ export const GROWTH_PAYLOAD: u32 = 6;
 export const GROWTH_ELEMENT: u32 = 7;
 /** It sets bits of a Bloom filter, whose size it does not show. */
 export const GROWTH_BITS: u32 = 8;
+/** It puts a JSON value at every place that the path after each key selects. */
+export const GROWTH_PATH: u32 = 9;
+
+/** The memory of the largest JSON document, with the index of its names. */
+export const JSON_MEMORY_MAX: u32 = 96 * 1024 * 1024;
 
 /** The most bits that one item sets (type/bloom), and the memory that they can take, each in a record of its own. */
 export const BLOOM_HASHES_MAX: u32 = 64;

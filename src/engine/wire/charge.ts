@@ -6,18 +6,18 @@ import { parsedInteger, readSigned } from "../base/decimal";
 import { GET, wordOf } from "../base/words";
 import { argLength, isExternal, nextArg } from "../command/context";
 import { APPEND, BITFIELD, BLMOVEM, LMOVEM, SETBIT, SUNIONSTORE, ZUNIONSTORE } from "../generated/commands";
-import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER } from "../layout/batch";
+import { FRAME_ARGC, FRAME_COMMAND, FRAME_EXTERNALS, FRAME_HEADER, FRAME_JOIN, FRAME_SIZE } from "../layout/batch";
 import { CHUNK_HEADER } from "../layout/chunk";
 import { COMMAND_GROWTH } from "../layout/command";
 import { CONN_DATABASE } from "../layout/connection";
 import {
   BLOOM_ITEM_BYTES, COMPUTED_FACTOR, FOUND_MEMORY_MAX, GROWTH_BITS, GROWTH_COMPUTED, GROWTH_EDIT, GROWTH_ELEMENT,
-  GROWTH_MOVE, GROWTH_PAYLOAD, GROWTH_SORT, PAYLOAD_FACTOR, STREAM_TYPES,
+  GROWTH_MOVE, GROWTH_PATH, GROWTH_PAYLOAD, GROWTH_SORT, JSON_MEMORY_MAX, PAYLOAD_FACTOR, STREAM_TYPES,
 } from "../layout/growth-kinds";
 import { UNIT } from "../layout/memory";
 import { beginGauge, endGauge, stepGauge } from "../serial/gauge";
 import { hasPatterns } from "./key-patterns";
-import { firstKey, frameKeyCount, isKeyWritten, keyArgument, nextKey } from "./keys";
+import { firstKey, frameKeyCount, isKeyWritten, keyArgument, keysLeft, nextKey } from "./keys";
 import { frameAt } from "./request";
 import { hashOfArgument } from "./sharding";
 import { areaNext, areaStart, framer } from "./staging";
@@ -111,6 +111,7 @@ export function admitGrowth(connection: usize, entry: usize): bool {
 function charge(connection: usize, kind: u32): bool {
   if (kind == GROWTH_EDIT) return chargeEdit(connection);
   if (kind == GROWTH_PAYLOAD) return spendOnValue(payloadBound(nextArg(nextArg(frameAt + FRAME_HEADER))));
+  if (kind == GROWTH_PATH) return chargePaths();
   if (kind == GROWTH_BITS) return spendOnValue(<f64>load<u32>(frameAt, FRAME_ARGC) * <f64>BLOOM_ITEM_BYTES);
   if (kind == GROWTH_ELEMENT) {
     gather(account().largestElement);
@@ -122,6 +123,32 @@ function charge(connection: usize, kind: u32): bool {
 
 function largestSource(): f64 {
   return max(account().largestStored, account().largestCharged);
+}
+
+/** A document has fewer places than bytes, and each gets less than the request. */
+function chargePaths(): bool {
+  const keys = frameKeyCount(frameAt);
+  if (keys > SEARCHED_MAX) return false;
+  let documents: u32 = 0;
+  for (let key = firstKey(frameAt); key != 0; key = nextKey(frameAt, key)) {
+    // JSON.STRAPPEND may have no path, and JSON.MSET an incomplete last triple.
+    const hasPath = (keys - keysLeft(key) + 1) * 3 <= load<u32>(frameAt, FRAME_ARGC);
+    documents += <u32>(hasPath && maySelectSeveral(nextArg(keyArgument(key))));
+  }
+  if (documents == 0) return true;
+  const isLong = (load<u32>(frameAt, FRAME_JOIN) & FRAME_EXTERNALS) != 0;
+  const each = isLong ? Infinity : (largestSource() + stagedBytes()) * <f64>load<u32>(frameAt, FRAME_SIZE);
+  return spendOnValue(min(each, <f64>JSON_MEMORY_MAX) * <f64>documents);
+}
+
+/** Whether a path has `..` or one of `*?:,`. */
+function maySelectSeveral(path: usize): bool {
+  if (isExternal(path)) return true;
+  for (let at = path + 4, end = at + argLength(path); at < end; at++) {
+    const byte = load<u8>(at);
+    if (byte == 0x2a || byte == 0x3f || byte == 0x3a || byte == 0x2c || load<u16>(at) == 0x2e2e) return true;
+  }
+  return false;
 }
 
 /** Whether a SORT may have a pattern, or `GET #`. */

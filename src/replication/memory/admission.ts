@@ -23,7 +23,7 @@ import { runWork, settled, type Work } from '../../acceptor/scheduling/work.js';
 import { growthOf, movesElements } from '../../commands/growth.js';
 import { type Command, commandId } from '../../commands/table.js';
 import { SHARD_MAX_BYTES, shardCapacity } from '../../config/index.js';
-import { COMPUTED_FACTOR, GROWTH_ELEMENT } from '../../engine/layout/growth-kinds.js';
+import { COMPUTED_FACTOR, GROWTH_ELEMENT, GROWTH_PATH } from '../../engine/layout/growth-kinds.js';
 import { MIB, PAGE } from '../../engine/layout/memory.js';
 import { Failure } from '../../message/value.js';
 import type { LogLane } from '../log-lane.js';
@@ -228,7 +228,8 @@ export class Admission {
   admitChange(command: Command, bytes: number, count: number): Admitted | Promise<Admitted> {
     const kind = growthOf(command.id);
     // Twice the bytes, because a shard has both the frame and the stored copy for a while.
-    if (kind === 0) return command.flags.has('denyoom') ? this.admitArguments(2 * bytes, count) : 0;
+    if (kind === 0 || kind === GROWTH_PATH)
+      return command.flags.has('denyoom') ? this.admitArguments(2 * bytes, count) : 0;
     if (!this.mustAdmit(command)) return 0;
     const moved = this.#movedBy(command);
     if (this.#alone === undefined && this.isIdle && moved + this.#reserved <= this.#shareOf(this.room)) {

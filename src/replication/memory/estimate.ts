@@ -6,6 +6,7 @@ import {
   editedOffset,
   growthOf,
   lookupsOf,
+  maySelectSeveral,
   movesElements,
   payloadBound,
   resultSize,
@@ -22,8 +23,10 @@ import {
   GROWTH_EDIT,
   GROWTH_ELEMENT,
   GROWTH_MOVE,
+  GROWTH_PATH,
   GROWTH_PAYLOAD,
   GROWTH_SORT,
+  JSON_MEMORY_MAX,
 } from '../../engine/layout/growth-kinds.js';
 import { FrameArguments } from '../../message/frames.js';
 
@@ -145,6 +148,7 @@ export class Growth {
     const kind = growthOf(command.id);
     if (kind === GROWTH_BITS) this.#addBits(typeof args === 'number' ? args : args.length);
     else if (typeof args === 'number') this.bytes += this.#worstOf(kind);
+    else if (kind === GROWTH_PATH) yield* this.#addPaths(command, database, args);
     else if (kind === GROWTH_EDIT) yield* this.#addEdit(command, database, args);
     else if (kind === GROWTH_PAYLOAD) yield* this.#addPayload(database, args);
     else if (kind === GROWTH_SORT) yield* this.#addSort(command, database, args);
@@ -162,12 +166,27 @@ export class Growth {
 
   #worstOf(kind: number): number {
     if (kind === GROWTH_PAYLOAD) return TOO_MUCH;
+    if (kind === GROWTH_PATH) return JSON_MEMORY_MAX;
     return this.#sizes.largest + (kind === GROWTH_SORT ? FOUND_MEMORY_MAX : 0);
   }
 
   #addBits(items: number): void {
     this.bytes += items * BLOOM_ITEM_BYTES;
     this.besides -= items * BLOOM_ITEM_BYTES;
+  }
+
+  /** A document has fewer places than bytes, and each gets less than the request. That bound is seldom reached. */
+  *#addPaths({ keys }: Command, database: number, args: readonly Uint8Array[]): Work<void> {
+    const requestBytes = args.reduce((sum, { length }) => sum + length, 0);
+    const step = keys[0]?.step === 1 ? args.length : 3;
+    for (let i = 0; i + 2 < args.length; i += step) {
+      if (!maySelectSeveral(args[i + 1] as Uint8Array)) continue;
+      const value = yield* this.#find(database, args[i] as Uint8Array);
+      const before = this.bytes;
+      this.#count(value, Math.min(value.size * requestBytes, JSON_MEMORY_MAX), false);
+      this.#inputBytes += this.bytes - before;
+      this.besides -= this.bytes - before;
+    }
   }
 
   *#addPayload(database: number, [key, , payload]: readonly Uint8Array[]): Work<void> {

@@ -5,10 +5,11 @@ import * as ioredis5 from 'ioredis5';
 import Memcached from 'memcached';
 import memjs from 'memjs';
 import * as redis6 from 'redis';
+import { Repository, Schema } from 'redis-om';
 import * as redis4 from 'redis4';
 import * as redis5 from 'redis5';
 import { expect } from 'vitest';
-import { closing, ioredis, type Library, urlOf } from '../library.js';
+import { type Address, closing, ioredis, type Library, urlOf } from '../library.js';
 
 const ADD = "return redis.call('INCRBY', KEYS[1], ARGV[1])";
 
@@ -72,6 +73,25 @@ function nodeRedisLibrary(name: string, module: unknown): Library {
         await client.functionLoad(library, { REPLACE: true });
         expect(await client.fCall('add', call)).toBe(22);
       },
+
+      async 'JSON documents'({ second }) {
+        const client = closing(createClient({ url: urlOf(second) }), (one) => one.disconnect());
+        const { json } = await client.connect();
+        expect(await json.set('a', '$', { name: 'Zoë', n: 1, list: [1, 2] }, { NX: true })).toBe('OK');
+        expect(await json.mSet([{ key: 'b', path: '$', value: { n: 0.5 } }])).toBe('OK');
+        expect(await json.merge('a', '$', { name: null, tag: 'x' })).toBe('OK');
+        expect([await json.numIncrBy('a', '$.n', 2), await json.numMultBy('b', '$.n', 3)]).toEqual([[3], [1.5]]);
+        expect([await json.arrAppend('a', '$.list', { c: true }), await json.arrInsert('a', '$.list', 0, 0)]).toEqual([
+          [3],
+          [4],
+        ]);
+        expect([await json.arrIndex('a', '$.list', 2), await json.arrTrim('a', '$.list', 1, -1)]).toEqual([[2], [3]]);
+        expect(await json.get('a', { path: '$.list[?(@.c == true)]' })).toEqual([{ c: true }]);
+        expect(await json.get('a')).toEqual({ n: 3, list: [1, 2, { c: true }], tag: 'x' });
+        expect(await json.mGet(['b', 'none', 'a'], '$.n')).toEqual([[1.5], null, [3]]);
+        expect([await json.type('a'), await json.objKeys('b'), await json.objLen('a')]).toEqual(['object', ['n'], 3]);
+        expect([await json.del('a'), await json.get('a')]).toEqual([1, null]);
+      },
     },
     clusterCases: {
       async 'as a cluster client'({ second }) {
@@ -83,6 +103,37 @@ function nodeRedisLibrary(name: string, module: unknown): Library {
     },
   };
 }
+
+const redisOm: Library = {
+  packages: ['redis-om'],
+  cases: {
+    async 'saves, fetches, expires and removes entities as JSON'({ first, second }) {
+      const schema = new Schema('album', {
+        title: { type: 'string' },
+        released: { type: 'date' },
+        genres: { type: 'string[]' },
+        price: { type: 'number', path: '$.shop.price' },
+      });
+      const repositoryAt = async (address: Address) => {
+        const client = closing(redis4.createClient({ url: urlOf(address) }), (one) => one.disconnect());
+        return new Repository(schema, (await client.connect()) as never);
+      };
+      const [writer, reader] = [await repositoryAt(first), await repositoryAt(second)];
+      const album = {
+        title: 'Kind of Blue',
+        released: new Date('1959-08-17'),
+        genres: ['jazz'],
+        shop: { price: 9.99 },
+      };
+      await writer.save('one', album);
+      await writer.expire('one', 600);
+      expect(await reader.fetch('one')).toMatchObject(album);
+      expect(await ioredis(second).type('album:one')).toBe('ReJSON-RL');
+      await reader.remove('one');
+      expect(Object.keys(await writer.fetch('one'))).toEqual([]);
+    },
+  },
+};
 
 const memcachedClients: Library = {
   packages: ['memjs', 'memcached'],
@@ -106,5 +157,6 @@ export const CLIENTS = [
   nodeRedisLibrary('redis4', redis4),
   nodeRedisLibrary('redis5', redis5),
   nodeRedisLibrary('redis', redis6),
+  redisOm,
   memcachedClients,
 ];

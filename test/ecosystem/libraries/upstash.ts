@@ -10,6 +10,19 @@ const WAIT_MS = 30_000;
 const redis: Library = {
   packages: ['@upstash/redis'],
   cases: {
+    async 'keeps JSON documents'({ upstash: [url, otherUrl] }) {
+      const [{ json }, other] = [new Redis({ url, token }), new Redis({ url: otherUrl, token })];
+      expect(await json.set('a', '$', { name: 'Zoë', on: false, inner: { n: 1, list: [] } })).toBe('OK');
+      expect(await json.mset([{ key: 'b', path: '$', value: { n: 2 } }])).toBe('OK');
+      expect(await Promise.all([json.numincrby('a', '$..n', 2), json.toggle('a', '$.on')])).toEqual([[3], [1]]);
+      expect([await json.arrappend('a', '$..list', '"x"', 2), await json.arrpop('a', '$..list')]).toEqual([[2], [2]]);
+      expect(await other.json.get('a')).toEqual({ name: 'Zoë', on: true, inner: { n: 3, list: ['x'] } });
+      expect(await other.json.get('a', '$.name', '$..n')).toEqual({ '$.name': ['Zoë'], '$..n': [3] });
+      expect(await other.json.mget(['a', 'b', 'none'], '$..n')).toEqual([[3], [2], null]);
+      expect([await json.objlen('a', '$.*'), await json.type('a', '$.on')]).toEqual([[null, null, 2], ['boolean']]);
+      expect([await json.del('a'), await other.json.get('a')]).toEqual([1, null]);
+    },
+
     async 'reads on one node what it wrote on another, in both encodings'({ upstash: [url, otherUrl] }) {
       const one = new Redis({ url, token });
       const user = { name: 'Zoë', tags: [1, true] };

@@ -8,7 +8,17 @@ import type { Tools, Weighted } from './command.js';
 import { keyOf } from './elements.js';
 
 const NAMES = ['a', 'b', 'c', 'id', '', 'é', 'x y', 'q"\\', '0', 'line\n'];
-const STRINGS = ['""', '"a"', '"ab"', '"[,"', '",]}"', '"\\u00e9\\/\\n"', '"é😀"', '"\\ud83d\\ude00\\u0001"', '"\\\\\\""'];
+const STRINGS = [
+  '""',
+  '"a"',
+  '"ab"',
+  '"[,"',
+  '",]}"',
+  '"\\u00e9\\/\\n"',
+  '"é😀"',
+  '"\\ud83d\\ude00\\u0001"',
+  '"\\\\\\""',
+];
 const NUMBERS = ['0', '1', '-1', '2', '7', '1.0', '2.50', '-0.25', '-0', '1e3', '1E-7', '1.5e300', '0.000012'];
 const LIMITS = ['9223372036854775807', '-9223372036854775808', '18446744073709551615', '18446744073709551616'];
 const NOT_JSON = ['', '{', '[1,]', '{"a"}', '01', '1.', '"\n"', 'nul', '1 2', '"\\x"', '{"a":1,}'];
@@ -95,7 +105,11 @@ function target(tools: Tools, suits: (value: Json) => boolean = () => true, mayD
     segments[0] = `..${segments[0]?.replace(/^\./, '')}`;
   }
   const rest = segments.join('');
-  const path = random.chance(0.75) ? `$${rest}` : rest === '' ? '.' : rest.replace(/^\.(?=[a-z])/, random.pick(['', '.']));
+  const path = random.chance(0.75)
+    ? `$${rest}`
+    : rest === ''
+      ? '.'
+      : rest.replace(/^\.(?=[a-z])/, random.pick(['', '.']));
   const isLarge = jsonText(root.value).length > GROWS_UP_TO;
   return { key, path: Buffer.from(path), places: select(segmentsOf(path), root), isLarge };
 }
@@ -145,7 +159,8 @@ function merge(tools: Tools): Arg[] {
   const { random } = tools;
   const found = target(tools, (one) => one instanceof Map, false);
   const [first] = found.places;
-  if (!(first?.value instanceof Map) || random.chance(0.3)) return ['JSON.MERGE', found.key, found.path, valueFor(tools, found)];
+  if (!(first?.value instanceof Map) || random.chance(0.3))
+    return ['JSON.MERGE', found.key, found.path, valueFor(tools, found)];
   const share = random.pick([0.05, 0.5, 1]);
   const names = [...first.value.keys(), ...NAMES].filter(() => random.chance(share));
   const nulls = random.pick([0.3, 1]);

@@ -87,5 +87,7 @@ function compares(a: Json, operator: string, b: Json): boolean {
   else if (typeof a === 'bigint' && typeof b === 'bigint') order = Number(a - b);
   else if ((isNumber(a) && isNumber(b)) || (typeof a === 'boolean' && typeof b === 'boolean') || (a ?? b) === null)
     order = Number(a) - Number(b);
-  return (order < 0 && operator[0] === '<') || (order > 0 && operator[0] === '>') || (order === 0 && operator[1] === '=');
+  return (
+    (order < 0 && operator[0] === '<') || (order > 0 && operator[0] === '>') || (order === 0 && operator[1] === '=')
+  );
 }

@@ -68,7 +68,9 @@ export function areEqual(a: Json | undefined, b: Json | undefined, isStrict: boo
     return a.length === b.length && a.every((one, i) => areEqual(one, b[i], isStrict));
   if (a instanceof Map && b instanceof Map)
     return a.size === b.size && [...a].every(([name, one]) => areEqual(one, b.get(name), isStrict));
-  return typeof a === typeof b || isStrict ? a === b : isNumber(a ?? null) && isNumber(b ?? null) && Number(a) === Number(b);
+  return typeof a === typeof b || isStrict
+    ? a === b
+    : isNumber(a ?? null) && isNumber(b ?? null) && Number(a) === Number(b);
 }
 
 /** Puts the text together from the saved records (engine/type/json/document/records.ts). */

@@ -51,7 +51,8 @@ function stored(model: Model, name: string): Json[] {
 }
 
 const draftOf = (model: Model, name: string): Json[] => structuredClone(stored(model, name));
-const save = (model: Model, name: string, [value]: Json[]): void => model.putTree(name, new JsonDocument(value as Json));
+const save = (model: Model, name: string, [value]: Json[]): void =>
+  model.putTree(name, new JsonDocument(value as Json));
 const placesIn = (holder: Json[], path: string): Place[] => select(segmentsOf(path), rootOf(holder));
 
 function put({ parent, name }: Pick<Place, 'parent' | 'name'>, value: Json): void {
@@ -72,7 +73,8 @@ function distinct(places: readonly Place[]): Place[] {
 /** Without those that are inside another. */
 function outermost(places: readonly Place[]): Place[] {
   const containers = new Set(places.map(({ value }) => value));
-  const isInside = ({ outer }: Place): boolean => outer !== undefined && (containers.has(outer.value) || isInside(outer));
+  const isInside = ({ outer }: Place): boolean =>
+    outer !== undefined && (containers.has(outer.value) || isInside(outer));
   return distinct(places).filter((place) => !isInside(place));
 }
 
@@ -153,7 +155,14 @@ function change(model: Model, args: Args, noMatch: string, planOf: () => Plan, p
 }
 
 function changeArrays(model: Model, args: Args, plan: (elements: Json[]) => ReturnType<Plan>): Buffer {
-  return change(model, args, NO_ARRAY, () => ({ value }) => (Array.isArray(value) ? plan(value) : undefined));
+  return change(
+    model,
+    args,
+    NO_ARRAY,
+    () =>
+      ({ value }) =>
+        Array.isArray(value) ? plan(value) : undefined,
+  );
 }
 
 function insert(model: Model, args: Args, index: number | undefined, added: readonly Json[]): Buffer {
@@ -187,7 +196,10 @@ function calculate(multiplies: boolean): Rule {
         const result = calculated(place.value, operand, multiplies);
         if (typeof result === 'bigint' && !fitsInteger(result)) refuse('ERR numeric overflow');
         if (!Number.isFinite(Number(result))) refuse('ERR result is not a number');
-        return [model.protocol === 3 ? numberReply(model, result) : Buffer.from(jsonText(result)), () => put(place, result)];
+        return [
+          model.protocol === 3 ? numberReply(model, result) : Buffer.from(jsonText(result)),
+          () => put(place, result),
+        ];
       };
     });
     if (model.protocol === 3) return array(replies.map((reply) => reply ?? model.nil));
@@ -205,7 +217,7 @@ function respOf(value: Json, model: Model): Buffer {
   if (value === null) return model.nil;
   if (isNumber(value)) return numberReply(model, value);
   if (typeof value !== 'object') return typeof value === 'string' ? utf8(value) : simple(`${value}`);
-  const parts = Array.isArray(value) ? value : [...value].flatMap((member) => member);
+  const parts = Array.isArray(value) ? value : [...value].flat();
   return array([simple(Array.isArray(value) ? '[' : '{'), ...parts.map((part) => respOf(part, model))]);
 }
 
@@ -267,7 +279,8 @@ const RULES: Rules = {
     const path = pathOf(args, args.length - 1);
     const replies = args.slice(0, -1).map((_, i) => {
       const tree = model.peek(key(args, i))?.tree;
-      if (!(tree instanceof JsonDocument) || (isLegacy(path) && placesIn([tree.value], path).length === 0)) return model.nil;
+      if (!(tree instanceof JsonDocument) || (isLegacy(path) && placesIn([tree.value], path).length === 0))
+        return model.nil;
       return utf8(jsonText(selectedText([tree.value], path, isLegacy(path))));
     });
     return array(replies);
@@ -365,4 +378,6 @@ function refusing(rule: Rule): Rule {
   };
 }
 
-export const JSON_RULES: Rules = Object.fromEntries(Object.entries(RULES).map(([name, rule]) => [name, refusing(rule)]));
+export const JSON_RULES: Rules = Object.fromEntries(
+  Object.entries(RULES).map(([name, rule]) => [name, refusing(rule)]),
+);

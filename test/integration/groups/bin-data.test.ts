@@ -62,6 +62,7 @@ describe('a move', () => {
       ['INCR', key],
       ['PFADD', `hll:${key}`, random.word()],
       ['BF.INSERT', `bf:${key}`, 'CAPACITY', random.pick([3, 900_000]), 'ITEMS', ...range(30).map(() => random.word())],
+      ['JSON.MERGE', `json:${key}`, '$', JSON.stringify({ [random.below(9)]: range(random.pick([2, 2000])) })],
       ['MSET', `filler:${random.below(6000)}`, random.word(), `new:${random.word()}`, 1],
       ['DEL', key, `filler:${random.below(6000)}`],
       ['RENAME', key, random.pick(STRINGS)],

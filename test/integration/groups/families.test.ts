@@ -23,6 +23,7 @@ const FAMILIES = linesOf(`
   SETBIT @bits 9 1 | BITOP OR @or @bits @s | BITFIELD @bits INCRBY u8 16 1 | PFADD @p a b | PFMERGE @q @p | PFCOUNT @p @q
   HINCRBY @h f 1 | HEXPIRE @h 9999 FIELDS 1 f | HGET @h f | SADD @set 1 2 | SUNIONSTORE @u @set | SMOVE @set @u 1
   BF.ADD @bf a | BF.MADD @bf a b | BF.MEXISTS @bf a c | BF.INFO @bf | COPY @bf @bf2 REPLACE | TYPE @bf2
+  JSON.MSET @j $ [1] @k $ {} | JSON.ARRAPPEND @j $ 2 | JSON.MGET @j @k @a $ | JSON.GET @j $[-1] | TYPE @j
   GEOADD @g 13 52 x | GEOSEARCHSTORE @near @g FROMLONLAT 13 52 BYRADIUS 1 km | ZUNIONSTORE @zu 2 @g @set
   RPUSH @l 1 2 3 4 5 6 7 | SORT @l BY @w* GET @v* | SORT @l STORE @sorted | LMOVE @l @m LEFT RIGHT
   BLPOP @none @l 1 | BRPOP @l 1 | BLMOVE @l @m LEFT LEFT 1 | BRPOPLPUSH @l @m 1 | BLMPOP 1 2 @none @l LEFT
@@ -126,6 +127,12 @@ it('after a move', async () => {
     expect(await node.call('LMOVE', 'todo', 'doing', 'LEFT', 'LEFT')).toMatch(/^-CROSSSLOT/);
     expect(await node.call('EVAL', "return redis.call('move', KEYS[1], 1)", 1, 'w2')).toMatch(/MOVE is not allowed/);
   }
+});
+
+it('takes JSON.MSET and JSON.MGET apart by group', async () => {
+  const [a, b, c] = [0, 1, 2].map((bin) => `${tagIn(bin)}json`);
+  const lines = [`JSON.MSET ${a} $ [1] ${b} $ [2] ${c} $ [3]`, `JSON.MGET ${b} ${a} none ${c} $[0]`];
+  await expectAsSingle([...lines, `JSON.MSET ${a} $ [1] ${b} $`, `JSON.MGET ${a} ${b} $[`]);
 });
 
 it('after snapshots', async () => {

@@ -98,10 +98,21 @@ describe('a path', () => {
     ['$.a[99999999999999999999]', '[]'],
   ])('%s selects %s', async (path, found) => expect(await select(path)).toBe(found));
 
-  it.each(['', '$.', '$..', '$...a', '$[', '$[]', '$[1', "$['a]", '$.a b', '$[::0]', '$[?(@.a==)]', '$[?(@.a]', '$[?x]'])(
-    '%j is refused',
-    async (path) => expect(await select(path)).toMatch(/^-ERR invalid JSON path at offset \d+$/),
-  );
+  it.each([
+    '',
+    '$.',
+    '$..',
+    '$...a',
+    '$[',
+    '$[]',
+    '$[1',
+    "$['a]",
+    '$.a b',
+    '$[::0]',
+    '$[?(@.a==)]',
+    '$[?(@.a]',
+    '$[?x]',
+  ])('%j is refused', async (path) => expect(await select(path)).toMatch(/^-ERR invalid JSON path at offset \d+$/));
 
   it('never breaks the server, wherever it is cut', async () => {
     const path = `$..a[?(!(@.s =~ "(?i)^[x-y]{1,2}\\b") && @['n'] >= 1.5e0)]['n', *][0:2:1]`;

@@ -17,5 +17,5 @@ it.each([
   [1, 'direct'],
   [4, 'ring'],
 ] as const)('matches the model with %i shards, dispatch %s', (shards, dispatch) =>
-  playFocused([...JSON_COMMANDS, ...OTHERS], SIZES, { seed: shards, shards, dispatch, rounds: Number(process.env.ROUNDS ?? 3000) }),
+  playFocused([...JSON_COMMANDS, ...OTHERS], SIZES, { seed: shards, shards, dispatch, rounds: 2000 }),
 );

@@ -1,7 +1,13 @@
 /** RESTORE of documents: in Redis's encodings, and with records that are forged. */
 import { expect, it } from 'vitest';
 import { MODULE_FIELD_UNSIGNED } from '../../../../src/engine/layout/modules.js';
-import { type JsonRecord, ownDocument, redisDocument, referenceTo, stringField } from '../../../support/json-payloads.js';
+import {
+  type JsonRecord,
+  ownDocument,
+  redisDocument,
+  referenceTo,
+  stringField,
+} from '../../../support/json-payloads.js';
 import { BAD_FORMAT, dump } from '../../../support/payloads.js';
 import { Random } from '../../../support/random.js';
 import { bulkBytes } from '../../../support/resp.js';
@@ -55,13 +61,21 @@ it.each<[string, ...JsonRecord[]]>([
   ['the wrong kind', rootWith('1'), [OBJECT, 0, 1, '[1]']],
   ['an id that is yet to be used', rootWith('1'), [13, 0, 1, '[1]']],
   ['the wrong order', rootWith('1'), [ARRAY, 1, 1, '[1]'], [ARRAY, 0, 1, '[1]']],
-])('refuses records with %s', async (_, ...records) => expect(await restored(ownDocument(...records))).toBe(BAD_FORMAT));
+])('refuses records with %s', async (_, ...records) =>
+  expect(await restored(ownDocument(...records))).toBe(BAD_FORMAT),
+);
 
 it('stays safe on records that contradict one another', async () => {
   const random = new Random(1);
-  const member = () => random.pick(['1', '"s"', referenceTo(ARRAY), referenceTo(OBJECT), `[${referenceTo(99 * 4 + 1)}]`]);
+  const member = () =>
+    random.pick(['1', '"s"', referenceTo(ARRAY), referenceTo(OBJECT), `[${referenceTo(99 * 4 + 1)}]`]);
   const COMMANDS = ['GET', 'RESP', 'OBJKEYS', 'ARRLEN', 'DEL', 'CLEAR', 'ARRPOP', 'ARRAPPEND @ 1', 'ARRINSERT @ -1 1'];
-  const MORE = ['ARRTRIM @ 1 2', `SET @ [${names('', 900).join(',')}]`, 'MERGE @ {"a":null,"c":{"a":1}}', 'ARRINDEX @ [1]'];
+  const MORE = [
+    'ARRTRIM @ 1 2',
+    `SET @ [${names('', 900).join(',')}]`,
+    'MERGE @ {"a":null,"c":{"a":1}}',
+    'ARRINDEX @ [1]',
+  ];
   for (let round = 0; round < 150; round++) {
     const payload = ownDocument(
       [0, 3, random.pick([0, 5000]), `[${member()}]`],
