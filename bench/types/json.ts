@@ -27,8 +27,8 @@ const ORDER = {
   isGift: false,
   coupon: null,
   createdAt: '2026-03-14T09:26:53.589Z',
-  customer: { id: 48_213, name: 'Zoë Hartmann', email: 'zoe.hartmann@example.com', tags: ['returning', 'newsletter'] },
-  address: { street: 'Lindenstraße 14', city: 'Leipzig', zip: '04103', position: [51.3397, 12.3731] },
+  customer: { id: 48_213, name: 'Zoe Hartmann', email: 'zoe.hartmann@example.com', tags: ['returning', 'newsletter'] },
+  address: { street: 'Lindenstrasse 14', city: 'Leipzig', zip: '04103', position: [51.3397, 12.3731] },
   items: Array.from({ length: 6 }, (_, i) => ({
     sku: `SKU-${4100 + i * 37}`,
     title: `Stoneware mug, glaze no. ${i}`,
@@ -39,8 +39,6 @@ const ORDER = {
   note: 'Please leave the parcel with the neighbour, and ring "Hartmann" twice.',
   views: START,
 };
-/** Requests are encoded as Latin-1. */
-const bytesOf = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('latin1');
 
 function increments(
   name: WorkloadName,
@@ -53,7 +51,7 @@ function increments(
     fill: async (server) =>
       void (await drive(
         server,
-        batchesOf(1, 1, () => ['JSON.SET', name, '$', bytesOf(document)]),
+        batchesOf(1, 1, () => ['JSON.SET', name, '$', JSON.stringify(document)]),
         OK,
         1,
       )),
@@ -63,7 +61,7 @@ function increments(
 }
 
 function workloads(): Workload[] {
-  const text = bytesOf(ORDER);
+  const text = JSON.stringify(ORDER);
   const reply = `$${text.length}\r\n${text}\r\n`;
   const set = (i: number): string[] => ['SET', `text:${i}`, text];
   const jsonSet = (i: number): string[] => ['JSON.SET', `json:${i}`, '$', text];

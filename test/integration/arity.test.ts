@@ -126,18 +126,15 @@ const TAKEN = [
   ['2', 'bf.add, bf.exists, bf.scandump'],
   ['2+', 'bf.madd, bf.mexists'],
   ['3', 'bf.loadchunk'],
-  // JSON documents.
-  [
-    '1-2',
-    'json.del, json.forget, json.clear, json.type, json.strlen, json.objkeys, json.objlen, json.arrlen, json.resp',
-  ],
-  ['1+', 'json.get'],
+  // JSON documents. Surplus arguments get a syntax error.
+  ['1+', 'json.get, json.del, json.forget, json.clear, json.type, json.resp'],
+  ['1+', 'json.strlen, json.objkeys, json.objlen, json.arrlen, json.arrpop'],
   ['2', 'json.toggle'],
-  ['2+', 'json.mget'],
-  ['2-3', 'json.strappend'],
-  ['3', 'json.merge, json.mset, json.numincrby, json.nummultby'],
-  ['3+', 'json.arrappend'],
+  ['2+', 'json.mget, json.strappend'],
+  ['3', 'json.mset, json.numincrby, json.nummultby'],
+  ['3+', 'json.set, json.merge, json.arrappend, json.arrindex'],
   ['4', 'json.arrtrim'],
+  ['4+', 'json.arrinsert'],
 ] as const;
 /** Enough: every command that accepts five arguments also accepts more. */
 const MOST = 5;

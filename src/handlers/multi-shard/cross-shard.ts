@@ -35,8 +35,9 @@ function runFrame(context: Context, frame: number): Answer | Promise<Answer> {
   const { exports, unsigned } = context.server.acceptor.engine;
   const hasExternals = ((unsigned[(frame + FRAME_JOIN) >> 2] as number) & FRAME_EXTERNALS) !== 0;
   const isLarge = hasExternals || (unsigned[(frame + FRAME_SIZE) >> 2] as number) > UNDIVIDED_MAX;
-  const hasValues = context.command.keys[0]?.step !== 1;
-  if (isLarge && hasValues && exports.frameKeyCount(frame) !== 0) return runDivided(context, frame);
+  // Only the handlers of keys with values (engine/type/string/put-many.ts) take a divided frame.
+  const hasPairs = context.command.keys[0]?.step === 2;
+  if (isLarge && hasPairs && exports.frameKeyCount(frame) !== 0) return runDivided(context, frame);
   return runLocked(context, partsOf(context.server.acceptor.engine, frame), false);
 }
 

@@ -79,6 +79,19 @@ it('refuses only what may not fit, and keeps batching the rest', async () => {
   expect(await again.send(['STRLEN edited', 'SCARD {s}2', `EXISTS ${a} ${b}`])).toEqual([3 * MIB + 1, 2, 0]);
 });
 
+it('counts a JSON write at every place that its path may select', async () => {
+  const { log, send, setRoom } = await start({});
+  await send([`JSON.SET doc $ [${'0,'.repeat(2999)}0]`]);
+  setRoom(8 * MIB);
+  const measured = vi.spyOn(log.admission, 'admitMeasured');
+  const long = `"${'x'.repeat(4000)}"`;
+  expect(await send([`JSON.SET doc $[0] ${long}`, `JSON.MSET doc $[1] ${long}`])).toEqual(['OK', 'OK']);
+  expect(measured).not.toHaveBeenCalled();
+  const refused = [`JSON.SET doc $[*] ${long}`, `JSON.MSET other $ 1 doc $[2:] ${long}`];
+  expect(await send([...refused, 'JSON.SET doc $[2:] 1'])).toEqual([OOM, OOM, 'OK']);
+  expect((await send(['MULTI', ...refused, 'EXEC'])).at(-1)).toEqual(OOM);
+});
+
 it('counts what earlier writes add to a source', async () => {
   const { log, send, setRoom } = await start({ shards: 1 });
   const long = 'm'.repeat(10_000);

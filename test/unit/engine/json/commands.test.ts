@@ -234,9 +234,9 @@ describe('with full memory', () => {
     await stored(large);
     await call('JSON.SET', 'small', '$', '[1]');
     await fill(stack);
+    expect(await call('JSON.ARRAPPEND', 'small', '$', 2)).toMatch(/^-OOM/);
     const digest = await call('DEBUG', 'DIGEST-VALUE', 'k', 'small');
     expect(await call('JSON.MSET', 'small', '$', 2, 'k', '$.*', '"longer value"')).toMatch(/^-OOM/);
-    expect(await call('JSON.ARRAPPEND', 'small', '$', 2)).toMatch(/^-OOM/);
     expect(await call('JSON.DEL', 'k', '$.*')).toMatch(/^-OOM/);
     expect(await call('DEBUG', 'DIGEST-VALUE', 'k', 'small')).toBe(digest);
     checkValues(stack);

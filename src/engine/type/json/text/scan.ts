@@ -102,11 +102,11 @@ export function equalTo(bytes: v128, byte: u32): v128 {
   return i8x16.eq(bytes, i8x16.splat(<i8>byte));
 }
 
-/** Like all functions that skip, it returns the end. */
+/** Like all functions that skip, it returns the end. It may stop anywhere after `limit`. */
 @inline
-export function skipString(at: usize): usize {
+export function skipString(at: usize, limit: usize = usize.MAX_VALUE): usize {
   at++;
-  while (true) {
+  while (at < limit) {
     const bytes = v128.load(at);
     const found = i8x16.bitmask(v128.or(equalTo(bytes, QUOTE), equalTo(bytes, BACKSLASH)));
     if (found == 0) {
@@ -133,7 +133,7 @@ export function skipContainer(at: usize, limit: usize): usize {
       continue;
     }
     at += ctz(found);
-    if (isString(at)) at = skipString(at);
+    if (isString(at)) at = skipString(at, limit);
     else if (isOpener(byteAt(at++))) depth++;
     else if (--depth == 0) return at <= limit ? at : 0;
   }
