@@ -10,7 +10,7 @@ import { hashOf } from "../../../index/hash";
 import { JSON_REPLY_MAX, JSON_SIZE_MAX } from "../../../layout/json";
 import {
   append, appendByte, appendSpan, contentOf, countOf, fail, hasFailed, isWithinDepth, mayContinue, names, parsed, push,
-  recordAt, reserve, setCount, temporary, WORK_TOKEN,
+  recordAt, reserve, temporary, WORK_TOKEN,
 } from "../work";
 import { doubleBetween, EXPONENT, LEADING_ZEROS_MAX, WHOLE_DIGITS_MAX, writeFloat } from "./numbers";
 import {
@@ -157,10 +157,17 @@ function parseArray(at: usize, depth: u32): usize {
 function parseObject(at: usize, depth: u32): usize {
   at = skipSpace(at + 1);
   if (peek(at) == CLOSE_OBJECT) return at + 1;
-  const first = countOf<Name>(names());
+  const namesBefore = names().length;
+  // A bit for each name's hash, and those that two names have. A rewritten name counts as all.
+  let hashes: u64 = 0;
+  let collisions: u64 = 0;
   while (true) {
     if (peek(at) != QUOTE) return invalid(at);
-    if ((at = parseName(at)) == 0) return 0;
+    const name = at;
+    if ((at = parseName(name)) == 0) return 0;
+    const bit = pending > name ? u64.MAX_VALUE : <u64>1 << quickHash(name, <u32>(at - name));
+    collisions |= hashes & bit;
+    hashes |= bit;
     at = skipSpace(at);
     if (peek(at) != COLON) return invalid(at);
     if ((at = parseValue(skipSpace(at + 1), depth)) == 0) return 0;
@@ -169,8 +176,9 @@ function parseObject(at: usize, depth: u32): usize {
     at = skipSpace(at + 1);
   }
   if (peek(at) != CLOSE_OBJECT) return invalid(at);
-  if (!isStored && !hasFailed() && markRepeated(first)) dropRepeated(first, at);
-  setCount<Name>(names(), first);
+  const first = namesBefore / <u32>offsetof<Name>();
+  if (collisions != 0 && !isStored && !hasFailed() && markRepeated(first)) dropRepeated(first, at);
+  names().length = namesBefore;
   return at + 1;
 }
 
@@ -190,7 +198,6 @@ function parseName(start: usize): usize {
 /** Sets `last` in the names from `first` on. Returns whether any is repeated. */
 function markRepeated(first: u32): bool {
   const count = countOf<Name>(names()) - first;
-  if (count < 2) return false;
   // An open-addressed table of indexes, plus one.
   const mask = u32.MAX_VALUE >> clz(count * 2 - 1);
   temporary().length = 0;
@@ -216,7 +223,7 @@ function markRepeated(first: u32): bool {
   return isAnyRepeated;
 }
 
-/** Of the length, and the first and last two bytes in the quotes. */
+/** Six bits, of the length the first and last two bytes in the quotes. */
 @inline
 function quickHash(text: usize, length: u32): u32 {
   const ends = length < 4 ? 0 : <u32>load<u16>(text + 1) | (<u32>load<u16>(text + length - 3) << 16);
