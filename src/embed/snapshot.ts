@@ -67,12 +67,13 @@ async function copyOf(client: InProcessClient, key: Buffer): Promise<Request[]> 
   return ttl === -1 ? fields : [...fields, ['PEXPIRE', key, ttl]];
 }
 
-/** Undefined for a key without tags. A value that is not fresh is left out, as if it had been evicted. */
+/** Undefined for an ordinary string. A value that is not fresh is left out, as if it had been evicted. */
 async function copyOfTagged(client: InProcessClient, key: Buffer, ttl: Word): Promise<Request[] | undefined> {
-  const tags = (await client.call(['CACHE.TAGS', key], true)) as Buffer[];
+  const replies = await Promise.all([client.call(['CACHE.TAGS', key], true), client.call(['CACHE.GET', key], true)]);
+  const [tags, [state, value]] = replies as [Buffer[], [string, Buffer]];
+  if (state !== 'fresh') return [];
   if (tags.length === 0) return undefined;
-  const [state, value] = (await client.call(['CACHE.GET', key], true)) as [string, Buffer];
-  return state === 'fresh' ? [['CACHE.SET', key, value, ...(ttl === -1 ? [] : ['PX', ttl]), 'TAGS', ...tags]] : [];
+  return [['CACHE.SET', key, value, ...(ttl === -1 ? [] : ['PX', ttl]), 'TAGS', ...tags]];
 }
 
 async function copyOfFields(client: InProcessClient, key: Buffer): Promise<Request[]> {

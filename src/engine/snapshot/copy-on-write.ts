@@ -15,7 +15,7 @@ import { binOfItem, isHiddenState } from "../bins/table";
 import { clock } from "../command/context";
 import { blobLength } from "../keyspace/blob";
 import { physicalOf } from "../keyspace/databases";
-import { FETCHED, hasTagSet } from "../keyspace/extension";
+import { FETCHED, hasTagSet, STALE, TOKEN_SENT } from "../keyspace/extension";
 import {
   blobOfItem, databaseOf, expiryOf, flagsOf, flipMark, HAS_EXTENSION, inlineLength, keyLength, keyOf, MARK,
   markModified, markOf, RAW, SEPARATE, TYPE_MASK, TYPE_STRING, valueField, VOLATILE,
@@ -28,6 +28,7 @@ import {
   SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_NODES, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TOO_LARGE, SNAPSHOT_TYPE,
   SNAPSHOT_VALUE_BYTES, SNAPSHOT_VERSION,
 } from "../layout/snapshot";
+import { hasLevel, LEVEL_8 } from "../level";
 import { BIN_STATES, DATABASE_COUNT, SNAPSHOT_BINS, SNAPSHOT_MAP, state } from "../state";
 import { encodedBytes } from "../tags/encoded";
 import { isGone, marksWithTags, tagsOf } from "../tags/tag-set";
@@ -125,6 +126,13 @@ export function abortSnapshot(): void {
   s.snapshotEnd = SNAPSHOT_TOO_LARGE;
 }
 
+/** An item's marks at the cut, without those that a read sets on one replica alone. */
+function sharedMarks(item: usize): u32 {
+  const marks = marksWithTags(item, true) & ~FETCHED;
+  const mayBeLocal = (marks & STALE) != 0 && !hasTagSet(item) && state().replicated != 0 && hasLevel(LEVEL_8);
+  return mayBeLocal ? marks & ~TOKEN_SENT : marks;
+}
+
 /** False when there is no memory for it. */
 function writeRecord(item: usize, flags: u32, logical: u32, changes: bool): bool {
   const keyBytes = keyLength(item);
@@ -146,8 +154,7 @@ function writeRecord(item: usize, flags: u32, logical: u32, changes: bool): bool
   store<u32>(record, keyBytes, SNAPSHOT_KEY_BYTES);
   store<u32>(record, isSeparate ? blobLength(blob) : stored, SNAPSHOT_VALUE_BYTES);
   store<i64>(record, (flags & VOLATILE) != 0 ? expiryOf(item) : 0, SNAPSHOT_EXPIRY);
-  // FETCHED differs between replicas.
-  if (isExtended) describeExtension(record, item, marksWithTags(item, true) & ~FETCHED);
+  if (isExtended) describeExtension(record, item, sharedMarks(item));
   copyBytes(record + head, keyOf(item), keyBytes);
   const at = record + head + keyBytes;
   if (isSeparate) {

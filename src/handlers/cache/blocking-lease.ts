@@ -6,13 +6,13 @@ import { type BlockEnd, UNBLOCKED } from '../../clients/blocked.js';
 import { type Answer, type CommandContext, NO_REPLY } from '../../clients/handler.js';
 import { InProcessClient } from '../../clients/in-process/client.js';
 import type { InProcessParts } from '../../clients/in-process/connection.js';
-import { ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
 import type { ClientParts } from '../../clients/parts.js';
 import { textOfBytes } from '../../config/index.js';
 import { TAGS_MAX } from '../../engine/layout/tags.js';
 import { Failure, Status } from '../../message/value.js';
 import { integerOf, timeoutOf } from '../../request/arguments.js';
+import { ownCall } from './own-call.js';
 
 type Parts = InProcessParts & ClientParts;
 type Context = CommandContext<Parts>;
@@ -37,7 +37,7 @@ class Leases {
       client = new InProcessClient(this.#server, { database, name: 'leases', isOwn: true });
       this.#clients.set(id, client);
     }
-    return (await client.call(words, true)) as [EntryState, Buffer | null, Buffer | null];
+    return (await ownCall(client, words)) as [EntryState, Buffer | null, Buffer | null];
   }
 }
 
@@ -80,16 +80,11 @@ export async function blockingLease(context: Context): Promise<Answer> {
     read: () => leases.call(database, ['CACHE.GET', key]),
     lease: () => leases.call(database, ['CACHE.LEASE', key, leaseMs, ...tags]),
   };
-  try {
-    let entry = await readOrLease(request);
-    if (entry[0] === 'loading' && client.mayBlock && !connection.closed)
-      entry = await waitForLoad(context, request, timeoutMs);
-    const [state, value, token] = entry;
-    if (!connection.closed) return [new Status(state), value, token];
-    if (token !== null) await leases.call(database, ['CACHE.RELEASE', key, token]);
-    return NO_REPLY;
-  } catch (error) {
-    if (error instanceof ReplyError) return new Failure(error.message);
-    throw error;
-  }
+  let entry = await readOrLease(request);
+  if (entry[0] === 'loading' && client.mayBlock && !connection.closed)
+    entry = await waitForLoad(context, request, timeoutMs);
+  const [state, value, token] = entry;
+  if (!connection.closed) return [new Status(state), value, token];
+  if (token !== null) await leases.call(database, ['CACHE.RELEASE', key, token]);
+  return NO_REPLY;
 }

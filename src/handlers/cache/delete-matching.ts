@@ -4,9 +4,8 @@ import { refusalOf } from '../../acceptor/acl/check.js';
 import type { Answer, CommandContext } from '../../clients/handler.js';
 import { InProcessClient } from '../../clients/in-process/client.js';
 import type { InProcessParts } from '../../clients/in-process/connection.js';
-import { ReplyError } from '../../clients/in-process/reply-parser.js';
 import { type Command, commandByName } from '../../commands/table.js';
-import { Failure } from '../../message/value.js';
+import { ownCall } from './own-call.js';
 
 /** Keys that one step looks at. */
 const PAGE_KEYS = 256;
@@ -28,11 +27,11 @@ export async function deleteMatching(context: CommandContext<InProcessParts>): P
     do {
       const deletions: Promise<unknown>[] = [];
       do {
-        const page = await scanner.call(['SCAN', cursor, 'MATCH', args[0] as Uint8Array, 'COUNT', PAGE_KEYS], true);
+        const page = await ownCall(scanner, ['SCAN', cursor, 'MATCH', args[0] as Uint8Array, 'COUNT', PAGE_KEYS]);
         const [next, found] = page as [Buffer, Buffer[]];
         const keys = found.filter(mayDelete);
         cursor = String(next);
-        if (keys.length !== 0) deletions.push(deleter.call(['UNLINK', ...keys]).catch((error: unknown) => error));
+        if (keys.length !== 0) deletions.push(ownCall(deleter, ['UNLINK', ...keys]).catch((error: unknown) => error));
       } while (cursor !== '0' && deletions.length < PAGES_IN_FLIGHT);
       for (const result of await Promise.all(deletions)) {
         if (typeof result !== 'number') throw result;
@@ -40,9 +39,6 @@ export async function deleteMatching(context: CommandContext<InProcessParts>): P
       }
     } while (cursor !== '0');
     return deleted;
-  } catch (error) {
-    if (error instanceof ReplyError) return new Failure(error.message);
-    throw error;
   } finally {
     context.waited = performance.now() - since;
     void scanner.close();

@@ -162,9 +162,11 @@ it('lets a user delete only its own keys by pattern, and invalidate only by perm
   expect(await server.client().get('other')).toBe('3');
 });
 
-it('keeps tags in a snapshot in memory', async () => {
+it('keeps tags in a snapshot in memory, but no leases', async () => {
   const client = server.client();
   await client.cached('k', { ttl: '1h', tags: ['t'] }, () => 1);
+  await client.call('CACHE.LEASE', 'loading', 1000);
   await server.restore(await server.snapshot());
+  expect(await client.exists('loading')).toBe(0);
   expect([await client.get('k'), await client.call('CACHE.TAGS', 'k')]).toEqual(['1', ['t']]);
 });

@@ -6,6 +6,7 @@ import { useCluster } from '../../support/cluster/use-cluster.js';
 import { Groups, tagIn } from '../../support/groups.js';
 import { Random } from '../../support/random.js';
 import { plain, type RawClient, request, type Word } from '../../support/raw-client.js';
+import { TextClient } from '../../support/text-client.js';
 import { sleep, waitFor } from '../../support/wait.js';
 
 const SEED = Number(process.env.SEED ?? 1);
@@ -104,10 +105,14 @@ describe('three replicas', () => {
       await cluster().heal();
       await progress();
     });
+    // This read grants memcached's lease on one replica alone.
+    const memcached = await TextClient.open((await cluster().leader()).ports.memcached);
+    expect(await memcached.ask('ms m 1\r\na\r\nmd m I\r\nmg m\r\n', 3)).toMatch(/HD X W\r\n$/);
+    memcached.close();
     const info = async () => String(await ask(await cluster().leader(), 'INFO', 'raft'));
     const indexOf = (text: string, name: string) => Number(new RegExp(`raft_${name}_index:(\\d+)`).exec(text)?.[1]);
     const end = indexOf(await info(), 'commit');
-    await waitFor(async () => indexOf(await info(), 'agreed') > end, 60_000);
+    await waitFor(async () => indexOf(await info(), 'agreed') > end, 30_000);
     expect(cluster().outputs()).not.toMatch(/differ/);
   });
 });
