@@ -83,7 +83,7 @@ export class Sleepers {
   /** Repeats the checks that a call passed on arrival. Returns the error if it may no longer run. */
   screen({ client, sender, command, frame, writes }: Call): Failure | undefined {
     const { gate, access, tracking, acceptor } = this.#server;
-    const refusal = gate.refusal(command);
+    const refusal = gate.refusal(command, acceptor.records.database(sender));
     if (refusal !== undefined) return new Failure(refusal);
     const isTracked = !writes && client.tracking?.broadcast === false;
     if (!isTracked && sender.user?.isUnrestricted !== false) return undefined;

@@ -28,7 +28,7 @@ export function checkConstraints(
   const { maxmemory, shards } = config;
   const [least, most] = [shards * SHARD_MIN_BYTES, shards * SHARD_MAX_BYTES];
   const given = `${sourceLabel('maxmemory', assignments)} ${formatMemory(maxmemory)}`;
-  const warnings: string[] = [];
+  const warnings = idleDatabaseRules(config, assignments);
   if (maxmemory < least) {
     const problem = `${given} is too little for ${count(shards)}: at least ${formatMemory(least)}${shards === 1 ? '' : ', or fewer shards'}`;
     // Only a warning in a file: CONFIG SET accepts such a value, as in Redis, and CONFIG REWRITE saves it.
@@ -51,6 +51,17 @@ export function checkConstraints(
     );
   }
   return warnings;
+}
+
+/** Only warnings, because CONFIG SET accepts these entries and CONFIG REWRITE saves them. */
+function idleDatabaseRules(config: Config, assignments: readonly Assignment[]): string[] {
+  return (['database-maxmemory', 'database-maxmemory-policy'] as const).flatMap((name) =>
+    Object.keys(config[propertyOf(name)]).flatMap((number) => {
+      const problem = `${sourceLabel(name, assignments)} has no effect on database ${number}`;
+      if (Number(number) >= config.databases) return [`${problem}: the last database is ${config.databases - 1}`];
+      return Number(number) === config.leaderlessDatabase ? [`${problem}: it is the leaderless database`] : [];
+    }),
+  );
 }
 
 /** Bun cannot begin TLS on a socket that it has already accepted. */

@@ -1,18 +1,14 @@
 /** A shard's idle-time housekeeping, in steps of tens of microseconds. */
 import { givePages, reviewBudget } from "./eviction/budget";
-import { adoptSome, pickVictim } from "./eviction/policy";
+import { enforceLimits } from "./eviction/limits";
+import { adoptSome, evict, pickVictim } from "./eviction/policy";
 import { closeGaps, overTarget } from "./eviction/reclaim";
 import { expireFields } from "./expiry/fields";
 import { freeGarbage } from "./keyspace/flush";
-import { removeByAddress } from "./keyspace/keys";
-import { NOTE_EVICTED } from "./layout/note";
-import { STAT_EVICTED } from "./layout/stats";
 import { compactNodes, compactOne } from "./memory/compact";
 import { pagesOverLimit } from "./memory/grant";
-import { noteItem } from "./notify";
 import { SAVING } from "./snapshot/copy-on-write";
 import { state } from "./state";
-import { count } from "./stats";
 import { BLOCKS_PER_STEP, freeNodes } from "./value/nodes";
 
 const VICTIMS_PER_STEP: u32 = 64;
@@ -24,7 +20,8 @@ export function housekeep(): bool {
   state().changing = 1;
   // Keep flushed databases during a snapshot: freeing their items would force copies.
   const busy = freeNodes(BLOCKS_PER_STEP) || (state().snapshotPhase != SAVING && freeGarbage()) || adoptSome()
-    || givePages() || (overTarget() ? compactNodes(0) || shrink() : compactNodes(SPARE_SLABS) || closeGaps());
+    || enforceLimits() || givePages()
+    || (overTarget() ? compactNodes(0) || shrink() : compactNodes(SPARE_SLABS) || closeGaps());
   reviewBudget();
   state().excessPages = min(state().excessPages, pagesOverLimit());
   state().changing = 0;
@@ -36,11 +33,9 @@ function shrink(): bool {
   if (expireFields()) return true;
   let victims: u32 = 0;
   while (victims < VICTIMS_PER_STEP && overTarget() && state().garbageNodes == 0) {
-    const victim = state().policy == 0 || state().replicated != 0 ? 0 : pickVictim();
+    const victim = state().replicated != 0 ? 0 : pickVictim();
     if (victim == 0) break;
-    noteItem(NOTE_EVICTED, victim);
-    removeByAddress(victim);
-    count(STAT_EVICTED);
+    evict(victim);
     victims++;
   }
   return compactOne() || victims != 0;

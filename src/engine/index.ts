@@ -24,7 +24,7 @@ export { hashOf } from "./index/hash";
 
 // A shard's memory. The caller must hold the ownership word.
 export { setEncodings } from "./command/encodings";
-export { configure, setMeasuring } from "./command/configure";
+export { addDatabaseRule, configure, setMeasuring } from "./command/configure";
 export { logFailures, logIndex, logMs, setMark, setReplicated, suspendedLogged } from "./command/logged";
 export { largestRun, largestShared, largestValue } from "./memory/largest";
 export { longestFreeRun } from "./memory/pages";
@@ -37,9 +37,10 @@ export { expireDue, nextExpiry } from "./expiry/expire";
 export { keepUp } from "./keep-up";
 export { housekeep } from "./background";
 export { checkValues } from "./value/check";
+export { bytesIn, setQuota } from "./eviction/limits";
 export { victimIdleSeconds } from "./eviction/victim-age";
 export { residentPages, touchPages } from "./memory/resident";
-export { queueError } from "./eviction/check";
+export { databaseBytesError, queueError } from "./eviction/check";
 export { snapshotBytes } from "./snapshot/allowance";
 export { releasePieces, walk } from "./snapshot/walk";
 export { abandonLoad, firstLoad, loadBegin, loadFrame, loadLength, loadNext, loadSource } from "./job/load";
@@ -220,6 +221,11 @@ export function setMemcachedItemMax(bytes: u32): void {
 export function setPaused(flags: u32, lastAllowed: u32): void {
   framer().lastAllowed = lastAllowed;
   framer().paused = flags;
+}
+
+/** Does the same for COMMAND_DENY_OOM in the databases with these bits. */
+export function setFullDatabases(databases: u64): void {
+  framer().fullDatabases = databases;
 }
 
 // Results of the last call.

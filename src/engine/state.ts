@@ -1,6 +1,7 @@
 /** The engine's persistent state and fixed tables, in the STATE area of its memory. */
 import { BINS } from "./layout/bins";
 import { STATE, STATE_SIZE, USED_BYTES } from "./layout/memory";
+import { DATABASES_MAX } from "./layout/placement";
 
 /**
  * The engine's roots, at a fixed address. A module can be instantiated several times over one memory (the
@@ -53,7 +54,7 @@ export class State {
   /** snapshot/copy-on-write.ts: IDLE, SAVING or MARKING, and the mark of items that need no saving. */
   snapshotPhase: u32;
   snapshotMark: u32;
-  /** POLICY_BY_MODIFICATION if the eviction policy has it, or 0. */
+  /** POLICY_BY_MODIFICATION if any eviction policy has it, or 0. */
   byModification: u32;
   /** unit/: 1 while changes go into the undo journal; a unit's overdraft, or 0 outside units; it has an open call. */
   journaling: u32;
@@ -75,8 +76,14 @@ export class State {
 
   randomState: u64;
 
-  /** eviction/: the policy, the next queue entry's tag, the ghosts, and the progress of adopting existing items. */
-  policy: u32;
+  /** A bit for each logical database with its own pool, and with a limit; the same from the next `setPolicy` on. */
+  ownPools: u64;
+  limitedDatabases: u64;
+  nextOwnPools: u64;
+  nextLimitedDatabases: u64;
+  /** eviction/: whether any pool evicts, the items in all queues, the next entry's tag, the ghosts, and adoption. */
+  evicts: bool;
+  queuedItems: u32;
   /** 0 or ERA; flips when the queues are emptied. */
   era: u32;
   queueTag: u32;
@@ -143,8 +150,6 @@ export class State {
   /** Settings that CONFIG SET can change. */
   protoMaxBulk: u32;
   activeExpire: u32;
-  /** 1 when the policy that the user named counts accesses (LFU): OBJECT answers accordingly. */
-  frequencyNamed: u32;
   /** Event classes that the host wants notes for (layout/note.ts). */
   notify: u32;
   /** Limits of the compact encodings (layout/encoding.ts). They may differ between replicas. */
@@ -287,9 +292,9 @@ export const CLASSES: u32 = RUN_BITMAP + 24 + 8;
 export const CLASS_COUNT: u32 = 80;
 export const CLASS_ENTRY: u32 = 20;
 
-/** Physical databases: 256 roots of 40 bytes; and the map from a logical number to a physical one. */
+/** Physical databases: 256 roots; and the map from a logical number to a physical one. */
 export const DATABASES: u32 = CLASSES + 3 * CLASS_COUNT * CLASS_ENTRY;
-export const DATABASE_ENTRY: u32 = 40;
+export const DATABASE_ENTRY: u32 = 56;
 export const DATABASE_COUNT: u32 = 256;
 export const DATABASE_MAP: u32 = DATABASES + DATABASE_ENTRY * DATABASE_COUNT;
 
@@ -300,11 +305,13 @@ export const WHEEL_LEVELS: u32 = 4;
 export const WHEEL_HEADER: u32 = 32;
 export const WHEEL_SIZE: u32 = WHEEL_HEADER + WHEEL_SLOTS * WHEEL_LEVELS * 4;
 
-/** Queues of the eviction policy: small and main, 32 bytes each. */
-export const QUEUES: u32 = WHEELS + 2 * WHEEL_SIZE;
+/** The pools of eviction (eviction/pools.ts): the shared one, and one for each logical database. */
+export const POOLS: u32 = WHEELS + 2 * WHEEL_SIZE;
+export const POOL_COUNT: u32 = 1 + DATABASES_MAX;
+export const POOL_ENTRY: u32 = 72;
 
 /** The framer's fields, in the acceptor's memory (wire/staging.ts). */
-export const FRAMER: u32 = QUEUES + 64;
+export const FRAMER: u32 = POOLS + POOL_COUNT * POOL_ENTRY;
 export const FRAMER_SIZE: u32 = 2048;
 
 /** The table of hot keys (hot/table.ts). */

@@ -38,7 +38,7 @@ async function admit<P extends Parts>(
   });
   if (bytes instanceof Failure) return bytes;
   try {
-    const refusal = server.gate.refusal(command);
+    const refusal = server.gate.refusal(command, records.database(connection));
     return refusal === undefined ? await handler(context) : new Failure(refusal);
   } finally {
     admission.release(bytes);

@@ -309,7 +309,8 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     const { clients, gate, redirects } = this.#server;
     const { request } = resolved;
     const moved = redirects.moved(clients.of(connection), resolved.command, request);
-    const closed = moved === undefined ? gate.refusal(resolved.command, request) : undefined;
+    const database = this.#server.acceptor.records.database(connection);
+    const closed = moved === undefined ? gate.refusal(resolved.command, database, request) : undefined;
     const refused = closed === undefined ? moved : new Failure(closed);
     if (refused !== undefined) return reject(this.#server, connection, resolved.command, refused);
     const context = this.#context(connection, resolved);
@@ -322,7 +323,7 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     if (pause.mode === undefined || !isPausable(resolved.command)) return this.#measure(handler, context);
     return pause.waitForEnd(context.client).then((over) => {
       if (!over) return NO_REPLY;
-      const refusal = this.#server.gate.refusal(resolved.command);
+      const refusal = this.#server.gate.refusal(resolved.command, database);
       if (refusal === undefined) return this.#measure(handler, context);
       this.#server.stats.noteRejected(resolved.command);
       return new Failure(refusal);

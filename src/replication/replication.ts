@@ -8,6 +8,7 @@ import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Cut } from '../acceptor/persistence.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
+import type { LimitParts } from '../acceptor/shards/database-limits.js';
 import type { Answer, CommandContext } from '../clients/handler.js';
 import type { ClientParts } from '../clients/parts.js';
 import { type Command, commandByName } from '../commands/table.js';
@@ -42,7 +43,7 @@ import { answerCensus } from './peers/census.js';
 import { PeerQuestions } from './peers/peer-questions.js';
 import { noteRefused } from './refused-requests.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & StatsParts;
+type Parts = Environment & RequestParts & SchedulingParts & LimitParts & ClientParts & PubSubParts & StatsParts;
 
 export interface ReplicationOptions {
   readonly server: Parts;
@@ -121,6 +122,8 @@ export class Replication {
       ports: server.ports,
       internal: server.internal,
       gate: server.gate,
+      limits: server.databaseLimits,
+      intake: acceptor.intake,
       lane: this.lane,
       leads: () => this.isRecovered && this.status?.role === 'leader',
       elapsed: server.elapsed,

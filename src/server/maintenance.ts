@@ -71,6 +71,7 @@ export class Maintenance {
     if (!server.gate.isLoading) clock.reportSkew(server.log);
     const { now, toWallClock, elapsed } = server;
     server.acceptor.time = elapsed();
+    server.databaseLimits.review();
     this.#wakeShards();
     server.sampler.tick(elapsed());
     void this.#reviewClients();

@@ -1,10 +1,23 @@
 /** Passes options to the engines, at startup and after CONFIG SET. */
 import type { InternalRequests } from '../acceptor/internal/internal-requests.js';
 import { commandId } from '../commands/table.js';
-import { type Config, hasLog, type LiveConfig, longestString, memoryBudget, SHARD_MIN_BYTES } from '../config/index.js';
+import {
+  type Config,
+  databasesWithRules,
+  type EvictionPolicy,
+  hasLog,
+  type LiveConfig,
+  limitOf,
+  longestString,
+  memoryBudget,
+  policyOf,
+  SHARD_MIN_BYTES,
+} from '../config/index.js';
 import { propertyOf } from '../config/options/table.js';
 import { LIMIT_SHARED, SHARD_MAX_PAGES } from '../engine/layout/budget.js';
 import {
+  POLICY_BY_EXPIRY,
+  POLICY_BY_FREQUENCY,
   POLICY_BY_MODIFICATION,
   POLICY_FIFO,
   POLICY_NONE,
@@ -54,7 +67,7 @@ const RESERVE_SHARE = 64;
 const RESERVE_MIN = 256;
 const RESERVE_MAX = 4096;
 
-const POLICIES: Readonly<Record<Config['maxmemoryPolicy'], number>> = {
+const POLICIES: Readonly<Record<EvictionPolicy, number>> = {
   noeviction: POLICY_NONE,
   'allkeys-lru': POLICY_FIFO,
   'allkeys-lfu': POLICY_FIFO,
@@ -66,6 +79,23 @@ const POLICIES: Readonly<Record<Config['maxmemoryPolicy'], number>> = {
   'volatile-random': POLICY_VOLATILE_RANDOM,
   'volatile-ttl': POLICY_VOLATILE_TTL,
 };
+
+/** Where databases have different rules. The timer wheel, from which these policies take victims, has all their keys. */
+const POLICIES_AMONG_OTHERS: typeof POLICIES = {
+  ...POLICIES,
+  'volatile-random': POLICY_VOLATILE_FIFO,
+  'volatile-ttl': POLICY_VOLATILE_FIFO | POLICY_BY_EXPIRY,
+};
+
+const frequencyFlag = (policy: EvictionPolicy): number => (policy.endsWith('lfu') ? POLICY_BY_FREQUENCY : 0);
+
+/** The arguments of each call of the engine's `addDatabaseRule`. */
+function databaseRules(config: Config): [number, number, number][] {
+  return databasesWithRules(config).map((database) => {
+    const policy = policyOf(config, database);
+    return [database, POLICIES_AMONG_OTHERS[policy] | frequencyFlag(policy), limitOf(config, database)];
+  });
+}
 
 interface Limits {
   readonly pages: number;
@@ -100,6 +130,7 @@ export function initShard(
   const most = SHARD_MIN_BYTES / PAGE;
   engine.exports.initShard(shard, current.shards, current.databases, most, reserve, now, ...key);
   engine.exports.setEncodings(...encodingLimits(current));
+  for (const rule of databaseRules(current)) engine.exports.addDatabaseRule(...rule);
   engine.exports.configure(...settingsOf(current, notify));
   engine.exports.setMeasuring(...largeSizes(current), 0);
 }
@@ -113,8 +144,8 @@ function largeSizes(current: Config): [number, number] {
 /** The arguments of the engine's `configure`. */
 function settingsOf(current: Config, notify: number): [number, number, number, number, number, number, number] {
   const { pages, target, reserve } = limits(current);
-  const byFrequency = current.maxmemoryPolicy.endsWith('lfu') ? 1 : 0;
-  return [pages, target, reserve, POLICIES[current.maxmemoryPolicy], byFrequency, longestString(current), notify];
+  const policy = (databasesWithRules(current).length === 0 ? POLICIES : POLICIES_AMONG_OTHERS)[current.maxmemoryPolicy];
+  return [pages, target, reserve, policy, frequencyFlag(current.maxmemoryPolicy), longestString(current), notify];
 }
 
 export function applyToAcceptor({ current }: LiveConfig, { exports, memory }: Engine): void {
@@ -144,7 +175,10 @@ export function watchSettings(
   const configureShards = async () => {
     // `appendonly` changes before the log has actually been switched.
     const settings = settingsOf({ ...config.current, maxmemory: config.memoryLimit, appendonly: keepsLog() }, notify());
-    const args = [...settings, ...largeSizes(config.current), sampleRatio()].map((n) => Buffer.from(String(n)));
+    const rules = databaseRules(config.current).flat();
+    const args = [...settings, ...largeSizes(config.current), sampleRatio(), ...rules].map((n) =>
+      Buffer.from(String(n)),
+    );
     const { shards } = config.current;
     await Promise.all(Array.from({ length: shards }, (_, shard) => internal.call(shard, CONFIGURE, args)));
   };
@@ -156,6 +190,8 @@ export function watchSettings(
     });
   config.on('maxmemory', apply);
   config.on('maxmemory-policy', apply);
+  config.on('database-maxmemory', apply);
+  config.on('database-maxmemory-policy', apply);
   config.on('proto-max-bulk-len', apply);
   config.on('client-query-buffer-limit', apply);
   config.on('memcached-item-size-max', apply);

@@ -82,6 +82,10 @@ export interface EngineExports
     protoMaxBulk: number,
     notify: number,
   ): void;
+  /** Gives a database its own policy, and a limit unless that is 0. The next `configure` replaces all rules by these. */
+  addDatabaseRule(database: number, policy: number, limit: number): void;
+  /** Sets the bytes that a database with a limit may have in this shard. Needs no lock. */
+  setQuota(database: number, bytes: number): void;
   /** Turns active expiry on or off. */
   setActiveExpire(on: number): void;
   /** Makes `execute` return after every frame, for timing. */
@@ -188,6 +192,8 @@ export interface EngineExports
   usedPages(): number;
   /** Size of the heap, including its free runs. */
   heapPages(): number;
+  /** Bytes of a logical database's keys, values and index. */
+  bytesIn(database: number): number;
   /** Number of keys in a logical database. */
   keysIn(database: number): number;
   /** Number of keys with an expiry in a logical database. */
@@ -201,6 +207,8 @@ export interface EngineExports
   checkValues(): number;
   /** Error of an eviction queue's byte count. NaN if items are not where the policy requires. */
   queueError(isMain: number): number;
+  /** Error of the databases' byte counts. */
+  databaseBytesError(): number;
   /** Traps as if in the middle of a write. */
   trap(): never;
 
@@ -220,6 +228,8 @@ export interface EngineExports
   setMemcachedItemMax(bytes: number): void;
   /** Makes the framer stop with LOCAL_PAUSED at commands that have one of these COMMAND_... flags. */
   setPaused(flags: number, lastAllowed: number): void;
+  /** Also holds back COMMAND_DENY_OOM in the databases with these bits. */
+  setFullDatabases(databases: bigint): void;
   /** Makes the framer call `onMonitored` with each request that it sends to shards. */
   setMonitored(on: boolean): void;
   /** Address of the buffer that the framers read from. */

@@ -64,6 +64,8 @@ const OPEN: GateState = {
 export class Gate {
   readonly #engine: Engine;
   #state = OPEN;
+  /** The databases that are over their own limits. */
+  readonly #fullDatabases = new Set<number>();
   /** Called at the end of a pause or of loading. */
   onResumed: (() => void) | undefined;
 
@@ -90,6 +92,19 @@ export class Gate {
     return this.#state.isFull || this.#state.isDiskFull;
   }
 
+  /** Whether they are refused in this database. */
+  isFullIn(database: number): boolean {
+    return this.isFull || this.#fullDatabases.has(database);
+  }
+
+  /** Refuses commands that need more memory in one database, or allows them again. */
+  setFull(database: number, isFull: boolean): void {
+    if (isFull === this.#fullDatabases.has(database)) return;
+    if (isFull) this.#fullDatabases.add(database);
+    else this.#fullDatabases.delete(database);
+    this.#engine.exports.setFullDatabases([...this.#fullDatabases].reduce((bits, n) => bits | (1n << BigInt(n)), 0n));
+  }
+
   get isDiskFull(): boolean {
     return this.#state.isDiskFull;
   }
@@ -113,13 +128,16 @@ export class Gate {
     if (change.isPaused === false || change.isLoading === false || change.isUnchecked === false) this.onResumed?.();
   }
 
-  /** The RESP error for a command that is currently refused, or undefined. Only RESTORE needs `request`. */
-  refusal(command: Command, request?: Pick<Request, 'args'>): string | undefined {
+  /**
+   * The RESP error for a command that is currently refused, or undefined. Only commands that need memory depend on
+   * `database`, and only RESTORE needs `request`.
+   */
+  refusal(command: Command, database = 0, request?: Pick<Request, 'args'>): string | undefined {
     const { flags } = command;
     const { isDiskFull } = this.#state;
     if (this.isLoading && !flags.has('loading')) return LOADING;
     if (this.writeRefusal !== undefined && flags.has('write')) return this.writeRefusal;
-    if (this.isFull && command.isRefusedWhenFull) return isDiskFull ? DISK_FULL : OOM;
+    if (command.isRefusedWhenFull && this.isFullIn(database)) return isDiskFull ? DISK_FULL : OOM;
     return this.level < NEWEST_LEVEL ? this.#levelRefusal(command, request) : undefined;
   }
 

@@ -43,6 +43,8 @@ export interface FramingOptions {
   readonly commands: AcceptorCommands;
   /** Reading from a client pauses at this many bytes of pending output. */
   readonly outputPause: () => number;
+  /** Called before any input is framed. */
+  readonly onInput: () => void;
   /** Called on a protocol error, with its text. */
   readonly onBroken: (connection: Connection, error: string, isTooLarge: boolean) => void;
 }
@@ -83,6 +85,7 @@ export class Framing {
   readonly #scripts: ScriptIntake;
   readonly #pendingInput: PendingInput;
   readonly #outputPause: () => number;
+  readonly #onInput: () => void;
   readonly #onBroken: FramingOptions['onBroken'];
   /** The connection being framed, and the size of its current read. */
   #framed: Connection | undefined;
@@ -92,7 +95,7 @@ export class Framing {
   #firstStop = 0;
   #isCorked = false;
 
-  constructor({ engine, dispatcher, commands, outputPause, onBroken }: FramingOptions, owner: Owner) {
+  constructor({ engine, dispatcher, commands, outputPause, onInput, onBroken }: FramingOptions, owner: Owner) {
     this.#engine = engine;
     this.#owner = owner;
     this.units = new UnitReplies(owner.records, dispatcher.awaited);
@@ -119,10 +122,14 @@ export class Framing {
       dispatcher,
       units: this.units,
       readBuffer: this.readBuffer,
-      burst: (inputs, count) => !owner.intake.holdsWriters && this.#scripts.takeFromMany(inputs, count),
+      burst: (inputs, count) => {
+        onInput();
+        return !owner.intake.holdsAnyWriters && this.#scripts.takeFromMany(inputs, count);
+      },
       received: (connection, length) => this.received(connection, length),
     });
     this.#outputPause = outputPause;
+    this.#onInput = onInput;
     this.#onBroken = onBroken;
   }
 
@@ -170,6 +177,7 @@ export class Framing {
   }
 
   #frame(connection: Connection, length: number): void {
+    this.#onInput();
     this.#framed = connection;
     this.#framedBytes = length;
     this.units.isFraming = true;

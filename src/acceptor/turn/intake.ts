@@ -2,6 +2,7 @@
  * Backpressure on all clients together, which bounds the memory of requests on their way to the shards:
  *
  *   the log or eviction is behind       clients that write wait before their next input is framed
+ *   eviction in one database is behind  so do the clients that write there
  *   partial requests fill their budget  clients amid a long request wait, and finish one after another
  *
  * Other clients go on. A client that waits keeps at most one read in memory; the rest stays in the kernel.
@@ -18,7 +19,7 @@ const PROGRESS_MIN = 128 * 1024;
 const IDLE_REVIEWS_MAX = 3;
 
 export interface IntakeOptions {
-  readonly records: Pick<ConnectionRecords, 'partial'>;
+  readonly records: Pick<ConnectionRecords, 'partial' | 'database'>;
   /** The bytes in use in the acceptor's memory. */
   readonly usedBytes: () => number;
   /** The bytes that partly received requests may add to the use at the start. */
@@ -33,6 +34,8 @@ export class Intake {
   /** The held connections, oldest first: writers that wait for the log, and clients in the middle of a long request. */
   readonly #writers = new Set<Connection>();
   readonly #amidRequests = new Set<Connection>();
+  /** The databases whose eviction is behind, each with the writers that wait for it. */
+  readonly #writersIn = new Map<number, Set<Connection>>();
   /**
    * The one connection that may finish its request although the budget is spent. Without it, all could wait for each
    * other. It is set whenever `#amidRequests` is not empty.
@@ -57,8 +60,8 @@ export class Intake {
     return Math.min(Math.max(share, LONG_BYTES), most);
   }
 
-  get holdsWriters(): boolean {
-    return this.#holdsWriters;
+  get holdsAnyWriters(): boolean {
+    return this.#holdsWriters || this.#writersIn.size !== 0;
   }
 
   holdWriters(on: boolean): void {
@@ -66,10 +69,26 @@ export class Intake {
     if (!on && this.#writers.size !== 0 && !this.#isScheduled) this.#releaseWriters();
   }
 
+  holdWritersIn(database: number, on: boolean): void {
+    const waiting = this.#writersIn.get(database);
+    if (on === (waiting !== undefined)) return;
+    if (waiting === undefined) {
+      this.#writersIn.set(database, new Set());
+      return;
+    }
+    this.#writersIn.delete(database);
+    for (const connection of waiting) this.#writers.add(connection);
+    this.holdWriters(this.#holdsWriters);
+  }
+
   /** Call before framing `length` bytes. Returns true if they must wait; the connection is then held. */
   delays(connection: Connection, length: number): boolean {
-    if (!this.#holdsWriters || !this.#mayWrite(connection, length)) return false;
-    this.#writers.add(connection);
+    if (!this.holdsAnyWriters || !this.#mayWrite(connection, length)) return false;
+    const waiting = this.#holdsWriters
+      ? this.#writers
+      : this.#writersIn.get(this.#options.records.database(connection));
+    if (waiting === undefined) return false;
+    waiting.add(connection);
     connection.hold();
     return true;
   }
@@ -118,6 +137,7 @@ export class Intake {
   /** Call when a connection closes. */
   forget(connection: Connection): void {
     this.#writers.delete(connection);
+    for (const waiting of this.#writersIn.values()) waiting.delete(connection);
     this.#amidRequests.delete(connection);
     if (connection === this.#finisher) this.#passTurn();
   }

@@ -37,7 +37,7 @@ export const INTERNAL: readonly InternalSpec[] = [
   /** DEBUG SET-ACTIVE-EXPIRE: turns background expiry off (0) or on (1). */
   { name: '_active-expire', arity: 2 },
   /** Eviction through the log: pick victims, then evict them (replication/memory/evictor.ts). */
-  { name: '_victims', arity: 3 },
+  { name: '_victims', arity: 4 },
   { name: '_evict', arity: -3, keys: [2, -1], write: true },
   { name: 'debug|object', arity: 2, keys: [1, 1] },
   /** For HOTKEYS, the most requested keys. For BIGKEYS, one scan step that returns items above a given size. */

@@ -1,9 +1,23 @@
 /** Options for the memory limit and eviction. */
 
 import { automaticMaxmemory } from '../machine/shard-memory.js';
+import { byDatabase } from '../types/by-database.js';
 import { memory } from '../types/number.js';
 import { oneOf } from '../types/text.js';
 import { effective } from './option.js';
+
+const POLICY = oneOf(
+  'volatile-lru',
+  'volatile-lfu',
+  'volatile-random',
+  'volatile-ttl',
+  'volatile-lrm',
+  'allkeys-lru',
+  'allkeys-lfu',
+  'allkeys-random',
+  'allkeys-lrm',
+  'noeviction',
+);
 
 export const MEMORY = {
   maxmemory: effective(memory(0), {
@@ -13,25 +27,23 @@ export const MEMORY = {
     live: true,
     auto: 0,
   }),
-  'maxmemory-policy': effective(
-    oneOf(
-      'volatile-lru',
-      'volatile-lfu',
-      'volatile-random',
-      'volatile-ttl',
-      'volatile-lrm',
-      'allkeys-lru',
-      'allkeys-lfu',
-      'allkeys-random',
-      'allkeys-lrm',
-      'noeviction',
-    ),
-    {
-      default: 'noeviction',
-      summary:
-        'eviction policy: noeviction, allkeys-lru, allkeys-lfu, allkeys-lrm, allkeys-random, volatile-lru, ' +
-        'volatile-lfu, volatile-lrm, volatile-random, volatile-ttl',
-      live: true,
-    },
-  ),
+  'maxmemory-policy': effective(POLICY, {
+    default: 'noeviction',
+    summary:
+      'eviction policy: noeviction, allkeys-lru, allkeys-lfu, allkeys-lrm, allkeys-random, volatile-lru, ' +
+      'volatile-lfu, volatile-lrm, volatile-random, volatile-ttl',
+    live: true,
+  }),
+  'database-maxmemory': effective(byDatabase(memory(0)), {
+    default: {},
+    defaultText: 'none',
+    summary: 'memory limits of single databases, within maxmemory: "0 200mb 2 1gb"',
+    live: true,
+  }),
+  'database-maxmemory-policy': effective(byDatabase(POLICY), {
+    default: {},
+    defaultText: 'maxmemory-policy',
+    summary: 'eviction policies of single databases: "0 allkeys-lru 1 noeviction"',
+    live: true,
+  }),
 };

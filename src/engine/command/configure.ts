@@ -1,13 +1,17 @@
 /** Engine settings. A direct call sets them at startup; later the `_config` command does, in request order. */
 import { setLimit } from "../eviction/budget";
-import { setPolicy } from "../eviction/policy";
+import { addDatabaseRule, setPolicy } from "../eviction/settings";
 import { setMeasuring } from "../hot/measure";
+import { POLICY_BY_FREQUENCY } from "../layout/policy";
 import { state } from "../state";
 import { ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
-import { firstArg, nextArg } from "./context";
+import { argc, firstArg, nextArg } from "./context";
 
-export { setMeasuring };
+export { addDatabaseRule, setMeasuring };
+
+/** The arguments of `_config` before the rules of databases. */
+const FIXED_ARGUMENTS: u32 = 10;
 
 export function configure(
   pages: u32, target: u32, reserve: u32, policy: u32, byFrequency: u32, protoMaxBulk: u32, notify: u32,
@@ -15,22 +19,28 @@ export function configure(
   const s = state();
   s.targetPages = target + s.snapshotPages;
   s.reservePages = reserve;
-  setPolicy(policy);
+  setPolicy(policy | (byFrequency != 0 ? POLICY_BY_FREQUENCY : 0));
   setLimit(pages);
-  s.frequencyNamed = byFrequency;
   s.protoMaxBulk = protoMaxBulk;
   s.notify = notify;
 }
 
 let next: usize = 0;
 
-function number(): u32 {
+function wideNumber(): i64 {
   readInteger(next);
   next = nextArg(next);
-  return <u32>lastInteger();
+  return lastInteger();
 }
 
-/** `_config pages target reserve policy byFrequency protoMaxBulk notify`, then the arguments of `setMeasuring`. */
+function number(): u32 {
+  return <u32>wideNumber();
+}
+
+/**
+ * `_config pages target reserve policy byFrequency protoMaxBulk notify`, then the arguments of `setMeasuring`, and those
+ * of any number of `addDatabaseRule`.
+ */
 export function configCommand(): void {
   next = firstArg;
   const pages = number();
@@ -39,10 +49,16 @@ export function configCommand(): void {
   const policy = number();
   const byFrequency = number();
   const protoMaxBulk = number();
-  configure(pages, target, reserve, policy, byFrequency, protoMaxBulk, number());
+  const notify = number();
   const largeRequest = number();
   const largeReply = number();
   setMeasuring(largeRequest, largeReply, number());
+  for (let i = FIXED_ARGUMENTS; i < argc; i += 3) {
+    const logical = number();
+    const ownPolicy = number();
+    addDatabaseRule(logical, ownPolicy, <f64>wideNumber());
+  }
+  configure(pages, target, reserve, policy, byFrequency, protoMaxBulk, notify);
   ok();
 }
 

@@ -4,6 +4,7 @@
  */
 import { forgetNames } from "../dict/hashed-names";
 import { reviewBudget } from "../eviction/budget";
+import { enforceLimits } from "../eviction/limits";
 import { beginCommandSample, measureCommand } from "../hot/measure";
 import { sampleFrames } from "../hot/sample";
 import { AHEAD, prefetchBatches, prefetchFrames } from "../index/prefetch";
@@ -106,6 +107,7 @@ export function execute(batches: usize, end: usize, area: usize, areaEnd: usize,
   s.consumed = <u32>batch;
   s.currentBatch = 0;
   forgetNames();
+  enforceLimits();
   reviewBudget();
   return <u32>(record - area);
 }

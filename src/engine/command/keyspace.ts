@@ -5,6 +5,7 @@ import { listed, listedItem, listSegment } from "../bins/list";
 import { prepareFlush } from "../bins/states";
 import { confinesToBins, isHidden, keysIn } from "../bins/table";
 import { randomItemOf } from "../eviction/policy";
+import { followDatabaseMap } from "../eviction/settings";
 import {
   DATABASE_OUT_OF_RANGE, INVALID_FIRST_DATABASE, INVALID_SECOND_DATABASE, SWAP_ACROSS_BINS,
 } from "../generated/texts";
@@ -76,6 +77,7 @@ export function swapdb(): void {
   }
   journalDatabases();
   swap(<u32>a, <u32>b);
+  followDatabaseMap();
   countSwap(<u32>a, <u32>b);
   selectDatabase(logicalDatabase);
   signalAll();

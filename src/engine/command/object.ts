@@ -1,8 +1,9 @@
 /** The shard's side of OBJECT, MEMORY USAGE and DEBUG OBJECT. The acceptor parses the subcommands. */
 import { SAMPLES, wordOf } from "../base/words";
+import { poolOf } from "../eviction/pools";
 import { LFU_NOT_SELECTED, LFU_SELECTED } from "../generated/texts";
 import { accessClock, clockDistance, COUNT_MASK, COUNT_ONE, flagsOf } from "../keyspace/item";
-import { state } from "../state";
+import { POLICY_BY_FREQUENCY } from "../layout/policy";
 import { stringLength } from "../type/string/value";
 import { encodingOf } from "../value/encoding";
 import { dictOf, hasTrees, isDict, outsideBytes, weightOfItem } from "../value/value";
@@ -26,17 +27,21 @@ export function objectRefcount(): void {
   else integer(1);
 }
 
+function isLfuSelected(item: usize): bool {
+  return (poolOf(item).policy & POLICY_BY_FREQUENCY) != 0;
+}
+
 export function objectIdletime(): void {
   const item = inspectKey();
   if (item == 0) nil();
-  else if (state().frequencyNamed != 0) error(LFU_SELECTED);
+  else if (isLfuSelected(item)) error(LFU_SELECTED);
   else integer(clockDistance(accessClock(item), clock));
 }
 
 export function objectFreq(): void {
   const item = inspectKey();
   if (item == 0) nil();
-  else if (state().frequencyNamed == 0) error(LFU_NOT_SELECTED);
+  else if (!isLfuSelected(item)) error(LFU_NOT_SELECTED);
   else integer((flagsOf(item) & COUNT_MASK) / COUNT_ONE);
 }
 

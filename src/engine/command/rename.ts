@@ -4,6 +4,7 @@ import { isJournaling } from "../unit/records";
 import { equalBytes } from "../base/bytes";
 import { DB, REPLACE, wordOf } from "../base/words";
 import { confinesToBins } from "../bins/table";
+import { dequeueIfQueued, noteReplacement } from "../eviction/queues";
 import { hasFieldTimer } from "../expiry/field-timer";
 import { RENAME } from "../generated/commands";
 import {
@@ -102,7 +103,9 @@ export function move(): void {
   remove(root, lastSlot(), hash);
   preserve(item);
   if (isJournaling()) journalNewKey(item, target, hash);
+  dequeueIfQueued(item);
   setDatabase(item, target);
+  noteReplacement(item, flagsOf(item));
   if ((flagsOf(item) & VOLATILE) != 0) {
     root.volatileKeys--;
     targetRoot.volatileKeys++;

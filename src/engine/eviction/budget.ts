@@ -7,19 +7,13 @@ import { keyWheel } from "../expiry/wheel";
 import { unfilledSegments } from "../index/table";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { freeGarbage } from "../keyspace/flush";
-import { removeByAddress } from "../keyspace/keys";
 import { BUDGET_GIVE, BUDGET_MET, BUDGET_STUCK, LIMIT_SHARED } from "../layout/budget";
 import { PAGE } from "../layout/memory";
-import { NOTE_EVICTED } from "../layout/note";
-import { POLICY_FIFO, POLICY_NONE, POLICY_RANDOM } from "../layout/policy";
-import { STAT_EVICTED } from "../layout/stats";
 import { compactOne } from "../memory/compact";
 import { charged, evenPages, nowSeconds } from "../memory/grant";
 import { ITEMS, NODES, releaseIdle, sizeClass, SLAB_PAGES, SLAB_SIZE } from "../memory/slab";
-import { noteItem } from "../notify";
 import { CLASS_COUNT, state } from "../state";
-import { count } from "../stats";
-import { pickVictim } from "./policy";
+import { canEvict, evict, pickVictim } from "./policy";
 import { adopt } from "./queues";
 import { isLargeVictim } from "./victim-age";
 
@@ -92,13 +86,6 @@ export function reportBudget(): u32 {
   return reportPages(held, min(loose, held), hasVictims, <u32>s.victimsUsedAt, nowSeconds());
 }
 
-/** Whether the policy would find a victim. */
-export function canEvict(): bool {
-  const policy = state().policy;
-  const evictsAny = policy == POLICY_FIFO || policy == POLICY_RANDOM;
-  return policy != POLICY_NONE && (evictsAny ? liveKeys() : keyWheel().count) != 0;
-}
-
 function liveKeys(): u32 {
   let keys: u32 = 0;
   for (let i: u32 = 0; i < state().databases; i++) keys += rootOf(physicalOf(i)).keys;
@@ -146,9 +133,7 @@ export function evictSome(): bool {
       adopt(victim);
       break;
     }
-    noteItem(NOTE_EVICTED, victim);
-    removeByAddress(victim);
-    count(STAT_EVICTED);
+    evict(victim);
     if (isLarge || s.garbageNodes != 0) break;
   }
   return true;

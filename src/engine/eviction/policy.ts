@@ -1,58 +1,96 @@
-/** Picks victims by the eviction policy (layout/policy.ts), and switches between policies. */
+/** Picks victims by the eviction policies (layout/policy.ts) of the pools. */
 import { random32 } from "../base/random";
 import { anyVolatile, keyWheel, soonest } from "../expiry/wheel";
 import { slotAt, usedSlots } from "../index/bucket";
 import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
-import { entryOfPrefix, localDepth, segmentOf } from "../index/table";
-import { rootOf, USE_LIVE } from "../keyspace/databases";
+import { entryOfPrefix, localDepth, Root, segmentOf } from "../index/table";
+import { physicalOf, rootOf, USE_JOURNALED, USE_LIVE } from "../keyspace/databases";
 import { flagsOf, VOLATILE } from "../keyspace/item";
-import {
-  POLICY_BY_MODIFICATION, POLICY_FIFO, POLICY_RANDOM, POLICY_VOLATILE_FIFO, POLICY_VOLATILE_RANDOM, POLICY_VOLATILE_TTL,
-} from "../layout/policy";
+import { removeByAddress } from "../keyspace/keys";
+import { NOTE_EVICTED } from "../layout/note";
+import { POLICY_FIFO, POLICY_NONE, POLICY_RANDOM, POLICY_VOLATILE_TTL } from "../layout/policy";
+import { STAT_EVICTED } from "../layout/stats";
+import { noteItem } from "../notify";
 import { DATABASE_COUNT, state } from "../state";
-import { adopt, beginEra, clearQueues, nextVictim } from "./queues";
+import { count } from "../stats";
+import { hasQueues, kindOf, poolAt, SHARED_POOL } from "./pools";
+import { adopt, nextVictim } from "./queues";
 import { noteVictim } from "./victim-age";
 
 /** Random probes for a volatile item before falling back to the timer wheel. */
 const PROBES: u32 = 64;
 
-/** The item to evict, or 0 if the policy finds none. */
+export function evict(victim: usize): void {
+  noteItem(NOTE_EVICTED, victim);
+  removeByAddress(victim);
+  count(STAT_EVICTED);
+}
+
+/** The item to evict when the shard is full, or 0 if no policy finds one. */
 export function pickVictim(): usize {
-  const item = pickByPolicy();
+  return pickVictimIn(pickPool());
+}
+
+/** The same in one pool. `isListing`: earlier victims still exist, so empty queues mean that there is no other. */
+export function pickVictimIn(pool: u32, isListing: bool = false): usize {
+  const item = pickByPolicy(pool, isListing);
   if (item != 0) noteVictim(item);
   return item;
 }
 
-function pickByPolicy(): usize {
-  const policy = state().policy;
-  if (policy == POLICY_FIFO || policy == POLICY_VOLATILE_FIFO) {
-    // Items older than the policy join the queues incrementally, also on a shard that is too busy for housekeeping.
-    adoptSome();
-    let item = nextVictim();
-    while (item == 0 && adoptSome()) item = nextVictim();
-    if (item != 0) return item;
-    // The queues had no memory for their entries, because the limit was lowered.
-    return policy == POLICY_FIFO ? randomItem() : randomVolatile();
+/** Draws a pool, in proportion to the bytes that it may evict. */
+export function pickPool(): u32 {
+  if (state().ownPools == 0) return SHARED_POOL;
+  let at = evictableBytes() * <f64>random32() / 4294967296.0;
+  let pool = SHARED_POOL;
+  for (let i: u32 = 0; i < state().databases && at >= 0; i++) {
+    const root = rootOf(physicalOf(i));
+    const bytes = evictableBytesIn(root);
+    if (bytes != 0) pool = root.pool;
+    at -= bytes;
   }
-  if (policy == POLICY_RANDOM) return randomItem();
-  if (policy == POLICY_VOLATILE_RANDOM) return randomVolatile();
-  if (policy == POLICY_VOLATILE_TTL) return soonest();
-  return 0;
+  return pool;
 }
 
-export function setPolicy(setting: u32): void {
-  const s = state();
-  if ((s.policy | s.byModification) == setting) return;
-  const policy = setting & ~POLICY_BY_MODIFICATION;
-  // The era is one bit, so the previous adoption must finish first. Housekeeping has usually done that.
-  while (adoptSome()) {}
-  clearQueues();
-  s.policy = policy;
-  s.byModification = setting & POLICY_BY_MODIFICATION;
-  s.adopting = <u32>(policy == POLICY_FIFO || policy == POLICY_VOLATILE_FIFO);
-  if (s.adopting != 0) beginEra();
-  s.adoptDatabase = 0;
-  s.adoptPrefix = 0;
+/** Whether a policy would find a victim. */
+export function canEvict(): bool {
+  return state().evicts && evictableBytes() != 0;
+}
+
+function evictableBytes(): f64 {
+  let bytes: f64 = 0;
+  for (let i: u32 = 0; i < state().databases; i++) bytes += evictableBytesIn(rootOf(physicalOf(i)));
+  return bytes;
+}
+
+/** An estimate: keys with an expiry are taken to be of average size. */
+@inline
+function evictableBytesIn(root: Root): f64 {
+  if (root.keys == 0) return 0;
+  const kind = kindOf(poolAt(root.pool));
+  if (kind == POLICY_NONE) return 0;
+  return evictsAnyKey(kind) ? <f64>root.bytes : <f64>root.bytes * <f64>root.volatileKeys / <f64>root.keys;
+}
+
+@inline
+function evictsAnyKey(kind: u32): bool {
+  return kind == POLICY_FIFO || kind == POLICY_RANDOM;
+}
+
+function pickByPolicy(index: u32, isListing: bool): usize {
+  const pool = poolAt(index);
+  const kind = kindOf(pool);
+  if (kind == POLICY_NONE) return 0;
+  if (kind == POLICY_VOLATILE_TTL) return soonest();
+  if (hasQueues(pool)) {
+    // Items older than the policy join the queues incrementally, also on a shard that is too busy for housekeeping.
+    adoptSome();
+    let item = nextVictim(pool);
+    while (item == 0 && adoptSome()) item = nextVictim(pool);
+    if (item != 0 || isListing) return item;
+    // The queues may have had no memory for their entries, because the limit was lowered.
+  }
+  return evictsAnyKey(kind) ? randomItem(index) : randomVolatile(index);
 }
 
 /** Adds one segment's items to the queues. Returns false if none are left. */
@@ -60,7 +98,7 @@ export function adoptSome(): bool {
   const s = state();
   if (s.adopting == 0) return false;
   const root = rootOf(s.adoptDatabase);
-  const entry = root.use == USE_LIVE ? entryOfPrefix(root, s.adoptPrefix) : 0;
+  const entry = root.use == USE_LIVE || root.use == USE_JOURNALED ? entryOfPrefix(root, s.adoptPrefix) : 0;
   let next: u32 = 0;
   if (entry != 0) {
     adoptSegment(segmentOf(entry));
@@ -99,25 +137,35 @@ export function randomItemOf(database: u32): usize {
   }
 }
 
-function randomItem(): usize {
+@inline
+function isLiveIn(root: Root, pool: u32): bool {
+  return root.use == USE_LIVE && root.pool == pool;
+}
+
+function randomItem(pool: u32): usize {
   // Weight the databases by their key counts.
   let total: u32 = 0;
-  for (let i: u32 = 0; i < DATABASE_COUNT; i++) if (rootOf(i).use == USE_LIVE) total += rootOf(i).keys;
+  for (let i: u32 = 0; i < DATABASE_COUNT; i++) if (isLiveIn(rootOf(i), pool)) total += rootOf(i).keys;
   if (total == 0) return 0;
   let at = random32() % total;
   for (let i: u32 = 0; i < DATABASE_COUNT; i++) {
-    if (rootOf(i).use != USE_LIVE) continue;
+    if (!isLiveIn(rootOf(i), pool)) continue;
     if (at < rootOf(i).keys) return randomItemOf(i);
     at -= rootOf(i).keys;
   }
   return 0;
 }
 
-function randomVolatile(): usize {
-  if (keyWheel().count == 0) return 0;
+function hasVolatileKeys(pool: u32): bool {
+  for (let i: u32 = 0; i < DATABASE_COUNT; i++) if (rootOf(i).pool == pool && rootOf(i).volatileKeys != 0) return true;
+  return false;
+}
+
+function randomVolatile(pool: u32): usize {
+  if (keyWheel().count == 0 || !hasVolatileKeys(pool)) return 0;
   for (let i: u32 = 0; i < PROBES; i++) {
-    const item = randomItem();
+    const item = randomItem(pool);
     if (item != 0 && (flagsOf(item) & VOLATILE) != 0) return item;
   }
-  return anyVolatile(random32());
+  return anyVolatile(random32(), pool);
 }

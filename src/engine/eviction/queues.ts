@@ -5,39 +5,36 @@
  *
  * The LRM policies use the main queue alone, which makes it a CLOCK: a replaced item goes to the tail, and one that is
  * changed in place gets one more round.
+ *
+ * Each pool (pools.ts) has its own queues, and all share the ghosts. Every change of an item's weight is reported here,
+ * so this file also counts the bytes of each database.
  */
 import { hashOf } from "../index/hash";
+import { databaseRoot } from "../keyspace/databases";
 import {
-  COUNT_MASK, COUNT_ONE, ERA, flagsOf, keyLength, keyOf, MAIN, QUEUE_BITS, QUEUED, setFlags, TAG_MASK, TAG_SHIFT,
-  TYPE_STRING, typeOf, VOLATILE,
+  COUNT_MASK, COUNT_ONE, ERA, expiryOf, flagsOf, keyLength, keyOf, MAIN, QUEUE_BITS, QUEUED, setFlags, TAG_MASK,
+  TAG_SHIFT, TYPE_STRING, typeOf, VOLATILE,
 } from "../keyspace/item";
-import { POLICY_FIFO, POLICY_VOLATILE_FIFO } from "../layout/policy";
+import { POLICY_BY_EXPIRY, POLICY_BY_MODIFICATION, POLICY_FIFO, POLICY_VOLATILE_FIFO } from "../layout/policy";
 import { isLiveItem } from "../memory/blocks";
 import { noteValueSize } from "../memory/largest";
 import { countUnowned } from "../snapshot/allowance";
-import { QUEUES, state } from "../state";
+import { POOL_COUNT, state } from "../state";
 import { weightOfItem } from "../value/value";
 import { clearFifo, Fifo, pop, push } from "./fifo";
 import { addGhost, dropGhosts, resizeGhosts, takeGhost } from "./ghost";
+import { kindOf, Pool, poolAt, poolOf, queueIn } from "./pools";
 
 /** The small queue gets 1/SMALL_SHARE of all bytes, but at least SMALL_FLOOR, so that it holds more than a few keys. */
 const SMALL_SHARE: u64 = 10;
 const SMALL_FLOOR: u64 = 65536;
 const STALE_MIN: u32 = 4096;
+/** Keys that POLICY_BY_EXPIRY compares for one victim. */
+const EXPIRY_SAMPLES: u32 = 8;
 
 @inline
-function small(): Fifo {
-  return changetype<Fifo>(QUEUES);
-}
-
-@inline
-function main(): Fifo {
-  return changetype<Fifo>(QUEUES + 32);
-}
-
-@inline
-function queueOf(flags: u32): Fifo {
-  return (flags & MAIN) != 0 ? main() : small();
+function queueOf(item: usize): Fifo {
+  return queueIn(poolOf(item), (flagsOf(item) & MAIN) != 0);
 }
 
 @inline
@@ -45,83 +42,108 @@ function isQueued(flags: u32): bool {
   return (flags & (QUEUED | ERA)) == (QUEUED | state().era);
 }
 
-/** Whether the policy keeps this item in a queue. */
+/** Whether its policy keeps this item in a queue. */
 function isKept(item: usize): bool {
-  const policy = state().policy;
-  return policy == POLICY_FIFO || (policy == POLICY_VOLATILE_FIFO && (flagsOf(item) & VOLATILE) != 0);
+  const kind = kindOf(poolOf(item));
+  return kind == POLICY_FIFO || (kind == POLICY_VOLATILE_FIFO && (flagsOf(item) & VOLATILE) != 0);
 }
 
-/** Called for every item that enters the index or has become volatile. */
+/** Whether the item's policy is an LRM policy. */
+@inline
+export function countsOnlyChanges(item: usize): bool {
+  return state().byModification != 0 && (poolOf(item).policy & POLICY_BY_MODIFICATION) != 0;
+}
+
+/** Called for every item that enters the index under a new key. */
 @inline
 export function noteNewItem(item: usize, hash: u64): void {
-  if (state().policy != 0) admit(item, hash);
+  const weight = weightOfItem(item);
+  databaseRoot(item).bytes += weight;
+  if (state().evicts) admit(item, hash, weight);
 }
 
-function admit(item: usize, hash: u64): void {
-  if (!isKept(item) || isQueued(flagsOf(item))) return;
-  const back = takeGhost(hash, main().live + small().live);
+/** Called when an item has got an expiry. */
+@inline
+export function noteVolatile(item: usize, hash: u64): void {
+  if (state().evicts && !isQueued(flagsOf(item))) admit(item, hash, weightOfItem(item));
+}
+
+function admit(item: usize, hash: u64, weight: u32): void {
+  if (!isKept(item)) return;
+  const back = takeGhost(hash, state().queuedItems);
   setFlags(item, flagsOf(item) & ~QUEUE_BITS);
-  enqueue(item, back ? MAIN : 0, 0);
+  enqueue(item, back ? MAIN : 0, 0, weight);
 }
 
 /** Queues an item that predates the current policy. */
 export function adopt(item: usize): void {
   const flags = flagsOf(item);
   if (isQueued(flags)) return;
-  if (isKept(item)) enqueue(item, 0, carriedAccesses(flags));
+  if (isKept(item)) enqueue(item, 0, carriedAccesses(item, flags), weightOfItem(item));
   // Clear the stale flag, or it would become valid when the era flips back.
   else setFlags(item, flags & ~QUEUED);
 }
 
-/** Called when an item took the place of another one with the same key. */
+/** Called when an item took the place of another one with the same key, for which `dequeueIfQueued` was called. */
 @inline
 export function noteReplacement(item: usize, oldFlags: u32): void {
-  if (state().policy != 0 && isKept(item)) enqueue(item, oldFlags & MAIN, carriedAccesses(oldFlags));
+  const weight = weightOfItem(item);
+  databaseRoot(item).bytes += weight;
+  if (state().evicts && isKept(item)) enqueue(item, oldFlags & MAIN, carriedAccesses(item, oldFlags), weight);
 }
 
-function carriedAccesses(flags: u32): u32 {
-  return state().byModification != 0 ? 0 : flags & COUNT_MASK;
+function carriedAccesses(item: usize, flags: u32): u32 {
+  return countsOnlyChanges(item) ? 0 : flags & COUNT_MASK;
 }
 
-function enqueue(item: usize, queueBit: u32, accesses: u32): void {
+function enqueue(item: usize, queueBit: u32, accesses: u32, weight: u32): void {
   const s = state();
   const tag = s.queueTag++ & 7;
-  if (s.byModification != 0) queueBit = MAIN;
-  const queue = queueOf(queueBit);
+  const pool = poolOf(item);
+  const hasOneQueue = (pool.policy & (POLICY_BY_MODIFICATION | POLICY_BY_EXPIRY)) != 0;
+  if (hasOneQueue) queueBit = MAIN;
+  const queue = queueIn(pool, queueBit != 0);
   trim(queue);
   if (!push(queue, <u32>item | tag)) return;
   setFlags(item, (flagsOf(item) & ~QUEUE_BITS) | QUEUED | s.era | queueBit | accesses | (tag << TAG_SHIFT));
   queue.live++;
-  queue.bytes += weightOfItem(item);
-  const all = main().live + small().live;
-  if ((all & 1023) == 0 && s.byModification == 0) resizeGhosts(all);
+  queue.bytes += weight;
+  if ((++s.queuedItems & 1023) == 0 && !hasOneQueue) resizeGhosts(s.queuedItems);
 }
 
-/** Call before freeing, moving or resizing an item. A copy made afterwards is in no queue. */
+/**
+ * Call before freeing, moving or resizing an indexed item. It then no longer counts for its database, and a copy made
+ * afterwards is in no queue.
+ */
 @inline
 export function dequeueIfQueued(item: usize): void {
-  if (isQueued(flagsOf(item))) dequeue(item);
+  const weight = weightOfItem(item);
+  databaseRoot(item).bytes -= weight;
+  if (isQueued(flagsOf(item))) dequeue(item, weight);
 }
 
 /** Called when an item does not expire any more. */
 @inline
 export function notePersisted(item: usize): void {
-  if (state().policy == POLICY_VOLATILE_FIFO) dequeueIfQueued(item);
+  if (isQueued(flagsOf(item)) && !isKept(item)) dequeue(item, weightOfItem(item));
 }
 
 /** Call when the memory that a value uses outside its item has changed. */
 export function reweigh(item: usize, before: u32, after: u32): void {
+  const growth = <i64>after - <i64>before;
   noteValueSize(after);
-  if (typeOf(item) != TYPE_STRING) countUnowned(<i64>before - <i64>after);
-  const flags = flagsOf(item);
-  if (isQueued(flags)) queueOf(flags).bytes += <u64>after - <u64>before;
+  if (typeOf(item) != TYPE_STRING) countUnowned(-growth);
+  databaseRoot(item).bytes += growth;
+  if (isQueued(flagsOf(item))) queueOf(item).bytes += <u64>growth;
 }
 
-function dequeue(item: usize): void {
-  const queue = queueOf(flagsOf(item));
-  const bytes: u64 = weightOfItem(item);
-  queue.bytes = bytes < queue.bytes ? queue.bytes - bytes : 0;
-  if (queue.live != 0) queue.live--;
+function dequeue(item: usize, weight: u32): void {
+  const queue = queueOf(item);
+  queue.bytes = <u64>weight < queue.bytes ? queue.bytes - weight : 0;
+  if (queue.live != 0) {
+    queue.live--;
+    state().queuedItems--;
+  }
   setFlags(item, flagsOf(item) & ~QUEUED);
 }
 
@@ -129,8 +151,9 @@ function dequeue(item: usize): void {
 export function moveEntry(item: usize): void {
   const flags = flagsOf(item);
   if (!isQueued(flags)) return;
-  dequeue(item);
-  enqueue(item, flags & MAIN, flags & COUNT_MASK);
+  const weight = weightOfItem(item);
+  dequeue(item, weight);
+  enqueue(item, flags & MAIN, flags & COUNT_MASK, weight);
 }
 
 /** Bounds stale entries: when there are too many, each push first checks the two oldest entries. */
@@ -147,13 +170,14 @@ function isValid(queue: Fifo, entry: u32): bool {
   const item: usize = entry & ~7;
   if (!isLiveItem(item)) return false;
   const flags = flagsOf(item);
-  return isQueued(flags) && queueOf(flags) == queue && ((flags & TAG_MASK) >> TAG_SHIFT) == (entry & 7);
+  return isQueued(flags) && queueOf(item) == queue && ((flags & TAG_MASK) >> TAG_SHIFT) == (entry & 7);
 }
 
 /** Dequeues the next item to evict; 0 if the queues are empty. */
-export function nextVictim(): usize {
-  const s = small();
-  const m = main();
+export function nextVictim(pool: Pool): usize {
+  const s = queueIn(pool, false);
+  const m = queueIn(pool, true);
+  if ((pool.policy & POLICY_BY_EXPIRY) != 0) return soonestOfNext(m);
   while (true) {
     const target = max<u64>((s.bytes + m.bytes) / SMALL_SHARE, SMALL_FLOOR);
     const fromSmall = s.length != 0 && (s.bytes > target || m.length == 0);
@@ -169,9 +193,10 @@ function fromSmallQueue(queue: Fifo): usize {
   if (!isValid(queue, entry)) return 0;
   const item: usize = entry & ~7;
   const accesses = flagsOf(item) & COUNT_MASK;
-  dequeue(item);
+  const weight = weightOfItem(item);
+  dequeue(item, weight);
   if (accesses > COUNT_ONE) {
-    enqueue(item, MAIN, 0);
+    enqueue(item, MAIN, 0, weight);
     return 0;
   }
   addGhost(hashOf(keyOf(item), keyLength(item)));
@@ -183,15 +208,36 @@ function fromMainQueue(queue: Fifo): usize {
   if (!isValid(queue, entry)) return 0;
   const item: usize = entry & ~7;
   const accesses = flagsOf(item) & COUNT_MASK;
-  dequeue(item);
+  const weight = weightOfItem(item);
+  dequeue(item, weight);
   if (accesses == 0) return item;
-  enqueue(item, MAIN, accesses - COUNT_ONE);
+  enqueue(item, MAIN, accesses - COUNT_ONE, weight);
   return 0;
 }
 
+/** Dequeues the item that expires first among the next few. The others go to the tail. */
+function soonestOfNext(queue: Fifo): usize {
+  let best: usize = 0;
+  for (let left = min(queue.live, EXPIRY_SAMPLES); left != 0 && queue.length != 0; ) {
+    const entry = pop(queue);
+    if (!isValid(queue, entry)) continue;
+    left--;
+    const item: usize = entry & ~7;
+    dequeue(item, weightOfItem(item));
+    const isSooner = best == 0 || expiryOf(item) < expiryOf(best);
+    const spared = isSooner ? best : item;
+    if (isSooner) best = item;
+    if (spared != 0) adopt(spared);
+  }
+  return best;
+}
+
 export function clearQueues(): void {
-  clearFifo(small());
-  clearFifo(main());
+  for (let i: u32 = 0; i < POOL_COUNT; i++) {
+    clearFifo(queueIn(poolAt(i), false));
+    clearFifo(queueIn(poolAt(i), true));
+  }
+  state().queuedItems = 0;
   dropGhosts();
 }
 
@@ -209,9 +255,4 @@ export function isPlaced(item: usize): bool {
 export function weightIn(item: usize, isMain: bool): u64 {
   const flags = flagsOf(item);
   return isQueued(flags) && ((flags & MAIN) != 0) == isMain ? weightOfItem(item) : 0;
-}
-
-/** For tests: a queue's recorded bytes. */
-export function weightOf(isMain: bool): u64 {
-  return isMain ? main().bytes : small().bytes;
 }

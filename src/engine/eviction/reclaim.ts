@@ -5,9 +5,8 @@ import { fieldWheel, keyWheel, nextDue } from "../expiry/wheel";
 import { freeGarbage } from "../keyspace/flush";
 import { removeByAddress } from "../keyspace/keys";
 import { PAGE } from "../layout/memory";
-import { NOTE_EVICTED, NOTE_EXPIRED } from "../layout/note";
-import { POLICY_NONE } from "../layout/policy";
-import { STAT_EVICTED, STAT_EXPIRED } from "../layout/stats";
+import { NOTE_EXPIRED } from "../layout/note";
+import { STAT_EXPIRED } from "../layout/stats";
 import { compactNodes, compactOne } from "../memory/compact";
 import { evenPages, pagesOverLimit } from "../memory/grant";
 import { canAllocate, canEverAllocate } from "../memory/heap";
@@ -17,7 +16,7 @@ import { state } from "../state";
 import { count } from "../stats";
 import { BLOCKS_PER_STEP, freeNodes } from "../value/nodes";
 import { reportBudget } from "./budget";
-import { pickVictim } from "./policy";
+import { evict, pickVictim } from "./policy";
 import { adopt } from "./queues";
 import { isLargeVictim } from "./victim-age";
 
@@ -69,16 +68,14 @@ function evictFor(size: u32): bool {
       removeByAddress(due);
       count(STAT_EXPIRED);
     } else {
-      const victim = state().policy == POLICY_NONE ? 0 : pickVictim();
+      const victim = pickVictim();
       if (victim == 0) break;
       if (state().sharesBudget && isLargeVictim(victim) && canAllocate(size)) {
         // Requeuing may itself take a page.
         adopt(victim);
         if (canAllocate(size)) return true;
       }
-      noteItem(NOTE_EVICTED, victim);
-      removeByAddress(victim);
-      count(STAT_EVICTED);
+      evict(victim);
     }
     if (canAllocate(size) || freeNodesFor(size)) return true;
     if (++victims % COMPACT_EVERY == 0 && compactOne() && canAllocate(size)) return true;

@@ -12,7 +12,7 @@ import { databaseOf, flagsOf, keyLength, keyOf, VOLATILE } from "../keyspace/ite
 import { countChange, find, lastSlot, removeItem } from "../keyspace/keys";
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../layout/memory";
 import { NOTE_EVICTED } from "../layout/note";
-import { POLICY_NONE, POLICY_VOLATILE_TTL } from "../layout/policy";
+import { POLICY_VOLATILE_TTL } from "../layout/policy";
 import { STAT_EVICTED } from "../layout/stats";
 import { logicalOf, noteItem } from "../notify";
 import { state } from "../state";
@@ -20,7 +20,8 @@ import { count } from "../stats";
 import { freeNodes } from "../value/nodes";
 import { weightOfItem } from "../value/value";
 import { array, bulk, bulkInteger, integer } from "../wire/resp";
-import { pickVictim } from "./policy";
+import { pickPool, pickVictimIn } from "./policy";
+import { kindOf, ownPool, poolAt, SHARED_POOL } from "./pools";
 import { adopt } from "./queues";
 import { closeGaps } from "./reclaim";
 
@@ -30,13 +31,17 @@ const GARBAGE_BLOCKS: i32 = 2048;
 const COMPACTED_MAX: u32 = 64;
 
 /**
- * `_victims bytes most`: lists up to `most` keys whose eviction would free `bytes`, as a flat array of database and
- * key. The keys are not removed, but requeued at the tail. Replies 0 while garbage or expired fields can be freed.
+ * `_victims bytes most database`: lists up to `most` keys whose eviction would free `bytes`, as a flat array of database
+ * and key. `database` has a limit of its own, or is -1 for any. The keys are not removed, but requeued at the tail.
+ * Replies 0 while garbage or expired fields can be freed.
  */
 export function victimsCommand(): void {
   if (!readInteger(firstArg)) return;
   const wanted = lastInteger();
   if (!readInteger(nextArg(firstArg))) return;
+  const most = <u32>min<i64>(lastInteger(), LIST_MAX);
+  if (!readInteger(nextArg(nextArg(firstArg)))) return;
+  const logical = <i32>lastInteger();
   const areFieldsDue = expireFields();
   // Earlier victims still count as used memory until their nodes are freed.
   freeNodes(GARBAGE_BLOCKS);
@@ -44,8 +49,8 @@ export function victimsCommand(): void {
     integer(0);
     return;
   }
-  const most = <u32>min<i64>(lastInteger(), LIST_MAX);
-  const listed = state().policy == POLICY_VOLATILE_TTL ? listSoonest(SCRATCH_LIST, most) : listPicked(wanted, most);
+  const usesWheel = logical < 0 && kindOf(poolAt(SHARED_POOL)) == POLICY_VOLATILE_TTL;
+  const listed = usesWheel ? listSoonest(SCRATCH_LIST, most) : listPicked(wanted, most, logical);
   let bytes: i64 = 0;
   let taken: u32 = 0;
   while (taken < listed && bytes < wanted) bytes += weightOfItem(itemAt(taken++));
@@ -71,12 +76,11 @@ function isLive(item: usize): bool {
   return rootOf(databaseOf(item)).use == USE_LIVE;
 }
 
-function listPicked(wanted: i64, most: u32): u32 {
-  if (state().policy == POLICY_NONE) return 0;
+function listPicked(wanted: i64, most: u32, logical: i32): u32 {
   let bytes: i64 = 0;
   let listed: u32 = 0;
   while (listed < most && bytes < wanted) {
-    const item = pickVictim();
+    const item = pickVictimIn(logical < 0 ? pickPool() : ownPool(logical), listed != 0);
     if (item == 0) break;
     store<u32>(SCRATCH_LIST + (listed++ << 2), <u32>item);
     bytes += weightOfItem(item);

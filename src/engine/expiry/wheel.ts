@@ -14,6 +14,7 @@
  * item by item. Expired keys are returned one at a time. After a clock jump, all lists are redistributed.
  */
 import { pair, Pair } from "../base/pair";
+import { databaseRoot } from "../keyspace/databases";
 import {
   ANNOUNCED, expiryOf, HEADER, setWheelNext, setWheelPrevious, wheelNext, wheelPrevious,
 } from "../keyspace/item";
@@ -262,13 +263,18 @@ function listFrom(item: usize, list: usize, listed: u32, most: u32): u32 {
   return listed;
 }
 
-/** Any volatile item, searching from a random slot. */
-export function anyVolatile(random: u32): usize {
+/** Any volatile item of a pool (eviction/pools.ts), searching from a random slot. */
+export function anyVolatile(random: u32, pool: u32): usize {
   const wheel = keyWheel();
   const slots: u32 = WHEEL_SLOTS * WHEEL_LEVELS;
   for (let i: u32 = 0; i < slots; i++) {
-    const first = load<u32>(slot(wheel, 0, (random + i) & (slots - 1)));
-    if (first != 0) return first;
+    const item = firstInPool(load<u32>(slot(wheel, 0, (random + i) & (slots - 1))), pool);
+    if (item != 0) return item;
   }
-  return wheel.cascading;
+  return firstInPool(wheel.cascading, pool);
+}
+
+function firstInPool(item: usize, pool: u32): usize {
+  while (item != 0 && databaseRoot(item).pool != pool) item = wheelNext(item);
+  return item;
 }

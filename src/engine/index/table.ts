@@ -48,6 +48,10 @@ export class Root {
   use: u32;
   /** See slot-counts.ts; 0 if slots are not counted. */
   slotCounts: u32;
+  /** The weight of its items (eviction/queues.ts). */
+  bytes: i64;
+  /** See eviction/pools.ts. */
+  pool: u32;
 }
 
 @inline

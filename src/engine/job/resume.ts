@@ -12,6 +12,7 @@ import {
 } from "../command/execute";
 import { isWrite } from "../command/logged";
 import { reviewBudget } from "../eviction/budget";
+import { enforceLimits } from "../eviction/limits";
 import { beginStepSample, measureStep } from "../hot/measure";
 import {
   BATCH_CONNECTION, BATCH_FLAGS, BATCH_FORCE, BATCH_GATHER, BATCH_LOGGED, BATCH_SILENT, FRAME_EXTERNALS, FRAME_JOIN,
@@ -80,6 +81,7 @@ export function runJobs(area: usize, areaEnd: usize, nowMs: f64): u32 {
     clearFilter();
     s.rescan = 0;
   }
+  enforceLimits();
   reviewBudget();
   return <u32>(record - area);
 }

@@ -23,6 +23,7 @@ export function flush(logical: u32): u32 {
     fresh = freeDatabase();
   }
   rootOf(fresh).use = USE_LIVE;
+  rootOf(fresh).pool = root.pool;
   store<u8>(DATABASE_MAP + logical, fresh);
   if (!journalFlush(old, fresh)) discardDatabase(root);
   return keys;

@@ -1,6 +1,6 @@
 /** Finding, adding and removing keys: the layer between the commands and index, heap, wheel and eviction queues. */
 import { clock, database, isFrozen, noTouch, now } from "../command/context";
-import { noteNewItem, notePersisted } from "../eviction/queues";
+import { countsOnlyChanges, notePersisted, noteVolatile } from "../eviction/queues";
 import { announceEarly, announceRemoval } from "../expiry/announce";
 import { keyWheel, schedule, unschedule } from "../expiry/wheel";
 import { noteExpiredFields } from "../field-notes";
@@ -10,7 +10,6 @@ import { NOTE_DEL, NOTE_HEXPIRED, NOTE_MISS } from "../layout/note";
 import { STAT_DIRTY, STAT_EXPIRED, STAT_EXPIRED_FIELDS, STAT_HITS, STAT_MISSES } from "../layout/stats";
 import { noteArgument, noteBytes, noteItem, noteKey, wanted } from "../notify";
 import { preserve } from "../snapshot/copy-on-write";
-import { state } from "../state";
 import { count, countMany } from "../stats";
 import { dictOf, hasExpired } from "../value/value";
 import { hasWaitedKeys, signalRemoval } from "../wait/signal";
@@ -99,7 +98,7 @@ export function findToRead(root: Root, key: usize, keyBytes: u32, keyHash: u64):
 /** Counts an access. The LRM policies count only changes (`preserve`). */
 @inline
 export function touch(item: usize): void {
-  if (state().byModification != 0) return;
+  if (countsOnlyChanges(item)) return;
   const flags = flagsOf(item);
   if ((flags & COUNT_MASK) != COUNT_MASK) setFlags(item, flags + COUNT_ONE);
   if (accessClock(item) != (clock & 0x1ffff)) setAccessClock(item, clock);
@@ -124,7 +123,7 @@ export function removeByAddress(item: usize): void {
 export function setExpiry(root: Root, item: usize, hash: u64, at: i64): void {
   preserve(item);
   initExpiry(root, item, at);
-  noteNewItem(item, hash);
+  noteVolatile(item, hash);
 }
 
 /** Sets the expiry of an item being inserted. The caller notifies the eviction policy. */

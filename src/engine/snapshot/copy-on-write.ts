@@ -13,6 +13,7 @@ import { copyBytes } from "../base/bytes";
 import { followChange } from "../bins/follow";
 import { binOfItem, isHiddenState } from "../bins/table";
 import { clock } from "../command/context";
+import { countsOnlyChanges } from "../eviction/queues";
 import { blobLength } from "../keyspace/blob";
 import { physicalOf } from "../keyspace/databases";
 import { casOf, clientFlagsOf, FETCHED, marksOf } from "../keyspace/extension";
@@ -90,7 +91,7 @@ export function preserve(item: usize): void {
 function reportChange(item: usize): void {
   keepOldItem(item);
   if (state().followsChanges != 0) followChange(item);
-  if (state().byModification != 0) markModified(item, clock);
+  if (countsOnlyChanges(item)) markModified(item, clock);
 }
 
 /** `preserve` for a change that an export can ignore, because the copy in the other group makes it by itself. */

@@ -1,6 +1,7 @@
 /** Closes the undo journal (records.ts): a commit releases the saved data, and a rollback puts it back. */
 import { moveBytes } from "../base/bytes";
 import { noteReplacement } from "../eviction/queues";
+import { followDatabaseMap } from "../eviction/settings";
 import { AnnouncedRecord, undoAnnouncement } from "../expiry/announce";
 import { findSlot, insert, remove } from "../index/table";
 import { blobReferences, dropBlob, JOURNAL_REFERENCE, setBlobLength, setBlobReferences } from "../keyspace/blob";
@@ -139,4 +140,5 @@ function settleDatabases(rollsBack: bool): void {
       discardDatabase(each);
     }
   }
+  if (rollsBack) followDatabaseMap();
 }

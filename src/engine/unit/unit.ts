@@ -5,7 +5,9 @@
 import { argData, argLength } from "../command/context";
 import { enterLogged, isLogged } from "../command/logged";
 import { settle } from "../command/settle";
-import { canEvict, evictSome, reviewBudget } from "../eviction/budget";
+import { evictSome, reviewBudget } from "../eviction/budget";
+import { enforceLimits } from "../eviction/limits";
+import { canEvict } from "../eviction/policy";
 import { makeSpace } from "../eviction/reclaim";
 import { hashOf } from "../index/hash";
 import { isHeld } from "../job/filter";
@@ -18,7 +20,6 @@ import {
 } from "../layout/batch";
 import { SHARD_MAX_PAGES } from "../layout/budget";
 import { DIRECT_OUT, DIRECT_OUT_SIZE, MIB, PAGE, UNIT } from "../layout/memory";
-import { POLICY_NONE } from "../layout/policy";
 import { CONTEXT_PROTOCOL_SHIFT, UNIT_JOURNAL, UNIT_PART } from "../layout/unit";
 import { entryOfPart, Part } from "../cross-shard/part";
 import { compactOne } from "../memory/compact";
@@ -64,6 +65,7 @@ export function leaveUnit(mayEvict: bool): void {
   const s = state();
   assert(!isJournaling() && !s.hasCall);
   s.unitPages = 0;
+  if (mayEvict) enforceLimits();
   if (mayEvict && mustEvict()) makeSpaceAside(HEADER);
   reviewBudget();
   s.excessPages = pagesOverLimit();
@@ -72,7 +74,7 @@ export function leaveUnit(mayEvict: bool): void {
 /** Other shards may pay instead, as for one value of the overdraft's size. */
 function mustEvict(): bool {
   const s = state();
-  return !isGranted(s.usedPages, pagesOverLimit()) && s.policy != POLICY_NONE && s.replicated == 0;
+  return !isGranted(s.usedPages, pagesOverLimit()) && s.evicts && s.replicated == 0;
 }
 
 /** After a unit's last command: one step of the eviction that `leaveUnit` would do at once. False if none is left. */

@@ -29,6 +29,7 @@ import { allocateWork } from "../memory/heap";
 import { concernsWaiters } from "../wait/route";
 import { commandEntry, findCommand, spellingOf } from "./commands";
 import { recordOf } from "./connections";
+import { pausedFor } from "./gate";
 import { isSort } from "./key-patterns";
 import { hasCompleteGroups } from "./key-run";
 import { firstKeyBy, keyArgument, keysLeft } from "./keys";
@@ -145,13 +146,14 @@ function isCommand(entry: usize, id: u32): bool {
 /** Reads up to EXEC. Returns the number of commands, or 0 if the transaction does not qualify. */
 function readTransaction(id: u32, end: usize, exec: u32): u32 {
   const f = framer();
+  const stopping = COMMAND_LOCAL | pausedFor(f, recordOf(id));
   allFlags = 0;
   for (let length: u32 = 0; length <= BURST_COMMANDS_MAX; length++) {
     const entry = readRequest(end);
     if (entry == 0) break;
     if (isCommand(entry, exec)) return length;
     const flags: u32 = load<u16>(entry, COMMAND_FLAGS);
-    if ((flags & (COMMAND_LOCAL | f.paused)) != 0 || needsOwnUnit(load<u16>(entry, COMMAND_ID))) break;
+    if ((flags & stopping) != 0 || needsOwnUnit(load<u16>(entry, COMMAND_ID))) break;
     if (mayReachLeaderless(f, load<u16>(entry, COMMAND_ID))) break;
     const keys = firstKeyBy(entry, output);
     if (keysLeft(keys) != 1) break;

@@ -20,7 +20,7 @@ import {
 import { QUEUE_UNANSWERED, QUEUEING_CHECKED, QUEUEING_NEVER } from "../layout/queue";
 import { concernsWaiters } from "../wait/route";
 import { commandEntry } from "./commands";
-import { isForAcceptor } from "./gate";
+import { isForAcceptor, pausedFor } from "./gate";
 import { admitGrowth } from "./charge";
 import { hasPatterns } from "./key-patterns";
 import { hasCompleteGroups } from "./key-run";
@@ -70,7 +70,7 @@ export function routeRequest(connection: usize): u32 {
     const owner = checkOwner(connection, id, flags, argc - 1);
     if (owner != OWNED) return owner == FORWARDED ? FRAMED_ALL : local(connection, id, argc - 1, LOCAL_UNROUTED);
   }
-  if (isForAcceptor(f, id, flags)) {
+  if (isForAcceptor(f, connection, id, flags)) {
     if (gatherMessage(connection, id)) return FRAMED_ALL;
     return local(connection, id, argc - 1, (flags & COMMAND_LOCAL) != 0 ? LOCAL_COMMAND : LOCAL_PAUSED);
   }
@@ -154,8 +154,9 @@ function queueRequest(connection: usize, id: u32, entry: usize, flags: u32, argc
   const f = framer();
   const isOrdinary = (<u32>load<u16>(connection, CONN_FLAGS) & UNUSUAL) == (CONN_AUTHENTICATED | CONN_QUEUEING);
   const isAccepted = (flags & COMMAND_LOCAL) != 0
-    ? isOrdinary && f.paused == 0 && (<u32>load<u8>(entry, COMMAND_QUEUEING) & QUEUEING_CHECKED) == 0
-    : (isOrdinary || refusal(connection, id, entry, flags, argc) == LOCAL_COMMAND) && !isForAcceptor(f, id, flags);
+    ? isOrdinary && pausedFor(f, connection) == 0 && (<u32>load<u8>(entry, COMMAND_QUEUEING) & QUEUEING_CHECKED) == 0
+    : (isOrdinary || refusal(connection, id, entry, flags, argc) == LOCAL_COMMAND)
+      && !isForAcceptor(f, connection, id, flags);
   const size = sealFrame(id, argc - 1);
   if (f.hasBusy && (shardsOfRequest(entry, (flags & COMMAND_LOCAL) != 0) & f.busy) != 0) {
     return localSealed(connection, LOCAL_BUSY);

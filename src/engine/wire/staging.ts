@@ -60,6 +60,8 @@ export class Framer {
   maxHeld: u32;
   /** Commands with any of these flags (COMMAND_...) go to the acceptor, which delays or refuses them. */
   paused: u32;
+  /** A bit for each database in which COMMAND_DENY_OOM counts as paused. */
+  fullDatabases: u64;
   /** Id of the last command that the feature level allows. */
   lastAllowed: u32;
   /** Not 0 while a client runs MONITOR. */
@@ -84,7 +86,7 @@ export class Framer {
   forwarded: u32;
 }
 
-const AREAS: usize = FRAMER + 160;
+const AREAS: usize = FRAMER + 176;
 /** Words of a memcached line: u32 address | u32 length (engine/wire/memcached/tokens.ts). */
 export const TOKENS: usize = AREAS + SHARDS_MAX * 16;
 

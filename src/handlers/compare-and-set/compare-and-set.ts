@@ -81,8 +81,8 @@ export function assertInShards({ client }: KeyAccess, what: string): void {
     throw new ReplyError(`ERR the leaderless database has no ${what}: send commands or a script instead`);
 }
 
-function assertGateOpen({ gate }: Parts, command: Command): void {
-  const refusal = gate.refusal(command);
+function assertGateOpen({ gate }: Parts, command: Command, database: number): void {
+  const refusal = gate.refusal(command, database);
   if (refusal !== undefined) throw new ReplyError(refusal);
 }
 
@@ -101,7 +101,7 @@ export async function compareAndSet(server: Parts, access: KeyAccess, reads: Rea
     const change = await decide(held);
     for (const command of equivalentCommands(change, held)) {
       assertAllowed(server, access, command);
-      assertGateOpen(server, command);
+      assertGateOpen(server, command, database);
       server.monitors.showCommand(client.identity.connection, command, [command.name, key]);
     }
     return change;
@@ -111,7 +111,7 @@ export async function compareAndSet(server: Parts, access: KeyAccess, reads: Rea
   return server.longChanges.make(async () => {
     const log = replication();
     if (log !== undefined) return changeThroughLog(server, log, access, reads, decideAllowed);
-    assertGateOpen(server, DEL);
+    assertGateOpen(server, DEL, database);
     return withHeld(server, key, { database }, async (held, call) => {
       const change = await decideAllowed(await stateOf(held, call, reads));
       return apply(call, argumentsOf(change), reads);

@@ -68,7 +68,7 @@ async function change(context: Context): Promise<Answer> {
   const { server, client, connection, args } = context;
   const log = logOf(context);
   if (!GUARD_LENGTHS.includes(args[1]?.length ?? 0) || !(await isChange(server, args.slice(2)))) return SYNTAX;
-  const refusal = server.gate.refusal(args.length === 2 ? DEL : SET);
+  const refusal = server.gate.refusal(args.length === 2 ? DEL : SET, server.acceptor.records.database(connection));
   if (refusal !== undefined) return new Failure(refusal);
   return log.change({ server, client, connection, command: COMPARE_AND_SET, args, words: [] });
 }

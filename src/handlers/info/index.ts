@@ -6,6 +6,7 @@ import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import type { LimitParts } from '../../acceptor/shards/database-limits.js';
 import type { TlsParts } from '../../acceptor/tls/parts.js';
 import type { BlockingParts } from '../../blocking/blocking.js';
 import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
@@ -28,6 +29,7 @@ import { CLIENTS } from './clients.js';
 import { CLUSTER } from './cluster.js';
 import { COMMANDSTATS } from './commandstats.js';
 import { CPU } from './cpu.js';
+import { DATABASES } from './databases.js';
 import { ERRORSTATS } from './errorstats.js';
 import { KEYSPACE } from './keyspace.js';
 import { LATENCYSTATS } from './latencystats.js';
@@ -48,6 +50,7 @@ export type InfoParts = Environment &
   FunctionParts &
   RequestParts &
   SchedulingParts &
+  LimitParts &
   ClientParts &
   PubSubParts &
   TrackingParts &
@@ -77,16 +80,19 @@ export const SECTIONS: readonly Section<InfoParts>[] = [
   LATENCYSTATS,
   CLUSTER,
   KEYSPACE,
+  DATABASES,
   RINGSHARD,
   RAFT,
   PAXOS,
 ];
 
-function* info({ server, client, connection: { socket }, words }: CommandContext<InfoParts>): Steps<Answer> {
+function* info({ server, client, connection, words }: CommandContext<InfoParts>): Steps<Answer> {
   const sections: { readonly title: string; readonly fields: Fields }[] = [];
   const names = yield* knownNames(words, (name) => selectSections([name], SECTIONS).length !== 0);
+  const database = server.acceptor.records.database(connection);
   for (const { title, fields } of selectSections(names, SECTIONS)) {
-    sections.push({ title, fields: fields(server, socket, announcedRole(server.config.current, client)) });
+    const role = announcedRole(server.config.current, client);
+    sections.push({ title, fields: fields(server, connection.socket, role, database) });
     yield;
   }
   return new Verbatim(renderSections(sections));

@@ -8,6 +8,7 @@ import { totalmem } from 'node:os';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { humanBytes } from '../../base/human-bytes.js';
+import { policyOf } from '../../config/index.js';
 import { type MemoryStats, memoryStats, sumOfShards } from '../../stats/memory-stats.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { FunctionParts } from '../../transactions/functions/libraries.js';
@@ -17,7 +18,8 @@ import { percentage, ratio } from './units.js';
 
 type Parts = Environment & RequestParts & StatsParts & ScriptParts & FunctionParts;
 
-function fields(server: Parts): Fields {
+/** Job queues check `maxmemory_policy`, so it is that of their database. */
+function fields(server: Parts, _asker?: unknown, _role?: unknown, database?: number): Fields {
   const { config, counters, scripts, libraries } = server;
   const memory = memoryStats(server);
   const { used, peak, resident, clients } = memory;
@@ -53,7 +55,7 @@ function fields(server: Parts): Fields {
     used_memory_scripts_human: humanBytes(sources),
     maxmemory,
     maxmemory_human: humanBytes(maxmemory),
-    maxmemory_policy: maxmemoryPolicy,
+    maxmemory_policy: database === undefined ? maxmemoryPolicy : policyOf(config.current, database),
     ...allocatorFields(memory),
     mem_fragmentation_ratio: ratio(resident, used),
     mem_fragmentation_bytes: resident - used,

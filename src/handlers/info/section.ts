@@ -11,8 +11,11 @@ export interface Section<Parts = object> {
   readonly title: string;
   /** Whether INFO without arguments includes it. */
   readonly isDefault: boolean;
-  /** `asker` is the requesting client, if any. It determines whether nodes are listed with TLS or plain ports. */
-  readonly fields: (server: Parts, asker?: Asker, role?: AnnouncedRole) => Fields;
+  /**
+   * `asker` is the requesting client, if any. It determines whether nodes are listed with TLS or plain ports.
+   * `database` is the one that it has selected.
+   */
+  readonly fields: (server: Parts, asker?: Asker, role?: AnnouncedRole, database?: number) => Fields;
 }
 
 type Selectable = Pick<Section, 'names' | 'isDefault'>;

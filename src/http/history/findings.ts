@@ -1,4 +1,6 @@
 /** The rules behind the dashboard's answer to "is it well?". docs/operate/monitoring.md lists them. */
+import { evictsAnywhere } from '../../config/index.js';
+import { memoryByDatabase } from '../../handlers/info/databases.js';
 import type { InfoParts } from '../../handlers/info/index.js';
 import { statusOf } from '../health.js';
 import type { Finding } from './incidents.js';
@@ -62,8 +64,9 @@ function* findInPaxos({ cluster, config }: InfoParts): Generator<Finding> {
   }
 }
 
-function* findFaults({ config, gate, saves, pause, cluster }: InfoParts, { figures }: Point): Generator<Finding> {
-  const { maxmemory, maxmemoryPolicy, maxclients } = config.current;
+function* findFaults(server: InfoParts, { figures }: Point): Generator<Finding> {
+  const { config, gate, saves, pause, cluster } = server;
+  const { maxmemory, maxclients } = config.current;
   if (gate.isBroken) {
     yield bad('The log cannot be written', `Writes are refused. Check the disk: ${cluster.status?.logError}`);
   } else if (gate.isDiskFull) {
@@ -76,8 +79,14 @@ function* findFaults({ config, gate, saves, pause, cluster }: InfoParts, { figur
     const isRefusing = gate.writeRefusal !== undefined;
     yield isRefusing ? bad('Saving failed, writes are refused', advice) : warning('Saving failed', advice);
   }
-  if (maxmemoryPolicy === 'noeviction' && (figures.used ?? 0) >= maxmemory * NEARLY_FULL) {
+  const kept = memoryByDatabase(server).filter(({ policy }) => policy === 'noeviction');
+  const keptBytes = evictsAnywhere(config.current) ? kept.reduce((sum, { used }) => sum + used, 0) : figures.used;
+  if ((keptBytes ?? 0) >= maxmemory * NEARLY_FULL) {
     yield warning('Memory is nearly full', 'At the limit writes are refused. Raise maxmemory or delete keys.');
+  }
+  for (const { database } of kept.filter(({ used, limit }) => limit !== 0 && used >= limit * NEARLY_FULL)) {
+    const advice = 'At its limit writes are refused. Raise database-maxmemory or delete keys.';
+    yield warning(`Database ${database} is nearly full`, advice);
   }
   if ((figures.clients ?? 0) >= maxclients * NEARLY_FULL) {
     yield warning('Nearly too many clients', 'Raise maxclients, or find the source with CLIENT LIST.');

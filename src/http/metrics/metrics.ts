@@ -8,6 +8,7 @@ import type { TlsParts } from '../../acceptor/tls/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import { CLIENTS } from '../../handlers/info/clients.js';
 import { CPU } from '../../handlers/info/cpu.js';
+import { memoryByDatabase } from '../../handlers/info/databases.js';
 import type { InfoParts } from '../../handlers/info/index.js';
 import { MEMORY } from '../../handlers/info/memory.js';
 import { PERSISTENCE } from '../../handlers/info/persistence.js';
@@ -62,7 +63,7 @@ export function* metricsText(server: InfoParts, listeners: Listeners, times: Com
   for (const [field, name] of Object.entries(COUNTERS)) addField(text, 'counter', name, field, info);
   yield;
   yield* addCommands(text, server, times);
-  for (const add of [addKeyspace, addRingshard, addTls, addRaft, addPaxos, addGroups]) {
+  for (const add of [addKeyspace, addDatabaseMemory, addRingshard, addTls, addRaft, addPaxos, addGroups]) {
     add(text, server);
     yield;
   }
@@ -155,6 +156,17 @@ function addKeyspace(text: MetricsText, { config, ports, replication }: InfoPart
   for (const db of databases) {
     const keys = sum((exports) => exports.volatileKeysIn(db));
     text.add('gauge', 'redis_db_keys_expiring', 'Keys that expire by database', keys, { db: `db${db}` });
+  }
+}
+
+function addDatabaseMemory(text: MetricsText, server: InfoParts): void {
+  const databases = memoryByDatabase(server);
+  for (const { database, used } of databases) {
+    text.add('gauge', 'ringshard_db_memory_used_bytes', 'Memory by database', used, { db: `db${database}` });
+  }
+  for (const { database, limit, policy } of databases) {
+    const labels = { db: `db${database}`, policy };
+    text.add('gauge', 'ringshard_db_memory_max_bytes', 'Own memory limit by database, or 0', limit, labels);
   }
 }
 

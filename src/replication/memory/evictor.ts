@@ -8,18 +8,23 @@
  *   far over it, or over
  *   with nothing to evict   commands that need memory are refused, as in Redis (scheduling/gate.ts)
  *
- * There are two limits: the budget of all shards together, and each shard's capacity.
+ * There are three limits: the budget of all shards together, each shard's capacity, and a database's own. The last
+ * affects only that database's keys and writers (acceptor/shards/database-limits.ts).
  */
 
 import type { InternalRequests } from '../../acceptor/internal/internal-requests.js';
 import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import type { Gate } from '../../acceptor/scheduling/gate.js';
+import { type DatabaseLimits, SLACK, slackOf } from '../../acceptor/shards/database-limits.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+import type { Intake } from '../../acceptor/turn/intake.js';
 import { evictionRank, RANK_TOLERANCE } from '../../base/eviction-rank.js';
 import { commandId } from '../../commands/table.js';
-import { type LiveConfig, logBufferBytes, shardCapacity } from '../../config/index.js';
+import { evictsAnywhere, type LiveConfig, logBufferBytes, policyOf, shardCapacity } from '../../config/index.js';
+import { SHARDS_MAX } from '../../engine/layout/placement.js';
 import type { LogLane } from '../log-lane.js';
 import { HeapGaps } from './heap-gaps.js';
+import { Patience } from './patience.js';
 
 const VICTIMS = commandId('_victims');
 const EVICT = commandId('_evict');
@@ -28,11 +33,10 @@ const EVICT = commandId('_evict');
 const VICTIMS_MAX = 2048;
 /** A round frees an extra 1/SPARE of the limit, so that not every write triggers one. */
 const SPARE = 64;
-/** While keys can be evicted, use may exceed a limit by 1/SLACK of it or by SLACK_MIN per shard, whichever is more. */
-const SLACK = 4;
-const SLACK_MIN = 8 * 1024 ** 2;
-/** Writers wait for eviction or a snapshot only if memory use has fallen within this time. */
-const PATIENCE_MS = 2000;
+/** In place of a database: a round that takes victims from all that allow it. */
+const ANY_DATABASE = -1;
+
+const roundId = (shard: number, database: number): number => database * SHARDS_MAX + shard;
 
 /** How far admitted writes may take the data beyond `budget`. Writers wait from half of that on. */
 export function overshootOf(budget: number): number {
@@ -50,6 +54,8 @@ export interface EvictorOptions {
   readonly internal: InternalRequests;
   readonly lane: LogLane;
   readonly gate: Gate;
+  readonly limits: DatabaseLimits;
+  readonly intake: Intake;
   /** Whether this node is the leader and has all acknowledged writes. */
   readonly leads: () => boolean;
   /** The bytes that all shards together may hold. */
@@ -63,16 +69,19 @@ export interface EvictorOptions {
 
 export class Evictor {
   readonly #options: EvictorOptions;
-  /** Shards with an eviction round in progress. */
+  /** The eviction rounds in progress, by `roundId`. */
   readonly #busy = new Set<number>();
   /** Shards whose last round found no victims or failed. */
   readonly #exhausted = new Set<number>();
+  /** The same for the limits of databases, by `roundId`. */
+  readonly #exhaustedLimits = new Set<number>();
   readonly #unlisten: readonly (() => void)[];
   readonly #gaps = new HeapGaps();
   #isStopped = false;
-  /** The excess that the next check compares with, and when it began or last fell. */
-  #excess = 0;
-  #progressAt = 0;
+  readonly #patience: Patience;
+  /** By database, for those that have had a limit since the options last changed. */
+  readonly #patienceIn = new Map<number, Patience>();
+  #evicts: boolean;
   /** A dry run is in progress. What it has stored may be undone, so it must not evict keys or close the gate. */
   isPaused = false;
   /** Number of eviction rounds, for tests and diagnostics. */
@@ -81,9 +90,17 @@ export class Evictor {
   constructor(options: EvictorOptions) {
     this.#options = options;
     options.lane.onTurn = () => this.check();
-    const again = () => queueMicrotask(() => this.review());
     const { config } = options;
-    this.#unlisten = [config.on('maxmemory', again), config.on('maxmemory-policy', again)];
+    this.#patience = new Patience(options);
+    this.#evicts = evictsAnywhere(config.current);
+    const again = () =>
+      queueMicrotask(() => {
+        this.#evicts = evictsAnywhere(config.current);
+        this.#releaseDatabases();
+        this.review();
+      });
+    const names = ['maxmemory', 'maxmemory-policy', 'database-maxmemory', 'database-maxmemory-policy'] as const;
+    this.#unlisten = names.map((name) => config.on(name, again));
   }
 
   /** Whether an eviction round is in progress. */
@@ -95,11 +112,18 @@ export class Evictor {
   stop(): void {
     this.#isStopped = true;
     for (const end of this.#unlisten) end();
+    this.#releaseDatabases();
+  }
+
+  #releaseDatabases(): void {
+    for (const database of this.#patienceIn.keys()) this.#options.intake.holdWritersIn(database, false);
+    this.#patienceIn.clear();
   }
 
   /** Called periodically, even without turns: other nodes write too, and keys may have become evictable. */
   review(): void {
     this.#exhausted.clear();
+    this.#exhaustedLimits.clear();
     this.#gaps.review();
     this.check();
     const failures = this.#options.ports.reduce((sum, { engine }) => sum + (engine.exports.logFailures() >>> 0), 0);
@@ -112,7 +136,7 @@ export class Evictor {
     const { config, ports, lane, gate, leads } = this.#options;
     const budget = this.#options.budget();
     const capacity = shardCapacity(config.current);
-    const evicts = config.current.maxmemoryPolicy !== 'noeviction';
+    const evicts = this.#evicts;
     let total = 0;
     let snapshots = 0;
     let isFull = false;
@@ -126,7 +150,7 @@ export class Evictor {
       if (evicts && used > capacity && leads()) this.#start(port, used - capacity + capacity / SPARE);
     }
     const canEvict = evicts && this.#exhausted.size < ports.length;
-    isFull ||= total + lane.unanswered > budget + (canEvict ? Math.max(budget / SLACK, SLACK_MIN * ports.length) : 0);
+    isFull ||= total + lane.unanswered > budget + (canEvict ? slackOf(budget, ports.length) : 0);
     const overshoot = overshootOf(budget);
     const target = budget - (canEvict && leads() ? this.#gaps.toFree(ports, budget, overshoot / 2) : 0);
     if (canEvict && total > target && leads()) this.#spread(total - target + budget / SPARE);
@@ -134,18 +158,22 @@ export class Evictor {
     // A snapshot has an overshoot of its own, or what the operator has given it.
     const ofSnapshots = Math.max(0, snapshots - Math.max(overshoot, config.current.snapshotMemory));
     const data = canEvict ? total : Math.min(total, budget);
-    this.#options.onChecked(total, this.#isWorthWaiting(data + ofSnapshots - target - overshoot / 2));
+    this.#checkDatabases();
+    this.#options.onChecked(total, this.#patience.isWorthWaiting(data + ofSnapshots - target - overshoot / 2));
   }
 
-  /** Waiting does not help if nobody evicts, as on a follower with a lower `maxmemory` than its leader. */
-  #isWorthWaiting(excess: number): boolean {
-    const before = this.#excess;
-    // On a follower the excess goes up and down with the leader's evictions, so only a new low counts as progress.
-    this.#excess = before <= 0 || this.#options.leads() ? excess : Math.min(excess, before);
-    if (excess <= 0) return false;
-    const now = this.#options.elapsed();
-    if (before <= 0 || excess < before) this.#progressAt = now;
-    return now - this.#progressAt < PATIENCE_MS;
+  #checkDatabases(): void {
+    const { limits, ports, intake, leads } = this.#options;
+    limits.review();
+    for (const { database, limit, excess, excesses } of limits.limited) {
+      for (const port of ports) {
+        const bytes = excesses[port.shard] as number;
+        if (bytes > 0 && leads()) this.#start(port, bytes + limit / SPARE / ports.length, database);
+      }
+      const patience = this.#patienceIn.get(database) ?? new Patience(this.#options);
+      this.#patienceIn.set(database, patience);
+      intake.holdWritersIn(database, patience.isWorthWaiting(excess - overshootOf(limit) / 2));
+    }
   }
 
   /** Divides the eviction of `bytes` among the shards of the highest ranks. */
@@ -171,40 +199,46 @@ export class Evictor {
     return evictionRank(dataBytes(port), evenShare, port.engine.exports.victimIdleSeconds());
   }
 
-  #start(port: ShardPort, bytes: number): void {
-    const { shard } = port;
-    if (this.#busy.has(shard) || this.#exhausted.has(shard)) return;
-    this.#busy.add(shard);
-    void this.#round(port, Math.ceil(bytes)).then((wasAny) => {
-      this.#busy.delete(shard);
-      if (!wasAny) this.#exhausted.add(shard);
+  #start(port: ShardPort, bytes: number, database = ANY_DATABASE): void {
+    const id = roundId(port.shard, database);
+    const exhausted = database === ANY_DATABASE ? this.#exhausted : this.#exhaustedLimits;
+    const entry = database === ANY_DATABASE ? port.shard : id;
+    if (this.#busy.has(id) || exhausted.has(entry)) return;
+    this.#busy.add(id);
+    void this.#round(port, Math.ceil(bytes), database).then((wasAny) => {
+      this.#busy.delete(id);
+      if (!wasAny) exhausted.add(entry);
       this.check();
     });
   }
 
   /** Evicts up to `bytes` from a shard. Returns false if there were no victims or the proposal failed. */
-  async #round(port: ShardPort, bytes: number): Promise<boolean> {
+  async #round(port: ShardPort, bytes: number, from: number): Promise<boolean> {
     const { shard } = port;
     const { config, internal, lane } = this.#options;
-    const asked = [Buffer.from(String(bytes)), Buffer.from(String(VICTIMS_MAX))];
+    const asked = [bytes, VICTIMS_MAX, from].map((number) => Buffer.from(String(number)));
     const reply = parseReply((await internal.call(shard, VICTIMS, asked)).payload);
     // The shard has freed garbage instead.
     if (reply === 0) return true;
     if (!Array.isArray(reply) || reply.length === 0) return false;
     // Listing the victims has updated the shard's rank. They stay if other shards have much older ones.
-    if (dataBytes(port) <= shardCapacity(config.current) && !this.#donors().includes(port)) return true;
+    const isForBudget = from === ANY_DATABASE && dataBytes(port) <= shardCapacity(config.current);
+    if (isForBudget && !this.#donors().includes(port)) return true;
     const byDatabase = new Map<number, Buffer[]>();
     for (let i = 0; i < reply.length; i += 2) {
       const database = Number(reply[i]);
+      // CONFIG SET may have come in between.
+      if (policyOf(config.current, database) === 'noeviction') continue;
       const keys = byDatabase.get(database) ?? [];
       byDatabase.set(database, keys);
       keys.push(reply[i + 1] as Buffer);
     }
     this.rounds++;
-    const onlyVolatile = Buffer.from(config.current.maxmemoryPolicy.startsWith('volatile') ? '1' : '0');
+    const onlyVolatile = (database: number) =>
+      Buffer.from(policyOf(config.current, database).startsWith('volatile') ? '1' : '0');
     const results = await Promise.all(
       [...byDatabase].map(([database, keys]) =>
-        internal.callThroughLog(shard, EVICT, [onlyVolatile, ...keys], { database }, (batch) =>
+        internal.callThroughLog(shard, EVICT, [onlyVolatile(database), ...keys], { database }, (batch) =>
           lane.proposeOwn([{ shard, bytes: batch }]),
         ),
       ),

@@ -9,6 +9,7 @@ import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
 import { LOADING } from '../../acceptor/scheduling/gate.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import type { LimitParts } from '../../acceptor/shards/database-limits.js';
 import { readNodeTls } from '../../acceptor/tls/settings.js';
 import { TLS_OPTIONS } from '../../acceptor/tls/tls.js';
 import type { Handler, Handlers } from '../../clients/handler.js';
@@ -60,6 +61,7 @@ type Parts = FunctionParts &
   Lifecycle &
   RequestParts &
   SchedulingParts &
+  LimitParts &
   ClientParts &
   PubSubParts &
   TrackingParts &

@@ -11,6 +11,7 @@ import type { LogControl } from '../../acceptor/persistence.js';
 import { Gate } from '../../acceptor/scheduling/gate.js';
 import { LongChanges } from '../../acceptor/scheduling/long-changes.js';
 import { Slices } from '../../acceptor/scheduling/slices.js';
+import { DatabaseLimits } from '../../acceptor/shards/database-limits.js';
 import type { UdpCounts } from '../../acceptor/sockets/udp/listener.js';
 import { Tls } from '../../acceptor/tls/tls.js';
 import { Blocking } from '../../blocking/blocking.js';
@@ -100,6 +101,7 @@ export function wire(options: WiringOptions): Wiring {
       gathered: (connection) => router.gathered(connection),
       runGathered: (connection, isLast) => router.runGathered(connection, isLast),
     },
+    onInput: () => databaseLimits.review(),
     onBroken: (connection, error, isTooLarge) => {
       parts.stats.noteError(error);
       if (isTooLarge) clients.inputLimitClosed++;
@@ -119,7 +121,10 @@ export function wire(options: WiringOptions): Wiring {
   const { acceptor, internal, ports } = requestParts;
   const gate = new Gate(acceptor.engine);
   const longChanges = new LongChanges(shardChanges({ gate, internal, ports }));
-  const core = { ...environment, ...lifecycle, ...requestParts, gate, longChanges, slices: new Slices() };
+  const isTentative = (): boolean => replication()?.evictor.isPaused === true;
+  const databaseLimits = new DatabaseLimits({ config, ports, gate, keepsLog, isTentative });
+  const slices = new Slices();
+  const core = { ...environment, ...lifecycle, ...requestParts, gate, databaseLimits, longChanges, slices };
   useLevel(core, supportedLevel(core.config.current));
 
   const watches = new Watches(core);

@@ -19,7 +19,7 @@ import { limitLitter } from '../../wasm/litter.js';
 import { isSignal, type OnSignal } from '../../wasm/waiting.js';
 import type { Memories } from '../memories.js';
 
-interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onBroken'> {
+interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onInput' | 'onBroken'> {
   readonly memories: Memories;
   readonly cores: number;
   readonly onSlow: (note: SlowNote) => void;
@@ -28,7 +28,7 @@ interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onBroken'> 
 }
 
 export function makeRequestParts({ config, now }: Environment, options: RequestOptions): RequestParts {
-  const { memories, cores, commands, onBroken, onSlow, onSignal, onKeyNotes } = options;
+  const { memories, cores, commands, onInput, onBroken, onSlow, onSignal, onKeyNotes } = options;
   const { acceptor: engine } = memories;
   const allocate = (bytes: number): number => engine.exports.takeRoom(bytes) >>> 0;
   const ports = memories.shards.map((shard, i) => new ShardPort(i, shard));
@@ -68,6 +68,7 @@ export function makeRequestParts({ config, now }: Environment, options: RequestO
     dispatcher,
     commands,
     outputPause,
+    onInput,
     onBroken,
     requestBudget: config.requestBudget,
     abandon: (connection) => abandonReads(internal, ports.length, connection),

@@ -22,6 +22,7 @@ const SCANNED_MAX = 32 * 1024;
 export function admitTransaction(
   admission: Admission,
   gate: Gate,
+  database: number,
   parts: readonly TransactionPart[],
 ): Admitted | Promise<Admitted> {
   if (parts.length === 1 && isPlain(parts[0] as TransactionPart)) return 0;
@@ -32,7 +33,7 @@ export function admitTransaction(
   });
   const checkGate = (bytes: Admitted): Admitted => {
     // Earlier transactions of its pipeline may have filled the memory since EXEC.
-    if (bytes instanceof Failure || estimate?.needsMemory !== true || !gate.isFull) return bytes;
+    if (bytes instanceof Failure || estimate?.needsMemory !== true || !gate.isFullIn(database)) return bytes;
     admission.release(bytes);
     return new Failure(OOM);
   };

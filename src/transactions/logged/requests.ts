@@ -200,7 +200,8 @@ export class Requests {
     end: (outcome: Outcome) => void,
   ): Promise<void> {
     const { admission } = this.#log;
-    const admitting = admitTransaction(admission, this.#server.gate, parts);
+    const { gate, acceptor } = this.#server;
+    const admitting = admitTransaction(admission, gate, acceptor.records.database(client.connection), parts);
     const admitted = admitting instanceof Promise ? await admitting : admitting;
     const settle = (outcome: Outcome): void => {
       if (typeof admitted === 'number') admission.release(admitted);

@@ -17,9 +17,13 @@ const SET = commandByName('set') as Command;
  */
 const STEP_MICROS = 500;
 
-/** The gate treats a transaction like its most demanding command. */
-export function gateRefusal({ gate }: TransactionParts, queue: CommandQueue): string | undefined {
-  if (queue.has(COMMAND_DENY_OOM)) return gate.refusal(SET);
+/** The gate treats a transaction like its most demanding command, in the database in which it begins. */
+export function gateRefusal(
+  { gate, acceptor }: TransactionParts,
+  connection: Connection,
+  queue: CommandQueue,
+): string | undefined {
+  if (queue.has(COMMAND_DENY_OOM)) return gate.refusal(SET, acceptor.records.database(connection));
   if (queue.has(COMMAND_WRITE)) return gate.refusal(DEL);
   return queue.has(COMMAND_NOT_LOADING) ? gate.refusal(GET) : undefined;
 }

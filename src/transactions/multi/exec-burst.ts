@@ -59,8 +59,12 @@ const confirmations = (commands: number): string => `+OK\r\n${'+QUEUED\r\n'.repe
 export function takeBursts(server: TransactionParts, connection: Connection, at: number, end: number): number {
   if (server.keyNotes.classes !== 0 || isObserved(server) || server.pause.mode !== undefined) return at;
   const hasLog = server.replication() !== undefined;
+  const database = server.acceptor.records.database(connection);
   // With a log, a burst is not checked for the group of its keys, for waiters that it wakes, or against the gate.
-  if (hasLog && (server.routing.isDivided || server.blocking.hasWaiters || server.gate.refusal(SET) !== undefined))
+  if (
+    hasLog &&
+    (server.routing.isDivided || server.blocking.hasWaiters || server.gate.refusal(SET, database) !== undefined)
+  )
     return at;
   const client = server.clients.of(connection);
   const { engine, units } = server.acceptor;

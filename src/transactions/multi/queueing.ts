@@ -7,6 +7,7 @@ import { OOM } from '../../acceptor/scheduling/gate.js';
 import type { Answer, CommandContext } from '../../clients/handler.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { Command } from '../../commands/table.js';
+import { evictsAnywhere } from '../../config/index.js';
 import { Failure, Status } from '../../message/value.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { WatchParts } from '../watches.js';
@@ -38,8 +39,8 @@ export function confirmQueued({ server, connection, command }: CommandContext<Pa
 
 /** Whether memory seems full. Only the shards know exactly, so EXEC checks again. */
 function exceedsMemory({ config, counters, acceptor }: Parts): boolean {
-  const { maxmemory, maxmemoryPolicy } = config.current;
-  const isFull = maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && counters.usedBytes >= config.memoryLimit;
+  const { current, memoryLimit } = config;
+  const isFull = !evictsAnywhere(current) && current.maxmemory !== 0 && counters.usedBytes >= memoryLimit;
   acceptor.engine.exports.setMayBeFull(isFull);
   return isFull;
 }

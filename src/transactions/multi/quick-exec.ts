@@ -49,7 +49,7 @@ export function quickExec(server: TransactionParts, connection: Connection): boo
   if (queue.has(COMMAND_LOCAL) || queue.bytes > BYTES_MAX) return false;
   const client = server.clients.of(connection);
   if (!isOrdinary(server, client, EXEC) || mayHaveLostRights(server, connection, queue)) return false;
-  if (server.pause.mode !== undefined || gateRefusal(server, queue) !== undefined) return false;
+  if (server.pause.mode !== undefined || gateRefusal(server, connection, queue) !== undefined) return false;
   if (!staysHere(server, client, queue)) return false;
   const hasLog = server.replication() !== undefined;
   if (hasLog && (!queue.has(COMMAND_WRITE) || server.blocking.mayBeWokenBy(queue, connection))) return false;

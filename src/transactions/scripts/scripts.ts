@@ -7,6 +7,7 @@ import type { Client } from '../../clients/client.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import { LEADERLESS_LEVEL } from '../../commands/levels.js';
 import type { Command } from '../../commands/table.js';
+import { evictsAnywhere } from '../../config/index.js';
 import { NO_DATABASE } from '../../config/options/leaderless.js';
 import { PAGE } from '../../engine/layout/memory.js';
 import { Failure } from '../../message/value.js';
@@ -101,7 +102,8 @@ export class Scripts {
     this.#canCompile ??= canCompile();
     if (!this.#canCompile) return NO_CODE_GENERATION;
     const { acceptor, monitors } = this.#server;
-    const conditions = this.#conditions();
+    const database = acceptor.records.database(connection);
+    const conditions = this.#conditions(database);
     const refusal = (flags & UNDECLARED) === 0 ? this.#refusal(flags, isReadOnly, conditions) : undefined;
     if (refusal !== undefined) return new Failure(refusal);
     return {
@@ -110,7 +112,7 @@ export class Scripts {
       flags: isReadOnly ? flags | NO_WRITES : flags,
       keys,
       args,
-      database: acceptor.records.database(connection),
+      database,
       protocol: acceptor.records.protocol(connection),
       user: scriptUserOf(connection.user),
       conditions,
@@ -138,7 +140,7 @@ export class Scripts {
     return typeof reply === 'string' ? Buffer.from(reply, 'latin1') : Buffer.from(reply.buffer, 0, reply.length);
   }
 
-  #conditions(): Conditions {
+  #conditions(database: number): Conditions {
     const { gate, config, replication } = this.#server;
     const hasLog = replication() !== undefined;
     // Nodes of earlier levels would ignore the leaderless database, and so get another result from the log.
@@ -146,7 +148,7 @@ export class Scripts {
     return {
       level: gate.level,
       writeRefusal: gate.writeRefusal,
-      isFull: gate.isFull,
+      isFull: gate.isFullIn(database),
       databases: config.current.databases,
       leaderless: leaderless === NO_DATABASE ? undefined : leaderless,
       hasLog,
@@ -159,7 +161,7 @@ export class Scripts {
       return "ERR Can not run script on cluster, 'no-cluster' flag is set.";
     }
     if ((flags & NO_WRITES) !== 0) return undefined;
-    if ((flags & ALLOW_OOM) === 0 && (conditions.hasLog ? conditions.isFull : this.exceedsMemory())) return OOM;
+    if ((flags & ALLOW_OOM) === 0 && (conditions.isFull || (!conditions.hasLog && this.exceedsMemory()))) return OOM;
     return isReadOnly ? 'ERR Can not execute a script with write flag using *_ro command.' : conditions.writeRefusal;
   }
 
@@ -168,8 +170,9 @@ export class Scripts {
    * write decides.
    */
   exceedsMemory(): boolean {
-    const { maxmemory, maxmemoryPolicy } = this.#server.config.current;
-    return maxmemoryPolicy === 'noeviction' && maxmemory !== 0 && this.#server.counters.usedBytes + PAGE > maxmemory;
+    const { config, counters } = this.#server;
+    const { maxmemory } = config.current;
+    return !evictsAnywhere(config.current) && maxmemory !== 0 && counters.usedBytes + PAGE > maxmemory;
   }
 }
 

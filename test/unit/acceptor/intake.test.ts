@@ -24,7 +24,7 @@ class Client {
 function start(count: number) {
   const clients = Array.from({ length: count }, () => new Client());
   const usedBytes = (): number => clients.reduce((sum, { partial }) => sum + partial, 0);
-  const records = { partial: (connection: Connection) => (connection as unknown as Client).partial };
+  const records = { partial: (connection: Connection) => (connection as unknown as Client).partial, database: () => 0 };
   const intake = new Intake({ records, usedBytes, budget: BUDGET });
   /** One read of a request of `size` bytes. Returns whether that completes it. */
   const read = (client: Client, size: number): boolean => {

@@ -11,6 +11,7 @@ import {
 } from "../../layout/connection";
 import { MC_MODE, MC_TEXT_OPTIONS } from "../../layout/memcached";
 import { commandEntry } from "../commands";
+import { pausedFor } from "../gate";
 import { firstKeyBy, takesKeys } from "../keys";
 import { showToMonitors } from "../monitor";
 import { checkOwner, FORWARDED, OWNED } from "../owners";
@@ -63,7 +64,7 @@ export function routeMemcached(connection: usize): u32 {
     const owner = checkOwner(connection, id, id == MC_REFUSED || id == MC_BINARY_REFUSED ? COMMAND_LOCAL : flags, argc);
     if (owner != OWNED) return owner == FORWARDED ? FRAMED_ALL : local(connection, id, argc, LOCAL_UNROUTED);
   }
-  if ((flags & f.paused) != 0) return local(connection, id, argc, LOCAL_PAUSED);
+  if ((flags & pausedFor(f, connection)) != 0) return local(connection, id, argc, LOCAL_PAUSED);
   if (f.checksLongLocks) {
     const result = checkLongLocks(connection, id, argc);
     if (result != FRAMED_ALL) return result == FRAMED_LOCAL ? local(connection, id, argc, LOCAL_BUSY) : result;

@@ -2,6 +2,7 @@
 
 import type { Environment } from '../../../acceptor/environment.js';
 import type { ClientParts } from '../../../clients/parts.js';
+import { limitOf, policyOf } from '../../../config/index.js';
 import type { MemcachedParts } from '../parts.js';
 import type { Stat } from './baseline.js';
 import { general } from './general.js';
@@ -41,12 +42,12 @@ function slabs({ server }: MemcachedParts): readonly Stat[] {
 function settings({ access, config }: Environment & ClientParts): readonly Stat[] {
   const { current } = config;
   return [
-    ['maxbytes', current.maxmemory],
+    ['maxbytes', limitOf(current, 0) || current.maxmemory],
     ['maxconns', current.maxclients],
     ['tcpport', String(current.memcachedPort)],
     ['inter', current.bind.join(',')],
     ['domain_socket', 'NULL'],
-    ['evictions', current.maxmemoryPolicy === 'noeviction' ? 'off' : 'on'],
+    ['evictions', policyOf(current, 0) === 'noeviction' ? 'off' : 'on'],
     ['shutdown_command', 'no'],
     ['num_threads', current.shards],
     ['detail_enabled', 'no'],

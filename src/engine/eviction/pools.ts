@@ -1,0 +1,59 @@
+/**
+ * A pool is a set of databases with one eviction policy and one pair of queues. A database with a policy or a limit of
+ * its own has its own pool, and all others share pool 0. Pools belong to logical databases. Each physical one records
+ * the pool that its items are queued in (`Root.pool`).
+ */
+import { databaseRoot } from "../keyspace/databases";
+import { POLICY_FIFO, POLICY_KIND, POLICY_VOLATILE_FIFO } from "../layout/policy";
+import { POOL_ENTRY, POOLS, state } from "../state";
+import { Fifo } from "./fifo";
+
+/** Its two queues follow. */
+@unmanaged
+export class Pool {
+  /** POLICY_... with its flags, and the one that the next `setPolicy` puts in force. */
+  policy: u32;
+  nextPolicy: u32;
+  /** limits.ts: the bytes that the database may have in this shard, and those that it had after the last check. */
+  quota: f64;
+  checkedBytes: f64;
+}
+
+export const SHARED_POOL: u32 = 0;
+
+@inline
+export function poolAt(index: u32): Pool {
+  return changetype<Pool>(POOLS + index * POOL_ENTRY);
+}
+
+@inline
+export function poolOf(item: usize): Pool {
+  return poolAt(databaseRoot(item).pool);
+}
+
+/** The index that a logical database's own pool has, whether or not it is in use. */
+@inline
+export function ownPool(logical: u32): u32 {
+  return logical + 1;
+}
+
+export function poolOfDatabase(logical: u32): u32 {
+  return ((state().ownPools >> logical) & 1) != 0 ? ownPool(logical) : SHARED_POOL;
+}
+
+/** The policy without its flags. */
+@inline
+export function kindOf(pool: Pool): u32 {
+  return pool.policy & POLICY_KIND;
+}
+
+@inline
+export function hasQueues(pool: Pool): bool {
+  return kindOf(pool) == POLICY_FIFO || kindOf(pool) == POLICY_VOLATILE_FIFO;
+}
+
+@inline
+export function queueIn(pool: Pool, isMain: bool): Fifo {
+  if (offsetof<Pool>() + 2 * offsetof<Fifo>() > POOL_ENTRY) ERROR("A pool exceeds POOL_ENTRY.");
+  return changetype<Fifo>(changetype<usize>(pool) + offsetof<Pool>() + (isMain ? offsetof<Fifo>() : 0));
+}
