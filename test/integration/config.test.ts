@@ -75,6 +75,13 @@ describe('CONFIG on a running server', () => {
     const server = await servers.start({}, { args: [file] });
     const client = await servers.open(server);
     expect(await client.call('CONFIG', 'SET', 'timeout', 77, 'maxmemory-policy', 'allkeys-lru')).toBe('OK');
+    const ofDatabases = [
+      'database-maxmemory',
+      '0 2mb 3 1gb',
+      'database-maxmemory-policy',
+      '1 noeviction 2 volatile-ttl',
+    ];
+    expect(await client.call('CONFIG', 'SET', ...ofDatabases)).toBe('OK');
     expect(await client.call('CONFIG', 'SET', 'requirepass', 'with "quotes" and \u00e9')).toBe('OK');
     expect(await client.call('CONFIG', 'REWRITE')).toBe('OK');
     expect(readFileSync(file, 'utf8')).toMatch(/^# my server\n/);

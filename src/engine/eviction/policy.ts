@@ -5,20 +5,22 @@ import { slotAt, usedSlots } from "../index/bucket";
 import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
 import { entryOfPrefix, localDepth, Root, segmentOf } from "../index/table";
 import { physicalOf, rootOf, USE_JOURNALED, USE_LIVE } from "../keyspace/databases";
-import { flagsOf, VOLATILE } from "../keyspace/item";
+import { databaseOf, expiryOf, flagsOf, VOLATILE } from "../keyspace/item";
 import { removeByAddress } from "../keyspace/keys";
 import { NOTE_EVICTED } from "../layout/note";
-import { POLICY_FIFO, POLICY_NONE, POLICY_RANDOM, POLICY_VOLATILE_TTL } from "../layout/policy";
+import { POLICY_BY_EXPIRY, POLICY_FIFO, POLICY_NONE, POLICY_RANDOM, POLICY_VOLATILE_TTL } from "../layout/policy";
 import { STAT_EVICTED } from "../layout/stats";
 import { noteItem } from "../notify";
 import { DATABASE_COUNT, state } from "../state";
 import { count } from "../stats";
 import { hasQueues, kindOf, poolAt, SHARED_POOL } from "./pools";
-import { adopt, nextVictim } from "./queues";
+import { adopt, nextVictim, takeAsVictim } from "./queues";
 import { noteVictim } from "./victim-age";
 
 /** Random probes for a volatile item before falling back to the timer wheel. */
 const PROBES: u32 = 64;
+/** Redis's default of `maxmemory-samples`. */
+const EXPIRY_SAMPLES: u32 = 5;
 
 export function evict(victim: usize): void {
   noteItem(NOTE_EVICTED, victim);
@@ -87,10 +89,23 @@ function pickByPolicy(index: u32, isListing: bool): usize {
     adoptSome();
     let item = nextVictim(pool);
     while (item == 0 && adoptSome()) item = nextVictim(pool);
+    if (item != 0 && (pool.policy & POLICY_BY_EXPIRY) != 0) return soonerThan(item);
     if (item != 0 || isListing) return item;
     // The queues may have had no memory for their entries, because the limit was lowered.
   }
   return evictsAnyKey(kind) ? randomItem(index) : randomVolatile(index);
+}
+
+/** Replaces a victim by the key that expires first among a few random ones of its database. */
+function soonerThan(victim: usize): usize {
+  const database = databaseOf(victim);
+  for (let i: u32 = 0; i < EXPIRY_SAMPLES && rootOf(database).use == USE_LIVE; i++) {
+    const item = randomItemOf(database);
+    if ((flagsOf(item) & VOLATILE) == 0 || expiryOf(item) >= expiryOf(victim) || !takeAsVictim(item)) continue;
+    adopt(victim);
+    victim = item;
+  }
+  return victim;
 }
 
 /** Adds one segment's items to the queues. Returns false if none are left. */

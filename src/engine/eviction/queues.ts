@@ -12,10 +12,10 @@
 import { hashOf } from "../index/hash";
 import { databaseRoot } from "../keyspace/databases";
 import {
-  COUNT_MASK, COUNT_ONE, ERA, expiryOf, flagsOf, keyLength, keyOf, MAIN, QUEUE_BITS, QUEUED, setFlags, TAG_MASK,
+  COUNT_MASK, COUNT_ONE, ERA, flagsOf, keyLength, keyOf, MAIN, QUEUE_BITS, QUEUED, setFlags, TAG_MASK,
   TAG_SHIFT, TYPE_STRING, typeOf, VOLATILE,
 } from "../keyspace/item";
-import { POLICY_BY_EXPIRY, POLICY_BY_MODIFICATION, POLICY_FIFO, POLICY_VOLATILE_FIFO } from "../layout/policy";
+import { POLICY_BY_MODIFICATION, POLICY_FIFO, POLICY_VOLATILE_FIFO } from "../layout/policy";
 import { isLiveItem } from "../memory/blocks";
 import { noteValueSize } from "../memory/largest";
 import { countUnowned } from "../snapshot/allowance";
@@ -29,8 +29,6 @@ import { kindOf, Pool, poolAt, poolOf, queueIn } from "./pools";
 const SMALL_SHARE: u64 = 10;
 const SMALL_FLOOR: u64 = 65536;
 const STALE_MIN: u32 = 4096;
-/** Keys that POLICY_BY_EXPIRY compares for one victim. */
-const EXPIRY_SAMPLES: u32 = 8;
 
 @inline
 function queueOf(item: usize): Fifo {
@@ -100,15 +98,15 @@ function enqueue(item: usize, queueBit: u32, accesses: u32, weight: u32): void {
   const s = state();
   const tag = s.queueTag++ & 7;
   const pool = poolOf(item);
-  const hasOneQueue = (pool.policy & (POLICY_BY_MODIFICATION | POLICY_BY_EXPIRY)) != 0;
-  if (hasOneQueue) queueBit = MAIN;
+  const isClock = (pool.policy & POLICY_BY_MODIFICATION) != 0;
+  if (isClock) queueBit = MAIN;
   const queue = queueIn(pool, queueBit != 0);
   trim(queue);
   if (!push(queue, <u32>item | tag)) return;
   setFlags(item, (flagsOf(item) & ~QUEUE_BITS) | QUEUED | s.era | queueBit | accesses | (tag << TAG_SHIFT));
   queue.live++;
   queue.bytes += weight;
-  if ((++s.queuedItems & 1023) == 0 && !hasOneQueue) resizeGhosts(s.queuedItems);
+  if ((++s.queuedItems & 1023) == 0 && !isClock) resizeGhosts(s.queuedItems);
 }
 
 /**
@@ -177,7 +175,6 @@ function isValid(queue: Fifo, entry: u32): bool {
 export function nextVictim(pool: Pool): usize {
   const s = queueIn(pool, false);
   const m = queueIn(pool, true);
-  if ((pool.policy & POLICY_BY_EXPIRY) != 0) return soonestOfNext(m);
   while (true) {
     const target = max<u64>((s.bytes + m.bytes) / SMALL_SHARE, SMALL_FLOOR);
     const fromSmall = s.length != 0 && (s.bytes > target || m.length == 0);
@@ -215,21 +212,11 @@ function fromMainQueue(queue: Fifo): usize {
   return 0;
 }
 
-/** Dequeues the item that expires first among the next few. The others go to the tail. */
-function soonestOfNext(queue: Fifo): usize {
-  let best: usize = 0;
-  for (let left = min(queue.live, EXPIRY_SAMPLES); left != 0 && queue.length != 0; ) {
-    const entry = pop(queue);
-    if (!isValid(queue, entry)) continue;
-    left--;
-    const item: usize = entry & ~7;
-    dequeue(item, weightOfItem(item));
-    const isSooner = best == 0 || expiryOf(item) < expiryOf(best);
-    const spared = isSooner ? best : item;
-    if (isSooner) best = item;
-    if (spared != 0) adopt(spared);
-  }
-  return best;
+/** Dequeues an item that is to be the victim. Returns false if it is in no queue, like an earlier victim. */
+export function takeAsVictim(item: usize): bool {
+  if (!isQueued(flagsOf(item))) return false;
+  dequeue(item, weightOfItem(item));
+  return true;
 }
 
 export function clearQueues(): void {

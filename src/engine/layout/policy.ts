@@ -16,7 +16,7 @@ export const POLICY_KIND: u32 = 7;
 /** Added to a FIFO policy for Redis's LRM: only a change counts as a use of a key. */
 export const POLICY_BY_MODIFICATION: u32 = 8;
 /**
- * Added to POLICY_VOLATILE_FIFO: of the next few keys in the queue, the one that expires first is evicted. It replaces
+ * Added to POLICY_VOLATILE_FIFO: of a few sampled keys, the one that expires first is evicted. It replaces
  * POLICY_VOLATILE_TTL if there are several pools, because that takes its victims from the timer wheel of all databases.
  */
 export const POLICY_BY_EXPIRY: u32 = 16;

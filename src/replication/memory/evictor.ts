@@ -153,18 +153,21 @@ export class Evictor {
     isFull ||= total + lane.unanswered > budget + (canEvict ? slackOf(budget, ports.length) : 0);
     const overshoot = overshootOf(budget);
     const target = budget - (canEvict && leads() ? this.#gaps.toFree(ports, budget, overshoot / 2) : 0);
-    if (canEvict && total > target && leads()) this.#spread(total - target + budget / SPARE);
+    // What a database must evict anyway costs the others no keys.
+    const over = total - this.#checkDatabases() - target;
+    if (canEvict && over > 0 && leads()) this.#spread(over + budget / SPARE);
     if (isFull !== gate.isFull) gate.set({ isFull });
     // A snapshot has an overshoot of its own, or what the operator has given it.
     const ofSnapshots = Math.max(0, snapshots - Math.max(overshoot, config.current.snapshotMemory));
     const data = canEvict ? total : Math.min(total, budget);
-    this.#checkDatabases();
     this.#options.onChecked(total, this.#patience.isWorthWaiting(data + ofSnapshots - target - overshoot / 2));
   }
 
-  #checkDatabases(): void {
+  /** Starts eviction in the databases over their own limits. Returns the bytes that they have to evict. */
+  #checkDatabases(): number {
     const { limits, ports, intake, leads } = this.#options;
     limits.review();
+    let excessOfAll = 0;
     for (const { database, limit, excess, excesses } of limits.limited) {
       for (const port of ports) {
         const bytes = excesses[port.shard] as number;
@@ -173,7 +176,9 @@ export class Evictor {
       const patience = this.#patienceIn.get(database) ?? new Patience(this.#options);
       this.#patienceIn.set(database, patience);
       intake.holdWritersIn(database, patience.isWorthWaiting(excess - overshootOf(limit) / 2));
+      excessOfAll += Math.max(0, excess);
     }
+    return excessOfAll;
   }
 
   /** Divides the eviction of `bytes` among the shards of the highest ranks. */

@@ -5,6 +5,7 @@ import { checkQueues } from '../../support/queues.js';
 import { Random } from '../../support/random.js';
 import type { Arg } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
+import { TestSession } from '../../support/test-session.js';
 import { housekeep, names } from '../../support/values.js';
 
 const KIB = 1024;
@@ -25,7 +26,11 @@ async function fill(stack: Stack, database: number, prefix: string, count: numbe
   const keys = names(prefix, count);
   let refused = 0;
   for (let at = 0; at < count; at += 50) {
-    const replies = await askIn(stack, database, ...keys.slice(at, at + 50).map((key) => ['SET', key, VALUE, ...options]));
+    const replies = await askIn(
+      stack,
+      database,
+      ...keys.slice(at, at + 50).map((key) => ['SET', key, VALUE, ...options]),
+    );
     refused += replies.filter((reply) => reply !== OK).length;
   }
   return refused;
@@ -51,61 +56,74 @@ const VOLATILE = ['lru', 'random', 'ttl'].map((name) => `volatile-${name}`);
 
 describe.each([1, 3])('with %i shards', (shards) => {
   it.each([...EVICTING, ...VOLATILE])('a full server evicts only where %s allows it', async (policy) => {
-    const stack = new Stack({ shards, maxmemory: '6mb', maxmemoryPolicy: policy, databaseMaxmemoryPolicy: '1 noeviction' });
+    const stack = new Stack({
+      shards,
+      maxmemory: '12mb',
+      maxmemoryPolicy: policy,
+      databaseMaxmemoryPolicy: '1 noeviction',
+    });
     await fill(stack, 1, 'early', 500, 'EX', 10);
-    expect(await fill(stack, 0, 'cached', 7000, 'EX', 1000)).toBe(0);
-    expect(await fill(stack, 1, 'late', 3000, 'EX', 10)).toBe(0);
+    expect(await fill(stack, 0, 'cached', 13_000, 'EX', 1000)).toBe(0);
+    expect(await fill(stack, 1, 'late', 6000, 'EX', 10)).toBe(0);
     expect(await askIn(stack, 1, ['MULTI'], ['SET', 'a', VALUE], ['EXEC'])).toEqual([OK, '+QUEUED\r\n', `*1\r\n${OK}`]);
-    expect(keysIn(stack, 1)).toBe(3501);
-    const refused = await fill(stack, 1, 'more', 3500);
+    expect(keysIn(stack, 1)).toBe(6501);
+    const refused = await fill(stack, 1, 'more', 6500);
     expect(refused).toBeGreaterThan(0);
-    expect([keysIn(stack, 0), keysIn(stack, 1)]).toEqual([0, 7001 - refused]);
+    expect([keysIn(stack, 0), keysIn(stack, 1)]).toEqual([0, 13_001 - refused]);
   });
 
-  it.each([...EVICTING, ...VOLATILE])('a database stays at its limit under %s, and spares the others', async (policy) => {
-    const options = { databaseMaxmemory: '2 1mb', databaseMaxmemoryPolicy: `2 ${policy}` };
-    const stack = new Stack({ shards, maxmemoryPolicy: 'allkeys-lru', ...options });
-    await fill(stack, 0, 'other', 500, 'EX', 10);
-    await fill(stack, 2, 'persistent', 200);
-    expect(await fill(stack, 2, 'cached', 2500, 'EX', 1000)).toBe(0);
-    expect(await usedBy(stack, 2)).toBeLessThan(MIB + 64 * KIB);
-    idle(stack);
-    expect(await usedBy(stack, 2)).toBeLessThanOrEqual(MIB);
-    expect(await usedBy(stack, 2)).toBeGreaterThan(0.9 * MIB);
-    expect(keysIn(stack, 0)).toBe(500);
-    const [persistent] = await askIn(stack, 2, ['EXISTS', ...names('persistent', 200)]);
-    expect(persistent === ':200\r\n').toBe(policy.startsWith('volatile'));
-    checkQueues(stack);
-  });
+  it.each([...EVICTING, ...VOLATILE])(
+    'a database stays at its limit under %s, and spares the others',
+    async (policy) => {
+      const options = { databaseMaxmemory: '2 1mb', databaseMaxmemoryPolicy: `2 ${policy}` };
+      const stack = new Stack({ shards, maxmemoryPolicy: 'allkeys-lru', ...options });
+      await fill(stack, 0, 'other', 500, 'EX', 10);
+      await fill(stack, 2, 'persistent', 200);
+      expect(await fill(stack, 2, 'cached', 2500, 'EX', 1000)).toBe(0);
+      expect(await usedBy(stack, 2)).toBeLessThan(MIB + 64 * KIB);
+      idle(stack);
+      expect(await usedBy(stack, 2)).toBeLessThanOrEqual(MIB);
+      expect(await usedBy(stack, 2)).toBeGreaterThan(0.9 * MIB);
+      expect(keysIn(stack, 0)).toBe(500);
+      const [persistent] = await askIn(stack, 2, ['EXISTS', ...names('persistent', 200)]);
+      expect(persistent === ':200\r\n').toBe(policy.startsWith('volatile'));
+      checkQueues(stack);
+    },
+  );
 
-  it.each(['noeviction', 'volatile-lru'])('a full database refuses writes under %s, until there is room', async (policy) => {
-    const stack = new Stack({ shards, maxmemoryPolicy: policy, databaseMaxmemory: '0 1mb' });
-    // One hash tag, and so one shard, may use the whole limit.
-    expect(await fill(stack, 0, '{jobs}', 1200)).toBeGreaterThan(0);
-    expect(await usedBy(stack, 0)).toBeGreaterThan(MIB);
-    expect(await usedBy(stack, 0)).toBeLessThan(MIB + 64 * KIB);
-    const writes: Request[] = [
-      ['SET', 'a', 'x'.repeat(100_000)],
-      ['MSET', 'a', 1, 'b', 2, 'c', 3],
-      ['HSET', 'h', 'a', 1],
-      ['XGROUP', 'CREATE', 's', 'g', '$', 'MKSTREAM'],
-      ['EVAL', 'return redis.call("SET", "e", 1)', 0],
-      ['EVAL', '#!lua\nreturn 1', 0],
-    ];
-    for (const write of writes) {
-      expect((await askIn(stack, 0, write))[0], String(write[0])).toMatch(OOM);
-      expect((await askIn(stack, 1, write))[0], String(write[0])).not.toMatch(/^-/);
-    }
-    const transaction = [['MULTI'], ['SET', 'a', 1], ['EXEC']];
-    expect((await askIn(stack, 1, ...transaction))[2]).toBe(`*1\r\n${OK}`);
-    expect((await askIn(stack, 0, ...transaction, ...transaction)).join('')).toMatch(/^(\+OK\s+-OOM.*\s+-EXECABORT.*\s+){2}$/);
-    const memcached = stack.connect(CONN_AUTHENTICATED | CONN_MEMCACHED);
-    memcached.send(Buffer.from('set m 0 0 1\r\nx\r\n'));
-    await stack.settle();
-    expect(String(memcached.takeBytes())).toMatch(/^SERVER_ERROR out of memory/);
-    expect(await stack.ask('DEL', ...names('{jobs}', 100))).toBe(':100\r\n');
-    expect(await stack.line('SET a 1')).toBe(OK);
-  });
+  it.each(['noeviction', 'volatile-lru'])(
+    'a full database refuses writes under %s, until there is room',
+    async (policy) => {
+      const stack = new Stack({ shards, maxmemoryPolicy: policy, databaseMaxmemory: '0 1mb' });
+      // One hash tag, and so one shard, may use the whole limit.
+      expect(await fill(stack, 0, '{jobs}', 1200)).toBeGreaterThan(0);
+      expect(await usedBy(stack, 0)).toBeGreaterThan(MIB);
+      expect(await usedBy(stack, 0)).toBeLessThan(MIB + 64 * KIB);
+      const writes: Request[] = [
+        ['SET', 'a', 'x'.repeat(100_000)],
+        ['MSET', 'a', 1, 'b', 2, 'c', 3],
+        ['HSET', 'h', 'a', 1],
+        ['XGROUP', 'CREATE', 's', 'g', '$', 'MKSTREAM'],
+        ['EVAL', 'return redis.call("SET", "e", 1)', 0],
+        ['EVAL', '#!lua\nreturn 1', 0],
+      ];
+      for (const write of writes) {
+        expect((await askIn(stack, 0, write))[0], String(write[0])).toMatch(OOM);
+        expect((await askIn(stack, 1, write))[0], String(write[0])).not.toMatch(/^-/);
+      }
+      const transaction = [['MULTI'], ['SET', 'a', 1], ['EXEC']];
+      expect((await askIn(stack, 1, ...transaction))[2]).toBe(`*1\r\n${OK}`);
+      expect((await askIn(stack, 0, ...transaction, ...transaction)).join('')).toMatch(
+        /^(\+OK\s+-OOM.*\s+-EXECABORT.*\s+){2}$/,
+      );
+      const memcached = stack.connect(CONN_AUTHENTICATED | CONN_MEMCACHED);
+      memcached.send(Buffer.from('set m 0 0 1\r\nx\r\n'));
+      await stack.settle();
+      expect(String(memcached.takeBytes())).toMatch(/^SERVER_ERROR out of memory/);
+      expect(await stack.ask('DEL', ...names('{jobs}', 100))).toBe(':100\r\n');
+      expect(await stack.line('SET a 1')).toBe(OK);
+    },
+  );
 
   it('counts collections that grow in place, in scripts too', async () => {
     const stack = new Stack({ shards, databaseMaxmemory: '0 600kb', databaseMaxmemoryPolicy: '0 allkeys-lru' });
@@ -142,8 +160,8 @@ describe.each([1, 3])('with %i shards', (shards) => {
   it('follows CONFIG SET, and evicts down to a lower limit in steps', async () => {
     const stack = new Stack({ shards, maxmemoryPolicy: 'allkeys-lru' });
     await fill(stack, 3, 'k', 3000);
-    stack.config.set([['database-maxmemory', '3 1mb']]);
-    await stack.askAll(['PING'], ['PING']);
+    expect(await stack.ask('CONFIG', 'SET', 'database-maxmemory', '3 1mb')).toBe(OK);
+    expect(keysIn(stack, 3)).toBeGreaterThan(2000);
     idle(stack);
     expect(await usedBy(stack, 3)).toBeLessThanOrEqual(MIB);
     await stack.ask('CONFIG', 'SET', 'database-maxmemory', '3 500kb', 'database-maxmemory-policy', '3 noeviction');
@@ -161,7 +179,8 @@ describe.each([1, 3])('with %i shards', (shards) => {
     const key = () => `k${random.below(30)}`;
     const text = () => 'x'.repeat(random.below(random.pick([20, 3000, 40_000])));
     const database = () => random.below(4);
-    const rules = (values: string[]) => [0, 1, 2].flatMap((n) => (random.chance(0.6) ? [n, random.pick(values)] : [])).join(' ');
+    const rules = (values: string[]) =>
+      [0, 1, 2].flatMap((n) => (random.chance(0.6) ? [n, random.pick(values)] : [])).join(' ');
     const changes: (() => Request)[] = [
       () => ['SET', key(), text(), ...(random.chance(0.5) ? ['PX', random.between(1, 3000)] : [])],
       () => ['APPEND', key(), text()],
@@ -191,7 +210,9 @@ describe.each([1, 3])('with %i shards', (shards) => {
         expect(await stack.ask('CONFIG', 'SET', ...shared, ...own)).toBe(OK);
       }
       await stack.askAll(...some(40), ['MULTI'], ...some(5), ['EXEC']);
-      rollBack(stack, some(8));
+      const script = new TestSession(stack).start({ database: database() });
+      for (const request of some(8)) if (request[0] !== 'SELECT') script.ask(...request);
+      script.undo();
       stack.clock.advance(random.below(200));
       await stack.settle();
       housekeep(stack);
@@ -204,12 +225,16 @@ it('volatile-ttl evicts the keys that expire early, also beside other databases'
   const stack = new Stack({ databaseMaxmemory: '0 1mb', databaseMaxmemoryPolicy: '0 volatile-ttl' });
   await fill(stack, 0, 'late', 100, 'EX', 5000);
   await fill(stack, 0, 'early', 3000, 'EX', 100);
-  expect(Number((await stack.ask('EXISTS', ...names('late', 100))).slice(1))).toBeGreaterThan(30);
+  expect(Number((await stack.ask('EXISTS', ...names('late', 100))).slice(1))).toBeGreaterThan(90);
 });
 
 it('reports the policy of the selected database, and counts accesses by it', async () => {
   const stack = new Stack({ databaseMaxmemory: { 2: MIB }, databaseMaxmemoryPolicy: { 0: 'allkeys-lfu' } });
-  const probe: Request[] = [['INFO'], ['SET', 'a', 1], ['OBJECT', 'FREQ', 'a']];
+  const probe: Request[] = [
+    ['INFO', 'memory'],
+    ['SET', 'a', 1],
+    ['OBJECT', 'FREQ', 'a'],
+  ];
   expect((await askIn(stack, 0, ...probe)).join('')).toMatch(/maxmemory_policy:allkeys-lfu\r.*:0\r\n$/s);
   expect((await askIn(stack, 1, ...probe)).join('')).toMatch(/maxmemory_policy:noeviction\r.*-ERR An LFU/s);
   expect((await stack.line('INFO databases')).split('\r\n').slice(2, -2)).toEqual([
