@@ -20,7 +20,7 @@ export const SLOW_UNITS: string[] = [
   ...filesIn('unit/transactions/session', 'memory session'),
   ...filesIn('unit/config', 'byte-text rewritten'),
   ...filesIn('unit/consensus', 'driver'),
-  ...filesIn('unit/engine', 'many-keys many-keys-amid-others memory memory-limit scan shared-budget'),
+  ...filesIn('unit/engine', 'database-memory many-keys many-keys-amid-others memory memory-limit scan shared-budget'),
   ...filesIn('unit/engine/dict', 'memory model versions'),
   ...filesIn('unit/engine/hash', 'model'),
   ...filesIn('unit/engine/list', 'jobs model'),
