@@ -4,7 +4,7 @@ import { enforceLimits } from "./eviction/limits";
 import { adoptSome, evict, pickVictim } from "./eviction/policy";
 import { closeGaps, overTarget } from "./eviction/reclaim";
 import { expireFields } from "./expiry/fields";
-import { freeGarbage } from "./keyspace/flush";
+import { freeDeadKeys } from "./keyspace/flush";
 import { compactNodes, compactOne } from "./memory/compact";
 import { pagesOverLimit } from "./memory/grant";
 import { SAVING } from "./snapshot/copy-on-write";
@@ -18,8 +18,8 @@ export const SPARE_SLABS: u32 = 4;
 /** Makes one step of housekeeping; false when there is nothing to do. */
 export function housekeep(): bool {
   state().changing = 1;
-  // Keep flushed databases during a snapshot: freeing their items would force copies.
-  const busy = freeNodes(BLOCKS_PER_STEP) || (state().snapshotPhase != SAVING && freeGarbage()) || adoptSome()
+  // Keep flushed and invalidated keys during a snapshot: freeing them would force copies.
+  const busy = freeNodes(BLOCKS_PER_STEP) || (state().snapshotPhase != SAVING && freeDeadKeys()) || adoptSome()
     || enforceLimits() || givePages()
     || (overTarget() ? compactNodes(0) || shrink() : compactNodes(SPARE_SLABS) || closeGaps());
   reviewBudget();

@@ -184,6 +184,9 @@ describe.each([1, 3])('with %i shards', (shards) => {
     const changes: (() => Request)[] = [
       () => ['SET', key(), text(), ...(random.chance(0.5) ? ['PX', random.between(1, 3000)] : [])],
       () => ['APPEND', key(), text()],
+      () => ['CACHE.SET', key(), text(), 'TAGS', ...names('tag', random.between(1, 4))],
+      () => ['CACHE.LEASE', key(), 100, 'tag2'],
+      () => [random.pick(['CACHE.STALE', 'CACHE.INVALIDATE']), `tag${random.below(8)}`],
       () => ['HSET', key(), random.below(50), text()],
       () => ['HPEXPIRE', key(), random.between(1, 500), 'FIELDS', 1, random.below(50)],
       () => ['SADD', key(), ...names(String(random.below(5)), random.pick([2, 400]))],
