@@ -4,7 +4,7 @@ import { anyVolatile, keyWheel, soonest } from "../expiry/wheel";
 import { slotAt, usedSlots } from "../index/bucket";
 import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
 import { entryOfPrefix, localDepth, Root, segmentOf } from "../index/table";
-import { physicalOf, rootOf, USE_JOURNALED, USE_LIVE } from "../keyspace/databases";
+import { physicalOf, rootOf, USE_FREE, USE_LIVE } from "../keyspace/databases";
 import { databaseOf, expiryOf, flagsOf, VOLATILE } from "../keyspace/item";
 import { removeByAddress } from "../keyspace/keys";
 import { NOTE_EVICTED } from "../layout/note";
@@ -113,7 +113,8 @@ export function adoptSome(): bool {
   const s = state();
   if (s.adopting == 0) return false;
   const root = rootOf(s.adoptDatabase);
-  const entry = root.use == USE_LIVE || root.use == USE_JOURNALED ? entryOfPrefix(root, s.adoptPrefix) : 0;
+  // Flushed databases too: the next change of era would make the flags of their items valid again.
+  const entry = root.use != USE_FREE ? entryOfPrefix(root, s.adoptPrefix) : 0;
   let next: u32 = 0;
   if (entry != 0) {
     adoptSegment(segmentOf(entry));

@@ -12,8 +12,8 @@
 import { hashOf } from "../index/hash";
 import { databaseRoot } from "../keyspace/databases";
 import {
-  COUNT_MASK, COUNT_ONE, ERA, flagsOf, keyLength, keyOf, MAIN, QUEUE_BITS, QUEUED, setFlags, TAG_MASK,
-  TAG_SHIFT, TYPE_STRING, typeOf, VOLATILE,
+  COUNT_MASK, COUNT_ONE, ERA, flagsOf, keyLength, keyOf, MAIN, QUEUE_BITS, QUEUED, setDatabase, setFlags,
+  TAG_MASK, TAG_SHIFT, TYPE_STRING, typeOf, VOLATILE,
 } from "../keyspace/item";
 import { POLICY_BY_MODIFICATION, POLICY_FIFO, POLICY_VOLATILE_FIFO } from "../layout/policy";
 import { isLiveItem } from "../memory/blocks";
@@ -82,7 +82,7 @@ export function adopt(item: usize): void {
   else setFlags(item, flags & ~QUEUED);
 }
 
-/** Called when an item took the place of another one with the same key, for which `dequeueIfQueued` was called. */
+/** Called when an item took the place of another one with the same key, for which `noteLeaving` was called. */
 @inline
 export function noteReplacement(item: usize, oldFlags: u32): void {
   const weight = weightOfItem(item);
@@ -114,10 +114,19 @@ function enqueue(item: usize, queueBit: u32, accesses: u32, weight: u32): void {
  * afterwards is in no queue.
  */
 @inline
-export function dequeueIfQueued(item: usize): void {
+export function noteLeaving(item: usize): void {
   const weight = weightOfItem(item);
   databaseRoot(item).bytes -= weight;
   if (isQueued(flagsOf(item))) dequeue(item, weight);
+}
+
+/** Makes an item count for another physical database, and follow that one's policy. */
+export function changeDatabase(item: usize, physical: u32): void {
+  noteLeaving(item);
+  // A flag of the last era must go too, because adoption may have passed that database.
+  setFlags(item, flagsOf(item) & ~QUEUED);
+  setDatabase(item, physical);
+  noteReplacement(item, flagsOf(item));
 }
 
 /** Called when an item does not expire any more. */

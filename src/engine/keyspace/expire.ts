@@ -1,7 +1,7 @@
 /** Sets a key's expiry. */
 import { moveBytes } from "../base/bytes";
 import { now, root } from "../command/context";
-import { dequeueIfQueued, noteReplacement } from "../eviction/queues";
+import { noteLeaving, noteReplacement } from "../eviction/queues";
 import { allocateItemWithReserve, free } from "../memory/heap";
 import { preserve } from "../snapshot/copy-on-write";
 import { valueMoved } from "../value/value";
@@ -36,7 +36,7 @@ function widen(item: usize, slot: usize): usize {
   const fresh = allocateItemWithReserve(size + EXPIRY_FIELDS);
   if (fresh == 0) return 0;
   preserve(item);
-  dequeueIfQueued(item);
+  noteLeaving(item);
   moveBytes(fresh, item, HEADER);
   moveBytes(fresh + HEADER + EXPIRY_FIELDS, item + HEADER, size - HEADER);
   const flags = flagsOf(item);

@@ -205,7 +205,7 @@ describe.each([1, 3])('with %i shards', (shards) => {
       () => (random.chance(0.2) ? ['SWAPDB', database(), database()] : ['GET', key()]),
     ];
     const some = (count: number) => Array.from({ length: count }, () => random.pick(changes)());
-    for (let round = 0; round < 60; round++) {
+    for (let round = 0; round < 120; round++) {
       if (round % 6 === 0) {
         const policies = rules([...EVICTING, ...VOLATILE, 'noeviction']);
         const shared = ['maxmemory-policy', random.pick([...EVICTING, ...VOLATILE])];
