@@ -33,7 +33,8 @@ import {
 import { allocateItem, allocateRun } from "../memory/heap";
 import { state } from "../state";
 import { newTagSet } from "../tags/encoded";
-import { attachTagSet, releaseTagSet } from "../tags/tag-set";
+import { attachTagSet } from "../tags/attach";
+import { releaseTagSet } from "../tags/tag-set";
 import { versionSize } from "../value/any-version";
 import { countLoad } from "../watch/touch";
 import { integer, ok } from "../wire/resp";

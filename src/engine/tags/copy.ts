@@ -3,7 +3,8 @@ import { copyFrom, onShard, thisShard } from "../cross-shard/remote";
 import { setCas, setMarks, STALE, storedCasOf } from "../keyspace/extension";
 import { SCRATCH_TAGS } from "../layout/memory";
 import { encodeTagSet, newTagSet } from "./encoded";
-import { attachTagSet, marksWithTags, TagSet, tagsOf } from "./tag-set";
+import { attachTagSet } from "./attach";
+import { marksWithTags, TagSet, tagsOf } from "./tag-set";
 
 /** At SCRATCH_TAGS: u64 CAS id | u32 marks | the encoded set. */
 const MARKS: u32 = 8;

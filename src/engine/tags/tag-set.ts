@@ -2,7 +2,6 @@
  * A tag set has the tags of one string, its stale period and the end of its lease. The item's extension points to it.
  * It never changes: a new lease makes a new set. So an item and its copy in the journal can share one.
  */
-import { reweigh } from "../eviction/queues";
 import { Span } from "../base/span";
 import { marksOf, setMarks, setTagSet, STALE, tagSetOf, TOKEN_SENT } from "../keyspace/extension";
 import { free, sizeOf } from "../memory/heap";
@@ -63,14 +62,6 @@ export function releaseTagSet(set: TagSet | null): void {
   for (let i: u32 = 0; i < <u32>set.count; i++) removeLink(linkAt(set, i));
   state().tagBytes -= sizeOf(changetype<usize>(set));
   free(changetype<usize>(set));
-}
-
-/** Gives a set to an indexed item with an extension, in place of any that it has. Takes over the caller's reference. */
-export function attachTagSet(item: usize, set: TagSet): void {
-  reweigh(item, tagSetOf(item) == 0 ? 0 : sizeOf(tagSetOf(item)), sizeOf(changetype<usize>(set)));
-  if (tagSetOf(item) != 0) detachTagSet(item);
-  set.item = item;
-  setTagSet(item, changetype<usize>(set));
 }
 
 /** For an item that is about to be freed. */
