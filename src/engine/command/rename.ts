@@ -5,6 +5,7 @@ import { equalBytes } from "../base/bytes";
 import { DB, REPLACE, wordOf } from "../base/words";
 import { confinesToBins } from "../bins/table";
 import { thisShard } from "../cross-shard/remote";
+import { changeDatabase } from "../eviction/queues";
 import { hasFieldTimer } from "../expiry/field-timer";
 import { RENAME } from "../generated/commands";
 import {
@@ -13,7 +14,7 @@ import {
 import { insert, remove } from "../index/table";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { hasTagSet } from "../keyspace/extension";
-import { flagsOf, setDatabase, VOLATILE } from "../keyspace/item";
+import { flagsOf, VOLATILE } from "../keyspace/item";
 import { find, lastSlot, noteChange } from "../keyspace/keys";
 import { NOTE_MOVE_FROM, NOTE_MOVE_TO, NOTE_NEW } from "../layout/note";
 import { noteBytes } from "../notify";
@@ -108,7 +109,7 @@ export function move(): void {
   remove(root, lastSlot(), hash);
   preserve(item);
   if (isJournaling()) journalNewKey(item, target, hash);
-  setDatabase(item, target);
+  changeDatabase(item, target);
   if (tags != null) attachCopy(item, tags);
   if ((flagsOf(item) & VOLATILE) != 0) {
     root.volatileKeys--;
