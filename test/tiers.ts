@@ -20,7 +20,10 @@ export const SLOW_UNITS: string[] = [
   ...filesIn('unit/transactions/session', 'memory session'),
   ...filesIn('unit/config', 'byte-text rewritten'),
   ...filesIn('unit/consensus', 'driver'),
-  ...filesIn('unit/engine', 'many-keys many-keys-amid-others memory memory-limit scan shared-budget tags'),
+  ...filesIn(
+    'unit/engine',
+    'database-memory many-keys many-keys-amid-others memory memory-limit scan shared-budget tags',
+  ),
   ...filesIn('unit/engine/bloom', 'commands payloads'),
   ...filesIn('unit/engine/dict', 'memory model versions'),
   ...filesIn('unit/engine/hash', 'model'),

@@ -64,13 +64,6 @@ export function releaseTagSet(set: TagSet | null): void {
   free(changetype<usize>(set));
 }
 
-/** Gives a set to an item with an extension, in place of any that it has. Takes over the caller's reference. */
-export function attachTagSet(item: usize, set: TagSet): void {
-  if (tagSetOf(item) != 0) detachTagSet(item);
-  set.item = item;
-  setTagSet(item, changetype<usize>(set));
-}
-
 /** For an item that is about to be freed. */
 export function detachTagSet(item: usize): void {
   if (tagsOf(item).item == item) tagsOf(item).item = 0;

@@ -223,7 +223,7 @@ function markRepeated(first: u32): bool {
   return isAnyRepeated;
 }
 
-/** Six bits, of the length the first and last two bytes in the quotes. */
+/** Six bits, from the length and the first and last two bytes in the quotes. */
 @inline
 function quickHash(text: usize, length: u32): u32 {
   const ends = length < 4 ? 0 : <u32>load<u16>(text + 1) | (<u32>load<u16>(text + length - 3) << 16);
