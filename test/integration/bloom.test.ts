@@ -1,5 +1,6 @@
 /** Bloom filters, and with them module values, in real servers: clients, HTTP, files, tools and the log. */
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createClient } from 'redis';
 import { describe, expect, it } from 'vitest';
@@ -112,6 +113,16 @@ it('obeys ACL rules, fails a WATCH, and is refused by commands of other types', 
   expect(await client.call('BF.EXISTS', 'seen:1', 'b')).toBe(1);
   expect(await client.call('BF.ADD', 'seen:1', 'c')).toMatch(/^-NOPERM/);
   expect(await client.call('BF.EXISTS', 'other', 'c')).toMatch(/^-NOPERM/);
+});
+
+it('invalidates a tracked key', async () => {
+  const { server } = await start();
+  const reader = await createClient({ url: server.url, RESP: 3, emitInvalidate: true }).connect();
+  servers.later(() => reader.close());
+  const invalidated = once(reader, 'invalidate');
+  await reader.bf.exists('k', 'a');
+  await server.client().bfAdd('k', 'a');
+  expect(String(await invalidated)).toBe('k');
 });
 
 it('goes from server to server by a file, SYNC, export, import, DUMP and the embedded snapshot', async () => {

@@ -6,7 +6,7 @@ import { insertRecord } from "../tree/change";
 import { moduleOf, setModule, TreeValue } from "../tree/header";
 import { RECORD_INLINE_MAX } from "../tree/record";
 import { Conversion, CONVERSION_STATE_BYTES } from "./conversion";
-import { convertedModule, convertField, isKnownModule, isValidRecord, isWhole } from "./hooks";
+import { convertedModule, convertField, isKnownModule, isValidRecord } from "./hooks";
 import { isOwnId, moduleOfRedisId, versionOfId } from "./names";
 import { recordsOf } from "./value";
 
@@ -85,7 +85,6 @@ function convert(builder: ModuleBuilder, draft: TreeValue, kind: u32, number: u6
 export function endModule(builder: ModuleBuilder, draft: TreeValue): bool {
   if (builder.id == 0) return false;
   if (!isOwnId(builder.id) && !convert(builder, draft, MODULE_FIELD_END, 0, EMPTY_SPAN)) return false;
-  const module = moduleOfId(builder.id);
-  setModule(draft, module);
-  return recordsOf(draft).count != 0 && ((module & MODULE_UNFINISHED) != 0 || isWhole(module, recordsOf(draft)));
+  setModule(draft, moduleOfId(builder.id));
+  return recordsOf(draft).count != 0;
 }

@@ -16,18 +16,11 @@ export function isKnownModule(module: u32): bool {
   }
 }
 
-/** Checks the last record, which has just been appended. The earlier ones have been checked. */
+/** Checks the last record, which has just been appended. The earlier ones have been checked. It may stay the last. */
 export function isValidRecord(module: u32, records: Tree): bool {
   switch (module) {
     case MODULE_BLOOM: return isValidBloomRecord(records);
     default: return false;
-  }
-}
-
-/** Whether the value may end here. It has at least one record. */
-export function isWhole(module: u32, records: Tree): bool {
-  switch (module) {
-    default: return true;
   }
 }
 

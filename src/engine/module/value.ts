@@ -5,7 +5,6 @@
  */
 import { EMPTY_SPAN, Span } from "../base/span";
 import { TYPE_MODULE } from "../keyspace/item";
-import { insertRecord, removeRecords, replaceRecord } from "../tree/change";
 import { Tree, TreeFormat, treeFormat, treeOf, TreeValue, withModule } from "../tree/header";
 import { NO_PLACE, Place } from "../tree/record";
 import { AT_KEY, compareRecord, foundPlace, searchTree } from "../tree/search";
@@ -27,15 +26,4 @@ export let foundRank: u32 = 0;
 export function findRecord(records: Tree, key: Span): Place {
   foundRank = searchTree(records, key, EMPTY_SPAN, AT_KEY);
   return foundPlace != NO_PLACE && <u32>compareRecord(foundPlace, key, EMPTY_SPAN) <= 1 ? foundPlace : NO_PLACE;
-}
-
-/** Inserts or replaces the record with this key, which is its head. Returns false if out of memory. */
-export function putRecord(records: Tree, key: Span, bytes: Span): bool {
-  const exists = findRecord(records, key) != NO_PLACE;
-  return exists ? replaceRecord(records, foundRank, key, bytes) : insertRecord(records, foundRank, key, bytes);
-}
-
-/** Returns false if out of memory. */
-export function deleteRecord(records: Tree, key: Span): bool {
-  return findRecord(records, key) == NO_PLACE || removeRecords(records, foundRank, 1);
 }

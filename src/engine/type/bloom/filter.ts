@@ -25,6 +25,7 @@ const FILTER_BYTES_MAX: u64 = <u64>1 << 31;
 /** The least rate that BLOOM_HASHES_MAX hashes suit. */
 const ERROR_MIN: f64 = 6e-20;
 /** Redis's approximations of ln 2 and its square, on which the sizes depend. */
+// biome-ignore lint/suspicious/noApproximativeNumericConstant: the exact one rounds some sizes up
 const LN2: f64 = 0.693147180559945;
 const LN2_SQUARED: f64 = 0.480453013918201;
 const MIXER: u64 = 0x9e3779b97f4a7c15;
