@@ -72,7 +72,7 @@ for (const [path, text] of texts) {
     const strange = code
       .split(';')
       .map((s) => s.trim())
-      .find((s) => s !== '' && !/^export const [A-Z0-9_]+: [iu]32 = [\w\s+*/()-]+$/.test(s));
+      .find((s) => s !== '' && !/^export const [A-Z0-9_]+: ([iu]32 =[\w\s+*/()-]+|string = '[\w-]*')$/.test(s));
     if (strange !== undefined) problems.push(`layout-holds-only-constants: ${path}: ${strange}`);
   }
 }

@@ -1,5 +1,5 @@
 /** Bloom filters, and with them module values, in real servers: clients, HTTP, files, tools and the log. */
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createClient } from 'redis';
@@ -146,7 +146,9 @@ it('goes from server to server by a file, SYNC, export, import, DUMP and the emb
     expect(await digestOf(copy.client)).toBe(digest);
     await expectItems(copy.client, 'layers', 300);
   }
-  if (isInstalled(REDIS.program)) expect(String(execFileSync('redis-check-rdb', [fileIn(dir)]))).toMatch(/3 keys read/);
+  if (!isInstalled(REDIS.program)) return;
+  const check = spawnSync(REDIS.program, [fileIn(dir)], { argv0: 'redis-check-rdb', encoding: 'utf8' });
+  expect(check.stdout).toMatch(/RDB looks OK.*3 keys read/s);
 });
 
 it("loads, imports and follows Redis's filters, which go on growing", async () => {

@@ -21,7 +21,7 @@ function newLayer(capacity: number, wanted: number): Layer {
   const error = Math.max(wanted, ERROR_MIN);
   const perItem = -Math.log(error) / LN2_SQUARED;
   const bitmap = Buffer.alloc(Math.ceil(Math.floor(capacity * perItem) / 64) * 8);
-  return { error, hashes: Math.ceil(-Math.log2(error)), capacity, bitmap, items: 0 };
+  return { error, hashes: Math.ceil(Math.LN2 * perItem), capacity, bitmap, items: 0 };
 }
 
 function* bitsOf({ hashes, bitmap }: Layer, [first, second]: readonly [bigint, bigint]): Generator<number> {

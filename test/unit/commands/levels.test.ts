@@ -14,7 +14,7 @@ const LEVELS = [
   { level: 5, last: '_weigh', digest: '0fd44d7383e40f00' },
   { level: 6, last: '_weigh', digest: '0fd44d7383e40f00' },
   { level: 7, last: '_weigh', digest: '0fd44d7383e40f00' },
-  { level: 8, last: 'cache.stale', digest: '8117736e69d56a4e' },
+  { level: 8, last: 'bf.loadchunk', digest: 'c70c835b852843d0' },
 ];
 
 it('a released level keeps its commands: open a new level for new ones (docs/contribute/adding-a-command.md)', () => {

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { BLOOM_TEXTS } from '../../../src/commands/texts/bloom.js';
 import { MEMCACHED_TEXTS } from '../../../src/commands/texts/memcached.js';
 import { encodeLines, encodeTexts, TEXTS } from '../../../src/commands/texts.js';
 import { STAT_TEXTS_MAX } from '../../../src/engine/layout/stats.js';
@@ -7,6 +8,7 @@ describe('the texts', () => {
   it('are complete protocol lines, except prefixes and binary messages', () => {
     for (const [name, text] of Object.entries(TEXTS)) {
       if (Object.hasOwn(MEMCACHED_TEXTS, name)) expect(text.endsWith('\r\n')).toBe(!name.startsWith('MC_BINARY_'));
+      else if (Object.hasOwn(BLOOM_TEXTS, name)) expect(text).toMatch(/^[#+-][^\r\n]+\r\n$/);
       else if (name === 'UNSUPPORTED_OPTION') expect(text).toBe('-ERR Unsupported option ');
       else if (name === 'UNKNOWN_ARGUMENT') expect(text).toBe('-ERR unknown argument: ');
       else if (name.startsWith('PFDEBUG_UNKNOWN')) expect(text).toMatch(/'(\r\n)?$/);

@@ -24,9 +24,7 @@ export const EXPANSION_MAX: u32 = 32768;
 const FILTER_BYTES_MAX: u64 = <u64>1 << 31;
 /** The least rate that BLOOM_HASHES_MAX hashes suit. */
 const ERROR_MIN: f64 = 6e-20;
-/** Redis's approximations of ln 2 and its square, on which the sizes depend. */
-// biome-ignore lint/suspicious/noApproximativeNumericConstant: the exact one rounds some sizes up
-const LN2: f64 = 0.693147180559945;
+/** Rounded as in Redis, because the sizes depend on it. */
 const LN2_SQUARED: f64 = 0.480453013918201;
 const MIXER: u64 = 0x9e3779b97f4a7c15;
 
@@ -146,7 +144,7 @@ export function appendNewLayer(filter: Filter, capacity: u64, error: f64): bool 
   error = max(error, ERROR_MIN);
   const perItem = bitsPerItem(error);
   const bytes = ((max<u64>(<u64>(<f64>capacity * perItem), 1) + 63) >> 6) << 3;
-  return appendLayer(filter, error, bytes, <u64>ceil(LN2 * perItem), capacity, 0);
+  return appendLayer(filter, error, bytes, <u64>ceil(Math.LN2 * perItem), capacity, 0);
 }
 
 /** Like `appendNewLayer`. The arguments may be anything. */
