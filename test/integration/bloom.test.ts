@@ -148,7 +148,7 @@ it('goes from server to server by a file, SYNC, export, import, DUMP and the emb
   }
   if (!isInstalled(REDIS.program)) return;
   const check = spawnSync(REDIS.program, [fileIn(dir)], { argv0: 'redis-check-rdb', encoding: 'utf8' });
-  expect(check.stdout).toMatch(/RDB looks OK.*3 keys read/s);
+  expect(check.stdout).toMatch(/RDB looks OK.* 3 keys read/s);
 });
 
 it("loads, imports and follows Redis's filters, which go on growing", async () => {

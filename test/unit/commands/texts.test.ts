@@ -6,9 +6,9 @@ import { STAT_TEXTS_MAX } from '../../../src/engine/layout/stats.js';
 
 describe('the texts', () => {
   it('are complete protocol lines, except prefixes and binary messages', () => {
-    for (const [name, text] of Object.entries(TEXTS)) {
+    for (const text of Object.values(BLOOM_TEXTS)) expect(text).toMatch(/^[#+-][^\r\n]+\r\n$/);
+    for (const [name, text] of Object.entries(TEXTS).filter(([name]) => !Object.hasOwn(BLOOM_TEXTS, name))) {
       if (Object.hasOwn(MEMCACHED_TEXTS, name)) expect(text.endsWith('\r\n')).toBe(!name.startsWith('MC_BINARY_'));
-      else if (Object.hasOwn(BLOOM_TEXTS, name)) expect(text).toMatch(/^[#+-][^\r\n]+\r\n$/);
       else if (name === 'UNSUPPORTED_OPTION') expect(text).toBe('-ERR Unsupported option ');
       else if (name === 'UNKNOWN_ARGUMENT') expect(text).toBe('-ERR unknown argument: ');
       else if (name.startsWith('PFDEBUG_UNKNOWN')) expect(text).toMatch(/'(\r\n)?$/);
