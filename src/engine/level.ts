@@ -4,7 +4,7 @@
  */
 import { state } from "./state";
 
-/** Adds idempotent producers, MAXCOUNT and MAXSIZE, polygons, module values, and the present rule for trimming with `~`. */
+/** Adds idempotent producers, MAXCOUNT and MAXSIZE, polygons, module values, and the present rule for `~`. */
 export const LEVEL_8: u32 = 8;
 
 export function setLevel(level: u32): void {

@@ -156,7 +156,7 @@ export class WholeDatabase {
     const visit: Visit = (key, value) => {
       seen++;
       bytes += key.length;
-      if ((type === undefined || type === typeOf(value)) && matches(pattern, key)) keys.push(bulk(key));
+      if ((type === undefined || type === typeOf(value).toLowerCase()) && matches(pattern, key)) keys.push(bulk(key));
     };
     const end = yield* this.#visit(Number(cursor) % RANKS, visit, () => seen >= count || bytes > SLICE_BYTES, pattern);
     return `*2\r\n${bulk(String(end === RANKS ? 0 : this.#tag * RANKS + end))}*${keys.length}\r\n${keys.join('')}`;

@@ -52,7 +52,8 @@ export function convertsNext(builder: ModuleBuilder): bool {
 /** Returns false if the element is invalid, or if a change of the tree has failed. */
 export function addToModule(builder: ModuleBuilder, draft: TreeValue, name: Span, value: Span): bool {
   if (builder.id == 0) return beginModule(builder, draft, load<u64>(spanData(name)));
-  if (!isOwnId(builder.id)) return convert(builder, draft, load<u8>(spanData(name), 8), load<u64>(spanData(name)), value);
+  const field = spanData(name);
+  if (!isOwnId(builder.id)) return convert(builder, draft, load<u8>(field, 8), load<u64>(field), value);
   const records = recordsOf(draft);
   return spanLength(name) <= RECORD_INLINE_MAX && insertRecord(records, records.count, name, value)
     && isValidRecord(moduleOf(draft) & ~MODULE_UNFINISHED, records);

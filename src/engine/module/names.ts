@@ -15,7 +15,8 @@ function moduleCount(): u32 {
 }
 
 function letterOf(module: u32, i: u32): u32 {
-  return load<u16>(changetype<usize>(MODULE_NAMES) + ((((module & MODULE_NUMBER_MASK) - 1) * MODULE_NAME_BYTES + i) << 1));
+  const start = ((module & MODULE_NUMBER_MASK) - 1) * MODULE_NAME_BYTES;
+  return load<u16>(changetype<usize>(MODULE_NAMES) + ((start + i) << 1));
 }
 
 /** Replies to TYPE. */

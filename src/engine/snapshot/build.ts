@@ -129,7 +129,7 @@ function addToStream(b: StreamBuilder, name: Span, value: Span): bool {
   }
 }
 
-/** Call after the last element. Returns whether the value may end here. `isCut`: the rest may come with a later draft. */
+/** Call after the last element. Returns whether the value may end here. `isCut`: the rest may come later. */
 export function endBuild(builder: Builder, isCut: bool): bool {
   const module = builder.module;
   if (module != null) return isCut || endModule(module, changetype<TreeValue>(builder.draft));

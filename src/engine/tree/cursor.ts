@@ -1,4 +1,4 @@
-/** Finds records by rank, and walks them. Nothing here writes to a tree, so any thread may use it on a pinned version. */
+/** Finds records by rank, and walks them. Nothing here changes a tree, so any thread may use it on a pinned version. */
 import { isTreeBranch, recordsBefore, slotOfRank, subtreeAt } from "./branch";
 import { Tree } from "./header";
 import { recordsIn } from "./leaf";

@@ -32,6 +32,14 @@ it('shows a node the keys that it has missed', async () => {
   expect([await reader.call('FLUSHDB'), await writer.call('GET', 'new')]).toEqual(['OK', null]);
 });
 
+it('keeps a Bloom filter, which SCAN finds by its type', async () => {
+  const [a, b] = used.cluster().nodes as [ClusterNode, ClusterNode];
+  const [writer, reader] = await Promise.all([open(a), open(b)]);
+  await writer.call('XADD', 'stream', '*', 'f', 'v');
+  expect([await writer.call('BF.ADD', 'filter', 'x'), await reader.call('BF.MADD', 'filter', 'x', 'y')]).toEqual([1, [0, 1]]);
+  expect(await reader.call('SCAN', 0, 'TYPE', 'MBbloom--', 'COUNT', 1000)).toEqual(['0', ['filter']]);
+});
+
 it("holds a script to its user's rules and its flags", async () => {
   const client = await open(used.cluster().node('a'));
   const rules = ['on', 'nopass', '+@all', '-append', '-getset', '%W~job:*', '~lock:*', '(+append ~lock:open)'];

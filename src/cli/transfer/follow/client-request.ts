@@ -45,8 +45,8 @@ export function asClientRequests(request: Request): readonly Request[] {
 }
 
 /**
- * Recording an idempotent id fails if its entry is trimmed, or the destination has not yet forgotten an earlier use. And
- * a source passes on a BF.ADD that its own full filter has refused.
+ * Recording an idempotent id fails if its entry is trimmed, or the destination has not yet forgotten an earlier use.
+ * And a source passes on a BF.ADD that its own full filter has refused.
  */
 export function mayFail([name]: readonly Word[], error: string): boolean {
   return String(name).toUpperCase() === RECORD_ID || error.endsWith('non scaling filter is full');

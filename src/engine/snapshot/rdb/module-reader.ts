@@ -1,6 +1,6 @@
 /**
- * Reads a module's value (value-reader.ts): its id, and fields up to MODULE_FIELD_END, each after its kind. A value that
- * was saved here has two strings for each record (module-writer.ts).
+ * Reads a module's value (value-reader.ts): its id, and fields up to MODULE_FIELD_END, each after its kind. A value
+ * that was saved here has two strings for each record (module-writer.ts).
  */
 import {
   MODULE_FIELD_DOUBLE, MODULE_FIELD_END, MODULE_FIELD_FLOAT, MODULE_FIELD_SIGNED, MODULE_FIELD_STRING,

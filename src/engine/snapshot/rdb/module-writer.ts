@@ -1,7 +1,7 @@
 /**
  * Encodes a module value (value-writer.ts) so that any reader of RDB can skip it:
  *
- *   id | MODULE_FIELD_STRING, a record's bytes in the leaf, MODULE_FIELD_STRING, those in its text ... | MODULE_FIELD_END
+ *   id | two fields of MODULE_FIELD_STRING for each record: its bytes in the leaf, and in its text | MODULE_FIELD_END
  */
 import { spanLength } from "../../base/span";
 import { NEVER } from "../../dict/entry";
@@ -29,9 +29,10 @@ export function writeModuleElements(writer: ValueWriter, to: usize): usize {
   const stop = to + WRITER_PIECE;
   const end = min(records.count, writer.rank + WRITTEN_PER_STEP);
   for (let place = placeOfRank(records, writer.rank); writer.rank < end && to < stop; ) {
-    if (!writer.isInValue) writer.hash = beginElementHash(spanLength(inlineAt(place)), spanLength(textAt(place)), NEVER);
+    const inLeaf = inlineAt(place);
+    if (!writer.isInValue) writer.hash = beginElementHash(spanLength(inLeaf), spanLength(textAt(place)), NEVER);
     if (writer.offset == 0) to = writeLength(to, MODULE_FIELD_STRING);
-    to = writePiece(writer, to, writer.isInValue ? textAt(place) : inlineAt(place));
+    to = writePiece(writer, to, writer.isInValue ? textAt(place) : inLeaf);
     if (writer.offset != 0) continue;
     writer.isInValue = !writer.isInValue;
     if (writer.isInValue) continue;

@@ -1,6 +1,6 @@
 /**
- * BF.SCANDUMP and BF.LOADCHUNK, in Redis's format. The first chunk has the cursor 1 and describes the filter. The others
- * are parts of one layer's bitmap each, and their cursor is 1 + their end in all bitmaps together. Little endian:
+ * BF.SCANDUMP and BF.LOADCHUNK, in Redis's format. The first chunk has the cursor 1 and describes the filter. Each
+ * other is a part of one layer's bitmap, and its cursor is 1 + its end in all bitmaps together. Little endian:
  *
  *   u64 items | u32 layers | u32 options | u32 expansion, and for each layer:
  *   u64 bytes | u64 bits | u64 items | f64 error | f64 bits per item | u32 hashes | u64 capacity | u8 0
@@ -126,9 +126,8 @@ function readHeader(chunk: Span): Filter | null {
   for (let from = header + HEADER_BYTES; filter.layers < layers; from += LAYER_BYTES) {
     const bytes = load<u64>(from);
     if (load<u64>(from, 8) != bytes << 3 || load<u8>(from, 52) != 0) return null;
-    if (!appendLayer(filter, load<f64>(from, 24), bytes, load<u32>(from, 40), load<u64>(from, 44), load<u64>(from, 16))) {
-      return null;
-    }
+    const items = load<u64>(from, 16);
+    if (!appendLayer(filter, load<f64>(from, 24), bytes, load<u32>(from, 40), load<u64>(from, 44), items)) return null;
   }
   return itemsOf(filter) == load<u64>(header) ? filter : null;
 }

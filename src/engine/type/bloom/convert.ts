@@ -1,9 +1,11 @@
 /**
- * Converts a filter that Redis has saved (module/hooks.ts). Its fields are the items, layers, options and expansion, and
- * then for each layer: capacity, error, hashes, bits per item, bits, 0, the bitmap, and items.
+ * Converts a filter that Redis has saved (module/hooks.ts). Its fields are the items, layers, options and expansion,
+ * and then for each layer: capacity, error, hashes, bits per item, bits, 0, the bitmap, and items.
  */
 import { span, spanData, spanLength } from "../../base/span";
-import { MODULE_FIELD_DOUBLE, MODULE_FIELD_END, MODULE_FIELD_STRING, MODULE_FIELD_UNSIGNED } from "../../layout/modules";
+import {
+  MODULE_FIELD_DOUBLE, MODULE_FIELD_END, MODULE_FIELD_STRING, MODULE_FIELD_UNSIGNED,
+} from "../../layout/modules";
 import { Conversion, stateOfConversion } from "../../module/conversion";
 import { writableTail } from "../../tree/change";
 import { filterWithOptions, LOADED_PER_STEP } from "./chunks";
@@ -35,10 +37,10 @@ export function convertBloomField(c: Conversion): bool {
   if (c.index < FILTER_FIELDS) return c.kind == MODULE_FIELD_UNSIGNED && convertFilterField(c, fields);
   const field = (c.index - FILTER_FIELDS) % LAYER_FIELDS;
   const filter = filterOf(c.records);
-  if (c.kind == MODULE_FIELD_END) return field == 0 && filter.layers == fields.layers && itemsOf(filter) == fields.items;
-  if (c.kind != (field == 6 ? MODULE_FIELD_STRING : field == 1 || field == 3 ? MODULE_FIELD_DOUBLE : MODULE_FIELD_UNSIGNED)) {
-    return false;
+  if (c.kind == MODULE_FIELD_END) {
+    return field == 0 && filter.layers == fields.layers && itemsOf(filter) == fields.items;
   }
+  if (c.kind != kindOfLayerField(field)) return false;
   switch (field) {
     case 0: fields.capacity = c.number; return true;
     case 1: fields.error = reinterpret<f64>(c.number); return true;
@@ -49,6 +51,11 @@ export function convertBloomField(c: Conversion): bool {
     case 6: return spanLength(c.bytes) == lastLayer(filter).bytes && convertBitmap(c, fields, filter);
     default: return c.number <= fields.capacity && setItems(c);
   }
+}
+
+function kindOfLayerField(field: u32): u32 {
+  if (field == 1 || field == 3) return MODULE_FIELD_DOUBLE;
+  return field == 6 ? MODULE_FIELD_STRING : MODULE_FIELD_UNSIGNED;
 }
 
 function convertFilterField(c: Conversion, fields: Fields): bool {
@@ -62,7 +69,8 @@ function convertFilterField(c: Conversion, fields: Fields): bool {
 
 function beginLayer(c: Conversion, fields: Fields, filter: Filter): bool {
   fields.done = 0;
-  return appendLayer(filter, fields.error, c.number >> 3, fields.hashes, fields.capacity, 0) && storeFilter(c.records, filter);
+  return appendLayer(filter, fields.error, c.number >> 3, fields.hashes, fields.capacity, 0)
+    && storeFilter(c.records, filter);
 }
 
 function convertBitmap(c: Conversion, fields: Fields, filter: Filter): bool {

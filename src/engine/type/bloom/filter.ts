@@ -136,7 +136,8 @@ export function copyFilter(filter: Filter): Filter {
 /** Returns false if out of memory. */
 export function storeFilter(records: Tree, filter: Filter): bool {
   const bytes = span(changetype<usize>(filter), filterBytes(filter.layers));
-  return records.count == 0 ? insertRecord(records, 0, recordKey(0), bytes) : replaceRecord(records, 0, recordKey(0), bytes);
+  const key = recordKey(0);
+  return records.count == 0 ? insertRecord(records, 0, key, bytes) : replaceRecord(records, 0, key, bytes);
 }
 
 /** Appends an empty layer of the best size to a Filter in scratch space. Returns false if it exceeds a limit. */

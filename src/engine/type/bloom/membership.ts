@@ -116,7 +116,8 @@ export function addItem(records: Tree): u32 {
   const bytes = layer.bytes;
   probes += 4 * layer.hashes;
   for (; missing != 0; missing &= missing - 1) {
-    if (!setBit(records, firstPage, bytes, bitOf(first + ctz(missing) * second, bytes, isFromRedis))) return ITEM_EXISTED;
+    const bit = bitOf(first + ctz(missing) * second, bytes, isFromRedis);
+    if (!setBit(records, firstPage, bytes, bit)) return ITEM_EXISTED;
   }
   countItem(records);
   return ITEM_ADDED;

@@ -1,7 +1,7 @@
 /**
- * The bits of a layer, in pages of PAGE_BYTES; its last may be shorter. A page without set bits has no record. Otherwise
- * the record has the bitmap, or while that is shorter, a u16 for the offset of each set bit. So a new layer of any size
- * takes no time or memory, and a write stores only a few bytes for each bit.
+ * The bits of a layer, in pages of PAGE_BYTES; its last may be shorter. A page without set bits has no record.
+ * Otherwise the record has a u16 for the offset of each set bit while that is shorter, and then the bitmap. So a new
+ * layer of any size takes no time or memory, and a write stores only a few bytes for each bit.
  */
 import { moveBytes } from "../../base/bytes";
 import { EMPTY_SPAN, Span, span, spanData, spanLength } from "../../base/span";
@@ -30,7 +30,7 @@ function findPage(records: Tree, page: u32): Span {
   return pageAt(records, page, placeOfRank(records, page));
 }
 
-/** `findPage`, given the place whose rank is the page's number. Soon no page is missing, and then that is its record. */
+/** `findPage`, given the place whose rank is the page's number. Once no page is missing, that is its record. */
 @inline
 function pageAt(records: Tree, page: u32, place: Place): Span {
   pageRank = page;
@@ -79,10 +79,11 @@ function writeBitmap(to: usize, stored: Span, length: u32): void {
 @inline
 export function testBit(records: Tree, layer: Layer, bit: u64): bool {
   const index = <u32>(bit / PAGE_BITS);
-  return isSet(findPage(records, layer.firstPage + index), bitmapBytes(layer.bytes, index), <u32>bit - index * PAGE_BITS);
+  const stored = findPage(records, layer.firstPage + index);
+  return isSet(stored, bitmapBytes(layer.bytes, index), <u32>bit - index * PAGE_BITS);
 }
 
-/** `testBit` for all of an item's bits, so that their cache misses overlap. Returns a mask of those that are not set. */
+/** `testBit` for all of an item's bits, so that their cache misses overlap. Returns a mask of the unset ones. */
 export function unsetBits(records: Tree, layer: Layer, first: u64, second: u64, isFromRedis: bool): u64 {
   const end = layer.hashes << 3;
   for (let at: u32 = 0, sum = first; at < end; at += 8, sum += second) {
@@ -122,7 +123,8 @@ export function setBit(records: Tree, firstPage: u32, layerBytes: u32, bit: u64)
   }
   moveBytes(OFFSETS, spanData(stored), spanLength(stored));
   store<u16>(OFFSETS + spanLength(stored), offset);
-  if (spanLength(stored) + 2 < length) return storePage(records, firstPage + index, stored, span(OFFSETS, spanLength(stored) + 2));
+  const offsets = span(OFFSETS, spanLength(stored) + 2);
+  if (spanLength(offsets) < length) return storePage(records, firstPage + index, stored, offsets);
   writeBitmap(BITMAP, stored, length);
   setInBitmap(BITMAP, offset);
   return storePage(records, firstPage + index, stored, span(BITMAP, length));
@@ -180,6 +182,8 @@ function shortestForm(length: u32): Span {
 export function isValidPage(stored: Span, length: u32): bool {
   if (spanLength(stored) == length) return true;
   if (spanLength(stored) == 0 || spanLength(stored) > length || (spanLength(stored) & 1) != 0) return false;
-  for (let i: u32 = 0; i < spanLength(stored); i += 2) if (<u32>load<u16>(spanData(stored) + i) >= length * 8) return false;
+  for (let i: u32 = 0; i < spanLength(stored); i += 2) {
+    if (<u32>load<u16>(spanData(stored) + i) >= length * 8) return false;
+  }
   return true;
 }
