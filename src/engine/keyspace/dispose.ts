@@ -1,5 +1,5 @@
 /** Frees an item that has been removed from its index. */
-import { dequeueIfQueued } from "../eviction/queues";
+import { noteLeaving } from "../eviction/queues";
 import { keyWheel, unschedule } from "../expiry/wheel";
 import { Root } from "../index/table";
 import { free } from "../memory/heap";
@@ -16,7 +16,7 @@ export function disposeItem(root: Root, item: usize): void {
     unschedule(keyWheel(), item);
     root.volatileKeys--;
   }
-  dequeueIfQueued(item);
+  noteLeaving(item);
   if (typeOf(item) != TYPE_STRING) countUnowned(outsideBytes(item));
   if (hasTagSet(item)) detachTagSet(item);
   dropValue(item);

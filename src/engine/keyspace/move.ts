@@ -1,6 +1,6 @@
 /** Moving an item to another block. */
 import { moveBytes } from "../base/bytes";
-import { dequeueIfQueued, noteReplacement } from "../eviction/queues";
+import { noteLeaving, noteReplacement } from "../eviction/queues";
 import { keyWheel, relink } from "../expiry/wheel";
 import { allocateItem, allocateItemWithReserve, free } from "../memory/heap";
 import { preserve } from "../snapshot/copy-on-write";
@@ -12,7 +12,7 @@ import { EXTENSION_FIELDS, flagsOf, HAS_EXTENSION, itemBytes, setFlags, VOLATILE
 export function moveItem(item: usize, slot: usize, size: u32): usize {
   const to = allocateItem(size);
   if (to == 0) return 0;
-  dequeueIfQueued(item);
+  noteLeaving(item);
   moveBytes(to, item, itemBytes(item));
   store<u32>(slot, <u32>to);
   if ((flagsOf(to) & VOLATILE) != 0) relink(keyWheel(), to);
@@ -28,7 +28,7 @@ export function addExtension(item: usize, slot: usize): usize {
   const fresh = allocateItemWithReserve(size + EXTENSION_FIELDS);
   if (fresh == 0) return 0;
   preserve(item);
-  dequeueIfQueued(item);
+  noteLeaving(item);
   const flags = flagsOf(item);
   const before = <u32>(extensionOf(item) - item);
   moveBytes(fresh, item, before);

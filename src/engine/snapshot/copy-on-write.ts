@@ -13,9 +13,10 @@ import { copyBytes } from "../base/bytes";
 import { followChange } from "../bins/follow";
 import { binOfItem, isHiddenState } from "../bins/table";
 import { clock } from "../command/context";
+import { countsOnlyChanges } from "../eviction/queues";
 import { blobLength } from "../keyspace/blob";
 import { physicalOf } from "../keyspace/databases";
-import { FETCHED, hasTagSet } from "../keyspace/extension";
+import { FETCHED, hasTagSet, STALE, TOKEN_SENT } from "../keyspace/extension";
 import {
   blobOfItem, databaseOf, expiryOf, flagsOf, flipMark, HAS_EXTENSION, inlineLength, keyLength, keyOf, MARK,
   markModified, markOf, RAW, SEPARATE, TYPE_MASK, TYPE_STRING, valueField, VOLATILE,
@@ -28,6 +29,7 @@ import {
   SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_NODES, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TOO_LARGE, SNAPSHOT_TYPE,
   SNAPSHOT_VALUE_BYTES, SNAPSHOT_VERSION,
 } from "../layout/snapshot";
+import { hasLevel, LEVEL_8 } from "../level";
 import { BIN_STATES, DATABASE_COUNT, SNAPSHOT_BINS, SNAPSHOT_MAP, state } from "../state";
 import { encodedBytes } from "../tags/encoded";
 import { isGone, marksWithTags, tagsOf } from "../tags/tag-set";
@@ -93,7 +95,7 @@ export function preserve(item: usize): void {
 function reportChange(item: usize): void {
   keepOldItem(item);
   if (state().followsChanges != 0) followChange(item);
-  if (state().byModification != 0) markModified(item, clock);
+  if (countsOnlyChanges(item)) markModified(item, clock);
 }
 
 /** `preserve` for a change that an export can ignore, because the copy in the other group makes it by itself. */
@@ -125,6 +127,13 @@ export function abortSnapshot(): void {
   s.snapshotEnd = SNAPSHOT_TOO_LARGE;
 }
 
+/** An item's marks at the cut, without those that a read sets on one replica alone. */
+function sharedMarks(item: usize): u32 {
+  const marks = marksWithTags(item, true) & ~FETCHED;
+  const mayBeLocal = (marks & STALE) != 0 && !hasTagSet(item) && state().replicated != 0 && hasLevel(LEVEL_8);
+  return mayBeLocal ? marks & ~TOKEN_SENT : marks;
+}
+
 /** False when there is no memory for it. */
 function writeRecord(item: usize, flags: u32, logical: u32, changes: bool): bool {
   const keyBytes = keyLength(item);
@@ -146,8 +155,7 @@ function writeRecord(item: usize, flags: u32, logical: u32, changes: bool): bool
   store<u32>(record, keyBytes, SNAPSHOT_KEY_BYTES);
   store<u32>(record, isSeparate ? blobLength(blob) : stored, SNAPSHOT_VALUE_BYTES);
   store<i64>(record, (flags & VOLATILE) != 0 ? expiryOf(item) : 0, SNAPSHOT_EXPIRY);
-  // FETCHED differs between replicas.
-  if (isExtended) describeExtension(record, item, marksWithTags(item, true) & ~FETCHED);
+  if (isExtended) describeExtension(record, item, sharedMarks(item));
   copyBytes(record + head, keyOf(item), keyBytes);
   const at = record + head + keyBytes;
   if (isSeparate) {

@@ -34,6 +34,12 @@ export function isError(reply: unknown): reply is string {
   return typeof reply === 'string' && /^-[A-Z]+ /.test(reply);
 }
 
+/** A score of -0 is 0 here. */
+function withoutNegativeZero(reply: unknown): unknown {
+  if (Array.isArray(reply)) return reply.map(withoutNegativeZero);
+  return reply === '-0' ? '0' : reply;
+}
+
 /** The part of a reply that must be equal. */
 export function comparable(words: readonly Buffer[], reply: unknown): unknown {
   const name = nameOf(words);
@@ -41,5 +47,6 @@ export function comparable(words: readonly Buffer[], reply: unknown): unknown {
   if (isError(reply)) return reply.slice(0, ERROR_BYTES);
   if (UNPREDICTABLE.has(name)) return undefined;
   if (TIMES_TO_LIVE.has(name)) return [reply].flat().map((time) => Math.min(Number(time), 1));
+  if (name.startsWith('z')) return withoutNegativeZero(reply);
   return UNORDERED.has(name) ? (reply as string[]).toSorted() : reply;
 }

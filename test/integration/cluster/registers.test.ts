@@ -36,7 +36,10 @@ it('keeps a Bloom filter, which SCAN finds by its type', async () => {
   const [a, b] = used.cluster().nodes as [ClusterNode, ClusterNode];
   const [writer, reader] = await Promise.all([open(a), open(b)]);
   await writer.call('XADD', 'stream', '*', 'f', 'v');
-  expect([await writer.call('BF.ADD', 'filter', 'x'), await reader.call('BF.MADD', 'filter', 'x', 'y')]).toEqual([1, [0, 1]]);
+  expect([await writer.call('BF.ADD', 'filter', 'x'), await reader.call('BF.MADD', 'filter', 'x', 'y')]).toEqual([
+    1,
+    [0, 1],
+  ]);
   expect(await reader.call('SCAN', 0, 'TYPE', 'MBbloom--', 'COUNT', 1000)).toEqual(['0', ['filter']]);
 });
 
