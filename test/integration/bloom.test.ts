@@ -10,7 +10,7 @@ import { startImport } from '../support/import-process.js';
 import { isInstalled, REDIS } from '../support/installed.js';
 import { MockPrimary } from '../support/mock-primary.js';
 import { fileOf } from '../support/payloads.js';
-import type { RawClient } from '../support/raw-client.js';
+import { type RawClient, request } from '../support/raw-client.js';
 import { copyByDump, fileIn, runTool, transfer, useSavingServers } from '../support/saving-servers.js';
 import { useServers } from '../support/servers.js';
 import { names } from '../support/values.js';
@@ -199,4 +199,16 @@ it.each([1, 3])('survives kill -9 with a log, from a snapshot and entries (%i sh
   for (const [key, count] of Object.entries({ large: 60_000, unit: 3, huge: 2000 }))
     await expectItems(again, key, count);
   expect(await again.call('BF.EXISTS', 'large', 'new')).toBe(0);
+});
+
+it('with a log, admits writes whose bound exceeds maxmemory, and evicts filters', async () => {
+  const options = { dir: newDirectory(), appendonly: 'yes', maxmemory: '8mb', 'maxmemory-policy': 'allkeys-lru' };
+  const client = await servers.open(await servers.start(options));
+  const items = names('', 12_000);
+  // Each is charged 12 MB, and takes about one.
+  client.send(
+    Buffer.concat(names('f', 16).map((key) => request('BF.INSERT', key, 'CAPACITY', 1e8, 'ITEMS', ...items))),
+  );
+  expect((await client.replies(16)).map((reply) => (reply as unknown[]).length)).toEqual(Array(16).fill(items.length));
+  await expect.poll(() => client.call('DBSIZE')).toBeLessThan(16);
 });
