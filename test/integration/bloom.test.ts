@@ -1,5 +1,6 @@
 /** Bloom filters, and with them module values, in real servers: clients, HTTP, files, tools and the log. */
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createClient } from 'redis';
 import { describe, expect, it } from 'vitest';
@@ -9,7 +10,7 @@ import { startImport } from '../support/import-process.js';
 import { isInstalled, REDIS } from '../support/installed.js';
 import { MockPrimary } from '../support/mock-primary.js';
 import { fileOf } from '../support/payloads.js';
-import type { RawClient } from '../support/raw-client.js';
+import { type RawClient, request } from '../support/raw-client.js';
 import { copyByDump, fileIn, runTool, transfer, useSavingServers } from '../support/saving-servers.js';
 import { useServers } from '../support/servers.js';
 import { names } from '../support/values.js';
@@ -114,6 +115,16 @@ it('obeys ACL rules, fails a WATCH, and is refused by commands of other types', 
   expect(await client.call('BF.EXISTS', 'other', 'c')).toMatch(/^-NOPERM/);
 });
 
+it('invalidates a tracked key', async () => {
+  const { server } = await start();
+  const reader = await createClient({ url: server.url, RESP: 3, emitInvalidate: true }).connect();
+  servers.later(() => reader.close());
+  const invalidated = once(reader, 'invalidate');
+  await reader.bf.exists('k', 'a');
+  await server.client().bfAdd('k', 'a');
+  expect(String(await invalidated)).toBe('k');
+});
+
 it('goes from server to server by a file, SYNC, export, import, DUMP and the embedded snapshot', async () => {
   const dir = newDirectory();
   const { client, url, server } = await start({ dir, shards: 3 });
@@ -135,7 +146,9 @@ it('goes from server to server by a file, SYNC, export, import, DUMP and the emb
     expect(await digestOf(copy.client)).toBe(digest);
     await expectItems(copy.client, 'layers', 300);
   }
-  if (isInstalled(REDIS.program)) expect(String(execFileSync('redis-check-rdb', [fileIn(dir)]))).toMatch(/3 keys read/);
+  if (!isInstalled(REDIS.program)) return;
+  const check = spawnSync(REDIS.program, [fileIn(dir)], { argv0: 'redis-check-rdb', encoding: 'utf8' });
+  expect(check.stdout).toMatch(/RDB looks OK.* 3 keys read/s);
 });
 
 it("loads, imports and follows Redis's filters, which go on growing", async () => {
@@ -186,4 +199,16 @@ it.each([1, 3])('survives kill -9 with a log, from a snapshot and entries (%i sh
   for (const [key, count] of Object.entries({ large: 60_000, unit: 3, huge: 2000 }))
     await expectItems(again, key, count);
   expect(await again.call('BF.EXISTS', 'large', 'new')).toBe(0);
+});
+
+it('with a log, admits writes whose bound exceeds maxmemory, and evicts filters', async () => {
+  const options = { dir: newDirectory(), appendonly: 'yes', maxmemory: '8mb', 'maxmemory-policy': 'allkeys-lru' };
+  const client = await servers.open(await servers.start(options));
+  const items = names('', 12_000);
+  // Each is charged 12 MB, and takes about one.
+  client.send(
+    Buffer.concat(names('f', 16).map((key) => request('BF.INSERT', key, 'CAPACITY', 1e8, 'ITEMS', ...items))),
+  );
+  expect((await client.replies(16)).map((reply) => (reply as unknown[]).length)).toEqual(Array(16).fill(items.length));
+  await expect.poll(() => client.call('DBSIZE')).toBeLessThan(16);
 });

@@ -1,11 +1,13 @@
 import { describe, expect, it } from 'vitest';
+import { BLOOM_TEXTS } from '../../../src/commands/texts/bloom.js';
 import { MEMCACHED_TEXTS } from '../../../src/commands/texts/memcached.js';
 import { encodeLines, encodeTexts, TEXTS } from '../../../src/commands/texts.js';
 import { STAT_TEXTS_MAX } from '../../../src/engine/layout/stats.js';
 
 describe('the texts', () => {
   it('are complete protocol lines, except prefixes and binary messages', () => {
-    for (const [name, text] of Object.entries(TEXTS)) {
+    for (const text of Object.values(BLOOM_TEXTS)) expect(text).toMatch(/^[#+-][^\r\n]+\r\n$/);
+    for (const [name, text] of Object.entries(TEXTS).filter(([name]) => !Object.hasOwn(BLOOM_TEXTS, name))) {
       if (Object.hasOwn(MEMCACHED_TEXTS, name)) expect(text.endsWith('\r\n')).toBe(!name.startsWith('MC_BINARY_'));
       else if (name === 'UNSUPPORTED_OPTION') expect(text).toBe('-ERR Unsupported option ');
       else if (name === 'UNKNOWN_ARGUMENT') expect(text).toBe('-ERR unknown argument: ');
