@@ -100,8 +100,16 @@ it('emits events, fails a WATCH, is rolled back with a script, and obeys ACL rul
   await server.client().call('JSON.MSET', 'd:1', '$.b', 2, 'd:2', '$', 3);
   expect(await run(client, 'MULTI', 'EXEC')).toBe(null);
   await run(client, 'JSON.ARRPOP d:1 a', 'JSON.DEL d:2');
-  const events = (await listener.replies(5)).map((message) => (plain(message) as string[]).slice(2).join(' ').slice(15));
-  expect(events.toSorted()).toEqual(['json.arrpop d:1', 'json.del d:2', 'json.mset d:1', 'json.mset d:2', 'json.set d:1']);
+  const events = (await listener.replies(5)).map((message) =>
+    (plain(message) as string[]).slice(2).join(' ').slice(15),
+  );
+  expect(events.toSorted()).toEqual([
+    'json.arrpop d:1',
+    'json.del d:2',
+    'json.mset d:1',
+    'json.mset d:2',
+    'json.set d:1',
+  ]);
 
   await client.call('CONFIG', 'SET', 'script-max-memory', '1mb');
   const script = "redis.call('json.set', KEYS[1], '$.a', ARGV[1]) local t = {} while true do t[#t + 1] = {} end";
