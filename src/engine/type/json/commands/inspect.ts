@@ -9,7 +9,7 @@ import {
 } from "../../../generated/texts";
 import { PROTOCOL_RESP3 } from "../../../layout/batch";
 import { array, double, integer, nil, text } from "../../../wire/resp";
-import { countMembers, firstMember, nextMember, NO_NODE, Node, textOf, valueOf } from "../document/members";
+import { countMembers, firstMember, nextMember, NO_NODE, Node, textOf, valueIn } from "../document/members";
 import { renderCompact } from "../document/render";
 import { matchAt, matchCount } from "../path/select";
 import { doubleOf, isInteger, readLong } from "../text/numbers";
@@ -107,7 +107,8 @@ export function objkeys(): void {
 function describeNames(object: Node): bool {
   if (!isObject(textOf(object))) return false;
   array(countByWalking(object));
-  for (let member = firstMember(object); member != NO_NODE && mayContinue(REPLY_COST); member = nextMember(object, member)) {
+  for (let member = firstMember(object); member != NO_NODE; member = nextMember(object, member)) {
+    if (!mayContinue(REPLY_COST)) break;
     replyDecoded(member);
   }
   return true;
@@ -133,9 +134,10 @@ function describeAsResp(value: Node, depth: u32): bool {
   if (!isContainer(at) || !isWithinDepth(depth + 1)) return true;
   array(1 + (countByWalking(value) << <u32>isObject(at)));
   text(isObject(at) ? JSON_OBJECT_MARK : JSON_ARRAY_MARK);
-  for (let member = firstMember(value); member != NO_NODE && mayContinue(REPLY_COST); member = nextMember(value, member)) {
+  for (let member = firstMember(value); member != NO_NODE; member = nextMember(value, member)) {
+    if (!mayContinue(REPLY_COST)) break;
     if (isObject(at)) replyDecoded(member);
-    describeAsResp(valueOf(value, member), depth + 1);
+    describeAsResp(valueIn(value, member), depth + 1);
   }
   return true;
 }

@@ -1,5 +1,5 @@
 /**
- * JSON.MGET and JSON.MSET. Each key is served by a task on its own shard (cross-shard/remote.ts). The tasks of a command
+ * JSON.MGET and JSON.MSET. Each key is served by a task on its own shard (cross-shard/remote.ts). A command's tasks
  * share one budget of work, so its outcome does not depend on where the keys are.
  */
 import { EMPTY_SPAN, equalSpans } from "../../../base/span";
@@ -122,7 +122,8 @@ export function mget(): void {
   for (let key = firstArg; key != path && mayContinue(0); key = nextArg(key)) {
     const shard = runTask(key, renderKey, path - frame);
     const length = outcome().length;
-    if ((bytes += length) > JSON_REPLY_MAX) fail(JSON_TOO_LARGE);
+    bytes += length;
+    if (bytes > JSON_REPLY_MAX) fail(JSON_TOO_LARGE);
     if (length == 0 || hasFailed()) {
       nil();
     } else {
@@ -142,7 +143,8 @@ function renderKey(keyOffset: usize, workBefore: usize, pathOffset: usize): i64 
   const key = frame + keyOffset;
   const item = findToRead(root, argData(key), argLength(key), hashOf(argData(key), argLength(key)));
   beginTask(workBefore);
-  if (item != 0 && hasFormat(item, moduleFormat(MODULE_JSON)) && useItem(item) && selectPath(argSpan(frame + pathOffset))) {
+  const isDocument = item != 0 && hasFormat(item, moduleFormat(MODULE_JSON));
+  if (isDocument && useItem(item) && selectPath(argSpan(frame + pathOffset))) {
     setLayout(EMPTY_SPAN, EMPTY_SPAN, EMPTY_SPAN);
     renderMatches(hasLegacyPath, 0);
     if (failure == JSON_NO_PATH) forgetFailure();

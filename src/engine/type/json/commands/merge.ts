@@ -6,7 +6,7 @@ import { NOTE_JSON_MERGE } from "../../../layout/note";
 import { openedItem } from "../../../value/tree-edit";
 import { nil, ok } from "../../../wire/resp";
 import { addMembers, insertOf, insertSince, removeMember, replaceValue } from "../document/edits";
-import { findMember, firstMember, nameOf, nextMember, NO_NODE, Node, textOf, valueOf } from "../document/members";
+import { findMember, firstMember, nameOf, nextMember, NO_NODE, Node, textOf, valueIn } from "../document/members";
 import { compilePath, isRootPath } from "../path/compile";
 import { matchAt, matchCount, selectAll } from "../path/select";
 import { parsedDepth, parseJson } from "../text/parse";
@@ -66,8 +66,9 @@ function mergeValue(target: Node, patch: usize): void {
   }
   // The new members come first, so that they are one insert.
   const start = inserts().length;
-  for (let member = firstMember(patch); member != NO_NODE && mayContinue(MEMBER_COST); member = nextMember(patch, member)) {
-    const value = textOf(valueOf(patch, member));
+  for (let member = firstMember(patch); member != NO_NODE; member = nextMember(patch, member)) {
+    if (!mayContinue(MEMBER_COST)) break;
+    const value = textOf(valueIn(patch, member));
     if (isNull(value) || findMember(target, nameOf(member)) != NO_NODE) continue;
     appendByte(inserts(), COMMA);
     append(inserts(), textOf(member), value);
@@ -77,12 +78,13 @@ function mergeValue(target: Node, patch: usize): void {
     appendByte(inserts(), COMMA);
     addMembers(target, NO_NODE, insertSince(start));
   }
-  for (let member = firstMember(patch); member != NO_NODE && mayContinue(MEMBER_COST); member = nextMember(patch, member)) {
+  for (let member = firstMember(patch); member != NO_NODE; member = nextMember(patch, member)) {
+    if (!mayContinue(MEMBER_COST)) break;
     const old = findMember(target, nameOf(member));
     if (old == NO_NODE) continue;
-    const value = textOf(valueOf(patch, member));
-    if (isNull(value)) removeMember(old, valueOf(target, old));
-    else mergeValue(valueOf(target, old), value);
+    const value = textOf(valueIn(patch, member));
+    if (isNull(value)) removeMember(old, valueIn(target, old));
+    else mergeValue(valueIn(target, old), value);
   }
 }
 
@@ -94,8 +96,9 @@ function appendWithoutNulls(patch: usize): void {
   }
   appendByte(inserts(), OPEN_OBJECT);
   const start = inserts().length;
-  for (let member = firstMember(patch); member != NO_NODE && mayContinue(MEMBER_COST); member = nextMember(patch, member)) {
-    const value = textOf(valueOf(patch, member));
+  for (let member = firstMember(patch); member != NO_NODE; member = nextMember(patch, member)) {
+    if (!mayContinue(MEMBER_COST)) break;
+    const value = textOf(valueIn(patch, member));
     if (isNull(value)) continue;
     if (inserts().length != start) appendByte(inserts(), COMMA);
     append(inserts(), textOf(member), value);

@@ -15,9 +15,7 @@ import { compilePath, INDEX, isRootPath, NAME, Step } from "../path/compile";
 import { matchAt, matchCount, selectAll } from "../path/select";
 import { doubleOf } from "../text/numbers";
 import { parsedDepth, parseJson } from "../text/parse";
-import {
-  closerOf, COLON, COMMA, isContainer, isNumber, isObject, OPEN_ARRAY, OPEN_OBJECT, ZERO,
-} from "../text/scan";
+import { closerOf, COLON, COMMA, isContainer, isNumber, isObject, OPEN_ARRAY, OPEN_OBJECT, ZERO } from "../text/scan";
 import { append, appendByte, appendSpan, fail, hasFailed, inserts, matches, reserve } from "../work";
 import {
   applyToKey, argument, beginDraft, checkDepth, commit, commitEdits, endDraft, openToWrite, pathArgument, selectPath,
@@ -52,10 +50,12 @@ export function set(): void {
 function readCondition(): u64 {
   let condition: u64 = 0;
   for (let left = argc - 3, arg = argument(2); left != 0 && !hasFailed(); left--) {
-    const word = wordOf((arg = nextArg(arg)));
+    arg = nextArg(arg);
+    const word = wordOf(arg);
     if ((word == NX || word == XX) && condition == 0) {
       condition = word;
-    } else if (word == FPHA && left > 1 && isFloatType(wordOf((arg = nextArg(arg))))) {
+    } else if (word == FPHA && left > 1 && isFloatType(wordOf(nextArg(arg)))) {
+      arg = nextArg(arg);
       left--;
     } else {
       fail(SYNTAX);

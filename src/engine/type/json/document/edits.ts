@@ -17,15 +17,16 @@ import {
   mayContinue, output, push, recordAt, reserve, setCount, sortRecords, temporary,
 } from "../work";
 import {
-  countMembers, elementAt, firstMember, movedTo, nameOf, nextMember, NO_NODE, Node, nodeIn, rankOfNode, rootNode, textOf,
+  countMembers, elementAt, firstMember, movedTo, nameOf, nextMember, NO_NODE, Node, nodeIn, rankOfNode, rootNode,
+  textOf,
 } from "./members";
 import {
   addToIndex, beginChange, check, documentBytes, endChange, isWornOut, removeContainer, removeFromIndex, replaceChunk,
   storeDocument,
 } from "./pack";
 import {
-  chunkAt, closerAt, hashOfName, headOf, INLINE_MAX, keyAt, lastRankOf, numberAt, openerOf, ownedPlace, ownerAt, placeAt,
-  rankOf, records, referredOwner,
+  chunkAt, closerAt, hashOfName, headOf, INLINE_MAX, keyAt, lastRankOf, numberAt, openerOf, ownedPlace, ownerAt,
+  placeAt, rankOf, records, referredOwner,
 } from "./records";
 import { renderCompact } from "./render";
 
@@ -206,7 +207,8 @@ export function areEditsLocal(): bool {
     if (rank != 0 && editAt(i).changesMembers != 0) return false;
     inserted += spanLength(editAt(i).insert);
   }
-  return inserted + spanLength(chunkAt(placeAt(rank))) <= INLINE_MAX && inserted + numberAt(placeAt(0)) <= JSON_SIZE_MAX;
+  const staysShort = inserted + spanLength(chunkAt(placeAt(rank))) <= INLINE_MAX;
+  return staysShort && inserted + numberAt(placeAt(0)) <= JSON_SIZE_MAX;
 }
 
 /** Applies the settled edits. Unless they are local, a failure leaves the records half changed. */

@@ -53,7 +53,7 @@ export function firstMember(container: Node): Node {
 }
 
 @inline
-export function valueOf(container: Node, member: Node): Node {
+export function valueIn(container: Node, member: Node): Node {
   return isObject(textOf(container)) ? movedTo(member, skipName(textOf(member))) : member;
 }
 
@@ -64,7 +64,7 @@ export function nameOf(member: Node): Span {
 }
 
 export function nextMember(container: Node, member: Node): Node {
-  const end = skipValue(textOf(valueOf(container, member)));
+  const end = skipValue(textOf(valueIn(container, member)));
   if (byteAt(end) == COMMA) return movedTo(member, end + 1);
   if (!isReference(textOf(container))) return NO_NODE;
   const rank = rankOfNode(member) + 1;

@@ -107,8 +107,8 @@ function packValue(value: usize, depth: u32): usize {
 }
 
 /**
- * Inserts a container's members as chunks from `rank` and `position` on. If it is an object whose names are in the index
- * already, `indexed` is their position there. Returns the end of the container.
+ * Inserts a container's members as chunks from `rank` and `position` on. If it is an object whose names are in the
+ * index already, `indexed` is their position there. Returns the end of the container.
  */
 function packChunks(container: usize, owner: u32, rank: u32, position: u32, indexed: u32, depth: u32): usize {
   const start = packed().length;

@@ -1,7 +1,7 @@
 /**
  * A document is normalized text (text/scan.ts) in the records of a module value. A small one is a single record. A
- * container of more than INLINE_MAX bytes is *split*: a reference takes its place, and its members are in *chunks*, each
- * of which is the text of a container of the same kind. So a change rewrites little, however large the document is.
+ * container of more than INLINE_MAX bytes is *split*: a reference takes its place, and its members are in *chunks*,
+ * each the text of a container of the same kind. So a change rewrites little, however large the document is.
  *
  * The records are in byte order. Each has a head of three u32, the first two of them big-endian:
  *

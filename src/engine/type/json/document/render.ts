@@ -5,7 +5,7 @@ import {
   closerOf, COLON, COMMA, findReference, isContainer, isObject, OPEN_ARRAY, OPEN_OBJECT, REFERENCE_BYTES, skipValue,
 } from "../text/scan";
 import { append, appendByte, appendSpan, isWithinDepth, mayContinue, output, reserve } from "../work";
-import { firstMember, nameOf, nextMember, NO_NODE, Node, rootNode, textOf, valueOf } from "./members";
+import { firstMember, nameOf, nextMember, NO_NODE, Node, rootNode, textOf, valueIn } from "./members";
 import { chunkAt, closerAt, numberAt, openerOf, ownedPlace, placeAt, rankOf, referredOwner } from "./records";
 
 /** The options of JSON.GET. */
@@ -69,7 +69,7 @@ export function render(value: Node, level: u32): void {
       appendSpan(output(), nameOf(member));
       endName();
     }
-    render(valueOf(value, member), level + 1);
+    render(valueIn(value, member), level + 1);
   }
   endContainer(closerOf(opener), count, level);
 }

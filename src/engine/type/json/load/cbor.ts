@@ -124,7 +124,8 @@ function floatOf(bits: u64, size: u32): f64 {
   if (size == 4) return reinterpret<f32>(<u32>bits);
   if ((bits & 0x7c00) == 0x7c00) return NaN;
   // With its exponent and fraction in place, it is too small by the difference of the biases, 2^(1023 - 15).
-  return reinterpret<f64>(((bits & 0x8000) << 48) | ((bits & 0x7fff) << 42)) * reinterpret<f64>(<u64>(1023 + 1008) << 52);
+  const widened = reinterpret<f64>(((bits & 0x8000) << 48) | ((bits & 0x7fff) << 42));
+  return widened * reinterpret<f64>(<u64>(1023 + 1008) << 52);
 }
 
 function appendFloat(x: f64): void {

@@ -26,16 +26,16 @@ export function isValidJsonRecord(tree: Tree): bool {
     return isSound && hasMembers(place, 1);
   }
   const previous = prefixAt(placeAt(tree.count - 2));
-  if ((owner & 3) == 0 || owner >> 2 == 0 || owner >> 2 >= keyAt(placeAt(0)) || prefixAt(place) < previous) return false;
+  const id = owner >> 2;
+  if ((owner & 3) == 0 || id == 0 || id >= keyAt(placeAt(0)) || prefixAt(place) < previous) return false;
   if ((owner & 3) == NAME_INDEX) return spanLength(chunkAt(place)) == 0;
   return prefixAt(place) != previous && keyAt(place) < COUNTER_MAX && hasMembers(place, numberAt(place));
 }
 
 function hasMembers(place: Place, members: u32): bool {
   const chunk = chunkAt(place);
-  if (members == 0 || spanLength(chunk) - 1 > JSON_SIZE_MAX + 1 || byteAt(spanData(chunk)) != openerOf(ownerAt(place))) {
-    return false;
-  }
+  if (members == 0 || spanLength(chunk) == 0 || spanLength(chunk) > JSON_SIZE_MAX + 2) return false;
+  if (byteAt(spanData(chunk)) != openerOf(ownerAt(place))) return false;
   beginWork();
   const isValid = isStoredText(chunk) && countMembers(spanData(chunk)) == members;
   endWork();

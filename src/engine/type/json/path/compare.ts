@@ -2,7 +2,7 @@
 import { compareBytes } from "../../../base/bytes";
 import { equalSpans, Span, span, spanData, spanLength } from "../../../base/span";
 import {
-  countMembers, findMember, firstMember, nameOf, nextMember, NO_NODE, Node, textOf, valueOf,
+  countMembers, findMember, firstMember, nameOf, nextMember, NO_NODE, Node, textOf, valueIn,
 } from "../document/members";
 import { compareNumbers, isInteger } from "../text/numbers";
 import { byteAt, isArray, isBoolean, isContainer, isNull, isNumber, isObject, isString, skipValue } from "../text/scan";
@@ -41,7 +41,7 @@ export function areEqual(a: Node, b: Node, isStrict: bool, depth: u32): bool {
   for (let member = firstMember(a); member != NO_NODE && mayContinue(16); member = nextMember(a, member)) {
     if (isObject(x)) other = findMember(b, nameOf(member));
     else other = other == NO_NODE ? firstMember(b) : nextMember(b, other);
-    if (other == NO_NODE || !areEqual(valueOf(a, member), valueOf(b, other), isStrict, depth + 1)) return false;
+    if (other == NO_NODE || !areEqual(valueIn(a, member), valueIn(b, other), isStrict, depth + 1)) return false;
   }
   return true;
 }

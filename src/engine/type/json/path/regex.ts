@@ -5,9 +5,13 @@
  */
 import { Span, spanData, spanLength } from "../../../base/span";
 import { JSON_UNSUPPORTED_PATTERN } from "../../../generated/texts";
-import { BACKSLASH, byteAt, CLOSE_ARRAY, CLOSE_OBJECT, COLON, COMMA, isDigit, MINUS, OPEN_ARRAY, OPEN_OBJECT, POINT } from "../text/scan";
+import {
+  BACKSLASH, byteAt, CLOSE_ARRAY, CLOSE_OBJECT, COLON, COMMA, isDigit, MINUS, OPEN_ARRAY, OPEN_OBJECT, POINT,
+} from "../text/scan";
 import { codePointAt, decodeString, escapedByte, hexValue, NOT_ESCAPED, sequenceLength } from "../text/strings";
-import { countOf, fail, hasFailed, mayContinue, names, program, push, recordAt, reserve, setCount, temporary } from "../work";
+import {
+  countOf, fail, hasFailed, mayContinue, names, program, push, recordAt, reserve, setCount, temporary,
+} from "../work";
 
 /** Takes a character that is in one of the `a` RANGEs after it. `b` has its flags. */
 const CLASS: u32 = 0;
@@ -116,7 +120,8 @@ function insert(index: u32, kind: u32, a: u32, b: u32 = 0): void {
   push<Instruction>(program());
   if (hasFailed()) return;
   const place = changetype<usize>(instructionAt(index));
-  if (index + 1 < size()) memory.copy(place + offsetof<Instruction>(), place, (size() - 1 - index) * offsetof<Instruction>());
+  const moved = (size() - 1 - index) * offsetof<Instruction>();
+  if (moved != 0) memory.copy(place + offsetof<Instruction>(), place, moved);
   instructionAt(index).kind = kind;
   instructionAt(index).a = a;
   instructionAt(index).b = b;
@@ -168,7 +173,8 @@ function parseAtom(depth: u32): void {
 
 /** `\A`, `\z`, `\b` or `\B`. */
 function parseAssertion(): bool {
-  const place = take(0x41) ? AT_START : take(0x7a) ? AT_END : take(0x62) ? AT_BOUNDARY : take(0x42) ? AT_NO_BOUNDARY : 0;
+  const edge = take(0x41) ? AT_START : take(0x7a) ? AT_END : 0;
+  const place = edge != 0 ? edge : take(0x62) ? AT_BOUNDARY : take(0x42) ? AT_NO_BOUNDARY : 0;
   if (place != 0) add(ASSERT, place);
   return place != 0;
 }

@@ -2,7 +2,7 @@
 import { JSON_PATH_TOO_COMPLEX, JSON_TOO_MANY_MATCHES } from "../../../generated/texts";
 import { JSON_MATCHES_MAX } from "../../../layout/json";
 import {
-  countMembers, elementAt, findMember, firstMember, nextMember, NO_NODE, Node, rootNode, textOf, valueOf,
+  countMembers, elementAt, findMember, firstMember, nextMember, NO_NODE, Node, rootNode, textOf, valueIn,
 } from "../document/members";
 import { isArray, isContainer, isObject, isString } from "../text/scan";
 import { countOf, fail, hasFailed, matches, mayContinue, push, recordAt, setCount } from "../work";
@@ -87,7 +87,7 @@ function applySelector(selector: Step, rest: Step | null, container: Node, depth
     member = firstMember(container);
   }
   for (let i: u32 = 0; i < left && member != NO_NODE && mayContinue(STEP_COST); i++) {
-    const value = valueOf(container, member);
+    const value = valueIn(container, member);
     const isPicked = selector.kind == FILTER ? passes(changetype<Test>(selector.test), value) : i % stride == 0;
     if (isPicked) follow(rest, value, textOf(member), depth);
     if (i + 1 != left) member = nextMember(container, member);

@@ -69,8 +69,9 @@ function parseWhole(text: Span, stored: bool): bool {
   parsedDepth = 0;
   parsed().length = 0;
   names().length = 0;
-  let at = parseValue(skipSpace(input), 0);
-  if (at != 0 && (at = skipSpace(at)) != end) invalid(at);
+  const valueEnd = parseValue(skipSpace(input), 0);
+  const at = valueEnd == 0 ? end : skipSpace(valueEnd);
+  if (at != end) invalid(at);
   return !hasFailed();
 }
 
@@ -146,7 +147,7 @@ function parseWord(at: usize, word: u32): usize {
 function parseArray(at: usize, depth: u32): usize {
   at = skipSpace(at + 1);
   if (peek(at) == CLOSE_ARRAY) return at + 1;
-  while ((at = parseValue(at, depth)) != 0) {
+  for (at = parseValue(at, depth); at != 0; at = parseValue(at, depth)) {
     at = skipSpace(at);
     if (peek(at) != COMMA) return peek(at) == CLOSE_ARRAY ? at + 1 : invalid(at);
     at = skipSpace(at + 1);
@@ -164,13 +165,15 @@ function parseObject(at: usize, depth: u32): usize {
   while (true) {
     if (peek(at) != QUOTE) return invalid(at);
     const name = at;
-    if ((at = parseName(name)) == 0) return 0;
+    at = parseName(name);
+    if (at == 0) return 0;
     const bit = pending > name ? u64.MAX_VALUE : <u64>1 << quickHash(name, <u32>(at - name));
     collisions |= hashes & bit;
     hashes |= bit;
     at = skipSpace(at);
     if (peek(at) != COLON) return invalid(at);
-    if ((at = parseValue(skipSpace(at + 1), depth)) == 0) return 0;
+    at = parseValue(skipSpace(at + 1), depth);
+    if (at == 0) return 0;
     at = skipSpace(at);
     if (peek(at) != COMMA) break;
     at = skipSpace(at + 1);
@@ -210,8 +213,8 @@ function markRepeated(first: u32): bool {
     const text = outputAt(name.offset);
     name.last = i;
     let slot = (count > SMALL_OBJECT ? <u32>hashOf(text, name.length) : quickHash(text, name.length)) & mask;
-    for (let known: u32; (known = load<u32>(table + (slot << 2))) != 0; slot = (slot + 1) & mask) {
-      const other = recordAt<Name>(names(), known - 1);
+    for (; load<u32>(table + (slot << 2)) != 0; slot = (slot + 1) & mask) {
+      const other = recordAt<Name>(names(), load<u32>(table + (slot << 2)) - 1);
       if (other.length != name.length || !equalBytes(outputAt(other.offset), text, name.length)) continue;
       other.last = i;
       name.last = REPEATED;
@@ -264,7 +267,8 @@ function parseString(at: usize): usize {
     const byte = peek(at);
     if (byte == QUOTE) return at + 1;
     if (byte < 0x20) break;
-    if ((at = byte == BACKSLASH ? parseEscape(at) : parseNonAscii(at)) == 0) return 0;
+    at = byte == BACKSLASH ? parseEscape(at) : parseNonAscii(at);
+    if (at == 0) return 0;
   }
   return invalid(at);
 }

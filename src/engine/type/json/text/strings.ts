@@ -71,7 +71,8 @@ export function decodeString(value: usize, buffer: Buffer): Span {
     if (byteAt(at) != BACKSLASH) continue;
     append(buffer, plain, at);
     const isLong = byteAt(at + 1) == UNICODE_ESCAPE;
-    appendByte(buffer, isLong ? (hexValue(byteAt(at + 4)) << 4) | hexValue(byteAt(at + 5)) : escapedByte(byteAt(at + 1)));
+    if (isLong) appendByte(buffer, (hexValue(byteAt(at + 4)) << 4) | hexValue(byteAt(at + 5)));
+    else appendByte(buffer, escapedByte(byteAt(at + 1)));
     at += isLong ? 5 : 1;
     plain = at + 1;
     charge(16);
