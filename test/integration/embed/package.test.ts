@@ -30,7 +30,7 @@ describe('the package', () => {
     expect(
       project.packed.files.map(({ path }) => path).filter((path) => /^(src|test|bench)|\.map$/.test(path)),
     ).toEqual([]);
-    expect(project.packed.files.length).toBeLessThan(254);
+    expect(project.packed.files.length).toBeLessThan(256);
     expect(project.packed.size).toBeLessThan(2_100_000);
   });
 

@@ -14,7 +14,7 @@ const LEVELS = [
   { level: 5, last: '_weigh', digest: '0fd44d7383e40f00' },
   { level: 6, last: '_weigh', digest: '0fd44d7383e40f00' },
   { level: 7, last: '_weigh', digest: '0fd44d7383e40f00' },
-  { level: 8, last: 'bf.loadchunk', digest: 'c70c835b852843d0' },
+  { level: 8, last: 'json.debug|memory', digest: '14ae75b06f93e0fc' },
 ];
 
 it('a released level keeps its commands: open a new level for new ones (docs/contribute/adding-a-command.md)', () => {

@@ -12,8 +12,9 @@ describe('the texts', () => {
       else if (name === 'UNSUPPORTED_OPTION') expect(text).toBe('-ERR Unsupported option ');
       else if (name === 'UNKNOWN_ARGUMENT') expect(text).toBe('-ERR unknown argument: ');
       else if (name.startsWith('PFDEBUG_UNKNOWN')) expect(text).toMatch(/'(\r\n)?$/);
+      else if (/^JSON_(INVALID|NUMBER_RANGE)/.test(name)) expect(text).toMatch(/^-ERR [^\r\n]+ at offset $/);
       else if (name === 'GEO_INVALID_POSITION') expect(text).toMatch(/^-ERR .* $/);
-      else expect(text).toMatch(/^(?:[+][A-Za-z]+|-[A-Z]+ [^\r\n]+|\$\d+\r\n[a-z-]*|\*0)\r\n$/);
+      else expect(text).toMatch(/^(?:[+](?:[A-Za-z]+|[[{])|-[A-Z]+ [^\r\n]+|\$\d+\r\n[a-z-]*|\*0)\r\n$/);
     }
   });
 
