@@ -13,7 +13,7 @@ const redis: Library = {
     async 'keeps JSON documents'({ upstash: [url, otherUrl] }) {
       const [{ json }, other] = [new Redis({ url, token }), new Redis({ url: otherUrl, token })];
       expect(await json.set('a', '$', { name: 'Zoë', on: false, inner: { n: 1, list: [] } })).toBe('OK');
-      expect(await json.mset([{ key: 'b', path: '$', value: { n: 2 } }])).toBe('OK');
+      expect(await json.mset({ key: 'b', path: '$', value: { n: 2 } })).toBe('OK');
       expect(await Promise.all([json.numincrby('a', '$..n', 2), json.toggle('a', '$.on')])).toEqual([[3], [1]]);
       expect([await json.arrappend('a', '$..list', '"x"', 2), await json.arrpop('a', '$..list')]).toEqual([[2], [2]]);
       expect(await other.json.get('a')).toEqual({ name: 'Zoë', on: true, inner: { n: 3, list: ['x'] } });
