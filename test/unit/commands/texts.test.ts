@@ -4,13 +4,20 @@ import { MEMCACHED_TEXTS } from '../../../src/commands/texts/memcached.js';
 import { encodeLines, encodeTexts, TEXTS } from '../../../src/commands/texts.js';
 import { STAT_TEXTS_MAX } from '../../../src/engine/layout/stats.js';
 
+const PREFIXES: Record<string, string> = {
+  UNSUPPORTED_OPTION: '-ERR Unsupported option ',
+  UNKNOWN_ARGUMENT: '-ERR unknown argument: ',
+};
+
 describe('the texts', () => {
-  it('are complete protocol lines, except prefixes and binary messages', () => {
+  it('of Bloom filters are single lines', () => {
     for (const text of Object.values(BLOOM_TEXTS)) expect(text).toMatch(/^[#+-][^\r\n]+\r\n$/);
+  });
+
+  it('are complete protocol lines, except prefixes and binary messages', () => {
     for (const [name, text] of Object.entries(TEXTS).filter(([name]) => !Object.hasOwn(BLOOM_TEXTS, name))) {
       if (Object.hasOwn(MEMCACHED_TEXTS, name)) expect(text.endsWith('\r\n')).toBe(!name.startsWith('MC_BINARY_'));
-      else if (name === 'UNSUPPORTED_OPTION') expect(text).toBe('-ERR Unsupported option ');
-      else if (name === 'UNKNOWN_ARGUMENT') expect(text).toBe('-ERR unknown argument: ');
+      else if (Object.hasOwn(PREFIXES, name)) expect(text).toBe(PREFIXES[name]);
       else if (name.startsWith('PFDEBUG_UNKNOWN')) expect(text).toMatch(/'(\r\n)?$/);
       else if (/^JSON_(INVALID|NUMBER_RANGE)/.test(name)) expect(text).toMatch(/^-ERR [^\r\n]+ at offset $/);
       else if (name === 'GEO_INVALID_POSITION') expect(text).toMatch(/^-ERR .* $/);
