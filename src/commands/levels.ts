@@ -20,8 +20,9 @@ const LEVELS = [
   {
     level: 8,
     adds: "the writes of scripts in place of their code, entries without an origin, and Valkey's Lua global `server`",
-    lastCommand: NUMBERED.at(-1),
+    lastCommand: 'json.debug|memory',
   },
+  { level: 9, adds: 'tags in a restore, and new limits for JSON', lastCommand: NUMBERED.at(-1) },
 ] as const;
 
 // The first level of each feature that code asks for.
