@@ -1,101 +1,108 @@
 /**
  * The incremental build: compiles TypeScript, generates the engine's constants, compiles the engines in parallel and
- * bundles. It does nothing if no input has changed, and skips the engines if their sources have not.
+ * bundles. Each output has a stamp with the fingerprint of its sources, and is skipped while that is current.
  *
- * `--force` rebuilds everything. `--to-run` skips outputs that only tests need. `--if-possible` exits successfully if
- * the build tools are not installed.
+ * `--force` rebuilds everything. `--to-run` skips outputs that only tests need. `--dev` compiles a changed engine once,
+ * with assertions and without optimization; the next build without it replaces that engine. `--if-possible` exits
+ * successfully if the build tools are not installed.
  */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { currentCommit } from './bundle/commit.mjs';
+import { writeEngineFile } from './bundle/engine-file.mjs';
 
-const ROOT = new URL('../', import.meta.url);
-/** AssemblyScript builds: configuration file, target, description. */
-const ENGINES = [
-  ['asconfig.json', 'release', 'the engine'],
-  ['asconfig.load.json', 'release', 'the engine of the load generator'],
-];
-const ENGINES_FOR_TESTS = [['asconfig.json', 'checked', 'the engine with assertions']];
-/** Includes `src/engine/generated`. */
-const ENGINE_INPUTS = ['src/engine', 'src/load/engine', 'package-lock.json', 'asconfig.json', 'asconfig.load.json'];
-const GENERATED = 'src/engine/generated';
-const INPUTS = [
-  'src',
-  'scripts',
-  'package.json',
-  'package-lock.json',
-  'tsconfig.json',
-  'asconfig.json',
-  'asconfig.load.json',
-];
+const has = (flag) => process.argv.includes(flag);
 
-function* filesIn(path) {
-  const url = new URL(path, ROOT);
-  const entries = path.includes('.') ? undefined : readdirSync(url, { withFileTypes: true });
-  if (entries === undefined) {
-    yield path;
-    return;
-  }
-  for (const entry of entries.sort((a, b) => (a.name < b.name ? -1 : 1))) {
-    const inner = `${path}/${entry.name}`;
-    if (!entry.isDirectory()) yield inner;
-    else yield* filesIn(inner);
-  }
+function filesIn(path) {
+  if (!statSync(path).isDirectory()) return [path];
+  const names = readdirSync(path).sort();
+  return names.flatMap((name) => filesIn(`${path}/${name}`));
 }
 
 function fingerprint(inputs, suits = () => true) {
   const hash = createHash('sha256').update(process.version);
-  for (const file of inputs.flatMap((input) => [...filesIn(input)]).filter(suits))
-    hash.update(file).update(readFileSync(new URL(file, ROOT)));
+  for (const file of ['package-lock.json', ...inputs].flatMap(filesIn).filter(suits))
+    hash.update(file).update(readFileSync(file));
   return hash.digest('hex');
 }
 
 /** Runs a build step. If it fails, exits with its code; the step has already printed the reason. */
-function run(module, ...args) {
-  const child = spawn(process.execPath, [fileURLToPath(new URL(module, ROOT)), ...args], {
-    cwd: ROOT,
-    stdio: 'inherit',
-  });
+function run(...args) {
+  const child = spawn(process.execPath, args, { stdio: 'inherit' });
   return new Promise((resolve) => {
     child.on('close', (code) => (code === 0 ? resolve() : process.exit(code ?? 1)));
   });
 }
 
-if (process.argv.includes('--if-possible') && !existsSync(new URL('node_modules/assemblyscript', ROOT))) {
+/** Runs `make` unless `output` was made from the same sources and as the same variant. `--dev` accepts any variant. */
+async function update(output, sources, variant, make) {
+  const stamp = `dist/.stamp-${output}`;
+  const made = existsSync(stamp) ? readFileSync(stamp, 'utf8') : '';
+  if (!has('--force') && (has('--dev') ? made.startsWith(sources) : made === `${sources} ${variant}`)) return false;
+  // An interrupted step must not leave its output under the earlier stamp.
+  rmSync(stamp, { force: true });
+  await make();
+  writeFileSync(stamp, `${sources} ${variant}`);
+  return true;
+}
+
+function compile(description, config, target) {
+  console.log(`Building ${description}.`);
+  return run('node_modules/assemblyscript/bin/asc.js', '--config', config, '--target', target);
+}
+
+async function buildEngines() {
+  const config = 'asconfig.json';
+  const sources = fingerprint(['src/engine', config]);
+  const build = (output, target, description) =>
+    update(output, sources, target, () => compile(description, config, target));
+  if (has('--dev')) {
+    await build('checked', 'development', 'the engine for development');
+    await update('engine', sources, 'development', () => copyFileSync('dist/engine-checked.wasm', 'dist/engine.wasm'));
+    return;
+  }
+  await Promise.all([
+    build('engine', 'release', 'the engine, which takes up to a minute'),
+    has('--to-run') || build('checked', 'checked', 'the engine with assertions'),
+  ]);
+}
+
+async function bundle() {
+  const config = 'asconfig.load.json';
+  await update('load-engine', fingerprint(['src/load/engine', config]), 'release', () =>
+    compile('the engine of the load generator', config, 'release'),
+  );
+  await run('scripts/bundle.mjs');
+}
+
+process.chdir(fileURLToPath(new URL('../', import.meta.url)));
+if (has('--if-possible') && !existsSync('node_modules/assemblyscript')) {
   console.log('Not built: the development dependencies are not installed.');
   process.exit();
 }
 
-const wanted = fingerprint(INPUTS, (file) => !file.startsWith(GENERATED));
-const isForced = process.argv.includes('--force');
-
-/** Whether a stamp file is missing or records another source fingerprint. */
-function isOld(stamp, sources = wanted) {
-  return isForced || !existsSync(stamp) || readFileSync(stamp, 'utf8') !== sources;
-}
-
-async function compile([config, target, name], sources) {
-  const stamp = new URL(`dist/.${config}-${target}`, ROOT);
-  if (!isOld(stamp, sources)) return;
-  console.log(`Building ${name}.`);
-  await run('node_modules/assemblyscript/bin/asc.js', '--config', config, '--target', target);
-  writeFileSync(stamp, sources);
-}
-
-const toRun = { stamp: new URL('dist/.built', ROOT), engines: ENGINES };
-const toTest = { stamp: new URL('dist/.built-for-tests', ROOT), engines: ENGINES_FOR_TESTS };
-const old = (process.argv.includes('--to-run') ? [toRun] : [toRun, toTest]).filter(({ stamp }) => isOld(stamp));
-
-if (old.length > 0) {
-  const engines = old.flatMap((part) => part.engines);
-  console.log('Building what has changed. The first time this takes a minute or two.');
-  if (old.includes(toRun)) {
-    await run('node_modules/typescript/bin/tsc');
-    await run('scripts/generate.mjs');
-  }
-  const sources = fingerprint(ENGINE_INPUTS);
-  await Promise.all(engines.map((engine) => compile(engine, sources)));
-  if (old.includes(toRun)) await run('scripts/bundle.mjs');
-  for (const { stamp } of old) writeFileSync(stamp, wanted);
-}
+const program = fingerprint(
+  [
+    'src',
+    'scripts/bundle',
+    'scripts/bundle.mjs',
+    'scripts/generate.mjs',
+    'package.json',
+    'tsconfig.json',
+    'asconfig.load.json',
+  ],
+  (file) => !file.startsWith('src/engine/') || file.startsWith('src/engine/layout/'),
+);
+const commit = currentCommit();
+// The bundler overwrites some of tsc's output, so the two always run together. The engines need the generated constants.
+const wasOld = await update('program', program, commit, async () => {
+  console.log('Building the program.');
+  await run('node_modules/typescript/bin/tsc');
+  writeFileSync('dist/commit.txt', commit);
+  await run('scripts/generate.mjs');
+  await Promise.all([buildEngines(), bundle()]);
+});
+if (!wasOld) await buildEngines();
+writeEngineFile('dist');

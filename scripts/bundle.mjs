@@ -3,11 +3,12 @@
  * pages inlined. Node takes longer to resolve and open hundreds of modules than to run them. The unbundled modules stay
  * in dist for tests and benchmarks.
  */
-import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
 import { requireLater, toCommonJs } from './bundle/common-js.mjs';
+import { ENGINE_FILE, takeEngine } from './bundle/engine-file.mjs';
 import { ENTRIES } from './bundle/entries.mjs';
 import { inlineFiles } from './bundle/inline-files.mjs';
 import { libraries } from './bundle/libraries.mjs';
@@ -32,12 +33,7 @@ const OPTIONS = {
   metafile: true,
   logLevel: 'warning',
 };
-/**
- * The engine is compiled once per process. Its file has no function that would keep the source text alive, and `pop`
- * drops the last reference to the string, so neither stays in memory.
- */
-const ENGINE_FILE = 'engine.js';
-const TAKE_ENGINE = `Buffer.from(${requireLater(ENGINE_FILE)}.pop(), 'base64')`;
+const TAKE_ENGINE = takeEngine(requireLater(ENGINE_FILE));
 /** Maps each worker's output file name to its entry module. */
 const threads = new Map();
 const files = inlineFiles((module) => {
@@ -85,7 +81,6 @@ for (const [name, module] of threads) {
   metafiles.push(thread.metafile);
   writeFileSync(join(LIB, name), `module.exports = ${JSON.stringify(thread.text)};\n`);
 }
-writeFileSync(join(LIB, ENGINE_FILE), `module.exports = ["${readFileSync(join(DIST, 'engine.wasm'), 'base64')}"];\n`);
 for (const [name, text] of Object.entries(ENTRIES)) writeFileSync(join(LIB, name), text);
 writeFileSync(join(LIB, 'package.json'), '{ "type": "commonjs" }\n');
 writeFileSync(join(LIB, 'third-party-licences.txt'), noticesOf(metafiles));
