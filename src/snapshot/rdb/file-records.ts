@@ -1,14 +1,7 @@
 /** Iterates over the records of an RDB file, in place in the codec's memory. */
 import { closeSync, openSync, readSync } from 'node:fs';
 import { CODEC_OUTPUT } from '../../engine/layout/codec.js';
-import {
-  SNAPSHOT_EXTENDED,
-  SNAPSHOT_EXTENSION,
-  SNAPSHOT_FLAGS,
-  SNAPSHOT_HEADER,
-  SNAPSHOT_KEY_BYTES,
-  SNAPSHOT_SIZE,
-} from '../../engine/layout/snapshot.js';
+import { SNAPSHOT_KEY_BYTES, SNAPSHOT_SIZE } from '../../engine/layout/snapshot.js';
 import type { Engine } from '../../wasm/engine.js';
 import { Decoder, type DecoderOptions, type ReadMore } from './decoder.js';
 
@@ -87,9 +80,8 @@ function recordBytes({ unsigned }: Engine, record: number): number {
 }
 
 /** A view of a record's key. */
-export function recordKey({ bytes, unsigned }: Engine, record: number): Uint8Array {
-  const isExtended = ((bytes[record + SNAPSHOT_FLAGS] as number) & SNAPSHOT_EXTENDED) !== 0;
-  const key = record + SNAPSHOT_HEADER + (isExtended ? SNAPSHOT_EXTENSION : 0);
+export function recordKey({ bytes, unsigned, exports }: Engine, record: number): Uint8Array {
+  const key = exports.recordKey(record) >>> 0;
   return bytes.subarray(key, key + (unsigned[(record + SNAPSHOT_KEY_BYTES) >>> 2] as number));
 }
 
