@@ -6,6 +6,8 @@ WORKDIR /src
 COPY package.json package-lock.json ./
 RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY . .
+# The commit that --version and INFO name.
+ARG SOURCE_COMMIT
 RUN node scripts/build.mjs --to-run
 
 FROM ${NODE_IMAGE}

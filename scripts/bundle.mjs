@@ -79,7 +79,9 @@ for (const { path, text } of outputFiles) {
 for (const [name, module] of threads) {
   const thread = await threadText(module, { ...OPTIONS, plugins: [noThreads] });
   metafiles.push(thread.metafile);
-  writeFileSync(join(LIB, name), `module.exports = ${JSON.stringify(thread.text)};\n`);
+  // Without this name, a stack would call the file `[worker eval]`, or repeat its whole data: URL in every frame.
+  const text = `${thread.text}//# sourceURL=ringshard/${name}\n`;
+  writeFileSync(join(LIB, name), `module.exports = ${JSON.stringify(text)};\n`);
 }
 for (const [name, text] of Object.entries(ENTRIES)) writeFileSync(join(LIB, name), text);
 writeFileSync(join(LIB, 'package.json'), '{ "type": "commonjs" }\n');

@@ -44,23 +44,19 @@ const FILE = /^CPU\.\d+\.\d+\.\d+\.(\d+)\.\d+\.cpuprofile$/;
 /** V8's pseudo-function for idle time. */
 const IDLE = '(idle)';
 const DOORBELL = 'ring/doorbell.ts:';
-const ENGINE_FUNCTION = /^wasm-function\[(\d+)\]$/;
 
-/** Known engine function names by Wasm function index. */
-export type EngineNames = ReadonlyMap<number, string>;
-
-export function readProfiles(directory: string, names: EngineNames): ThreadProfile[] {
+export function readProfiles(directory: string): ThreadProfile[] {
   const threads: ThreadProfile[] = [];
   for (const file of readdirSync(directory)) {
     const thread = FILE.exec(file)?.[1];
     if (thread === undefined) continue;
     const profile = JSON.parse(readFileSync(join(directory, file), 'utf8')) as Profile;
-    threads.push(summarise(Number(thread), profile, names));
+    threads.push(summarise(Number(thread), profile));
   }
   return threads.sort((a, b) => a.thread - b.thread);
 }
 
-function summarise(thread: number, { nodes, samples, timeDeltas }: Profile, names: EngineNames): ThreadProfile {
+function summarise(thread: number, { nodes, samples, timeDeltas }: Profile): ThreadProfile {
   const frames = new Map(nodes.map(({ id, callFrame }) => [id, callFrame]));
   const times = new Map<string, { -readonly [K in keyof SelfTime]: SelfTime[K] }>();
   let idleMs = 0;
@@ -76,7 +72,7 @@ function summarise(thread: number, { nodes, samples, timeDeltas }: Profile, name
       continue;
     }
     busyMs += ms;
-    const name = nameOf(frame, names);
+    const name = nameOf(frame);
     const key = `${name} ${place}`;
     const time = times.get(key) ?? { name, place, ms: 0 };
     time.ms += ms;
@@ -85,10 +81,8 @@ function summarise(thread: number, { nodes, samples, timeDeltas }: Profile, name
   return { thread, busyMs, idleMs, functions: [...times.values()].sort((a, b) => b.ms - a.ms) };
 }
 
-function nameOf({ functionName }: CallFrame, names: EngineNames): string {
-  const index = ENGINE_FUNCTION.exec(functionName)?.[1];
-  if (index !== undefined) return names.get(Number(index)) ?? functionName;
-  return functionName === '' ? '(anonymous)' : functionName;
+function nameOf({ functionName }: CallFrame): string {
+  return functionName === '' ? '(anonymous)' : functionName.replace('src/engine/', '');
 }
 
 /** Returns the last two path segments and the line, source-mapped if possible. */

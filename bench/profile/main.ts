@@ -10,7 +10,6 @@ import { ringshardCommand, startServer } from '../support/servers.js';
 import type { HeadedTable } from '../support/table.js';
 import { readProfiles, type ThreadProfile } from './cpu-profile.js';
 import { drive } from './drive.js';
-import { engineNames } from './engine-names.js';
 import { COMMAND_LINE, type Options } from './options.js';
 
 /** Returns the directory for profiles: `--out`, or a temporary one that is removed on exit. */
@@ -36,7 +35,7 @@ function tableOf({ thread, busyMs, idleMs, functions }: ThreadProfile, top: numb
 }
 
 await runBenchmark(COMMAND_LINE, async (options) => {
-  const { shards, dispatch, interval, workload, pipeline, connections, keys, value, names, smoke, top } = options;
+  const { shards, dispatch, interval, workload, pipeline, connections, keys, value, top } = options;
   const directory = directoryFor(options);
   const server = await startServer(
     ringshardCommand(
@@ -47,7 +46,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   );
   // Node writes the profiles only on a clean exit.
   const outcome = await drive(server, options).finally(() => server.stop());
-  const threads = readProfiles(directory, names && !smoke ? engineNames(directory) : new Map());
+  const threads = readProfiles(directory);
   if (threads.length === 0) throw new Error(`no profile was written\n${server.output()}`);
   const perSecond = outcome.requests / outcome.seconds;
   publish(

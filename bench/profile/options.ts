@@ -28,7 +28,6 @@ export const COMMAND_LINE = commandLine(
     },
     top: { kind: 'whole', help: 'functions to show per thread', default: 25 },
     interval: { kind: 'whole', value: '<us>', help: 'microseconds between two samples', default: 200 },
-    names: { kind: 'unless', help: "skip resolving the engine's function names, which takes a few seconds" },
     out: { kind: 'text', value: '<folder>', help: 'keep the .cpuprofile files in this folder' },
   },
 );

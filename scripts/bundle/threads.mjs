@@ -22,6 +22,8 @@ export async function threadText(module, options) {
     stdin: { contents, resolveDir: dirname(module) },
     format: 'iife',
     minifyWhitespace: true,
+    // The stack of an error at a thread's start includes its line.
+    lineLimit: 500,
     write: false,
     plugins: [place, libraries, nodeModules, ...options.plugins],
   });

@@ -4,7 +4,7 @@
  */
 import nodeModule from 'node:module';
 import { exactArguments } from '../config/text/exact-words.js';
-import { VERSION } from '../version.js';
+import { BUILD } from '../version.js';
 import { argumentsOf } from './command-arguments.js';
 import { EXIT_USAGE, fail } from './fail.js';
 import { onNpmGone } from './npm-start.js';
@@ -44,6 +44,6 @@ export async function run(given: readonly string[]): Promise<void> {
   }
   const answer = line.kind === 'error' ? line : (await import('./program.js')).explain(line.args);
   if (answer.kind === 'help') process.stdout.write(answer.text);
-  else if (answer.kind === 'version') process.stdout.write(`ringshard ${VERSION}\n`);
+  else if (answer.kind === 'version') process.stdout.write(`ringshard ${BUILD}\n`);
   else fail(answer.message, EXIT_USAGE);
 }

@@ -1,5 +1,6 @@
 /** `ringshard serve`: sets up the server log, the PID file and signal handlers, and starts the server. */
 import { humanBytes } from '../base/human-bytes.js';
+import { isBug } from '../base/is-bug.js';
 import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../config/index.js';
 import { Logger } from '../logger/index.js';
 import { formatAddress } from '../message/peer-address.js';
@@ -25,6 +26,8 @@ export async function serve(config: Config, file: string | undefined, warnings: 
     fail(`ringshard: can't open the log file: ${(error as Error).message}`, EXIT_RUNTIME);
     return;
   }
+  // Node.js prints the error to standard error, which may go nowhere, and then exits.
+  process.on('uncaughtExceptionMonitor', (error) => log.bug('The server ends: the main thread has failed', error));
   for (const warning of warnings) log.warning(warning);
   const pidFile = new PidFile(config);
   const live = new LiveConfig(config, { file });
@@ -52,6 +55,7 @@ export async function serve(config: Config, file: string | undefined, warnings: 
     logReady(server, log);
     shrinkHeapWhenIdle();
   } catch (error) {
+    if (isBug(error)) log.bug('the start has failed unexpectedly', error);
     log.warning(startFailure(error, config));
     exit(pidFile, log, EXIT_RUNTIME);
   }

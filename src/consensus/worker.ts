@@ -1,4 +1,6 @@
 /** Entry point of the consensus thread: opens the log and the registers, and starts the node (node.ts). */
+
+import { isBug } from '../base/is-bug.js';
 import type { LockOptions } from '../files/lock/lock-directory.js';
 import type { ToConsensus } from '../message/consensus.js';
 import { limitLitter } from '../wasm/litter.js';
@@ -14,7 +16,10 @@ import { firstVoters } from './propose/first-entry.js';
 import type { Successors } from './succession.js';
 import { genesis, module, port, post, settings, sharedClock } from './task.js';
 
-const fatal = (error: Error) => post({ type: 'fatal', reason: error.message });
+function fatal(error: Error): void {
+  if (isBug(error)) throw error;
+  post({ type: 'fatal', reason: error.message });
+}
 
 const lock: LockOptions = {
   onWait: (message) => post({ type: 'log', level: 'warning', message, fields: {} }),

@@ -13,7 +13,6 @@ import { isTaken, listenOn } from '../acceptor/sockets/listen-on.js';
 import { RejectedSockets } from '../acceptor/sockets/rejected-sockets.js';
 import type { TlsHandshaker } from '../acceptor/tls/handshaker.js';
 import { TIMER_MAX_MS, timerMs } from '../base/timer.js';
-import { REPORT_BUG } from '../logger/index.js';
 import { expectBody } from './body.js';
 import type { HttpParts } from './context.js';
 import { HttpContext } from './context.js';
@@ -206,11 +205,9 @@ export class HttpService {
   #fail(error: unknown, { method, url }: IncomingMessage, res: ServerResponse, protocol: Protocol): void {
     const problem = problemOf(error);
     if (problem === undefined && !this.#server.isStopping()) {
-      this.#server.log.warning('an HTTP request failed unexpectedly', {
+      this.#server.log.bug('an HTTP request failed unexpectedly', error, {
         method,
         ...(protocol.hasSecretUrls ? {} : { url }),
-        error: String(error),
-        action: REPORT_BUG,
       });
     }
     if (this.#server.isStopping()) sendProblem(res, problem ?? new Problem(503, ENDING), protocol.errors);

@@ -4,7 +4,6 @@ import { type IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import type { WebSocket, WebSocketServer } from 'ws';
 import type { User } from '../acceptor/acl/user.js';
-import { REPORT_BUG } from '../logger/index.js';
 import { CHANNELS_PATH, nameOfPath } from './channels/names.js';
 import { checkChannel } from './channels/permission.js';
 import { SOCKET_PATH } from './channels/resource.js';
@@ -57,8 +56,7 @@ export class Upgrades {
       library.handleUpgrade(req, socket, head, serve);
     } catch (error) {
       const problem = problemOf(error);
-      if (problem === undefined)
-        server.log.warning('an upgrade failed unexpectedly', { error: String(error), action: REPORT_BUG });
+      if (problem === undefined) server.log.bug('an upgrade failed unexpectedly', error);
       sendProblem(res, problem ?? new Problem(500, 'internal error'));
     }
   }

@@ -1,2 +1,2 @@
 /** The server's log. */
-export { Logger, type LoggerOptions, type LogLevel, REPORT_BUG } from './logger.js';
+export { Logger, type LoggerOptions, type LogLevel } from './logger.js';

@@ -1,4 +1,6 @@
 /** The server's log: lines like Redis's, or JSON; on standard output or in a file. */
+
+import { BUILD } from '../version.js';
 import { LineFile } from './line-file.js';
 import type { LogEvent } from './redis-line.js';
 import { type LogFields, type LogLevel, redisLine } from './redis-line.js';
@@ -20,9 +22,6 @@ export interface LoggerOptions {
   readonly now?: () => number;
   readonly pid?: number;
 }
-
-/** The `action` of a warning about an error that the server did not expect. */
-export const REPORT_BUG = 'report this line as a bug';
 
 const ORDER: readonly LogThreshold[] = ['debug', 'verbose', 'notice', 'warning', 'nothing'];
 
@@ -82,6 +81,12 @@ export class Logger {
   /** If an operator should do something, the message or the field `action` says what. */
   warning(message: string, fields?: LogFields): void {
     this.#log('warning', message, fields);
+  }
+
+  /** A warning about an error that the server did not expect, with all that is needed to find it in the source. */
+  bug(message: string, thrown: unknown, fields?: LogFields): void {
+    const { message: error = String(thrown), stack } = Object(thrown) as Partial<Error>;
+    this.warning(message, { ...fields, error, stack, build: BUILD, action: 'report this line as a bug' });
   }
 
   #log(level: LogLevel, message: string, fields: LogFields = {}): void {

@@ -295,6 +295,11 @@ export class Replication {
     post({ type: 'local-done', index });
   }
 
+  #failedToApply(error: Error): void {
+    this.#options.server.log.bug('an entry of the log could not be applied', error);
+    this.#options.fatal(error.message);
+  }
+
   /** Handles a message from the consensus thread. */
   take(message: FromConsensus): void {
     const { post, fatal, log, units } = this.#options;
@@ -308,13 +313,13 @@ export class Replication {
         units.takeWindow(message);
         break;
       case 'local':
-        this.#changes.apply(message).catch((error: Error) => fatal(error.message));
+        this.#changes.apply(message).catch((error: Error) => this.#failedToApply(error));
         break;
       case 'units':
         this.lane
           .caughtUp()
           .then(() => units.apply(message, () => post({ type: 'local-done', index: message.index })))
-          .catch((error: Error) => fatal(error.message));
+          .catch((error: Error) => this.#failedToApply(error));
         break;
       case 'reads':
         this.lane.reads.allow(message);

@@ -9,7 +9,6 @@ import type { AcceptorReply } from '../acceptor/turn/acceptor-requests.js';
 import { type Answer, type CommandContext, Displaced, type Handler, NO_REPLY, Pieces } from '../clients/handler.js';
 import type { ClientParts } from '../clients/parts.js';
 import { spelledNames } from '../commands/spelling.js';
-import { REPORT_BUG } from '../logger/index.js';
 import { SLOW_FRAME_MAX } from '../message/slow.js';
 import { Failure } from '../message/value.js';
 import { isRefusal } from '../stats/command-stats.js';
@@ -92,6 +91,6 @@ export function encodeAnswer(server: MeasureParts, connection: Connection, answe
 /** Handlers throw expected errors as a Failure. Anything else is a bug. */
 export function failureOf(server: Environment, error: unknown): Failure {
   if (error instanceof Failure) return error;
-  server.log.warning('a command failed unexpectedly', { error: String(error), action: REPORT_BUG });
+  server.log.bug('a command failed unexpectedly', error);
   return new Failure('ERR internal error');
 }

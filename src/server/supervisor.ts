@@ -11,7 +11,6 @@ import { INTERNAL } from '../acceptor/shards/internal-connection.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import type { Dispatcher } from '../acceptor/turn/dispatcher.js';
 import type { Logger } from '../logger/index.js';
-import { REPORT_BUG } from '../logger/index.js';
 import { loseSnapshot } from '../ring/snapshot-queue.js';
 
 export interface SupervisorOptions {
@@ -47,17 +46,17 @@ export class Supervisor {
   /** A shard's thread has died. */
   onFailure(shard: number, error: Error): void {
     const { log, dispatcher, start, isReplica, giveUp } = this.#options;
+    const port = dispatcher.ports[shard] as ShardPort;
+    if (port.isLongLocked && !isReplica()) {
+      void dispatcher.longLocks.whenFree([port]).then(() => this.onFailure(shard, error));
+      return;
+    }
+    log.bug('a shard has failed', error, { shard });
     if (isReplica()) {
       giveUp(`shard ${shard} has failed: ${error.message}. What it had is in the log`);
       return;
     }
-    const port = dispatcher.ports[shard] as ShardPort;
-    if (port.isLongLocked) {
-      void dispatcher.longLocks.whenFree([port]).then(() => this.onFailure(shard, error));
-      return;
-    }
     port.lock.seize();
-    log.warning('a shard has failed', { shard, error: error.message, action: REPORT_BUG });
     this.recover(port);
     port.lock.release();
     if (this.#tooMany(shard)) return;
@@ -71,11 +70,11 @@ export class Supervisor {
     const { log, isReplica, giveUp } = this.#options;
     const { shard } = port;
     port.failures++;
+    log.bug('a shard has failed in the hands of the acceptor', error, { shard });
     if (isReplica() && changing) {
       giveUp(`shard ${shard} has failed: ${error.message}. What it had is in the log`);
       return;
     }
-    log.warning('a shard has failed in the hands of the acceptor', { shard, error: error.message, action: REPORT_BUG });
     const failed = changing ? [...port.unanswered(), ...lost] : lost;
     if (changing) {
       this.#empty(port);

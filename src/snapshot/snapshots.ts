@@ -93,7 +93,7 @@ export class Snapshots {
     const { config, log, ports, internal, counters, gate, now } = server;
     this.#server = server;
     this.#parts = {
-      thread: new SnapshotThread(),
+      thread: new SnapshotThread(log),
       module,
       engines: ports.map(({ engine }) => engine),
       databases: DATABASES_MAX,
@@ -199,8 +199,8 @@ export class Snapshots {
     const { module, engines, databases } = this.#parts;
     const { hashKey } = engines[0] as Engine;
     const level = supportedLevel(this.#server.config.current);
-    const { internal, libraries } = this.#server;
-    return { module, shards: engines.length, databases, level, hashKey, internal, libraries };
+    const { internal, libraries, log } = this.#server;
+    return { module, shards: engines.length, databases, level, hashKey, internal, libraries, log };
   }
 
   /** Path of the saved file. */

@@ -394,5 +394,5 @@ export function reserveMemory(): WebAssembly.Memory {
 
 /** Only the checked build of the engine has assertions. */
 function failAssertion(_message: number, _file: number, line: number, column: number): never {
-  throw new Error(`engine assertion failed at ${line}:${column}`);
+  throw new WebAssembly.RuntimeError(`engine assertion failed at ${line}:${column}`);
 }

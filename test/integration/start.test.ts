@@ -80,7 +80,7 @@ describe('start', () => {
     }
     const version = await runProgram(['--version']);
     expect(version).toMatchObject({ code: 0, errors: '' });
-    expect(version.output).toMatch(/^ringshard \d+\.\d+\.\d+\n$/);
+    expect(version.output).toMatch(/^ringshard \d+\.\d+\.\d+ \([0-9a-f]{7,8}(-dirty)?\)\n$/);
   });
 
   it('prefers the command line to the environment, and the environment to the file', async () => {

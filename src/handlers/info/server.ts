@@ -9,7 +9,7 @@ import type { AnnouncedRole } from '../../cluster/announced-role.js';
 import type { Asker } from '../../cluster/cluster.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import { supportedLevel } from '../../commands/levels.js';
-import { REDIS_VERSION, VERSION } from '../../version.js';
+import { COMMIT, REDIS_VERSION, VERSION } from '../../version.js';
 import type { Fields, Section } from './section.js';
 
 const DAY_SECONDS = 86400;
@@ -45,8 +45,8 @@ function fields(
   const { hz, port } = config.current;
   return {
     redis_version: REDIS_VERSION,
-    redis_git_sha1: '00000000',
-    redis_git_dirty: 0,
+    redis_git_sha1: COMMIT.replace('-dirty', ''),
+    redis_git_dirty: Number(COMMIT.endsWith('-dirty')),
     redis_build_id: VERSION,
     ringshard_version: VERSION,
     feature_level: gate.level,

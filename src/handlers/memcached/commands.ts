@@ -12,7 +12,6 @@ import { MEMCACHED_TEXTS } from '../../commands/texts/memcached.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
 import { LOCAL_BUSY, LOCAL_PAUSED, LOCAL_REFUSED, LOCAL_UNROUTED } from '../../engine/layout/connection.js';
 import { MC_BITS, MC_MODE, MC_QUIET, MODE_SET } from '../../engine/layout/memcached.js';
-import { REPORT_BUG } from '../../logger/index.js';
 import { Failure } from '../../message/value.js';
 import type { GroupId } from '../../partition/protocol/map.js';
 import { continues, encodeMemcached, isRefusal, trimReply } from '../../partition/routing/memcached-requests.js';
@@ -48,10 +47,7 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
 
   /** Closes the connection after an unexpected error, which neither protocol can express. */
   #failed(connection: Connection, error: unknown): AcceptorReply {
-    this.parts.server.log.warning('a command of memcached failed unexpectedly', {
-      error: String(error),
-      action: REPORT_BUG,
-    });
+    this.parts.server.log.bug('a command of memcached failed unexpectedly', error);
     connection.endAfterReply();
     return [];
   }

@@ -4,7 +4,6 @@ import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { WebSocket } from 'ws';
 import type { User } from '../../acceptor/acl/user.js';
-import { REPORT_BUG } from '../../logger/index.js';
 import type { HttpContext } from '../context.js';
 import { documentOf } from '../json/document.js';
 import { problemOf } from '../problem.js';
@@ -81,10 +80,7 @@ async function answer(context: HttpContext, listener: Listener, serve: Serve, by
   } catch (error) {
     const problem = problemOf(error);
     if (problem === undefined && !context.server.isStopping()) {
-      context.server.log.warning('a WebSocket request failed unexpectedly', {
-        error: String(error),
-        action: REPORT_BUG,
-      });
+      context.server.log.bug('a WebSocket request failed unexpectedly', error);
     }
     sendTo(listener, {
       type: 'error',

@@ -198,7 +198,10 @@ export class Durability {
           else if (message.type === 'register-replies') server.leaderless.take(message);
           else if (!logSnapshots.take(message)) this.replication.take(message);
         },
-        failed: (error) => fatal(`the consensus thread has failed: ${error.message}`),
+        failed: (error) => {
+          log.bug('the consensus thread has failed', error);
+          fatal(`the consensus thread has failed: ${error.message}`);
+        },
       },
     );
     const { config } = server;

@@ -27,7 +27,7 @@ interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onInput' | 
   readonly onKeyNotes: (notes: readonly KeyNote[]) => void;
 }
 
-export function makeRequestParts({ config, now }: Environment, options: RequestOptions): RequestParts {
+export function makeRequestParts({ config, now, log }: Environment, options: RequestOptions): RequestParts {
   const { memories, cores, commands, onInput, onBroken, onSlow, onSignal, onKeyNotes } = options;
   const { acceptor: engine } = memories;
   const allocate = (bytes: number): number => engine.exports.takeRoom(bytes) >>> 0;
@@ -73,5 +73,5 @@ export function makeRequestParts({ config, now }: Environment, options: RequestO
     requestBudget: config.requestBudget,
     abandon: (connection) => abandonReads(internal, ports.length, connection),
   });
-  return { acceptor, dispatcher, internal, locks: new LockScheduler(engine, dispatcher, internal, now), ports };
+  return { acceptor, dispatcher, internal, locks: new LockScheduler(engine, dispatcher, internal, now, log), ports };
 }

@@ -8,6 +8,7 @@ import { performance } from 'node:perf_hooks';
 import { Worker } from 'node:worker_threads';
 import { UNITS_LEVEL } from '../../commands/levels.js';
 import { commandId } from '../../commands/table.js';
+import type { Logger } from '../../logger/index.js';
 import { type HashKey, reserveMemory } from '../../wasm/engine.js';
 import type { SnapshotFile } from '../file.js';
 import { countLibraries, describeCounts } from '../rdb/types.js';
@@ -29,6 +30,7 @@ interface Internal {
 }
 
 export interface LoadParts {
+  readonly log: Logger;
   readonly module: WebAssembly.Module;
   readonly shards: number;
   readonly databases: number;
@@ -152,7 +154,10 @@ function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
       else if (message.type === 'done') resolve(message);
       else reject(new Error(message.message));
     });
-    worker.on('error', reject);
+    worker.on('error', (error) => {
+      parts.log.bug('the loading thread has failed', error);
+      reject(error);
+    });
     worker.on('exit', () => reject(new Error('the loading thread has ended')));
   }).finally(async () => {
     signal?.removeEventListener('abort', stop);

@@ -3,6 +3,7 @@ import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
+import { isBug } from '../../base/is-bug.js';
 import { CODEC_OUTPUT } from '../../engine/layout/codec.js';
 import { WRAP_BYTES } from '../../message/frames.js';
 import { Engine } from '../../wasm/engine.js';
@@ -163,4 +164,7 @@ async function load(task: LoadTask): Promise<void> {
 }
 
 // The main thread ends this one after its last message.
-load(workerData as LoadTask).catch((error: Error) => post({ type: 'failed', message: error.message }));
+load(workerData as LoadTask).catch((error: Error) => {
+  if (isBug(error)) throw error;
+  post({ type: 'failed', message: error.message });
+});

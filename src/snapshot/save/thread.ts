@@ -4,6 +4,7 @@
  */
 
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
+import type { Logger } from '../../logger/index.js';
 import { SnapshotError } from '../file.js';
 import type { FromSnapshot, Progress, RegisterPages, SaveTask, ToSnapshot } from './messages.js';
 
@@ -26,12 +27,17 @@ interface Listener {
 }
 
 export class SnapshotThread {
+  readonly #log: Logger;
   #worker: Worker | undefined;
   /** For what the thread waits for during a snapshot. */
   #answers: MessagePort | undefined;
   #listener: Listener | undefined;
   /** Resolves when the threads that were told to end have done so. */
   #ended: Promise<unknown> = Promise.resolve();
+
+  constructor(log: Logger) {
+    this.#log = log;
+  }
 
   /** Starts the thread unless it is running. Call it early if snapshots are expected. */
   start(): Worker {
@@ -44,7 +50,10 @@ export class SnapshotThread {
     // A thread that has been replaced must not fail the next snapshot.
     const listener = (): Listener | undefined => (this.#listener?.worker === worker ? this.#listener : undefined);
     worker.on('message', (message: FromSnapshot) => listener()?.take(message));
-    worker.on('error', (error) => listener()?.fail(error as Error));
+    worker.on('error', (error) => {
+      this.#log.bug('the snapshot thread has failed', error);
+      listener()?.fail(error as Error);
+    });
     worker.on('exit', () => {
       const isAsked = this.#worker !== worker;
       if (!isAsked) this.#worker = undefined;

@@ -5,6 +5,7 @@
  */
 import { performance } from 'node:perf_hooks';
 import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
+import { isBug } from '../../base/is-bug.js';
 import { NewFile } from '../../files/new-file.js';
 import { entriesOfPage, headOfPage } from '../../leaderless/saved-page.js';
 import { bodyForFile, expiryText, isDumped } from '../../leaderless/value.js';
@@ -93,6 +94,7 @@ parentPort?.on('message', (task: SaveTask) => {
   try {
     save(task);
   } catch (error) {
+    if (isBug(error)) throw error;
     const code = error instanceof SnapshotError ? error.code : 'disk';
     post({ type: 'failed', code, message: (error as Error).message });
   }

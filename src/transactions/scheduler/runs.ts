@@ -12,7 +12,6 @@ import { atOnce } from '../../acceptor/scheduling/slices.js';
 import { runWork } from '../../acceptor/scheduling/work.js';
 import type { BlockingParts } from '../../blocking/blocking.js';
 import { commandId } from '../../commands/table.js';
-import { REPORT_BUG } from '../../logger/index.js';
 import { Execution, type ExecutionParts } from './execution.js';
 import type { LockedShards } from './locked-shards.js';
 import { DONE, type Logged, type Progress, type Unit } from './unit.js';
@@ -127,10 +126,7 @@ export class Runs {
   #fail(unit: Unit, execution: Execution, thrown: unknown): string {
     const { log, dispatcher, ports } = this.#server;
     const error = thrown instanceof Error ? thrown : new Error(JSON.stringify(thrown));
-    log.warning('a transaction or script has failed unexpectedly', {
-      error: error.stack ?? error.message,
-      action: REPORT_BUG,
-    });
+    log.bug('a transaction or script has failed unexpectedly', error);
     execution.recover(error);
     // Other nodes may have applied it, so this one must stop.
     const [port] = unit.logged === undefined ? [] : ports;

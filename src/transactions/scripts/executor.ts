@@ -45,7 +45,7 @@ export class ScriptExecutor implements ExecutorParts {
     this.server = server;
     this.units = units;
     this.long = new LongScripts(server);
-    this.threads = new ThreadPool(ports.length, () => ({
+    this.threads = new ThreadPool(ports.length, server.log, () => ({
       module,
       acceptor: acceptor.engine.memory,
       memories: ports.map(({ engine }) => engine.memory),

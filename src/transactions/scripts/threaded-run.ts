@@ -8,7 +8,6 @@ import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { ShardSet } from '../../base/shard-set.js';
 import { type Command, commandById } from '../../commands/table.js';
-import { REPORT_BUG } from '../../logger/index.js';
 import { Failure } from '../../message/value.js';
 import type { Execution } from '../scheduler/execution.js';
 import { hasNoRequests } from '../scheduler/locked-shards.js';
@@ -95,10 +94,7 @@ export class ThreadedRun {
   }
 
   #recover(error: Error): Failure {
-    this.#parts.server.log.warning('a script thread has failed', {
-      error: error.stack ?? error.message,
-      action: REPORT_BUG,
-    });
+    this.#parts.server.log.bug('a script thread has failed', error);
     const areIntact = [this.#execution, ...this.#further.keys()].map((execution) => execution.recover(error));
     return areIntact.includes(false) ? new Failure('ERR a shard failed and was emptied') : THREAD_DIED;
   }

@@ -12,6 +12,7 @@
  * Next: shard-locks.ts, then cross-shard-command.ts.
  */
 import { EMPTY_DATABASE } from '../../../engine/layout/wait.js';
+import type { Logger } from '../../../logger/index.js';
 import type { KeyNote } from '../../../message/notes.js';
 import type { Engine } from '../../../wasm/engine.js';
 import type { ShardPort } from '../../shards/shard-port.js';
@@ -53,6 +54,7 @@ export class LockScheduler {
   readonly #engine: Engine;
   readonly #dispatcher: Dispatcher;
   readonly #shards: ShardLocks;
+  readonly #log: Logger;
   readonly #now: () => number;
   /** The key notes of the current lock round, in order. */
   readonly #notes: KeyNote[] = [];
@@ -75,7 +77,8 @@ export class LockScheduler {
   readonly #pausing = new Map<CrossShardCommand, boolean>();
 
   /** `engine` is the acceptor's. */
-  constructor(engine: Engine, dispatcher: Dispatcher, internal: InternalRequests, now: () => number) {
+  constructor(engine: Engine, dispatcher: Dispatcher, internal: InternalRequests, now: () => number, log: Logger) {
+    this.#log = log;
     this.#engine = engine;
     this.#dispatcher = dispatcher;
     this.#shards = new ShardLocks(internal, dispatcher.dispatch !== 'ring');
@@ -281,6 +284,7 @@ export class LockScheduler {
   /** After an engine failure, the supervisor empties the shards that were in the middle of a call. */
   #recover(command: CrossShardCommand, error: Error): Progress {
     const broken = command.ports.filter(({ engine }) => engine.exports.isChanging() !== 0);
+    if (broken.length === 0) this.#log.bug('a command over several shards has failed', error);
     for (const port of broken) {
       this.#dispatcher.onDirectFailure?.(port, { error, changing: true, lost: [] });
     }

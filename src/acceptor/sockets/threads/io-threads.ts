@@ -65,9 +65,9 @@ export class IoThreads {
     if (!this.#threads.delete(thread)) return;
     this.#environment.log.warning('An I/O thread has died, and its clients are disconnected', {
       clients: thread.size,
-      ...(error === undefined ? {} : { error: error.stack ?? error.message }),
       action: 'none if this is rare: the clients can connect again',
     });
+    if (error !== undefined) this.#environment.log.bug('an I/O thread has failed', error);
     if (!thread.hasWorked) this.#startNoMore(error);
   }
 

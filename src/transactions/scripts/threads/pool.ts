@@ -1,4 +1,6 @@
 /** The script threads. They start on demand, one at a time, and end when they have been idle for a while. */
+
+import type { Logger } from '../../../logger/index.js';
 import { ENDS_IDLE_THREADS } from '../../../ring/runtime.js';
 import type { ThreadSetup } from './messages.js';
 import { ScriptThread } from './thread.js';
@@ -10,6 +12,7 @@ const THREADS_MAX = 16;
 
 export class ThreadPool {
   readonly #max: number;
+  readonly #log: Logger;
   readonly #setup: () => ThreadSetup;
   readonly all = new Set<ScriptThread>();
   /** Jobs so far. */
@@ -21,7 +24,8 @@ export class ThreadPool {
   #hasFailed = false;
   #starting: ScriptThread | undefined;
 
-  constructor(shards: number, setup: () => ThreadSetup) {
+  constructor(shards: number, log: Logger, setup: () => ThreadSetup) {
+    this.#log = log;
     this.#max = Math.min(shards + EXTRA_THREADS, THREADS_MAX);
     this.#setup = setup;
   }
@@ -58,7 +62,7 @@ export class ThreadPool {
   }
 
   #start(): ScriptThread {
-    const thread = new ScriptThread(this.#setup(), this.#review);
+    const thread = new ScriptThread(this.#setup(), this.#log, this.#review);
     this.all.add(thread);
     return thread;
   }

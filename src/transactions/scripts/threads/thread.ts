@@ -1,5 +1,6 @@
 /** The acceptor's handle on a script thread (worker.ts). The thread keeps the process alive only while it is needed. */
 import { MessageChannel, Worker } from 'node:worker_threads';
+import type { Logger } from '../../../logger/index.js';
 import {
   Control,
   type Done,
@@ -34,7 +35,7 @@ export class ScriptThread {
   isRetired = false;
 
   /** `onChange` is called when it has become idle or has ended. */
-  constructor(setup: ThreadSetup, onChange: (thread: ScriptThread) => void) {
+  constructor(setup: ThreadSetup, log: Logger, onChange: (thread: ScriptThread) => void) {
     this.#onChange = onChange;
     const workerData: ThreadData = { ...setup, words: this.#control.words, answers: this.#answers.port2 };
     try {
@@ -52,6 +53,8 @@ export class ScriptThread {
     this.#worker.on('message', (message: FromThread) => this.#take(message));
     this.#worker.on('error', (error) => {
       this.#error = error as Error;
+      // A job's owner logs its failure.
+      if (!this.isRunning) log.bug('a script thread has failed', error);
     });
     // Only now is it certain that the thread no longer touches a shard.
     this.#worker.on('exit', () => this.#ended());

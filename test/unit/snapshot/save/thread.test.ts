@@ -2,12 +2,13 @@
 import { expect, it } from 'vitest';
 import type { SaveTask } from '../../../../dist/snapshot/save/messages.js';
 import { SnapshotThread } from '../../../../dist/snapshot/save/thread.js';
+import { Logger } from '../../../../src/logger/index.js';
 import { compileEngine } from '../../../support/engine.js';
 
 it('a snapshot that begins while the thread is ending gets a new one', async () => {
   const module = compileEngine();
   const task: SaveTask = { module, memories: [], snapshot: 1, file: undefined, ahead: 0, sizes: [] };
-  const thread = new SnapshotThread();
+  const thread = new SnapshotThread(new Logger());
   thread.start();
   const ended = thread.end();
   const { ready, done } = thread.write(task, () => {});
