@@ -1,10 +1,13 @@
-/** The data directories of release 0f55244 must open whole: all types, scripts, clusters with guests and registers. */
+/** The data directories and backups of releases must open whole: all types, scripts, tags, clusters and registers. */
 import { expect, it } from 'vitest';
 import { CHECK_MS, runCheck } from './run-check.js';
 
-const CASES = 10;
-
-it('0f55244', { timeout: CHECK_MS }, async () => {
-  const { code, said } = await runCheck(new URL('./stored/0f55244/check.mjs', import.meta.url));
-  expect({ code, whole: said.match(/: whole \(/g)?.length }, said).toEqual({ code: 0, whole: CASES });
+it.each([
+  { release: '0f55244', named: [], cases: 10 },
+  { release: '261ea48', named: [], cases: 10 },
+  // That release could not restore this backup itself, so its check runs the case only by name.
+  { release: '261ea48', named: ['backup-groups-tags'], cases: 1 },
+])('$release $named', { timeout: CHECK_MS }, async ({ release, named, cases }) => {
+  const { code, said } = await runCheck(new URL(`./stored/${release}/check.mjs`, import.meta.url), ...named);
+  expect({ code, whole: said.match(/: whole \(/g)?.length }, said).toEqual({ code: 0, whole: cases });
 });
