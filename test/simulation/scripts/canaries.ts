@@ -2,6 +2,8 @@
 
 import { commandId } from '../../../src/commands/table.js';
 import { Applier } from '../../../src/consensus/apply/applier.js';
+import { Appender } from '../../../src/consensus/log/appender.js';
+import { DiskLog } from '../../../src/consensus/log/disk-log.js';
 import { OwnWindow } from '../../../src/consensus/propose/own-window.js';
 import { Proposer } from '../../../src/consensus/propose/proposer.js';
 import { Windows } from '../../../src/consensus/propose/windows.js';
@@ -82,6 +84,17 @@ export const SCRIPT_CANARIES: Record<string, () => () => void> = {
       (addCall) =>
         function (context, isWrite, id, ...rest) {
           if (id !== commandId('spop')) addCall.call(this, context, isWrite, id, ...rest);
+        },
+    ),
+  'tail-not-synced': () => replace(Appender.prototype, 'noteWritten', () => () => {}),
+  'tail-called-synced': () =>
+    replace(
+      DiskLog.prototype,
+      'lendEnd',
+      (lendEnd) =>
+        function () {
+          const end = lendEnd.call(this);
+          return end && { ...end, synced: end.limit };
         },
     ),
   'tail-not-adopted': () => replace(Applier.prototype, 'adopt', () => () => {}),

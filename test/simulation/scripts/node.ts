@@ -35,6 +35,8 @@ import { Stack } from '../../support/stack.js';
 const HASH_KEY = [1n, 2n] as const;
 /** The chance that a thread or the disk takes up its next piece of work in a step. */
 const PROMPT = 0.7;
+/** Stands for the second of `appendfsync everysec`, since a run lasts only a few. */
+const SYNC_MS = 200;
 
 export interface NodeOptions {
   readonly id: string;
@@ -58,6 +60,7 @@ export class SimulatedNode {
   raft: RaftNode | undefined;
   /** Its threads stand still until this time on the monotonic clock. */
   readonly stalls = { acceptor: 0, consensus: 0 };
+  #diskLog!: DiskLog;
   #lane!: LaneMemory;
   #proposals: ProposalRing | undefined;
   #diskCalls: (() => void)[] = [];
@@ -66,7 +69,10 @@ export class SimulatedNode {
   /** The log's time, as an offset to the monotonic clock. */
   #offset: number | undefined;
   #roundAt = 0;
+  #syncAt = 0;
   #starts = 0;
+  /** What a single node has acknowledged before this time must survive a power loss. */
+  syncedUntil = 0;
 
   constructor(options: NodeOptions) {
     this.id = options.id;
@@ -79,9 +85,8 @@ export class SimulatedNode {
     return this.#options.ids.length === 1;
   }
 
-  /** A single node does not sync its entries, so it is killed. Others lose power. */
-  restart(): void {
-    this.disk = this.#isAlone ? this.disk.kill() : this.disk.crash();
+  restart(losesPower: boolean): void {
+    this.disk = losesPower ? this.disk.crash() : this.disk.kill();
     this.#start();
   }
 
@@ -213,6 +218,8 @@ export class SimulatedNode {
       read: (number) => driver.reads.add(number),
       large: () => new Uint8Array(0),
     });
+    this.#diskLog = log;
+    this.syncedUntil = monotonicMs();
     this.raft = raft;
     this.driver = driver;
     if (this.#isAlone) raft.campaign();
@@ -235,11 +242,20 @@ export class SimulatedNode {
     this.stack.step();
   }
 
+  #sync(): void {
+    const began = monotonicMs();
+    this.#syncAt = began + SYNC_MS;
+    this.#diskLog.flush((failure) => {
+      if (failure === undefined) this.syncedUntil = began;
+    });
+  }
+
   /** What consensus/node.ts and main-messages.ts do. */
   #stepConsensus(): void {
     const { driver } = this;
     const proposals = this.#proposals;
     if (driver === undefined || proposals === undefined) return;
+    if (this.#isAlone && this.#syncAt <= monotonicMs()) this.#sync();
     const messages = this.#toConsensus.splice(0);
     const isDue = this.#roundAt <= monotonicMs() || proposals.hasMore() || this.#lane.commitLock.isOwed;
     if (messages.length === 0 && !isDue) return;

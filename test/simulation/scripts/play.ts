@@ -1,6 +1,7 @@
 /**
  * Scripts, transactions, plain writes and reads on every node of a group with unlike numbers of shards, in virtual time.
- * Every fourth seed has a single node, which commits on its acceptor. The feature level rises from 7 to 8 on the way.
+ * Every fourth seed has a single node, which commits on its acceptor, and may lose what it has not synced.
+ * The feature level rises from 7 to 8 on the way.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { WRITES_LEVEL } from '../../../src/commands/levels.js';
@@ -38,8 +39,8 @@ class World {
   readonly random: Random;
   readonly nodes: SimulatedNode[];
   readonly operations: Operation[] = [];
-  readonly published: string[] = [];
-  readonly counts = { done: 0, unknown: 0, windows: 0, restarts: 0 };
+  published: string[] = [];
+  readonly counts = { done: 0, unknown: 0, windows: 0, restarts: 0, unsynced: 0 };
   readonly #time: VirtualTime;
   readonly #cut = new Set<string>();
   #packets: { at: number; from: string; to: SimulatedNode; deliver: (node: SimulatedNode) => void }[] = [];
@@ -175,6 +176,7 @@ class World {
     if (random.chance(0.002) && isGroup) node.raft?.transferLeadership(random.pick(nodes).id);
     if (random.chance(0.0005) && isGroup && node.driver !== undefined) node.disk.writeFault = 'ENOSPC';
     if (random.chance(0.0004)) this.restart(node);
+    if (!isGroup && random.chance(0.003)) this.#cutPower(node);
   }
 
   heal(): void {
@@ -182,11 +184,25 @@ class World {
     for (const { disk } of this.nodes) disk.writeFault = undefined;
   }
 
-  restart(node: SimulatedNode): void {
+  /** A single node may lose what it has answered since its last sync began, but only from the end (`checkHistory`). */
+  #cutPower(node: SimulatedNode): void {
+    if (!this.#subscribers.has(node)) return;
+    const unsynced = this.operations.filter(
+      ({ returnedAt, outcome }) => returnedAt >= node.syncedUntil && outcome !== 'refused',
+    );
+    for (const operation of unsynced) {
+      if (operation.outcome === 'done') this.counts.unsynced++;
+      operation.outcome = 'unknown';
+    }
+    this.published = this.published.filter((id) => !unsynced.some((operation) => operation.id === id));
+    this.restart(node, true);
+  }
+
+  restart(node: SimulatedNode, losesPower = this.nodes.length > 1): void {
     if (!this.#subscribers.delete(node)) return;
     this.counts.restarts++;
     this.#sessions = this.#sessions.filter((session) => session.node !== node);
-    node.restart();
+    node.restart(losesPower);
   }
 
   async until(what: string, holds: () => boolean): Promise<void> {

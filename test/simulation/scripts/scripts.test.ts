@@ -7,13 +7,14 @@ const SEEDS = 8;
 const CANARY_SEEDS = 24;
 
 it(`applies each script once, to the state that it ran on, for ${SEEDS} seeds`, async () => {
-  const sum = { done: 0, unknown: 0, windows: 0, restarts: 0 };
+  const sum = { done: 0, unknown: 0, windows: 0, restarts: 0, unsynced: 0 };
   for (let seed = 1; seed <= SEEDS; seed++) {
     for (const [name, count] of Object.entries(await playScripts(seed))) sum[name] += count;
   }
   expect(sum.done).toBeGreaterThan(SEEDS * 200);
   expect(sum.windows).toBeGreaterThan(SEEDS * 20);
   expect(sum.unknown).toBeGreaterThan(0);
+  expect(sum.unsynced).toBeGreaterThan(SEEDS);
   expect(sum.restarts).toBeGreaterThan(SEEDS);
 }, 300_000);
 

@@ -97,7 +97,8 @@ export function checkHistory(operations: readonly Operation[], data: Data, publi
     const { id, outcome, length } = operation;
     const place = places.get(id);
     must(outcome !== 'refused' || place === undefined, () => `${id} was refused, and has taken effect`);
-    must(outcome !== 'done' || place === length, () => `${id} was answered with ${length}, and is at ${place}`);
+    const isAnswered = outcome === 'done' || (length !== 0 && place !== undefined);
+    must(!isAnswered || place === length, () => `${id} was answered with ${length}, and is at ${place}`);
   }
   must(new Set(published).size === published.length, () => 'a message was sent twice');
   for (const id of published) must(places.has(id), () => `the message of ${id} was sent without its writes`);

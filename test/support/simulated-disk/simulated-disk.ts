@@ -161,7 +161,8 @@ export class SimulatedDisk implements Disk {
   readonly writeNow = (descriptor: number, bytes: Uint8Array, length: number, at: number): void => {
     const code = this.#isDead ? 'EIO' : this.writeFault;
     const data = Buffer.from(bytes.subarray(0, length));
-    if (!this.#isDead) this.#descriptors[descriptor - 1]?.write(code === undefined ? data : this.#prefixOf(data), at)();
+    if (!this.#isDead)
+      this.#descriptors[descriptor - 1]?.write(code === undefined ? data : this.#prefixOf(data), at, this.canCrash)();
     if (code !== undefined) throw fault(code);
   };
 
