@@ -14,7 +14,7 @@ const COMMON = {
   isolate: false,
   // Node loads compiled code itself. Vite would transform it again, and make every use of an import a getter call.
   server: { deps: { external: [/\/dist\/.*\.js$/] } },
-  setupFiles: ['test/support/cpu-time.ts'],
+  setupFiles: ['test/support/cpu-time.ts', 'test/support/setup.ts'],
 };
 /** Some of these tests need the larger stack of a thread. */
 const THREADS = { ...COMMON, pool: 'threads', maxWorkers: 2 } as const;

@@ -2,70 +2,30 @@
  * The CI run (.ci/run): installs the dependencies and all programs that tests use, then runs the build, lint, `npm test`
  * and all other tests. The last line of output is "N passed, N failed". A test file that did not run is a failure.
  *
- * Files with failed tests are rerun once, one at a time. A test that then passes counts as passed and is reported as
- * flaky.
+ * A file is rerun once, alone and with the same seed, if only time-outs or taken ports have failed it. A test that then
+ * passes is listed as flaky. Any other failure is final.
  */
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { filesToRepeat, judge, readReport } from './ci/outcome.mjs';
 import { missingDebianPackages, PEERS_BIN } from './ci/programs.mjs';
+import { ROOT, runInGroup } from './ci/run.mjs';
 
 /** Time limit for the whole run. */
-const LIMIT_MS = 44.75 * 60_000;
-/** Time between SIGTERM and SIGKILL. */
-const GRACE_MS = 5000;
-
-const ROOT = fileURLToPath(new URL('../', import.meta.url));
-const VITEST = join(ROOT, 'node_modules/vitest/vitest.mjs');
+const LIMIT_MS = 59.75 * 60_000;
 
 const deadline = Date.now() + LIMIT_MS;
 const folder = mkdtempSync(join(tmpdir(), 'ringshard-ci-'));
-const running = new Set();
 let reports = 0;
 
-/** Signals a command's process group. */
-function signal(child, name) {
-  if (child.pid === undefined) return;
-  try {
-    process.kill(-child.pid, name);
-  } catch {
-    // The group has already exited.
-  }
-}
-
-/** Runs a command in its own process group, which is killed afterwards. Resolves to true on success. */
 async function run(command, args, env = {}) {
   const [name, began] = [[command, ...args].join(' '), Date.now()];
   console.log(`== ${name}`);
-  const child = spawn(command, args, {
-    cwd: ROOT,
-    detached: true,
-    env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive', ...env },
-    stdio: ['ignore', 'inherit', 'inherit'],
-  });
-  running.add(child);
-  const stop = () => {
-    console.log('stopped: no time is left');
-    signal(child, 'SIGTERM');
-    setTimeout(signal, GRACE_MS, child, 'SIGKILL').unref();
-  };
-  const timer = setTimeout(stop, Math.max(deadline - Date.now(), 0));
-  try {
-    const [code] = await once(child, 'exit');
-    return code === 0;
-  } catch (error) {
-    console.log(error.message);
-    return false;
-  } finally {
-    console.log(`== ${name}: ${Math.round((Date.now() - began) / 1000)} s`);
-    clearTimeout(timer);
-    signal(child, 'SIGKILL');
-    running.delete(child);
-  }
+  const common = { DEBIAN_FRONTEND: 'noninteractive', SEED: undefined };
+  const succeeded = await runInGroup(command, args, { env: { ...common, ...env }, limitMs: deadline - began });
+  console.log(`== ${name}: ${Math.round((Date.now() - began) / 1000)} s`);
+  return succeeded;
 }
 
 /** Runs tests and reads what the reporter has written. */
@@ -100,6 +60,15 @@ function testFiles() {
   return names.filter((name) => name.endsWith('.test.ts')).map((name) => `test/${name}`);
 }
 
+/** Reruns with the npm `script` what may be rerun, and judges all. */
+async function conclude(script, files, first) {
+  const again = [];
+  for (const file of first.flatMap(filesToRepeat)) {
+    if (Date.now() < deadline) again.push(await test('npm', ['run', script, '--', file]));
+  }
+  return judge(files, first, again);
+}
+
 async function main() {
   const installing = [
     runSteps(['npm', 'ci'], ['npm', 'run', 'nodes'], ['npm', 'run', 'peers'], ['npm', 'run', 'frameworks']),
@@ -113,21 +82,14 @@ async function main() {
   // The quick tests have shown that they do without these.
   process.env.PATH = PEERS_BIN + delimiter + process.env.PATH;
   const first = [quick, await test('npm', ['run', 'test:all', '--', '--project=!quick-*'])];
-  failedSteps.push(...(await runSteps(['npm', 'run', 'test:io-threads', '--', '--short', '--retry=1'])));
-  const again = [];
-  for (const file of first.flatMap(filesToRepeat)) {
-    if (Date.now() < deadline) again.push(await test(process.execPath, [VITEST, 'run', file]));
-  }
-  const result = judge(testFiles(), first, again);
-  return { ...result, failed: [...failedSteps, ...result.failed] };
+  const threadedRun = await test('npm', ['run', 'test:io-threads', '--', '--short']);
+  const plain = await conclude('test:all', testFiles(), first);
+  const threaded = await conclude('test:io-threads', threadedRun.expected, [threadedRun]);
+  const both = (list) => [...plain[list], ...threaded[list].map((name) => `${name} (on I/O threads)`)];
+  const failed = [...failedSteps, ...both('failed')];
+  return { passed: plain.passed + threaded.passed, failed, flaky: both('flaky'), skipped: both('skipped') };
 }
 
-for (const name of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
-  process.on(name, () => {
-    for (const child of running) signal(child, 'SIGKILL');
-    process.exit(130);
-  });
-}
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 
 const { passed = 0, failed, flaky = [], skipped = [] } = await main().catch((error) => ({ failed: [String(error)] }));

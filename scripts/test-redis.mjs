@@ -3,15 +3,15 @@
  * passed, failed and was skipped. The suite is the folder that REDIS_SUITE names, or `redis-7*` in the working
  * directory (apt-get source redis); it needs tclsh, and redis-cli and redis-benchmark for some units.
  *
- *   npm run test:redis -- [--shards N] [--dispatch auto|direct|ring] [--verbose] [unit ...]
+ *   npm run test:redis -- [--shards N] [--dispatch auto|direct|ring] [--verbose] [--part 1/5 | unit ...]
  */
-import { execFile, spawnSync } from 'node:child_process';
+import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs, stripVTControlCharacters } from 'node:util';
 import { COUNTS_HEAD, countsRow, listByReason, readOutcome } from './redis-suite/report.mjs';
 import { startServer } from './redis-suite/server.mjs';
-import { adapt, copySuite, findSuite, isNewer, makeCertificates } from './redis-suite/suite.mjs';
+import { adapt, copySuite, findSuite, hasTcl, isNewer, makeCertificates } from './redis-suite/suite.mjs';
 
 const { reasons, units } = JSON.parse(readFileSync(new URL('./redis-units.json', import.meta.url), 'utf8'));
 const UNIT_SECONDS = 900;
@@ -23,6 +23,7 @@ const { values, positionals } = parseArgs({
   options: {
     shards: { type: 'string', default: '1' },
     dispatch: { type: 'string', default: 'auto' },
+    part: { type: 'string', default: '1/1' },
     verbose: { type: 'boolean', default: false },
   },
 });
@@ -55,14 +56,16 @@ async function runUnit(suite, unit) {
 }
 
 const source = findSuite();
-if (source === undefined || spawnSync('tclsh', [], { input: '' }).error !== undefined) {
+if (source === undefined || !hasTcl()) {
   console.log('Redis’s test suite or tclsh not found: nothing was run (REDIS_SUITE names the folder of the suite).');
   process.exit(0);
 }
 const suite = copySuite(source);
 // Only the units marked `newer` have been adapted to a newer suite.
 const applies = (unit) => (isNewer(suite) ? units[unit].newer : existsSync(join(suite, 'tests', `${unit}.tcl`)));
-const wanted = positionals.length > 0 ? positionals : Object.keys(units).filter(applies);
+const [part, parts] = values.part.split('/').map(Number);
+const isInPart = (_, i) => i % parts === part - 1;
+const wanted = positionals.length > 0 ? positionals : Object.keys(units).filter(applies).filter(isInPart);
 const outcomes = [];
 console.log(COUNTS_HEAD);
 for (const unit of wanted) {
@@ -73,12 +76,12 @@ for (const unit of wanted) {
   outcomes.push(await runUnit(suite, unit));
   console.log(countsRow(unit, outcomes.slice(-1)));
 }
-rmSync(suite, { recursive: true, force: true });
 console.log(countsRow('total', outcomes));
 for (const column of ['skipped', 'patched']) {
   const list = listByReason(outcomes, column, reasons);
   if (list !== '') console.log(`\n${column}:\n${list}`);
 }
 const failures = outcomes.flatMap(({ unit, failed }) => failed.map((name) => `- ${unit}: ${name}`));
-if (failures.length !== 0) console.log(`\nfailed:\n${failures.join('\n')}`);
+if (failures.length === 0) rmSync(suite, { recursive: true, force: true });
+else console.log(`\nfailed, with the servers' directories in ${suite}:\n${failures.join('\n')}`);
 process.exitCode = failures.length === 0 ? 0 : 1;

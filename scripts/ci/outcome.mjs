@@ -32,11 +32,24 @@ function otherFailures({ results, expected, errors, isWhole, succeeded }) {
   return succeeded || isExplained ? others : ['vitest says that it failed, and not why'];
 }
 
-/** Returns the files to rerun. A load failure is not flaky, and a killed run has no time left. */
+/**
+ * The errors that a busy machine can cause: a time-out, or a taken port. A polled condition that never held is not
+ * among them, because that is how a lost write looks on a follower.
+ */
+const MACHINE_ERRORS = [
+  /^Error: (Test|Hook) timed out in \d+ms/,
+  /^Error: waited in vain$/,
+  /^Error: (listen|bind) EADDRINUSE/,
+  /^Error: the server did not start: [\s\S]*(Address already in use|EADDRINUSE)/,
+  /^Error: .*has ended \(code 1\): .*(Address already in use|EADDRINUSE)/,
+];
+const isMachineError = (text) => MACHINE_ERRORS.some((pattern) => pattern.test(text));
+
+/** Returns the files to rerun: those whose errors can all be the machine's. A killed run has no time left. */
 export function filesToRepeat({ results, isWhole }) {
   if (!isWhole) return [];
-  const failed = [...results.values()].filter((result) => isLoaded(result) && failuresOf(result).length > 0);
-  return failed.map(({ file }) => file);
+  const failed = [...results.values()].filter((result) => isLoaded(result) && result.causes.length > 0);
+  return failed.filter(({ causes }) => causes.every(isMachineError)).map(({ file }) => file);
 }
 
 /** Why a file counts as not run, if it does. `announced` has the files that some run was going to run. */
@@ -46,10 +59,12 @@ function notRun(file, result, announced) {
   return isSkipped ? [`${file} did not run: all its tests were skipped`] : [];
 }
 
-/** Combines the first runs, which must cover all `files`, with the reruns. Each file's last result counts. */
+/** Combines the first runs, which must cover all `files`, with the reruns. Only `filesToRepeat` get a second result. */
 export function judge(files, first, again) {
   const runs = [...first, ...again];
-  const results = new Map(runs.flatMap((run) => [...run.results]));
+  const repeatable = first.flatMap(filesToRepeat);
+  const second = again.flatMap((run) => [...run.results]).filter(([file]) => repeatable.includes(file));
+  const results = new Map([...first.flatMap((run) => [...run.results]), ...second]);
   const named = (wanted) =>
     [...results.values()].flatMap(({ file, tests }) =>
       tests.filter(({ state }) => state === wanted).map(({ name }) => `${file} > ${name}`),

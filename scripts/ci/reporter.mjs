@@ -14,6 +14,14 @@ function failedOutside(module) {
   return module.errors().length > 0 ? ['(outside of its tests)', ...names] : names;
 }
 
+/** All errors of a file: of its tests, its hooks and its loading. */
+function errorsOf(module) {
+  const ofTests = [...module.children.allTests()].flatMap((test) => test.result().errors ?? []);
+  return [...ofTests, ...[module, ...module.children.allSuites()].flatMap((suite) => suite.errors())];
+}
+
+const textOf = ({ name, message }) => `${name}: ${message}`;
+
 export default class CiReporter {
   onTestRunStart(specifications) {
     write({ files: specifications.map(({ project, moduleId }) => relative(project.config.root, moduleId)) });
@@ -21,10 +29,11 @@ export default class CiReporter {
 
   onTestModuleEnd(module) {
     const tests = [...module.children.allTests()].map((test) => ({ name: test.fullName, state: test.result().state }));
-    write({ file: module.relativeModuleId, state: module.state(), tests, outside: failedOutside(module) });
+    const causes = errorsOf(module).map(textOf);
+    write({ file: module.relativeModuleId, state: module.state(), tests, outside: failedOutside(module), causes });
   }
 
   onTestRunEnd(_modules, errors) {
-    write({ errors: errors.map(({ name, message }) => `${name}: ${message}`) });
+    write({ errors: errors.map(textOf) });
   }
 }

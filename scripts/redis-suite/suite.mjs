@@ -11,6 +11,8 @@ export function findSuite() {
   return here;
 }
 
+export const hasTcl = () => spawnSync('tclsh', [], { input: '' }).error === undefined;
+
 /** Whether the suite is of Redis 7.4 or later. */
 export function isNewer(suite) {
   return existsSync(join(suite, 'tests/unit/type/hash-field-expire.tcl'));

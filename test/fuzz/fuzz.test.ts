@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { shardOfSlot, slotOf } from '../../src/base/slots.js';
 import { Random } from '../support/random.js';
+import { SEED } from '../support/seed.js';
 import { playCrowd } from './crowd.js';
 import { FaultPlayer } from './faults.js';
 import { Values } from './generate/values.js';
@@ -9,7 +10,7 @@ import { play } from './play.js';
 import { playRounds } from './rounds.js';
 
 const DISPATCHES = ['direct', 'ring', 'auto'] as const;
-const SEEDS = [1, 2, 3];
+const SEEDS = [SEED, SEED + 1, SEED + 2];
 const ROUNDS = 60;
 const CROWD_ROUNDS = 20;
 const FAULT_ROUNDS = 15;
@@ -25,17 +26,6 @@ describe.each(DISPATCHES)('dispatch %s', (dispatch) => {
     HANGING_MS,
   );
 });
-
-it(
-  'matches the model with a random seed',
-  async () => {
-    const seed = Number(process.env.SEED ?? Math.floor(Math.random() * 2 ** 32));
-    console.log(`fuzz: seed ${seed}`);
-    for (const shards of [1, 4]) await play({ seed, shards, dispatch: 'auto', rounds: ROUNDS });
-    await playCrowd({ seed, shards: 4, dispatch: 'auto', rounds: CROWD_ROUNDS });
-  },
-  HANGING_MS,
-);
 
 it.each(DISPATCHES)(
   'keeps many clients apart, dispatch %s',

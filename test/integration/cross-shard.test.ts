@@ -6,11 +6,11 @@ import { crc32 } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { Random } from '../support/random.js';
 import { plain, type RawClient, type Word } from '../support/raw-client.js';
+import { SEED } from '../support/seed.js';
 import type { Options } from '../support/server-process.js';
 import { useServers } from '../support/servers.js';
 import { names } from '../support/values.js';
 
-const SEED = Number(process.env.SEED ?? 1);
 const COMMANDS = 500;
 /** With 4 shards, the first four of each lie on different ones. */
 const SETS = ['{d}s', '{a}s', '{k4}s', '{x}s', '{x}t'];

@@ -7,9 +7,9 @@ import { expect, it } from 'vitest';
 import { useEmbeddedServer } from '../support/embedded-server.js';
 import { Random } from '../support/random.js';
 import { plain, type RawClient, request } from '../support/raw-client.js';
+import { SEED } from '../support/seed.js';
 
 const { open } = useEmbeddedServer({ shards: 2 });
-const SEED = Number(process.env.SEED ?? Date.now() % 1e9);
 
 interface Step {
   readonly bytes: Buffer;

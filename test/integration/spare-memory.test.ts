@@ -9,10 +9,10 @@ import { check, Expected, openSetters, write } from '../support/durable-writers.
 import { freePort } from '../support/free-port.js';
 import { Random } from '../support/random.js';
 import type { RawClient } from '../support/raw-client.js';
+import { SEED } from '../support/seed.js';
 import { useServers } from '../support/servers.js';
 import { waitFor } from '../support/wait.js';
 
-const SEED = Number(process.env.SEED ?? Date.now() % 1e9);
 const LIMIT_MS = 240_000;
 const ROUNDS = 2;
 const MIB = 1024 ** 2;

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { SEED } from '../support/seed.js';
 import { CANARIES, type CanaryName } from './canaries.js';
 import { SimulationFailure } from './failure.js';
 import { optionsOf } from './options.js';
@@ -29,10 +30,8 @@ it(`is safe and linearizable for ${SEEDS} seeds`, () => {
   expect(sum.losses).toBeGreaterThan(SEEDS / 10);
 }, 300_000);
 
-it('is safe and linearizable for a random seed', () => {
-  const seed = Number(process.env.SEED ?? Math.floor(Math.random() * 2 ** 32));
-  console.log(`simulation: seed ${seed}`);
-  play(optionsOf(seed, 1000));
+it('is safe and linearizable in a long run', () => {
+  play(optionsOf(SEED, 1000));
 }, 300_000);
 
 it('keeps the values of real engines equal', () => {

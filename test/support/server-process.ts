@@ -3,10 +3,12 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { keepOutput } from './evidence.js';
 import { IO_THREAD_VARIABLES } from './io-threads.js';
 import { waitFor } from './wait.js';
 
 const MAIN = fileURLToPath(new URL('../../dist/main.js', import.meta.url));
+export const CHECKED_MAIN = fileURLToPath(new URL('./checked-main.mjs', import.meta.url));
 const READY = /Ready to accept connections.* on 127\.0\.0\.\d:(\d+)/;
 const START_MS = 100_000;
 
@@ -43,7 +45,7 @@ export class ServerProcess {
     node: Runtime = process.execPath,
     main = MAIN,
   ) {
-    const own = main === MAIN ? IO_THREAD_VARIABLES : {};
+    const own = main === MAIN || main === CHECKED_MAIN ? IO_THREAD_VARIABLES : {};
     const [program, ...words] = [node, main, args].flat();
     this.child = spawn(program as string, words, { env: { ...cleanEnvironment(), ...own, ...env }, stdio: 'pipe' });
     running.add(this.child);
@@ -56,6 +58,7 @@ export class ServerProcess {
     });
     this.exited = once(this.child, 'close').then(([code]) => {
       running.delete(this.child);
+      keepOutput(`process-${this.pid}.log`, `${args.join(' ')}\n${this.output}${this.errors}`);
       return code as number | null;
     });
   }

@@ -5,10 +5,12 @@
  */
 
 import { LEADERLESS, servesLeaderless } from '../support/cluster/leaderless.js';
+import { ClusterNode } from '../support/cluster/node.js';
 import { Queues } from '../support/cluster/workload/queues.js';
 import { verify } from '../support/cluster/workload/verify.js';
 import { Workload } from '../support/cluster/workload/workload.js';
 import { Random } from '../support/random.js';
+import { CHECKED_MAIN } from '../support/server-process.js';
 import { sleep } from '../support/wait.js';
 import { checkBackup } from './backup.js';
 import { Ballast } from './ballast.js';
@@ -73,8 +75,8 @@ const WRITE_TIMEOUT_MS = 1500;
 /** Frequent snapshots, with the log compacted right up to each. */
 const SHORT_LOGS = { 'auto-aof-rewrite-min-size': '1mb', 'log-keep-size': 0, 'cluster-compare-interval': 2 };
 
-/** The server log line for diverged replicas (src/consensus/compaction). */
-const MISMATCH = 'the data of two nodes differs';
+/** The server log's lines for diverged replicas and for crashes. Clients may notice neither, since faults hide them. */
+const ALARMS = /the data of two nodes differs|report this line as a bug/;
 
 /** On failure, prints the nodes' output and throws an error that includes the seed. */
 export async function torture(options: TortureOptions): Promise<TortureResult> {
@@ -100,6 +102,7 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
   const leaderless = options.hasLeaderless === true ? { 'leaderless-database': LEADERLESS } : {};
   const limits = options.hasScripts === true ? SCRIPT_LIMITS : {};
   const settings = { shards: 2, 'cluster-write-timeout': WRITE_TIMEOUT_MS, ...SHORT_LOGS, ...leaderless, ...limits };
+  ClusterNode.defaultMain = CHECKED_MAIN;
   const cluster = await (options.hasChurn === true
     ? changingCluster(groups, nodes, settings, total)
     : groups > 1
@@ -115,8 +118,9 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
     }
     await checkBackup(cluster, say);
     const output = cluster.outputs();
-    const mismatches = output.split('\n').filter((line) => line.includes(MISMATCH));
-    if (mismatches.length !== 0) throw new Error(`nodes have found that their data differs:\n${mismatches.join('\n')}`);
+    const alarms = output.split('\n').filter((line) => ALARMS.test(line));
+    if (alarms.length !== 0) throw new Error(`nodes have logged:\n${alarms.join('\n')}`);
+    if (!output.includes('The engine has assertions')) throw new Error('the nodes have run without assertions');
     total.snapshots = output.split('an image was taken').length - 1;
     total.loaded = output.split('data was loaded from an image').length - 1;
     total.moves = output.split('bins were moved').length - 1;
@@ -126,6 +130,7 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
     say(cluster.outputs());
     throw new Error(`seed ${seed}, round ${total.rounds}: ${(error as Error).message}`);
   } finally {
+    ClusterNode.defaultMain = undefined;
     ending.abort();
     await cluster.end();
   }

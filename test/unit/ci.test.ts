@@ -1,4 +1,5 @@
 /** How CI evaluates test reports. */
+import { readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 // @ts-expect-error scripts are plain JavaScript
 import { filesToRepeat, judge as judgeAll, readReport } from '../../scripts/ci/outcome.mjs';
@@ -6,12 +7,13 @@ import { filesToRepeat, judge as judgeAll, readReport } from '../../scripts/ci/o
 type Tests = Readonly<Record<string, 'passed' | 'failed' | 'skipped'>>;
 
 const START = { files: ['a.test.ts', 'b.test.ts'] };
+const TIMEOUT = 'Error: Test timed out in 120000ms.';
 const END = { errors: [] };
 
-function result(file: string, tests: Tests, outside: readonly string[] = []): object {
+function result(file: string, tests: Tests, outside: readonly string[] = [], causes = [TIMEOUT]): object {
   const states = Object.entries(tests).map(([name, state]) => ({ name, state }));
   const isFailed = outside.length > 0 || Object.values(tests).includes('failed');
-  return { file, state: isFailed ? 'failed' : 'passed', tests: states, outside };
+  return { file, state: isFailed ? 'failed' : 'passed', tests: states, outside, causes: isFailed ? causes : [] };
 }
 
 /** Builds a report from these lines. The run counts as successful unless one of them has failed. */
@@ -36,7 +38,35 @@ it('counts passed tests', () => {
   expect(judge(first, [])).toEqual({ passed: 3, failed: [], flaky: [] });
 });
 
-describe('a failed test', () => {
+it.each([
+  'AssertionError: expected 491 to be 1000',
+  "AssertionError: expected '' to contain 'Address already in use'",
+  'Error: seed 1: key a is lost\nthe server log: Address already in use',
+  "Error: waited in vain for async () => await follower.call('GET', 'a') === '1'",
+])('a wrong value is final, even beside a time-out and after a rerun that passes: %j', (cause) => {
+  const first = report(START, A, result('b.test.ts', { one: 'failed' }, [], [TIMEOUT, cause]), END);
+  const again = report({ files: ['b.test.ts'] }, result('b.test.ts', { one: 'passed' }), END);
+  expect(filesToRepeat(first)).toEqual([]);
+  expect(judge(first, [again])).toEqual({ passed: 2, failed: ['b.test.ts > one'], flaky: [] });
+});
+
+it.each([
+  'Error: listen EADDRINUSE: address already in use 127.0.0.1:4000',
+  'Error: the server did not start: a warning\nCould not listen on port 4000: Address already in use.',
+])('a taken port has its file rerun: %j', (cause) => {
+  expect(filesToRepeat(report(START, A, result('b.test.ts', { one: 'failed' }, [], [cause]), END))).toEqual([
+    'b.test.ts',
+  ]);
+});
+
+it('no test draws a seed, or retries itself', () => {
+  const folder = new URL('../', import.meta.url);
+  const files = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => name.endsWith('.ts'));
+  const pattern = /(seed ?[=:]|new Random\()[^,;)]*(Date\.now|Math\.random|randomInt)|\bretry: \d/i;
+  expect(files.filter((name) => pattern.test(readFileSync(new URL(name, folder), 'utf8')))).toEqual([]);
+});
+
+describe('a test that has timed out', () => {
   it('has its file rerun, and counts as failed without a rerun result', () => {
     expect(filesToRepeat(FAILED)).toEqual(['b.test.ts']);
     expect(judge(FAILED, [])).toEqual({ passed: 3, failed: ['b.test.ts > two'], flaky: [] });

@@ -6,10 +6,10 @@ import { useCluster } from '../../support/cluster/use-cluster.js';
 import { Groups, tagIn } from '../../support/groups.js';
 import { Random } from '../../support/random.js';
 import { plain, type RawClient, request, type Word } from '../../support/raw-client.js';
+import { SEED } from '../../support/seed.js';
 import { TextClient } from '../../support/text-client.js';
 import { sleep, waitFor } from '../../support/wait.js';
 
-const SEED = Number(process.env.SEED ?? 1);
 const TAGS = 3;
 
 async function pipeline(client: RawClient, requests: Word[][]): Promise<unknown[]> {

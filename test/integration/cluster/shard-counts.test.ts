@@ -7,9 +7,9 @@ import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
 import { stateOf, USED_DATABASES, writeDicts, writeMixed, writeTrees } from '../../support/mixed-writes.js';
 import { Random } from '../../support/random.js';
+import { SEED } from '../../support/seed.js';
 import { useServers } from '../../support/servers.js';
 
-const SEED = Number(process.env.SEED ?? 1);
 const servers = useServers();
 
 function thresholds(entries: number): Record<string, number> {

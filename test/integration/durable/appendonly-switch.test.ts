@@ -8,11 +8,11 @@ import { check, Expected, openSetters, write } from '../../support/durable-write
 import { freePort } from '../../support/free-port.js';
 import { Random } from '../../support/random.js';
 import type { RawClient } from '../../support/raw-client.js';
+import { SEED } from '../../support/seed.js';
 import type { Options, ServerProcess } from '../../support/server-process.js';
 import { useServers } from '../../support/servers.js';
 import { waitFor } from '../../support/wait.js';
 
-const SEED = Number(process.env.SEED ?? Date.now() % 1e9);
 const LIMIT_MS = 120_000;
 const COUNTERS = 8;
 

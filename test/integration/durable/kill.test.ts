@@ -12,10 +12,10 @@ import { check, Expected, openSetters, write } from '../../support/durable-write
 import { freePort } from '../../support/free-port.js';
 import { Random } from '../../support/random.js';
 import { RawClient } from '../../support/raw-client.js';
+import { SEED } from '../../support/seed.js';
 import { type ServerProcess, startServer } from '../../support/server-process.js';
 
 const ROUNDS = 4;
-const SEED = Number(process.env.SEED ?? Date.now() % 1e9);
 const LIMIT_MS = 120_000;
 
 /** Takes snapshots in a loop until the server dies. Resolves after the first. */

@@ -7,10 +7,10 @@ import { steadyPort } from '../../support/cluster/steady-port.js';
 import { stateOf, USED_DATABASES, writeMixed } from '../../support/mixed-writes.js';
 import { Random } from '../../support/random.js';
 import { request } from '../../support/raw-client.js';
+import { SEED } from '../../support/seed.js';
 import type { Options, ServerProcess } from '../../support/server-process.js';
 import { useServers } from '../../support/servers.js';
 
-const SEED = Number(process.env.SEED ?? 1);
 const OUT_OF_RANGE = '-ERR DB index is out of range';
 const servers = useServers();
 

@@ -12,6 +12,7 @@ import { isInstalled, REDIS_PEERS } from '../../support/installed.js';
 import { redisServer } from '../../support/load/real-servers.js';
 import { Random } from '../../support/random.js';
 import { RawClient, request } from '../../support/raw-client.js';
+import { SEED } from '../../support/seed.js';
 import { runProgram, ServerProcess } from '../../support/server-process.js';
 import { useServers } from '../../support/servers.js';
 import { anyKeys, codecEngine, decodeFile, encodeFile } from '../../support/snapshot.js';
@@ -135,9 +136,8 @@ it.skipIf(process.platform === 'win32')('reports loading on every protocol until
 
 it.for(REDIS_PEERS)('exchanges files and values with $program', async (peer, { skip }) => {
   skip(!isInstalled(peer.program));
-  const seed = Date.now() >>> 0;
   const engine = codecEngine();
-  const keys = anyKeys(new Random(seed), 400, Date.now(), 30_000).filter(({ extension }) => extension === undefined);
+  const keys = anyKeys(new Random(SEED), 400, Date.now(), 30_000).filter(({ extension }) => extension === undefined);
   const dir = directoryWith();
   writeFileSync(join(dir, 'dump.rdb'), encodeFile(engine, keys).file);
   const redis = await redisServer(peer, '--dir', dir);
@@ -166,9 +166,9 @@ it.for(REDIS_PEERS)('exchanges files and values with $program', async (peer, { s
     );
     if (!value.equals((await there.replies(2))[1] as Buffer)) wrong++;
   }
-  expect(wrong, `seed ${seed}`).toBe(0);
+  expect(wrong, `seed ${SEED}`).toBe(0);
   expect(await there.call('SAVE')).toBe('OK');
   const { decoder } = decodeFile(engine, readFileSync(join(dir, 'dump.rdb')));
-  expect(decoder.digest, `seed ${seed}`).toBe(encodeFile(engine, keys).digest);
+  expect(decoder.digest, `seed ${SEED}`).toBe(encodeFile(engine, keys).digest);
   there.close();
 });

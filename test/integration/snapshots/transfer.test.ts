@@ -8,6 +8,7 @@ import { afterEach, expect, it } from 'vitest';
 import { runTransfer } from '../../../dist/cli/transfer/main.js';
 import type { SnapshotKey } from '../../../src/snapshot/rdb/snapshot-key.js';
 import { Random } from '../../support/random.js';
+import { SEED } from '../../support/seed.js';
 import { anyKeys, codecEngine, encodeFile } from '../../support/snapshot.js';
 
 const ALL_TYPES = fileURLToPath(new URL('../../fixtures/redis-7.0-all-types.rdb', import.meta.url));
@@ -51,23 +52,22 @@ async function countFound(server: EmbeddedServer, keys: readonly SnapshotKey[]):
 }
 
 it('moves keys from a file into a server, on to another one, and into a file again', async () => {
-  const seed = Date.now() >>> 0;
-  const keys = anyKeys(new Random(seed), 1500, Date.now(), 50_000);
+  const keys = anyKeys(new Random(SEED), 1500, Date.now(), 50_000);
   const path = newFile();
   writeFileSync(path, encodeFile(codecEngine(), keys).file);
   const first = await start({ shards: 2 });
   const second = await start({ requirepass: 'secret' });
   expect((await run('import', path, first.url)).text).toMatch(/^imported 1,500 keys in/);
-  expect(await countFound(first, keys), `seed ${seed}`).toBe(keys.length);
+  expect(await countFound(first, keys), `seed ${SEED}`).toBe(keys.length);
   const refused = await run('import', first.url, '--url', second.url);
   expect(refused).toEqual({ code: 1, text: expect.stringMatching(/^ringshard import: .*NOAUTH/) });
   expect((await run('import', first.url, '--url', second.url, '--password', 'secret')).code).toBe(0);
-  expect(await countFound(second, keys), `seed ${seed}`).toBe(keys.length);
+  expect(await countFound(second, keys), `seed ${SEED}`).toBe(keys.length);
   const copy = newFile();
   const url = second.url.replace('//', '//:secret@');
   expect((await run('export', url, copy)).text).toMatch(/^exported 1,500 keys in/);
   const third = await start({ dbfilename: 'dump.rdb', dir: join(copy, '..') });
-  expect(await countFound(third, keys), `seed ${seed}`).toBe(keys.length);
+  expect(await countFound(third, keys), `seed ${SEED}`).toBe(keys.length);
 });
 
 it('imports nothing from a file with unsupported types, unless --skip-unknown is given', async () => {

@@ -27,13 +27,15 @@ export interface RaftInfo {
 }
 
 export class ClusterNode {
+  /** The `main` of new nodes. */
+  static defaultMain: string | undefined;
   readonly id: string;
   readonly ports: NodePorts;
   readonly directory: string;
   /** Environment for later starts. */
   env: Readonly<Record<string, string>> = {};
   /** The entry point of another build, for later starts. */
-  main: string | undefined;
+  main = ClusterNode.defaultMain;
   #args: readonly string[] = [];
   #process: ServerProcess | undefined;
   #isStopped = false;

@@ -3,6 +3,7 @@ import type { LogError } from '../../../src/consensus/log/log-error.js';
 import { openRegisters, type Registers } from '../../../src/consensus/paxos/files/registers.js';
 import { compileEngine } from '../../support/engine.js';
 import { Random } from '../../support/random.js';
+import { SEED } from '../../support/seed.js';
 import { SimulatedDisk } from '../../support/simulated-disk/simulated-disk.js';
 
 const SEGMENT = 4096;
@@ -97,7 +98,7 @@ const areEqual = (a: Map<string, string>, b: Map<string, string>) =>
 
 describe('the files of registers', () => {
   it('keep a prefix of the changes, with all synced ones, through crashes and faults', () => {
-    const bench = new Bench(Number(process.env.SEED ?? 1));
+    const bench = new Bench(SEED);
     const { random } = bench;
     let model = contentsOf(bench.open());
     for (let life = 0; life < Number(process.env.ROUNDS ?? 40); life++) {

@@ -2,10 +2,10 @@
 import { expect, it } from 'vitest';
 import { binaryParts, doubleText } from '../../support/double-text.js';
 import { Random } from '../../support/random.js';
+import { SEED } from '../../support/seed.js';
 import { Stack } from '../../support/stack.js';
 import { askStrings } from '../../support/values.js';
 
-const SEED = Number(process.env.SEED ?? 1);
 const stack = new Stack();
 
 /** Expects each text to come back as the other. */

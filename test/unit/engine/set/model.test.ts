@@ -1,12 +1,12 @@
 /** Random set commands against JavaScript Sets. */
 import { describe, expect, it } from 'vitest';
 import { Random } from '../../../support/random.js';
+import { SEED } from '../../../support/seed.js';
 import { Stack } from '../../../support/stack.js';
 import { askStrings, checkValues, expectNoLeak, housekeep } from '../../../support/values.js';
 
 type Members = Set<string>;
 
-const SEED = Number(process.env.SEED ?? 1);
 const OPERATIONS = Object.entries<(a: Members, b: Members) => Members>({
   SINTER: (a, b) => new Set([...a].filter((member) => b.has(member))),
   SDIFF: (a, b) => new Set([...a].filter((member) => !b.has(member))),

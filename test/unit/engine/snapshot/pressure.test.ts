@@ -6,6 +6,7 @@ import { expect, it } from 'vitest';
 import { SNAPSHOT_COMPLETE } from '../../../../src/engine/layout/snapshot.js';
 import { Random } from '../../../support/random.js';
 import { request } from '../../../support/resp.js';
+import { SEED } from '../../../support/seed.js';
 import { type SnapshotKeys, SnapshotReader } from '../../../support/snapshot-reader.js';
 import { Stack } from '../../../support/stack.js';
 
@@ -59,9 +60,7 @@ it.each([
   [4, 'allkeys-random'],
   [1, 'volatile-ttl'],
 ] as const)('matches the data at the cut during eviction (%i shards, %s)', async (shards, policy) => {
-  const seed = Number(process.env.SEED ?? Math.floor(Math.random() * 2 ** 32));
-  console.log(`snapshots under pressure: seed ${seed}`);
-  const pressure = new Pressure(seed, shards, policy);
+  const pressure = new Pressure(SEED, shards, policy);
   for (let i = 0; i < 10; i++) await pressure.change(500);
   for (let i = 0; i < 2; i++) {
     const expected = await pressure.takeSnapshot(0);

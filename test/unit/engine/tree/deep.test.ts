@@ -1,10 +1,10 @@
 /** Trees of four levels that share nodes, lose ranges and are compacted. */
 import { expect, it } from 'vitest';
 import { Random } from '../../../support/random.js';
+import { SEED } from '../../../support/seed.js';
 import { Stack } from '../../../support/stack.js';
 import { askStrings, checkValues, expectNoLeak, housekeep } from '../../../support/values.js';
 
-const SEED = Number(process.env.SEED ?? 1);
 /** A leaf has at most five of these members and a branch 31 children, so three levels hold 4,805. */
 const SIZE = 6000;
 const KEYS = ['{a}1', '{a}2', 'b'];

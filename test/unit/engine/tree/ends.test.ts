@@ -1,10 +1,10 @@
 /** Single pushes and pops at both ends of a large tree, which mostly bypass the general change. */
 import { expect, it } from 'vitest';
 import { Random } from '../../../support/random.js';
+import { SEED } from '../../../support/seed.js';
 import { Stack } from '../../../support/stack.js';
 import { askStrings, checkValues, expectNoLeak, housekeep } from '../../../support/values.js';
 
-const SEED = Number(process.env.SEED ?? 1);
 const ROUNDS = 80;
 
 // Empty elements fill a leaf by their number, and those over 500 bytes become texts.

@@ -4,12 +4,12 @@ import { describe, expect, it } from 'vitest';
 import { PAGE } from '../../../../src/engine/layout/memory.js';
 import { Random } from '../../../support/random.js';
 import { type Arg, request } from '../../../support/resp.js';
+import { SEED } from '../../../support/seed.js';
 import { runShortSlices } from '../../../support/short-slices.js';
 import { Stack } from '../../../support/stack.js';
 import { TREE_TYPES, treeRead, treeWrite } from '../../../support/tree-writes.js';
 import { checkValues, expectNoLeak, names } from '../../../support/values.js';
 
-const SEED = Number(process.env.SEED ?? 1);
 const NAMES = ['a', 'b', 'c'];
 const KEYS = NAMES.flatMap((name) => TREE_TYPES.map((type) => `${type}:${name}`));
 const LENGTHS = [0, 400, 3000, 480, 0, 600, 100];

@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { RdbError } from '../../../../src/snapshot/rdb/decoder.js';
 import type { SnapshotKey } from '../../../../src/snapshot/rdb/snapshot-key.js';
 import { Random } from '../../../support/random.js';
+import { SEED } from '../../../support/seed.js';
 import { anyKeys, codecEngine, decodeFile, encodeFile } from '../../../support/snapshot.js';
 
 const engine = codecEngine();
@@ -41,15 +42,14 @@ const texts = (keys: readonly SnapshotKey[]) => keys.map(({ key, value }) => `${
 
 describe('the decoder', () => {
   it('decodes the output of the encoder for any chunk size and shard count', () => {
-    const seed = Date.now() >>> 0;
-    const random = new Random(seed);
+    const random = new Random(SEED);
     for (let round = 0; round < 8; round++) {
       const keys = anyKeys(random, 200, NOW, 100_000);
       const { file, digest } = encodeFile(engine, keys, { origin: 'test' });
       const options = { shards: random.pick([1, 3, 64]), chunkBytes: random.pick([199, 4096, 1e9]) };
       const { keys: read, decoder } = decodeFile(engine, file, options);
-      expect(sorted(read), `seed ${seed}, round ${round}`).toEqual(sorted(keys));
-      expect(decoder.digest, `seed ${seed}, round ${round}`).toBe(digest);
+      expect(sorted(read), `seed ${SEED}, round ${round}`).toEqual(sorted(keys));
+      expect(decoder.digest, `seed ${SEED}, round ${round}`).toBe(digest);
       expect(decoder.bytes).toBe(file.length);
       expect(Buffer.from(decoder.aux.origin ?? []).toString()).toBe('test');
     }

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { Encoder } from '../../../../src/snapshot/rdb/encoder.js';
 import type { SnapshotKey } from '../../../../src/snapshot/rdb/snapshot-key.js';
 import { Random } from '../../../support/random.js';
+import { SEED } from '../../../support/seed.js';
 import { anyKeys, codecEngine, encodeFile, writeSnapshot } from '../../../support/snapshot.js';
 
 const engine = codecEngine();
@@ -58,17 +59,16 @@ describe('the encoder', () => {
   });
 
   it('has the same digest for the same keys in any order, with or without a file', () => {
-    const seed = Date.now() >>> 0;
-    const keys = anyKeys(new Random(seed), 300, NOW, 1_200_000);
+    const keys = anyKeys(new Random(SEED), 300, NOW, 1_200_000);
     const { digest } = encodeFile(engine, keys);
-    expect(encodeFile(engine, keys.toReversed()).digest, `seed ${seed}`).toBe(digest);
+    expect(encodeFile(engine, keys.toReversed()).digest, `seed ${SEED}`).toBe(digest);
     const other = new Encoder(engine);
     other.begin({});
     for (const each of keys) {
       const { memory, end } = writeSnapshot([each], 100);
       other.add(memory, 0, end);
     }
-    expect(other.digest, `seed ${seed}`).toBe(digest);
+    expect(other.digest, `seed ${SEED}`).toBe(digest);
     const empty = key('long', '');
     const alone = new Encoder(engine);
     alone.begin({});
@@ -76,6 +76,6 @@ describe('the encoder', () => {
     alone.add(memory, 0, end);
     expect(alone.digest).toBe(encodeFile(engine, [empty]).digest);
     const changed = keys.map((each, i) => (i === 7 ? { ...each, expiry: each.expiry + 1 } : each));
-    expect(encodeFile(engine, changed).digest, `seed ${seed}`).not.toBe(digest);
+    expect(encodeFile(engine, changed).digest, `seed ${SEED}`).not.toBe(digest);
   });
 });

@@ -11,11 +11,11 @@ import { Model } from '../../../fuzz/model/index.js';
 import { Speaker } from '../../../fuzz/speaker.js';
 import { FakeClock } from '../../../support/fake-clock.js';
 import { Random } from '../../../support/random.js';
+import { SEED } from '../../../support/seed.js';
 import { Stack } from '../../../support/stack.js';
 import { commandOf, TestSession } from '../../../support/test-session.js';
 import { housekeep, stringsOf } from '../../../support/values.js';
 
-const SEED = Number(process.env.SEED ?? 1);
 const ROUNDS = Number(process.env.ROUNDS ?? 40);
 const START = new FakeClock().now();
 
