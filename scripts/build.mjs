@@ -13,6 +13,8 @@ import { fileURLToPath } from 'node:url';
 import { currentCommit } from './bundle/commit.mjs';
 import { writeEngineFile } from './bundle/engine-file.mjs';
 
+const INPUTS = ['src', 'scripts', 'package.json', 'tsconfig.json', 'asconfig.json', 'asconfig.load.json'];
+
 const has = (flag) => process.argv.includes(flag);
 
 function filesIn(path) {
@@ -83,18 +85,7 @@ if (has('--if-possible') && !existsSync('node_modules/assemblyscript')) {
   process.exit();
 }
 
-const program = fingerprint(
-  [
-    'src',
-    'scripts/bundle',
-    'scripts/bundle.mjs',
-    'scripts/generate.mjs',
-    'package.json',
-    'tsconfig.json',
-    'asconfig.load.json',
-  ],
-  (file) => !file.startsWith('src/engine/') || file.startsWith('src/engine/layout/'),
-);
+const program = fingerprint(INPUTS, (file) => !file.startsWith('src/engine/') || file.startsWith('src/engine/layout/'));
 const commit = currentCommit();
 // The bundler overwrites some of tsc's output, so the two always run together. The engines need the generated constants.
 const wasOld = await update('program', program, commit, async () => {
