@@ -42,7 +42,7 @@ export class Blocking implements LockUser {
   #isSendScheduled = false;
   /** Whether the shards have been asked to wake the acceptor for their signals. */
   #isListening = false;
-  /** Long units that have ended and are sending their signals, and the callers of `whenServed` meanwhile. */
+  /** Long units and `signalAll`s that are still sending their signals, and the callers of `whenServed` meanwhile. */
   #signalling = 0;
   readonly #afterSignals: (() => void)[] = [];
 
@@ -101,13 +101,15 @@ export class Blocking implements LockUser {
     this.#signalling++;
     this.#order.isPaused = true;
     this.holdWhileServing(sender);
-    return () => {
-      if (--this.#signalling !== 0) return;
-      this.#order.isPaused = false;
-      for (const callback of this.#afterSignals.splice(0)) this.whenServed(callback);
-      this.serveNow();
-      this.#schedule();
-    };
+    return () => this.#signalled();
+  }
+
+  #signalled(): void {
+    if (--this.#signalling !== 0) return;
+    this.#order.isPaused = false;
+    for (const callback of this.#afterSignals.splice(0)) this.whenServed(callback);
+    this.serveNow();
+    this.#schedule();
   }
 
   /** Whether a short transaction may wake a client that was waiting before it arrived. */
@@ -195,7 +197,13 @@ export class Blocking implements LockUser {
   /** Gives all waiters an attempt, because any key may have changed. */
   signalAll(): void {
     this.#updateFramer();
-    if (!this.keys.isEmpty) void this.#server.slices.run(this.keys.forEach(this.#order.signal));
+    const steps = this.keys.forEach(this.#order.signal);
+    // The first step ignores the slice. It makes keys ready, which tells a unit that its client must wait.
+    if (steps.next().done === true) return;
+    const rest = this.#server.slices.run(steps);
+    if (rest === undefined) return;
+    this.#signalling++;
+    void rest.then(() => this.#signalled());
   }
 
   /**

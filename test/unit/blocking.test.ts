@@ -161,3 +161,28 @@ it('does not count a blocked client as idle', async () => {
     false,
   ]);
 });
+
+it.each(['SWAPDB 0 1', 'MULTI; SWAPDB 0 1; EXEC', "EVAL return(redis.call('swapdb',0,1)) 0"])(
+  'serves a waiter between %s and the next request, also if other work has used up the slice',
+  async (swap) => {
+    const stack = new Stack({ shards: 4 });
+    await send(stack, `BLPOP ${names('other', 1000).join(' ')} 0`);
+    const waiter = await send(stack, 'BLPOP a 0');
+    await send(stack, 'SELECT 1; RPUSH a token');
+    const { slices, blocking } = stack.parts;
+    const [walk, run] = [vi.spyOn(blocking.keys, 'forEach'), slices.run.bind(slices)];
+    let resume = () => {};
+    const later = new Promise<void>((resolve) => (resume = resolve));
+    vi.spyOn(slices, 'run').mockImplementation((steps) =>
+      steps === walk.mock.results.at(-1)?.value ? later.then(() => run(steps)) : run(steps),
+    );
+    const sender = stack.connect();
+    sender.send(Buffer.concat([...swap.split('; '), 'DEL a'].map((line) => request(...line.split(' ')))));
+    while (walk.mock.calls.length === 0) await untilImmediate(stack.step());
+    for (let i = 0; i < 20; i++) await untilImmediate(stack.step());
+    resume();
+    await untilImmediate();
+    await stack.settle();
+    expect([heard(waiter), heard(sender).slice(-6)]).toEqual(['a token', '+OK :0']);
+  },
+);
