@@ -34,6 +34,8 @@ export const WRITES_LEVEL = 8;
 export const SERVER_GLOBAL_LEVEL = 8;
 /** Followers get the leader's time without entries. */
 export const IDLE_LOG_LEVEL = 8;
+/** HTTP's PATCH keeps a string's tags and flags. */
+export const AMEND_LEVEL = 9;
 export const NEWEST_LEVEL: number = LEVELS.length;
 
 const LAST_IDS: readonly number[] = LEVELS.map(({ lastCommand }) => NUMBERED.indexOf(lastCommand as string) + 1);

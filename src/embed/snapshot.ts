@@ -1,4 +1,5 @@
 /** Copies and replaces an embedded server's data through ordinary commands, so that it works alike in every mode. */
+import { type CacheEntry, lacksCommand, olderEntry } from '../clients/in-process/cache-entry.js';
 import type { InProcessClient } from '../clients/in-process/client.js';
 import type { Reply } from '../clients/in-process/reply-parser.js';
 import type { Word } from '../clients/in-process/request-writer.js';
@@ -60,20 +61,41 @@ async function keysOf(client: InProcessClient): Promise<Buffer[]> {
 async function copyOf(client: InProcessClient, key: Buffer): Promise<Request[]> {
   const [dump, ttl] = await Promise.all([client.call(['DUMP', key], true), client.call(['PTTL', key])]);
   if (dump === null || !lives(ttl)) return [];
-  const tagged = (dump as Buffer)[0] === STRING ? await copyOfTagged(client, key, ttl) : undefined;
+  const tagged = (dump as Buffer)[0] === STRING ? await copyOfEntry(client, key, ttl) : undefined;
   if (tagged !== undefined) return tagged;
   if ((dump as Buffer)[0] !== HASH_WITH_EXPIRY) return [['RESTORE', key, ttl === -1 ? 0 : ttl, dump as Buffer]];
   const fields = await copyOfFields(client, key);
   return ttl === -1 ? fields : [...fields, ['PEXPIRE', key, ttl]];
 }
 
-/** Undefined for an ordinary string. A value that is not fresh is left out, as if it had been evicted. */
-async function copyOfTagged(client: InProcessClient, key: Buffer, ttl: Word): Promise<Request[] | undefined> {
-  const replies = await Promise.all([client.call(['CACHE.TAGS', key], true), client.call(['CACHE.GET', key], true)]);
-  const [tags, [state, value]] = replies as [Buffer[], [string, Buffer]];
-  if (state !== 'fresh') return [];
-  if (tags.length === 0) return undefined;
-  return [['CACHE.SET', key, value, ...(ttl === -1 ? [] : ['PX', ttl]), 'TAGS', ...tags]];
+/** Undefined for a string that its dump describes. A key that exists only for a lease is left out. */
+async function copyOfEntry(client: InProcessClient, key: Buffer, ttl: number | bigint): Promise<Request[] | undefined> {
+  const entry = await entryOf(client, key);
+  if (entry === undefined) return undefined;
+  if (entry === null || entry[0] === null) return [];
+  const [value, flags, period, isMarked, tags] = entry;
+  if (flags === 0 && period === 0 && isMarked === 0 && tags.length === 0) return undefined;
+  const request: Word[] = ['CACHE.SET', key, value];
+  const hasPeriod = ttl !== -1 && period !== 0;
+  if (hasPeriod) request.push('PX', ttl, 'STALE', period);
+  if (flags !== 0) request.push('MCFLAGS', flags);
+  if (isMarked !== 0) request.push('OUTDATED');
+  if (tags.length !== 0) request.push('TAGS', ...tags);
+  // PX alone cannot say that the stale period has begun.
+  return ttl === -1 ? [request] : [request, ['PEXPIRE', key, ttl]];
+}
+
+/** Undefined where strings have no attributes. At feature level 8 a stale value can't be set, so it counts as missing. */
+async function entryOf(client: InProcessClient, key: Buffer): Promise<CacheEntry | null | undefined> {
+  const ask = (command: string) =>
+    client.call([command, key], true).catch((error) => {
+      if (!lacksCommand(error)) throw error;
+    });
+  const entry = await ask('CACHE.ENTRY');
+  if (entry !== undefined) return entry as CacheEntry | null;
+  const [got, tags] = await Promise.all([ask('CACHE.GET'), ask('CACHE.TAGS')]);
+  if (!Array.isArray(got)) return undefined;
+  return got[0] === 'fresh' ? olderEntry(got, tags as Reply) : null;
 }
 
 async function copyOfFields(client: InProcessClient, key: Buffer): Promise<Request[]> {

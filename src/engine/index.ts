@@ -95,7 +95,8 @@ export { addSource, newRerouter, reroute, stoppedBatch, takeParcels } from "./wi
 
 // The RDB codec's memory.
 export {
-  initCodec, setCodecAhead, codecConsumed, codecCrc, codecDigest, codecKeys, codecVersion,
+  initCodec, setCodecAhead, codecConsumed, codecCrc, codecDigest, codecKeys, codecKeysInBin, codecVersion,
+  countCodecBins,
 } from "./snapshot/rdb/state";
 export {
   addToCrc, amendCrc, countPart, digestLong, digestPiece, digestRecords, encodeAux, encodeLong, encodePart,

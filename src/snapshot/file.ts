@@ -1,5 +1,7 @@
 /** The aux field of a group's snapshot that says which bins it has: their epochs, as in a part's coverage. */
 export const COVERAGE_FIELD = 'ringshard-bins';
+/** The AUX field after the last key. It has their number as JSON: an array by bin if the file has COVERAGE_FIELD. */
+export const KEYS_FIELD = 'ringshard-keys';
 
 /** The result of writing or reading a snapshot. */
 export interface SnapshotFile {

@@ -18,6 +18,9 @@ export interface CodecExports {
   // RDB encoding. The functions that write to `to` return the end of their output.
   /** Sets the milliseconds to subtract from expiry times. */
   setCodecAhead(ms: number): void;
+  /** Makes the encoder count the keys of each bin, until the next file. */
+  countCodecBins(): void;
+  codecKeysInBin(bin: number): number;
   /** Sets the size hint to write for a database. */
   setDatabaseSize(database: number, keys: number, volatile: number): void;
   /** The RDB version that the keys so far need. */
@@ -48,10 +51,10 @@ export interface CodecExports {
   /** Adds a chunk of that value. All but the last must be a multiple of 8 bytes. */
   digestPiece(at: number, length: number, isLast: number): void;
   /**
-   * Converts records to requests, skipping keys expired at `now`. `value`: a lone record's separate value, or 0.
-   * `keepsFlags`: strings keep their memcached flags, which only ringshard accepts.
+   * Converts records to requests. `value`: a lone record's separate value, or 0.
+   * `isPlain`: strings get only their value and expiry.
    */
-  writeRequests(from: number, end: number, to: number, now: number, value: number, keepsFlags: boolean): number;
+  writeRequests(from: number, end: number, to: number, value: number, isPlain: boolean): number;
   /** Number of requests that `writeRequests` wrote, including SELECTs. */
   requestCount(): number;
   /** Number of keys that those requests set. */

@@ -16,7 +16,7 @@ function payloadOf(id: Buffer, fields: readonly Buffer[]): Buffer {
   return Buffer.concat([Buffer.of(RDB_MODULE, RDB_LENGTH_64), id, ...fields, Buffer.of(MODULE_FIELD_END), FOOTER]);
 }
 
-function idOf(name: string, version: number): Buffer {
+export function idOf(name: string, version: number): Buffer {
   const id = Buffer.alloc(8);
   const letters = [...name].reduce((bits, letter) => (bits << 6n) | BigInt(ID_LETTERS.indexOf(letter)), 0n);
   id.writeBigUInt64BE((letters << 10n) | BigInt(version));

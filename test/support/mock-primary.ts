@@ -18,6 +18,7 @@ export class MockPrimary {
   replica!: Socket;
   id = 'a'.repeat(40);
   offset = 1000;
+  version = '8.8.0';
   /** Number of INFO requests so far. */
   infos = 0;
 
@@ -46,7 +47,7 @@ export class MockPrimary {
   #answer(socket: Socket, [name, first, second]: readonly string[]): string {
     if (name === 'INFO') {
       this.infos++;
-      const text = `master_replid:${this.id}\r\nmaster_repl_offset:${this.offset}\r\n`;
+      const text = `redis_version:${this.version}\r\nmaster_replid:${this.id}\r\nmaster_repl_offset:${this.offset}\r\n`;
       return `$${text.length}\r\n${text}\r\n`;
     }
     if (name === 'PSYNC') {

@@ -66,7 +66,7 @@ export async function runTool(name: Parameters<typeof runTransfer>[0], ...args: 
 export async function transfer(name: 'import' | 'export', from: string, to: string, environment = {}): Promise<void> {
   const lines: string[] = [];
   await runTransfer(name, [from, to], environment, { out: () => {}, error: (line) => lines.push(line) });
-  expect(lines).toEqual([]);
+  expect(lines.filter((line) => !line.startsWith('warning: Redis '))).toEqual([]);
 }
 
 /** Copies all keys of database 0. */

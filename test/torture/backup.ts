@@ -1,4 +1,5 @@
 /** The last step of a run: backs up the healed cluster, restores that into a new server, and compares all keys. */
+
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,6 +8,7 @@ import { runTransfer } from '../../dist/cli/transfer/main.js';
 import { allKeys } from '../support/all-keys.js';
 import { RawClient } from '../support/raw-client.js';
 import { waitFor } from '../support/wait.js';
+import type { AllKinds } from './all-kinds.js';
 import type { Subject } from './subject.js';
 
 const DATABASES = Array.from({ length: 16 }, (_, database) => database);
@@ -18,7 +20,7 @@ async function keysAt(port: number): Promise<Record<string, string>> {
   return Object.fromEntries(Object.entries(keys).filter(([, text]) => /^\w+ -1 /.test(text)));
 }
 
-export async function checkBackup(cluster: Subject, say: (line: string) => void): Promise<void> {
+export async function checkBackup(cluster: Subject, kinds: AllKinds, say: (line: string) => void): Promise<void> {
   const { client: port } = (await cluster.leader()).ports;
   const directory = mkdtempSync(join(tmpdir(), 'ringshard-backup-'));
   const server = await createServer();
@@ -29,6 +31,8 @@ export async function checkBackup(cluster: Subject, say: (line: string) => void)
   try {
     await run('backup', `redis://127.0.0.1:${port}`, directory);
     await run('restore', directory, server.url);
+    const client = await RawClient.open(server.port);
+    await kinds.check('the restored backup', client.call.bind(client)).finally(() => client.close());
     let differing: string[] = [];
     // A node may be too busy for a read.
     await waitFor(async () => {

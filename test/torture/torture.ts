@@ -12,6 +12,7 @@ import { Workload } from '../support/cluster/workload/workload.js';
 import { Random } from '../support/random.js';
 import { CHECKED_MAIN } from '../support/server-process.js';
 import { sleep } from '../support/wait.js';
+import { AllKinds } from './all-kinds.js';
 import { checkBackup } from './backup.js';
 import { Ballast } from './ballast.js';
 import { changingCluster } from './changing.js';
@@ -108,15 +109,16 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
     : groups > 1
       ? severalGroups(groups, nodes, settings, say)
       : oneGroup(nodes, settings, say));
+  const kinds = new AllKinds(cluster);
   const ending = new AbortController();
   const until = Date.now() + options.forMs;
   try {
     await cluster.heal();
     if (options.hasLeaderless === true) await servesLeaderless(cluster.nodes);
     while (total.rounds < options.rounds && (total.rounds === 0 || Date.now() < until)) {
-      await playRound(cluster, random, options, total, ending.signal);
+      await playRound(cluster, kinds, random, options, total, ending.signal);
     }
-    await checkBackup(cluster, say);
+    await checkBackup(cluster, kinds, say);
     const output = cluster.outputs();
     const alarms = output.split('\n').filter((line) => ALARMS.test(line));
     if (alarms.length !== 0) throw new Error(`nodes have logged:\n${alarms.join('\n')}`);
@@ -138,6 +140,7 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
 
 async function playRound(
   cluster: Subject,
+  kinds: AllKinds,
   random: Random,
   { seed, clients, faultMs, hasLeaderless, hasScripts, say }: TortureOptions,
   total: TortureResult,
@@ -155,6 +158,7 @@ async function playRound(
   const leaderless = hasLeaderless ? new LeaderlessClients(cluster, { ...common, database: LEADERLESS }) : undefined;
   const scripts = hasScripts ? new FailingScripts(cluster, common, ended) : undefined;
   const ballast = new Ballast(cluster);
+  const endKinds = kinds.start();
   const endCompany = cluster.accompany(workload, new Random(seed + round));
   const done: string[] = [];
   try {
@@ -172,13 +176,14 @@ async function playRound(
   } catch (error) {
     throw new Error(`${done.join(', ')}: ${(error as Error).message}`);
   } finally {
-    await Promise.all([workload.end(), ballast.end(), leaderless?.end(), scripts?.end(), endCompany()]);
+    await Promise.all([workload.end(), ballast.end(), leaderless?.end(), scripts?.end(), endKinds(), endCompany()]);
   }
   try {
     if (cluster.isPartitioned) await cluster.settle();
     await scripts?.verify(total.scripts);
     await checkLocks(cluster, `${round}:`);
     const { counts, keys, notes, undecided } = await verify(cluster, workload);
+    await kinds.verify();
     const other = await leaderless?.verify();
     for (const name of ['known', 'unknown', 'refused'] as const)
       total[name] += counts[name] + (other?.counts[name] ?? 0);

@@ -4,19 +4,47 @@ import { NewFile } from '../../files/new-file.js';
 import { type Element, readElements, writeElements } from '../../snapshot/rdb/elements.js';
 import { Encoder } from '../../snapshot/rdb/encoder.js';
 import { type ExactKey, writeRecords } from '../../snapshot/rdb/snapshot-key.js';
+import { describeCounts } from '../../snapshot/rdb/types.js';
 import { VERSION } from '../../version.js';
 import type { Engine } from '../../wasm/engine.js';
+import { ownValueName } from './fit.js';
+import type { Omissions } from './omissions.js';
 import { SeenKeys } from './seen-keys.js';
 import type { ServerSource } from './server-source.js';
 import { newCodec } from './source.js';
 
-/** Resolves to the number of keys. An existing file is replaced only once the new one is complete. */
+/** Who must be able to load the file. `redis-json` is a Redis or Valkey that has the JSON type. */
+export const READERS = ['ringshard', 'redis', 'redis-json'] as const;
+
+interface ExportOptions {
+  readonly reader: (typeof READERS)[number];
+  readonly omissions: Omissions;
+  readonly onKeys: (keys: number) => void;
+}
+
+interface Exported {
+  readonly keys: number;
+  /** The values in the file that only ringshard can load, by name. */
+  readonly own: Readonly<Record<string, number>>;
+  /** Of the RDB format, as far as the keys need it. */
+  readonly version: number;
+}
+
+/** An existing file is replaced only once the new one is complete. */
 export async function exportKeys(
   source: ServerSource,
   libraries: readonly string[],
   path: string,
-  onKeys: (keys: number) => void,
-): Promise<number> {
+  { reader, omissions, onKeys }: ExportOptions,
+): Promise<Exported> {
+  const own: Record<string, number> = {};
+  const admit = ({ isPayload, value }: ExactKey): boolean => {
+    const name = isPayload ? ownValueName(value) : undefined;
+    if (name === undefined) return true;
+    if (reader === 'ringshard') own[name] = (own[name] ?? 0) + 1;
+    else omissions.key(name);
+    return reader === 'ringshard';
+  };
   const file = new NewFile(path);
   try {
     file.removeLeftovers();
@@ -25,19 +53,39 @@ export async function exportKeys(
     encoder.begin({ 'ringshard-ver': VERSION, 'redis-bits': '64', ctime: String(Math.floor(Date.now() / 1000)) });
     encoder.addLibraries(libraries);
     const addPart = partCollector(engine, encoder);
-    for await (const keys of source.read(newOnly(engine))) {
-      const whole = writeRecords(keys.filter(({ type }) => type === undefined));
+    for await (const keys of source.read({
+      omissions,
+      convertsJson: reader === 'redis-json',
+      isWanted: newOnly(engine),
+    })) {
+      const whole = writeRecords(keys.filter((key) => key.type === undefined && admit(key)));
       encoder.add(whole, 0, whole.length);
       for (const key of keys) if (key.type !== undefined) addPart(key);
       onKeys(encoder.keys);
     }
     encoder.end();
     file.finish();
-    return encoder.keys;
+    return { keys: encoder.keys, own, version: engine.exports.codecVersion() };
   } catch (error) {
     file.abandon();
     throw error;
   }
+}
+
+/** The first Redis that loads an RDB version, for those that Valkey does not load. */
+const FIRST_REDIS: Readonly<Record<number, string>> = { 12: '7.4', 13: '8.6', 14: '8.8' };
+
+/** Lines that tell which servers cannot load the file. */
+export function warningsOf({ own, version }: Exported): string {
+  const values = describeCounts(own);
+  if (values !== '') {
+    const advice = '--for redis leaves them out, and --for redis-json converts documents';
+    return `warning: Redis cannot load this file, because it has ${values}; ${advice}\n`;
+  }
+  const first = FIRST_REDIS[version];
+  return first === undefined
+    ? ''
+    : `warning: Redis before ${first} cannot load this file, which has RDB version ${version}\n`;
 }
 
 /** Filters out duplicates: SCAN may return a key twice, and Redis rejects a file with duplicate keys. */

@@ -1,16 +1,22 @@
 /** Reads keys from an RDB file. */
 
 import { statSync } from 'node:fs';
-import { SNAPSHOT_DATABASE } from '../../engine/layout/snapshot.js';
+import { SNAPSHOT_DATABASE, SNAPSHOT_FLAGS, SNAPSHOT_NOT_LAST } from '../../engine/layout/snapshot.js';
 import { type Decoder, RdbError } from '../../snapshot/rdb/decoder.js';
 import { eachRecord, fileRecords, filterRecords, recordKey } from '../../snapshot/rdb/file-records.js';
 import type { Engine } from '../../wasm/engine.js';
+import type { Target } from './fit.js';
 import { type Requests, requestsOf, type Source, type Survey } from './source.js';
 
 interface FileOptions {
   /** Selects keys. */
   readonly keeps?: ((database: number, key: Uint8Array) => boolean) | undefined;
-  readonly keepsFlags?: boolean;
+}
+
+export interface FileSurvey extends Survey {
+  /** The number of selected keys. */
+  readonly keys: number;
+  readonly aux: Decoder['aux'];
 }
 
 export class FileSource implements Source {
@@ -32,36 +38,38 @@ export class FileSource implements Source {
     return this.#read / this.#bytes;
   }
 
-  /** Also verifies the file. */
-  async survey(): Promise<Survey> {
+  /** Also verifies the file, and with `forRequests` that each value fits a request. */
+  async survey(forRequests = true): Promise<FileSurvey> {
     const engine = this.#engine;
     const databases = new Set<number>();
+    let keys = 0;
     let last: Decoder | undefined;
-    for (const [records, decoder] of this.#decode()) {
-      for (const record of eachRecord(engine, records))
+    for (const [records, decoder] of this.#decode(forRequests)) {
+      for (const record of eachRecord(engine, records)) {
+        if (((engine.bytes[record + SNAPSHOT_FLAGS] as number) & SNAPSHOT_NOT_LAST) === 0) keys++;
         databases.add(engine.bytes[record + SNAPSHOT_DATABASE] as number);
+      }
       last = decoder;
     }
-    const { skipped, libraries } = last as Decoder;
-    return { unsupported: skipped, databases: [...databases], libraries };
+    const { skipped, libraries, aux } = last as Decoder;
+    return { unsupported: skipped, databases: [...databases], libraries, keys, aux };
   }
 
-  *requests(database?: number): Generator<Requests> {
-    const { keepsFlags = false } = this.#options;
+  *requests(target: Target): Generator<Requests> {
     for (const [records, decoder] of this.#decode()) {
       this.#read = decoder.bytes;
-      yield requestsOf(this.#engine, records, { database, keepsFlags });
+      yield requestsOf(this.#engine, records, target);
     }
   }
 
-  *#decode(): ReturnType<typeof fileRecords> {
+  *#decode(forRequests = true): ReturnType<typeof fileRecords> {
     const engine = this.#engine;
     const { keeps } = this.#options;
     const isKept =
       keeps &&
       ((record: number) => keeps(engine.bytes[record + SNAPSHOT_DATABASE] as number, recordKey(engine, record)));
     try {
-      for (const [records, decoder] of fileRecords(engine, this.#path, { now: 0, forRequests: true })) {
+      for (const [records, decoder] of fileRecords(engine, this.#path, { now: 0, forRequests })) {
         yield [isKept ? filterRecords(engine, records, isKept) : records, decoder];
       }
     } catch (error) {

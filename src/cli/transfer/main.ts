@@ -4,7 +4,7 @@
  * success, 1 failure, 2 usage error.
  */
 
-import { Command, CommanderError } from 'commander';
+import { Command, CommanderError, Option } from 'commander';
 import { humanBytes } from '../../base/human-bytes.js';
 import { UsageError } from '../../load/plan/usage-error.js';
 import { DATABASES } from '../../snapshot/rdb/file-records.js';
@@ -16,20 +16,23 @@ import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
 import { type Address, addressOf, isUrl, type Passwords, URL_FORM, wholeServerOf } from './address.js';
 import { backUp } from './backup/backup.js';
 import { restore } from './backup/restore.js';
-import { exportKeys } from './export.js';
+import { exportKeys, READERS, warningsOf } from './export.js';
 import { FileSource } from './file-source.js';
+import { abilitiesOf } from './fit.js';
 import { finish, follow } from './follow/follow.js';
 import { StatusLine } from './follow/status.js';
 import { importKeys } from './import.js';
 import { assertDatabases, databasesOf } from './keyspace.js';
 import { writeLibraries } from './libraries.js';
 import { Link } from './link.js';
+import { Omissions } from './omissions.js';
 import { Progress } from './progress.js';
 import { ServerSource } from './server-source.js';
 import { newCodec, type Source } from './source.js';
 
 interface Options extends TlsFlags, Passwords {
   readonly skipUnknown?: boolean;
+  readonly for: (typeof READERS)[number];
   readonly follow?: boolean;
   readonly replace?: boolean;
   readonly finish?: boolean;
@@ -89,7 +92,7 @@ function importCommand({ environment, progress, output, report }: Parts): Comman
     .description('Copy the keys of an RDB file or of another server into a running server.')
     .argument('<source>', `a dump.rdb, or ${URL_FORM}[/database]; rediss:// with TLS`)
     .argument('[target]', 'the destination server; defaults to --url. With /database, the keys go there')
-    .option('--skip-unknown', 'skip unsupported types, such as those of modules, instead of failing')
+    .option('--skip-unknown', 'skip unsupported types and oversized documents instead of failing')
     .option('--follow', 'keep copying the writes of a running Redis, until Ctrl-C')
     .option('--replace', 'with --follow: delete all keys and functions that the destination has')
     .option('--no-compare', 'with --follow: do not compare both sides before the switch')
@@ -121,7 +124,7 @@ function importOnce(from: string, target: Address, options: Options, progress: P
     const { unsupported, databases, libraries } = await source.survey();
     const described = describeCounts(unsupported);
     if (described !== '' && options.skipUnknown !== true) {
-      throw new Error(`${name} has ${described}, which do not exist here; --skip-unknown imports the rest`);
+      throw new Error(`${name} has ${described}, which ringshard cannot store; --skip-unknown imports the rest`);
     }
     if (into !== undefined && databases.length > 1) {
       const advice = `leave /${into} out of the destination's URL${origin ? ", or name one in the source's" : ''}`;
@@ -130,11 +133,13 @@ function importOnce(from: string, target: Address, options: Options, progress: P
       );
     }
     return Link.use(target, dialer, async (link) => {
+      const omissions = new Omissions();
+      const fitted = { ...(await abilitiesOf(link)), omissions, database: into };
       await assertDatabases(link, into === undefined ? databases : [into]);
       const refused = await writeLibraries(link, libraries, options.skipUnknown === true);
-      const leftOut = describeCounts({ ...unsupported, ...countLibraries(refused) });
-      const keys = await importKeys(source.requests(into), link, (count) => progress.show(count, source.share));
-      return `imported ${progress.summary(keys)}${leftOut === '' ? '' : `; left out: ${leftOut}`}`;
+      omissions.add({ ...unsupported, ...countLibraries(refused) });
+      const keys = await importKeys(source.requests(fitted), link, (count) => progress.show(count, source.share));
+      return `imported ${progress.summary(keys)}${omissions.suffix}`;
     });
   };
   if (origin === undefined) return copy(new FileSource(from, newCodec()), from);
@@ -166,25 +171,34 @@ async function importAndFollow(from: string, to: string, options: Options, outpu
   });
 }
 
-function exportCommand({ environment, progress, report }: Parts): Command {
+function exportCommand({ environment, progress, output, report }: Parts): Command {
   return addPasswordOption(addTlsOptions(new Command('ringshard export')), environment)
-    .description('Write the keys of a running server to an RDB file that Redis and ringshard can load.')
+    .description('Write the keys of a running server to an RDB file.')
     .argument('<url>', `${URL_FORM}[/database]; rediss:// with TLS`)
     .argument('<file>', 'the file, such as dump.rdb')
     .option('--skip-unknown', 'skip unsupported types instead of failing')
+    .addOption(
+      new Option('--for <server>', 'write only what this server can load').choices(READERS).default('ringshard'),
+    )
     .action((url: string, path: string, options: Options) =>
       report(async () => {
         const origin = addressOf(url, options);
         assertPath(path, 'file');
         return Link.use(origin, dialerOf(options, origin.isSecure), async (link) => {
           const source = new ServerSource(link, origin.database);
-          const { unsupported, libraries } = await source.survey();
+          const { unsupported, libraries } = await source.survey(false);
           const others = describeCounts(unsupported);
           if (others !== '' && options.skipUnknown !== true) {
             throw new Error(`${link.name} has ${others}, which can't be exported; --skip-unknown exports the rest`);
           }
-          const keys = await exportKeys(source, libraries, path, (count) => progress.show(count, source.share));
-          return `exported ${progress.summary(keys)}${others === '' ? '' : `; left out: ${others}`}`;
+          const omissions = new Omissions();
+          omissions.add(unsupported);
+          const onKeys = (count: number) => progress.show(count, source.share);
+          const exported = await exportKeys(source, libraries, path, { reader: options.for, omissions, onKeys });
+          const warning = warningsOf(exported);
+          progress.end();
+          if (warning !== '') output.error(warning);
+          return `exported ${progress.summary(exported.keys)}${omissions.suffix}`;
         });
       }),
     );
@@ -217,12 +231,14 @@ function restoreCommand({ environment, progress, report }: Parts): Command {
       report(async () => {
         assertPath(directory, 'directory');
         const target = wholeServerOf('a restore', urlOf(command, to), options);
+        const omissions = new Omissions();
         const { keys, time } = await restore(directory, target, {
           dialer: dialerOf(options, target.isSecure),
           replaces: options.replace === true,
+          omissions,
           onKeys: (count, share) => progress.show(count, share),
         });
-        return `restored ${progress.summary(keys)}, from the backup of ${time}`;
+        return `restored ${progress.summary(keys)}, from the backup of ${time}${omissions.suffix}`;
       }),
     );
 }

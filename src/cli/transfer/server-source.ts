@@ -1,14 +1,21 @@
 /** Reads keys from a running server with SCAN. Other clients may change them meanwhile. */
+
 import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
-import { isModuleType } from '../../commands/module-types.js';
-import { CODEC_INPUT, CODEC_STRING_MAX } from '../../engine/layout/codec.js';
+import { isModuleType, JSON_TYPE_NAME } from '../../commands/module-types.js';
+import { CODEC_INPUT, CODEC_STRING_MAX, REFUSED_DOCUMENT, REFUSED_VALKEY_BLOOM } from '../../engine/layout/codec.js';
 import { RDB_FOOTER } from '../../engine/layout/rdb.js';
+import { Refusals } from '../../snapshot/rdb/refusals.js';
 import { type ExactKey, writeRecords } from '../../snapshot/rdb/snapshot-key.js';
+import type { Engine } from '../../wasm/engine.js';
+import { LEASE_KEY, type Target } from './fit.js';
 import { type Database, databasesOf, scanKeys } from './keyspace.js';
 import { readLibraries } from './libraries.js';
 import type { Link } from './link.js';
+import type { Omissions } from './omissions.js';
+import { isBeyondLimits, redisDocumentOf } from './server-documents.js';
 import { GONE, isScanned, type KeyHead, orNull, ServerElements } from './server-elements.js';
+import { attributesOf, chooseReader, PLAIN, type StringReader } from './server-strings.js';
 import { newCodec, type Requests, requestsOf, type Source, type Survey } from './source.js';
 
 const LENGTHS: Readonly<Record<string, string>> = { list: 'LLEN', stream: 'XLEN' };
@@ -16,6 +23,7 @@ const LENGTHS: Readonly<Record<string, string>> = { list: 'LLEN', stream: 'XLEN'
 const ELEMENTS_AT_ONCE = 16_384;
 /** A module value counts as an element for this many bytes of its memory, or if that is not told, as this many. */
 const MODULE_WEIGHT = 256;
+const VALKEY_BLOOM = 'bloomfltr';
 
 type DumpedKey = Omit<ExactKey, 'value' | 'type'> & { readonly type: string };
 
@@ -27,6 +35,10 @@ function isDumped(type: string): boolean {
   return Object.hasOwn(LENGTHS, type) || isModuleType(type);
 }
 
+function isSupported(type: string): boolean {
+  return type === 'none' || type === 'string' || isScanned(type) || isDumped(type);
+}
+
 function lengthRequest({ key, type }: DumpedKey): Word[] {
   return isModuleType(type) ? ['MEMORY', 'USAGE', key] : [LENGTHS[type] as string, key];
 }
@@ -36,25 +48,28 @@ function elementsOf({ type }: DumpedKey, reply: Reply | undefined): number {
   return typeof reply === 'number' ? reply / MODULE_WEIGHT : MODULE_WEIGHT;
 }
 
-/** Yields the keys that still exist, in batches. */
-async function* dumpKeys(link: Link, keys: readonly DumpedKey[]): AsyncGenerator<ExactKey[]> {
+/** Yields the keys that still exist, in batches. `convertsJson` gives documents Redis's form. */
+async function* dumpKeys(link: Link, keys: readonly DumpedKey[], convertsJson = false): AsyncGenerator<ExactKey[]> {
   const lengths = await link.callAll(keys.map(lengthRequest));
   for (let from = 0, end = 0; from < keys.length; from = end) {
     for (let elements = 0; end < keys.length && elements < ELEMENTS_AT_ONCE; end++) {
       elements += elementsOf(keys[end] as DumpedKey, lengths[end]);
     }
-    yield await dumpBatch(link, keys.slice(from, end));
+    yield await dumpBatch(link, keys.slice(from, end), convertsJson);
   }
 }
 
-async function dumpBatch(link: Link, keys: readonly DumpedKey[]): Promise<ExactKey[]> {
-  const replies = await link.callAll(keys.map(({ key }) => ['DUMP', key]));
+async function dumpBatch(link: Link, keys: readonly DumpedKey[], convertsJson: boolean): Promise<ExactKey[]> {
+  const isText = (type: string): boolean => convertsJson && type === JSON_TYPE_NAME;
+  const replies = await link.callAll(keys.map(({ key, type }) => [isText(type) ? 'JSON.GET' : 'DUMP', key]));
   return keys.flatMap(({ type, ...head }, i) => {
     const payload = orNull(replies[i]);
     if (!Buffer.isBuffer(payload)) return [];
     if (payload.length > CODEC_STRING_MAX)
       throw new Error(`the ${type} '${head.key}' has over 512mb, too large for a request: use the server's dump.rdb`);
-    return [{ ...head, isPayload: true, value: payload.subarray(0, -RDB_FOOTER) }];
+    return [
+      { ...head, isPayload: true, value: isText(type) ? redisDocumentOf(payload) : payload.subarray(0, -RDB_FOOTER) },
+    ];
   });
 }
 
@@ -70,11 +85,25 @@ interface Sorted {
   readonly dumped: DumpedKey[];
 }
 
+interface Reading {
+  readonly omissions: Omissions;
+  /** ringshard's JSON documents get Redis's form. */
+  readonly convertsJson: boolean;
+  readonly isWanted: (database: number, key: Buffer) => boolean;
+}
+
+const idOf = (database: number, key: Buffer): string => `${database} ${key.toString('latin1')}`;
+
 export class ServerSource implements Source {
   readonly #link: Link;
   readonly #only: number | undefined;
   /** As the survey found them. */
   #databases: readonly Database[] = [];
+  #isRingshard = false;
+  /** The documents that the survey found beyond the limits, by `idOf`. */
+  readonly #refused = new Set<string>();
+  /** By database. */
+  readonly #readers = new Map<number, StringReader>();
   #keys = 0;
   #read = 0;
   /** PTTL is for servers before Redis 7, and for users that may run nothing better. */
@@ -102,42 +131,65 @@ export class ServerSource implements Source {
     return this.#link.callAll(keys.flatMap((key) => commands.map((command) => [command, key])));
   }
 
-  async survey(): Promise<Survey> {
+  /** `checksLimits` reads another server's documents, to find those that ringshard would refuse. */
+  async survey(checksLimits = true): Promise<Survey> {
     const only = this.#only;
     // A database that does not exist is an error, not an empty one.
     if (only !== undefined) await this.#link.call('SELECT', only);
     this.#databases = (await databasesOf(this.#link)).filter(({ number }) => number === (only ?? number));
     this.#keys = this.#databases.reduce((sum, { keys }) => sum + keys, 0);
     const counts: Record<string, number> = {};
-    for await (const [, keys] of this.#scan()) {
-      for (const reply of await this.#ask(keys, 'TYPE')) {
-        const type = String(reply);
-        const isSupported = type === 'none' || type === 'string' || isScanned(type) || isDumped(type);
-        if (!isSupported) counts[type] = (counts[type] ?? 0) + 1;
+    const refusals = new Refusals();
+    const engine = newCodec();
+    this.#isRingshard = /^ringshard_version:/m.test(String(await this.#link.callAll([['INFO', 'server']])));
+    for await (const [database, keys] of this.#scan()) {
+      const types = await this.#ask(keys, 'TYPE');
+      const found = keys.map((key, i) => ({ database, key, type: String(types[i]), expiry: 0 }));
+      for (const { key, type } of found) {
+        if (type === VALKEY_BLOOM) refusals.add(REFUSED_VALKEY_BLOOM, key);
+        else if (!isSupported(type)) counts[type] = (counts[type] ?? 0) + 1;
       }
+      if (checksLimits && !this.#isRingshard) await this.#checkDocuments(engine, found, refusals);
     }
     const databases = this.#databases.map(({ number }) => number);
-    return { unsupported: counts, databases, libraries: await readLibraries(this.#link) };
+    return { unsupported: { ...counts, ...refusals.counts }, databases, libraries: await readLibraries(this.#link) };
   }
 
-  async *requests(database?: number): AsyncGenerator<Requests> {
+  async #checkDocuments(engine: Engine, keys: readonly DumpedKey[], refusals: Refusals): Promise<void> {
+    const documents = keys.filter(({ type }) => type === JSON_TYPE_NAME);
+    for await (const batch of dumpKeys(this.#link, documents)) {
+      for (const { database, key } of batch.filter((document) => isBeyondLimits(engine, document))) {
+        refusals.add(REFUSED_DOCUMENT, key);
+        this.#refused.add(idOf(database, key));
+      }
+    }
+  }
+
+  async *requests(target: Target): AsyncGenerator<Requests> {
     const engine = newCodec();
-    for await (const keys of this.read()) {
+    const { omissions, hasJson, hasTags } = target;
+    const isWanted = (database: number, key: Buffer) =>
+      this.#refused.size === 0 || !this.#refused.has(idOf(database, key));
+    for await (const keys of this.read({ omissions, convertsJson: hasJson && !hasTags, isWanted })) {
       const records = writeRecords(keys);
       engine.bytes.set(records, CODEC_INPUT);
-      yield requestsOf(engine, { from: CODEC_INPUT, end: CODEC_INPUT + records.length }, { database });
+      yield requestsOf(engine, { from: CODEC_INPUT, end: CODEC_INPUT + records.length }, target);
     }
   }
 
   /** Yields strings, payloads and parts, in batches. SCAN may return a key twice. */
-  async *read(isWanted = (_database: number, _key: Buffer) => true): AsyncGenerator<readonly ExactKey[]> {
+  async *read({ omissions, convertsJson, isWanted }: Reading): AsyncGenerator<readonly ExactKey[]> {
     const elements = new ServerElements(this.#link);
     for await (const [database, keys] of this.#scan()) {
       const wanted = keys.filter((key) => isWanted(database, key));
-      const { strings, scanned, dumped } = await this.#look(database, wanted);
+      if (this.#isRingshard && !this.#readers.has(database)) {
+        this.#readers.set(database, await chooseReader(this.#link, database, keys[0] as Buffer, omissions));
+      }
+      const { strings, scanned, dumped } = await this.#look(database, wanted, omissions);
       this.#read += keys.length;
       yield* batchesOf(strings);
-      for await (const payloads of dumpKeys(this.#link, dumped)) yield* batchesOf(payloads);
+      for await (const payloads of dumpKeys(this.#link, dumped, convertsJson && this.#isRingshard))
+        yield* batchesOf(payloads);
       for (let i = 0; i < scanned.length; i += PAGES_AT_ONCE) {
         for await (const parts of elements.read(scanned.slice(i, i + PAGES_AT_ONCE))) yield* batchesOf(parts);
       }
@@ -145,23 +197,27 @@ export class ServerSource implements Source {
   }
 
   /** Reads the strings among the keys, and finds the types of the others. */
-  async #look(database: number, keys: readonly Buffer[]): Promise<Sorted> {
-    const replies = await this.#ask(keys, 'TYPE', 'GET', this.#timeCommand);
-    if (this.#timeCommand !== 'PTTL' && isUnavailable(replies[2])) {
+  async #look(database: number, keys: readonly Buffer[], omissions: Omissions): Promise<Sorted> {
+    const { commands, entryOf } = this.#readers.get(database) ?? PLAIN;
+    const width = 2 + commands.length;
+    const replies = await this.#ask(keys, 'TYPE', ...commands, this.#timeCommand);
+    if (this.#timeCommand !== 'PTTL' && isUnavailable(replies[width - 1])) {
       this.#timeCommand = 'PTTL';
-      return this.#look(database, keys);
+      return this.#look(database, keys, omissions);
     }
     const base = this.#timeCommand === 'PTTL' ? BigInt(Date.now()) : 0n;
     const strings: ExactKey[] = [];
     const scanned: KeyHead[] = [];
     const dumped: DumpedKey[] = [];
     for (const [i, key] of keys.entries()) {
-      const type = String(replies[3 * i]);
-      const value = orNull(replies[3 * i + 1]);
-      const time = orNull(replies[3 * i + 2]) as number | bigint;
+      const own = replies.slice(width * i, width * (i + 1));
+      const type = String(own[0]);
+      const entry = entryOf(...own.slice(1, -1).map(orNull));
+      const time = orNull(own.at(-1)) as number | bigint;
       if (time === GONE) continue;
       const expiry = time < 0 ? 0 : base + BigInt(time);
-      if (Buffer.isBuffer(value)) strings.push({ database, key, value, expiry });
+      if (entry?.[0]) strings.push({ database, key, value: entry[0], expiry, ...attributesOf(entry) });
+      else if (entry !== null) omissions.key(LEASE_KEY);
       else if (isScanned(type)) scanned.push({ database, key, type, expiry });
       else if (isDumped(type)) dumped.push({ database, key, type, expiry });
     }

@@ -24,7 +24,7 @@ export const CACHE: readonly CommandSpec[] = [
   },
   {
     ...ON_KEY, name: 'cache.set', arity: -3,
-    syntax: 'key value [expiration: EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:integer | PXAT unix-time-milliseconds:integer] [STALE stale-ms:integer] [LEASE token] [TAGS tag...]',
+    syntax: 'key value [expiration: EX seconds:integer | PX milliseconds:integer | EXAT unix-time-seconds:integer | PXAT unix-time-milliseconds:integer] [STALE stale-ms:integer] [LEASE token] [MCFLAGS flags:integer] [OUTDATED] [TAGS tag...]',
     summary: 'Sets a string with tags and a stale period, if the lease still holds.',
     flags: ['write', 'denyoom'], keys: oneKey('OW', 'update'),
   },
@@ -46,6 +46,11 @@ export const CACHE: readonly CommandSpec[] = [
   {
     ...ON_KEY, name: 'cache.tags', arity: 2, syntax: 'key',
     summary: 'Returns the tags of a key.',
+    flags: ['readonly', 'fast'], keys: oneKey('RO', 'access'),
+  },
+  {
+    ...ON_KEY, name: 'cache.entry', arity: 2, syntax: 'key',
+    summary: 'Returns the value, memcached flags, stale period, stale mark and tags of a string.',
     flags: ['readonly', 'fast'], keys: oneKey('RO', 'access'),
   },
   { ...ON_TAGS, name: 'cache.invalidate', summary: 'Deletes all keys that have one of the tags, at once.' },

@@ -19,7 +19,7 @@ export const INTERNAL: readonly InternalSpec[] = [
 
   /** The steps of a change that the acceptor decides: hold and read keys, write them, release them. */
   { name: '_hold', arity: -4, keys: [3, -1] },
-  { name: '_put', arity: 4, keys: [1, 1], write: true },
+  { name: '_put', arity: -4, keys: [1, 1], write: true },
   { name: '_edit', arity: 6, keys: [1, 1], write: true },
   { name: '_release', arity: 2 },
   /** Starts or cancels this shard's part of a multi-shard command (BATCH_TOGETHER). */

@@ -59,6 +59,7 @@ export const NOVALUES: u64 = 0x7365756c61766f6e;
 export const NX: u64 = 0x786e;
 export const OR: u64 = 0x726f;
 export const OVERFLOW: u64 = 0x776f6c667265766f;
+export const OUTDATED: u64 = 0x646574616474756f;
 export const PERSIST: u64 = 0x74736973726570;
 export const PX: u64 = 0x7870;
 export const PXAT: u64 = 0x74617870;

@@ -23,7 +23,7 @@ import { bitpos } from "../type/bits/position";
 import { dispatchJson } from "../type/json/dispatch";
 import { dispatchBloom } from "../type/bloom/dispatch";
 import { cacheInvalidate } from "../type/cache/invalidate";
-import { cacheGet, cacheLease, cacheRelease, cacheTags } from "../type/cache/read";
+import { cacheEntry, cacheGet, cacheLease, cacheRelease, cacheTags } from "../type/cache/read";
 import { cacheSet } from "../type/cache/set";
 import { dispatchGeo } from "../type/geo/dispatch";
 import { dispatchHash } from "../type/hash/dispatch";
@@ -112,6 +112,7 @@ export function dispatch(): void {
     case C.CACHE_SET: cacheSet(); break;
     case C.CACHE_LEASE: cacheLease(); break;
     case C.CACHE_RELEASE: cacheRelease(); break;
+    case C.CACHE_ENTRY: cacheEntry(); break;
     case C.CACHE_TAGS: cacheTags(); break;
     case C.CACHE_INVALIDATE:
     case C.CACHE_STALE: cacheInvalidate(); break;

@@ -6,6 +6,7 @@ import { hashOf } from "../index/hash";
 import { Job, JOB_HOLD, startJob } from "../job/job";
 import { release, Suspended } from "../job/suspended";
 import { dropBlob } from "../keyspace/blob";
+import { BINARY_KEY, clientFlagsOf, hasExtension, marksOf, newCas, STALE } from "../keyspace/extension";
 import { blobOfItem, flagsOf, SEPARATE, TYPE_STRING, typeOf } from "../keyspace/item";
 import { find, findToRead, noteChange } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
@@ -15,6 +16,7 @@ import { NOTE_EXPIRE, NOTE_SET } from "../layout/note";
 import { moduleFormat } from "../module/value";
 import { noteKey } from "../notify";
 import { state } from "../state";
+import { makeSpaceForValue, putJoined } from "../type/memcached/value";
 import { putArgument } from "../type/string/put";
 import { makeSpaceForArgument } from "../type/string/space";
 import { stringData, stringLength } from "../type/string/value";
@@ -95,22 +97,40 @@ export function releaseCommand(): void {
   ok();
 }
 
-/** `_put key expiry value`: sets the key unconditionally. The expiry is in Unix milliseconds, 0 for none. */
+/**
+ * `_put key expiry value [amend]`: sets the key unconditionally. The expiry is in Unix milliseconds, 0 for none. An
+ * amended string keeps its tags, staleness and memcached flags.
+ */
 export function putCommand(): void {
   const expiryArg = nextArg(firstArg);
   if (!readInteger(expiryArg)) return;
   const expiry = lastInteger();
   const value = nextArg(expiryArg);
-  if (!makeSpaceForArgument(argLength(firstArg), value, expiry != 0)) {
+  const amends = argc == 4;
+  const hasSpace = amends
+    ? makeSpaceForValue(argLength(value), expiry != 0)
+    : makeSpaceForArgument(argLength(firstArg), value, expiry != 0);
+  if (!hasSpace) {
     outOfMemory();
     return;
   }
   const old = findKey();
   const oldExpiry = old == 0 ? 0 : expiryOrNone(old);
-  if (!putArgument(old, firstArg, hash, value, expiry)) return;
+  const isStored = amends && old != 0 && hasExtension(old)
+    ? amend(old, value, expiry)
+    : putArgument(old, firstArg, hash, value, expiry);
+  if (!isStored) return;
   noteChange(NOTE_SET);
   if (expiry != 0 && expiry != oldExpiry) noteKey(NOTE_EXPIRE);
   ok();
+}
+
+/** Returns false after an error reply. */
+function amend(old: usize, value: usize, expiry: i64): bool {
+  const marks = marksOf(old) & (STALE | BINARY_KEY);
+  const item = putJoined(old, argData(value), argLength(value), 0, 0, expiry, clientFlagsOf(old), marks, newCas(), true);
+  if (item == 0) outOfMemory();
+  return item != 0;
 }
 
 /** `_unpin blob...`: releases blobs that replies referred to, once the host has read them. */

@@ -43,3 +43,8 @@ export const DECODE_UNKNOWN: u32 = 8;
 export const DECODE_TOO_LARGE: u32 = 9;
 /** The source of a function library. */
 export const DECODE_LIBRARY: u32 = 10;
+/** A key is skipped for one of the following reasons. */
+export const DECODE_REFUSED: u32 = 11;
+
+export const REFUSED_DOCUMENT: u32 = 1;
+export const REFUSED_VALKEY_BLOOM: u32 = 2;

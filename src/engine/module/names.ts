@@ -8,6 +8,8 @@ const ID_LETTERS: string = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz
 const VERSION_BITS: u64 = 10;
 /** "ringshard", the name under which all module values are saved. The version is their tag. */
 const OWN_NAME: u64 = 0x2b8a782c85aadd;
+/** "bloomfltr". */
+const VALKEY_BLOOM_NAME: u64 = 0x1b968a267e5b6b;
 
 @inline
 function moduleCount(): u32 {
@@ -56,6 +58,10 @@ export function isOwnId(id: u64): bool {
 @inline
 export function versionOfId(id: u64): u32 {
   return <u32>(id & ((<u64>1 << VERSION_BITS) - 1));
+}
+
+export function isValkeyBloomId(id: u64): bool {
+  return id >> VERSION_BITS == VALKEY_BLOOM_NAME;
 }
 
 /** The number of the module whose type Redis saves with this id; 0 if there is none. */

@@ -52,7 +52,8 @@ export function readRestoreOptions(): bool {
   return true;
 }
 
-function readFlags(arg: usize): bool {
+/** Parses the value of MCFLAGS into `restoredFlags`. Returns false after an error reply. */
+export function readFlags(arg: usize): bool {
   if (!readInteger(arg)) return false;
   restoredFlags = <u32>lastInteger();
   if (<i64>restoredFlags == lastInteger()) return true;

@@ -14,12 +14,13 @@ import { ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
+import { AMEND_LEVEL } from '../../commands/levels.js';
 import { type Command, commandById, commandByName, commandId } from '../../commands/table.js';
 import { EDIT_CREATING, EDIT_EXISTING, EDIT_REPLACING } from '../../engine/layout/edits.js';
 import { Failure } from '../../message/value.js';
 import type { Replication } from '../../replication/replication.js';
 import { optionsOf } from '../../request/replies.js';
-import { changeKey, inspectKey } from './at-owner.js';
+import { changeKey, inspectKey, withoutAmending } from './at-owner.js';
 import { type CollectionType, collectionTypeOf } from './collection-types.js';
 import { type CallOnKey, elementsDigest, type Held, withHeld } from './hold-key.js';
 
@@ -54,7 +55,13 @@ export type Outcome = [digest: Uint8Array | null, entryId: string | null];
 /** The change to apply to the key. `expiry` is in Unix milliseconds; 0 means none. Edits also take KEEP_EXPIRY. */
 export type Change =
   | { readonly kind: 'delete' }
-  | { readonly kind: 'set'; readonly value: Uint8Array; readonly expiry: number | bigint }
+  | {
+      readonly kind: 'set';
+      readonly value: Uint8Array;
+      readonly expiry: number | bigint;
+      /** The string keeps its tags, staleness and memcached flags. */
+      readonly amends?: boolean;
+    }
   | { readonly kind: keyof typeof MODES; readonly edits: Edits; readonly expiry: number };
 
 /** A key, and the client that acts on it. */
@@ -139,12 +146,12 @@ async function stateOf(held: Held, call: CallOnKey, reads: Reads): Promise<Held>
 function argumentsOf(change: Change): readonly Uint8Array[] {
   if (change.kind === 'delete') return [];
   const text = (number: number | bigint) => Buffer.from(String(number));
-  if (change.kind === 'set') return [text(change.expiry), change.value];
+  if (change.kind === 'set') return [text(change.expiry), change.value, ...(change.amends ? [text(1)] : [])];
   return [change.edits.list, ...[change.edits.type.id, MODES[change.kind], change.expiry].map(text)];
 }
 
 async function apply(call: CallOnKey, args: readonly Uint8Array[], reads: Reads): Promise<Outcome> {
-  const command = args.length === 0 ? DEL.id : args.length === 2 ? PUT : EDIT;
+  const command = args.length === 0 ? DEL.id : args.length <= 3 ? PUT : EDIT;
   const { payload, references } = await call(command, ...args);
   if (command !== EDIT) return [null, null];
   const reply = parseReply(payload, references);
@@ -179,11 +186,23 @@ async function changeThroughLog(
     const { connection } = client.identity;
     const answer = server.routing.isDivided
       ? await changeKey(server, database, args)
-      : await log.change({ server, client: client.identity, connection, command: COMPARE_AND_SET, args, words: [] });
+      : await log.change({
+          server,
+          client: client.identity,
+          connection,
+          command: COMPARE_AND_SET,
+          args: atLevel(server, args),
+          words: [],
+        });
     if (answer instanceof Failure) throw new ReplyError(answer.text);
     if (answer !== 0) return answer as Outcome;
   }
   throw new ReplyError('TRYAGAIN the key is changed by others all the time');
+}
+
+/** The arguments of `_compare-and-set` in a form that all members of the group can apply. */
+export function atLevel({ gate }: Pick<Parts, 'gate'>, args: readonly Uint8Array[]): readonly Uint8Array[] {
+  return gate.level < AMEND_LEVEL ? withoutAmending(args) : args;
 }
 
 /** The type as one byte (feature level 2), or a hash of the whole state. */

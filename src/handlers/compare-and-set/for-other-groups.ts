@@ -15,7 +15,7 @@ import { Failure, type Value } from '../../message/value.js';
 import type { Replication } from '../../replication/replication.js';
 import { areEdits } from './check-edits.js';
 import { collectionTypeOf } from './collection-types.js';
-import { COMPARE_AND_SET } from './compare-and-set.js';
+import { atLevel, COMPARE_AND_SET } from './compare-and-set.js';
 import { type CallOnKey, elementsDigest, type Held, lengthOf, withHeld } from './hold-key.js';
 
 type Parts = RequestParts & SchedulingParts & ClusterParts;
@@ -69,13 +69,13 @@ async function change(context: Context): Promise<Answer> {
   if (!GUARD_LENGTHS.includes(args[1]?.length ?? 0) || !(await isChange(server, args.slice(2)))) return SYNTAX;
   const refusal = server.gate.refusal(args.length === 2 ? DEL : SET, server.acceptor.records.database(connection));
   if (refusal !== undefined) return new Failure(refusal);
-  return log.change({ server, client, connection, command: COMPARE_AND_SET, args, words: [] });
+  return log.change({ server, client, connection, command: COMPARE_AND_SET, args: atLevel(server, args), words: [] });
 }
 
 /** Whether these are the arguments of DEL, `_put` or `_edit` after the key. */
 async function isChange({ slices }: Parts, args: readonly Uint8Array[]): Promise<boolean> {
   const text = (i: number): string => nameOf(args[i] as Uint8Array);
-  if (args.length !== 4) return args.length === 0 || (args.length === 2 && /^\d{1,19}$/.test(text(0)));
+  if (args.length !== 4) return args.length === 0 || ([2, 3].includes(args.length) && /^\d{1,19}$/.test(text(0)));
   const type = /^\d$/.test(text(1)) ? collectionTypeOf(Number(text(1))) : undefined;
   if (type === undefined || !/^[0-2]$/.test(text(2)) || !/^(-1|\d{1,19})$/.test(text(3))) return false;
   return (type.isOrdered || Number(text(2)) !== EDIT_CREATING) && slices.run(areEdits(args[0] as Uint8Array, type));

@@ -54,7 +54,7 @@ export async function patchKey(request: KeyRequest): Promise<void> {
     }
     const value = await server.slices.run(merged(held.value, patch));
     etag = await etagInSlices(server, value);
-    return { kind: 'set', value, expiry: expiry ?? held.expiry };
+    return { kind: 'set', value, expiry: expiry ?? held.expiry, amends: true };
   });
   if (collection !== undefined) etag = collectionTagOf(collection, digest);
   const headers: Record<string, string> = etag === undefined ? {} : { ETag: etag };

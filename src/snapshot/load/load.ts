@@ -86,8 +86,11 @@ export async function loadSnapshot(parts: LoadParts, options: LoadOptions): Prom
     const skipped = { ...done.skipped, ...countLibraries(await loadLibraries(parts, options, done.libraries)) };
     if (unknownTypes === 'refuse' && Object.keys(skipped).length !== 0) {
       const kinds = describeCounts(skipped);
-      const why = parts.level < UNITS_LEVEL ? `that max-feature-level ${parts.level} lacks` : 'that are not here yet';
-      throw new Error(`it has ${kinds}, of types ${why}; --rdb-unknown-types skip loads the rest`);
+      const why =
+        parts.level < UNITS_LEVEL
+          ? `of types that max-feature-level ${parts.level} lacks`
+          : 'which ringshard cannot store';
+      throw new Error(`it has ${kinds}, ${why}; --rdb-unknown-types skip loads the rest`);
     }
     const keys = records - duplicates;
     return { path, bytes, keys, duplicates, digest, aux, skipped, expired, ms: performance.now() - began };

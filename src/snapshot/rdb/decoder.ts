@@ -14,6 +14,7 @@ import {
   DECODE_LIBRARY,
   DECODE_LONG,
   DECODE_MORE,
+  DECODE_REFUSED,
   DECODE_SIZE,
   DECODE_TOO_LARGE,
   DECODE_UNKNOWN,
@@ -21,6 +22,7 @@ import {
 import { RDB_VERSION_KNOWN } from '../../engine/layout/rdb.js';
 import type { Engine, HashKey } from '../../wasm/engine.js';
 import { digestOf } from './digest.js';
+import { Refusals } from './refusals.js';
 import { countSkipped } from './types.js';
 
 /** The file cannot be decoded. The message is one line. */
@@ -72,6 +74,7 @@ export class Decoder {
   readonly #options: DecoderOptions;
   readonly #read: ReadMore;
   readonly #aux: Record<string, Uint8Array> = {};
+  readonly #refusals = new Refusals();
   /** The range of input that has been read but not decoded. */
   #at = CODEC_INPUT;
   #end = CODEC_INPUT;
@@ -112,7 +115,7 @@ export class Decoder {
 
   /** Number of skipped values per unsupported type. */
   get skipped(): Readonly<Record<string, number>> {
-    return countSkipped((type) => this.#engine.exports.passedValues(type));
+    return { ...countSkipped((type) => this.#engine.exports.passedValues(type)), ...this.#refusals.counts };
   }
 
   /** Reads the file's signature. Throws an RdbError if it is invalid. */
@@ -159,6 +162,11 @@ export class Decoder {
         case DECODE_LIBRARY:
           this.#addLibrary();
           break;
+        case DECODE_REFUSED: {
+          const key = exports.foundFirst() >>> 0;
+          this.#refusals.add(exports.foundSecond(), this.#engine.bytes.subarray(key, key + exports.foundFirstBytes()));
+          break;
+        }
         case DECODE_FULL:
           return { type: 'full', shard: exports.foundShard(), bytes: exports.foundFirstBytes() >>> 0 };
         case DECODE_LONG:

@@ -3,6 +3,7 @@
  * output. Without an output callback it only computes the digest.
  */
 
+import { BINS } from '../../engine/layout/bins.js';
 import { CODEC_INPUT as INPUT, CODEC_OUTPUT as OUTPUT, CODEC_VALUE as VALUE } from '../../engine/layout/codec.js';
 import { RDB_OUTPUT } from '../../engine/layout/memory.js';
 import {
@@ -20,6 +21,7 @@ import {
   SNAPSHOT_VALUE_BYTES,
 } from '../../engine/layout/snapshot.js';
 import type { Engine } from '../../wasm/engine.js';
+import { COVERAGE_FIELD, KEYS_FIELD } from '../file.js';
 import { digestOf } from './digest.js';
 
 /** Receives a chunk of the file, which is valid only during the call. With `position`, it replaces earlier bytes. */
@@ -54,6 +56,7 @@ export class Encoder {
   readonly #write: WriteChunk | undefined;
   #bytes = 0;
   #ahead = 0;
+  #countsBins = false;
   #libraries: readonly string[] = [];
   /** End of the collected output. It is flushed before a public method returns. */
   #out = OUTPUT;
@@ -84,6 +87,8 @@ export class Encoder {
     exports.initCodec();
     exports.setCodecAhead(ahead);
     this.#ahead = ahead;
+    this.#countsBins = COVERAGE_FIELD in aux;
+    if (this.#countsBins) exports.countCodecBins();
     for (const { database, keys, volatile } of sizes) exports.setDatabaseSize(database, keys, volatile);
     if (this.#write === undefined) return;
     const signature = signatureOf(RDB_VERSION_WRITTEN);
@@ -192,6 +197,14 @@ export class Encoder {
       exports.addToCrc(VALUE, chunk.length);
       this.#emit(VALUE, VALUE + chunk.length);
     }
+  }
+
+  /** Writes the number of keys, against which a backup is checked. Call after the last key. */
+  addKeyCount(): void {
+    if (this.#write === undefined) return;
+    const { exports } = this.#engine;
+    const count = this.#countsBins ? Array.from({ length: BINS }, (_, bin) => exports.codecKeysInBin(bin)) : this.keys;
+    this.#aux(Buffer.from(KEYS_FIELD), Buffer.from(JSON.stringify(count)));
   }
 
   /** Writes the EOF marker and the checksum. */

@@ -14,6 +14,7 @@ import {
   SNAPSHOT_NOT_LAST,
   SNAPSHOT_PAYLOAD,
   SNAPSHOT_SIZE,
+  SNAPSHOT_TAG_BYTES,
   SNAPSHOT_TYPE,
   SNAPSHOT_VALUE_BYTES,
 } from '../../engine/layout/snapshot.js';
@@ -34,6 +35,8 @@ export interface SnapshotKey<Time = number> {
   readonly expiry: Time;
   /** The item's memcached metadata. */
   readonly extension?: { readonly cas: bigint; readonly flags: number; readonly marks: number };
+  /** In encoded form (engine/layout/tags.ts). They need an extension. */
+  readonly tags?: Buffer | undefined;
 }
 
 /** A key whose expiry time may be beyond 2^53. */
@@ -42,16 +45,27 @@ export type ExactKey = SnapshotKey<number | bigint>;
 /** Item types (engine/keyspace/item.ts). */
 export const TYPES = { string: 1, list: 2, set: 3, zset: 4, hash: 5, stream: 6, module: 7 } as const;
 
+/** Marks of an extension (engine/keyspace/extension.ts). */
+export const STALE = 2;
+export const TOKEN_SENT = 4;
+
 /** Size of a record with an inline value. */
-function recordSize({ key, value, extension }: ExactKey): number {
-  return (SNAPSHOT_HEADER + (extension === undefined ? 0 : SNAPSHOT_EXTENSION) + key.length + value.length + 7) & ~7;
+function recordSize({ key, value, extension, tags }: ExactKey): number {
+  return (
+    (SNAPSHOT_HEADER +
+      (extension === undefined ? 0 : SNAPSHOT_EXTENSION + (tags?.length ?? 0)) +
+      key.length +
+      value.length +
+      7) &
+    ~7
+  );
 }
 
 /** Writes a record except for its value, and returns the value's offset. `size` and `flags` go in the header. */
 export function writeRecordHead(
   memory: Buffer,
   at: number,
-  { database, key, type, value, expiry, extension, isNotFirst, isNotLast, isPayload }: ExactKey,
+  { database, key, type, value, expiry, extension, tags, isNotFirst, isNotLast, isPayload }: ExactKey,
   size: number,
   flags = 0,
 ): number {
@@ -70,6 +84,10 @@ export function writeRecordHead(
     memory.writeUInt32LE(extension.flags, at + SNAPSHOT_CLIENT_FLAGS);
     memory.writeUInt32LE(extension.marks, at + SNAPSHOT_MARKS);
     to += SNAPSHOT_EXTENSION;
+    if (tags !== undefined) {
+      memory.writeUInt16LE(tags.length, at + SNAPSHOT_TAG_BYTES);
+      to += tags.copy(memory, to);
+    }
   }
   key.copy(memory, to);
   return to + key.length;

@@ -57,7 +57,10 @@ export function describeCounts(counts: Readonly<Record<string, number>>): string
     .join(', ');
 }
 
+/** A remark in parentheses may follow the name. */
 function plural(name: string): string {
+  const remark = name.indexOf(' (');
+  if (remark > 0) return plural(name.slice(0, remark)) + name.slice(remark);
   if (name.endsWith('library')) return name.replace(/y$/, 'ies');
   return name.endsWith('h') ? `${name}es` : `${name}s`;
 }

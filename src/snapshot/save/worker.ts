@@ -51,6 +51,7 @@ function save({ module, memories, snapshot, file: names, ahead, sizes, leaderles
     encoder.addLibraries(libraries);
     collect(new ShardChunks(shards, snapshot), encoder);
     if (leaderless !== undefined) addRegisters(encoder, leaderless, ahead);
+    encoder.addKeyCount();
     encoder.end();
     file?.finish();
     post({ type: 'done', keys: encoder.keys, bytes: encoder.bytes, digest: encoder.digest });

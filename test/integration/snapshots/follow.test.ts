@@ -152,3 +152,18 @@ it('keeps existing data without --replace, a login or an intact snapshot', async
   expect(await damaged.ended).toMatch(/^1 .*cut off.*is unchanged/);
   expect(await call('KEYS *')).toEqual(['mine']);
 });
+
+it.each([
+  ['7.2.4', ['{}', '[]', FUTURE]],
+  ['8.8.0', [null, null, -2]],
+])('treats an emptied document as its source of version %s does', async (version, wanted) => {
+  const { primary, call, follow } = await setUp();
+  primary.version = version;
+  const run = follow();
+  await primary.fullSync(snapshot({}), true);
+  await primary.apply('JSON.SET o $ {"a":1}', `PEXPIREAT o ${FUTURE}`, 'JSON.SET a $ [1]', 'JSON.SET gone $ [1]');
+  await primary.apply('JSON.DEL o $.a', 'MULTI', 'JSON.FORGET a $[0]', 'JSON.DEL gone $', 'EXEC', 'JSON.DEL gone $.a');
+  expect(await run.stop()).toMatch(/^0 /);
+  expect(await Promise.all(['JSON.GET o', 'JSON.GET a', 'PEXPIRETIME o'].map(call))).toEqual(wanted);
+  expect(await call('EXISTS gone')).toBe(0);
+});

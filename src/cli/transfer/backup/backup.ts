@@ -6,17 +6,16 @@ import { readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BINS } from '../../../engine/layout/bins.js';
-import { SNAPSHOT_DATABASE, SNAPSHOT_FLAGS, SNAPSHOT_NOT_LAST } from '../../../engine/layout/snapshot.js';
 import { makeDirectory, syncDirectory } from '../../../files/sync-directory.js';
 import type { Dialer } from '../../../load/worker/dialer.js';
 import { COVERAGE_FIELD } from '../../../snapshot/file.js';
 import { readHead } from '../../../snapshot/load/head.js';
-import { eachRecord, fileRecords, recordKey } from '../../../snapshot/rdb/file-records.js';
-import type { Engine } from '../../../wasm/engine.js';
 import { compileEngine } from '../../../wasm/load.js';
 import type { Address } from '../address.js';
+import { FileSource } from '../file-source.js';
 import { Link } from '../link.js';
 import { newCodec } from '../source.js';
+import { checkedCount } from './count.js';
 import { downloadGroup, GroupFailure } from './download.js';
 import { findGroups, type Group } from './groups.js';
 import { type BackupFile, checksumOf, keyFilter, writeManifest } from './manifest.js';
@@ -104,7 +103,11 @@ class Backup {
       return { name, checksum: checksumOf(this.#unfinished(name)), bins: coverage && bins };
     });
     const engine = newCodec();
-    const keys = sum(files.map((file) => countKeys(engine, this.#unfinished(file.name), file)));
+    let keys = 0;
+    for (const file of files) {
+      const source = new FileSource(this.#unfinished(file.name), engine, { keeps: keyFilter(file) });
+      keys += checkedCount(file, await source.survey(false));
+    }
     const bytes = sum(files.map(({ name }) => statSync(this.#unfinished(name)).size));
     for (const { name } of files) renameSync(this.#unfinished(name), join(this.#directory, name));
     for (const name of this.#sizes.keys()) rmSync(this.#unfinished(name), { force: true });
@@ -162,20 +165,6 @@ class Backup {
 
 function nameOf({ id }: Group, suffix: string): string {
   return `${id === undefined ? 'dump' : `group-${encodeURIComponent(id)}`}${suffix}.rdb`;
-}
-
-/** Counts the keys that will be restored from a file. This decodes and so verifies all of it. */
-function countKeys(engine: Engine, path: string, file: BackupFile): number {
-  const { bytes } = engine;
-  const keeps = keyFilter(file);
-  let keys = 0;
-  for (const [records] of fileRecords(engine, path, { now: 0 })) {
-    for (const record of eachRecord(engine, records)) {
-      if (((bytes[record + SNAPSHOT_FLAGS] as number) & SNAPSHOT_NOT_LAST) !== 0) continue;
-      if (keeps?.(bytes[record + SNAPSHOT_DATABASE] as number, recordKey(engine, record)) ?? true) keys++;
-    }
-  }
-  return keys;
 }
 
 function sum(numbers: Iterable<number>): number {

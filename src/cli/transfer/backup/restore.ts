@@ -1,14 +1,18 @@
 /** `ringshard restore` imports the files of a backup into an empty server or cluster, which places the keys itself. */
+
 import { join } from 'node:path';
 import type { Dialer } from '../../../load/worker/dialer.js';
 import { describeCounts } from '../../../snapshot/rdb/types.js';
 import type { Address } from '../address.js';
-import { FileSource } from '../file-source.js';
+import { FileSource, type FileSurvey } from '../file-source.js';
+import { abilitiesOf, type Target } from '../fit.js';
 import { importKeys } from '../import.js';
 import { assertDatabases, assertEmpty, isPartitioned } from '../keyspace.js';
 import { flushLibraries, writeLibraries } from '../libraries.js';
 import { Link } from '../link.js';
+import type { Omissions } from '../omissions.js';
 import { newCodec, type Requests, type Survey } from '../source.js';
+import { checkedCount } from './count.js';
 import { findGroups, useMember } from './groups.js';
 import { keyFilter, readManifest } from './manifest.js';
 
@@ -16,6 +20,7 @@ interface RestoreOptions {
   readonly dialer: Dialer;
   /** Whether the destination may have data, which is then deleted. */
   readonly replaces: boolean;
+  readonly omissions: Omissions;
   readonly onKeys: (keys: number, share: number) => void;
 }
 
@@ -23,20 +28,20 @@ interface RestoreOptions {
 export async function restore(
   directory: string,
   target: Address,
-  { dialer, replaces, onKeys }: RestoreOptions,
+  { dialer, replaces, omissions, onKeys }: RestoreOptions,
 ): Promise<{ keys: number; time: string }> {
   const { time, files } = readManifest(directory);
   const engine = newCodec();
-  const sources = files.map(
-    (file) => new FileSource(join(directory, file.name), engine, { keeps: keyFilter(file), keepsFlags: true }),
-  );
-  const surveys: Survey[] = [];
+  const sources = files.map((file) => new FileSource(join(directory, file.name), engine, { keeps: keyFilter(file) }));
+  const surveys: FileSurvey[] = [];
   for (const source of sources) surveys.push(await source.survey());
   const unsupported = surveys.map((survey) => describeCounts(survey.unsupported)).find((text) => text !== '');
   if (unsupported !== undefined) throw new Error(`the backup has ${unsupported}, which this version does not support`);
+  const saved = files.reduce((sum, file, i) => sum + checkedCount(file, surveys[i] as FileSurvey), 0);
   const share = (): number => sources.reduce((sum, source) => sum + source.share, 0) / sources.length;
   return Link.use(target, dialer, async (link) => {
     await isPartitioned(link);
+    const fitted = { ...(await abilitiesOf(link)), omissions };
     await assertDatabases(link, new Set(surveys.flatMap(({ databases }) => databases)));
     if (!replaces) await assertEmpty(link);
     const evicted = await countEvicted(target, dialer);
@@ -44,7 +49,8 @@ export async function restore(
       if (replaces) await link.call('FLUSHALL');
       await flushLibraries(link);
       await writeLibraries(link, (surveys[0] as Survey).libraries);
-      const keys = await importKeys(requestsOfAll(sources), link, (count) => onKeys(count, share()));
+      const keys = await importKeys(requestsOfAll(sources, fitted), link, (count) => onKeys(count, share()));
+      if (keys + omissions.keys !== saved) throw new Error(`${keys} of ${saved - omissions.keys} keys were restored`);
       for (const [member, count] of await countEvicted(target, dialer)) {
         if (count > (evicted.get(member) ?? 0))
           throw new Error('the destination has evicted keys: raise its maxmemory');
@@ -56,8 +62,8 @@ export async function restore(
   });
 }
 
-function* requestsOfAll(sources: readonly FileSource[]): Generator<Requests> {
-  for (const source of sources) yield* source.requests();
+function* requestsOfAll(sources: readonly FileSource[], target: Target): Generator<Requests> {
+  for (const source of sources) yield* source.requests(target);
 }
 
 /** Eviction loses keys without an error reply. Resolves to the count of each member of a group that answers. */

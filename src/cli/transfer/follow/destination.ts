@@ -136,7 +136,9 @@ export class Destination {
 
   #check(words: readonly Word[], reply: unknown): void {
     if (!(reply instanceof ReplyError) || mayFail(words, reply.message)) return;
-    this.#refusal ??= new Error(`the destination refuses ${words[0]} ${showKey(words[1] ?? '')}: ${reply.message}`);
+    this.#refusal ??= new Error(
+      `the destination refuses ${words[0]} ${showKey(words[String(words[0]) === 'EVAL' ? 3 : 1] ?? '')}: ${reply.message}`,
+    );
   }
 
   async #wait(mostInFlight?: number): Promise<void> {

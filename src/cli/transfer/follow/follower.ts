@@ -9,6 +9,7 @@ import { Link } from '../link.js';
 import { LinkLost, type Position, PrimaryLink } from '../primary-link.js';
 import { CannotCompare, Comparison, reading, SourceChanged } from './comparison.js';
 import { Destination } from './destination.js';
+import { keepingRoot, keepsEmptyRoots } from './emptied-documents.js';
 import { SourceInfo } from './info.js';
 import { Lag } from './lag.js';
 import type { SnapshotFile } from './snapshot-file.js';
@@ -56,6 +57,7 @@ export class Follower {
   /** Undefined until the source has accepted us. Failures before that are likely mistakes, and not retried. */
   #retryMs: number | undefined;
   #copies = 0;
+  #keepsEmptyRoots = false;
   /** Keys of the last snapshot, and writes applied after it. */
   keys = 0;
   writes = 0;
@@ -120,6 +122,7 @@ export class Follower {
     if ((await this.#info.position()).id === (await this.#destination.replicationId())) {
       throw new Error('the source and the destination are the same server, or replicas of each other');
     }
+    this.#keepsEmptyRoots = keepsEmptyRoots(await this.#info.server());
     if (this.#position === undefined) show('connected', 'waiting for a snapshot');
     const start = await link.requestStream(this.#position);
     this.#retryMs ??= RETRY_MS.first;
@@ -187,7 +190,7 @@ export class Follower {
   async #applyNext({ link, id, stream, lag }: Session, ms: number): Promise<readonly Request[]> {
     const before = stream.writes;
     const requests = stream.feed(await link.read(ms));
-    await this.#destination.apply(requests);
+    await this.#destination.apply(this.#keepsEmptyRoots ? requests.map(keepingRoot) : requests);
     this.writes += stream.writes - before;
     this.#position = { id, offset: stream.offset };
     if (requests.some(outdatesComparison)) this.compared = undefined;

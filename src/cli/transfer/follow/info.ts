@@ -22,10 +22,14 @@ export class SourceInfo {
     return { id: info.get('master_replid') ?? '', offset };
   }
 
-  async #ask(): Promise<ReadonlyMap<string, string>> {
+  server(): Promise<ReadonlyMap<string, string>> {
+    return this.#ask('server');
+  }
+
+  async #ask(section = 'replication'): Promise<ReadonlyMap<string, string>> {
     try {
       this.#link ??= await this.#open();
-      return await this.#link.info('replication');
+      return await this.#link.info(section);
     } catch (error) {
       this.close();
       throw new LinkLost((error as Error).message);

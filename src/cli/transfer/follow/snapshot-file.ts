@@ -66,7 +66,7 @@ export class SnapshotFile {
     const requests: Request[] = [];
     const parser = requestParser((request) => requests.push(request));
     for (const [records] of fileRecords(this.engine, file, { now: 0, forRequests: true })) {
-      const { bytes, keys } = requestsOf(this.engine, records, { now: 0 });
+      const { bytes, keys } = requestsOf(this.engine, records);
       parser.feed(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
       yield { requests: requests.splice(0), keys };
     }

@@ -8,7 +8,7 @@ import { MARKS } from "../../keyspace/extension";
 import { TYPE_MODULE, TYPE_STREAM } from "../../keyspace/item";
 import {
   CODEC_KEY, CODEC_STRING_MAX, CODEC_TAGS, CODEC_VALUE, DECODE_AUX, DECODE_DAMAGED, DECODE_DATABASE, DECODE_END,
-  DECODE_FULL, DECODE_LIBRARY, DECODE_MORE, DECODE_SIZE, DECODE_TOO_LARGE, DECODE_UNKNOWN,
+  DECODE_FULL, DECODE_LIBRARY, DECODE_MORE, DECODE_REFUSED, DECODE_SIZE, DECODE_TOO_LARGE, DECODE_UNKNOWN,
 } from "../../layout/codec";
 import {
   RDB_AUX, RDB_ENTERPRISE_LRU, RDB_ENTERPRISE_SLOT, RDB_EOF, RDB_EXPIRETIME, RDB_EXPIRETIME_MS, RDB_FOOTER, RDB_FREQ,
@@ -18,6 +18,7 @@ import {
 import { SNAPSHOT_EXTENSION, SNAPSHOT_PAYLOAD } from "../../layout/snapshot";
 import { hasLevel, levelOfRdbType } from "../../level";
 import { beginElements, decodeElements } from "./decode-elements";
+import { isEmptyModuleRecord, peekRefusal } from "./foreign-modules";
 import { peekModule } from "./module-reader";
 import {
   inputIsCorrupt, inputIsShort, inputShortfall, isStopped, lastStringData, lastStringLength, openChunk, readByte,
@@ -51,7 +52,8 @@ export function passedValues(type: u32): u32 {
 
 /**
  * Details of the last result. DECODE_FULL: the record's size. DECODE_AUX: name and value. DECODE_LONG: record and
- * value. DECODE_SIZE: database and key count. DECODE_LIBRARY: the source, as the second.
+ * value. DECODE_SIZE: database and key count. DECODE_LIBRARY: the source, as the second. DECODE_REFUSED: key and
+ * reason.
  */
 export function foundFirst(): u32 {
   return codec().first;
@@ -129,7 +131,7 @@ function decodeOpcode(): u32 {
     case RDB_RESIZEDB: return readSize();
     case RDB_IDLE: case RDB_ENTERPRISE_LRU: case RDB_ENTERPRISE_SLOT: readPlainLength(); return DECODE_MORE;
     case RDB_FREQ: readByte(); return DECODE_MORE;
-    case RDB_MODULE_AUX: countAndSkip(type, MODULE_AUX_LAYOUT); return DECODE_MORE;
+    case RDB_MODULE_AUX: skipModuleRecord(); return DECODE_MORE;
     case RDB_FUNCTION2: return decodeLibrary();
     case RDB_SLOT_INFO: beginSkip(SLOT_LAYOUT); return DECODE_MORE;
     default: return decodeSpecial(type);
@@ -162,6 +164,13 @@ function countAndSkip(type: u32, layout: string): void {
   beginSkip(layout);
 }
 
+function skipModuleRecord(): void {
+  const isEmpty = isEmptyModuleRecord();
+  if (isStopped()) return;
+  if (isEmpty) beginSkip(MODULE_AUX_LAYOUT);
+  else countAndSkip(RDB_MODULE_AUX, MODULE_AUX_LAYOUT);
+}
+
 /** Decodes opcodes specific to Redis or to Valkey. */
 function decodeSpecial(type: u32): u32 {
   if (codec().isValkey != 0) {
@@ -181,19 +190,29 @@ function decodeOther(type: u32): u32 {
     return DECODE_UNKNOWN;
   }
   if (!readString(CODEC_KEY)) return DECODE_MORE;
+  const key = lastStringData();
+  const keyBytes = lastStringLength();
   const itemType = typeOfRdbType(type, codec().isValkey != 0);
   const isUnknown = itemType == 0 || (itemType == TYPE_MODULE && peekModule() == 0);
+  const refusal = itemType == TYPE_MODULE ? peekRefusal() : 0;
   if (isStopped()) return DECODE_MORE;
-  if (isUnknown || !hasLevel(levelOfRdbType(type))) {
+  if ((isUnknown && refusal == 0) || !hasLevel(levelOfRdbType(type))) {
     countAndSkip(type, layout);
     forgetAttributes();
   } else if (dropIfExpired()) {
     beginSkip(layout);
+  } else if (refusal != 0) {
+    beginSkip(layout);
+    forgetAttributes();
+    codec().first = <u32>key;
+    codec().firstBytes = keyBytes;
+    codec().second = refusal;
+    return DECODE_REFUSED;
   } else if ((itemType == TYPE_STREAM || itemType == TYPE_MODULE) && codec().forRequests) {
-    beginPayload(type, lastStringData(), lastStringLength());
+    beginPayload(type, key, keyBytes);
     beginSkip(layout);
   } else {
-    beginElements(type, lastStringData(), lastStringLength());
+    beginElements(type, key, keyBytes);
   }
   return DECODE_MORE;
 }

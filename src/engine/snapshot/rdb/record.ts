@@ -1,4 +1,5 @@
 /** Records of a snapshot (engine/layout/snapshot.ts), as the codec sees them. */
+import { binOf } from "../../bins/table";
 import { span, Span, spanData, spanLength } from "../../base/span";
 import { NEVER } from "../../dict/entry";
 import { clientFlagsOf, hasTagSet, storedCasOf } from "../../keyspace/extension";
@@ -13,7 +14,7 @@ import { encodeTagSet } from "../../tags/encoded";
 import { tagsOf } from "../../tags/tag-set";
 import { versionNodeBytes } from "../../value/any-version";
 import { beginElementHash, endHash, mixBytes, mixWord } from "./digest";
-import { codec } from "./state";
+import { BIN_KEYS, codec } from "./state";
 
 /** Name of the AUX field for an item's extension: "memcached". */
 export const EXTENSION_NAME: u64 = 0x65686361636d656d;
@@ -109,6 +110,7 @@ export function elementAfter(record: usize, element: usize): usize {
 
 /** Hashes everything in a record except the value, for the digest. */
 export function hashHead(record: usize): u64 {
+  if (codec().countsBins) countInBin(record);
   const keyBytes = load<u32>(record, SNAPSHOT_KEY_BYTES);
   // The size of any other value depends on its form.
   const valueBytes = recordType(record) == TYPE_STRING ? load<u32>(record, SNAPSHOT_VALUE_BYTES) : 0;
@@ -142,4 +144,10 @@ export function countRecord(hash: u64): void {
 /** Counts a key whose elements have the digest `sum`. */
 export function countValue(record: usize, sum: u64): void {
   countRecord(mixWord(hashHead(record), sum));
+}
+
+/** The encoder hashes the head of each key exactly once. */
+function countInBin(record: usize): void {
+  const bin = binOf(load<u8>(record, SNAPSHOT_DATABASE), recordKey(record), load<u32>(record, SNAPSHOT_KEY_BYTES));
+  store<u32>(BIN_KEYS + (bin << 2), load<u32>(BIN_KEYS + (bin << 2)) + 1);
 }

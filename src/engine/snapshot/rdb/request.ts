@@ -13,7 +13,7 @@ import {
   SNAPSHOT_PAYLOAD, SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
   SNAPSHOT_MARKS, SNAPSHOT_TAGS,
 } from "../../layout/snapshot";
-import { ENCODED_HEADER, ENCODED_IS_VALUELESS, ENCODED_STALE_MS } from "../../layout/tags";
+import { ENCODED_HEADER, ENCODED_STALE_MS } from "../../layout/tags";
 import { readPayloadType, writeFooter } from "../../serial/payload";
 import { countEncoded, encodedName, nextEncoded } from "../../tags/encoded";
 import { isDictType } from "../../value/any-version";
@@ -79,23 +79,24 @@ function writeSet(to: usize, record: usize, value: usize): usize {
   return expiry == 0 ? to : writeNumber(writeWord(to, "PXAT"), expiry);
 }
 
-/** Whether a string with tags is not worth a request: only an invalidation could make it stale again. */
 function isOutdated(record: usize): bool {
-  if (tagBytesOf(record) == 0) return false;
-  return (load<u32>(record, SNAPSHOT_MARKS) & STALE) != 0 || load<bool>(record + SNAPSHOT_TAGS, ENCODED_IS_VALUELESS);
+  return isExtended(record) && (load<u32>(record, SNAPSHOT_MARKS) & STALE) != 0;
 }
 
-function writeTagged(to: usize, record: usize, value: usize): usize {
+function writeCacheSet(to: usize, record: usize, value: usize): usize {
   const tags = record + SNAPSHOT_TAGS;
   const end = tags + tagBytesOf(record);
   const count = countEncoded(tags, end);
   const expiry = load<i64>(record, SNAPSHOT_EXPIRY);
-  const staleMs = expiry == 0 ? 0 : min(load<i64>(tags, ENCODED_STALE_MS), expiry - 1);
-  const options = (expiry == 0 ? 0 : 2) + (staleMs == 0 ? 0 : 2) + (count == 0 ? 0 : 1 + count);
+  const staleMs = expiry == 0 || end == tags ? 0 : min(load<i64>(tags, ENCODED_STALE_MS), expiry - 1);
+  const options = (expiry == 0 ? 0 : 2) + (staleMs == 0 ? 0 : 2) + (count == 0 ? 0 : 1 + count)
+    + (hasClientFlags(record) ? 2 : 0) + <u32>isOutdated(record);
   to = writeKeyCommand(to, "CACHE.SET", record, 1 + options);
   to = writeBulk(to, value == 0 ? recordValue(record) : value, load<u32>(record, SNAPSHOT_VALUE_BYTES));
   if (expiry != 0) to = writeNumber(writeWord(to, "PXAT"), expiry - staleMs);
   if (staleMs != 0) to = writeNumber(writeWord(to, "STALE"), staleMs);
+  if (hasClientFlags(record)) to = writeNumber(writeWord(to, "MCFLAGS"), load<u32>(record, SNAPSHOT_CLIENT_FLAGS));
+  if (isOutdated(record)) to = writeWord(to, "OUTDATED");
   if (count != 0) to = writeWord(to, "TAGS");
   for (let at = tags + ENCODED_HEADER; at < end; at = nextEncoded(at)) to = writeSpan(to, encodedName(at));
   return to;
@@ -170,18 +171,15 @@ function writePart(to: usize, record: usize, value: usize): usize {
 }
 
 /**
- * Writes requests for the records up to `end`, omitting those expired at `now`, with a SELECT at each change of
- * database. `requestCount` includes the SELECTs. `value` is the separate value of a single record, else 0. Returns the
- * end of the output. With `keepsFlags`, strings keep their memcached flags.
+ * Writes requests for the records up to `end`, with a SELECT at each change of database. `requestCount` includes the
+ * SELECTs. `value` is the separate value of a single record, else 0. Returns the end of the output. With `isPlain`,
+ * strings get only their value and expiry.
  */
-export function writeRequests(from: usize, end: usize, to: usize, now: f64, value: usize, keepsFlags: bool): usize {
+export function writeRequests(from: usize, end: usize, to: usize, value: usize, isPlain: bool): usize {
   const c = codec();
   c.requests = 0;
   c.keysSet = 0;
   for (; from < end; from += load<u32>(from, SNAPSHOT_SIZE)) {
-    const expiry = load<i64>(from, SNAPSHOT_EXPIRY);
-    if (expiry != 0 && expiry <= <i64>now && !hasFlag(from, SNAPSHOT_NOT_FIRST | SNAPSHOT_NOT_LAST)) continue;
-    if (isOutdated(from)) continue;
     const database: u32 = load<u8>(from, SNAPSHOT_DATABASE);
     if (c.selected != database + 1) {
       to = writeNumber(writeCommand(to, "SELECT", 1), database);
@@ -189,8 +187,9 @@ export function writeRequests(from: usize, end: usize, to: usize, now: f64, valu
     }
     if (recordType(from) != TYPE_STRING) to = writePart(to, from, value);
     else if (hasFlag(from, SNAPSHOT_PAYLOAD)) to = writeRestore(to, from, value);
-    else if (tagBytesOf(from) != 0) to = writeTagged(to, from, value);
-    else if (keepsFlags && hasClientFlags(from)) to = writeFlagged(to, from, value);
+    else if (isPlain) to = writeSet(to, from, value);
+    else if (tagBytesOf(from) != 0 || isOutdated(from)) to = writeCacheSet(to, from, value);
+    else if (hasClientFlags(from)) to = writeFlagged(to, from, value);
     else to = writeSet(to, from, value);
     if (!hasFlag(from, SNAPSHOT_NOT_LAST)) c.keysSet++;
   }

@@ -1,4 +1,5 @@
 /** The codec's state between calls. The codec has its own memory, used by one instance for one file at a time. */
+import { SLOT_BINS } from "../../layout/bins";
 import { RDB_STATE, RDB_STATE_SIZE } from "../../layout/memory";
 import { RDB_VERSION_WRITTEN } from "../../layout/rdb";
 
@@ -71,6 +72,9 @@ export class Codec {
   selected: u32;
   requests: u32;
   keysSet: u32;
+
+  /** Whether keys are counted at BIN_KEYS too. */
+  countsBins: bool;
 }
 
 export const NO_DATABASE: u32 = u32.MAX_VALUE;
@@ -90,8 +94,10 @@ export const SKIPPED_BYTES: u32 = 256 * 4;
 /** How many fields each hash template has, by its number; writers take the lowest free one. */
 export const TEMPLATES: u32 = SKIPPED + SKIPPED_BYTES;
 export const TEMPLATES_MAX: u32 = 2048;
+/** The number of keys in each bin, with room for all databases that a record can name. */
+export const BIN_KEYS: u32 = TEMPLATES + TEMPLATES_MAX * 4;
 /** The ValueReader of the current key. */
-export const VALUE_READER: u32 = TEMPLATES + TEMPLATES_MAX * 4;
+export const VALUE_READER: u32 = BIN_KEYS + (SLOT_BINS + 256) * 4;
 
 @inline
 export function codec(): Codec {
@@ -128,4 +134,12 @@ export function codecKeys(): f64 {
 
 export function codecConsumed(): u32 {
   return codec().consumed;
+}
+
+export function countCodecBins(): void {
+  codec().countsBins = true;
+}
+
+export function codecKeysInBin(bin: u32): f64 {
+  return <f64>load<u32>(BIN_KEYS + (bin << 2));
 }

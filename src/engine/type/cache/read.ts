@@ -1,4 +1,4 @@
-/** CACHE.GET, CACHE.LEASE, CACHE.RELEASE and CACHE.TAGS. handlers/cache adds the form of CACHE.LEASE that waits. */
+/** CACHE.GET, LEASE, RELEASE, TAGS and ENTRY. handlers/cache adds the form of CACHE.LEASE that waits. */
 import { writeUnsigned } from "../../base/decimal";
 import { spanData, spanLength } from "../../base/span";
 import { argc, firstArg, hash, nextArg, now, root } from "../../command/context";
@@ -6,15 +6,15 @@ import { outOfMemory, wrongType } from "../../command/errors";
 import { findKey, inspectKey, readKey } from "../../command/key";
 import { STATE_FRESH, STATE_LOADING, STATE_MISS, STATE_REFRESHING, STATE_STALE } from "../../generated/texts";
 import { casOf } from "../../keyspace/cas";
-import { hasTagSet, marksOf, setMarks, TOKEN_SENT } from "../../keyspace/extension";
+import { clientFlagsOf, hasTagSet, marksOf, setMarks, STALE, TOKEN_SENT } from "../../keyspace/extension";
 import { countChange, lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { NOTE_DEL } from "../../layout/note";
 import { TAGS_MAX } from "../../layout/tags";
 import { preserve } from "../../snapshot/copy-on-write";
 import { nameOfTag } from "../../tags/tag";
-import { linkAt, tagsOf } from "../../tags/tag-set";
-import { array, boolean, bulk, nil, text } from "../../wire/resp";
+import { linkAt, marksWithTags, tagsOf } from "../../tags/tag-set";
+import { array, boolean, bulk, integer, nil, text } from "../../wire/resp";
 import { replyString } from "../string/get";
 import { isString } from "../string/value";
 import { checkTags, encodeArguments, readPeriod, readToken } from "./arguments";
@@ -85,7 +85,24 @@ export function cacheRelease(): void {
 }
 
 export function cacheTags(): void {
+  replyTags(inspectKey());
+}
+
+/** Replies with all that CACHE.SET needs to make the string again, but for its expiry. */
+export function cacheEntry(): void {
   const item = inspectKey();
+  if (item == 0) nil();
+  if (item == 0 || !checkType(item)) return;
+  array(5);
+  if (isValueless(item)) nil();
+  else replyString(item);
+  integer(clientFlagsOf(item));
+  integer(hasTagSet(item) ? tagsOf(item).staleMs : 0);
+  integer(<i64>((marksWithTags(item) & STALE) != 0));
+  replyTags(item);
+}
+
+function replyTags(item: usize): void {
   const count: u32 = item != 0 && hasTagSet(item) ? tagsOf(item).count : 0;
   array(count);
   for (let i: u32 = 0; i < count; i++) {

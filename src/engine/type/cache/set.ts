@@ -1,17 +1,19 @@
 /** CACHE.SET: stores a string with tags and a stale period, and only under its lease if it names one. */
-import { LEASE, STALE_WORD, TAGS, wordOf } from "../../base/words";
+import { LEASE, MCFLAGS, OUTDATED, STALE_WORD, TAGS, wordOf } from "../../base/words";
 import { argc, argLength, database, firstArg, hash, nextArg, now, root } from "../../command/context";
 import { error, outOfMemory, syntaxError } from "../../command/errors";
 import { expiryUnit, INVALID_TIME, readExpiry } from "../../command/expiry-option";
 import { findKey } from "../../command/key";
 import { INVALID_EXPIRE_CACHE_SET, STALE_WITHOUT_EXPIRY, TAG_NOT_LEASED } from "../../generated/texts";
-import { newCas } from "../../keyspace/extension";
+import { newCas, STALE } from "../../keyspace/extension";
 import { TYPE_STRING } from "../../keyspace/item";
 import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { SCRATCH_TAGS } from "../../layout/memory";
 import { NOTE_DEL, NOTE_EXPIRE, NOTE_SET } from "../../layout/note";
 import { ENCODED_HEADER, TAGS_MAX } from "../../layout/tags";
+import { hasLevel, LEVEL_9 } from "../../level";
 import { noteKey, noteOverwrite, replacedType } from "../../notify";
+import { readFlags, restoredFlags } from "../../serial/restore-options";
 import { outStructure } from "../../state";
 import { encodeHeader, newTagSet } from "../../tags/encoded";
 import { attachTagSet } from "../../tags/attach";
@@ -32,12 +34,20 @@ class Options {
   /** The first tag's argument. */
   tags: usize;
   tagCount: u32;
+  clientFlags: u32;
+  marks: u32;
 }
 
 /** Returns false after an error reply. */
 function readOptions(options: Options, arg: usize, left: u32): bool {
   memory.fill(changetype<usize>(options), 0, offsetof<Options>());
-  for (; left != 0; left -= 2) {
+  while (left != 0) {
+    if (wordOf(arg) == OUTDATED && hasLevel(LEVEL_9)) {
+      options.marks = STALE;
+      arg = nextArg(arg);
+      left--;
+      continue;
+    }
     const word = left == 1 ? 0 : wordOf(arg);
     const value = nextArg(arg);
     if (word == TAGS) {
@@ -47,6 +57,7 @@ function readOptions(options: Options, arg: usize, left: u32): bool {
     }
     if (!readOption(options, word, value)) return false;
     arg = nextArg(value);
+    left -= 2;
   }
   if (options.staleMs != 0 && (options.expiry == NO_EXPIRY || options.expiry > i64.MAX_VALUE - options.staleMs)) {
     error(options.expiry == NO_EXPIRY ? STALE_WITHOUT_EXPIRY : INVALID_EXPIRE_CACHE_SET);
@@ -68,6 +79,11 @@ function readOption(options: Options, word: u64, value: usize): bool {
   if (expiryUnit(word) >= 0 && options.expiry == NO_EXPIRY) {
     options.expiry = readExpiry(value, expiryUnit(word), INVALID_EXPIRE_CACHE_SET);
     return options.expiry != INVALID_TIME;
+  }
+  if (word == MCFLAGS && hasLevel(LEVEL_9)) {
+    if (!readFlags(value)) return false;
+    options.clientFlags = restoredFlags;
+    return true;
   }
   syntaxError();
   return false;
@@ -107,7 +123,7 @@ export function cacheSet(): void {
   encodeHeader(SCRATCH_TAGS, 0, options.staleMs, false);
   const needsSet = options.staleMs != 0 || end != SCRATCH_TAGS + ENCODED_HEADER;
   const set: TagSet | null = needsSet ? newTagSet(database, SCRATCH_TAGS, end) : null;
-  const item = needsSet && set == null ? 0 : put(value, options.expiry);
+  const item = needsSet && set == null ? 0 : put(value, options.expiry, options.clientFlags, options.marks);
   if (item == 0) {
     releaseTagSet(set);
     outOfMemory();
@@ -127,11 +143,11 @@ function removeKey(): void {
 }
 
 /** Returns the item, or 0 if out of memory. */
-function put(value: usize, expiry: i64): usize {
+function put(value: usize, expiry: i64, clientFlags: u32, marks: u32): usize {
   if (!makeSpaceForValue(argLength(value), expiry != NO_EXPIRY)) return 0;
   const old = findKey();
   const oldType = replacedType(old);
-  const item = putValue(old, value, expiry, 0, 0, newCas());
+  const item = putValue(old, value, expiry, clientFlags, marks, newCas());
   if (item == 0) return 0;
   noteOverwrite(oldType, TYPE_STRING, firstArg);
   noteChange(NOTE_SET);

@@ -4,13 +4,14 @@
  */
 import { writeSigned, writeUnsigned } from "../../../base/decimal";
 import { Span, span, spanData, spanLength } from "../../../base/span";
-import { JSON_INVALID } from "../../../generated/texts";
+import { JSON_INVALID, JSON_TOO_DEEP } from "../../../generated/texts";
+import { JSON_SIZE_MAX } from "../../../layout/json";
 import { writeFloat } from "../text/numbers";
 import {
   closerOf, CLOSE_ARRAY, COLON, COMMA, FALSE, FALSE_WORD, NULL_WORD, OPEN_ARRAY, OPEN_OBJECT, TRUE_WORD,
 } from "../text/scan";
 import { appendQuoted } from "../text/strings";
-import { append, appendByte, fail, hasFailed, isWithinDepth, output, WORK_TOKEN } from "../work";
+import { append, appendByte, fail, failure, forgetFailure, hasFailed, isWithinDepth, output, WORK_TOKEN } from "../work";
 
 // Major types.
 const UNSIGNED: u32 = 0;
@@ -39,6 +40,19 @@ let end: usize = 0;
 /** Of the last head: its argument, and the bytes that this took after the first. */
 let argument: u64 = 0;
 let argumentBytes: u32 = 0;
+/** The output is only counted, in `measured`. */
+let isMeasuring: bool = false;
+let measured: u64 = 0;
+
+/** Allocates nothing. Strings count without their escapes. */
+export function isCborBeyondLimits(bytes: Span): bool {
+  forgetFailure();
+  measured = 0;
+  isMeasuring = true;
+  renderCbor(bytes);
+  isMeasuring = false;
+  return hasFailed() ? failure == JSON_TOO_DEEP : measured > JSON_SIZE_MAX;
+}
 
 export function renderCbor(bytes: Span): void {
   at = spanData(bytes);
@@ -68,31 +82,32 @@ function readHead(): u32 {
 function renderItem(depth: u32): void {
   const major = readHead();
   const count = argument;
-  if (!isWithinDepth(depth)) return;
+  if (!isWithinDepth(depth + <u32>(isMeasuring && major >= ARRAY && major <= TAG))) return;
   if (major == UNSIGNED) {
     appendToken(writeUnsigned(WORK_TOKEN, count));
   } else if (major == NEGATIVE && <i64>count >= 0) {
     appendToken(writeSigned(WORK_TOKEN, ~count));
   } else if (major == TEXT) {
     const text = take(count);
-    if (!hasFailed()) appendQuoted(output(), span(text, <u32>count));
+    if (isMeasuring) measured += count + 2;
+    else if (!hasFailed()) appendQuoted(output(), span(text, <u32>count));
   } else if (major == ARRAY || major == MAP) {
     const opener = major == MAP ? OPEN_OBJECT : OPEN_ARRAY;
-    appendByte(output(), opener);
+    appendMark(opener);
     for (let i: u64 = 0; i < count && !hasFailed(); i++) {
-      if (i != 0) appendByte(output(), COMMA);
+      if (i != 0) appendMark(COMMA);
       renderItem(depth + 1);
       if (major == ARRAY) continue;
-      appendByte(output(), COLON);
+      appendMark(COLON);
       renderItem(depth + 1);
     }
-    appendByte(output(), closerOf(opener));
+    appendMark(closerOf(opener));
   } else if (major == TAG) {
     renderTypedArray(count);
   } else if (major > TAG && argumentBytes >= 2) {
     appendFloat(floatOf(count, argumentBytes));
   } else if (major > TAG && count >= SIMPLE_FALSE && count <= SIMPLE_NULL) {
-    if (count == SIMPLE_FALSE) appendByte(output(), FALSE);
+    if (count == SIMPLE_FALSE) appendMark(FALSE);
     appendWord(count == SIMPLE_FALSE ? FALSE_WORD : count == SIMPLE_TRUE ? TRUE_WORD : NULL_WORD);
   } else {
     fail(JSON_INVALID);
@@ -106,16 +121,16 @@ function renderTypedArray(tag: u64): void {
   if (!(isKnown || tag == TYPED_BFLOAT) || readHead() != BYTES || argument % size != 0) fail(JSON_INVALID);
   const first = take(argument);
   const unused = <u64>(64 - size * 8);
-  appendByte(output(), OPEN_ARRAY);
+  appendMark(OPEN_ARRAY);
   for (let element = first; element < at && !hasFailed(); element += size) {
     const bits = load<u64>(element) << unused;
-    if (element != first) appendByte(output(), COMMA);
+    if (element != first) appendMark(COMMA);
     if (tag == TYPED_BFLOAT) appendFloat(floatOf(bits >> 32, 4));
     else if ((kind & IS_FLOAT) != 0) appendFloat(floatOf(bits >> unused, size));
     else if ((kind & IS_SIGNED) != 0) appendToken(writeSigned(WORK_TOKEN, <i64>bits >> <i64>unused));
     else appendToken(writeUnsigned(WORK_TOKEN, bits >> unused));
   }
-  appendByte(output(), CLOSE_ARRAY);
+  appendMark(CLOSE_ARRAY);
 }
 
 /** A float of 2, 4 or 8 bytes. */
@@ -140,5 +155,11 @@ function appendWord(word: u32): void {
 
 @inline
 function appendToken(tokenEnd: usize): void {
-  append(output(), WORK_TOKEN, tokenEnd);
+  if (isMeasuring) measured += tokenEnd - WORK_TOKEN;
+  else append(output(), WORK_TOKEN, tokenEnd);
+}
+
+function appendMark(byte: u32): void {
+  if (isMeasuring) measured++;
+  else appendByte(output(), byte);
 }
