@@ -24,6 +24,7 @@ async function fill(client: RawClient, kinds: readonly KeyKind[] = ALL): Promise
 
 async function filled(options: CreateServerOptions = {}) {
   const started = await start({ shards: 2, ...options });
+  await expect.poll(() => started.client.call('DEL', 'k')).toBe(0);
   await fill(started.client);
   return started;
 }
@@ -124,10 +125,10 @@ describe.each([false, true])('appendonly %s', (appendonly) => {
   });
 
   it("a script's rollback", async () => {
-    const one = await filled({ ...mode(), scriptTimeLimit: 300 });
+    const one = await filled({ ...mode(), scriptMaxMemory: '32mb' });
     for (const write of ["'DEL', key", "'SET', key, 'x'", "'EXPIRE', key, 99", "'APPEND', key, 'x'"]) {
-      const script = `for _, key in ipairs(KEYS) do redis.pcall(${write}) end while true do end`;
-      expect(await one.client.call('EVAL', script, ALL.length, ...ALL.map(({ name }) => name))).toMatch(/^-/);
+      const script = `for _, key in ipairs(KEYS) do redis.pcall(${write}) end return string.rep('x', 1e8)`;
+      expect(await one.client.call('EVAL', script, ALL.length, ...ALL.map(({ name }) => name))).toMatch(/^-.*memory/);
       await expectKinds(one, ALL);
     }
   });
