@@ -75,6 +75,24 @@ describe.each([false, true])('appendonly %s', (appendonly) => {
     await expectKinds(to);
   });
 
+  it('backup and restore agree with the server about keys that are empty or only await their removal', async () => {
+    const [{ client, server, url }, directory] = [await start(mode()), newDirectory()];
+    await server.clock.freeze();
+    expect(await client.call('DEBUG', 'SET-ACTIVE-EXPIRE', 0)).toBe('OK');
+    await client.call('XGROUP', 'CREATE', 'empty', 'g', 0, 'MKSTREAM');
+    await client.call('CACHE.SET', 'invalid', 'v', 'TAGS', 't');
+    await client.call('CACHE.INVALIDATE', 't');
+    await client.call('SET', 'due', 'v', 'PX', 1);
+    for (const count of [1, 2000]) {
+      const pairs = Array.from({ length: 2 * count }, (_, i) => i);
+      expect(await client.call('HSETEX', `hash${count}`, 'PX', 1, 'FIELDS', count, ...pairs)).toBe(1);
+    }
+    await server.clock.advance(10);
+    expect(await runTool('backup', url, directory)).toMatch(/^0 /);
+    expect(await runTool('restore', directory, url, '--replace')).toMatch(/^0 /);
+    expect(await client.call('KEYS', '*')).toEqual(['empty']);
+  });
+
   it('export, and import of the file or a start on it', async () => {
     const [from, to, dir] = [await filled(mode()), await start(mode()), newDirectory()];
     const said = await runTool('export', from.url, fileIn(dir));
@@ -137,13 +155,14 @@ describe.each([false, true])('appendonly %s', (appendonly) => {
 it('a joining node', async () => {
   const member = async (nodeId: string) => ({
     nodeId,
-    clusterEnabled: true,
     dir: newDirectory(),
     clusterPort: await steadyPort(),
   });
-  const first = await filled({ ...(await member('a')), logKeepSize: 0 });
+  const first = await filled({ ...(await member('a')), replicas: 2, logKeepSize: 0 });
   await rewriteLog(first.client);
   const second = await start({ ...(await member('b')), join: new URL(first.url).host });
+  // INFO counts the node's own keys, whereas a read could be passed on.
+  await expect.poll(() => second.client.call('INFO', 'keyspace')).toContain(`db0:keys=${ALL.length},`);
   await expect.poll(() => second.client.call('DBSIZE')).toBe(ALL.length);
   await expectKinds(second, ALL);
 });

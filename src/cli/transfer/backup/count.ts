@@ -8,6 +8,8 @@ export function checkedCount({ name, bins }: BackupFile, { keys, aux }: FileSurv
   const field = aux[KEYS_FIELD];
   if (field === undefined) return keys;
   const counts: number[] = [JSON.parse(Buffer.from(field).toString())].flat();
+  // A total says nothing about some of the bins.
+  if (counts.length === 1 && bins !== undefined) return keys;
   const saved = counts.reduce((sum, count, bin) => ((bins?.includes(bin) ?? true) ? sum + count : sum), 0);
   if (saved !== keys) throw new Error(`the server saved ${saved} keys in ${name}, but ${keys} are found there`);
   return saved;
