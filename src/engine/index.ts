@@ -36,6 +36,7 @@ export { expiringHashesIn } from "./expiry/field-timer";
 export { expireDue, nextExpiry } from "./expiry/expire";
 export { keepUp } from "./keep-up";
 export { housekeep } from "./background";
+export { setJsonWorkMax } from "./type/json/work";
 export { checkValues } from "./value/check";
 export { bytesIn, setQuota } from "./eviction/limits";
 export { victimIdleSeconds } from "./eviction/victim-age";

@@ -208,6 +208,8 @@ export interface EngineExports
   // Shard: for tests.
   /** Asserts the invariants of all values. Returns the number of nodes in use. */
   checkValues(): number;
+  /** Replaces the budget of a JSON command, in an engine with assertions. */
+  setJsonWorkMax(units: number): void;
   /** Error of an eviction queue's byte count. NaN if items are not where the policy requires. */
   queueError(isMain: number): number;
   /** Error of the databases' byte counts. */

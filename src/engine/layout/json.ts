@@ -1,5 +1,7 @@
 /**
- * Limits of JSON documents and commands. Logs are replayed under them, so a change needs a feature level.
+ * Stored format: the limits of JSON documents and commands, and the costs of their work. They decide whether a logged
+ * write applies, so a change needs a feature level. So does a change to where work is charged or checked: faster code
+ * must charge what the slower code did. test/unit/engine/json/budget.test.ts compares that with the releases.
  *
  * Compiled by `tsc` and by `asc`.
  */
@@ -9,7 +11,52 @@ export const JSON_SIZE_MAX: u32 = 16 * 1024 * 1024;
 /** Arrays and objects inside one another. */
 export const JSON_DEPTH_MAX: u32 = 128;
 export const JSON_PATH_MAX: u32 = 8192;
+/** Selectors and tests in progress. It bounds the stack: the paths in a filter can start at the root again. */
+export const JSON_CALLS_MAX: u32 = 400;
+/** Filters and parentheses inside one another. */
+export const JSON_NESTING_MAX: u32 = 32;
+/** Instructions of a compiled regular expression. */
+export const PATTERN_SIZE_MAX: u32 = 4096;
+/** Its groups inside one another. */
+export const PATTERN_DEPTH_MAX: u32 = 32;
 /** Values that the paths of a command may select. */
 export const JSON_MATCHES_MAX: u32 = 1024 * 1024;
 /** Bytes of a text in a request or a reply. */
 export const JSON_REPLY_MAX: u32 = 64 * 1024 * 1024;
+/** The work of one command. A byte that is skipped or rendered costs 1. */
+export const JSON_WORK_MAX: u32 = 400_000_000;
+
+// The request.
+export const KEY_COST: u32 = 1000;
+export const ARGUMENT_COST: u32 = 32;
+export const TEXT_BYTE_COST: u32 = 4;
+export const PATH_BYTE_COST: u32 = 16;
+
+// Values.
+/** Skipping a value, beside its bytes. */
+export const VALUE_COST: u32 = 4;
+/** A byte of a string or an integer that is decoded. */
+export const DECODED_BYTE_COST: u32 = 2;
+export const ESCAPE_COST: u32 = 16;
+/** Converting a double in either direction. One of more than LONG_NUMBER bytes may need arithmetic on big numbers. */
+export const CONVERSION_COST: u32 = 100;
+export const LONG_NUMBER: u32 = 19;
+export const LONG_CONVERSION_COST: u32 = 500;
+export const LONG_NUMBER_BYTE_COST: u32 = 16;
+
+// Paths.
+/** Visiting a selector, a test, a member or a selected value. */
+export const STEP_COST: u32 = 16;
+export const PATTERN_STEP_COST: u32 = 8;
+export const PATTERN_INSTRUCTION_COST: u32 = 16;
+export const PATTERN_CLASS_COST: u32 = 512;
+export const PATTERN_STATE_COST: u32 = 12;
+export const PATTERN_SET_BYTES_PER_UNIT: u32 = 8;
+
+// Records and edits.
+export const SEARCH_COST: u32 = 100;
+export const RECORD_COST: u32 = 16;
+export const RENUMBER_COST: u32 = 32;
+export const EDIT_COST: u32 = 150;
+export const PATCH_MEMBER_COST: u32 = 32;
+export const REMOVED_BYTES_PER_UNIT: u32 = 4;

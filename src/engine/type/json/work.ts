@@ -6,7 +6,7 @@ import { copyBytes, copyLong } from "../../base/bytes";
 import { Span, span, spanData, spanLength } from "../../base/span";
 import { JSON_TOO_DEEP, JSON_TOO_LARGE, JSON_TOO_MUCH_WORK, OUT_OF_MEMORY } from "../../generated/texts";
 import { BLOB_HEADER, blobCapacity, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
-import { JSON_DEPTH_MAX, JSON_REPLY_MAX } from "../../layout/json";
+import { JSON_DEPTH_MAX, JSON_REPLY_MAX, JSON_WORK_MAX } from "../../layout/json";
 import { JSON_WORK, JSON_WORK_SIZE } from "../../layout/memory";
 import { allocateWork } from "../../memory/heap";
 
@@ -57,15 +57,15 @@ function bufferAt(index: u32): Buffer {
 /** For use within a function. */
 @inline export function temporary(): Buffer { return bufferAt(11); }
 
-/** In units of about a byte scanned. It depends only on the request and the records, so replicas agree on it. */
-const WORK_MAX: u64 = 400_000_000;
 export const NO_FAILURE: u32 = u32.MAX_VALUE;
 export const NO_OFFSET: u32 = u32.MAX_VALUE;
 
 /** The text of the error reply, and the offset that it ends with. */
 export let failure: u32 = NO_FAILURE;
 export let failureOffset: u32 = NO_OFFSET;
+/** It depends only on the request, the records and the feature level, so replicas agree on it (layout/json.ts). */
 export let workDone: u64 = 0;
+let workMax: u32 = JSON_WORK_MAX;
 let hasBlobs: bool = false;
 
 export function beginWork(): void {
@@ -116,11 +116,21 @@ export function charge(units: u64): void {
   workDone += units;
 }
 
+@inline
+export function refundSince(workBefore: u64): void {
+  workDone = workBefore;
+}
+
+/** For tests. Only an engine with assertions obeys it. */
+export function setJsonWorkMax(units: u32): void {
+  workMax = units;
+}
+
 /** Charges for a step of a loop. Returns false if the loop must end, because the budget is spent or anything failed. */
 @inline
 export function mayContinue(units: u32): bool {
   charge(units);
-  if (workDone > WORK_MAX) fail(JSON_TOO_MUCH_WORK);
+  if (workDone > <u64>(ASC_NO_ASSERT ? JSON_WORK_MAX : workMax)) fail(JSON_TOO_MUCH_WORK);
   return !hasFailed();
 }
 

@@ -4,6 +4,7 @@ import { argc, argSpan, nextArg } from "../../../command/context";
 import {
   JSON_EXPECTED_ARRAY, JSON_INDEX_BOUNDS, JSON_NO_ARRAY, JSON_NO_PATH, NOT_AN_INTEGER, SYNTAX,
 } from "../../../generated/texts";
+import { ARGUMENT_COST, STEP_COST } from "../../../layout/json";
 import { NOTE_JSON_ARRAPPEND, NOTE_JSON_ARRINSERT, NOTE_JSON_ARRPOP, NOTE_JSON_ARRTRIM } from "../../../layout/note";
 import { integer, nil } from "../../../wire/resp";
 import { addMembers, Insert, insertOf, insertSince, removeElements, removeMember } from "../document/edits";
@@ -63,7 +64,8 @@ function readElements(position: u32): void {
   added = argc - position;
   nesting = 0;
   appendByte(inserts(), COMMA);
-  for (let left = added, arg = argument(position); left != 0 && mayContinue(32); left--, arg = nextArg(arg)) {
+  let arg = argument(position);
+  for (let left = added; left != 0 && mayContinue(ARGUMENT_COST); left--, arg = nextArg(arg)) {
     insertOf(parseJson(argSpan(arg)));
     appendByte(inserts(), COMMA);
     nesting = max(nesting, parsedDepth);
@@ -128,7 +130,7 @@ function searchOne(array: Node): bool {
   const end = last > 0 ? last : length + last;
   let index = clamp(first, length);
   let element = length == 0 ? NO_NODE : elementAt(array, <u32>index);
-  for (; index < end && element != NO_NODE && mayContinue(16); index++, element = nextMember(array, element)) {
+  for (; index < end && element != NO_NODE && mayContinue(STEP_COST); index++, element = nextMember(array, element)) {
     if (areEqual(element, inserts().data, true, 0)) break;
   }
   integer(index < end && element != NO_NODE ? index : -1);

@@ -1,4 +1,5 @@
 /** Runs the writes that change each selected value of one type, and reply with a result for each. */
+import { STEP_COST } from "../../../layout/json";
 import { array, nil } from "../../../wire/resp";
 import { textOf } from "../document/members";
 import { Match, matchAt, matchCount } from "../path/select";
@@ -14,7 +15,7 @@ export function changeMatches(applies: (value: usize) => bool, change: Change, e
   while (end != 0 && !applies(textOf(matchAt(end - 1).value))) end--;
   if (!hasLegacyPath) array(matchCount());
   else if (end == 0) fail(noMatch);
-  for (let i: u32 = 0; i < matchCount() && mayContinue(16); i++) {
+  for (let i: u32 = 0; i < matchCount() && mayContinue(STEP_COST); i++) {
     if (applies(textOf(matchAt(i).value))) change(matchAt(i), !hasLegacyPath || i + 1 == end);
     else if (!hasLegacyPath) nil();
   }

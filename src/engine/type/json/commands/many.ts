@@ -12,7 +12,7 @@ import {
 import { hashOf } from "../../../index/hash";
 import { find, findToRead, noteChangeOf, touch } from "../../../keyspace/keys";
 import { expiryOrNone, NO_EXPIRY } from "../../../keyspace/link";
-import { JSON_REPLY_MAX } from "../../../layout/json";
+import { JSON_REPLY_MAX, KEY_COST } from "../../../layout/json";
 import { PAGE } from "../../../layout/memory";
 import { MODULE_JSON } from "../../../layout/modules";
 import { NOTE_JSON_MSET } from "../../../layout/note";
@@ -40,7 +40,6 @@ import { renderMatches } from "./get";
 import { argument, hasLegacyPath, selectPath, useItem } from "./run";
 import { planSet } from "./set";
 
-const KEY_COST: u32 = 1000;
 /** Bytes of an item beside its key, rounded up generously. */
 const ITEM_BYTES: u32 = 128;
 

@@ -2,6 +2,7 @@
 import { Span, span, spanLength } from "../../../base/span";
 import { argc, argSpan } from "../../../command/context";
 import { JSON_NOT_AT_ROOT, SYNTAX } from "../../../generated/texts";
+import { PATCH_MEMBER_COST } from "../../../layout/json";
 import { NOTE_JSON_MERGE } from "../../../layout/note";
 import { openedItem } from "../../../value/tree-edit";
 import { nil, ok } from "../../../wire/resp";
@@ -14,8 +15,6 @@ import { CLOSE_OBJECT, COMMA, isNull, isObject, OPEN_OBJECT, skipValue } from ".
 import { append, appendByte, appendSpan, fail, hasFailed, inserts, mayContinue, packed } from "../work";
 import { applyToKey, argument, checkDepth, commit, openToWrite, pathArgument } from "./run";
 import { planAddition, replaceDocument } from "./set";
-
-const MEMBER_COST: u32 = 32;
 
 export function merge(): void {
   if (argc > 3) fail(SYNTAX);
@@ -67,7 +66,7 @@ function mergeValue(target: Node, patch: usize): void {
   // The new members come first, so that they are one insert.
   const start = inserts().length;
   for (let member = firstMember(patch); member != NO_NODE; member = nextMember(patch, member)) {
-    if (!mayContinue(MEMBER_COST)) break;
+    if (!mayContinue(PATCH_MEMBER_COST)) break;
     const value = textOf(valueIn(patch, member));
     if (isNull(value) || findMember(target, nameOf(member)) != NO_NODE) continue;
     appendByte(inserts(), COMMA);
@@ -79,7 +78,7 @@ function mergeValue(target: Node, patch: usize): void {
     addMembers(target, NO_NODE, insertSince(start));
   }
   for (let member = firstMember(patch); member != NO_NODE; member = nextMember(patch, member)) {
-    if (!mayContinue(MEMBER_COST)) break;
+    if (!mayContinue(PATCH_MEMBER_COST)) break;
     const old = findMember(target, nameOf(member));
     if (old == NO_NODE) continue;
     const value = textOf(valueIn(patch, member));
@@ -97,7 +96,7 @@ function appendWithoutNulls(patch: usize): void {
   appendByte(inserts(), OPEN_OBJECT);
   const start = inserts().length;
   for (let member = firstMember(patch); member != NO_NODE; member = nextMember(patch, member)) {
-    if (!mayContinue(MEMBER_COST)) break;
+    if (!mayContinue(PATCH_MEMBER_COST)) break;
     const value = textOf(valueIn(patch, member));
     if (isNull(value)) continue;
     if (inserts().length != start) appendByte(inserts(), COMMA);

@@ -7,6 +7,7 @@ import {
   JSON_OVERFLOW, SYNTAX,
 } from "../../../generated/texts";
 import { PROTOCOL_RESP3 } from "../../../layout/batch";
+import { STEP_COST } from "../../../layout/json";
 import { NOTE_JSON_NUMINCRBY, NOTE_JSON_NUMMULTBY, NOTE_JSON_STRAPPEND, NOTE_JSON_TOGGLE } from "../../../layout/note";
 import { array, bulk, integer, nil } from "../../../wire/resp";
 import { extendString, Insert, insertOf, replaceValue } from "../document/edits";
@@ -38,7 +39,7 @@ export function calculate(multiplies: bool): void {
   const isList = !isResp3 && !hasLegacyPath;
   if (isResp3) array(matchCount());
   if (isList) appendByte(output(), OPEN_ARRAY);
-  for (let i: u32 = 0; i < matchCount() && mayContinue(16); i++) {
+  for (let i: u32 = 0; i < matchCount() && mayContinue(STEP_COST); i++) {
     const value = matchAt(i).value;
     if (isList && i != 0) appendByte(output(), COMMA);
     if (isNumber(textOf(value))) {

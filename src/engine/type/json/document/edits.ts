@@ -5,7 +5,7 @@
  */
 import { equalSpans, Span, span, spanData, spanLength } from "../../../base/span";
 import { JSON_TOO_LARGE } from "../../../generated/texts";
-import { JSON_SIZE_MAX } from "../../../layout/json";
+import { EDIT_COST, JSON_SIZE_MAX, RECORD_COST, REMOVED_BYTES_PER_UNIT, RENUMBER_COST } from "../../../layout/json";
 import { overwriteHead } from "../../../tree/change";
 import { NO_PLACE } from "../../../tree/record";
 import {
@@ -49,9 +49,6 @@ class Edit {
 class Dropped {
   owner: u64;
 }
-
-const EDIT_COST: u32 = 150;
-const RENUMBER_COST: u32 = 32;
 
 /** What has been appended to `inserts()` since it had this length. */
 @inline
@@ -185,11 +182,11 @@ function droppedAt(index: u32): u32 {
 }
 
 function listDropped(at: usize, end: usize, depth: u32): void {
-  if (!isWithinDepth(depth) || !mayContinue(<u32>(end - at) / 4)) return;
+  if (!isWithinDepth(depth) || !mayContinue(<u32>(end - at) / REMOVED_BYTES_PER_UNIT)) return;
   for (at = findReference(at, end); at < end && !hasFailed(); at = findReference(at + REFERENCE_BYTES, end)) {
     const owner = referredOwner(at);
     push<Dropped>(dropped()).owner = owner;
-    for (let rank = rankOf(owner, 0); mayContinue(16) && ownedPlace(owner, rank) != NO_PLACE; rank++) {
+    for (let rank = rankOf(owner, 0); mayContinue(RECORD_COST) && ownedPlace(owner, rank) != NO_PLACE; rank++) {
       listDropped(spanData(chunkAt(placeAt(rank))), closerAt(placeAt(rank)), depth + 1);
     }
   }

@@ -4,7 +4,7 @@
  */
 import { EMPTY_SPAN, Span, span, spanData, spanLength } from "../../../base/span";
 import { JSON_TOO_LARGE, OUT_OF_MEMORY } from "../../../generated/texts";
-import { JSON_SIZE_MAX } from "../../../layout/json";
+import { JSON_SIZE_MAX, RECORD_COST } from "../../../layout/json";
 import { insertRecord, overwriteHead, removeRecords, replaceRecord } from "../../../tree/change";
 import { NO_PLACE } from "../../../tree/record";
 import { clearTree } from "../../../tree/version";
@@ -169,7 +169,7 @@ export function removeFromIndex(owner: u32, hash: u32, position: u32): void {
   for (let rank = rankOf(indexOwner(owner), hash); ; rank++) {
     const entry = ownedPlace(indexOwner(owner), rank);
     if (entry == NO_PLACE || keyAt(entry) != hash) return;
-    charge(16);
+    charge(RECORD_COST);
     if (numberAt(entry) != position) continue;
     check(removeRecords(records, rank, 1));
     return;

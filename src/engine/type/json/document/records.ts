@@ -13,9 +13,11 @@
  *
  * A chunk's position is at least that of the one before plus its members, so a chunk can be divided without moving
  * others. No chunk is empty. Replicas have the same records, because snapshots and moves copy them as they are.
+ * Where a write divides them is a stored format too: the work of later writes and the ETag depend on it.
  */
 import { EMPTY_SPAN, Span, span, spanData, spanLength } from "../../../base/span";
 import { unkeyedHashOf } from "../../../index/hash";
+import { SEARCH_COST } from "../../../layout/json";
 import { placeOfRank } from "../../../tree/cursor";
 import { Tree } from "../../../tree/header";
 import { headAt, NO_PLACE, Place, tailAt } from "../../../tree/record";
@@ -28,7 +30,6 @@ export const HEAD_BYTES: u32 = 12;
 export const NAME_INDEX: u32 = 3;
 /** A document is stored anew when an owner or a position reaches this, so that they never overflow. */
 export const COUNTER_MAX: u32 = 1 << 31;
-const SEARCH_COST: u32 = 100;
 
 /** The records of the document that the command works on. None if the key is missing. */
 export let records: Tree = changetype<Tree>(0);

@@ -1,5 +1,6 @@
 /** Appends the text of values to `output()`, with split containers put together again. */
 import { Span, spanData, spanLength } from "../../../base/span";
+import { RECORD_COST } from "../../../layout/json";
 import { NO_PLACE } from "../../../tree/record";
 import {
   closerOf, COLON, COMMA, findReference, isContainer, isObject, OPEN_ARRAY, OPEN_OBJECT, REFERENCE_BYTES, skipValue,
@@ -44,7 +45,7 @@ function renderText(at: usize, end: usize, depth: u32): void {
 function renderChunks(owner: u32, depth: u32): void {
   const first = rankOf(owner, 0);
   appendByte(output(), openerOf(owner));
-  for (let rank = first; mayContinue(16); rank++) {
+  for (let rank = first; mayContinue(RECORD_COST); rank++) {
     const place = ownedPlace(owner, rank);
     if (place == NO_PLACE) break;
     if (rank != first) appendByte(output(), COMMA);

@@ -1,6 +1,7 @@
 /** Compares values, for filters and JSON.ARRINDEX. */
 import { compareBytes } from "../../../base/bytes";
 import { equalSpans, Span, span, spanData, spanLength } from "../../../base/span";
+import { STEP_COST } from "../../../layout/json";
 import {
   countMembers, findMember, firstMember, nameOf, nextMember, NO_NODE, Node, textOf, valueIn,
 } from "../document/members";
@@ -38,7 +39,7 @@ export function areEqual(a: Node, b: Node, isStrict: bool, depth: u32): bool {
   if (!isContainer(y) || isArray(x) != isArray(y) || !isWithinDepth(depth + 1)) return false;
   if (countMembers(a) != countMembers(b)) return false;
   let other = NO_NODE;
-  for (let member = firstMember(a); member != NO_NODE && mayContinue(16); member = nextMember(a, member)) {
+  for (let member = firstMember(a); member != NO_NODE && mayContinue(STEP_COST); member = nextMember(a, member)) {
     if (isObject(x)) other = findMember(b, nameOf(member));
     else other = other == NO_NODE ? firstMember(b) : nextMember(b, other);
     if (other == NO_NODE || !areEqual(valueIn(a, member), valueIn(b, other), isStrict, depth + 1)) return false;

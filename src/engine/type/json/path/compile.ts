@@ -12,7 +12,7 @@
  */
 import { Span, span, spanData, spanLength } from "../../../base/span";
 import { JSON_INVALID_PATH, JSON_PATH_TOO_COMPLEX } from "../../../generated/texts";
-import { JSON_PATH_MAX } from "../../../layout/json";
+import { JSON_NESTING_MAX, JSON_PATH_MAX, PATH_BYTE_COST } from "../../../layout/json";
 import { parseJson } from "../text/parse";
 import { BACKSLASH, byteAt, CLOSE_ARRAY, COLON, COMMA, isDigit, MINUS, OPEN_ARRAY, POINT, QUOTE } from "../text/scan";
 import { sequenceLength, writeEscaped } from "../text/strings";
@@ -73,15 +73,12 @@ const STAR: u32 = 0x2a;
 const APOSTROPHE: u32 = 0x27;
 const BANG: u32 = 0x21;
 const EQUALS: u32 = 0x3d;
-/** Filters, parentheses and negations inside one another. */
-const NESTING_MAX: u32 = 32;
 /** The punctuation that a word may have, as bits by character code: #$%+-/: and ^_`~ */
 const WORD_LOW: u64 = 0x0400a83800000000;
 const WORD_HIGH: u64 = 0x40000001c0000000;
 /** Bounds of what a byte of a path adds to `steps()` and to `literals()`. */
 const STEP_BYTES: u32 = 64;
 const LITERAL_BYTES: u32 = 8;
-const BYTE_COST: u32 = 16;
 
 let source: usize = 0;
 let at: usize = 0;
@@ -108,7 +105,7 @@ export function compilePath(path: Span): Step | null {
   literals().length = 0;
   forgetPattern();
   // The buffers never move, so steps can have addresses.
-  if (!mayContinue(length * BYTE_COST)) return null;
+  if (!mayContinue(length * PATH_BYTE_COST)) return null;
   if (!reserve(steps(), (length + 2) * STEP_BYTES) || !reserve(literals(), (length + 4) * LITERAL_BYTES)) return null;
   source = at = spanData(path);
   end = source + length;
@@ -282,7 +279,7 @@ function parseList(kind: u32): Test {
 }
 
 function parseTest(): Test {
-  if (++nesting > NESTING_MAX) fail(JSON_PATH_TOO_COMPLEX);
+  if (++nesting > JSON_NESTING_MAX) fail(JSON_PATH_TOO_COMPLEX);
   let test: Test;
   if (take(BANG)) {
     test = newTest(NOT, parseTest());

@@ -6,6 +6,10 @@
 import { Span, spanData, spanLength } from "../../../base/span";
 import { JSON_UNSUPPORTED_PATTERN } from "../../../generated/texts";
 import {
+  PATTERN_CLASS_COST, PATTERN_DEPTH_MAX, PATTERN_INSTRUCTION_COST, PATTERN_SET_BYTES_PER_UNIT, PATTERN_SIZE_MAX,
+  PATTERN_STATE_COST, PATTERN_STEP_COST,
+} from "../../../layout/json";
+import {
   BACKSLASH, byteAt, CLOSE_ARRAY, CLOSE_OBJECT, COLON, COMMA, isDigit, MINUS, OPEN_ARRAY, OPEN_OBJECT, POINT,
 } from "../text/scan";
 import { codePointAt, decodeString, escapedByte, hexValue, NOT_ESCAPED, sequenceLength } from "../text/strings";
@@ -42,8 +46,6 @@ class Instruction {
   b: u32;
 }
 
-const INSTRUCTIONS_MAX: u32 = 4096;
-const GROUPS_MAX: u32 = 32;
 const NEWLINE: u32 = 10;
 const CARET: u32 = 0x5e;
 const BAR: u32 = 0x7c;
@@ -94,7 +96,7 @@ function nextCharacter(): u32 {
 }
 
 function peek(): u32 {
-  return at < end && isValid && mayContinue(8) ? byteAt(at) : NONE;
+  return at < end && isValid && mayContinue(PATTERN_STEP_COST) ? byteAt(at) : NONE;
 }
 
 function take(byte: u32): bool {
@@ -115,8 +117,8 @@ function instructionAt(index: u32): Instruction {
 
 /** Jumps are relative, so the instructions from `index` on can move. */
 function insert(index: u32, kind: u32, a: u32, b: u32 = 0): void {
-  if (size() == INSTRUCTIONS_MAX) fail(JSON_UNSUPPORTED_PATTERN);
-  if (!mayContinue(16 + size() - index)) return;
+  if (size() == PATTERN_SIZE_MAX) fail(JSON_UNSUPPORTED_PATTERN);
+  if (!mayContinue(PATTERN_INSTRUCTION_COST + size() - index)) return;
   push<Instruction>(program());
   if (hasFailed()) return;
   const place = changetype<usize>(instructionAt(index));
@@ -181,7 +183,7 @@ function parseAssertion(): bool {
 
 function parseGroup(depth: u32): void {
   const outer = flags;
-  if (depth == GROUPS_MAX) fail(JSON_UNSUPPORTED_PATTERN);
+  if (depth == PATTERN_DEPTH_MAX) fail(JSON_UNSUPPORTED_PATTERN);
   if (take(QUESTION)) {
     take(0x50);
     if (take(0x3c)) {
@@ -252,7 +254,7 @@ function parseEscape(): u32 {
       }
     }
     if (low != NONE) add(RANGE, low, CODE_MAX);
-    mayContinue(512);
+    mayContinue(PATTERN_CLASS_COST);
     return NONE;
   }
   if (letter == 0x78 && at + 2 <= end && (hexValue(byteAt(at)) | hexValue(byteAt(at + 1))) < 16) {
@@ -284,7 +286,7 @@ function parseRepetition(start: u32): bool {
   const length = size() - start;
   const copies = most == NONE ? max<u32>(least, 1) : most;
   // The original is the first copy, and gets its fork last.
-  for (let i: u32 = 1; i < copies && mayContinue(8); i++) {
+  for (let i: u32 = 1; i < copies && mayContinue(PATTERN_STEP_COST); i++) {
     if (i >= least) add(FORK, length + 1);
     for (let j = start; j < start + length; j++) add(instructionAt(j).kind, instructionAt(j).a, instructionAt(j).b);
   }
@@ -298,7 +300,7 @@ function parseRepetition(start: u32): bool {
 function parseCount(): u32 {
   if (!isDigit(peek())) return NONE;
   let count: u32 = 0;
-  while (isDigit(peek())) count = min(count * 10 + (byteAt(at++) & 15), INSTRUCTIONS_MAX + 1);
+  while (isDigit(peek())) count = min(count * 10 + (byteAt(at++) & 15), PATTERN_SIZE_MAX + 1);
   return count;
 }
 
@@ -337,7 +339,7 @@ function run(): bool {
   const setBytes = (size() * 2 + 3) << 2;
   // No text is being parsed while a path runs.
   names().length = 0;
-  if (!mayContinue(setBytes / 8) || !reserve(names(), setBytes * 2)) return false;
+  if (!mayContinue(setBytes / PATTERN_SET_BYTES_PER_UNIT) || !reserve(names(), setBytes * 2)) return false;
   memory.fill(names().data, 0, setBytes * 2);
   let before = NONE;
   for (let round: u32 = 1; ; round++) {
@@ -350,7 +352,7 @@ function run(): bool {
       const index = load<u32>(threads + (i << 2));
       if (index == size()) return true;
       const own = instructionAt(index);
-      if (!mayContinue(own.kind == CLASS ? 12 + own.a : 12)) return false;
+      if (!mayContinue(PATTERN_STATE_COST + (own.kind == CLASS ? own.a : 0))) return false;
       if (own.kind == CLASS) {
         if (c != NONE && isInClass(index, c)) addThread(following, index + 1 + own.a, round + 1);
       } else if (own.kind != ASSERT) {

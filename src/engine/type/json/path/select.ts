@@ -1,6 +1,6 @@
 /** Finds the values that a path selects, in the order in which Redis gives them. */
 import { JSON_PATH_TOO_COMPLEX, JSON_TOO_MANY_MATCHES } from "../../../generated/texts";
-import { JSON_MATCHES_MAX } from "../../../layout/json";
+import { JSON_CALLS_MAX, JSON_MATCHES_MAX, STEP_COST } from "../../../layout/json";
 import {
   countMembers, elementAt, findMember, firstMember, nextMember, NO_NODE, Node, rootNode, textOf, valueIn,
 } from "../document/members";
@@ -20,10 +20,6 @@ export class Match {
   /** The containers around it. */
   depth: u32;
 }
-
-/** Bounds the stack: the paths in a filter can start at the root again. */
-const CALLS_MAX: u32 = 400;
-const STEP_COST: u32 = 16;
 
 let calls: u32 = 0;
 
@@ -45,7 +41,7 @@ export function selectAll(path: Step | null): void {
 
 @inline
 function enter(): bool {
-  if (++calls > CALLS_MAX) fail(JSON_PATH_TOO_COMPLEX);
+  if (++calls > JSON_CALLS_MAX) fail(JSON_PATH_TOO_COMPLEX);
   return mayContinue(STEP_COST);
 }
 

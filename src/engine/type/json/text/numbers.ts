@@ -6,6 +6,9 @@ import { moveBytes } from "../../../base/bytes";
 import { digitCount, readSigned, writeSigned, writeUnsigned } from "../../../base/decimal";
 import { parseLooseDouble } from "../../../base/parse-double";
 import { digitsPower, grisuDigits, insertPoint, writeZeros } from "../../../base/print-double";
+import {
+  CONVERSION_COST, DECODED_BYTE_COST, LONG_CONVERSION_COST, LONG_NUMBER, LONG_NUMBER_BYTE_COST,
+} from "../../../layout/json";
 import { charge } from "../work";
 import { byteAt, isDigit, MINUS, POINT, skipValue, ZERO } from "./scan";
 
@@ -13,10 +16,6 @@ import { byteAt, isDigit, MINUS, POINT, skipValue, ZERO } from "./scan";
 export const WHOLE_DIGITS_MAX: i32 = 16;
 export const LEADING_ZEROS_MAX: i32 = 4;
 export const EXPONENT: u32 = 0x65;
-/** The work of converting a double in either direction. Long ones may need arithmetic on big numbers. */
-const CONVERSION_COST: u32 = 100;
-const LONG_NUMBER: u32 = 19;
-const LONG_CONVERSION_COST: u32 = 500;
 
 export function isInteger(value: usize): bool {
   let at = value + 1;
@@ -35,7 +34,7 @@ export function magnitudeOf(value: usize): u64 {
   let n: u64 = 0;
   let at = value + <usize>(byteAt(value) == MINUS);
   while (isDigit(byteAt(at))) n = n * 10 + (byteAt(at++) - ZERO);
-  charge(<u32>(at - value) * 2);
+  charge(<u32>(at - value) * DECODED_BYTE_COST);
   return n;
 }
 
@@ -46,7 +45,7 @@ export function doubleOf(value: usize): f64 {
 /** NaN if the text is too long, and infinite if the number is too large. */
 export function doubleBetween(start: usize, end: usize): f64 {
   const length = <u32>(end - start);
-  charge(length > LONG_NUMBER ? LONG_CONVERSION_COST + length * 16 : CONVERSION_COST);
+  charge(length > LONG_NUMBER ? LONG_CONVERSION_COST + length * LONG_NUMBER_BYTE_COST : CONVERSION_COST);
   return parseLooseDouble(start, length);
 }
 

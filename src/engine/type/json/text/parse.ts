@@ -7,10 +7,11 @@ import { equalBytes } from "../../../base/bytes";
 import { EMPTY_SPAN, Span, span, spanData, spanLength } from "../../../base/span";
 import { JSON_INVALID, JSON_NUMBER_RANGE, JSON_TOO_LARGE } from "../../../generated/texts";
 import { hashOf } from "../../../index/hash";
-import { JSON_REPLY_MAX, JSON_SIZE_MAX } from "../../../layout/json";
+import { JSON_REPLY_MAX, JSON_SIZE_MAX, TEXT_BYTE_COST } from "../../../layout/json";
+import { hasLevel, LEVEL_9 } from "../../../level";
 import {
   append, appendByte, appendSpan, contentOf, countOf, fail, hasFailed, isWithinDepth, mayContinue, names, parsed, push,
-  recordAt, reserve, temporary, WORK_TOKEN,
+  recordAt, refundSince, reserve, temporary, WORK_TOKEN, workDone,
 } from "../work";
 import { doubleBetween, EXPONENT, LEADING_ZEROS_MAX, WHOLE_DIGITS_MAX, writeFloat } from "./numbers";
 import {
@@ -26,7 +27,6 @@ const PLUS: u32 = 0x2b;
 const KEPT_DIGITS_MAX: i32 = 17;
 /** The names of a larger object are compared by a keyed hash, so that no input makes them collide. */
 const SMALL_OBJECT: u32 = 32;
-const BYTE_COST: u32 = 4;
 
 /** A member of an open object. */
 @unmanaged
@@ -50,7 +50,7 @@ export let parsedDepth: u32 = 0;
 /** Returns the normalized text, which is valid until the next call. It is empty after a failure. */
 export function parseJson(text: Span): Span {
   if (spanLength(text) > JSON_REPLY_MAX) fail(JSON_TOO_LARGE);
-  if (!mayContinue(spanLength(text) * BYTE_COST) || !parseWhole(text, false)) return EMPTY_SPAN;
+  if (!mayContinue(spanLength(text) * TEXT_BYTE_COST) || !parseWhole(text, false)) return EMPTY_SPAN;
   if (pending != input) copyUpTo(end);
   const result = pending == input ? span(input, spanLength(text)) : contentOf(parsed());
   if (spanLength(result) > JSON_SIZE_MAX) fail(JSON_TOO_LARGE);
@@ -330,10 +330,13 @@ function parseNumber(start: usize): usize {
     return at;
   }
   if (isStored) return at;
+  const workBefore = workDone;
   const x = doubleBetween(start, at);
   if (!isFinite(x)) fail(JSON_NUMBER_RANGE, <u32>(start - input));
-  if (!mayContinue(0)) return 0;
+  // From level 9 on the text's length pays for its numbers, so that no valid document has too many.
+  if (hasLevel(LEVEL_9) ? hasFailed() : !mayContinue(0)) return 0;
   rewrite(start, at, writeFloat(WORK_TOKEN, x));
+  if (hasLevel(LEVEL_9)) refundSince(workBefore);
   return at;
 }
 

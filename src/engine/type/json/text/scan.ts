@@ -3,6 +3,7 @@
  * A number or constant is always followed by a comma or bracket. In a stored text, a *reference* may stand for a
  * container (document/records.ts): a control character, which occurs nowhere else, and its number in eight letters.
  */
+import { VALUE_COST } from "../../../layout/json";
 import { charge } from "../work";
 
 export const QUOTE: u32 = 0x22;
@@ -28,9 +29,6 @@ export const ARRAY_REFERENCE: u32 = 1;
 export const OBJECT_REFERENCE: u32 = 2;
 export const REFERENCE_BYTES: u32 = 9;
 export const FIRST_LETTER: u32 = 0x61;
-
-/** The work of passing a value, beside its bytes. */
-const VALUE_COST: u32 = 4;
 
 @inline
 export function byteAt(at: usize): u32 {

@@ -1,5 +1,6 @@
 /** Converts between bytes and normalized strings. These escape only the quote, the backslash and control characters. */
 import { Span, span, spanData, spanLength } from "../../../base/span";
+import { DECODED_BYTE_COST, ESCAPE_COST } from "../../../layout/json";
 import { append, appendByte, Buffer, charge, contentOf, WORK_TOKEN } from "../work";
 import { BACKSLASH, byteAt, isDigit, QUOTE, skipString, ZERO } from "./scan";
 
@@ -66,7 +67,7 @@ export function decodeString(value: usize, buffer: Buffer): Span {
   const end = skipString(value) - 1;
   let plain = value + 1;
   buffer.length = 0;
-  charge(<u32>(end - value) * 2);
+  charge(<u32>(end - value) * DECODED_BYTE_COST);
   for (let at = plain; at < end; at++) {
     if (byteAt(at) != BACKSLASH) continue;
     append(buffer, plain, at);
@@ -75,7 +76,7 @@ export function decodeString(value: usize, buffer: Buffer): Span {
     else appendByte(buffer, escapedByte(byteAt(at + 1)));
     at += isLong ? 5 : 1;
     plain = at + 1;
-    charge(16);
+    charge(ESCAPE_COST);
   }
   if (plain == value + 1) return span(plain, <u32>(end - plain));
   append(buffer, plain, end);
