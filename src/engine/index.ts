@@ -383,7 +383,9 @@ export function snapshotPeak(): u32 {
 
 // Statistics. Any thread may read them at any time.
 export function usedBytes(): f64 {
-  return <f64>state().usedBytes;
+  // Another thread may ask while a JSON command runs, and must not evict for its working memory.
+  const before = state().bytesBeforeLoan;
+  return before != 0 ? <f64>before : <f64>state().usedBytes;
 }
 
 export function usedPages(): u32 {

@@ -68,6 +68,10 @@ export class State {
   /** memory/largest.ts */
   largestBytes: u32;
   largestSharedBytes: u32;
+  /** memory/lent.ts */
+  lentPages: u32;
+  /** `usedBytes` before the JSON command that is running, or 0 (type/json/loan.ts). */
+  bytesBeforeLoan: u32;
   /** The batch and the frame in execution, for the supervisor of a dead shard. */
   currentBatch: u32;
   currentFrame: u32;

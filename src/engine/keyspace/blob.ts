@@ -6,6 +6,7 @@
  *   u32 length | u32 references | bytes
  */
 import { free, sizeOf } from "../memory/heap";
+import { repayIfLent } from "../memory/lent";
 
 export const BLOB_HEADER: u32 = 8;
 /** The undo journal's reference counts this much, so that it can be told from others (unit/journal.ts). */
@@ -61,6 +62,7 @@ export function shareBlob(blob: usize): void {
 /** Releases a reference, and frees the blob if it was the last. */
 export function dropBlob(blob: usize): void {
   const left = load<u32>(blob, 4) - 1;
-  if (left == 0) free(blob);
-  else store<u32>(blob, left, 4);
+  if (left != 0) return store<u32>(blob, left, 4);
+  repayIfLent(blob);
+  free(blob);
 }

@@ -140,6 +140,10 @@ function addReference(address: usize, length: u32, blob: usize, kind: u32): void
   store<u32>(r, blob | kind, REFERENCE_BLOB);
 }
 
+export function referredBlob(index: u32): usize {
+  return load<u32>(areaEnd - (index + 1) * REFERENCE_SIZE, REFERENCE_BLOB) & ~REFERENCE_TEXT;
+}
+
 /** Forgets everything that was written since `out` and `references` had these values. */
 export function rewind(to: usize, toReferences: u32): void {
   if (spill != 0) {
@@ -147,11 +151,7 @@ export function rewind(to: usize, toReferences: u32): void {
     spill = 0;
     limit = areaEnd - REFERENCES_BYTES;
   }
-  while (references > toReferences) {
-    const blob = load<u32>(referencesAt(), REFERENCE_BLOB) & ~REFERENCE_TEXT;
-    references--;
-    dropBlob(blob);
-  }
+  while (references > toReferences) dropBlob(referredBlob(--references));
   out = to;
   failed = false;
 }

@@ -13,11 +13,11 @@ import * as C from "../../generated/commands";
 /** Returns false if the current command is not one. */
 export function dispatchJson(): bool {
   switch (command) {
-    case C.JSON_SET: run(set); break;
+    case C.JSON_SET: run(set, true); break;
     case C.JSON_GET: run(get); break;
     case C.JSON_MGET: run(mget); break;
     case C.JSON_MSET: run(mset); break;
-    case C.JSON_MERGE: run(merge); break;
+    case C.JSON_MERGE: run(merge, true); break;
     case C.JSON_DEL:
     case C.JSON_FORGET: run(del); break;
     case C.JSON_CLEAR: run(clear); break;
@@ -26,12 +26,12 @@ export function dispatchJson(): bool {
     case C.JSON_NUMINCRBY: run((): void => calculate(false)); break;
     case C.JSON_NUMMULTBY: run((): void => calculate(true)); break;
     case C.JSON_STRLEN: run(strlen); break;
-    case C.JSON_STRAPPEND: run(strappend); break;
+    case C.JSON_STRAPPEND: run(strappend, true); break;
     case C.JSON_OBJKEYS: run(objkeys); break;
     case C.JSON_OBJLEN: run(objlen); break;
-    case C.JSON_ARRAPPEND: run(arrappend); break;
+    case C.JSON_ARRAPPEND: run(arrappend, true); break;
     case C.JSON_ARRINDEX: run(arrindex); break;
-    case C.JSON_ARRINSERT: run(arrinsert); break;
+    case C.JSON_ARRINSERT: run(arrinsert, true); break;
     case C.JSON_ARRLEN: run(arrlen); break;
     case C.JSON_ARRPOP: run(arrpop); break;
     case C.JSON_ARRTRIM: run(arrtrim); break;

@@ -5,10 +5,10 @@
 import { copyBytes, copyLong } from "../../base/bytes";
 import { Span, span, spanData, spanLength } from "../../base/span";
 import { JSON_TOO_DEEP, JSON_TOO_LARGE, JSON_TOO_MUCH_WORK, OUT_OF_MEMORY } from "../../generated/texts";
-import { BLOB_HEADER, blobCapacity, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
+import { BLOB_HEADER, blobCapacity, blobData, dropBlob, formatBlob, setBlobLength } from "../../keyspace/blob";
 import { JSON_DEPTH_MAX, JSON_REPLY_MAX, JSON_WORK_MAX } from "../../layout/json";
 import { JSON_WORK, JSON_WORK_SIZE } from "../../layout/memory";
-import { allocateWork } from "../../memory/heap";
+import { allocateWork, extend } from "../../memory/heap";
 
 /** Starts in the fixed area, and moves to a blob when it outgrows that. */
 @unmanaged
@@ -151,6 +151,11 @@ function grow(buffer: Buffer, needed: u64): bool {
   if (needed > JSON_REPLY_MAX) fail(JSON_TOO_LARGE);
   if (hasFailed()) return false;
   const capacity = min(max(<u32>needed, buffer.capacity * 2), JSON_REPLY_MAX);
+  if (buffer.blob != 0 && extend(buffer.blob, BLOB_HEADER + capacity)) {
+    setBlobLength(buffer.blob, capacity);
+    buffer.capacity = min(blobCapacity(buffer.blob), JSON_REPLY_MAX);
+    return true;
+  }
   const blob = allocateWork(BLOB_HEADER + capacity);
   if (blob == 0) {
     fail(OUT_OF_MEMORY);

@@ -237,10 +237,9 @@ describe('with full memory', () => {
     expect(await call('JSON.ARRAPPEND', 'small', '$', 2)).toMatch(/^-OOM/);
     const digest = await call('DEBUG', 'DIGEST-VALUE', 'k', 'small');
     expect(await call('JSON.MSET', 'small', '$', 2, 'k', '$.*', '"longer value"')).toMatch(/^-OOM/);
-    expect(await call('JSON.DEL', 'k', '$.*')).toMatch(/^-OOM/);
     expect(await call('DEBUG', 'DIGEST-VALUE', 'k', 'small')).toBe(digest);
     checkValues(stack);
-    expect([await call('JSON.DEL', 'k', '$.name7'), await call('JSON.DEL', 'k')]).toEqual([':1', ':1']);
+    expect([await call('JSON.DEL', 'k', '$.name7'), await call('JSON.DEL', 'k', '$.*')]).toEqual([':1', ':59999']);
     await expectNoLeak(stack);
   });
 });

@@ -43,21 +43,21 @@ function clamp(index: i64, length: i64): i64 {
   return index < 0 ? max<i64>(length + index, 0) : min(index, length - 1);
 }
 
-function changeArrays(change: (match: Match, replies: bool) => void, event: u32, grows: bool): void {
-  if (!selectToWrite(pathArgument(), grows)) return;
+function changeArrays(change: (match: Match, replies: bool) => void, event: u32): void {
+  if (!selectToWrite(pathArgument())) return;
   changeMatches((value: usize): bool => isArray(value), change, event, JSON_NO_ARRAY);
 }
 
 export function arrappend(): void {
   first = AT_END;
   readElements(2);
-  changeArrays(insertInOne, NOTE_JSON_ARRAPPEND, true);
+  changeArrays(insertInOne, NOTE_JSON_ARRAPPEND);
 }
 
 export function arrinsert(): void {
   first = readIndex(2, 0);
   readElements(3);
-  changeArrays(insertInOne, NOTE_JSON_ARRINSERT, true);
+  changeArrays(insertInOne, NOTE_JSON_ARRINSERT);
 }
 
 function readElements(position: u32): void {
@@ -86,7 +86,7 @@ function insertInOne(match: Match, replies: bool): void {
 export function arrpop(): void {
   if (argc > 3) fail(SYNTAX);
   first = readIndex(2, -1);
-  changeArrays(popFromOne, NOTE_JSON_ARRPOP, false);
+  changeArrays(popFromOne, NOTE_JSON_ARRPOP);
 }
 
 function popFromOne(match: Match, replies: bool): void {
@@ -100,7 +100,7 @@ function popFromOne(match: Match, replies: bool): void {
 export function arrtrim(): void {
   first = readIndex(2, 0);
   last = readIndex(3, 0);
-  changeArrays(trimOne, NOTE_JSON_ARRTRIM, false);
+  changeArrays(trimOne, NOTE_JSON_ARRTRIM);
 }
 
 function trimOne(match: Match, replies: bool): void {

@@ -10,13 +10,15 @@ import { MODULE_JSON } from "../../../layout/modules";
 import { NOTE_EXPIRE, NOTE_JSON_MERGE, NOTE_JSON_SET } from "../../../layout/note";
 import { moduleFormat, recordsOf } from "../../../module/value";
 import { noteKey } from "../../../notify";
+import { bytesOfTrees } from "../../../tree/header";
 import { cloneTrees, formatTrees, releaseTrees } from "../../../tree/version";
-import { makeSpaceForElements, storeTrees } from "../../../value/store";
-import { treesOf } from "../../../value/value";
+import { storeTrees } from "../../../value/store";
+import { outsideBytes, treesOf } from "../../../value/value";
 import { ok } from "../../../wire/resp";
 import { editDraft } from "../document/edits";
 import { storeDocument } from "../document/pack";
 import { useRecords } from "../document/records";
+import { checkGrowth } from "../loan";
 import { parseJson } from "../text/parse";
 import { NULL_WORD } from "../text/scan";
 import { fail, hasFailed, WORK_DRAFT, WORK_TOKEN } from "../work";
@@ -30,13 +32,12 @@ let newExpiry: i64 = 0;
 export function editDocument(replaces: bool, expiry: i64): void {
   isReplacing = replaces;
   newExpiry = expiry;
-  run(attemptEdit);
+  run(attemptEdit, true);
 }
 
 function attemptEdit(): void {
   const edit = nextArg(firstArg);
   const merges = <u32>load<u8>(argData(edit)) == EDIT_JSON_MERGE;
-  if (!makeSpaceForElements(2)) fail(OUT_OF_MEMORY);
   const text = parseJson(span(argData(edit) + 1, argLength(edit) - 1));
   const item = findKey();
   const hasBase = !isReplacing && useItem(item);
@@ -47,6 +48,7 @@ function attemptEdit(): void {
   store<u32>(WORK_TOKEN, NULL_WORD);
   if (!merges || !hasBase) storeDocument(merges ? span(WORK_TOKEN, 4) : text);
   if (merges && planMerge(defaultPath(), text)) editDraft();
+  checkGrowth(item == 0 ? 0 : outsideBytes(item), bytesOfTrees(draft));
   const expiry = newExpiry >= 0 ? newExpiry : item == 0 ? NO_EXPIRY : expiryOrNone(item);
   if (!hasFailed() && !storeTrees(findKey(), argSpan(firstArg), hash, draft, expiry)) fail(OUT_OF_MEMORY);
   releaseTrees(draft);

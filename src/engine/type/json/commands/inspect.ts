@@ -1,6 +1,5 @@
 /** The reads that reply with something about each selected value: its type, length, names, size or RESP form. */
 import { parsedInteger } from "../../../base/decimal";
-import { spanLength } from "../../../base/span";
 import { argc, protocol } from "../../../command/context";
 import {
   JSON_ARRAY_MARK, JSON_EXPECTED_OBJECT, JSON_EXPECTED_STRING, JSON_FALSE, JSON_NO_ARRAY, JSON_NO_KEY, JSON_NO_OBJECT,
@@ -9,13 +8,13 @@ import {
 } from "../../../generated/texts";
 import { PROTOCOL_RESP3 } from "../../../layout/batch";
 import { array, double, integer, nil, text } from "../../../wire/resp";
+import { storedLength } from "../document/long-strings";
 import { countMembers, firstMember, nextMember, NO_NODE, Node, textOf, valueIn } from "../document/members";
 import { renderCompact } from "../document/render";
 import { matchAt, matchCount } from "../path/select";
 import { doubleOf, isInteger, readLong } from "../text/numbers";
 import { byteAt, isArray, isBoolean, isContainer, isNull, isNumber, isObject, isString, TRUE } from "../text/scan";
-import { decodeString } from "../text/strings";
-import { fail, isWithinDepth, mayContinue, NO_FAILURE, output, temporary } from "../work";
+import { fail, isWithinDepth, mayContinue, NO_FAILURE, output } from "../work";
 import { replyDecoded } from "./replies";
 import { hasLegacyPath, openToRead, pathArgument, selectPath, usePath } from "./run";
 
@@ -73,13 +72,8 @@ export function strlen(): void {
 }
 
 function describeString(value: Node): bool {
-  if (isString(textOf(value))) integer(stringLength(textOf(value)));
+  if (isString(textOf(value))) integer(storedLength(value));
   return isString(textOf(value));
-}
-
-/** In bytes, as in Redis. */
-export function stringLength(value: usize): u32 {
-  return spanLength(decodeString(value, temporary()));
 }
 
 export function arrlen(): void {

@@ -16,11 +16,11 @@ import { JSON_REPLY_MAX, KEY_COST } from "../../../layout/json";
 import { PAGE } from "../../../layout/memory";
 import { MODULE_JSON } from "../../../layout/modules";
 import { NOTE_JSON_MSET } from "../../../layout/note";
-import { allocateWork, free } from "../../../memory/heap";
+import { allocateWork, canEverAllocate, free } from "../../../memory/heap";
 import { fitsWithReserve } from "../../../memory/pages";
 import { SLAB_PAGES } from "../../../memory/slab";
 import { moduleFormat, recordsOf } from "../../../module/value";
-import { TreeValue } from "../../../tree/header";
+import { bytesOfTrees, TreeValue } from "../../../tree/header";
 import { freeTrees, newTrees, pinTrees } from "../../../tree/version";
 import { makeSpaceForElements, storeTrees } from "../../../value/store";
 import { hasFormat, treesOf } from "../../../value/value";
@@ -30,6 +30,7 @@ import { editDraft } from "../document/edits";
 import { storeDocument } from "../document/pack";
 import { records, useRecords } from "../document/records";
 import { setLayout } from "../document/render";
+import { beginLoan, endLoan, hasLoan, lendArguments, makePages } from "../loan";
 import { compilePath, isRootPath } from "../path/compile";
 import { parseJson } from "../text/parse";
 import {
@@ -142,12 +143,15 @@ function renderKey(keyOffset: usize, workBefore: usize, pathOffset: usize): i64 
   const key = frame + keyOffset;
   const item = findToRead(root, argData(key), argLength(key), hashOf(argData(key), argLength(key)));
   beginTask(workBefore);
+  const isHome = hasLoan();
+  if (!isHome) beginLoan();
   const isDocument = item != 0 && hasFormat(item, moduleFormat(MODULE_JSON));
   if (isDocument && useItem(item) && selectPath(argSpan(frame + pathOffset))) {
     setLayout(EMPTY_SPAN, EMPTY_SPAN, EMPTY_SPAN);
     renderMatches(hasLegacyPath, 0);
     if (failure == JSON_NO_PATH) forgetFailure();
   }
+  if (!isHome) endLoan();
   outcome().text = output().data;
   outcome().length = output().length;
   return endTask();
@@ -157,11 +161,14 @@ function renderKey(keyOffset: usize, workBefore: usize, pathOffset: usize): i64 
 export function mset(): void {
   if (argc % 3 != 0) fail(JSON_WRONG_ARITY_MSET);
   let shards: u64 = 0;
+  // Each triple takes a loan of its own, and makes space under the real limit.
+  endLoan();
   for (let left = argc / 3, key = firstArg; left != 0 && mayContinue(0); left--, key = nextKey(key)) {
     const shard = <u64>1 << ownerOf(key);
     runTask(key, changeDraft, <usize>((shards & shard) == 0));
     shards |= shard;
   }
+  beginLoan();
   let isStored = !hasFailed();
   for (let left = argc / 3, key = firstArg; left != 0 && isStored; left--, key = nextKey(key)) {
     isStored = onShard(ownerOf(key), storeDraft, key - frame) != 0;
@@ -183,6 +190,7 @@ function changeDraft(keyOffset: usize, workBefore: usize, isFirst: usize): i64 {
   if (isFirst) createDrafts();
   if (drafts().table == 0 || !makeSpaceForElements(2)) fail(OUT_OF_MEMORY);
   if (hasFailed()) return endTask();
+  beginLoan();
   const draft = draftOf(key);
   if (draft.keyOffset == 0) beginDraft(draft, key);
   if (!hasFailed()) {
@@ -198,12 +206,19 @@ function changeDraft(keyOffset: usize, workBefore: usize, isFirst: usize): i64 {
     if (editDraft()) draft.isChanged = 1;
   }
   endWork();
-  // Storing the drafts must not run out of memory halfway.
-  if (!fitsWithReserve(drafts().itemBytes / PAGE + min<u32>(argc, 8) * SLAB_PAGES)) fail(OUT_OF_MEMORY);
+  endLoan();
+  if (!hasFailed() && !makeSpaceToStore(changetype<TreeValue>(draft.value))) fail(OUT_OF_MEMORY);
   return endTask();
 }
 
+/** Storing the drafts must not run out of memory halfway. No key is open here, so others may be evicted for them. */
+function makeSpaceToStore(latest: TreeValue): bool {
+  const pages = drafts().itemBytes / PAGE + min<u32>(argc, 8) * SLAB_PAGES;
+  return fitsWithReserve(pages) || (canEverAllocate(bytesOfTrees(latest)) && makePages(pages));
+}
+
 function createDrafts(): void {
+  lendArguments();
   const mask = u32.MAX_VALUE >> clz(argc / 3 * 2);
   const bytes = (mask + 1) * <u32>offsetof<Draft>();
   makeSpace(bytes);

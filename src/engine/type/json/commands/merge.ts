@@ -18,7 +18,7 @@ import { planAddition, replaceDocument } from "./set";
 
 export function merge(): void {
   if (argc > 3) fail(SYNTAX);
-  if (!openToWrite(true)) return;
+  if (!openToWrite()) return;
   const text = parseJson(argSpan(argument(2)));
   if (openedItem == 0 && !isRootPath(pathArgument())) fail(JSON_NOT_AT_ROOT);
   if (hasFailed()) return;

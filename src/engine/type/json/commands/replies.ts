@@ -23,10 +23,11 @@ export function replyOutput(): void {
   }
 }
 
+/** It copies even a long text: a reply has few references, and a logged write must not fail for lack of them. */
 export function replyText(value: Node): void {
   output().length = 0;
   renderCompact(value);
-  replyOutput();
+  if (!hasFailed()) bulk(output().data, output().length);
 }
 
 /** A string, or the name of a member, without quotes and escapes. */

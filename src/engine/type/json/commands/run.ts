@@ -4,27 +4,26 @@
  */
 import { writeUnsigned } from "../../../base/decimal";
 import { Span, span } from "../../../base/span";
-import { argc, argSpan, command, firstArg, frame, hash, nextArg } from "../../../command/context";
+import { argc, argSpan, command, firstArg, hash, nextArg } from "../../../command/context";
 import { error, outOfMemory } from "../../../command/errors";
 import { readKey } from "../../../command/key";
-import { makeSpace } from "../../../eviction/reclaim";
 import { JSON_NO_KEY, JSON_TOO_DEEP, OUT_OF_MEMORY, WRONG_TYPE } from "../../../generated/texts";
 import { noteChange } from "../../../keyspace/keys";
-import { FRAME_SIZE } from "../../../layout/batch";
 import { JSON_DEPTH_MAX } from "../../../layout/json";
-import { MIB } from "../../../layout/memory";
 import { MODULE_JSON } from "../../../layout/modules";
 import { moduleFormat, recordsOf } from "../../../module/value";
 import { countError } from "../../../stats";
 import { setTreeFailed } from "../../../tree/change";
-import { TreeValue } from "../../../tree/header";
+import { bytesOfTrees, TreeValue } from "../../../tree/header";
 import { cloneTrees, releaseTrees } from "../../../tree/version";
+import { makeSpaceForElements } from "../../../value/store";
 import { closeTrees, leaveTrees, openedItem, openTrees, replaceTrees } from "../../../value/tree-edit";
 import { hasFormat, treesOf } from "../../../value/value";
 import { failed, out, references, rewind } from "../../../wire/reply";
 import { textNaming } from "../../../wire/resp";
 import { applyEdits, areEditsLocal, editCount, settleEdits, tidyDocument } from "../document/edits";
 import { useRecords } from "../document/records";
+import { beginLoan, checkGrowth, endLoan, lendArguments, lendReply, makeMissingSpace } from "../loan";
 import { compilePath, isLegacy } from "../path/compile";
 import { selectAll } from "../path/select";
 import { POINT } from "../text/scan";
@@ -32,8 +31,6 @@ import {
   beginWork, endWork, fail, failure, failureOffset, hasFailed, NO_OFFSET, WORK_DRAFT, WORK_TOKEN,
 } from "../work";
 
-/** No command needs more memory for its buffers, its draft and its reply. */
-const SPACE_MAX: u32 = 512 * MIB;
 const DEFAULT_PATH: usize = memory.data<u8>([<u8>POINT]);
 
 /** The value of the key that is open for writing, or null. */
@@ -41,23 +38,25 @@ let opened: TreeValue | null = null;
 /** The command's path is a legacy one. */
 export let hasLegacyPath: bool = false;
 
-/**
- * How much memory a command needs shows only while it runs, and then nothing may be evicted. So a command that runs out
- * of memory is repeated with more and more space made for it.
- */
-export function run(handler: () => void): void {
+/** A command that `grows` is refused when memory is full. One that adds much is repeated once space is made for it. */
+export function run(handler: () => void, grows: bool = false): void {
+  if (grows) lendArguments();
+  if (grows && !makeSpaceForElements(2)) return outOfMemory();
   const start = out;
   const referencesBefore = references;
-  for (let space = MIB; ; space *= 2) {
+  for (let isFirst = true; ; isFirst = false) {
+    beginLoan();
     beginWork();
     opened = null;
     handler();
     if (opened != null) leaveTrees();
     if (failed) fail(OUT_OF_MEMORY);
     endWork();
+    if (hasFailed()) rewind(start, referencesBefore);
+    else lendReply(referencesBefore);
+    endLoan();
     if (!hasFailed()) return;
-    rewind(start, referencesBefore);
-    if (failure != OUT_OF_MEMORY || space > SPACE_MAX || !makeSpace(space)) break;
+    if (failure != OUT_OF_MEMORY || !isFirst || !makeMissingSpace()) break;
   }
   if (failure == OUT_OF_MEMORY) {
     outOfMemory();
@@ -110,16 +109,16 @@ export function openToRead(): bool {
 }
 
 /** Makes the first key's value the document, even if it is missing. Returns false after a failure or an error reply. */
-export function openToWrite(grows: bool): bool {
+export function openToWrite(): bool {
   if (hasFailed()) return false;
-  opened = openTrees(firstArg, hash, moduleFormat(MODULE_JSON), 2, grows ? min(load<u32>(frame, FRAME_SIZE), 8192) : 0);
+  opened = openTrees(firstArg, hash, moduleFormat(MODULE_JSON), 2, 0);
   if (opened != null) useRecords(recordsOf(opened));
   return opened != null;
 }
 
 /** Opens the first key, which must exist, and selects the path in it. Returns false if the command is over. */
-export function selectToWrite(path: Span, grows: bool): bool {
-  if (!openToWrite(grows)) return false;
+export function selectToWrite(path: Span): bool {
+  if (!openToWrite()) return false;
   if (openedItem == 0) fail(JSON_NO_KEY);
   return selectPath(path);
 }
@@ -137,6 +136,7 @@ export function beginDraft(): TreeValue {
 }
 
 export function endDraft(draft: TreeValue): void {
+  checkGrowth(bytesOfTrees(changetype<TreeValue>(opened)), bytesOfTrees(draft));
   if (!hasFailed()) replaceTrees(changetype<TreeValue>(opened), draft);
   releaseTrees(draft);
   useRecords(recordsOf(opened));

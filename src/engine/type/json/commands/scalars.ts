@@ -11,6 +11,7 @@ import { STEP_COST } from "../../../layout/json";
 import { NOTE_JSON_NUMINCRBY, NOTE_JSON_NUMMULTBY, NOTE_JSON_STRAPPEND, NOTE_JSON_TOGGLE } from "../../../layout/note";
 import { array, bulk, integer, nil } from "../../../wire/resp";
 import { extendString, Insert, insertOf, replaceValue } from "../document/edits";
+import { storedLength } from "../document/long-strings";
 import { textOf } from "../document/members";
 import { Match, matchAt, matchCount } from "../path/select";
 import { doubleOf, isInteger, magnitudeOf, readLong, writeFloat } from "../text/numbers";
@@ -18,9 +19,10 @@ import { parseJson } from "../text/parse";
 import {
   byteAt, CLOSE_ARRAY, COMMA, FALSE, FALSE_WORD, isBoolean, isNumber, isString, MINUS, NULL_WORD, OPEN_ARRAY, TRUE_WORD,
 } from "../text/scan";
+import { stringLength } from "../text/strings";
 import { append, appendByte, fail, hasFailed, inserts, mayContinue, output, WORK_TOKEN } from "../work";
 import { changeMatches } from "./change";
-import { replyNumber, stringLength } from "./inspect";
+import { replyNumber } from "./inspect";
 import { replyOutput } from "./replies";
 import { argument, commitEdits, defaultPath, hasLegacyPath, pathArgument, selectToWrite } from "./run";
 
@@ -30,7 +32,7 @@ let suffixLength: u32 = 0;
 
 /** RESP3 has an array of numbers. RESP2 has their JSON: an array, or for a legacy path the last. */
 export function calculate(multiplies: bool): void {
-  if (!selectToWrite(pathArgument(), false)) return;
+  if (!selectToWrite(pathArgument())) return;
   insertOf(parseJson(argSpan(argument(2))));
   appendByte(inserts(), COMMA);
   if (hasFailed()) return;
@@ -91,7 +93,7 @@ function writeInteger(value: usize, operand: usize, multiplies: bool): usize {
 }
 
 export function toggle(): void {
-  if (!selectToWrite(pathArgument(), false)) return;
+  if (!selectToWrite(pathArgument())) return;
   changeMatches((value: usize): bool => isBoolean(value), toggleOne, NOTE_JSON_TOGGLE, JSON_NO_BOOLEAN);
 }
 
@@ -106,7 +108,7 @@ function toggleOne(match: Match, replies: bool): void {
 
 export function strappend(): void {
   if (argc > 3) fail(SYNTAX);
-  if (!selectToWrite(argc == 3 ? pathArgument() : defaultPath(), true)) return;
+  if (!selectToWrite(argc == 3 ? pathArgument() : defaultPath())) return;
   const text = parseJson(argSpan(argument(argc - 1)));
   if (!hasFailed() && !isString(spanData(text))) fail(JSON_EXPECTED_STRING);
   if (hasFailed()) return;
@@ -117,5 +119,5 @@ export function strappend(): void {
 
 function appendToOne(match: Match, replies: bool): void {
   extendString(match.value, suffix);
-  if (replies) integer(stringLength(textOf(match.value)) + suffixLength);
+  if (replies) integer(storedLength(match.value) + suffixLength);
 }

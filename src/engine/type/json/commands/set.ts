@@ -28,7 +28,7 @@ const FPHA: u64 = 0x61687066;
 export function set(): void {
   const path = pathArgument();
   const condition = readCondition();
-  if (!openToWrite(true)) return;
+  if (!openToWrite()) return;
   const value = parseJson(argSpan(argument(2)));
   if (hasFailed()) return;
   let isSet = false;
@@ -135,7 +135,7 @@ export function planAddition(path: Step | null, value: Insert, nesting: u32): vo
 
 export function del(): void {
   if (argc > 2) fail(SYNTAX);
-  if (!openToWrite(false)) return;
+  if (!openToWrite()) return;
   let removed = <u32>(openedItem != 0);
   if (removed != 0 && !isRootPath(pathArgument())) {
     selectPath(pathArgument());
@@ -154,7 +154,7 @@ export function del(): void {
 
 export function clear(): void {
   if (argc > 2) fail(SYNTAX);
-  if (!selectToWrite(pathArgument(), false)) return;
+  if (!selectToWrite(pathArgument())) return;
   for (let i: u32 = 0; i < matchCount() && !hasFailed(); i++) {
     const value = matchAt(i).value;
     const start = inserts().length;

@@ -10,19 +10,20 @@ import { overwriteHead } from "../../../tree/change";
 import { NO_PLACE } from "../../../tree/record";
 import {
   ARRAY_REFERENCE, byteAt, closerOf, COMMA, findReference, isCloser, isObject, isOpener, isReference, REFERENCE_BYTES,
-  skipValue,
+  skipTo, skipValue,
 } from "../text/scan";
 import {
   append, appendByte, appendSpan, contentOf, countOf, dropped, edits, endOf, fail, hasFailed, inserts, isWithinDepth,
   mayContinue, output, push, recordAt, reserve, setCount, sortRecords, temporary,
 } from "../work";
+import { hasSpareSpace, isLongString, longStringAt } from "./long-strings";
 import {
   countMembers, elementAt, firstMember, movedTo, nameOf, nextMember, NO_NODE, Node, nodeIn, rankOfNode, rootNode,
   textOf,
 } from "./members";
 import {
-  addToIndex, beginChange, check, documentBytes, endChange, isWornOut, removeContainer, removeFromIndex, replaceChunk,
-  storeDocument,
+  addToIndex, beginChange, check, documentBytes, endChange, extendChunk, isWornOut, removeContainer, removeFromIndex,
+  replaceChunk, storeDocument,
 } from "./pack";
 import {
   chunkAt, closerAt, hashOfName, headOf, INLINE_MAX, keyAt, lastRankOf, numberAt, openerOf, ownedPlace, ownerAt,
@@ -78,7 +79,8 @@ export function replaceValue(value: Node, insert: Insert): void {
 
 /** `insert` is the inside of a normalized string. */
 export function extendString(value: Node, insert: Insert): void {
-  const quote = skipValue(textOf(value)) - 1;
+  const start = textOf(value);
+  const quote = (isLongString(value) ? skipTo(start, closerAt(placeAt(rankOfNode(value)))) : skipValue(start)) - 1;
   plan(movedTo(value, quote), quote, insert, false);
 }
 
@@ -192,9 +194,15 @@ function listDropped(at: usize, end: usize, depth: u32): void {
   }
 }
 
+/** Whether the only edit appends to a long string. No check of the work follows it, so it is applied without charges. */
+function extendsLongString(): bool {
+  const edit = editAt(0);
+  return editCount() == 1 && (edit.removed | edit.changesMembers) == 0 && longStringAt(edit.rank) != NO_NODE;
+}
+
 /**
- * Whether the settled edits only replace one short record and the root's head. That needs no memory beyond what
- * `openTrees` has provided for, and so no draft.
+ * Whether the settled edits only replace one short record, or use a long string's spare space, and change the root's
+ * head. With the memory that `openTrees` has provided for, that cannot fail halfway, and so needs no draft.
  */
 export function areEditsLocal(): bool {
   const rank = editAt(0).rank;
@@ -204,8 +212,9 @@ export function areEditsLocal(): bool {
     if (rank != 0 && editAt(i).changesMembers != 0) return false;
     inserted += spanLength(editAt(i).insert);
   }
-  const staysShort = inserted + spanLength(chunkAt(placeAt(rank))) <= INLINE_MAX;
-  return staysShort && inserted + numberAt(placeAt(0)) <= JSON_SIZE_MAX;
+  const fits = inserted + spanLength(chunkAt(placeAt(rank))) <= INLINE_MAX
+    || (extendsLongString() && hasSpareSpace(rank, <u32>inserted));
+  return fits && inserted + numberAt(placeAt(0)) <= JSON_SIZE_MAX;
 }
 
 /** Applies the settled edits. Unless they are local, a failure leaves the records half changed. */
@@ -215,8 +224,12 @@ export function applyEdits(): void {
   // Members are inserted with a comma that they may not keep.
   if (inserted > JSON_SIZE_MAX + editCount()) fail(JSON_TOO_LARGE);
   beginChange();
-  // Backwards, so that the ranks of the remaining edits stay valid.
-  for (let end = editCount(); end != 0 && !hasFailed(); ) end = editContainer(end);
+  if (extendsLongString()) {
+    extendChunk(editAt(0).rank, span(inserts().data + spanData(editAt(0).insert), <u32>inserted));
+  } else {
+    // Backwards, so that the ranks of the remaining edits stay valid.
+    for (let end = editCount(); end != 0 && !hasFailed(); ) end = editContainer(end);
+  }
   for (let i: u32 = 0; i < countOf<Dropped>(dropped()) && !hasFailed(); i++) {
     if (i == 0 || droppedAt(i) != droppedAt(i - 1)) removeContainer(droppedAt(i));
   }

@@ -15,6 +15,7 @@ import {
 import {
   append, appendByte, appendSpan, charge, contentOf, fail, hasFailed, isWithinDepth, packed, WORK_TOKEN,
 } from "../work";
+import { extendLongString } from "./long-strings";
 import { firstMember, nameOf, nextMember, NO_NODE } from "./members";
 import {
   chunkAt, COUNTER_MAX, hashOfName, headOf, indexOwner, INLINE_MAX, keyAt, lastRankOf, numberAt, ownedPlace, placeAt,
@@ -88,6 +89,13 @@ export function replaceChunk(rank: u32, owner: u32, text: Span, members: u32): v
     packed().length = 0;
     if (members != 0 && !hasFailed()) packChunks(spanData(text), owner, rank, position, position, 1);
   }
+}
+
+/** For a chunk with a long string. */
+export function extendChunk(rank: u32, suffix: Span): void {
+  // The root's nodes are copied first if they are shared, so that `endChange` needs no memory.
+  check(overwriteHead(records, 0, headOf(0, nextId, documentBytes)) && extendLongString(rank, suffix));
+  documentBytes += spanLength(suffix);
 }
 
 /** Appends a value to `packed()`, or a reference to it. Returns the end of the value. */

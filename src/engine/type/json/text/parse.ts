@@ -11,7 +11,7 @@ import { JSON_REPLY_MAX, JSON_SIZE_MAX, TEXT_BYTE_COST } from "../../../layout/j
 import { hasLevel, LEVEL_9 } from "../../../level";
 import {
   append, appendByte, appendSpan, contentOf, countOf, fail, hasFailed, isWithinDepth, mayContinue, names, parsed, push,
-  recordAt, refundSince, reserve, temporary, WORK_TOKEN, workDone,
+  recordAt, refundSince, release, reserve, temporary, WORK_TOKEN, workDone,
 } from "../work";
 import { doubleBetween, EXPONENT, LEADING_ZEROS_MAX, WHOLE_DIGITS_MAX, writeFloat } from "./numbers";
 import {
@@ -51,6 +51,11 @@ export let parsedDepth: u32 = 0;
 export function parseJson(text: Span): Span {
   if (spanLength(text) > JSON_REPLY_MAX) fail(JSON_TOO_LARGE);
   if (!mayContinue(spanLength(text) * TEXT_BYTE_COST) || !parseWhole(text, false)) return EMPTY_SPAN;
+  // The names of a wide object take more memory than its text, and its records will need that.
+  if (names().blob != 0) {
+    release(names());
+    release(temporary());
+  }
   if (pending != input) copyUpTo(end);
   const result = pending == input ? span(input, spanLength(text)) : contentOf(parsed());
   if (spanLength(result) > JSON_SIZE_MAX) fail(JSON_TOO_LARGE);

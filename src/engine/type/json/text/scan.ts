@@ -143,8 +143,14 @@ export function skipValue(value: usize): usize {
   if (isString(at)) at = skipString(at);
   else if (isOpener(byteAt(at))) at = skipContainer(at, usize.MAX_VALUE);
   else do at++; while (byteAt(at) != COMMA && !isCloser(byteAt(at)));
-  charge(<u32>(at - value) + VALUE_COST);
-  return at;
+  return skipTo(value, at);
+}
+
+/** `skipValue` for a value whose end is known. */
+@inline
+export function skipTo(value: usize, end: usize): usize {
+  charge(<u32>(end - value) + VALUE_COST);
+  return end;
 }
 
 /** The value of the member that begins with this name. */

@@ -2,7 +2,7 @@
 import { Span, span, spanData, spanLength } from "../../../base/span";
 import { DECODED_BYTE_COST, ESCAPE_COST } from "../../../layout/json";
 import { append, appendByte, Buffer, charge, contentOf, WORK_TOKEN } from "../work";
-import { BACKSLASH, byteAt, isDigit, QUOTE, skipString, ZERO } from "./scan";
+import { BACKSLASH, byteAt, equalTo, isDigit, QUOTE, skipString, ZERO } from "./scan";
 
 export const UNICODE_ESCAPE: u32 = 0x75;
 export const NOT_ESCAPED: u32 = u32.MAX_VALUE;
@@ -81,6 +81,36 @@ export function decodeString(value: usize, buffer: Buffer): Span {
   if (plain == value + 1) return span(plain, <u32>(end - plain));
   append(buffer, plain, end);
   return contentOf(buffer);
+}
+
+/** The number of escapes in bits 0-31, and how many bytes longer they are than what they stand for. They can be added. */
+export type Escapes = u64;
+
+/** `inside` is a normalized string without its quotes. */
+export function countEscapes(inside: Span): Escapes {
+  const end = spanData(inside) + spanLength(inside);
+  let escapes: Escapes = 0;
+  for (let at = spanData(inside); at < end; ) {
+    const found = i8x16.bitmask(equalTo(v128.load(at), BACKSLASH));
+    at += found == 0 ? 16 : ctz(found);
+    if (found == 0 || at >= end) continue;
+    const extra: u32 = byteAt(at + 1) == UNICODE_ESCAPE ? 5 : 1;
+    escapes += (<u64>extra << 32) + 1;
+    at += extra + 1;
+  }
+  return escapes;
+}
+
+/** The length of what `decodeString` returns, for the same charge. */
+export function decodedLength(inside: Span, escapes: Escapes): u32 {
+  charge((spanLength(inside) + 1) * DECODED_BYTE_COST + <u32>escapes * ESCAPE_COST);
+  return spanLength(inside) - <u32>(escapes >> 32);
+}
+
+/** In bytes, as in Redis. */
+export function stringLength(value: usize): u32 {
+  const inside = span(value + 1, <u32>(skipString(value) - value) - 2);
+  return decodedLength(inside, countEscapes(inside));
 }
 
 /** The length of the UTF-8 sequence that begins with a byte above 127; 0 if it is invalid or passes `end`. */
