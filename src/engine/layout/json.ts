@@ -30,6 +30,11 @@ export const JSON_WORK_MAX: u32 = 400_000_000;
 export const KEY_COST: u32 = 1000;
 export const ARGUMENT_COST: u32 = 32;
 export const TEXT_BYTE_COST: u32 = 4;
+/**
+ * From level 9 on, a number that the parser converts costs this in place of its conversions. The longest text with the
+ * most numbers that a document can hold stays within the budget.
+ */
+export const NUMBER_COST: u32 = 30;
 export const PATH_BYTE_COST: u32 = 16;
 
 // Values.

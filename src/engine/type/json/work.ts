@@ -117,8 +117,8 @@ export function charge(units: u64): void {
 }
 
 @inline
-export function refundSince(workBefore: u64): void {
-  workDone = workBefore;
+export function setWorkDone(units: u64): void {
+  workDone = units;
 }
 
 /** For tests. Only an engine with assertions obeys it. */

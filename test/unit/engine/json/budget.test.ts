@@ -75,15 +75,17 @@ it('has the released limits', () => {
   });
 });
 
-it('charges only for the length of a text with numbers, from level 9 on', async () => {
+it('charges the same for each number that the parser converts, from level 9 on', async () => {
   const [stack, text] = [stackAt(9), `[1e-7,1.50,0.${'3'.repeat(25)}]`];
-  expect(await outcome(stack, ['JSON.SET', 'k', '$', text], text.length * 4)).toMatch(/^\+OK/);
-  expect(await outcome(stack, ['JSON.SET', 'k', '$', text], text.length * 4 - 1)).toMatch(/would take too long/);
+  expect(await outcome(stack, ['JSON.SET', 'k', '$', text], text.length * 4 + 3 * 30)).toMatch(/^\+OK/);
+  expect(await outcome(stack, ['JSON.SET', 'k', '$', text], text.length * 4 + 3 * 30 - 1)).toMatch(
+    /would take too long/,
+  );
 });
 
 it('stores 12 MB of small floats, which level 8 refuses', async () => {
-  const text = JSON.stringify(Array.from({ length: 550_000 }, (_, i) => (i + 1) / 7e12));
+  const text = JSON.stringify(Array.from({ length: 620_000 }, (_, i) => (i + 1) / 7e12));
   expect(await stackAt(8).ask('JSON.SET', 'k', '$', text)).toMatch(/would take too long/);
   const replies = await stackAt(9).askAll(['JSON.SET', 'k', '$', text], ['JSON.ARRLEN', 'k']);
-  expect(replies).toEqual(['+OK\r\n', ':550000\r\n']);
+  expect(replies).toEqual(['+OK\r\n', ':620000\r\n']);
 });

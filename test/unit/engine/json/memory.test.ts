@@ -28,6 +28,14 @@ it.each<[string, (i: number) => Arg[]]>([
   await expectNoLeak(stack);
 });
 
+it('JSON.ARRPOP applies with more long elements than a reply has references', async () => {
+  const stack = new Stack({ maxmemory: 1024 * MIB });
+  const arrays = [10_500, 1000].map((length) => [Array.from({ length }, () => 'x'.repeat(99))]);
+  await stack.ask('JSON.SET', 'k', '$', JSON.stringify(arrays));
+  const pop = ['JSON.ARRPOP', 'k', `$[${'0,1,'.repeat(290)}0]`];
+  expect(await stack.askAll(['CLIENT', 'REPLY', 'SKIP'], pop, ['JSON.DEBUG', 'MEMORY', 'k'])).toEqual([':7\r\n']);
+});
+
 describe.each([1, 3])('with 20 MiB on %i shards', (shards) => {
   /** `k` takes over half of it. */
   async function open(maxmemoryPolicy: 'allkeys-lru' | 'noeviction'): Promise<Stack> {

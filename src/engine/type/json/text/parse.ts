@@ -7,11 +7,11 @@ import { equalBytes } from "../../../base/bytes";
 import { EMPTY_SPAN, Span, span, spanData, spanLength } from "../../../base/span";
 import { JSON_INVALID, JSON_NUMBER_RANGE, JSON_TOO_LARGE } from "../../../generated/texts";
 import { hashOf } from "../../../index/hash";
-import { JSON_REPLY_MAX, JSON_SIZE_MAX, TEXT_BYTE_COST } from "../../../layout/json";
+import { JSON_REPLY_MAX, JSON_SIZE_MAX, NUMBER_COST, TEXT_BYTE_COST } from "../../../layout/json";
 import { hasLevel, LEVEL_9 } from "../../../level";
 import {
   append, appendByte, appendSpan, contentOf, countOf, fail, hasFailed, isWithinDepth, mayContinue, names, parsed, push,
-  recordAt, refundSince, release, reserve, temporary, WORK_TOKEN, workDone,
+  recordAt, release, reserve, setWorkDone, temporary, WORK_TOKEN, workDone,
 } from "../work";
 import { doubleBetween, EXPONENT, LEADING_ZEROS_MAX, WHOLE_DIGITS_MAX, writeFloat } from "./numbers";
 import {
@@ -335,13 +335,13 @@ function parseNumber(start: usize): usize {
     return at;
   }
   if (isStored) return at;
-  const workBefore = workDone;
+  const flatWork = workDone + NUMBER_COST;
   const x = doubleBetween(start, at);
   if (!isFinite(x)) fail(JSON_NUMBER_RANGE, <u32>(start - input));
-  // From level 9 on the text's length pays for its numbers, so that no valid document has too many.
-  if (hasLevel(LEVEL_9) ? hasFailed() : !mayContinue(0)) return 0;
+  if (hasLevel(LEVEL_9)) setWorkDone(flatWork);
+  if (!mayContinue(0)) return 0;
   rewrite(start, at, writeFloat(WORK_TOKEN, x));
-  if (hasLevel(LEVEL_9)) refundSince(workBefore);
+  if (hasLevel(LEVEL_9)) setWorkDone(flatWork);
   return at;
 }
 
