@@ -43,6 +43,7 @@ export function hasLoan(): bool {
 }
 
 /** Call `endLoan` before the engine returns. */
+@inline
 export function beginLoan(): void {
   const s = state();
   pagesBefore = s.usedPages;
@@ -51,14 +52,15 @@ export function beginLoan(): void {
   missingPages = 0;
   // With a log, the limit is the shard's capacity already.
   raisedPages = s.replicated != 0 ? 0 : mostLent() - min(s.lentPages + s.unitPages, mostLent());
-  keptPages = keepForWrites(isFrozen);
-  raiseLimits(raisedPages);
+  keptPages = isFrozen ? keepForWrites(true) : 0;
+  inline.always(raiseLimits(raisedPages));
 }
 
+@inline
 export function endLoan(): void {
   const s = state();
-  raiseLimits(-raisedPages);
-  restoreLimit(keptPages);
+  inline.always(raiseLimits(-raisedPages));
+  if (keptPages != 0) restoreLimit(keptPages);
   // A draft leaves the nodes that it replaces as garbage, which would pile up in a shard that is never idle.
   while (s.usedBytes > s.bytesBeforeLoan && freeNodes(BLOCKS_PER_STEP));
   s.bytesBeforeLoan = 0;

@@ -70,29 +70,32 @@ let hasBlobs: bool = false;
 
 export function beginWork(): void {
   if (FIXED_START + BUFFERS * FIXED_BYTES > JSON_WORK + JSON_WORK_SIZE) ERROR("The buffers exceed JSON_WORK_SIZE.");
-  for (let i: u32 = 0; i < BUFFERS; i++) makeFixed(bufferAt(i));
+  for (let i: u32 = 0, fields = fixedFields(0); i < BUFFERS; i++) {
+    v128.store(changetype<usize>(bufferAt(i)), fields);
+    fields = i32x4.add(fields, i32x4(FIXED_BYTES, 0, 0, 0));
+  }
   failure = NO_FAILURE;
   workDone = 0;
   hasBlobs = false;
 }
 
 /** Frees the buffers. The failure stays. */
+@inline
 export function endWork(): void {
   if (hasBlobs) for (let i: u32 = 0; i < BUFFERS; i++) release(bufferAt(i));
 }
 
+/** The four fields of a buffer that is empty and in the fixed area. */
 @inline
-function makeFixed(buffer: Buffer): void {
-  buffer.data = FIXED_START + (changetype<usize>(buffer) - JSON_WORK) / offsetof<Buffer>() * FIXED_BYTES;
-  buffer.length = 0;
-  buffer.capacity = FIXED_BYTES;
-  buffer.blob = 0;
+function fixedFields(index: u32): v128 {
+  return i32x4(<u32>FIXED_START + index * FIXED_BYTES, 0, FIXED_BYTES, 0);
 }
 
 /** Empties a buffer, and gives up its blob. */
 export function release(buffer: Buffer): void {
   if (buffer.blob != 0) dropBlob(buffer.blob);
-  makeFixed(buffer);
+  const address = changetype<usize>(buffer);
+  v128.store(address, fixedFields(<u32>((address - JSON_WORK) / offsetof<Buffer>())));
 }
 
 /** Only the first failure counts. */

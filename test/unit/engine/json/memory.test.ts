@@ -114,6 +114,7 @@ describe.each<[string, (text: string) => unknown]>([
     await stack.ask('JSON.STRAPPEND', 'k', path, '"first"');
     const heap = Buffer.from((stack.shards[0] as Engine).memory.buffer, HEAP, heapOf(stack));
     const at = heap.indexOf('xxfirst');
+    expect(heap.lastIndexOf('xxfirst')).toBe(at);
     // A scan would count this escape as one byte.
     heap.write('\\n', at);
     expect(await stack.ask('JSON.STRAPPEND', 'k', path, '"second"')).toBe('*1\r\n:105011\r\n');

@@ -195,6 +195,7 @@ function listDropped(at: usize, end: usize, depth: u32): void {
 }
 
 /** Whether the only edit appends to a long string. No check of the work follows it, so it is applied without charges. */
+@inline
 function extendsLongString(): bool {
   const edit = editAt(0);
   return editCount() == 1 && (edit.removed | edit.changesMembers) == 0 && longStringAt(edit.rank) != NO_NODE;

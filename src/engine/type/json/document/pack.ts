@@ -33,14 +33,16 @@ export let documentBytes: i32 = 0;
 export let isWornOut: bool = false;
 
 export function beginChange(): void {
-  nextId = keyAt(placeAt(0));
-  documentBytes = numberAt(placeAt(0));
+  const root = placeAt(0);
+  nextId = keyAt(root);
+  documentBytes = numberAt(root);
   isWornOut = false;
 }
 
 export function endChange(): void {
   if (documentBytes > <i32>JSON_SIZE_MAX) fail(JSON_TOO_LARGE);
-  if (hasFailed() || (nextId == keyAt(placeAt(0)) && documentBytes == <i32>numberAt(placeAt(0)))) return;
+  const root = placeAt(0);
+  if (hasFailed() || (nextId == keyAt(root) && documentBytes == <i32>numberAt(root))) return;
   check(overwriteHead(records, 0, headOf(0, nextId, max(documentBytes, 0))));
 }
 

@@ -6,7 +6,7 @@ import {
   closerOf, COLON, COMMA, findReference, isContainer, isObject, OPEN_ARRAY, OPEN_OBJECT, REFERENCE_BYTES, skipValue,
 } from "../text/scan";
 import { append, appendByte, appendSpan, isWithinDepth, mayContinue, output, reserve } from "../work";
-import { firstMember, nameOf, nextMember, NO_NODE, Node, rootNode, textOf, valueIn } from "./members";
+import { firstMember, nameOf, nextMember, NO_NODE, Node, nodeIn, textOf, valueIn } from "./members";
 import { chunkAt, closerAt, numberAt, openerOf, ownedPlace, placeAt, rankOf, referredOwner } from "./records";
 
 /** The options of JSON.GET. */
@@ -26,9 +26,10 @@ export function isCompact(): bool {
 }
 
 export function renderCompact(value: Node): void {
-  const isRoot = value == rootNode();
-  if (isRoot) reserve(output(), numberAt(placeAt(0)) + 2);
-  renderText(textOf(value), isRoot ? closerAt(placeAt(0)) : skipValue(textOf(value)), 0);
+  const root = placeAt(0);
+  const isRoot = value == nodeIn(0, spanData(chunkAt(root)) + 1);
+  if (isRoot) reserve(output(), numberAt(root) + 2);
+  renderText(textOf(value), isRoot ? closerAt(root) : skipValue(textOf(value)), 0);
 }
 
 function renderText(at: usize, end: usize, depth: u32): void {

@@ -36,7 +36,9 @@ export function matchAt(index: u32): Match {
 /** Appends to `matches()`. */
 export function selectAll(path: Step | null): void {
   calls = 0;
-  if (!hasFailed()) follow(path, rootNode(), textOf(rootNode()), 0);
+  if (hasFailed()) return;
+  const root = rootNode();
+  follow(path, root, textOf(root), 0);
 }
 
 @inline
