@@ -26,7 +26,6 @@ export const JSON_REPLY_MAX: u32 = 64 * 1024 * 1024;
 /** The work of one command. A byte that is skipped or rendered costs 1. */
 export const JSON_WORK_MAX: u32 = 400_000_000;
 
-// The request.
 export const KEY_COST: u32 = 1000;
 export const ARGUMENT_COST: u32 = 32;
 export const TEXT_BYTE_COST: u32 = 4;
@@ -37,7 +36,6 @@ export const TEXT_BYTE_COST: u32 = 4;
 export const NUMBER_COST: u32 = 30;
 export const PATH_BYTE_COST: u32 = 16;
 
-// Values.
 /** Skipping a value, beside its bytes. */
 export const VALUE_COST: u32 = 4;
 /** A byte of a string or an integer that is decoded. */
@@ -49,7 +47,6 @@ export const LONG_NUMBER: u32 = 19;
 export const LONG_CONVERSION_COST: u32 = 500;
 export const LONG_NUMBER_BYTE_COST: u32 = 16;
 
-// Paths.
 /** Visiting a selector, a test, a member or a selected value. */
 export const STEP_COST: u32 = 16;
 export const PATTERN_STEP_COST: u32 = 8;
@@ -58,7 +55,6 @@ export const PATTERN_CLASS_COST: u32 = 512;
 export const PATTERN_STATE_COST: u32 = 12;
 export const PATTERN_SET_BYTES_PER_UNIT: u32 = 8;
 
-// Records and edits.
 export const SEARCH_COST: u32 = 100;
 export const RECORD_COST: u32 = 16;
 export const RENUMBER_COST: u32 = 32;

@@ -194,7 +194,7 @@ function listDropped(at: usize, end: usize, depth: u32): void {
   }
 }
 
-/** Whether the only edit appends to a long string. No check of the work follows it, so it is applied without charges. */
+/** Whether the only edit appends to a long string. No check of the work follows it, so applying it charges nothing. */
 @inline
 function extendsLongString(): bool {
   const edit = editAt(0);

@@ -83,7 +83,7 @@ export function decodeString(value: usize, buffer: Buffer): Span {
   return contentOf(buffer);
 }
 
-/** The number of escapes in bits 0-31, and how many bytes longer they are than what they stand for. They can be added. */
+/** The number of escapes in bits 0-31, and how many bytes longer they are than what they stand for. They add up. */
 export type Escapes = u64;
 
 /** `inside` is a normalized string without its quotes. */
