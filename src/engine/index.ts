@@ -36,6 +36,7 @@ export { expiringHashesIn } from "./expiry/field-timer";
 export { expireDue, nextExpiry } from "./expiry/expire";
 export { keepUp } from "./keep-up";
 export { housekeep } from "./background";
+export { setJsonWorkMax } from "./type/json/work";
 export { checkValues } from "./value/check";
 export { bytesIn, setQuota } from "./eviction/limits";
 export { victimIdleSeconds } from "./eviction/victim-age";
@@ -383,7 +384,9 @@ export function snapshotPeak(): u32 {
 
 // Statistics. Any thread may read them at any time.
 export function usedBytes(): f64 {
-  return <f64>state().usedBytes;
+  // Another thread may ask while a JSON command runs, and must not evict for its working memory.
+  const before = state().bytesBeforeLoan;
+  return before != 0 ? <f64>before : <f64>state().usedBytes;
 }
 
 export function usedPages(): u32 {

@@ -5,10 +5,10 @@
 import { copyBytes, copyLong } from "../../base/bytes";
 import { Span, span, spanData, spanLength } from "../../base/span";
 import { JSON_TOO_DEEP, JSON_TOO_LARGE, JSON_TOO_MUCH_WORK, OUT_OF_MEMORY } from "../../generated/texts";
-import { BLOB_HEADER, blobCapacity, blobData, dropBlob, formatBlob } from "../../keyspace/blob";
-import { JSON_DEPTH_MAX, JSON_REPLY_MAX } from "../../layout/json";
+import { BLOB_HEADER, blobCapacity, blobData, dropBlob, formatBlob, setBlobLength } from "../../keyspace/blob";
+import { JSON_DEPTH_MAX, JSON_REPLY_MAX, JSON_WORK_MAX } from "../../layout/json";
 import { JSON_WORK, JSON_WORK_SIZE } from "../../layout/memory";
-import { allocateWork } from "../../memory/heap";
+import { allocateWork, extend } from "../../memory/heap";
 
 /** Starts in the fixed area, and moves to a blob when it outgrows that. */
 @unmanaged
@@ -57,42 +57,45 @@ function bufferAt(index: u32): Buffer {
 /** For use within a function. */
 @inline export function temporary(): Buffer { return bufferAt(11); }
 
-/** In units of about a byte scanned. It depends only on the request and the records, so replicas agree on it. */
-const WORK_MAX: u64 = 400_000_000;
 export const NO_FAILURE: u32 = u32.MAX_VALUE;
 export const NO_OFFSET: u32 = u32.MAX_VALUE;
 
 /** The text of the error reply, and the offset that it ends with. */
 export let failure: u32 = NO_FAILURE;
 export let failureOffset: u32 = NO_OFFSET;
+/** It depends only on the request, the records and the feature level, so replicas agree on it (layout/json.ts). */
 export let workDone: u64 = 0;
+let workMax: u32 = JSON_WORK_MAX;
 let hasBlobs: bool = false;
 
 export function beginWork(): void {
   if (FIXED_START + BUFFERS * FIXED_BYTES > JSON_WORK + JSON_WORK_SIZE) ERROR("The buffers exceed JSON_WORK_SIZE.");
-  for (let i: u32 = 0; i < BUFFERS; i++) makeFixed(bufferAt(i));
+  for (let i: u32 = 0, fields = fixedFields(0); i < BUFFERS; i++) {
+    v128.store(changetype<usize>(bufferAt(i)), fields);
+    fields = i32x4.add(fields, i32x4(FIXED_BYTES, 0, 0, 0));
+  }
   failure = NO_FAILURE;
   workDone = 0;
   hasBlobs = false;
 }
 
 /** Frees the buffers. The failure stays. */
+@inline
 export function endWork(): void {
   if (hasBlobs) for (let i: u32 = 0; i < BUFFERS; i++) release(bufferAt(i));
 }
 
+/** The four fields of a buffer that is empty and in the fixed area. */
 @inline
-function makeFixed(buffer: Buffer): void {
-  buffer.data = FIXED_START + (changetype<usize>(buffer) - JSON_WORK) / offsetof<Buffer>() * FIXED_BYTES;
-  buffer.length = 0;
-  buffer.capacity = FIXED_BYTES;
-  buffer.blob = 0;
+function fixedFields(index: u32): v128 {
+  return i32x4(<u32>FIXED_START + index * FIXED_BYTES, 0, FIXED_BYTES, 0);
 }
 
 /** Empties a buffer, and gives up its blob. */
 export function release(buffer: Buffer): void {
   if (buffer.blob != 0) dropBlob(buffer.blob);
-  makeFixed(buffer);
+  const address = changetype<usize>(buffer);
+  v128.store(address, fixedFields(<u32>((address - JSON_WORK) / offsetof<Buffer>())));
 }
 
 /** Only the first failure counts. */
@@ -116,11 +119,21 @@ export function charge(units: u64): void {
   workDone += units;
 }
 
+@inline
+export function setWorkDone(units: u64): void {
+  workDone = units;
+}
+
+/** For tests. Only an engine with assertions obeys it. */
+export function setJsonWorkMax(units: u32): void {
+  workMax = units;
+}
+
 /** Charges for a step of a loop. Returns false if the loop must end, because the budget is spent or anything failed. */
 @inline
 export function mayContinue(units: u32): bool {
   charge(units);
-  if (workDone > WORK_MAX) fail(JSON_TOO_MUCH_WORK);
+  if (workDone > <u64>(ASC_NO_ASSERT ? JSON_WORK_MAX : workMax)) fail(JSON_TOO_MUCH_WORK);
   return !hasFailed();
 }
 
@@ -141,6 +154,11 @@ function grow(buffer: Buffer, needed: u64): bool {
   if (needed > JSON_REPLY_MAX) fail(JSON_TOO_LARGE);
   if (hasFailed()) return false;
   const capacity = min(max(<u32>needed, buffer.capacity * 2), JSON_REPLY_MAX);
+  if (buffer.blob != 0 && extend(buffer.blob, BLOB_HEADER + capacity)) {
+    setBlobLength(buffer.blob, capacity);
+    buffer.capacity = min(blobCapacity(buffer.blob), JSON_REPLY_MAX);
+    return true;
+  }
   const blob = allocateWork(BLOB_HEADER + capacity);
   if (blob == 0) {
     fail(OUT_OF_MEMORY);

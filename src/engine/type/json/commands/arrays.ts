@@ -4,6 +4,7 @@ import { argc, argSpan, nextArg } from "../../../command/context";
 import {
   JSON_EXPECTED_ARRAY, JSON_INDEX_BOUNDS, JSON_NO_ARRAY, JSON_NO_PATH, NOT_AN_INTEGER, SYNTAX,
 } from "../../../generated/texts";
+import { ARGUMENT_COST, STEP_COST } from "../../../layout/json";
 import { NOTE_JSON_ARRAPPEND, NOTE_JSON_ARRINSERT, NOTE_JSON_ARRPOP, NOTE_JSON_ARRTRIM } from "../../../layout/note";
 import { integer, nil } from "../../../wire/resp";
 import { addMembers, Insert, insertOf, insertSince, removeElements, removeMember } from "../document/edits";
@@ -42,28 +43,29 @@ function clamp(index: i64, length: i64): i64 {
   return index < 0 ? max<i64>(length + index, 0) : min(index, length - 1);
 }
 
-function changeArrays(change: (match: Match, replies: bool) => void, event: u32, grows: bool): void {
-  if (!selectToWrite(pathArgument(), grows)) return;
+function changeArrays(change: (match: Match, replies: bool) => void, event: u32): void {
+  if (!selectToWrite(pathArgument())) return;
   changeMatches((value: usize): bool => isArray(value), change, event, JSON_NO_ARRAY);
 }
 
 export function arrappend(): void {
   first = AT_END;
   readElements(2);
-  changeArrays(insertInOne, NOTE_JSON_ARRAPPEND, true);
+  changeArrays(insertInOne, NOTE_JSON_ARRAPPEND);
 }
 
 export function arrinsert(): void {
   first = readIndex(2, 0);
   readElements(3);
-  changeArrays(insertInOne, NOTE_JSON_ARRINSERT, true);
+  changeArrays(insertInOne, NOTE_JSON_ARRINSERT);
 }
 
 function readElements(position: u32): void {
   added = argc - position;
   nesting = 0;
   appendByte(inserts(), COMMA);
-  for (let left = added, arg = argument(position); left != 0 && mayContinue(32); left--, arg = nextArg(arg)) {
+  let arg = argument(position);
+  for (let left = added; left != 0 && mayContinue(ARGUMENT_COST); left--, arg = nextArg(arg)) {
     insertOf(parseJson(argSpan(arg)));
     appendByte(inserts(), COMMA);
     nesting = max(nesting, parsedDepth);
@@ -84,7 +86,7 @@ function insertInOne(match: Match, replies: bool): void {
 export function arrpop(): void {
   if (argc > 3) fail(SYNTAX);
   first = readIndex(2, -1);
-  changeArrays(popFromOne, NOTE_JSON_ARRPOP, false);
+  changeArrays(popFromOne, NOTE_JSON_ARRPOP);
 }
 
 function popFromOne(match: Match, replies: bool): void {
@@ -98,7 +100,7 @@ function popFromOne(match: Match, replies: bool): void {
 export function arrtrim(): void {
   first = readIndex(2, 0);
   last = readIndex(3, 0);
-  changeArrays(trimOne, NOTE_JSON_ARRTRIM, false);
+  changeArrays(trimOne, NOTE_JSON_ARRTRIM);
 }
 
 function trimOne(match: Match, replies: bool): void {
@@ -128,7 +130,7 @@ function searchOne(array: Node): bool {
   const end = last > 0 ? last : length + last;
   let index = clamp(first, length);
   let element = length == 0 ? NO_NODE : elementAt(array, <u32>index);
-  for (; index < end && element != NO_NODE && mayContinue(16); index++, element = nextMember(array, element)) {
+  for (; index < end && element != NO_NODE && mayContinue(STEP_COST); index++, element = nextMember(array, element)) {
     if (areEqual(element, inserts().data, true, 0)) break;
   }
   integer(index < end && element != NO_NODE ? index : -1);

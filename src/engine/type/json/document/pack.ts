@@ -4,7 +4,7 @@
  */
 import { EMPTY_SPAN, Span, span, spanData, spanLength } from "../../../base/span";
 import { JSON_TOO_LARGE, OUT_OF_MEMORY } from "../../../generated/texts";
-import { JSON_SIZE_MAX } from "../../../layout/json";
+import { JSON_SIZE_MAX, RECORD_COST } from "../../../layout/json";
 import { insertRecord, overwriteHead, removeRecords, replaceRecord } from "../../../tree/change";
 import { NO_PLACE } from "../../../tree/record";
 import { clearTree } from "../../../tree/version";
@@ -15,6 +15,7 @@ import {
 import {
   append, appendByte, appendSpan, charge, contentOf, fail, hasFailed, isWithinDepth, packed, WORK_TOKEN,
 } from "../work";
+import { extendLongString } from "./long-strings";
 import { firstMember, nameOf, nextMember, NO_NODE } from "./members";
 import {
   chunkAt, COUNTER_MAX, hashOfName, headOf, indexOwner, INLINE_MAX, keyAt, lastRankOf, numberAt, ownedPlace, placeAt,
@@ -32,14 +33,16 @@ export let documentBytes: i32 = 0;
 export let isWornOut: bool = false;
 
 export function beginChange(): void {
-  nextId = keyAt(placeAt(0));
-  documentBytes = numberAt(placeAt(0));
+  const root = placeAt(0);
+  nextId = keyAt(root);
+  documentBytes = numberAt(root);
   isWornOut = false;
 }
 
 export function endChange(): void {
   if (documentBytes > <i32>JSON_SIZE_MAX) fail(JSON_TOO_LARGE);
-  if (hasFailed() || (nextId == keyAt(placeAt(0)) && documentBytes == <i32>numberAt(placeAt(0)))) return;
+  const root = placeAt(0);
+  if (hasFailed() || (nextId == keyAt(root) && documentBytes == <i32>numberAt(root))) return;
   check(overwriteHead(records, 0, headOf(0, nextId, max(documentBytes, 0))));
 }
 
@@ -88,6 +91,13 @@ export function replaceChunk(rank: u32, owner: u32, text: Span, members: u32): v
     packed().length = 0;
     if (members != 0 && !hasFailed()) packChunks(spanData(text), owner, rank, position, position, 1);
   }
+}
+
+/** For a chunk with a long string. */
+export function extendChunk(rank: u32, suffix: Span): void {
+  // The root's nodes are copied first if they are shared, so that `endChange` needs no memory.
+  check(overwriteHead(records, 0, headOf(0, nextId, documentBytes)) && extendLongString(rank, suffix));
+  documentBytes += spanLength(suffix);
 }
 
 /** Appends a value to `packed()`, or a reference to it. Returns the end of the value. */
@@ -169,7 +179,7 @@ export function removeFromIndex(owner: u32, hash: u32, position: u32): void {
   for (let rank = rankOf(indexOwner(owner), hash); ; rank++) {
     const entry = ownedPlace(indexOwner(owner), rank);
     if (entry == NO_PLACE || keyAt(entry) != hash) return;
-    charge(16);
+    charge(RECORD_COST);
     if (numberAt(entry) != position) continue;
     check(removeRecords(records, rank, 1));
     return;

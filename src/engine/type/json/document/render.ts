@@ -1,11 +1,12 @@
 /** Appends the text of values to `output()`, with split containers put together again. */
 import { Span, spanData, spanLength } from "../../../base/span";
+import { RECORD_COST } from "../../../layout/json";
 import { NO_PLACE } from "../../../tree/record";
 import {
   closerOf, COLON, COMMA, findReference, isContainer, isObject, OPEN_ARRAY, OPEN_OBJECT, REFERENCE_BYTES, skipValue,
 } from "../text/scan";
 import { append, appendByte, appendSpan, isWithinDepth, mayContinue, output, reserve } from "../work";
-import { firstMember, nameOf, nextMember, NO_NODE, Node, rootNode, textOf, valueIn } from "./members";
+import { firstMember, nameOf, nextMember, NO_NODE, Node, nodeIn, textOf, valueIn } from "./members";
 import { chunkAt, closerAt, numberAt, openerOf, ownedPlace, placeAt, rankOf, referredOwner } from "./records";
 
 /** The options of JSON.GET. */
@@ -25,9 +26,10 @@ export function isCompact(): bool {
 }
 
 export function renderCompact(value: Node): void {
-  const isRoot = value == rootNode();
-  if (isRoot) reserve(output(), numberAt(placeAt(0)) + 2);
-  renderText(textOf(value), isRoot ? closerAt(placeAt(0)) : skipValue(textOf(value)), 0);
+  const root = placeAt(0);
+  const isRoot = value == nodeIn(0, spanData(chunkAt(root)) + 1);
+  if (isRoot) reserve(output(), numberAt(root) + 2);
+  renderText(textOf(value), isRoot ? closerAt(root) : skipValue(textOf(value)), 0);
 }
 
 function renderText(at: usize, end: usize, depth: u32): void {
@@ -44,7 +46,7 @@ function renderText(at: usize, end: usize, depth: u32): void {
 function renderChunks(owner: u32, depth: u32): void {
   const first = rankOf(owner, 0);
   appendByte(output(), openerOf(owner));
-  for (let rank = first; mayContinue(16); rank++) {
+  for (let rank = first; mayContinue(RECORD_COST); rank++) {
     const place = ownedPlace(owner, rank);
     if (place == NO_PLACE) break;
     if (rank != first) appendByte(output(), COMMA);
