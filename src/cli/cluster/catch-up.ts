@@ -5,7 +5,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import { humanBytes } from '../../base/human-bytes.js';
 import type { ClusterDocument, NodeDocument } from '../../cluster/document.js';
 import { hostPortOf } from '../../message/client-address.js';
-import { ask, type Target } from './connection.js';
+import { askStatus, type Target } from './ask.js';
 
 const POLL_MS = 500;
 const ANSWER_MS = 2000;
@@ -37,7 +37,7 @@ async function firstAnswer(targets: readonly Target[]): Promise<ClusterDocument>
   let failure: unknown;
   for (const target of targets) {
     try {
-      return JSON.parse(await ask(target, ['RAFT', 'STATUS'], ANSWER_MS)) as ClusterDocument;
+      return await askStatus(target, ANSWER_MS);
     } catch (error) {
       failure = error;
     }

@@ -2,21 +2,27 @@
 
 import { hostPortOf } from '../../message/client-address.js';
 import type { GroupDocument, GroupsDocument } from '../../partition/document.js';
-import { ask, type Target, TransientError } from './connection.js';
+import { Refusal } from '../transfer/link-errors.js';
+import { ask, documentIn, type Target } from './ask.js';
 
 /** Undefined if the cluster is not partitioned, or the node's release or the user's rights do not tell. */
 export async function askGroups(target: Target, timeoutMs?: number): Promise<GroupsDocument | undefined> {
   try {
-    const document = JSON.parse(await ask(target, ['GROUP', 'STATUS'], timeoutMs));
+    const document = await ask(
+      target,
+      ['GROUP', 'STATUS'],
+      (reply) => documentIn<GroupsDocument>(reply, 'groups'),
+      timeoutMs,
+    );
     // Earlier releases leave these fields out.
-    const groups = document.groups.map((group: Pick<GroupDocument, 'isUp'>) => ({
+    const groups = document.groups.map((group) => ({
       ...{ reach: group.isUp ? 'up' : 'unknown', isMeasured: true },
       ...group,
     }));
-    return { isGathering: false, doubt: '', ...document, groups };
+    return { ...{ isGathering: false, doubt: '' }, ...document, groups };
   } catch (error) {
-    if (error instanceof TransientError) throw error;
-    return undefined;
+    if (error instanceof Refusal) return undefined;
+    throw error;
   }
 }
 

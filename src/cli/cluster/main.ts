@@ -4,28 +4,25 @@
  */
 
 import { Command, CommanderError } from 'commander';
-import type { ClusterDocument } from '../../cluster/document.js';
 import { readDuration } from '../../load/plan/quantity.js';
 import { UsageError } from '../../load/plan/usage-error.js';
 import { commanderText } from '../commander-text.js';
-import { EXIT_RUNTIME } from '../fail.js';
+import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';
 import { addServerOptions } from '../server-options.js';
 import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
 import { addressOf, type Passwords } from '../transfer/address.js';
+import { TransientError } from '../transfer/link-errors.js';
+import { askChange, askStatus, type Target } from './ask.js';
 import { untilVoter } from './catch-up.js';
-import { ask, type Target, TransientError } from './connection.js';
 import { untilDrained } from './drain.js';
 import { askGroups } from './groups.js';
 import { untilReady } from './ready.js';
 import { count, statusText } from './show.js';
 import { groupsText } from './show-groups.js';
 
-const EXIT_USAGE = 2;
 const EXIT_NOT_YET = 3;
 /** Longer than a node can take to answer a membership change. */
 const CHANGE_TIMEOUT_MS = 75_000;
-/** Prefix of a reply that says the change will complete in the background. */
-const LATER = 'LATER ';
 const DONE_JSON = '{"done":true}\n';
 /** A day. */
 const LONGEST_WAIT_S = 86_400;
@@ -124,9 +121,9 @@ function createProgram(
       const options = self.opts<ChangeOptions>();
       report(async ({ out, progress }) => {
         const target = targetOf(options);
-        const answer = await ask(target, wordsOf(given as string[], options), timeoutMs);
-        if (answer.startsWith(LATER)) {
-          progress?.(`${answer.slice(LATER.length)}, also if this command is interrupted\n`);
+        const later = await askChange(target, wordsOf(given as string[], options), timeoutMs);
+        if (later !== '') {
+          progress?.(`${later}, also if this command is interrupted\n`);
           await untilVoter(target, given[0] as string, (line) => progress?.(`\r${line}\x1b[K`));
           progress?.('\r\x1b[K');
         }
@@ -184,7 +181,7 @@ function createProgram(
 
 async function showStatus(options: Options, { out }: Output): Promise<number> {
   const target = targetOf(options);
-  const own: ClusterDocument = JSON.parse(await ask(target, ['RAFT', 'STATUS']));
+  const own = await askStatus(target);
   const partitioning = own.isCluster ? await askGroups(target) : undefined;
   if (options.json) out(`${JSON.stringify({ ...own, partitioning })}\n`);
   else if (partitioning === undefined) out(statusText(own));
@@ -208,7 +205,9 @@ async function drain(node: string, options: DrainOptions, output: Output): Promi
   const target = targetOf(options);
   // A usage error must come before the change.
   readDuration(options.timeout, 0, LONGEST_WAIT_S);
-  await ask(target, ['GROUP', 'DRAIN', node, ...(options.undo ? ['UNDO'] : options.replace ? ['REPLACE'] : [])]);
+  // The wait outlasts any failure, so it must not begin at a server that has no status.
+  await askGroups(target);
+  await askChange(target, ['GROUP', 'DRAIN', node, ...(options.undo ? ['UNDO'] : options.replace ? ['REPLACE'] : [])]);
   return within(options.timeout, 'drained', output, async (waitMs) => {
     if (!options.undo) {
       progress?.(`node ${node} is being drained, also if this command is interrupted\n`);
@@ -221,7 +220,7 @@ async function drain(node: string, options: DrainOptions, output: Output): Promi
 }
 
 async function forget(group: string, options: Options, { out }: Output): Promise<number> {
-  await ask(targetOf(options), ['GROUP', 'FORGET', group], CHANGE_TIMEOUT_MS);
+  await askChange(targetOf(options), ['GROUP', 'FORGET', group], CHANGE_TIMEOUT_MS);
   out(options.json ? DONE_JSON : `group ${group} is given up: its keys are lost, and its slots are served again\n`);
   return 0;
 }

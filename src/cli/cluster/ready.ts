@@ -3,7 +3,8 @@ import { setTimeout as after } from 'node:timers/promises';
 import type { ClusterDocument } from '../../cluster/document.js';
 import { hostPortOf } from '../../message/client-address.js';
 import type { GroupDocument, GroupsDocument } from '../../partition/document.js';
-import { ask, type Target, TransientError } from './connection.js';
+import { TransientError } from '../transfer/link-errors.js';
+import { ask, askStatus, type Target } from './ask.js';
 import { askGroups, nodeNamesOf, targetsOf } from './groups.js';
 
 const POLL_MS = 200;
@@ -116,7 +117,7 @@ async function readyGroup(target: Target, timeoutMs: number): Promise<ClusterDoc
 }
 
 async function readyNode(target: Target, timeoutMs: number): Promise<ClusterDocument> {
-  const document = JSON.parse(await ask(target, ['RAFT', 'STATUS'], timeoutMs)) as ClusterDocument;
+  const document = await askStatus(target, timeoutMs);
   const { isReady, isCluster, leader, missing, node } = document;
   if (leader === '') throw new TransientError(`there is no leader${missing ? `: ${missing}` : ''}`);
   if (!isReady) throw new TransientError(`node ${node} is loading`);
@@ -127,8 +128,7 @@ async function readyNode(target: Target, timeoutMs: number): Promise<ClusterDocu
 
 /** Whether a cluster client can start from this node. A user who may not ask has no use for the answer. */
 function hasSlots(target: Target, timeoutMs: number): Promise<boolean> {
-  return ask(target, ['CLUSTER', 'SLOTS'], timeoutMs).then(
-    (ranges) => ranges !== '0',
+  return ask(target, ['CLUSTER', 'SLOTS'], (ranges) => Array.isArray(ranges) && ranges.length !== 0, timeoutMs).catch(
     ({ message }: Error) => message.includes(': NOPERM '),
   );
 }

@@ -1,15 +1,32 @@
-/** A pipelined RESP connection with backpressure. */
+/**
+ * The RESP client of all tools: pipelined, with backpressure. Whatever the other side sends or a callback throws ends
+ * the link, and rejects the caller's wait.
+ */
 import { connect, type Socket } from 'node:net';
 import { type Reply, ReplyError, ReplyParser } from '../../clients/in-process/reply-parser.js';
 import { RequestWriter, type Word } from '../../clients/in-process/request-writer.js';
 import { bytesOfText } from '../../config/text/byte-text.js';
-import { connectionFailure } from '../../load/worker/connection-failure.js';
 import type { Dialer } from '../../load/worker/dialer.js';
 import { type Address, hasLogin } from './address.js';
+import { foreignProtocol, refusal, socketFailure, TransientError, unexpectedReply } from './link-errors.js';
 
 /** The number of requests in flight above which the sender must wait. */
 const MAX_IN_FLIGHT = 4096;
 const SILENCE_MS = 60_000;
+
+const WRONG_PORT_HINT = ' before any answer: is this the Redis port, and does it need rediss://?';
+
+const isOk = (reply: Reply): boolean => reply === 'OK';
+/** What `call` accepts for the commands whose replies the tools rely on. */
+const EXPECTED = new Map<Word | undefined, (reply: Reply) => boolean>([
+  ['PING', (reply) => reply === 'PONG'],
+  ['AUTH', isOk],
+  ['SELECT', isOk],
+  ['FLUSHALL', isOk],
+  ['DBSIZE', Number.isInteger],
+  ['INFO', (reply) => Buffer.isBuffer(reply) && /^\s*($|#|\w+:)/.test(String(reply))],
+  ['SCAN', (reply) => Array.isArray(reply) && /^\d+$/.test(String(reply[0])) && Array.isArray(reply[1])],
+]);
 
 type OnReply = (reply: Reply) => void;
 
@@ -23,6 +40,11 @@ export function loginOf({ user, password }: Address): Word[] {
   return ['AUTH', ...(user === '' ? [] : [bytesOfText(user)]), bytesOfText(password)];
 }
 
+/** `dialer` is for addresses with TLS. */
+export function dial({ host, port, isSecure }: Address, dialer: Dialer): Socket {
+  return isSecure ? dialer.dial({ host, port }) : connect(port, host);
+}
+
 export class Link {
   readonly #socket: Socket;
   readonly #writer: RequestWriter;
@@ -32,29 +54,31 @@ export class Link {
   #pending = 0;
   #wake = () => {};
   #failure: Error | undefined;
+  #hasHeard = false;
   /** `host:port` */
   readonly name: string;
 
-  private constructor({ host, port, isSecure }: Address, dialer: Dialer) {
-    this.name = `${host}:${port}`;
-    this.#socket = isSecure ? dialer.dial({ host, port }) : connect(port, host);
+  /** Only connects. `open` also logs in, and checks that the server answers. */
+  constructor(address: Address, dialer: Dialer, silenceMs = SILENCE_MS) {
+    this.name = `${address.host}:${address.port}`;
+    this.#socket = dial(address, dialer);
     this.#socket.setNoDelay(true);
     this.#writer = new RequestWriter((bytes) => this.#socket.write(bytes));
     const parser = new ReplyParser({ wantsBytes: () => true, reply: (reply) => this.#onReply(reply), push: () => {} });
-    this.#socket.on('data', (chunk) => parser.feed(chunk));
-    this.#socket.on('error', (error) => this.#fail(connectionFailure(error)));
-    this.#socket.on('close', () => this.#fail('the connection was closed'));
+    this.#socket.on('data', (chunk: Buffer) => this.#read(parser, chunk));
+    this.#socket.on('error', (error) => this.#fail(socketFailure(this.name, error)));
+    this.#socket.on('close', () => this.#lose(`the connection was closed${this.#hasHeard ? '' : WRONG_PORT_HINT}`));
     this.#socket.on('drain', () => this.#wake());
-    this.#socket.setTimeout(SILENCE_MS, () => {
-      if (this.#pending !== 0) this.#fail('no answer');
+    this.#socket.on('timeout', () => {
+      if (this.#pending !== 0) this.#lose('no answer');
     });
+    this.allowSilence(silenceMs);
   }
 
-  /** `dialer` is for addresses with TLS. */
   static async open(address: Address, dialer: Dialer): Promise<Link> {
     const link = new Link(address, dialer);
     try {
-      if (hasLogin(address)) await link.call(...loginOf(address));
+      await link.logIn(address);
       // Detect an authentication failure before sending bulk data.
       await link.call('PING');
     } catch (error) {
@@ -74,14 +98,37 @@ export class Link {
     }
   }
 
+  async logIn(address: Address): Promise<void> {
+    if (hasLogin(address)) await this.call(...loginOf(address));
+  }
+
+  /** Sets how long the server may say nothing while it owes a reply. 0 means no limit. */
+  allowSilence(ms: number): void {
+    this.#socket.setTimeout(ms);
+  }
+
+  #read(parser: ReplyParser, chunk: Buffer): void {
+    this.#hasHeard = true;
+    try {
+      parser.feed(chunk);
+    } catch {
+      this.#fail(foreignProtocol(this.name, chunk.toString('latin1')));
+    }
+  }
+
   #onReply(reply: Reply): void {
+    if (this.#failure !== undefined) return;
     const waiting = this.#waiting[this.#first];
     if (waiting === undefined) {
-      this.#fail('an answer came that nobody has asked for');
+      this.#fail(new Error(`${this.name}: an answer came that nobody has asked for`));
       return;
     }
     this.#pending--;
-    waiting.onReply(reply);
+    try {
+      waiting.onReply(reply);
+    } catch (error) {
+      this.#fail(error as Error);
+    }
     if (--waiting.left === 0 && (++this.#first === this.#waiting.length || this.#first === MAX_IN_FLIGHT)) {
       this.#waiting.splice(0, this.#first);
       this.#first = 0;
@@ -89,8 +136,12 @@ export class Link {
     this.#wake();
   }
 
-  #fail(reason: string): void {
-    this.#failure ??= new Error(`${this.name}: ${reason}`);
+  #lose(reason: string): void {
+    this.#fail(new TransientError(`${this.name}: ${reason}`));
+  }
+
+  #fail(error: Error): void {
+    this.#failure ??= error;
     this.#socket.destroy();
     this.#wake();
   }
@@ -135,16 +186,11 @@ export class Link {
     return replies;
   }
 
-  /** Sends a request and waits for its reply. An error rejects. */
+  /** Sends a request and waits for its reply. An error rejects, and so does a reply of the wrong kind. */
   async call(...words: Word[]): Promise<Reply> {
-    let answer: Reply = null;
-    this.send(words, (reply) => {
-      answer = reply;
-    });
-    await this.answered();
-    // The compiler does not see the assignment in the callback.
-    const reply = answer as Reply;
-    if (reply instanceof ReplyError) throw new Error(`${this.name}: ${reply.message}`);
+    const [reply = null] = await this.callAll([words]);
+    if (reply instanceof ReplyError) throw refusal(this.name, reply);
+    if (EXPECTED.get(words[0])?.(reply) === false) throw unexpectedReply(this.name, String(words[0]), reply);
     return reply;
   }
 

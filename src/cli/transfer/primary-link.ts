@@ -1,12 +1,12 @@
 /** A replica's connection to a Redis primary: the handshake, the snapshot, and the bytes of the stream after it. */
 import { open } from 'node:fs/promises';
-import { connect, type Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import { RequestWriter, type Word } from '../../clients/in-process/request-writer.js';
-import { connectionFailure } from '../../load/worker/connection-failure.js';
 import type { Dialer } from '../../load/worker/dialer.js';
 import { VALKEY_VERSION } from '../../version.js';
 import { type Address, hasLogin } from './address.js';
-import { loginOf } from './link.js';
+import { dial, loginOf } from './link.js';
+import { foreignProtocol, socketFailure, unexpectedReply } from './link-errors.js';
 
 /** A failure that a new connection may cure. */
 export class LinkLost extends Error {}
@@ -27,6 +27,7 @@ const TEMPORARY = /^-(LOADING|NOMASTERLINK|MASTERDOWN|BUSY|ERR max number of cli
 
 export class PrimaryLink {
   readonly #address: Address;
+  readonly #name: string;
   readonly #socket: Socket;
   readonly #writer: RequestWriter;
   readonly #timer = setInterval(() => this.#tick(), 1000);
@@ -39,9 +40,9 @@ export class PrimaryLink {
   applied: number | undefined;
 
   constructor(address: Address, dialer: Dialer) {
-    const { host, port, isSecure } = address;
+    this.#name = `${address.host}:${address.port}`;
     this.#address = address;
-    this.#socket = isSecure ? dialer.dial({ host, port }) : connect(port, host);
+    this.#socket = dial(address, dialer);
     this.#writer = new RequestWriter((bytes) => this.#socket.write(bytes));
     this.#socket.on('data', (chunk: Buffer) => {
       this.#queue.push(chunk);
@@ -50,7 +51,10 @@ export class PrimaryLink {
       if (this.#queued >= QUEUE_BYTES) this.#socket.pause();
       this.#wake();
     });
-    this.#socket.on('error', (error) => this.close(connectionFailure(error)));
+    this.#socket.on('error', (error) => {
+      this.#failure ??= new LinkLost(socketFailure(this.#name, error).message);
+      this.close();
+    });
     this.#socket.on('close', () => this.close());
   }
 
@@ -60,7 +64,7 @@ export class PrimaryLink {
 
   /** What has arrived can still be read. */
   close(reason = 'the connection was closed'): void {
-    this.#failure ??= new LinkLost(`${this.#address.host}:${this.#address.port}: ${reason}`);
+    this.#failure ??= new LinkLost(`${this.#name}: ${reason}`);
     clearInterval(this.#timer);
     this.#socket.destroy();
     this.#wake();
@@ -77,7 +81,8 @@ export class PrimaryLink {
 
   async logIn(): Promise<void> {
     if (hasLogin(this.#address)) await this.call(loginOf(this.#address));
-    await this.call(['REPLCONF', 'capa', 'eof', 'capa', 'psync2']);
+    const line = await this.call(['REPLCONF', 'capa', 'eof', 'capa', 'psync2']);
+    if (line !== '+OK') throw unexpectedReply(this.#name, 'REPLCONF', line);
   }
 
   /** Valkey abandons its snapshot at a value of a newer type, unless the replica has said that it knows them. */
@@ -168,7 +173,7 @@ export class PrimaryLink {
     let line = '';
     for await (const part of this.#until('\r\n')) {
       line = (line + part.toString()).trimStart();
-      if (line.length > LINE_BYTES) throw new Error('the source is not a Redis server');
+      if (line.length > LINE_BYTES || /^[^-+:$]/.test(line)) throw foreignProtocol(this.#name, line);
     }
     if (!line.startsWith('-')) return line;
     const message = `the source refuses ${command}: ${line.slice(1)}`;

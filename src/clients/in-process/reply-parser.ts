@@ -54,6 +54,7 @@ const FORMAT = 4;
 const [PLUS, MINUS, COLON, DOLLAR, STAR] = [0x2b, 0x2d, 0x3a, 0x24, 0x2a];
 const [NULL, BOOLEAN, DOUBLE, BIG, BLOB_ERROR, VERBATIM] = [0x5f, 0x23, 0x2c, 0x28, 0x21, 0x3d];
 const [MAP, SET, PUSH, ATTRIBUTE] = [0x25, 0x7e, 0x3e, 0x7c];
+const KINDS = Buffer.from('+-:$*_#,(!=%~>|');
 
 export class ReplyParser {
   readonly #events: ReplyEvents;
@@ -77,6 +78,8 @@ export class ReplyParser {
     while (at < bytes.length) {
       const end = bytes.indexOf(CR, at);
       if (end < 0 || end + 1 >= bytes.length) {
+        // Another protocol may never end the line.
+        if (!KINDS.includes(bytes[at] as number)) throw new Error(`no reply begins with byte ${bytes[at]}`);
         this.#line = Buffer.from(bytes.subarray(at));
         return;
       }
@@ -201,6 +204,10 @@ function integerOf(bytes: Buffer, start: number, end: number): number | bigint {
 function numberOf(bytes: Buffer, start: number, end: number): number {
   const negative = bytes[start] === MINUS;
   let value = 0;
-  for (let i = negative ? start + 1 : start; i < end; i++) value = value * 10 + (bytes[i] as number) - 0x30;
+  for (let i = negative ? start + 1 : start; i < end; i++) {
+    const digit = (bytes[i] as number) - 0x30;
+    if (digit >>> 0 > 9) throw new Error(`no number has byte ${bytes[i]}`);
+    value = value * 10 + digit;
+  }
   return negative ? -value : value;
 }
