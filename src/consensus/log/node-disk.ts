@@ -8,13 +8,13 @@ import {
   readdirSync,
   readSync,
   renameSync,
-  statfsSync,
   statSync,
   unlinkSync,
   write,
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { freeSpaceOf } from '../../files/free-space.js';
 import type { DirectoryLock } from '../../files/lock/hold.js';
 import { DirectoryInUse } from '../../files/lock/in-use.js';
 import { type LockOptions, lockDirectory } from '../../files/lock/lock-directory.js';
@@ -60,6 +60,7 @@ const LOCK_NAME = 'lock';
 export class NodeDisk implements Disk {
   readonly path: string;
   readonly volume: number;
+  #freeSpace: (() => number) | undefined;
   readonly #lock: DirectoryLock;
   readonly #writes = new InPlace();
   readonly #syncs = new InPlace();
@@ -132,9 +133,8 @@ export class NodeDisk implements Disk {
   }
 
   freeBytes(): number {
-    const { blocks, bavail, bsize } = statfsSync(this.path);
-    // Some file systems report no size.
-    return blocks === 0 ? Number.POSITIVE_INFINITY : bavail * bsize;
+    this.#freeSpace ??= freeSpaceOf(this.path);
+    return this.#freeSpace();
   }
 
   freeingBytes(): number {
