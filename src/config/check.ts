@@ -42,12 +42,14 @@ export function checkConstraints(
     );
   }
   // The defaults are sized to the machine, so warn only about explicit values.
-  const isChosen = ['maxmemory', 'shards'].some((name) => lastOf(name as OptionName, assignments) !== undefined);
-  const whole = memoryWhenFull(config);
+  const isChosen = ['maxmemory', 'shards', 'io-threads'].some(
+    (name) => lastOf(name as OptionName, assignments) !== undefined,
+  );
+  const whole = memoryWhenFull(config, config.ioThreads);
   if (isChosen && whole > memoryBytes) {
     warnings.push(
       `maxmemory ${humanBytes(maxmemory)} with ${count(shards)}: the server takes about ${humanBytes(whole)} when it is full, ` +
-        `and there are ${humanBytes(memoryBytes)} of memory: lower maxmemory or shards`,
+        `and there are ${humanBytes(memoryBytes)} of memory: lower ${config.ioThreads > 1 ? 'io-threads, ' : ''}maxmemory or shards`,
     );
   }
   return warnings;

@@ -10,9 +10,9 @@ const IO_CORES_MIN = 4;
 /** The main thread is fully busy with the requests of this many I/O threads over TLS, and of half as many without. */
 const IO_THREADS_MAX = 6;
 
-/** Default `io-threads`, which includes the main thread. */
-export function automaticIoThreads({ cores }: Machine): number {
-  return cores < IO_CORES_MIN ? 1 : 1 + Math.min(Math.floor(cores / 2), IO_THREADS_MAX);
+/** How many I/O threads the cores call for, beside the main thread. */
+export function ioThreadsForCores({ cores }: Machine): number {
+  return cores < IO_CORES_MIN ? 0 : Math.min(Math.floor(cores / 2), IO_THREADS_MAX);
 }
 
 /** How many shards the cores call for. The amount of data may call for more. */

@@ -1,9 +1,9 @@
-/** Memory limits of a shard, and the defaults of `shards` and `maxmemory` that follow from them. */
+/** Memory limits of a shard, and the defaults of `shards`, `maxmemory` and `io-threads` that follow from them. */
 
 import { ARG_LENGTH } from '../../engine/layout/batch.js';
 import { SHARD_MAX_PAGES } from '../../engine/layout/budget.js';
 import { PAGE } from '../../engine/layout/memory.js';
-import { shardsForCores } from './cores.js';
+import { ioThreadsForCores, shardsForCores } from './cores.js';
 import type { Machine } from './machine.js';
 
 /** The option values that other defaults depend on. 0: not resolved yet. */
@@ -29,6 +29,8 @@ export const SHARD_MAX_BYTES = SHARD_MAX_PAGES * PAGE;
 /** Fixed overhead of an empty shard (thread, tables, rings), and of the rest of the process. */
 const SHARD_COST_BYTES = 12 * MIB;
 const PROCESS_COST_BYTES = 96 * MIB;
+/** A busy I/O thread: its heap, its rings and its sockets' buffers. */
+const IO_THREAD_COST_BYTES = 24 * MIB;
 /** What a log adds: its threads, and buffers that grow with `maxmemory` (buffers.ts) until they have this size. */
 const LOG_COST_BYTES = 76 * MIB;
 const LOG_BUFFERS_SHARE = 0.5;
@@ -63,11 +65,17 @@ export function automaticShards(machine: Machine, most: number, sizes: Sizes): n
   return Math.min(most, Math.max(1, needed, Math.min(wanted, fitting)));
 }
 
+/** Default `io-threads`, which includes the main thread. The others get only the memory that the data leaves. */
+export function automaticIoThreads(machine: Machine, sizes: Sizes): number {
+  const fitting = Math.floor((machine.memoryBytes - memoryWhenFull(sizes)) / IO_THREAD_COST_BYTES);
+  return 1 + Math.max(0, Math.min(ioThreadsForCores(machine), fitting));
+}
+
 /** Approximate memory use of the process when all shards are full. */
-export function memoryWhenFull(sizes: Sizes): number {
+export function memoryWhenFull(sizes: Sizes, ioThreads = 1): number {
   const { maxmemory, shards } = sizes;
   const log = hasLog(sizes) ? LOG_COST_BYTES + Math.min(maxmemory * LOG_BUFFERS_SHARE, LOG_BUFFERS_MAX) : 0;
-  return maxmemory + PROCESS_COST_BYTES + shards * SHARD_COST_BYTES + log;
+  return maxmemory + PROCESS_COST_BYTES + shards * SHARD_COST_BYTES + (ioThreads - 1) * IO_THREAD_COST_BYTES + log;
 }
 
 /** Whether writes go through the Raft log. */

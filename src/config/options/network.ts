@@ -1,7 +1,6 @@
 /** Options for the Redis listener and client connections. */
 
-import { automaticIoThreads } from '../machine/cores.js';
-import { thisMachine } from '../machine/machine.js';
+import { automaticIoThreads } from '../machine/shard-memory.js';
 import { addresses } from '../types/bind.js';
 import { INT_MAX, integer, octal, orAuto, UINT_MAX } from '../types/number.js';
 import { mainPort } from '../types/port.js';
@@ -30,15 +29,13 @@ export const NETWORK = {
     summary: "permissions of the Unix socket, such as 770; 0: the umask's",
     unit: 'octal',
   }),
-  'io-threads': effective(
-    orAuto(integer(1, 128), () => automaticIoThreads(thisMachine())),
-    {
-      default: automaticIoThreads,
-      defaultText: 'auto: 1 below 4 cores, else 1 + cores / 2, at most 7',
-      summary: 'threads that read and write TCP sockets, including the main thread; needs Node.js 24.20 or later',
-      unit: 'n',
-    },
-  ),
+  'io-threads': effective(orAuto(integer(1, 128)), {
+    default: automaticIoThreads,
+    auto: 0,
+    defaultText: 'auto: 1 below 4 cores, else 1 + cores / 2, at most 7; fewer for little memory',
+    summary: 'threads that read and write TCP sockets, including the main thread; needs Node.js 24.20 or later',
+    unit: 'n',
+  }),
   'io-threads-min-clients': effective(integer(0, INT_MAX), {
     default: 2,
     summary: 'connections that the main thread serves itself; further ones go to I/O threads',

@@ -95,11 +95,12 @@ function within(min: number, max: number, value: number, radix = 10): number | P
   return new ParseFailure(`argument must be between ${min.toString(radix)} and ${max.toString(radix)} inclusive`);
 }
 
-/** Also accepts `auto`, which stands for the number that `automatic` returns. */
-export function orAuto(type: OptionType<number>, automatic: () => number): OptionType<number> {
+/** Also accepts `auto`, which is read as 0. */
+export function orAuto(type: OptionType<number>): OptionType<number> {
   return {
     ...type,
     placeholder: '<n|auto>',
-    parse: (words) => type.parse(words.map((word) => (word.toLowerCase() === 'auto' ? String(automatic()) : word))),
+    parse: (words) => (words.join(' ').toLowerCase() === 'auto' ? { ok: true, value: 0 } : type.parse(words)),
+    lines: (value) => (value === 0 ? ['auto'] : type.lines(value)),
   };
 }
