@@ -285,9 +285,9 @@ it('refuses a string that is longer than the gaps between the others', async () 
 
 it('reads leave memory to writes, and do not end the server when they find none', async () => {
   const { s, send } = await start({ shards: 1 });
-  await send(['SETRANGE v 16000 x', `RPUSH list${' v'.repeat(3400)}`, 'SETRANGE a 3700 x']);
+  await send(['SETRANGE v 16000 x', `RPUSH list${' v'.repeat(1700)}`, 'SETRANGE a 28000000 x']);
   const exports = shrink(s, 64 * MIB);
-  const reads = ['SORT_RO list BY nosort GET *', 'LCS a a LEN'];
+  const reads = ['SORT_RO list BY nosort GET *', 'LCS a none LEN'];
   const head = (reply: unknown) => (Array.isArray(reply) ? reply.length : reply);
   const refusals = [OOM, expect.stringMatching(/^-.*memory/)];
   expect((await send(reads)).map(head)).toEqual(refusals);
@@ -298,16 +298,16 @@ it('reads leave memory to writes, and do not end the server when they find none'
 
 it('reads also leave what has been admitted', async () => {
   const { s, log, send } = await start({ shards: 1 });
-  await send(['SETRANGE a 2000 x']);
+  await send(['SETRANGE a 6000000 x']);
   shrink(s, 64 * MIB);
   const bytes = await log.admission.admitMeasured(function* (growth) {
     growth.bytes = 40 * MIB;
     yield;
   });
-  expect(await send(['LCS a a LEN'])).toEqual([expect.stringMatching(/^-.*memory/)]);
+  expect(await send(['LCS a none LEN'])).toEqual([expect.stringMatching(/^-.*memory/)]);
   log.admission.release(bytes as number);
   log.evictor.check();
-  expect(await send(['LCS a a LEN'])).toEqual([2001]);
+  expect(await send(['LCS a none LEN'])).toEqual([0]);
 });
 
 it('below level 8, a script whose journal outgrows its shard is applied whole or not at all', async () => {

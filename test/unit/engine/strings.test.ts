@@ -175,3 +175,10 @@ it('appends once to a string so long that it is moved in slices', async () => {
   expect(await stack.ask('SETRANGE', 'behind', 1_500_000, 'abc')).toBe(':1500003\r\n');
   expect(await stack.ask('GETRANGE', 'behind', 1_499_998, -1)).toBe('$5\r\n\0\0abc\r\n');
 });
+
+it('LCS goes on in the middle of a row', async () => {
+  const stack = new Stack();
+  const common = Array.from({ length: 400 }, (_, i) => i * i).join('');
+  await stack.ask('MSET', 'a', common.replaceAll('1', '1x'), 'b', common.replaceAll('4', 'yy4'));
+  expect(await stack.line('LCS a b')).toBe(`$${common.length}\r\n${common}\r\n`);
+});

@@ -1,7 +1,7 @@
 /**
  * LCS: the longest common subsequence by dynamic programming (Wagner and Fischer, 1974), as Redis does it. The work
- * space is one block: its state, a copy of both strings, and a table of (a + 1) x (b + 1) lengths. Filling the table
- * and walking back through it are done in steps.
+ * space is one block: its state, a copy of both strings, and a table of (a + 1) x (b + 1) lengths. A length exceeds its
+ * left neighbour by 0 or 1, and only that bit is stored. Filling the table and walking back are done in steps.
  */
 import { IDX, LEN, wordOf } from "../../base/words";
 import { lastInteger, readInteger } from "../../command/arguments";
@@ -42,6 +42,9 @@ class Space {
   /** Next cell to fill. */
   row: u32;
   column: u32;
+  /** The lengths in the last filled cell and in the one above it. */
+  length: u32;
+  above: u32;
   /** Position of the walk, and the range that it is in; `open` is 0 outside of one. */
   i: u32;
   j: u32;
@@ -60,7 +63,7 @@ class Space {
   copied: u32;
 }
 
-const SPACE_HEADER: u32 = 64;
+const SPACE_HEADER: u32 = <u32>offsetof<Space>();
 
 const FILL: u32 = 0;
 const COUNT: u32 = 1;
@@ -75,8 +78,13 @@ class LcsJob extends SteppedJob {
 }
 
 @inline
-function cell(row: u32, column: u32): usize {
-  return table + ((row * (bLength + 1) + column) << 2);
+function cell(row: u32, column: u32): u32 {
+  return row * (bLength + 1) + column;
+}
+
+@inline
+function riseAt(index: u32): u32 {
+  return (<u32>load<u8>(table + (index >> 3)) >> (index & 7)) & 1;
 }
 
 function readOptions(): bool {
@@ -136,13 +144,13 @@ function enter(space: Space): void {
   bLength = space.bLength;
   a = changetype<usize>(space) + SPACE_HEADER;
   b = a + aLength;
-  table = (b + bLength + 3) & ~3;
+  table = b + bLength;
 }
 
 /** An empty work space; null when there is no memory for it. */
 function newSpace(tableBytes: u32): Space | null {
   const kept = keepForWrites(isFrozen);
-  const block = allocateWork(SPACE_HEADER + aLength + bLength + 4 + tableBytes);
+  const block = allocateWork(SPACE_HEADER + aLength + bLength + tableBytes);
   restoreLimit(kept);
   if (block == 0) return null;
   memory.fill(block, 0, SPACE_HEADER);
@@ -174,18 +182,19 @@ export function lcs(): void {
     return;
   }
   if (!readOptions()) return;
-  const bytes = (<u64>aLength + 1) * (<u64>bLength + 1) * 4;
-  if (bytes > stringLimit()) {
+  const cells = (<u64>aLength + 1) * (<u64>bLength + 1);
+  // Redis's limit, by the size of its table.
+  if (cells * 4 > stringLimit()) {
     error(LCS_MEMORY_LIMIT);
     return;
   }
-  const space = newSpace(<u32>bytes);
+  const space = newSpace(<u32>(cells >> 3) + 1);
   if (space == null) {
     error(LCS_OUT_OF_MEMORY);
     return;
   }
   copyStrings(space);
-  if (bytes <= STEP * 4) {
+  if (cells <= STEP) {
     while (!advance(space)) {}
     dropSpace(space);
     return;
@@ -246,7 +255,7 @@ function fill(space: Space): bool {
   while (row <= aLength) {
     const to = min<u32>(bLength + 1, column + <u32>budget);
     budget -= <i32>(to - column);
-    fillRow(row, column, to);
+    fillRow(space, row, column, to);
     column = to;
     if (column > bLength) {
       column = 0;
@@ -259,35 +268,31 @@ function fill(space: Space): bool {
   return row > aLength;
 }
 
-function fillRow(row: u32, from: u32, to: u32): void {
+function fillRow(space: Space, row: u32, from: u32, to: u32): void {
+  const c = row == 0 ? -1 : <i32>load<u8>(a + row - 1);
+  let length = from == 0 ? 0 : space.length;
+  let above = from == 0 ? 0 : space.above;
   let at = cell(row, from);
-  if (row == 0) {
-    memory.fill(at, 0, (to - from) << 2);
-    return;
-  }
-  const width = (bLength + 1) << 2;
-  const c = load<u8>(a + row - 1);
-  for (let j = from; j < to; j++) {
-    let n: u32 = 0;
-    if (j != 0) {
-      if (c == load<u8>(b + j - 1)) n = load<u32>(at - width - 4) + 1;
-      else n = max(load<u32>(at - width), load<u32>(at - 4));
+  let bits = <u32>load<u8>(table + (at >> 3)) & ((1 << (at & 7)) - 1);
+  for (let j = from; j < to; j++, at++) {
+    const left = length;
+    if (row != 0 && j != 0) {
+      const diagonal = above + <u32>(c == <i32>load<u8>(b + j - 1));
+      above += riseAt(at - bLength - 1);
+      length = max(left, max(diagonal, above));
     }
-    store<u32>(at, n);
-    at += 4;
+    bits = ((at & 7) == 0 ? 0 : bits) | ((length - left) << (at & 7));
+    store<u8>(table + (at >> 3), bits);
   }
-}
-
-@inline
-function total(): u32 {
-  return load<u32>(cell(aLength, bLength));
+  space.length = length;
+  space.above = above;
 }
 
 function beginWalk(space: Space): void {
   space.phase = wantsIndexes ? COUNT : EMIT;
   startWalk(space);
   if (wantsIndexes || wantsLength) return;
-  const length = total();
+  const length = space.length;
   const blob = allocateWork(BLOB_HEADER + length);
   if (blob == 0) {
     failReply();
@@ -330,7 +335,7 @@ function walk(space: Space): bool {
       space.bStart = j;
       ends = i == 0 || j == 0;
     } else {
-      if (load<u32>(cell(i - 1, j)) > load<u32>(cell(i, j - 1))) i--;
+      if (riseAt(cell(i, j)) != 0) i--;
       else j--;
       ends = space.open != 0;
     }
@@ -362,9 +367,9 @@ function endRange(space: Space): void {
 function finish(space: Space): bool {
   if (wantsIndexes) {
     text(LCS_WORD_LEN);
-    integer(total());
+    integer(space.length);
   } else if (wantsLength) {
-    integer(total());
+    integer(space.length);
   } else if (space.result != 0) {
     bulkOfBlob(space.result, 0, load<u32>(space.result));
   }
