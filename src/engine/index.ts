@@ -8,6 +8,7 @@ import { forgetNames } from "./dict/hashed-names";
 import { initWheels } from "./expiry/wheel";
 import { forgetSuspended } from "./job/suspended";
 import { initDatabases, physicalOf, rootOf } from "./keyspace/databases";
+import { initCas } from "./keyspace/extension";
 import { HEAP, LOCKS, LOCKS_SIZE, PAGE_SHIFT, STATE, STATE_SIZE } from "./layout/memory";
 import { setCurrentPart } from "./cross-shard/remote";
 import { allocateWork, free } from "./memory/heap";
@@ -137,7 +138,7 @@ export function initShard(
   setCurrentPart(0);
   forgetNames();
   const s = state();
-  s.lastCas = lastCas;
+  initCas(lastCas, <u64>nowMs);
   s.shard = shard;
   s.shards = shards;
   s.randomState = (key0 ^ rotl<u64>(key1, 32) ^ (<u64>shard << 17)) | 1;

@@ -6,6 +6,7 @@ import { state } from "./state";
 
 /** Adds idempotent producers, MAXCOUNT and MAXSIZE, polygons, module values, and the present rule for `~`. */
 export const LEVEL_8: u32 = 8;
+export const LEVEL_9: u32 = 9;
 
 export function setLevel(level: u32): void {
   state().level = level;

@@ -65,6 +65,8 @@ export class State {
   /** The bytes that the unit may evict for lack of addresses; the pages by which units have left the limit exceeded. */
   unitEvictable: u32;
   excessPages: u32;
+  /** memory/margin.ts */
+  marginPages: u32;
   /** memory/largest.ts */
   largestBytes: u32;
   largestSharedBytes: u32;
@@ -169,6 +171,8 @@ export class State {
 
   /** The last CAS id assigned (keyspace/extension.ts). */
   lastCas: u64;
+  /** What `lastCas` began with. */
+  firstCas: u64;
 
   /** command/logged.ts: 1 when changes come from a log only; time and version of the entry that is being run. */
   replicated: u32;

@@ -2,6 +2,7 @@
 import { setLimit } from "../eviction/budget";
 import { addDatabaseRule, setPolicy } from "../eviction/settings";
 import { setMeasuring } from "../hot/measure";
+import { MARGIN_MIN_PAGES, MARGIN_SHARE } from "../layout/budget";
 import { POLICY_BY_FREQUENCY } from "../layout/policy";
 import { state } from "../state";
 import { ok } from "../wire/resp";
@@ -19,6 +20,7 @@ export function configure(
   const s = state();
   s.targetPages = target + s.snapshotPages;
   s.reservePages = reserve;
+  s.marginPages = max(target / MARGIN_SHARE, MARGIN_MIN_PAGES);
   setPolicy(policy | (byFrequency != 0 ? POLICY_BY_FREQUENCY : 0));
   setLimit(pages);
   s.protoMaxBulk = protoMaxBulk;

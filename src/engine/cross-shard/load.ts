@@ -1,10 +1,11 @@
 /** Creates a part, and copies its frame and long arguments from the acceptor's memory, in steps. */
 import { argLength, isExternal, nextArg } from "../command/context";
 import { enterLogged, isLogged } from "../command/logged";
-import { makeSpace } from "../eviction/reclaim";
+import { allocateWorkEvicting } from "../eviction/reclaim";
 import { COPY_SLICE, JOB_WAITING_PART } from "../job/job";
+import { allocateArgument } from "../job/load";
 import { batchOf, indexFirstFrame, SUSPENDED_HEADER } from "../job/suspended";
-import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../keyspace/blob";
+import { blobData, dropBlob, formatBlob } from "../keyspace/blob";
 import {
   BATCH_CONNECTION, BATCH_DATABASE, BATCH_FLAGS, BATCH_FRAMES, BATCH_HEADER, BATCH_LOGGED, BATCH_PROTOCOL, BATCH_SIZE,
   FRAME_ARGC, FRAME_EXTERNALS, FRAME_HEADER, FRAME_JOIN,
@@ -12,7 +13,6 @@ import {
 import { CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from "../layout/chunk";
 import { ACCEPTOR, PART_LOADED, PART_LOADING, PART_NO_MEMORY, UNDIVIDED_MAX } from "../layout/cross-shard";
 import { SCRATCH_LIST } from "../layout/memory";
-import { allocateRun, allocateWork } from "../memory/heap";
 import { state } from "../state";
 import { entryOfPart, Part, PART_SIZE } from "./part";
 import { copyFrom } from "./remote";
@@ -49,11 +49,6 @@ export function openPart(
   store<u8>(batch, replyProtocol, BATCH_PROTOCOL);
   if (isLogged(batch)) enterLogged(batch);
   return block;
-}
-
-function allocateWorkEvicting(size: u32): usize {
-  const block = allocateWork(size);
-  return block == 0 && makeSpace(size) ? allocateWork(size) : block;
 }
 
 function noteNoMemory(flags: u32): void {
@@ -93,8 +88,7 @@ export function loadPart(part: Part, nowMs: f64): u32 {
 
 /** Replaces the address of an argument's chunks by that of a new blob. */
 function beginArgument(part: Part): bool {
-  const size = BLOB_HEADER + argLength(part.arg);
-  const blob = makeSpace(size) ? allocateRun(size, 0) : 0;
+  const blob = allocateArgument(entryOfPart(part).frame, part.arg);
   if (blob == 0) return false;
   formatBlob(blob, argLength(part.arg));
   part.chunk = load<u32>(part.arg, 4);

@@ -9,7 +9,7 @@ import { allocateRun, sizeOf } from "../memory/heap";
 import { allocateNode, freeNode, NODE_TEXT, releaseNode, shareNode } from "../memory/node";
 import { SLAB_BLOCK_MAX } from "../memory/slab";
 import { countUnowned } from "../snapshot/allowance";
-import { state } from "../state";
+import { FOR_WORK } from "../memory/margin";
 
 const NODE_PREFIX: u32 = 8;
 export const TEXT_NODE_MAX: u32 = SLAB_BLOCK_MAX - NODE_PREFIX - BLOB_HEADER;
@@ -43,7 +43,7 @@ export function newText(bytes: Span): usize {
     countUnowned(sizeOf(stored));
     return stored;
   } else {
-    stored = allocateRun(BLOB_HEADER + length, state().reservePages);
+    stored = allocateRun(BLOB_HEADER + length, FOR_WORK);
     if (stored == 0) return 0;
     countUnowned(sizeOf(stored));
   }

@@ -7,7 +7,7 @@
  */
 import { PAGE } from "../layout/memory";
 import { allocateRun, free } from "../memory/heap";
-import { state } from "../state";
+import { FOR_WORK } from "../memory/margin";
 
 const ENTRIES: u32 = 8;
 const ENTRIES_MAX: u32 = (PAGE - 8) / 4;
@@ -27,7 +27,7 @@ export class Fifo {
 export function push(queue: Fifo, entry: u32): bool {
   let page: usize = queue.tail;
   if (page == 0 || load<u16>(page, 6) == ENTRIES_MAX) {
-    const fresh = allocateRun(PAGE, state().reservePages);
+    const fresh = allocateRun(PAGE, FOR_WORK);
     if (fresh == 0) return false;
     store<u32>(fresh, 0);
     store<u32>(fresh, 0, 4);

@@ -11,10 +11,10 @@ import { ownPool, poolAt } from "./pools";
 /** One check evicts what has been added since the last, and at most this many bytes more. */
 const BYTES_PER_STEP: f64 = 16384;
 
-/** The memory of a logical database's keys, values and index. It may be read without the shard's lock. */
+/** The memory of a logical database's keys, values, tags and index. It may be read without the shard's lock. */
 export function bytesIn(logical: u32): f64 {
   const root = rootOf(physicalOf(logical));
-  return root.keys == 0 ? 0 : <f64>root.bytes + <f64>root.segments * <f64>PAGE;
+  return root.keys == 0 ? 0 : <f64>root.bytes + <f64>root.tagBytes + <f64>root.segments * <f64>PAGE;
 }
 
 /** It may be called without the shard's lock. */

@@ -71,7 +71,8 @@ function evictableBytesIn(root: Root): f64 {
   if (root.keys == 0) return 0;
   const kind = kindOf(poolAt(root.pool));
   if (kind == POLICY_NONE) return 0;
-  return evictsAnyKey(kind) ? <f64>root.bytes : <f64>root.bytes * <f64>root.volatileKeys / <f64>root.keys;
+  const bytes = <f64>root.bytes + <f64>root.tagBytes;
+  return evictsAnyKey(kind) ? bytes : bytes * <f64>root.volatileKeys / <f64>root.keys;
 }
 
 @inline

@@ -9,8 +9,8 @@ import { NOTE_EXPIRED } from "../layout/note";
 import { STAT_EXPIRED } from "../layout/stats";
 import { compactNodes, compactOne } from "../memory/compact";
 import { evenPages, pagesOverLimit } from "../memory/grant";
-import { canAllocate, canEverAllocate } from "../memory/heap";
-import { releaseIdle, SLAB_PAGES } from "../memory/slab";
+import { allocateWork, canAllocate, canEverAllocate } from "../memory/heap";
+import { releaseIdle, SLAB_PAGES, SLAB_SIZE } from "../memory/slab";
 import { noteItem } from "../notify";
 import { state } from "../state";
 import { count } from "../stats";
@@ -20,7 +20,7 @@ import { evict, pickVictim } from "./policy";
 import { adopt } from "./queues";
 import { isLargeVictim } from "./victim-age";
 
-/** Victims between two attempts to empty a slab. */
+/** Victims between two attempts to empty a slab, unless fewer have a slab's bytes. */
 const COMPACT_EVERY: u32 = 64;
 /** A command that would need more evictions than this is refused. */
 const VICTIMS_MAX: u32 = 1 << 20;
@@ -33,6 +33,12 @@ const GAPS_SHARE: u32 = 16;
 @inline
 export function makeSpace(size: u32): bool {
   return canAllocate(size) || reclaim(size);
+}
+
+/** `allocateWork` that evicts if the margin is too small. Like `makeSpace`, it may move any item. */
+export function allocateWorkEvicting(size: u32): usize {
+  const block = allocateWork(size);
+  return block == 0 && makeSpace(size) ? allocateWork(size) : block;
 }
 
 function reclaim(size: u32): bool {
@@ -60,6 +66,7 @@ function evictFor(size: u32): bool {
   // A replicated shard evicts only through the log (victims.ts).
   if (state().replicated != 0) return releaseIdle() && canAllocate(size) || compactFor(size);
   let victims: u32 = 0;
+  let bytesAtCompaction = state().usedBytes;
   const now = state().nowMs;
   while (victims < VICTIMS_MAX) {
     const due = state().activeExpire != 0 ? <usize>firstOf(nextDue(keyWheel(), now, 64)) : 0;
@@ -78,7 +85,9 @@ function evictFor(size: u32): bool {
       evict(victim);
     }
     if (canAllocate(size) || freeNodesFor(size)) return true;
-    if (++victims % COMPACT_EVERY == 0 && compactOne() && canAllocate(size)) return true;
+    if (++victims % COMPACT_EVERY != 0 && state().usedBytes + SLAB_SIZE > bytesAtCompaction) continue;
+    bytesAtCompaction = state().usedBytes;
+    if (compactOne() && canAllocate(size)) return true;
   }
   // Once the ledger knows that nothing is left to evict here, other shards may pay.
   if (state().sharesBudget) reportBudget();

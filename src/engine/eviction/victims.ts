@@ -17,6 +17,7 @@ import { STAT_EVICTED } from "../layout/stats";
 import { logicalOf, noteItem } from "../notify";
 import { state } from "../state";
 import { count } from "../stats";
+import { weightOfOwnTags } from "../tags/tag-set";
 import { freeNodes } from "../value/nodes";
 import { weightOfItem } from "../value/value";
 import { array, bulk, bulkInteger, integer } from "../wire/resp";
@@ -53,7 +54,7 @@ export function victimsCommand(): void {
   const listed = usesWheel ? listSoonest(SCRATCH_LIST, most) : listPicked(wanted, most, logical);
   let bytes: i64 = 0;
   let taken: u32 = 0;
-  while (taken < listed && bytes < wanted) bytes += weightOfItem(itemAt(taken++));
+  while (taken < listed && bytes < wanted) bytes += bytesFreedBy(itemAt(taken++));
   let live: u32 = 0;
   for (let i: u32 = 0; i < taken; i++) if (isLive(itemAt(i))) live++;
   array(2 * live);
@@ -63,6 +64,10 @@ export function victimsCommand(): void {
     bulkInteger(logicalOf(databaseOf(item)));
     bulk(keyOf(item), keyLength(item));
   }
+}
+
+function bytesFreedBy(item: usize): u32 {
+  return weightOfItem(item) + weightOfOwnTags(item);
 }
 
 @inline
@@ -83,7 +88,7 @@ function listPicked(wanted: i64, most: u32, logical: i32): u32 {
     const item = pickVictimIn(logical < 0 ? pickPool() : ownPool(logical), listed != 0);
     if (item == 0) break;
     store<u32>(SCRATCH_LIST + (listed++ << 2), <u32>item);
-    bytes += weightOfItem(item);
+    bytes += bytesFreedBy(item);
   }
   for (let i: u32 = 0; i < listed; i++) adopt(itemAt(i));
   return listed;

@@ -8,7 +8,7 @@
  */
 import { PAGE } from "../layout/memory";
 import { allocatePages, entryOf, freePages, pageOf } from "../memory/pages";
-import { state } from "../state";
+import { FOR_WORK } from "../memory/margin";
 import { BUCKET_SHIFT, bucketOf, clear, countStashed, isFull, matches, put, slotAt, uncountStashed } from "./bucket";
 
 export const HOME_BUCKETS: u32 = 60;
@@ -47,7 +47,7 @@ function addCount(segment: usize, more: i32): void {
 
 /** An empty segment, 0 when there is no page for it; the reserve may be used, since the key is already in memory. */
 export function newSegment(): usize {
-  const segment = allocatePages(1, state().reservePages);
+  const segment = allocatePages(1, FOR_WORK);
   if (segment != 0) emptySegment(segment);
   return segment;
 }

@@ -16,6 +16,7 @@ import { keyLength, keyOf } from "../keyspace/item";
 import { PAGE, SCRATCH } from "../layout/memory";
 import { evenPages } from "../memory/grant";
 import { allocateRun, free } from "../memory/heap";
+import { FOR_WORK } from "../memory/margin";
 import { state, TAG_INDEX } from "../state";
 import { matches, slotAt, stashed, usedSlots } from "./bucket";
 import { hashOf } from "./hash";
@@ -52,6 +53,8 @@ export class Root {
   bytes: i64;
   /** See eviction/pools.ts. */
   pool: u32;
+  /** The weight of its tags (tags/tag.ts). Their links are part of the items' weights. */
+  tagBytes: u32;
 }
 
 @inline
@@ -175,7 +178,7 @@ function prepareSlotCounts(root: Root): bool {
 
 function create(root: Root): bool {
   if (!prepareSlotCounts(root)) return false;
-  const directory = allocateRun(PAGE, state().reservePages);
+  const directory = allocateRun(PAGE, FOR_WORK);
   if (directory == 0) return false;
   const segment = newSegment();
   if (segment == 0) {
@@ -202,7 +205,7 @@ export function reserve(root: Root, keys: u32): void {
   const count: u32 = 1 << depth;
   const s = state();
   if (root.directory != 0 || count > evenPages() / RESERVED_SHARE || !prepareSlotCounts(root)) return;
-  const directory = allocateRun(max<u32>(count << 2, PAGE), s.reservePages);
+  const directory = allocateRun(max<u32>(count << 2, PAGE), FOR_WORK);
   if (directory == 0) return;
   for (let i: u32 = 0; i < count; i++) {
     const segment = newSegment();
@@ -297,7 +300,7 @@ function collect(segment: usize): u32 {
 function doubleDirectory(root: Root): bool {
   const old = root.directory;
   const count: u32 = 1 << root.depth;
-  const directory = allocateRun(max<u32>(count << 3, PAGE), state().reservePages);
+  const directory = allocateRun(max<u32>(count << 3, PAGE), FOR_WORK);
   if (directory == 0) return false;
   for (let i: u32 = 0; i < count; i++) {
     const entry: u64 = load<u32>(old + (i << 2));
@@ -313,7 +316,7 @@ function doubleDirectory(root: Root): bool {
 function halveDirectory(root: Root): void {
   const old = root.directory;
   const count: u32 = 1 << (root.depth - 1);
-  const directory = allocateRun(max<u32>(count << 2, PAGE), state().reservePages);
+  const directory = allocateRun(max<u32>(count << 2, PAGE), FOR_WORK);
   if (directory == 0) return;
   root.depth--;
   root.directory = directory;

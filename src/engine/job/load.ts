@@ -9,8 +9,11 @@ import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../keyspace/blob";
 import {
   FRAME_ARGC, FRAME_COMMAND, FRAME_EXTERNALS, FRAME_HEADER, FRAME_JOIN, FRAME_SPELLING_SHIFT, LOAD_MORE,
 } from "../layout/batch";
+import { COMMAND_DENY_OOM, COMMAND_FLAGS } from "../layout/command";
 import { allocateRun, free } from "../memory/heap";
+import { FOR_WORK } from "../memory/margin";
 import { state } from "../state";
+import { commandEntry } from "../wire/commands";
 import { isWide } from "./filter";
 import { isPutMany } from "./held-tables";
 import { Job, JOB_LOAD, startJob } from "./job";
@@ -84,8 +87,7 @@ export function loadNext(entry: usize): usize {
     if (budget == 0) return LOAD_MORE;
     const arg: usize = frame + job.argOffset;
     if (isExternal(arg)) {
-      const size = argLength(arg) + BLOB_HEADER;
-      const blob = makeSpace(size) ? allocateRun(size, 0) : 0;
+      const blob = allocateArgument(frame, arg);
       if (blob == 0) {
         fail(frame, job);
         break;
@@ -102,6 +104,14 @@ export function loadNext(entry: usize): usize {
   changetype<Suspended>(entry).job = 0;
   state().rescan = 1;
   return 0;
+}
+
+/** The block for an external argument's blob, or 0. For a command that adds no data, it is only working memory. */
+export function allocateArgument(frame: usize, arg: usize): usize {
+  const size = BLOB_HEADER + argLength(arg);
+  const flags: u32 = load<u16>(commandEntry(load<u16>(frame, FRAME_COMMAND)), COMMAND_FLAGS);
+  const block = (flags & COMMAND_DENY_OOM) == 0 ? allocateRun(size, FOR_WORK) : 0;
+  return block == 0 && makeSpace(size) ? allocateRun(size, 0) : block;
 }
 
 /** The oldest batch that is being loaded, 0 if none is. */

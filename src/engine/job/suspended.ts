@@ -8,6 +8,7 @@
 import { EMPTY_SPAN } from "../base/span";
 import { isLogged, isWrite } from "../command/logged";
 import { BEGIN_SNAPSHOT, MGET_PART } from "../generated/commands";
+import { allocateWorkEvicting } from "../eviction/reclaim";
 import {
   BATCH_CONNECTION, BATCH_FLAGS, BATCH_GATHER, BATCH_HEADER, BATCH_SIZE, BATCH_TOGETHER, FRAME_COMMAND, FRAME_JOIN,
   FRAME_SIZE, JOIN_NONE,
@@ -101,7 +102,7 @@ function fillIn(block: usize, batch: usize, bytes: u32, job: u32): Suspended {
 
 /** Suspends a batch whose only frame, of `bytes` bytes, is yet to be copied in. Returns null if out of memory. */
 export function suspendEmpty(batch: usize, bytes: u32, job: u32): Suspended | null {
-  const block = allocateWork(SUSPENDED_HEADER + BATCH_HEADER + bytes);
+  const block = allocateWorkEvicting(SUSPENDED_HEADER + BATCH_HEADER + bytes);
   if (block == 0) return null;
   const entry = fillIn(block, batch, bytes, job);
   hold(entry);

@@ -2,8 +2,9 @@
  * A string's extension: memcached's CAS id, client flags and marks, and the address of its tag set (tags/tag-set.ts).
  * Items written with SET have none until a client asks for their CAS id.
  */
-import { frameVersion } from "../command/context";
+import { frameVersion, now } from "../command/context";
 import { hashOf } from "../index/hash";
+import { hasLevel, LEVEL_9 } from "../level";
 import { state } from "../state";
 import { flagsOf, HAS_EXPIRY_FIELDS, HAS_EXTENSION, HEADER } from "./item";
 
@@ -80,11 +81,29 @@ export function setExtension(item: usize, cas: u64, clientFlags: u32, marks: u32
   store<u32>(at, marks & MARKS, 12);
 }
 
+/**
+ * Clients hold ids across a restart, which may forget the counter or the end of the log. So ids include the time, at a
+ * scale that keeps them exact as doubles. Stored format: logged writes compare with ids that earlier entries have got.
+ */
+const IDS_PER_MS: u64 = 1000;
+/** About 13 days' worth of ids. */
+const SKIP_MASK: u64 = (1 << 40) - 1;
+
+/** `last` is the counter from before a reset, or 0. */
+export function initCas(last: u64, nowMs: u64): void {
+  state().firstCas = nowMs * IDS_PER_MS;
+  state().lastCas = max(last, state().firstCas);
+}
+
 @inline
 export function newCas(): u64 {
   const version = frameVersion();
-  if (version == 0) return ++state().lastCas;
-  return state().isPartitioned ? version + groupOffset() : version;
+  return version == 0 ? ++state().lastCas : casOfVersion(version);
+}
+
+/** The log's time never goes back, so these ids rise with the versions. */
+function casOfVersion(version: u64): u64 {
+  return version + (hasLevel(LEVEL_9) ? <u64>now * IDS_PER_MS : 0) + (state().isPartitioned ? groupOffset() : 0);
 }
 
 /**
@@ -95,10 +114,13 @@ function groupOffset(): u64 {
   return hashOf(0, 0) >> 2;
 }
 
-/** Records a loaded CAS id, so that it is not assigned again: clients may still hold it. */
+/**
+ * Records a loaded CAS id, so that it is not assigned again: clients may still hold it. If it is ahead of the clock, two
+ * starts from one file must still not go on with the same ids.
+ */
 export function noteCas(cas: u64): void {
   const s = state();
-  if ((cas & OF_VALUE) == 0) s.lastCas = max(s.lastCas, cas);
+  if ((cas & OF_VALUE) == 0 && cas > s.lastCas) s.lastCas = (cas + (s.firstCas & SKIP_MASK)) & ~OF_VALUE;
 }
 
 /** Call when an item's value changes in place. */

@@ -13,3 +13,7 @@ export const BUDGET_GIVE: u32 = 1;
 export const BUDGET_WAIT: u32 = 2;
 /** They are over it, and no shard can free a page. */
 export const BUDGET_STUCK: u32 = 3;
+
+/** The margin (memory/margin.ts) is 1/MARGIN_SHARE of `maxmemory`, and at least 8 MiB. */
+export const MARGIN_SHARE: u32 = 8;
+export const MARGIN_MIN_PAGES: u32 = 2048;

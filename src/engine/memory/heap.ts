@@ -1,6 +1,7 @@
 /** The allocator: blocks up to 16 KiB come from slabs, larger ones are page runs. */
 import { PAGE, PAGE_SHIFT } from "../layout/memory";
 import { state } from "../state";
+import { FOR_WORK } from "./margin";
 import { ITEM_RUN } from "./blocks";
 import { mostPages } from "./grant";
 import { noteRunSize } from "./largest";
@@ -27,15 +28,13 @@ export function allocateItem(size: u32): usize {
  * refused when memory is full.
  */
 export function allocateItemWithReserve(size: u32): usize {
-  const extra = state().reservePages;
-  return size <= SLAB_BLOCK_MAX ? allocateBlock(ITEMS + classOf(size), extra) : allocateItemRun(size, extra);
+  return size <= SLAB_BLOCK_MAX ? allocateBlock(ITEMS + classOf(size), FOR_WORK) : allocateItemRun(size, FOR_WORK);
 }
 
 /** A block for work in progress, which may use the reserve; 0 when even that is spent. */
 @inline
 export function allocateWork(size: u32): usize {
-  const extra = state().reservePages;
-  return size <= SLAB_BLOCK_MAX ? allocateBlock(WORK + classOf(size), extra) : allocateRun(size, extra);
+  return size <= SLAB_BLOCK_MAX ? allocateBlock(WORK + classOf(size), FOR_WORK) : allocateRun(size, FOR_WORK);
 }
 
 export function allocateRun(size: u32, extra: u32): usize {

@@ -9,14 +9,16 @@
  *     RUN        first page of a run in use   number = pages   words 1-3 belong to the user of the run
  *     SLAB       any page of a slab           see memory/slab.ts
  *
- * The limit is hard: no page beyond it is allocated, and pages never allocated are never touched. A shard that
- * shares a budget first tries to have its limit raised (grant.ts).
+ * No page beyond the limit and the caller's allowance (margin.ts) is allocated, and pages never allocated are never
+ * touched. A shard that shares a budget first tries to have its limit raised (grant.ts).
  */
+import { SHARD_MAX_PAGES } from "../layout/budget";
 import { HEAP, MEMORY_PAGES, PAGE_ENTRY, PAGE_SHIFT, PAGES } from "../layout/memory";
 import { KIND_FREE, KIND_FREE_END, KIND_MASK, KIND_NONE, KIND_RUN, KIND_SLAB } from "../layout/page";
 import { JOURNAL_SPARE_PAGES } from "../layout/unit";
 import { RUN_BIN_COUNT, RUN_BINS, RUN_BITMAP, state } from "../state";
 import { ALL_PAGES, isGranted, mostPages, UNIT_MAX_PAGES } from "./grant";
+import { marginPages, pagesOfAllowance } from "./margin";
 import { touchPages } from "./resident";
 
 export { KIND_MASK, KIND_RUN, KIND_SLAB };
@@ -26,6 +28,8 @@ const FIRST_PAGE: u32 = HEAP >> PAGE_SHIFT;
 export const LAST_PAGE: u32 = (<u32>MEMORY_PAGES << (16 - PAGE_SHIFT)) - JOURNAL_SPARE_PAGES - 1;
 
 const EXACT_BINS: u32 = 64;
+/** Compaction yields runs of a slab's length. Longer ones it yields only by chance. */
+const SHORT_RUN_MAX: u32 = 8;
 
 @inline
 export function entryOf(page: u32): usize {
@@ -86,27 +90,40 @@ function mayUse(count: u32, extra: u32): bool {
   return isGranted(pages, count) || (extra != 0 && pages <= s.limitPages + max(s.unitPages, s.excessPages) + extra);
 }
 
-/** Whether the heap may grow by `count` pages. Its free runs count too, because they are resident. */
-function mayGrow(count: u32, extra: u32): bool {
-  const top = state().topPage + count;
+/** Whether the heap may grow up to the page `top`, for a run of `count`. Its free runs count too: they are resident. */
+function mayGrow(top: u32, count: u32, extra: u32): bool {
   if (top > LAST_PAGE) return false;
-  const overdraft = state().unitPages;
-  if (overdraft != 0) return top - FIRST_PAGE <= max(UNIT_MAX_PAGES, mostPages()) + extra || overdraft == ALL_PAGES;
+  const s = state();
+  const heap = top - FIRST_PAGE;
+  const least = min(extra, s.reservePages);
+  if (s.unitPages != 0) return heap <= max(UNIT_MAX_PAGES, mostPages()) + least || s.unitPages == ALL_PAGES;
+  // The end of the address space is left to a unit's journal.
+  const margin = heap <= SHARD_MAX_PAGES ? marginPages() : 0;
   // A shard that has given pages to others has a heap far larger than its limit. Work in progress must not fail there.
-  if (extra != 0) return top - FIRST_PAGE <= mostPages() + state().excessPages + extra;
-  return isGranted(top - FIRST_PAGE, count);
+  if (extra != 0) return heap <= mostPages() + s.excessPages + margin + min(extra, least + margin);
+  const gaps = count <= SHORT_RUN_MAX || margin == 0 ? 0 : min(margin, margin / s.shards + count);
+  return isGranted(heap - min(heap, gaps), count);
 }
 
-/** Allocates `count` contiguous pages, within the limit plus `extra` pages. Returns 0 on failure. */
-export function allocatePages(count: u32, extra: u32): usize {
+/** Where a run begins for which the heap grows: at the free run that ends the heap, if there is one. */
+function tailPage(): u32 {
+  const top = state().topPage;
+  const kind = top == FIRST_PAGE ? KIND_NONE : kindOf(top - 1);
+  return kind == KIND_FREE || kind == KIND_FREE_END ? top - numberOf(top - 1) : top;
+}
+
+/** Allocates `count` contiguous pages, within the limit plus `allowance` pages or FOR_WORK. Returns 0 on failure. */
+export function allocatePages(count: u32, allowance: u32): usize {
   const s = state();
+  const extra = pagesOfAllowance(allowance);
   if (!mayUse(count, extra)) return 0;
-  let page = takeFree(count);
+  let page = findFree(count);
   if (page == 0) {
-    page = s.topPage;
-    if (!mayGrow(count, extra)) return 0;
-    s.topPage = page + count;
+    page = tailPage();
+    if (!mayGrow(page + count, count, extra)) return 0;
   }
+  if (page != s.topPage) takeFrom(page, count);
+  s.topPage = max(s.topPage, page + count);
   s.usedPages += count;
   touchPages(page, count);
   store<u32>(entryOf(page), KIND_RUN | (count << 4));
@@ -149,14 +166,11 @@ export function extendPages(address: usize, count: u32): bool {
   if (!mayUse(more, s.reservePages)) return false;
   const next = page + old;
   if (next == s.topPage) {
-    if (!mayGrow(more, s.reservePages)) return false;
+    if (!mayGrow(next + more, more, s.reservePages)) return false;
     s.topPage += more;
   } else {
-    if (kindOf(next) != KIND_FREE) return false;
-    const have = numberOf(next);
-    if (have < more) return false;
-    unlink(next, have);
-    if (have > more) link(next + more, have - more);
+    if (kindOf(next) != KIND_FREE || numberOf(next) < more) return false;
+    takeFrom(next, more);
   }
   s.usedPages += more;
   touchPages(next, more);
@@ -174,7 +188,7 @@ export function hasPages(count: u32): bool {
 }
 
 function hasPagesNearLimit(count: u32): bool {
-  return mayUse(count, 0) && (findFree(count) != 0 || mayGrow(count, 0));
+  return mayUse(count, 0) && (findFree(count) != 0 || mayGrow(tailPage() + count, count, 0));
 }
 
 /** A lower bound on the most contiguous pages that are free. It follows no list, so it needs no ownership. */
@@ -190,14 +204,12 @@ export function longestFreeRun(): u32 {
   return untouched;
 }
 
-function takeFree(count: u32): u32 {
-  const page = findFree(count);
-  if (page == 0) return 0;
+/** Takes up to `count` pages from the start of a free run. */
+function takeFrom(page: u32, count: u32): void {
+  assert(kindOf(page) == KIND_FREE);
   const have = numberOf(page);
-  assert(have >= count);
   unlink(page, have);
   if (have > count) link(page + count, have - count);
-  return page;
 }
 
 /** First page of a free run of at least `count` pages, 0 if none is found. */

@@ -1,6 +1,7 @@
 /** Takes a key's tags along to another name, shard or database. The lease stays behind. */
+import { frameVersion } from "../command/context";
 import { copyFrom, onShard, thisShard } from "../cross-shard/remote";
-import { setCas, setMarks, STALE, storedCasOf } from "../keyspace/extension";
+import { newCas, setCas, setMarks, STALE, storedCasOf } from "../keyspace/extension";
 import { SCRATCH_TAGS } from "../layout/memory";
 import { encodeTagSet, newTagSet } from "./encoded";
 import { attachTagSet } from "./attach";
@@ -25,7 +26,8 @@ function describe(item: usize, _: usize, __: usize): i64 {
 
 /** Gives the result of the last `copyTagSet` to an item with an extension. */
 export function attachCopy(item: usize, set: TagSet): void {
-  setCas(item, load<u64>(SCRATCH_TAGS));
+  // Without a log each shard counts by itself, so the target key may have had the source's id.
+  setCas(item, frameVersion() == 0 ? newCas() : load<u64>(SCRATCH_TAGS));
   setMarks(item, load<u32>(SCRATCH_TAGS, MARKS));
   attachTagSet(item, set);
 }

@@ -6,7 +6,7 @@ import { Span } from "../base/span";
 import { marksOf, setMarks, setTagSet, STALE, tagSetOf, TOKEN_SENT } from "../keyspace/extension";
 import { free, sizeOf } from "../memory/heap";
 import { state } from "../state";
-import { addLink, findOrAddTag, hasChangedSinceCut, Link, removeLink, Tag } from "./tag";
+import { addLink, findOrAddTag, hasChangedSinceCut, Link, removeLink, Tag, weightOfTag } from "./tag";
 
 /** Its links follow. Its size is a multiple of 16, so that its address leaves four bits for the marks. */
 @unmanaged
@@ -55,6 +55,17 @@ export function addTag(set: TagSet, physical: u32, name: Span): bool {
 export function hasTag(set: TagSet, tag: Tag | null): bool {
   for (let i: u32 = 0; i < <u32>set.count; i++) if (linkAt(set, i).tag == tag) return true;
   return false;
+}
+
+/** The weight of the tags that no other key has, and that are therefore freed with the item. */
+export function weightOfOwnTags(item: usize): u32 {
+  if (tagSetOf(item) == 0) return 0;
+  let weight: u32 = 0;
+  for (let i: u32 = 0; i < <u32>tagsOf(item).count; i++) {
+    const tag = linkAt(tagsOf(item), i).tag;
+    if (tag.first == tag.last) weight += weightOfTag(tag);
+  }
+  return weight;
 }
 
 export function releaseTagSet(set: TagSet | null): void {

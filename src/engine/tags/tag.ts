@@ -8,6 +8,7 @@ import { copyBytes } from "../base/bytes";
 import { Span, span, spanData, spanLength } from "../base/span";
 import { hashOf } from "../index/hash";
 import { dropTable, findSlot, insert, remove, Root, slotOf } from "../index/table";
+import { rootOf } from "../keyspace/databases";
 import { formatItem, keyLength, keyOf, overhead } from "../keyspace/item";
 import { PAGE, SCRATCH_TAG } from "../layout/memory";
 import { allocateWork, free, sizeOf } from "../memory/heap";
@@ -43,10 +44,16 @@ export class Link {
 }
 
 const ITEM_AT: u32 = (<u32>offsetof<Tag>() + 3) & ~3;
+/** A tag's average part of the index, which all databases share. */
+const INDEX_BYTES: u32 = 8;
 
 @inline
 function index(): Root {
   return changetype<Root>(TAG_INDEX);
+}
+
+export function weightOfTag(tag: Tag): u32 {
+  return sizeOf(changetype<usize>(tag)) + INDEX_BYTES;
 }
 
 export function nameOfTag(tag: Tag): Span {
@@ -77,6 +84,7 @@ export function findOrAddTag(physical: u32, name: Span): Tag | null {
     return null;
   }
   state().tagBytes += sizeOf(block);
+  rootOf(physical).tagBytes += weightOfTag(changetype<Tag>(block));
   return changetype<Tag>(block);
 }
 
@@ -87,6 +95,9 @@ export function dropIfUnused(tag: Tag): void {
   remove(index(), slotOf(index(), block + ITEM_AT, hash), hash);
   if (index().keys == 0) dropTable(index());
   state().tagBytes -= sizeOf(block);
+  const root = rootOf(load<u8>(keyOf(block + ITEM_AT)));
+  assert(root.tagBytes >= weightOfTag(tag));
+  root.tagBytes -= weightOfTag(tag);
   free(block);
 }
 

@@ -8,7 +8,7 @@ import { SCRATCH_LIST } from "../layout/memory";
 import { copyFrom } from "../cross-shard/remote";
 import { allocateRun } from "../memory/heap";
 import { SLAB_BLOCK_MAX } from "../memory/slab";
-import { state } from "../state";
+import { FOR_WORK } from "../memory/margin";
 
 // Results of fetching an element.
 export const FETCH_DONE: u32 = 0;
@@ -64,7 +64,7 @@ export function stepTextCopy(reader: TextCopy): u32 {
 /** A blob for bytes of another shard, or 0. It may use the reserve, as the command would need none on one shard. */
 export function newBlobForCopy(length: u32): usize {
   makeSpace(max(BLOB_HEADER + length, SLAB_BLOCK_MAX + 1));
-  const blob = allocateRun(BLOB_HEADER + length, state().reservePages);
+  const blob = allocateRun(BLOB_HEADER + length, FOR_WORK);
   if (blob != 0) formatBlob(blob, length);
   return blob;
 }

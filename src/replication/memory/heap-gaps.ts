@@ -1,10 +1,12 @@
 /**
  * Keeps the shards' heaps near `maxmemory` when values get longer. A long value needs one run of free pages. Without a
- * log, a shard evicts until it has one. With a log it must take the value at once, and its heap grows for good. So when
- * a heap grows in spite of its gaps, evictor.ts frees more for a while, which joins the gaps.
+ * log, a shard that has used up its margin evicts until it has one. With a log it must take the value at once, and its
+ * heap grows for good. So when the heaps outgrow the margin in spite of their gaps, evictor.ts frees more for a while,
+ * which joins the gaps.
  */
 
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+import { MARGIN_MIN_PAGES, MARGIN_SHARE } from '../../engine/layout/budget.js';
 import { PAGE } from '../../engine/layout/memory.js';
 
 /** Bytes to evict for each byte by which a heap has grown although it had gaps. */
@@ -32,7 +34,8 @@ export class HeapGaps {
       this.#residentPages[shard] = residentPages;
       resident += residentPages * PAGE;
     }
-    if (resident > budget + overshoot) this.#bytes += grown * GROWTH_FACTOR;
+    const excess = resident - budget - overshoot - Math.max(budget / MARGIN_SHARE, MARGIN_MIN_PAGES * PAGE);
+    if (excess > 0) this.#bytes += Math.min(grown, excess) * GROWTH_FACTOR;
     this.#bytes = Math.min(this.#bytes, budget / 2);
     return this.#bytes;
   }

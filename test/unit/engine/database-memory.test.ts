@@ -258,3 +258,27 @@ it.each([
   expect(await stack.ask('CONFIG', 'SET', name, value)).toContain(reason);
   expect(await stack.line('CONFIG GET database-maxmemory')).toContain('\r\n1 2097152\r\n');
 });
+
+it.each(['noeviction', 'allkeys-lru'])('tags count towards the limit of their database under %s', async (policy) => {
+  const stack = new Stack({ shards: 2, databaseMaxmemory: '1 1mb', maxmemoryPolicy: policy });
+  for (const round of names('page', 100)) {
+    await askIn(
+      stack,
+      1,
+      ...names(`${round}:`, 20).map((key) => ['CACHE.SET', key, 'v', 'TAGS', ...names(`${key}:`, 20)]),
+    );
+  }
+  idle(stack);
+  const tagBytes = stack.shards.reduce((sum, { exports }) => sum + exports.tagBytes(), 0);
+  expect(tagBytes / MIB).toBeGreaterThan(0.8);
+  expect(tagBytes / MIB).toBeLessThan(1.1);
+  await askIn(stack, 1, ['SET', 'plain', 'v'], ['SWAPDB', 1, 2]);
+  expect(await usedBy(stack, 2)).toBeGreaterThan(0.8 * MIB);
+  await askIn(
+    stack,
+    2,
+    ['SET', 'plain', 'v'],
+    ...names('page', 100).map((round) => ['DEL', ...names(`${round}:`, 20)]),
+  );
+  expect(await usedBy(stack, 2)).toBeLessThan(16 * KIB);
+});

@@ -36,9 +36,6 @@ const DRAINING: u32 = 4;
 const REPLYING: u32 = 5;
 const ENDED: u32 = 6;
 
-/** When memory is full, SORT_RO may take this many steps from the reserve, which other commands need too. */
-const RESERVE_STEPS: u32 = 4;
-
 export function sortCommand(): void {
   const job = startSteps<SortJob>(stepSort, releaseSort);
   if (job == null) {
@@ -65,7 +62,7 @@ function releaseSort(job: SortJob): void {
 function stepSort(job: SortJob): bool {
   renewBudget();
   useOrderOf(job);
-  if (job.phase < DRAINING) beginTreeStep(command == SORT || job.steps >= RESERVE_STEPS);
+  if (job.phase < DRAINING) beginTreeStep(command == SORT);
   else setTreeFailed(false);
   while (job.phase != ENDED && mayGoOn() && !failed) job.phase = runPhase(job);
   if (hasTreeFailed) failReply();
