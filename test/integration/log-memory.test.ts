@@ -152,7 +152,7 @@ describe('a cache with a log whose writers are faster than eviction', () => {
       client.send(Buffer.concat(Array.from({ length: count }, (_, k) => write(`${i}:${k}`))));
       return client.replies(count);
     });
-    expect(new Set((await Promise.all(replies)).flat().map(plain)).size).toBe(1);
+    expect([...new Set((await Promise.all(replies)).flat().map(plain))]).toEqual([expect.toBeOneOf(['OK', 0])]);
     // A shard's heap never shrinks, so this is its peak.
     expect(await infoOf(clients[0] as RawClient, 'memory', 'allocator_resident')).toBeLessThan(3 * LIMIT);
   });

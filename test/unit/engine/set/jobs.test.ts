@@ -52,7 +52,7 @@ it('reads thousands of keys at one moment', async () => {
   expect(reader?.takeBytes().toString()).toMatch(/^:(0|2000)\r\n$/);
 });
 
-it('without memory, reads succeed and failed writes change nothing', async () => {
+it('without memory, reads and deletions succeed, and failed writes change nothing', async () => {
   const stack = await withSets();
   await stack.askAll(['SUNIONSTORE', 'c', 'a', 'b'], ['COPY', 'c', 'copy'], ['SADD', 'old', 'm']);
   await stack.line('CONFIG SET maxmemory 12mb');
@@ -60,9 +60,9 @@ it('without memory, reads succeed and failed writes change nothing', async () =>
   await stack.line('DEL 0 1');
   expect(await stack.line('SINTERSTORE old c c')).toMatch(/^-OOM/);
   expect(await askStrings(stack, 'SMEMBERS', 'old')).toEqual(['m']);
-  expect(await stack.line('SPOP c 5000')).toMatch(/^-OOM/);
+  expect(await askStrings(stack, 'SPOP', 'c', 5000)).toHaveLength(5000);
   expect(await askStrings(stack, 'SUNION', 'a', 'b')).toHaveLength(2 * SIZE);
-  expect(await askStrings(stack, 'SPOP', 'c', 1e9)).toHaveLength(2 * SIZE);
+  expect(await askStrings(stack, 'SPOP', 'c', 1e9)).toHaveLength(2 * SIZE - 5000);
   await expectNoLeak(stack);
 });
 
