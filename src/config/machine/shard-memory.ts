@@ -47,6 +47,13 @@ export function automaticMaxmemory({ memoryBytes }: Machine, sizes: Sizes): numb
   return Math.max(shards * SHARD_MIN_BYTES, Math.min(bytes, shards * SHARD_MAX_BYTES));
 }
 
+/** Optional threads leave this much for the peaks of the heaps. */
+const HEADROOM_BYTES = 16 * MIB;
+
+function spareBytes({ memoryBytes }: Machine, sizes: Sizes): number {
+  return memoryBytes - HEADROOM_BYTES - memoryWhenFull(sizes);
+}
+
 /** Minimum memory per shard when the shard count is automatic. */
 const SHARD_AUTO_MIN_BYTES = 32 * MIB;
 
@@ -57,7 +64,7 @@ const SHARD_AUTO_MIN_BYTES = 32 * MIB;
 export function automaticShards(machine: Machine, most: number, sizes: Sizes): number {
   const { maxmemory } = sizes;
   const data = maxmemory === 0 ? machine.memoryBytes / 2 : maxmemory;
-  const free = machine.memoryBytes - memoryWhenFull({ ...sizes, maxmemory: data, shards: 0 });
+  const free = spareBytes(machine, { ...sizes, maxmemory: data, shards: 0 });
   const fitting = Math.floor(Math.min(data / SHARD_AUTO_MIN_BYTES, free / SHARD_COST_BYTES));
   const needed = Math.ceil(maxmemory / SHARD_MAX_BYTES);
   const forMemory = Math.min(Math.ceil(machine.memoryBytes / 2 / SHARD_MAX_BYTES), machine.cores - 1);
@@ -67,7 +74,7 @@ export function automaticShards(machine: Machine, most: number, sizes: Sizes): n
 
 /** Default `io-threads`, which includes the main thread. The others get only the memory that the data leaves. */
 export function automaticIoThreads(machine: Machine, sizes: Sizes): number {
-  const fitting = Math.floor((machine.memoryBytes - memoryWhenFull(sizes)) / IO_THREAD_COST_BYTES);
+  const fitting = Math.floor(spareBytes(machine, sizes) / IO_THREAD_COST_BYTES);
   return 1 + Math.max(0, Math.min(ioThreadsForCores(machine), fitting));
 }
 

@@ -59,7 +59,7 @@ it('gives half of the cores to I/O threads, from four cores on and up to six thr
 it('starts only the I/O threads that fit beside the data', () => {
   expect([256, 512, 1024].map((mib) => ioThreads(mib, 16))).toEqual([1, 5, 7]);
   expect([256, 512, 2048].map((mib) => ioThreads(mib, 16, { appendonly: true }))).toEqual([1, 1, 7]);
-  expect(ioThreads(256, 16, { ioThreads: 'auto', maxmemory: '64mb' })).toBe(4);
+  expect(ioThreads(256, 16, { ioThreads: 'auto', maxmemory: '64mb' })).toBe(3);
   expect(configOf({ ioThreads: 7 }, machine(256 * MIB, 16)).warnings).toEqual([
     expect.stringContaining('lower io-threads'),
   ]);
@@ -76,7 +76,7 @@ describe('the default shard count', () => {
     expect([1, 2, 8, 16, 64].map((cores) => shards(64 * GIB, cores))).toEqual([1, 1, 7, 9, 16]));
 
   it('is limited by memory, as in a small container on a large machine', () => {
-    expect([128, 256, 512, 1024, 4096].map((mib) => shards(mib * MIB, 64))).toEqual([1, 2, 8, 16, 16]);
+    expect([128, 256, 512, 1024, 4096].map((mib) => shards(mib * MIB, 64))).toEqual([1, 1, 8, 16, 16]);
     for (const mib of [256, 512, 1024, 4096]) {
       const memoryBytes = mib * MIB;
       const count = shards(memoryBytes, 64);
