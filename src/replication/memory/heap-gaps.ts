@@ -34,7 +34,8 @@ export class HeapGaps {
       this.#residentPages[shard] = residentPages;
       resident += residentPages * PAGE;
     }
-    const excess = resident - budget - overshoot - Math.max(budget / MARGIN_SHARE, MARGIN_MIN_PAGES * PAGE);
+    // As without a log, there is one margin for gaps and one for working memory.
+    const excess = resident - budget - overshoot - 2 * Math.max(budget / MARGIN_SHARE, MARGIN_MIN_PAGES * PAGE);
     if (excess > 0) this.#bytes += Math.min(grown, excess) * GROWTH_FACTOR;
     this.#bytes = Math.min(this.#bytes, budget / 2);
     return this.#bytes;
