@@ -175,8 +175,7 @@ export class Admission {
     const { budget } = this;
     const holds = lags || this.#alone !== undefined;
     const most = Math.min(this.#shareOf(Math.min(this.room, this.#group.longestRun)), this.memoryRoom);
-    // Data beyond the budget has used up a part of the overshoot. From half of it on, writers wait if that helps.
-    const free = Math.max(-overshootOf(budget) / 2, budget - usedBytes) + overshootOf(budget);
+    const free = Math.max(0, budget - usedBytes) + overshootOf(budget);
     this.#allowance = holds ? 0 : Math.min(most, free);
     const source = this.#largest + this.#reserved;
     acceptor.exports.limitGrowth(true, this.isIdle ? this.#allowance : 0, most, source, this.#element, this.#shared);
