@@ -55,6 +55,7 @@ export class MockPrimary {
       this.#psyncs.push(`${first} ${second}`);
       return '';
     }
+    if (name === 'PING') return '+PONG\r\n';
     if (first !== 'ACK') return '+OK\r\n';
     this.#acknowledged = Number(second);
     return '';
