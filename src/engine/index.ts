@@ -41,7 +41,7 @@ export { setJsonWorkMax } from "./type/json/work";
 export { checkValues } from "./value/check";
 export { bytesIn, setQuota } from "./eviction/limits";
 export { victimIdleSeconds } from "./eviction/victim-age";
-export { residentPages, touchPages } from "./memory/resident";
+export { pagesTouchedOutsideLoans, residentPages, touchPages } from "./memory/resident";
 export { databaseBytesError, queueError } from "./eviction/check";
 export { snapshotBytes } from "./snapshot/allowance";
 export { releasePieces, walk } from "./snapshot/walk";

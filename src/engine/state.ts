@@ -74,6 +74,8 @@ export class State {
   lentPages: u32;
   /** `usedBytes` before the JSON command that is running, or 0 (type/json/loan.ts). */
   bytesBeforeLoan: u32;
+  /** memory/resident.ts */
+  pagesTouchedOutsideLoans: u32;
   /** The batch and the frame in execution, for the supervisor of a dead shard. */
   currentBatch: u32;
   currentFrame: u32;

@@ -4,6 +4,8 @@ import type { BudgetAccount } from '../ring/budget.js';
 export interface BudgetExports {
   /** Heap pages that were ever allocated in this memory. */
   residentPages(): number;
+  /** A counter that rises with them, except during a JSON command. */
+  pagesTouchedOutsideLoans(): number;
   /** Counts pages that the host has filled as resident. */
   touchPages(page: number, count: number): void;
   /** Average time since the shard's recent victims were last used. */

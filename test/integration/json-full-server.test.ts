@@ -28,6 +28,7 @@ const DELETIONS = {
 const LIMITS = [
   { maxmemory: '40mb', shards: 1 },
   { maxmemory: '40mb', shards: 3 },
+  { maxmemory: '40mb', shards: 2, appendonly: true },
   { databaseMaxmemory: '0 40mb', shards: 2 },
   { databaseMaxmemory: '0 40mb', shards: 2, appendonly: true },
 ];

@@ -3,6 +3,7 @@
  * not to the shard: it survives a reset, and starts anew when the shard moves (server/spare-memory.ts).
  */
 import { TOUCHED, TOUCHED_COUNT } from "../layout/memory";
+import { state } from "../state";
 
 export function touchPages(page: u32, count: u32): void {
   const end = page + count;
@@ -12,8 +13,14 @@ export function touchPages(page: u32, count: u32): void {
     const fresh = ((~(<u64>0) >> (64 - bits)) << (page & 63)) & ~load<u64>(word);
     store<u64>(word, load<u64>(word) | fresh);
     store<u32>(TOUCHED_COUNT, residentPages() + <u32>popcnt<u64>(fresh));
+    if (state().bytesBeforeLoan == 0) state().pagesTouchedOutsideLoans += <u32>popcnt<u64>(fresh);
     page += bits;
   }
+}
+
+/** Rises with `residentPages`, but not during a JSON command: evicting for its working memory would gain nothing. */
+export function pagesTouchedOutsideLoans(): u32 {
+  return state().pagesTouchedOutsideLoans;
 }
 
 export function residentPages(): u32 {

@@ -7,16 +7,18 @@
 
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import { MARGIN_MIN_PAGES, MARGIN_SHARE } from '../../engine/layout/budget.js';
-import { PAGE } from '../../engine/layout/memory.js';
+import { MIB, PAGE } from '../../engine/layout/memory.js';
 
 /** Bytes to evict for each byte by which a heap has grown although it had gaps. */
 const GROWTH_FACTOR = 8;
 /** The share of those bytes that is still due after a review. They halve in about 7 s. */
 const DECAY = 0.99;
+/** At most this many of a shard's resident pages are put down to the working memory of JSON commands. */
+const LOAN_PAGES = (128 * MIB) / PAGE;
 
 export class HeapGaps {
-  /** Each shard's resident pages at the last call of `toFree`. */
-  readonly #residentPages: number[] = [];
+  /** Each shard's `pagesTouchedOutsideLoans` at the last call of `toFree`. */
+  readonly #touchedPages: number[] = [];
   #bytes = 0;
 
   /** Call ten times per second. */
@@ -30,9 +32,10 @@ export class HeapGaps {
     let grown = 0;
     for (const { shard, residentPages, engine } of ports) {
       const hasGaps = (residentPages - engine.exports.usedPages()) * PAGE > overshoot / ports.length;
-      if (hasGaps) grown += Math.max(0, residentPages - (this.#residentPages[shard] ?? residentPages)) * PAGE;
-      this.#residentPages[shard] = residentPages;
-      resident += residentPages * PAGE;
+      const touched = engine.exports.pagesTouchedOutsideLoans();
+      if (hasGaps) grown += Math.max(0, touched - (this.#touchedPages[shard] ?? touched)) * PAGE;
+      this.#touchedPages[shard] = touched;
+      resident += Math.max(Math.min(touched, residentPages), residentPages - LOAN_PAGES) * PAGE;
     }
     // As without a log, there is one margin for gaps and one for working memory.
     const excess = resident - budget - overshoot - 2 * Math.max(budget / MARGIN_SHARE, MARGIN_MIN_PAGES * PAGE);
