@@ -16,8 +16,6 @@ export interface SteadyClockParts {
   readonly publish: (offset: number, ahead: number) => void;
 }
 
-/** A sample of the two clocks that takes longer than this is discarded: the thread was preempted. */
-const MAX_SAMPLE_MS = 1;
 /** `ahead` ignores smaller changes. Clients' absolute times are shifted by it and should read back unchanged. */
 const TOLERANCE_MS = 10;
 /** Log entries arrive with a delay. The least delayed one in each window gives the leader's time. */
@@ -64,12 +62,12 @@ export class SteadyClock {
     const before = monotonic();
     const time = system();
     const at = monotonic();
-    if (at - before > MAX_SAMPLE_MS && this.#offset !== Number.NEGATIVE_INFINITY) return;
+    // If the thread was preempted, this is too small by up to that time. It still counts: it may be the first sample.
     const seen = time - at;
     this.#offset = Math.max(this.#offset, seen);
     const ahead = this.#offset - seen;
-    if (Math.abs(ahead - this.#ahead) > TOLERANCE_MS)
-      this.#ahead = ahead > TOLERANCE_MS ? Math.fround(Math.round(ahead)) : 0;
+    const tolerance = TOLERANCE_MS + at - before;
+    if (Math.abs(ahead - this.#ahead) > tolerance) this.#ahead = ahead > tolerance ? Math.fround(Math.round(ahead)) : 0;
     this.#publish();
   }
 

@@ -88,3 +88,26 @@ it('ignores a single stale entry after a gap', () => {
     expect(clock.now()).toBe(START + passed);
   }
 });
+
+/** A clock whose thread loses 50 ms whenever it has read the wall clock. */
+function preemptedClock(): SteadyClock {
+  const system = () => {
+    passed += 50;
+    return START + passed - 50;
+  };
+  return new SteadyClock({ monotonic: () => passed, system, publish: () => {} });
+}
+
+it.each([0, START - HOUR])("leaves the log's last time %i behind, although its thread is preempted", (logged) => {
+  const other = preemptedClock();
+  other.advanceTo(logged);
+  other.followSystem();
+  expect(other.now()).toBe(START);
+});
+
+it('does not take a preemption for a step of the wall clock', () => {
+  const other = preemptedClock();
+  other.advanceTo(START);
+  other.followSystem();
+  expect([other.now(), other.ahead]).toEqual([START + 50, 0]);
+});
