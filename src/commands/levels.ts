@@ -22,7 +22,7 @@ const LEVELS = [
     adds: "the writes of scripts in place of their code, entries without an origin, and Valkey's Lua global `server`",
     lastCommand: 'json.debug|memory',
   },
-  { level: 9, adds: 'tags in a restore, and new limits for JSON', lastCommand: NUMBERED.at(-1) },
+  { level: 9, adds: 'stale marks and flags beside tags in a restore', lastCommand: NUMBERED.at(-1) },
 ] as const;
 
 // The first level of each feature that code asks for.

@@ -12,7 +12,7 @@ import { LIMITS, logUnits } from './logged-units.js';
 
 const YEAR_2100 = 4_102_444_800;
 
-/** Deterministic commands that create every kind of key. */
+/** Deterministic commands that create keys of the core types. */
 const FILLING: readonly (readonly Word[])[] = [
   ...Array.from({ length: 200 }, (_, i) => [
     ['SET', `key:${i + 1}`, `value-${i + 1}`],
