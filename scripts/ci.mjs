@@ -15,6 +15,7 @@ import { ROOT, runInGroup } from './ci/run.mjs';
 /** Time limit for the whole run. */
 const LIMIT_MS = 59.75 * 60_000;
 
+const CAUSE_LENGTH = 1000;
 const deadline = Date.now() + LIMIT_MS;
 const folder = mkdtempSync(join(tmpdir(), 'ringshard-ci-'));
 let reports = 0;
@@ -87,13 +88,27 @@ async function main() {
   const threaded = await conclude('test:io-threads', threadedRun.expected, [threadedRun]);
   const both = (list) => [...plain[list], ...threaded[list].map((name) => `${name} (on I/O threads)`)];
   const failed = [...failedSteps, ...both('failed')];
-  return { passed: plain.passed + threaded.passed, failed, flaky: both('flaky'), skipped: both('skipped') };
+  return {
+    passed: plain.passed + threaded.passed,
+    failed,
+    causes: both('causes'),
+    flaky: both('flaky'),
+    skipped: both('skipped'),
+  };
 }
 
 process.on('exit', () => rmSync(folder, { recursive: true, force: true }));
 
-const { passed = 0, failed, flaky = [], skipped = [] } = await main().catch((error) => ({ failed: [String(error)] }));
+const {
+  passed = 0,
+  failed,
+  causes = [],
+  flaky = [],
+  skipped = [],
+} = await main().catch((error) => ({ failed: [String(error)] }));
 for (const name of skipped) console.log(`skipped: ${name}`);
+// The whole errors are far above, and often only the end of the output is kept.
+for (const text of causes) console.log(`error: ${text.slice(0, CAUSE_LENGTH)}`);
 for (const name of failed) console.log(`failed: ${name}`);
 for (const name of flaky) console.log(`flaky: ${name}`);
 console.log(`${passed} passed, ${failed.length} failed`);

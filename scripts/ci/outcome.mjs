@@ -77,6 +77,7 @@ export function judge(files, first, again) {
     passed: named('passed').length,
     skipped: named('skipped'),
     failed: [...failed, ...runs.flatMap(otherFailures), ...missing],
+    causes: [...results.values()].flatMap(({ file, causes }) => causes.slice(0, 1).map((text) => `${file}: ${text}`)),
     flaky: failedAtFirst.filter((name) => !failed.includes(name)),
   };
 }

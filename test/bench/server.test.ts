@@ -21,7 +21,7 @@ describe('bench:server', () => {
     expect(json.machine).toEqual(expect.objectContaining({ node: process.version, cores: expect.any(Number) }));
     expect(json.parameters).toEqual(expect.objectContaining({ rounds: 1, keys: 5000 }));
     for (const id of ['startup/ready', 'throughput/get-64-p16/per-second/own', 'throughput/set-1024-p16/p999/own']) {
-      expect(sampled(json, id)['auto-1'], id).toBeGreaterThan(0);
+      expect(sampled(json, id)['auto-1'] ?? 0, id).toBeGreaterThan(0);
     }
     expect(json.targets.map(({ text }) => text)).toEqual(TARGETS.map(({ text }) => text));
     expect(json.targets.every(({ verdict }) => verdict === 'not measured')).toBe(true);
@@ -45,7 +45,7 @@ describe('bench:server', () => {
       'expiry/p999',
       'eviction/set/per-second',
     ]) {
-      expect(sampled(json, id)['auto-1'], id).toBeGreaterThan(0);
+      expect(sampled(json, id)['auto-1'] ?? 0, id).toBeGreaterThan(0);
     }
     expect(sampled(json, 'eviction/hit-rate/hits')['auto-1']).toBeGreaterThan(0);
     expect(sampled(json, 'eviction/hit-rate/hits')['auto-1']).toBeLessThan(100);

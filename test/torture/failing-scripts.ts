@@ -9,7 +9,7 @@ import type { Outcome } from '../support/cluster/workload/outcome.js';
 import { Session } from '../support/cluster/workload/session.js';
 import type { WorkloadOptions } from '../support/cluster/workload/workload.js';
 import { Random } from '../support/random.js';
-import { sleep } from '../support/wait.js';
+import { sleep, waitFor } from '../support/wait.js';
 
 /** With a threshold of 0, SCRIPT KILL acts at once, and other clients wait instead of getting BUSY. */
 export const SCRIPT_LIMITS = { 'script-max-memory': '32mb', 'script-max-stored': '4mb', 'busy-reply-threshold': 0 };
@@ -111,9 +111,7 @@ export class FailingScripts {
     let session = new Session(random.pick(this.#nodes));
     try {
       for (let turn = 0; !this.#isOver; turn++) {
-        // However few scripts a slow machine runs, one fails and one runs out of memory before the first fault.
-        const kind = turn === 0 ? (KINDS[1 + 2 * client] as Kind) : random.pick(KINDS);
-        await this.#send(session, kind, `${client}.${turn}`);
+        await this.#send(session, random.pick(KINDS), `${client}.${turn}`);
         if (random.chance(SWITCH_PROBABILITY)) {
           session.close();
           session = new Session(random.pick(this.#nodes));
@@ -125,12 +123,14 @@ export class FailingScripts {
     }
   }
 
-  async #send(session: Session, kind: Kind, field: string): Promise<void> {
+  /** Resolves to whether the script has ended as planned. */
+  async #send(session: Session, kind: Kind, field: string): Promise<boolean> {
     session.expectedErrors = kind.reply;
     const outcome = await session.resp('EVAL', kind.source, 2, ...this.#keys, field);
     if (outcome.kind === 'known' && !kind.reply.test(String(outcome.value)))
       throw new Error(`the script ${kind.source} has replied ${outcome.value}`);
     this.#sent.push({ field, node: session.node.id, kind, outcome });
+    return outcome.kind === 'known';
   }
 
   /** Any node may be the one that runs a script, or that can reach it. */
@@ -149,20 +149,26 @@ export class FailingScripts {
 
   /** Throws on a violation, and adds to the counts. All nodes must be running. */
   async verify(counts: ScriptCounts): Promise<void> {
-    // A node may still hold a script whose client has given up. A further one queues behind it.
-    for (const node of this.#nodes) await ask(node, 'EVAL', "return redis.call('DEL', KEYS[1])", 1, 'no such key');
     // Each kind also runs once without a fault, however short the round was.
-    await this.#sendEach();
+    await this.#sendEach([KILLED]);
+    await this.#outwaitScripts();
     this.#mayBeRunning = false;
     await this.#killers;
+    await this.#sendEach(KINDS.filter((kind) => kind !== KILLED));
+    await this.#outwaitScripts();
     for (const node of this.#nodes) await this.#check(node);
     for (const { kind, outcome } of this.#sent) counts[outcome.kind === 'known' ? kind.ending : outcome.kind]++;
   }
 
-  async #sendEach(): Promise<void> {
-    for (const [i, kind] of KINDS.entries()) {
+  /** A node may still hold a script whose client has given up. A further one queues behind it. */
+  async #outwaitScripts(): Promise<void> {
+    for (const node of this.#nodes) await ask(node, 'EVAL', "return redis.call('DEL', KEYS[1])", 1, 'no such key');
+  }
+
+  async #sendEach(kinds: readonly Kind[]): Promise<void> {
+    for (const [i, kind] of kinds.entries()) {
       const session = new Session(this.#nodes[i % this.#nodes.length] as ClusterNode);
-      await this.#send(session, kind, `last.${i}`).finally(() => session.close());
+      await waitFor(() => this.#send(session, kind, `last.${this.#sent.length}`)).finally(() => session.close());
     }
   }
 

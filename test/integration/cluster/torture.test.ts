@@ -26,7 +26,7 @@ it.each(RUNS)(
       faultMs: 1500,
       say: (line) => said.push(line),
     }).catch((error: Error) => {
-      throw new Error(`${said.join('\n')}\n${error.message}`);
+      throw new Error(`${error.message}\n${said.join('\n')}`);
     });
     expect(result).toMatchObject({ rounds, undecided: 0 });
     expect(result.faults).toBeGreaterThan(0);

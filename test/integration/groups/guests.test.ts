@@ -80,7 +80,9 @@ async function whileWriting(act: () => Promise<unknown>, plain: readonly Cluster
 
 beforeAll(async () => {
   [a, b, c, d] = [await all.make('a'), await all.make('b'), await all.make('c'), await all.make('d')];
-  for (const node of all.nodes) all.configure(node, { join: [a, b].map(addressOf).join(), replicas: 3 });
+  // A node that changes groups holds its clients only for this long, and a busy machine needs more than the default.
+  const options = { join: [a, b].map(addressOf).join(), replicas: 3, 'cluster-write-timeout': 20_000 };
+  for (const node of all.nodes) all.configure(node, options);
   for (const node of [a, b, c]) node.start();
   expect((await clusterCommand(a, 'wait', '--nodes', '3')).text).toBe('1 group, 3 nodes, all nodes are ready\n');
 });

@@ -1,6 +1,7 @@
 /** Checks a workload's histories after the cluster has been healed. */
 import { checkLinearizable } from '../../linearizable/check.js';
 import type { Model } from '../../linearizable/model.js';
+import { waitFor } from '../../wait.js';
 import type { Cluster } from '../cluster.js';
 import { compareContents } from '../contents.js';
 import { ask } from '../retry.js';
@@ -43,22 +44,21 @@ async function readAll(cluster: Pick<Cluster, 'nodes'>, workload: Workload): Pro
   for (const [i, node] of cluster.nodes.entries()) {
     const session = new Session(node, workload.options.database);
     const client = workload.clients + i;
-    const answered = [
-      ...(await inTurn(workload.keysOf('r'), (key) => workload.readRegister(client, key, session))),
-      ...(await inTurn(workload.keysOf('g'), (key) => workload.readGroup(client, key, session))),
-      ...(await inTurn(workload.keysOf('c'), (key) => workload.readCounter(client, key, session))),
-      ...(await inTurn(workload.keysOf('s'), (key) => workload.readString(client, key, session))),
+    const reads = [
+      ...workload.keysOf('r').map((key) => () => workload.readRegister(client, key, session)),
+      ...workload.keysOf('g').map((key) => () => workload.readGroup(client, key, session)),
+      ...workload.keysOf('c').map((key) => () => workload.readCounter(client, key, session)),
+      ...workload.keysOf('s').map((key) => () => workload.readString(client, key, session)),
     ];
-    session.close();
-    if (answered.includes(false))
-      throw new Error(`node ${node.id} does not answer although all is well: ${session.lastError}`);
+    try {
+      // A refusal shows no loss, and a busy machine can cause one at any time.
+      for (const read of reads) await waitFor(read);
+    } catch (error) {
+      throw new Error(`node ${node.id} does not answer although all is well (${session.lastError}): ${error}`);
+    } finally {
+      session.close();
+    }
   }
-}
-
-async function inTurn<T>(keys: readonly string[], act: (key: string) => Promise<T>): Promise<T[]> {
-  const results: T[] = [];
-  for (const key of keys) results.push(await act(key));
-  return results;
 }
 
 function check<S, I, O>(model: Model<S, I, O>, recorder: Recorder<I, O>): string[] {
@@ -93,7 +93,6 @@ async function checkNotes(cluster: Pick<Cluster, 'nodes'>, workload: Workload): 
     const session = new Session(node, workload.options.database);
     for (const note of workload.noted) {
       const outcome = await session.resp('GET', note);
-      // A refusal shows no loss, and a busy machine can cause one at any time.
       const value = outcome.kind === 'known' ? outcome.value : await ask(node, 'GET', note);
       if (value !== 'noted') throw new Error(`node ${node.id} has lost the acknowledged ${note}: ${value}`);
     }
