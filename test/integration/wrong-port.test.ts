@@ -123,13 +123,20 @@ it.each([
   '$2\r\n{}\r\n',
 ])('a server that answers everything but PING with %j', async (bytes) => {
   const url = await mock((socket, name) => socket.write(name === 'PING' ? '+PONG\r\n' : bytes));
-  // A script may return anything, and an import takes any reply but an error for a stored key.
+  // A script may return anything.
   expect(
     await faultsAt(
       url,
-      TOOLS.filter((line) => !/^(script |import (GOOD|\.))/.test(line)),
+      TOOLS.filter((line) => !line.startsWith('script ')),
     ),
   ).toEqual([]);
+});
+
+it.each(['+QUEUED', ':1', '$-1'])('a server that answers only SET with %j', async (reply) => {
+  const replies: Record<string, string> = { PING: '+PONG', SELECT: '+OK', SET: reply };
+  const url = await mock((socket, name) => socket.write(`${replies[name] ?? '-ERR unknown command'}\r\n`));
+  const error = expect.stringContaining('unexpected reply to SET');
+  expect(await run('import ./dump.rdb BAD', url)).toEqual({ code: 1, out: '', error });
 });
 
 it('a silent server', async () => {

@@ -1,6 +1,7 @@
 /** Writes a server's keys and function libraries to an RDB file. */
 
-import { NewFile } from '../../files/new-file.js';
+import { chmodSync, realpathSync, statSync } from 'node:fs';
+import { NewFile, temporaryName } from '../../files/new-file.js';
 import { type Element, readElements, writeElements } from '../../snapshot/rdb/elements.js';
 import { Encoder } from '../../snapshot/rdb/encoder.js';
 import { type ExactKey, writeRecords } from '../../snapshot/rdb/snapshot-key.js';
@@ -45,8 +46,14 @@ export async function exportKeys(
     else omissions.key(name);
     return reader === 'ringshard';
   };
-  const file = new NewFile(path);
+  // The final rename would replace a pipe, a device or a link itself.
+  const old = statSync(path, { throwIfNoEntry: false });
+  if (old?.isFile() === false) throw new Error(`${path} is not a regular file`);
+  const realPath = old === undefined ? path : realpathSync(path);
+  const temporary = temporaryName(realPath);
+  const file = new NewFile(realPath, { temporary });
   try {
+    if (old !== undefined && old.mode !== statSync(temporary).mode) chmodSync(temporary, old.mode & 0o777);
     file.removeLeftovers();
     const engine = newCodec();
     const encoder = new Encoder(engine, (piece, position) => file.write(piece, position));

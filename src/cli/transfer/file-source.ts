@@ -31,7 +31,9 @@ export class FileSource implements Source {
     this.#path = path;
     this.#engine = engine;
     this.#options = options;
-    this.#bytes = statSync(path).size;
+    const stats = statSync(path);
+    if (stats.isDirectory()) throw new Error(`${path} is a directory. 'ringshard restore' takes a backup`);
+    this.#bytes = stats.size;
   }
 
   get share(): number {

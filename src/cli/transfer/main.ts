@@ -21,7 +21,7 @@ import { FileSource } from './file-source.js';
 import { abilitiesOf } from './fit.js';
 import { finish, follow } from './follow/follow.js';
 import { StatusLine } from './follow/status.js';
-import { importKeys } from './import.js';
+import { assertSeparate, importKeys } from './import.js';
 import { assertDatabases, databasesOf } from './keyspace.js';
 import { writeLibraries } from './libraries.js';
 import { Link } from './link.js';
@@ -120,7 +120,7 @@ function importOnce(from: string, target: Address, options: Options, progress: P
   const into = target.database;
   if (into !== undefined && into >= DATABASES) throw new UsageError(`the highest database is ${DATABASES - 1}`);
   const dialer = dialerOf(options, target.isSecure || origin?.isSecure === true);
-  const copy = async (source: Source, name: string): Promise<string> => {
+  const copy = async (source: Source, name: string, sourceLink?: Link): Promise<string> => {
     const { unsupported, databases, libraries } = await source.survey();
     const described = describeCounts(unsupported);
     if (described !== '' && options.skipUnknown !== true) {
@@ -133,6 +133,7 @@ function importOnce(from: string, target: Address, options: Options, progress: P
       );
     }
     return Link.use(target, dialer, async (link) => {
+      if (sourceLink && databases.some((number) => number === (into ?? number))) await assertSeparate(sourceLink, link);
       const omissions = new Omissions();
       const fitted = { ...(await abilitiesOf(link)), omissions, database: into };
       await assertDatabases(link, into === undefined ? databases : [into]);
@@ -143,7 +144,7 @@ function importOnce(from: string, target: Address, options: Options, progress: P
     });
   };
   if (origin === undefined) return copy(new FileSource(from, newCodec()), from);
-  return Link.use(origin, dialer, (link) => copy(new ServerSource(link, origin.database), link.name));
+  return Link.use(origin, dialer, (link) => copy(new ServerSource(link, origin.database), link.name, link));
 }
 
 /** Applications' URLs often end in /0. That is the whole server, as long as no other database has keys. */

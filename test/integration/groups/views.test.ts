@@ -12,6 +12,7 @@ import { runTransfer } from '../../../dist/cli/transfer/main.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask, binOfKey, Groups, tagIn } from '../../support/groups.js';
 import { isInstalled } from '../../support/installed.js';
+import { runTool } from '../../support/saving-servers.js';
 import { waitFor } from '../../support/wait.js';
 import { WebClient } from '../../support/web-client.js';
 
@@ -87,6 +88,14 @@ describe('the topology', () => {
 });
 
 describe('commands on all keys', () => {
+  it('do not import the cluster into itself', async () => {
+    await fill(50);
+    const addresses = String(await connect(first).call('CLUSTER', 'NODES')).match(/127\.0\.0\.1:\d+/g) ?? [];
+    expect(addresses).toHaveLength(4);
+    const to = `redis://127.0.0.1:${first.ports.client}`;
+    for (const from of addresses) expect(await runTool('import', `redis://${from}`, to)).toMatch(/^1 .*the same data/);
+  });
+
   it('cover one group for the connections of a library that are named as a cluster client', async () => {
     await fill(50);
     const [name, port] = ['cluster-client:shop', first.ports.client];

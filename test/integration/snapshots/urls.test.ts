@@ -1,5 +1,5 @@
 /** Each part of a URL is honoured or refused, by all commands that connect to a server. */
-import { writeFileSync } from 'node:fs';
+import { lstatSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { runCluster } from '../../../dist/cli/cluster/main.js';
@@ -41,6 +41,29 @@ it('changes nothing if the destination lacks a database of the source', async ()
   const [source, target] = await Promise.all([startWith('SELECT 7', 'SET k 7'), start({ databases: 4 })]);
   expect(await runTool('import', source.url, target.url)).toMatch(/^1 .*refuses database 7/);
   expect(await target.client.call('DBSIZE')).toBe(0);
+});
+
+it('imports within a server only into another database', async () => {
+  const { url, client } = await startWith();
+  await client.call('SADD', 'set', ...Array.from({ length: 5000 }, (_, i) => `m${i}`));
+  for (const to of [url, `${url}/0`]) expect(await runTool('import', url, to)).toMatch(/^1 .*the same data/);
+  expect(await runTool('import', `${url}/0`, `${url}/2`)).toMatch(/^0 imported 1 keys/);
+  for (const database of [0, 2]) {
+    await client.call('SELECT', database);
+    expect(await client.call('SCARD', 'set')).toBe(5000);
+  }
+});
+
+it('exports through a link, keeps a private file private, and takes only regular files', async () => {
+  const [{ url }, dir] = [await startWith('SET k v'), newDirectory()];
+  const [file, link] = [fileIn(dir), join(dir, 'latest')];
+  writeFileSync(file, 'old', { mode: 0o600 });
+  symlinkSync(file, link);
+  expect(await runTool('export', url, link)).toMatch(/^0 /);
+  expect(readFileSync(file, 'latin1')).toMatch(/^REDIS/);
+  expect([lstatSync(link).isSymbolicLink(), lstatSync(file).mode & 0o777]).toEqual([true, 0o600]);
+  expect(await runTool('export', url, dir)).toMatch(/^1 .*is not a regular file/);
+  expect(await runTool('import', dir, url)).toMatch(/^1 .*is a directory. 'ringshard restore'/);
 });
 
 it('keeps expiry times exactly', async () => {

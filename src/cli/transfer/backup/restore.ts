@@ -57,7 +57,8 @@ export async function restore(
       }
       return { keys, time };
     } catch (error) {
-      throw new Error(`${(error as Error).message}. The destination is incomplete: restore again with --replace`);
+      const reason = (error as Error).message.replace(/\.$/, '');
+      throw new Error(`${reason}. The destination is incomplete: restore again with --replace`);
     }
   });
 }
