@@ -41,6 +41,7 @@ export { setJsonWorkMax } from "./type/json/work";
 export { checkValues } from "./value/check";
 export { bytesIn, setQuota } from "./eviction/limits";
 export { victimIdleSeconds } from "./eviction/victim-age";
+export { canFree } from "./eviction/victims";
 export { pagesTouchedOutsideLoans, residentPages, touchPages } from "./memory/resident";
 export { databaseBytesError, queueError } from "./eviction/check";
 export { snapshotBytes } from "./snapshot/allowance";

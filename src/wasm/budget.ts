@@ -10,6 +10,8 @@ export interface BudgetExports {
   touchPages(page: number, count: number): void;
   /** Average time since the shard's recent victims were last used. */
   victimIdleSeconds(): number;
+  /** Without ownership: 1 if the shard has keys that a policy may evict, or garbage. */
+  canFree(): number;
 }
 
 interface BudgetImports {

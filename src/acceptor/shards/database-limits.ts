@@ -9,14 +9,6 @@ import { databasesWithRules, type LiveConfig, limitOf, policyOf } from '../../co
 import type { Gate } from '../scheduling/gate.js';
 import type { ShardPort } from './shard-port.js';
 
-/** With a log, evictable data may exceed a limit by 1/SLACK of it or by SLACK_MIN per shard, whichever is more. */
-export const SLACK = 4;
-const SLACK_MIN = 8 * 1024 ** 2;
-
-export function slackOf(limit: number, shards: number): number {
-  return Math.max(limit / SLACK, SLACK_MIN * shards);
-}
-
 export interface LimitParts {
   readonly databaseLimits: DatabaseLimits;
 }
@@ -35,8 +27,11 @@ export interface LimitedDatabase {
   readonly database: number;
   readonly limit: number;
   readonly evicts: 'any' | 'volatile' | 'none';
-  /** The evictable bytes over the limit. Negative if there is room. */
+  /** The bytes over the limit, and the evictable ones among them. Negative if there is room. */
+  over: number;
   excess: number;
+  /** Set by the log's evictor: it is far over the limit, and nobody evicts. */
+  isStuck: boolean;
   /** The bytes over the quota, by shard. */
   readonly excesses: Float64Array;
 }
@@ -69,7 +64,8 @@ export class DatabaseLimits {
       const limit = limitOf(config.current, database);
       const policy = policyOf(config.current, database);
       const evicts = policy === 'noeviction' ? 'none' : policy.startsWith('volatile') ? 'volatile' : 'any';
-      return limit === 0 ? [] : [{ database, limit, evicts, excess: 0, excesses: new Float64Array(ports.length) }];
+      const excesses = new Float64Array(ports.length);
+      return limit === 0 ? [] : [{ database, limit, evicts, over: 0, excess: 0, isStuck: false, excesses }];
     });
     for (let database = 0; database < config.current.databases; database++) gate.setFull(database, false);
   }
@@ -81,7 +77,7 @@ export class DatabaseLimits {
   }
 
   #review(limited: LimitedDatabase): void {
-    const { ports, gate, keepsLog } = this.#options;
+    const { ports, gate } = this.#options;
     const { database, limit, evicts } = limited;
     let total = 0;
     let evictable = 0;
@@ -98,9 +94,9 @@ export class DatabaseLimits {
       total += bytes;
       evictable += bytes * part;
     }
-    const slack = evictable === 0 ? 0 : keepsLog() ? slackOf(limit, ports.length) : Number.POSITIVE_INFINITY;
-    gate.setFull(database, total > limit + slack);
-    limited.excess = Math.min(total - limit, evictable);
+    limited.over = total - limit;
+    limited.excess = Math.min(limited.over, evictable);
+    gate.setFull(database, total > limit && (evictable === 0 || limited.isStuck));
     if (evicts !== 'none') this.#divide(limited, limit - total, Math.max(0, limit - total + evictable));
   }
 

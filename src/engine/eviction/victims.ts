@@ -8,6 +8,7 @@ import { expireFields } from "../expiry/fields";
 import { listSoonest } from "../expiry/wheel";
 import { hashOf } from "../index/hash";
 import { rootOf, USE_LIVE } from "../keyspace/databases";
+import { freeDeadKeys } from "../keyspace/flush";
 import { databaseOf, flagsOf, keyLength, keyOf, VOLATILE } from "../keyspace/item";
 import { countChange, find, lastSlot, removeItem } from "../keyspace/keys";
 import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../layout/memory";
@@ -21,15 +22,22 @@ import { weightOfOwnTags } from "../tags/tag-set";
 import { freeNodes } from "../value/nodes";
 import { weightOfItem } from "../value/value";
 import { array, bulk, bulkInteger, integer } from "../wire/resp";
-import { pickPool, pickVictimIn } from "./policy";
+import { canEvict, pickPool, pickVictimIn } from "./policy";
 import { kindOf, ownPool, poolAt, SHARED_POOL } from "./pools";
 import { adopt } from "./queues";
 import { closeGaps } from "./reclaim";
 
 const LIST_MAX: u32 = SCRATCH_LIST_SIZE >> 2;
 const GARBAGE_BLOCKS: i32 = 2048;
+/** A step frees up to one index segment of keys. */
+const DEAD_KEY_STEPS: u32 = 4;
 /** Slabs that one round of eviction may free by compaction: 2 MiB. */
 const COMPACTED_MAX: u32 = 64;
+
+/** Whether rounds of eviction would free anything. It may be called without the shard's lock. */
+export function canFree(): bool {
+  return canEvict() || (state().garbageDatabases | state().garbageNodes) != 0;
+}
 
 /**
  * `_victims bytes most database`: lists up to `most` keys whose eviction would free `bytes`, as a flat array of database
@@ -44,9 +52,12 @@ export function victimsCommand(): void {
   if (!readInteger(nextArg(nextArg(firstArg)))) return;
   const logical = <i32>lastInteger();
   const areFieldsDue = expireFields();
+  // Flushed keys are still in the queues and the wheel, where they would hide the live ones.
+  let steps: u32 = 0;
+  while (steps < DEAD_KEY_STEPS && freeDeadKeys()) steps++;
   // Earlier victims still count as used memory until their nodes are freed.
   freeNodes(GARBAGE_BLOCKS);
-  if (areFieldsDue || state().garbageNodes != 0) {
+  if (areFieldsDue || steps != 0 || state().garbageNodes != 0) {
     integer(0);
     return;
   }
@@ -75,7 +86,7 @@ function itemAt(i: u32): usize {
   return load<u32>(SCRATCH_LIST + (i << 2));
 }
 
-/** False for items of a flushed database, which housekeeping frees anyway. */
+/** False for items of a database whose flush may still be rolled back. */
 @inline
 function isLive(item: usize): bool {
   return rootOf(databaseOf(item)).use == USE_LIVE;

@@ -25,8 +25,9 @@ export function flush(logical: u32): u32 {
   }
   rootOf(fresh).use = USE_LIVE;
   rootOf(fresh).pool = root.pool;
-  store<u8>(DATABASE_MAP + logical, fresh);
+  // In this order, `canFree` on another thread finds either the keys or their garbage.
   if (!journalFlush(old, fresh)) discardDatabase(root);
+  store<u8>(DATABASE_MAP + logical, fresh);
   return keys;
 }
 

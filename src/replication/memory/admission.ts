@@ -176,7 +176,7 @@ export class Admission {
     const holds = lags || this.#alone !== undefined;
     const most = Math.min(this.#shareOf(Math.min(this.room, this.#group.longestRun)), this.memoryRoom);
     const free = Math.max(0, budget - usedBytes) + overshootOf(budget);
-    this.#allowance = holds ? 0 : Math.min(most, free);
+    this.#allowance = holds ? 0 : Math.min(most, free / CAPACITY_FACTOR);
     const source = this.#largest + this.#reserved;
     acceptor.exports.limitGrowth(true, this.isIdle ? this.#allowance : 0, most, source, this.#element, this.#shared);
     intake.holdWriters(holds || lane.unanswered > server.config.current.clusterPendingMax || lane.proposals.hasBacklog);

@@ -3,10 +3,10 @@
  * same writes, so the engine neither evicts nor refuses. Instead each node checks its shards' memory use, plus its
  * writes in flight, before it proposes more:
  *
- *   over the limit          the leader asks shards for victims and proposes their eviction
- *   eviction lags           clients that write wait (turn/intake.ts)
- *   far over it, or over
- *   with nothing to evict   commands that need memory are refused, as in Redis (scheduling/gate.ts)
+ *   over the limit              the leader asks shards for victims and proposes their eviction
+ *   eviction lags               clients that write wait (turn/intake.ts)
+ *   nothing can be evicted, or
+ *   nobody does (patience.ts)   commands that need memory are refused, as in Redis (scheduling/gate.ts)
  *
  * There are three limits: the budget of all shards together, each shard's capacity, and a database's own. The last
  * affects only that database's keys and writers (acceptor/shards/database-limits.ts).
@@ -15,7 +15,7 @@
 import type { InternalRequests } from '../../acceptor/internal/internal-requests.js';
 import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import type { Gate } from '../../acceptor/scheduling/gate.js';
-import { type DatabaseLimits, SLACK, slackOf } from '../../acceptor/shards/database-limits.js';
+import type { DatabaseLimits } from '../../acceptor/shards/database-limits.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { Intake } from '../../acceptor/turn/intake.js';
 import { evictionRank, RANK_TOLERANCE } from '../../base/eviction-rank.js';
@@ -35,7 +35,12 @@ const VICTIMS_MAX = 2048;
 const SPARE = 64;
 /** In place of a database: a round that takes victims from all that allow it. */
 const ANY_DATABASE = -1;
+/** While nobody evicts, evictable data may exceed a limit by 1/SLACK of it or SLACK_MIN per shard, whichever is more. */
+const SLACK = 4;
+const SLACK_MIN = 8 * 1024 ** 2;
 
+const slackOf = (limit: number, shards: number): number => Math.max(limit / SLACK, SLACK_MIN * shards);
+const canFreeIn = ({ engine }: ShardPort): boolean => engine.exports.canFree() !== 0;
 const roundId = (shard: number, database: number): number => database * SHARDS_MAX + shard;
 
 /** How far admitted writes may take the data beyond `budget`. Writers wait from half of that on. */
@@ -71,7 +76,7 @@ export class Evictor {
   readonly #options: EvictorOptions;
   /** The eviction rounds in progress, by `roundId`. */
   readonly #busy = new Set<number>();
-  /** Shards whose last round found no victims or failed. */
+  /** Shards whose last round found no victims or failed. They get no other until the next review. */
   readonly #exhausted = new Set<number>();
   /** The same for the limits of databases, by `roundId`. */
   readonly #exhaustedLimits = new Set<number>();
@@ -118,6 +123,7 @@ export class Evictor {
   #releaseDatabases(): void {
     for (const database of this.#patienceIn.keys()) this.#options.intake.holdWritersIn(database, false);
     this.#patienceIn.clear();
+    for (const limited of this.#options.limits.limited) limited.isStuck = false;
   }
 
   /** Called periodically, even without turns: other nodes write too, and keys may have become evictable. */
@@ -140,27 +146,46 @@ export class Evictor {
     let total = 0;
     let snapshots = 0;
     let isFull = false;
+    let shardExcess = 0;
     for (const port of ports) {
       const used = dataBytes(port);
       total += used;
       snapshots += port.engine.exports.snapshotBytes() >>> 0;
-      const slack = evicts && !this.#exhausted.has(port.shard) ? capacity / SLACK : 0;
       // All writes in flight may be for this shard.
-      isFull ||= used + lane.unanswered > capacity + slack;
+      if (used + lane.unanswered <= capacity) continue;
+      const canFree = evicts && canFreeIn(port);
+      // Its address space ends soon after the slack.
+      isFull ||= !canFree || used + lane.unanswered > capacity + capacity / SLACK;
+      if (canFree) shardExcess = Math.max(shardExcess, used - capacity - overshootOf(capacity) / 2);
       if (evicts && used > capacity && leads()) this.#start(port, used - capacity + capacity / SPARE);
     }
-    const canEvict = evicts && this.#exhausted.size < ports.length;
-    isFull ||= total + lane.unanswered > budget + (canEvict ? slackOf(budget, ports.length) : 0);
+    const mayStart = evicts && this.#exhausted.size < ports.length && leads();
     const overshoot = overshootOf(budget);
-    const target = budget - (canEvict && leads() ? this.#gaps.toFree(ports, budget, overshoot / 2) : 0);
+    const target = budget - (mayStart ? this.#gaps.toFree(ports, budget, overshoot / 2) : 0);
     // What a database must evict anyway costs the others no keys.
     const over = total - this.#checkDatabases() - target;
-    if (canEvict && over > 0 && leads()) this.#spread(over + budget / SPARE);
-    if (isFull !== gate.isFull) gate.set({ isFull });
+    if (mayStart && over > 0) this.#spread(over + budget / SPARE);
     // A snapshot has an overshoot of its own, or what the operator has given it.
     const ofSnapshots = Math.max(0, snapshots - Math.max(overshoot, config.current.snapshotMemory));
-    const data = canEvict ? total : Math.min(total, budget);
-    this.#options.onChecked(total, this.#patience.isWorthWaiting(data + ofSnapshots - target - overshoot / 2));
+    const isOutOfRoom = this.#isOutOfRoom(total, budget);
+    const data = isOutOfRoom ? Math.min(total, budget) : total;
+    const excess = Math.max(shardExcess, data + ofSnapshots - target - overshoot / 2);
+    const beyondSlack = data - budget - slackOf(budget, ports.length);
+    const verdict = this.#patience.judge(excess, beyondSlack);
+    // The intake only guesses who writes, so waiting alone does not protect the machine's memory.
+    isFull ||= isOutOfRoom || verdict === 'refuse' || (beyondSlack > 0 && total > config.machineBudget);
+    if (isFull !== gate.isFull) gate.set({ isFull });
+    this.#options.onChecked(total, verdict === 'wait');
+  }
+
+  /** Whether the budget is spent, and eviction cannot change that. */
+  #isOutOfRoom(total: number, budget: number): boolean {
+    const { ports, lane } = this.#options;
+    if (!this.#evicts) return total + lane.unanswered > budget;
+    // Writes in flight do not count here, because their keys may be evictable.
+    if (total <= budget || ports.some(canFreeIn)) return false;
+    // A shard's thread may have freed the last of its garbage since `total` was read.
+    return ports.reduce((sum, port) => sum + dataBytes(port), 0) > budget;
   }
 
   /** Starts eviction in the databases over their own limits. Returns the bytes that they have to evict. */
@@ -168,14 +193,18 @@ export class Evictor {
     const { limits, ports, intake, leads } = this.#options;
     limits.review();
     let excessOfAll = 0;
-    for (const { database, limit, excess, excesses } of limits.limited) {
+    for (const limited of limits.limited) {
+      const { database, limit, excess, excesses, over } = limited;
       for (const port of ports) {
         const bytes = excesses[port.shard] as number;
         if (bytes > 0 && leads()) this.#start(port, bytes + limit / SPARE / ports.length, database);
       }
       const patience = this.#patienceIn.get(database) ?? new Patience(this.#options);
       this.#patienceIn.set(database, patience);
-      intake.holdWritersIn(database, patience.isWorthWaiting(excess - overshootOf(limit) / 2));
+      const beyondSlack = excess > 0 ? over - slackOf(limit, ports.length) : 0;
+      const verdict = patience.judge(excess - overshootOf(limit) / 2, beyondSlack);
+      limited.isStuck = verdict === 'refuse';
+      intake.holdWritersIn(database, verdict === 'wait');
       excessOfAll += Math.max(0, excess);
     }
     return excessOfAll;
