@@ -107,6 +107,9 @@ class Model {
   }
 }
 
+/** For each seed. However slow the clients are, both together stay below `restart-limit`. */
+const CRASHES_MAX = 400;
+
 describe.each([
   { shards: 1, dispatch: 'auto', crash: false },
   { shards: 4, dispatch: 'direct', crash: false },
@@ -125,7 +128,8 @@ describe.each([
     });
     const done = Promise.all(rounds).then(() => true);
     // A thread that dies between two commands loses nothing.
-    while (crash && !(await Promise.race([done, admin.call('DEBUG', 'SHARD', 1, 'THROW').then(() => false)]))) {
+    for (let left = crash ? CRASHES_MAX : 0; left > 0; left--) {
+      if (await Promise.race([done, admin.call('DEBUG', 'SHARD', 1, 'THROW').then(() => false)])) break;
       await admin.call('PING');
     }
     await done;

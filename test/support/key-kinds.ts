@@ -119,11 +119,18 @@ export async function writeKind(call: Call, { name, writes }: KeyKind, key = nam
   }
 }
 
-/** A line for each wrong reply. */
-export async function faultsOfKind(call: Call, { name, reads }: KeyKind, key = name): Promise<string[]> {
+function isNear(reply: unknown, wanted: unknown, skewMs: number): boolean {
+  if (!Array.isArray(wanted))
+    return reply === wanted || (wanted !== -1 && Math.abs(Number(reply) - Number(wanted)) <= skewMs);
+  return Array.isArray(reply) && wanted.every((time, i) => isNear(reply[i], time, skewMs));
+}
+
+/** A line for each wrong reply. A clock that is set back keeps TTLs, and so moves expiry times by up to `skewMs`. */
+export async function faultsOfKind(call: Call, { name, reads }: KeyKind, key = name, skewMs = 0): Promise<string[]> {
   const faults: string[] = [];
   for (const [command, wanted] of Object.entries(reads)) {
     const reply = await call(...wordsOf(command, key));
+    if (command.includes('EXPIRETIME') && isNear(reply, wanted, skewMs)) continue;
     const isRight =
       wanted instanceof RegExp
         ? wanted.test(String(reply))

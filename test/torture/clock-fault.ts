@@ -5,6 +5,8 @@ import type { Random } from '../support/random.js';
 import { SystemClock } from '../support/system-clock.js';
 
 const HOUR_MS = 3_600_000;
+/** The largest difference between two clocks. */
+export const SKEW_MAX_MS = 2 * HOUR_MS;
 
 export class ClockFault implements Fault {
   readonly name = 'clock jumps';
