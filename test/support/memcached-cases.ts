@@ -85,7 +85,7 @@ export const CONVERSATIONS: Readonly<Record<string, string>> = {
   'a value that is stale':
     'ms inv 1\r\nx\r\nmd inv I T30\r\nmg inv t v s\r\nmg inv t v\r\nms inv 1\r\ny\r\nmg inv t v\r\nmd inv\r\nmd inv\r\nmd inv q k O1\r\nmn\r\n',
   'a stale value under an old CAS id':
-    'ms inv 1 T100\r\nx\r\nmd inv I T30\r\nms inv 1 C1 I\r\nz\r\nmg inv v t\r\nms inv 1 C999999999 I\r\nz\r\nms inv 1 C1\r\nz\r\nmd inv C1\r\n',
+    'ms inv 1 T100\r\nx\r\nmd inv I T30\r\nms inv 1 C1 I\r\nz\r\nmg inv v t\r\nms inv 1 C9000000000000000000 I\r\nz\r\nms inv 1 C1\r\nz\r\nmd inv C1\r\n',
   ma:
     'ma nokey\r\nma nokey q k O1\r\nma cnt N0\r\nma cnt\r\nma cnt v t D10\r\nma cnt MD D3 v\r\nma cnt MX\r\nma cnt M- v\r\n' +
     'ma cnt2 N100 J13 v t\r\nma cnt2 N100 J13 v t T0\r\nma cnt2 v t k O7 q\r\nset a 0 0 1\r\nx\r\nma a D1\r\nma cnt C999999999 v\r\n',
