@@ -1,5 +1,5 @@
 /** Projects a server's rate on more cores from its CPU time per request, and draws that. */
-import { automaticIoThreads } from '../../dist/config/machine/cores.js';
+import { ioThreadsForCores } from '../../dist/config/machine/cores.js';
 
 export const CORES = [1, 2, 4, 6, 8, 12, 16] as const;
 
@@ -21,7 +21,7 @@ export const MODEL = [
 
 /** Requests per second. */
 export function projectedRate({ alone, main, io }: Costs, cores: number): number {
-  const threads = automaticIoThreads({ cores, memoryBytes: 0, directory: '' }) - 1;
+  const threads = ioThreadsForCores({ cores, memoryBytes: 0, directory: '' });
   return 1e6 / (threads === 0 ? alone : Math.max(main, io / threads));
 }
 
