@@ -99,6 +99,16 @@ export class Cluster {
     return [...this.between(ids, rest), ...this.between(rest, ids)];
   }
 
+  /** Gives links, by default all, a round-trip time and a bandwidth in Mbit/s. */
+  distance(roundTripMs: number, megabits = Number.POSITIVE_INFINITY, links = this.links): void {
+    for (const link of links) link.slow({ delayMs: roundTripMs / 2, bytesPerSecond: (megabits * 1e6) / 8 });
+  }
+
+  /** A one-way cut: no message of `from` reaches `to`, while those of `to` still arrive. */
+  cut(from: readonly string[], to: readonly string[]): void {
+    for (const link of this.between(from, to)) link.hold();
+  }
+
   /** Clears all links, wakes and starts all nodes, and waits until they serve. */
   async heal(): Promise<void> {
     for (const link of this.links) link.clear();

@@ -4,7 +4,7 @@
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import { CLEAR, type LinkConditions, Pump } from './pump.js';
+import { FULL_SPEED, type Speed, Wire } from './wire.js';
 
 export class Link {
   readonly from: string;
@@ -12,10 +12,10 @@ export class Link {
   readonly port: number;
   readonly #server: Server;
   readonly #targetPort: number;
-  readonly #conditions: LinkConditions = { ...CLEAR };
+  /** Towards `to`, and back. */
+  readonly #wires = [new Wire(), new Wire()] as const;
   #isBroken = false;
   readonly #sockets = new Set<Socket>();
-  readonly #pumps = new Set<Pump>();
 
   private constructor(from: string, to: string, targetPort: number, server: Server) {
     this.from = from;
@@ -39,8 +39,8 @@ export class Link {
       return;
     }
     const far = connect({ port: this.#targetPort, host: '127.0.0.1', allowHalfOpen: true, noDelay: true });
-    const pumps = [new Pump(near, far, this.#conditions), new Pump(far, near, this.#conditions)];
-    for (const pump of pumps) this.#pumps.add(pump);
+    this.#wires[0].carry(near, far);
+    this.#wires[1].carry(far, near);
     for (const [socket, other] of [
       [near, far],
       [far, near],
@@ -49,19 +49,29 @@ export class Link {
       socket.on('error', () => {});
       socket.on('close', () => {
         this.#sockets.delete(socket);
-        for (const pump of pumps) this.#pumps.delete(pump);
         if (!other.destroyed) other.resetAndDestroy();
       });
     }
   }
 
-  /** Stalls the link. Data arrives after `clear`, unless the connection has been closed by then. */
-  hold(): void {
-    this.#change({ isHeld: true });
+  /** The bytes that `from` has sent so far. */
+  get bytes(): number {
+    return this.#wires[0].bytes;
   }
 
-  slow(conditions: Partial<Pick<LinkConditions, 'delayMs' | 'bytesPerSecond'>>): void {
-    this.#change(conditions);
+  /** Stalls the link. Data arrives after `clear`, unless the connection has been closed by then. */
+  hold(): void {
+    for (const wire of this.#wires) wire.holdSince(0);
+  }
+
+  /** Delivers what has been sent so far, and holds what follows. */
+  step(): void {
+    for (const wire of this.#wires) wire.holdSince(performance.now());
+  }
+
+  /** Applies to each direction. All connections of the link share the bandwidth. */
+  slow(speed: Partial<Speed>): void {
+    for (const wire of this.#wires) wire.setSpeed(speed);
   }
 
   /** Resets all connections, losing data in flight, and rejects new ones. */
@@ -72,12 +82,8 @@ export class Link {
 
   clear(): void {
     this.#isBroken = false;
-    this.#change(CLEAR);
-  }
-
-  #change(conditions: Partial<LinkConditions>): void {
-    Object.assign(this.#conditions, conditions);
-    for (const pump of this.#pumps) pump.forward();
+    this.slow(FULL_SPEED);
+    for (const wire of this.#wires) wire.holdSince(Number.POSITIVE_INFINITY);
   }
 
   close(): void {
