@@ -12,7 +12,7 @@ import type { Client } from '../clients/client.js';
 import { type Answer, NO_REPLY } from '../clients/handler.js';
 import { feeds } from '../commands/blocking.js';
 import type { Command } from '../commands/table.js';
-import { BATCH_NO_TOUCH } from '../engine/layout/batch.js';
+import { BATCH_NO_TOUCH, FRAME_BOUND } from '../engine/layout/batch.js';
 import { CONN_NO_TOUCH_FLAG } from '../engine/layout/connection.js';
 import { DESCRIBED_TYPE_BITS, WAITS_FOR_LIST, WAITS_FOR_STREAM, WAITS_FOR_ZSET } from '../engine/layout/wait.js';
 import type { Wave } from './waves.js';
@@ -32,6 +32,8 @@ export class Call implements CrossShardRequest {
   /** The frame that attempts run: the request's, or a copy with fixed arguments. */
   frame: number;
   frames: readonly FramedPart[];
+  /** The request's FRAME_BOUND. */
+  readonly bound: number;
   readonly isDivided = false;
   readonly flags: number;
   readonly database: number;
@@ -90,6 +92,7 @@ export class Call implements CrossShardRequest {
     this.command = command;
     this.request = frame;
     this.frame = frame;
+    this.bound = engine.bytes[frame + FRAME_BOUND] as number;
     this.frames = partsOf(engine, frame);
     this.flags = (records.flags(connection) & CONN_NO_TOUCH_FLAG) === 0 ? 0 : BATCH_NO_TOUCH;
     this.database = records.database(connection);

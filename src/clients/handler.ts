@@ -28,6 +28,8 @@ export interface CommandContext<Parts = object> extends Spelled {
   readonly isQueued?: boolean;
   /** Milliseconds spent waiting, which do not count as execution time. Set by handlers that wait. */
   waited?: number;
+  /** With a log: the FRAME_BOUND of a write that has been measured, or is being applied. */
+  bound?: number | undefined;
 }
 
 /** Returned by a handler that sends no reply. */

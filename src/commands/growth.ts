@@ -14,7 +14,7 @@ import {
 } from '../engine/layout/growth-kinds.js';
 import { JSON_PATH_MAX } from '../engine/layout/json.js';
 import { latin1 } from './ascii.js';
-import { isWord, type Word } from './find-keys.js';
+import { eachKey, isWord, type Word } from './find-keys.js';
 import { COMMANDS, type Command } from './table.js';
 
 const named = (names: string, kind: number) => names.split(' ').map((name) => [name, kind] as const);
@@ -65,18 +65,33 @@ export function movesElements(name: string): boolean {
   return KINDS.get(name) === GROWTH_ELEMENT || name.endsWith('lmovem');
 }
 
-/** For the other kinds: about the most that it stores, given the sizes of its sources and of the largest element. */
-export function resultSize(
-  { name }: Command,
-  args: readonly Word[],
-  sizes: readonly number[],
-  element: number,
-): number {
-  const [first = 0] = sizes;
-  if (name.endsWith('unionstore')) return sizes.reduce((sum, size) => sum + size, 0);
-  if (name.endsWith('interstore')) return Math.min(first, ...sizes);
-  if (name === 'bitop') return Math.max(first, ...sizes);
-  return name.endsWith('diffstore') ? first : Math.min(first, elementLimit(name, args) * element);
+/** For the other kinds: the size that the result cannot exceed, given those of its sources (engine/wire/sources.ts). */
+export function sourcesSize({ name }: Command, sizes: readonly number[]): number {
+  if (name.endsWith('unionstore')) return sizes.reduce((sum, size) => sum + size);
+  if (name.endsWith('interstore')) return sizes.reduce((least, size) => Math.min(least, size));
+  return name === 'bitop' ? sizes.reduce((most, size) => Math.max(most, size)) : (sizes[0] as number);
+}
+
+/** About the most that it stores of that, given the size of the largest element. */
+export function resultSize({ name }: Command, args: readonly Word[], sources: number, element: number): number {
+  const takesAll = /(union|inter|diff)store|bitop|copy|rename/.test(name);
+  return takesAll ? sources : Math.min(sources, elementLimit(name, args) * element);
+}
+
+/** The databases between which the request carries values, if it runs in `database`. They may be invalid. */
+export function joinedDatabases({ name }: Command, database: number, args: readonly Word[]): number[] {
+  if (name === 'swapdb') return args.map((word) => numberOf(word));
+  if (name === 'move') return [database, numberOf(args[1])];
+  const option = name === 'copy' ? args.findLastIndex((word, i) => i > 1 && isWord(word, 'db')) : -1;
+  return option < 0 ? [] : [database, numberOf(args[option + 1])];
+}
+
+/** Whether this request of a write command only reads. Without a log, a full shard answers those. */
+export function onlyReads(command: Command, request: { readonly args: readonly Word[] }): boolean {
+  const { name } = command;
+  if (name === 'bitfield')
+    return !request.args.some((word, i) => i > 0 && (isWord(word, 'set') || isWord(word, 'incrby')));
+  return (name === 'sort' || name.startsWith('georadius')) && [...eachKey(command, request.args)].length === 1;
 }
 
 function elementLimit(name: string, args: readonly Word[]): number {

@@ -36,6 +36,8 @@ export const SERVER_GLOBAL_LEVEL = 8;
 export const IDLE_LOG_LEVEL = 8;
 /** HTTP's PATCH keeps a string's tags and flags. */
 export const AMEND_LEVEL = 9;
+/** A logged write is refused if its sources have outgrown its admission. */
+export const BOUNDS_LEVEL = 9;
 export const NEWEST_LEVEL: number = LEVELS.length;
 
 const LAST_IDS: readonly number[] = LEVELS.map(({ lastCommand }) => NUMBERED.indexOf(lastCommand as string) + 1);

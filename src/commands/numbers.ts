@@ -37,7 +37,7 @@ bf.reserve bf.add bf.madd bf.insert bf.exists bf.mexists bf.info bf.card bf.debu
 json.set json.get json.mget json.mset json.merge json.del json.forget json.clear json.type json.toggle json.numincrby
 json.nummultby json.strlen json.strappend json.objkeys json.objlen json.arrappend json.arrindex json.arrinsert json.arrlen
 json.arrpop json.arrtrim json.resp json.debug|memory
-cache.entry
+cache.entry _outgrew
 `
   .trim()
   .split(/\s+/);

@@ -27,7 +27,7 @@ export { hashOf } from "./index/hash";
 export { setEncodings } from "./command/encodings";
 export { addDatabaseRule, configure, setMeasuring } from "./command/configure";
 export { logFailures, logIndex, logMs, setMark, setReplicated, suspendedLogged } from "./command/logged";
-export { largestRun, largestShared, largestValue } from "./memory/largest";
+export { largestAt, largestRun, largestShared, largestValue } from "./memory/largest";
 export { longestFreeRun } from "./memory/pages";
 export { keepAdmitted } from "./memory/reads";
 export { countSlots } from "./index/slot-counts";
@@ -39,7 +39,7 @@ export { keepUp } from "./keep-up";
 export { housekeep } from "./background";
 export { setJsonWorkMax } from "./type/json/work";
 export { checkValues } from "./value/check";
-export { bytesIn, setQuota } from "./eviction/limits";
+export { bytesIn, setQuota, unsharedBytes } from "./eviction/limits";
 export { victimIdleSeconds } from "./eviction/victim-age";
 export { canFree } from "./eviction/victims";
 export { pagesTouchedOutsideLoans, residentPages, touchPages } from "./memory/resident";
@@ -70,7 +70,10 @@ export { begunBytes, recordParcels, routeRecords } from "./bins/frames";
 export { setPartitioned } from "./bins/states";
 export { listShards } from "./cross-shard/shards";
 export { beginGauge, endGauge, stepGauge } from "./serial/gauge";
-export { chargedGrowth, clearGrowth, limitGrowth, unseenGrowth, worstGrowth } from "./wire/charge";
+export {
+  allowanceLeft, boundCode, chargeCopies, chargedCopies, chargedGrowth, closeCharges, limitGrowth, limitGrowthIn,
+  limitTolerance, mayChargeCopies, releaseCharges, valueBound, worstGrowth,
+} from "./wire/account";
 export { setLongLocks } from "./wire/long-locks";
 export { setLeaderless } from "./wire/leaderless";
 export { locateFrame, setRoutes } from "./wire/owners";

@@ -5,11 +5,11 @@ import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { Answer, CommandContext, Handler } from '../clients/handler.js';
 import type { ClusterParts } from '../cluster/parts.js';
 import { growthOf } from '../commands/growth.js';
-import { FRAME_ARGC } from '../engine/layout/batch.js';
+import { FRAME_ARGC, FRAME_BOUND } from '../engine/layout/batch.js';
 import { GROWTH_ELEMENT } from '../engine/layout/growth-kinds.js';
 import { Failure } from '../message/value.js';
 import type { Admission } from '../replication/memory/admission.js';
-import { READ_ARGS_MAX } from '../replication/memory/estimate.js';
+import { type Growth, isRead } from '../replication/memory/estimate.js';
 
 type Parts = RequestParts & SchedulingParts & ClusterParts;
 
@@ -31,14 +31,20 @@ async function admit<P extends Parts>(
   const { server, connection, command, frame } = context;
   const { engine, records } = server.acceptor;
   const count = frame === undefined ? context.args.length : (engine.unsigned[(frame + FRAME_ARGC) >>> 2] as number);
-  const args = count > READ_ARGS_MAX ? undefined : context.args;
+  const args = isRead(command, count) ? context.args : undefined;
+  let estimate!: Growth;
   const bytes = await admission.admitMeasured((growth) => {
+    estimate = growth;
     growth.addArguments(args?.reduce((sum, { length }) => sum + length, 0) ?? 0, count);
     return growth.add(command, records.database(connection), args ?? count);
   });
   if (bytes instanceof Failure) return bytes;
   try {
-    const refusal = server.gate.refusal(command, records.database(connection));
+    if (estimate.bound !== undefined) {
+      context.bound = admission.boundCode(estimate.bound + admission.takeTolerance(1, bytes));
+      if (frame !== undefined) engine.bytes[frame + FRAME_BOUND] = context.bound;
+    }
+    const refusal = server.gate.refusal(command, records.database(connection), context);
     return refusal === undefined ? await handler(context) : new Failure(refusal);
   } finally {
     admission.release(bytes);

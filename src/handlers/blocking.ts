@@ -14,7 +14,7 @@ import type { Answer, CommandContext } from '../clients/handler.js';
 import type { ClientParts } from '../clients/parts.js';
 import type { ClusterParts } from '../cluster/parts.js';
 import { type Command, commandById } from '../commands/table.js';
-import { FRAME_COMMAND } from '../engine/layout/batch.js';
+import { FRAME_BOUND, FRAME_COMMAND } from '../engine/layout/batch.js';
 import { Failure } from '../message/value.js';
 
 type Parts = RequestParts & Pick<ClusterParts, 'replication'> & ClientParts & BlockingParts;
@@ -37,6 +37,7 @@ export async function runAsCall(context: CommandContext<Parts>): Promise<Answer>
   const { acceptor, internal, blocking } = server;
   const frame = context.frame ?? internal.writeFrame(command.id, context.args);
   if (frame === 0) return new Failure(NO_MEMORY);
+  if (context.bound !== undefined) acceptor.engine.bytes[frame + FRAME_BOUND] = context.bound;
   const since = performance.now();
   const call = await new Promise<Call>((end) => {
     const started = new Call(acceptor, client, command, frame, end);

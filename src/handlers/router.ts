@@ -310,7 +310,8 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     const { request } = resolved;
     const moved = redirects.moved(clients.of(connection), resolved.command, request);
     const database = this.#server.acceptor.records.database(connection);
-    const closed = moved === undefined ? gate.refusal(resolved.command, database, request) : undefined;
+    const closed =
+      moved === undefined ? gate.refusal(resolved.command, database, request, reason === LOCAL_QUEUED) : undefined;
     const refused = closed === undefined ? moved : new Failure(closed);
     if (refused !== undefined) return reject(this.#server, connection, resolved.command, refused);
     const context = this.#context(connection, resolved);
@@ -323,7 +324,7 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     if (pause.mode === undefined || !isPausable(resolved.command)) return this.#measure(handler, context);
     return pause.waitForEnd(context.client).then((over) => {
       if (!over) return NO_REPLY;
-      const refusal = this.#server.gate.refusal(resolved.command, database);
+      const refusal = this.#server.gate.refusal(resolved.command, database, request);
       if (refusal === undefined) return this.#measure(handler, context);
       this.#server.stats.noteRejected(resolved.command);
       return new Failure(refusal);

@@ -16,6 +16,7 @@ import {
   BATCH_REMOTE,
   BATCH_SIZE,
   FRAME_ARGC,
+  FRAME_BOUND,
   FRAME_COMMAND,
   FRAME_EXTERNALS,
   FRAME_HASH,
@@ -146,10 +147,12 @@ export function writeBatch(
   command: number,
   args: readonly Uint8Array[],
   hash: bigint,
+  bound = 0,
 ): Uint8Array {
   const bytes = new Uint8Array(BATCH_HEADER + frameSize(args));
   writeBatchHeader(new DataView(bytes.buffer), header, bytes.byteLength);
   writeFrame(new DataView(bytes.buffer, BATCH_HEADER), command, args, hash);
+  bytes[BATCH_HEADER + FRAME_BOUND] = bound;
   return bytes;
 }
 

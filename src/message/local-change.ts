@@ -5,7 +5,7 @@
  *   payload   u32 number, assigned by the origin | u8 database | u8 protocol | 2 spare
  *             frame (engine/layout/batch.ts) with no command number: its first argument is the command's name
  */
-import { FRAME_ARGC, FRAME_HEADER, FRAME_SIZE } from '../engine/layout/batch.js';
+import { FRAME_ARGC, FRAME_BOUND, FRAME_HEADER, FRAME_SIZE } from '../engine/layout/batch.js';
 import { frameSize, readFrame, writeFrame } from './frames.js';
 import { ENTRY_HEADER, ENTRY_KIND, LOG_LOCAL } from './log-entry.js';
 
@@ -22,6 +22,8 @@ export interface LocalChange {
   /** A name, because the numbers of acceptor commands differ between versions. */
   readonly command: string;
   readonly args: readonly Uint8Array[];
+  /** Its FRAME_BOUND. */
+  readonly bound?: number | undefined;
 }
 
 /** Arguments left in frame encoding. With a million of them, an object for each would dominate the cost. */
@@ -31,7 +33,7 @@ export interface FramedArguments {
 }
 
 /** Returns the entry's data. The header is filled in later. */
-export function writeLocalChange({ number, database, protocol, command, args }: LocalChange): Uint8Array {
+export function writeLocalChange({ number, database, protocol, command, args, bound = 0 }: LocalChange): Uint8Array {
   const words = [Uint8Array.from(command, (character) => character.charCodeAt(0)), ...args];
   const data = new Uint8Array(LOCAL_FRAME + frameSize(words));
   const view = new DataView(data.buffer);
@@ -40,6 +42,7 @@ export function writeLocalChange({ number, database, protocol, command, args }: 
   data[DATABASE] = database;
   data[PROTOCOL] = protocol;
   writeFrame(new DataView(data.buffer, LOCAL_FRAME), 0, words, 0n);
+  data[LOCAL_FRAME + FRAME_BOUND] = bound;
   return data;
 }
 
@@ -89,6 +92,7 @@ export function readLocalChange(data: Uint8Array): LocalChange {
     database: data[DATABASE] as number,
     protocol: data[PROTOCOL] as number,
     command: String.fromCharCode(...name),
+    bound: data[LOCAL_FRAME + FRAME_BOUND] || undefined,
     get args() {
       args ??= readFrame(data, LOCAL_FRAME).args.slice(1);
       return args;

@@ -80,6 +80,9 @@ interface SnapshotLimits {
   readonly replayMs: number;
 }
 
+/** In place of a number of replicas: wait until this node's shards have been given its proposals. */
+export const ONLY_APPLIED: number = Number.NEGATIVE_INFINITY;
+
 /** WAIT and WAITAOF. Answered once `replicas` nodes have stored all of this node's proposals so far, or on timeout. */
 export interface WaitRequest {
   readonly type: 'wait';

@@ -16,7 +16,7 @@ import { InProcessConnection } from '../clients/in-process/connection.js';
 import type { ClientParts } from '../clients/parts.js';
 import { COMMANDS, type Command, runsAsFrame } from '../commands/table.js';
 import { textOfBytes } from '../config/index.js';
-import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../engine/layout/batch.js';
+import { FRAME_ARGC, FRAME_BOUND, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../engine/layout/batch.js';
 import type { LocalNext } from '../message/consensus.js';
 import {
   argumentsOffset,
@@ -36,6 +36,8 @@ export interface ChangeOptions {
   readonly database: number;
   readonly protocol: number;
   readonly client?: Client;
+  /** The FRAME_BOUND of a change that is given by its arguments. A frame has its own. */
+  readonly bound?: number | undefined;
 }
 
 interface Pending {
@@ -86,7 +88,7 @@ export class LocalChanges {
     const data =
       typeof args === 'number'
         ? await this.#options.server.slices.run(this.#entryOf(change, args))
-        : writeLocalChange({ ...change, args });
+        : writeLocalChange({ ...change, args, bound: options.bound });
     const { admission } = this.#options;
     const admitting = admission.admitChange(command, data.length, framedArguments(data).count);
     const admitted = admitting instanceof Promise ? await admitting : admitting;
@@ -103,8 +105,9 @@ export class LocalChanges {
 
   *#entryOf(change: Omit<LocalChange, 'args'>, frame: number): Steps<Uint8Array> {
     const { engine } = this.#options.server.acceptor;
+    const bound = engine.bytes[frame + FRAME_BOUND];
     const data = yield* copyArguments(engine, frame, argumentsOffset(change.command));
-    return completeChange(data, change, engine.unsigned[(frame + FRAME_ARGC) >>> 2] as number);
+    return completeChange(data, { ...change, bound }, engine.unsigned[(frame + FRAME_ARGC) >>> 2] as number);
   }
 
   /** Fails a change that was rejected or whose outcome is unknown. */
@@ -143,6 +146,7 @@ export class LocalChanges {
         return words;
       },
       isLogged: true,
+      bound: change.bound,
     };
     let answer: Answer;
     try {

@@ -23,6 +23,7 @@ import { commandById } from '../commands/table.js';
 import {
   BATCH_HEADER,
   FRAME_ARGC,
+  FRAME_BOUND,
   FRAME_COMMAND,
   FRAME_HEADER,
   FRAME_JOIN,
@@ -295,10 +296,12 @@ export class LogLane implements LogRoute {
       this.onTurn?.();
     });
     data.set(engine.bytes.subarray(frame, frame + FRAME_HEADER), frameAt);
+    const bound = engine.bytes[frame + FRAME_BOUND] as number;
     engine.exports.releaseRequest(frame);
     const view = new DataView(data.buffer, frameAt);
     view.setUint32(FRAME_SIZE, view.byteLength, true);
     view.setUint32(FRAME_JOIN, JOIN_NONE, true);
+    view.setUint8(FRAME_BOUND, bound);
     writeBatchHeader(new DataView(data.buffer, batchAt), header, data.byteLength - batchAt);
     new EntryWriter(data).addInPlace(shard, data.byteLength - batchAt);
     return data;

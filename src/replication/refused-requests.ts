@@ -59,7 +59,7 @@ function framesOf(piece: Uint8Array): Frame[] {
       frames.push({
         id: view.getUint16(at + FRAME_COMMAND, true),
         request: `${sender}:${exchange}:${view.getUint16(at + FRAME_INDEX, true)}`,
-        isJoined: view.getUint16(at + FRAME_JOIN, true) !== JOIN_NONE,
+        isJoined: view.getUint8(at + FRAME_JOIN) !== JOIN_NONE,
       });
       at += view.getUint32(at + FRAME_SIZE, true);
     }

@@ -28,6 +28,7 @@ import type {
   WindowNews,
 } from '../message/consensus.js';
 import { ENTRY_KIND, LOG_LOCAL, LOG_UNITS } from '../message/log-entry.js';
+import { ONLY_APPLIED } from '../message/to-consensus.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import type { LaneMemory } from '../ring/lane-memory.js';
 import type { TailAppender } from '../ring/log-tail.js';
@@ -137,6 +138,10 @@ export class Replication {
       peers: this.peers,
       nodes: () => this.status?.peers.length || 1,
       confirmed: () => this.confirmed(),
+      applied: async () => {
+        await this.#ask((number) => ({ type: 'wait', number, replicas: ONLY_APPLIED, timeoutMs: 0 }));
+        await this.lane.caughtUp();
+      },
       checkMemory: () => this.evictor.check(),
       // A local change runs once all earlier entries have been applied, so one that does nothing serves as a barrier.
       barrier: () => {
@@ -204,6 +209,7 @@ export class Replication {
     const { command, client, connection, frame } = context;
     return this.run(command, frame ?? context.args, {
       client,
+      bound: context.bound,
       database: records.database(connection),
       protocol: records.protocol(connection),
     });

@@ -22,7 +22,8 @@ export function optionsOf({
   server,
   connection,
   isLogged = false,
+  bound = 0,
 }: CommandContext<RequestParts>): Required<Omit<CallOptions, 'force'>> {
   const { records } = server.acceptor;
-  return { database: records.database(connection), protocol: records.protocol(connection), logged: isLogged };
+  return { database: records.database(connection), protocol: records.protocol(connection), logged: isLogged, bound };
 }

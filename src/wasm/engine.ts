@@ -7,7 +7,7 @@
 import { performance } from 'node:perf_hooks';
 import { MEMORY_PAGES, PAGES } from '../engine/layout/memory.js';
 import type { BudgetAccount } from '../ring/budget.js';
-import type { GrowthExports } from './admission-exports.js';
+import type { GrowthExports, GrowthImports } from './admission-exports.js';
 import type { BinExports } from './bins.js';
 import { type BudgetExports, budgetImports } from './budget.js';
 import type { CodecExports } from './codec-exports.js';
@@ -346,6 +346,8 @@ export class Engine {
   onUnitNote: OnNote | undefined;
   onMonitored: ((connection: number, frame: number) => void) | undefined;
   mayWake: MayWake | undefined;
+  /** Set on the acceptor's engine before `limitGrowth` turns charging on. */
+  growth: GrowthImports | undefined;
   /** Set while the shard is locked. */
   links: ShardLinks | undefined;
 
@@ -372,7 +374,11 @@ export class Engine {
     const mayWake: MayWake = (connection, command, low, high) =>
       this.mayWake?.(connection, command, low, high) === true;
     const callbacks = { abort: failAssertion, note, monitor, mayWake, callShard, copyFrom, copyWithin, micros };
-    const env = { memory, ...callbacks, ...budgetImports(this.account) };
+    const growth: GrowthImports = {
+      storedSize: (shard, keyHash) => (this.growth as GrowthImports).storedSize(shard, keyHash),
+      bytesInFlight: () => (this.growth as GrowthImports).bytesInFlight(),
+    };
+    const env = { memory, ...callbacks, ...growth, ...budgetImports(this.account) };
     const instance = new WebAssembly.Instance(this.#module, { env });
     this.exports = instance.exports as unknown as EngineExports;
     // A memory has its full size from the beginning, so these never go stale.

@@ -10,6 +10,7 @@ import {
   BATCH_LOGGED,
   BATCH_SILENT,
   BATCH_TOGETHER,
+  FRAME_BOUND,
   FRAME_SIZE,
   PROTOCOL_RESP2,
 } from '../../engine/layout/batch.js';
@@ -42,6 +43,8 @@ export interface CallOptions {
   readonly logged?: boolean;
   /** Ignores holds on keys, because the caller owns them. */
   readonly force?: boolean;
+  /** The FRAME_BOUND of a logged write. */
+  readonly bound?: number;
 }
 
 interface Pending {
@@ -135,11 +138,12 @@ export class InternalRequests {
     if (frameSize(args) > IN_RING_MAX) {
       const frame = this.writeFrame(command, args, hash);
       if (frame === 0) return Promise.resolve(new InternalResult([Buffer.from(`-${NO_MEMORY}\r\n`)]));
+      this.#engine.bytes[frame + FRAME_BOUND] = options.bound ?? 0;
       return this.#callFrame(shard, command, frame, options).result;
     }
     const dispatcher = this.#dispatcher;
     const header = this.#begin(command, options);
-    const batch = writeBatch(header, command, args, hash);
+    const batch = writeBatch(header, command, args, hash, options.bound);
     const result = this.#expect(header.exchange, shard, 0);
     const port = this.#ports[shard] as ShardPort;
     const isForced = options.force === true;
@@ -233,7 +237,7 @@ export class InternalRequests {
     shard: number,
     command: number,
     args: readonly Uint8Array[],
-    { database = 0, protocol = PROTOCOL_RESP2 }: CallOptions,
+    { database = 0, protocol = PROTOCOL_RESP2, bound }: CallOptions,
     propose: (batch: Uint8Array) => void,
   ): Promise<InternalResult> {
     const exchange = this.#nextExchange();
@@ -241,7 +245,7 @@ export class InternalRequests {
     this.#calls.set(command, this.calls(command) + 1);
     this.#dispatcher.awaited.count++;
     const result = this.#expect(exchange, shard, 0);
-    propose(writeBatch(header, command, args, this.#hashOfFirstKey(command, args)));
+    propose(writeBatch(header, command, args, this.#hashOfFirstKey(command, args), bound));
     return result;
   }
 

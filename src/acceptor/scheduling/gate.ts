@@ -3,6 +3,7 @@
  * bcross-shard command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
  */
 
+import { onlyReads } from '../../commands/growth.js';
 import { lastCommandOf, levelOfCommand, levelRefusal, NEWEST_LEVEL } from '../../commands/levels.js';
 import type { Command } from '../../commands/table.js';
 import {
@@ -130,14 +131,17 @@ export class Gate {
 
   /**
    * The RESP error for a command that is currently refused, or undefined. Only commands that need memory depend on
-   * `database`, and only RESTORE needs `request`.
+   * `database`, and only those and RESTORE on `request`.
    */
-  refusal(command: Command, database = 0, request?: Pick<Request, 'args'>): string | undefined {
+  refusal(command: Command, database = 0, request?: Pick<Request, 'args'>, isQueued = false): string | undefined {
     const { flags } = command;
     const { isDiskFull } = this.#state;
     if (this.isLoading && !flags.has('loading')) return LOADING;
     if (this.writeRefusal !== undefined && flags.has('write')) return this.writeRefusal;
-    if (command.isRefusedWhenFull && this.isFullIn(database)) return isDiskFull ? DISK_FULL : OOM;
+    const isFull = command.isRefusedWhenFull && this.isFullIn(database);
+    // A transaction goes by the flags of its commands alone.
+    if (isFull && (isQueued || request === undefined || !onlyReads(command, request)))
+      return isDiskFull ? DISK_FULL : OOM;
     return this.level < NEWEST_LEVEL ? this.#levelRefusal(command, request) : undefined;
   }
 

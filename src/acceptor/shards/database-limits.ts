@@ -30,7 +30,10 @@ export interface LimitedDatabase {
   /** The bytes over the limit, and the evictable ones among them. Negative if there is room. */
   over: number;
   excess: number;
-  /** Set by the log's evictor: it is far over the limit, and nobody evicts. */
+  /**
+   * With a log: it has stayed far over the limit for so long that its writers get OOM, although it has evictable keys.
+   * That happens on a follower whose leader has a higher limit. Set by replication/memory/evictor.ts.
+   */
   isStuck: boolean;
   /** The bytes over the quota, by shard. */
   readonly excesses: Float64Array;

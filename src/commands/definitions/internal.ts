@@ -39,6 +39,8 @@ export const INTERNAL: readonly InternalSpec[] = [
   /** Eviction through the log: pick victims, then evict them (replication/memory/evictor.ts). */
   { name: '_victims', arity: 4 },
   { name: '_evict', arity: -3, keys: [2, -1], write: true },
+  /** Whether a source of a logged transaction is larger than it was admitted for (engine/command/bound.ts). */
+  { name: '_outgrew', arity: 3, keys: [1, 1] },
   { name: 'debug|object', arity: 2, keys: [1, 1] },
   /** For HOTKEYS, the most requested keys. For BIGKEYS, one scan step that returns items above a given size. */
   { name: '_hot', arity: 1 },

@@ -8,6 +8,7 @@ import {
   BATCH_PLACE,
   BATCH_SIZE,
   FRAME_ARGC,
+  FRAME_BOUND,
   FRAME_COMMAND,
   FRAME_HEADER,
   FRAME_INDEX,
@@ -102,7 +103,13 @@ export class Rerouter {
     const { name } = commandById(halves[(frame + FRAME_COMMAND) >>> 1] as number) as Command;
     const end = frame + (unsigned[(frame + FRAME_SIZE) >>> 2] as number);
     return writeFramedChange(
-      { number: 0, database: bytes[batch + BATCH_DATABASE] as number, protocol: PROTOCOL_RESP2, command: name },
+      {
+        number: 0,
+        database: bytes[batch + BATCH_DATABASE] as number,
+        protocol: PROTOCOL_RESP2,
+        command: name,
+        bound: bytes[frame + FRAME_BOUND],
+      },
       { count: unsigned[(frame + FRAME_ARGC) >>> 2] as number, bytes: bytes.subarray(frame + FRAME_HEADER, end) },
     );
   }

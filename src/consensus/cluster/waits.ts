@@ -3,6 +3,7 @@
  * first waits until its proposals are applied, which gives it an index, and then asks the leader about that index.
  */
 import type { WaitRequest } from '../../message/consensus.js';
+import { ONLY_APPLIED } from '../../message/to-consensus.js';
 import type { NodeId } from '../../raft/entry.js';
 import type { RaftStatus } from '../../raft/status.js';
 import type { Pending } from '../propose/pending.js';
@@ -82,7 +83,8 @@ export class Waits {
     this.#waits = [];
     for (const wait of all) {
       this.#update(wait, status, now);
-      if (wait.found >= wait.replicas || now >= wait.until) wait.done(wait.found);
+      const isMet = wait.replicas === ONLY_APPLIED ? wait.index >= 0 : wait.found >= wait.replicas;
+      if (isMet || now >= wait.until) wait.done(wait.found);
       else this.#waits.push(wait);
     }
   }
@@ -90,7 +92,7 @@ export class Waits {
   #update(wait: Wait, { role, leader, peers }: RaftStatus, now: number): void {
     const { id, pending, applied } = this.#parts;
     if (wait.index < 0 && pending.isDone(wait.sequence)) wait.index = applied();
-    if (wait.index < 0) return;
+    if (wait.index < 0 || wait.replicas === ONLY_APPLIED) return;
     if (role === 'leader') {
       wait.found = peers.filter((peer) => peer.id !== wait.asker && peer.match >= wait.index).length;
     } else if (wait.asker === id && leader !== '') {

@@ -55,6 +55,7 @@ import { append, getrange, setrange } from "../type/string/range";
 import { dispatchZset } from "../type/zset/dispatch";
 import { editCommand } from "../type/edit/command";
 import { array, bulk, integer, text } from "../wire/resp";
+import { checkSources, hasBound, outgrewCommand } from "./bound";
 import { activeExpireCommand, configCommand } from "./configure";
 import { argc, argData, argLength, command, firstArg } from "./context";
 import { eachKey } from "./each-key";
@@ -73,6 +74,7 @@ import { typeCommand } from "./type";
 
 export function dispatch(): void {
   if (state().isPartitioned && !admitKeys()) return;
+  if (hasBound() && !checkSources()) return;
   switch (command) {
     case C.GET: get(); break;
     case C.SET: set(); break;
@@ -179,6 +181,7 @@ export function dispatch(): void {
     case C.SLOT: scanSlot(); break;
     case C.METADUMP: metadump(); break;
     case C.VICTIMS: victimsCommand(); break;
+    case C.OUTGREW: outgrewCommand(); break;
     case C.EVICT: evictCommand(); break;
     case C.DEBUG_OBJECT: debugObject(); break;
     case C.BEGIN_SNAPSHOT: beginSnapshotCommand(); break;

@@ -39,7 +39,7 @@ export function noteNoMemory(): void {
 export function outOfMemory(): void {
   noteNoMemory();
   // A split request does not count as rejected: its other parts may have run.
-  if (connection != 0 && load<u16>(frame, FRAME_JOIN) == JOIN_NONE) countRefusal(command);
+  if (connection != 0 && load<u8>(frame, FRAME_JOIN) == JOIN_NONE) countRefusal(command);
   if (protocol < PROTOCOL_MEMCACHED) {
     error(OUT_OF_MEMORY);
     return;

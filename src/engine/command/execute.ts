@@ -290,7 +290,7 @@ export function dropExternals(frame: usize): void {
 /** Writes the header before a reply, or a part of one, that began at `start`. */
 export function closeGathered(frame: usize, start: usize): void {
   store<u16>(start, load<u16>(frame, FRAME_INDEX), GATHER_INDEX);
-  store<u16>(start, load<u32>(frame, FRAME_JOIN), GATHER_JOIN);
+  store<u16>(start, load<u8>(frame, FRAME_JOIN), GATHER_JOIN);
   store<u32>(start, <u32>(out - start) - GATHER_HEADER, GATHER_BYTES);
   moveOut((out + 3) & ~3);
 }

@@ -1,9 +1,13 @@
 /** For tests: checks the recorded bytes against the items. Compiled out of builds without assertions. */
 import { slotAt, usedSlots } from "../index/bucket";
+import { hashOf } from "../index/hash";
 import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
 import { entryOfPrefix, localDepth, nextPrefix, Root, segmentOf } from "../index/table";
 import { rootOf, USE_FREE } from "../keyspace/databases";
+import { keyLength, keyOf } from "../keyspace/item";
+import { largestAt } from "../memory/largest";
 import { DATABASE_COUNT, POOL_COUNT } from "../state";
+import { contentSize } from "../value/content-size";
 import { weightOfItem } from "../value/value";
 import { hasQueues, poolAt, queueIn } from "./pools";
 import { isPlaced, weightIn } from "./queues";
@@ -59,6 +63,9 @@ function weighSegment(segment: usize, isMain: bool): void {
       if (!isPlaced(item)) misplaced++;
       queuedWeight += weightIn(item, isMain);
       weight += weightOfItem(item);
+      // Admission relies on both.
+      const content = contentSize(item, 0, u32.MAX_VALUE);
+      assert(content <= weightOfItem(item) && <f64>content <= largestAt(<u32>hashOf(keyOf(item), keyLength(item))));
     }
   }
 }

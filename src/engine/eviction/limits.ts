@@ -17,6 +17,13 @@ export function bytesIn(logical: u32): f64 {
   return root.keys == 0 ? 0 : <f64>root.bytes + <f64>root.tagBytes + <f64>root.segments * <f64>PAGE;
 }
 
+/** The bytes of all databases, in which a shared value counts for each of its keys. It needs no lock. */
+export function unsharedBytes(): f64 {
+  let bytes: f64 = 0;
+  for (let logical: u32 = 0; logical < state().databases; logical++) bytes += bytesIn(logical);
+  return bytes;
+}
+
 /** It may be called without the shard's lock. */
 export function setQuota(logical: u32, bytes: f64): void {
   poolAt(ownPool(logical)).quota = bytes;

@@ -9,15 +9,17 @@
  * Each pool (pools.ts) has its own queues, and all share the ghosts. Every change of an item's weight is reported here,
  * so this file also counts the bytes of each database.
  */
+import { sizeCode } from "../base/size-code";
 import { hashOf } from "../index/hash";
 import { databaseRoot } from "../keyspace/databases";
 import {
   COUNT_MASK, COUNT_ONE, ERA, flagsOf, keyLength, keyOf, MAIN, QUEUE_BITS, QUEUED, setDatabase, setFlags,
   TAG_MASK, TAG_SHIFT, TYPE_STRING, typeOf, VOLATILE,
 } from "../keyspace/item";
+import { SMALL_VALUE } from "../layout/growth-kinds";
 import { POLICY_BY_MODIFICATION, POLICY_FIFO, POLICY_VOLATILE_FIFO } from "../layout/policy";
 import { isLiveItem } from "../memory/blocks";
-import { noteValueSize } from "../memory/largest";
+import { noteSizeAt, noteValueSize } from "../memory/largest";
 import { countUnowned } from "../snapshot/allowance";
 import { POOL_COUNT, state } from "../state";
 import { weightOfItem } from "../value/value";
@@ -57,6 +59,7 @@ export function countsOnlyChanges(item: usize): bool {
 export function noteNewItem(item: usize, hash: u64): void {
   const weight = weightOfItem(item);
   databaseRoot(item).bytes += weight;
+  if (weight > SMALL_VALUE) noteSizeAt(<u32>hash, weight);
   if (state().evicts) admit(item, hash, weight);
 }
 
@@ -87,7 +90,12 @@ export function adopt(item: usize): void {
 export function noteReplacement(item: usize, oldFlags: u32): void {
   const weight = weightOfItem(item);
   databaseRoot(item).bytes += weight;
+  if (weight > SMALL_VALUE) noteLarge(item, weight);
   if (state().evicts && isKept(item)) enqueue(item, oldFlags & MAIN, carriedAccesses(item, oldFlags), weight);
+}
+
+function noteLarge(item: usize, bytes: u32): void {
+  noteSizeAt(<u32>hashOf(keyOf(item), keyLength(item)), bytes);
 }
 
 function carriedAccesses(item: usize, flags: u32): u32 {
@@ -139,6 +147,7 @@ export function notePersisted(item: usize): void {
 export function reweigh(item: usize, before: u32, after: u32): void {
   const growth = <i64>after - <i64>before;
   noteValueSize(after);
+  if (growth > 0 && after > SMALL_VALUE && sizeCode(after) != sizeCode(before)) noteLarge(item, after);
   if (typeOf(item) != TYPE_STRING) countUnowned(-growth);
   databaseRoot(item).bytes += growth;
   if (isQueued(flagsOf(item))) queueOf(item).bytes += <u64>growth;

@@ -241,7 +241,7 @@ export function hasBatchFlag(entry: Suspended, flag: u32): bool {
 
 @inline
 export function isSplitPart(frame: usize): bool {
-  return load<u16>(frame, FRAME_JOIN) != JOIN_NONE || load<u16>(frame, FRAME_COMMAND) == MGET_PART;
+  return load<u8>(frame, FRAME_JOIN) != JOIN_NONE || load<u16>(frame, FRAME_COMMAND) == MGET_PART;
 }
 
 /** Whether it is a waiting flush, cut or divided command. Other shards have run theirs, so nothing may overtake it. */

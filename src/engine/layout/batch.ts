@@ -9,7 +9,7 @@
  *            i64 time of the log entry, in milliseconds since 1970 | u64 version that its changes give to values
  *   frame    u32 size, with header and padding to 8
  *            u16 command | u16 index of its reply in the exchange | u32 arguments
- *            u32 how its reply joins others of the same index (JOIN_...)
+ *            u8 how its reply joins others of the same index (JOIN_...) | u8 bound | u16 further bits of FRAME_JOIN
  *            u64 hash of the first key
  *   argument u32 length, then its bytes padded to 4;
  *            or u32 length with ARG_EXTERNAL, then u32 address of a blob
@@ -59,6 +59,8 @@ export const FRAME_COMMAND: u32 = 4;
 export const FRAME_INDEX: u32 = 6;
 export const FRAME_ARGC: u32 = 8;
 export const FRAME_JOIN: u32 = 12;
+/** u8 the size for which a logged write was admitted (command/bound.ts), or 0. */
+export const FRAME_BOUND: u32 = 13;
 export const FRAME_HASH: u32 = 16;
 export const FRAME_HEADER: u32 = 24;
 

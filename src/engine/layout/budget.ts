@@ -17,3 +17,6 @@ export const BUDGET_STUCK: u32 = 3;
 /** The margin (memory/margin.ts) is 1/MARGIN_SHARE of `maxmemory`, and at least 8 MiB. */
 export const MARGIN_SHARE: u32 = 8;
 export const MARGIN_MIN_PAGES: u32 = 2048;
+
+/** The most working memory of a JSON command (type/json/loan.ts), 128 MiB. */
+export const LOAN_MAX_PAGES: u32 = 128 * 256;

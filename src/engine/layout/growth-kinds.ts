@@ -23,6 +23,9 @@ export const GROWTH_BITS: u32 = 8;
 /** It puts a JSON value at every place that the path after each key selects. */
 export const GROWTH_PATH: u32 = 9;
 
+/** Without a measurement, no value counts as smaller than this. */
+export const SMALL_VALUE: u32 = 16 * 1024;
+
 /** The memory of the largest JSON document, with the index of its names. */
 export const JSON_MEMORY_MAX: u32 = 96 * 1024 * 1024;
 

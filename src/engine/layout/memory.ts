@@ -19,6 +19,7 @@
  *            WATCHES    filter of the watched keys (layout/watch.ts)
  *            NOTE_TEXT  a note that is being put together (field-notes.ts, hot/measure.ts)
  *            JSON_WORK  the buffers of a JSON command, while they are small (type/json/work.ts)
+ *            SIZES      upper bounds on the large values, by the hashes of their keys (memory/largest.ts)
  *            REQUESTS   ring acceptor -> shard
  *            REPLIES    ring shard -> acceptor
  *            COMMITS    ring consensus -> shard
@@ -119,7 +120,10 @@ export const FIELD_OUTCOMES: u32 = NOTE_TEXT + NOTE_TEXT_SIZE;
 export const JSON_WORK: u32 = FIELD_OUTCOMES + KIB;
 export const JSON_WORK_SIZE: u32 = 100 * KIB;
 
-export const REQUESTS: u32 = JSON_WORK + JSON_WORK_SIZE;
+export const SIZES: u32 = JSON_WORK + JSON_WORK_SIZE;
+export const SIZES_SIZE: u32 = 16 * KIB;
+
+export const REQUESTS: u32 = SIZES + SIZES_SIZE;
 export const REQUESTS_SIZE: u32 = 2 * MIB;
 
 export const REPLIES: u32 = REQUESTS + REQUESTS_SIZE;

@@ -1,5 +1,22 @@
-/** An upper bound on the size of any one value of the shard, for replication/memory/admission.ts. */
+/**
+ * Upper bounds on the sizes of the shard's values, for replication/memory/admission.ts. They never fall, so the acceptor
+ * can read them while a value is being replaced.
+ */
+import { sizeCode, sizeOfCode } from "../base/size-code";
+import { SMALL_VALUE } from "../layout/growth-kinds";
+import { SIZES, SIZES_SIZE } from "../layout/memory";
 import { state } from "../state";
+
+/** Call when a key gets a value of over SMALL_VALUE bytes, in any database. */
+export function noteSizeAt(keyHash: u32, bytes: u32): void {
+  const slot = SIZES + (keyHash & (SIZES_SIZE - 1));
+  store<u8>(slot, max<u32>(load<u8>(slot), sizeCode(bytes)));
+}
+
+/** An upper bound on the value of any key with this hash. */
+export function largestAt(keyHash: u32): f64 {
+  return max(min(sizeOfCode(load<u8>(SIZES + (keyHash & (SIZES_SIZE - 1)))), <f64>state().usedBytes), <f64>SMALL_VALUE);
+}
 
 /** Call with the size of a blob, or of a value's nodes, when it may have grown. */
 @inline

@@ -1,105 +1,49 @@
 /**
  * The framer's side of replication/memory/admission.ts. With a log, each request that can store far more than its own
- * size is charged an upper bound. Once the allowance is spent, such requests go to the acceptor.
+ * size is charged an upper bound (account.ts). If that depends on stored values, its frame gets the bound too
+ * (command/bound.ts). Once the allowance is spent, such requests go to the acceptor.
  */
 import { parsedInteger, readSigned } from "../base/decimal";
 import { GET, wordOf } from "../base/words";
 import { argLength, isExternal, nextArg } from "../command/context";
-import { APPEND, BITFIELD, BLMOVEM, LMOVEM, SETBIT, SUNIONSTORE, ZUNIONSTORE } from "../generated/commands";
-import { FRAME_ARGC, FRAME_COMMAND, FRAME_EXTERNALS, FRAME_HEADER, FRAME_JOIN, FRAME_SIZE } from "../layout/batch";
+import {
+  APPEND, BITFIELD, BLMOVEM, LMOVEM, SETBIT, SORT, ZDIFFSTORE, ZINTERSTORE, ZUNIONSTORE,
+} from "../generated/commands";
+import { FRAME_ARGC, FRAME_BOUND, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from "../layout/batch";
 import { CHUNK_HEADER } from "../layout/chunk";
 import { COMMAND_GROWTH } from "../layout/command";
 import { CONN_DATABASE } from "../layout/connection";
 import {
-  BLOOM_ITEM_BYTES, COMPUTED_FACTOR, FOUND_MEMORY_MAX, GROWTH_BITS, GROWTH_COMPUTED, GROWTH_EDIT, GROWTH_ELEMENT,
-  GROWTH_MOVE, GROWTH_PATH, GROWTH_PAYLOAD, GROWTH_SORT, JSON_MEMORY_MAX, PAYLOAD_FACTOR, STREAM_TYPES,
+  BLOOM_ITEM_BYTES, COMPUTED_FACTOR, FOUND_MEMORY_MAX, GROWTH_BITS, GROWTH_EDIT, GROWTH_ELEMENT, GROWTH_MOVE,
+  GROWTH_PATH, GROWTH_PAYLOAD, GROWTH_SORT, JSON_MEMORY_MAX, PAYLOAD_FACTOR, SMALL_VALUE, STREAM_TYPES,
 } from "../layout/growth-kinds";
-import { UNIT } from "../layout/memory";
 import { beginGauge, endGauge, stepGauge } from "../serial/gauge";
+import {
+  account, ACCOUNT_END, boundCode, bytesInFlight, hasToleranceFor, notePassedOn, noteResult, open, renewCharge, spend,
+  storedSize, takeTolerance, unseenGrowth, valueBound,
+} from "./account";
 import { hasPatterns } from "./key-patterns";
 import { firstKey, frameKeyCount, isKeyWritten, keyArgument, keysLeft, nextKey } from "./keys";
-import { frameAt } from "./request";
-import { hashOfArgument } from "./sharding";
-import { areaNext, areaStart, framer } from "./staging";
+import { frameAt, isWhole } from "./request";
+import { hashOfArgument, shardOfArgument } from "./sharding";
+import { sourcesSize } from "./sources";
+import { framer } from "./staging";
 
-/** It lies in the UNIT area, which only shards use otherwise. Sizes are in bytes. */
+/** An entry of a direct-mapped table, by which many edits of one string are charged once. */
 @unmanaged
-class Account {
-  isOn: bool;
-  /** This guards `maxmemory`. The last charge may exceed `allowance`. */
-  spent: f64;
-  allowance: f64;
-  /** This guards the shards: it assumes that all writes in flight add to the sources. It never exceeds `most`. */
-  worst: f64;
-  most: f64;
-  largestStored: f64;
-  largestElement: f64;
-  largestCharged: f64;
-  /** What unions and moves may have brought together in one value. */
-  gathered: f64;
-  /** What an edit may have to copy. */
-  sharedBytes: f64;
-  /** Part of each key in the table of lengths. A new one empties the table. */
-  era: u64;
+class Length {
+  key: u64;
+  bytes: u32;
+  period: u32;
 }
 
-/** A direct-mapped table, u64 key | f64 length, so that many edits of one string are charged once. */
-const LENGTHS: usize = UNIT + 128;
 const LENGTH_SLOTS: u32 = 1024;
-/** A bit for the hash of each key that may hold what has been gathered. */
-const GATHERING: usize = LENGTHS + (LENGTH_SLOTS << 4);
-const GATHERING_BYTES: u32 = 8192;
-/** A BITFIELD or SORT with more arguments is not searched. */
+/** A request with more keys, or a BITFIELD or SORT with more arguments, is not searched. */
 const SEARCHED_MAX: u32 = 8192;
 /** Enough for a stream of about as many nodes. */
 const GAUGE_STEPS: u32 = 16;
-
-@inline
-function account(): Account {
-  return changetype<Account>(UNIT);
-}
-
-export function limitGrowth(
-  isOn: bool, allowance: f64, most: f64, largestStored: f64, largestElement: f64, sharedBytes: f64,
-): void {
-  const a = account();
-  a.isOn = isOn;
-  a.allowance = allowance;
-  a.most = most;
-  a.largestStored = largestStored;
-  a.largestElement = largestElement;
-  a.sharedBytes = sharedBytes;
-}
-
-export function chargedGrowth(): f64 {
-  return account().spent;
-}
-
-export function worstGrowth(): f64 {
-  return account().worst + account().gathered;
-}
-
-/** How much the requests that have been framed may add to one value, beyond `largestStored`. */
-export function unseenGrowth(): f64 {
-  return account().largestCharged + account().gathered + stagedBytes();
-}
-
-function stagedBytes(): f64 {
-  let bytes: f64 = 0;
-  for (let shard: u32 = 0; shard < framer().shards; shard++) bytes += <f64>(areaNext(shard) - areaStart(shard));
-  return bytes;
-}
-
-/** Call when all charged requests have been applied. */
-export function clearGrowth(): void {
-  const a = account();
-  a.spent = 0;
-  a.worst = 0;
-  a.largestCharged = 0;
-  a.gathered = 0;
-  memory.fill(GATHERING, 0, GATHERING_BYTES);
-  a.era++;
-}
+/** A busy node always has this many bytes in flight. Against `maxmemory`, they do not count as part of each source. */
+const USUAL_IN_FLIGHT: f64 = 256 * 1024;
 
 /** Charges the sealed request. Returns false if the acceptor must admit it. */
 @inline
@@ -109,36 +53,55 @@ export function admitGrowth(connection: usize, entry: usize): bool {
 }
 
 function charge(connection: usize, kind: u32): bool {
-  if (kind == GROWTH_EDIT) return chargeEdit(connection);
-  if (kind == GROWTH_PAYLOAD) return spendOnValue(payloadBound(nextArg(nextArg(frameAt + FRAME_HEADER))));
-  if (kind == GROWTH_PATH) return chargePaths();
-  if (kind == GROWTH_BITS) return spendOnValue(<f64>load<u32>(frameAt, FRAME_ARGC) * <f64>BLOOM_ITEM_BYTES);
-  if (kind == GROWTH_ELEMENT) {
-    gather(account().largestElement);
-    return true;
-  }
-  if (kind != GROWTH_SORT) return chargeSources(kind);
-  return (!hasLookups() || spendOnValue(<f64>FOUND_MEMORY_MAX)) && spendOnCopies(COMPUTED_FACTOR, true);
+  const database: u32 = load<u8>(connection, CONN_DATABASE);
+  if (kind == GROWTH_EDIT) return chargeEdit(database);
+  if (kind == GROWTH_PAYLOAD) return chargeValue(database, payloadBound(nextArg(nextArg(frameAt + FRAME_HEADER))));
+  if (kind == GROWTH_BITS) return chargeValue(database, <f64>load<u32>(frameAt, FRAME_ARGC) * <f64>BLOOM_ITEM_BYTES);
+  if (kind == GROWTH_MOVE) return chargeRename(database);
+  const id: u32 = load<u16>(frameAt, FRAME_COMMAND);
+  if (kind == GROWTH_ELEMENT || id == LMOVEM || id == BLMOVEM) return chargeElements(database, kind == GROWTH_ELEMENT);
+  const keys = frameKeyCount(frameAt);
+  if (keys > SEARCHED_MAX) return false;
+  if (kind == GROWTH_PATH) return chargePaths(database, keys, isWhole(connection));
+  if (keys < 2 && kind != GROWTH_SORT) return true;
+  return chargeSources(database, kind == GROWTH_SORT && hasLookups() ? <f64>FOUND_MEMORY_MAX : 0);
 }
 
-function largestSource(): f64 {
-  return max(account().largestStored, account().largestCharged);
+function boundOfKey(key: usize): f64 {
+  return valueBound(shardOfArgument(framer(), key), <u32>hashOfArgument(key));
+}
+
+/** The key's value may be the source of the next write. */
+function addTo(key: usize, bytes: f64): void {
+  const keyHash = <u32>hashOfArgument(key);
+  noteResult(keyHash, valueBound(shardOfArgument(framer(), key), keyHash) + bytes);
+}
+
+function chargeValue(database: u32, bytes: f64): bool {
+  if (!spend(database, bytes, bytes)) return false;
+  open().inputs += bytes;
+  addTo(frameAt + FRAME_HEADER, bytes);
+  return true;
 }
 
 /** A document has fewer places than bytes, and each gets less than the request. */
-function chargePaths(): bool {
-  const keys = frameKeyCount(frameAt);
-  if (keys > SEARCHED_MAX) return false;
-  let documents: u32 = 0;
+function chargePaths(database: u32, keys: u32, isShort: bool): bool {
+  const request = isShort ? <f64>load<u32>(frameAt, FRAME_SIZE) : Infinity;
+  let documents: f64 = 0;
+  let largest: f64 = 0;
   for (let key = firstKey(frameAt); key != 0; key = nextKey(frameAt, key)) {
     // JSON.STRAPPEND may have no path, and JSON.MSET an incomplete last triple.
     const hasPath = (keys - keysLeft(key) + 1) * 3 <= load<u32>(frameAt, FRAME_ARGC);
-    documents += <u32>(hasPath && maySelectSeveral(nextArg(keyArgument(key))));
+    const name = keyArgument(key);
+    if (!hasPath || !maySelectSeveral(nextArg(name))) continue;
+    const bytes = min((boundOfKey(name) + unseenGrowth() + request) * request, <f64>JSON_MEMORY_MAX);
+    if (!hasToleranceFor(++documents) || !spend(database, bytes, bytes)) return false;
+    open().inputs += bytes;
+    addTo(name, bytes);
+    largest = max(largest, bytes);
   }
-  if (documents == 0) return true;
-  const isLong = (load<u32>(frameAt, FRAME_JOIN) & FRAME_EXTERNALS) != 0;
-  const each = isLong ? Infinity : (largestSource() + stagedBytes()) * <f64>load<u32>(frameAt, FRAME_SIZE);
-  return spendOnValue(min(each, <f64>JSON_MEMORY_MAX) * <f64>documents);
+  if (documents != 0) store<u8>(frameAt, boundCode(largest + takeTolerance(documents)), FRAME_BOUND);
+  return true;
 }
 
 /** Whether a path has `..` or one of `*?:,`. */
@@ -174,80 +137,84 @@ function payloadBound(payload: usize): f64 {
   return steps == 0 ? f64.POSITIVE_INFINITY : bytes;
 }
 
-function chargeSources(kind: u32): bool {
-  const a = account();
-  const keys = frameKeyCount(frameAt);
-  if (kind == GROWTH_MOVE) a.era++;
-  if (keys < 2) return true;
-  if (kind == GROWTH_MOVE) {
-    const gathered = gatheredInSources(true);
-    return framer().shards == 1 || spend(largestSource(), gathered);
-  }
+/** `found`: what the request may store beside its sources. */
+function chargeSources(database: u32, found: f64): bool {
   const id: u32 = load<u16>(frameAt, FRAME_COMMAND);
-  const moves = id == LMOVEM || id == BLMOVEM;
-  if (!spendOnCopies(kind == GROWTH_COMPUTED ? (keys - 1) * COMPUTED_FACTOR : 1, moves)) return false;
-  if (moves) gather(largestSource());
-  else if (id == SUNIONSTORE || id == ZUNIONSTORE) gather(largestSource() * <f64>(keys - 2));
-  return true;
-}
-
-/** The keys that the request writes may hold this much more than any value so far. */
-function gather(bytes: f64): void {
-  account().gathered += bytes;
+  const factor = id == SORT || id == ZUNIONSTORE || id == ZINTERSTORE || id == ZDIFFSTORE ? <f64>COMPUTED_FACTOR : 1;
+  const size = sourcesSize(frameAt, boundOfKey);
+  const worst = size + unseenGrowth();
+  const likely = size + max(0, bytesInFlight() - USUAL_IN_FLIGHT);
+  if (!hasToleranceFor(1) || !spend(database, likely * factor + found, worst * factor + found)) return false;
+  store<u8>(frameAt, boundCode(worst + found + takeTolerance(1)), FRAME_BOUND);
+  open().inputs += found;
   for (let key = firstKey(frameAt); key != 0; key = nextKey(frameAt, key)) {
-    if (!isKeyWritten(frameAt, key)) continue;
-    const bit = gatheringBit(keyArgument(key));
-    store<u8>(GATHERING + (bit >> 3), <u32>load<u8>(GATHERING + (bit >> 3)) | (<u32>1 << (bit & 7)));
+    if (isKeyWritten(frameAt, key)) noteResult(<u32>hashOfArgument(keyArgument(key)), size + found);
   }
-}
-
-/** What a source of the request may hold of that. If one does, so may its result. */
-function gatheredInSources(readsWrittenKeys: bool): f64 {
-  if (account().gathered == 0) return 0;
-  for (let key = firstKey(frameAt); key != 0; key = nextKey(frameAt, key)) {
-    if (!readsWrittenKeys && isKeyWritten(frameAt, key)) continue;
-    const bit = gatheringBit(keyArgument(key));
-    if (((<u32>load<u8>(GATHERING + (bit >> 3)) >> (bit & 7)) & 1) == 0) continue;
-    gather(0);
-    return account().gathered;
-  }
-  return 0;
-}
-
-function gatheringBit(key: usize): u32 {
-  return <u32>hashOfArgument(key) & (GATHERING_BYTES * 8 - 1);
-}
-
-function chargeEdit(connection: usize): bool {
-  const a = account();
-  const key = hashOfArgument(frameAt + FRAME_HEADER) + (a.era << 8) + <u64>load<u8>(connection, CONN_DATABASE);
-  const slot = LENGTHS + ((<u32>key & (LENGTH_SLOTS - 1)) << 4);
-  const known = load<u64>(slot) == key ? load<f64>(slot, 8) : 0;
-  const length = max(min(editedOffset(), <f64>framer().protoMaxBulk), a.sharedBytes);
-  if (length <= known) return true;
-  if (!spend(length - known, 0)) return false;
-  store<u64>(slot, key);
-  store<f64>(slot, length, 8);
-  a.largestCharged = max(a.largestCharged, length);
   return true;
 }
 
-/** For a new value, which may be the source of the next write. */
-function spendOnValue(bytes: f64): bool {
-  if (!spend(bytes, 0)) return false;
-  account().largestCharged = max(account().largestCharged, bytes);
+function isBetweenShards(from: usize): bool {
+  return shardOfArgument(framer(), from) != shardOfArgument(framer(), nextArg(from));
+}
+
+/** MOVE and SWAPDB change no bound, since that of a key holds in all databases. */
+function chargeRename(database: u32): bool {
+  const from = frameAt + FRAME_HEADER;
+  if (frameKeyCount(frameAt) < 2) {
+    account().era++;
+    return true;
+  }
+  lengthAt(lengthKey(hashOfArgument(from), database)).key = 0;
+  if (isBetweenShards(from)) return chargeSources(database, 0);
+  const bytes = boundOfKey(from);
+  notePassedOn(bytes);
+  noteResult(<u32>hashOfArgument(nextArg(from)), bytes);
   return true;
 }
 
-function spendOnCopies(copies: u32, readsWrittenKeys: bool): bool {
-  return spend(largestSource() * <f64>copies, (gatheredInSources(readsWrittenKeys) + stagedBytes()) * <f64>copies);
+/** These may wait for their source, so they get no bound. The acceptor admits long elements when it proposes them. */
+function chargeElements(database: u32, isOne: bool): bool {
+  const from = frameAt + FRAME_HEADER;
+  const bytes = isOne ? min(boundOfKey(from), account().largestElement) : boundOfKey(from);
+  if (!isOne && !spend(database, bytes, isBetweenShards(from) ? max(bytes, account().largestStored) : bytes)) return false;
+  notePassedOn(bytes);
+  addTo(nextArg(from), bytes);
+  return true;
 }
 
-function spend(bytes: f64, moreAtWorst: f64): bool {
+@inline
+function lengthKey(keyHash: u64, database: u32): u64 {
+  return keyHash + (account().era << 8) + <u64>database;
+}
+
+@inline
+function lengthAt(key: u64): Length {
+  return changetype<Length>(ACCOUNT_END + (<u32>key & (LENGTH_SLOTS - 1)) * offsetof<Length>());
+}
+
+function chargeEdit(database: u32): bool {
   const a = account();
-  if (a.spent >= a.allowance || a.worst + bytes + moreAtWorst > a.most) return false;
-  a.spent += bytes;
-  a.worst += bytes + moreAtWorst;
+  const name = frameAt + FRAME_HEADER;
+  const keyHash = hashOfArgument(name);
+  const key = lengthKey(keyHash, database);
+  const entry = lengthAt(key);
+  const known = entry.key == key ? <f64>entry.bytes : 0;
+  const charged = <i32>(entry.period - a.firstHeld) >= 0 ? known : 0;
+  const offset = ceil(min(editedOffset(), <f64>framer().protoMaxBulk));
+  if (max(offset, a.sharedBytes) <= (entry.period == a.period ? known : 0)) return true;
+  const stored = storedSize(shardOfArgument(framer(), name), <u32>keyHash);
+  const copied = stored > <f64>SMALL_VALUE ? min(stored, a.sharedBytes) : 0;
+  const length = max(max(offset, copied), charged);
+  if (length == 0) return true;
+  // A string that was this long before most likely still is. Only the shards' limit must be sure.
+  const likely = copied == 0 && stored >= known ? known : charged;
+  if (length > charged && !spend(database, max(0, length - likely), length - charged)) return false;
+  if (entry.period != a.period) renewCharge(charged);
+  entry.key = key;
+  entry.bytes = <u32>length;
+  entry.period = a.period;
+  open().inputs += length;
+  noteResult(<u32>keyHash, length);
   return true;
 }
 

@@ -9,7 +9,14 @@ import { type CrossShardCommand, partsOf } from '../../acceptor/internal/locking
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { type Answer, type CommandContext, Pieces } from '../../clients/handler.js';
-import { BATCH_LOGGED, BATCH_NO_TOUCH, FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE } from '../../engine/layout/batch.js';
+import {
+  BATCH_LOGGED,
+  BATCH_NO_TOUCH,
+  FRAME_BOUND,
+  FRAME_EXTERNALS,
+  FRAME_JOIN,
+  FRAME_SIZE,
+} from '../../engine/layout/batch.js';
 import { CONN_NO_TOUCH_FLAG } from '../../engine/layout/connection.js';
 import { UNDIVIDED_MAX } from '../../engine/layout/cross-shard.js';
 import { Failure } from '../../message/value.js';
@@ -32,7 +39,8 @@ function run(context: Context): Answer | Promise<Answer> {
 }
 
 function runFrame(context: Context, frame: number): Answer | Promise<Answer> {
-  const { exports, unsigned } = context.server.acceptor.engine;
+  const { bytes, exports, unsigned } = context.server.acceptor.engine;
+  bytes[frame + FRAME_BOUND] = context.bound ?? 0;
   const hasExternals = ((unsigned[(frame + FRAME_JOIN) >> 2] as number) & FRAME_EXTERNALS) !== 0;
   const isLarge = hasExternals || (unsigned[(frame + FRAME_SIZE) >> 2] as number) > UNDIVIDED_MAX;
   // Only the handlers of keys with values (engine/type/string/put-many.ts) take a divided frame.

@@ -1,12 +1,15 @@
 /**
- * Admission control for writes that store far more than their request, such as SUNIONSTORE or SETRANGE. Once in the
- * log, a write cannot be refused, so it must be known to fit before it is proposed. The caller reserves its bytes here,
- * and releases them with the reply. There are three cases, from cheap to costly:
+ * Admission control for writes that store far more than their request, such as SUNIONSTORE or SETRANGE. Replicas
+ * differ in their free memory, so a write must be known to fit before it is proposed. The caller reserves its bytes
+ * here, and releases them with the reply. There are three cases, from cheap to costly:
  *
  *   1. An upper bound on the write fits the allowance: it is proposed at once (the framer checks most: wire/charge.ts).
  *   2. Otherwise it waits until the earlier writes are applied. Its sources are measured, and it is proposed or refused.
  *   3. If it is large or copies many values, it also runs alone: the node's other writers wait from the measurement to
  *      its reply, so that its sources cannot grow.
+ *
+ * Other writes may still enlarge its sources before it is applied. So it is logged with their assumed size plus a
+ * tolerance, and refused beyond that (engine/command/bound.ts).
  *
  * The room is the free memory of the fullest shard of any member (group-room.ts). Each node of a cluster may use a
  * share of it. For more, a node reserves the bytes and then asks the others what they have reserved. Of two nodes that
@@ -20,14 +23,16 @@ import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { SerialQueue } from '../../acceptor/scheduling/serial-queue.js';
 import { runWork, settled, type Work } from '../../acceptor/scheduling/work.js';
+import type { LimitedDatabase, LimitParts } from '../../acceptor/shards/database-limits.js';
+import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import { growthOf, movesElements } from '../../commands/growth.js';
 import { type Command, commandId } from '../../commands/table.js';
 import { SHARD_MAX_BYTES, shardCapacity } from '../../config/index.js';
-import { COMPUTED_FACTOR, GROWTH_ELEMENT, GROWTH_PATH } from '../../engine/layout/growth-kinds.js';
+import { COMPUTED_FACTOR, GROWTH_ELEMENT, GROWTH_PATH, SMALL_VALUE } from '../../engine/layout/growth-kinds.js';
 import { MIB, PAGE } from '../../engine/layout/memory.js';
 import { Failure } from '../../message/value.js';
-import type { LogLane } from '../log-lane.js';
 import type { PeerQuestions } from '../peers/peer-questions.js';
+import { Charges, type ChargesOptions } from './charges.js';
 import { Growth } from './estimate.js';
 import { overshootOf } from './evictor.js';
 import { gaugePayload } from './gauge.js';
@@ -55,28 +60,28 @@ const IN_FLIGHT = 'in-flight';
 const NEGLIGIBLE = MIB;
 /** A string gets up to an eighth of spare capacity. */
 const CAPACITY_FACTOR = 9 / 8;
-const ITEM_BYTES = 16 * 1024;
+/** A source that has grown may take the data beyond its budget by this share of it, or by OVERDRAFT_MIN. */
+const OVERDRAFT_SHARE = 4;
+const OVERDRAFT_MIN = 16 * MIB;
+/** Charges are high from this share of their limit on. In a cluster so are this many copies, whose tolerance falls. */
+const HIGH_SHARE = 4;
+const HIGH_COPIES = 8;
 const NO_ROOM = new Failure('OOM command not allowed because its result may not fit into a shard.');
 const NO_MEMORY = new Failure("OOM command not allowed because its result may not fit into the server's memory.");
 const NOT_CHECKED = new Failure('CLUSTERDOWN the free memory could not be checked in time: the write was not done');
 
-export interface AdmissionOptions {
-  readonly server: Environment & RequestParts & SchedulingParts;
-  readonly lane: LogLane;
-  /** Resolves when this node's proposals so far have been applied, or to a Failure. */
-  readonly barrier: () => Promise<unknown>;
+export interface AdmissionOptions extends ChargesOptions {
+  readonly server: Environment & RequestParts & SchedulingParts & LimitParts;
   /** Resolves when the shards have all committed writes. */
   readonly confirmed: () => Promise<void>;
   /** The number of nodes that propose writes. */
   readonly nodes: () => number;
   readonly peers: PeerQuestions;
-  /** Updates the gate, and calls `review`. */
-  readonly checkMemory: () => void;
 }
 
 /** Adds the commands of a write to an estimate. */
 type Describe = (growth: Growth) => Work<void>;
-type Estimate = Pick<Growth, 'bytes' | 'besides' | 'longest' | 'copies'>;
+type Estimate = Pick<Growth, 'bytes' | 'besides' | 'longest' | 'copies' | 'exposure' | 'databases'>;
 /** The reserved bytes, which the caller must `release` when the write has been answered; or its refusal. */
 export type Admitted = number | Failure;
 
@@ -91,6 +96,9 @@ export class Admission {
   /** The stage of the write that runs alone, if there is one. Other writers are held while this is set. */
   #alone: 'measured' | 'admitted' | undefined;
   readonly #group: GroupRoom;
+  readonly #charges: Charges;
+  /** The databases that have an allowance of their own in the engine. */
+  #limited: readonly LimitedDatabase[] | undefined;
   /**
    * Bytes that reads must leave free for writes without a `release`: other nodes', and the framer's. They lapse at
    * `#keptUntil`, when those writes have been applied or have timed out.
@@ -112,6 +120,11 @@ export class Admission {
     this.#options = options;
     const { server, peers, lane } = options;
     this.#group = new GroupRoom({ peers, elapsed: server.elapsed, ports: server.ports });
+    this.#charges = new Charges(options);
+    server.acceptor.engine.growth = {
+      storedSize: (shard, keyHash) => (server.ports[shard] as ShardPort).engine.exports.largestAt(keyHash),
+      bytesInFlight: () => this.#reserved + lane.unanswered,
+    };
     peers.answer(IN_FLIGHT, (question) => {
       this.#keepFromReads(numberIn(question));
       options.checkMemory();
@@ -160,8 +173,8 @@ export class Admission {
     const { engine: acceptor, intake } = server.acceptor;
     if (nodes() > 1) this.#group.review(usedBytes);
     const admitted = this.#admittedPages();
-    let largest = ITEM_BYTES;
-    this.#element = ITEM_BYTES;
+    let largest = SMALL_VALUE;
+    this.#element = SMALL_VALUE;
     this.#shared = 0;
     for (const { engine } of server.ports) {
       largest = Math.max(largest, engine.exports.largestValue());
@@ -172,15 +185,61 @@ export class Admission {
     this.#largest = largest + lane.unanswered;
     this.#used = usedBytes;
     this.#lags = lags;
-    const { budget } = this;
+    const { budget, room, memoryRoom } = this;
     const holds = lags || this.#alone !== undefined;
-    const most = Math.min(this.#shareOf(Math.min(this.room, this.#group.longestRun)), this.memoryRoom);
+    const most = Math.min(this.#shareOf(Math.min(room, this.#group.longestRun)), memoryRoom);
     const free = Math.max(0, budget - usedBytes) + overshootOf(budget);
     this.#allowance = holds ? 0 : Math.min(most, free / CAPACITY_FACTOR);
     const source = this.#largest + this.#reserved;
     acceptor.exports.limitGrowth(true, this.isIdle ? this.#allowance : 0, most, source, this.#element, this.#shared);
+    // The estimates take at most half of the room, and the tolerances of all nodes a quarter.
+    const tolerance = Math.min(Math.max(0, room - this.#kept) / ROOM_SHARE.cluster, memoryRoom) / nodes();
+    acceptor.exports.limitTolerance(tolerance, free + Math.max(budget / OVERDRAFT_SHARE, OVERDRAFT_MIN));
+    this.#reviewCharges(Math.min(this.#allowance, this.#limitDatabases()), most);
     intake.holdWriters(holds || lane.unanswered > server.config.current.clusterPendingMax || lane.proposals.hasBacklog);
     this.#onChange?.();
+  }
+
+  /** Gives each database with a limit an allowance of its own. Returns the least. */
+  #limitDatabases(): number {
+    const { acceptor, config, databaseLimits } = this.#options.server;
+    const { exports } = acceptor.engine;
+    let least = Number.POSITIVE_INFINITY;
+    if (this.#limited !== databaseLimits.limited)
+      for (let database = 0; database < config.current.databases; database++) exports.limitGrowthIn(database, least);
+    this.#limited = databaseLimits.limited;
+    for (const { database, limit, over } of databaseLimits.limited) {
+      const allowance = Math.max(0, overshootOf(limit) - over) / CAPACITY_FACTOR;
+      exports.limitGrowthIn(database, allowance);
+      least = Math.min(least, allowance);
+    }
+    return least;
+  }
+
+  #reviewCharges(allowance: number, most: number): void {
+    const { server, nodes } = this.#options;
+    const worst = server.acceptor.engine.exports.worstGrowth();
+    const copies = server.acceptor.engine.exports.chargedCopies();
+    if (worst === 0 && copies === 0) return;
+    const areHigh = this.#charged * HIGH_SHARE >= allowance || worst * HIGH_SHARE >= most;
+    this.#charges.review(areHigh || (nodes() > 1 && copies >= HIGH_COPIES));
+  }
+
+  /**
+   * Call once for an admitted write, with how often it stores a source and the bytes that it got. Returns by how much
+   * each source may have grown.
+   */
+  takeTolerance(copies: number, admitted: number): number {
+    // Its own results do not add to its sources.
+    this.#reserved -= admitted;
+    const tolerance = this.#options.server.acceptor.engine.exports.chargeCopies(copies);
+    this.#reserved += admitted;
+    return tolerance;
+  }
+
+  /** The FRAME_BOUND for a size; 0 below the feature level that has bounds. */
+  boundCode(bytes: number): number {
+    return this.#options.server.acceptor.engine.exports.boundCode(bytes);
   }
 
   /** The pages that reads must leave free for admitted writes, in addition to UNASKED_MAX. */
@@ -203,6 +262,7 @@ export class Admission {
   stop(): void {
     const { acceptor, ports } = this.#options.server;
     acceptor.engine.exports.limitGrowth(false, 0, 0, 0, 0, 0);
+    this.#charges.stop();
     acceptor.intake.holdWriters(false);
     for (const { engine } of ports) engine.exports.keepAdmitted(0);
   }
@@ -247,12 +307,12 @@ export class Admission {
     // The caller may be inside the delivery of a reply, where no turn may begin.
     await Promise.resolve();
     const refusal = await this.#settleEarlier();
-    return refusal ?? this.#reserve({ bytes, besides: -bytes, longest: 0, copies: 0 });
+    return refusal ?? this.#reserve({ bytes, besides: -bytes, longest: 0 });
   }
 
   /** Resolves when this node's proposals so far have been applied, or to the refusal of the write that waits for that. */
   async #settleEarlier(): Promise<Failure | undefined> {
-    const answer = await this.#options.barrier();
+    const answer = await this.#charges.settle();
     if (!(answer instanceof Failure)) return undefined;
     return answer.text.startsWith('UNKNOWNOUTCOME') ? NOT_CHECKED : answer;
   }
@@ -274,13 +334,12 @@ export class Admission {
   }
 
   /** Reserves a write by its upper bounds. Returns false if they do not fit the allowance. */
-  #reserveUnmeasured({ bytes, copies }: Estimate): boolean {
+  #reserveUnmeasured({ bytes, exposure, databases }: Estimate): boolean {
     const { exports } = this.#options.server.acceptor.engine;
     const reserved = bytes + this.#reserved;
     if (reserved * COMPUTED_FACTOR + exports.chargedGrowth() >= this.#allowance) return false;
-    // Each copy in flight has reserved the largest value, and may find in its source all that is in flight.
-    const unseen = copies === 0 ? 0 : (reserved / this.#largest) * (this.#reserved + exports.unseenGrowth());
-    if (unseen > this.#shareOf(this.room)) return false;
+    for (const database of databases) if (reserved >= exports.allowanceLeft(database)) return false;
+    if (exposure !== 0 && exports.mayChargeCopies(exposure) === 0) return false;
     this.#reserved += bytes;
     return true;
   }
@@ -342,19 +401,20 @@ export class Admission {
     if (this.#alone !== undefined || exports.worstGrowth() > NEGLIGIBLE) {
       const refusal = await this.#settleEarlier();
       if (refusal !== undefined) return refusal;
-      exports.clearGrowth();
       await this.#until(() => !this.#lags);
     }
     if (nodes() > 1 && !(await this.#catchUp())) return NOT_CHECKED;
     return runWork(this.#estimate(describe, true));
   }
 
-  async #reserve({ bytes, besides, longest }: Estimate): Promise<Admitted> {
+  async #reserve({ bytes, besides, longest }: Pick<Estimate, 'bytes' | 'besides' | 'longest'>): Promise<Admitted> {
     if (bytes + besides > this.memoryRoom) return NO_MEMORY;
     const needed = bytes * CAPACITY_FACTOR;
     const asks = this.#options.nodes() > 1 && needed > this.#shareOf(this.room);
     if (asks) await this.#group.ask();
-    if (needed > this.room || longest * CAPACITY_FACTOR > this.#group.longestRun) return NO_ROOM;
+    // Requests that wait for a long read are still charged.
+    const delayed = Math.max(0, this.#options.server.acceptor.engine.exports.chargedGrowth() - NEGLIGIBLE);
+    if (needed + delayed > this.room || longest * CAPACITY_FACTOR > this.#group.longestRun) return NO_ROOM;
     this.#reserved += bytes;
     const refusal = asks ? await this.#checkOthers(needed, needed - bytes) : undefined;
     if (refusal !== undefined) this.release(bytes);
@@ -394,6 +454,9 @@ export class Admission {
     const { config, internal, acceptor, slices } = this.#options.server;
     const growth = new Growth({
       stringMax: config.current.protoMaxBulkLen,
+      databases: config.current.databases,
+      boundOf: (key) => this.#boundOf(key),
+      total: this.#used,
       largest: this.#largest,
       element: this.#element,
       shared: this.#shared,
@@ -402,14 +465,21 @@ export class Admission {
       gauge: (payload) => settled(slices.run(gaugePayload(acceptor.engine, payload))),
     });
     yield* describe(growth);
-    const { besides, longest, copies } = growth;
-    return { bytes: Math.ceil(growth.bytes), besides, longest, copies };
+    growth.bytes = Math.ceil(growth.bytes);
+    return growth;
+  }
+
+  #boundOf(key: Uint8Array): number {
+    const { acceptor, internal } = this.#options.server;
+    return acceptor.engine.exports.valueBound(internal.shardOf(key), Number(BigInt.asUintN(32, internal.hashOf(key))));
   }
 
   *#measure(database: number, key: Uint8Array): Work<number> {
-    const { internal } = this.#options.server;
+    const { acceptor, internal } = this.#options.server;
+    // Charged writes that were too small to wait for may still add to it.
+    const coming = Math.min(acceptor.engine.exports.worstGrowth(), NEGLIGIBLE, this.#boundOf(key) - SMALL_VALUE);
     const { payload, error } = yield* settled(internal.call(internal.shardOf(key), USAGE, [key], { database }));
-    return error === undefined ? Number(parseReply(payload)) : this.#largest;
+    return error === undefined ? Number(parseReply(payload)) + coming : this.#largest;
   }
 }
 

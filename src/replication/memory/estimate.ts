@@ -1,15 +1,18 @@
 /** Estimates the memory that a command or a transaction will take beyond its request (commands/growth.ts). */
 
+import { createHash } from 'node:crypto';
 import type { Work } from '../../acceptor/scheduling/work.js';
 import { eachKey } from '../../commands/find-keys.js';
 import {
   editedOffset,
   growthOf,
+  joinedDatabases,
   lookupsOf,
   maySelectSeveral,
   movesElements,
   payloadBound,
   resultSize,
+  sourcesSize,
   TOO_MUCH,
 } from '../../commands/growth.js';
 import { type Command, commandById } from '../../commands/table.js';
@@ -34,6 +37,11 @@ export interface Sizes {
   /** The longest string that a command may create. */
   readonly stringMax: number;
   readonly shardOf: (key: Uint8Array) => number;
+  readonly databases: number;
+  /** An upper bound on a key's value. */
+  readonly boundOf: (key: Uint8Array) => number;
+  /** The bytes of all data. */
+  readonly total: number;
   /** Upper bounds on any stored value, on one element, and on a string that an edit must copy. */
   readonly largest: number;
   readonly element: number;
@@ -45,9 +53,10 @@ export interface Sizes {
 }
 
 /** A request with more arguments is not read, and counts as the worst of its kind. */
-export const READ_ARGS_MAX = 1024;
+const READ_ARGS_MAX = 16 * 1024;
 const FRAMES_PER_STEP = 1024;
-/** Keys that differ only beyond this length count as one. */
+const KEYS_PER_STEP = 128;
+/** A longer key is known by its digest. */
 const NAME_MAX = 4096;
 /** The least that an element takes, and the most that one takes beside its bytes. */
 const ELEMENT_MIN = 2;
@@ -64,8 +73,23 @@ const REQUEST_COPIES = 3;
  */
 const WORKERS: ReadonlySet<string> = new Set(['zunionstore', 'zinterstore', 'zdiffstore']);
 
-interface Value {
+/** A key, and the size that the estimate assumes it to have before the first command. */
+export interface Source {
+  readonly database: number;
+  readonly key: Uint8Array;
+  readonly stored: number;
+}
+
+/** A frame that needs a bound of its own, because the sizes of its keys do not limit its result. */
+interface BoundedFrame {
+  readonly frame: Uint8Array;
+  readonly bound: number;
+}
+
+interface Value extends Source {
   size: number;
+  /** At most this many stored values have gone into it. */
+  origins: number;
   /** What the estimate includes for this key. A later result replaces an earlier one. */
   counted: number;
 }
@@ -81,6 +105,16 @@ export class Growth {
   besides = 0;
   /** How often the commands read a value to store it again. Each time counts if that value grows. */
   copies = 0;
+  /** If each of the `sources` is a byte larger than assumed, the commands store at most this many more. */
+  exposure = 0;
+  readonly sources = new Set<Source>();
+  /** The size by which the engine can check the last command (engine/command/bound.ts), if it needs that. */
+  bound: number | undefined;
+  readonly boundedFrames: BoundedFrame[] = [];
+  /** Those in which the counted commands run. */
+  readonly databases = new Set<number>();
+  /** Those between which they have carried values. A key of one may have the value that it had in any other. */
+  readonly #joined = new Set<number>();
   /** One of the counted commands is refused when memory is full. */
   needsMemory = false;
   readonly #sizes: Sizes;
@@ -114,7 +148,12 @@ export class Growth {
       }
       if (growthOf(id) !== 0) {
         const argc = view.getUint32(at + FRAME_ARGC, true);
-        yield* this.add(commandById(id) as Command, database, argc <= READ_ARGS_MAX ? argumentsOf(frames, at) : argc);
+        const command = commandById(id) as Command;
+        const args = isRead(command, argc) ? argumentsOf(frames, at) : argc;
+        yield* this.add(command, database, args);
+        const isCovered = typeof args !== 'number' && growthOf(id) !== GROWTH_PATH && growthOf(id) !== GROWTH_SORT;
+        if (this.bound !== undefined && !isCovered)
+          this.boundedFrames.push({ frame: frames.subarray(at), bound: this.bound });
       }
       if (count % FRAMES_PER_STEP === 0) yield;
       this.#largestFrame = Math.max(this.#largestFrame, size);
@@ -145,9 +184,13 @@ export class Growth {
   /** `args` is only their number if they have not been read. */
   *add(command: Command, database: number, args: readonly Uint8Array[] | number): Work<void> {
     this.needsMemory ||= command.isRefusedWhenFull;
+    this.databases.add(database);
+    this.bound = undefined;
+    for (const joined of typeof args === 'number' ? [] : joinedDatabases(command, database, args))
+      if (Number.isInteger(joined) && joined >= 0 && joined < this.#sizes.databases) this.#joined.add(joined);
     const kind = growthOf(command.id);
     if (kind === GROWTH_BITS) this.#addBits(typeof args === 'number' ? args : args.length);
-    else if (typeof args === 'number') this.bytes += this.#worstOf(kind);
+    else if (typeof args === 'number') this.#addUnread(command, args);
     else if (kind === GROWTH_PATH) yield* this.#addPaths(command, database, args);
     else if (kind === GROWTH_EDIT) yield* this.#addEdit(command, database, args);
     else if (kind === GROWTH_PAYLOAD) yield* this.#addPayload(database, args);
@@ -164,10 +207,19 @@ export class Growth {
     this.longest = Math.max(this.longest, bytes);
   }
 
-  #worstOf(kind: number): number {
-    if (kind === GROWTH_PAYLOAD) return TOO_MUCH;
-    if (kind === GROWTH_PATH) return JSON_MEMORY_MAX;
-    return this.#sizes.largest + (kind === GROWTH_SORT ? FOUND_MEMORY_MAX : 0);
+  #addUnread({ id, name }: Command, count: number): void {
+    const { largest, total } = this.#sizes;
+    const kind = growthOf(id);
+    let bytes = kind === GROWTH_PATH ? JSON_MEMORY_MAX : TOO_MUCH;
+    if (kind !== GROWTH_PATH && kind !== GROWTH_PAYLOAD) {
+      const sources = name.endsWith('unionstore') ? count : 1;
+      const found = kind === GROWTH_SORT ? FOUND_MEMORY_MAX : 0;
+      this.bound = sources * (largest + this.#inputBytes) + found;
+      bytes = Math.min(sources * largest, total) + this.#inputBytes + found;
+    }
+    this.bytes += bytes;
+    // Its destination is not known.
+    this.#largestFrame = Math.max(this.#largestFrame, bytes);
   }
 
   #addBits(items: number): void {
@@ -183,7 +235,9 @@ export class Growth {
       if (!maySelectSeveral(args[i + 1] as Uint8Array)) continue;
       const value = yield* this.#find(database, args[i] as Uint8Array);
       const before = this.bytes;
-      this.#count(value, Math.min(value.size * requestBytes, JSON_MEMORY_MAX), false);
+      const size = Math.min(value.size * requestBytes, JSON_MEMORY_MAX);
+      this.#count(value, size, false);
+      this.bound = Math.max(this.bound ?? 0, size + requestBytes);
       this.#inputBytes += this.bytes - before;
       this.besides -= this.bytes - before;
     }
@@ -199,14 +253,15 @@ export class Growth {
   *#addSort(command: Command, database: number, args: readonly Uint8Array[]): Work<void> {
     // Earlier commands of a transaction may have written the source, and what the patterns name.
     const largest = Math.max(this.#sizes.largest, this.#largestFrame, this.bytes - this.#workBytes);
-    const size = Math.max((yield* this.#find(database, args[0] as Uint8Array)).size, this.#largestFrame);
+    const size = Math.max((yield* this.#findSource(database, args[0] as Uint8Array)).size, this.#largestFrame);
     const lookups = lookupsOf(args, size / ELEMENT_MIN);
     const found = Math.min(lookups * (largest * BLOCK_FACTOR + ELEMENT_OVERHEAD), FOUND_MEMORY_MAX);
     const [, destination] = eachKey(command, args);
     this.besides -= found;
     this.#countWork(size * (COMPUTED_FACTOR - 1) + (destination === undefined ? size + found : 0));
-    if (destination === undefined) return;
     yield* this.#addStore(command, database, args);
+    this.bound = size + found;
+    if (destination === undefined) return;
     this.#inputBytes += found;
     this.#count(yield* this.#find(database, destination.key), found, false);
   }
@@ -225,12 +280,13 @@ export class Growth {
   *#addMove(command: Command, database: number, args: readonly Uint8Array[]): Work<void> {
     const [from, to] = args as [Uint8Array, Uint8Array];
     const { shardOf, element } = this.#sizes;
-    const source = yield* this.#find(database, from);
+    const source = yield* this.#findSource(database, from);
     const value = yield* this.#find(database, to);
-    const moved = resultSize(command, args, [source.size], Math.max(element, this.#largestFrame));
+    const moved = resultSize(command, args, source.size, Math.max(element, this.#largestFrame));
     if (shardOf(from) !== shardOf(to)) this.#count(value, Math.min(value.counted + moved, this.#inputBytes), false);
     else if (growthOf(command.id) !== GROWTH_ELEMENT) this.#countWork(moved);
     value.size = Math.min(value.size + moved, this.#inputBytes);
+    value.origins = Math.min(value.origins + source.origins, this.sources.size + 1);
   }
 
   *#addStore(command: Command, database: number, args: readonly Uint8Array[]): Work<void> {
@@ -238,10 +294,19 @@ export class Growth {
     const destination = keys.findLast(({ spec }) => spec.access !== 'RO');
     if (destination === undefined || keys.length < 2) return;
     const sources: Value[] = [];
-    for (const found of keys) if (found !== destination) sources.push(yield* this.#find(database, found.key));
+    for (const found of keys) {
+      if (found !== destination) sources.push(yield* this.#findSource(database, found.key));
+      if (sources.length % KEYS_PER_STEP === KEYS_PER_STEP - 1) yield;
+    }
     const value = yield* this.#find(database, destination.key);
     const sizes = sources.map(({ size }) => size);
-    const result = resultSize(command, args, sizes, Math.max(this.#sizes.element, this.#largestFrame));
+    const bound = sourcesSize(command, sizes);
+    const origins = Math.min(
+      sources.reduce((sum, source) => sum + source.origins, 0),
+      this.sources.size,
+    );
+    value.origins = Math.max(value.origins, origins);
+    const result = resultSize(command, args, bound, Math.max(this.#sizes.element, this.#largestFrame));
     const size = Math.max(Math.min(result, this.#inputBytes), this.#largestFrame);
     const kind = growthOf(command.id);
     if (WORKERS.has(command.name)) this.#countWork(size * (COMPUTED_FACTOR - 1));
@@ -253,6 +318,8 @@ export class Growth {
     } else {
       this.copies += sources.length;
     }
+    this.bound = bound;
+    this.exposure += origins;
     this.#count(value, size, kind !== GROWTH_COMPUTED && kind !== GROWTH_SORT);
   }
 
@@ -268,13 +335,26 @@ export class Growth {
     value.size = Math.max(value.size, size);
   }
 
+  *#findSource(database: number, key: Uint8Array): Work<Value> {
+    const value = yield* this.#find(database, key);
+    this.sources.add(value);
+    for (const joined of this.#joined.has(database) ? this.#joined : []) {
+      const other = yield* this.#find(joined, key);
+      this.sources.add(other);
+      value.size = Math.max(value.size, other.size);
+      value.origins = Math.max(value.origins, other.origins);
+    }
+    return value;
+  }
+
   *#find(database: number, key: Uint8Array): Work<Value> {
-    const { measure, largest } = this.#sizes;
+    const { measure, boundOf } = this.#sizes;
     const name = nameOf(database, key);
     this.#values ??= new Map();
     let value = this.#values.get(name);
     if (value === undefined) {
-      value = { size: measure === undefined ? largest : yield* measure(database, key), counted: 0 };
+      const stored = measure === undefined ? boundOf(key) : yield* measure(database, key);
+      value = { database, key, stored, size: stored, origins: 1, counted: 0 };
       this.#values.set(name, value);
       this.#inputBytes += value.size;
       value.size += this.#added?.get(name) ?? 0;
@@ -283,8 +363,15 @@ export class Growth {
   }
 }
 
+/** Whether `Growth.add` takes a request with this many arguments by those, and not by their number. */
+export function isRead({ id }: Command, count: number): boolean {
+  // BITFIELD is always read, because its worst is the longest string.
+  return count <= READ_ARGS_MAX || growthOf(id) === GROWTH_EDIT;
+}
+
 function nameOf(database: number, key: Uint8Array): string {
-  return `${database} ${Buffer.from(key.subarray(0, NAME_MAX)).toString('latin1')}`;
+  const name = key.length <= NAME_MAX ? Buffer.from(key) : createHash('sha256').update(key).digest();
+  return `${database} ${name.toString('latin1')}`;
 }
 
 /** Whether `Growth.addFrames` would count any of these frames. */

@@ -148,13 +148,13 @@ export class Evictor {
     let isFull = false;
     let shardExcess = 0;
     for (const port of ports) {
-      const used = dataBytes(port);
-      total += used;
+      const used = neededBytes(port);
+      total += dataBytes(port);
       snapshots += port.engine.exports.snapshotBytes() >>> 0;
       // All writes in flight may be for this shard.
       if (used + lane.unanswered <= capacity) continue;
       const canFree = evicts && canFreeIn(port);
-      // Its address space ends soon after the slack.
+      // Writers cannot wait for eviction beyond the slack: that and the capacity take nearly all of a shard's 4 GiB.
       isFull ||= !canFree || used + lane.unanswered > capacity + capacity / SLACK;
       if (canFree) shardExcess = Math.max(shardExcess, used - capacity - overshootOf(capacity) / 2);
       if (evicts && used > capacity && leads()) this.#start(port, used - capacity + capacity / SPARE);
@@ -256,7 +256,7 @@ export class Evictor {
     if (reply === 0) return true;
     if (!Array.isArray(reply) || reply.length === 0) return false;
     // Listing the victims has updated the shard's rank. They stay if other shards have much older ones.
-    const isForBudget = from === ANY_DATABASE && dataBytes(port) <= shardCapacity(config.current);
+    const isForBudget = from === ANY_DATABASE && neededBytes(port) <= shardCapacity(config.current);
     if (isForBudget && !this.#donors().includes(port)) return true;
     const byDatabase = new Map<number, Buffer[]>();
     for (let i = 0; i < reply.length; i += 2) {
@@ -285,4 +285,9 @@ export class Evictor {
 /** Snapshot buffers do not count as data. */
 export function dataBytes({ engine: { exports } }: ShardPort): number {
   return exports.usedBytes() - (exports.snapshotBytes() >>> 0);
+}
+
+/** What a shard must be able to hold. The values that COPY has shared are separate after an edit, or in a snapshot. */
+export function neededBytes(port: ShardPort): number {
+  return Math.max(dataBytes(port), port.engine.exports.unsharedBytes());
 }

@@ -7,7 +7,7 @@ import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import { SHARD_MAX_BYTES } from '../../config/index.js';
 import { MIB, PAGE } from '../../engine/layout/memory.js';
 import type { PeerQuestions } from '../peers/peer-questions.js';
-import { dataBytes } from './evictor.js';
+import { dataBytes, neededBytes } from './evictor.js';
 
 /** Bytes of each shard that never count as room, for ordinary writes in flight. */
 const MARGIN = 64 * MIB;
@@ -69,9 +69,10 @@ export class GroupRoom {
   }
 
   get #ownRoom(): number {
-    let pages = 0;
-    for (const { engine } of this.#options.ports) pages = Math.max(pages, engine.exports.usedPages());
-    return SHARD_MAX_BYTES - MARGIN - pages * PAGE;
+    let bytes = 0;
+    for (const port of this.#options.ports)
+      bytes = Math.max(bytes, port.engine.exports.usedPages() * PAGE, neededBytes(port));
+    return SHARD_MAX_BYTES - MARGIN - bytes;
   }
 
   get #ownRun(): number {

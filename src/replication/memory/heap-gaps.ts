@@ -6,15 +6,13 @@
  */
 
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
-import { MARGIN_MIN_PAGES, MARGIN_SHARE } from '../../engine/layout/budget.js';
-import { MIB, PAGE } from '../../engine/layout/memory.js';
+import { LOAN_MAX_PAGES, MARGIN_MIN_PAGES, MARGIN_SHARE } from '../../engine/layout/budget.js';
+import { PAGE } from '../../engine/layout/memory.js';
 
 /** Bytes to evict for each byte by which a heap has grown although it had gaps. */
 const GROWTH_FACTOR = 8;
 /** The share of those bytes that is still due after a review. They halve in about 7 s. */
 const DECAY = 0.99;
-/** At most this many of a shard's resident pages are put down to the working memory of JSON commands. */
-const LOAN_PAGES = (128 * MIB) / PAGE;
 
 export class HeapGaps {
   /** Each shard's `pagesTouchedOutsideLoans` at the last call of `toFree`. */
@@ -35,7 +33,8 @@ export class HeapGaps {
       const touched = engine.exports.pagesTouchedOutsideLoans();
       if (hasGaps) grown += Math.max(0, touched - (this.#touchedPages[shard] ?? touched)) * PAGE;
       this.#touchedPages[shard] = touched;
-      resident += Math.max(Math.min(touched, residentPages), residentPages - LOAN_PAGES) * PAGE;
+      // The working memory of JSON commands does not count.
+      resident += Math.max(Math.min(touched, residentPages), residentPages - LOAN_MAX_PAGES) * PAGE;
     }
     // As without a log, there is one margin for gaps and one for working memory.
     const excess = resident - budget - overshoot - 2 * Math.max(budget / MARGIN_SHARE, MARGIN_MIN_PAGES * PAGE);

@@ -2,10 +2,13 @@
 
 import { type Gate, OOM } from '../../acceptor/scheduling/gate.js';
 import type { Work } from '../../acceptor/scheduling/work.js';
+import { BOUNDS_LEVEL } from '../../commands/levels.js';
+import { FRAME_BOUND } from '../../engine/layout/batch.js';
 import { Failure } from '../../message/value.js';
 import type { Admission, Admitted } from '../../replication/memory/admission.js';
 import { type Growth, mayGrow } from '../../replication/memory/estimate.js';
 import type { TransactionPart } from '../scripts/transaction-parts.js';
+import { sourceChecks } from './source-checks.js';
 
 /**
  * The frames of a longer transaction count as growth themselves. Otherwise several such transactions could pass the
@@ -15,29 +18,41 @@ const UNCOUNTED_MAX = 4 * 1024 ** 2;
 /** Frames of up to this many bytes are looked at in one step. */
 const SCANNED_MAX = 32 * 1024;
 
-/**
- * Returns the bytes that have been set aside, which the caller releases when the transaction has ended, or the error if
- * memory is short.
- */
+export interface AdmittedTransaction {
+  /** What has been set aside. The caller releases it when the transaction has ended. */
+  readonly bytes: number;
+  /** What the caller proposes: the checks of the sources (source-checks.ts), and the transaction's own parts. */
+  readonly parts: readonly TransactionPart[];
+}
+
+/** Returns the error if memory is short. */
 export function admitTransaction(
   admission: Admission,
   gate: Gate,
   database: number,
   parts: readonly TransactionPart[],
-): Admitted | Promise<Admitted> {
-  if (parts.length === 1 && isPlain(parts[0] as TransactionPart)) return 0;
-  let estimate: Growth | undefined;
+): AdmittedTransaction | Failure | Promise<AdmittedTransaction | Failure> {
+  if (parts.length === 1 && isPlain(parts[0] as TransactionPart)) return { bytes: 0, parts };
+  let estimate: Growth;
   const admitted = admission.admit((growth) => {
     estimate = growth;
     return addParts(growth, parts);
   });
-  const checkGate = (bytes: Admitted): Admitted => {
+  const conclude = (bytes: Admitted): AdmittedTransaction | Failure => {
+    if (bytes instanceof Failure) return bytes;
+    const { needsMemory, exposure, sources, boundedFrames } = estimate;
     // Earlier transactions of its pipeline may have filled the memory since EXEC.
-    if (bytes instanceof Failure || estimate?.needsMemory !== true || !gate.isFullIn(database)) return bytes;
-    admission.release(bytes);
-    return new Failure(OOM);
+    if (needsMemory && gate.isFullIn(database)) {
+      admission.release(bytes);
+      return new Failure(OOM);
+    }
+    if (exposure + boundedFrames.length === 0) return { bytes, parts };
+    const tolerance = admission.takeTolerance(exposure + boundedFrames.length, bytes);
+    for (const { frame, bound } of boundedFrames) frame[FRAME_BOUND] = admission.boundCode(bound + tolerance);
+    const checks = exposure === 0 || gate.level < BOUNDS_LEVEL ? [] : sourceChecks(sources, tolerance);
+    return { bytes, parts: [...checks, ...parts] };
   };
-  return admitted instanceof Promise ? admitted.then(checkGate) : checkGate(admitted);
+  return admitted instanceof Promise ? admitted.then(conclude) : conclude(admitted);
 }
 
 /** Whether the part is short, and stores no more than its arguments. */

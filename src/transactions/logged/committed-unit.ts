@@ -18,6 +18,7 @@ import type { Guards } from './guards.js';
 import type { ScriptRoom } from './level-4/script-room.js';
 import { type InPlace, NO_RESULTS, type Outcome, type PartResult, WATCH_CHANGED } from './outcome.js';
 import type { Parts } from './parts.js';
+import { checkSources, isSourceCheck, OUTGROWN } from './source-checks.js';
 import { NO_GUARD } from './units-entry.js';
 
 export type CommittedScript = ScriptTask & { readonly room: ScriptRoom };
@@ -88,10 +89,12 @@ export function* runParts(
     guards.close(guard);
     if (!isIntact) return WATCH_CHANGED;
   }
+  const own = isSourceCheck(parts[0]) ? yield* checkSources(execution.session, parts) : parts;
+  if (own === undefined) return OUTGROWN;
   const reply = new ExecReplies(server.ports, client ?? { isGone: true, replyBytes: 0 });
   const results: PartResult[] = [];
   if (inPlace !== undefined) yield* inPlace(undefined);
-  for (const part of parts) {
+  for (const part of own) {
     if (results.length !== 0) yield;
     if (part instanceof Failure) results.push(part);
     else if ('frames' in part) results.push(yield* runFrames(execution, part, reply));

@@ -204,7 +204,7 @@ export class Requests {
     const admitting = admitTransaction(admission, gate, acceptor.records.database(client.connection), parts);
     const admitted = admitting instanceof Promise ? await admitting : admitting;
     const settle = (outcome: Outcome): void => {
-      if (typeof admitted === 'number') admission.release(admitted);
+      if (!(admitted instanceof Failure)) admission.release(admitted.bytes);
       end(outcome);
     };
     const guard = watcher === undefined ? NO_GUARD : randomUUID();
@@ -212,7 +212,8 @@ export class Requests {
     if (client.isKilled) stop = KILLED;
     if (stop === undefined && watcher !== undefined) stop = await this.#openGuard(guard, client, watcher);
     const isMonitored = parts.some((part) => 'run' in part && part.run.isMonitored);
-    if (stop === undefined) this.#proposer.unit(parts, guard, { client, isMonitored, inPlace, settle });
+    const checked = admitted instanceof Failure ? parts : admitted.parts;
+    if (stop === undefined) this.#proposer.unit(checked, guard, { client, isMonitored, inPlace, settle });
     else settle(stop);
   }
 

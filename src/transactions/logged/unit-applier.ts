@@ -25,6 +25,7 @@ import { ScriptRoom } from './level-4/script-room.js';
 import { type Awaited, hasResults, NO_RESULTS, type Outcome, WATCH_CHANGED } from './outcome.js';
 import type { Parts } from './parts.js';
 import { replayOf } from './replayed-batches.js';
+import { OUTGROWN } from './source-checks.js';
 import type { UnitProposer } from './unit-proposer.js';
 import {
   BODY,
@@ -220,7 +221,8 @@ export class UnitApplier {
     return (outcome, micros) => {
       const results = hasResults(outcome) ? outcome : NO_RESULTS;
       // This node is stopping, and lacks the unit's writes. Its log must not advance, or a snapshot would lose them.
-      if (outcome instanceof Failure || results.includes(SHUT_DOWN)) this.#onFinished = undefined;
+      if ((outcome instanceof Failure && outcome !== OUTGROWN) || results.includes(SHUT_DOWN))
+        this.#onFinished = undefined;
       if (awaited !== undefined) awaited.settle(outcome, micros);
       else for (const result of results) if (Array.isArray(result)) releaseReferences(result);
       if (--this.#unfinished === 0) this.#onFinished?.();

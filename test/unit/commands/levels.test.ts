@@ -15,7 +15,7 @@ const LEVELS = [
   { level: 6, last: '_weigh', digest: '0fd44d7383e40f00' },
   { level: 7, last: '_weigh', digest: '0fd44d7383e40f00' },
   { level: 8, last: 'json.debug|memory', digest: '14ae75b06f93e0fc' },
-  { level: 9, last: 'cache.entry', digest: '978f6a5133daf35c' },
+  { level: 9, last: '_outgrew', digest: 'c553a4fbeadf09eb' },
 ];
 
 it('a released level keeps its commands: open a new level for new ones (docs/contribute/adding-a-command.md)', () => {

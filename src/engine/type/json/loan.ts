@@ -7,6 +7,7 @@ import { makeSpace } from "../../eviction/reclaim";
 import { OUT_OF_MEMORY } from "../../generated/texts";
 import { BLOB_HEADER } from "../../keyspace/blob";
 import { FRAME_EXTERNALS, FRAME_JOIN } from "../../layout/batch";
+import { LOAN_MAX_PAGES } from "../../layout/budget";
 import { JSON_MEMORY_MAX } from "../../layout/growth-kinds";
 import { MIB, PAGE } from "../../layout/memory";
 import { isGranted } from "../../memory/grant";
@@ -20,10 +21,9 @@ import { BLOCKS_PER_STEP, freeNodes } from "../../value/nodes";
 import { endSpill, references, referredBlob } from "../../wire/reply";
 import { fail, hasFailed } from "./work";
 
-/** A loan is 1/LOAN_SHARE of `maxmemory`, within these bounds. */
+/** A loan is 1/LOAN_SHARE of `maxmemory`, from LOAN_MIN_PAGES to LOAN_MAX_PAGES. */
 const LOAN_SHARE: u32 = 4;
-const LOAN_MIN: u32 = 64 * (MIB / PAGE);
-const LOAN_MAX: u32 = 128 * (MIB / PAGE);
+const LOAN_MIN_PAGES: u32 = 64 * (MIB / PAGE);
 
 let raisedPages: u32 = 0;
 let keptPages: u32 = 0;
@@ -34,7 +34,7 @@ let missingPages: u32 = 0;
 /** It includes the replies of earlier commands that are still being sent, and a unit's overdraft. */
 @inline
 function mostLent(): u32 {
-  return min(max((state().targetPages - state().snapshotPages) / LOAN_SHARE, LOAN_MIN), LOAN_MAX);
+  return min(max((state().targetPages - state().snapshotPages) / LOAN_SHARE, LOAN_MIN_PAGES), LOAN_MAX_PAGES);
 }
 
 @inline

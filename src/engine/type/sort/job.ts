@@ -1,6 +1,7 @@
 /** The state of a SORT, and the walk over its source: a list, set or sorted set that is pinned on this shard. */
 import { Sorter } from "../../base/sort";
 import { Span, spanLength } from "../../base/span";
+import { frameBound } from "../../command/bound";
 import { frame } from "../../command/context";
 import { advance, cursorEntry, seek } from "../../dict/cursor";
 import { entryName } from "../../dict/entry";
@@ -55,6 +56,8 @@ export class SortJob extends TransferJob {
   sorter: Sorter | null;
   lookup: Lookup | null;
   foundBytes: u64;
+  /** The part of those that takes memory: all but the weights that become numbers. */
+  keptBytes: u64;
   /** The element to which the GETs are being applied. */
   element: Span;
   /** A list. Unless it is for STORE, each record has a head of one byte: 0 for nil. */
@@ -117,13 +120,15 @@ export function applyPattern(job: SortJob, pattern: u32, element: Span): bool {
   const fetched = lookUp(changetype<Lookup>(job.lookup), frame + pattern, element);
   charge(lookupCost(frame + pattern, element));
   if (fetched == FETCH_FAILED) setTreeFailed(true);
-  if (fetched == FETCH_DONE) job.foundBytes += FOUND_OVERHEAD + spanLength(foundValue);
+  const bytes = fetched == FETCH_DONE ? FOUND_OVERHEAD + spanLength(foundValue) : 0;
+  job.foundBytes += bytes;
+  if (job.isAlpha || pattern != job.by) job.keptBytes += bytes;
   const isUsable = fetched == FETCH_DONE && !hasFoundTooMuch(job);
   if (!isUsable) endStep();
   return isUsable;
 }
 
-/** Patterns can multiply little data beyond any memory. All replicas reach this limit alike. */
+/** Patterns can multiply little data beyond any memory. All replicas reach these limits alike. */
 export function hasFoundTooMuch(job: SortJob): bool {
-  return job.foundBytes > FOUND_BYTES_MAX;
+  return job.foundBytes > FOUND_BYTES_MAX || <f64>job.keptBytes > frameBound();
 }

@@ -2,13 +2,14 @@
  * SORT and SORT_RO. With STORE it runs on the destination's shard, and first brings the source there. Until its last
  * lookup, it holds the keys that its patterns may name (job/filter.ts); after that only the destination.
  */
+import { FOUND_BYTES_MAX } from "../../layout/growth-kinds";
 import { isJournaling } from "../../unit/records";
 import { drainSorter, freeSorter, Sorter } from "../../base/sort";
 import { argc, command, firstArg, frame, frameVersion, nextArg } from "../../command/context";
 import { error, outOfMemory, wrongType } from "../../command/errors";
 import { freeDict, pinDict } from "../../dict/version";
 import { SORT } from "../../generated/commands";
-import { SORT_NOT_NUMBERS, SORT_TOO_LARGE } from "../../generated/texts";
+import { SORT_NOT_NUMBERS, SORT_TOO_LARGE, SOURCE_GREW } from "../../generated/texts";
 import { tryAtOnce } from "../../job/at-once";
 import { keepTime, startSteps } from "../../job/job";
 import { TYPE_LIST, TYPE_SET, TYPE_ZSET } from "../../keyspace/item";
@@ -67,7 +68,7 @@ function stepSort(job: SortJob): bool {
   while (job.phase != ENDED && mayGoOn() && !failed) job.phase = runPhase(job);
   if (hasTreeFailed) failReply();
   if (hasFoundTooMuch(job)) {
-    error(SORT_TOO_LARGE);
+    error(job.foundBytes > FOUND_BYTES_MAX ? SORT_TOO_LARGE : SOURCE_GREW);
     return true;
   }
   const looksUp = job.phase <= COLLECTING && (job.firstGet != 0 || (job.phase <= WEIGHING && job.by != 0));

@@ -4,7 +4,8 @@
  * is kept.
  */
 import { equalSpans, Span, span, spanData, spanLength } from "../../../base/span";
-import { JSON_TOO_LARGE } from "../../../generated/texts";
+import { frameBound } from "../../../command/bound";
+import { JSON_TOO_LARGE, SOURCE_GREW } from "../../../generated/texts";
 import { EDIT_COST, JSON_SIZE_MAX, RECORD_COST, REMOVED_BYTES_PER_UNIT, RENUMBER_COST } from "../../../layout/json";
 import { overwriteHead } from "../../../tree/change";
 import { NO_PLACE } from "../../../tree/record";
@@ -224,6 +225,7 @@ export function applyEdits(): void {
   for (let i: u32 = 0; i < editCount(); i++) inserted += spanLength(editAt(i).insert);
   // Members are inserted with a comma that they may not keep.
   if (inserted > JSON_SIZE_MAX + editCount()) fail(JSON_TOO_LARGE);
+  else if (editCount() > 1 && <f64>inserted > frameBound()) fail(SOURCE_GREW);
   beginChange();
   if (extendsLongString()) {
     extendChunk(editAt(0).rank, span(inserts().data + spanData(editAt(0).insert), <u32>inserted));
