@@ -15,7 +15,7 @@ import { HASH_TEXTS } from './texts/hashes.js';
 import { JSON_TEXTS } from './texts/json.js';
 import { LIST_TEXTS } from './texts/lists.js';
 import { MEMCACHED_TEXTS } from './texts/memcached.js';
-import { SOURCE_GREW } from './texts/memory.js';
+import { MEMORY_TEXTS } from './texts/memory.js';
 import { PAYLOAD_TEXTS } from './texts/payloads.js';
 import { SET_TEXTS } from './texts/sets.js';
 import { SORTED_SET_ALGEBRA_TEXTS } from './texts/sorted-set-algebra.js';
@@ -29,7 +29,6 @@ const SWITCHED =
 
 export const TEXTS = {
   // Errors that any command may reply.
-  SOURCE_GREW: `-${SOURCE_GREW}\r\n`,
   OUT_OF_MEMORY: "-OOM command not allowed when used memory > 'maxmemory'.\r\n",
   WRONG_TYPE: '-WRONGTYPE Operation against a key holding the wrong kind of value\r\n',
   SYNTAX: '-ERR syntax error\r\n',
@@ -86,6 +85,7 @@ export const TEXTS = {
   ENCODING_EMBSTR: '$6\r\nembstr\r\n',
   ENCODING_RAW: '$3\r\nraw\r\n',
 
+  ...MEMORY_TEXTS,
   ...STRING_TEXTS,
   ...BIT_TEXTS,
   ...HASH_TEXTS,

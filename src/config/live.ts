@@ -93,6 +93,11 @@ export class LiveConfig {
     return Math.min(memoryBudget(this.current), this.memoryLimit);
   }
 
+  /** The memory of the machine or container. */
+  get machineBytes(): number {
+    return this.#machine.memoryBytes;
+  }
+
   /** What the machine's memory leaves for data and buffers. */
   get machineBudget(): number {
     const { shards, appendonly, clusterEnabled } = this.current;

@@ -15,6 +15,7 @@ import { Applier } from './apply/applier.js';
 import { Origins } from './apply/origins.js';
 import { Compaction } from './compaction/compaction.js';
 import type { DriverParts, DriverSettings } from './driver-parts.js';
+import { handOver } from './hand-over.js';
 import { LeaderTime } from './leader-time.js';
 import { Leadership } from './leadership.js';
 import type { LogError } from './log/log-error.js';
@@ -157,6 +158,15 @@ export class Driver {
     // Withdraw the lease now: another node may take over at any moment.
     this.#publishLane(this.#parts.monotonic());
     this.#parts.wake();
+  }
+
+  /** From now on this node only stores the log and votes, because its shards cannot hold the data. */
+  halt(): void {
+    this.#isRecovered = false;
+    this.compaction.halt();
+    if (this.#outage.isAlone) return;
+    handOver(this.#settings.id, this.#parts.raft);
+    this.#parts.raft.resign();
   }
 
   /** Changes of the leader that this node has seen. */

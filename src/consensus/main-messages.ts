@@ -80,6 +80,9 @@ export class MainMessages {
       case 'succeed':
         succession?.begin((error) => post({ type: 'admin-result', number: message.number, error }));
         break;
+      case 'halt':
+        driver.halt();
+        break;
       case 'hold-shard':
         shards[message.shard]?.hold();
         post({ type: 'shard-held' });

@@ -27,6 +27,7 @@ export { hashOf } from "./index/hash";
 export { setEncodings } from "./command/encodings";
 export { addDatabaseRule, configure, setMeasuring } from "./command/configure";
 export { logFailures, logIndex, logMs, setMark, setReplicated, suspendedLogged } from "./command/logged";
+export { refuseData } from "./lost-write";
 export { largestAt, largestRun, largestShared, largestValue } from "./memory/largest";
 export { longestFreeRun } from "./memory/pages";
 export { keepAdmitted } from "./memory/reads";

@@ -200,6 +200,8 @@ export class State {
   /** Suspended log batches, and log commands that ran out of memory. */
   suspendedLogged: u32;
   logFailures: u32;
+  /** lost-write.ts */
+  refusesData: bool;
   /** The index of the entry that is being run. After a failure it stays that of the failed one. */
   logIndex: u64;
   /** keep-up.ts: above this many pages in use, dead data is freed before the next entry. */

@@ -34,6 +34,7 @@ export function statusOf(
   noLeader = false,
 ): string {
   if (isStopping()) return 'stopping';
+  if (gate.isTooSmall) return 'too small';
   if (gate.isBroken) return 'log failed';
   if (noLeader) return 'ok';
   if (groups.guests.hasFailedLog) return 'log failed';

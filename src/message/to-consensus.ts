@@ -58,6 +58,11 @@ interface SucceedRequest {
   readonly number: number;
 }
 
+/** The shards cannot hold the data: apply nothing further, and never lead. */
+interface Halt {
+  readonly type: 'halt';
+}
+
 /** A shard is about to move to a new memory: stop writing to the old one. Answered with ShardHeld. */
 interface HoldShard {
   readonly type: 'hold-shard';
@@ -185,6 +190,7 @@ export type ToConsensus =
   | AdminRequest
   | SnapshotRequest
   | SucceedRequest
+  | Halt
   | HoldShard
   | ShardMoved
   | SnapshotLimits

@@ -12,6 +12,7 @@ import type { LimitParts } from '../acceptor/shards/database-limits.js';
 import type { Answer, CommandContext } from '../clients/handler.js';
 import type { ClientParts } from '../clients/parts.js';
 import { type Command, commandByName } from '../commands/table.js';
+import { TOO_SMALL } from '../commands/texts/memory.js';
 import { longestString } from '../config/index.js';
 import type {
   AdminAction,
@@ -130,7 +131,6 @@ export class Replication {
       elapsed: server.elapsed,
       budget: () => this.admission.budget,
       onChecked: (usedBytes, lags) => this.admission.review(usedBytes, lags),
-      fatal: options.fatal,
     });
     this.admission = new Admission({
       server,
@@ -183,6 +183,13 @@ export class Replication {
     dispatcher.log = undefined;
     dispatcher.awaited.listen('log', false);
     gate.set({ isFull: false, isBroken: false });
+  }
+
+  /** No further entry will be applied, so no client may wait for an eviction or a read index. */
+  halt(): void {
+    this.evictor.stop();
+    this.admission.stop();
+    this.lane.reads.close(TOO_SMALL);
   }
 
   /** Whether nothing waits for the log and the shards have applied all of it. */

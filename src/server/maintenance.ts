@@ -1,4 +1,5 @@
 /** Periodic work on the main thread: the time, client limits, the cluster's state, eviction and saves. */
+
 import { performance } from 'node:perf_hooks';
 import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
@@ -7,6 +8,7 @@ import { PAGE } from '../engine/layout/memory.js';
 import type { HttpService } from '../http/index.js';
 import type { Snapshots } from '../snapshot/snapshots.js';
 import type { ServerClock } from './clock.js';
+import type { TooSmall } from './durability/too-small.js';
 import type { Listeners } from './listeners.js';
 import type { SpareMemory } from './spare-memory.js';
 import type { ServerParts } from './wiring/index.js';
@@ -24,6 +26,7 @@ export interface MaintenanceParts {
   readonly snapshots: Snapshots;
   readonly spareMemory: SpareMemory;
   readonly guests: { review(): void } | undefined;
+  readonly tooSmall: () => TooSmall | undefined;
   readonly http: () => HttpService | undefined;
 }
 
@@ -84,6 +87,7 @@ export class Maintenance {
     guests?.review();
     server.routing.review();
     if (!server.gate.isLoading) server.leaderless.review();
+    this.#parts.tooSmall()?.review();
     server.replication()?.evictor.review();
     snapshots.saves.review();
     spareMemory.review();

@@ -279,6 +279,7 @@ export class Server {
       snapshots,
       spareMemory: this.#spareMemory,
       guests: options.guests,
+      tooSmall: () => this.durability?.tooSmall,
       http: () => this.#http,
     });
   }
@@ -392,7 +393,7 @@ export class Server {
     await Promise.all([this.#logSwitch.settle(), this.#options.guests?.stop()]);
     // A save during startup, or between two groups, could replace the saved file with partial data.
     const hasData = this.#hasStarted && (this.durability !== undefined || !this.parts.cluster.isEnabled);
-    const saves = hasData && (how.saves ?? save.length !== 0);
+    const saves = hasData && !this.parts.gate.isTooSmall && (how.saves ?? save.length !== 0);
     const problem = await this.#shutdown.run({ ...how, saves }, this.#hasStarted ? shutdownTimeout * 1000 : 0);
     if (problem !== undefined && how.isForced !== true) {
       this.#stopping = undefined;

@@ -34,6 +34,7 @@ import type { UnitParts } from '../transactions/parts.js';
 import { VERSION } from '../version.js';
 import { COVERAGE_FIELD } from './file.js';
 import { readHead } from './load/head.js';
+import { TOO_LARGE } from './load/load.js';
 import { assertBegun } from './save/save.js';
 import { type Snapshots, warnOfDuplicates } from './snapshots.js';
 
@@ -56,6 +57,8 @@ class UnsupportedSnapshot extends Error {}
 
 export interface LogSnapshotsOptions {
   readonly holdMemories: (on: boolean) => Promise<void>;
+  /** A snapshot is too large for the shards. */
+  readonly doesNotFit: () => void;
   readonly server: Parts;
   readonly module: WebAssembly.Module;
   readonly post: (message: ToConsensus) => void;
@@ -165,7 +168,7 @@ export class LogSnapshots {
     const ofUnits = replacesLog && state !== '' ? await this.#saveUnits(state) : {};
     assertBegun(results);
     // Such a snapshot would lack writes, and so must not replace them in the log.
-    if (server.ports.some(({ engine }) => engine.exports.logFailures() !== 0))
+    if (server.gate.isTooSmall || server.ports.some(({ engine }) => engine.exports.logFailures() !== 0))
       throw new Error('a shard had no room for a write of the log');
     const bins = group && !replacesLog ? { [COVERAGE_FIELD]: JSON.stringify(coverageOf(group, group)) } : {};
     return { aux: { [STATE_FIELD]: state, ...ofUnits, ...bins }, libraries };
@@ -198,6 +201,7 @@ export class LogSnapshots {
     } catch (error) {
       // After an error, the consensus thread would put the file aside as damaged.
       if (error instanceof UnsupportedSnapshot) return;
+      if ((error as Error).message.endsWith(TOO_LARGE)) return this.#options.doesNotFit();
       const isDoubtful = error instanceof DoubtfulSnapshot;
       this.#report({ type: 'snapshot-loaded', number, state: '', error: (error as Error).message, isDoubtful });
     } finally {

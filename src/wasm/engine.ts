@@ -131,6 +131,8 @@ export interface EngineExports
   suspendedLogged(): number;
   /** Number of commands from the log that ran out of memory. Nonzero means that this replica has diverged. */
   logFailures(): number;
+  /** Makes all further commands on data fail, as they do after such a failure. Needs no lock. */
+  refuseData(): void;
   setMark(index: number, timeMs: number, aheadMs: number, databases: number, stringMax: number): void;
   /** Frees expired and deleted data if the shard has grown. Marks in a commit ring do so by themselves. */
   keepUp(): void;
@@ -346,6 +348,8 @@ export class Engine {
   onUnitNote: OnNote | undefined;
   onMonitored: ((connection: number, frame: number) => void) | undefined;
   mayWake: MayWake | undefined;
+  /** See engine/lost-write.ts. It is called from inside a command. */
+  onLostWrite: (() => void) | undefined;
   /** Set on the acceptor's engine before `limitGrowth` turns charging on. */
   growth: GrowthImports | undefined;
   /** Set while the shard is locked. */
@@ -378,7 +382,8 @@ export class Engine {
       storedSize: (shard, keyHash) => (this.growth as GrowthImports).storedSize(shard, keyHash),
       bytesInFlight: () => (this.growth as GrowthImports).bytesInFlight(),
     };
-    const env = { memory, ...callbacks, ...growth, ...budgetImports(this.account) };
+    const lostWrite = (): void => this.onLostWrite?.();
+    const env = { memory, lostWrite, ...callbacks, ...growth, ...budgetImports(this.account) };
     const instance = new WebAssembly.Instance(this.#module, { env });
     this.exports = instance.exports as unknown as EngineExports;
     // A memory has its full size from the beginning, so these never go stale.

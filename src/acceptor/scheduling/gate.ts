@@ -1,11 +1,12 @@
 /**
  * The gate blocks classes of commands for all clients, for example while loading or out of memory. The framer returns a
- * bcross-shard command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
+ * blocked command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
  */
 
 import { onlyReads } from '../../commands/growth.js';
 import { lastCommandOf, levelOfCommand, levelRefusal, NEWEST_LEVEL } from '../../commands/levels.js';
 import type { Command } from '../../commands/table.js';
+import { TOO_SMALL } from '../../commands/texts/memory.js';
 import {
   COMMAND_DENY_OOM,
   COMMAND_NEWER,
@@ -36,6 +37,8 @@ export interface GateState {
   readonly isLoading: boolean;
   /** The data may be outdated (partition/membership/log-check.ts). That counts as loading. */
   readonly isUnchecked: boolean;
+  /** The node cannot hold its data (server/durability/too-small.ts). That counts as loading too, and never ends. */
+  readonly isTooSmall: boolean;
   /** Commands that need more memory are refused. */
   readonly isFull: boolean;
   /** So they are if the disk could not hold the data's snapshots. */
@@ -54,6 +57,7 @@ const OPEN: GateState = {
   isPaused: false,
   isLoading: false,
   isUnchecked: false,
+  isTooSmall: false,
   isFull: false,
   isDiskFull: false,
   isUnsaved: false,
@@ -76,7 +80,11 @@ export class Gate {
   }
 
   get isLoading(): boolean {
-    return this.#state.isLoading || this.#state.isUnchecked;
+    return this.#state.isLoading || this.#state.isUnchecked || this.isTooSmall;
+  }
+
+  get isTooSmall(): boolean {
+    return this.#state.isTooSmall;
   }
 
   get isBroken(): boolean {
@@ -136,7 +144,7 @@ export class Gate {
   refusal(command: Command, database = 0, request?: Pick<Request, 'args'>, isQueued = false): string | undefined {
     const { flags } = command;
     const { isDiskFull } = this.#state;
-    if (this.isLoading && !flags.has('loading')) return LOADING;
+    if (this.isLoading && !flags.has('loading')) return this.isTooSmall ? TOO_SMALL : LOADING;
     if (this.writeRefusal !== undefined && flags.has('write')) return this.writeRefusal;
     const isFull = command.isRefusedWhenFull && this.isFullIn(database);
     // A transaction goes by the flags of its commands alone.

@@ -160,6 +160,10 @@ export class Compaction {
     return this.#sender.progressOf(node);
   }
 
+  halt(): void {
+    this.#restoring.halt();
+  }
+
   /** Starts loading a received snapshot that has replaced the log. */
   install({ index }: SnapshotMeta): void {
     const given = this.#store.snapshots.filter((snapshot) => snapshot.index === index);

@@ -89,11 +89,16 @@ export class Restoring {
     raft.mayLead = false;
   }
 
+  /** Begins a restore that never ends. */
+  halt(): void {
+    this.begin([]);
+    this.#isRefused = true;
+  }
+
   /** Reports a fatal error. No file is written or removed afterwards. */
   #refuse(problem: string): void {
     const { disk, post } = this.#parts;
-    this.begin([]);
-    this.#isRefused = true;
+    this.halt();
     post({ type: 'fatal', reason: `${disk.path}: ${problem}` });
   }
 
@@ -115,7 +120,9 @@ export class Restoring {
     // Without a snapshot, empty the shards and replay the whole log.
     const path = snapshot === undefined ? '' : store.pathOf(snapshot.name);
     const grade = isLogWhole ? 'sure' : this.#takesAny ? 'any' : 'single';
-    jobs.load({ path, grade, bytesPerSecond: this.#bytesPerSecond }, (loaded) => this.#loaded(snapshot, loaded));
+    jobs.load({ path, grade, bytesPerSecond: this.#bytesPerSecond }, (loaded) => {
+      if (!this.#isRefused) this.#loaded(snapshot, loaded);
+    });
   }
 
   #loaded(

@@ -54,13 +54,15 @@ import { msetex, msetnx } from "../type/string/put-many";
 import { append, getrange, setrange } from "../type/string/range";
 import { dispatchZset } from "../type/zset/dispatch";
 import { editCommand } from "../type/edit/command";
+import { commandEntry } from "../wire/commands";
+import { takesKeys } from "../wire/keys";
 import { array, bulk, integer, text } from "../wire/resp";
 import { checkSources, hasBound, outgrewCommand } from "./bound";
 import { activeExpireCommand, configCommand } from "./configure";
 import { argc, argData, argLength, command, firstArg } from "./context";
 import { eachKey } from "./each-key";
 import { encodingsCommand } from "./encodings";
-import { error, notLoaded } from "./errors";
+import { error, notLoaded, tooSmall } from "./errors";
 import { expireKey, persist, timeToLive } from "./expire";
 import { holdCommand, putCommand, releaseCommand, unpinCommand } from "./hold";
 import { hotCommand } from "./hot";
@@ -73,6 +75,10 @@ import { beginSnapshotCommand, endSnapshotCommand } from "./snapshot";
 import { typeCommand } from "./type";
 
 export function dispatch(): void {
+  if (state().refusesData && usesData()) {
+    tooSmall();
+    return;
+  }
   if (state().isPartitioned && !admitKeys()) return;
   if (hasBound() && !checkSources()) return;
   switch (command) {
@@ -223,6 +229,13 @@ export function dispatch(): void {
     default:
       if (dispatchHash() || dispatchList() || dispatchSet() || dispatchZset()) break;
       if (!dispatchStream() && !dispatchGeo() && !dispatchJson() && !dispatchBloom()) unreachable();
+  }
+}
+
+function usesData(): bool {
+  switch (command) {
+    case C.DBSIZE: case C.KEYS: case C.SCAN: case C.RANDOMKEY: case C.METADUMP: case C.SLOT: case C.EXPORT: return true;
+    default: return takesKeys(commandEntry(command));
   }
 }
 

@@ -13,6 +13,7 @@ import {
 import { CHUNK_HEADER, CHUNK_NEXT, CHUNK_USED } from "../layout/chunk";
 import { ACCEPTOR, PART_LOADED, PART_LOADING, PART_NO_MEMORY, UNDIVIDED_MAX } from "../layout/cross-shard";
 import { SCRATCH_LIST } from "../layout/memory";
+import { noteLostWrite } from "../lost-write";
 import { state } from "../state";
 import { entryOfPart, Part, PART_SIZE } from "./part";
 import { copyFrom } from "./remote";
@@ -52,7 +53,7 @@ export function openPart(
 }
 
 function noteNoMemory(flags: u32): void {
-  if ((flags & BATCH_LOGGED) != 0) state().logFailures++;
+  if ((flags & BATCH_LOGGED) != 0) noteLostWrite();
 }
 
 /** One step. Returns PART_... */

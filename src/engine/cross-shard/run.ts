@@ -20,6 +20,7 @@ import { HOME_STAYS } from "../layout/cross-shard";
 import { DIRECT_OUT, DIRECT_OUT_SIZE } from "../layout/memory";
 import { REPLY_LAST } from "../layout/reply";
 import { STAT_JOBS } from "../layout/stats";
+import { shareLostWrite } from "../lost-write";
 import { free } from "../memory/heap";
 import { state } from "../state";
 import { count } from "../stats";
@@ -50,6 +51,7 @@ export function leavePart(): void {
 }
 
 export function mayStartPart(part: Part, nowMs: f64): bool {
+  shareLostWrite();
   const own = entryOfPart(part).frame;
   if (part.isListed ? !part.isNext : state().heldKeys != 0 && isHeld(own)) return false;
   if (state().firstEachKeyJob == 0) return true;

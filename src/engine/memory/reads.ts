@@ -1,5 +1,5 @@
 /**
- * With a log, a write that finds no memory ends the node, and a read only fails. So reads, whose results and work
+ * With a log, a write that finds no memory halts the node, and a read only fails. So reads, whose results and work
  * memory can be gigabytes together, leave the last pages of a shard to writes.
  */
 import { MIB, PAGE } from "../layout/memory";

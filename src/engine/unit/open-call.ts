@@ -16,6 +16,7 @@ import { STAT_CALLS, STAT_CALLS_ENTRY, STAT_COMMANDS } from "../layout/stats";
 import { CONTEXT_DIVIDED, CONTEXT_CROSS_SHARD, CONTEXT_UNCOUNTED } from "../layout/unit";
 import { entryOfPart, Part, PART_SIZE } from "../cross-shard/part";
 import { enterPart, leavePart, releasePart } from "../cross-shard/run";
+import { noteLostWrite } from "../lost-write";
 import { allocateRun, allocateWork, free } from "../memory/heap";
 import { state } from "../state";
 import { countError, countMany, countRefusal } from "../stats";
@@ -94,7 +95,7 @@ export function countUnitCalls(id: u32, calls: i64): void {
 
 /** Accounts for a command that the host refuses for lack of memory. */
 export function refuseCall(id: u32): void {
-  if (isLogged(unitBatch())) state().logFailures++;
+  if (isLogged(unitBatch())) noteLostWrite();
   state().changing = 1;
   journalCallCounters(id);
   countUnitCalls(id, 1);

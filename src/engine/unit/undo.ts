@@ -14,6 +14,7 @@ import {
   VOLATILE,
 } from "../keyspace/item";
 import { initExpiry } from "../keyspace/keys";
+import { noteLostWrite } from "../lost-write";
 import { ALL_PAGES } from "../memory/grant";
 import { allocateItem, free } from "../memory/heap";
 import { countUnowned } from "../snapshot/allowance";
@@ -37,7 +38,7 @@ export function closeJournal(rollsBack: bool): void {
   s.changing = 1;
   s.journaling = 0;
   s.unitPages = ALL_PAGES;
-  if (rollsBack && journal().isPartial) s.logFailures++;
+  if (rollsBack && journal().isPartial) noteLostWrite();
   for (let next = journal().last; next != 0; ) {
     const record = changetype<UndoRecord>(next);
     next = record.previous;

@@ -22,6 +22,7 @@ import { SHARD_MAX_PAGES } from "../layout/budget";
 import { DIRECT_OUT, DIRECT_OUT_SIZE, MIB, PAGE, UNIT } from "../layout/memory";
 import { CONTEXT_PROTOCOL_SHIFT, UNIT_JOURNAL, UNIT_PART } from "../layout/unit";
 import { entryOfPart, Part } from "../cross-shard/part";
+import { shareLostWrite } from "../lost-write";
 import { compactOne } from "../memory/compact";
 import { ALL_PAGES, isGranted, pagesOverLimit } from "../memory/grant";
 import { canAllocate } from "../memory/heap";
@@ -51,6 +52,7 @@ export function enterUnit(sender: u32, flags: u32, nowMs: f64): void {
   const s = state();
   const batch = unitBatch();
   assert(batch + BATCH_HEADER <= UNIT + UNIT_JOURNAL);
+  shareLostWrite();
   s.nowMs = <i64>nowMs;
   s.unitPages = min(pagesOverLimit() + max(s.targetPages / OVERDRAFT_SHARE, OVERDRAFT_MIN), ALL_PAGES - 1);
   // A unit that fills most of the address space by itself must not evict the few other keys.

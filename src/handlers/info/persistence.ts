@@ -27,7 +27,7 @@ function fields({
   const { isWriting, problem, rewrites } = logControl();
   const { ms, keys, keysInAll, extraBytes } = saves.progress;
   return {
-    loading: gate.isLoading ? 1 : 0,
+    loading: gate.isLoading && !gate.isTooSmall ? 1 : 0,
     async_loading: 0,
     current_cow_peak: extraBytes,
     current_cow_size: extraBytes,

@@ -25,6 +25,7 @@ const STARTING: Finding = { level: 'note', title: 'Starting', detail: 'It loads 
 const NOT_READY: Readonly<Record<string, Finding>> = {
   stopping: warning('Shutting down', 'The server finishes its requests and ends.'),
   loading: warning('Loading data', 'Most commands are refused until the data is loaded.'),
+  'too small': warning('Too small for its data', 'It serves no data. The server log says what it needs.'),
   joining: warning('Joining the cluster', 'This node has no place in a group yet.'),
   'catching up': warning('Catching up', 'This node becomes a voter once it has the whole log.'),
   'left the cluster': warning('Left the cluster', 'This node has no keys any more and can be stopped.'),

@@ -263,6 +263,8 @@ export class Admission {
     const { acceptor, ports } = this.#options.server;
     acceptor.engine.exports.limitGrowth(false, 0, 0, 0, 0, 0);
     this.#charges.stop();
+    this.#lags = false;
+    this.#onChange?.();
     acceptor.intake.holdWriters(false);
     for (const { engine } of ports) engine.exports.keepAdmitted(0);
   }

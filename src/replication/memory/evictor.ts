@@ -39,7 +39,7 @@ const ANY_DATABASE = -1;
 const SLACK = 4;
 const SLACK_MIN = 8 * 1024 ** 2;
 
-const slackOf = (limit: number, shards: number): number => Math.max(limit / SLACK, SLACK_MIN * shards);
+export const slackOf = (limit: number, shards: number): number => Math.max(limit / SLACK, SLACK_MIN * shards);
 const canFreeIn = ({ engine }: ShardPort): boolean => engine.exports.canFree() !== 0;
 const roundId = (shard: number, database: number): number => database * SHARDS_MAX + shard;
 
@@ -47,11 +47,6 @@ const roundId = (shard: number, database: number): number => database * SHARDS_M
 export function overshootOf(budget: number): number {
   return Math.max(budget / 16, logBufferBytes(budget));
 }
-
-/** Why a node stops that lacks a write of the log. */
-export const SHARD_FULL: string =
-  'a write of the log has failed because a shard is full, whatever maxmemory says: start with more --shards. ' +
-  'The keys of one hash tag must fit in one shard';
 
 export interface EvictorOptions {
   readonly config: LiveConfig;
@@ -69,7 +64,6 @@ export interface EvictorOptions {
   readonly elapsed: () => number;
   /** Called after each check, with the bytes of all shards, and whether writers must wait for memory to be freed. */
   readonly onChecked: (usedBytes: number, lags: boolean) => void;
-  readonly fatal: (reason: string) => void;
 }
 
 export class Evictor {
@@ -132,8 +126,6 @@ export class Evictor {
     this.#exhaustedLimits.clear();
     this.#gaps.review();
     this.check();
-    const failures = this.#options.ports.reduce((sum, { engine }) => sum + (engine.exports.logFailures() >>> 0), 0);
-    if (failures !== 0) this.#options.fatal(SHARD_FULL);
   }
 
   /** Checks memory use, starts eviction where needed, and updates the gate. */

@@ -49,7 +49,7 @@ export class ApplyWatch {
     this.#begunAt = -1;
   }
 
-  /** Adds the entry to the reason for which the server ends, if one has failed, or is running during the start. */
+  /** Adds the entry to the reason for which the server ends or halts, if one has failed, or is running during the start. */
   explain(reason: string): string {
     const failed = this.#options.ports.filter(({ engine }) => engine.exports.logFailures() !== 0);
     const index = failed.length !== 0 ? Math.min(...failed.map(indexOf)) : this.#isStarting ? this.#running() : 0;

@@ -4,12 +4,10 @@
  */
 
 import { DATABASES_MAX } from '../../engine/layout/placement.js';
-import { SHARD_FULL } from '../../replication/memory/evictor.js';
 import type { Engine } from '../../wasm/engine.js';
 
 /** Returns why the server must not serve what its shards have recovered, or undefined if it may. */
 export function misfitOf(shards: readonly Engine[], databases: number): string | undefined {
-  if (shards.some(({ exports }) => exports.logFailures() !== 0)) return SHARD_FULL;
   for (let database = DATABASES_MAX - 1; database >= databases; database--) {
     if (shards.some(({ exports }) => exports.keysIn(database) !== 0))
       return `the data has keys in database ${database}: start with --databases ${database + 1} or more`;

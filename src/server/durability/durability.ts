@@ -51,6 +51,7 @@ import { ApplyWatch } from './apply-watch.js';
 import { misfitOf } from './data-fit.js';
 import { followSnapshotLimits } from './snapshot-limits.js';
 import { fsyncOf } from './stored-data.js';
+import { TooSmall } from './too-small.js';
 
 type Parts = FunctionParts &
   LeaderlessParts &
@@ -119,6 +120,7 @@ function tailWriterOf(lane: LaneMemory): TailWriter {
 
 export class Durability {
   readonly replication: Replication;
+  readonly tooSmall: TooSmall;
   readonly #consensus: Consensus;
   readonly #server: Parts;
   /** Resolves once peers can connect. */
@@ -144,8 +146,26 @@ export class Durability {
       watch.sent(message);
       this.#consensus.post(message);
     };
-    const logSnapshots = new LogSnapshots({ server, module, post, snapshots, holdMemories: options.holdMemories });
+    const logSnapshots = new LogSnapshots({
+      server,
+      module,
+      post,
+      snapshots,
+      holdMemories: options.holdMemories,
+      doesNotFit: () => this.tooSmall.halt('snapshot'),
+    });
     this.#logSnapshots = logSnapshots;
+    this.tooSmall = new TooSmall({
+      server,
+      explain: (reason) => watch.explain(reason),
+      haltLog: () => {
+        post({ type: 'halt' });
+        queueMicrotask(() => {
+          logSnapshots.close();
+          this.replication.halt();
+        });
+      },
+    });
     this.replication = new Replication({
       server,
       lane: laneMemory,
@@ -179,6 +199,17 @@ export class Durability {
     const shards = server.ports.map(({ engine }) => engine);
     if (current.clusterEnabled) for (const { exports } of shards) exports.countSlots();
     let isStarting = options.successor === undefined;
+    const mayServe = (): boolean => {
+      if (this.tooSmall.review()) return false;
+      if (!isStarting) return true;
+      const isMixed = settings.leaderless !== undefined && server.groups.isPartitioned;
+      const problem =
+        misfitOf(shards, current.databases) ??
+        (isMixed ? `${NOT_PARTITIONED}: start without leaderless-database` : undefined);
+      if (problem === undefined) isStarting = false;
+      else fatal(problem);
+      return problem === undefined;
+    };
     if (settings.leaderless !== undefined) server.leaderless.attach(post);
     this.#consensus = new Consensus(
       { settings, module, memories, lane },
@@ -187,13 +218,7 @@ export class Durability {
           watch.received(message);
           if (message.type === 'status' && message.snapshots.isDiskFull !== server.gate.isDiskFull && this.#isAttached)
             server.gate.set({ isDiskFull: message.snapshots.isDiskFull });
-          if (message.type === 'recovered' && isStarting) {
-            const misfit = misfitOf(shards, current.databases);
-            if (misfit !== undefined) return fatal(misfit);
-            if (settings.leaderless !== undefined && server.groups.isPartitioned)
-              return fatal(`${NOT_PARTITIONED}: start without leaderless-database`);
-            isStarting = false;
-          }
+          if (message.type === 'recovered' && !mayServe()) return;
           if (message.type === 'listening') listening();
           else if (message.type === 'register-replies') server.leaderless.take(message);
           else if (!logSnapshots.take(message)) this.replication.take(message);
@@ -264,12 +289,12 @@ export class Durability {
   }
 
   /**
-   * Resolves when the server may accept clients. A standalone node has recovered all its data by then. A cluster node
-   * may need its peers for that, so it opens earlier: operators can inspect it, and requests for data get a LOADING
-   * error (acceptor/scheduling/gate.ts).
+   * Resolves when the server may accept clients. A standalone node has recovered all its data by then, or has halted.
+   * A cluster node may need its peers for that, so it opens earlier: operators can inspect it, and requests for data get
+   * a LOADING error (acceptor/scheduling/gate.ts).
    */
   async ready(isCluster: boolean): Promise<void> {
-    await (isCluster ? this.#isListening : this.replication.recovered());
+    await (isCluster ? this.#isListening : Promise.race([this.replication.recovered(), this.tooSmall.halted]));
   }
 
   /** Transfers leadership to a peer if possible, so that clients need not wait for an election. */

@@ -163,6 +163,8 @@ export class LogSwitch implements LogControl {
       if (!on) throw new Error('a node of a cluster always keeps a log');
     } else if (this.#options.server.leaderless.database !== undefined) {
       throw new Error('the log cannot be switched while there is a leaderless database');
+    } else if (this.#options.server.gate.isTooSmall) {
+      throw new Error('only the log has all data, because this node is too small for it');
     } else if (on) {
       await this.#begin();
     } else {

@@ -69,6 +69,10 @@ export interface LoadedSnapshot extends SnapshotFile {
 type Done = Extract<FromLoader, { type: 'done' }>;
 
 /** A file could not be loaded, and the shards have been emptied. The message is one line that names the file. */
+/** The reason in a LoadError if a shard is full. */
+export const TOO_LARGE =
+  "there is not enough memory for it: see 'maxmemory' (the keys of one hash tag must also fit in 4032mb)";
+
 class LoadError extends Error {
   constructor(path: string, reason: string) {
     super(`${path} can't be loaded: ${reason}`);
@@ -173,6 +177,5 @@ function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
 
 function reasonOf(payload: Buffer): string {
   const text = payload.toString('latin1', 1).trim();
-  if (!text.startsWith('OOM')) return text.replace(/^ERR /, '');
-  return "there is not enough memory for it: see 'maxmemory' (the keys of one hash tag must also fit in 4032mb)";
+  return text.startsWith('OOM') ? TOO_LARGE : text.replace(/^ERR /, '');
 }

@@ -1,34 +1,11 @@
 /** With a log: writes that store far more than their request must be refused before they are committed. */
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { ShardPort } from '../../../dist/acceptor/shards/shard-port.js';
-import type { Replication } from '../../../dist/replication/replication.js';
-import type { Engine } from '../../../dist/wasm/engine.js';
-import { MIB, PAGE } from '../../../src/engine/layout/memory.js';
-import { plain, request } from '../../support/raw-client.js';
-import { LONG, UnitServer } from '../../support/unit-server.js';
+import { MIB } from '../../../src/engine/layout/memory.js';
+import { shrink, start, times } from '../../support/admission.js';
+import { request } from '../../support/raw-client.js';
+import { LONG } from '../../support/unit-server.js';
 
-async function start(options: Parameters<typeof UnitServer.start>[0]) {
-  const s = await UnitServer.start({ shards: 2, appendonly: true, maxmemoryPolicy: 'noeviction', ...options });
-  onTestFinished(() => s.close());
-  const log = s.server.parts.replication() as Replication;
-  const client = await s.open();
-  await expect.poll(() => client.call('EXISTS', 'k'), { timeout: 30_000 }).toBe(0);
-  /** Sends lines, or scripts, as one pipeline. */
-  const send = async (lines: readonly string[]): Promise<unknown[]> => {
-    const requests = lines.map((line) => (line.includes('(') ? request('EVAL', line, 0) : request(...line.split(' '))));
-    client.send(Buffer.concat(requests));
-    return (await client.replies(lines.length)).map(plain);
-  };
-  const setRoom = (bytes: number): void => {
-    vi.spyOn(log.admission, 'room', 'get').mockReturnValue(bytes);
-    log.evictor.check();
-  };
-  return { s, log, send, setRoom };
-}
-
-/** Replaces % by the number of the repetition. */
-const times = (count: number, ...lines: string[]): string[] =>
-  Array.from({ length: count }, (_, i) => lines.map((line) => line.replaceAll('%', String(i)))).flat();
 const OOM = expect.stringMatching(/^-OOM/);
 
 it('stops a pipeline soon after memory is full', async () => {
@@ -263,13 +240,6 @@ it('refuses a large request that does not fit, and keeps the order of its connec
   expect(log.admission.room).toBeGreaterThan(room - 2 * value.length);
 });
 
-/** Makes shard 0 as small as this. */
-function shrink(s: UnitServer, bytes: number): Engine['exports'] {
-  const { exports } = (s.server.parts.ports[0] as ShardPort).engine;
-  exports.configure(bytes / PAGE, bytes / PAGE, 256, 0, 0, 512 * MIB, 0);
-  return exports;
-}
-
 it('refuses a string that is longer than the gaps between the others', async () => {
   const { s, log, send } = await start({ shards: 1 });
   const exports = shrink(s, 64 * MIB);
@@ -344,4 +314,60 @@ it("below level 8, an entry's scripts end alike in bursts and one by one, as the
   while (!bursts.mock.results.some(({ value }) => value?.answered === 7));
   bursts.mockReturnValue(undefined);
   expect(await run()).toEqual(expected);
+});
+
+it.each([[[`SETBIT k% ${8 * MIB} 1`]], [['MULTI', `SETBIT k% ${8 * MIB} 1`, 'EXEC']]])(
+  'stops a pipeline soon after its database is full: %s',
+  async (lines) => {
+    const { s, send } = await start({ maxmemory: 256 * MIB });
+    expect(await s.call('CONFIG', 'SET', 'database-maxmemory', '1=8mb')).toBe('OK');
+    await send(['SELECT 1', ...times(60, ...lines)]);
+    const [keys] = await send(['DBSIZE']);
+    expect(keys).toBeGreaterThanOrEqual(7);
+    expect(keys).toBeLessThan(16);
+    expect((await send(['SELECT 0', ...times(30, ...lines), 'DBSIZE'])).at(-1)).toBe(30);
+  },
+);
+
+it.each([true, false])(
+  'answers write commands that only read when memory is full, appendonly %s',
+  async (appendonly) => {
+    const { send } = await start({ appendonly, shards: 1, maxmemory: 16 * MIB });
+    await send(['GEOADD places 1 1 a', 'SET bits a', 'RPUSH list 2 1']);
+    expect(await send(times(40, `SETRANGE k% ${MIB} x`))).toContainEqual(OOM);
+    const reads = [
+      'GEORADIUS places 1 1 1 km',
+      'GEORADIUSBYMEMBER places a 1 km',
+      'BITFIELD bits GET u8 0',
+      'SORT list',
+    ];
+    expect(await send([...reads, `BITFIELD bits SET u8 #${2 * MIB} 1`])).toEqual([['a'], ['a'], [97], ['1', '2'], OOM]);
+  },
+);
+
+it('follows a value into another database, and through a union of very many keys', async () => {
+  const { send, setRoom } = await start({ shards: 1 });
+  await send([`SETRANGE a ${MIB} x`, ...times(2000, `SADD s% ${'m'.repeat(1000)}%`)]);
+  setRoom(32 * MIB);
+  for (const carry of ['MOVE a 1', 'SWAPDB 0 1', 'COPY a a DB 1']) {
+    const lines = ['SELECT 0', 'MULTI', carry, 'SELECT 1', ...times(50, 'BITOP NOT not% a'), 'EXEC'];
+    expect((await send(lines)).at(-1), carry).toEqual(OOM);
+  }
+  const union = `SUNIONSTORE all ${times(2000, 's%').join(' ')}`;
+  expect((await send(['SELECT 0', 'MULTI', union, ...times(50, 'SUNIONSTORE u% all'), 'EXEC'])).at(-1)).toEqual(OOM);
+  expect(await send([union, `SUNIONSTORE one${' s1'.repeat(20_000)}`])).toEqual([2000, 1]);
+});
+
+it('keeps no more shared copies than a shard could load from a snapshot', async () => {
+  const { send } = await start({ shards: 1 });
+  const replies = await send([`SETRANGE a ${32 * MIB} x`, ...times(140, 'COPY a copy%')]);
+  expect([replies[70], replies[100]]).toEqual([1, OOM]);
+});
+
+it('goes on when a read in a logged transaction finds no memory', async () => {
+  const { s, send } = await start({ shards: 1 });
+  await send(['SETRANGE v 16000 x', `RPUSH list${' v'.repeat(10_000)}`]);
+  shrink(s, 32 * MIB);
+  const replies = await send(['MULTI', 'APPEND n 1', 'SORT_RO list BY nosort GET *', 'APPEND n 2', 'EXEC', 'GET n']);
+  expect(replies.slice(-2)).toEqual([[1, OOM, 2], '12']);
 });

@@ -35,6 +35,7 @@ function threeNodes(usedByLast = 0): Admission[] {
         peers,
         nodes: () => 3,
         barrier: nothing,
+        applied: nothing,
         confirmed: nothing,
         checkMemory: nothing,
       }),

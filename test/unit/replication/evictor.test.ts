@@ -34,7 +34,6 @@ function start(options: StackOptions = {}) {
     budget: () => (options.databaseMaxmemory === undefined ? LIMIT : 16 * LIMIT),
     elapsed: () => node.now,
     onChecked: (_, lags) => Object.assign(node, { lags }),
-    fatal: expect.unreachable,
   });
   const client = stack.connect();
   let stored = 0;

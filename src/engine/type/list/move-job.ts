@@ -44,7 +44,7 @@ export const AS_ARRAY: u32 = 8;
 
 /** An element's cost beside its bytes, in the unit of COPY_SLICE. */
 const ELEMENT_COST: u32 = 128;
-/** For several elements. With a log, running out of memory is fatal, so a move must fit the headroom. */
+/** For several elements. With a log, a full shard halts its node, so a move must fit the headroom. */
 const MOVED_BYTES_MAX: u32 = 512 * MIB;
 const SHARED_BYTES_MAX: u64 = 64 * MIB;
 

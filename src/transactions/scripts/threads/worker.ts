@@ -71,6 +71,11 @@ const NICENESS = 5;
 const port = parentPort as MessagePort;
 const { module, acceptor, memories, words, answers } = workerData as ThreadData;
 const engines = memories.map((memory, shard) => new Engine(module, memory, new BudgetAccount(acceptor, shard)));
+for (const engine of engines) {
+  engine.onLostWrite = () => {
+    for (const { exports } of engines) exports.refuseData();
+  };
+}
 const control = new Control(words);
 
 class Host implements SessionHost, ScriptHost, Supervisor {

@@ -10,6 +10,7 @@ import { OK, OUT_OF_MEMORY, XREADGROUP_NO_GROUP } from "../../../generated/texts
 import { isAtOnce } from "../../../job/at-once";
 import { PROTOCOL_RESP3 } from "../../../layout/batch";
 import { ownerOf, thisShard } from "../../../cross-shard/remote";
+import { noteLostWrite } from "../../../lost-write";
 import { state } from "../../../state";
 import { hasTreeFailed } from "../../../tree/change";
 import { clearTree } from "../../../tree/version";
@@ -112,7 +113,7 @@ function stop(request: ReadRequest): void {
   const outcome = request.outcome;
   if (request.total != 0 && request.groupOffset != 0) {
     if (state().dryRunPages != 0) noteNoMemory();
-    else if (frameVersion() != 0) state().logFailures++;
+    else if (frameVersion() != 0) noteLostWrite();
     conclude(request);
   } else if (outcome == OUT_OF_MEMORY) {
     failReply();

@@ -1,0 +1,49 @@
+/** Writes that store more than their request, when other nodes write too and messages take time. */
+import { expect, it } from 'vitest';
+import { MIB } from '../../../src/engine/layout/memory.js';
+import { pipeline, times } from '../../support/admission.js';
+import type { ClusterNode } from '../../support/cluster/node.js';
+import { countRoundTrips } from '../../support/cluster/round-trips.js';
+import { useCluster } from '../../support/cluster/use-cluster.js';
+import { waitFor } from '../../support/wait.js';
+
+const GREW = expect.stringMatching(/^-OOM .* has grown/);
+const { cluster, open } = useCluster(3, { shards: 1, maxmemory: '200mb', 'cluster-write-timeout': 60_000 });
+
+it('all nodes refuse the same copies of a key that their sender has not seen grow', async () => {
+  const leader = await cluster().leader();
+  const [follower] = cluster().others(leader.id) as [ClusterNode];
+  const [near, far, other] = [await open(leader), await open(follower), await open(follower)];
+  cluster().cut([leader.id], [follower.id]);
+  await pipeline(near, [`SETRANGE much ${8 * MIB} x`, 'SETRANGE little 100000 x']);
+  const copies = pipeline(far, [...times(70, 'BITOP NOT a% much'), ...times(70, 'BITOP NOT b% little')]);
+  const transaction = pipeline(other, ['MULTI', ...times(70, 'BITOP NOT c% much'), 'EXEC']);
+  const watcher = await open(follower);
+  await waitFor(async () => /^(?=.*cmd=exec)(?=.*cmd=bitop)/s.test(String(await watcher.call('CLIENT', 'LIST'))));
+  await cluster().heal();
+  const replies = await copies;
+  expect(replies.slice(5)).toEqual([...Array(65).fill(GREW), ...Array(70).fill(100_001)]);
+  expect((await transaction).at(-1)).toEqual(GREW);
+  const keys = 2 + replies.filter((reply) => typeof reply === 'number').length;
+  for (const node of cluster().nodes) expect(await (await open(node)).call('DBSIZE')).toBe(keys);
+  expect(await far.call('BITOP', 'NOT', 'a69', 'much')).toBe(8 * MIB + 1);
+});
+
+it.runIf(process.platform === 'linux')(
+  'small writes beside a large value need no round trip of their own',
+  async () => {
+    const client = await open(await cluster().leader());
+    await pipeline(client, ['FLUSHALL', `SETRANGE large ${30 * MIB} x`, 'COPY large shared', 'SADD s 1']);
+    const lines = times(
+      17,
+      'SET k% 1',
+      'APPEND k% 1',
+      'SETBIT k% 99 1',
+      'COPY k% l%',
+      'RENAME l% m%',
+      'SUNIONSTORE u% s s',
+    );
+    // A key may share its hash's size class with the large ones, and is then measured.
+    expect(await countRoundTrips(cluster(), () => pipeline(client, lines))).toBeLessThanOrEqual(5);
+  },
+);
