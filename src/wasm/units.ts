@@ -46,6 +46,8 @@ export interface UnitExports {
   addExternal(argument: number, length: number): number;
   /** Whether the frame is a SORT that may read any key. */
   callHasPatterns(): number;
+  /** Sets the open call's FRAME_BOUND. */
+  boundCall(bound: number): void;
   /** Completes the frame. Returns false if a key is held. */
   prepareCall(context: number, sequence: number): number;
   /** Updates statistics and tracking. `runPart` follows. */

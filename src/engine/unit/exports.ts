@@ -1,7 +1,7 @@
 /** The Wasm exports for units. wasm/units.ts describes them. */
 export { beginDryRun, endDryRun } from "./dry-run";
 export {
-  addExternal, callElements, callHasPatterns, closeCall, countOpenCall, openCall, prepareCall, refuseCall, unpinReply,
+  addExternal, callElements, boundCall, callHasPatterns, closeCall, countOpenCall, openCall, prepareCall, refuseCall, unpinReply,
 } from "./open-call";
 export { prefetchKeys } from "./prefetch";
 export { isJournalFull, isJournaling, openJournal } from "./records";

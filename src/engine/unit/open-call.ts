@@ -10,7 +10,7 @@ import { OUT_OF_MEMORY } from "../generated/texts";
 import { sampleFrames } from "../hot/sample";
 import { JOB_EDIT, JOB_KEYS } from "../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../keyspace/blob";
-import { ARG_EXTERNAL, ARG_LENGTH, BATCH_CONNECTION } from "../layout/batch";
+import { ARG_EXTERNAL, ARG_LENGTH, BATCH_CONNECTION, FRAME_BOUND } from "../layout/batch";
 import { DIRECT_IN, DIRECT_SIZE, HEAP } from "../layout/memory";
 import { STAT_CALLS, STAT_CALLS_ENTRY, STAT_COMMANDS } from "../layout/stats";
 import { CONTEXT_DIVIDED, CONTEXT_CROSS_SHARD, CONTEXT_UNCOUNTED } from "../layout/unit";
@@ -57,6 +57,10 @@ export function addExternal(arg: usize, length: u32): usize {
   unitPart().arg = nextArg(arg);
   unitPart().chunkTo = blobData(blob);
   return blobData(blob);
+}
+
+export function boundCall(bound: u32): void {
+  store<u8>(entryOfPart(unitPart()).frame, bound, FRAME_BOUND);
 }
 
 export function callHasPatterns(): bool {

@@ -10,6 +10,7 @@ import { type Command, commandById, subcommandByName } from '../../commands/tabl
 import {
   ARG_EXTERNAL,
   FRAME_ARGC,
+  FRAME_BOUND,
   FRAME_COMMAND,
   FRAME_HEADER,
   FRAME_INDEX,
@@ -44,6 +45,7 @@ export class FrameRunner {
   }
 
   abandon(): void {
+    this.#call.bound = 0;
     this.#steps = undefined;
   }
 
@@ -93,7 +95,9 @@ export class FrameRunner {
 
   *#runDecoded(source: MemoryViews, frame: number): Steps {
     const { command, args } = yield* readFrame(source, frame);
+    this.#call.bound = source.bytes[frame + FRAME_BOUND] as number;
     yield* runCommand(this.#call, command, args, false);
+    this.#call.bound = 0;
   }
 
   /**

@@ -27,6 +27,8 @@ export class OpenCall implements ShardLinks {
   readonly reply: CallReply;
   /** Array elements that KEYS has written. Its caller resets this. */
   elements = 0;
+  /** The FRAME_BOUND of the frame from which the command has been decoded. Its caller resets this too. */
+  bound = 0;
   /** The shards of the command, and the one that runs the handler. */
   #shards: number[] = [];
   #home = 0;
@@ -54,6 +56,7 @@ export class OpenCall implements ShardLinks {
         unit.abortForMemory(shard);
         return this.refuse(command, shard);
       }
+      if (this.bound !== 0) engine.exports.boundCall(this.bound);
       if (command.spec.keyPatterns !== true || engine.exports.callHasPatterns() === 0) continue;
       // A SORT may read any key. The loop goes on with the added shares.
       for (const other of unit.engines.keys()) {

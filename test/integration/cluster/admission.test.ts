@@ -43,7 +43,7 @@ it.runIf(process.platform === 'linux')(
       'RENAME l% m%',
       'SUNIONSTORE u% s s',
     );
-    // A key may share its hash's size class with the large ones, and is then measured.
+    // A key may by chance share its slot in the table of sizes with a large one. Then one write waits.
     expect(await countRoundTrips(cluster(), () => pipeline(client, lines))).toBeLessThanOrEqual(5);
   },
 );

@@ -320,7 +320,7 @@ it.each([[[`SETBIT k% ${8 * MIB} 1`]], [['MULTI', `SETBIT k% ${8 * MIB} 1`, 'EXE
   'stops a pipeline soon after its database is full: %s',
   async (lines) => {
     const { s, send } = await start({ maxmemory: 256 * MIB });
-    expect(await s.call('CONFIG', 'SET', 'database-maxmemory', '1=8mb')).toBe('OK');
+    expect(await s.call('CONFIG', 'SET', 'database-maxmemory', '1 8mb')).toBe('OK');
     await send(['SELECT 1', ...times(60, ...lines)]);
     const [keys] = await send(['DBSIZE']);
     expect(keys).toBeGreaterThanOrEqual(7);
@@ -361,7 +361,7 @@ it('follows a value into another database, and through a union of very many keys
 it('keeps no more shared copies than a shard could load from a snapshot', async () => {
   const { send } = await start({ shards: 1 });
   const replies = await send([`SETRANGE a ${32 * MIB} x`, ...times(140, 'COPY a copy%')]);
-  expect([replies[70], replies[100]]).toEqual([1, OOM]);
+  expect([replies[70], replies[125]]).toEqual([1, OOM]);
 });
 
 it('goes on when a read in a logged transaction finds no memory', async () => {

@@ -89,6 +89,7 @@ it('refuses a move between shards, a copy to a waited key, and a request that is
 it.each(
   [
     ['BITOP NOT copy text', `SETRANGE text ${MIB} x`],
+    [`JSON.MSET copy $ 1 k1 $ 1 k2 $ 1 doc $[*] "${'x'.repeat(2000)}"`, `JSON.SET doc $ [${'0,'.repeat(2000)}0]`],
     ['SORT list BY nosort GET * STORE copy', `SETRANGE text ${8 * MIB} x`],
     [`JSON.SET doc $[*] "${'x'.repeat(2000)}"`, `JSON.SET doc $ [${'0,'.repeat(2000)}0]`],
   ].map(([line, growth]) => ({ name: line?.split(' ')[0], line: line as string, growth: growth as string })),
@@ -111,7 +112,10 @@ it.each(
       return admitted;
     });
     expect((await send(lines)).at(-1)).toEqual(lines.length === 1 || name === 'BITOP' ? GREW : [GREW]);
-    expect(await send(['EXISTS copy', 'JSON.GET doc $[0]'])).toEqual([0, '[0]']);
+    const state = ['EXISTS copy', 'JSON.GET doc $[0]'];
+    expect(await send(state)).toEqual([0, '[0]']);
+    await s.server.stop({ saves: false });
+    expect(await (await start({ dir: s.server.parts.config.current.dir, shards: 1 })).send(state)).toEqual([0, '[0]']);
   }
 });
 

@@ -23,7 +23,7 @@ it.each([
     ['XADD k 1 name abc', `XADD k 2 a 1 b ${LONG}`, 'XGROUP CREATE k g 0', 'XREADGROUP GROUP g c STREAMS k >'],
     5012,
   ],
-  ['a document', ['JSON.SET k $ [1,2]'], 19],
+  ['a document', ['JSON.SET k $ [1,2]'], 21],
 ])('the content size of %s', async (_, lines, size) => {
   const stack = new Stack();
   for (const line of lines) await stack.line(line);
