@@ -22,7 +22,11 @@ const LEVELS = [
     adds: "the writes of scripts in place of their code, entries without an origin, and Valkey's Lua global `server`",
     lastCommand: 'json.debug|memory',
   },
-  { level: 9, adds: 'stale marks and flags beside tags in a restore', lastCommand: NUMBERED.at(-1) },
+  {
+    level: 9,
+    adds: 'stale marks and flags beside tags in a restore, and bounds on the sources of writes',
+    lastCommand: NUMBERED.at(-1),
+  },
 ] as const;
 
 // The first level of each feature that code asks for.
