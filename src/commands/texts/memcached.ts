@@ -15,6 +15,7 @@ export const MEMCACHED_TEXTS = {
   MC_BAD_AUTH_END: 'CLIENT_ERROR bad command line termination\r\n',
   MC_TOO_LARGE: 'SERVER_ERROR object too large for cache\r\n',
   MC_OUT_OF_MEMORY: 'SERVER_ERROR out of memory storing object\r\n',
+  MC_TOO_SMALL: 'SERVER_ERROR this node is too small for its data\r\n',
   MC_NOT_OWNED: 'SERVER_ERROR the key is in another group, or is moving to one\r\n',
   MC_OUT_OF_MEMORY_GET: 'SERVER_ERROR out of memory writing get response\r\n',
   MC_OUT_OF_MEMORY_DELTA: 'SERVER_ERROR out of memory\r\n',

@@ -9,5 +9,4 @@ export const MEMORY_TEXTS = {
   SOURCE_GREW: `-${SOURCE_GREW}\r\n`,
   TOO_SMALL: `-${TOO_SMALL}\r\n`,
   TOO_SMALL_FOR_WRITE: `-UNKNOWNOUTCOME the write is in the log, but ${LACKS_DATA}\r\n`,
-  MC_TOO_SMALL: `SERVER_ERROR ${LACKS_DATA}\r\n`,
 } as const;

@@ -3,7 +3,6 @@ import { expect, it } from 'vitest';
 import { MIB } from '../../../src/engine/layout/memory.js';
 import { pipeline, times } from '../../support/admission.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
-import { countRoundTrips } from '../../support/cluster/round-trips.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 import { waitFor } from '../../support/wait.js';
 
@@ -28,22 +27,3 @@ it('all nodes refuse the same copies of a key that has grown while they were on 
   for (const node of cluster().nodes) expect(await (await open(node)).call('DBSIZE')).toBe(keys);
   expect(await far.call('BITOP', 'NOT', 'a69', 'much')).toBe(8 * MIB + 1);
 });
-
-it.runIf(process.platform === 'linux')(
-  'small writes beside a large value need no round trip of their own',
-  async () => {
-    const client = await open(await cluster().leader());
-    await pipeline(client, ['FLUSHALL', `SETRANGE large ${30 * MIB} x`, 'COPY large shared', 'SADD s 1']);
-    const lines = times(
-      17,
-      'SET k% 1',
-      'APPEND k% 1',
-      'SETBIT k% 99 1',
-      'COPY k% l%',
-      'RENAME l% m%',
-      'SUNIONSTORE u% s s',
-    );
-    // A key may by chance share its slot in the table of sizes with a large one. Then one write waits.
-    expect(await countRoundTrips(cluster(), () => pipeline(client, lines))).toBeLessThanOrEqual(5);
-  },
-);

@@ -371,3 +371,13 @@ it('goes on when a read in a logged transaction finds no memory', async () => {
   const replies = await send(['MULTI', 'APPEND n 1', 'SORT_RO list BY nosort GET *', 'APPEND n 2', 'EXEC', 'GET n']);
   expect(replies.slice(-2)).toEqual([[1, OOM, 2], '12']);
 });
+
+it('lets small writes beside a large value wait for no earlier ones', async () => {
+  const { s, log, send } = await start({ shards: 1, maxmemory: 64 * MIB });
+  await send([`SETRANGE large ${30 * MIB} x`, 'COPY large shared', 'SADD s 1']);
+  await expect.poll(s.server.parts.acceptor.engine.exports.worstGrowth, { timeout: 30_000 }).toBe(0);
+  const measured = vi.spyOn(log.admission, 'admitMeasured');
+  await send(times(50, 'SET k% 1', 'APPEND k% 1', 'SETBIT k% 99 1', 'COPY k% l%', 'RENAME l% m%', 'SUNIONSTORE u% s%'));
+  // The hash key is random, so a key may share its slot in the table of sizes with a large one.
+  expect(measured.mock.calls.length).toBeLessThan(10);
+});
