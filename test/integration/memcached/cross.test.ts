@@ -3,6 +3,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { type MemcachedServer, startMemcached } from '../../support/memcached-server.js';
 import { RawClient, request } from '../../support/raw-client.js';
 import { TextClient } from '../../support/text-client.js';
+import { waitFor } from '../../support/wait.js';
 
 describe.each([
   { shards: 1, dispatch: 'auto' },
@@ -173,10 +174,10 @@ it('a shard restart keeps items, and an emptied shard never reuses a CAS id', as
     const before = /VALUE a 7 3 (\d+)/.exec(await again.ask('gets a\r\n'))?.[1];
     // A crash during a write empties the shard.
     expect(await resp.call('DEBUG', 'SHARD', 0, 'TRAP')).toBe('OK');
-    // The PING may have been in flight during the crash.
-    expect(['PONG', '-ERR shard 0 failed and was emptied']).toContain(await resp.call('PING'));
+    // The order is answered before the shard has obeyed it.
+    await waitFor(async () => (await resp.call('EXISTS', 'a')) === 0);
     const third = await TextClient.open(server.port);
-    await third.ask('set a 0 0 1\r\nx\r\n');
+    expect(await third.ask('set a 0 0 1\r\nx\r\n')).toBe('STORED\r\n');
     expect(Number(/VALUE a 0 1 (\d+)/.exec(await third.ask('gets a\r\n'))?.[1])).toBeGreaterThan(Number(before));
     for (const client of [resp, text, again, third]) client.close();
     await server.process.kill();
