@@ -82,6 +82,23 @@ export class Attempts {
       : this.#outcomeOf(call, ended);
   }
 
+  /** Whether `runAhead` can take this sleeping call: its pop is proposed at once, and needs no locked shard. */
+  canRunAhead({ command, frame, frames, writes, readsGroup, isMove }: Call): boolean {
+    const isSimple = writes && !readsGroup && (!isMove || frames.length === 1);
+    return isSimple && this.#isShort(frame) && this.#server.replication()?.admission.mustAdmit(command) === false;
+  }
+
+  /** Proposes a pop for a write that has not been applied yet. An error is left to the attempt after the signal. */
+  async runAhead(call: Call, place: Place): Promise<AttemptOutcome> {
+    const outcome = await this.#propose(call, place);
+    return /^-(?!UNKNOWNOUTCOME)/.test(startOf(outcome)) ? WAIT : outcome;
+  }
+
+  #isShort(frame: number): boolean {
+    const { bytes, unsigned } = this.#server.acceptor.engine;
+    return (unsigned[(frame + FRAME_SIZE) >> 2] as number) <= SHORT_MAX && isWhole(bytes, frame);
+  }
+
   #outcomeOf(call: Call, { error, reply, wait }: CrossShardCommand): AttemptOutcome {
     if (error !== undefined) return new Failure(error);
     if (wait === undefined) return new Pieces(reply);
@@ -123,14 +140,12 @@ export class Attempts {
    */
   async #propose(call: Call, place?: Place): Promise<AttemptOutcome> {
     const { acceptor, internal, replication } = this.#server;
-    const { bytes, unsigned } = acceptor.engine;
     const { command, frame, frames } = call;
     const log = replication();
     if (log === undefined) return RETRY;
     call.wasLogged = true;
     let shard = frames.length === 1 ? frames[0]?.shard : undefined;
-    const isShort = (unsigned[(frame + FRAME_SIZE) >> 2] as number) <= SHORT_MAX && isWhole(bytes, frame);
-    let args = isShort ? readFrame(bytes, frame).args : undefined;
+    let args = this.#isShort(frame) ? readFrame(acceptor.engine.bytes, frame).args : undefined;
     if (call.readsGroup) call.group ??= groupIn(args ?? []);
     else if (args !== undefined) call.count = countOf(call, args);
     if (shard === undefined && args !== undefined && place !== undefined && call.keyCount > 1) {
@@ -141,7 +156,10 @@ export class Attempts {
     }
     let answer: Answer;
     if (shard !== undefined && args !== undefined && !log.admission.mustAdmit(command)) {
-      const propose = (batch: Uint8Array): void => log.lane.proposeOwn([{ shard, bytes: batch }]);
+      const propose = (batch: Uint8Array): void => {
+        log.lane.proposeOwn([{ shard, bytes: batch }]);
+        call.onProposed?.();
+      };
       answer = new Pieces((await internal.callThroughLog(shard, command.id, args, call, propose)).pieces);
     } else {
       answer = await log.run(command, args ?? frame, call);
@@ -156,7 +174,11 @@ function groupIn(args: readonly Uint8Array[]): string {
   return name === undefined ? '' : nameOf(name);
 }
 
-function isNull(outcome: AttemptOutcome): boolean {
+function startOf(outcome: AttemptOutcome): string {
   const first = outcome instanceof Pieces ? outcome.pieces[0] : undefined;
-  return Buffer.isBuffer(first) && /^(?:_|[$*]-)/.test(first.toString('latin1', 0, 2));
+  return Buffer.isBuffer(first) ? first.toString('latin1', 0, 16) : '';
+}
+
+function isNull(outcome: AttemptOutcome): boolean {
+  return /^(?:_|[$*]-)/.test(startOf(outcome));
 }

@@ -19,12 +19,20 @@ import type { Connection } from '../acceptor/connection/connection.js';
 import type { LockUser } from '../acceptor/internal/locking/lock-scheduler.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
-import { blocks, feeds, wakes } from '../commands/blocking.js';
+import { blocks, elementsPushedBy, feeds, wakes } from '../commands/blocking.js';
 import { type Command, commandById } from '../commands/table.js';
+import { FRAME_ARGC } from '../engine/layout/batch.js';
 import { WAITS } from '../engine/layout/memory.js';
-import { DIVERTED_WRITES, DIVERTS_ALL, DIVERTS_NONE, DIVERTS_WAKING, NOTE_ALL_READY } from '../engine/layout/wait.js';
+import {
+  DIVERTED_WRITES,
+  DIVERTS_ALL,
+  DIVERTS_NONE,
+  DIVERTS_WAKING,
+  HASHES_PER_STEP,
+  NOTE_ALL_READY,
+} from '../engine/layout/wait.js';
 import { Failure } from '../message/value.js';
-import type { Call } from './call.js';
+import type { Call, WaitedKey } from './call.js';
 import { CallOrder, type CallParts, REPLIES_PER_SLICE } from './call-order.js';
 import { WaitedKeys } from './waited-keys.js';
 
@@ -121,6 +129,39 @@ export class Blocking implements LockUser {
       if (wakes(command) && this.keys.of(frame).some((key) => key.hasWaiterSince(lastRead))) return true;
     }
     return false;
+  }
+
+  /** Those of a script's keys for which a client was waiting before the script arrived. */
+  waitedAmong(names: readonly string[], { lastRead }: Connection): WaitedKey[] {
+    const waited: WaitedKey[] = [];
+    for (const name of names) {
+      const hash = this.#server.internal.hashOf(Buffer.from(name, 'latin1'));
+      const key = this.keys.find(Number(BigInt.asIntN(32, hash)), Number(BigInt.asIntN(32, hash >> 32n)));
+      if (key?.hasWaiterSince(lastRead) === true) waited.push(key);
+    }
+    return waited;
+  }
+
+  /** Proposes a pop from each key behind a script that may push to it. Resolves when they have ended. */
+  popAhead(keys: readonly WaitedKey[], database: number): Promise<unknown> {
+    const pops: Promise<void>[] = [];
+    for (const key of keys) this.#order.popAhead(key, database, 1, pops);
+    return Promise.all(pops);
+  }
+
+  /**
+   * Call when a write has been proposed. If it is a push, the pops for its elements follow it, and their ends are added
+   * to `pops`. Returns whether its client's next request can overtake no waiter now.
+   */
+  followWithPops(call: Call, pops: Promise<void>[]): boolean {
+    const { unsigned } = this.#server.acceptor.engine;
+    const args = unsigned[(call.frame + FRAME_ARGC) >>> 2] as number;
+    const [key] = this.keys.of(call.frame);
+    if (key === undefined) return args <= HASHES_PER_STEP;
+    const count = elementsPushedBy(call.command, args);
+    return (
+      count !== undefined && key.first?.call.type === call.type && this.#order.popAhead(key, call.database, count, pops)
+    );
   }
 
   /** Whether a lock round or the sending of replies is still to come. */

@@ -26,6 +26,8 @@ export type CallParts = AttemptParts & SleeperParts;
 const TURNS_MAX = 64;
 /** This many waiters get their turn even if the slice is over, so that readers see a push together with its pop. */
 const TURNS_MIN = 4;
+/** `popAhead` looks at no more waiters than this. */
+const AHEAD_MAX = 256;
 /** A slice also ends at this many replies, each of which costs a system call. */
 export const REPLIES_PER_SLICE = 64;
 
@@ -281,6 +283,28 @@ export class CallOrder {
         ? this.#awaitConsumer(call, served?.key, outcome)
         : this.#await(call, cause, this.#writtenBy(call, served), outcome);
     if (wave !== undefined) void this.#prolong(wave, call, concluded);
+  }
+
+  /**
+   * With a log: proposes the pops of a key's first sleeping waiters, for up to `count` elements, directly behind a write
+   * that has just been proposed. Their ends are added to `pops`. Returns false if a waiter must wait for the signal.
+   */
+  popAhead(key: WaitedKey, database: number, count: number, pops: Promise<void>[]): boolean {
+    let searched = 0;
+    for (let place = key.first, left = count; place !== undefined && left > 0; place = place.next) {
+      const { call } = place;
+      if (++searched > AHEAD_MAX) return false;
+      if (call.database !== database || call.state !== 'asleep') continue;
+      const feedsOthers = call.isMove && this.#keys.of(call.frame).length > 1;
+      if (feedsOthers || call.type !== key.first?.call.type || !this.#attempts.canRunAhead(call)) return false;
+      if (this.#isSuspended(call) || this.#sleepers.screen(call) !== undefined) return false;
+      this.#sleepers.wake(call);
+      call.state = 'running';
+      this.#hasLog = true;
+      pops.push(this.#await(call, undefined, [key], this.#attempts.runAhead(call, place)));
+      left -= call.count;
+    }
+    return true;
   }
 
   /** Keeps a wave open during an attempt. The keys that the attempt leaves ready join it, unless newer writes feed them. */

@@ -64,6 +64,8 @@ export class Call implements CrossShardRequest {
   unsettled = 0;
   /** An attempt has gone through the log. */
   wasLogged = false;
+  /** Called when an attempt has its place among the proposals. */
+  onProposed: (() => void) | undefined;
   /** XREADGROUP's group, once `wasLogged`; empty for a long request. It only decides who waits for whom. */
   group: string | undefined;
   /** The most elements that it takes, once `wasLogged`. */

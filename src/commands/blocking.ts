@@ -21,3 +21,9 @@ export const feeds = ({ id }: Command): boolean => FEEDS[id - 1] === true;
 
 /** Whether it is one of those that can add. */
 export const wakes = ({ id }: Command): boolean => WAKES[id - 1] === true;
+
+/** How many elements a request with this many arguments adds to a missing key. Undefined if it takes a run to tell. */
+export function elementsPushedBy({ name }: Command, args: number): number | undefined {
+  if (name === 'lpush' || name === 'rpush') return args - 1;
+  return name === 'zadd' && args === 3 ? 1 : undefined;
+}

@@ -22,7 +22,11 @@ const LEVELS = [
     adds: "the writes of scripts in place of their code, entries without an origin, and Valkey's Lua global `server`",
     lastCommand: 'json.debug|memory',
   },
-  { level: 9, adds: 'stale marks and flags beside tags in a restore', lastCommand: NUMBERED.at(-1) },
+  {
+    level: 9,
+    adds: 'scripts that the leader runs, and stale marks and flags beside tags in a restore',
+    lastCommand: NUMBERED.at(-1),
+  },
 ] as const;
 
 // The first level of each feature that code asks for.
@@ -36,6 +40,8 @@ export const SERVER_GLOBAL_LEVEL = 8;
 export const IDLE_LOG_LEVEL = 8;
 /** HTTP's PATCH keeps a string's tags and flags. */
 export const AMEND_LEVEL = 9;
+/** The leader runs the scripts of all nodes, and a connection's requests of all kinds share commits. */
+export const PIPELINE_LEVEL = 9;
 export const NEWEST_LEVEL: number = LEVELS.length;
 
 const LAST_IDS: readonly number[] = LEVELS.map(({ lastCommand }) => NUMBERED.indexOf(lastCommand as string) + 1);

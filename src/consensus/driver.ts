@@ -8,6 +8,8 @@
  */
 
 import { WRITES_LEVEL } from '../commands/levels.js';
+import type { RunLasts } from '../message/leader-run.js';
+import { NO_DISK_ROOM } from '../message/log-entry.js';
 import type { NodeId, SnapshotMeta } from '../raft/entry.js';
 import type { Message } from '../raft/message.js';
 import type { Ready, StorageAppend } from '../raft/ready.js';
@@ -19,10 +21,12 @@ import { LeaderTime } from './leader-time.js';
 import { Leadership } from './leadership.js';
 import type { LogError } from './log/log-error.js';
 import { Outage } from './outage.js';
+import type { ControlValue } from './peers/control.js';
 import { DryRuns } from './propose/dry-runs.js';
 import { OwnWrites } from './propose/own-writes.js';
 import type { Pending } from './propose/pending.js';
 import { Proposer } from './propose/proposer.js';
+import { Sequencer } from './propose/sequencer.js';
 import { Freshness } from './read/freshness.js';
 import { Reads } from './read/reads.js';
 import { TailLender } from './tail.js';
@@ -45,7 +49,8 @@ const REMOVED_MS = 500;
 /** A recovering node that is never idle begins to serve when it exceeds the staleness bound by less than this. */
 const RECOVERED_LAG_MS = 2000;
 
-const TOO_LARGE = 'OOM the disk has no room for a write of this size: the write was not done';
+/** Kind of the control frames that tell a node that its script is still running. */
+export const RUN_LASTS = 'run-lasts';
 
 export class Driver {
   readonly #settings: DriverSettings;
@@ -55,6 +60,7 @@ export class Driver {
   readonly #proposer: Proposer;
   readonly leaderTime: LeaderTime;
   readonly dryRuns: DryRuns;
+  readonly sequencer: Sequencer;
   readonly #tail: TailLender | undefined;
   readonly applier: Applier;
   readonly reads: Reads;
@@ -127,7 +133,15 @@ export class Driver {
       proposer: this.#proposer,
       resume: (from, data) => this.takeForwarded(from, data),
       mayAppend: () => !this.#outage.isOn,
-      refusal: (bytes) => (this.compaction.hasRoomFor(bytes) ? undefined : TOO_LARGE),
+      refusal: (bytes) => (bytes <= this.compaction.entryBytesMax ? undefined : NO_DISK_ROOM),
+    });
+    this.sequencer = new Sequencer(settings, {
+      ...parts,
+      proposer: this.#proposer,
+      applier: this.applier,
+      origins: this.origins,
+      mayAppend: () => !this.#outage.isOn && this.dryRuns.windows.holder === undefined,
+      entryBytesMax: () => this.compaction.entryBytesMax,
     });
     this.#tail = parts.tail && new TailLender({ ...parts, tail: parts.tail, applier: this.applier });
     parts.log.beforeChange = () => this.recallTail();
@@ -186,20 +200,42 @@ export class Driver {
 
   /** The acceptor has proposed an entry. */
   propose(data: Uint8Array): void {
-    if (this.compaction.hasRoomFor(data.byteLength)) this.pending.add(data, this.#parts.monotonic());
-    else this.#parts.post({ type: 'refused', data, error: TOO_LARGE });
+    if (data.byteLength <= this.compaction.entryBytesMax) this.pending.add(data, this.#parts.monotonic());
+    else this.#parts.post({ type: 'refused', data, error: NO_DISK_ROOM });
   }
 
   /** Appends an entry without an origin, as the leader. Returns false if it is refused. */
   appendOwn(data: Uint8Array): boolean {
     this.recallTail();
-    return this.#append([data]);
+    return !this.#outage.isOn && this.#proposer.propose([data]);
   }
 
   /** Appends entries that a follower has forwarded. */
   takeForwarded(from: NodeId, data: readonly Uint8Array[]): void {
     if (!this.#proposer.hasGenesis || this.dryRuns.takeForwarded(from, data)) return;
-    if (this.#append(data)) this.#parts.raft.hurryCommit(from);
+    this.sequencer.add(from, data);
+  }
+
+  /** Passes on that a script is still running, to the node of its client. */
+  noteRunning(lasts: RunLasts, node = this.sequencer.runsFor): void {
+    const { transport, post, monotonic } = this.#parts;
+    if (node === this.#settings.id) {
+      this.#own.prolong(monotonic(), lasts.ms);
+      post(lasts);
+    } else if (node !== undefined) {
+      transport.control(node, { kind: RUN_LASTS, ...lasts });
+    }
+  }
+
+  /** Takes the control frame of `noteRunning`. */
+  takeRunning(from: NodeId, { unit, ms, busy }: ControlValue): void {
+    if (
+      from === this.#parts.raft.leader &&
+      typeof unit === 'number' &&
+      typeof ms === 'number' &&
+      typeof busy === 'string'
+    )
+      this.noteRunning({ type: 'run-lasts', unit, ms, busy }, this.#settings.id);
   }
 
   /** Call last in a round, if the acceptor has proposed nothing further. */
@@ -245,6 +281,7 @@ export class Driver {
     this.#serveCore();
     this.applier.step();
     this.#updateClock();
+    this.sequencer.append();
     this.#serveCore();
     if (!this.applier.mayDelayWake) this.#wokenIndex = this.applier.index;
     log.release(raft.passedOn);
@@ -254,6 +291,7 @@ export class Driver {
     this.#publishLane(now);
     if (!this.applier.isHeld) this.dryRuns.own.settle(this.applier.index);
     if (!this.isRecovered) this.#maybeRecover();
+    if (this.isRecovered) this.sequencer.startRun();
   }
 
   /** An entry of writes goes first: any other would take its place. */
@@ -261,6 +299,7 @@ export class Driver {
     const leader = this.isRecovered ? this.#leadership.leader : '';
     this.dryRuns.windows.review(now);
     this.dryRuns.own.pass(now, leader);
+    this.sequencer.append();
     if (leader !== '') this.#own.pass(now, leader);
     this.dryRuns.windows.grantNext(now);
   }
@@ -286,6 +325,7 @@ export class Driver {
     if (
       hasWork ||
       !this.dryRuns.isIdle ||
+      !this.sequencer.isIdle ||
       !this.isRecovered ||
       this.#outage.isOn ||
       this.#wokenIndex !== this.applier.index
@@ -310,7 +350,12 @@ export class Driver {
     const timeoutMs = isRemoved() ? Math.min(REMOVED_MS, writeTimeoutMs) : writeTimeoutMs;
     this.#own.expire(now - timeoutMs, () => this.#whyNotPassed());
     this.dryRuns.own.expire(now - timeoutMs, () => this.#whyNotPassed());
-    if (!this.#outage.isOn) this.#proposer.tick(this.isRecovered, this.dryRuns.windows.holder !== undefined);
+    if (!this.#outage.isOn) this.#proposer.tick(this.isRecovered, this.#holder !== undefined);
+  }
+
+  /** The node for whose scripts the log waits. */
+  get #holder(): NodeId | undefined {
+    return this.sequencer.runsFor ?? this.dryRuns.windows.holder;
   }
 
   /** Updates the log's clock from applied entries. A leader only makes sure that its clock is not behind them. */
@@ -375,13 +420,7 @@ export class Driver {
   /** Appends this node's entries, or forwards them to the leader. */
   #pass(leader: NodeId, data: readonly Uint8Array[]): boolean {
     const { raft, transport } = this.#parts;
-    if (raft.role !== 'leader') return transport.forward(leader, data);
-    return this.dryRuns.windows.holder === undefined && this.#append(data);
-  }
-
-  /** Appends entries as the leader. Returns false if they are refused. */
-  #append(data: readonly Uint8Array[]): boolean {
-    return !this.#outage.isOn && this.#proposer.propose(data);
+    return raft.role === 'leader' ? this.sequencer.add(this.#settings.id, data) : transport.forward(leader, data);
   }
 
   /** Fails unsent writes at once and, in a cluster, pending linearizable reads too. */
@@ -399,7 +438,7 @@ export class Driver {
     if (this.#parts.isRemoved()) return 'CLUSTERDOWN this node was removed from the cluster';
     if (this.#leadership.leader === '') return 'CLUSTERDOWN there is no leader';
     if (this.#leadership.leader !== this.#settings.id) return "CLUSTERDOWN the leader can't be reached";
-    const { holder } = this.dryRuns.windows;
+    const holder = this.#holder;
     if (holder !== undefined) return `TRYAGAIN the log waits for a script on node ${holder}`;
     return `TRYAGAIN the leader takes nothing at the moment (${this.#proposer.refusal})`;
   }

@@ -50,6 +50,12 @@ export class MainMessages {
       case 'window':
         driver.dryRuns.take(message);
         break;
+      case 'run-done':
+        driver.sequencer.takeResult(message);
+        break;
+      case 'run-lasts':
+        driver.noteRunning(message);
+        break;
       case 'local-done':
         driver.applier.localDone(message.index);
         break;

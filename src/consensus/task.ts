@@ -17,6 +17,8 @@ export const largePort: MessagePort = task.largePort;
 export const post = (message: FromConsensus): void =>
   port.postMessage(
     message,
-    message.type === 'local' || message.type === 'units' ? [message.data.buffer as ArrayBuffer] : [],
+    message.type === 'local' || message.type === 'units' || message.type === 'run'
+      ? [message.data.buffer as ArrayBuffer]
+      : [],
   );
 export const genesis = (level: number = settings.maxLevel): Uint8Array => genesisOf(settings, level);

@@ -37,6 +37,11 @@ export class Consensus {
   post(message: ToConsensus): void {
     if (message.type === 'large') this.#postLarge(message);
     else if (message.type === 'guest-channel') this.#worker.postMessage(message, [message.port as MessagePort]);
+    else if (message.type === 'run-done')
+      this.#worker.postMessage(
+        message,
+        message.entries.map(({ buffer }) => buffer as ArrayBuffer),
+      );
     else this.#worker.postMessage(message, 'data' in message ? [message.data.buffer as ArrayBuffer] : []);
   }
 

@@ -13,6 +13,7 @@ import { Call } from '../blocking/call.js';
 import type { Answer, CommandContext } from '../clients/handler.js';
 import type { ClientParts } from '../clients/parts.js';
 import type { ClusterParts } from '../cluster/parts.js';
+import { blocks } from '../commands/blocking.js';
 import { type Command, commandById } from '../commands/table.js';
 import { FRAME_COMMAND } from '../engine/layout/batch.js';
 import { Failure } from '../message/value.js';
@@ -38,11 +39,20 @@ export async function runAsCall(context: CommandContext<Parts>): Promise<Answer>
   const frame = context.frame ?? internal.writeFrame(command.id, context.args);
   if (frame === 0) return new Failure(NO_MEMORY);
   const since = performance.now();
+  const pops: Promise<void>[] = [];
   const call = await new Promise<Call>((end) => {
     const started = new Call(acceptor, client, command, frame, end);
+    const { onProposed } = connection;
+    if (onProposed !== undefined) {
+      started.onProposed = () => {
+        if (blocking.followWithPops(started, pops) && server.replication()?.lane.mayGoOn(connection, true))
+          onProposed();
+      };
+    }
     watch(server, started, true);
     blocking.start(started, false);
   });
+  if (pops.length !== 0) await blocking.afterServing(await Promise.all(pops));
   if (call.isWatched) connection.watch(false);
   if (context.frame === undefined) acceptor.engine.exports.giveRoom(frame);
   context.waited = performance.now() - since - call.micros / 1000;
@@ -66,6 +76,8 @@ export class QuickCalls {
     const { engine } = acceptor;
     const command = commandById(engine.halves[(frame + FRAME_COMMAND) >>> 1] as number) as Command;
     if (!blocking.concerns(command) || monitors.isActive) return false;
+    // On the ordinary way, later requests can follow a push into the log.
+    if (!blocks(command) && this.#server.replication()?.lane.isPipelined === true) return false;
     const client = clients.find(connection);
     if (client === undefined || client.tracking !== undefined) return false;
     const copy = copyToHeap(engine, frame);

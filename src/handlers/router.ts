@@ -78,6 +78,7 @@ import { isLow, noteSizes } from '../request/sizes.js';
 import { noteTime, reachesSlowThreshold } from '../request/timing.js';
 import { isRefusal } from '../stats/command-stats.js';
 import type { StatsParts } from '../stats/parts.js';
+import type { LoggedUnitParts } from '../transactions/logged/logged-units.js';
 import { divertWatch } from '../transactions/multi/divert.js';
 import { confirmQueued, reject } from '../transactions/multi/queueing.js';
 import type { ScriptParts } from '../transactions/scripts/scripts.js';
@@ -87,6 +88,7 @@ import { QuickCalls, runAsCall } from './blocking.js';
 import { flushLeaderlessToo, isLeaderless, leaderlessRefusal, runLeaderless } from './leaderless.js';
 import { screenKeys } from './multi-shard/screen-keys.js';
 import { runOnGroups, scopeOf } from './partition/everywhere/keyspace.js';
+import { isPublish } from './pipelined.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
 import { UnknownCommands } from './unknown.js';
 
@@ -107,10 +109,13 @@ type RouterParts = Environment &
   BlockingParts &
   ScriptParts &
   LeaderlessParts &
+  LoggedUnitParts &
   ClusterParts;
 
 /** `Parts` must also include the parts that the handlers use. */
-export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCommands, 'takeBursts' | 'takeScripts'> {
+export class CommandRouter<Parts extends RouterParts>
+  implements Omit<AcceptorCommands, 'takeBursts' | 'takeScripts' | 'isOrderedByLog'>
+{
   readonly #server: Parts;
   readonly #handlers: Handlers<Parts>;
   readonly #spread: Handler<Parts>;
@@ -156,7 +161,7 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     if (connection.isLeaderless) return this.#leaderless.take(connection, frame);
     const take = this.#quickHandlers[this.#server.acceptor.engine.halves[(frame + FRAME_COMMAND) >>> 1] as number];
     if (take !== undefined) return take(connection, frame);
-    if (connection.units !== 0) return false;
+    if (connection.exchanges.length !== 0) return false;
     this.#quick ??= this.#quickPublish();
     return this.#quick.take(connection, frame);
   }
@@ -345,14 +350,22 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
 
   /** A command that waits may find afterwards that its keys have moved. */
   #measure(handler: Handler<Parts>, context: CommandContext<Parts>): Answer | Promise<Answer> {
-    const answer = measure(handler, context);
     const { connection, command } = context;
+    if (connection.exchanges.length !== 0 && isPublish(command)) return this.#measureInPlace(handler, context);
+    const answer = measure(handler, context);
     if (!(answer instanceof Promise) || !this.#server.cluster.isEnabled) return answer;
     return answer.then((settled) =>
       settled instanceof Displaced
         ? this.#serveAtOwner(connection, command, { command, request: { args: settled.args } }, LOCAL_UNROUTED)
         : settled,
     );
+  }
+
+  #measureInPlace(handler: Handler<Parts>, context: CommandContext<Parts>): Promise<Answer> {
+    return new Promise((resolve) => {
+      const run = async (): Promise<Answer> => measure(handler, context);
+      this.#server.loggedUnits.requests.runInPlace(context.client, () => resolve(run()));
+    });
   }
 
   /** Resolves the subcommand, if the command has any, and removes its name from the arguments. */
@@ -391,7 +404,14 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     if (replication === undefined) return writes ? this.#afterServing(this.#spread(context)) : this.#spread(context);
     if (context.command.name === 'flushall' && this.#server.leaderless.hasRegisters)
       return flushLeaderlessToo(context, replication.change(context));
-    if (writes) return this.#afterServing(replication.change(context));
+    const { connection, command } = context;
+    const goOn = (): void => {
+      const mayWake = this.#server.blocking.hasWaiters && writes && !command.isCrossShard;
+      if (replication.lane.mayGoOn(connection, writes) && !mayWake) connection.onProposed?.();
+    };
+    if (writes) return this.#afterServing(replication.change(context, goOn));
+    // A read keeps its place behind the connection's writes by going along with them.
+    if (connection.exchanges.length !== 0) return replication.change(context, goOn);
     if (replication.hasLease && replication.lane.reads.isEmpty) return this.#spread(context);
     return replication.confirmed().then(
       () => this.#spread(context),

@@ -2,6 +2,7 @@
 import type { Mark } from './commit.js';
 import type { ConsensusStatus } from './consensus-status.js';
 import type { Genesis } from './genesis.js';
+import type { RunCancelled, RunLasts, RunWanted } from './leader-run.js';
 import type { QuestionNews } from './questions.js';
 import type { RegisterReplies } from './registers.js';
 import type { PublishedHead } from './to-consensus.js';
@@ -191,6 +192,9 @@ export type FromConsensus =
   | QuestionNews
   | Refused
   | WindowNews
+  | RunWanted
+  | RunCancelled
+  | RunLasts
   | LocalNext
   | UnitsNext
   | LevelNext

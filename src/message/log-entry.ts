@@ -5,7 +5,7 @@
  *             u16 format: ENTRY_FORMAT, or less in entries from releases without feature levels
  *             f32 milliseconds by which the time is ahead of the wall clock; 0 in entries from earlier versions
  *             f64 time in Unix milliseconds, from the leader's clock; never decreases along the log
- *             f64 sequence: counts the origin's proposals since its boot, from 1
+ *             f64 sequence: counts the origin's proposals since its boot, from 1. For fractions see leader-run.ts
  *             u48 boot: increases each time the origin starts
  *             u8 shards | u8 databases of the origin; 0 from releases that placed keys by ranges of the keyed hash
  *             40 bytes id of the origin (the proposing node), padded with 0
@@ -20,6 +20,7 @@
  *   LOG_UNITS     transactions and scripts: see transactions/logged/units-entry.ts
  *   LOG_ACCEPTORS who keeps the leaderless database: see acceptors.ts
  *   LOG_WRITES    the write commands of scripts and transactions: see writes-entry.ts
+ *   LOG_SCRIPTS   only a proposal, like LOG_UNITS. The leader runs its scripts, and logs it as LOG_UNITS with their results
  *
  * Entries of writes also record a limit of their origin: see string-max.ts.
  *
@@ -39,6 +40,7 @@ export const LOG_LEVEL = 6;
 export const LOG_UNITS = 7;
 export const LOG_ACCEPTORS = 8;
 export const LOG_WRITES = 9;
+export const LOG_SCRIPTS = 10;
 /** First payload byte of a LOG_COMPARE entry: compute the digest now. */
 export const COMPARE_MAKE = 1;
 
@@ -60,6 +62,10 @@ const ENTRY_DATABASES = 31;
 const ENTRY_ORIGIN = 32;
 const ORIGIN_MAX = 40;
 export const ENTRY_HEADER = ENTRY_ORIGIN + ORIGIN_MAX;
+
+/** Errors for the clients of a proposal. */
+export const UNCONFIRMED = 'UNKNOWNOUTCOME the write was not confirmed in time: it may be done, or still be done later';
+export const NO_DISK_ROOM = 'OOM the disk has no room for a write of this size: the write was not done';
 
 export const SECTION_SHARD = 0;
 export const SECTION_BYTES = 4;

@@ -1,5 +1,6 @@
 /** Messages from the main thread to the consensus thread, which handles them in consensus/main-messages.ts. */
 import type { ClientAddress } from './client-address.js';
+import type { RunDone, RunLasts } from './leader-run.js';
 import type { AnswerPeer, AskPeers } from './questions.js';
 import type { RegisterRequests, RegistersAllowed } from './registers.js';
 
@@ -179,6 +180,8 @@ export type ToConsensus =
   | LargeProposal
   | LocalDone
   | WindowAction
+  | RunDone
+  | RunLasts
   | AdminRequest
   | SnapshotRequest
   | SucceedRequest

@@ -12,8 +12,9 @@ import { proposeChange, proposeLeave, proposeWriteQuorum, takeOver } from './cha
 import { Collector } from './collect.js';
 import { Core, type Role } from './core.js';
 import { campaign, isLeaderProtected, maybeCountSelfVote } from './election.js';
-import type { HardState, NodeId, SnapshotMeta } from './entry.js';
+import type { Entry, HardState, NodeId, SnapshotMeta } from './entry.js';
 import { leaseTicksLeft } from './lease.js';
+import { bytesOf } from './log.js';
 import type { MembershipChange } from './membership.js';
 import type { Message, SnapshotChunk } from './message.js';
 import { checkOptions, type RaftOptions } from './options.js';
@@ -265,6 +266,12 @@ export class RaftNode {
 
   get lastIndex(): number {
     return this.#core.log.lastIndex;
+  }
+
+  /** The entries from `index + 1` to the end. Undefined if they have more than `maxBytes`. */
+  entriesAfter(index: number, maxBytes: number): Entry[] | undefined {
+    const entries = this.#core.log.entries(index + 1, this.lastIndex, maxBytes);
+    return index + entries.length === this.lastIndex && bytesOf(entries) <= maxBytes ? entries : undefined;
   }
 
   get commit(): number {

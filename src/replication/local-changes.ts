@@ -36,6 +36,8 @@ export interface ChangeOptions {
   readonly database: number;
   readonly protocol: number;
   readonly client?: Client;
+  /** Called once the change has its place among this node's proposals. */
+  readonly onProposed?: (() => void) | undefined;
 }
 
 interface Pending {
@@ -98,6 +100,7 @@ export class LocalChanges {
       };
       this.#pending.set(number, { client, resolve });
       this.#options.propose(data);
+      options.onProposed?.();
     });
   }
 

@@ -19,6 +19,7 @@ import { INTERNAL } from '../acceptor/shards/internal-connection.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import type { LargeWrite, LogRoute } from '../acceptor/turn/log-route.js';
 import type { StagedExchanges } from '../acceptor/turn/staged-exchanges.js';
+import { PIPELINE_LEVEL } from '../commands/levels.js';
 import { commandById } from '../commands/table.js';
 import {
   BATCH_HEADER,
@@ -47,6 +48,11 @@ import { ParkedReads } from './reads/parked-reads.js';
 import { StagedReads } from './reads/staged-reads.js';
 
 const SLOWEST_POLL_MS = 50;
+/**
+ * After a write, this many scripts, transactions and messages that need no entry may get one to keep their order. Without
+ * a limit, each would draw the next into the log for as long as the connection is busy.
+ */
+const READS_ALONG_MAX = 128;
 
 export interface LogLaneOptions {
   /** The acceptor's engine. */
@@ -55,6 +61,8 @@ export interface LogLaneOptions {
   readonly lane: LaneMemory;
   readonly end: LogEnd;
   readonly slices: Slices;
+  /** The feature level in effect. */
+  readonly level: () => number;
   /** Sends the consensus thread a message. */
   readonly post: (message: ToConsensus) => void;
   /** Reserves memory for a large request, or refuses it (memory/admission.ts). */
@@ -117,6 +125,22 @@ export class LogLane implements LogRoute {
     this.#stagedReads = new StagedReads({ ...options, parked: this.reads, pause: this.pause });
   }
 
+  /** A node that commits on its acceptor has nothing to gain: its writes are answered within their turn. */
+  get isPipelined(): boolean {
+    return this.end.tail === undefined && this.#options.level() >= PIPELINE_LEVEL;
+  }
+
+  /** Whether a request of the acceptor that does not write may follow the connection's writes into the log. */
+  takesReads(connection: Connection): boolean {
+    return this.isPipelined && connection.readsAlong < READS_ALONG_MAX;
+  }
+
+  /** Call when a request of the acceptor has been proposed. Returns whether the next may follow before its reply. */
+  mayGoOn(connection: Connection, writes: boolean): boolean {
+    connection.readsAlong = writes ? 0 : connection.readsAlong + 1;
+    return this.takesReads(connection);
+  }
+
   /** Whether reads may start now, without a read index. */
   hasLease(): boolean {
     const { lane, ports } = this.#options;
@@ -164,6 +188,7 @@ export class LogLane implements LogRoute {
       const { connection } = exchange;
       if (!goesToLog(connection)) continue;
       any = true;
+      if (connection.writes) connection.readsAlong = 0;
       exchange.isLogged = true;
       connection.goesToLog = true;
       connection.defers = isReading(connection) || connection.deferred.length !== 0;
@@ -256,8 +281,8 @@ export class LogLane implements LogRoute {
   }
 
   /**
-   * Proposes a frame that is too large for staging, and frees it. Its connection must have no other request in flight,
-   * and is held while the frame is copied and admitted.
+   * Proposes a frame that is too large for staging, and frees it. Its connection's other requests must have been proposed,
+   * and it is held while the frame is copied and admitted.
    */
   proposeLarge(connection: Connection, write: LargeWrite): void {
     const copying = runWork(this.#admitLarge(connection, write));
@@ -342,11 +367,14 @@ export class LogLane implements LogRoute {
 }
 
 /** Whether the shards still have reads of the connection outside the log. Other groups' keys need no order with these. */
-function isReading({ exchanges, logged }: Connection): boolean {
-  return exchanges.length > logged && exchanges.some(({ isLogged, isDoneHere }) => !isLogged && !isDoneHere);
+function isReading({ exchanges, logged, units }: Connection): boolean {
+  return (
+    exchanges.length > logged + units &&
+    exchanges.some(({ isLogged, isDoneHere, isSlot }) => !isLogged && !isDoneHere && !isSlot)
+  );
 }
 
 /** Whether the connection's batches of this turn go to the log. */
-function goesToLog({ writes, logged, deferred }: Connection): boolean {
-  return writes || logged !== 0 || deferred.length !== 0;
+function goesToLog({ writes, logged, units, deferred }: Connection): boolean {
+  return writes || logged !== 0 || units !== 0 || deferred.length !== 0;
 }

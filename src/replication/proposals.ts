@@ -47,6 +47,8 @@ export class Proposals {
   #last: Uint8Array | undefined;
   /** Tries to commit an entry without the consensus thread. */
   commitHere: ((data: Uint8Array) => boolean) | undefined;
+  /** Sends the transactions and scripts that have been collected, which no later entry may overtake. */
+  flushUnits: (() => void) | undefined;
 
   /** `post` sends a message to the consensus thread, outside the ring. */
   constructor(lane: LaneMemory, post: (message: ToConsensus) => void, stringMax: () => number) {
@@ -65,6 +67,7 @@ export class Proposals {
 
   /** Calls `write` to build an entry of at most `bound` bytes, directly in the ring if it fits. */
   writeEntry(bound: number, write: (writer: EntryWriter) => void): void {
+    this.flushUnits?.();
     const room =
       this.#backlog.length !== 0 || bound > IN_RING_MAX ? -1 : this.#ring.claim(recordSize(PROPOSAL_HEADER + bound));
     if (room < 0) {
@@ -86,7 +89,13 @@ export class Proposals {
 
   /** Sends an entry, and takes over its buffer. Its header is filled in later. */
   sendEntry(data: Uint8Array): void {
+    this.flushUnits?.();
     setStringMax(data, this.#stringMax());
+    this.sendUnits(data);
+  }
+
+  /** Like `sendEntry`, for `flushUnits`. */
+  sendUnits(data: Uint8Array): void {
     if (data.byteLength <= COPIED_MAX) {
       this.#send({ kind: PROPOSAL_ENTRY, number: 0, data });
       return;

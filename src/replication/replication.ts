@@ -27,7 +27,8 @@ import type {
   WindowAction,
   WindowNews,
 } from '../message/consensus.js';
-import { ENTRY_KIND, LOG_LOCAL, LOG_UNITS } from '../message/log-entry.js';
+import type { RunDone, RunLasts, RunWanted } from '../message/leader-run.js';
+import { ENTRY_KIND, LOG_BATCHES, LOG_LOCAL } from '../message/log-entry.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import type { LaneMemory } from '../ring/lane-memory.js';
 import type { TailAppender } from '../ring/log-tail.js';
@@ -58,7 +59,10 @@ export interface ReplicationOptions {
     readonly isIdle: boolean;
     apply(next: UnitsNext, done: () => void): Promise<void>;
     refuse(data: Uint8Array, error: string): void;
+    flush(): void;
     takeWindow(news: WindowNews): void;
+    noteRunning(lasts: RunLasts): void;
+    readonly leader: { start(wanted: RunWanted): Promise<void>; cancel(): void };
   };
   /** Adopts the cluster's genesis. */
   readonly genesis: (genesis: Genesis) => void;
@@ -104,6 +108,7 @@ export class Replication {
       end: new LogEnd({ server, ports: server.ports, lane, tail: options.tail }),
       commitsBatches: options.tail !== undefined && dispatcher.dispatch !== 'ring',
       slices: server.slices,
+      level: () => server.gate.level,
       post,
       admit: (bytes, count) => this.admission.admitArguments(bytes, count),
       release: (bytes) => this.admission.release(bytes),
@@ -117,6 +122,7 @@ export class Replication {
       runCommitted: dispatcher.runCommitted,
       failInternal: (exchange, error) => server.internal.failExchange(exchange, error),
     });
+    this.lane.proposals.flushUnits = () => options.units.flush();
     this.evictor = new Evictor({
       config: server.config,
       ports: server.ports,
@@ -199,11 +205,12 @@ export class Replication {
   }
 
   /** Proposes a client's command as a local change. */
-  change(context: CommandContext): Promise<Answer> {
+  change(context: CommandContext, onProposed?: () => void): Promise<Answer> {
     const { records } = this.#options.server.acceptor;
     const { command, client, connection, frame } = context;
     return this.run(command, frame ?? context.args, {
       client,
+      onProposed,
       database: records.database(connection),
       protocol: records.protocol(connection),
     });
@@ -228,8 +235,9 @@ export class Replication {
     return new Promise((resolve) => this.#onRecovered.push(resolve));
   }
 
-  tellWindow(action: WindowAction): void {
-    this.#options.post(action);
+  /** Tells the consensus thread about a dry run. */
+  tell(news: WindowAction | RunDone | RunLasts): void {
+    this.#options.post(news);
   }
 
   /** Sends an administrative action to the consensus thread. */
@@ -306,11 +314,20 @@ export class Replication {
     switch (message.type) {
       case 'refused':
         if (message.data[ENTRY_KIND] === LOG_LOCAL) this.#changes.refuse(message.data, message.error);
-        else if (message.data[ENTRY_KIND] === LOG_UNITS) units.refuse(message.data, message.error);
-        else this.lane.refuse(message);
+        else if (message.data[ENTRY_KIND] === LOG_BATCHES) this.lane.refuse(message);
+        else units.refuse(message.data, message.error);
         break;
       case 'window':
         units.takeWindow(message);
+        break;
+      case 'run':
+        units.leader.start(message).catch((error: Error) => this.#failedToApply(error));
+        break;
+      case 'run-cancelled':
+        units.leader.cancel();
+        break;
+      case 'run-lasts':
+        units.noteRunning(message);
         break;
       case 'local':
         this.#changes.apply(message).catch((error: Error) => this.#failedToApply(error));

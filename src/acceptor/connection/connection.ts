@@ -87,6 +87,8 @@ export class Connection {
   deferred: DeferredBatch[] = [];
   /** Bytes that are staged for the log in this turn. */
   logBytes = 0;
+  /** Requests of the acceptor that have been logged since the last write, only to keep their order. */
+  readsAlong = 0;
 
   // Written by turn/acceptor-requests.ts and the handlers, about the one acceptor command that may be in progress.
 
@@ -105,8 +107,12 @@ export class Connection {
 
   /** The commands since MULTI. Undefined outside a transaction. */
   queue: CommandQueue | undefined;
-  /** How many of `exchanges` stand for a transaction or script, to keep its place among the replies. */
+  /** How many of `exchanges` are slots: the place among the replies of a transaction, a script or a passed command. */
   units = 0;
+  /** How many of those are commands that have let later requests pass when they were proposed. */
+  passed = 0;
+  /** With a log: the units that a request of another kind could overtake. */
+  unproposed = 0;
   /** At this many `units`, framing waits for their replies. Long replies lower it, and short ones raise it. */
   unitWindow = 32;
 
@@ -154,6 +160,10 @@ export class Connection {
   onReleased: (() => void) | undefined;
   /** Whoever has stopped the input: no request is in flight any more. Called once. */
   onIdle: (() => void) | undefined;
+  /** turn/acceptor-requests.ts, or whoever has stopped the input: all requests so far have been proposed. */
+  onProposed: (() => void) | undefined;
+  /** turn/unit-replies.ts: the oldest exchange is now a slot. */
+  onSlot: ((connection: Connection) => void) | undefined;
   /** turn/unit-replies.ts: output is about to be sent, which the collected replies of units must precede. */
   beforeSend: (() => void) | undefined;
   /** clients/clients.ts: there is input or output. Called once. */
@@ -227,6 +237,33 @@ export class Connection {
     };
   }
 
+  /** Whether a unit or a proposal may follow the requests in flight, because all are units or have been proposed. */
+  get isInOrder(): boolean {
+    const isSent = this.staged === 0 && this.deferred.length === 0 && this.forwarded === 0;
+    return isSent && this.exchanges.length === this.logged + this.units;
+  }
+
+  /** Whether requests other than its units are in the log. */
+  get isInLog(): boolean {
+    return this.logged !== 0 || this.passed !== 0;
+  }
+
+  /** Call when a unit has been proposed. */
+  noteProposed(): void {
+    if (--this.unproposed === 0) this.onProposed?.();
+  }
+
+  /** Holds the connection until its units have been proposed, or all its exchanges have ended. */
+  awaitProposals(): void {
+    this.hold();
+    this.onProposed = this.onIdle = () => {
+      this.onProposed = undefined;
+      // Closing has replaced the listener.
+      if (!this.closed) this.onIdle = undefined;
+      this.release();
+    };
+  }
+
   /** Stops reading. Requests already read are still answered. */
   stopReading(): void {
     this.#ending = true;
@@ -275,7 +312,7 @@ export class Connection {
     else exchange.ready.push(...chunksOf(part));
     if (!last) return;
     exchange.finishShard(part.shard);
-    if (exchange.isComplete && this.exchanges[0] === exchange) this.#endExchanges(gatherer);
+    if (exchange.isComplete && this.exchanges[0] === exchange) this.endExchanges(gatherer);
     else if (this.deferred.length !== 0) this.onRead?.();
   }
 
@@ -305,34 +342,42 @@ export class Connection {
         for (let i = exchange.answered; i < exchange.count; i++) exchange.ready.push(error);
       }
     }
-    this.#endExchanges(gatherer);
+    this.endExchanges(gatherer);
     if (this.deferred.length !== 0) this.onRead?.();
   }
 
   /** Ends the exchanges at the head of the queue that are complete, and sends what the next one has ready. */
-  #endExchanges(gatherer: Gatherer): void {
+  endExchanges(gatherer: Gatherer): void {
     while (this.exchanges.length !== 0) {
       const first = this.exchanges[0] as Exchange;
+      if (first.isSlot) {
+        this.onSlot?.(this);
+        return;
+      }
       if (first.ready.length !== 0) {
         this.#sendAll(first.ready, first.muted);
         first.ready = [];
         first.heldBytes = 0;
       }
       if (!first.isComplete) return;
-      if (first.failure !== undefined && first.hasArrays) this.#abort(first.failure);
-      if (this.#isSilent()) {
-        gatherer.drop(first);
-      } else if (first.parts !== undefined) {
-        this.beforeSend?.();
-        const pieces = gatherer.finish(first, first.muted ? undefined : this.output);
-        if (pieces !== undefined) this.#sendAll(pieces, first.muted);
-      }
+      this.#sendParts(first, gatherer);
       this.exchanges.shift();
       if (first.isLogged) this.logged--;
       this.delivered = first.id;
       this.onEnd?.(first);
     }
     this.#becomeIdle();
+  }
+
+  #sendParts(exchange: Exchange, gatherer: Gatherer): void {
+    if (exchange.failure !== undefined && exchange.hasArrays) this.#abort(exchange.failure);
+    if (this.#isSilent()) {
+      gatherer.drop(exchange);
+    } else if (exchange.parts !== undefined) {
+      this.beforeSend?.();
+      const pieces = gatherer.finish(exchange, exchange.muted ? undefined : this.output);
+      if (pieces !== undefined) this.#sendAll(pieces, exchange.muted);
+    }
   }
 
   /** Ends the oldest unit, whose reply has been sent. */

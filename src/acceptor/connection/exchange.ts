@@ -76,6 +76,11 @@ export class Exchange {
     return (performance.now() * 1000 - this.#openedAt) & TIMER_MASK;
   }
 
+  /** Whether it stands for a request that the acceptor answers (turn/unit-replies.ts). */
+  get isSlot(): boolean {
+    return false;
+  }
+
   get isComplete(): boolean {
     return this.isDoneHere && this.#remote === 0;
   }

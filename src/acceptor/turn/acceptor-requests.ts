@@ -1,7 +1,7 @@
 /**
  * Requests that the acceptor answers itself, such as INFO, PUBLISH, EVAL and BLPOP. Each runs after all earlier
- * requests of its connection have been answered, and later ones wait for it. Only transactions and scripts on the fast
- * path may follow each other without waiting (unit-replies.ts).
+ * requests of its connection have been answered, and later ones wait for it. Transactions and scripts on the fast
+ * path may follow each other without waiting (unit-replies.ts), and so may all requests that the log keeps in order.
  *
  * Next: handlers/router.ts. Its `runQuickly` passes PUBLISH to pubsub/quick-publish.ts and EVAL to
  * transactions/eval/quick.ts, its `startQuickly` passes BLPOP to handlers/blocking.ts, and `run` takes the rest.
@@ -23,6 +23,7 @@ import type { Engine } from '../../wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { Reference } from '../shards/reference.js';
 import type { Dispatcher } from './dispatcher.js';
+import type { ReplySlot, UnitReplies } from './unit-replies.js';
 
 export interface AcceptorRequest extends Request {
   /** Why it was not staged: LOCAL_... */
@@ -46,14 +47,19 @@ export type AfterBurst = 'burst' | 'next turn' | 'framer';
 /** Runs acceptor requests. If `run` returns a promise, the connection is held until it settles. */
 export interface AcceptorCommands {
   run(connection: Connection, request: AcceptorRequest): AcceptorReply | Promise<AcceptorReply>;
-  /** Tries a fast path for the request at `frame`, and returns true if taken. Only units may be in flight. */
+  /** Tries a fast path for the request at `frame`, and returns true if taken. The connection must be `isInOrder`. */
   runQuickly(connection: Connection, frame: number): boolean;
+  /**
+   * Whether `run` may start while earlier requests are in the log. It may then call `Connection.onProposed`, to let the
+   * later ones start.
+   */
+  isOrderedByLog(connection: Connection, request: AcceptorRequest): boolean;
   /**
    * Tries the fast path of blocking commands and writes to waited keys. The framer reports these as LOCAL_SPREAD, like
    * multi-shard commands, even if they have one key. If this returns true, it holds the connection until the reply.
    */
   startQuickly(connection: Connection, frame: number, hasMore: boolean): boolean;
-  /** Takes whole transactions from the start of the input. Returns where the rest begins. Only units may be in flight. */
+  /** Takes whole transactions from the start of the input. Returns where the rest begins. As for `runQuickly`. */
   takeBursts(connection: Connection, start: number, end: number): number;
   /** Runs scripts from the first `count` inputs in their order, and advances those. Nothing of theirs may be in flight. */
   takeScripts(inputs: readonly ScriptInput[], count: number): AfterBurst;
@@ -101,12 +107,14 @@ export class AcceptorRequests {
   readonly #engine: Engine;
   readonly #dispatcher: Dispatcher;
   readonly #commands: AcceptorCommands;
+  readonly #units: UnitReplies;
   #arePaused = false;
   /** Requests that became runnable during the pause. */
   #afterPause: (() => void)[] = [];
 
   /** `engine` is the acceptor's. */
-  constructor(engine: Engine, dispatcher: Dispatcher, commands: AcceptorCommands) {
+  constructor(engine: Engine, dispatcher: Dispatcher, commands: AcceptorCommands, units: UnitReplies) {
+    this.#units = units;
     this.#engine = engine;
     this.#dispatcher = dispatcher;
     this.#commands = commands;
@@ -132,19 +140,35 @@ export class AcceptorRequests {
     const { exports } = this.#engine;
     const frame = exports.stoppedFrame() >>> 0;
     const isInHeap = exports.stoppedInHeap() !== 0;
+    const followsStaged = connection.staged !== 0 && this.#isPipelined(connection, reason);
+    const kept = followsStaged && !isInHeap ? copyToHeap(this.#engine, frame) : frame;
+    if (!followsStaged || kept === 0) {
+      this.#take(connection, frame, isInHeap, hasMore, reason);
+      return;
+    }
+    // Once the staged requests have been proposed, a fast path may follow them.
+    connection.waitingFrame = kept;
+    this.#dispatcher.turn();
+    if (connection.closed) return;
+    connection.waitingFrame = 0;
+    this.#take(connection, kept, true, hasMore, reason);
+  }
+
+  #take(connection: Connection, frame: number, isInHeap: boolean, hasMore: boolean, reason: number): void {
+    const { exports } = this.#engine;
     const isNext = connection.staged === 0 && connection.exchanges.length === 0;
     const isShort = reason === LOCAL_SPREAD && !isInHeap;
     if (isNext && isShort && this.#commands.startQuickly(connection, frame, hasMore)) return;
-    const followsUnits = connection.units !== 0;
+    const mayFollow = (connection.units !== 0 || this.#isPipelined(connection, reason)) && connection.isInOrder;
     const mayBeQuick = reason === LOCAL_COMMAND || reason === LOCAL_LEADERLESS;
-    const isAnswered = (isNext || followsUnits) && mayBeQuick && this.#commands.runQuickly(connection, frame);
+    const isAnswered = (isNext || mayFollow) && mayBeQuick && this.#commands.runQuickly(connection, frame);
     const request = isAnswered ? undefined : this.#read(frame, isInHeap, reason);
     if (isInHeap && request?.frame === undefined) exports.releaseRequest(frame);
     if (request === undefined) return;
     connection.waitingFrame = ownFrame(request);
     this.#dispatcher.turn();
     if (connection.closed) return;
-    if (connection.exchanges.length === 0) {
+    if (connection.exchanges.length === 0 || (connection.isInOrder && this.#isOrderedByLog(connection, request))) {
       this.#run(connection, request);
       return;
     }
@@ -157,6 +181,16 @@ export class AcceptorRequests {
       if (this.#arePaused) this.#afterPause.push(() => !connection.closed && run());
       else run();
     };
+  }
+
+  #isPipelined({ isMemcached, isLeaderless }: Connection, reason: number): boolean {
+    const isAccepted = reason === LOCAL_COMMAND || reason === LOCAL_SPREAD;
+    return this.#dispatcher.log?.isPipelined === true && isAccepted && !isMemcached && !isLeaderless;
+  }
+
+  #isOrderedByLog(connection: Connection, request: AcceptorRequest): boolean {
+    if (!this.#isPipelined(connection, request.reason) || connection.unproposed !== 0) return false;
+    return this.#commands.isOrderedByLog(connection, request);
   }
 
   #read(frame: number, isInHeap: boolean, reason: number): AcceptorRequest {
@@ -174,6 +208,10 @@ export class AcceptorRequests {
     const { muted } = connection;
     connection.waitingFrame = 0;
     connection.isInCommand = true;
+    if (this.#isOrderedByLog(connection, request)) {
+      this.#runInLog(connection, request);
+      return;
+    }
     const reply = this.#commands.run(connection, request);
     if (!(reply instanceof Promise)) {
       this.#release(request);
@@ -188,6 +226,31 @@ export class AcceptorRequests {
       connection.endCommand();
       connection.release();
     });
+  }
+
+  /** The command holds its connection only until it has been proposed. Its reply then has a slot. */
+  #runInLog(connection: Connection, request: AcceptorRequest): void {
+    let slot: ReplySlot | undefined;
+    let isHeld = false;
+    const pass = (): void => {
+      connection.onProposed = undefined;
+      slot = this.#units.open(connection);
+      connection.passed++;
+      connection.endCommand();
+      if (isHeld) connection.release();
+    };
+    const answer = (reply: AcceptorReply): void => {
+      this.#release(request);
+      if (slot === undefined) pass();
+      connection.passed--;
+      this.#units.answer(connection, slot as ReplySlot, reply);
+    };
+    connection.onProposed = pass;
+    const reply = this.#commands.run(connection, request);
+    if (reply instanceof Promise) void reply.then(answer);
+    else answer(reply);
+    isHeld = slot === undefined;
+    if (isHeld) connection.hold();
   }
 
   #release(request: AcceptorRequest): void {

@@ -51,7 +51,7 @@ export interface DispatcherOptions {
 export class Dispatcher {
   readonly ports: readonly ShardPort[];
   readonly #engine: Engine;
-  readonly #gatherer: Gatherer;
+  readonly gatherer: Gatherer;
   readonly #now: () => number;
   readonly dispatch: Dispatch;
   readonly #handsOver: boolean;
@@ -80,7 +80,7 @@ export class Dispatcher {
     this.#engine = engine;
     this.ports = ports;
     this.#loaders = ports.map((port) => new Loader(port.engine, [engine.memory]));
-    this.#gatherer = gatherer;
+    this.gatherer = gatherer;
     this.dispatch = dispatch;
     this.#handsOver = dispatch === 'auto' && cores >= AUTO_RING_CORES;
     this.#now = now;
@@ -172,7 +172,7 @@ export class Dispatcher {
       port.publish();
     }
     this.log?.endTurn();
-    this.#gatherer.endTurn();
+    this.gatherer.endTurn();
     this.#volume.end();
     this.awaited.arm();
   };
@@ -330,12 +330,12 @@ export class Dispatcher {
 
   /** Replaces a shard's outstanding replies to a connection with an error, in all exchanges or in `only`. */
   failShard(connection: Connection, shard: number, error: Buffer, only?: number): void {
-    connection.failShard(shard, error, this.#gatherer, only);
+    connection.failShard(shard, error, this.gatherer, only);
   }
 
   /** Delivers replies from another group. */
   deliverRemote(connection: Connection, exchange: Exchange, part: Part, count: number, isLast: boolean): void {
-    connection.deliver(exchange, part, count, isLast, this.#gatherer);
+    connection.deliver(exchange, part, count, isLast, this.gatherer);
   }
 
   /** Tells a shard which blobs it can unpin. */

@@ -98,12 +98,12 @@ export class Framing {
   constructor({ engine, dispatcher, commands, outputPause, onInput, onBroken }: FramingOptions, owner: Owner) {
     this.#engine = engine;
     this.#owner = owner;
-    this.units = new UnitReplies(owner.records, dispatcher.awaited);
+    this.units = new UnitReplies(owner.records, dispatcher.awaited, dispatcher.gatherer);
     this.#readStart = engine.exports.readBuffer() >>> 0;
     this.readBuffer = new Uint8Array(engine.memory.buffer, this.#readStart, READ_BYTES);
     this.#dispatcher = dispatcher;
     this.#commands = commands;
-    this.#requests = new AcceptorRequests(engine, dispatcher, commands);
+    this.#requests = new AcceptorRequests(engine, dispatcher, commands, this.units);
     this.#large = new LargeRequests(engine, owner.records, dispatcher);
     this.#parked = new ParkedRequests(dispatcher.longLocks);
     this.#pendingInput = new PendingInput({
@@ -221,7 +221,6 @@ export class Framing {
     for (;;) {
       at = this.#takeBursts(connection, at, end);
       if (connection.units !== 0 && this.#awaitsUnits(connection, record, at, end)) {
-        connection.whenIdle(() => {});
         this.#pendingInput.keep(connection, at - start, length);
         return;
       }
@@ -242,12 +241,17 @@ export class Framing {
   }
 
   /**
-   * Whether framing must wait for outstanding transactions or scripts. Only more of their kind may follow them, up to
-   * `unitWindow`.
+   * Holds the connection if framing must wait for outstanding transactions or scripts. Up to `unitWindow`, more of their
+   * kind may follow them, and once they have been proposed, any request.
    */
   #awaitsUnits(connection: Connection, record: number, at: number, end: number): boolean {
     if (at === end) return false;
-    return this.#engine.exports.continuesUnits(record, at, end) === 0 || this.units.fillsWindow(connection);
+    const isPipelined = this.#dispatcher.log?.isPipelined === true;
+    const takesAny = isPipelined && connection.unproposed === 0;
+    if (!takesAny && this.#engine.exports.continuesUnits(record, at, end) === 0) connection.awaitProposals();
+    else if (this.units.fillsWindow(connection, isPipelined)) connection.whenIdle(() => {});
+    else return false;
+    return true;
   }
 
   /** Whether the connection has closed or must wait. In the second case, the rest of the read buffer is saved. */
@@ -260,7 +264,8 @@ export class Framing {
 
   #takeBursts(connection: Connection, at: number, end: number): number {
     if (!connection.transacts || connection.queue !== undefined || connection.staged !== 0) return at;
-    return connection.exchanges.length === connection.units ? this.#commands.takeBursts(connection, at, end) : at;
+    const mayFollow = connection.isInOrder && (connection.logged === 0 || this.#dispatcher.log?.isPipelined === true);
+    return mayFollow ? this.#commands.takeBursts(connection, at, end) : at;
   }
 
   #handleStop(connection: Connection, result: number, hasMore: boolean): void {

@@ -53,7 +53,7 @@ export class LargeRequests {
       connection.waitingFrame = 0;
       this.#sendByReference(connection, frame, shard, muted);
     };
-    if (connection.logged === 0 && log?.waitsForPause(connection) !== true) {
+    if (connection.logged + connection.units === 0 && log?.waitsForPause(connection) !== true) {
       send();
       return;
     }
@@ -110,12 +110,14 @@ export class LargeRequests {
 
   #propose(log: LogRoute, connection: Connection, frame: number, shard: number, muted: boolean): void {
     connection.waitingFrame = frame;
-    connection.whenIdle(() => {
+    const propose = (): void => {
       connection.waitingFrame = 0;
       const exchange = this.#open(connection, shard, muted, true);
       log.proposeLarge(connection, { shard, frame, exchange, header: this.#headerOf(connection, exchange, 0) });
       this.#dispatcher.awaited.arm();
-    });
+    };
+    if (log.isPipelined && connection.isInOrder) propose();
+    else connection.whenIdle(propose);
   }
 
   /** Opens an exchange of a single request. */

@@ -26,6 +26,8 @@ export interface Pause {
 
 export interface LogRoute {
   readonly pause: Pause;
+  /** Whether requests of any kind may follow each other into the log, without waiting for replies. */
+  readonly isPipelined: boolean;
   readonly proposals: { readonly hasBacklog: boolean; publish(): void };
   readonly reads: {
     readonly isEmpty: boolean;

@@ -8,6 +8,7 @@ import { copyOf } from '../../wasm/copy.js';
 import type { Connection } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
 import { Exchange } from '../connection/exchange.js';
+import type { Gatherer } from '../connection/gather.js';
 import type { Reference } from '../shards/reference.js';
 import type { AwaitedReplies } from './awaited-replies.js';
 
@@ -17,6 +18,8 @@ const LOOPED_MAX = 64;
 
 /** Roughly the bytes of replies that a connection's outstanding units may add to its output. */
 const WINDOW_BYTES = 4 * 1024 ** 2;
+/** The window is this many times as wide where filling it costs a sync or a round trip. */
+const PIPELINED_WINDOWS = 4;
 /** Replies wait for no more than this much run time of bursts. */
 const WAITING_MS = 0.5;
 /** Replies from the log wait this long for those of the same entries. */
@@ -29,11 +32,15 @@ const MANY_QUEUED = new Uint8Array(Buffer.from(QUEUED.repeat(QUEUED_MAX)));
 /** By number of replies. */
 const QUEUED_RUNS = Array.from({ length: QUEUED_MAX + 1 }, (_, n) => MANY_QUEUED.subarray(0, n * QUEUED.length));
 
-/** A unit's place in the order of replies. While a connection has slots, it has no other exchanges. */
+/** A unit's place in the order of replies. A connection's other exchanges around it are all in the log. */
 export class ReplySlot extends Exchange {
   reply: readonly (Buffer | Reference)[] | undefined;
   /** Replies to later requests that were answered at once. */
   readonly followers: Buffer[] = [];
+
+  override get isSlot(): boolean {
+    return true;
+  }
 
   /** Only `UnitReplies` ends it. */
   override get isDoneHere(): boolean {
@@ -44,6 +51,9 @@ export class ReplySlot extends Exchange {
 export class UnitReplies {
   readonly #records: ConnectionRecords;
   readonly #awaited: AwaitedReplies;
+  readonly #gatherer: Gatherer;
+  /** The connection whose slots are being ended. */
+  #ending: Connection | undefined;
   readonly #buffer = new Uint8Array(BUFFER_BYTES);
   readonly #asBuffer = Buffer.from(this.#buffer.buffer);
   #used = 0;
@@ -70,21 +80,24 @@ export class UnitReplies {
   #waitedMs = 0;
   #isScheduled = false;
 
-  constructor(records: ConnectionRecords, awaited: AwaitedReplies) {
+  constructor(records: ConnectionRecords, awaited: AwaitedReplies, gatherer: Gatherer) {
+    this.#gatherer = gatherer;
     this.#records = records;
     this.#awaited = awaited;
   }
 
-  /** Answers the current request. Nothing but units may be in flight on the connection. */
+  /** Answers the current request. Nothing of the connection may be staged. */
   write(connection: Connection, from: Uint8Array, start: number, end: number): void {
     if (connection.muted) return;
-    if (connection.units === 0) this.#collect(connection, from, start, end);
-    else (connection.exchanges.at(-1) as ReplySlot).followers.push(copyOf(from, start, end));
+    const last = connection.exchanges.at(-1);
+    if (last === undefined) this.#collect(connection, from, start, end);
+    else if (last instanceof ReplySlot) last.followers.push(copyOf(from, start, end));
+    else this.open(connection).reply = [copyOf(from, start, end)];
   }
 
   /** Like `write`, for a string of one byte per character. */
   writeText(connection: Connection, text: string): void {
-    if (connection.muted || connection.units !== 0 || text.length > BUFFER_BYTES) {
+    if (connection.muted || connection.exchanges.length !== 0 || text.length > BUFFER_BYTES) {
       this.write(connection, Buffer.from(text, 'latin1'), 0, text.length);
       return;
     }
@@ -108,14 +121,15 @@ export class UnitReplies {
     const slot = new ReplySlot(this.#records.beginExchange(connection), 1, 0, 0, connection.muted);
     slot.changes = true;
     connection.units++;
+    connection.onSlot = this.#endSlots;
     connection.exchanges.push(slot);
     this.#awaited.count++;
     return slot;
   }
 
   /** Whether framing must wait for the outstanding units. The window then doubles, until a long reply shrinks it. */
-  fillsWindow(connection: Connection): boolean {
-    if (connection.units < connection.unitWindow) return false;
+  fillsWindow(connection: Connection, isPipelined: boolean): boolean {
+    if (connection.units < connection.unitWindow * (isPipelined ? PIPELINED_WINDOWS : 1)) return false;
     connection.unitWindow *= 2;
     return true;
   }
@@ -126,16 +140,26 @@ export class UnitReplies {
     for (const { length } of reply) bytes += length;
     if (bytes * connection.unitWindow > WINDOW_BYTES) connection.unitWindow = Math.ceil(WINDOW_BYTES / bytes);
     slot.reply = reply;
-    while (connection.units !== 0) {
-      const first = connection.exchanges[0] as ReplySlot;
+    this.#endSlots(connection);
+  }
+
+  /** Ends the answered slots at the head of the connection's exchanges, and the complete exchanges between them. */
+  readonly #endSlots = (connection: Connection): void => {
+    if (this.#ending === connection) return;
+    for (let first = connection.exchanges[0]; first instanceof ReplySlot; first = connection.exchanges[0]) {
       if (first.reply === undefined) return;
       const only = first.reply.length === 1 && !first.muted ? first.reply[0] : undefined;
       if (only instanceof Uint8Array && only.length <= BUFFER_BYTES) this.#collect(connection, only, 0, only.length);
       else connection.reply(first.reply, first.muted);
       for (const follower of first.followers) this.#collect(connection, follower, 0, follower.length);
       connection.endUnit();
+      if (connection.exchanges[0]?.isSlot !== false) continue;
+      // This loop takes the next slot. A recursion would be as deep as the pipeline is long.
+      this.#ending = connection;
+      connection.endExchanges(this.#gatherer);
+      this.#ending = undefined;
     }
-  }
+  };
 
   #collect(connection: Connection, from: Uint8Array, start: number, end: number): void {
     const length = end - start;

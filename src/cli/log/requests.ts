@@ -34,6 +34,7 @@ import {
   boundOf,
   FRAMES,
   FUNCTION,
+  RESULT,
   readUnits,
   SCRIPT,
   UNIT,
@@ -120,14 +121,20 @@ function ofLocalChange(data: Buffer): EntryRequests | undefined {
 
 /** The entry does not say where one script's writes end, so they are all one request. */
 function ofWrites(data: Buffer): EntryRequests {
-  const entry = { bytes: data, view: new DataView(data.buffer, data.byteOffset, data.length) };
+  const writes = writesIn(data, WRITES_SEGMENTS, WRITES_SEGMENTS + data.readUInt32LE(WRITES_BYTES));
+  return ofFrames(data, writes.length === 0 ? [] : [writes]);
+}
+
+/** The writes of the segments between two byte offsets. */
+function writesIn(data: Buffer, from: number, to: number): Write[] {
+  const segments = { bytes: data, view: new DataView(data.buffer, data.byteOffset, data.length) };
   const writes: Write[] = [];
-  for (let at = WRITES_SEGMENTS; at < WRITES_SEGMENTS + data.readUInt32LE(WRITES_BYTES); ) {
-    const { database, start, end } = segmentAt(entry, at);
+  for (let at = from; at < to; ) {
+    const { database, start, end } = segmentAt(segments, at);
     for (at = start; at < end; at += data.readUInt32LE(at + FRAME_SIZE))
       if (isWrite(data, at)) writes.push({ frame: at, line: lineOfFrame(data, at, database) });
   }
-  return ofFrames(data, writes.length === 0 ? [] : [writes]);
+  return writes;
 }
 
 /** A request is a transaction or a script. Sources, settings and guards stay, since later entries may refer to them. */
@@ -138,6 +145,7 @@ function ofUnits(data: Buffer): EntryRequests {
   let parts: UnitRecord[] = [];
   for (const record of records) {
     if (record[0] === FRAMES || record[0] === SCRIPT || record[0] === FUNCTION) parts.push(record);
+    else if (record[0] === RESULT && record[1] !== '') parts.push(record);
     if (record[0] !== UNIT || parts.length === 0) continue;
     units.push(parts);
     parts = [];
@@ -163,6 +171,7 @@ function linesOfPart(record: UnitRecord, sources: ReadonlyMap<string, string>): 
     const command = tag === FUNCTION ? 'fcall' : source === undefined ? 'evalsha' : 'eval';
     return [lineOf(database, command, shown, words.length - shown.length)];
   }
+  if (record[0] === RESULT) return writesIn(Buffer.from(record[2]), 0, record[2].length).map(({ line }) => line);
   if (record[0] !== FRAMES) return [];
   const [, database, , bytes] = record;
   const frames = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);

@@ -29,7 +29,6 @@ import {
   readSections,
 } from '../../message/log-entry.js';
 import { stringMaxOf } from '../../message/string-max.js';
-import { baseOf, isWrites } from '../../message/writes-entry.js';
 import type { Entry } from '../../raft/entry.js';
 import { ENTRY_COMMANDS } from '../../raft/entry.js';
 import type { CommitLock } from '../../ring/commit-lock.js';
@@ -96,6 +95,8 @@ export class Applier {
   /** Set on an idle follower: other nodes' writes wake the shards only once per tick. */
   mayDelayWake = false;
   #isHeld = false;
+  /** Set during a dry run at the leader, which must know the last entry that the shards have. */
+  isPaused = false;
   /** The latest entry's time. Never decreases. */
   timeMs = 0;
   /** How far that time was ahead of the leader's wall clock. */
@@ -216,7 +217,7 @@ export class Applier {
   }
 
   #mayContinue(): boolean {
-    if (this.#head === this.#queue.length) return false;
+    if (this.#head === this.#queue.length || this.isPaused) return false;
     return this.#isBetweenEntries && !this.#isHeld && this.budget > 0 && !this.#areShardsFull();
   }
 
@@ -260,14 +261,8 @@ export class Applier {
       if (head.kind === LOG_ACCEPTORS) this.acceptors = applyAcceptors(this.acceptors, data);
       return;
     }
-    if (this.#accepts(entry, head)) this.#applyWrites(entry, head);
+    if (this.#options.origins.takesEffect(entry.index, entry.data, head)) this.#applyWrites(entry, head);
     else this.index = index;
-  }
-
-  /** Whether an entry takes effect here. Call once. */
-  #accepts({ index, data }: Entry, head: EntryHead): boolean {
-    if (head.kind === LOG_WRITES) return isWrites(data) && baseOf(data) === index - 1;
-    return head.origin === '' || this.#options.origins.accept(head);
   }
 
   /** Reads an entry's header and advances the time. */
@@ -299,7 +294,7 @@ export class Applier {
     const entries: UnitsEntry[] = [];
     for (const entry of run) {
       const head = this.#enter(entry);
-      if (!this.#accepts(entry, head)) continue;
+      if (!this.#options.origins.takesEffect(entry.index, entry.data, head)) continue;
       this.#databases = head.databases || this.#databases;
       const start = entries.at(-1)?.end ?? 0;
       const end = start + entry.data.byteLength;

@@ -2,8 +2,9 @@
  * Makes each node's proposals take effect exactly once and in order, even if the log has duplicates (dissertation,
  * section 6.3, with nodes as sessions). Tracks each origin's latest boot and sequence, as part of the replicated state.
  */
-import type { EntryHead } from '../../message/log-entry.js';
+import { type EntryHead, LOG_WRITES } from '../../message/log-entry.js';
 import type { OriginState } from '../../message/shared-state.js';
+import { baseOf, isWrites } from '../../message/writes-entry.js';
 
 export class Origins {
   #last = new Map<string, OriginState>();
@@ -17,11 +18,20 @@ export class Origins {
     this.#last = new Map(state);
   }
 
-  /** Returns whether the entry is its origin's next one, and records it if so. */
+  /** Whether a node's write takes effect at this index. Call once for each, in the log's order. */
+  takesEffect(index: number, data: Uint8Array, head: EntryHead): boolean {
+    if (head.kind === LOG_WRITES) return isWrites(data) && baseOf(data) === index - 1;
+    return head.origin === '' || this.accept(head);
+  }
+
+  /**
+   * Returns whether the entry is its origin's next proposal, or a further part of that (message/leader-run.ts), and
+   * records it if so.
+   */
   accept({ origin, boot, sequence }: Pick<EntryHead, 'origin' | 'boot' | 'sequence'>): boolean {
-    const last = this.#last.get(origin);
-    const isNewBoot = last === undefined || boot > last.boot;
-    if (isNewBoot ? sequence !== 1 : boot !== last.boot || sequence !== last.sequence + 1) return false;
+    if (boot < (this.#last.get(origin)?.boot ?? boot)) return false;
+    const last = this.sequenceOf(origin, boot);
+    if (sequence <= last || Math.ceil(sequence) !== Math.floor(last) + 1) return false;
     this.#last.set(origin, { boot, sequence });
     return true;
   }

@@ -105,9 +105,9 @@ export class Compaction {
     return this.#taking.disk.isFull;
   }
 
-  /** Whether this node's disk can take an entry of that size, at the latest after a compaction. */
-  hasRoomFor(bytes: number): boolean {
-    return bytes <= this.#taking.disk.entryBytesMax;
+  /** The size of the largest entry that this node's disk can take, at the latest after a compaction. */
+  get entryBytesMax(): number {
+    return this.#taking.disk.entryBytesMax;
   }
 
   /** Deletes all local snapshots. The leader will send the data again. */

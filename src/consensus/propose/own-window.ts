@@ -7,6 +7,7 @@
  * transactions/logged/dry-runs/queue.ts.
  */
 import type { FromConsensus, WindowAction } from '../../message/consensus.js';
+import { UNCONFIRMED } from '../../message/log-entry.js';
 import { baseOf } from '../../message/writes-entry.js';
 import type { NodeId } from '../../raft/entry.js';
 import type { WindowRequest } from './windows.js';
@@ -14,7 +15,6 @@ import type { WindowRequest } from './windows.js';
 /** An entry is sent again after this long, and after this much more for each MiB. */
 const RESEND_MS = 250;
 const MIB = 1024 ** 2;
-const UNCONFIRMED = 'UNKNOWNOUTCOME the write was not confirmed in time: it may be done, or still be done later';
 
 export interface OwnWindowParts {
   readonly post: (message: FromConsensus) => void;

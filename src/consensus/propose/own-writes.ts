@@ -63,7 +63,7 @@ export class OwnWrites {
 
   /** An entry of this run has been applied; returns whether its clients still wait for the answer. */
   applied(sequence: number, now: number): boolean {
-    const entry = this.pending.take(sequence);
+    const entry = Number.isInteger(sequence) ? this.pending.take(sequence) : this.pending.oldest;
     this.#passedAt = now;
     return entry !== undefined && !entry.isTimedOut;
   }
@@ -76,9 +76,11 @@ export class OwnWrites {
 
   /** If a write has waited since before `before`, fails all unsent writes with `reason` and times out the old ones. */
   expire(before: number, reason: () => string): void {
-    const { oldest } = this.pending;
-    if (oldest === undefined || oldest.since >= before) return;
-    this.dropUnsent(reason());
+    let isOverdue = false;
+    this.pending.eachBefore(before, () => {
+      isOverdue = true;
+    });
+    if (isOverdue) this.dropUnsent(reason());
     this.pending.eachBefore(before, (entry) => {
       if (entry.isTimedOut) return;
       entry.isTimedOut = true;
@@ -92,10 +94,25 @@ export class OwnWrites {
   /** A loaded snapshot covers this node's entries up to sequence `done`, so their replies are lost. */
   restored(done: number): void {
     const { pending } = this;
-    for (let entry = pending.oldest; entry !== undefined && entry.sequence <= done; entry = pending.oldest) {
-      pending.take(entry.sequence);
+    for (let entry = pending.oldest; entry !== undefined && entry.sequence < done + 1; entry = pending.oldest) {
       if (!entry.isTimedOut) this.#refuse(entry.data, 'UNKNOWNOUTCOME this node was far behind: the write may be done');
+      entry.isTimedOut = true;
+      // Only some of its scripts have run, so it keeps its place in the sequence.
+      if (entry.sequence > done) return;
+      pending.take(entry.sequence);
     }
+  }
+
+  /**
+   * The leader has been running a script of the oldest entry for `ms`. That entry does not time out meanwhile, and the
+   * time of the others counts from the script's start.
+   */
+  prolong(now: number, ms: number): void {
+    const { oldest } = this.pending;
+    this.#passedAt = now;
+    this.pending.eachBefore(Number.POSITIVE_INFINITY, (entry) => {
+      entry.since = entry === oldest ? now : Math.max(entry.since, now - ms);
+    });
   }
 
   #refuse(data: Uint8Array, error: string): void {

@@ -7,7 +7,7 @@ export interface PendingEntry {
   /** Must not be modified once it has been sent. */
   data: Uint8Array;
   /** Arrival time on the monotonic clock, in milliseconds. */
-  readonly since: number;
+  since: number;
   /** The entry may be in some node's log. */
   isSent: boolean;
   /** Its clients have been answered with UNKNOWNOUTCOME. */
@@ -111,8 +111,9 @@ export class Pending {
   eachBefore(moment: number, visit: (entry: PendingEntry) => void): void {
     for (let i = this.#head; i < this.#entries.length; i++) {
       const entry = this.#entries[i] as PendingEntry;
-      if (entry.since >= moment) return;
-      visit(entry);
+      if (entry.since < moment) visit(entry);
+      // Only the oldest may be out of order (`OwnWrites.prolong`).
+      else if (i !== this.#head) return;
     }
   }
 }

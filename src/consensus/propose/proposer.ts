@@ -72,13 +72,18 @@ export class Proposer {
   /** Stamps `data` in place and proposes it. Returns false on a refusal; otherwise `data` must no longer change. */
   propose(data: readonly Uint8Array[]): boolean {
     const timeMs = this.time();
-    for (const one of data) stampEntry(one, timeMs, this.#parts.clock.ahead);
+    for (const one of data) stampEntry(one, timeMs, this.aheadMs);
     return this.#append(data, timeMs);
   }
 
-  /** Like `propose`, for an entry of writes, which keeps the time of its run. */
-  proposeTimed(data: Uint8Array): boolean {
-    return this.#append([data], readEntryHead(data).timeMs);
+  /** Like `propose`, for entries that keep the time of their dry run. */
+  proposeTimed(data: readonly Uint8Array[]): boolean {
+    return this.#append(data, readEntryHead(data[0] as Uint8Array).timeMs);
+  }
+
+  /** How far `time` is ahead of the wall clock. */
+  get aheadMs(): number {
+    return this.#parts.clock.ahead;
   }
 
   proposeTick(): boolean {
@@ -92,7 +97,7 @@ export class Proposer {
     return true;
   }
 
-  /** Call on every tick. Proposes the leader's own entries that are due. `isHeld`: a window is open. */
+  /** Call on every tick. Proposes the leader's own entries that are due. `isHeld`: the log waits for a dry run. */
   tick(isRecovered: boolean, isHeld: boolean): void {
     const { raft } = this.#parts;
     if (isRecovered) this.raiseLevel();

@@ -87,7 +87,7 @@ export class Windows {
     let isTaken = true;
     // Otherwise its writer learns its fate from the entry that has taken its place.
     if (baseOf(data) === raft.lastIndex) {
-      isTaken = this.#isTimely(from, data, isHolder) ? proposer.proposeTimed(data) : proposer.proposeTick();
+      isTaken = this.#isTimely(from, data, isHolder) ? proposer.proposeTimed([data]) : proposer.proposeTick();
     }
     if (from !== this.#id) raft.hurryCommit(from);
     this.#close();

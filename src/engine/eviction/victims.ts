@@ -22,6 +22,7 @@ import { weightOfOwnTags } from "../tags/tag-set";
 import { freeNodes } from "../value/nodes";
 import { weightOfItem } from "../value/value";
 import { array, bulk, bulkInteger, integer } from "../wire/resp";
+import { isJournaling } from "../unit/records";
 import { canEvict, pickPool, pickVictimIn } from "./policy";
 import { kindOf, ownPool, poolAt, SHARED_POOL } from "./pools";
 import { adopt } from "./queues";
@@ -125,7 +126,7 @@ export function evictCommand(): void {
     }
     key = nextArg(key);
   }
-  // A busy shard does no housekeeping.
-  for (let slabs: u32 = 0; slabs < min(gone, COMPACTED_MAX) && closeGaps(); ) slabs++;
+  // A busy shard does no housekeeping. A journal refers to blocks, so none may move under it.
+  for (let slabs: u32 = 0; slabs < min(gone, COMPACTED_MAX) && !isJournaling() && closeGaps(); ) slabs++;
   integer(gone);
 }

@@ -25,6 +25,7 @@ import { HANDLERS } from '../../handlers/index.js';
 import type { InfoParts } from '../../handlers/info/index.js';
 import { MemcachedCommands } from '../../handlers/memcached/commands.js';
 import { spread } from '../../handlers/multi-shard/spread.js';
+import { isOrderedByLog } from '../../handlers/pipelined.js';
 import { CommandRouter } from '../../handlers/router.js';
 import { Leaderless } from '../../leaderless/requests/leaderless.js';
 import { makeBinData } from '../../partition/data/index.js';
@@ -96,6 +97,7 @@ export function wire(options: WiringOptions): Wiring {
       run: (connection, request) => (connection.isMemcached ? memcached : router).run(connection, request),
       runQuickly: (connection, frame) => router.runQuickly(connection, frame),
       startQuickly: (connection, frame, hasMore) => router.startQuickly(connection, frame, hasMore),
+      isOrderedByLog: (connection, request) => isOrderedByLog(parts, connection, request),
       takeBursts: (connection, start, end) => takeBursts(parts, connection, start, end),
       takeScripts: (inputs, count) => quickScripts.takeScripts(inputs, count),
       gathered: (connection) => router.gathered(connection),
@@ -174,6 +176,8 @@ export function wire(options: WiringOptions): Wiring {
       scripts,
       watches,
       blocking,
+      clients,
+      pubsub,
       keyNotes,
       replication,
     }),

@@ -1,26 +1,93 @@
 /**
  * Keeps the pipelined units of a client in order. Units that take the same way to the log (requests.ts) follow each
- * other without waiting. A unit that takes another way, or only reads, starts when the earlier ones are answered. A
+ * other without waiting. A unit that takes another way, or runs as a read, starts when the earlier ones are answered. A
  * read also holds back the later ones until it has ended.
  */
+import type { Connection } from '../../acceptor/connection/connection.js';
 import { Fifo } from '../../base/fifo.js';
 import type { Client } from '../../clients/client.js';
 
 export type Way = 'read' | 'dry run' | 'entry';
 
 export interface Ordered {
-  /** Asked only when the unit is next: its script may have turned out to write while it waited. */
-  way(): Way;
-  /** Must call `pipeline.pass` once the unit is on its way or answered, and `pipeline.end` once it is answered. */
-  start(pipeline: Pipeline, way: Way): void;
+  /** For a lone script, its name. */
+  readonly script?: string;
+  /**
+   * Asked only when the unit is next: its script may have turned out to write while it waited. `followsEntry`: an
+   * earlier unit is still in the log.
+   */
+  way(followsEntry: boolean): Way;
+  /** Must call `place.pass` once the unit is on its way or answered, and `place.end` to answer it. */
+  start(place: Place, way: Way): void;
+}
+
+/** A unit's place among those of its client. */
+export class Place {
+  readonly unit: Ordered;
+  readonly #pipeline: Pipeline;
+  /** Counts in `Connection.unproposed`. */
+  #holdsRequests = true;
+  #mayWake = false;
+
+  constructor(pipeline: Pipeline, unit: Ordered) {
+    this.#pipeline = pipeline;
+    this.unit = unit;
+    pipeline.connection.unproposed++;
+  }
+
+  /** Lets the next unit start. */
+  pass(way: Way): void {
+    this.#pipeline.pass(way);
+  }
+
+  /** Lets requests of other kinds follow: whatever is proposed from now on comes after this unit. */
+  release(): void {
+    if (!this.#holdsRequests) return;
+    this.#holdsRequests = false;
+    this.#pipeline.connection.noteProposed();
+  }
+
+  /** Makes later units wait for its end, so that they do not overtake the waiters that it wakes. */
+  noteWaking(): void {
+    this.#mayWake = true;
+    this.#pipeline.waking++;
+    this.#pipeline.waker = this.unit.script;
+  }
+
+  /** Calls `answer` once `served` has resolved and the earlier units have been answered. */
+  end(answer: () => void, served?: Promise<unknown>): void {
+    const pipeline = this.#pipeline;
+    if (served === undefined && pipeline.answering === undefined) {
+      this.#end(answer);
+      return;
+    }
+    const answering = Promise.all([pipeline.answering, served]).then(() => {
+      if (pipeline.answering === answering) pipeline.answering = undefined;
+      this.#end(answer);
+    });
+    pipeline.answering = answering;
+  }
+
+  #end(answer: () => void): void {
+    if (this.#mayWake) this.#pipeline.waking--;
+    if (this.#holdsRequests) this.#pipeline.connection.unproposed--;
+    this.#holdsRequests = false;
+    answer();
+    this.#pipeline.end();
+  }
 }
 
 /** The units of one client. */
-export class Pipeline {
-  readonly #waiting = new Fifo<Ordered>();
+class Pipeline {
+  readonly connection: Connection;
+  readonly #waiting = new Fifo<Place>();
   readonly #onAnswered: () => void;
-  /** Units that have started and not ended. */
+  /** Units that have started and not ended, and how many of them may wake waiters. */
   #unanswered = 0;
+  waking = 0;
+  waker: string | undefined;
+  /** Resolves when the units that have run have been answered. Undefined if they have. */
+  answering: Promise<void> | undefined;
   /** The unit that started last has yet to call `pass`, so the next must not start. */
   #isTaken = false;
   /** The way of the unanswered units. */
@@ -28,12 +95,13 @@ export class Pipeline {
   /** Guards against recursion, because `start` may call `pass` and `end` at once. */
   #isAdvancing = false;
 
-  constructor(onAnswered: () => void) {
+  constructor(connection: Connection, onAnswered: () => void) {
+    this.connection = connection;
     this.#onAnswered = onAnswered;
   }
 
   add(unit: Ordered): void {
-    this.#waiting.push(unit);
+    this.#waiting.push(new Place(this, unit));
     this.#advance();
   }
 
@@ -53,12 +121,21 @@ export class Pipeline {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
     for (let next = this.#waiting.first; next !== undefined && !this.#isTaken; next = this.#waiting.first) {
-      const way = next.way();
+      const V = process.env.V;
+      if (
+        this.waking !== 0 &&
+        (next.unit.script === undefined ||
+          this.waker === undefined ||
+          V === '1' ||
+          (V === '2' && next.unit.script !== this.waker))
+      )
+        break;
+      const way = next.unit.way(this.#unanswered !== 0 && this.#way === 'entry');
       if (this.#unanswered !== 0 && (way === 'read' || way !== this.#way)) break;
       this.#waiting.shift();
       this.#isTaken = true;
       this.#unanswered++;
-      next.start(this, way);
+      next.unit.start(next, way);
     }
     this.#isAdvancing = false;
   }
@@ -76,7 +153,7 @@ export class ClientOrder {
   add(client: Client, unit: Ordered): void {
     let pipeline = this.#pipelines.get(client);
     if (pipeline === undefined) {
-      pipeline = new Pipeline(() => this.#open--);
+      pipeline = new Pipeline(client.connection, () => this.#open--);
       this.#pipelines.set(client, pipeline);
     }
     this.#open++;

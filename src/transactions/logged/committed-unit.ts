@@ -13,16 +13,26 @@ import { ExecReplies } from '../scheduler/exec-replies.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
 import type { ScriptTask } from '../scripts/task.js';
-import { type FramesPart, viewsOf } from '../scripts/transaction-parts.js';
+import { discardingSink, type FramesPart, viewsOf } from '../scripts/transaction-parts.js';
+import { replay, avoidsHolds as segmentsAvoidHolds } from './dry-runs/replay.js';
 import type { Guards } from './guards.js';
 import type { ScriptRoom } from './level-4/script-room.js';
 import { type InPlace, NO_RESULTS, type Outcome, type PartResult, WATCH_CHANGED } from './outcome.js';
 import type { Parts } from './parts.js';
-import { NO_GUARD } from './units-entry.js';
+import { resultOf } from './script-records.js';
+import { NO_GUARD, type ResultRecord } from './units-entry.js';
 
 export type CommittedScript = ScriptTask & { readonly room: ScriptRoom };
-/** A Failure stands for a script that cannot be found. */
-export type CommittedPart = FramesPart | CommittedScript | Failure;
+/** A script that the leader has run. `isAwaited`: its client is on this node. */
+export interface RecordedScript {
+  readonly result: ResultRecord;
+  readonly isAwaited: boolean;
+}
+/** A Failure stands for a script that cannot be found, or that the leader has aborted. */
+export type CommittedPart = FramesPart | CommittedScript | RecordedScript | Failure;
+
+/** Stands for a result that no client of this node reads. */
+const UNREAD: ScriptResult = { reply: '', failure: undefined, effects: undefined };
 
 type LoggedWork = (execution: Execution) => Work<Outcome | typeof AGAIN>;
 export type Done = (outcome: Outcome, micros: number) => void;
@@ -92,9 +102,10 @@ export function* runParts(
   const results: PartResult[] = [];
   if (inPlace !== undefined) yield* inPlace(undefined);
   for (const part of parts) {
-    if (results.length !== 0) yield;
+    if (results.length !== 0 && (inPlace !== undefined || !('result' in part))) yield;
     if (part instanceof Failure) results.push(part);
     else if ('frames' in part) results.push(yield* runFrames(execution, part, reply));
+    else if ('result' in part) results.push(yield* replayScript(execution, part));
     else
       results.push(
         part.room.charge((yield* settled(server.executor.runInside(execution, part))) as ScriptResult | Failure),
@@ -107,10 +118,20 @@ export function* runParts(
 /** This node's long reads may still need their keys unchanged. A script does not name its keys, so it always waits. */
 function* avoidsHolds(execution: Execution, parts: readonly CommittedPart[]): Steps<boolean> {
   for (const part of parts) {
-    if (!('frames' in part) || !execution.mayRun(viewsOf(part.frames), 0, part.frames.length)) return false;
+    if ('result' in part) {
+      if (!(yield* segmentsAvoidHolds(execution, viewsOf(part.result[2]), 0, part.result[2].length))) return false;
+    } else if (!('frames' in part) || !execution.mayRun(viewsOf(part.frames), 0, part.frames.length)) {
+      return false;
+    }
     yield;
   }
   return true;
+}
+
+function* replayScript({ session }: Execution, { result, isAwaited }: RecordedScript): Steps<ScriptResult> {
+  const { signals } = session;
+  yield* replay(session, viewsOf(result[2]), 0, result[2].length, discardingSink(session), isAwaited);
+  return isAwaited ? resultOf(result, session.signals !== signals) : UNREAD;
 }
 
 function* runFrames({ session }: Execution, part: FramesPart, reply: ExecReplies): Steps<AcceptorReply> {

@@ -6,7 +6,11 @@
  */
 
 import { atOnce, type Steps } from '../../acceptor/scheduling/slices.js';
+import type { LongLock } from '../../acceptor/turn/long-locks.js';
+import { ShardSet } from '../../base/shard-set.js';
 import type { UnitsNext, WindowNews } from '../../message/consensus.js';
+import type { RunLasts } from '../../message/leader-run.js';
+import { UNCONFIRMED } from '../../message/log-entry.js';
 import { Failure } from '../../message/value.js';
 import type { Code } from '../runner/run.js';
 import { AGAIN } from '../scheduler/unit.js';
@@ -15,12 +19,15 @@ import { Bodies } from './bodies.js';
 import { submitWork } from './committed-unit.js';
 import { DryRunQueue } from './dry-runs/queue.js';
 import { type Guard, Guards } from './guards.js';
+import { LeaderRuns } from './leader/leader-runs.js';
 import { NO_RESULTS, type Outcome } from './outcome.js';
 import type { Parts } from './parts.js';
 import { Requests } from './requests.js';
 import { UnitApplier } from './unit-applier.js';
 import { UnitProposer } from './unit-proposer.js';
 
+/** A leader that has not reported a script for this many ticks is taken for gone. */
+const SILENT_TICKS = 10;
 const INDEX_FIELD = 'ringshard-units';
 const SOURCE_PREFIX = 'ringshard-script-';
 
@@ -73,6 +80,9 @@ export class LoggedUnits {
   readonly #proposer: UnitProposer;
   readonly #dryRuns: DryRunQueue;
   readonly #applier: UnitApplier;
+  readonly leader: LeaderRuns;
+  /** Set while the leader is busy with a script of this node. */
+  #busy: (LongLock & { readonly timer: NodeJS.Timeout }) | undefined;
 
   constructor(server: Parts) {
     this.#server = server;
@@ -80,16 +90,24 @@ export class LoggedUnits {
     this.#proposer = new UnitProposer(server, this.#bodies);
     this.#dryRuns = new DryRunQueue(server, this.#bodies);
     this.#applier = new UnitApplier(server, this.#bodies, this.#guards, this.#proposer, this.#dryRuns);
+    this.leader = new LeaderRuns(server, this.#bodies, this.#guards);
     this.requests = new Requests(server, this.#proposer, this.#dryRuns);
   }
 
   get isIdle(): boolean {
-    return this.requests.isIdle && this.#proposer.isIdle && this.#dryRuns.isIdle && this.#applier.isIdle;
+    return (
+      this.requests.isIdle &&
+      this.#proposer.isIdle &&
+      this.#dryRuns.isIdle &&
+      this.#applier.isIdle &&
+      this.leader.isIdle
+    );
   }
 
   /** Calls `done` when the entries have been applied. The shards must have run all earlier ones. */
   async apply(next: UnitsNext, done: () => void): Promise<void> {
     const { gate, slices } = this.#server;
+    this.#endBusy();
     const steps = this.#applier.apply(next, done);
     // During recovery, submitting all units together lets them share one lock round.
     await (gate.isLoading ? atOnce(steps) : slices.run(steps));
@@ -98,6 +116,29 @@ export class LoggedUnits {
   /** Fails the units of an entry that the log has rejected, or whose outcome is unknown. */
   refuse(data: Uint8Array, error: string): void {
     void this.#server.slices.run(this.#proposer.refuse(data, error));
+  }
+
+  /** See `UnitProposer.flush`. */
+  flush(): void {
+    this.#proposer.flush();
+  }
+
+  /** The leader is still running a unit of this node. Other clients learn of that as if it ran here. */
+  noteRunning({ unit, ms, busy }: RunLasts): void {
+    const { config, dispatcher, ports } = this.#server;
+    if (ms > config.current.clusterWriteTimeout) this.#proposer.refuseAfter(unit, UNCONFIRMED);
+    this.#busy?.timer.refresh();
+    if (busy === '' || this.#busy !== undefined || !this.leader.isIdle) return;
+    const timer = setTimeout(() => this.#endBusy(), SILENT_TICKS * config.current.clusterTick).unref();
+    this.#busy = { shards: new ShardSet().fill(ports.length), busy, timer };
+    dispatcher.longLocks.add(this.#busy);
+  }
+
+  #endBusy(): void {
+    if (this.#busy === undefined) return;
+    clearTimeout(this.#busy.timer);
+    this.#server.dispatcher.longLocks.remove(this.#busy);
+    this.#busy = undefined;
   }
 
   takeWindow(news: WindowNews): void {

@@ -4,7 +4,7 @@ import type { Work } from '../../acceptor/scheduling/work.js';
 import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
 import type { Client } from '../../clients/client.js';
 import type { Watcher } from '../../clients/watcher.js';
-import type { Failure } from '../../message/value.js';
+import { Failure } from '../../message/value.js';
 import type { ScriptResult } from '../runner/run.js';
 import type { TransactionPart } from '../scripts/transaction-parts.js';
 
@@ -14,6 +14,10 @@ export type PartResult = AcceptorReply | ScriptResult | Failure;
 export const WATCH_CHANGED = Symbol('a watched key has changed');
 /** The outcome of logged work that has run and has nothing to report, such as a guard or another node's writes. */
 export const NO_RESULTS: readonly PartResult[] = [];
+
+export const TOO_LARGE: Failure = new Failure(
+  'ERR the transaction or script is too large for the log: the limit is 768 MiB',
+);
 
 /** A result for each part if the unit has run. A Failure says why it was refused, or why the log has not confirmed it. */
 export type Outcome = readonly PartResult[] | typeof WATCH_CHANGED | Failure;
@@ -32,7 +36,7 @@ export type InPlace = (result: PartResult | undefined) => Work<void>;
 export interface Awaited {
   readonly client: Client;
   /** For a guard: the watches that it continues. */
-  readonly watcher?: Watcher;
+  readonly watcher?: Watcher | undefined;
   readonly isMonitored?: boolean;
   readonly inPlace?: InPlace | undefined;
   settle(outcome: Outcome, micros: number): void;
@@ -44,5 +48,9 @@ export interface LoggedTransaction {
   readonly parts: readonly TransactionPart[];
   /** The client's watches, which are checked where the transaction has its place in the log. The caller clears them. */
   readonly watcher: Watcher | undefined;
+  /** It is logged only to keep its place behind the client's writes. */
+  readonly isRead?: boolean;
+  /** The client's later requests must wait for its reply: it may wake waiters, or change the connection. */
+  readonly holdsClient?: boolean;
   readonly inPlace?: InPlace | undefined;
 }

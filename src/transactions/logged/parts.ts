@@ -4,8 +4,10 @@ import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { BlockingParts } from '../../blocking/blocking.js';
+import type { ClientParts } from '../../clients/parts.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
+import type { PubSubParts } from '../../pubsub/parts.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { UnitParts } from '../parts.js';
 import type { ScriptParts } from '../scripts/scripts.js';
@@ -18,4 +20,5 @@ export type Parts = Environment &
   ScriptParts &
   WatchParts &
   BlockingParts &
+  Pick<ClientParts & PubSubParts, 'clients' | 'pubsub'> &
   Pick<StatsParts & ClusterParts & TrackingParts, 'stats' | 'replication' | 'keyNotes'>;

@@ -3,30 +3,34 @@
  *
  *   'read'       A script that is not known to write runs on this node, without an entry. At its first write it is
  *                aborted, and takes the next way.
+ *   'entry'      The unit is proposed as it is (unit-proposer.ts). The leader replaces its scripts by their results,
+ *                and below feature level 8 every node runs them. With watches, a guard goes first (guards.ts).
  *   'dry run'    The unit runs here and is rolled back, and its write commands are logged (dry-runs/queue.ts). For
- *                scripts, for transactions with scripts, and on a single node for plain transactions too.
- *   'entry'      The unit is logged as it is, and every node runs it (unit-proposer.ts). For other transactions, and
- *                below feature level 8 for scripts too. With watches, a guard goes first (guards.ts).
+ *                a single node that commits on its acceptor, and at feature level 8 for units with scripts.
  *
  * Next: scripts/executor.ts for a read, otherwise the file named above.
  * A committed entry comes back through logged-units.ts to unit-applier.ts, which settles the unit.
  */
 
 import { randomUUID } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { WaitedKey } from '../../blocking/call.js';
 import type { Client } from '../../clients/client.js';
 import type { Watcher } from '../../clients/watcher.js';
 import { levelRefusal, UNITS_LEVEL, WRITES_LEVEL } from '../../commands/levels.js';
 import { type Command, commandByName } from '../../commands/table.js';
 import { Failure } from '../../message/value.js';
 import type { Replication } from '../../replication/replication.js';
+import { NO_WRITES } from '../runner/flags.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
 import { CLIENT_KILLED } from '../scheduler/unit.js';
 import type { BurstOutcome } from '../scripts/executor.js';
+import { nameOf } from '../scripts/needs.js';
 import { currentRun } from '../scripts/scripts.js';
 import { type ScriptOutcome, type ScriptRequest, WANTS_WRITE } from '../scripts/task.js';
 import type { UpcomingKeys } from '../scripts/upcoming-keys.js';
 import { admitTransaction, isPlain } from './admit.js';
-import { ClientOrder, type Pipeline, type Way } from './client-order.js';
+import { ClientOrder, type Place, type Way } from './client-order.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
 import { describeWatches } from './guards.js';
 import { hasResults, type LoggedTransaction, type Outcome, WATCH_CHANGED } from './outcome.js';
@@ -36,6 +40,8 @@ import { NO_GUARD } from './units-entry.js';
 import type { WritingScripts } from './writing-scripts.js';
 
 const A_READ = commandByName('get') as Command;
+/** More keys of a script are not looked up among the waited ones. */
+const KEYS_MAX = 256;
 const KILLED = new Failure(CLIENT_KILLED);
 const NOT_GUARDED = new Failure('CLUSTERDOWN the watched keys could not be checked in time: the write was not done');
 
@@ -69,7 +75,7 @@ export class Requests {
 
   /** The way of a unit with a script that writes. */
   get #writingWay(): Way {
-    return this.#server.gate.level >= WRITES_LEVEL ? 'dry run' : 'entry';
+    return this.#server.gate.level >= WRITES_LEVEL && !this.#log.lane.isPipelined ? 'dry run' : 'entry';
   }
 
   /**
@@ -89,26 +95,57 @@ export class Requests {
   /** Runs a client's script, and calls `request.done` once its writes, if any, are committed and applied. */
   script(request: ScriptRequest): void {
     const arrival = ++this.#arrivals;
-    this.#order.add(request.client as Client, {
-      way: () => (this.#writers.has(request.run) ? this.#writingWay : 'read'),
-      start: (pipeline, way) =>
-        way === 'read' ? this.#tryAsRead(request, arrival, pipeline) : this.#logScript(request, pipeline),
+    const { run } = request;
+    const client = request.client as Client;
+    const { connection } = client;
+    this.#order.add(client, {
+      script: nameOf(run),
+      way: (followsEntry) => {
+        if (this.#writers.has(run)) return this.#writingWay;
+        // A short read keeps its place behind its client's writes by going along with them.
+        const goesAlong = this.#log.lane.takesReads(connection) && (followsEntry || connection.isInLog);
+        return goesAlong && this.#server.executor.needs.find(run)?.wasLong !== true ? 'entry' : 'read';
+      },
+      start: (place, way) => {
+        const read = (): void => this.#tryAsRead(request, arrival, place);
+        if (way !== 'read') this.#logScript(request, place);
+        else if (connection.isInLog) this.#proposer.unit([], NO_GUARD, { client, settle: read });
+        else read();
+      },
     });
   }
 
+  /** Calls `run` between the client's earlier and later requests in the log. An empty unit marks the place. */
+  runInPlace(client: Client, run: () => void): void {
+    this.#order.add(client, {
+      way: () => 'entry',
+      start: (place) => {
+        this.#proposer.unit([], NO_GUARD, {
+          client,
+          settle: () => place.end(run, this.#server.scripts.effects.performed),
+        });
+        this.#release(place, client, false);
+        place.pass('entry');
+      },
+    });
+  }
+
+  #release(place: Place, { connection }: Client, writes: boolean): void {
+    if (this.#log.lane.mayGoOn(connection, writes) && this.#proposer.isInOrder) place.release();
+  }
+
   /** Runs the script as a probe, once this node has all writes that were acknowledged before `arrival`. */
-  #tryAsRead(request: ScriptRequest, arrival: number, pipeline: Pipeline): void {
+  #tryAsRead(request: ScriptRequest, arrival: number, place: Place): void {
     const { executor, gate, scripts } = this.#server;
     const { client, run, ask } = request;
     const done = (outcome: ScriptOutcome, micros: number): void => {
       if (outcome === WANTS_WRITE) {
         if (gate.level >= UNITS_LEVEL) this.#writers.note(run, true);
-        this.#logScript(request, pipeline);
+        this.#logScript(request, place);
         return;
       }
-      request.done(outcome, micros);
-      pipeline.pass('read');
-      pipeline.end();
+      place.pass('read');
+      place.end(() => request.done(outcome, micros));
     };
     const start = (): void => {
       const current = currentRun(scripts, run);
@@ -129,22 +166,59 @@ export class Requests {
     log.confirmed().then(pass, (error: Error) => done(new Failure(error.message), 0));
   }
 
-  #logScript(request: ScriptRequest, pipeline: Pipeline): void {
+  #logScript(request: ScriptRequest, place: Place): void {
     const { run } = request;
     const client = request.client as Client;
     const way = this.#writingWay;
+    let pops: Promise<unknown> | undefined;
+    let isSettled = false;
     const settle = (outcome: Outcome, micros: number): void => {
       const result = (hasResults(outcome) ? outcome[0] : outcome) as ScriptResult | Failure;
-      this.#writers.note(run, !(result instanceof Failure) && result.hasWritten === true);
-      request.done(result, micros);
-      pipeline.end();
+      const ran = result instanceof Failure ? undefined : result;
+      isSettled = true;
+      this.#writers.note(run, ran?.hasWritten === true);
+      place.end(
+        () => request.done(result, ran?.micros ?? micros),
+        ran?.hasWoken === true ? this.#served(pops) : undefined,
+      );
     };
     const refusal = client.isKilled ? KILLED : this.#levelRefusal('a script that writes');
     if (refusal !== undefined) settle(refusal, 0);
     else if (way === 'entry')
       this.#proposer.unit([{ run }], NO_GUARD, { client, isMonitored: run.isMonitored, settle });
-    else this.#dryRuns.add({ client, parts: [{ run }], script: run, isLong: this.#isLong(run), settle });
-    pipeline.pass(way);
+    else
+      this.#dryRuns.add({
+        client,
+        parts: [{ run }],
+        script: run,
+        isTransaction: false,
+        isLong: this.#isLong(run),
+        settle,
+      });
+    if (!isSettled && this.#log.lane.isPipelined) {
+      const waited = this.#waitedKeysOf(client, run);
+      if (waited === undefined) this.#release(place, client, this.#writers.has(run));
+      else place.noteWaking();
+      if (waited !== undefined && this.#proposer.isInOrder && !process.env.NOPOP)
+        pops = this.#server.blocking.popAhead(waited, run.database);
+    }
+    place.pass(way);
+  }
+
+  /** Undefined unless the script may wake a client of this node. One that declares no keys may wake any. */
+  #waitedKeysOf({ connection }: Client, { keys, flags }: ScriptRun): WaitedKey[] | undefined {
+    const { blocking } = this.#server;
+    if (!blocking.hasWaiters || (flags & NO_WRITES) !== 0) return undefined;
+    if (keys.length === 0 || keys.length > KEYS_MAX) return [];
+    const waited = blocking.waitedAmong(keys, connection);
+    return waited.length === 0 ? undefined : waited;
+  }
+
+  /** Resolves when the waiters that a script has just woken are served. */
+  async #served(pops: Promise<unknown> | undefined): Promise<void> {
+    // The shards' signals are passed on only after the unit's end, so they are not known yet.
+    await Promise.all([pops, nextTurn()]);
+    await this.#server.blocking.afterServing(undefined);
   }
 
   #isLong(run: ScriptRun | undefined): boolean {
@@ -170,13 +244,10 @@ export class Requests {
     // scripts.
     const isQueued = (): boolean => script !== undefined || (this.commitsAlone && parts.every(isPlain));
     return new Promise((resolve) => {
-      const start = (pipeline: Pipeline, way: Way): void => {
-        const settle = (outcome: Outcome): void => {
-          resolve(outcome);
-          pipeline.end();
-        };
+      const start = (place: Place, way: Way): void => {
+        const settle = (outcome: Outcome): void => place.end(() => resolve(outcome));
         if (way === 'entry') {
-          void this.#propose(transaction, settle).then(() => pipeline.pass(way));
+          void this.#propose(transaction, place, settle);
           return;
         }
         this.#dryRuns.add({
@@ -185,18 +256,19 @@ export class Requests {
           script,
           watcher,
           inPlace,
+          isTransaction: inPlace !== undefined,
           isLong: this.#isLong(script),
           settle,
         });
-        pipeline.pass(way);
+        place.pass(way);
       };
       this.#order.add(client, { way: () => (isQueued() ? this.#writingWay : 'entry'), start });
     });
   }
 
-  /** Resolves when the transaction is on its way to the log, or has been settled. */
   async #propose(
-    { client, parts, watcher, inPlace }: LoggedTransaction,
+    { client, parts, watcher, inPlace, isRead, holdsClient }: LoggedTransaction,
+    place: Place,
     end: (outcome: Outcome) => void,
   ): Promise<void> {
     const { admission } = this.#log;
@@ -214,6 +286,9 @@ export class Requests {
     const isMonitored = parts.some((part) => 'run' in part && part.run.isMonitored);
     if (stop === undefined) this.#proposer.unit(parts, guard, { client, isMonitored, inPlace, settle });
     else settle(stop);
+    const mayWake = parts.some((part) => 'run' in part && this.#waitedKeysOf(client, part.run) !== undefined);
+    if (holdsClient !== true && !mayWake) this.#release(place, client, isRead !== true);
+    place.pass('entry');
   }
 
   /** Logs a guard with this id for the watcher's keys (guards.ts), and resolves when it has been applied. */

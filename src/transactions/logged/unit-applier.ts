@@ -2,7 +2,7 @@
  * Turns committed entries into units, while the rest of the log waits.
  *
  *   LOG_WRITES               the writes of a dry run: `apply` in dry-runs/queue.ts
- *   LOG_UNITS                transactions, guards, and scripts below level 8 (units-entry.ts): committed-unit.ts
+ *   LOG_UNITS                transactions, guards, scripts' results, and scripts below level 8 (units-entry.ts): committed-unit.ts
  *   LOG_BATCHES, LOG_TICK    only during recovery: replayed-batches.ts
  */
 
@@ -11,36 +11,53 @@ import { releaseReferences } from '../../acceptor/shards/reference.js';
 import type { UnitsEntry, UnitsNext } from '../../message/consensus.js';
 import { ENTRY_KIND, LOG_UNITS, LOG_WRITES } from '../../message/log-entry.js';
 import { Failure } from '../../message/value.js';
-import type { ScriptHost, ScriptResult } from '../runner/run.js';
+import type { Code, ScriptHost, ScriptResult } from '../runner/run.js';
 import { AGAIN, type Logged } from '../scheduler/unit.js';
 import { SHUT_DOWN } from '../scripts/limits.js';
-import { currentFunction, type Program } from '../scripts/scripts.js';
 import type { ScriptRequest } from '../scripts/task.js';
 import type { Bodies } from './bodies.js';
-import { answersAt, type CommittedPart, type CommittedScript, runParts, submitWork } from './committed-unit.js';
+import {
+  answersAt,
+  type CommittedPart,
+  type CommittedScript,
+  type RecordedScript,
+  runParts,
+  submitWork,
+} from './committed-unit.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
+import { mayShareUnit } from './dry-runs/replay.js';
 import type { Guard, Guards } from './guards.js';
 import { ScriptBatch } from './level-4/script-batch.js';
 import { ScriptRoom } from './level-4/script-room.js';
 import { type Awaited, hasResults, NO_RESULTS, type Outcome, WATCH_CHANGED } from './outcome.js';
 import type { Parts } from './parts.js';
 import { replayOf } from './replayed-batches.js';
+import { runOf } from './script-records.js';
 import type { UnitProposer } from './unit-proposer.js';
 import {
   BODY,
+  FAILED,
   FRAMES,
   FUNCTION,
+  fromJson,
   GUARD,
   NO_GUARD,
+  REFUSED,
+  RESULT,
   ROOM,
   readUnits,
   type ScriptRecord,
   SETTINGS,
   type Settings,
+  stringMaxIn,
   UNIT,
 } from './units-entry.js';
 
-const NO_BODY = new Failure('TRYAGAIN The script has not run, because too many new scripts were logged at once');
+/** A unit that is one script which the leader has run. Consecutive ones are applied together. */
+interface LoneScript {
+  readonly part: RecordedScript;
+  readonly awaited: Awaited | undefined;
+}
 
 export class UnitApplier {
   readonly #server: Parts;
@@ -91,6 +108,10 @@ export class UnitApplier {
       submitWork(this.#server, { logged }, replayOf(ports, data, now()), this.#begin(undefined));
       return yield;
     }
+    yield* this.#applyUnits(entry, data, logged);
+  }
+
+  *#applyUnits(entry: UnitsEntry, data: Uint8Array, logged: Logged): Steps<void> {
     const ask = answersAt(entry);
     const awaited = (number: number) => (entry.isOwn ? this.#proposer.take(number) : undefined);
     let parts: CommittedPart[] = [];
@@ -98,8 +119,9 @@ export class UnitApplier {
     const scripts = new ScriptBatch(this.#server.executor);
     this.#bodies.age();
     const records = yield* readUnits(data);
-    const settings = records.find((record) => record[0] === SETTINGS);
-    if (settings !== undefined) logged.mark = { ...entry, stringMax: this.#adopt(settings[1]).stringMax ?? 0 };
+    const lone: LoneScript[] = [];
+    logged.mark = { ...entry, stringMax: stringMaxIn(records) };
+    let refusal: Failure | undefined;
     for (const record of records) {
       switch (record[0]) {
         case BODY:
@@ -115,8 +137,29 @@ export class UnitApplier {
         case FRAMES:
           parts.push({ database: record[1], protocol: record[2], frames: record[3] });
           break;
+        case RESULT:
+          this.#remember(record[1]);
+          parts.push({ result: record, isAwaited: entry.isOwn });
+          break;
+        case FAILED:
+          parts.push(new Failure(record[1]));
+          break;
+        case REFUSED:
+          refusal = new Failure(record[1]);
+          break;
         case UNIT: {
-          const unit = this.#unitOf(parts, record[2], logged, awaited(record[1]));
+          const own = refused(awaited(record[1]), refusal);
+          const [part] = parts;
+          refusal = undefined;
+          const isLone = parts.length === 1 && record[2] === NO_GUARD && own?.inPlace === undefined;
+          if (isLone && part !== undefined && 'result' in part) {
+            if (!this.#mayShare(lone.at(-1)?.awaited, own)) this.#submitLone(lone, logged);
+            lone.push({ part, awaited: own });
+            parts = [];
+            break;
+          }
+          this.#submitLone(lone, logged);
+          const unit = this.#unitOf(parts, record[2], logged, own);
           if (typeof unit === 'function' || !scripts.takes(unit)) yield* scripts.submit(room);
           if (typeof unit === 'function') unit();
           else scripts.add(unit);
@@ -125,6 +168,7 @@ export class UnitApplier {
         }
         case GUARD: {
           const [, number, id, deadline, keys] = record;
+          this.#submitLone(lone, logged);
           yield* scripts.submit(room);
           this.#submitGuard({ id, since: logged.timeMs, deadline: Number(deadline), keys }, logged, awaited(number));
           break;
@@ -134,45 +178,49 @@ export class UnitApplier {
       }
       yield;
     }
+    this.#submitLone(lone, logged);
     yield* scripts.submit(room);
   }
 
-  #adopt(json: string): Settings {
-    if (json !== this.#json) this.#settings = JSON.parse(Buffer.from(json, 'latin1').toString());
+  #mayShare(first: Awaited | undefined, next: Awaited | undefined): boolean {
+    return first === undefined || next === undefined ? first === next : mayShareUnit(this.#server, first, next);
+  }
+
+  /** Submits the scripts as one unit, and empties the list. */
+  #submitLone(lone: LoneScript[], logged: Logged): void {
+    if (lone.length === 0) return;
+    const server = this.#server;
+    const client = lone.find(({ awaited }) => awaited?.client.connection.closed === false)?.awaited?.client;
+    const parts = lone.map(({ part }) => part);
+    const ends = lone.splice(0).map(({ awaited }) => this.#begin(awaited));
+    submitWork(
+      server,
+      { client, logged },
+      (execution) => runParts(server, execution, parts, this.#guards, NO_GUARD, client, undefined),
+      (outcome) => {
+        for (const [i, end] of ends.entries()) end(hasResults(outcome) ? outcome.slice(i, i + 1) : outcome, 0);
+      },
+    );
+  }
+
+  /** EVALSHA then works on every node, and after a restart. */
+  #remember(sha: string): Code | undefined {
+    const { cache } = this.#server.scripts;
+    const code = this.#bodies.find(sha);
+    if (code !== undefined && cache.find(sha) === undefined) cache.remember(code.source);
+    return code;
+  }
+
+  #adopt(json: string): void {
+    if (json !== this.#json) this.#settings = fromJson(json);
     this.#json = json;
-    return this.#settings;
   }
 
   #taskOf(record: ScriptRecord, logged: Logged, ask: ScriptHost['ask'], room: ScriptRoom): CommittedScript | Failure {
-    const [, database, protocol, , seed, , keys, args] = record;
-    const program = this.#programOf(record);
-    if (program instanceof Failure) return program;
-    const { code, functionName, flags } = program;
     const { user, conditions, limits } = this.#settings;
-    const run = {
-      code,
-      functionName,
-      flags,
-      keys,
-      args,
-      database,
-      protocol,
-      user,
-      conditions: room.limit(conditions),
-      seed,
-      isMonitored: false,
-    };
-    return { client: undefined, run, logged, limits, ask, room };
-  }
-
-  #programOf([tag, , , flags, , name]: ScriptRecord): Program | Failure {
-    const { scripts } = this.#server;
-    if (tag === FUNCTION) return currentFunction(scripts, name, flags);
-    const code = this.#bodies.find(name);
-    if (code === undefined) return NO_BODY;
-    // EVALSHA then works on every node, and after a restart.
-    if (scripts.cache.find(name) === undefined) scripts.cache.remember(code.source);
-    return { code, flags };
+    const source = record[0] === FUNCTION ? undefined : this.#remember(record[5]);
+    const run = runOf(this.#server.scripts, record, { user, conditions: room.limit(conditions) }, source);
+    return run instanceof Failure ? run : { client: undefined, run, logged, limits, ask, room };
   }
 
   /** Returns a lone script's request, or else a function that submits the unit. */
@@ -226,6 +274,12 @@ export class UnitApplier {
       if (--this.#unfinished === 0) this.#onFinished?.();
     };
   }
+}
+
+/** A unit that the leader has refused runs without parts, which closes its guard, and its client gets the error. */
+function refused(awaited: Awaited | undefined, refusal: Failure | undefined): Awaited | undefined {
+  if (awaited === undefined || refusal === undefined) return awaited;
+  return { client: awaited.client, settle: (outcome) => awaited.settle(hasResults(outcome) ? refusal : outcome, 0) };
 }
 
 function monitored(part: CommittedPart): CommittedPart {

@@ -1,17 +1,22 @@
-/** Collects the units of a turn in one entry (units-entry.ts), and remembers who waits for them. Next: unit-applier.ts. */
+/** Collects the units of a turn in one entry (units-entry.ts), and remembers who waits for them. Next: leader/leader-runs.ts for scripts, and unit-applier.ts. */
 
-import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { isDeepStrictEqual } from 'node:util';
+import { atOnce, type Steps } from '../../acceptor/scheduling/slices.js';
 import { Fifo } from '../../base/fifo.js';
 import { Numbered } from '../../base/numbered.js';
 import { longestString } from '../../config/index.js';
+import { UNITS_MAX } from '../../message/leader-run.js';
+import { ENTRY_KIND, LOG_SCRIPTS } from '../../message/log-entry.js';
 import { Failure } from '../../message/value.js';
 import type { Replication } from '../../replication/replication.js';
 import type { ScriptRun } from '../runner/run.js';
 import type { TransactionPart } from '../scripts/transaction-parts.js';
 import { type Bodies, IN_FLIGHT_MAX, weightOf } from './bodies.js';
+import { ENTRY_MAX } from './dry-runs/recorder.js';
 import type { Guard } from './guards.js';
+import { type Subscribers, subscribersFor } from './leader/subscribers.js';
 import { grantOf } from './level-4/script-room.js';
-import type { Awaited } from './outcome.js';
+import { type Awaited, TOO_LARGE } from './outcome.js';
 import type { Parts } from './parts.js';
 import {
   BODY,
@@ -24,6 +29,7 @@ import {
   SCRIPT,
   SETTINGS,
   type Settings,
+  toJson,
   UNIT,
   type UnitRecord,
   writeUnits,
@@ -31,12 +37,9 @@ import {
 
 /** An entry takes no further unit beyond this size. */
 const ENTRY_BYTES = 128 * 1024;
-/** Peers refuse messages of over 1 GiB. */
-const UNIT_BYTES_MAX = 768 * 1024 ** 2;
 /** A script in the log must have limits, because nothing else ends it. */
 const STEPS_DEFAULT = 200_000_000;
 const STORED_DEFAULT = 128 * 1024 ** 2;
-const TOO_LARGE = new Failure('ERR the transaction or script is too large for the log: the limit is 768 MiB');
 
 /** An entry that is not encoded yet. */
 class UnsentEntry {
@@ -44,9 +47,21 @@ class UnsentEntry {
   readonly bodies = new Set<string>();
   /** The run of the last SETTINGS record. */
   lastRun: ScriptRun | undefined;
+  subscribers: Subscribers | undefined;
+  /** Its scripts, if it gets any, are for the leader to run. */
+  readonly isForLeader: boolean;
+  /** It can be sent at any moment, in one step. */
+  readonly isShort: boolean;
   lastNumber = 0;
+  units = 0;
   bytes = 0;
   bodyWeight = 0;
+
+  /** `size` is about that of its first unit. */
+  constructor(isForLeader: boolean, size: number) {
+    this.isForLeader = isForLeader;
+    this.isShort = isForLeader && size <= ENTRY_BYTES;
+  }
 
   add(record: UnitRecord): void {
     this.records.push(record);
@@ -70,6 +85,10 @@ export class UnitProposer {
    */
   #granted = 0;
   #lacksRoom = false;
+  /** A `#send` has been scheduled, and has not ended. */
+  #isSending = false;
+  /** Some unsent entry is not short. */
+  #hasLong = false;
 
   constructor(server: Parts, bodies: Bodies) {
     this.#server = server;
@@ -80,6 +99,11 @@ export class UnitProposer {
     return this.#awaited.size === 0;
   }
 
+  /** Whether the units so far will precede any other proposal that is made from now on. */
+  get isInOrder(): boolean {
+    return !this.#hasLong;
+  }
+
   get #log(): Replication {
     return this.#server.replication() as Replication;
   }
@@ -88,11 +112,12 @@ export class UnitProposer {
    * Adds a unit to the next entry. `guard` is the id of its open guard, or NO_GUARD. `awaited` is settled exactly once.
    */
   unit(parts: readonly TransactionPart[], guard: string, awaited: Awaited): void {
-    if (parts.reduce((sum, part) => sum + bytesOf(part), 0) > UNIT_BYTES_MAX) {
+    const bytes = parts.reduce((sum, part) => sum + bytesOf(part), 0);
+    if (bytes > ENTRY_MAX) {
       awaited.settle(TOO_LARGE, 0);
       return;
     }
-    this.#add(awaited, (entry, number) => {
+    this.#add(awaited, bytes, (entry, number) => {
       for (const part of parts) {
         if ('run' in part) this.#addScript(entry, part.run);
         else entry.add([FRAMES, part.database, part.protocol, part.frames]);
@@ -102,7 +127,7 @@ export class UnitProposer {
   }
 
   guard({ id, deadline, keys }: Omit<Guard, 'since'>, awaited: Awaited): void {
-    this.#add(awaited, (entry, number) => entry.add([GUARD, number, id, String(deadline), keys]));
+    this.#add(awaited, boundOf(keys), (entry, number) => entry.add([GUARD, number, id, String(deadline), keys]));
   }
 
   /** Removes and returns the waiting unit with this number, if there is one. The caller must settle it. */
@@ -122,17 +147,30 @@ export class UnitProposer {
     }
   }
 
-  #add(awaited: Awaited, write: (entry: UnsentEntry, number: number) => void): void {
-    if (this.#open === undefined || this.#open.bytes >= ENTRY_BYTES) {
-      if (this.#unsent.size === 0) this.#sendSoon();
-      this.#open = new UnsentEntry();
+  /** Fails the units after the one with this number. */
+  refuseAfter(number: number, error: string): void {
+    for (let left = (this.#number - number) | 0; left > 0 && this.#awaited.size > 1; left--)
+      this.take((this.#number - left + 1) >>> 0)?.settle(new Failure(error), 0);
+  }
+
+  #add(awaited: Awaited, size: number, write: (entry: UnsentEntry, number: number) => void): void {
+    const { isPipelined } = this.#log.lane;
+    if (
+      this.#open?.isForLeader !== isPipelined ||
+      this.#open.bytes + size > ENTRY_BYTES ||
+      this.#open.units === UNITS_MAX
+    ) {
+      if (!this.#isSending && !this.#lacksRoom) this.#sendSoon();
+      this.#open = new UnsentEntry(isPipelined, size);
       this.#unsent.push(this.#open);
+      this.#hasLong ||= !this.#open.isShort;
     }
     const entry = this.#open;
     const { bytes, bodyWeight } = entry;
     this.#number = (this.#number + 1) >>> 0;
     write(entry, this.#number);
     entry.lastNumber = this.#number;
+    entry.units++;
     this.#awaited.add(this.#number, { awaited, bytes: entry.bytes - bytes, bodyWeight: entry.bodyWeight - bodyWeight });
     this.#log.lane.unanswered += entry.bytes - bytes;
   }
@@ -148,12 +186,24 @@ export class UnitProposer {
       entry.bodyWeight += weight;
       this.#bodyWeight += weight;
     }
-    if (entry.lastRun === undefined || !haveSameSettings(entry.lastRun, run)) {
-      entry.add(settingsRecord(this.#settingsOf(run)));
+    const subscribers = entry.isForLeader ? subscribersFor(this.#server.pubsub, run) : undefined;
+    const hasNewSubscribers = subscribers !== undefined && !isDeepStrictEqual(subscribers, entry.subscribers);
+    if (entry.lastRun === undefined || !haveSameSettings(entry.lastRun, run) || hasNewSubscribers) {
+      entry.add([
+        SETTINGS,
+        toJson(entry.isForLeader ? this.#settingsForLeader(run, subscribers) : this.#settingsOf(run)),
+      ]);
+      entry.subscribers = subscribers;
       entry.lastRun = run;
     }
     const tag = functionName === undefined ? SCRIPT : FUNCTION;
     entry.add([tag, database, protocol, flags, seed, functionName ?? code.sha, keys, args]);
+  }
+
+  #settingsForLeader({ user, conditions, isMonitored }: ScriptRun, subscribers: Subscribers | undefined): Settings {
+    const { config, keyNotes } = this.#server;
+    const needsReads = keyNotes.classes !== 0;
+    return { user, conditions, isMonitored, needsReads, subscribers, stringMax: longestString(config.current) };
   }
 
   #settingsOf({ user, conditions }: ScriptRun): Settings {
@@ -188,28 +238,43 @@ export class UnitProposer {
 
   #sendSoon(): void {
     this.#lacksRoom = false;
+    this.#isSending = true;
     setImmediate(() => this.#server.slices.run(this.#send()));
+  }
+
+  /** Writes the short entries at the head of the queue to the proposal ring. Every other proposal calls this first. */
+  flush(): void {
+    while (this.#unsent.first?.isShort === true) atOnce(this.#sendFirst());
   }
 
   *#send(): Steps<void> {
     const { lane, evictor } = this.#log;
+    this.flush();
     for (let entry = this.#unsent.first; entry !== undefined; entry = this.#unsent.first) {
-      this.#lacksRoom = entry.lastRun !== undefined && !this.#grantRoom(entry);
-      if (this.#lacksRoom) return;
-      if (entry === this.#open) this.#open = undefined;
-      if (entry.lastRun === undefined)
-        entry.add(settingsRecord({ stringMax: longestString(this.#server.config.current) }));
-      lane.proposals.sendEntry(yield* writeUnits(entry.records, entry.bytes));
       lane.proposals.publish();
-      lane.entries++;
-      evictor.check();
-      this.#unsent.shift();
+      this.#lacksRoom = !entry.isForLeader && entry.lastRun !== undefined && !this.#grantRoom(entry);
+      if (this.#lacksRoom) break;
+      yield* this.#sendFirst();
+      this.flush();
     }
+    this.#isSending = false;
+    this.#hasLong = this.#lacksRoom;
+    lane.proposals.publish();
+    evictor.check();
   }
-}
 
-function settingsRecord(settings: Partial<Settings>): UnitRecord {
-  return [SETTINGS, Buffer.from(JSON.stringify(settings)).toString('latin1')];
+  *#sendFirst(): Steps<void> {
+    const { lane } = this.#log;
+    const entry = this.#unsent.first as UnsentEntry;
+    if (entry === this.#open) this.#open = undefined;
+    if (entry.lastRun === undefined)
+      entry.add([SETTINGS, toJson({ stringMax: longestString(this.#server.config.current) })]);
+    const data = yield* writeUnits(entry.records, entry.bytes);
+    if (entry.isForLeader && entry.lastRun !== undefined) data[ENTRY_KIND] = LOG_SCRIPTS;
+    this.#unsent.shift();
+    lane.proposals.sendUnits(data);
+    lane.entries++;
+  }
 }
 
 function bytesOf(part: TransactionPart): number {
@@ -218,6 +283,8 @@ function bytesOf(part: TransactionPart): number {
     : part.frames.length;
 }
 
-function haveSameSettings({ user, conditions: a }: ScriptRun, { user: other, conditions: b }: ScriptRun): boolean {
-  return user === other && a.isFull === b.isFull && a.writeRefusal === b.writeRefusal && a.level === b.level;
+function haveSameSettings(one: ScriptRun, other: ScriptRun): boolean {
+  const [a, b] = [one.conditions, other.conditions];
+  if (one.user !== other.user || one.isMonitored !== other.isMonitored) return false;
+  return a.isFull === b.isFull && a.writeRefusal === b.writeRefusal && a.level === b.level;
 }

@@ -15,6 +15,13 @@
  *   GUARD     u32 number | text guard | text deadline in Unix milliseconds | texts: keys, each after its database's byte
  *   ROOM      u32 bytes that the entry's later scripts may store together (level-4/script-room.ts)
  *
+ * From feature level 9 on, SCRIPT and FUNCTION occur only in proposals (LOG_SCRIPTS). The leader replaces them:
+ *
+ *   RESULT    text SHA-1, or empty if it has not written | bytes: its commands, as segments (message/writes-entry.ts)
+ *             text reply | texts: none, or JSON with its error and effects, and then its messages | u32 microseconds
+ *   FAILED    text error of a script that has left no trace
+ *   REFUSED   text error, in place of all parts of its unit
+ *
  * A number lets the origin find the request to reply to.
  */
 
@@ -23,6 +30,7 @@ import { ENTRY_HEADER, ENTRY_KIND, LOG_UNITS } from '../../message/log-entry.js'
 import { textAt } from '../runner/convert/text.js';
 import type { ScriptRun } from '../runner/run.js';
 import type { ScriptTask } from '../scripts/task.js';
+import type { Subscribers } from './leader/subscribers.js';
 
 const PADDING = 0;
 export const BODY = 1;
@@ -33,6 +41,9 @@ export const FUNCTION = 5;
 export const UNIT = 6;
 export const GUARD = 7;
 export const ROOM = 8;
+export const RESULT = 9;
+export const FAILED = 10;
+export const REFUSED = 11;
 
 /** The guard of a UNIT record that runs without watches. */
 export const NO_GUARD = '';
@@ -44,6 +55,8 @@ export type UnitRecord =
   | readonly [tag: typeof FRAMES, database: number, protocol: number, frames: Uint8Array]
   | readonly [tag: typeof ROOM, bytes: number]
   | ScriptRecord
+  | ResultRecord
+  | readonly [tag: typeof FAILED | typeof REFUSED, error: string]
   | readonly [tag: typeof UNIT, number: number, guard: string]
   | readonly [tag: typeof GUARD, number: number, guard: string, deadline: string, keys: readonly string[]];
 
@@ -58,8 +71,32 @@ export type ScriptRecord = readonly [
   args: readonly string[],
 ];
 
+export type ResultRecord = readonly [
+  tag: typeof RESULT,
+  sha: string,
+  segments: Uint8Array,
+  reply: string,
+  details: readonly string[],
+  micros: number,
+];
+
 /** The JSON of a SETTINGS record. One that no script follows may have only `stringMax` (message/string-max.ts). */
-export type Settings = Pick<ScriptRun & ScriptTask, 'user' | 'conditions' | 'limits'> & { readonly stringMax?: number };
+export type Settings = Pick<ScriptRun & ScriptTask, 'user' | 'conditions' | 'limits'> & {
+  readonly stringMax?: number;
+  /** The rest is only in proposals for the leader. `needsReads`: the origin has tracking clients or key events. */
+  readonly isMonitored?: boolean;
+  readonly needsReads?: boolean;
+  readonly subscribers?: Subscribers | undefined;
+};
+
+export const toJson = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('latin1');
+export const fromJson = <T>(text: string): T => JSON.parse(Buffer.from(text, 'latin1').toString());
+
+/** The entry's limit on strings, or 0 if it has none. */
+export function stringMaxIn(records: readonly UnitRecord[]): number {
+  const settings = records.find((record) => record[0] === SETTINGS);
+  return (settings && fromJson<Settings>(settings[1]).stringMax) ?? 0;
+}
 
 type Field = UnitRecord[number];
 
@@ -76,6 +113,9 @@ const FIELDS: Readonly<Record<number, readonly ('u32' | 'text' | 'texts' | 'byte
   [UNIT]: ['u32', 'text'],
   [GUARD]: ['u32', 'text', 'text', 'texts'],
   [ROOM]: ['u32'],
+  [RESULT]: ['text', 'bytes', 'text', 'texts', 'u32'],
+  [FAILED]: ['text'],
+  [REFUSED]: ['text'],
 };
 
 /** Coding yields after this many bytes, or after a piece of a long field. */

@@ -14,13 +14,14 @@ import { latin1 } from '../../commands/ascii.js';
 import { runsScript } from '../../commands/queueing.js';
 import { type Command, commandByName, subcommandByName } from '../../commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
+import { COMMAND_WRITE } from '../../engine/layout/command.js';
 import { frameSize, isWhole, writeFrame } from '../../message/frames.js';
 import { Failure } from '../../message/value.js';
 import { copyArguments } from '../../replication/frame-copy.js';
 import { readInteger } from '../../request/arguments.js';
 import { copyOf } from '../../wasm/copy.js';
 import { isFlush } from '../eval/script-command.js';
-import { hasResults, type InPlace, type Outcome, type PartResult, WATCH_CHANGED } from '../logged/outcome.js';
+import { hasResults, type LoggedTransaction, type Outcome, type PartResult, WATCH_CHANGED } from '../logged/outcome.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
 import { NO_SCRIPT } from '../scripts/scripts.js';
 import type { TransactionPart } from '../scripts/transaction-parts.js';
@@ -47,7 +48,7 @@ export function logPlain(transaction: Transaction): void {
   for (let segment = queue.segment(); segment !== undefined; segment = queue.segment(segment)) {
     parts.push({ database, protocol, frames: copyOf(engine.bytes, segment.start, segment.end) });
   }
-  void propose(transaction, parts).then((outcome) => {
+  void propose(transaction, { parts, isRead: !queue.has(COMMAND_WRITE) }).then((outcome) => {
     if (hasRun(transaction, outcome)) {
       transaction.replyHeader();
       for (const reply of outcome) for (const piece of reply as AcceptorReply) transaction.reply.add(piece);
@@ -62,7 +63,13 @@ export function* logMixed<Parts extends TransactionParts>(transaction: MixedTran
   yield* plan.make();
   const isDone = hasRun(
     transaction,
-    yield* settled(propose(transaction, plan.parts, (result) => plan.advance(result))),
+    yield* settled(
+      propose(transaction, {
+        parts: plan.parts,
+        holdsClient: plan.holdsClient,
+        inPlace: (result) => plan.advance(result),
+      }),
+    ),
   );
   transaction.end(undefined, 0);
   const answer = yield* transaction.finish();
@@ -72,10 +79,9 @@ export function* logMixed<Parts extends TransactionParts>(transaction: MixedTran
 
 function propose(
   { server, client, watcher }: Transaction,
-  parts: TransactionPart[],
-  inPlace?: InPlace,
+  logged: Omit<LoggedTransaction, 'client' | 'watcher'>,
 ): Promise<Outcome> {
-  return server.loggedUnits.requests.transact({ client, parts, watcher, inPlace });
+  return server.loggedUnits.requests.transact({ client, watcher, ...logged });
 }
 
 /**
@@ -105,6 +111,7 @@ type Source = Failure | number | Span;
  */
 class Plan<Parts extends TransactionParts> {
   readonly parts: TransactionPart[] = [];
+  holdsClient = false;
   readonly #sources: Source[] = [];
   readonly #transaction: MixedTransaction<Parts>;
   /** The connection's database and protocol after the commands that have been planned so far. */
@@ -123,7 +130,10 @@ class Plan<Parts extends TransactionParts> {
   }
 
   *make(): Work<void> {
-    const { queue, server, isSuspect } = this.#transaction;
+    const { queue, server, client, isSuspect } = this.#transaction;
+    const { blocking } = server;
+    this.holdsClient =
+      queue.bytes > COPIED_AT_ONCE ? blocking.hasWaiters : blocking.mayBeWokenBy(queue, client.connection);
     const { bytes } = server.acceptor.engine;
     for (let segment = queue.segment(); segment !== undefined; segment = queue.segment(segment)) {
       const { start, end, isLocal } = segment;
@@ -155,6 +165,7 @@ class Plan<Parts extends TransactionParts> {
         error ?? { start: frame, end, answer: queued.words.map((sha) => Number(this.#isCached(sha))) },
       );
     } else {
+      this.holdsClient ||= !queued.command.name.endsWith('publish');
       this.#foresee(queued);
       this.#sources.push(frame);
     }

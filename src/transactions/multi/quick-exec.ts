@@ -51,8 +51,13 @@ export function quickExec(server: TransactionParts, connection: Connection): boo
   if (!isOrdinary(server, client, EXEC) || mayHaveLostRights(server, connection, queue)) return false;
   if (server.pause.mode !== undefined || gateRefusal(server, connection, queue) !== undefined) return false;
   if (!staysHere(server, client, queue)) return false;
-  const hasLog = server.replication() !== undefined;
-  if (hasLog && (!queue.has(COMMAND_WRITE) || server.blocking.mayBeWokenBy(queue, connection))) return false;
+  const log = server.replication();
+  const hasLog = log !== undefined;
+  // Reads keep their place behind the connection's writes by going along with them.
+  const goesAlong =
+    connection.exchanges.length !== 0 && connection.unproposed === 0 && log?.lane.takesReads(connection);
+  if (hasLog && (!(queue.has(COMMAND_WRITE) || goesAlong) || server.blocking.mayBeWokenBy(queue, connection)))
+    return false;
   const transaction = new QuickTransaction(server, client, queue);
   if (hasLog) logPlain(transaction);
   else server.units.submit(transaction);

@@ -101,6 +101,10 @@ export interface ScriptResult {
   readonly failure: ScriptFailure | undefined;
   readonly effects: readonly Effect[] | undefined;
   readonly hasWritten?: boolean;
+  /** For a script that the leader has run: it has written a key that a client of this node waits for. */
+  readonly hasWoken?: boolean;
+  /** How long it has run there, in microseconds. */
+  readonly micros?: number;
   /** What it has used of its `storeLimit`. */
   readonly storedBytes?: number;
 }

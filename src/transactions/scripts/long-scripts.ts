@@ -123,9 +123,14 @@ export class LongScripts {
     return undefined;
   }
 
+  /** The script for which the log waits. */
+  get dryRun(): LongScript | undefined {
+    return [...this.running].find(({ task }) => task.dryRun !== undefined);
+  }
+
   /** For another node's client: kills the overdue script for which the log waits. Returns whether there is one. */
   killDryRun(kind: Kind): boolean {
-    const script = [...this.running].find(({ task }) => task.dryRun !== undefined);
+    const script = this.dryRun;
     if (script?.kind !== kind || !isDue(script)) return false;
     this.#killForUser(script);
     return true;

@@ -19,14 +19,19 @@ export class UnitNotes {
   /** The number of notes at `save`; -1 outside a script. */
   #savedCount = -1;
   readonly #signals = new Set<string>();
-  /** There is a signal for waiters since `save`. */
-  wakes = false;
+  /** The signals for waiters so far, and at `save`. */
+  signalCount = 0;
+  #savedSignals = 0;
+
+  get wakes(): boolean {
+    return this.signalCount !== this.#savedSignals;
+  }
 
   /** `onDropped` is called for each key event beyond the bound. Signals for WATCH and waiters are always kept. */
   takerFor(engine: Engine, onDropped: () => void): OnNote {
     return (event, database, at, length, connection) => {
       const isInScript = this.#savedCount >= 0;
-      this.wakes ||= isSignal(event);
+      this.signalCount += Number(isSignal(event));
       const isForeign = isInScript && engine.exports.isJournaling() === 0;
       if (isInScript && !isForeign && this.#notes.length > FEW) {
         if (event >> NOTE_CLASS_SHIFT === 0) {
@@ -49,7 +54,7 @@ export class UnitNotes {
   save(): void {
     this.#savedCount = this.#notes.length;
     this.#bytes = 0;
-    this.wakes = false;
+    this.#savedSignals = this.signalCount;
   }
 
   keep(): void {

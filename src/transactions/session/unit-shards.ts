@@ -62,6 +62,11 @@ export class UnitShards {
     return this.#hasJournal && this.#notes.wakes;
   }
 
+  /** Counts the signals for waiters. */
+  get signals(): number {
+    return this.#notes.signalCount;
+  }
+
   get hasJournal(): boolean {
     return this.#hasJournal;
   }
@@ -74,6 +79,12 @@ export class UnitShards {
     this.nowMs = unit.nowMs;
     this.allowsOom = false;
     this.flushed = undefined;
+  }
+
+  /** Continues under the open journal at the time of another entry, whose mark the shards have been given. */
+  setTime(nowMs: number): void {
+    this.nowMs = nowMs;
+    for (let i = 0; i < this.#count; i++) this.#usedEngine(i).exports.enterUnit(this.#connection, this.#flags, nowMs);
   }
 
   /** The engine of a shard, which the host is asked for at its first use. */

@@ -9,18 +9,24 @@ import type { ScriptRun } from '../../runner/run.js';
 import type { PartsRun, TransactionPart } from '../../scripts/transaction-parts.js';
 import type { InPlace, Outcome } from '../outcome.js';
 
-/** A script or transaction that waits for a dry run. */
-export interface Request {
-  readonly client: Client;
+/** A script or transaction as its dry run sees it. */
+export interface Runnable {
+  readonly client: Client | undefined;
   /** A Failure takes the place of a script that has been aborted for good, or whose function is gone. */
   readonly parts: (TransactionPart | Failure)[];
   /** Its first script, if it has one. */
   readonly script: ScriptRun | undefined;
+  readonly isTransaction: boolean;
+  /** It needs a script thread. */
+  isLong: boolean;
+}
+
+/** One that waits for a dry run on its client's node. */
+export interface Request extends Runnable {
+  readonly client: Client;
   /** The client's watches, which are checked when the request's dry run begins. */
   readonly watcher?: Watcher | undefined;
   readonly inPlace?: InPlace | undefined;
-  /** The request needs a script thread, and so a window. */
-  isLong: boolean;
   settle(outcome: Outcome, micros: number): void;
 }
 

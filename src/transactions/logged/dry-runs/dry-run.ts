@@ -3,37 +3,30 @@
  * they have written becomes one entry. A single node without `appendfsync always` usually commits and applies that
  * within the same lock round (`#commitHere`). Otherwise it is proposed.
  *
- * Next: `runInJournal` in scripts/inline.ts runs a short script, and session/recording.ts collects its commands. The
- * result goes to `ended` in queue.ts.
+ * Next: request-runner.ts. The result goes to `ended` in queue.ts.
  */
 import { performance } from 'node:perf_hooks';
-import { runWork, settled, type Work } from '../../../acceptor/scheduling/work.js';
+import { runWork, type Work } from '../../../acceptor/scheduling/work.js';
 import { ShardSet } from '../../../base/shard-set.js';
 import type { Mark } from '../../../message/commit.js';
 import { Failure } from '../../../message/value.js';
 import type { Replication } from '../../../replication/replication.js';
 import { copyBetween, type MemoryViews } from '../../../wasm/copy.js';
-import type { Code, ScriptRun } from '../../runner/run.js';
+import type { Code, ScriptHost } from '../../runner/run.js';
 import type { Execution } from '../../scheduler/execution.js';
 import { AGAIN, CLIENT_KILLED, DONE, type Logged, type Progress, REVISED, type Unit } from '../../scheduler/unit.js';
-import type { Inline } from '../../scripts/inline.js';
-import { currentRun } from '../../scripts/scripts.js';
-import type { ScriptTask } from '../../scripts/task.js';
-import { type PartsRun, runParts, type TransactionPart, viewsOf } from '../../scripts/transaction-parts.js';
-import { Abort, type AbortReason } from '../../session/abort.js';
+import { type PartsRun, viewsOf } from '../../scripts/transaction-parts.js';
 import { type Outcome, type PartResult, WATCH_CHANGED } from '../outcome.js';
 import type { DirectParts } from './direct-burst.js';
 import type { Draft, Recorded, Request } from './draft.js';
 import { avoidsHolds, mayShareUnit, replayOwn, senderOf } from './replay.js';
+import { RequestRunner } from './request-runner.js';
 
 /** No further request starts after this long, or once the entry has ENTRY_BYTES. Other clients wait meanwhile. */
 const RUN_MS = 1.5;
 const ENTRY_BYTES = 128 * 1024;
 /** Replaces RUN_MS where each entry waits for a sync or for peers, which takes milliseconds itself. */
 const PROPOSED_RUN_MS = 5;
-/** A transaction's frames are long after this many steps. A step inside a command counts for more. */
-const FRAME_STEPS = 256;
-const JOB_STEPS = 32;
 const KILLED = new Failure(CLIENT_KILLED);
 
 export interface DryRunResult {
@@ -67,8 +60,7 @@ export class DryRun implements Unit {
   readonly #recorded: Recorded[] = [];
   /** Requests that have ended without a run. */
   readonly #refused: (readonly [Request, Outcome])[] = [];
-  /** The recorded commands: the recorder's buffer, or what a script thread has sent. */
-  #segments: MemoryViews;
+  readonly #runner: RequestRunner;
   /** The last recorded request may wake waiters, so no other one follows it in this entry. */
   #wakes = false;
   #result: DryRunResult = {};
@@ -76,7 +68,7 @@ export class DryRun implements Unit {
   constructor(owner: DryRunOwner, log: Replication) {
     this.#owner = owner;
     this.#log = log;
-    this.#segments = owner.recorder.recording;
+    this.#runner = new RequestRunner(owner.server, owner.recorder);
     this.isLong = owner.waiting[0]?.isLong === true;
     this.shards.fill(owner.server.ports.length);
   }
@@ -98,17 +90,17 @@ export class DryRun implements Unit {
       execution.session.rollback();
       execution.session.recording = undefined;
       if (this.#recorded.length === 0) return isHeld ? AGAIN : DONE;
-      const draft = { mark, requests: this.#recorded, segments: this.#segments, wakes: this.#wakes };
+      const draft = { mark, requests: this.#recorded, segments: this.#runner.segments, wakes: this.#wakes };
       const scripts = this.#scriptsThatWrote();
-      const entry = scripts && entries.write(mark, this.#segments, this.#end, scripts);
-      const isFree = yield* avoidsHolds(execution, this.#segments, 0, this.#end);
+      const entry = scripts && entries.write(mark, this.#runner.segments, this.#end, scripts);
+      const isFree = yield* avoidsHolds(execution, this.#runner.segments, 0, this.#end);
       if (isFree && (entry === undefined ? this.#isFinal : this.#commitHere(entry, mark, scripts))) {
         execution.beginLogged(senderOf(this.#recorded), mark.timeMs);
         const since = performance.now();
-        const outcomes = yield* replayOwn(server, execution, this.#segments, this.#recorded);
+        const outcomes = yield* replayOwn(server, execution, this.#runner.segments, this.#recorded);
         this.#result = { draft, outcomes, replayMicros: this.logged && (performance.now() - since) * 1000 };
       } else {
-        const proposal = entry ?? entries.write(mark, this.#segments, this.#end, []);
+        const proposal = entry ?? entries.write(mark, this.#runner.segments, this.#end, []);
         this.#result = { draft: { ...draft, segments: this.#ownSegments() }, entry: proposal };
       }
       return DONE;
@@ -136,12 +128,10 @@ export class DryRun implements Unit {
       }
       if (isFirst && request.script !== undefined && !this.isLong) session.openJournal();
       const start = recorder.recording.length;
-      const run = this.isLong ? yield* this.#runOnThread(request, execution) : this.#runHere(request, execution);
-      if (run instanceof Failure) {
-        this.#refused.push([waiting.shift() as Request, run]);
-        return false;
-      }
-      if (run.abort !== undefined) return this.#noteAbort(request, run, isFirst);
+      const run = this.isLong
+        ? yield* this.#runOnThread(request, execution)
+        : this.#runner.runHere(request, execution, this.#answersFor(request));
+      if (run instanceof Failure || run.abort !== undefined) return this.#noteAbort(request, run, isFirst);
       const now = performance.now();
       this.#recorded.push({ request, start, ends: run.ends, results: run.results, micros: (now - since) * 1000 });
       waiting.shift();
@@ -171,97 +161,24 @@ export class DryRun implements Unit {
       : WATCH_CHANGED;
   }
 
-  #runHere(request: Request, execution: Execution): PartsRun {
-    const { server, recorder } = this.#owner;
-    const { recording } = recorder;
-    const parts = this.#partsOf(request);
-    if (request.script === undefined) {
-      // Frames are recorded without a run: nothing needs their replies before the entry is applied.
-      const ends = parts.map((part) => {
-        if (part !== undefined && 'frames' in part) recording.addFrames(part, part.frames);
-        return recording.endSegment();
-      });
-      return { ends, results: [], abort: undefined };
-    }
-    let steps = 0;
-    const { inline, needs } = server.executor;
-    return runParts(parts, execution.session, {
-      runScript: (run) => {
-        const result = (inline as Inline).runInJournal(
-          this.#taskOf(request, run),
-          execution,
-          server.config.current.scriptMaxMemory,
-        );
-        if (result === 'long') needs.of(run).noteLong();
-        else needs.find(run)?.noteShort();
-        return result;
-      },
-      step: (isInsideFrame) => {
-        steps += isInsideFrame ? JOB_STEPS : 1;
-        if (steps > FRAME_STEPS) throw new Abort('long');
-      },
-    });
-  }
-
   *#runOnThread(request: Request, execution: Execution): Work<PartsRun | Failure> {
-    const { server, recorder } = this.#owner;
-    const dryRun = { parts: this.#partsOf(request), limits: recorder.recording.limits };
-    const task = { ...this.#taskOf(request, request.script as ScriptRun), dryRun };
     const end = this.#owner.whileLong();
     try {
-      const { run, error } = yield* settled(server.executor.runDry(execution, task));
-      if (run === undefined) return error as Failure;
-      if (run.abort === 'killed') return this.#replace(request, run, error as Failure) ?? { ...run, abort: 'long' };
-      this.#segments = viewsOf(run.segments);
-      return run;
+      return yield* this.#runner.runOnThread(request, execution, this.#answersFor(request));
     } finally {
       end();
     }
   }
 
-  /**
-   * The request's parts, with each function looked up again: its library may have changed while the request waited. A
-   * part that has failed is undefined.
-   */
-  #partsOf({ parts }: Request): (TransactionPart | undefined)[] {
-    return parts.map((part, i) => {
-      if (part instanceof Failure || 'frames' in part) return part instanceof Failure ? undefined : part;
-      const run = currentRun(this.#owner.server.scripts, part.run);
-      if (run === part.run) return part;
-      parts[i] = run instanceof Failure ? run : { run };
-      return run instanceof Failure ? undefined : { run };
-    });
+  /** Refuses the request, or prepares its next run. Returns true if that must wait for a held key. */
+  #noteAbort(request: Request, run: PartsRun | Failure, isFirst: boolean): boolean {
+    const failure = run instanceof Failure ? run : this.#runner.noteAbort(request, run, isFirst);
+    if (failure !== undefined) this.#refused.push([this.#owner.waiting.shift() as Request, failure]);
+    return !(run instanceof Failure) && run.abort === 'held';
   }
 
-  #taskOf({ client }: Request, run: ScriptRun): ScriptTask {
-    const { scripts } = this.#owner.server;
-    return { client, run, ask: (command, args, protocol) => scripts.ask(client, command, args, protocol) };
-  }
-
-  /** Prepares the request's next run. Returns true if that must wait for a held key. */
-  #noteAbort(request: Request, run: PartsRun, isFirst: boolean): boolean {
-    const { recorder, waiting } = this.#owner;
-    const reason = run.abort as AbortReason;
-    if (reason === 'held') return true;
-    if (reason === 'long') {
-      request.isLong = true;
-    } else if (isFirst) {
-      // Only the first request is refused. A later one has shared its limits with those before it, so it runs again as
-      // the first.
-      const failure = this.#replace(request, run, recorder.failureOf(reason));
-      if (failure !== undefined) this.#refused.push([waiting.shift() as Request, failure]);
-    }
-    return false;
-  }
-
-  /** A transaction runs again without its aborted script. Returns the request's outcome if it has nothing left to run. */
-  #replace({ parts, inPlace }: Request, { ends }: PartsRun, failure: Failure): Failure | undefined {
-    const part = parts[ends.length];
-    if (inPlace === undefined) return failure;
-    if (part === undefined || !('run' in part))
-      return new Failure(`EXECABORT Transaction discarded because of: ${failure.text}`);
-    parts[ends.length] = failure;
-    return undefined;
+  #answersFor({ client }: Request): ScriptHost['ask'] {
+    return (command, args, protocol) => this.#owner.server.scripts.ask(client, command, args, protocol);
   }
 
   /** The scripts that the entry must name. Undefined if nothing has written, so that no entry is needed. */
@@ -314,9 +231,9 @@ export class DryRun implements Unit {
 
   /** The segments in a buffer of their own, because the recorder's is reused before the entry is applied. */
   #ownSegments(): MemoryViews {
-    if (this.#segments !== this.#owner.recorder.recording) return this.#segments;
+    if (this.#runner.segments !== this.#owner.recorder.recording) return this.#runner.segments;
     const copy = viewsOf(new Uint8Array(this.#end));
-    copyBetween(copy, 0, this.#segments, 0, this.#end);
+    copyBetween(copy, 0, this.#runner.segments, 0, this.#end);
     return copy;
   }
 

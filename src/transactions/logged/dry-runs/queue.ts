@@ -1,10 +1,12 @@
 /**
+ * Dry runs on the client's node, for a single node that commits on its acceptor, and for any node at feature level 8.
+ *
  * The scripts and transactions that wait for a dry run, and the one entry that is in flight. A run's entry counts only
  * as the successor of the last entry that the run has seen, its *base*. A run first assumes that nobody else writes. If
  * another entry takes its place, its requests run again, and later runs ask the leader for a *window*, in which it
  * appends nothing else, until they find the log quiet again.
  *
- * Next: dry-run.ts, which calls `ended`. That posts the entry to consensus/propose/dry-runs.ts, with `tellWindow` in
+ * Next: dry-run.ts, which calls `ended`. That posts the entry to consensus/propose/dry-runs.ts, with `tell` in
  * replication/replication.ts. The committed entry comes back to `apply`, which replays its writes (replay.ts) and
  * answers the clients with the results of the dry run.
  */
@@ -119,7 +121,7 @@ export class DryRunQueue implements DryRunOwner {
       if (this.#state !== 'proposed') this.#release();
     } else if (this.#window === 'none' && (this.#isContended || first.isLong)) {
       this.#window = 'asked';
-      this.#log.tellWindow({ type: 'window', action: 'ask' });
+      this.#log.tell({ type: 'window', action: 'ask' });
     } else if (this.#state === 'idle' && this.#window !== 'asked') {
       this.#state = 'running';
       this.server.units.submit(new DryRun(this, this.#log));
@@ -129,7 +131,7 @@ export class DryRunQueue implements DryRunOwner {
   #release(): void {
     if (this.#window !== 'granted') return;
     this.#window = 'none';
-    this.#log.tellWindow({ type: 'window', action: 'release' });
+    this.#log.tell({ type: 'window', action: 'release' });
   }
 
   /**
@@ -139,7 +141,7 @@ export class DryRunQueue implements DryRunOwner {
   whileLong(): () => void {
     const { config, dispatcher } = this.server;
     const timer = setInterval(() => {
-      this.#log.tellWindow({ type: 'window', action: 'renew' });
+      this.#log.tell({ type: 'window', action: 'renew' });
       const { busy, busyError } = dispatcher.longLocks;
       if (!busy.isEmpty) refuse(this.waiting.splice(1), busyError);
     }, config.current.clusterTick);
@@ -155,7 +157,7 @@ export class DryRunQueue implements DryRunOwner {
       this.#draftSequence = this.entries.sequenceOf(entry);
       if (this.#log.lane.end.tail !== undefined) this.#tailAfter = draft.mark.index - 1;
       this.#window = 'none';
-      this.#log.tellWindow({ type: 'window', action: 'propose', data: this.entries.detach(entry) });
+      this.#log.tell({ type: 'window', action: 'propose', data: this.entries.detach(entry) });
       this.#log.lane.entries++;
     } else if (draft !== undefined && outcomes !== undefined) {
       this.#release();

@@ -14,7 +14,7 @@ import { Recording, type RecordingLimits } from '../../session/recording.js';
 import type { Parts } from '../parts.js';
 
 /** Peers refuse messages of over 1 GiB. */
-const ENTRY_MAX = 768 * MIB;
+export const ENTRY_MAX = 768 * MIB;
 /** Several threads hold a copy of an entry, so it may take only this part of `maxmemory`, or ENTRY_MIN if that is more. */
 const ENTRY_SHARE = 1 / 2;
 const ENTRY_MIN = 64 * MIB;
@@ -42,12 +42,12 @@ export class Recorder {
   /**
    * Starts recording, and returns the index and time of the entry to come. The execution must have all shards. Returns
    * undefined if those have yet to apply earlier entries. `client` is given if the run's changes will stay
-   * (direct-burst.ts).
+   * (direct-burst.ts). `given` is the mark of an entry that does not directly follow the applied ones.
    */
-  begin(execution: Execution, client: Client | undefined): Mark | undefined {
+  begin(execution: Execution, client: Client | undefined, given?: Required<Omit<Mark, 'position'>>): Mark | undefined {
     const { ports, config, replication } = this.#server;
     const log = replication() as Replication;
-    const mark = log.lane.end.nextMark(longestString(config.current));
+    const mark = given ?? log.lane.end.nextMark(longestString(config.current));
     let usedBytes = 0;
     for (const { committed, engine } of ports) {
       if (!committed.isDone) return undefined;
@@ -71,7 +71,7 @@ export class Recorder {
 
   #limits(stored: number, keepsReads: boolean): RecordingLimits {
     const { config, keyNotes } = this.#server;
-    const most = Math.min(ENTRY_MAX, Math.max(config.memoryBudget * ENTRY_SHARE, ENTRY_MIN));
+    const most = this.#entryMax;
     const readsMax = keyNotes.classes === 0 ? READS_MAX : most;
     this.#limitsEntry = stored <= most;
     return {
@@ -79,6 +79,15 @@ export class Recorder {
       localBytes: keepsReads ? readsMax : 0,
       steps: config.current.scriptMaxSteps || Number.POSITIVE_INFINITY,
     };
+  }
+
+  /** Raises the limit on recorded reads for the rest of the run, for a node with tracking clients or key events. */
+  keepAllReads(): void {
+    this.recording.limits = { ...this.recording.limits, localBytes: this.#entryMax };
+  }
+
+  get #entryMax(): number {
+    return Math.min(ENTRY_MAX, Math.max(this.#server.config.memoryBudget * ENTRY_SHARE, ENTRY_MIN));
   }
 
   /** `isLogged`: the entry has been committed, and the shards have its changes or get them within this lock round. */

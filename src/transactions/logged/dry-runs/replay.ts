@@ -16,7 +16,7 @@ import { discardingSink } from '../../scripts/transaction-parts.js';
 import type { ReplySink } from '../../session/contract.js';
 import { segmentAt } from '../../session/recording.js';
 import type { Session } from '../../session/session.js';
-import type { PartResult } from '../outcome.js';
+import type { Awaited, PartResult } from '../outcome.js';
 import type { Parts } from '../parts.js';
 import type { Recorded, Request } from './draft.js';
 
@@ -35,16 +35,23 @@ export function* avoidsHolds(execution: Execution, source: MemoryViews, from: nu
 }
 
 /**
- * Runs the segments between two byte offsets. Local segments hold a script's reads, which only this node runs. They use
+ * Runs the segments between two byte offsets. Local segments hold a script's reads, which only its client's node runs. They use
  * up no versions (CAS ids), so that the writes get the same ones everywhere.
  */
-export function* replay(session: Session, source: MemoryViews, from: number, to: number, sink: ReplySink): Steps<void> {
+export function* replay(
+  session: Session,
+  source: MemoryViews,
+  from: number,
+  to: number,
+  sink: ReplySink,
+  isOwn = true,
+): Steps<void> {
   for (let at = from, stepStart = from; at < to; ) {
     const { database, protocol, isLocal, start, end } = segmentAt(source, at);
     const { sequence } = session;
     session.database = database;
     session.protocol = protocol;
-    for (at = start; at < end; ) {
+    for (at = isLocal && !isOwn ? end : start; at < end; ) {
       const next = session.runFrames(source, at, end, sink);
       if (next === at || next - stepStart > STEP_BYTES) {
         stepStart = next;
@@ -61,7 +68,7 @@ export function* replay(session: Session, source: MemoryViews, from: number, to:
  * events follow the messages of all its scripts. So nobody may listen to key events, and clients must not differ by
  * NO-TOUCH.
  */
-export function mayShareUnit({ keyNotes, acceptor }: Parts, first: Request, next: Request): boolean {
+export function mayShareUnit({ keyNotes, acceptor }: Parts, first: Awaited, next: Awaited): boolean {
   if (keyNotes.classes !== 0 || first.inPlace !== undefined || next.inPlace !== undefined) return false;
   if (first.client === next.client) return true;
   const flagsOf = ({ connection }: Client): number => (connection.closed ? 0 : acceptor.records.flags(connection));

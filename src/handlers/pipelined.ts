@@ -1,0 +1,31 @@
+/**
+ * The requests of the acceptor that keep their order by going through the log. They need not wait for the replies to
+ * their connection's earlier writes, nor the later requests for theirs (docs/internals/write-path.md#pipelines).
+ */
+import type { Connection } from '../acceptor/connection/connection.js';
+import type { AcceptorRequest } from '../acceptor/turn/acceptor-requests.js';
+import { blocks } from '../commands/blocking.js';
+import { runsScript } from '../commands/queueing.js';
+import { type Command, commandById } from '../commands/table.js';
+import { COMMAND_UNIT, COMMAND_WRITE } from '../engine/layout/command.js';
+import { CONN_MONITOR, CONN_SINGLE, CONN_SUBSCRIBED, CONN_TRACKED, LOCAL_SPREAD } from '../engine/layout/connection.js';
+import { staysHere } from '../transactions/multi/divert.js';
+import type { TransactionParts } from '../transactions/multi/parts.js';
+
+/** These connections get pushes between their replies, or have state that each request changes. */
+const UNUSUAL = CONN_MONITOR | CONN_SINGLE | CONN_SUBSCRIBED | CONN_TRACKED;
+
+export const isPublish = ({ name }: Command): boolean => name === 'publish' || name === 'spublish';
+
+/** The request's reason must be LOCAL_COMMAND or LOCAL_SPREAD. */
+export function isOrderedByLog(server: TransactionParts, connection: Connection, request: AcceptorRequest): boolean {
+  const client = server.clients.find(connection);
+  const command = commandById(request.command) as Command;
+  if (client === undefined || client.isSubscribed || client.debugMode !== undefined) return false;
+  if ((server.acceptor.records.flags(connection) & UNUSUAL) !== 0) return false;
+  if (request.reason === LOCAL_SPREAD) return !blocks(command) && (command.flags.has('write') || command.isCrossShard);
+  const { queue } = connection;
+  if (command.name === 'exec')
+    return queue?.has(COMMAND_WRITE | COMMAND_UNIT) === true && staysHere(server, client, queue);
+  return isPublish(command) || runsScript(command) || command.name === 'multi';
+}

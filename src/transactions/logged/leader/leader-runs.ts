@@ -1,0 +1,118 @@
+/**
+ * Does the dry runs that the leader's consensus thread asks for (consensus/propose/sequencer.ts), for the scripts of all
+ * nodes.
+ *
+ * Next: leader-run.ts. The committed entries come to unit-applier.ts on every node.
+ */
+import { performance } from 'node:perf_hooks';
+import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import { runWork } from '../../../acceptor/scheduling/work.js';
+import type { Client } from '../../../clients/client.js';
+import { InProcessConnection } from '../../../clients/in-process/connection.js';
+import type { RunWanted } from '../../../message/leader-run.js';
+import { ENTRY_KIND, LOG_SCRIPTS } from '../../../message/log-entry.js';
+import { Failure } from '../../../message/value.js';
+import type { ScriptHost } from '../../runner/run.js';
+import type { Bodies } from '../bodies.js';
+import { Recorder } from '../dry-runs/recorder.js';
+import type { Guards } from '../guards.js';
+import type { Parts } from '../parts.js';
+import { readUnits } from '../units-entry.js';
+import { LeaderRun, type LeaderRunOwner } from './leader-run.js';
+import { Proposal, type ProposedUnit } from './proposal.js';
+import { receiversAmong } from './subscribers.js';
+
+/** No client sees this: the script runs again. */
+const CANCELLED = new Failure('ERR Script was stopped because the log has changed');
+
+export class LeaderRuns implements LeaderRunOwner {
+  readonly server: Parts;
+  readonly recorder: Recorder;
+  readonly bodies: Bodies;
+  readonly guards: Guards;
+  /** What the consensus thread waits for, and the run for it once the proposals have been decoded. */
+  #wanted: RunWanted | undefined;
+  #run: LeaderRun | undefined;
+  /** Stands for the scripts' clients, which may be on other nodes. */
+  #connection: InProcessConnection | undefined;
+
+  constructor(server: Parts, bodies: Bodies, guards: Guards) {
+    this.server = server;
+    this.recorder = new Recorder(server);
+    this.bodies = bodies;
+    this.guards = guards;
+  }
+
+  get isIdle(): boolean {
+    return this.#wanted === undefined;
+  }
+
+  async start(wanted: RunWanted): Promise<void> {
+    this.#wanted = wanted;
+    const proposals = await runWork(readProposals(wanted));
+    if (this.#wanted !== wanted) return;
+    this.server.replication()?.lane.catchUp();
+    this.#run = new LeaderRun(this, wanted, proposals);
+    this.server.units.submit(this.#run);
+  }
+
+  cancel(): void {
+    if (this.#run !== undefined) this.#run.isCancelled = true;
+    this.#wanted = undefined;
+    this.#run = undefined;
+  }
+
+  ended(run: LeaderRun): void {
+    if (!run.isCancelled) void runWork(this.#answer(run));
+  }
+
+  *#answer(run: LeaderRun): Steps<void> {
+    const { wanted, proposals, needsApplied } = run;
+    const entries: Uint8Array[] = [];
+    for (const proposal of proposals) if (proposal.hasResults) entries.push(yield* proposal.encode());
+    if (run.isCancelled) return;
+    this.#wanted = undefined;
+    this.#run = undefined;
+    this.server.replication()?.tell({ type: 'run-done', number: wanted.number, entries, needsApplied });
+  }
+
+  whileLong(unit: number): () => void {
+    const { config, executor, replication } = this.server;
+    const since = performance.now();
+    const run = this.#run;
+    const timer = setInterval(() => {
+      const script = executor.long.dryRun;
+      const busy = script?.isOverdue === true ? script.busy : '';
+      if (run?.isCancelled === false)
+        replication()?.tell({ type: 'run-lasts', unit, ms: performance.now() - since, busy });
+      else script?.kill(CANCELLED);
+    }, config.current.clusterTick);
+    return () => clearInterval(timer);
+  }
+
+  answersFor({ settings }: ProposedUnit): ScriptHost['ask'] {
+    return (command, args, protocol) => {
+      if (!command.name.endsWith('publish')) return this.server.scripts.ask(this.#client, command, args, protocol);
+      const isShard = command.name === 'spublish';
+      const counts = settings.map((one) => receiversAmong(one?.subscribers ?? [], args[0] as string, isShard));
+      return `:${counts.reduce((most, count) => Math.max(most, count))}\r\n`;
+    };
+  }
+
+  get #client(): Client {
+    // CLIENT KILL may have closed the connection.
+    if (this.#connection?.isClosed !== false)
+      this.#connection = new InProcessConnection(this.server, { received: () => {}, closed: () => {} }, true);
+    return this.#connection.client;
+  }
+}
+
+function* readProposals({ entries, data }: RunWanted): Steps<Proposal[]> {
+  const proposals: Proposal[] = [];
+  for (const entry of entries) {
+    if (data[entry.start + ENTRY_KIND] !== LOG_SCRIPTS) continue;
+    const own = data.subarray(entry.start, entry.end);
+    proposals.push(new Proposal(entry, own, yield* readUnits(own)));
+  }
+  return proposals;
+}

@@ -1,0 +1,102 @@
+/** A proposal of scripts at the leader, and the entry that its units become (units-entry.ts). */
+import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import { type RunEntry, UNITS_MAX } from '../../../message/leader-run.js';
+import { LOG_UNITS, readEntryHead, stampEntry, writeEntryHead } from '../../../message/log-entry.js';
+import type { Code } from '../../runner/run.js';
+import {
+  BODY,
+  boundOf,
+  FUNCTION,
+  fromJson,
+  GUARD,
+  SCRIPT,
+  SETTINGS,
+  type Settings,
+  stringMaxIn,
+  toJson,
+  UNIT,
+  type UnitRecord,
+  writeUnits,
+} from '../units-entry.js';
+
+/** A transaction, script or guard. */
+export interface ProposedUnit {
+  /** The sources that it is the first to use. */
+  readonly bodies: UnitRecord[];
+  readonly parts: UnitRecord[];
+  /** For each part. */
+  readonly settings: Settings[];
+  readonly end: Extract<UnitRecord, { 0: typeof UNIT | typeof GUARD }>;
+  readonly hasScripts: boolean;
+}
+
+export class Proposal {
+  readonly entry: RunEntry;
+  readonly stringMax: number;
+  readonly sources = new Map<string, Code>();
+  readonly #data: Uint8Array;
+  readonly #units: ProposedUnit[] = [];
+  #done: number;
+  readonly #records: UnitRecord[];
+  /** At least the size of `#records`. */
+  bytes: number;
+
+  constructor(entry: RunEntry, data: Uint8Array, records: readonly UnitRecord[]) {
+    this.entry = entry;
+    this.stringMax = stringMaxIn(records);
+    this.#data = data;
+    this.#done = entry.unitsDone;
+    this.#records = [[SETTINGS, toJson({ stringMax: this.stringMax })]];
+    this.bytes = boundOf(this.#records[0] as UnitRecord);
+    this.#divide(records);
+    if (this.#units.length > UNITS_MAX || this.next === undefined)
+      throw new Error(`a proposal has ${this.#units.length} units, of which ${this.#done} are done`);
+  }
+
+  #divide(records: readonly UnitRecord[]): void {
+    let current: Settings | undefined;
+    let [bodies, parts, settings]: [UnitRecord[], UnitRecord[], Settings[]] = [[], [], []];
+    for (const record of records) {
+      if (record[0] === SETTINGS) {
+        current = fromJson<Settings>(record[1]);
+      } else if (record[0] === BODY) {
+        bodies.push(record);
+        this.sources.set(record[1], { sha: record[1], source: record[2] });
+      } else if (record[0] === UNIT || record[0] === GUARD) {
+        const hasScripts = parts.some(([tag]) => tag === SCRIPT || tag === FUNCTION);
+        this.#units.push({ bodies, parts, settings, end: record, hasScripts });
+        [bodies, parts, settings] = [[], [], []];
+      } else {
+        parts.push(record);
+        settings.push(current as Settings);
+      }
+    }
+  }
+
+  get next(): ProposedUnit | undefined {
+    return this.#units[this.#done];
+  }
+
+  get hasResults(): boolean {
+    return this.#done !== this.entry.unitsDone;
+  }
+
+  /** Ends the next unit, with these records in place of its parts. */
+  complete(parts: readonly UnitRecord[]): void {
+    const { bodies, end } = this.#units[this.#done++] as ProposedUnit;
+    for (const record of [...bodies, ...parts, end]) {
+      this.#records.push(record);
+      this.bytes += boundOf(record);
+    }
+  }
+
+  /** The entry with the units that this run has completed. */
+  *encode(): Steps<Uint8Array> {
+    const data = yield* writeUnits(this.#records, this.bytes);
+    const head = readEntryHead(this.#data);
+    const sequence = this.next === undefined ? head.sequence : head.sequence - 1 + this.#done / UNITS_MAX;
+    writeEntryHead(data, { ...head, kind: LOG_UNITS, sequence });
+    stampEntry(data, head.timeMs, head.aheadMs);
+    return data;
+  }
+}

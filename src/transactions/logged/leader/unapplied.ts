@@ -1,0 +1,154 @@
+/**
+ * Replays entries that are not committed yet, under the journal of a dry run, so that its scripts see the state at the
+ * end of the log. Each write gets the time and version that it will have when it is applied.
+ */
+import { atOnce } from '../../../acceptor/scheduling/slices.js';
+import { COMMANDS, type Command, commandById, commandByName, commandId } from '../../../commands/table.js';
+import {
+  BATCH_DATABASE,
+  BATCH_FRAMES,
+  BATCH_HEADER,
+  BATCH_PLACE,
+  BATCH_PROTOCOL,
+  FRAME_COMMAND,
+  FRAME_INDEX,
+  FRAME_SIZE,
+} from '../../../engine/layout/batch.js';
+import { positionOf } from '../../../message/commit.js';
+import { eachBatch, frameSize, readFrame, writeFrame } from '../../../message/frames.js';
+import type { RunEntry } from '../../../message/leader-run.js';
+import { readLocalChange } from '../../../message/local-change.js';
+import { ENTRY_KIND, LOG_BATCHES, LOG_LOCAL, LOG_UNITS, readSections } from '../../../message/log-entry.js';
+import type { MemoryViews } from '../../../wasm/copy.js';
+import type { Code } from '../../runner/run.js';
+import { discardingSink, viewsOf } from '../../scripts/transaction-parts.js';
+import { Abort } from '../../session/abort.js';
+import type { ReplySink } from '../../session/contract.js';
+import { segmentAt } from '../../session/recording.js';
+import type { Session } from '../../session/session.js';
+import {
+  BODY,
+  FRAMES,
+  FUNCTION,
+  NO_GUARD,
+  RESULT,
+  readUnits,
+  SCRIPT,
+  stringMaxIn,
+  UNIT,
+  type UnitRecord,
+} from '../units-entry.js';
+
+const EVICT = commandId('_evict');
+/** The steps inside long commands that one dry run may repeat. Each takes up to about 0.1 ms. */
+const JOB_STEPS_MAX = 32;
+/** By command id. The journal covers what scripts can call, but not the commands of memcached or of moves. */
+const IS_JOURNALED: readonly boolean[] = [false, ...COMMANDS.map(({ name }) => !/^(_|mc\|)/.test(name))];
+
+/** All methods throw an Abort for what they cannot replay. The dry run then waits until that has been applied. */
+export class Unapplied {
+  readonly #session: Session;
+  readonly #sink: ReplySink;
+  /** The scripts that the entries have brought, by SHA-1. */
+  readonly sources = new Map<string, Code>();
+  #jobSteps = 0;
+
+  constructor(session: Session) {
+    this.#session = session;
+    this.#sink = discardingSink(session);
+  }
+
+  /** Begins an entry. */
+  mark({ index, timeMs, aheadMs, databases }: RunEntry, stringMax: number): void {
+    const session = this.#session;
+    for (const { exports } of session.engines) exports.setMark(index, timeMs, aheadMs, databases, stringMax);
+    session.setTime(Math.floor(timeMs));
+    session.sequence = 0;
+  }
+
+  replay(entry: RunEntry, data: Uint8Array): void {
+    const kind = data[ENTRY_KIND];
+    const records = kind === LOG_UNITS ? atOnce(readUnits(data)) : undefined;
+    this.mark(entry, records === undefined ? entry.stringMax : stringMaxIn(records));
+    if (records !== undefined) this.replayRecords(records);
+    else if (kind === LOG_BATCHES) this.#replayBatches(data);
+    else if (kind === LOG_LOCAL) this.#replayChange(data);
+    else throw new Abort('long');
+  }
+
+  replayRecords(records: readonly UnitRecord[]): void {
+    for (const record of records) {
+      // Only applied writes break a guard, so its outcome is not known yet.
+      const isGuarded = record[0] === UNIT && record[2] !== NO_GUARD;
+      if (isGuarded || record[0] === SCRIPT || record[0] === FUNCTION) throw new Abort('long');
+      if (record[0] === BODY) this.sources.set(record[1], { sha: record[1], source: record[2] });
+      if (record[0] === RESULT) this.#replaySegments(viewsOf(record[2]));
+      if (record[0] !== FRAMES) continue;
+      this.#use(record[1], record[2]);
+      this.#run(viewsOf(record[3]), 0, record[3].length);
+    }
+  }
+
+  #replaySegments(segments: MemoryViews): void {
+    for (let at = 0; at < segments.bytes.length; ) {
+      const { database, protocol, isLocal, start, end } = segmentAt(segments, at);
+      this.#use(database, protocol);
+      if (!isLocal) this.#run(segments, start, end);
+      at = end;
+    }
+  }
+
+  #replayBatches(data: Uint8Array): void {
+    const source = viewsOf(data);
+    for (const { start, end } of readSections(data))
+      eachBatch(data, start, end, (batch) => this.#replayBatch(source, batch));
+  }
+
+  #replayBatch(source: MemoryViews, batch: number): void {
+    const { bytes, view } = source;
+    const place = view.getUint16(batch + BATCH_PLACE, true);
+    this.#use(bytes[batch + BATCH_DATABASE] as number, bytes[batch + BATCH_PROTOCOL] as number);
+    for (let frame = batch + BATCH_HEADER, left = view.getUint16(batch + BATCH_FRAMES, true); left !== 0; left--) {
+      const id = view.getUint16(frame + FRAME_COMMAND, true);
+      const end = frame + view.getUint32(frame + FRAME_SIZE, true);
+      this.#session.sequence = positionOf(place, view.getUint16(frame + FRAME_INDEX, true));
+      if (id === EVICT) {
+        // An earlier leader may have had these keys on one shard, and this node on several.
+        const [isVolatile, ...keys] = readFrame(bytes, frame).args;
+        for (const key of keys) this.#runCommand(id, [isVolatile as Uint8Array, key]);
+      } else if ((commandById(id) as Command).flags.has('write')) {
+        if (IS_JOURNALED[id] !== true) throw new Abort('long');
+        this.#run(source, frame, end);
+      }
+      frame = end;
+    }
+  }
+
+  #replayChange(data: Uint8Array): void {
+    const change = readLocalChange(data);
+    const command = commandByName(change.command);
+    if (command !== undefined && command.place !== 'acceptor' && !command.flags.has('write')) return;
+    if (command?.isCrossShard !== true || IS_JOURNALED[command.id] !== true) throw new Abort('long');
+    this.#use(change.database, change.protocol);
+    this.#runCommand(command.id, change.args);
+  }
+
+  #use(database: number, protocol: number): void {
+    this.#session.database = database;
+    this.#session.protocol = protocol;
+  }
+
+  #runCommand(id: number, args: readonly Uint8Array[]): void {
+    const frame = viewsOf(new Uint8Array(frameSize(args)));
+    writeFrame(frame.view, id, args, 0n);
+    this.#run(frame, 0, frame.bytes.length);
+  }
+
+  #run(source: MemoryViews, start: number, end: number): void {
+    for (let at = start; at < end; ) {
+      const next = this.#session.runFrames(source, at, end, this.#sink);
+      if (next === at && ++this.#jobSteps > JOB_STEPS_MAX) throw new Abort('long');
+      at = next;
+    }
+  }
+}

@@ -1,0 +1,62 @@
+/** Converts between the records of an entry (units-entry.ts) and the runs and results of scripts. */
+import { Failure } from '../../message/value.js';
+import { textAt } from '../runner/convert/text.js';
+import type { Code, Effect, ScriptFailure, ScriptResult, ScriptRun } from '../runner/run.js';
+import { currentFunction, type Scripts } from '../scripts/scripts.js';
+import {
+  FUNCTION,
+  fromJson,
+  RESULT,
+  type ResultRecord,
+  type ScriptRecord,
+  type Settings,
+  toJson,
+} from './units-entry.js';
+
+const NO_BODY = new Failure('TRYAGAIN The script has not run, because too many new scripts were logged at once');
+const NO_DETAILS: readonly string[] = [];
+
+/** `source` is the script's, if it is known. A function is looked up. */
+export function runOf(
+  scripts: Scripts,
+  [tag, database, protocol, ownFlags, seed, name, keys, args]: ScriptRecord,
+  { user, conditions, isMonitored = false }: Settings,
+  source: Code | undefined,
+): ScriptRun | Failure {
+  const called = tag === FUNCTION ? currentFunction(scripts, name, ownFlags) : undefined;
+  if (called instanceof Failure) return called;
+  const code = called?.code ?? source;
+  if (code === undefined) return NO_BODY;
+  const flags = called?.flags ?? ownFlags;
+  const functionName = called?.functionName;
+  return { code, functionName, flags, keys, args, database, protocol, user, conditions, seed, isMonitored };
+}
+
+/** Messages may be long and binary, so they follow the JSON instead of being part of it. */
+export function resultRecord(
+  { code }: ScriptRun,
+  result: ScriptResult,
+  segments: Uint8Array,
+  micros: number,
+): ResultRecord {
+  const { reply, failure, effects, hasWritten } = result;
+  const text = typeof reply === 'string' ? reply : textAt(Buffer.from(reply.buffer), 0, reply.length);
+  let details = NO_DETAILS;
+  if (failure !== undefined || effects !== undefined) {
+    const heads = effects?.map((effect) => (effect.kind === 'publish' ? { ...effect, message: '' } : effect));
+    const messages = effects?.flatMap((effect) => (effect.kind === 'publish' ? [effect.message] : [])) ?? [];
+    details = [toJson({ failure, effects: heads }), ...messages];
+  }
+  return [RESULT, hasWritten === true ? code.sha : '', segments, text, details, Math.min(micros, 2 ** 32 - 1)];
+}
+
+export function resultOf([, sha, , reply, details, micros]: ResultRecord, hasWoken: boolean): ScriptResult {
+  const hasWritten = sha !== '';
+  if (details[0] === undefined) return { reply, failure: undefined, effects: undefined, hasWritten, hasWoken, micros };
+  const { failure, effects: heads } = fromJson<{ failure?: ScriptFailure; effects?: Effect[] }>(details[0]);
+  let next = 1;
+  const effects = heads?.map((head) =>
+    head.kind === 'publish' ? { ...head, message: details[next++] as string } : head,
+  );
+  return { reply, failure, effects, hasWritten, hasWoken, micros };
+}
