@@ -158,7 +158,7 @@ export class Attempts {
     if (shard !== undefined && args !== undefined && !log.admission.mustAdmit(command)) {
       const propose = (batch: Uint8Array): void => {
         log.lane.proposeOwn([{ shard, bytes: batch }]);
-        call.onProposed?.();
+        call.onProposed?.(true);
       };
       answer = new Pieces((await internal.callThroughLog(shard, command.id, args, call, propose)).pieces);
     } else {

@@ -131,19 +131,19 @@ export class Blocking implements LockUser {
     return false;
   }
 
-  /** Those of a script's keys for which a client was waiting before the script arrived. */
-  waitedAmong(names: readonly string[], { lastRead }: Connection): WaitedKey[] {
-    const waited: WaitedKey[] = [];
+  /** The waited keys among those of a script, by name. */
+  waitedAmong(names: readonly string[]): Map<string, WaitedKey> {
+    const waited = new Map<string, WaitedKey>();
     for (const name of names) {
       const hash = this.#server.internal.hashOf(Buffer.from(name, 'latin1'));
       const key = this.keys.find(Number(BigInt.asIntN(32, hash)), Number(BigInt.asIntN(32, hash >> 32n)));
-      if (key?.hasWaiterSince(lastRead) === true) waited.push(key);
+      if (key !== undefined) waited.set(name, key);
     }
     return waited;
   }
 
   /** Proposes a pop from each key behind a script that may push to it. Resolves when they have ended. */
-  popAhead(keys: readonly WaitedKey[], database: number): Promise<unknown> {
+  popAhead(keys: Iterable<WaitedKey>, database: number): Promise<unknown> {
     const pops: Promise<void>[] = [];
     for (const key of keys) this.#order.popAhead(key, database, 1, pops);
     return Promise.all(pops);
@@ -153,15 +153,15 @@ export class Blocking implements LockUser {
    * Call when a write has been proposed. If it is a push, the pops for its elements follow it, and their ends are added
    * to `pops`. Returns whether its client's next request can overtake no waiter now.
    */
-  followWithPops(call: Call, pops: Promise<void>[]): boolean {
+  followWithPops(call: Call, isInRound: boolean, pops: Promise<void>[]): boolean {
     const { unsigned } = this.#server.acceptor.engine;
     const args = unsigned[(call.frame + FRAME_ARGC) >>> 2] as number;
     const [key] = this.keys.of(call.frame);
     if (key === undefined) return args <= HASHES_PER_STEP;
-    const count = elementsPushedBy(call.command, args);
-    return (
-      count !== undefined && key.first?.call.type === call.type && this.#order.popAhead(key, call.database, count, pops)
-    );
+    // Only a short push is proposed within its lock round, where its key can be looked at. It must not fail.
+    const count = isInRound ? elementsPushedBy(call.command, args) : undefined;
+    if (count === undefined || (key.typeIn(call.database) || call.type) !== call.type) return false;
+    return key.first?.call.type === call.type && this.#order.popAhead(key, call.database, count, pops);
   }
 
   /** Whether a lock round or the sending of replies is still to come. */

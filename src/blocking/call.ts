@@ -65,7 +65,7 @@ export class Call implements CrossShardRequest {
   /** An attempt has gone through the log. */
   wasLogged = false;
   /** Called when an attempt has its place among the proposals. */
-  onProposed: (() => void) | undefined;
+  onProposed: ((isInRound?: boolean) => void) | undefined;
   /** XREADGROUP's group, once `wasLogged`; empty for a long request. It only decides who waits for whom. */
   group: string | undefined;
   /** The most elements that it takes, once `wasLogged`. */
@@ -149,6 +149,8 @@ export class WaitedKey {
   first: Place | undefined;
   last: Place | undefined;
   #length = 0;
+  /** Some client has waited to take from it, and not just to read it. */
+  hasTakers = false;
   /** Counts of places, by database. */
   readonly waiters: number[] = [0];
   readonly groupReaders: number[] = [0];
@@ -220,6 +222,7 @@ export class WaitedKey {
     this.last = place;
     call.places = place;
     this.#length++;
+    this.hasTakers ||= call.writes;
   }
 
   remove(place: Place): void {

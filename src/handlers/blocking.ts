@@ -44,8 +44,8 @@ export async function runAsCall(context: CommandContext<Parts>): Promise<Answer>
     const started = new Call(acceptor, client, command, frame, end);
     const { onProposed } = connection;
     if (onProposed !== undefined) {
-      started.onProposed = () => {
-        if (blocking.followWithPops(started, pops) && server.replication()?.lane.mayGoOn(connection, true))
+      started.onProposed = (isInRound = false) => {
+        if (blocking.followWithPops(started, isInRound, pops) && server.replication()?.lane.mayGoOn(connection, true))
           onProposed();
       };
     }

@@ -52,6 +52,9 @@ export interface PubSub {
   receiversOf(channel: Name): number;
 }
 
+/** What can be asked about subscriptions. */
+export type Counts = Pick<PubSub, 'names' | 'count' | 'subscribersOf' | 'receiversOf'>;
+
 export class PubSubRegistry implements PubSub {
   readonly #topics = { channel: new Topics(), pattern: new Topics(), shard: new Topics() } as const;
   readonly #delivery: Delivery;

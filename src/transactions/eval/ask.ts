@@ -9,6 +9,7 @@ import { type Answer, type Handler, type Handlers, NO_REPLY, Pieces } from '../.
 import type { Command } from '../../commands/table.js';
 import { Failure, OK } from '../../message/value.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
+import type { Counts } from '../../pubsub/registry.js';
 import { integerOf, timeoutOf } from '../../request/arguments.js';
 import { RequestContext } from '../../request/request-context.js';
 
@@ -47,18 +48,31 @@ export class ScriptAnswers<Parts extends RequestParts & PubSubParts> {
   }
 
   /** Returns RESP with one byte per character. */
-  ask(client: Client, command: Command, args: readonly string[], protocol: number): string {
+  ask(
+    client: Client,
+    command: Command,
+    args: readonly string[],
+    protocol: number,
+    counts: Counts = this.#server.pubsub,
+  ): string {
     const { name } = command;
-    if (name === 'publish') return `:${this.#server.pubsub.receiversOf(args[0] as string)}\r\n`;
-    if (name === 'spublish') return `:${this.#server.pubsub.subscribersOf('shard', args[0] as string)}\r\n`;
-    const answer = this.#answer(client, command, args, protocol);
+    if (name === 'publish') return `:${counts.receiversOf(args[0] as string)}\r\n`;
+    if (name === 'spublish') return `:${counts.subscribersOf('shard', args[0] as string)}\r\n`;
+    const server = command.container === 'pubsub' ? { ...this.#server, pubsub: counts } : this.#server;
+    const answer = this.#answer(server, client, command, args, protocol);
     if (answer === NO_REPLY || answer instanceof Promise) throw new Error(`'${name}' cannot answer a script`);
     const bytes =
       answer instanceof Pieces ? Buffer.concat(answer.pieces.map(takeBytes)) : encodeReply(answer, protocol);
     return bytes.toString('latin1');
   }
 
-  #answer(client: Client, command: Command, args: readonly string[], protocol: number): Answer | Promise<Answer> {
+  #answer(
+    server: Parts,
+    client: Client,
+    command: Command,
+    args: readonly string[],
+    protocol: number,
+  ): Answer | Promise<Answer> {
     if (command.name === 'debug' && !/^(protocol|sleep)$/i.test(args[0] ?? '')) return NOT_ALLOWED;
     const handler = IN_SCRIPTS[command.name] ?? this.#handlers[command.name];
     const { records } = this.#server.acceptor;
@@ -66,7 +80,7 @@ export class ScriptAnswers<Parts extends RequestParts & PubSubParts> {
     const own = records.protocol(client.connection);
     records.setProtocol(client.connection, protocol);
     try {
-      const context = new RequestContext(this.#server, client, command, {
+      const context = new RequestContext(server, client, command, {
         args: args.map((arg) => Buffer.from(arg, 'latin1')),
       });
       context.isQueued = true;

@@ -10,8 +10,8 @@ import type { Client } from '../../clients/client.js';
 export type Way = 'read' | 'dry run' | 'entry';
 
 export interface Ordered {
-  /** For a lone script, its name. */
-  readonly script?: string;
+  /** Whether it may follow scripts that push to waited keys (waking-scripts.ts). */
+  mayFollowPushes?(): boolean;
   /**
    * Asked only when the unit is next: its script may have turned out to write while it waited. `followsEntry`: an
    * earlier unit is still in the log.
@@ -48,10 +48,10 @@ export class Place {
   }
 
   /** Makes later units wait for its end, so that they do not overtake the waiters that it wakes. */
-  noteWaking(): void {
+  noteWaking(onlyPushes: boolean): void {
     this.#mayWake = true;
     this.#pipeline.waking++;
-    this.#pipeline.waker = this.unit.script;
+    this.#pipeline.onlyPushes = onlyPushes;
   }
 
   /** Calls `answer` once `served` has resolved and the earlier units have been answered. */
@@ -85,7 +85,8 @@ class Pipeline {
   /** Units that have started and not ended, and how many of them may wake waiters. */
   #unanswered = 0;
   waking = 0;
-  waker: string | undefined;
+  /** Whether the last of those only pushes. The earlier ones then do too. */
+  onlyPushes = false;
   /** Resolves when the units that have run have been answered. Undefined if they have. */
   answering: Promise<void> | undefined;
   /** The unit that started last has yet to call `pass`, so the next must not start. */
@@ -121,15 +122,7 @@ class Pipeline {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
     for (let next = this.#waiting.first; next !== undefined && !this.#isTaken; next = this.#waiting.first) {
-      const V = process.env.V;
-      if (
-        this.waking !== 0 &&
-        (next.unit.script === undefined ||
-          this.waker === undefined ||
-          V === '1' ||
-          (V === '2' && next.unit.script !== this.waker))
-      )
-        break;
+      if (this.waking !== 0 && !(this.onlyPushes && next.unit.mayFollowPushes?.() === true)) break;
       const way = next.unit.way(this.#unanswered !== 0 && this.#way === 'entry');
       if (this.#unanswered !== 0 && (way === 'read' || way !== this.#way)) break;
       this.#waiting.shift();

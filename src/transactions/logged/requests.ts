@@ -14,18 +14,15 @@
 
 import { randomUUID } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { WaitedKey } from '../../blocking/call.js';
 import type { Client } from '../../clients/client.js';
 import type { Watcher } from '../../clients/watcher.js';
 import { levelRefusal, UNITS_LEVEL, WRITES_LEVEL } from '../../commands/levels.js';
 import { type Command, commandByName } from '../../commands/table.js';
 import { Failure } from '../../message/value.js';
 import type { Replication } from '../../replication/replication.js';
-import { NO_WRITES } from '../runner/flags.js';
 import type { ScriptResult, ScriptRun } from '../runner/run.js';
 import { CLIENT_KILLED } from '../scheduler/unit.js';
 import type { BurstOutcome } from '../scripts/executor.js';
-import { nameOf } from '../scripts/needs.js';
 import { currentRun } from '../scripts/scripts.js';
 import { type ScriptOutcome, type ScriptRequest, WANTS_WRITE } from '../scripts/task.js';
 import type { UpcomingKeys } from '../scripts/upcoming-keys.js';
@@ -37,11 +34,10 @@ import { hasResults, type LoggedTransaction, type Outcome, WATCH_CHANGED } from 
 import type { Parts } from './parts.js';
 import type { UnitProposer } from './unit-proposer.js';
 import { NO_GUARD } from './units-entry.js';
+import { WakingScripts } from './waking-scripts.js';
 import type { WritingScripts } from './writing-scripts.js';
 
 const A_READ = commandByName('get') as Command;
-/** More keys of a script are not looked up among the waited ones. */
-const KEYS_MAX = 256;
 const KILLED = new Failure(CLIENT_KILLED);
 const NOT_GUARDED = new Failure('CLUSTERDOWN the watched keys could not be checked in time: the write was not done');
 
@@ -54,8 +50,8 @@ export class Requests {
   readonly #dryRuns: DryRunQueue;
   readonly #writers: WritingScripts;
   readonly #order = new ClientOrder();
-  /** Scripts are numbered as they arrive. Those up to `#confirmed` arrived before a read barrier that has passed. */
-  #arrivals = 0;
+  readonly #wakers: WakingScripts;
+  /** The acceptor's count of reads when the last read barrier that has passed was asked for. */
   #confirmed = 0;
 
   constructor(server: Parts, proposer: UnitProposer, dryRuns: DryRunQueue) {
@@ -63,6 +59,7 @@ export class Requests {
     this.#proposer = proposer;
     this.#dryRuns = dryRuns;
     this.#writers = dryRuns.writers;
+    this.#wakers = new WakingScripts(server.blocking);
   }
 
   get isIdle(): boolean {
@@ -94,12 +91,12 @@ export class Requests {
 
   /** Runs a client's script, and calls `request.done` once its writes, if any, are committed and applied. */
   script(request: ScriptRequest): void {
-    const arrival = ++this.#arrivals;
     const { run } = request;
     const client = request.client as Client;
     const { connection } = client;
+    const arrival = connection.lastRead;
     this.#order.add(client, {
-      script: nameOf(run),
+      mayFollowPushes: () => this.#wakers.forecast(run, arrival)?.kind !== 'may wake',
       way: (followsEntry) => {
         if (this.#writers.has(run)) return this.#writingWay;
         // A short read keeps its place behind its client's writes by going along with them.
@@ -108,7 +105,7 @@ export class Requests {
       },
       start: (place, way) => {
         const read = (): void => this.#tryAsRead(request, arrival, place);
-        if (way !== 'read') this.#logScript(request, place);
+        if (way !== 'read') this.#logScript(request, arrival, place);
         else if (connection.isInLog) this.#proposer.unit([], NO_GUARD, { client, settle: read });
         else read();
       },
@@ -141,7 +138,7 @@ export class Requests {
     const done = (outcome: ScriptOutcome, micros: number): void => {
       if (outcome === WANTS_WRITE) {
         if (gate.level >= UNITS_LEVEL) this.#writers.note(run, true);
-        this.#logScript(request, place);
+        this.#logScript(request, arrival, place);
         return;
       }
       place.pass('read');
@@ -158,7 +155,7 @@ export class Requests {
       start();
       return;
     }
-    const covered = this.#arrivals;
+    const covered = this.#server.acceptor.reads;
     const pass = (): void => {
       this.#confirmed = Math.max(this.#confirmed, covered);
       start();
@@ -166,16 +163,18 @@ export class Requests {
     log.confirmed().then(pass, (error: Error) => done(new Failure(error.message), 0));
   }
 
-  #logScript(request: ScriptRequest, place: Place): void {
+  #logScript(request: ScriptRequest, arrival: number, place: Place): void {
     const { run } = request;
     const client = request.client as Client;
     const way = this.#writingWay;
     let pops: Promise<unknown> | undefined;
     let isSettled = false;
+    const forecast = this.#log.lane.isPipelined ? this.#wakers.forecast(run, arrival) : undefined;
     const settle = (outcome: Outcome, micros: number): void => {
       const result = (hasResults(outcome) ? outcome[0] : outcome) as ScriptResult | Failure;
       const ran = result instanceof Failure ? undefined : result;
       isSettled = true;
+      if (forecast !== undefined && ran !== undefined) this.#wakers.note(run, forecast, ran);
       this.#writers.note(run, ran?.hasWritten === true);
       place.end(
         () => request.done(result, ran?.micros ?? micros),
@@ -195,23 +194,15 @@ export class Requests {
         isLong: this.#isLong(run),
         settle,
       });
-    if (!isSettled && this.#log.lane.isPipelined) {
-      const waited = this.#waitedKeysOf(client, run);
-      if (waited === undefined) this.#release(place, client, this.#writers.has(run));
-      else place.noteWaking();
-      if (waited !== undefined && this.#proposer.isInOrder && !process.env.NOPOP)
-        pops = this.#server.blocking.popAhead(waited, run.database);
+    if (isSettled || forecast === undefined || forecast.kind === 'wakes nobody') {
+      if (way === 'entry') this.#release(place, client, this.#writers.has(run));
+    } else {
+      const onlyPushes = forecast.kind === 'only pushes' && this.#proposer.isInOrder;
+      place.noteWaking(onlyPushes);
+      if (onlyPushes && !process.env.NOPOP)
+        pops = this.#server.blocking.popAhead(forecast.waited.values(), run.database);
     }
     place.pass(way);
-  }
-
-  /** Undefined unless the script may wake a client of this node. One that declares no keys may wake any. */
-  #waitedKeysOf({ connection }: Client, { keys, flags }: ScriptRun): WaitedKey[] | undefined {
-    const { blocking } = this.#server;
-    if (!blocking.hasWaiters || (flags & NO_WRITES) !== 0) return undefined;
-    if (keys.length === 0 || keys.length > KEYS_MAX) return [];
-    const waited = blocking.waitedAmong(keys, connection);
-    return waited.length === 0 ? undefined : waited;
   }
 
   /** Resolves when the waiters that a script has just woken are served. */
@@ -286,7 +277,7 @@ export class Requests {
     const isMonitored = parts.some((part) => 'run' in part && part.run.isMonitored);
     if (stop === undefined) this.#proposer.unit(parts, guard, { client, isMonitored, inPlace, settle });
     else settle(stop);
-    const mayWake = parts.some((part) => 'run' in part && this.#waitedKeysOf(client, part.run) !== undefined);
+    const mayWake = this.#server.blocking.hasWaiters && parts.some((part) => 'run' in part);
     if (holdsClient !== true && !mayWake) this.#release(place, client, isRead !== true);
     place.pass('entry');
   }

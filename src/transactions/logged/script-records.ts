@@ -50,13 +50,14 @@ export function resultRecord(
   return [RESULT, hasWritten === true ? code.sha : '', segments, text, details, Math.min(micros, 2 ** 32 - 1)];
 }
 
-export function resultOf([, sha, , reply, details, micros]: ResultRecord, hasWoken: boolean): ScriptResult {
+export function resultOf([, sha, commands, reply, details, micros]: ResultRecord, hasWoken: boolean): ScriptResult {
   const hasWritten = sha !== '';
-  if (details[0] === undefined) return { reply, failure: undefined, effects: undefined, hasWritten, hasWoken, micros };
+  if (details[0] === undefined)
+    return { reply, failure: undefined, effects: undefined, hasWritten, hasWoken, commands, micros };
   const { failure, effects: heads } = fromJson<{ failure?: ScriptFailure; effects?: Effect[] }>(details[0]);
   let next = 1;
   const effects = heads?.map((head) =>
     head.kind === 'publish' ? { ...head, message: details[next++] as string } : head,
   );
-  return { reply, failure, effects, hasWritten, hasWoken, micros };
+  return { reply, failure, effects, hasWritten, hasWoken, commands, micros };
 }

@@ -132,8 +132,9 @@ class Plan<Parts extends TransactionParts> {
   *make(): Work<void> {
     const { queue, server, client, isSuspect } = this.#transaction;
     const { blocking } = server;
-    this.holdsClient =
-      queue.bytes > COPIED_AT_ONCE ? blocking.hasWaiters : blocking.mayBeWokenBy(queue, client.connection);
+    // Many more commands than pushes end the wait of a group's reader.
+    const isUnclear = queue.bytes > COPIED_AT_ONCE || blocking.keys.withGroupReaders !== 0;
+    this.holdsClient = isUnclear ? blocking.hasWaiters : blocking.mayBeWokenBy(queue, client.connection);
     const { bytes } = server.acceptor.engine;
     for (let segment = queue.segment(); segment !== undefined; segment = queue.segment(segment)) {
       const { start, end, isLocal } = segment;

@@ -103,7 +103,8 @@ export interface ScriptResult {
   readonly hasWritten?: boolean;
   /** For a script that the leader has run: it has written a key that a client of this node waits for. */
   readonly hasWoken?: boolean;
-  /** How long it has run there, in microseconds. */
+  /** Its commands as segments (message/writes-entry.ts), and how long it has run there, in microseconds. */
+  readonly commands?: Uint8Array;
   readonly micros?: number;
   /** What it has used of its `storeLimit`. */
   readonly storedBytes?: number;

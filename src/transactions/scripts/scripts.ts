@@ -11,6 +11,7 @@ import { evictsAnywhere } from '../../config/index.js';
 import { NO_DATABASE } from '../../config/options/leaderless.js';
 import { PAGE } from '../../engine/layout/memory.js';
 import { Failure } from '../../message/value.js';
+import type { Counts } from '../../pubsub/registry.js';
 import { ALLOW_OOM, NO_CLUSTER, NO_WRITES, UNDECLARED } from '../runner/flags.js';
 import type { Code, Conditions, ScriptResult, ScriptRun } from '../runner/run.js';
 import { type CachedScript, ScriptCache } from './cache.js';
@@ -29,8 +30,14 @@ export interface Program {
 }
 
 export interface ScriptsOptions {
-  /** Answers a script's acceptor command: see `ScriptHost.ask`. */
-  readonly ask: (client: Client, command: Command, args: readonly string[], protocol: number) => string;
+  /** Answers a script's acceptor command: see `ScriptHost.ask`. `counts` replace this node's subscriptions. */
+  readonly ask: (
+    client: Client,
+    command: Command,
+    args: readonly string[],
+    protocol: number,
+    counts?: Counts,
+  ) => string;
   readonly findFunction: (name: string) => Program | undefined;
 }
 

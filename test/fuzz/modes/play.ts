@@ -27,7 +27,8 @@ const EXPIRED_AFTER_MS = 10;
 export async function playModes(options: ModesOptions): Promise<number> {
   const { seed, shards, dispatch, unlike } = options;
   const common = { shards, dispatch, 'enable-debug-command': 'yes' };
-  const logged = { ...common, appendonly: 'yes', appendfsync: 'no', ...unlike };
+  // With `always`, a single node proposes its requests like a leader.
+  const logged = { ...common, appendonly: 'yes', appendfsync: seed % 2 === 0 ? 'no' : 'always', ...unlike };
   const ends: (() => unknown)[] = [];
   const start = async (servers: Servers): Promise<number> => {
     ends.push(() => servers.end());

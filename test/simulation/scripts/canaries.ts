@@ -7,10 +7,14 @@ import { DiskLog } from '../../../src/consensus/log/disk-log.js';
 import { OwnWindow } from '../../../src/consensus/propose/own-window.js';
 import { Proposer } from '../../../src/consensus/propose/proposer.js';
 import { Windows } from '../../../src/consensus/propose/windows.js';
-import { readEntryHead } from '../../../src/message/log-entry.js';
+import { ENTRY_KIND, LOG_BATCHES, readEntryHead } from '../../../src/message/log-entry.js';
 import { baseOf, WRITES_BASE } from '../../../src/message/writes-entry.js';
 import { Replication } from '../../../src/replication/replication.js';
 import { DryRunQueue } from '../../../src/transactions/logged/dry-runs/queue.js';
+import { LeaderRuns } from '../../../src/transactions/logged/leader/leader-runs.js';
+import { Unapplied } from '../../../src/transactions/logged/leader/unapplied.js';
+import { LoggedUnits } from '../../../src/transactions/logged/logged-units.js';
+import { UNIT } from '../../../src/transactions/logged/units-entry.js';
 import { Recording } from '../../../src/transactions/session/recording.js';
 
 function replace(target, name, make) {
@@ -50,7 +54,7 @@ export const SCRIPT_CANARIES: Record<string, () => () => void> = {
       'proposeTimed',
       () =>
         function (data) {
-          return this.propose([data.slice()]);
+          return this.propose(data.map((one) => one.slice()));
         },
     ),
   'run-again-too-soon': () =>
@@ -86,6 +90,49 @@ export const SCRIPT_CANARIES: Record<string, () => () => void> = {
           if (id !== commandId('spop')) addCall.call(this, context, isWrite, id, ...rest);
         },
     ),
+  'unapplied-not-replayed': () => replace(Unapplied.prototype, 'replay', () => () => {}),
+  'replayed-at-another-index': () =>
+    replace(
+      Unapplied.prototype,
+      'replay',
+      (replay) =>
+        function (entry, data) {
+          replay.call(this, data[ENTRY_KIND] === LOG_BATCHES ? { ...entry, index: entry.index + 1 } : entry, data);
+        },
+    ),
+  'guard-taken-for-intact': () =>
+    replace(
+      Unapplied.prototype,
+      'replayRecords',
+      (replay) =>
+        function (records) {
+          replay.call(
+            this,
+            records.filter(([tag]) => tag !== UNIT),
+          );
+        },
+    ),
+  'applied-during-a-run': () =>
+    replace(
+      Applier.prototype,
+      'step',
+      (step) =>
+        function () {
+          this.isPaused = false;
+          step.call(this);
+        },
+    ),
+  'units-run-twice': () =>
+    replace(
+      LeaderRuns.prototype,
+      'start',
+      (start) =>
+        function (wanted) {
+          const entries = wanted.entries.map((entry) => ({ ...entry, unitsDone: Math.max(0, entry.unitsDone - 1) }));
+          return start.call(this, { ...wanted, entries });
+        },
+    ),
+  'units-overtaken': () => replace(LoggedUnits.prototype, 'flush', () => () => {}),
   'tail-not-synced': () => replace(Appender.prototype, 'noteWritten', () => () => {}),
   'tail-called-synced': () =>
     replace(

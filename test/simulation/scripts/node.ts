@@ -31,6 +31,7 @@ import { FakeClock } from '../../support/fake-clock.js';
 import type { Random } from '../../support/random.js';
 import { SimulatedDisk } from '../../support/simulated-disk/simulated-disk.js';
 import { Stack } from '../../support/stack.js';
+import { STEPS_MAX } from './workload.js';
 
 const HASH_KEY = [1n, 2n] as const;
 /** The chance that a thread or the disk takes up its next piece of work in a step. */
@@ -102,7 +103,14 @@ export class SimulatedNode {
     this.#toAcceptor = [];
     this.#lane = new LaneMemory(reserveLane());
     const clock = Object.assign(new FakeClock(), { now });
-    this.stack = new Stack({ shards, clock, hashKey: HASH_KEY, enableDebugCommand: 'yes', replication: () => log });
+    this.stack = new Stack({
+      shards,
+      clock,
+      hashKey: HASH_KEY,
+      enableDebugCommand: 'yes',
+      scriptMaxSteps: STEPS_MAX,
+      replication: () => log,
+    });
     // Both would take real time. The steps stand in for the doorbell.
     this.stack.dispatcher.awaited.close();
     this.stack.parts.executor.inline = new Inline();
@@ -262,6 +270,7 @@ export class SimulatedNode {
     driver.recallTail(false);
     for (const message of messages) {
       if (message.type === 'window') driver.dryRuns.take(message);
+      else if (message.type === 'run-done') driver.sequencer.takeResult(message);
       else if (message.type === 'local-done') driver.applier.localDone(message.index);
     }
     this.#roundAt = Number.POSITIVE_INFINITY;

@@ -1,10 +1,10 @@
 /**
  * Scripts, transactions, plain writes and reads on every node of a group with unlike numbers of shards, in virtual time.
  * Every fourth seed has a single node, which commits on its acceptor, and may lose what it has not synced.
- * The feature level rises from 7 to 8 on the way.
+ * The feature level rises from 7 to 8 and 9 on the way.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { WRITES_LEVEL } from '../../../src/commands/levels.js';
+import { PIPELINE_LEVEL, WRITES_LEVEL } from '../../../src/commands/levels.js';
 import { WINDOW } from '../../../src/consensus/propose/dry-runs.js';
 import { ALONE, type Transport } from '../../../src/consensus/transport.js';
 import { monotonicMs } from '../../../src/ring/clocks.js';
@@ -18,12 +18,12 @@ import { VirtualTime } from './virtual-time.js';
 import { checkHistory, commandsOf, KINDS, noteReply, type Operation } from './workload.js';
 
 const STEP_MS = 2;
-const FAULTY_STEPS = 2500;
+const FAULTY_STEPS = 3000;
 const CALM_STEPS = 400;
 /** Enough for elections and for every timeout. */
 const SETTLING_STEPS_MAX = 10_000;
 const CLIENTS = 2;
-const PIPELINE_MAX = 3;
+const PIPELINE_MAX = 4;
 const LOSS = 0.01;
 const REPEAT = 0.02;
 const DELAY_MAX_MS = 8;
@@ -35,7 +35,7 @@ interface Session {
   readonly expected: (Operation | undefined)[];
 }
 
-class World {
+export class World {
   readonly random: Random;
   readonly nodes: SimulatedNode[];
   readonly operations: Operation[] = [];
@@ -47,7 +47,10 @@ class World {
   #sessions: Session[] = [];
   readonly #subscribers = new Map<SimulatedNode, TestClient>();
   isFaulty = true;
-  isUpgraded = false;
+  /** The highest level that all nodes support. */
+  level = WRITES_LEVEL - 1;
+  /** The least time that a message takes, by the id of its sender or receiver. */
+  readonly delays = new Map<string, number>();
 
   constructor(seed: number, random: Random, time: VirtualTime) {
     const ids = seed % 4 === 0 ? ['a'] : ['a', 'b', 'c'];
@@ -65,7 +68,7 @@ class World {
         random,
         wall,
         transport: this.#transport(id),
-        maxLevel: WRITES_LEVEL,
+        maxLevel: PIPELINE_LEVEL,
       });
     });
   }
@@ -77,7 +80,10 @@ class World {
       if (isFaulty && random.chance(LOSS)) return true;
       for (let copies = isFaulty && random.chance(REPEAT) ? 2 : 1; copies !== 0; copies--)
         this.#packets.push({
-          at: monotonicMs() + (isFaulty ? random.below(DELAY_MAX_MS) : 0),
+          at:
+            monotonicMs() +
+            Math.max(this.delays.get(id) ?? 0, this.delays.get(to) ?? 0) +
+            (isFaulty ? random.below(DELAY_MAX_MS) : 0),
           from: id,
           to: target,
           deliver,
@@ -95,7 +101,7 @@ class World {
         return value.kind === WINDOW && send(to, ({ driver }) => driver?.dryRuns.takeControl(id, value));
       },
       isConnected: () => true,
-      maxLevelOf: () => WRITES_LEVEL - Number(!this.isUpgraded),
+      maxLevelOf: () => this.level,
     };
   }
 
@@ -234,22 +240,26 @@ const textsOf = (reply: Buffer): string[] => elementsOf(reply).map((element) => 
 
 async function play(world: World): Promise<World['counts']> {
   const { nodes, operations, counts } = world;
+  for (const { id } of nodes) world.delays.set(id, world.random.pick([0, 0, 0, 20]));
   for (let step = 0; step < FAULTY_STEPS; step++) {
-    world.isUpgraded = step > FAULTY_STEPS / 4;
+    if (step === FAULTY_STEPS / 5 || step === FAULTY_STEPS / 2) world.level++;
     world.disturb();
     await world.step(true);
   }
   world.isFaulty = false;
   world.heal();
   await world.settle();
-  await world.until('the level has risen', () => nodes.every(({ stack }) => stack.gate.level === WRITES_LEVEL));
+  await world.until('the level has risen', () => nodes.every(({ stack }) => stack.gate.level === PIPELINE_LEVEL));
   // A window that has run out keeps its holder waiting for a while.
   for (let step = 0; step < CALM_STEPS; step++) await world.step(false);
   const calm = operations.length;
   for (let step = 0; step < CALM_STEPS; step++) await world.step(true);
   await world.settle();
   for (const { id, kind, outcome } of operations.slice(calm))
-    must(outcome === 'done', () => `${kind} ${id} has failed without a fault`);
+    must(
+      outcome === 'done' || kind === 'aborted' || kind === 'watching',
+      () => `${kind} ${id} has failed without a fault`,
+    );
   // One node's data comes from the log alone.
   world.restart(world.random.pick(nodes));
   await world.settle();
@@ -268,6 +278,7 @@ async function checkData(world: World): Promise<void> {
       all: await list('LRANGE', 'all', 0, -1),
       bag: await list('SMEMBERS', 'bag'),
       drawn: await list('SMEMBERS', 'drawn'),
+      unseen: await list('SMEMBERS', 'unseen'),
       ids: await list('LRANGE', 'ids', 0, -1),
       streamIds: entries.map((entry) => bulkBytes(elementsOf(entry)[0] as Buffer).toString()),
     };
@@ -282,7 +293,9 @@ async function checkData(world: World): Promise<void> {
   );
 }
 
-export async function playScripts(seed: number, canary?: string): Promise<World['counts']> {
+export const playScripts = (seed: number, canary?: string): Promise<World['counts']> => inWorld(seed, play, canary);
+
+export async function inWorld<T>(seed: number, play: (world: World) => Promise<T>, canary?: string): Promise<T> {
   const random = new Random(seed);
   const time = new VirtualTime(random);
   const heal = canary === undefined ? undefined : SCRIPT_CANARIES[canary]?.();

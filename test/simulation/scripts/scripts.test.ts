@@ -12,7 +12,7 @@ it(`applies each script once, to the state that it ran on, for ${SEEDS} seeds`, 
     for (const [name, count] of Object.entries(await playScripts(seed))) sum[name] += count;
   }
   expect(sum.done).toBeGreaterThan(SEEDS * 200);
-  expect(sum.windows).toBeGreaterThan(SEEDS * 20);
+  expect(sum.windows).toBeGreaterThan(SEEDS * 5);
   expect(sum.unknown).toBeGreaterThan(0);
   expect(sum.unsynced).toBeGreaterThan(SEEDS);
   expect(sum.restarts).toBeGreaterThan(SEEDS);

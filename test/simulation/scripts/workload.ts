@@ -5,7 +5,12 @@
 import type { Arg } from '../../support/resp.js';
 import { must } from '../failure.js';
 
-/** The list `all` gets `<id>:<its length before>`, and `@` from a plain write, which cannot know that. */
+export const STEPS_MAX = 5000;
+
+/**
+ * The list `all` gets `<id>:<its length before>`, and `@` from a plain write, which cannot know that. The set `unseen`
+ * gets the members that `pool` has when the script's writes are applied, and did not have when it ran.
+ */
 const APPEND = `local id = ARGV[1]
 if id == '' then return redis.call('LLEN', 'all') end
 local length = redis.call('RPUSH', 'all', id .. ':' .. redis.call('LLEN', 'all'))
@@ -15,7 +20,10 @@ redis.call('SADD', 'drawn', redis.call('SPOP', 'bag'))
 redis.call('RPUSH', 'ids', redis.call('XADD', 'stream', '*', 'id', id))
 redis.call('SET', 'brief' .. length % 4, id, 'PX', 40)
 if ARGV[2] == 'any' then redis.call('MSET', 'some key', redis.call('RANDOMKEY'), 'size', redis.call('DBSIZE')) end
+redis.call('SUNIONSTORE', 'unseen', 'unseen', 'pool')
+redis.call('SREM', 'unseen', '', unpack(redis.call('SMEMBERS', 'pool')))
 redis.call('PUBLISH', 'news', id)
+if ARGV[2] == 'abort' then for i = 1, ${STEPS_MAX} do end end
 if ARGV[2] == 'fail' then error('after ' .. length .. ' elements') end
 return length`;
 /** Reads after the script's writes, so `after` must equal its reply. */
@@ -32,6 +40,10 @@ export const KINDS = [
   'transaction',
   'mixed',
   'read',
+  'drawing',
+  'aborted',
+  'watching',
+  'message',
 ] as const;
 type Kind = (typeof KINDS)[number];
 
@@ -47,7 +59,7 @@ export interface Operation {
 }
 
 const appends = ({ kind }: Operation): boolean => kind !== 'idle' && kind !== 'read';
-const runsScript = ({ kind }: Operation): boolean => kind === 'script' || kind === 'failing' || kind === 'mixed';
+const runsScript = ({ kind }: Operation): boolean => ['script', 'failing', 'mixed', 'watching'].includes(kind);
 
 /** `mayDiffer`: a script may use what differs between nodes. The last command's reply is the operation's. */
 export function commandsOf({ id, kind }: Operation, mayDiffer: boolean): Arg[][] {
@@ -60,11 +72,19 @@ export function commandsOf({ id, kind }: Operation, mayDiffer: boolean): Arg[][]
     plain: [push],
     transaction: [['MULTI'], push, ...TRANSACTION_END],
     mixed: [['MULTI'], ['INCR', 'mixed'], script, ...TRANSACTION_END],
+    drawing: [['SADD', 'pool', `${id}a`, `${id}b`, `${id}c`], ['SPOP', 'pool', 2], ['PEXPIRE', 'pool', 20], push],
+    aborted: [['EVAL', APPEND, 0, id, 'abort']],
+    watching: [['WATCH', 'mixed'], ['MULTI'], script, ...TRANSACTION_END],
+    message: [['PUBLISH', 'unheard', id], push],
     read: [['LLEN', 'all']],
   }[kind];
 }
 
 export function noteReply(operation: Operation, reply: string): void {
+  if (reply.startsWith('*-1') || (operation.kind === 'aborted' && reply.includes('script-max-steps'))) {
+    operation.outcome = 'refused';
+    return;
+  }
   const lengths = [...reply.matchAll(/(?:^:|\n:|after )(\d+)/g)].map((match) => Number(match[1]));
   if (reply.startsWith('-') && (operation.kind !== 'failing' || lengths.length === 0)) {
     must(/^-(UNKNOWNOUTCOME|CLUSTERDOWN|TRYAGAIN|MISCONF|LOADING|EXECABORT)/.test(reply), () => `an error: ${reply}`);
@@ -80,6 +100,7 @@ export interface Data {
   readonly all: readonly string[];
   readonly bag: readonly string[];
   readonly drawn: readonly string[];
+  readonly unseen: readonly string[];
   readonly ids: readonly string[];
   readonly streamIds: readonly string[];
 }
@@ -110,6 +131,7 @@ export function checkHistory(operations: readonly Operation[], data: Data, publi
     () => 'SPOP has not taken what its script got',
   );
   must(`${data.ids}` === `${data.streamIds}`, () => 'XADD has not stored the IDs that its scripts got');
+  must(data.unseen.length === 0, () => `a script has not seen ${data.unseen}`);
   checkOrder(operations.filter(({ outcome }) => outcome === 'done'));
 }
 

@@ -20,7 +20,7 @@ import type { Parts } from '../parts.js';
 import { readUnits } from '../units-entry.js';
 import { LeaderRun, type LeaderRunOwner } from './leader-run.js';
 import { Proposal, type ProposedUnit } from './proposal.js';
-import { receiversAmong } from './subscribers.js';
+import { subscriptionsOf } from './subscribers.js';
 
 /** No client sees this: the script runs again. */
 const CANCELLED = new Failure('ERR Script was stopped because the log has changed');
@@ -92,10 +92,8 @@ export class LeaderRuns implements LeaderRunOwner {
 
   answersFor({ settings }: ProposedUnit): ScriptHost['ask'] {
     return (command, args, protocol) => {
-      if (!command.name.endsWith('publish')) return this.server.scripts.ask(this.#client, command, args, protocol);
-      const isShard = command.name === 'spublish';
-      const counts = settings.map((one) => receiversAmong(one?.subscribers ?? [], args[0] as string, isShard));
-      return `:${counts.reduce((most, count) => Math.max(most, count))}\r\n`;
+      const counts = subscriptionsOf(settings.findLast((one) => one?.subscribers !== undefined)?.subscribers ?? []);
+      return this.server.scripts.ask(this.#client, command, args, protocol, counts);
     };
   }
 

@@ -1,9 +1,9 @@
 /**
- * PUBLISH counts the receivers on its client's node, also in a script that the leader runs. So a script that may publish
- * takes that node's subscriptions along.
+ * In a script, PUBLISH and PUBSUB count the subscribers on its client's node. So a script that may call them takes that
+ * node's subscriptions along to the leader.
  */
 import { matchesGlob } from '../../../base/glob.js';
-import type { PubSub, TopicKind } from '../../../pubsub/registry.js';
+import type { Counts, TopicKind } from '../../../pubsub/registry.js';
 import type { Code, ScriptRun } from '../../runner/run.js';
 
 export type Subscribers = readonly (readonly [kind: TopicKind, name: string, count: number])[];
@@ -13,28 +13,33 @@ const KINDS: readonly TopicKind[] = ['channel', 'pattern', 'shard'];
 const NAMES_MAX = 64;
 const NAME_LENGTH_MAX = 512;
 
-/** The string literals of a source that mentions PUBLISH, and null for any other. */
-const literals = new WeakMap<Code, readonly string[] | null>();
+/** The same limit for a script that may call PUBSUB. */
+const LISTED_MAX = 16_384;
+const COMMAND_NAME = /^(s?publish|pubsub)$/i;
 
-function literalsOf(code: Code): readonly string[] | null {
+const literals = new WeakMap<Code, readonly string[]>();
+
+/** The string literals of a source that mentions one of the commands. */
+function literalsOf(code: Code): readonly string[] {
   if (!literals.has(code)) {
-    const found = /publish/i.test(code.source) ? code.source.match(/(?<=['"])[^'"\s]+(?=['"])/g) : null;
-    literals.set(code, found && [...new Set(found)]);
+    const found = /pub(lish|sub)/i.test(code.source) ? code.source.match(/(?<=['"])[^'"\s]+(?=['"])/g) : null;
+    literals.set(code, [...new Set(found)]);
   }
-  return literals.get(code) as readonly string[] | null;
+  return literals.get(code) as readonly string[];
 }
 
 /** Undefined if the script has no use for them. */
-export function subscribersFor(pubsub: PubSub, { code, keys, args }: ScriptRun): Subscribers | undefined {
+export function subscribersFor(pubsub: Counts, { code, keys, args }: ScriptRun): Subscribers | undefined {
   const count = pubsub.count('channel') + pubsub.count('pattern') + pubsub.count('shard');
   if (count === 0) return undefined;
   const own = literalsOf(code);
-  if (own === null && !args.some((arg) => arg.length <= 8 && /publish/i.test(arg))) return undefined;
-  if (count <= NAMES_MAX)
+  if (own.length === 0 && !args.some((arg) => COMMAND_NAME.test(arg))) return undefined;
+  const words = keys.concat(args, own);
+  if (count <= NAMES_MAX || (count <= LISTED_MAX && words.some((word) => /^pubsub$/i.test(word))))
     return KINDS.flatMap((kind) =>
       Array.from(pubsub.names(kind), (name) => [kind, name, pubsub.subscribersOf(kind, name)] as const),
     );
-  const names = new Set(keys.concat(args, own ?? []).slice(0, NAMES_MAX));
+  const names = new Set(words.slice(0, NAMES_MAX));
   return [...names]
     .filter(({ length }) => length <= NAME_LENGTH_MAX)
     .flatMap(
@@ -46,11 +51,21 @@ export function subscribersFor(pubsub: PubSub, { code, keys, args }: ScriptRun):
     .filter(([, , receivers]) => receivers !== 0);
 }
 
-export function receiversAmong(subscribers: Subscribers, channel: string, isShard: boolean): number {
-  let sum = 0;
-  for (const [kind, name, count] of subscribers) {
-    if ((kind === 'shard') === isShard && (kind === 'pattern' ? matchesGlob(name, channel) : name === channel))
-      sum += count;
-  }
-  return sum;
+/** What a handler can ask of the subscriptions that a script has brought. */
+export function subscriptionsOf(subscribers: Subscribers): Counts {
+  const of = (kind: TopicKind): Subscribers => subscribers.filter(([own]) => own === kind);
+  const subscribersOf = (kind: TopicKind, name: string): number => of(kind).find(([, own]) => own === name)?.[2] ?? 0;
+  return {
+    names: (kind) =>
+      of(kind)
+        .map(([, name]) => name)
+        .values(),
+    count: (kind) => of(kind).length,
+    subscribersOf,
+    receiversOf: (channel) =>
+      of('pattern').reduce(
+        (sum, [, name, count]) => sum + (matchesGlob(name, channel) ? count : 0),
+        subscribersOf('channel', channel),
+      ),
+  };
 }
