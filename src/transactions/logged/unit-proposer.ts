@@ -12,7 +12,7 @@ import type { Replication } from '../../replication/replication.js';
 import type { ScriptRun } from '../runner/run.js';
 import type { TransactionPart } from '../scripts/transaction-parts.js';
 import { type Bodies, IN_FLIGHT_MAX, weightOf } from './bodies.js';
-import { ENTRY_MAX } from './dry-runs/recorder.js';
+import { ENTRY_MAX, runOptionsOf } from './dry-runs/recorder.js';
 import type { Guard } from './guards.js';
 import { type Subscribers, subscribersFor } from './leader/subscribers.js';
 import { grantOf } from './level-4/script-room.js';
@@ -201,9 +201,8 @@ export class UnitProposer {
   }
 
   #settingsForLeader({ user, conditions, isMonitored }: ScriptRun, subscribers: Subscribers | undefined): Settings {
-    const { config, keyNotes } = this.#server;
-    const needsReads = keyNotes.classes !== 0;
-    return { user, conditions, isMonitored, needsReads, subscribers, stringMax: longestString(config.current) };
+    const stringMax = longestString(this.#server.config.current);
+    return { user, conditions, isMonitored, subscribers, stringMax, options: runOptionsOf(this.#server) };
   }
 
   #settingsOf({ user, conditions }: ScriptRun): Settings {

@@ -30,6 +30,7 @@ import { ENTRY_HEADER, ENTRY_KIND, LOG_UNITS } from '../../message/log-entry.js'
 import { textAt } from '../runner/convert/text.js';
 import type { ScriptRun } from '../runner/run.js';
 import type { ScriptTask } from '../scripts/task.js';
+import type { RunOptions } from './dry-runs/recorder.js';
 import type { Subscribers } from './leader/subscribers.js';
 
 const PADDING = 0;
@@ -83,9 +84,9 @@ export type ResultRecord = readonly [
 /** The JSON of a SETTINGS record. One that no script follows may have only `stringMax` (message/string-max.ts). */
 export type Settings = Pick<ScriptRun & ScriptTask, 'user' | 'conditions' | 'limits'> & {
   readonly stringMax?: number;
-  /** The rest is only in proposals for the leader. `needsReads`: the origin has tracking clients or key events. */
+  /** The rest is only in proposals for the leader. */
   readonly isMonitored?: boolean;
-  readonly needsReads?: boolean;
+  readonly options?: RunOptions;
   readonly subscribers?: Subscribers | undefined;
 };
 

@@ -70,7 +70,8 @@ export class LongScripts {
 
   begin(task: ScriptTask): LongScript {
     const script = new LongScript(task);
-    const threshold = Math.min(Number(this.#server.config.current.busyReplyThreshold), TIMER_MAX_MS);
+    const busyMs = task.dryRun?.limits.busyMs ?? Number(this.#server.config.current.busyReplyThreshold);
+    const threshold = Math.min(busyMs, TIMER_MAX_MS);
     if (threshold > 0) script.timer = setTimeout(() => this.#turnBusy(script), threshold).unref();
     if (this.#isStopping) stop(script);
     this.running.add(script);

@@ -54,7 +54,7 @@ export class ThreadedRun {
     const { settings, session } = execution;
     const { sequence } = session;
     const shards = execution.ports.map(({ shard }) => shard);
-    const maxMemory = server.config.current.scriptMaxMemory;
+    const maxMemory = dryRun?.limits.memory ?? server.config.current.scriptMaxMemory;
     const history = script.task.debug?.history;
     const job = {
       history,

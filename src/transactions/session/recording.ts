@@ -37,6 +37,9 @@ export interface RecordingLimits {
   /** Of the local frames. Further reads are left out. */
   readonly localBytes: number;
   readonly steps: number;
+  /** `script-max-memory` and `busy-reply-threshold`. */
+  readonly memory: number;
+  readonly busyMs: number;
 }
 
 /** The state of a session that a frame depends on. */
@@ -51,7 +54,7 @@ export class Recording implements MemoryViews {
   length = 0;
   /** The part of `length` that is for the log. */
   loggedBytes = 0;
-  limits: RecordingLimits = { bytes: 0, localBytes: 0, steps: 0 };
+  limits: RecordingLimits = { bytes: 0, localBytes: 0, steps: 0, memory: 0, busyMs: 0 };
   /** The offset of the segment that takes further frames, and its header's second word. */
   #segment = NO_SEGMENT;
   #kind = 0;

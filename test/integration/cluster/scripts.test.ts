@@ -1,11 +1,17 @@
-/** Scripts on the nodes of one group: each node runs its own clients' scripts, and the others get their writes. */
-import { expect, it } from 'vitest';
+/** Scripts on the nodes of one group: the leader runs those that write, and all nodes get their writes. */
+import { expect, it, onTestFinished } from 'vitest';
+import { Cluster } from '../../support/cluster/cluster.js';
 import { ask } from '../../support/cluster/retry.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
+import { plain, request } from '../../support/raw-client.js';
 import { waitFor } from '../../support/wait.js';
 
 const TIMEOUT_MS = 120_000;
-const { cluster, open } = useCluster(3, { shards: 2, 'busy-reply-threshold': 0, 'cluster-write-timeout': 60_000 });
+const OPTIONS = { shards: 2, 'busy-reply-threshold': 0, 'cluster-write-timeout': 60_000 };
+const { cluster, open } = useCluster(3, OPTIONS);
+
+const runsScript = (node) =>
+  waitFor(async () => String(await ask(node, 'INFO', 'ringshard')).includes('kept_shards:2'));
 
 it('loses no update when all nodes run scripts beside plain writes', { timeout: TIMEOUT_MS }, async () => {
   const { nodes } = cluster();
@@ -30,18 +36,51 @@ it("a follower's script sees that node's subscribers, and any node can kill it",
   await listener.call('SUBSCRIBE', 'news');
   expect(await client.call('EVAL', "redis.call('SET', 'k', 'old') return redis.call('PUBLISH', 'news', 1)", 0)).toBe(1);
   const endless = client.call('EVAL', "redis.call('SET', 'k', 'new') while true do end", 0);
-  await waitFor(async () => String(await ask(follower, 'INFO', 'ringshard')).includes('kept_shards:2'));
-  expect(await ask(leader, 'GET', 'k')).toBe('old');
-  await waitFor(async () => (await ask(leader, 'SCRIPT', 'KILL')) === 'OK');
+  await runsScript(leader);
+  const [third] = cluster().others(leader.id, follower.id);
+  expect(await ask(third, 'GET', 'k')).toBe('old');
+  await waitFor(async () => (await ask(third, 'SCRIPT', 'KILL')) === 'OK');
   expect(await endless).toMatch(/killed/);
   for (const node of cluster().nodes) expect(await ask(node, 'SET', 'k', 'old', 'GET')).toBe('old');
 });
 
-it('goes on when a node stops in the middle of its window', { timeout: TIMEOUT_MS }, async () => {
+it('runs a script again when its leader stops in the middle of it', { timeout: TIMEOUT_MS }, async () => {
   const leader = await cluster().leader();
-  const follower = cluster().nodes.find((node) => node !== leader) ?? leader;
+  const [follower] = cluster().others(leader.id);
+  const script = `local runs = redis.call('INCR', 'runs')
+    if redis.call('INFO', 'server'):find('tcp_port:' .. ARGV[1]) then while true do end end
+    return runs`;
+  const reply = (await open(follower)).call('EVAL', script, 0, leader.ports.client);
+  await runsScript(leader);
+  leader.stop();
+  expect(await reply).toBe(1);
+  leader.resume();
+  expect(await ask(leader, 'GET', 'runs')).toBe('1');
+});
+
+it('answers the scripts around an endless one, and tells its node that it is busy', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const [follower] = cluster().others((await cluster().leader()).id);
+  const [client, other] = [await open(follower), await open(follower)];
+  const script = "local n = redis.call('INCR', 'around') while ARGV[1] do end return n";
+  await client.call('EVAL', script, 0);
+  await other.call('CONFIG', 'SET', 'busy-reply-threshold', 1);
+  client.send(Buffer.concat([[], ['for ever'], []].map((args) => request('EVAL', script, 0, ...args))));
+  expect(await client.reply()).toBe(2);
+  await waitFor(async () => String(await other.call('PING')).startsWith('-BUSY'));
+  expect(await other.call('SCRIPT', 'KILL')).toBe('OK');
+  expect((await client.replies(2)).map(plain)).toEqual([expect.stringMatching(/killed/), 3]);
+  await waitFor(async () => (await other.call('CONFIG', 'SET', 'busy-reply-threshold', 0)) === 'OK');
+});
+
+it('at feature level 8, goes on when a node stops in the middle of its window', { timeout: TIMEOUT_MS }, async () => {
+  const old = await Cluster.start(3, { ...OPTIONS, 'max-feature-level': 8 });
+  onTestFinished(() => old.end());
+  const leader = await old.leader();
+  const [follower] = old.others(leader.id);
   const endless = (await open(follower)).call('EVAL', "redis.call('SET', 'j', 'new') while true do end", 0);
-  await waitFor(async () => String(await ask(follower, 'INFO', 'ringshard')).includes('kept_shards:2'));
+  await runsScript(follower);
   follower.stop();
   expect(await (await open(leader)).call('SET', 'j', 'other')).toBe('OK');
   follower.resume();

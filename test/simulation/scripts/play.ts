@@ -105,8 +105,8 @@ export class World {
     };
   }
 
-  async step(sends: boolean): Promise<void> {
-    this.#time.advance(STEP_MS);
+  async step(sends: boolean, ms = STEP_MS): Promise<void> {
+    this.#time.advance(ms);
     const now = monotonicMs();
     const isDue = ({ at, to }) => at <= now && to.stalls.consensus <= now;
     const due = this.#packets.filter(isDue);

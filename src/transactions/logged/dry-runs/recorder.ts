@@ -26,6 +26,23 @@ const OVERDRAFT_MIN = 64 * MIB;
 /** A script that frees memory needs some for its journal. */
 const ROOM_MIN = MIB;
 
+/** What the client's node decides about a dry run. A limit of 0 is none. */
+export interface RunOptions extends Pick<RecordingLimits, 'steps' | 'memory' | 'busyMs'> {
+  readonly stored: number;
+  /** The node has tracking clients or key events. */
+  readonly needsReads: boolean;
+}
+
+export function runOptionsOf({ config: { current }, keyNotes }: Parts): RunOptions {
+  return {
+    steps: current.scriptMaxSteps,
+    stored: current.scriptMaxStored,
+    memory: current.scriptMaxMemory,
+    busyMs: Number(current.busyReplyThreshold),
+    needsReads: keyNotes.classes !== 0,
+  };
+}
+
 export class Recorder {
   readonly #server: Parts;
   readonly recording = new Recording();
@@ -44,7 +61,12 @@ export class Recorder {
    * undefined if those have yet to apply earlier entries. `client` is given if the run's changes will stay
    * (direct-burst.ts). `given` is the mark of an entry that does not directly follow the applied ones.
    */
-  begin(execution: Execution, client: Client | undefined, given?: Required<Omit<Mark, 'position'>>): Mark | undefined {
+  begin(
+    execution: Execution,
+    client: Client | undefined,
+    given?: Required<Omit<Mark, 'position'>>,
+    options: RunOptions = runOptionsOf(this.#server),
+  ): Mark | undefined {
     const { ports, config, replication } = this.#server;
     const log = replication() as Replication;
     const mark = given ?? log.lane.end.nextMark(longestString(config.current));
@@ -56,12 +78,12 @@ export class Recorder {
     const { budget, room: shardRoom, memoryRoom } = log.admission;
     const free = Math.max(0, budget - usedBytes) + Math.max(budget * OVERDRAFT_SHARE, OVERDRAFT_MIN);
     const room = Math.max(Math.min(free, shardRoom, memoryRoom), ROOM_MIN);
-    const stored = config.current.scriptMaxStored || Number.POSITIVE_INFINITY;
+    const stored = options.stored || Number.POSITIVE_INFINITY;
     const pages = Math.ceil(Math.min(room, stored) / PAGE);
     const { index, timeMs, aheadMs, databases, stringMax } = mark;
     for (const { engine } of ports) engine.exports.beginDryRun(index, timeMs, aheadMs, databases, stringMax, pages);
     this.#limitsGrowth = stored <= room;
-    this.recording.begin(this.#limits(stored, client === undefined));
+    this.recording.begin(this.#limits(options, stored, client === undefined));
     this.#evictor = log.evictor;
     log.evictor.isPaused = true;
     execution.beginLogged(client, timeMs);
@@ -69,25 +91,17 @@ export class Recorder {
     return mark;
   }
 
-  #limits(stored: number, keepsReads: boolean): RecordingLimits {
-    const { config, keyNotes } = this.#server;
-    const most = this.#entryMax;
-    const readsMax = keyNotes.classes === 0 ? READS_MAX : most;
+  #limits({ steps, memory, busyMs, needsReads }: RunOptions, stored: number, keepsReads: boolean): RecordingLimits {
+    const most = Math.min(ENTRY_MAX, Math.max(this.#server.config.memoryBudget * ENTRY_SHARE, ENTRY_MIN));
+    const readsMax = needsReads ? most : READS_MAX;
     this.#limitsEntry = stored <= most;
     return {
       bytes: Math.min(most, stored),
       localBytes: keepsReads ? readsMax : 0,
-      steps: config.current.scriptMaxSteps || Number.POSITIVE_INFINITY,
+      steps: steps || Number.POSITIVE_INFINITY,
+      memory,
+      busyMs,
     };
-  }
-
-  /** Raises the limit on recorded reads for the rest of the run, for a node with tracking clients or key events. */
-  keepAllReads(): void {
-    this.recording.limits = { ...this.recording.limits, localBytes: this.#entryMax };
-  }
-
-  get #entryMax(): number {
-    return Math.min(ENTRY_MAX, Math.max(this.#server.config.memoryBudget * ENTRY_SHARE, ENTRY_MIN));
   }
 
   /** `isLogged`: the entry has been committed, and the shards have its changes or get them within this lock round. */

@@ -46,12 +46,11 @@ export class RequestRunner {
       return { ends, results: [], abort: undefined };
     }
     let steps = 0;
-    const { executor, config } = this.#server;
-    const { inline, needs } = executor;
+    const { inline, needs } = this.#server.executor;
     return runParts(parts, execution.session, {
       runScript: (run) => {
         const task = { client: request.client, run, ask };
-        const result = (inline as Inline).runInJournal(task, execution, config.current.scriptMaxMemory);
+        const result = (inline as Inline).runInJournal(task, execution, recording.limits.memory);
         if (result === 'long') needs.of(run).noteLong();
         else needs.find(run)?.noteShort();
         return result;

@@ -91,11 +91,12 @@ export class LeaderRun implements Unit {
 
   run(execution: Execution): Progress | Promise<Progress> {
     const { server, recorder } = this.#owner;
-    const { entry, stringMax } = this.#first;
+    const { entry, stringMax, options } = this.#first;
     this.ready = undefined;
     if (this.isCancelled) return DONE;
     if (server.executor.inline === undefined) this.ready = server.executor.load();
-    else if (recorder.begin(execution, undefined, { ...entry, stringMax })) return runWork(this.#run(execution));
+    else if (recorder.begin(execution, undefined, { ...entry, stringMax }, options))
+      return runWork(this.#run(execution));
     else this.ready = (server.replication() as Replication).lane.caughtUp();
     return REVISED;
   }
@@ -141,7 +142,8 @@ export class LeaderRun implements Unit {
     const unit = proposal.next as ProposedUnit;
     const request = this.#alone ?? this.#requestOf(unit, proposal, unapplied);
     if (request.script !== undefined) {
-      const start = this.#prepareRecording(unit);
+      const start = this.#owner.recorder.recording.length;
+      this.#since = performance.now();
       const run = request.isLong ? undefined : this.#runner.runHere(request, execution, this.#owner.answersFor(unit));
       if (run === undefined || run.abort !== undefined) return this.#tryAgain(proposal, request, run);
       this.#alone = undefined;
@@ -168,7 +170,7 @@ export class LeaderRun implements Unit {
       proposal.complete([]);
       return DONE;
     }
-    this.#prepareRecording(unit);
+    this.#since = performance.now();
     const end = this.#owner.whileLong(number);
     try {
       const run = yield* this.#runner.runOnThread(request, execution, this.#owner.answersFor(unit));
@@ -179,14 +181,6 @@ export class LeaderRun implements Unit {
     } finally {
       end();
     }
-  }
-
-  /** Returns the offset at which the unit's segments will begin. */
-  #prepareRecording({ settings }: ProposedUnit): number {
-    const { recorder } = this.#owner;
-    if (settings.at(-1)?.needsReads === true) recorder.keepAllReads();
-    this.#since = performance.now();
-    return recorder.recording.length;
   }
 
   #requestOf({ parts: records, settings }: ProposedUnit, proposal: Proposal, unapplied: Unapplied): Runnable {

@@ -110,7 +110,10 @@ function* readProposals({ entries, data }: RunWanted): Steps<Proposal[]> {
   for (const entry of entries) {
     if (data[entry.start + ENTRY_KIND] !== LOG_SCRIPTS) continue;
     const own = data.subarray(entry.start, entry.end);
-    proposals.push(new Proposal(entry, own, yield* readUnits(own)));
+    const proposal = new Proposal(entry, own, yield* readUnits(own));
+    // The scripts of a run share their limits.
+    if (proposals.length !== 0 && JSON.stringify(proposal.options) !== JSON.stringify(proposals[0]?.options)) break;
+    proposals.push(proposal);
   }
   return proposals;
 }

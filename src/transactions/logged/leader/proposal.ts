@@ -33,6 +33,7 @@ export interface ProposedUnit {
 export class Proposal {
   readonly entry: RunEntry;
   readonly stringMax: number;
+  options: Settings['options'];
   readonly sources = new Map<string, Code>();
   readonly #data: Uint8Array;
   readonly #units: ProposedUnit[] = [];
@@ -59,6 +60,7 @@ export class Proposal {
     for (const record of records) {
       if (record[0] === SETTINGS) {
         current = fromJson<Settings>(record[1]);
+        this.options = current.options;
       } else if (record[0] === BODY) {
         bodies.push(record);
         this.sources.set(record[1], { sha: record[1], source: record[2] });

@@ -1,0 +1,95 @@
+/** How many round trips between the nodes a pipeline costs. The nodes' own work takes almost none of the virtual time. */
+import { expect, it } from 'vitest';
+import { PIPELINE_LEVEL } from '../../../src/commands/levels.js';
+import { monotonicMs } from '../../../src/ring/clocks.js';
+import { request } from '../../support/resp.js';
+import type { SimulatedNode } from './node.js';
+import { inWorld, type World } from './play.js';
+
+const ROUND_TRIP_MS = 60;
+const STEP_MS = 0.03;
+const TIMEOUT_MS = 300_000;
+const INCR = "return(redis.call('INCR',KEYS[1]))";
+
+/** `#` stands for the request's position. */
+const KINDS = {
+  set: ['SET s# v'],
+  get: ['GET s#'],
+  script: [`EVAL ${INCR} 1 n`],
+  readingScript: ["EVAL_RO return(redis.call('GET',KEYS[1])) 1 n"],
+  transaction: ['MULTI', 'INCR n', 'EXPIRE n 60', 'EXEC'],
+  readingTransaction: ['MULTI', 'GET n', 'EXEC'],
+  mixedTransaction: ['MULTI', `EVAL ${INCR} 1 n`, 'PUBLISH unheard m', 'EXEC'],
+  publish: ['PUBLISH unheard m'],
+  overShards: ['MSETNX a# 1 b# 1 c# 1 d# 1', 'SINTER e# f# g# h#'],
+  large: [`SET large ${'x'.repeat(17_000)}`],
+  push: ['RPUSH queue e#'],
+};
+type Kind = keyof typeof KINDS;
+
+async function start(world: World): Promise<SimulatedNode[]> {
+  world.isFaulty = false;
+  world.level = PIPELINE_LEVEL;
+  await world.settle();
+  for (const node of world.nodes) await world.ask(node, 'EVAL', INCR, 1, 'n');
+  for (const { id } of world.nodes) world.delays.set(id, ROUND_TRIP_MS / 2);
+  return world.nodes.toSorted((a, b) => Number(b.raft?.role === 'leader') - Number(a.raft?.role === 'leader'));
+}
+
+async function send(world: World, node: SimulatedNode, kinds: readonly Kind[], count = 100) {
+  const lines = Array.from({ length: count }, (_, i) =>
+    KINDS[kinds[i % kinds.length] as Kind].map((line) => line.replaceAll('#', `${i}`)),
+  ).flat();
+  const client = node.stack.connect();
+  const replies: string[] = [];
+  const began = monotonicMs();
+  client.send(Buffer.concat(lines.map((line) => request(...line.split(' ')))));
+  while (replies.push(...client.takeReplies().map(String)) < lines.length && monotonicMs() - began < 10 * ROUND_TRIP_MS)
+    await world.step(false, STEP_MS);
+  expect(replies.filter((reply) => reply.startsWith('-'))).toEqual([]);
+  return { replies, trips: Math.floor((monotonicMs() - began) / ROUND_TRIP_MS) };
+}
+
+it.each<[Kind[], number, number, number?]>([
+  [['script'], 1, 2],
+  [['set', 'script', 'get', 'transaction', 'publish'], 1, 2],
+  [['script', 'readingScript', 'readingTransaction', 'mixedTransaction', 'overShards'], 1, 2],
+  [['large', 'script'], 1, 2, 12],
+  [['get', 'script'], 1, 3],
+  [['get', 'publish', 'readingScript', 'readingTransaction'], 0, 1],
+])('%j takes %i at the leader, and %i at a follower', { timeout: TIMEOUT_MS }, (kinds, near, far, count) =>
+  inWorld(1, async (world) => {
+    const trips: number[] = [];
+    for (const node of await start(world)) trips.push((await send(world, node, kinds, count)).trips);
+    expect(trips).toEqual([near, far, far]);
+  }),
+);
+
+it('serves a waiter between any two pushes of a pipeline, in their commit', { timeout: TIMEOUT_MS }, () =>
+  inWorld(1, async (world) => {
+    for (const [i, node] of (await start(world)).entries()) {
+      const waiters = Array.from({ length: 20 }, () => node.stack.connect());
+      for (const waiter of waiters) waiter.send(request('BRPOP', 'queue', 0));
+      await world.until('all wait', () => node.stack.parts.blocking.keys.total === 1);
+      for (let step = 0; step < 100; step++) await world.step(false);
+      const { trips, replies } = await send(world, node, ['push', 'set'], 40);
+      expect(trips).toBe(i === 0 ? 1 : 2);
+      expect(new Set(replies)).toEqual(new Set([':1\r\n', '+OK\r\n']));
+      for (const [at, waiter] of waiters.entries()) expect(`${waiter.takeReplies()}`).toContain(`\ne${2 * at}\r`);
+    }
+  }),
+);
+
+it("lets no write wait for a far follower's scripts", { timeout: TIMEOUT_MS }, () =>
+  inWorld(1, async (world) => {
+    const [leader, , far] = (await start(world)) as [SimulatedNode, SimulatedNode, SimulatedNode];
+    world.delays.clear();
+    world.delays.set(far.id, 2 * ROUND_TRIP_MS);
+    const client = far.stack.connect();
+    for (let answered = 0; answered < 20; answered += client.takeReplies().length) {
+      client.send(request('EVAL', INCR, 1, 'n'));
+      expect((await send(world, leader, ['set', 'script'], 2)).trips).toBe(0);
+      for (let step = 0; step < 5; step++) await world.step(false);
+    }
+  }),
+);
