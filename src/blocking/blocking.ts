@@ -175,7 +175,7 @@ export class Blocking implements LockUser {
   async #startLater(call: Call, rest: Steps<void> | undefined): Promise<void> {
     if (rest !== undefined) await this.#server.slices.run(rest);
     try {
-      await this.#server.replication()?.confirmed();
+      await this.#server.replication()?.readable();
     } catch (error) {
       this.#order.end(call, new Failure((error as Error).message));
       return;

@@ -66,12 +66,15 @@ export class Sleepers {
     if (call.timer === undefined || call.retryAt !== undefined) this.#arm(call);
   }
 
-  /** Ends the wait if the keys are leaving this node's group. */
+  /** Ends the wait if the keys are leaving this node's group, or if this node is down. */
   #checkOwner(call: Call): void {
     const { engine } = this.#server.acceptor;
-    if (call.lastAnswer !== undefined || (engine.exports.locateFrame(call.frame, call.database) & PLACE_AWAY) === 0)
-      return;
-    call.lastAnswer = displace(engine, call, this.#server.waitTime());
+    const { downError } = this.#server.gate;
+    if (call.lastAnswer !== undefined) return;
+    if ((engine.exports.locateFrame(call.frame, call.database) & PLACE_AWAY) !== 0)
+      call.lastAnswer = displace(engine, call, this.#server.waitTime());
+    else if (downError !== undefined) call.lastAnswer = new Failure(downError);
+    else return;
     if (call.state === 'asleep') this.#events.end(call, call.lastAnswer);
   }
 

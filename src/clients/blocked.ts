@@ -94,7 +94,7 @@ export class Blocked {
     if (reason === 'keys' || reason === 'lease') this.end(client, 'timeout');
   }
 
-  /** Call when keys may have moved to another group. */
+  /** Call when keys may have moved to another group, or this node is down. */
   review(): void {
     for (const waiting of [...this.#waiting.values()].flat()) waiting.review?.();
   }

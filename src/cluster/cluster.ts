@@ -4,13 +4,16 @@ import type { ClientSocket } from '../acceptor/connection/client-socket.js';
 import type { LiveConfig } from '../config/index.js';
 import type { HostPort } from '../message/client-address.js';
 import type { ConsensusStatus } from '../message/consensus.js';
+import type { Trouble } from '../message/trouble.js';
 import type { Groups } from '../partition/groups.js';
 import type { Replication } from '../replication/replication.js';
 import { type ClusterShard, shardsOfGroups, soleShard } from './view/shards.js';
 import { type ClusterNode, PORT_OF, type PortOf, type Topology, topologyOf } from './view/topology.js';
 
 /** The consensus thread's latest report. */
-export type ConsensusView = Pick<Replication, 'status' | 'isRecovered' | 'clusterId'>;
+export type ConsensusView = Pick<Replication, 'status' | 'isRecovered' | 'clusterId'> & {
+  readonly availability?: Pick<Replication['availability'], 'trouble'>;
+};
 
 export interface ClusterOptions {
   readonly config: LiveConfig;
@@ -70,6 +73,11 @@ export class Cluster {
     return replication?.isRecovered === true && peers !== undefined && !peers.some((peer) => peer.id === id);
   }
 
+  /** Why this node cannot serve although it has its data; '' if it can. */
+  get trouble(): Trouble | '' {
+    return this.#options.replication()?.availability?.trouble ?? '';
+  }
+
   get status(): ConsensusStatus | undefined {
     return this.#options.replication()?.status;
   }
@@ -94,7 +102,7 @@ export class Cluster {
     if (topology === undefined) return undefined;
     const { groups } = this.#options;
     const { map, state } = groups;
-    if (map === undefined || state === undefined) return [soleShard(topology)];
+    if (map === undefined || state === undefined) return [soleShard(topology, this.trouble === '')];
     return shardsOfGroups(topology, {
       map,
       own: state.id,

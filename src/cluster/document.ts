@@ -103,7 +103,12 @@ export function clusterDocument(
     term: status.term,
     leader: status.leader,
     missing: status.missing,
-    isReady: log.isRecovered && status.leader !== '' && !groups.membership.isBeginning && groups.logCheck.doubt === '',
+    isReady:
+      log.isRecovered &&
+      status.leader !== '' &&
+      cluster.trouble === '' &&
+      !groups.membership.isBeginning &&
+      groups.logCheck.doubt === '',
     featureLevel: status.level,
     quorum: status.quorum,
     commit: status.commitIndex,

@@ -8,6 +8,7 @@
  */
 
 import { WRITES_LEVEL } from '../commands/levels.js';
+import { overdueTicks, TROUBLES, type Trouble } from '../message/trouble.js';
 import type { NodeId, SnapshotMeta } from '../raft/entry.js';
 import type { Message } from '../raft/message.js';
 import type { Ready, StorageAppend } from '../raft/ready.js';
@@ -15,6 +16,7 @@ import { Applier } from './apply/applier.js';
 import { Origins } from './apply/origins.js';
 import { Compaction } from './compaction/compaction.js';
 import type { DriverParts, DriverSettings } from './driver-parts.js';
+import { Health } from './health.js';
 import { LeaderTime } from './leader-time.js';
 import { Leadership } from './leadership.js';
 import type { LogError } from './log/log-error.js';
@@ -60,6 +62,7 @@ export class Driver {
   readonly reads: Reads;
   readonly compaction: Compaction;
   readonly #outage: Outage;
+  readonly health: Health;
   readonly #clock: TickClock;
   /** The latest entry time passed to the log's clock. */
   #appliedMs = 0;
@@ -140,6 +143,12 @@ export class Driver {
       restored: () => this.#restored(),
       propose: (data) => this.appendOwn(data),
     });
+    this.health = new Health(overdueTicks(settings.tickMs, settings.writeTimeoutMs), {
+      ...parts,
+      probe: () => raft.readIndex(nextRequest()),
+      isRecovered: () => this.isRecovered,
+      hasLogFailed: () => this.#outage.isOn,
+    });
     this.#outage = new Outage({
       ...parts,
       id: settings.id,
@@ -179,9 +188,13 @@ export class Driver {
     return this.#isRecovered;
   }
 
-  /** Whether the acceptor's proposals should be taken now. */
+  /** Whether the acceptor's proposals should be taken now. A node that is down takes them to refuse them. */
   get wantsProposals(): boolean {
-    return this.pending.bytes < this.#settings.maxPendingBytes;
+    return this.pending.bytes < this.#settings.maxPendingBytes || this.#isDown;
+  }
+
+  get #isDown(): boolean {
+    return this.health.isDown && !this.#outage.isAlone;
   }
 
   /** The acceptor has proposed an entry. */
@@ -236,6 +249,7 @@ export class Driver {
     const now = monotonic();
     this.#tick(now);
     if (this.#outage.isOn) this.#refuseForOutage();
+    else if (this.#isDown) this.#dropUnsent(`CLUSTERDOWN ${TROUBLES[this.health.trouble as Trouble]}`);
     // Only an idle follower may delay waking the shards. Reads on a leader and pending reads need the latest writes.
     this.applier.mayDelayWake = this.isRecovered && raft.role !== 'leader' && this.reads.isEmpty && !this.#hasTicked;
     this.#hasTicked = false;
@@ -304,9 +318,10 @@ export class Driver {
     if (!isQuiet) for (let i = 0; i < due; i++) raft.tick();
     if (due === 0) return;
     this.#hasTicked = true;
+    this.health.tick(due);
     this.#outage.review(now);
     this.reads.review(now);
-    const { writeTimeoutMs } = this.#settings;
+    const writeTimeoutMs = this.health.isCutOff && this.#isDown ? 0 : this.#settings.writeTimeoutMs;
     const timeoutMs = isRemoved() ? Math.min(REMOVED_MS, writeTimeoutMs) : writeTimeoutMs;
     this.#own.expire(now - timeoutMs, () => this.#whyNotPassed());
     this.dryRuns.own.expire(now - timeoutMs, () => this.#whyNotPassed());
@@ -327,7 +342,9 @@ export class Driver {
   #serveCore(): void {
     const { raft } = this.#parts;
     for (let ready = raft.ready(); ready !== undefined; ready = raft.ready()) this.#serve(ready);
-    if (this.#leadership.review(raft)) this.#passAgain();
+    if (!this.#leadership.review(raft)) return;
+    this.health.noteLeader();
+    this.#passAgain();
   }
 
   #serve({ messages, append, apply, reads, chunks }: Ready): void {
@@ -349,6 +366,7 @@ export class Driver {
     for (const read of reads) {
       this.#freshness.answer(read);
       this.reads.answer(read);
+      this.health.answer(read.index);
     }
   }
 
@@ -386,19 +404,22 @@ export class Driver {
 
   /** Fails unsent writes at once and, in a cluster, pending linearizable reads too. */
   #refuseForOutage(): void {
-    const reason = "MISCONF this node can't write its log";
-    this.#own.dropUnsent(reason);
-    this.dryRuns.own.dropUnsent(reason);
+    this.#dropUnsent("MISCONF this node can't write its log");
     if (!this.#outage.isAlone)
       this.reads.refuse("CLUSTERDOWN this node can't write its log and gets nothing new: ask another one");
+  }
+
+  #dropUnsent(reason: string): void {
+    this.#own.dropUnsent(reason);
+    this.dryRuns.own.dropUnsent(reason);
   }
 
   /** The start of the error reply for writes that never reached a leader. */
   #whyNotPassed(): string {
     if (!this.isRecovered) return 'LOADING this node does not have all data yet';
-    if (this.#parts.isRemoved()) return 'CLUSTERDOWN this node was removed from the cluster';
-    if (this.#leadership.leader === '') return 'CLUSTERDOWN there is no leader';
-    if (this.#leadership.leader !== this.#settings.id) return "CLUSTERDOWN the leader can't be reached";
+    if (this.#parts.isRemoved()) return `CLUSTERDOWN ${TROUBLES.removed}`;
+    if (this.#leadership.leader === '') return `CLUSTERDOWN ${TROUBLES['no leader']}`;
+    if (this.#leadership.leader !== this.#settings.id) return `CLUSTERDOWN ${TROUBLES['cut off']}`;
     const { holder } = this.dryRuns.windows;
     if (holder !== undefined) return `TRYAGAIN the log waits for a script on node ${holder}`;
     return `TRYAGAIN the leader takes nothing at the moment (${this.#proposer.refusal})`;

@@ -77,6 +77,8 @@ export class ConsensusNode implements ThreadControl {
   #reportedMissing = '';
   #reportedLevel = 1;
   #reportedFull = false;
+  #reportedTrouble = '';
+  #reportedDown = false;
   #reportedAt = monotonicMs();
   #reportedText = '';
   #clusterId = '';
@@ -246,6 +248,7 @@ export class ConsensusNode implements ThreadControl {
       monotonic: monotonicMs,
       random: Math.random,
       timeoutMs: settings.writeTimeoutMs,
+      isCutOff: () => this.#driver.health.isCutOff,
       compareMs: settings.snapshots.compareMs,
       noteMismatch: (text) => this.#driver.compaction.noteMismatch(text),
     });
@@ -267,6 +270,7 @@ export class ConsensusNode implements ThreadControl {
   }
 
   #work(): void {
+    this.#lane.pulse.set(1);
     this.#driver.recallTail(false);
     this.drainProposals();
     this.#driver.work();
@@ -285,7 +289,12 @@ export class ConsensusNode implements ThreadControl {
       this.#clusterId = genesis.clusterId;
       this.#transport.requireGroup(groupIdOf(genesis.clusterId));
     }
-    const hasChanged = this.#raft.leader !== this.#reportedLeader || this.#log.failure !== this.#reportedFailure;
+    const { trouble, isDown } = this.#driver.health;
+    const hasChanged =
+      this.#raft.leader !== this.#reportedLeader ||
+      this.#log.failure !== this.#reportedFailure ||
+      trouble !== this.#reportedTrouble ||
+      isDown !== this.#reportedDown;
     const isDue =
       monotonicMs() - this.#reportedAt >= STATUS_MS || this.#driver.compaction.isDiskFull !== this.#reportedFull;
     if (isDue || hasChanged || this.#missing !== this.#reportedMissing || level !== this.#reportedLevel)
@@ -309,6 +318,8 @@ export class ConsensusNode implements ThreadControl {
     this.#reportedMissing = this.#missing;
     this.#reportedLevel = this.#driver.applier.level;
     this.#reportedFull = this.#driver.compaction.isDiskFull;
+    this.#reportedTrouble = this.#driver.health.trouble;
+    this.#reportedDown = this.#driver.health.isDown;
     const standing = { missing: this.#missing, isRemoved: this.#duties.isRemoved };
     const own = statusOf(settings, this.#raft.status, this.#log, this.#driver, this.#transport, standing);
     const status = { ...own, paxos: this.#paxos?.status };

@@ -40,6 +40,8 @@ export function statusOf(
     syncs: driver.syncs,
     lastSyncMs: driver.lastSyncMs,
     logError: log.failure?.message ?? '',
+    trouble: driver.health.trouble,
+    isDown: driver.health.isDown,
     missing,
     isRemoved,
     snapshots: driver.compaction.status(),

@@ -311,7 +311,9 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
     const moved = redirects.moved(clients.of(connection), resolved.command, request);
     const database = this.#server.acceptor.records.database(connection);
     const closed = moved === undefined ? gate.refusal(resolved.command, database, request) : undefined;
-    const refused = closed === undefined ? moved : new Failure(closed);
+    // EXEC may find that the transaction is for another group, which is up.
+    const isUndecided = reason === LOCAL_QUEUED && closed === gate.downError && this.#server.groups.isPartitioned;
+    const refused = closed === undefined || isUndecided ? moved : new Failure(closed);
     if (refused !== undefined) return reject(this.#server, connection, resolved.command, refused);
     const context = this.#context(connection, resolved);
     // A pause delays EXEC instead.
@@ -393,7 +395,7 @@ export class CommandRouter<Parts extends RouterParts> implements Omit<AcceptorCo
       return flushLeaderlessToo(context, replication.change(context));
     if (writes) return this.#afterServing(replication.change(context));
     if (replication.hasLease && replication.lane.reads.isEmpty) return this.#spread(context);
-    return replication.confirmed().then(
+    return replication.readable().then(
       () => this.#spread(context),
       (error: Error) => new Failure(error.message),
     );

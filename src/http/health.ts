@@ -21,7 +21,7 @@ export function liveness(): Health {
   return { status: 200, body: { status: 'ok' } };
 }
 
-/** Whether the server can serve requests. With `noLeader`, only shutdown and a failed log count as not ready. */
+/** Whether the server can serve requests. With `noLeader`, only shutdown and the node's own disk count as not ready. */
 export function readiness(server: Parts, noLeader = false): Health {
   const status = statusOf(server, noLeader);
   const { missing = '' } = server.cluster.status ?? {};
@@ -35,6 +35,7 @@ export function statusOf(
 ): string {
   if (isStopping()) return 'stopping';
   if (gate.isBroken) return 'log failed';
+  if (cluster.trouble === 'disk hangs') return cluster.trouble;
   if (noLeader) return 'ok';
   if (groups.guests.hasFailedLog) return 'log failed';
   if (groups.membership.hasLeft) return 'left the cluster';
@@ -42,6 +43,7 @@ export function statusOf(
   const { id, leader = '', peers = [] } = cluster.status ?? {};
   if (cluster.isEnabled && leader === '') return 'no leader';
   if (gate.isLoading) return 'loading';
+  if (cluster.trouble !== '') return cluster.trouble;
   // A rolling replacement must wait until this node is a voter in all its groups.
   const isNominee = peers.some((peer) => peer.id === id && peer.isNominee);
   return isNominee || !groups.guests.haveCaughtUp ? 'catching up' : 'ok';

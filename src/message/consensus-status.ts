@@ -1,6 +1,7 @@
 /** The status report that the consensus thread posts periodically and on important changes. */
 import type { ClientAddress } from './client-address.js';
 import type { PaxosStatus } from './registers.js';
+import type { Trouble } from './trouble.js';
 
 type ConsensusRole = 'leader' | 'follower' | 'candidate' | 'learner';
 
@@ -88,6 +89,9 @@ export interface ConsensusStatus {
   readonly lastSyncMs: number;
   /** '' while the log can be written. */
   readonly logError: string;
+  /** Why this node cannot serve, or ''; and whether that has lasted so long that requests should not wait. */
+  readonly trouble: Trouble | '';
+  readonly isDown: boolean;
   /** Why no leader can be elected; '' if there is a leader or an election can succeed. */
   readonly missing: string;
   /** This node has learned that it is no member any more. `peers` may still list it. */

@@ -135,7 +135,7 @@ export function maybeStepDown(core: Core, leadership: Leadership): void {
   becomeFollower(core, core.term, '');
 }
 
-function bestVoter({ history }: Core, { peers }: Leadership): Progress | undefined {
+export function bestVoter({ history }: Core, { peers }: Leadership): Progress | undefined {
   let best: Progress | undefined;
   for (const id of history.latest.voters) {
     const peer = peers.all.get(id);

@@ -59,6 +59,7 @@ export class Collector {
     const { entries, snapshot } = log.unstable.hand(sequence);
     const hardState = this.#takeHardState(isVoteNew || entries.length > 0 || snapshot !== undefined);
     if (core.selfVote === 'due') core.selfVote = sequence;
+    if (isVoteNew) core.disk.noteVote(sequence, core.tick);
     core.chunk = undefined;
     const mustSync = isVoteNew || entries.length > 0 || snapshot !== undefined;
     return { sequence, chunk, snapshot, entries, hardState, mustSync, messages: takeDurable(core) };

@@ -2,6 +2,7 @@
  * The state of one Raft node, on which the other files in this folder operate. The rest of the program uses RaftNode
  * (node.ts).
  */
+import { DiskPace } from './disk-pace.js';
 import type { Entry, NodeId } from './entry.js';
 import { RaftLog } from './log.js';
 import { isVoter } from './membership.js';
@@ -68,7 +69,7 @@ export class Core {
   selfVote: 'none' | 'due' | number = 'none';
   /** Ticks that this node has seen. */
   tick = 0;
-  /** Ticks since this node heard from a leader, granted a vote or began a campaign. */
+  /** Ticks since this node heard from a leader, granted a vote or began a campaign. A slow disk sets it back. */
   electionElapsed = 0;
   /** Random, between electionTicks and twice that (section 3.4). */
   electionTimeout = 0;
@@ -77,6 +78,7 @@ export class Core {
    * leases rely on that. Starts at 0 because the node may have made this promise before a restart.
    */
   leaderElapsed = 0;
+  readonly disk = new DiskPace();
   readonly asked = new FollowerReads();
   receiving: Receiving | undefined = undefined;
   /** False while the state machine has no data and so could not serve clients. */

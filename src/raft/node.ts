@@ -23,6 +23,7 @@ import { positionAsVote } from './readmission.js';
 import type { Ready, StorageAnswer } from './ready.js';
 import { adopt, noteOwnMatch } from './replicate.js';
 import { becomeFollower } from './role.js';
+import { noteStored } from './slow-disk.js';
 import { type RaftStatus, statusOf } from './status.js';
 import { step } from './step.js';
 import { distrustClock, quietTicks, tick } from './tick.js';
@@ -63,6 +64,11 @@ export class RaftNode {
     return quietTicks(this.#core);
   }
 
+  /** For how many ticks the disk has completed none of the appends that wait for it. */
+  get stalledTicks(): number {
+    return this.#core.disk.stalledTicks;
+  }
+
   /** Call when the clock has jumped or the thread has stalled for more than a tick. Leases start over. */
   distrustClock(): void {
     distrustClock(this.#core);
@@ -85,6 +91,7 @@ export class RaftNode {
       return;
     }
     core.log.stabilise(answer.sequence);
+    noteStored(core, answer.sequence);
     maybeCountSelfVote(core, answer.sequence);
     const { leadership } = core;
     if (leadership === undefined) return;

@@ -5,6 +5,9 @@ import { leaseTicksLeft } from './lease.js';
 import type { ReadIndex, ReadIndexReply } from './message.js';
 import type { Progress } from './progress.js';
 
+/** Election timeouts for which a follower waits for an answer. One outside the quorum may be far away. */
+const PATIENCE = 4;
+
 /** The result arrives in a later Ready.reads. */
 export function readIndex(core: Core, request: number): void {
   const { leadership, asked, options, leader, id: from, term } = core;
@@ -16,7 +19,7 @@ export function readIndex(core: Core, request: number): void {
     refuseRead(core, { request, from });
     return;
   }
-  asked.add(request, core.tick + options.electionTicks);
+  asked.add(request, core.tick + PATIENCE * options.electionTicks);
   core.messages.push({ type: 'read-index', from, to: leader, term, request });
 }
 

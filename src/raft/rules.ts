@@ -1,5 +1,6 @@
 /**
- * Raft's safety rules. They are gathered here so that tests can break each one and check that the simulation notices.
+ * Raft's safety rules, and those for slow disks (slow-disk.ts). They are gathered here so that tests can break each one
+ * and check that the simulation notices.
  */
 import type { NodeId } from './entry.js';
 import { electionQuorum, type QuorumSize, writeQuorum } from './quorum.js';
@@ -21,6 +22,14 @@ export interface Rules {
   mayChangeAtOnce(size: number, nextSize: number): boolean;
   /** The tick at which the lease ends if a quorum acknowledged the heartbeat of tick `heard` (section 6.4.1). */
   leaseEnd(heard: number, electionTicks: number, marginTicks: number): number;
+  /** Whether a voter has stored the entry that the leader's disk still has to. */
+  isAhead(match: number, index: number): boolean;
+  /** The ticks for which a leader waits for its disk once the others have stored an entry, which took them `ticks`. */
+  diskPatience(ticks: number, electionTicks: number): number;
+  /** Whether a node may not campaign, because its disk has completed nothing for so long. */
+  awaitsDisk(stalledTicks: number, electionTicks: number): boolean;
+  /** Extra ticks for an election, since a voter may have to store first the term and then its vote. 0 <= random < 1. */
+  electionDelay(voteTicks: number, random: number): number;
 }
 
 export const RULES: Rules = {
@@ -33,4 +42,8 @@ export const RULES: Rules = {
   electionQuorum,
   mayChangeAtOnce: (size, nextSize) => size === nextSize,
   leaseEnd: (heard, electionTicks, marginTicks) => heard + electionTicks - marginTicks,
+  isAhead: (match, index) => match >= index,
+  diskPatience: (ticks, electionTicks) => 4 * electionTicks + Math.min(3 * ticks, 20 * electionTicks),
+  awaitsDisk: (stalledTicks, electionTicks) => stalledTicks >= electionTicks,
+  electionDelay: (voteTicks, random) => Math.floor(voteTicks * (2 + 2 * random)),
 };

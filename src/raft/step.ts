@@ -13,6 +13,7 @@ import type { Message } from './message.js';
 import { handleReadIndex, handleReadIndexReply } from './read.js';
 import { handleAppendReply, handleHeartbeatReply } from './replicate.js';
 import { becomeFollower } from './role.js';
+import { awaitsDisk } from './slow-disk.js';
 import { handleSnapshotChunk, handleSnapshotReply } from './snapshot.js';
 import { beginTransfer, maybeHandOver } from './transfer.js';
 
@@ -48,7 +49,7 @@ export function step(core: Core, message: Message): void {
       handleSnapshotChunk(core, message);
       break;
     case 'timeout-now':
-      if (core.role !== 'leader' && core.isPromotable) startElection(core, true);
+      if (core.role !== 'leader' && core.isPromotable && !awaitsDisk(core)) startElection(core, true);
       break;
     case 'transfer':
       beginTransfer(core, message.target);

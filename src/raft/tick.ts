@@ -4,11 +4,13 @@ import { campaign } from './election.js';
 import { hasQuorumContact } from './lease.js';
 import { expireReads } from './read.js';
 import { becomeFollower } from './role.js';
+import { awaitsDisk, maybeStepAside, tickDisk } from './slow-disk.js';
 import { maybeAbortTransfer } from './transfer.js';
 
 export function tick(core: Core): void {
   core.tick++;
   expireReads(core);
+  tickDisk(core);
   if (core.leadership !== undefined) {
     tickLeader(core, core.leadership);
     return;
@@ -16,7 +18,8 @@ export function tick(core: Core): void {
   core.electionElapsed++;
   core.leaderElapsed++;
   const { electionTicks } = core.options;
-  if (core.electionElapsed >= core.electionTimeout && core.leaderElapsed >= electionTicks) campaign(core);
+  const isDue = core.electionElapsed >= core.electionTimeout && core.leaderElapsed >= electionTicks;
+  if (isDue && !awaitsDisk(core)) campaign(core);
 }
 
 /** The number of coming ticks that may be delivered late, because they send no message. */
@@ -39,6 +42,7 @@ function tickLeader(core: Core, leadership: Leadership): void {
   }
   maybeAbortTransfer(core, leadership);
   if (!hasQuorumContact(core, leadership)) becomeFollower(core, core.term, '');
+  else maybeStepAside(core, leadership);
 }
 
 /**

@@ -144,7 +144,9 @@ export class LogLane implements LogRoute {
    * ones.
    */
   mayRead(connection: Connection): boolean {
-    return this.reads.isEmpty && (this.hasLease() || (connection.readsStale && this.isFresh()));
+    return (
+      this.reads.isEmpty && (this.hasLease() || this.reads.servesStale || (connection.readsStale && this.isFresh()))
+    );
   }
 
   waitsForPause(connection: Connection): boolean {

@@ -4,13 +4,10 @@
  * writes of scripts go from `take` to transactions/logged/logged-units.ts.
  */
 
-import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Cut } from '../acceptor/persistence.js';
-import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { LimitParts } from '../acceptor/shards/database-limits.js';
 import type { Answer, CommandContext } from '../clients/handler.js';
-import type { ClientParts } from '../clients/parts.js';
 import { type Command, commandByName } from '../commands/table.js';
 import { longestString } from '../config/index.js';
 import type {
@@ -28,10 +25,12 @@ import type {
   WindowNews,
 } from '../message/consensus.js';
 import { ENTRY_KIND, LOG_LOCAL, LOG_UNITS } from '../message/log-entry.js';
+import { Failure } from '../message/value.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import type { LaneMemory } from '../ring/lane-memory.js';
 import type { TailAppender } from '../ring/log-tail.js';
 import type { StatsParts } from '../stats/parts.js';
+import { Availability, type AvailabilityParts } from './availability.js';
 import type { LocalChangesOptions } from './local-changes.js';
 import { type ChangeOptions, LocalChanges } from './local-changes.js';
 import { LogEnd } from './log-end.js';
@@ -43,7 +42,7 @@ import { answerCensus } from './peers/census.js';
 import { PeerQuestions } from './peers/peer-questions.js';
 import { noteRefused } from './refused-requests.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & LimitParts & ClientParts & PubSubParts & StatsParts;
+type Parts = AvailabilityParts & RequestParts & LimitParts & PubSubParts & StatsParts;
 
 export interface ReplicationOptions {
   readonly server: Parts;
@@ -75,6 +74,7 @@ export class Replication {
   readonly evictor: Evictor;
   readonly admission: Admission;
   readonly peers: PeerQuestions;
+  readonly availability: Availability;
   readonly #broadcast: Broadcast;
   readonly #changes: LocalChanges;
   readonly #options: ReplicationOptions;
@@ -117,6 +117,7 @@ export class Replication {
       runCommitted: dispatcher.runCommitted,
       failInternal: (exchange, error) => server.internal.failExchange(exchange, error),
     });
+    this.availability = new Availability(server, this.lane.reads, lane.pulse);
     this.evictor = new Evictor({
       config: server.config,
       ports: server.ports,
@@ -155,7 +156,10 @@ export class Replication {
       caughtUp: () => this.lane.caughtUp(),
       done: (index) => post({ type: 'local-done', index }),
     });
-    this.#broadcast = new Broadcast(post);
+    this.#broadcast = new Broadcast((message) => {
+      // Messages would pile up for a thread that is stuck.
+      if (this.availability.stuckError === undefined) post(message);
+    });
     if (server.config.current.clusterEnabled) {
       server.publisher.forward = this.#broadcast.forward;
       answerCensus(this.peers, server);
@@ -177,7 +181,7 @@ export class Replication {
     this.admission.stop();
     dispatcher.log = undefined;
     dispatcher.awaited.listen('log', false);
-    gate.set({ isFull: false, isBroken: false });
+    gate.set({ isFull: false, isBroken: false, downError: undefined });
   }
 
   /** Whether nothing waits for the log and the shards have applied all of it. */
@@ -211,13 +215,24 @@ export class Replication {
 
   /** Like `change`, without a command context. `args` may be the address of a frame. */
   run(command: Command, args: readonly Uint8Array[] | number, options: ChangeOptions): Promise<Answer> {
+    const { downError, writeRefusal } = this.#options.server.gate;
+    if (downError !== undefined) return Promise.resolve(new Failure(writeRefusal as string));
     return this.#changes.propose(command, args, options);
   }
 
   /** A read barrier: resolves once reads are up to date. Rejects with an error for the client. */
-  async confirmed(): Promise<void> {
+  confirmed(): Promise<void> {
+    return this.#barrier(true);
+  }
+
+  /** Like `confirmed`, for a client's read, which `cluster-allow-reads-when-down` lets pass on a node that is down. */
+  readable(): Promise<void> {
+    return this.#barrier(false);
+  }
+
+  async #barrier(isStrict: boolean): Promise<void> {
     if (this.hasLease && this.lane.reads.isEmpty) return;
-    const confirmed = this.lane.reads.wait();
+    const confirmed = this.lane.reads.wait(isStrict);
     this.lane.proposals.publish();
     await confirmed;
   }
@@ -234,6 +249,8 @@ export class Replication {
 
   /** Sends an administrative action to the consensus thread. */
   administer(action: AdminAction): Promise<AdminOutcome> {
+    const error = this.availability.stuckError;
+    if (error !== undefined) return Promise.resolve({ error });
     return this.#ask((number) => ({ ...action, type: 'admin', number }));
   }
 
@@ -343,6 +360,7 @@ export class Replication {
       case 'status':
         this.status = message;
         this.#noteLog(message.logError !== '');
+        this.availability.take(message);
         break;
       case 'recovered':
         this.isRecovered = true;

@@ -16,6 +16,7 @@ const PROPOSALS_HEAD = 0;
 const PROPOSALS_TAIL = 64;
 const SLEEPING = 128;
 const LEASE_UNTIL = 192;
+const PULSE = 256;
 const SPACE_WANTED = 320;
 const FRESH_UNTIL = 384;
 const BEHIND = 448;
@@ -52,6 +53,8 @@ export class LaneMemory {
    * is not enough for a read.
    */
   readonly behind: Flag;
+  /** The consensus thread sets it in each round, and the acceptor clears it to see whether they go on. */
+  readonly pulse: Flag;
   readonly commitLock: CommitLock;
   readonly #leaseUntil: Flag;
   readonly #freshUntil: Flag;
@@ -70,6 +73,7 @@ export class LaneMemory {
     };
     this.roomWanted = new Flag(this.words, SPACE_WANTED);
     this.behind = new Flag(this.words, BEHIND);
+    this.pulse = new Flag(this.words, PULSE);
     this.commitLock = new CommitLock(this.words, COMMIT_LOCK);
     this.#leaseUntil = new Flag(this.words, LEASE_UNTIL);
     this.#freshUntil = new Flag(this.words, FRESH_UNTIL);

@@ -85,6 +85,7 @@ export class Maintenance {
     server.routing.review();
     if (!server.gate.isLoading) server.leaderless.review();
     server.replication()?.evictor.review();
+    server.replication()?.availability.review(performance.now());
     snapshots.saves.review();
     spareMemory.review();
     this.#reviewFullShards();

@@ -33,6 +33,8 @@ export function statusOf(id: string, leader: string, change: Partial<ConsensusSt
     syncs: 5,
     lastSyncMs: 1.5,
     logError: '',
+    trouble: '',
+    isDown: false,
     missing: '',
     isRemoved: false,
     snapshots: {

@@ -1,6 +1,6 @@
 /**
  * The gate blocks classes of commands for all clients, for example while loading or out of memory. The framer returns a
- * bcross-shard command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
+ * blocked command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
  */
 
 import { lastCommandOf, levelOfCommand, levelRefusal, NEWEST_LEVEL } from '../../commands/levels.js';
@@ -43,6 +43,8 @@ export interface GateState {
   readonly isUnsaved: boolean;
   /** The log can't be written, so writes are refused. */
   readonly isBroken: boolean;
+  /** The error for writes while this node is down (replication/availability.ts). */
+  readonly downError: string | undefined;
   /** The framer passes multi-key changes to the acceptor instead of staging them (long-changes.ts). */
   readonly divertsSplit: boolean;
   /** Commands above this feature level are refused. So are reads, which follow a connection's writes into the log. */
@@ -57,6 +59,7 @@ const OPEN: GateState = {
   isDiskFull: false,
   isUnsaved: false,
   isBroken: false,
+  downError: undefined,
   divertsSplit: false,
   level: NEWEST_LEVEL,
 };
@@ -82,9 +85,13 @@ export class Gate {
     return this.#state.isBroken;
   }
 
+  get downError(): string | undefined {
+    return this.#state.downError;
+  }
+
   /** The error for any write while data cannot be stored. */
   get writeRefusal(): string | undefined {
-    return this.#state.isBroken ? LOG_FAILED : this.#state.isUnsaved ? MISCONF : undefined;
+    return this.#state.isBroken ? LOG_FAILED : this.#state.isUnsaved ? MISCONF : this.#state.downError;
   }
 
   /** Whether commands that need more memory are refused, for either reason. */
@@ -115,10 +122,10 @@ export class Gate {
 
   set(change: Partial<GateState>): void {
     this.#state = { ...this.#state, ...change };
-    const { isPaused, isUnsaved, isBroken, divertsSplit, level } = this.#state;
+    const { isPaused, divertsSplit, level } = this.#state;
     const flags =
       (isPaused ? COMMAND_PAUSABLE : 0) |
-      (isUnsaved || isBroken ? COMMAND_WRITE : 0) |
+      (this.writeRefusal !== undefined ? COMMAND_WRITE : 0) |
       (this.isLoading ? COMMAND_NOT_LOADING : 0) |
       (level < NEWEST_LEVEL ? COMMAND_NEWER : 0) |
       (this.isFull ? COMMAND_DENY_OOM : 0) |

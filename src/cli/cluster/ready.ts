@@ -120,7 +120,7 @@ async function readyNode(target: Target, timeoutMs: number): Promise<ClusterDocu
   const document = await askStatus(target, timeoutMs);
   const { isReady, isCluster, leader, missing, node } = document;
   if (leader === '') throw new TransientError(`there is no leader${missing ? `: ${missing}` : ''}`);
-  if (!isReady) throw new TransientError(`node ${node} is loading`);
+  if (!isReady) throw new TransientError(`node ${node} is loading, or cannot reach the leader or its disk`);
   if (isCluster && target.group === undefined && !(await hasSlots(target, timeoutMs)))
     throw new TransientError(`node ${node} does not answer CLUSTER SLOTS yet`);
   return document;

@@ -42,8 +42,8 @@ export function loneShard({ host, port }: { readonly host: string; readonly port
   return { nodes: [master], master, slots: [[0, SLOTS - 1]], epoch: 0, isUp: true };
 }
 
-export function soleShard({ nodes, master, leader, term }: Topology): ClusterShard {
-  return { nodes, master, slots: [[0, SLOTS - 1]], epoch: term, isUp: leader !== undefined };
+export function soleShard({ nodes, master, leader, term }: Topology, canServe = true): ClusterShard {
+  return { nodes, master, slots: [[0, SLOTS - 1]], epoch: term, isUp: canServe && leader !== undefined };
 }
 
 /**

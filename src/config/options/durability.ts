@@ -128,6 +128,11 @@ export const CONSENSUS = {
     summary: 'time after which an unconfirmed write or read returns an error',
     unit: 'ms',
   }),
+  'cluster-allow-reads-when-down': effective(boolean(), {
+    default: false,
+    summary: 'a node that is down answers reads from its own data, however old that is',
+    live: true,
+  }),
   'cluster-pending-max': effective(memory(MIB, 4096 * MIB), {
     default: (_, { maxmemory }): number => logBufferBytes(maxmemory),
     defaultText: 'maxmemory / 16, from 4mb to 64mb',

@@ -24,6 +24,8 @@ import { LogError, systemMessage } from './log-error.js';
 
 /** A call that takes longer is slow. For scale, heartbeats are 100 ms apart. */
 const SLOW_MS = 4;
+/** The same for a call on the thread pool, whose time includes that of this thread's other work. */
+const SLOW_ASYNC_MS = 100;
 /** How many calls go to the thread pool after a slow one. */
 const ASYNC_CALLS = 200;
 
@@ -39,6 +41,11 @@ export class InPlace {
     if (this.#asyncCallsLeft === 0) return true;
     this.#asyncCallsLeft--;
     return false;
+  }
+
+  /** A call on the thread pool has ended. While those are slow, one in place could block this thread into an election. */
+  noteAsync(ms: number): void {
+    if (ms > SLOW_ASYNC_MS) this.#asyncCallsLeft = ASYNC_CALLS;
   }
 
   run(call: () => void, done: Done): void {
@@ -198,7 +205,9 @@ class NodeFile implements DiskFile {
       this.#writes.run(() => writeNow(this.#fd, bytes, bytes.length, at), done);
       return;
     }
+    const began = performance.now();
     write(this.#fd, bytes, 0, bytes.length, at, (error, written) => {
+      if (isBrief) this.#writes.noteAsync(performance.now() - began);
       if (error !== null) done(error);
       else if (written === bytes.length) done(undefined);
       else if (written === 0) done(new Error(NOTHING));
@@ -212,8 +221,15 @@ class NodeFile implements DiskFile {
 
   datasync(done: Done, isBrief = false): void {
     if (!this.#isOurs(done)) return;
-    if (isBrief && this.#syncs.isQuick) this.#syncs.run(() => fdatasyncSync(this.#fd), done);
-    else fdatasync(this.#fd, (error) => done(error ?? undefined));
+    if (isBrief && this.#syncs.isQuick) {
+      this.#syncs.run(() => fdatasyncSync(this.#fd), done);
+      return;
+    }
+    const began = performance.now();
+    fdatasync(this.#fd, (error) => {
+      if (isBrief) this.#syncs.noteAsync(performance.now() - began);
+      done(error ?? undefined);
+    });
   }
 
   close(): void {

@@ -34,6 +34,8 @@ export interface ServiceParts extends Omit<MembershipParts, 'node' | 'isConnecte
   readonly monotonic: () => number;
   readonly random: () => number;
   readonly timeoutMs: number;
+  /** Whether an answer from a Raft leader is overdue. */
+  readonly isCutOff: () => boolean;
   /** Interval between comparisons of the registers; 0 disables them. */
   readonly compareMs: number;
   readonly noteMismatch: (text: string) => void;
@@ -103,8 +105,18 @@ export class PaxosService {
 
   request(request: RegisterRequest): void {
     const done = (reply: string): void => this.#reply(request.number, reply);
-    if (request.key === undefined) this.#whole.run(request, done);
+    if (this.#isDown) done(this.#errorFor('unavailable'));
+    else if (request.key === undefined) this.#whole.run(request, done);
     else this.#submit(request.key, request, request.isRead, done);
+  }
+
+  /** Paxos needs no leader. The lack of one only shows that the connections have been missing for more than a moment. */
+  get #isDown(): boolean {
+    const { id, transport, isCutOff } = this.#parts;
+    if (!isCutOff()) return false;
+    const { configuration } = this.#node;
+    const nodes = nodesOf(configuration, configuration.voters);
+    return 2 * nodes.filter((node) => node === id || transport.isConnected(node)).length <= nodes.length;
   }
 
   #submit(key: string, command: RegisterCommand, isRead: boolean, done: (reply: string) => void): void {

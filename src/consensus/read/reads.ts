@@ -10,8 +10,8 @@ interface PendingRequest {
   /** Covers all reads up to this number. */
   readonly number: number;
   readonly since: number;
-  request: number;
-  askedAt: number;
+  /** Its first request. The answer to any later one is as good, because that was also sent after the reads arrived. */
+  readonly request: number;
   /** The read index; -1 until it is known. */
   index: number;
 }
@@ -20,7 +20,7 @@ export interface ReadsOptions {
   readonly shards: readonly ShardCommits[];
   /** Requests a read index from the core. */
   readonly ask: (request: number) => void;
-  /** Returns a request number that is unique, even across restarts. */
+  /** Returns a request number that is higher than the last, and unique even across restarts. */
   readonly nextRequest: () => number;
   /** An unanswered request is retried after this time. */
   readonly retryMs: number;
@@ -33,6 +33,7 @@ export class Reads {
   readonly #options: ReadsOptions;
   readonly #pending: PendingRequest[] = [];
   #newest = 0;
+  #askedAt = 0;
 
   constructor(options: ReadsOptions) {
     this.#options = options;
@@ -50,22 +51,23 @@ export class Reads {
   /** Sends one request for the reads registered since the last call. */
   ask(now: number): void {
     if (this.#newest === 0) return;
-    const pending = { number: this.#newest, since: now, request: 0, askedAt: 0, index: -1 };
+    this.#pending.push({ number: this.#newest, since: now, request: this.#ask(now), index: -1 });
     this.#newest = 0;
-    this.#pending.push(pending);
-    this.#ask(pending, now);
   }
 
-  #ask(pending: PendingRequest, now: number): void {
-    pending.request = this.#options.nextRequest();
-    pending.askedAt = now;
-    this.#options.ask(pending.request);
+  #ask(now: number): number {
+    const request = this.#options.nextRequest();
+    this.#askedAt = now;
+    this.#options.ask(request);
+    return request;
   }
 
   /** Takes the core's result. After -1 the request is retried on timeout. */
   answer({ request, index }: ReadState): void {
-    const pending = this.#pending.find((one) => one.request === request);
-    if (pending !== undefined && index >= 0) pending.index = index;
+    for (const pending of this.#pending) {
+      if (pending.request > request) return;
+      if (pending.index < 0) pending.index = index;
+    }
   }
 
   /** Releases the reads whose read index is at most `applied`. */
@@ -98,8 +100,6 @@ export class Reads {
       const error = 'CLUSTERDOWN there is no leader that could say what the newest data is';
       this.#options.post({ type: 'reads-refused', number, error });
     }
-    for (const pending of this.#pending) {
-      if (pending.index < 0 && now - pending.askedAt >= this.#options.retryMs) this.#ask(pending, now);
-    }
+    if (this.#pending.at(-1)?.index === -1 && now - this.#askedAt >= this.#options.retryMs) this.#ask(now);
   }
 }

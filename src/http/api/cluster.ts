@@ -58,7 +58,7 @@ const ClusterDocument = z
     term: z.number(),
     leader: z.string().openapi({ description: 'Empty when there is none.' }),
     missing: z.string().openapi({ description: 'What is needed to elect a leader; empty if there is one.' }),
-    isReady: z.boolean().openapi({ description: 'The node has recovered and knows the leader.' }),
+    isReady: z.boolean().openapi({ description: 'The node has recovered and can serve.' }),
     featureLevel: z.number(),
     quorum: z.object({
       chosen: z.number().openapi({ description: 'The write quorum that the cluster has chosen; 0: a majority.' }),

@@ -27,6 +27,12 @@ const NOT_READY: Readonly<Record<string, Finding>> = {
   loading: warning('Loading data', 'Most commands are refused until the data is loaded.'),
   joining: warning('Joining the cluster', 'This node has no place in a group yet.'),
   'catching up': warning('Catching up', 'This node becomes a voter once it has the whole log.'),
+  'cut off': bad('Cut off from the leader', 'Requests wait or fail. Check the network, in both directions.'),
+  'disk hangs': bad('The disk does not answer', 'Requests wait or fail until the log is written again.'),
+  'log stalled': bad(
+    'The log does not advance',
+    "Requests wait or fail. Check the network and the other nodes' disks.",
+  ),
   'left the cluster': warning('Left the cluster', 'This node has no keys any more and can be stopped.'),
 };
 

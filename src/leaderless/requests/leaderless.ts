@@ -28,6 +28,7 @@ export class Leaderless {
   readonly database: number | undefined;
   readonly #server: Parts;
   #post: Post | undefined;
+  #refusal = (): string | undefined => undefined;
   readonly #waiting = new Map<number, OnReply>();
   /** This turn's requests. */
   #unsent: RegisterRequest[] = [];
@@ -47,8 +48,9 @@ export class Leaderless {
     return this.#post !== undefined;
   }
 
-  /** Connects the consensus thread, before any client is served. */
-  attach(post: Post): void {
+  /** Connects the consensus thread, before any client is served. `refusal` has an error while that is stuck. */
+  attach(post: Post, refusal = this.#refusal): void {
+    this.#refusal = refusal;
     this.#post = post;
   }
 
@@ -66,10 +68,12 @@ export class Leaderless {
   readonly #send = (): void => {
     const requests = this.#unsent;
     this.#unsent = [];
-    this.#post?.({ type: 'register-requests', requests });
+    const error = this.#refusal();
+    if (error === undefined) this.#post?.({ type: 'register-requests', requests });
+    else this.take({ numbers: requests.map(({ number }) => number), replies: requests.map(() => `-${error}\r\n`) });
   };
 
-  take({ numbers, replies }: RegisterReplies): void {
+  take({ numbers, replies }: Omit<RegisterReplies, 'type'>): void {
     for (let i = 0; i < numbers.length; i++) {
       const number = numbers[i] as number;
       const onReply = this.#waiting.get(number);

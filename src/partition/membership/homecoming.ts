@@ -12,6 +12,8 @@ import type { MembershipParts } from './own-group.js';
 const PATIENCE_MS = 2000;
 /** Writes wait until a new leader has applied the log. */
 const UNAPPLIED_MAX = 1000;
+/** With a slower disk, the resident might have to step aside again at once. */
+const SYNC_MAX_MS = 1000;
 
 export class Homecoming {
   readonly #parts: MembershipParts;
@@ -24,7 +26,8 @@ export class Homecoming {
   /** Called periodically, once the log is recovered. */
   review(state: GroupState, status: ConsensusStatus): void {
     const { elapsed, replication, log, isStopping } = this.#parts;
-    if (!isDue(status) || isStopping() || ownGroup(state).draining.includes(status.id)) {
+    const isSick = (replication()?.availability.trouble ?? '') !== '' || status.lastSyncMs > SYNC_MAX_MS;
+    if (!isDue(status) || isSick || isStopping() || ownGroup(state).draining.includes(status.id)) {
       this.#dueAt = undefined;
       return;
     }

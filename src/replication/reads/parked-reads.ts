@@ -17,6 +17,8 @@ export interface ReadBatches {
 interface Parked {
   readonly number: number;
   readonly reads: readonly ReadBatches[];
+  /** It needs the newest data even if clients may read stale data. */
+  readonly isStrict: boolean;
   /** Called when the reads may run, or with an error if they must fail. */
   readonly settle: (error: string | undefined) => void;
 }
@@ -39,6 +41,10 @@ export class ParkedReads {
   #isPolling = false;
   /** The error for all reads, once the consensus thread has ended. */
   #refusal: string | undefined;
+  /** The error for reads that need a read index, while this node is down. */
+  #downError: string | undefined;
+  /** Whether clients may read while it is down. */
+  allowsStale = (): boolean => false;
 
   constructor(options: ParkedReadsOptions) {
     this.#options = options;
@@ -53,13 +59,27 @@ export class ParkedReads {
     return this.#allowed.length !== 0;
   }
 
-  park(reads: readonly ReadBatches[], settle: (error: string | undefined) => void): void {
+  /** Whether clients read this node's data however old it is. No read is parked then. */
+  get servesStale(): boolean {
+    return this.#downError !== undefined && this.allowsStale();
+  }
+
+  /** With an error, ends the wait of all reads. */
+  setDown(error: string | undefined): void {
+    this.#downError = error;
+    if (error === undefined) return;
+    this.#allowed.length = 0;
+    this.#settle(this.#number, error);
+  }
+
+  park(reads: readonly ReadBatches[], settle: (error: string | undefined) => void, isStrict = false): void {
     const number = numberAfter(this.#number);
     this.#number = number;
-    this.#parked.push({ number, reads, settle });
+    this.#parked.push({ number, reads, isStrict, settle });
     const { ports, ask, hasLease } = this.#options;
-    if (this.#refusal !== undefined) {
-      setImmediate(() => this.#settle(number, this.#refusal));
+    const refusal = this.#refusal ?? this.#downError;
+    if (refusal !== undefined) {
+      setImmediate(() => this.#settle(number, refusal));
       return;
     }
     if (!hasLease()) {
@@ -72,9 +92,10 @@ export class ParkedReads {
   }
 
   /** A read barrier: resolves once reads will see all writes acknowledged so far. Rejects without a read index. */
-  wait(): Promise<void> {
+  wait(isStrict = true): Promise<void> {
+    if (this.servesStale) return isStrict ? Promise.reject(new Error(this.#downError)) : Promise.resolve();
     return new Promise((resolve, reject) =>
-      this.park([], (error) => (error === undefined ? resolve() : reject(new Error(error)))),
+      this.park([], (error) => (error === undefined ? resolve() : reject(new Error(error))), isStrict),
     );
   }
 
@@ -90,6 +111,7 @@ export class ParkedReads {
   /** Fails the waiting reads and all later ones: no read index will come. */
   close(error: string): void {
     this.#refusal = error;
+    this.#downError = undefined;
     this.#allowed.length = 0;
     this.#settle(this.#number, error);
   }
@@ -120,7 +142,7 @@ export class ParkedReads {
   #settle(number: number, error: string | undefined): void {
     for (let first = this.#parked[0]; first !== undefined && !isAfter(first.number, number); first = this.#parked[0]) {
       this.#parked.shift();
-      first.settle(error);
+      first.settle(this.servesStale && !first.isStrict ? undefined : error);
     }
   }
 }

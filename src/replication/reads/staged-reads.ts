@@ -85,7 +85,8 @@ export class StagedReads {
   /** Parks this turn's reads. If `isFresh`, READONLY clients are exempt. */
   park(staged: StagedExchanges, isFresh: boolean): void {
     const { parked, turn } = this.#options;
-    const needsIndex: Chooser = (connection) => !(isFresh && connection?.readsStale === true);
+    const servesStale = parked.servesStale && parked.isEmpty;
+    const needsIndex: Chooser = (connection) => !servesStale && !(isFresh && connection?.readsStale === true);
     const split = this.#takeForPause(staged, needsIndex);
     const reads = this.#take(staged, needsIndex);
     if (reads.length !== 0 || split !== undefined) {

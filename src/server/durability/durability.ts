@@ -179,7 +179,8 @@ export class Durability {
     const shards = server.ports.map(({ engine }) => engine);
     if (current.clusterEnabled) for (const { exports } of shards) exports.countSlots();
     let isStarting = options.successor === undefined;
-    if (settings.leaderless !== undefined) server.leaderless.attach(post);
+    if (settings.leaderless !== undefined)
+      server.leaderless.attach(post, () => this.replication.availability.stuckError);
     this.#consensus = new Consensus(
       { settings, module, memories, lane },
       {

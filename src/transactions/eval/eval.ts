@@ -63,7 +63,7 @@ function start(context: CommandContext<Parts>, words: readonly string[], isCurre
     // Another node may have acknowledged the loading of this script or function.
     const log = isCurrent ? undefined : server.replication();
     if (log === undefined) return run;
-    return log.confirmed().then(
+    return log.readable().then(
       () => start(context, words, true),
       (error: Error) => new Failure(error.message),
     );

@@ -126,7 +126,7 @@ export class Requests {
       this.#confirmed = Math.max(this.#confirmed, covered);
       start();
     };
-    log.confirmed().then(pass, (error: Error) => done(new Failure(error.message), 0));
+    log.readable().then(pass, (error: Error) => done(new Failure(error.message), 0));
   }
 
   #logScript(request: ScriptRequest, pipeline: Pipeline): void {

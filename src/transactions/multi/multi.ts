@@ -99,7 +99,7 @@ function* admit({ server, client, connection }: Context, queue: CommandQueue): W
   while (waits && server.pause.mode !== undefined) {
     if (client.isGone || !(yield* settled(server.pause.waitForEnd(client)))) return NO_REPLY;
   }
-  let error = gateRefusal(server, connection, queue);
+  let error = gateRefusal(server, connection, queue) ?? (needsLog(server, queue) ? server.gate.downError : undefined);
   const reads = queue.has(COMMAND_NOT_LOADING) || client.watcher !== undefined;
   if (reads && !needsLog(server, queue)) error ??= (yield* settled(readBarrier(server, connection)))?.text;
   // A disconnect has ended the client's watches, so the transaction would run unguarded.

@@ -31,8 +31,9 @@ export function readBarrier(
   connection: Connection,
 ): Promise<Failure | undefined> | undefined {
   const log = server.replication();
-  if (log === undefined || connection.readsStale || (log.hasLease && log.lane.reads.isEmpty)) return undefined;
-  return log.confirmed().then(
+  if (log === undefined || (connection.readsStale && log.lane.isFresh()) || log.lane.mayRead(connection))
+    return undefined;
+  return log.readable().then(
     () => undefined,
     (error: Error) => new Failure(error.message),
   );

@@ -13,7 +13,6 @@ export const CLUSTER = {
   'cluster-migration-barrier': accepted(integer(0, INT_MAX), 1),
   'cluster-allow-replica-migration': accepted(boolean(), true),
   'cluster-require-full-coverage': accepted(boolean(), true),
-  'cluster-allow-reads-when-down': accepted(boolean(), false),
   'cluster-allow-pubsubshard-when-down': accepted(boolean(), true),
   'cluster-link-sendbuf-limit': accepted(memory(0), 0),
   'cluster-announce-human-nodename': accepted(text(), ''),

@@ -33,14 +33,14 @@ describe('freshness', () => {
     expect(freshness.question(1000 + EVERY_MS)).toBe(2);
   });
 
-  it('is requested again after a timeout, and ignores a late answer', () => {
+  it('is requested again after a timeout, and dates a late answer by its own request', () => {
     freshness.question(1000);
     freshness.answer({ request: 1, index: -1 });
     expect(freshness.question(1000 + RETRY_MS - 1)).toBeUndefined();
     expect(freshness.question(1000 + RETRY_MS)).toBe(2);
     freshness.answer({ request: 1, index: 7 });
     freshness.applied(7);
-    expect(freshness.since).toBe(NEVER);
+    expect(freshness.since).toBe(1000);
   });
 
   it('is reset and requested at once when the data is replaced', () => {

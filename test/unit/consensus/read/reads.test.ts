@@ -53,14 +53,13 @@ describe('reads', () => {
     expect(posted).toHaveLength(1);
   });
 
-  it('are released in order even if the answers are not', () => {
-    for (const number of [1, 2]) {
+  it('are released by the answer to a later request, but not to an earlier one', () => {
+    for (const number of [1, 2, 3]) {
       reads.add(number);
       reads.ask(0);
     }
     reads.answer({ request: FIRST + 1, index: 1 });
     reads.settle(5);
-    expect(posted).toEqual([]);
     reads.answer({ request: FIRST, index: 5 });
     reads.settle(5);
     expect(posted).toEqual([{ type: 'reads', number: 2, positions: [64] }]);
@@ -74,10 +73,10 @@ describe('reads', () => {
     expect(asked).toEqual([FIRST]);
     reads.review(300);
     expect(asked).toEqual([FIRST, FIRST + 1]);
-    // A late answer to the superseded request.
+    // The answer from a distant leader comes after the retry.
     reads.answer({ request: FIRST, index: 1 });
     reads.settle(1);
-    expect(posted).toEqual([]);
+    expect(posted).toEqual([{ type: 'reads', number: 1, positions: [64] }]);
   });
 
   it('time out', () => {
