@@ -37,8 +37,8 @@ export function buildsOf({ baseline }: Options): { readonly name: string; readon
   return baseline === undefined ? [ours] : [{ name: 'baseline', main: resolve(baseline, 'dist/main.js') }, ours];
 }
 
-export async function startCluster(main = MAIN): Promise<Cluster> {
-  const cluster = await Cluster.make(3, { shards: 1, 'log-segment-size': '64mb' }, false);
+export async function startCluster(main = MAIN, hasProxies = false): Promise<Cluster> {
+  const cluster = await Cluster.make(3, { shards: 1, 'log-segment-size': '64mb' }, hasProxies);
   for (const node of cluster.nodes) node.main = main;
   return cluster.begin();
 }
