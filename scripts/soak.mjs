@@ -36,6 +36,7 @@ const JOBS = {
   'io-threads': (seed) => `test:io-threads -- test/integration/ test/fuzz/ --shard=${partOf(seed, 10)}`,
   groups: torture('--groups 2'),
   scripts: torture('--scripts'),
+  network: (seed) => torture(`--round-trip 20 --megabits 100${seed % 2 === 0 ? '' : ' --one-way-cut'}`)(seed),
   'single-node': torture('--nodes 1'),
   'seeded-tests': (seed) => `test:all -- --shard=${partOf(seed, 3)} ${seededTests().join(' ')}`,
   fuzzers: counting('fuzz -- --seconds 60'),

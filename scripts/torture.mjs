@@ -3,7 +3,7 @@
  * the first violation and prints the seed, the server logs and the faults. See docs/contribute/fault-tests.md.
  *
  *   npm run torture -- [--minutes 5] [--seed N] [--rounds N] [--nodes 1|3|5] [--groups 1] [--clients 6]
- *     [--fault-seconds 4] [--churn] [--leaderless] [--scripts]
+ *     [--fault-seconds 4] [--churn] [--leaderless] [--scripts] [--round-trip MS] [--megabits N] [--one-way-cut]
  */
 import { parseArgs } from 'node:util';
 import { describeScripts } from '../test/torture/failing-scripts.ts';
@@ -26,6 +26,9 @@ function readOptions() {
         groups: text,
         clients: text,
         'fault-seconds': text,
+        'round-trip': text,
+        megabits: text,
+        'one-way-cut': { type: 'boolean' },
         churn: { type: 'boolean' },
         leaderless: { type: 'boolean' },
         scripts: { type: 'boolean' },
@@ -64,11 +67,16 @@ const options = {
   hasScripts: values.scripts === true,
   clients: whole('clients', 6, 1, 100),
   faultMs: Math.round(1000 * number('fault-seconds', 4, 0.1, 600)),
+  roundTripMs: number('round-trip', 0, 0, 300),
+  megabits: values.megabits === undefined ? Number.POSITIVE_INFINITY : number('megabits', 0, 1, 1e5),
+  hasOneWayCut: values['one-way-cut'] === true,
   say: (line) => console.log(line),
 };
 for (const name of ['leaderless', 'scripts']) {
   if (values[name] && (options.groups > 1 || options.hasChurn)) fail(`--${name} needs a cluster of one group`);
 }
+if (options.hasOneWayCut && (options.nodes < 3 || options.hasChurn))
+  fail('--one-way-cut needs groups of at least three nodes, and no --churn');
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 console.log(`seed ${seed}`);
 try {
@@ -79,6 +87,7 @@ try {
     unknown,
     refused,
     undecided,
+    pipelined,
     snapshots,
     loaded,
     moves,
@@ -95,6 +104,7 @@ try {
       `${options.hasChurn ? `${joins} joins, ${drains} drains and ${replacements} replacements; ` : ''}` +
       `${options.hasLeaderless ? `${tokens} fencing tokens, of which none repeated or fell; ` : ''}` +
       `${options.hasScripts ? `${describeScripts(scripts)}; ` : ''}` +
+      `${pipelined} pipelined requests kept their order; ` +
       `${snapshots} snapshots were taken, ${loaded} loaded; nothing acknowledged was lost, and every history is linearizable` +
       `${undecided === 0 ? '' : ` as far as it could be decided (${undecided} could not)`}`,
   );

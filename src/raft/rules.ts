@@ -26,8 +26,8 @@ export interface Rules {
   isAhead(match: number, index: number): boolean;
   /** The ticks for which a leader waits for its disk once the others have stored an entry, which took them `ticks`. */
   diskPatience(ticks: number, electionTicks: number): number;
-  /** Whether a node may not campaign, because its disk has completed nothing for so long. */
-  awaitsDisk(stalledTicks: number, electionTicks: number): boolean;
+  /** Whether a node may not campaign, because it has waited so long for its disk. */
+  awaitsDisk(ticks: number, electionTicks: number): boolean;
   /** Extra ticks for an election, since a voter may have to store first the term and then its vote. 0 <= random < 1. */
   electionDelay(voteTicks: number, random: number): number;
 }
@@ -44,6 +44,6 @@ export const RULES: Rules = {
   leaseEnd: (heard, electionTicks, marginTicks) => heard + electionTicks - marginTicks,
   isAhead: (match, index) => match >= index,
   diskPatience: (ticks, electionTicks) => 4 * electionTicks + Math.min(3 * ticks, 20 * electionTicks),
-  awaitsDisk: (stalledTicks, electionTicks) => stalledTicks >= electionTicks,
+  awaitsDisk: (ticks, electionTicks) => ticks >= electionTicks,
   electionDelay: (voteTicks, random) => Math.floor(voteTicks * (2 + 2 * random)),
 };

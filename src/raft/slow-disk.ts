@@ -30,8 +30,9 @@ export function noteStored(core: Core, sequence: number): void {
 }
 
 /** Whether a campaign would only wait for the disk. Its higher term could depose a leader that works. */
-export function awaitsDisk({ disk, options, rules }: Core): boolean {
-  return rules.awaitsDisk(disk.stalledTicks, options.electionTicks);
+export function awaitsDisk({ disk, options, rules, tick }: Core): boolean {
+  const voteTicks = disk.voteSequence === 0 ? 0 : tick - disk.voteSince;
+  return rules.awaitsDisk(Math.max(disk.stalledTicks, voteTicks), options.electionTicks);
 }
 
 /** Call on each tick. A leader whose disk is far slower than the others' hands over, and resigns if that fails. */

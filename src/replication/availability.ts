@@ -93,8 +93,8 @@ export class Availability {
     const status = this.#status;
     // A node that has left its group forwards requests to the others.
     if (status === undefined || (status.isRemoved && this.#server.groups.isPartitioned)) return false;
-    // The only member misses no write, and its clients have no other node to turn to.
-    const isAlone = status.peers.length === 1 && status.peers[0]?.id === status.id;
+    // The only voter misses no write, and its clients have no other node to turn to.
+    const isAlone = status.peers.every(({ id, isVoter }) => isVoter === (id === status.id));
     return !isAlone && (status.isDown || this.#stuckMs >= this.#overdueMs);
   }
 

@@ -1,4 +1,4 @@
-/** Deliberately injected bugs. Each loses data or serves stale reads, and some seed must detect it. */
+/** Deliberately injected bugs. Each loses data, serves stale reads or costs the group its leader, and some seed must detect it. */
 import { majorityOf } from '../../src/raft/quorum.js';
 import { RULES, type Rules } from '../../src/raft/rules.js';
 import type { Plan } from './options.js';
@@ -17,7 +17,12 @@ export type CanaryName =
   | 'lease-across-a-stall'
   | 'snapshot-lacks-an-entry'
   | 'snapshot-lacks-a-piece'
-  | 'empty-disk-votes';
+  | 'empty-disk-votes'
+  | 'hung-leader-stays'
+  | 'steps-aside-for-nobody'
+  | 'steps-aside-for-slow-disks'
+  | 'campaigns-without-a-disk'
+  | 'election-outruns-the-disks';
 
 /** How a node deviates from correct behaviour. */
 export interface Breach {
@@ -62,6 +67,15 @@ export const CANARIES: Readonly<Record<CanaryName, Canary>> = {
   'snapshot-lacks-an-entry': { plan: 'all', voters: 3, savesEarly: true },
   'snapshot-lacks-a-piece': { plan: 'all', voters: 3, skipsChunk: true },
   'empty-disk-votes': { plan: 'losses', voters: 3, forgetsLoss: true },
+  'hung-leader-stays': { plan: 'jams', voters: 3, rules: { diskPatience: () => Number.POSITIVE_INFINITY } },
+  'steps-aside-for-nobody': { plan: 'jams', voters: 3, rules: { isAhead: () => true } },
+  'steps-aside-for-slow-disks': {
+    plan: 'jams',
+    voters: 3,
+    rules: { diskPatience: (_, election) => RULES.diskPatience(0, election) },
+  },
+  'campaigns-without-a-disk': { plan: 'jams', voters: 3, rules: { awaitsDisk: () => false } },
+  'election-outruns-the-disks': { plan: 'jams', voters: 3, rules: { electionDelay: () => 0 } },
 };
 
 /** Nothing is broken. */

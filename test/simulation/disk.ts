@@ -12,6 +12,10 @@ export class Disk {
   stored: StoredLog;
   /** Maximum sync latency in milliseconds. */
   slowness = 2;
+  /** Added to the latency of every sync. */
+  leastMs = 0;
+  /** While the disk hangs: the completions that it owes. */
+  #owed: (() => void)[] | undefined = undefined;
   #pending: { readonly append: StorageAppend; readonly snapshot: Uint8Array | undefined }[] = [];
   /** Incremented on each crash, which cancels the appends in flight. */
   #generation = 0;
@@ -33,14 +37,31 @@ export class Disk {
     this.#pending.push({ append, snapshot });
     const generation = this.#generation;
     const start = Math.max(this.#busyUntil, this.#timeline.now);
-    const cost = append.mustSync ? 0.1 + this.#random.below(1000) * 0.001 * this.slowness : 0.05;
+    const cost = append.mustSync ? this.leastMs + 0.1 + this.#random.below(1000) * 0.001 * this.slowness : 0.05;
     this.#busyUntil = start + cost;
-    this.#timeline.after(this.#busyUntil - this.#timeline.now, () => {
+    const complete = (): void => {
       if (generation !== this.#generation) return;
       this.#pending.shift();
       this.stored.write(append, snapshot);
       onDurable();
+    };
+    this.#timeline.after(this.#busyUntil - this.#timeline.now, () => {
+      if (this.#owed === undefined) complete();
+      else this.#owed.push(complete);
     });
+  }
+
+  /** No append completes until `heal`, not even after a restart. */
+  hang(): void {
+    this.#owed ??= [];
+  }
+
+  heal(): void {
+    const owed = this.#owed ?? [];
+    this.#owed = undefined;
+    this.slowness = 2;
+    this.leastMs = 0;
+    for (const complete of owed) complete();
   }
 
   #receive({ chunk }: StorageAppend): void {

@@ -23,6 +23,7 @@ export class Nemesis {
       naps: this.#naps,
       losses: this.#losses,
       blinks: this.#blinks,
+      jams: this.#jams,
     }[plan];
     const changes = cluster.writeQuorums.length === 0 ? 0 : Math.ceil(faults.length / 8);
     this.#plan = [...faults, ...Array.from({ length: changes }, () => () => this.#changeWriteQuorum())];
@@ -35,8 +36,9 @@ export class Nemesis {
     const { network, hosts } = this.#cluster;
     network.heal();
     network.conditions = { ...RELIABLE };
+    network.bytesPerMs = Number.POSITIVE_INFINITY;
     for (const host of hosts) {
-      host.disk.slowness = 2;
+      host.disk.heal();
       host.resume();
       if (host.node === undefined) host.start();
     }
@@ -119,6 +121,32 @@ export class Nemesis {
     () => this.#blink(),
     () => this.#changeConditions(),
   ];
+
+  /** Disks hang and links are narrow, amid few enough other faults for a leader to notice. */
+  readonly #jams: readonly (() => void)[] = [
+    () => this.#hangDisk(this.#cluster.leader),
+    () => this.#hangDisk(this.#any),
+    () => this.#changeBandwidth(),
+    () => this.#changeBandwidth(),
+    () => this.#changeConditions(),
+    () => this.#changeConditions(),
+    () => this.#changeDisk(),
+    () => this.#changeDisk(),
+    () => this.#crash(this.#any),
+    () => this.#transfer(),
+  ];
+
+  #hangDisk(host: Host | undefined): void {
+    const { timeline, random } = this.#cluster;
+    host?.disk.hang();
+    timeline.after(random.between(50, 900), () => this.#isOver || host?.disk.heal());
+  }
+
+  /** The narrowest link carries little more than the heartbeats. */
+  #changeBandwidth(): void {
+    const { network, random } = this.#cluster;
+    network.bytesPerMs = random.pick([2, 8, 32, 128]);
+  }
 
   #blink(): void {
     const { timeline, random } = this.#cluster;

@@ -1,4 +1,7 @@
-/** A network that drops, duplicates, delays and reorders messages. Links can be cut in one direction or both. */
+/**
+ * A network that drops, duplicates, delays and reorders messages. Links can be cut in one direction or both, and have a
+ * limited bandwidth.
+ */
 import type { NodeId } from '../../src/raft/entry.js';
 import type { Message } from '../../src/raft/message.js';
 import type { Random } from '../support/random.js';
@@ -22,7 +25,20 @@ export type Packet = Message | ControlPacket | CompanionPacket;
 
 export const RELIABLE: Readonly<Conditions> = { loss: 0, duplication: 0, detour: 0, delay: 2, detourDelay: 0 };
 
+const HEADER_BYTES = 16;
+/** A link drops a message that would wait longer than this for its turn. */
+const QUEUE_MS = 500;
+
+function bytesOf(packet: Packet): number {
+  if (packet.type === 'append') return packet.entries.reduce((sum, { data }) => sum + data.byteLength, HEADER_BYTES);
+  return HEADER_BYTES + (packet.type === 'snapshot' ? packet.data.byteLength : 0);
+}
+
 export class Network {
+  /** Of each link, in each direction. */
+  bytesPerMs = Number.POSITIVE_INFINITY;
+  /** When each link will have transmitted what it was given. */
+  readonly #busyUntil: Map<string, number> = new Map();
   conditions: Conditions = { ...RELIABLE };
   readonly #cut: Set<string> = new Set();
   /** How often the connections of a node have broken. */
@@ -46,13 +62,27 @@ export class Network {
 
   #carry(message: Packet): void {
     const { detour, delay, detourDelay } = this.conditions;
+    const queuedMs = this.#transmit(message);
+    if (queuedMs === undefined) return;
     const most = this.#random.chance(detour) ? detourDelay : delay;
     const breaks = this.#breaksOf(message);
     // A stalled node reads the message later, unless the connection has broken by then.
     const isLost = (): boolean => breaks !== this.#breaksOf(message);
-    this.#timeline.after(0.1 + this.#random.below(1000) * 0.001 * most, () => {
+    this.#timeline.after(queuedMs + 0.1 + this.#random.below(1000) * 0.001 * most, () => {
       if (!this.isCut(message.from, message.to) && !isLost()) this.#deliver(message, isLost);
     });
+  }
+
+  /** The time until the message's last byte is on its way; undefined if the link's queue is full. */
+  #transmit(message: Packet): number | undefined {
+    if (this.bytesPerMs === Number.POSITIVE_INFINITY) return 0;
+    const { now } = this.#timeline;
+    const link = `${message.from}>${message.to}`;
+    const waitMs = Math.max(0, (this.#busyUntil.get(link) ?? 0) - now);
+    if (waitMs > QUEUE_MS) return undefined;
+    const ms = waitMs + bytesOf(message) / this.bytesPerMs;
+    this.#busyUntil.set(link, now + ms);
+    return ms;
   }
 
   /** Drops all messages in flight to and from a node, because connections do not outlive their process. */

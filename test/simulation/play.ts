@@ -8,6 +8,7 @@ import type { Host } from './host.js';
 import { Nemesis } from './nemesis.js';
 import type { SimulationOptions } from './options.js';
 import { type PaxosOutcome, PaxosRun } from './paxos/run.js';
+import { checkSickDisks } from './sick-disks.js';
 
 /** Limits in virtual milliseconds, for the fault period and for convergence. */
 const FAULTS_MAX = 60_000;
@@ -46,6 +47,7 @@ export function play(options: SimulationOptions): Outcome {
     nemesis.stop();
     paxos?.stop();
     converge(cluster);
+    if (options.plan === 'jams' && paxos === undefined) checkSickDisks(cluster, () => converge(cluster));
     const { outcome, explanation } = checkLinearizable(register, clients.settle(cluster.checks.appliedAt), CHECK_MAX);
     must(outcome !== 'violation', () => explanation);
     const known = clients.history.filter(({ output }) => output !== undefined).length;

@@ -4,7 +4,6 @@ import { ask } from '../support/cluster/retry.js';
 import { type Call, faultsOfKind, KEY_KINDS, type KeyKind, writeKind } from '../support/key-kinds.js';
 import type { RawClient } from '../support/raw-client.js';
 import { sleep, soon, waitFor } from '../support/wait.js';
-import { SKEW_MAX_MS } from './clock-fault.js';
 import type { Subject } from './subject.js';
 
 const PAUSE_MS = 80;
@@ -67,7 +66,8 @@ export class AllKinds {
 
   async check(where: string, call: Call): Promise<void> {
     const faults: string[] = [];
-    for (const { key, kind } of this.#written) faults.push(...(await faultsOfKind(call, kind, key, SKEW_MAX_MS)));
+    for (const { key, kind } of this.#written)
+      faults.push(...(await faultsOfKind(call, kind, key, this.#cluster.skewMs?.())));
     if (faults.length !== 0) throw new Error(`${where} has wrong keys:\n${faults.join('\n')}`);
   }
 }

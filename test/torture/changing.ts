@@ -9,6 +9,7 @@ import { sleep, soon } from '../support/wait.js';
 import { Churn, type ChurnCounts } from './churn.js';
 import { DOOR_FAULTS, openDoor } from './doors.js';
 import { keepMoving, repeat } from './moves.js';
+import { type Network, shape } from './network.js';
 import type { Subject } from './subject.js';
 
 const CHURN_PAUSE_MS = 100;
@@ -33,6 +34,7 @@ export async function changingCluster(
   groups: number,
   replicas: number,
   options: Options,
+  network: Network,
   counts: ChurnCounts,
 ): Promise<Subject> {
   const all = new Growing();
@@ -72,6 +74,7 @@ export async function changingCluster(
     },
     async heal() {
       for (const door of doors.values()) door.clear();
+      shape(doors.values(), network);
       for (const node of churn.inside) {
         node.resume();
         if (!node.isRunning) node.start();

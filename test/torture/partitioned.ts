@@ -8,6 +8,8 @@ import type { Options } from '../support/server-process.js';
 import { DiskFault } from './disk-fault.js';
 import { DOOR_FAULTS, openDoor } from './doors.js';
 import { keepMoving } from './moves.js';
+import { healGroup, type Network, shape } from './network.js';
+import { SickDisks } from './sick-disks.js';
 import { describeDisk, type Subject } from './subject.js';
 
 /** The faults that need no second node in the group. */
@@ -17,9 +19,11 @@ export async function severalGroups(
   count: number,
   replicas: number,
   options: Options,
+  network: Network,
   say: (line: string) => void,
 ): Promise<Subject> {
   const doors = new Map<Cluster, Link[]>();
+  const sick = new SickDisks();
   let disk: DiskFault | undefined;
   const cluster = await Groups.start(count, {
     replicas,
@@ -27,6 +31,7 @@ export async function severalGroups(
     hasProxies: true,
     async prepare(group, position) {
       doors.set(group, await Promise.all(group.nodes.map(openDoor)));
+      sick.add(group);
       if (position !== 0) return;
       disk = new DiskFault(group);
       say(describeDisk(disk));
@@ -41,6 +46,7 @@ export async function severalGroups(
   });
   const faults = [
     ...FAULTS.filter(({ name }) => replicas > 1 || OF_ONE_NODE.test(name)),
+    ...sick.faults,
     ...DOOR_FAULTS.map(atDoors),
     ...(disk?.isPossible ? [disk] : []),
   ];
@@ -55,13 +61,16 @@ export async function severalGroups(
       await cluster.settle();
     },
     disturb: (random) => random.pick(faults).begin(random.pick(cluster.groups), random),
-    async heal() {
+    async heal(goesOn = false) {
+      sick.heal();
       if (disk?.isPossible) await disk.end();
       for (const link of [...doors.values()].flat()) link.clear();
-      await all((group) => group.heal());
+      shape([...doors.values()].flat(), network);
+      await all((group) => healGroup(group, network, goesOn));
     },
     accompany: (workload, random) => keepMoving(cluster.nodes, workload, random),
     async end() {
+      sick.heal();
       for (const link of [...doors.values()].flat()) link.close();
       await cluster.end((group) => disk?.isPossible && group.nodes.includes(disk.node) && unmount(disk.node.directory));
     },

@@ -8,7 +8,9 @@ import type { Options } from '../support/server-process.js';
 import { ClockFault } from './clock-fault.js';
 import { DiskFault } from './disk-fault.js';
 import { LostDisk } from './lost-disk.js';
+import { healGroup, type Network } from './network.js';
 import { SecondProcess } from './second-process.js';
+import { SickDisks } from './sick-disks.js';
 
 export interface Subject extends Pick<Cluster, 'nodes' | 'leader' | 'settle' | 'outputs'> {
   readonly isPartitioned: boolean;
@@ -16,7 +18,10 @@ export interface Subject extends Pick<Cluster, 'nodes' | 'leader' | 'settle' | '
   readonly everyNode?: Cluster['nodes'];
   /** Injects a random fault and describes it. */
   disturb(random: Random): Promise<string>;
-  heal(): Promise<void>;
+  /** `goesOn`: more faults follow before the checks. */
+  heal(goesOn?: boolean): Promise<void>;
+  /** How far clock faults may have moved expiry times. */
+  skewMs?(): number;
   /** Starts what goes on beside a round's clients. The result ends it. */
   accompany(workload: Workload, random: Random): () => Promise<void>;
   end(): Promise<void>;
@@ -29,14 +34,21 @@ export function describeDisk(disk: DiskFault): string {
   return disk.isPossible ? `the disk of node ${disk.node.id} can be made full` : `no full disk: ${disk.problem}`;
 }
 
-export async function oneGroup(nodes: number, options: Options, say: (line: string) => void): Promise<Subject> {
+export async function oneGroup(
+  nodes: number,
+  options: Options,
+  network: Network,
+  say: (line: string) => void,
+): Promise<Subject> {
   const cluster = await Cluster.make(nodes, nodes === 1 ? { ...options, ...STANDALONE } : options);
   const disk = new DiskFault(cluster);
   say(describeDisk(disk));
   const clocks = new ClockFault(cluster);
+  const sick = new SickDisks();
+  sick.add(cluster);
   const second = new SecondProcess();
   const ofNodes = nodes === 1 ? FAULTS_OF_ONE : [...FAULTS, new LostDisk()];
-  const faults: Fault[] = [...ofNodes, clocks, second, ...(disk.isPossible ? [disk] : [])];
+  const faults: Fault[] = [...ofNodes, ...sick.faults, clocks, second, ...(disk.isPossible ? [disk] : [])];
   return {
     isPartitioned: false,
     nodes: cluster.nodes,
@@ -44,12 +56,15 @@ export async function oneGroup(nodes: number, options: Options, say: (line: stri
     settle: () => cluster.settle(),
     outputs: () => cluster.outputs(),
     disturb: (random) => random.pick(faults).begin(cluster, random),
-    async heal() {
+    skewMs: () => clocks.skewMs,
+    async heal(goesOn = false) {
+      sick.heal();
       for (const fault of faults) await fault.end?.();
-      await cluster.heal();
+      await healGroup(cluster, network, goesOn);
     },
     accompany: () => async () => {},
     async end() {
+      sick.heal();
       await second.end();
       await cluster.end(() => {
         if (disk.isPossible) unmount(disk.node.directory);

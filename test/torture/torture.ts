@@ -19,10 +19,12 @@ import { changingCluster } from './changing.js';
 import { FailingScripts, noScripts, SCRIPT_LIMITS, type ScriptCounts } from './failing-scripts.js';
 import { LeaderlessClients } from './leaderless.js';
 import { checkLocks } from './locks.js';
+import type { Network } from './network.js';
 import { severalGroups } from './partitioned.js';
+import { Pipelines } from './pipelines.js';
 import { oneGroup, type Subject } from './subject.js';
 
-export interface TortureOptions {
+export interface TortureOptions extends Network {
   readonly seed: number;
   readonly rounds: number;
   /** No new round starts after this time. */
@@ -50,6 +52,8 @@ export interface TortureResult {
   unknown: number;
   refused: number;
   undecided: number;
+  /** Requests of mixed pipelines that took effect in their order. */
+  pipelined: number;
   /** Numbers of snapshots taken and loaded. */
   snapshots: number;
   loaded: number;
@@ -89,6 +93,7 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
     unknown: 0,
     refused: 0,
     undecided: 0,
+    pipelined: 0,
     snapshots: 0,
     loaded: 0,
     moves: 0,
@@ -105,10 +110,10 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
   const settings = { shards: 2, 'cluster-write-timeout': WRITE_TIMEOUT_MS, ...SHORT_LOGS, ...leaderless, ...limits };
   ClusterNode.defaultMain = CHECKED_MAIN;
   const cluster = await (options.hasChurn === true
-    ? changingCluster(groups, nodes, settings, total)
+    ? changingCluster(groups, nodes, settings, options, total)
     : groups > 1
-      ? severalGroups(groups, nodes, settings, say)
-      : oneGroup(nodes, settings, say));
+      ? severalGroups(groups, nodes, settings, options, say)
+      : oneGroup(nodes, settings, options, say));
   const kinds = new AllKinds(cluster);
   const ending = new AbortController();
   const until = Date.now() + options.forMs;
@@ -142,7 +147,7 @@ async function playRound(
   cluster: Subject,
   kinds: AllKinds,
   random: Random,
-  { seed, clients, faultMs, hasLeaderless, hasScripts, say }: TortureOptions,
+  { seed, clients, faultMs, hasLeaderless, hasScripts, hasOneWayCut, say }: TortureOptions,
   total: TortureResult,
   ended: AbortSignal,
 ): Promise<void> {
@@ -157,11 +162,13 @@ async function playRound(
   });
   const leaderless = hasLeaderless ? new LeaderlessClients(cluster, { ...common, database: LEADERLESS }) : undefined;
   const scripts = hasScripts ? new FailingScripts(cluster, common, ended) : undefined;
+  const pipelines = new Pipelines(cluster, common);
   const ballast = new Ballast(cluster);
   const endKinds = kinds.start();
   const endCompany = cluster.accompany(workload, new Random(seed + round));
   const done: string[] = [];
   try {
+    if (hasOneWayCut) await cluster.heal(true);
     await sleep(random.below(REST_MS));
     for (let n = random.between(1, FAULTS_MAX); n > 0; n--) {
       const lasts = random.between(faultMs / 4, faultMs);
@@ -169,18 +176,27 @@ async function playRound(
       done.push(await cluster.disturb(random));
       total.faults++;
       await sleep(lasts);
-      if (heals || n === 1) await cluster.heal();
+      if (heals || n === 1) await cluster.heal(n > 1);
     }
     await cluster.leader();
     await sleep(REST_MS);
   } catch (error) {
     throw new Error(`${done.join(', ')}: ${(error as Error).message}`);
   } finally {
-    await Promise.all([workload.end(), ballast.end(), leaderless?.end(), scripts?.end(), endKinds(), endCompany()]);
+    await Promise.all([
+      workload.end(),
+      pipelines.end(),
+      ballast.end(),
+      leaderless?.end(),
+      scripts?.end(),
+      endKinds(),
+      endCompany(),
+    ]);
   }
   try {
     if (cluster.isPartitioned) await cluster.settle();
     await scripts?.verify(total.scripts);
+    total.pipelined += await pipelines.verify();
     await checkLocks(cluster, `${round}:`);
     const { counts, keys, notes, undecided } = await verify(cluster, workload);
     await kinds.verify();

@@ -59,7 +59,7 @@ export class ParkedReads {
     return this.#allowed.length !== 0;
   }
 
-  /** Whether clients read this node's data however old it is. No read is parked then. */
+  /** Whether clients read this node's data however old it is. */
   get servesStale(): boolean {
     return this.#downError !== undefined && this.allowsStale();
   }
@@ -77,12 +77,13 @@ export class ParkedReads {
     this.#number = number;
     this.#parked.push({ number, reads, isStrict, settle });
     const { ports, ask, hasLease } = this.#options;
-    const refusal = this.#refusal ?? this.#downError;
+    const isLeased = hasLease();
+    const refusal = this.#refusal ?? (isLeased ? undefined : this.#downError);
     if (refusal !== undefined) {
       setImmediate(() => this.#settle(number, refusal));
       return;
     }
-    if (!hasLease()) {
+    if (!isLeased) {
       ask(number);
       return;
     }

@@ -5,7 +5,7 @@ import { torture } from '../../torture/torture.js';
 const SEED = 20261121;
 
 const RUNS = [
-  { what: 'one group', nodes: 3, groups: 1, rounds: 2 },
+  { what: 'one group with delay', nodes: 3, groups: 1, rounds: 2, roundTripMs: 4 },
   { what: 'bins that move between groups', nodes: 1, groups: 3, rounds: 1 },
   { what: 'one node with scripts that fail', nodes: 1, groups: 1, rounds: 1, hasScripts: true },
 ];
@@ -13,7 +13,7 @@ const RUNS = [
 it.each(RUNS)(
   'faults lose nothing and stay linearizable: $what',
   { timeout: 180_000 },
-  async ({ nodes, groups, rounds, hasScripts = false }) => {
+  async ({ nodes, groups, rounds, hasScripts = false, roundTripMs = 0 }) => {
     const said: string[] = [];
     const result = await torture({
       seed: SEED,
@@ -22,6 +22,7 @@ it.each(RUNS)(
       nodes,
       groups,
       hasScripts,
+      roundTripMs,
       clients: 5,
       faultMs: 1500,
       say: (line) => said.push(line),
@@ -31,6 +32,7 @@ it.each(RUNS)(
     expect(result).toMatchObject({ rounds, undecided: 0 });
     expect(result.faults).toBeGreaterThan(0);
     expect(result.known).toBeGreaterThan(0);
+    if (rounds > 1) expect(result.pipelined).toBeGreaterThan(0);
     if (hasScripts) expect(Math.min(result.scripts.failed, result.scripts.outOfMemory)).toBeGreaterThan(0);
   },
 );

@@ -16,13 +16,15 @@ export interface Fault {
  */
 const DELAYS_MS = [20, 100, 400];
 const BYTES_PER_SECOND = 20_000;
+const FAR_ROUND_TRIPS_MS = [60, 250];
+const FAR_MEGABITS = [2, 10, 100];
 
-async function leaderOrAny(cluster: Cluster, random: Random): Promise<ClusterNode> {
+export async function leaderOrAny(cluster: Cluster, random: Random): Promise<ClusterNode> {
   const infos = await Promise.all(cluster.nodes.map((node) => node.raftInfo()));
   return cluster.nodes.find((_, i) => infos[i]?.role === 'leader') ?? random.pick(cluster.nodes);
 }
 
-function anyNode(cluster: Cluster, random: Random): Promise<ClusterNode> {
+export function anyNode(cluster: Cluster, random: Random): Promise<ClusterNode> {
   return Promise.resolve(random.pick(cluster.nodes));
 }
 
@@ -109,6 +111,18 @@ export const FAULTS: readonly Fault[] = [
   ofNode('leader is not heard', leaderOrAny, ({ id }, cluster) => {
     for (const link of cluster.links) if (link.from === id) link.hold();
   }),
+  ofNode('follower hears nothing', follower, ({ id }, cluster) => {
+    for (const other of cluster.others(id)) cluster.cut([other.id], [id]);
+  }),
+  ofNode('follower is not heard', follower, ({ id }, cluster) => {
+    for (const other of cluster.others(id)) cluster.cut([id], [other.id]);
+  }),
+  ofNode('not heard by one', anyNode, ({ id }, cluster, random) =>
+    cluster.cut([id], [random.pick(cluster.others(id)).id]),
+  ),
+  ofNode('far away', anyNode, ({ id }, cluster, random) =>
+    cluster.distance(random.pick(FAR_ROUND_TRIPS_MS), random.pick(FAR_MEGABITS), cluster.around(id)),
+  ),
   {
     name: 'two do not see each other',
     async begin(cluster, random) {

@@ -33,3 +33,11 @@ it('passes a thrown error to the callback', () => {
   );
   expect(failure).toBe(full);
 });
+
+it('stays on the thread pool for as long as the calls there are slow', () => {
+  const disk = new InPlace();
+  for (let i = 0; i < 1000; i++) {
+    disk.noteAsync(700);
+    expect(disk.isQuick).toBe(false);
+  }
+});
