@@ -192,7 +192,7 @@ describe('in a group', () => {
 it('a node whose own group is down still forwards to the others', LONG, async () => {
   const groups = await Groups.start(2, { replicas: 2, options: { shards: 1, 'replace-after': 0 } });
   try {
-    const [node, other] = groups.groups[0]?.nodes as [ClusterNode, ClusterNode];
+    const [node, other] = groups.nodes as [ClusterNode, ClusterNode];
     const [own, foreign] = [tagIn(0), tagIn(127)];
     await other.kill();
     await untilDown(node, NO_LEADER, own);
