@@ -3,16 +3,17 @@
  *
  *   'read'       A script that is not known to write runs on this node, without an entry. At its first write it is
  *                aborted, and takes the next way.
+ *   'entry'      The unit is proposed as it is (unit-proposer.ts). The leader replaces its scripts by their results,
+ *                and below feature level 8 every node runs them. With watches, a guard goes first (guards.ts).
  *   'dry run'    The unit runs here and is rolled back, and its write commands are logged (dry-runs/queue.ts). For
- *                scripts, for transactions with scripts, and on a single node for plain transactions too.
- *   'entry'      The unit is logged as it is, and every node runs it (unit-proposer.ts). For other transactions, and
- *                below feature level 8 for scripts too. With watches, a guard goes first (guards.ts).
+ *                a single node that commits on its acceptor, and at feature level 8 for units with scripts.
  *
  * Next: scripts/executor.ts for a read, otherwise the file named above.
  * A committed entry comes back through logged-units.ts to unit-applier.ts, which settles the unit.
  */
 
 import { randomUUID } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Client } from '../../clients/client.js';
 import type { Watcher } from '../../clients/watcher.js';
 import { levelRefusal, UNITS_LEVEL, WRITES_LEVEL } from '../../commands/levels.js';
@@ -26,13 +27,14 @@ import { currentRun } from '../scripts/scripts.js';
 import { type ScriptOutcome, type ScriptRequest, WANTS_WRITE } from '../scripts/task.js';
 import type { UpcomingKeys } from '../scripts/upcoming-keys.js';
 import { admitTransaction, isPlain } from './admit.js';
-import { ClientOrder, type Pipeline, type Way } from './client-order.js';
+import { ClientOrder, type Place, type Way } from './client-order.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
 import { describeWatches } from './guards.js';
 import { hasResults, type LoggedTransaction, type Outcome, WATCH_CHANGED } from './outcome.js';
 import type { Parts } from './parts.js';
 import type { UnitProposer } from './unit-proposer.js';
 import { NO_GUARD } from './units-entry.js';
+import { WakingScripts } from './waking-scripts.js';
 import type { WritingScripts } from './writing-scripts.js';
 
 const A_READ = commandByName('get') as Command;
@@ -48,8 +50,8 @@ export class Requests {
   readonly #dryRuns: DryRunQueue;
   readonly #writers: WritingScripts;
   readonly #order = new ClientOrder();
-  /** Scripts are numbered as they arrive. Those up to `#confirmed` arrived before a read barrier that has passed. */
-  #arrivals = 0;
+  readonly #wakers: WakingScripts;
+  /** The acceptor's count of reads when the last read barrier that has passed was asked for. */
   #confirmed = 0;
 
   constructor(server: Parts, proposer: UnitProposer, dryRuns: DryRunQueue) {
@@ -57,6 +59,7 @@ export class Requests {
     this.#proposer = proposer;
     this.#dryRuns = dryRuns;
     this.#writers = dryRuns.writers;
+    this.#wakers = new WakingScripts(server.blocking);
   }
 
   get isIdle(): boolean {
@@ -69,7 +72,7 @@ export class Requests {
 
   /** The way of a unit with a script that writes. */
   get #writingWay(): Way {
-    return this.#server.gate.level >= WRITES_LEVEL ? 'dry run' : 'entry';
+    return this.#server.gate.level >= WRITES_LEVEL && !this.#log.lane.isPipelined ? 'dry run' : 'entry';
   }
 
   /**
@@ -88,27 +91,58 @@ export class Requests {
 
   /** Runs a client's script, and calls `request.done` once its writes, if any, are committed and applied. */
   script(request: ScriptRequest): void {
-    const arrival = ++this.#arrivals;
-    this.#order.add(request.client as Client, {
-      way: () => (this.#writers.has(request.run) ? this.#writingWay : 'read'),
-      start: (pipeline, way) =>
-        way === 'read' ? this.#tryAsRead(request, arrival, pipeline) : this.#logScript(request, pipeline),
+    const { run } = request;
+    const client = request.client as Client;
+    const { connection } = client;
+    const arrival = connection.lastRead;
+    this.#order.add(client, {
+      mayFollowPushes: () => this.#wakers.forecast(run, arrival)?.kind !== 'may wake',
+      way: (followsEntry) => {
+        if (this.#writers.has(run)) return this.#writingWay;
+        // A short read keeps its place behind its client's writes by going along with them.
+        const goesAlong = this.#log.lane.takesReads(connection) && (followsEntry || connection.isInLog);
+        return goesAlong && this.#server.executor.needs.find(run)?.wasLong !== true ? 'entry' : 'read';
+      },
+      start: (place, way) => {
+        const read = (): void => this.#tryAsRead(request, arrival, place);
+        if (way !== 'read') this.#logScript(request, arrival, place);
+        else if (connection.isInLog) this.#proposer.unit([], NO_GUARD, { client, settle: read });
+        else read();
+      },
     });
   }
 
+  /** Calls `run` between the client's earlier and later requests in the log. An empty unit marks the place. */
+  runInPlace(client: Client, run: () => void): void {
+    this.#order.add(client, {
+      way: () => 'entry',
+      start: (place) => {
+        this.#proposer.unit([], NO_GUARD, {
+          client,
+          settle: () => place.end(run, this.#server.scripts.effects.performed),
+        });
+        this.#release(place, client, false);
+        place.pass('entry');
+      },
+    });
+  }
+
+  #release(place: Place, { connection }: Client, writes: boolean): void {
+    if (this.#log.lane.mayGoOn(connection, writes) && this.#proposer.isInOrder) place.release();
+  }
+
   /** Runs the script as a probe, once this node has all writes that were acknowledged before `arrival`. */
-  #tryAsRead(request: ScriptRequest, arrival: number, pipeline: Pipeline): void {
+  #tryAsRead(request: ScriptRequest, arrival: number, place: Place): void {
     const { executor, gate, scripts } = this.#server;
     const { client, run, ask } = request;
     const done = (outcome: ScriptOutcome, micros: number): void => {
       if (outcome === WANTS_WRITE) {
         if (gate.level >= UNITS_LEVEL) this.#writers.note(run, true);
-        this.#logScript(request, pipeline);
+        this.#logScript(request, arrival, place);
         return;
       }
-      request.done(outcome, micros);
-      pipeline.pass('read');
-      pipeline.end();
+      place.pass('read');
+      place.end(() => request.done(outcome, micros));
     };
     const start = (): void => {
       const current = currentRun(scripts, run);
@@ -121,7 +155,7 @@ export class Requests {
       start();
       return;
     }
-    const covered = this.#arrivals;
+    const covered = this.#server.acceptor.reads;
     const pass = (): void => {
       this.#confirmed = Math.max(this.#confirmed, covered);
       start();
@@ -129,22 +163,53 @@ export class Requests {
     log.readable().then(pass, (error: Error) => done(new Failure(error.message), 0));
   }
 
-  #logScript(request: ScriptRequest, pipeline: Pipeline): void {
+  #logScript(request: ScriptRequest, arrival: number, place: Place): void {
     const { run } = request;
     const client = request.client as Client;
     const way = this.#writingWay;
+    let pops: Promise<unknown> | undefined;
+    let isSettled = false;
+    const forecast = this.#log.lane.isPipelined ? this.#wakers.forecast(run, arrival) : undefined;
     const settle = (outcome: Outcome, micros: number): void => {
       const result = (hasResults(outcome) ? outcome[0] : outcome) as ScriptResult | Failure;
-      this.#writers.note(run, !(result instanceof Failure) && result.hasWritten === true);
-      request.done(result, micros);
-      pipeline.end();
+      const ran = result instanceof Failure ? undefined : result;
+      isSettled = true;
+      if (forecast !== undefined && ran !== undefined) this.#wakers.note(run, forecast, ran);
+      this.#writers.note(run, ran?.hasWritten === true);
+      place.end(
+        () => request.done(result, ran?.micros ?? micros),
+        ran?.hasWoken === true ? this.#served(pops) : undefined,
+      );
     };
     const refusal = client.isKilled ? KILLED : this.#levelRefusal('a script that writes');
     if (refusal !== undefined) settle(refusal, 0);
     else if (way === 'entry')
       this.#proposer.unit([{ run }], NO_GUARD, { client, isMonitored: run.isMonitored, settle });
-    else this.#dryRuns.add({ client, parts: [{ run }], script: run, isLong: this.#isLong(run), settle });
-    pipeline.pass(way);
+    else
+      this.#dryRuns.add({
+        client,
+        parts: [{ run }],
+        script: run,
+        isTransaction: false,
+        isLong: this.#isLong(run),
+        settle,
+      });
+    if (isSettled || forecast === undefined || forecast.kind === 'wakes nobody') {
+      if (way === 'entry') this.#release(place, client, this.#writers.has(run));
+    } else {
+      const onlyPushes = forecast.kind === 'only pushes' && this.#proposer.isInOrder;
+      place.noteWaking(onlyPushes);
+      if (onlyPushes && !process.env.NOPOP)
+        pops = this.#server.blocking.popAhead(forecast.waited.values(), run.database);
+    }
+    place.pass(way);
+  }
+
+  /** Resolves when the waiters that a script has just woken are served. */
+  async #served(pops: Promise<unknown> | undefined): Promise<void> {
+    // The shards' signals are passed on only after the unit's end, so they are not known yet.
+    await Promise.all([pops, nextTurn()]);
+    await this.#server.blocking.afterServing(undefined);
   }
 
   #isLong(run: ScriptRun | undefined): boolean {
@@ -170,13 +235,10 @@ export class Requests {
     // scripts.
     const isQueued = (): boolean => script !== undefined || (this.commitsAlone && parts.every(isPlain));
     return new Promise((resolve) => {
-      const start = (pipeline: Pipeline, way: Way): void => {
-        const settle = (outcome: Outcome): void => {
-          resolve(outcome);
-          pipeline.end();
-        };
+      const start = (place: Place, way: Way): void => {
+        const settle = (outcome: Outcome): void => place.end(() => resolve(outcome));
         if (way === 'entry') {
-          void this.#propose(transaction, settle).then(() => pipeline.pass(way));
+          void this.#propose(transaction, place, settle);
           return;
         }
         this.#dryRuns.add({
@@ -185,18 +247,19 @@ export class Requests {
           script,
           watcher,
           inPlace,
+          isTransaction: inPlace !== undefined,
           isLong: this.#isLong(script),
           settle,
         });
-        pipeline.pass(way);
+        place.pass(way);
       };
       this.#order.add(client, { way: () => (isQueued() ? this.#writingWay : 'entry'), start });
     });
   }
 
-  /** Resolves when the transaction is on its way to the log, or has been settled. */
   async #propose(
-    { client, parts, watcher, inPlace }: LoggedTransaction,
+    { client, parts, watcher, inPlace, isRead, holdsClient }: LoggedTransaction,
+    place: Place,
     end: (outcome: Outcome) => void,
   ): Promise<void> {
     const { admission } = this.#log;
@@ -214,6 +277,9 @@ export class Requests {
     const isMonitored = parts.some((part) => 'run' in part && part.run.isMonitored);
     if (stop === undefined) this.#proposer.unit(parts, guard, { client, isMonitored, inPlace, settle });
     else settle(stop);
+    const mayWake = this.#server.blocking.hasWaiters && parts.some((part) => 'run' in part);
+    if (holdsClient !== true && !mayWake) this.#release(place, client, isRead !== true);
+    place.pass('entry');
   }
 
   /** Logs a guard with this id for the watcher's keys (guards.ts), and resolves when it has been applied. */
