@@ -414,7 +414,8 @@ export class CommandRouter<Parts extends RouterParts>
     if (writes) return this.#afterServing(replication.change(context, goOn));
     // A read keeps its place behind the connection's writes by going along with them.
     if (connection.exchanges.length !== 0) return replication.change(context, goOn);
-    if (replication.hasLease && replication.lane.reads.isEmpty) return this.#spread(context);
+    const { reads } = replication.lane;
+    if ((replication.hasLease && reads.isEmpty) || reads.isConfirmed(connection)) return this.#spread(context);
     return replication.readable().then(
       () => this.#spread(context),
       (error: Error) => new Failure(error.message),

@@ -44,7 +44,7 @@ import { copyArguments } from './frame-copy.js';
 import type { LogEnd } from './log-end.js';
 import { Proposals } from './proposals.js';
 import { LogPause } from './reads/log-pause.js';
-import { ParkedReads } from './reads/parked-reads.js';
+import { ParkedReads, type ParkedReadsOptions } from './reads/parked-reads.js';
 import { StagedReads } from './reads/staged-reads.js';
 
 const SLOWEST_POLL_MS = 50;
@@ -54,7 +54,7 @@ const SLOWEST_POLL_MS = 50;
  */
 const READS_ALONG_MAX = 128;
 
-export interface LogLaneOptions {
+export interface LogLaneOptions extends Pick<ParkedReadsOptions, 'arrivalOf'> {
   /** The acceptor's engine. */
   readonly engine: Engine;
   readonly ports: readonly ShardPort[];
@@ -168,6 +168,7 @@ export class LogLane implements LogRoute {
    * ones.
    */
   mayRead(connection: Connection): boolean {
+    if (this.reads.isConfirmed(connection)) return true;
     return (
       this.reads.isEmpty && (this.hasLease() || this.reads.servesStale || (connection.readsStale && this.isFresh()))
     );

@@ -109,6 +109,9 @@ export class Replication {
       commitsBatches: options.tail !== undefined && dispatcher.dispatch !== 'ring',
       slices: server.slices,
       level: () => server.gate.level,
+      // In a partitioned cluster, an earlier request of the same read may have written here through another node.
+      arrivalOf: (connection) =>
+        connection === undefined || dispatcher.forwarding !== undefined ? ++acceptor.reads : connection.lastRead,
       post,
       admit: (bytes, count) => this.admission.admitArguments(bytes, count),
       release: (bytes) => this.admission.release(bytes),

@@ -3,6 +3,7 @@
  * leader has returned the index and the shards have applied the log up to it (Raft dissertation, section 6.4).
  */
 
+import type { Connection } from '../../acceptor/connection/connection.js';
 import { CATCH_UP_POLL_MS } from '../../acceptor/shards/committed.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import { isAfter, numberAfter } from '../../base/serial-number.js';
@@ -16,6 +17,7 @@ export interface ReadBatches {
 
 interface Parked {
   readonly number: number;
+  readonly arrival: number;
   readonly reads: readonly ReadBatches[];
   /** It needs the newest data even if clients may read stale data. */
   readonly isStrict: boolean;
@@ -29,6 +31,8 @@ export interface ParkedReadsOptions {
   readonly ask: (number: number) => void;
   /** Whether this node holds the lease. Reads then wait only for the shards to apply their commit rings. */
   readonly hasLease: () => boolean;
+  /** When a connection's current request arrived, or else the present, as the acceptor's count of reads. */
+  readonly arrivalOf: (connection?: Connection) => number;
   /** Applies committed entries on idle shards. */
   readonly runCommitted: () => void;
 }
@@ -38,6 +42,8 @@ export class ParkedReads {
   readonly #parked: Parked[] = [];
   readonly #allowed: ReadsAllowed[] = [];
   #number = 0;
+  /** The shards have all writes that were acknowledged before the requests up to this arrival. */
+  confirmed = -1;
   #isPolling = false;
   /** The error for all reads, once the consensus thread has ended. */
   #refusal: string | undefined;
@@ -59,6 +65,15 @@ export class ParkedReads {
     return this.#allowed.length !== 0;
   }
 
+  /** Whether the connection's next read needs no read index, because it arrived before one was asked for. */
+  isConfirmed(connection: Connection): boolean {
+    return connection.exchanges.length === 0 && this.arrivalOf(connection) <= this.confirmed;
+  }
+
+  arrivalOf(connection: Connection): number {
+    return this.#options.arrivalOf(connection);
+  }
+
   /** Whether clients read this node's data however old it is. */
   get servesStale(): boolean {
     return this.#downError !== undefined && this.allowsStale();
@@ -75,7 +90,7 @@ export class ParkedReads {
   park(reads: readonly ReadBatches[], settle: (error: string | undefined) => void, isStrict = false): void {
     const number = numberAfter(this.#number);
     this.#number = number;
-    this.#parked.push({ number, reads, isStrict, settle });
+    this.#parked.push({ number, arrival: this.#options.arrivalOf(), reads, isStrict, settle });
     const { ports, ask, hasLease } = this.#options;
     const isLeased = hasLease();
     const refusal = this.#refusal ?? (isLeased ? undefined : this.#downError);
@@ -141,8 +156,10 @@ export class ParkedReads {
   }
 
   #settle(number: number, error: string | undefined): void {
+    const isCaughtUp = error === undefined && !this.#options.ports.some(({ committed }) => committed.isBypassed);
     for (let first = this.#parked[0]; first !== undefined && !isAfter(first.number, number); first = this.#parked[0]) {
       this.#parked.shift();
+      if (isCaughtUp) this.confirmed = first.arrival;
       first.settle(this.servesStale && !first.isStrict ? undefined : error);
     }
   }

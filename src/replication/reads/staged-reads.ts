@@ -86,7 +86,9 @@ export class StagedReads {
   park(staged: StagedExchanges, isFresh: boolean): void {
     const { parked, turn } = this.#options;
     const servesStale = parked.servesStale && parked.isEmpty;
-    const needsIndex: Chooser = (connection) => !servesStale && !(isFresh && connection?.readsStale === true);
+    const needsIndex: Chooser = (connection) =>
+      !servesStale &&
+      (connection === undefined || !((isFresh && connection.readsStale) || parked.isConfirmed(connection)));
     const split = this.#takeForPause(staged, needsIndex);
     const reads = this.#take(staged, needsIndex);
     if (reads.length !== 0 || split !== undefined) {

@@ -51,8 +51,6 @@ export class Requests {
   readonly #writers: WritingScripts;
   readonly #order = new ClientOrder();
   readonly #wakers: WakingScripts;
-  /** The acceptor's count of reads when the last read barrier that has passed was asked for. */
-  #confirmed = 0;
 
   constructor(server: Parts, proposer: UnitProposer, dryRuns: DryRunQueue) {
     this.#server = server;
@@ -94,7 +92,7 @@ export class Requests {
     const { run } = request;
     const client = request.client as Client;
     const { connection } = client;
-    const arrival = connection.lastRead;
+    const arrival = this.#log.lane.reads.arrivalOf(connection);
     this.#order.add(client, {
       mayFollowPushes: () => this.#wakers.forecast(run, arrival)?.kind !== 'may wake',
       way: (followsEntry) => {
@@ -151,16 +149,11 @@ export class Requests {
       else executor.submit({ client, run: current, ask, isProbe: true, done });
     };
     const log = this.#log;
-    if (arrival <= this.#confirmed || log.lane.mayRead((client as Client).connection)) {
+    if (arrival <= log.lane.reads.confirmed || log.lane.mayRead((client as Client).connection)) {
       start();
       return;
     }
-    const covered = this.#server.acceptor.reads;
-    const pass = (): void => {
-      this.#confirmed = Math.max(this.#confirmed, covered);
-      start();
-    };
-    log.readable().then(pass, (error: Error) => done(new Failure(error.message), 0));
+    log.readable().then(start, (error: Error) => done(new Failure(error.message), 0));
   }
 
   #logScript(request: ScriptRequest, arrival: number, place: Place): void {

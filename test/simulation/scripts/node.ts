@@ -12,6 +12,7 @@ import { TailWriter } from '../../../src/consensus/log/tail-writer.js';
 import { ProposalRing } from '../../../src/consensus/propose/proposal-ring.js';
 import type { Transport } from '../../../src/consensus/transport.js';
 import { Crc64 } from '../../../src/files/crc64.js';
+import { spread } from '../../../src/handlers/multi-shard/spread.js';
 import type { FromConsensus, ToConsensus } from '../../../src/message/consensus.js';
 import { writeGenesis } from '../../../src/message/genesis.js';
 import { writeEntryHead } from '../../../src/message/log-entry.js';
@@ -147,7 +148,7 @@ export class SimulatedNode {
       lane: this.#lane,
       tail: this.#isAlone ? new TailWriter(writer) : undefined,
       post,
-      handler: () => 'OK',
+      handler: (change) => (change.command.name === 'ping' ? 'OK' : spread(Object.assign(change, { server: parts }))),
       units: parts.loggedUnits,
       genesis: () => {},
       level: (level) => {

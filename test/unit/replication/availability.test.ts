@@ -15,7 +15,13 @@ let availability: Availability;
 
 beforeEach(() => {
   stack = new Stack({ shards: 1, clusterAllowReadsWhenDown: true });
-  reads = new ParkedReads({ ports: [], ask: () => {}, hasLease: () => false, runCommitted: () => {} });
+  reads = new ParkedReads({
+    ports: [],
+    ask: () => {},
+    hasLease: () => false,
+    arrivalOf: (connection) => connection?.lastRead ?? 0,
+    runCommitted: () => {},
+  });
   availability = new Availability(stack.parts, reads, pulse);
   availability.take(UP);
 });

@@ -28,6 +28,9 @@ async function setUp(dispatch: 'direct' | 'ring') {
   const unused = (): never => expect.unreachable();
   dispatcher.log = new LogLane({
     stringMax: () => 0,
+    end: {},
+    level: () => 8,
+    arrivalOf: (connection) => connection?.lastRead ?? 0,
     admit: () => 0,
     release: () => {},
     ...{ post: unused, fail: unused, refused: unused, holdUntilRoom: unused, failInternal: unused },

@@ -27,6 +27,7 @@ beforeEach(async () => {
     ports,
     ask: (number) => asked.push(number),
     hasLease: () => false,
+    arrivalOf: (connection) => connection?.lastRead ?? 0,
     runCommitted: () => {},
   });
   const reads = new StagedReads({

@@ -57,7 +57,13 @@ it('is not idle while it loads, and begins no load after the end', async () => {
 });
 
 it('fails the reads that wait for an ended consensus thread', async () => {
-  const reads = new ParkedReads({ ports: [], ask: () => {}, hasLease: () => false, runCommitted: () => {} });
+  const reads = new ParkedReads({
+    ports: [],
+    ask: () => {},
+    hasLease: () => false,
+    arrivalOf: (connection) => connection?.lastRead ?? 0,
+    runCommitted: () => {},
+  });
   const early = reads.wait();
   reads.close('LOADING');
   await expect(early).rejects.toThrow('LOADING');
