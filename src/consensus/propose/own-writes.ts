@@ -1,6 +1,6 @@
 /**
  * Gets this node's writes into the log: passes them to the leader, retries those that may have been lost, and times out
- * waiting clients. Next: proposer.ts, directly on the leader and through peers/forward.ts from a follower.
+ * waiting clients. Next: sequencer.ts, directly on the leader and through peers/forward.ts from a follower.
  */
 import type { FromConsensus } from '../../message/consensus.js';
 import { ENTRY_KIND, type Placement, writeEntryHead } from '../../message/log-entry.js';

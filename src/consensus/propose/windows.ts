@@ -1,8 +1,9 @@
 /**
- * The leader's side of dry runs (docs/internals/write-path.md). An entry of writes is appended only if the log still
- * ends with its base. A node that keeps losing that race asks for a *window*: the leader appends nothing else until
- * that node's entry has come. Windows only ensure progress. The applier checks the base again, so a late or lost one
- * does no harm.
+ * The leader's side of dry runs on a client's node (transactions/logged/dry-runs/queue.ts).
+ *
+ * An entry of writes is appended only if the log still ends with its base. A node that keeps losing that race asks for a
+ * *window*: the leader appends nothing else until that node's entry has come. Windows only ensure progress. The applier
+ * checks the base again, so a late or lost one does no harm.
  *
  * Next: proposer.ts. The other side is own-window.ts.
  */

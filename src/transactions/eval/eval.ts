@@ -7,7 +7,7 @@
  * Both describe the run (scripts/scripts.ts) and call `submitScript`. From there:
  *
  *   without a log    scripts/executor.ts > scheduler/units.ts > scripts/inline.ts > runner/runner.ts > Lua
- *   with a log       logged/requests.ts > logged/dry-runs/queue.ts > the same run, whose writes are then logged
+ *   with a log       logged/requests.ts > logged/leader/leader-run.ts > the same run, whose writes are then logged
  *
  * Each `redis.call` goes through runner/calls.ts and session/session.ts to the engine. The result comes back to the
  * request's `done`, which sends the reply.

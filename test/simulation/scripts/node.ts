@@ -108,6 +108,7 @@ export class SimulatedNode {
       shards,
       clock,
       hashKey: HASH_KEY,
+      appendonly: true,
       enableDebugCommand: 'yes',
       scriptMaxSteps: STEPS_MAX,
       replication: () => log,
