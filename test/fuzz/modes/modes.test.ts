@@ -12,6 +12,14 @@ it(
   HANGING_MS,
 );
 
+it.each(['modes', 'modes-cluster'] as const)(
+  'so does a node whose pipelines share commits (%s)',
+  async (what) => {
+    await playModes({ what, seed: 1, shards: 2, dispatch: 'auto', rounds: 100 });
+  },
+  HANGING_MS,
+);
+
 it(
   'detects a server that differs',
   async () => {

@@ -81,49 +81,53 @@ it('a cluster is upgraded node by node under load, and then refuses old nodes', 
   expect(await ask(b, 'RAFT', 'ADD', 'd', `127.0.0.1:${late.ports.peer}`)).toContain(tooOld);
 });
 
-/** `RELEASED_MAIN=<its dist/main.js>` runs this with release 0f55244 itself. */
-it('scripts go on while level 7 gives way to dry runs', { timeout: TIMEOUT_MS }, async () => {
-  const cluster = await Cluster.make(3, {}, false);
-  const { nodes } = cluster;
-  servers.later(() => cluster.end());
-  onTestFailed(() => console.error(cluster.outputs()));
-  for (const node of nodes) {
-    node.main = process.env.RELEASED_MAIN;
-    start(node, nodes, node.main === undefined ? { 'max-feature-level': 7 } : {});
-  }
-  await cluster.settle();
-  const workload = new Workload(cluster, {
-    seed: SEED,
-    prefix: 'up:',
-    clients: 6,
-    keys: 2,
-    pauseMs: 10,
-    hasGroups: true,
-  });
-  servers.later(() => workload.end());
-  const store = (node: ClusterNode) => ask(node, 'EVAL', `return redis.call('SET', 'size', redis.call('DBSIZE'))`, 0);
-  const goOn = async () => {
-    const { length } = workload.noted;
-    await waitFor(() => workload.noted.length > length + 5, TIMEOUT_MS);
-  };
-  for (const node of nodes) {
+/** `RELEASED_MAIN=<its dist/main.js>` and `-t` run this with a release itself: 0f55244 for 7, 261ea48 for 8. */
+it.each([7, 8])(
+  'scripts go on at every node during an upgrade from level %i',
+  { timeout: TIMEOUT_MS },
+  async (level) => {
+    const cluster = await Cluster.make(3, {}, false);
+    const { nodes } = cluster;
+    servers.later(() => cluster.end());
+    onTestFailed(() => console.error(cluster.outputs()));
+    for (const node of nodes) {
+      node.main = process.env.RELEASED_MAIN;
+      start(node, nodes, node.main === undefined ? { 'max-feature-level': level } : {});
+    }
+    await cluster.settle();
+    const workload = new Workload(cluster, {
+      seed: SEED,
+      prefix: 'up:',
+      clients: 6,
+      keys: 2,
+      pauseMs: 10,
+      hasGroups: true,
+    });
+    servers.later(() => workload.end());
+    const store = (node: ClusterNode) => ask(node, 'EVAL', `return redis.call('SET', 'size', redis.call('DBSIZE'))`, 0);
+    const goOn = async () => {
+      const { length } = workload.noted;
+      await waitFor(() => workload.noted.length > length + 5, TIMEOUT_MS);
+    };
+    for (const node of nodes) {
+      await goOn();
+      expect(await store(nodes[0] as ClusterNode)).toMatch(level === 7 ? /not allowed in a script that writes/ : 'OK');
+      await node.terminate();
+      node.main = undefined;
+      start(node, nodes);
+      await node.ready();
+    }
+    for (const node of nodes) {
+      await waitFor(() => isAtNewest(node), TIMEOUT_MS);
+      expect(await store(node)).toBe('OK');
+      // No later start has to run the old scripts.
+      await waitFor(async () => /raft_snapshot_index:[1-9]/.test(String(await ask(node, 'INFO', 'raft'))), TIMEOUT_MS);
+    }
     await goOn();
-    expect(await store(nodes[0] as ClusterNode)).toMatch(/not allowed in a script that writes/);
-    await node.terminate();
-    node.main = undefined;
-    start(node, nodes);
-    await node.ready();
-  }
-  for (const node of nodes) {
-    await waitFor(() => isAtNewest(node), TIMEOUT_MS);
-    expect(await store(node)).toBe('OK');
-    // No later start has to run the old scripts.
-    await waitFor(async () => /raft_snapshot_index:[1-9]/.test(String(await ask(node, 'INFO', 'raft'))), TIMEOUT_MS);
-  }
-  await goOn();
-  await workload.end();
-  expect((await verify(cluster, workload)).undecided).toEqual([]);
-});
+    await workload.end();
+    expect((await verify(cluster, workload)).undecided).toEqual([]);
+  },
+);
 
 it('a single node raises its level before it serves, and never lowers it', { timeout: TIMEOUT_MS }, async () => {
   const dir = mkdtempSync(join(tmpdir(), 'ringshard-'));
