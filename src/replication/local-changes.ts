@@ -38,6 +38,8 @@ export interface ChangeOptions {
   readonly client?: Client;
   /** The FRAME_BOUND of a change that is given by its arguments. A frame has its own. */
   readonly bound?: number | undefined;
+  /** Called once the change has its place among this node's proposals. */
+  readonly onProposed?: (() => void) | undefined;
 }
 
 interface Pending {
@@ -100,6 +102,7 @@ export class LocalChanges {
       };
       this.#pending.set(number, { client, resolve });
       this.#options.propose(data);
+      options.onProposed?.();
     });
   }
 

@@ -4,13 +4,10 @@
  * writes of scripts go from `take` to transactions/logged/logged-units.ts.
  */
 
-import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Cut } from '../acceptor/persistence.js';
-import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { LimitParts } from '../acceptor/shards/database-limits.js';
 import type { Answer, CommandContext } from '../clients/handler.js';
-import type { ClientParts } from '../clients/parts.js';
 import { type Command, commandByName } from '../commands/table.js';
 import { TOO_SMALL } from '../commands/texts/memory.js';
 import { longestString } from '../config/index.js';
@@ -28,12 +25,15 @@ import type {
   WindowAction,
   WindowNews,
 } from '../message/consensus.js';
-import { ENTRY_KIND, LOG_LOCAL, LOG_UNITS } from '../message/log-entry.js';
+import type { RunDone, RunLasts, RunWanted } from '../message/leader-run.js';
+import { ENTRY_KIND, LOG_BATCHES, LOG_LOCAL } from '../message/log-entry.js';
 import { ONLY_APPLIED } from '../message/to-consensus.js';
+import { Failure } from '../message/value.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import type { LaneMemory } from '../ring/lane-memory.js';
 import type { TailAppender } from '../ring/log-tail.js';
 import type { StatsParts } from '../stats/parts.js';
+import { Availability, type AvailabilityParts } from './availability.js';
 import type { LocalChangesOptions } from './local-changes.js';
 import { type ChangeOptions, LocalChanges } from './local-changes.js';
 import { LogEnd } from './log-end.js';
@@ -45,7 +45,7 @@ import { answerCensus } from './peers/census.js';
 import { PeerQuestions } from './peers/peer-questions.js';
 import { noteRefused } from './refused-requests.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & LimitParts & ClientParts & PubSubParts & StatsParts;
+type Parts = AvailabilityParts & RequestParts & LimitParts & PubSubParts & StatsParts;
 
 export interface ReplicationOptions {
   readonly server: Parts;
@@ -60,7 +60,10 @@ export interface ReplicationOptions {
     readonly isIdle: boolean;
     apply(next: UnitsNext, done: () => void): Promise<void>;
     refuse(data: Uint8Array, error: string): void;
+    flush(): void;
     takeWindow(news: WindowNews): void;
+    noteRunning(lasts: RunLasts): void;
+    readonly leader: { start(wanted: RunWanted): Promise<void>; cancel(): void };
   };
   /** Adopts the cluster's genesis. */
   readonly genesis: (genesis: Genesis) => void;
@@ -77,6 +80,7 @@ export class Replication {
   readonly evictor: Evictor;
   readonly admission: Admission;
   readonly peers: PeerQuestions;
+  readonly availability: Availability;
   readonly #broadcast: Broadcast;
   readonly #changes: LocalChanges;
   readonly #options: ReplicationOptions;
@@ -106,6 +110,10 @@ export class Replication {
       end: new LogEnd({ server, ports: server.ports, lane, tail: options.tail }),
       commitsBatches: options.tail !== undefined && dispatcher.dispatch !== 'ring',
       slices: server.slices,
+      level: () => server.gate.level,
+      // In a partitioned cluster, an earlier request of the same read may have written here through another node.
+      arrivalOf: (connection) =>
+        connection === undefined || dispatcher.forwarding !== undefined ? ++acceptor.reads : connection.lastRead,
       post,
       admit: (bytes, count) => this.admission.admitArguments(bytes, count),
       release: (bytes) => this.admission.release(bytes),
@@ -119,6 +127,8 @@ export class Replication {
       runCommitted: dispatcher.runCommitted,
       failInternal: (exchange, error) => server.internal.failExchange(exchange, error),
     });
+    this.availability = new Availability(server, this.lane.reads, lane.pulse);
+    this.lane.proposals.flushUnits = () => options.units.flush();
     this.evictor = new Evictor({
       config: server.config,
       ports: server.ports,
@@ -160,7 +170,10 @@ export class Replication {
       caughtUp: () => this.lane.caughtUp(),
       done: (index) => post({ type: 'local-done', index }),
     });
-    this.#broadcast = new Broadcast(post);
+    this.#broadcast = new Broadcast((message) => {
+      // Messages would pile up for a thread that is stuck.
+      if (this.availability.stuckError === undefined) post(message);
+    });
     if (server.config.current.clusterEnabled) {
       server.publisher.forward = this.#broadcast.forward;
       answerCensus(this.peers, server);
@@ -182,7 +195,7 @@ export class Replication {
     this.admission.stop();
     dispatcher.log = undefined;
     dispatcher.awaited.listen('log', false);
-    gate.set({ isFull: false, isBroken: false });
+    gate.set({ isFull: false, isBroken: false, downError: undefined });
   }
 
   /** No further entry will be applied, so no client may wait for an eviction or a read index. */
@@ -211,12 +224,13 @@ export class Replication {
   }
 
   /** Proposes a client's command as a local change. */
-  change(context: CommandContext): Promise<Answer> {
+  change(context: CommandContext, onProposed?: () => void): Promise<Answer> {
     const { records } = this.#options.server.acceptor;
     const { command, client, connection, frame } = context;
     return this.run(command, frame ?? context.args, {
       client,
       bound: context.bound,
+      onProposed,
       database: records.database(connection),
       protocol: records.protocol(connection),
     });
@@ -224,13 +238,24 @@ export class Replication {
 
   /** Like `change`, without a command context. `args` may be the address of a frame. */
   run(command: Command, args: readonly Uint8Array[] | number, options: ChangeOptions): Promise<Answer> {
+    const { downError, writeRefusal } = this.#options.server.gate;
+    if (downError !== undefined) return Promise.resolve(new Failure(writeRefusal as string));
     return this.#changes.propose(command, args, options);
   }
 
   /** A read barrier: resolves once reads are up to date. Rejects with an error for the client. */
-  async confirmed(): Promise<void> {
+  confirmed(): Promise<void> {
+    return this.#barrier(true);
+  }
+
+  /** Like `confirmed`, for a client's read, which `cluster-allow-reads-when-down` lets pass on a node that is down. */
+  readable(): Promise<void> {
+    return this.#barrier(false);
+  }
+
+  async #barrier(isStrict: boolean): Promise<void> {
     if (this.hasLease && this.lane.reads.isEmpty) return;
-    const confirmed = this.lane.reads.wait();
+    const confirmed = this.lane.reads.wait(isStrict);
     this.lane.proposals.publish();
     await confirmed;
   }
@@ -241,12 +266,15 @@ export class Replication {
     return new Promise((resolve) => this.#onRecovered.push(resolve));
   }
 
-  tellWindow(action: WindowAction): void {
-    this.#options.post(action);
+  /** Tells the consensus thread about a dry run. */
+  tell(news: WindowAction | RunDone | RunLasts): void {
+    this.#options.post(news);
   }
 
   /** Sends an administrative action to the consensus thread. */
   administer(action: AdminAction): Promise<AdminOutcome> {
+    const error = this.availability.stuckError;
+    if (error !== undefined) return Promise.resolve({ error });
     return this.#ask((number) => ({ ...action, type: 'admin', number }));
   }
 
@@ -319,11 +347,20 @@ export class Replication {
     switch (message.type) {
       case 'refused':
         if (message.data[ENTRY_KIND] === LOG_LOCAL) this.#changes.refuse(message.data, message.error);
-        else if (message.data[ENTRY_KIND] === LOG_UNITS) units.refuse(message.data, message.error);
-        else this.lane.refuse(message);
+        else if (message.data[ENTRY_KIND] === LOG_BATCHES) this.lane.refuse(message);
+        else units.refuse(message.data, message.error);
         break;
       case 'window':
         units.takeWindow(message);
+        break;
+      case 'run':
+        units.leader.start(message).catch((error: Error) => this.#failedToApply(error));
+        break;
+      case 'run-cancelled':
+        units.leader.cancel();
+        break;
+      case 'run-lasts':
+        units.noteRunning(message);
         break;
       case 'local':
         this.#changes.apply(message).catch((error: Error) => this.#failedToApply(error));
@@ -356,6 +393,7 @@ export class Replication {
       case 'status':
         this.status = message;
         this.#noteLog(message.logError !== '');
+        this.availability.take(message);
         break;
       case 'recovered':
         this.isRecovered = true;

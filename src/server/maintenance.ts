@@ -89,6 +89,7 @@ export class Maintenance {
     if (!server.gate.isLoading) server.leaderless.review();
     this.#parts.tooSmall()?.review();
     server.replication()?.evictor.review();
+    server.replication()?.availability.review(performance.now());
     snapshots.saves.review();
     spareMemory.review();
     this.#reviewFullShards();

@@ -210,7 +210,8 @@ export class Durability {
       else fatal(problem);
       return problem === undefined;
     };
-    if (settings.leaderless !== undefined) server.leaderless.attach(post);
+    if (settings.leaderless !== undefined)
+      server.leaderless.attach(post, () => this.replication.availability.stuckError);
     this.#consensus = new Consensus(
       { settings, module, memories, lane },
       {

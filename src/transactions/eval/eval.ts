@@ -7,7 +7,7 @@
  * Both describe the run (scripts/scripts.ts) and call `submitScript`. From there:
  *
  *   without a log    scripts/executor.ts > scheduler/units.ts > scripts/inline.ts > runner/runner.ts > Lua
- *   with a log       logged/requests.ts > logged/dry-runs/queue.ts > the same run, whose writes are then logged
+ *   with a log       logged/requests.ts > logged/leader/leader-run.ts > the same run, whose writes are then logged
  *
  * Each `redis.call` goes through runner/calls.ts and session/session.ts to the engine. The result comes back to the
  * request's `done`, which sends the reply.
@@ -63,7 +63,7 @@ function start(context: CommandContext<Parts>, words: readonly string[], isCurre
     // Another node may have acknowledged the loading of this script or function.
     const log = isCurrent ? undefined : server.replication();
     if (log === undefined) return run;
-    return log.confirmed().then(
+    return log.readable().then(
       () => start(context, words, true),
       (error: Error) => new Failure(error.message),
     );
