@@ -187,7 +187,6 @@ export class Driver {
   halt(): void {
     this.#isRecovered = false;
     this.compaction.halt();
-    if (this.#outage.isAlone) return;
     handOver(this.#settings.id, this.#parts.raft);
     this.#parts.raft.resign();
   }

@@ -46,7 +46,8 @@ export function admitTransaction(
       admission.release(bytes);
       return new Failure(OOM);
     }
-    if (exposure + boundedFrames.length === 0) return { bytes, parts };
+    // With a script, the leader's dry run measures the whole transaction in its place in the log.
+    if (exposure + boundedFrames.length === 0 || parts.some((part) => 'run' in part)) return { bytes, parts };
     const tolerance = admission.takeTolerance(exposure + boundedFrames.length, bytes);
     for (const { frame, bound } of boundedFrames) frame[FRAME_BOUND] = admission.boundCode(bound + tolerance);
     const checks = exposure === 0 || gate.level < BOUNDS_LEVEL ? [] : sourceChecks(sources, tolerance);

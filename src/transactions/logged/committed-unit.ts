@@ -20,7 +20,7 @@ import type { ScriptRoom } from './level-4/script-room.js';
 import { type InPlace, NO_RESULTS, type Outcome, type PartResult, WATCH_CHANGED } from './outcome.js';
 import type { Parts } from './parts.js';
 import { resultOf } from './script-records.js';
-import { checkSources, isSourceCheck, OUTGROWN } from './source-checks.js';
+import { checkSources, OUTGROWN } from './source-checks.js';
 import { NO_GUARD, type ResultRecord } from './units-entry.js';
 
 export type CommittedScript = ScriptTask & { readonly room: ScriptRoom };
@@ -94,12 +94,8 @@ export function* runParts(
   inPlace: InPlace | undefined,
 ): Work<Outcome | typeof AGAIN> {
   if (execution.hasHeldKeys && !(yield* avoidsHolds(execution, parts))) return AGAIN;
-  if (guard !== NO_GUARD) {
-    const isIntact = yield* guards.isIntact(guard, execution.session.nowMs);
-    guards.close(guard);
-    if (!isIntact) return WATCH_CHANGED;
-  }
-  const own = isSourceCheck(parts[0]) ? yield* checkSources(execution.session, parts) : parts;
+  if (guard !== NO_GUARD && !(yield* closeGuard(guards, guard, execution))) return WATCH_CHANGED;
+  const own = yield* checkSources(execution.session, parts);
   if (own === undefined) return OUTGROWN;
   const reply = new ExecReplies(server.ports, client ?? { isGone: true, replyBytes: 0 });
   const results: PartResult[] = [];
@@ -116,6 +112,13 @@ export function* runParts(
     if (inPlace !== undefined) yield* inPlace(results.at(-1));
   }
   return results;
+}
+
+/** Returns whether it was intact. */
+function* closeGuard(guards: Guards, guard: string, { session }: Execution): Steps<boolean> {
+  const isIntact = yield* guards.isIntact(guard, session.nowMs);
+  guards.close(guard);
+  return isIntact;
 }
 
 /** This node's long reads may still need their keys unchanged. A script does not name its keys, so it always waits. */

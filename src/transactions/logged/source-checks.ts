@@ -48,7 +48,8 @@ export function isSourceCheck(part: object | undefined): boolean {
 export function* checkSources<Part extends object>(
   session: Session,
   parts: readonly Part[],
-): Steps<Part[] | undefined> {
+): Steps<readonly Part[] | undefined> {
+  if (!isSourceCheck(parts[0])) return parts;
   let hasGrown = false;
   // An error, as for a key that is moving to another group, is left to the command itself.
   const read = (replies: Uint8Array): void => {

@@ -137,3 +137,18 @@ it('sets no bounds below level 9, where other nodes would ignore them', async ()
   hideSizes(node);
   expect(await node.send(['COPY a b', 'MULTI', 'COPY a c', 'EXEC'])).toEqual([1, 'OK', 'QUEUED', [1]]);
 });
+
+it('shows a script nothing of the refused writes that are in flight before it', async () => {
+  const node = await start({ appendfsync: 'always' });
+  const [a, b] = node.s.keys as [string, string];
+  const script = `return redis.call('incrby', 'seen', redis.call('exists', '${b}', '{${a}}2'))`;
+  await node.send([`SET ${a} ${'x'.repeat(400_000)}`, script, script]);
+  hideSizes(node);
+  node.setRoom(ROOM / 4);
+  await released(node);
+  for (const lines of [[`COPY ${a} ${b}`], [`COPY ${a} {${a}}2`], ['MULTI', `COPY ${a} {${a}}2`, 'EXEC']]) {
+    for (let i = 0; i < 10; i++) expect((await node.send([...lines, script])).slice(-2), lines[0]).toEqual([GREW, 0]);
+  }
+  // Its dry run has shown that it fits.
+  expect((await node.send(['MULTI', `COPY ${a} ${b}`, script, 'EXEC'])).at(-1)).toEqual([1, 1]);
+});

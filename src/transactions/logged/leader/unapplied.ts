@@ -10,6 +10,7 @@ import {
   BATCH_HEADER,
   BATCH_PLACE,
   BATCH_PROTOCOL,
+  FRAME_BOUND,
   FRAME_COMMAND,
   FRAME_INDEX,
   FRAME_SIZE,
@@ -21,11 +22,12 @@ import { readLocalChange } from '../../../message/local-change.js';
 import { ENTRY_KIND, LOG_BATCHES, LOG_LOCAL, LOG_UNITS, readSections } from '../../../message/log-entry.js';
 import type { MemoryViews } from '../../../wasm/copy.js';
 import type { Code } from '../../runner/run.js';
-import { discardingSink, viewsOf } from '../../scripts/transaction-parts.js';
+import { discardingSink, type FramesPart, viewsOf } from '../../scripts/transaction-parts.js';
 import { Abort } from '../../session/abort.js';
 import type { ReplySink } from '../../session/contract.js';
 import { segmentAt } from '../../session/recording.js';
 import type { Session } from '../../session/session.js';
+import { checkSources, isSourceCheck } from '../source-checks.js';
 import {
   BODY,
   FRAMES,
@@ -83,10 +85,14 @@ export class Unapplied {
       if (isGuarded || record[0] === SCRIPT || record[0] === FUNCTION) throw new Abort('long');
       if (record[0] === BODY) this.sources.set(record[1], { sha: record[1], source: record[2] });
       if (record[0] === RESULT) this.#replaySegments(viewsOf(record[2]));
-      if (record[0] !== FRAMES) continue;
-      this.#use(record[1], record[2]);
-      this.#run(viewsOf(record[3]), 0, record[3].length);
+      if (record[0] === FRAMES) this.#replayFrames({ database: record[1], protocol: record[2], frames: record[3] });
     }
+  }
+
+  #replayFrames(part: FramesPart): void {
+    this.#use(part.database, part.protocol);
+    if (!isSourceCheck(part)) this.#run(viewsOf(part.frames), 0, part.frames.length);
+    else if (atOnce(checkSources(this.#session, [part])) === undefined) throw new Abort('long');
   }
 
   #replaySegments(segments: MemoryViews): void {
@@ -130,7 +136,7 @@ export class Unapplied {
     if (command !== undefined && command.place !== 'acceptor' && !command.flags.has('write')) return;
     if (command?.isCrossShard !== true || IS_JOURNALED[command.id] !== true) throw new Abort('long');
     this.#use(change.database, change.protocol);
-    this.#runCommand(command.id, change.args);
+    this.#runCommand(command.id, change.args, change.bound);
   }
 
   #use(database: number, protocol: number): void {
@@ -138,9 +144,10 @@ export class Unapplied {
     this.#session.protocol = protocol;
   }
 
-  #runCommand(id: number, args: readonly Uint8Array[]): void {
+  #runCommand(id: number, args: readonly Uint8Array[], bound = 0): void {
     const frame = viewsOf(new Uint8Array(frameSize(args)));
     writeFrame(frame.view, id, args, 0n);
+    frame.bytes[FRAME_BOUND] = bound;
     this.#run(frame, 0, frame.bytes.length);
   }
 
