@@ -413,7 +413,7 @@ export class CommandRouter<Parts extends RouterParts>
     };
     if (writes) return this.#afterServing(replication.change(context, goOn));
     // A read keeps its place behind the connection's writes by going along with them.
-    if (connection.exchanges.length !== 0) return replication.change(context, goOn);
+    if (connection.isInLog) return replication.change(context, goOn);
     const { reads } = replication.lane;
     if ((replication.hasLease && reads.isEmpty) || reads.isConfirmed(connection)) return this.#spread(context);
     return replication.readable().then(

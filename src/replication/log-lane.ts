@@ -194,7 +194,7 @@ export class LogLane implements LogRoute {
       if (connection.writes) connection.readsAlong = 0;
       exchange.isLogged = true;
       connection.goesToLog = true;
-      connection.defers = isReading(connection) || connection.deferred.length !== 0;
+      connection.defers = connection.isReading || connection.deferred.length !== 0;
     }
     if (any) {
       this.#takeBatches(staged.count <= PLACES_MAX);
@@ -251,7 +251,7 @@ export class LogLane implements LogRoute {
   }
 
   proposeDeferred(connection: Connection): void {
-    if (connection.deferred.length === 0 || isReading(connection)) return;
+    if (connection.deferred.length === 0 || connection.isReading) return;
     this.#propose(connection.deferred);
     connection.deferred = [];
     this.proposals.publish();
@@ -369,15 +369,7 @@ export class LogLane implements LogRoute {
   }
 }
 
-/** Whether the shards still have reads of the connection outside the log. Other groups' keys need no order with these. */
-function isReading({ exchanges, logged, units }: Connection): boolean {
-  return (
-    exchanges.length > logged + units &&
-    exchanges.some(({ isLogged, isDoneHere, isSlot }) => !isLogged && !isDoneHere && !isSlot)
-  );
-}
-
 /** Whether the connection's batches of this turn go to the log. */
-function goesToLog({ writes, logged, units, deferred }: Connection): boolean {
-  return writes || logged !== 0 || units !== 0 || deferred.length !== 0;
+function goesToLog({ writes, isInLog, deferred }: Connection): boolean {
+  return writes || isInLog || deferred.length !== 0;
 }

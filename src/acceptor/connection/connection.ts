@@ -109,7 +109,7 @@ export class Connection {
   queue: CommandQueue | undefined;
   /** How many of `exchanges` are slots: the place among the replies of a transaction, a script or a passed command. */
   units = 0;
-  /** How many of those are commands that have let later requests pass when they were proposed. */
+  /** Units and commands that are in the log, and have let later requests pass. */
   passed = 0;
   /** With a log: the units that a request of another kind could overtake. */
   unproposed = 0;
@@ -160,8 +160,8 @@ export class Connection {
   onReleased: (() => void) | undefined;
   /** Whoever has stopped the input: no request is in flight any more. Called once. */
   onIdle: (() => void) | undefined;
-  /** turn/acceptor-requests.ts, or whoever has stopped the input: all requests so far have been proposed. */
-  onProposed: (() => void) | undefined;
+  /** turn/acceptor-requests.ts, or whoever has stopped the input: all requests so far have been proposed or forwarded. */
+  onProposed: ((isForwarded?: boolean) => void) | undefined;
   /** turn/unit-replies.ts: the oldest exchange is now a slot. */
   onSlot: ((connection: Connection) => void) | undefined;
   /** turn/unit-replies.ts: output is about to be sent, which the collected replies of units must precede. */
@@ -237,20 +237,23 @@ export class Connection {
     };
   }
 
-  /** Whether a unit or a proposal may follow the requests in flight, because all are units or have been proposed. */
-  get isInOrder(): boolean {
-    const isSent = this.staged === 0 && this.deferred.length === 0 && this.forwarded === 0;
-    return isSent && this.exchanges.length === this.logged + this.units;
+  /** Whether the shards still have reads of it outside the log. Other groups' keys need no order with these. */
+  get isReading(): boolean {
+    const { exchanges } = this;
+    return (
+      exchanges.length > this.logged + this.units &&
+      exchanges.some((one) => !one.isLogged && !one.isSlot && !one.isDoneHere)
+    );
   }
 
-  /** Whether requests other than its units are in the log. */
+  /** Whether a unit or a proposal can overtake none of its batches. */
+  get isInOrder(): boolean {
+    return this.staged === 0 && this.deferred.length === 0 && !this.isReading;
+  }
+
+  /** Whether its next request must go through the log to follow the earlier ones. */
   get isInLog(): boolean {
     return this.logged !== 0 || this.passed !== 0;
-  }
-
-  /** Call when a unit has been proposed. */
-  noteProposed(): void {
-    if (--this.unproposed === 0) this.onProposed?.();
   }
 
   /** Holds the connection until its units have been proposed, or all its exchanges have ended. */
@@ -393,6 +396,7 @@ export class Connection {
   endCommand(): void {
     this.isInCommand = false;
     this.isInUnit = false;
+    this.isDiverted = false;
     this.commands++;
     this.afterRequest?.();
     this.onAnswered?.();

@@ -16,6 +16,7 @@ import {
   LOCAL_LEADERLESS,
   LOCAL_QUEUED,
   LOCAL_SPREAD,
+  LOCAL_UNROUTED,
 } from '../../engine/layout/connection.js';
 import { type Request, readFrame } from '../../message/frames.js';
 import { copyBetween } from '../../wasm/copy.js';
@@ -184,7 +185,7 @@ export class AcceptorRequests {
   }
 
   #isPipelined({ isMemcached, isLeaderless }: Connection, reason: number): boolean {
-    const isAccepted = reason === LOCAL_COMMAND || reason === LOCAL_SPREAD;
+    const isAccepted = reason === LOCAL_COMMAND || reason === LOCAL_SPREAD || reason === LOCAL_UNROUTED;
     return this.#dispatcher.log?.isPipelined === true && isAccepted && !isMemcached && !isLeaderless;
   }
 
@@ -228,21 +229,22 @@ export class AcceptorRequests {
     });
   }
 
-  /** The command holds its connection only until it has been proposed. Its reply then has a slot. */
+  /** The command holds its connection only until it has been proposed or forwarded. Its reply then has a slot. */
   #runInLog(connection: Connection, request: AcceptorRequest): void {
     let slot: ReplySlot | undefined;
     let isHeld = false;
-    const pass = (): void => {
+    const pass = (isForwarded = false): void => {
       connection.onProposed = undefined;
       slot = this.#units.open(connection);
-      connection.passed++;
+      slot.isForwarded = isForwarded;
+      if (!isForwarded) connection.passed++;
       connection.endCommand();
       if (isHeld) connection.release();
     };
     const answer = (reply: AcceptorReply): void => {
       this.#release(request);
       if (slot === undefined) pass();
-      connection.passed--;
+      if (slot?.isForwarded === false) connection.passed--;
       this.#units.answer(connection, slot as ReplySlot, reply);
     };
     connection.onProposed = pass;

@@ -264,7 +264,8 @@ export class Framing {
 
   #takeBursts(connection: Connection, at: number, end: number): number {
     if (!connection.transacts || connection.queue !== undefined || connection.staged !== 0) return at;
-    const mayFollow = connection.isInOrder && (connection.logged === 0 || this.#dispatcher.log?.isPipelined === true);
+    const isPipelined = this.#dispatcher.log?.isPipelined === true;
+    const mayFollow = isPipelined ? connection.isInOrder : connection.exchanges.length === connection.units;
     return mayFollow ? this.#commands.takeBursts(connection, at, end) : at;
   }
 

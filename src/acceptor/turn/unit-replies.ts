@@ -32,19 +32,20 @@ const MANY_QUEUED = new Uint8Array(Buffer.from(QUEUED.repeat(QUEUED_MAX)));
 /** By number of replies. */
 const QUEUED_RUNS = Array.from({ length: QUEUED_MAX + 1 }, (_, n) => MANY_QUEUED.subarray(0, n * QUEUED.length));
 
-/** A unit's place in the order of replies. A connection's other exchanges around it are all in the log. */
+/** A unit's place in the order of replies. Only `UnitReplies` ends it. */
 export class ReplySlot extends Exchange {
   reply: readonly (Buffer | Reference)[] | undefined;
   /** Replies to later requests that were answered at once. */
   readonly followers: Buffer[] = [];
+  isForwarded = false;
+  onEnd: (() => void) | undefined;
 
   override get isSlot(): boolean {
     return true;
   }
 
-  /** Only `UnitReplies` ends it. */
   override get isDoneHere(): boolean {
-    return false;
+    return this.isForwarded || this.reply !== undefined;
   }
 }
 
@@ -127,6 +128,15 @@ export class UnitReplies {
     return slot;
   }
 
+  /** Resolves when the connection's requests so far have been answered. */
+  afterReplies(connection: Connection): Promise<void> {
+    return new Promise((resolve) => {
+      const slot = this.open(connection);
+      slot.onEnd = resolve;
+      this.answer(connection, slot, []);
+    });
+  }
+
   /** Whether framing must wait for the outstanding units. The window then doubles, until a long reply shrinks it. */
   fillsWindow(connection: Connection, isPipelined: boolean): boolean {
     if (connection.units < connection.unitWindow * (isPipelined ? PIPELINED_WINDOWS : 1)) return false;
@@ -152,6 +162,7 @@ export class UnitReplies {
       if (only instanceof Uint8Array && only.length <= BUFFER_BYTES) this.#collect(connection, only, 0, only.length);
       else connection.reply(first.reply, first.muted);
       for (const follower of first.followers) this.#collect(connection, follower, 0, follower.length);
+      first.onEnd?.();
       connection.endUnit();
       if (connection.exchanges[0]?.isSlot !== false) continue;
       // This loop takes the next slot. A recursion would be as deep as the pipeline is long.

@@ -126,10 +126,8 @@ export class Forwarder implements Forwarding, BundleHost {
       sender.forwardWindow = Math.ceil((WINDOW_BYTES * bundle.count) / bundle.replyBytes);
     if (part.isOwn === true && sender.heldBytes + sender.output.buffered > BUFFERED_MAX) sender.socket.destroy();
     sender.forwarded -= count;
+    if (sender.forwarded === 0) this.#relays.noteAnswered(sender);
     dispatcher.deliverRemote(sender, exchange, part, count, isLast);
-    if (sender.forwarded !== 0 || !sender.awaitsForwarded) return;
-    sender.awaitsForwarded = false;
-    sender.release();
   }
 
   /** Call when requests may take another way than before: no client's next request must overtake its earlier ones. */

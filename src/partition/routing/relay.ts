@@ -57,6 +57,8 @@ export class Relay {
   #activeAt = 0;
   /** The other node keeps state for this connection, so it is never replaced. */
   isPinned = false;
+  /** The SHA-1s of the scripts whose source has gone over the present socket. */
+  readonly scripts = new Set<string>();
   /** All requests fail from now on. */
   isClosed = false;
 
@@ -171,6 +173,7 @@ export class Relay {
   #broken(): void {
     this.#socket = undefined;
     this.#gathers = false;
+    this.scripts.clear();
     this.isClosed ||= this.isPinned;
     const sent = Array.from({ length: this.#sent.size }, () => this.#sent.shift() as Forwarded);
     const writers = new Set<Connection>();

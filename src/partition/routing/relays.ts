@@ -1,6 +1,7 @@
 /**
  * This node's relays (relay.ts): its connections that carry clients' requests to other groups. Clients with the same
  * database, protocol and hop count share one for each group. A request that may take long gets one for itself.
+ * While a client's script or transaction is in flight, all its requests take such relays, which keeps them in order.
  */
 import type { Socket } from 'node:net';
 import type { User } from '../../acceptor/acl/user.js';
@@ -47,13 +48,41 @@ export class Relays {
   readonly #destinations = new Map<GroupId, Destination>();
   readonly #all = new Set<Relay>();
   readonly #nodes = new WeakMap<Socket, GroupNode>();
+  /** The clients that have relays of their own, until all their forwarded requests are answered. */
+  readonly #own = new Map<Connection, Map<GroupId, ExclusiveRelay>>();
   #map: ClusterMap | undefined;
 
   constructor(options: RelaysOptions) {
     this.#options = options;
   }
 
+  /** Whether a request on `own` would follow the client's requests in flight, and have its present rights. */
+  mayOwn(sender: Connection): boolean {
+    const own = this.#own.get(sender);
+    return own === undefined ? sender.forwarded === 0 : [...own.values()].every(({ fits }) => fits());
+  }
+
+  /** The caller must count its request in `Connection.forwarded`. */
+  own(group: GroupId, sender: Connection): Relay {
+    const own = this.#own.get(sender) ?? new Map<GroupId, ExclusiveRelay>();
+    const exclusive = own.get(group) ?? this.exclusive(group, sender, sender.user);
+    this.#own.set(sender, own.set(group, exclusive));
+    return exclusive.relay;
+  }
+
+  /** Call when the client has no forwarded request left. */
+  noteAnswered(sender: Connection): void {
+    if (this.#own.size !== 0) {
+      for (const { end } of this.#own.get(sender)?.values() ?? []) end();
+      this.#own.delete(sender);
+    }
+    if (!sender.awaitsForwarded) return;
+    sender.awaitsForwarded = false;
+    sender.release();
+  }
+
   shared(group: GroupId, sender: Connection): Relay {
+    if (this.#own.size !== 0 && this.#own.has(sender)) return this.own(group, sender);
     const { records } = this.#options;
     const { shared } = this.#destination(group);
     const key = (records.database(sender) << 16) | (records.protocol(sender) << 8) | sender.hops;

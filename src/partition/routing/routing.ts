@@ -200,6 +200,7 @@ export class Routing {
   async #takeAway(connection: Connection, plan: () => Plan, first: Plan): Promise<Answer | undefined> {
     const { config, elapsed, replication } = this.#server;
     const deadline = elapsed() + config.current.clusterWriteTimeout;
+    const { commands } = connection;
     let step = first;
     connection.isDiverted = true;
     try {
@@ -213,7 +214,8 @@ export class Routing {
       if (typeof step !== 'function') return step;
       return connection.hops < HOPS_MAX ? await step() : NO_OWNER;
     } finally {
-      connection.isDiverted = false;
+      // A command that has let later ones pass is no longer the connection's current one.
+      if (connection.commands === commands) connection.isDiverted = false;
     }
   }
 

@@ -39,10 +39,17 @@ function watch(server: Parts, connection: Connection): IsSettled | undefined {
 
 function watchBegun(server: Parts, connection: Connection, commands: number): IsSettled | undefined {
   if (connection.exchanges.length === 0 && !connection.isInCommand) return undefined;
-  const exchanges = [...connection.exchanges];
-  const isSettled: IsSettled = () =>
-    exchanges.every((exchange) => exchange.isDoneHere || connection.hasDelivered(exchange.id)) &&
-    (connection.commands !== commands || !runsOnKeys(server, connection));
+  let exchanges = [...connection.exchanges];
+  let isInCommand = runsOnKeys(server, connection);
+  const isSettled: IsSettled = () => {
+    if (isInCommand && connection.commands !== commands) {
+      // It may only have been proposed, and have a slot now.
+      exchanges = [...connection.exchanges];
+      isInCommand = false;
+    }
+    if (connection.commands === commands && runsOnKeys(server, connection)) return false;
+    return exchanges.every((exchange) => exchange.isDoneHere || connection.hasDelivered(exchange.id));
+  };
   return isSettled() ? undefined : isSettled;
 }
 

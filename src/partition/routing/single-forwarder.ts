@@ -1,4 +1,4 @@
-/** Forwards the requests that the acceptor sees one by one. Their client has nothing else in flight. */
+/** Forwards the requests that the acceptor sees one by one. Only scripts and transactions have others in flight. */
 
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
@@ -26,6 +26,8 @@ const INVALIDATED_MAX = 1024;
 /** XREAD's and XREADGROUP's options are among their first arguments. */
 const OPTIONS_MAX = 64;
 const SCRIPT_MAX = 1024 ** 2;
+/** A relay remembers far fewer scripts than the other node's cache holds. */
+const KNOWN_SCRIPTS_MAX = 64;
 
 export type ForwardingParts = RequestParts &
   SchedulingParts &
@@ -57,10 +59,57 @@ export class SingleForwarder {
   }
 
   /** Resolves to the last reply. */
-  async ask(relay: Relay, sender: Connection, requests: Iterable<Words>, how: CallOptions): Promise<Received> {
+  async ask(
+    relay: Relay,
+    sender: Connection,
+    requests: Iterable<Words>,
+    how: CallOptions,
+    onSent?: () => void,
+  ): Promise<Received> {
     const call = new Call(sender, await this.#server.slices.run(encodeRequests(requests)), how);
     relay.send(call);
+    onSent?.();
     return call.reply;
+  }
+
+  /** Whether the client's current request may use `pipelined`. */
+  mayPipeline(sender: Connection): boolean {
+    return sender.onProposed !== undefined && this.relays.mayOwn(sender);
+  }
+
+  /** Has `send` use the client's own relay. Once that calls `pass`, the client's later requests go on. */
+  async pipelined(
+    group: GroupId,
+    sender: Connection,
+    send: (relay: Relay, pass: () => void) => Promise<Received>,
+  ): Promise<Answer> {
+    sender.forwarded++;
+    try {
+      return answerOf(await send(this.relays.own(group, sender), () => sender.onProposed?.(true)));
+    } finally {
+      if (--sender.forwarded === 0) this.relays.noteAnswered(sender);
+    }
+  }
+
+  /** A script cannot be sent again behind later requests, so each relay gets its source the first time. */
+  #forwardScript(group: GroupId, sender: Connection, command: Command, args: readonly Uint8Array[]): Promise<Answer> {
+    const how = { writes: mayWrite(command) };
+    const whole = this.withSource(command, args);
+    return this.pipelined(group, sender, async (relay, pass) => {
+      const { scripts } = relay;
+      const sha = whole[0] === command.name ? undefined : nameOf(args[0] as Uint8Array);
+      if (sha === undefined || !scripts.has(sha)) {
+        if (scripts.size === KNOWN_SCRIPTS_MAX) scripts.clear();
+        if (sha !== undefined) scripts.add(sha);
+        return this.ask(relay, sender, [whole], how, pass);
+      }
+      const reply = await this.ask(relay, sender, [[command.name, args]], how, pass);
+      if (!begins(reply, '-NOSCRIPT')) return reply;
+      scripts.clear();
+      if (sender.exchanges.length + sender.staged > 1 || sender.isInCommand) return reply;
+      sender.hold();
+      return this.ask(relay, sender, [whole], how, () => sender.release());
+    });
   }
 
   /** Sends one encoded request, unchecked by the other node: on the shared relay, unless it is long. */
@@ -82,6 +131,8 @@ export class SingleForwarder {
 
   async forward(group: GroupId, client: Client, command: Command, args: readonly Uint8Array[]): Promise<Answer> {
     const { connection } = client;
+    if (runsScript(command) && this.mayPipeline(connection))
+      return this.#forwardScript(group, connection, command, args);
     const { relay, end } = this.relays.exclusive(group, connection, connection.user);
     const how = { writes: mayWrite(command), isPatient: mayBlock(command, args) };
     const sent = this.ask(relay, connection, [[command.name, args]], how);

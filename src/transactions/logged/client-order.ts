@@ -12,11 +12,8 @@ export type Way = 'read' | 'dry run' | 'entry';
 export interface Ordered {
   /** Whether it may follow scripts that push to waited keys (waking-scripts.ts). */
   mayFollowPushes?(): boolean;
-  /**
-   * Asked only when the unit is next: its script may have turned out to write while it waited. `followsEntry`: an
-   * earlier unit is still in the log.
-   */
-  way(followsEntry: boolean): Way;
+  /** Asked only when the unit is next: its script may have turned out to write while it waited. */
+  way(): Way;
   /** Must call `place.pass` once the unit is on its way or answered, and `place.end` to answer it. */
   start(place: Place, way: Way): void;
 }
@@ -25,8 +22,9 @@ export interface Ordered {
 export class Place {
   readonly unit: Ordered;
   readonly #pipeline: Pipeline;
-  /** Counts in `Connection.unproposed`. */
+  /** Whether it counts in `Connection.unproposed`, and in `passed`. */
   #holdsRequests = true;
+  #isPassed = false;
   #mayWake = false;
 
   constructor(pipeline: Pipeline, unit: Ordered) {
@@ -41,10 +39,13 @@ export class Place {
   }
 
   /** Lets requests of other kinds follow: whatever is proposed from now on comes after this unit. */
-  release(): void {
+  release(isInLog = true): void {
+    const { connection } = this.#pipeline;
     if (!this.#holdsRequests) return;
     this.#holdsRequests = false;
-    this.#pipeline.connection.noteProposed();
+    this.#isPassed = isInLog;
+    if (isInLog) connection.passed++;
+    if (--connection.unproposed === 0) connection.onProposed?.(!isInLog);
   }
 
   /** Makes later units wait for its end, so that they do not overtake the waiters that it wakes. */
@@ -69,6 +70,7 @@ export class Place {
   }
 
   #end(answer: () => void): void {
+    if (this.#isPassed) this.#pipeline.connection.passed--;
     if (this.#mayWake) this.#pipeline.waking--;
     if (this.#holdsRequests) this.#pipeline.connection.unproposed--;
     this.#holdsRequests = false;
@@ -123,7 +125,7 @@ class Pipeline {
     this.#isAdvancing = true;
     for (let next = this.#waiting.first; next !== undefined && !this.#isTaken; next = this.#waiting.first) {
       if (this.waking !== 0 && !(this.onlyPushes && next.unit.mayFollowPushes?.() === true)) break;
-      const way = next.unit.way(this.#unanswered !== 0 && this.#way === 'entry');
+      const way = next.unit.way();
       if (this.#unanswered !== 0 && (way === 'read' || way !== this.#way)) break;
       this.#waiting.shift();
       this.#isTaken = true;

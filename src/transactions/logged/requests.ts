@@ -95,10 +95,10 @@ export class Requests {
     const arrival = this.#log.lane.reads.arrivalOf(connection);
     this.#order.add(client, {
       mayFollowPushes: () => this.#wakers.forecast(run, arrival)?.kind !== 'may wake',
-      way: (followsEntry) => {
+      way: () => {
         if (this.#writers.has(run)) return this.#writingWay;
         // A short read keeps its place behind its client's writes by going along with them.
-        const goesAlong = this.#log.lane.takesReads(connection) && (followsEntry || connection.isInLog);
+        const goesAlong = this.#log.lane.takesReads(connection) && connection.isInLog;
         return goesAlong && this.#server.executor.needs.find(run)?.wasLong !== true ? 'entry' : 'read';
       },
       start: (place, way) => {
@@ -110,16 +110,26 @@ export class Requests {
     });
   }
 
-  /** Calls `run` between the client's earlier and later requests in the log. An empty unit marks the place. */
+  /**
+   * Calls `run` after the client's earlier requests have taken effect, and before its later units are answered. In the
+   * log, an empty unit marks the place.
+   */
   runInPlace(client: Client, run: () => void): void {
+    const { acceptor, scripts } = this.#server;
+    const { connection } = client;
+    const forwarded = connection.forwarded === 0 ? undefined : acceptor.units.afterReplies(connection);
     this.#order.add(client, {
       way: () => 'entry',
       start: (place) => {
-        this.#proposer.unit([], NO_GUARD, {
-          client,
-          settle: () => place.end(run, this.#server.scripts.effects.performed),
-        });
-        this.#release(place, client, false);
+        const settle = (): void =>
+          place.end(run, forwarded?.then(() => scripts.effects.performed) ?? scripts.effects.performed);
+        if (connection.isInLog) {
+          this.#proposer.unit([], NO_GUARD, { client, settle });
+          this.#release(place, client, false);
+        } else {
+          place.release(false);
+          settle();
+        }
         place.pass('entry');
       },
     });

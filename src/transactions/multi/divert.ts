@@ -23,7 +23,7 @@ import type { ExclusiveRelay } from '../../partition/routing/relays.js';
 import { hasKeys, joinPlaces, type Request, routeOf } from '../../partition/routing/route-table.js';
 import type { Diversion, Plan } from '../../partition/routing/routing.js';
 import { answerOf, begins, mayWrite } from '../../partition/routing/single-forwarder.js';
-import { execAbort, nullReply } from './state.js';
+import { detachQueue, execAbort, nullReply } from './state.js';
 
 type Parts = RequestParts & ClusterParts;
 
@@ -138,7 +138,9 @@ function planExec(server: Parts, client: Client, queue: CommandQueue): Plan {
     return async () => new Raw(Buffer.from(nullReply(server, client)));
   if (remote !== undefined) return () => execElsewhere(server, client, queue, remote);
   return routing.planFor(connection, place, (group) =>
-    execElsewhere(server, client, queue, routing.singles.relays.exclusive(group, connection, connection.user)),
+    watcher === undefined && routing.singles.mayPipeline(connection)
+      ? execPipelined(server, client, queue, group)
+      : execElsewhere(server, client, queue, routing.singles.relays.exclusive(group, connection, connection.user)),
   );
 }
 
@@ -175,6 +177,19 @@ function readQueued({ acceptor }: Parts, queue: CommandQueue, frame: number): Qu
   const { args } = readFrame(acceptor.engine.bytes, frame);
   const inner = args[0] && command.subcommands.size !== 0 && subcommandByName(command, Buffer.from(args[0]).toString());
   return inner ? { command: inner, args: args.slice(1) } : { command, args };
+}
+
+function execPipelined(server: Parts, client: Client, queue: CommandQueue, group: GroupId): Promise<Answer> {
+  const { singles } = server.routing;
+  const { connection } = client;
+  const how = { writes: false, count: queue.length + 2 };
+  return singles.pipelined(group, connection, (relay, pass) =>
+    singles.ask(relay, connection, requestsOf(server, client, queue, how), how, () => {
+      queue.free();
+      detachQueue(server, connection);
+      pass();
+    }),
+  );
 }
 
 async function execElsewhere(

@@ -59,7 +59,8 @@ function* exec<Parts extends TransactionParts>(
   if (queue === undefined) return new Failure('ERR EXEC without MULTI');
   const refusal = yield* routeAndAdmit(context, queue);
   if (refusal !== undefined) {
-    discardTransaction(server, client);
+    // After a transaction that was forwarded, the client may have begun the next.
+    if (connection.queue === queue) discardTransaction(server, client);
     return refusal;
   }
   const writes = queue.has(COMMAND_WRITE | COMMAND_UNIT);

@@ -54,8 +54,7 @@ export function quickExec(server: TransactionParts, connection: Connection): boo
   const log = server.replication();
   const hasLog = log !== undefined;
   // Reads keep their place behind the connection's writes by going along with them.
-  const goesAlong =
-    connection.exchanges.length !== 0 && connection.unproposed === 0 && log?.lane.takesReads(connection);
+  const goesAlong = connection.isInLog && log?.lane.takesReads(connection);
   if (hasLog && (!(queue.has(COMMAND_WRITE) || goesAlong) || server.blocking.mayBeWokenBy(queue, connection)))
     return false;
   const transaction = new QuickTransaction(server, client, queue);

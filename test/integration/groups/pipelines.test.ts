@@ -1,0 +1,71 @@
+/** Pipelines of scripts, transactions and commands whose keys are in another group. */
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import type { ClusterNode } from '../../support/cluster/node.js';
+import { ask, Groups, tagIn } from '../../support/groups.js';
+import { plain, type RawClient, request } from '../../support/raw-client.js';
+import { waitFor } from '../../support/wait.js';
+
+const INCR = "return redis.call('INCR', KEYS[1])";
+let groups: Groups;
+let asked: ClusterNode;
+let owner: ClusterNode;
+let sha: string;
+
+beforeAll(async () => {
+  groups = await Groups.start(2, { options: { 'cluster-write-timeout': 60_000 } });
+  [asked, owner] = [await groups.leader(0), await groups.leader(1)];
+  sha = String(await ask(asked, 'SCRIPT', 'LOAD', INCR));
+}, 120_000);
+afterAll(() => groups.end());
+
+/** Sends five rounds of three increments of a key that is at `from`. Returns the replies that they must get. */
+function count(client: RawClient, key: string, from: number): unknown[] {
+  const round = [
+    ['EVALSHA', sha, 1, key],
+    ['INCR', key],
+    ['MULTI'],
+    ['INCR', key],
+    ['EXEC'],
+    ['PUBLISH', key, 'm'],
+    ['GET', key],
+  ];
+  const starts = Array.from({ length: 5 }, (_, i) => from + 3 * i);
+  client.send(Buffer.concat(starts.flatMap(() => round.map((words) => request(...words)))));
+  return starts.flatMap((n) => [n + 1, n + 2, 'OK', 'QUEUED', [n + 3], expect.any(Number), `${n + 3}`]);
+}
+
+it('sends them all before the first reply, and publishes only after the writes', async () => {
+  const [client, listener] = [await asked.open(), await asked.open()];
+  const [far, near] = [`${tagIn(1)}far`, `${tagIn(0)}near`];
+  onTestFinished(() => owner.resume());
+  await listener.call('SUBSCRIBE', far);
+  // This opens a link for scripts, which a suspended owner would not accept.
+  expect(await client.call('EVALSHA', sha, 1, far)).toBe(1);
+  owner.stop();
+  const expected = [...count(client, far, 1), 'OK'];
+  client.send(request('SET', near, 'reached'));
+  await waitFor(async () => (await ask(asked, 'GET', near)) === 'reached');
+  expect(await listener.call('PING')).toEqual(['pong', '']);
+  owner.resume();
+  expect((await client.replies(expected.length)).map(plain)).toEqual(expected);
+  expect(await listener.replies(5)).toHaveLength(5);
+  for (const one of [client, listener]) one.close();
+});
+
+it('keeps their order while the key moves to and fro', { timeout: 120_000 }, async () => {
+  const client = await asked.open();
+  const key = tagIn(3);
+  let isMoving = true;
+  const move = async () => {
+    for (let i = 1; i <= 6; i++) await groups.move(i % 2, 1 - (i % 2), [3]);
+    isMoving = false;
+  };
+  const send = async () => {
+    for (let from = 0; isMoving; from += 15) {
+      const expected = count(client, key, from);
+      expect((await client.replies(expected.length)).map(plain)).toEqual(expected);
+    }
+  };
+  await Promise.all([move(), send()]);
+  client.close();
+});
