@@ -19,6 +19,8 @@ export interface BinData {
    */
   setStates(states: Uint8Array | undefined, token: number, hasAll: boolean): Promise<void>;
   export(bins: readonly number[]): Promise<BinExport>;
+  /** Whether chunks of this total size certainly fit. */
+  hasRoomFor(bytes: number): boolean;
   /** Stores a chunk through the log. Rejects if `token` is not the import's, if memory is full, or on an unknown outcome. */
   load(token: number, chunk: Uint8Array): Promise<void>;
   /**

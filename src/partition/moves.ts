@@ -1,15 +1,16 @@
 /** Connects the move protocol (protocol/mover.ts, protocol/importer.ts) to this node's log, data and links. */
 import { setTimeout as after } from 'node:timers/promises';
 import type { Environment } from '../acceptor/environment.js';
-import type { Word } from '../clients/in-process/request-writer.js';
 import { BIN_ABSENT } from '../engine/layout/bins.js';
 import type { PeerQuestions } from '../replication/peers/peer-questions.js';
 import type { Gossip } from './gossip.js';
+import type { Link } from './links/link.js';
 import type { Links } from './links/links.js';
 import { Importer, isAbandoned } from './protocol/importer.js';
 import type { GroupId } from './protocol/map.js';
 import { Mover } from './protocol/mover.js';
 import { checkMap } from './protocol/parse.js';
+import { Pipeline } from './protocol/pipeline.js';
 import type { Target } from './protocol/ports.js';
 import type { MoveReport } from './protocol/report.js';
 import { binStates, type GroupState } from './protocol/state.js';
@@ -37,6 +38,8 @@ export class Moves {
   #hasGarbage = true;
   #isPurging = false;
   #isRefusing = false;
+  /** The chunks that each connection has sent ahead, for its latest import. */
+  readonly #ahead = new WeakMap<object, { readonly token: number; readonly pipeline: Pipeline }>();
 
   constructor(parts: Environment & ReplicaParts, replica: GroupReplica, links: Links, gossip: Gossip) {
     const { data, elapsed, now, toWallClock, config } = parts;
@@ -77,6 +80,17 @@ export class Moves {
       await this.settleRequests();
       return new Uint8Array(0);
     });
+  }
+
+  /** Resolves once the chunk is on its way to the log. The connection's next empty chunk waits for it, or reports its failure. */
+  async loadAhead(client: object, token: number, chunk: Uint8Array): Promise<void> {
+    const { data, elapsed } = this.#parts;
+    const known = this.#ahead.get(client);
+    const pipeline = known?.token === token ? known.pipeline : new Pipeline(elapsed);
+    this.#ahead.set(client, { token, pipeline });
+    if (chunk.length === 0 || !data.hasRoomFor(pipeline.bytes + chunk.length)) await pipeline.settle();
+    if (chunk.length === 0) await data.load(token, chunk);
+    else await pipeline.add(chunk.length, () => data.load(token, chunk));
   }
 
   #isQuiet(group: GroupId): boolean {
@@ -141,19 +155,36 @@ const DECIDE_MS = 2000;
 
 /** The target of a move, reached over a link. handlers/partition/moves.ts answers on the other side. */
 function remoteTarget({ now }: Environment, links: Links, group: GroupId, prepare: () => Promise<void>): Target {
-  const call = (purpose: string, words: readonly Word[], timeoutMs?: number) =>
-    links.callGroup(group, ['GROUP', ...words], { purpose, ...(timeoutMs === undefined ? {} : { timeoutMs }) });
+  // All chunks take one connection. On a second, they could overtake each other, or a failure could go unreported.
+  let link: Link;
+  let takesAhead = true;
+  let last: Promise<unknown> = Promise.resolve();
+  const load: Target['load'] = async (token, chunk) => {
+    const words = ['GROUP', 'LOAD', token, chunk];
+    last = takesAhead ? link.call([...words, 'AHEAD']) : last.then(() => link.call(words));
+    await last;
+  };
   return {
     begin: async ({ from, number, epoch, bins }) => {
-      const token = Number(await call('move', ['IMPORT', from, number, epoch, ...bins], BEGIN_MS));
+      const words = ['GROUP', 'IMPORT', from, number, epoch, ...bins];
+      const [reply, used] = await links.converse(group, words, { purpose: 'move', timeoutMs: BEGIN_MS });
+      const token = Number(reply);
+      link = used;
+      await load(token, new Uint8Array(0)).catch((error: Error) => {
+        // An earlier release gets each chunk when it has stored the one before.
+        if (!error.message.includes('wrong number of arguments')) throw error;
+        takesAhead = false;
+        last = Promise.resolve();
+      });
       await prepare();
       return token;
     },
-    load: async (token, chunk) => void (await call('move', ['LOAD', token, chunk])),
+    load,
     decide: async ({ from, number }, accepts) => {
       const words = accepts ? ['ACCEPT', from, number, Math.ceil(now())] : ['REFUSE', from, number];
       // A refusal must not queue behind the chunk that has failed.
-      return checkMap(JSON.parse(String(await call(accepts ? 'move' : 'refuse', words, DECIDE_MS))));
+      const options = { purpose: accepts ? 'move' : 'refuse', timeoutMs: DECIDE_MS };
+      return checkMap(JSON.parse(String(await links.callGroup(group, ['GROUP', ...words], options))));
     },
   };
 }

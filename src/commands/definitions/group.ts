@@ -33,7 +33,7 @@ export const GROUP: CommandSpec = container('group', 'cluster', since, 'the grou
   },
   subcommand('join', 3, 'request', 'Between nodes: asks for a place in the cluster.', ADMIN),
   subcommand('link', -3, 'cluster [setting...]', 'Between nodes: marks this connection as a link.', ADMIN),
-  subcommand('load', 4, 'token:integer chunk', 'Between nodes: stores keys of a move.'),
+  subcommand('load', -4, 'token:integer chunk [AHEAD]', 'Between nodes: stores keys of a move.'),
   subcommand('meet', 3, 'address', 'Makes this empty cluster a group of the partitioned cluster at host:port.'),
   subcommand('move', -4, 'target bin:integer...', "Starts to move bins from this leader's group to another."),
   subcommand('part', -4, 'database:integer command [argument...]', "Between nodes: runs this group's part of a command on all keys."),

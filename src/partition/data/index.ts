@@ -63,6 +63,7 @@ export function makeBinData(parts: DataParts & Pick<TrackingParts, 'tracking'>):
       if (hasLostBins) tracking.invalidateAll();
     },
     export: (bins) => ShardExports.begin(parts, ++exports, bins),
+    hasRoomFor: (bytes) => loader.hasRoomFor(bytes),
     async load(token, chunk) {
       if (token === 0) throw new Error('no import has the token 0');
       await loader.load(token, chunk);

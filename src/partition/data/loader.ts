@@ -59,15 +59,19 @@ export class Loader {
     if (this.#long?.token !== token) this.#long = undefined;
   }
 
+  hasRoomFor(bytes: number): boolean {
+    return !this.#parts.gate.isFull && bytes * GROWTH_FACTOR <= this.#log.admission.room;
+  }
+
   /** An empty chunk only checks the token. Clients wait for that, so it is a read and not a commit. */
   async load(token: number, chunk: Uint8Array): Promise<void> {
-    const { gate, ports } = this.#parts;
+    const { ports } = this.#parts;
     if (chunk.length === 0) {
       await this.#log.confirmed();
       await Promise.all(ports.map(({ shard }) => callShard(this.#parts, shard, IMPORT, checkOf(token))));
       return;
     }
-    if (gate.isFull || chunk.length * GROWTH_FACTOR > this.#log.admission.room) throw new Error(FULL);
+    if (!this.hasRoomFor(chunk.length)) throw new Error(FULL);
     await this.delete(token, chunk);
   }
 

@@ -69,11 +69,23 @@ export class Links {
   }
 
   /** Sends a request to one node of a group. Only a node that is unreachable or loading is passed over. */
-  async callGroup(id: GroupId, words: readonly Word[], options: LinkOptions): Promise<Reply> {
+  callGroup(id: GroupId, words: readonly Word[], options: LinkOptions): Promise<Reply> {
+    return this.#tryNodes(id, (node) => this.callNode(node, words, options));
+  }
+
+  /** Like `callGroup`, but also returns the link, for requests that must reach one process in order or fail. */
+  converse(id: GroupId, words: readonly Word[], options: LinkOptions): Promise<[Reply, Link]> {
+    return this.#tryNodes(id, async (node) => [
+      await this.callNode(node, words, options),
+      await this.#linkTo(this.addressOf(node), options),
+    ]);
+  }
+
+  async #tryNodes<T>(id: GroupId, call: (node: GroupNode) => Promise<T>): Promise<T> {
     let last: Error = new Unreachable(`no node of group ${id} is known`);
     for (const node of this.nodesOf(id)) {
       try {
-        return await this.callNode(node, words, options);
+        return await call(node);
       } catch (error) {
         if (!(error instanceof Unreachable) && (error as ReplyError).code !== 'LOADING') throw error;
         last = error as Error;
@@ -92,9 +104,12 @@ export class Links {
   }
 
   async callAddress(address: LinkAddress, words: readonly Word[], options: LinkOptions): Promise<Reply> {
-    const key = `${options.purpose} ${hostPortText(address)} ${address.guest}`;
-    const opened = this.#links.get(key) ?? this.#open(key, address);
-    return (await opened).call(words, options);
+    return (await this.#linkTo(address, options)).call(words, options);
+  }
+
+  #linkTo(address: LinkAddress, { purpose }: LinkOptions): Promise<Link> {
+    const key = `${purpose} ${hostPortText(address)} ${address.guest}`;
+    return this.#links.get(key) ?? this.#open(key, address);
   }
 
   #open(key: string, address: LinkAddress): Promise<Link> {

@@ -1,4 +1,5 @@
 /** Sends the keys of a move from the source to the target. */
+import { Pipeline } from './pipeline.js';
 import type { BinExport, Clock } from './ports.js';
 
 /** The bins close once no more than this many changed keys are left. */
@@ -11,13 +12,15 @@ const KEY_BYTES_MIN = 512;
 export class Copy {
   readonly #source: BinExport;
   readonly #load: (chunk: Uint8Array) => Promise<void>;
-  /** The chunk that the target is storing while the next one is read. */
-  #loading: Promise<void> = Promise.resolve();
+  readonly #clock: Clock;
+  readonly #pipeline: Pipeline;
   bytes = 0;
 
-  constructor(source: BinExport, load: (chunk: Uint8Array) => Promise<void>) {
+  constructor(source: BinExport, clock: Clock, load: (chunk: Uint8Array) => Promise<void>) {
     this.#source = source;
     this.#load = load;
+    this.#clock = clock;
+    this.#pipeline = new Pipeline(() => clock.elapsed());
   }
 
   get keys(): number {
@@ -25,7 +28,8 @@ export class Copy {
   }
 
   /** Copies every key once, at no more than `rate` bytes per second. */
-  async scan(clock: Clock, rate: () => number, isQuiet: () => boolean): Promise<void> {
+  async scan(rate: () => number, isQuiet: () => boolean): Promise<void> {
+    const clock = this.#clock;
     while (!this.#source.hasScanned) {
       const [began, keys] = [clock.elapsed(), this.keys];
       const bytes = Math.max((await this.#sendNext(isQuiet())) ?? 0, KEY_BYTES_MIN * (this.keys - keys));
@@ -42,31 +46,31 @@ export class Copy {
       stalled = this.#source.changed < fewest ? 0 : stalled + 1;
       fewest = Math.min(fewest, this.#source.changed);
     }
-    await this.#loading;
+    await this.#confirm();
   }
 
-  /** Resolves once the target has all changes up to some moment of this call. */
+  /** Sends all changes up to some moment of this call. */
   async drain(): Promise<void> {
     while ((await this.#sendNext()) !== undefined);
-    await this.#loading;
   }
 
   /** Resolves once the target has everything. The bins must be sealed. */
   async finish(): Promise<void> {
-    const before = this.bytes;
     await this.drain();
-    // A chunk after the seal, even an empty one, proves that the target has not flushed its copy until then.
-    if (this.bytes === before) await this.#load(new Uint8Array(0));
+    // After the seal, this also proves that the target has not flushed its copy until then.
+    await this.#confirm();
+  }
+
+  /** Resolves once the target has stored all chunks. */
+  async #confirm(): Promise<void> {
+    await Promise.all([this.#pipeline.settle(), this.#load(new Uint8Array(0))]);
   }
 
   /** Resolves to the size of the chunk, if there was one. */
   async #sendNext(isQuiet = false): Promise<number | undefined> {
     const chunk = await this.#source.next(isQuiet);
     if (chunk === undefined) return undefined;
-    await this.#loading;
-    this.#loading = this.#load(chunk);
-    // The next wait for it reports a failure.
-    this.#loading.catch(() => {});
+    await this.#pipeline.add(chunk.byteLength, () => this.#load(chunk));
     this.bytes += chunk.byteLength;
     return chunk.byteLength;
   }

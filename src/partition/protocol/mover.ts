@@ -114,11 +114,11 @@ export class Mover {
     const token = await target.begin({ ...move, bins, epoch });
     const source = await this.#ports.export(bins);
     try {
-      run.copy = new Copy(source, async (chunk) => {
+      run.copy = new Copy(source, clock, async (chunk) => {
         this.#outgoing(number);
         await target.load(token, chunk);
       });
-      await run.copy.scan(clock, rate, () => isQuiet(move.from) && isQuiet(to));
+      await run.copy.scan(rate, () => isQuiet(move.from) && isQuiet(to));
       await run.copy.catchUp();
       run.closedAt = clock.elapsed();
       await log.propose({ type: 'close', number });

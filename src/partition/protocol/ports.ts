@@ -25,7 +25,10 @@ export interface BinExport {
 export interface Target {
   /** Resolves to the import's token once the target's copy of the bins is empty. */
   begin(move: MoveId & Pick<Outgoing, 'bins' | 'epoch'>): Promise<number>;
-  /** An empty chunk only checks the token, as a linearizable read. */
+  /**
+   * Calls may overlap, take effect in order, and may resolve before their chunk is stored. An empty chunk resolves only if
+   * all earlier ones are stored, and then checks the token, as a linearizable read.
+   */
   load(token: number, chunk: Uint8Array): Promise<void>;
   /** Resolves to the target's map from after the move's first decision. */
   decide(move: MoveId, accepts: boolean): Promise<ClusterMap>;

@@ -168,9 +168,16 @@ export class Node implements GroupLog {
       if (this.isDead) return new Promise(() => {});
       return world.call(() => serve(world.random.pick(this.#group.around.find(id).nodes).importer));
     };
+    /** One connection: in order, and all fail after the first. */
+    let stored = Promise.resolve();
     return {
       begin: (move) => call((target) => target.begin(move)),
-      load: (token, chunk) => call((target) => target.load(token, chunk)),
+      load: (token, chunk) => {
+        stored = stored.then(() => call((target) => target.load(token, chunk)));
+        stored.catch(() => {});
+        const isEarly = chunk.length !== 0 || world.canary === 'confirm-before-stored';
+        return isEarly ? world.sleep(world.random.below(10)) : stored;
+      },
       decide: async (move, accepts) =>
         !accepts && world.canary === 'reopen-without-refusal'
           ? this.map

@@ -7,6 +7,7 @@ export const GROUP_CANARIES = [
   'source-writes-after-seal',
   'accept-before-the-last-chunk',
   'reopen-without-refusal',
+  'confirm-before-stored',
   'target-forgets-its-refusal',
   'target-takes-old-chunks',
   'target-keeps-old-keys',
