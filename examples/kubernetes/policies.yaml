@@ -9,7 +9,7 @@ spec:
     matchLabels:
       app.kubernetes.io/name: ringshard
 ---
-# The peer port asks for no password, so only the nodes may reach it.
+# Only the nodes have any use for the peer port.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:

@@ -60,6 +60,11 @@ spec:
                 secretKeyRef:
                   name: ringshard
                   key: password
+            - name: RINGSHARD_CLUSTER_SECRET
+              valueFrom:
+                secretKeyRef:
+                  name: ringshard
+                  key: cluster-secret
           ports:
             - name: redis
               containerPort: 6379

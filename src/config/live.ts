@@ -278,9 +278,9 @@ export class LiveConfig {
 function matching(pattern: string): (readonly [string, NamedOption])[] {
   if (!isGlob(pattern)) {
     const option = findOption(pattern);
-    return option === undefined || option.unlisted ? [] : [[pattern, option]];
+    return option === undefined || option.unlisted || option.writeOnly ? [] : [[pattern, option]];
   }
-  return OPTION_LIST.filter((option) => !option.hidden)
+  return OPTION_LIST.filter((option) => !option.hidden && !option.writeOnly)
     .flatMap((option) => namesOf(option).map((name) => [name, option] as const))
     .filter(([name]) => matchesGlob(pattern.toLowerCase(), name));
 }

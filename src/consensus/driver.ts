@@ -224,6 +224,18 @@ export class Driver {
     else raft.step(message);
   }
 
+  /** What was sent to this node on an earlier connection may be lost. */
+  reconnected(id: NodeId): void {
+    if (id === this.#parts.raft.leader) this.pending.passAgain();
+    this.compaction.reconnected(id);
+  }
+
+  /** See TransportEvents. */
+  carrying(id: NodeId, bytes: number): void {
+    const { raft, monotonic } = this.#parts;
+    if (raft.role === 'leader' || id === raft.leader) this.#own.carrying(bytes, monotonic());
+  }
+
   /** Runs one round. */
   work(): void {
     this.#isWorking = true;

@@ -36,7 +36,8 @@ export class LeaderTime {
     const { raft, clock, transport, monotonic, time } = this.#parts;
     const now = monotonic();
     if (raft.role !== 'leader' || now - (this.#sentAt.get(to) ?? Number.NEGATIVE_INFINITY) < EVERY_MS) return;
-    if (transport.control(to, { kind: LEADER_TIME, timeMs: time(), aheadMs: clock.ahead })) this.#sentAt.set(to, now);
+    const value = { kind: LEADER_TIME, timeMs: time(), aheadMs: clock.ahead };
+    if (transport.control(to, value, undefined, true)) this.#sentAt.set(to, now);
   }
 
   /** The connection to a node has opened or closed, so the node may have restarted. */

@@ -114,6 +114,9 @@ export class MainMessages {
       case 'tls':
         if (transport instanceof Peers) transport.useTls(message.tls);
         return;
+      case 'secrets':
+        if (transport instanceof Peers) transport.useSecrets(message.secrets);
+        return;
       case 'guest-channel':
         if (transport instanceof Peers) transport.connectThreads(message.group, message.port as MessagePort);
         return;

@@ -210,7 +210,8 @@ export class ConsensusNode implements ThreadControl {
     const wake = () => this.wake();
     const peers = new Peers(
       {
-        own: { cluster, from, address, client, level: 1, maxLevel, answers: true, group },
+        own: { cluster, from, address, client, level: 1, maxLevel, answers: true, streams: true, group },
+        secrets: settings.secrets,
         random: Math.random,
         log: (level, message, fields) => post({ type: 'log', level, message, fields }),
         ...(settings.tls === undefined ? {} : { tls: settings.tls }),

@@ -52,8 +52,10 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake }: PeerMess
     },
     connected: (id, isConnected) => {
       driver().leaderTime.forget(id);
-      if (!isConnected) raft.reportUnreachable(id);
+      if (isConnected) driver().reconnected(id);
+      else raft.reportUnreachable(id);
     },
+    carrying: (id, bytes) => driver().carrying(id, bytes),
     unreachable: (id) => raft.reportUnreachable(id),
   };
 }

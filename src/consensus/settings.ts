@@ -2,6 +2,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ClientAddress } from '../message/client-address.js';
 import type { NodeTls } from '../message/consensus.js';
+import type { PeerSecrets } from '../message/peer-address.js';
 import { RUNTIME } from '../ring/runtime.js';
 import type { HashKey } from '../wasm/engine.js';
 import type { SnapshotSettings } from './compaction/parts.js';
@@ -32,6 +33,7 @@ export interface ConsensusSettings {
   readonly peers: readonly { readonly id: string; readonly address: string }[];
   /** Undefined: peer connections use plain TCP. */
   readonly tls: NodeTls | undefined;
+  readonly secrets: PeerSecrets;
   /** This node waits to be added to an existing cluster instead of bootstrapping one. */
   readonly join: boolean;
   /** This node is known to be a new group's only one, so it need not wait for peers that know it. */

@@ -14,22 +14,26 @@ export interface TransportEvents {
   readonly control: (from: NodeId, value: ControlValue, payload: Uint8Array) => void;
   /** The outgoing connection to a node has opened or closed. */
   readonly connected: (id: NodeId, isConnected: boolean) => void;
+  /** A frame of this size, to or from that node, is slow but advances. Repeated about twice a second. */
+  readonly carrying: (id: NodeId, bytes: number) => void;
   /** Data for that node was dropped. */
   readonly unreachable: (id: NodeId) => void;
 }
 
 export interface Transport {
-  /** Sends each Raft message to its `to` node. */
+  /** Sends each Raft message to its `to` node. Most overtake data (peers/message-types.ts). */
   send(messages: readonly Message[]): void;
   /** Forwards proposals to the leader. Returns false if the connection is down or its queue is full. */
   forward(to: NodeId, data: readonly Uint8Array[]): boolean;
-  /** Returns false if nothing was sent. */
-  control(to: NodeId, value: ControlValue, payload?: Uint8Array): boolean;
+  /** Returns false if nothing was sent. With `overtakes`, it keeps its order with heartbeats instead of data. */
+  control(to: NodeId, value: ControlValue, payload?: Uint8Array, overtakes?: boolean): boolean;
   /** Sends to all connected members. Returns how many it was sent to. */
   broadcast(value: ControlValue, payload?: Uint8Array): number;
   /** Sets the nodes to stay connected to. */
   setPeers(peers: readonly { readonly id: NodeId; readonly address: string }[]): void;
   isConnected(id: NodeId): boolean;
+  /** Whether a node may be sent snapshot chunks before it has asked for them. */
+  takesChunksAhead(id: NodeId): boolean;
   /** The highest feature level that a node supports; undefined unless it is connected. */
   maxLevelOf(id: NodeId): number | undefined;
   /** Like maxLevelOf, but dials the node if necessary. `done` gets 0 for a release without feature levels. */
@@ -52,6 +56,7 @@ export const ALONE: Transport = {
   broadcast: () => 0,
   setPeers: () => {},
   isConnected: () => false,
+  takesChunksAhead: () => false,
   maxLevelOf: () => undefined,
   askMaxLevel: (_id, _address, done) => done(undefined),
   requireLevel: () => {},

@@ -27,3 +27,10 @@ export interface Peer {
 
 /** The most copies of a key that a partitioned cluster keeps. */
 export const REPLICAS_MAX = 5;
+
+/** Two nodes that both have keys must share one. */
+export interface PeerSecrets {
+  readonly keys: readonly string[];
+  /** A node without keys is refused. */
+  readonly isRequired: boolean;
+}

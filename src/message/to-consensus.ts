@@ -1,5 +1,6 @@
 /** Messages from the main thread to the consensus thread, which handles them in consensus/main-messages.ts. */
 import type { ClientAddress } from './client-address.js';
+import type { PeerSecrets } from './peer-address.js';
 import type { AnswerPeer, AskPeers } from './questions.js';
 import type { RegisterRequests, RegistersAllowed } from './registers.js';
 
@@ -149,6 +150,11 @@ interface NewTls {
   readonly tls: NodeTls;
 }
 
+interface NewSecrets {
+  readonly type: 'secrets';
+  readonly secrets: PeerSecrets;
+}
+
 /** This node's client address has changed. */
 interface NewClientAddress {
   readonly type: 'clients';
@@ -171,6 +177,7 @@ interface StopRequest {
 
 export type ToConsensus =
   | NewTls
+  | NewSecrets
   | GuestChannel
   | NewClientAddress
   | PublishRequest

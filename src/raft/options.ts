@@ -41,7 +41,7 @@ export const RAFT_DEFAULTS = {
   heartbeatTicks: 2,
   leaseMarginTicks: 3,
   maxMessageBytes: 1 << 20,
-  maxInflightMessages: 256,
+  maxInflightMessages: 8192,
   maxInflightBytes: 16 << 20,
   maxUncommittedBytes: 64 << 20,
   maxApplyBytes: 16 << 20,

@@ -30,6 +30,8 @@ export class Progress {
   next: number;
   /** State probe: an append is in flight, and neither it nor a later heartbeat has been answered. */
   isProbing = false;
+  /** State probe: `next` at the last probe; 0 before the first. */
+  probedNext = 0;
   /** State replicate: appends in flight. */
   readonly window = new Window();
   /**
@@ -71,6 +73,7 @@ export class Progress {
     this.next = Math.max(this.match, this.snapshot?.index ?? 0) + 1;
     this.snapshot = undefined;
     this.isProbing = false;
+    this.probedNext = 0;
     this.window.clear();
   }
 

@@ -13,12 +13,12 @@
 import type { Entry, HardState, NodeId, SnapshotMeta } from './entry.js';
 import type { Message } from './message.js';
 
-/** A snapshot chunk received from the leader. */
+/** Consecutive snapshot chunks received from the leader. */
 export interface ReceivedChunk {
   readonly meta: SnapshotMeta;
   /** 0 starts a new snapshot and discards any partial one. Otherwise the end of the previous chunk. */
   readonly offset: number;
-  readonly data: Uint8Array;
+  readonly pieces: Uint8Array[];
 }
 
 /** One batch for the log, done in the order of the fields. */
@@ -61,7 +61,7 @@ interface StorageApplied {
 
 export type StorageAnswer = StorageAppended | StorageApplied;
 
-/** Send `to` a SnapshotChunk of this snapshot from this offset; the largest size is the driver's choice. */
+/** `to` needs this snapshot from this offset on. The driver chooses the size of chunks, and how many it sends ahead. */
 export interface ChunkRequest {
   readonly to: NodeId;
   readonly term: number;

@@ -1,6 +1,7 @@
 /** The leader's side of log replication (sections 3.5, 3.6.2, 10.2.1). The follower's side is follow.ts. */
 import { assert } from './assert.js';
 import type { Core, Leadership } from './core.js';
+import type { Entry } from './entry.js';
 import { bytesOf } from './log.js';
 import type { AppendReply, HeartbeatReply } from './message.js';
 import type { Progress } from './progress.js';
@@ -9,6 +10,8 @@ import { maybeRequestChunk } from './snapshot.js';
 
 /** Limit on entry data in a message to a learner, so that reading and sending it does not prolong a driver round. */
 const LEARNER_MESSAGE_BYTES = 256 * 1024;
+/** A larger entry waits until probing is over. */
+const PROBE_BYTES = 1024 * 1024;
 
 /** Sends each peer as much as flow control allows. Called once per batch. */
 export function sendAppends(core: Core, leadership: Leadership): void {
@@ -43,8 +46,7 @@ function maybeSendAppend(core: Core, leadership: Leadership, peer: Progress): bo
     peer.becomeSnapshot(log.view.snapshot);
     return false;
   }
-  const maxBytes = peer.isLearner ? Math.min(options.maxMessageBytes, LEARNER_MESSAGE_BYTES) : options.maxMessageBytes;
-  const entries = hasEntries ? log.entries(peer.next, log.lastIndex, maxBytes) : [];
+  const entries = hasEntries ? nextEntries(core, peer) : [];
   if (peer.isLearner) core.learnerBytes -= bytesOf(entries);
   const { committed: commit } = log;
   core.messages.push({ type: 'append', from, to: peer.id, term, prevIndex, prevTerm, entries, commit });
@@ -52,6 +54,7 @@ function maybeSendAppend(core: Core, leadership: Leadership, peer: Progress): bo
   peer.sentCommit = Math.min(commit, prevIndex + entries.length);
   if (isProbe) {
     peer.isProbing = true;
+    peer.probedNext = peer.next;
     return false;
   }
   if (entries.length > 0) {
@@ -59,6 +62,15 @@ function maybeSendAppend(core: Core, leadership: Leadership, peer: Progress): bo
     window.add(peer.next - 1, bytesOf(entries));
   }
   return entries.length > 0;
+}
+
+function nextEntries({ log, options, rules }: Core, peer: Progress): readonly Entry[] {
+  const isProbe = peer.state === 'probe';
+  if (isProbe && !rules.mayProbeWithEntries(peer.probedNext === peer.next)) return [];
+  const maxBytes = peer.isLearner ? Math.min(options.maxMessageBytes, LEARNER_MESSAGE_BYTES) : options.maxMessageBytes;
+  const entries = log.entries(peer.next, log.lastIndex, maxBytes);
+  // A refusal, or a late reply to an earlier append, has a probe's entries sent again.
+  return isProbe && bytesOf(entries) > PROBE_BYTES ? [] : entries;
 }
 
 export function handleAppendReply(core: Core, leadership: Leadership, message: AppendReply): void {
@@ -112,7 +124,7 @@ export function sendHeartbeats(core: Core, leadership: Leadership): void {
   }
 }
 
-/** Appends that were sent before the heartbeat and are still unanswered were probably lost. */
+/** Unanswered appends may be lost or still on their way. An empty one behind them finds out. */
 export function handleHeartbeatReply(core: Core, leadership: Leadership, message: HeartbeatReply): void {
   const peer = leadership.peers.all.get(message.from);
   if (peer === undefined) return;

@@ -13,6 +13,11 @@ export interface Rules {
   mayCount(entryTerm: number, term: number): boolean;
   /** The leader's own match index, given that its log is durable up to `stable` and in memory up to `last`. */
   ownMatch(stable: number, last: number): number;
+  /**
+   * A repeated probe carries no entries. Heartbeats overtake data and each reply repeats the probe,
+   * so copies of a large entry would fill the link.
+   */
+  mayProbeWithEntries(isRepeated: boolean): boolean;
   /** The voters that commit an entry, confirm a read or renew a lease. */
   readonly writeQuorum: QuorumSize;
   /** The votes that elect a leader. */
@@ -29,6 +34,7 @@ export const RULES: Rules = {
     lastTerm > ownTerm || (lastTerm === ownTerm && lastIndex >= ownIndex),
   mayCount: (entryTerm, term) => entryTerm === term,
   ownMatch: (stable) => stable,
+  mayProbeWithEntries: (isRepeated) => !isRepeated,
   writeQuorum,
   electionQuorum,
   mayChangeAtOnce: (size, nextSize) => size === nextSize,

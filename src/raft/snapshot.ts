@@ -1,10 +1,11 @@
 /** Chunked snapshot transfer to nodes whose next entry the leader has compacted (section 5.3). */
+import { assert } from './assert.js';
 import type { Core, Leadership } from './core.js';
 import { acceptAppend } from './follow.js';
 import type { SnapshotChunk, SnapshotReply } from './message.js';
 import { NEVER, type Progress } from './progress.js';
 
-/** One chunk is in flight at a time. It is resent after an election timeout without a reply. */
+/** Tells the driver how far the node is: whenever that changes, and again after an election timeout. */
 export function maybeRequestChunk(core: Core, peer: Progress): void {
   const { log, tick, options, term } = core;
   // Start over if a newer snapshot has replaced the one being sent.
@@ -37,11 +38,13 @@ export function handleSnapshotChunk(core: Core, message: SnapshotChunk): void {
   }
   const receiving = receivingOf(core, message);
   const isNext = offset === receiving.bytes;
-  // Only one chunk is written per batch. The leader will resend this one.
-  if (isNext && core.chunk !== undefined) return;
+  // A batch has chunks of only one snapshot. The leader will resend this one.
+  if (isNext && offset === 0 && core.chunk !== undefined) return;
   if (isNext) {
     receiving.bytes += data.byteLength;
-    core.chunk = { meta, offset, data };
+    core.chunk ??= { meta, offset, pieces: [] };
+    assert(core.chunk.meta.index === meta.index, 'a batch has chunks of only one snapshot');
+    core.chunk.pieces.push(data);
   }
   if (isNext && message.isLast) {
     install(core, message);

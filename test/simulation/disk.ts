@@ -45,9 +45,9 @@ export class Disk {
 
   #receive({ chunk }: StorageAppend): void {
     if (chunk === undefined) return;
-    const { meta, offset, data } = chunk;
+    const { meta, offset, pieces } = chunk;
     if (offset === 0) this.#receiving = { meta, pieces: [] };
-    this.#receiving?.pieces.push(data);
+    this.#receiving?.pieces.push(...pieces);
   }
 
   #received(): Uint8Array {

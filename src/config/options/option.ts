@@ -30,6 +30,8 @@ export interface Option<T = unknown, P = unknown> {
   readonly hidden: boolean;
   /** Unknown to CONFIG GET and CONFIG SET, for example because its startup value may be out of date. */
   readonly unlisted: boolean;
+  /** CONFIG GET never returns it. */
+  readonly writeOnly?: boolean;
   /** Its value is kept out of logs and messages. */
   readonly secret: boolean;
   /** CONFIG SET may change it only if `enable-protected-configs` allows. */
@@ -46,6 +48,7 @@ interface Traits<T> {
   readonly alias?: string;
   readonly hidden?: boolean;
   readonly unlisted?: boolean;
+  readonly writeOnly?: boolean;
   readonly secret?: boolean;
   readonly protected?: boolean;
   readonly readsFile?: boolean;

@@ -19,6 +19,9 @@ const renames = wordLines({
   words: [2, 2],
 });
 
+/** Whoever records a handshake can test guesses against it at leisure, so a short secret would be none. */
+const peerSecret = text(/^$|^.{16,}$/s, 'at least 16 characters', '<secret>');
+
 export const SECURITY = {
   requirepass: effective(text(undefined, 'a text', '<password>'), {
     default: '',
@@ -41,6 +44,25 @@ export const SECURITY = {
     alias: 'primaryauth',
     live: true,
     secret: true,
+  }),
+  'cluster-secret': effective(peerSecret, {
+    default: '',
+    summary: 'secret that nodes prove to each other on the peer port; prefer a file (RINGSHARD_CLUSTER_SECRET_FILE)',
+    live: true,
+    secret: true,
+    writeOnly: true,
+  }),
+  'cluster-old-secret': effective(peerSecret, {
+    default: '',
+    summary: 'second secret that is as good as `cluster-secret`, while that is being changed',
+    live: true,
+    secret: true,
+    writeOnly: true,
+  }),
+  'cluster-secret-optional': effective(boolean(), {
+    default: false,
+    summary: 'also accept nodes without a secret, while a running cluster is being given one',
+    live: true,
   }),
   user: effective(userLines, {
     default: [],

@@ -16,6 +16,7 @@ import { Learners } from './learners.js';
 import { Pace } from './pace.js';
 import { type CompactionParts, type SnapshotLimits, type SnapshotSettings, warn } from './parts.js';
 import { Receiver } from './receiver.js';
+import { Recipients } from './recipients.js';
 import { NO_MEMBERSHIP, NO_TERM, readWanted, sendChunk, wantNewer } from './rescue.js';
 import { Restoring } from './restoring.js';
 import { Sender } from './sender.js';
@@ -32,6 +33,7 @@ export class Compaction {
   readonly #learners: Learners;
   readonly #sender: Sender;
   readonly #receiver: Receiver;
+  readonly #recipients: Recipients;
   readonly #taking: Taking;
   readonly #restoring: Restoring;
   readonly #comparing: Comparing;
@@ -50,9 +52,11 @@ export class Compaction {
     this.#taking = taking;
     this.#comparing = new Comparing(compareMs, parts, jobs);
     this.#learners = new Learners(raft);
+    this.#recipients = new Recipients(raft);
     this.#pace = new Pace({ bytesPerSecond, chunkBytes, grown: () => applier.bytes });
     this.#sender = new Sender({
       ...{ id, store, chunkBytes, pace: this.#pace },
+      takesAhead: (to) => transport.takesChunksAhead(to),
       send: (chunk) => (chunk.term === NO_TERM ? sendChunk(transport, chunk) : transport.send([chunk])),
       missing: ({ index }, error) => {
         warn(parts, 'the image that another node needs can not be read: a new one is taken', {
@@ -152,7 +156,13 @@ export class Compaction {
   }
 
   send(requests: readonly ChunkRequest[]): void {
-    this.#sender.ask(requests, this.#parts.monotonic());
+    const now = this.#parts.monotonic();
+    this.#sender.ask(requests, now);
+    for (const request of requests) this.#recipients.note(request, now);
+  }
+
+  reconnected(node: NodeId): void {
+    this.#sender.forget(node);
   }
 
   /** Progress of the snapshot transfer to `node`. */
@@ -199,7 +209,7 @@ export class Compaction {
       this.#taking.pause();
       this.#restoring.work(now);
     } else {
-      this.#taking.work(now, this.#sender.isActive(now));
+      this.#taking.work(now, this.#sender.isActive(now), this.#recipients.isAwaited(now));
     }
     this.#parts.log.retry();
   }

@@ -26,8 +26,6 @@ export class Pace {
   #grown = 0;
   /** Bytes per second. */
   rate: number;
-  /** Whether the log has had no writes lately. */
-  isIdle = false;
 
   constructor(options: PaceOptions) {
     this.#options = options;
@@ -52,7 +50,6 @@ export class Pace {
     const growth = ((grown() - this.#grown) * 1000) / (now - this.#sampledAt);
     this.#grown = grown();
     this.#sampledAt = now;
-    this.isIdle = growth < IDLE_GROWTH;
-    this.rate = this.isIdle ? bytesPerSecond * IDLE_TIMES : Math.max(bytesPerSecond, 2 * growth);
+    this.rate = growth < IDLE_GROWTH ? bytesPerSecond * IDLE_TIMES : Math.max(bytesPerSecond, 2 * growth);
   }
 }

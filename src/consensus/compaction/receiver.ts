@@ -3,6 +3,7 @@
  * verified and the file synced, because the snapshot then replaces the log. After a lost chunk the transfer resumes
  * where it stopped.
  */
+import { WINDOW_CHUNKS_MAX } from '../../base/flow-window.js';
 import type { SnapshotChunk } from '../../raft/message.js';
 import { type Checksum, IncomingFile } from './incoming-file.js';
 import type { SnapshotStore } from './snapshot-store.js';
@@ -31,6 +32,8 @@ interface Incoming {
 export class Receiver {
   readonly #options: ReceiverOptions;
   #incoming: Incoming | undefined;
+  /** Chunks that have come while the file was busy. */
+  readonly #waiting: SnapshotChunk[] = [];
 
   constructor(options: ReceiverOptions) {
     this.#options = options;
@@ -41,10 +44,19 @@ export class Receiver {
     return this.#incoming?.file.bytes ?? 0;
   }
 
-  /** A chunk that comes while the file is busy is ignored. It will be requested again. */
+  /** A chunk beyond the sender's window is ignored. It will be requested again. */
   take(chunk: SnapshotChunk): void {
+    if (this.#waiting.length < WINDOW_CHUNKS_MAX) this.#waiting.push(chunk);
+    this.#storeWaiting();
+  }
+
+  #storeWaiting(): void {
+    while (this.#waiting.length !== 0 && this.#incoming?.file.isFull !== true)
+      this.#store(this.#waiting.shift() as SnapshotChunk);
+  }
+
+  #store(chunk: SnapshotChunk): void {
     const { from, meta, offset, data, isLast } = chunk;
-    if (this.#incoming?.file.isFull === true) return;
     if (offset !== this.#options.known(chunk)) {
       this.ask(chunk);
       return;
@@ -58,7 +70,11 @@ export class Receiver {
       return;
     }
     incoming.chunk = chunk;
-    incoming.file.add(data, isLast, () => (isLast ? this.#finish(chunk) : this.#options.step(chunk)));
+    incoming.file.add(data, isLast, () => {
+      if (isLast) this.#finish(chunk);
+      else this.#options.step(chunk);
+      this.#storeWaiting();
+    });
   }
 
   /** Rejects a chunk. The core replies with the offset from which the sender should continue. */
@@ -92,11 +108,13 @@ export class Receiver {
       return;
     }
     this.#drop();
+    this.#waiting.length = 0;
     step(chunk);
   }
 
   #fail(chunk: SnapshotChunk, error: string): void {
     this.#drop();
+    this.#waiting.length = 0;
     this.#options.failed(chunk, error);
   }
 

@@ -1,5 +1,5 @@
 /**
- * Sends snapshots to nodes that need compacted entries: one chunk at a time (raft/snapshot.ts), rate-limited so that
+ * Sends snapshots to nodes that need compacted entries (raft/snapshot.ts, transfer.ts), rate-limited so that
  * the leader's clients are not slowed down.
  */
 import type { SnapshotProgress } from '../../message/consensus.js';
@@ -9,29 +9,20 @@ import type { ChunkRequest } from '../../raft/ready.js';
 import type { DiskFile } from '../log/disk.js';
 import type { Pace } from './pace.js';
 import type { SnapshotStore } from './snapshot-store.js';
+import { Transfer } from './transfer.js';
 
 /** A transfer counts as over after this long without a request. */
 const QUIET_MS = 5000;
-/**
- * Larger chunks cost less CPU time, and without writes nobody waits behind them. They follow only a chunk that took at most
- * FAST_MS: on a slow link they would be sent again before they arrive.
- */
-const IDLE_CHUNK_TIMES = 4;
-const FAST_MS = 100;
-
-interface Sent {
-  readonly offset: number;
-  readonly buffer: Buffer;
-  /** False for a retransmission. */
-  readonly isNew: boolean;
-  readonly at: number;
-}
+/** Chunks in one round. Reading them blocks this thread. */
+const ROUND_CHUNKS = 8;
 
 export interface SenderOptions {
   readonly id: NodeId;
   readonly store: SnapshotStore;
   readonly chunkBytes: number;
   readonly pace: Pace;
+  /** See Transport.takesChunksAhead. */
+  readonly takesAhead: (to: NodeId) => boolean;
   readonly send: (chunk: SnapshotChunk) => void;
   /** A requested snapshot is missing or unreadable. */
   readonly missing: (meta: SnapshotMeta, error: string) => void;
@@ -39,12 +30,10 @@ export interface SenderOptions {
 
 export class Sender {
   readonly #options: SenderOptions;
-  /** The pending request for each node. */
-  readonly #asked = new Map<NodeId, ChunkRequest>();
+  /** The node that was served last comes last. */
+  readonly #transfers = new Map<NodeId, Transfer>();
   #open: { readonly index: number; readonly file: DiskFile; readonly size: number } | undefined;
   #lastAsked = Number.NEGATIVE_INFINITY;
-  /** The last chunk sent to each node. */
-  readonly #sent = new Map<NodeId, Sent>();
   /** Total since startup. */
   sentBytes = 0;
 
@@ -53,8 +42,17 @@ export class Sender {
   }
 
   ask(requests: readonly ChunkRequest[], now: number): void {
-    for (const request of requests) this.#asked.set(request.to, request);
+    for (const request of requests) {
+      const transfer = this.#transfers.get(request.to);
+      if (transfer === undefined) this.#transfers.set(request.to, new Transfer(request, now));
+      else transfer.ask(request, now);
+    }
     if (requests.length !== 0) this.#lastAsked = now;
+  }
+
+  /** The chunks on their way to this node are lost. Its next request starts anew. */
+  forget(to: NodeId): void {
+    this.#transfers.delete(to);
   }
 
   /** Records that a learner is still catching up on the log. */
@@ -71,51 +69,52 @@ export class Sender {
   work(now: number, left: number): number {
     if (this.#open !== undefined && !this.isActive(now)) this.#close();
     let bytes = this.#options.pace.earn(now, left);
-    for (const [to, request] of this.#asked) {
-      if (bytes <= 0) break;
-      this.#asked.delete(to);
-      bytes -= this.#send(request, now);
+    let chunks = 0;
+    for (const [to, transfer] of this.#transfers) {
+      if (now - transfer.askedAt >= QUIET_MS) this.forget(to);
+      else if (bytes > 0 && this.#isDue(transfer) && chunks++ < ROUND_CHUNKS) {
+        // To the end of the line, where this loop meets it again.
+        this.#transfers.delete(to);
+        this.#transfers.set(to, transfer);
+        bytes -= this.#send(transfer, now);
+      }
     }
     return bytes;
   }
 
   progressOf(to: NodeId): SnapshotProgress {
-    return { sent: this.#sent.get(to)?.offset ?? 0, size: this.#open?.size ?? 0 };
+    return { sent: this.#transfers.get(to)?.request.offset ?? 0, size: this.#open?.size ?? 0 };
   }
 
-  /** Whether a chunk request is pending. */
+  /** Whether a chunk waits to be sent. */
   get isAsked(): boolean {
-    return this.#asked.size !== 0;
+    for (const transfer of this.#transfers.values()) if (this.#isDue(transfer)) return true;
+    return false;
+  }
+
+  #isDue(transfer: Transfer): boolean {
+    return transfer.isDue(this.#options.takesAhead(transfer.request.to));
   }
 
   /** Returns the number of bytes sent. */
-  #send({ to, term, meta, offset }: ChunkRequest, now: number): number {
-    const { id: from, chunkBytes, pace, send, missing } = this.#options;
-    const isFast = now - (this.#sent.get(to)?.at ?? Number.NEGATIVE_INFINITY) <= FAST_MS;
-    const bytes = pace.isIdle && isFast ? IDLE_CHUNK_TIMES * chunkBytes : chunkBytes;
+  #send(transfer: Transfer, now: number): number {
+    const { id: from, chunkBytes, send, missing } = this.#options;
+    const { to, term, meta } = transfer.request;
+    const offset = transfer.next;
     try {
       const { file, size } = this.#fileOf(meta);
-      const data = file.read(offset, bytes, this.#bufferFor(to, offset, bytes, now));
+      const buffer = transfer.takeBuffer(chunkBytes);
+      const data = file.read(offset, chunkBytes, buffer);
       const isLast = offset + data.byteLength >= size;
+      transfer.noteSent(buffer, data.byteLength, isLast, now);
       send({ type: 'snapshot', from, to, term, meta, offset, data, isLast });
       this.sentBytes += data.byteLength;
       return data.byteLength;
     } catch (error) {
+      this.forget(to);
       missing(meta, (error as Error).message);
       return 0;
     }
-  }
-
-  /**
-   * Reuses the previous chunk's buffer once the node asks for the next chunk, unless a retransmission may still be in
-   * flight. A new buffer per chunk would cause several garbage collections a second, which delay clients.
-   */
-  #bufferFor(to: NodeId, offset: number, bytes: number, now: number): Buffer {
-    const last = this.#sent.get(to);
-    const isFree = last?.isNew === true && offset > last.offset && last.buffer.length >= bytes;
-    const buffer = isFree ? last.buffer : Buffer.allocUnsafeSlow(bytes);
-    this.#sent.set(to, { offset, buffer, isNew: offset !== last?.offset, at: now });
-    return buffer;
   }
 
   #fileOf({ index }: SnapshotMeta): { readonly file: DiskFile; readonly size: number } {
@@ -131,6 +130,5 @@ export class Sender {
   #close(): void {
     this.#open?.file.close();
     this.#open = undefined;
-    this.#sent.clear();
   }
 }

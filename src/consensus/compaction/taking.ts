@@ -109,13 +109,13 @@ export class Taking {
     this.#parts.log.growWithin(this.#freeing);
   }
 
-  /** `isSending`: the latest snapshot is being transferred to a peer. */
-  work(now: number, isSending: boolean): void {
+  /** `isSending`: the latest snapshot is being transferred to a peer. `isAwaited`: see recipients.ts. */
+  work(now: number, isSending: boolean, isAwaited: boolean): void {
     if (now >= this.#countAt) this.#countApplying(now);
     this.#space.hasReserve = this.limits.percentage !== 0;
     this.#parts.log.growWithin(this.#freeing);
     this.#freeing.work(now);
-    if (!this.#jobs.isFree || this.#state !== 'ready' || !this.#isDue(now, isSending)) return;
+    if (!this.#jobs.isFree || this.#state !== 'ready' || !this.#isDue(now, isSending, isAwaited)) return;
     // The space that it needs may be on its way.
     if (this.#space.freeingBytes !== 0 && !this.#space.mayFit) return;
     this.#begunAt = now;
@@ -143,7 +143,7 @@ export class Taking {
     for (const shard of this.#parts.shards) this.#applyMs += shard.takeApplyMicros() / 1000;
   }
 
-  #isDue(now: number, isSending: boolean): boolean {
+  #isDue(now: number, isSending: boolean, isAwaited: boolean): boolean {
     const { applier } = this.#parts;
     if (this.#freeing.wantsSnapshot) return true;
     if (now < this.#retryAt) return false;
@@ -151,11 +151,14 @@ export class Taking {
     if ((this.#store.snapshots[0]?.index ?? 0) < this.#wantedIndex && applier.index >= this.#wantedIndex) return true;
     const { minBytes, percentage, replayMs } = this.limits;
     if (percentage === 0) return false;
+    const grown = applier.bytes - this.#bytesBefore;
+    const size = this.#store.snapshots[0]?.bytes ?? 0;
+    // A node that needs more log than this has a link that is hardly faster than the writes.
+    if (isAwaited && grown < SENDING_FACTOR * Math.max(minBytes, size)) return false;
     const times = isSending ? SENDING_FACTOR : 1;
     const mostMs = Math.max(replayMs, REPLAY_TIMES * this.#lastMs);
     if (replayMs !== 0 && this.#applyMs - this.#applyMsBefore >= mostMs * times) return true;
-    const least = Math.max(minBytes, ((this.#store.snapshots[0]?.bytes ?? 0) * percentage) / 100);
-    return applier.bytes - this.#bytesBefore >= least * times;
+    return grown >= Math.max(minBytes, (size * percentage) / 100) * times;
   }
 
   /** Registers a completed snapshot, records it in the log, and compacts. */

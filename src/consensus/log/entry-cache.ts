@@ -20,11 +20,14 @@ export class EntryCache {
     return this.#entries[this.#start]?.index ?? Number.POSITIVE_INFINITY;
   }
 
-  /** `entry` follows the last one. The newest is kept however large it is. */
+  /**
+   * `entry` follows the last one. The oldest does not count towards the limit. So a very large one stays until it is
+   * applied: reading it back would stall this thread for longer than an election timeout.
+   */
   push(entry: Entry): void {
     this.#entries.push(entry);
     this.#bytes += entry.data.length;
-    while (this.#bytes > this.#bytesMax && this.#start < this.#entries.length - 1) this.#drop();
+    while (this.#bytes - (this.#entries[this.#start] as Entry).data.length > this.#bytesMax) this.#drop();
     this.#shift();
   }
 

@@ -8,6 +8,7 @@ import { addLitter } from '../../wasm/litter.js';
 import { ALIVE, Malformed, OtherVersion, preamble } from './frame.js';
 import { FrameBatch } from './frame-batch.js';
 import { FrameReader } from './frame-reader.js';
+import { FrameWriter } from './frame-writer.js';
 
 /**
  * The connection is closed after this many ticks without data or without a handshake. A stall of this thread counts as
@@ -35,6 +36,7 @@ export class PeerConnection {
   readonly #socket: Duplex;
   readonly #events: ConnectionEvents;
   readonly #reader: FrameReader;
+  readonly #writer: FrameWriter;
   /** What has been received, until the handshake is complete. */
   #handshake = Buffer.alloc(0);
   #silentTicks = 0;
@@ -46,6 +48,7 @@ export class PeerConnection {
   constructor(socket: Duplex, events: ConnectionEvents) {
     this.#socket = socket;
     this.#events = events;
+    this.#writer = new FrameWriter(socket);
     this.#reader = new FrameReader((type, body) => {
       if (!this.#isClosed && type !== ALIVE) events.frame(type, body);
     });
@@ -58,7 +61,16 @@ export class PeerConnection {
 
   /** Bytes not yet accepted by the kernel. */
   get queuedBytes(): number {
-    return this.#socket.writableLength;
+    return this.#writer.queuedBytes;
+  }
+
+  get isTrusted(): boolean {
+    return this.#isKnown;
+  }
+
+  /** See FrameReader. */
+  slowFrameBytes(): number {
+    return this.#reader.slowFrameBytes();
   }
 
   /** Marks the handshake as complete: all frame types are accepted, and any data resets the timeout. */
@@ -76,16 +88,20 @@ export class PeerConnection {
     return this.#socket;
   }
 
-  /** Sends a batch, in one system call if possible. */
   write(batch: FrameBatch): void {
     if (this.#isClosed) return;
-    const socket = this.#socket;
-    socket.cork();
-    if (!this.#hasSentPreamble) socket.write(preamble());
+    if (!this.#hasSentPreamble) this.#socket.write(preamble());
     this.#hasSentPreamble = true;
     this.#ticksSinceWrite = 0;
-    for (const chunk of batch.chunks) socket.write(chunk);
-    socket.uncork();
+    this.#writer.write(batch);
+  }
+
+  writeFrame(type: number, body?: Uint8Array): void {
+    const batch = new FrameBatch();
+    batch.begin(type);
+    if (body !== undefined) batch.bytesOf(body);
+    batch.end();
+    this.write(batch);
   }
 
   /** Call at regular intervals. */
@@ -96,10 +112,7 @@ export class PeerConnection {
       return;
     }
     if (++this.#ticksSinceWrite < ALIVE_TICKS || !this.#hasSentPreamble || this.queuedBytes !== 0) return;
-    const batch = new FrameBatch();
-    batch.begin(ALIVE);
-    batch.end();
-    this.write(batch);
+    this.writeFrame(ALIVE);
   }
 
   /** Closes gracefully, flushing queued data. */

@@ -8,6 +8,14 @@ import { FRAME_HEAD, FRAME_TYPE } from './frame.js';
 /** A separate write costs about as much as copying this many bytes. */
 export const COPY_MAX = 8192;
 const BUFFER_BYTES = 4096;
+/** The checksum of a longer frame is left to `sum`. */
+export const STEP_BYTES: number = 2 * 1024 ** 2;
+
+export function* piecesOf(chunks: readonly Uint8Array[]): Generator<Uint8Array> {
+  for (const chunk of chunks) {
+    for (let at = 0; at < chunk.byteLength; at += STEP_BYTES) yield chunk.subarray(at, at + STEP_BYTES);
+  }
+}
 
 export class FrameBatch {
   /** The buffers to write, in order. */
@@ -21,6 +29,8 @@ export class FrameBatch {
   #firstChunk = 0;
   #before = 0;
   #bytes = 0;
+  /** The chunks of each frame that lacks its checksum. */
+  #unsummed: Uint8Array[][] | undefined;
 
   /** `capacity` is the expected number of copied bytes. */
   constructor(capacity = BUFFER_BYTES) {
@@ -46,13 +56,41 @@ export class FrameBatch {
   end(): void {
     this.#close();
     const { chunks } = this;
+    const length = this.#bytes - this.#before - FRAME_HEAD;
+    this.#headBuffer.writeUInt32LE(length, this.#head);
+    if (length > STEP_BYTES) {
+      this.#unsummed = [...(this.#unsummed ?? []), chunks.slice(this.#firstChunk)];
+      return;
+    }
     let crc = 0;
     for (let i = this.#firstChunk; i < chunks.length; i++) {
       const chunk = chunks[i] as Uint8Array;
       crc = crc32(i === this.#firstChunk ? chunk.subarray(FRAME_TYPE) : chunk, crc);
     }
-    this.#headBuffer.writeUInt32LE(this.#bytes - this.#before - FRAME_HEAD, this.#head);
     this.#headBuffer.writeUInt32LE(crc, this.#head + 4);
+  }
+
+  /** If not, `sum` must run before the batch is written. */
+  get isSummed(): boolean {
+    return this.#unsummed === undefined;
+  }
+
+  /** Fills in the checksums of long frames, in steps of about a millisecond. */
+  *sum(): Generator<void> {
+    for (const [first, ...rest] of this.#unsummed ?? []) {
+      const head = first as Buffer;
+      let crc = 0;
+      let bytes = 0;
+      for (const piece of piecesOf([head.subarray(FRAME_TYPE), ...rest])) {
+        crc = crc32(piece, crc);
+        bytes += piece.byteLength;
+        if (bytes < STEP_BYTES) continue;
+        bytes = 0;
+        yield;
+      }
+      head.writeUInt32LE(crc, 4);
+    }
+    this.#unsummed = undefined;
   }
 
   u8(value: number): void {

@@ -5,9 +5,10 @@
 import { crc32 } from 'node:zlib';
 import { ownBytes } from '../own-bytes.js';
 import {
-  FORWARD,
+  ALIVE,
   FRAME_HEAD,
   FRAME_TYPE,
+  HANDSHAKE_TYPES,
   MAGIC,
   Malformed,
   OtherVersion,
@@ -27,6 +28,9 @@ export class FrameReader {
   #headBytes = 0;
   #body: Uint8Array | undefined;
   #bodyBytes = 0;
+  #crc = 0;
+  /** How much of this body had arrived at the last call of `slowFrameBytes`; -1 if it began later. */
+  #seenBytes = -1;
 
   /** The callback may keep `body`. It is a plain Uint8Array, so slice() copies. */
   constructor(onFrame: (type: number, body: Uint8Array) => void) {
@@ -40,6 +44,13 @@ export class FrameReader {
       else if (this.#hasPreamble) at = this.#takeHead(chunk, at);
       else at = this.#takePreamble(chunk, at);
     }
+  }
+
+  /** The size of the current frame if it was arriving at the last call already, and has advanced. Otherwise 0. */
+  slowFrameBytes(): number {
+    const hasAdvanced = this.#seenBytes >= 0 && this.#bodyBytes > this.#seenBytes;
+    this.#seenBytes = this.#bodyBytes;
+    return hasAdvanced ? (this.#body?.byteLength ?? 0) : 0;
   }
 
   #takePreamble(chunk: Uint8Array, at: number): number {
@@ -61,18 +72,23 @@ export class FrameReader {
     const length = this.#head.readUInt32LE(0);
     const type = this.#head.readUInt32LE(FRAME_TYPE);
     const max = bodyMax(type);
-    if (!this.isGreeted && type >= FORWARD) throw new Malformed('it has not said who it is');
+    if (!this.isGreeted && type !== ALIVE && !HANDSHAKE_TYPES.includes(type))
+      throw new Malformed('it has not said who it is');
     if (max < 0) throw new Malformed(`there are no frames of type ${type}`);
     if (length > max) throw new Malformed(`a frame of type ${type} has ${length} bytes, more than ${max}`);
     this.#body = length <= SMALL_MAX ? new Uint8Array(length) : ownBytes(length);
     this.#bodyBytes = 0;
+    this.#seenBytes = -1;
+    this.#crc = crc32(this.#head.subarray(FRAME_TYPE));
     if (length === 0) this.#finish(this.#body);
     return end;
   }
 
   #takeBody(body: Uint8Array, chunk: Uint8Array, at: number): number {
     const end = Math.min(chunk.byteLength, at + body.byteLength - this.#bodyBytes);
-    body.set(chunk.subarray(at, end), this.#bodyBytes);
+    const piece = chunk.subarray(at, end);
+    body.set(piece, this.#bodyBytes);
+    this.#crc = crc32(piece, this.#crc);
     this.#bodyBytes += end - at;
     if (this.#bodyBytes === body.byteLength) this.#finish(body);
     return end;
@@ -80,8 +96,7 @@ export class FrameReader {
 
   #finish(body: Uint8Array): void {
     const type = this.#head.readUInt32LE(FRAME_TYPE);
-    const crc = crc32(body, crc32(this.#head.subarray(FRAME_TYPE)));
-    if (crc !== this.#head.readUInt32LE(4)) throw new Malformed(`a frame of type ${type} has a wrong checksum`);
+    if (this.#crc !== this.#head.readUInt32LE(4)) throw new Malformed(`a frame of type ${type} has a wrong checksum`);
     this.#body = undefined;
     this.#headBytes = 0;
     this.#onFrame(type, body);

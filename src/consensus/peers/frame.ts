@@ -33,8 +33,15 @@ export const ALIVE = 3;
 export const FORWARD = 4;
 /** JSON with an optional binary payload (control.ts). */
 export const CONTROL = 5;
+/** A nonce, and HMACs that prove the cluster's secret (handshake.ts). */
+export const CHALLENGE = 6;
+export const PROOF = 7;
+/** Goes back to the sender of a frame that is slow to arrive: the size of that frame, as u32. */
+export const PROGRESS = 8;
 /** The first frame type for Raft messages (message-types.ts). */
 export const MESSAGE_BASE = 16;
+
+export const HANDSHAKE_TYPES: readonly number[] = [HELLO, REFUSAL, CHALLENGE, PROOF];
 
 /** Size limit for bodies with client data. A value has up to 512 MB, and an entry may hold several. */
 export const LARGE_MAX = 2 ** 30 + 2 ** 20;

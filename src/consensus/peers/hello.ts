@@ -1,5 +1,5 @@
 /**
- * The handshake. The dialling node sends its own id and the id it expects; the other node checks them and answers in
+ * The content of the handshake. The dialling node sends its own id and the id it expects; the other node checks them and answers in
  * kind. So both sides detect, and can name, a wrong address, cluster or version.
  */
 import { type ClientAddress, hostPortOf, hostPortText } from '../../message/client-address.js';
@@ -7,8 +7,7 @@ import { guestGroupOf } from '../../message/guest-address.js';
 import { parseAddress } from '../../message/peer-address.js';
 import type { NodeId } from '../../raft/entry.js';
 import { isNodeId } from '../../raft/options.js';
-import { HELLO, Malformed, REFUSAL } from './frame.js';
-import type { FrameBatch } from './frame-batch.js';
+import { Malformed } from './frame.js';
 
 export interface Hello {
   readonly cluster: string;
@@ -37,6 +36,12 @@ export interface Hello {
   readonly group?: string;
   /** Set if the receiver is expected to be a guest: its group. */
   readonly guest?: string | undefined;
+  /** The sender takes an urgent connection, PROGRESS frames, and snapshot chunks ahead of its disk. Earlier releases do not. */
+  readonly streams?: true;
+  /** This is the sender's second connection, for messages that must not wait behind data. */
+  readonly isUrgent?: true;
+  /** Set if the sender has dialled and has a secret. */
+  readonly nonce?: string | undefined;
 }
 
 /** A refusal that is normal for a moment: a guest starts only when its host hears that it was added. */
@@ -45,17 +50,15 @@ export const NO_GUEST = 'its guest of this group does not run';
 /** The same syntax as the cluster-name option. */
 const CLUSTER = /^[\w.-]{1,40}$/;
 
-export type OwnHello = Omit<Hello, 'to' | 'isOwnWish' | 'guest'>;
+export type OwnHello = Omit<Hello, 'to' | 'isOwnWish' | 'guest' | 'isUrgent' | 'nonce'>;
 
 /** The hello to a node that this one dials. */
 export function helloTo({ id, address }: { readonly id: NodeId; readonly address: string }, own: OwnHello): Hello {
   return { ...own, to: id, isOwnWish: false, guest: guestGroupOf(address) };
 }
 
-export function writeHello(batch: FrameBatch, hello: Hello): void {
-  batch.begin(HELLO);
-  batch.bytesOf(Buffer.from(JSON.stringify({ ...hello, ...writeClientAddress(hello.client) })));
-  batch.end();
+export function encodeHello(hello: Hello): Uint8Array {
+  return Buffer.from(JSON.stringify({ ...hello, ...writeClientAddress(hello.client) }));
 }
 
 export function readHello(body: Uint8Array): Hello {
@@ -84,6 +87,9 @@ export function readHello(body: Uint8Array): Hello {
     level,
     maxLevel,
     ...(value?.answers === true && { answers: true }),
+    ...(value?.streams === true && { streams: true }),
+    ...(value?.isUrgent === true && { isUrgent: true }),
+    ...(isWord(value?.nonce) && { nonce: value.nonce }),
     ...(isWord(value?.group) && { group: value.group }),
     ...(isWord(value?.guest) && { guest: value.guest }),
   };
@@ -155,10 +161,8 @@ export function problemWithLevel(node: NodeId, maxLevel: number, level: number):
   );
 }
 
-export function writeRefusal(batch: FrameBatch, reason: string): void {
-  batch.begin(REFUSAL);
-  batch.bytesOf(Buffer.from(reason).subarray(0, 1024));
-  batch.end();
+export function encodeRefusal(reason: string): Uint8Array {
+  return Buffer.from(reason).subarray(0, 1024);
 }
 
 export function readRefusal(body: Uint8Array): string {

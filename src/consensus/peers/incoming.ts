@@ -1,10 +1,10 @@
-/** Incoming peer connections. Only the newest from each node is kept. */
+/** Incoming peer connections. Only the newest from each node is kept, with the urgent one that follows it. */
 import type { Duplex } from 'node:stream';
 import type { NodeId } from '../../raft/entry.js';
 import { PeerConnection } from './connection.js';
-import { HELLO, Malformed } from './frame.js';
-import { FrameBatch } from './frame-batch.js';
-import { type Hello, NO_GUEST, problemWith, readHello, writeHello, writeRefusal } from './hello.js';
+import { HELLO, Malformed, PROGRESS, PROOF, REFUSAL } from './frame.js';
+import { Greeting } from './handshake.js';
+import { encodeRefusal, type Hello, NO_GUEST, problemWith } from './hello.js';
 import type { Counters, PeersOptions } from './options.js';
 
 /** Limit on connections still in the handshake. Further ones are closed at once. */
@@ -15,6 +15,8 @@ const LOG_AGAIN_TICKS = 120;
 export interface IncomingEvents {
   readonly hello: (hello: Hello) => void;
   readonly frame: (from: NodeId, type: number, body: Uint8Array) => void;
+  /** A slow frame of this size is arriving. */
+  readonly carrying: (from: NodeId, bytes: number) => void;
   /** The node's incoming connection has closed. */
   readonly gone: (id: NodeId) => void;
   /** Returns where a connection goes that is for one of this node's guests. */
@@ -27,6 +29,7 @@ export class IncomingConnections {
   readonly #events: IncomingEvents;
   readonly #handshaking = new Set<PeerConnection>();
   readonly #nodes = new Map<NodeId, PeerConnection>();
+  readonly #urgent = new Map<NodeId, PeerConnection>();
   readonly #hellos = new Map<NodeId, Hello>();
   readonly #logged = new Set<string>();
   #ticks = 0;
@@ -49,10 +52,17 @@ export class IncomingConnections {
       return;
     }
     let id: NodeId | undefined;
-    const connection = new PeerConnection(socket, {
+    let greeting: Greeting | undefined;
+    const connection: PeerConnection = new PeerConnection(socket, {
       frame: (type, body) => {
         if (id !== undefined) this.#events.frame(id, type, body);
-        else id = this.#greet(connection, type, body, remote);
+        else if (greeting === undefined && type === HELLO) {
+          greeting = new Greeting(connection, body, this.#options.secrets);
+          id = this.#greet(connection, greeting, remote);
+        } else if (greeting !== undefined && type === PROOF) {
+          greeting.takeProof(body);
+          id = this.#answer(connection, greeting, remote);
+        } else throw new Malformed('it has not said who it is');
       },
       closed: (reason, ending) => {
         if (ending === 'malformed') this.#counters.malformed++;
@@ -65,29 +75,39 @@ export class IncomingConnections {
     this.#handshaking.add(connection);
   }
 
-  #greet(connection: PeerConnection, type: number, body: Uint8Array, remote: string): NodeId | undefined {
-    if (type !== HELLO) throw new Malformed('it has not said who it is');
-    const { own } = this.#options;
-    const hello = readHello(body);
-    const pass = this.#events.guestFor(hello);
-    if (pass !== undefined) {
-      this.#handshaking.delete(connection);
-      pass(connection.release(), remote);
-      return undefined;
-    }
-    const problem = problemWith(hello, this.#options);
-    const answer = new FrameBatch();
+  /** Returns the node's id if that completes the handshake. A guest checks the secret itself. */
+  #greet(connection: PeerConnection, greeting: Greeting, remote: string): NodeId | undefined {
+    const pass = this.#events.guestFor(greeting.hello);
+    if (pass === undefined) return greeting.challenge() ? undefined : this.#answer(connection, greeting, remote);
+    this.#handshaking.delete(connection);
+    pass(connection.release(), remote);
+    return undefined;
+  }
+
+  #answer(connection: PeerConnection, greeting: Greeting, remote: string): NodeId | undefined {
+    const { hello } = greeting;
+    // The secret comes first: the other reasons tell names.
+    const problem = greeting.problem ?? problemWith(hello, this.#options);
     if (problem !== undefined) {
       if (problem !== NO_GUEST) this.#refuse({ node: hello.from, address: remote, reason: problem });
-      writeRefusal(answer, problem);
-      connection.write(answer);
+      connection.writeFrame(REFUSAL, encodeRefusal(problem));
       connection.end('refused');
       return undefined;
     }
-    writeHello(answer, { ...own, to: hello.from, isOwnWish: false });
-    connection.write(answer);
-    connection.trust();
+    if (hello.isUrgent && !this.#nodes.has(hello.from)) {
+      // This node may have restarted, and a leader must know that before it sends a heartbeat (raft/progress.ts).
+      connection.close('its first connection has ended');
+      return undefined;
+    }
+    greeting.accept({ ...this.#options.own, to: hello.from, isOwnWish: false });
     this.#handshaking.delete(connection);
+    this.#urgent.get(hello.from)?.close('the node has connected again');
+    if (hello.isUrgent) this.#urgent.set(hello.from, connection);
+    else this.#register(connection, hello, remote);
+    return hello.from;
+  }
+
+  #register(connection: PeerConnection, hello: Hello, remote: string): void {
     const older = this.#nodes.get(hello.from);
     this.#nodes.set(hello.from, connection);
     this.#hellos.set(hello.from, hello);
@@ -97,7 +117,6 @@ export class IncomingConnections {
       older.close('the node has connected again');
     }
     this.#events.hello(hello);
-    return hello.from;
   }
 
   #ended(connection: PeerConnection, id: NodeId, reason: string, isMalformed: boolean): void {
@@ -107,6 +126,7 @@ export class IncomingConnections {
         reason,
         action: 'check the network between the nodes, and that only nodes use the peer port',
       });
+    if (this.#urgent.get(id) === connection) this.#urgent.delete(id);
     if (this.#nodes.get(id) !== connection) return;
     this.#nodes.delete(id);
     this.#hellos.delete(id);
@@ -129,11 +149,26 @@ export class IncomingConnections {
 
   tick(): void {
     if (++this.#ticks % LOG_AGAIN_TICKS === 0) this.#logged.clear();
-    for (const connection of [...this.#handshaking, ...this.#nodes.values()]) connection.tick();
+    for (const connection of this.#all) connection.tick();
+    for (const [id, connection] of this.#nodes) this.#reportProgress(id, connection);
   }
 
+  /** The sender cannot see how far its frame has come, since its kernel takes megabytes at once. */
+  #reportProgress(id: NodeId, connection: PeerConnection): void {
+    const bytes = connection.slowFrameBytes();
+    if (bytes === 0) return;
+    this.#events.carrying(id, bytes);
+    const body = Buffer.alloc(4);
+    body.writeUInt32LE(bytes);
+    if (this.#hellos.get(id)?.streams) connection.writeFrame(PROGRESS, body);
+  }
+
+  get #all(): PeerConnection[] {
+    return [...this.#handshaking, ...this.#nodes.values(), ...this.#urgent.values()];
+  }
+
+  /** Closes the present connections. */
   close(): void {
-    for (const connection of [...this.#handshaking, ...this.#nodes.values()])
-      connection.close('this node has closed it');
+    for (const connection of this.#all) connection.close('this node has closed it');
   }
 }

@@ -1,6 +1,19 @@
 /** The frame types of Raft messages. The numbers are fixed within a protocol version. */
 import type { Message } from '../../raft/message.js';
-import { ALIVE, CONTROL, FORWARD, HELLO, HELLO_MAX, LARGE_MAX, MESSAGE_BASE, REFUSAL, SMALL_MAX } from './frame.js';
+import {
+  ALIVE,
+  CHALLENGE,
+  CONTROL,
+  FORWARD,
+  HELLO,
+  HELLO_MAX,
+  LARGE_MAX,
+  MESSAGE_BASE,
+  PROGRESS,
+  PROOF,
+  REFUSAL,
+  SMALL_MAX,
+} from './frame.js';
 
 export const MESSAGE_TYPES = [
   'pre-vote',
@@ -28,6 +41,11 @@ export function frameTypeOf(type: Message['type']): number {
   return NUMBERS.get(type) as number;
 }
 
+/** Whether a message overtakes data. An empty append and a timeout-now rely on the entries before them. */
+export function isUrgent({ type }: Message): boolean {
+  return type !== 'append' && type !== 'snapshot' && type !== 'timeout-now';
+}
+
 /** The maximum body size of a frame type; -1 for an unknown type. */
 export function bodyMax(type: number): number {
   switch (type) {
@@ -36,6 +54,10 @@ export function bodyMax(type: number): number {
       return HELLO_MAX;
     case ALIVE:
       return 0;
+    case CHALLENGE:
+    case PROOF:
+    case PROGRESS:
+      return SMALL_MAX;
     case FORWARD:
     case CONTROL:
     case APPEND:

@@ -1,6 +1,7 @@
 /** Options, queue limits and counters of the peer transport. */
 
 import type { SecureContextOptions } from 'node:tls';
+import type { PeerSecrets } from '../../message/peer-address.js';
 import type { OwnHello } from './hello.js';
 
 export interface PeersOptions {
@@ -9,6 +10,8 @@ export interface PeersOptions {
   hasGuests?: boolean;
   /** Mutual TLS: both sides need a certificate from this CA. Replaceable at run time. Undefined: plain TCP. */
   tls?: SecureContextOptions;
+  /** Replaceable at run time. */
+  secrets?: PeerSecrets;
   /** 0 <= n < 1. */
   readonly random: () => number;
   /** The interval at which connections are checked. One is closed after six silent intervals. */
@@ -24,7 +27,7 @@ type Fields = Readonly<Record<string, string | number>>;
 export const ALIVE_MS = 500;
 /** More than the core's maxInflightBytes plus a forwarded batch. */
 export const QUEUE_BYTES = 32 * 1024 * 1024;
-/** Extra queue space for heartbeats, votes and other small messages when data has filled the queue. */
+/** Extra queue space for small messages when data has filled the queue. */
 export const RESERVE_BYTES = 1024 * 1024;
 
 /** Totals since startup. */

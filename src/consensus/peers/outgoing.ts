@@ -1,16 +1,17 @@
 /**
- * The outgoing connection to one peer, which reconnects with backoff. Messages sent while it is down are dropped; the
+ * The outgoing connections to one peer: one for data, and one for urgent messages, which on the first would wait behind
+ * all that the kernel has taken. They end together, and reconnect with backoff. Messages sent meanwhile are dropped; the
  * core resends what matters.
  */
 import type { ClientAddress } from '../../message/client-address.js';
-import { type Address, parseAddress } from '../../message/peer-address.js';
 import type { NodeId } from '../../raft/entry.js';
-import { type Ending, PeerConnection } from './connection.js';
-import { HELLO, REFUSAL } from './frame.js';
-import { FrameBatch } from './frame-batch.js';
-import { type Hello, helloTo, NO_GUEST, problemWith, readHello, readRefusal, writeHello } from './hello.js';
+import type { Ending, PeerConnection } from './connection.js';
+import { Cursor } from './cursor.js';
+import { PROGRESS } from './frame.js';
+import type { FrameBatch } from './frame-batch.js';
+import { dialPeer } from './handshake.js';
+import { type Hello, helloTo, NO_GUEST, problemWith } from './hello.js';
 import { type Counters, type PeersOptions, QUEUE_BYTES, RESERVE_BYTES } from './options.js';
-import { dial } from './sockets.js';
 
 const FIRST_MS = 50;
 /** A node that has come back is found within this time. */
@@ -50,7 +51,12 @@ export interface OutgoingEvents {
   /** The connection has opened or closed. `advertised` is the client address sent in the handshake. */
   readonly connected: (isConnected: boolean, advertised: ClientAddress) => void;
   readonly hello: (hello: Hello) => void;
+  /** The peer is receiving a slow frame of this size. */
+  readonly carrying: (bytes: number) => void;
 }
+
+/** `small` keeps its order with `data`, but still fits when that has filled the queue. */
+export type Traffic = 'data' | 'small' | 'urgent';
 
 /** Bounds the remembered reasons, since a peer can choose their text. */
 const REASONS_MAX = 16;
@@ -62,6 +68,9 @@ export class Outgoing {
   readonly #events: OutgoingEvents;
   readonly #backoff: Backoff;
   #connection: PeerConnection | undefined;
+  #urgent: PeerConnection | undefined;
+  /** The size of the largest batch that may still be in the queue for data. */
+  #largest = 0;
   #timer: NodeJS.Timeout | undefined;
   #isOpen = false;
   #isEnded = false;
@@ -83,16 +92,34 @@ export class Outgoing {
     return this.#isOpen;
   }
 
-  /** Whether `bytes` fit into the send queue after `before` more bytes. An empty queue accepts any size. */
-  hasSpace(bytes: number, isData: boolean, before = 0): boolean {
-    if (!this.#isOpen) return false;
-    const queued = before + (this.#connection?.queuedBytes ?? 0);
-    const { queueBytes = QUEUE_BYTES } = this.#options;
-    return queued === 0 || queued + bytes <= (isData ? queueBytes : queueBytes + RESERVE_BYTES);
+  /** Urgent messages go with the data until their own connection is open, and always to an earlier release. */
+  #connectionFor(isUrgent: boolean): PeerConnection | undefined {
+    return isUrgent && this.#urgent?.isTrusted === true ? this.#urgent : this.#connection;
   }
 
-  write(batch: FrameBatch): void {
-    this.#connection?.write(batch);
+  /**
+   * Whether `bytes` fit into the send queue after `before` more bytes. Its largest item does not count, so one of any
+   * size neither waits for an empty queue nor crowds out the others.
+   */
+  hasSpace(bytes: number, kind: Traffic, before = 0): boolean {
+    if (!this.#isOpen) return false;
+    const connection = this.#connectionFor(kind === 'urgent') as PeerConnection;
+    const queued = connection.queuedBytes;
+    const largest = Math.max(Math.min(this.#largest, queued), before, bytes);
+    const { queueBytes = QUEUE_BYTES } = this.#options;
+    return queued + before + bytes - largest <= (kind === 'data' ? queueBytes : queueBytes + RESERVE_BYTES);
+  }
+
+  write(batch: FrameBatch, isUrgent = false): void {
+    const connection = this.#connectionFor(isUrgent);
+    if (connection === undefined) return;
+    if (!isUrgent) this.#largest = Math.max(Math.min(this.#largest, connection.queuedBytes), batch.bytes);
+    connection.write(batch);
+  }
+
+  reconnect(reason: string): void {
+    this.#connection?.close(reason);
+    this.retryNow();
   }
 
   /** Skips the backoff because the peer is known to be up. */
@@ -110,6 +137,7 @@ export class Outgoing {
 
   tick(): void {
     this.#connection?.tick();
+    this.#urgent?.tick();
   }
 
   close(): void {
@@ -120,37 +148,49 @@ export class Outgoing {
 
   #dial(): void {
     this.#timer = undefined;
-    const { tls } = this.#options;
-    const { address, isOwnWish } = this.destination;
-    const socket = dial(parseAddress(address) as Address, tls, () => {
-      const batch = new FrameBatch();
-      const { own } = this.#options;
-      this.#advertised = own.client;
-      writeHello(batch, { ...helloTo(this.destination, own), isOwnWish });
-      connection.write(batch);
-    });
-    const connection = new PeerConnection(socket, {
-      frame: (type, body) => this.#take(connection, type, body),
+    const connection = dialPeer(this.destination.address, this.#options, {
+      hello: () => {
+        this.#advertised = this.#options.own.client;
+        return this.#hello;
+      },
+      answered: (hello) => {
+        if (this.#trust(connection, hello)) this.#opened(connection, hello);
+      },
+      frame: (type, body) => {
+        if (type === PROGRESS) this.#events.carrying(new Cursor(body).u32());
+      },
       closed: (reason, ending) => this.#closed(reason, ending),
     });
     this.#connection = connection;
   }
 
-  #take(connection: PeerConnection, type: number, body: Uint8Array): void {
-    if (this.#isOpen) return;
-    if (type === REFUSAL) {
-      connection.close(`refused: ${readRefusal(body)}`);
-      return;
-    }
-    if (type !== HELLO) return;
-    const hello = readHello(body);
+  #dialUrgent(first: PeerConnection): void {
+    const connection = dialPeer(this.destination.address, this.#options, {
+      hello: () => ({ ...this.#hello, isUrgent: true }),
+      answered: (hello) => this.#trust(connection, hello),
+      frame: () => {},
+      closed: (reason) => first.close(reason),
+    });
+    this.#urgent = connection;
+  }
+
+  get #hello(): Hello {
+    return { ...helloTo(this.destination, this.#options.own), isOwnWish: this.destination.isOwnWish };
+  }
+
+  /** Returns false if it has closed the connection instead. */
+  #trust(connection: PeerConnection, hello: Hello): boolean {
     const problem = problemWith(hello, this.#options, this.destination.id);
-    if (problem !== undefined) {
+    if (problem === undefined) connection.trust();
+    else {
       this.#counters.refused++;
       connection.close(problem);
-      return;
     }
-    connection.trust();
+    return problem === undefined;
+  }
+
+  #opened(connection: PeerConnection, hello: Hello): void {
+    if (hello.streams) this.#dialUrgent(connection);
     this.#isOpen = true;
     this.#logged.clear();
     this.#backoff.reset();
@@ -163,6 +203,8 @@ export class Outgoing {
     if (ending === 'malformed') this.#counters.malformed++;
     if (ending === 'version') this.#counters.refused++;
     this.#connection = undefined;
+    this.#urgent?.close(reason);
+    this.#urgent = undefined;
     const wasOpen = this.#isOpen;
     this.#isOpen = false;
     if (this.#isEnded) {

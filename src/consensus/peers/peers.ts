@@ -5,21 +5,23 @@
  */
 import type { Server } from 'node:net';
 import type { SecureContextOptions } from 'node:tls';
+import { isDeepStrictEqual } from 'node:util';
 import type { MessagePort } from 'node:worker_threads';
 import { type ClientAddress, NOWHERE } from '../../message/client-address.js';
 import { guestGroupOf } from '../../message/guest-address.js';
-import { type Address, type Peer, parseAddress } from '../../message/peer-address.js';
+import { type Address, type Peer, type PeerSecrets, parseAddress } from '../../message/peer-address.js';
 import type { NodeId } from '../../raft/entry.js';
 import type { Message } from '../../raft/message.js';
 import type { Transport, TransportEvents } from '../transport.js';
 import { type ControlValue, readControl, writeControl } from './control.js';
 import { readForward, writeForward } from './forward.js';
-import { CONTROL, FORWARD, HELLO, Malformed, REFUSAL } from './frame.js';
+import { CONTROL, FORWARD, Malformed, MESSAGE_BASE } from './frame.js';
 import { FrameBatch } from './frame-batch.js';
 import { type Hello, readClientAddress, writeClientAddress } from './hello.js';
 import { IncomingConnections } from './incoming.js';
+import { isUrgent } from './message-types.js';
 import { ALIVE_MS, type Counters, type PeersOptions } from './options.js';
-import { Outgoing } from './outgoing.js';
+import { Outgoing, type Traffic } from './outgoing.js';
 import { probeMaxLevel } from './probe.js';
 import { readMessage } from './read-message.js';
 import { replaceCertificates, serve } from './sockets.js';
@@ -29,6 +31,11 @@ import { sizesOf, writeMessage } from './write-message.js';
 const NO_BYTES = new Uint8Array(0);
 /** Kind of the control frame that announces a new client address. */
 const CLIENTS = 'clients';
+
+function trafficOf(message: Message): Traffic {
+  if (isUrgent(message)) return 'urgent';
+  return (message.type === 'append' && message.entries.length > 0) || message.type === 'snapshot' ? 'data' : 'small';
+}
 
 export class Peers implements Transport {
   readonly #options: PeersOptions;
@@ -50,6 +57,7 @@ export class Peers implements Transport {
     this.#incoming = new IncomingConnections(this.#options, this.counters, {
       hello: (hello) => this.#greeted(hello),
       frame: (from, type, body) => this.#take(from, type, body),
+      carrying: events.carrying,
       gone: (id) => this.#review(id),
       guestFor: ({ guest, group = '' }) => {
         const port = this.#guests.get(guest ?? group);
@@ -101,6 +109,14 @@ export class Peers implements Transport {
     replaceCertificates(this.#server, tls);
   }
 
+  /** Renews all connections, so that none outlasts the secret that let it in. */
+  useSecrets(secrets: PeerSecrets): void {
+    if (isDeepStrictEqual(secrets, this.#options.secrets)) return;
+    this.#options.secrets = secrets;
+    this.#incoming.close();
+    for (const peer of this.#outgoing.values()) peer.reconnect('the cluster-secret options have changed');
+  }
+
   /** Advertises a new client address. */
   serveClientsAt(client: ClientAddress): void {
     this.#options.own = { ...this.#options.own, client };
@@ -117,29 +133,28 @@ export class Peers implements Transport {
 
   send(messages: readonly Message[]): void {
     for (const to of new Set(messages.map((message) => message.to))) {
-      this.#sendTo(
-        to,
-        messages.filter((message) => message.to === to),
-      );
+      this.#sendTo(to, messages, true);
+      this.#sendTo(to, messages, false);
     }
   }
 
   forward(to: NodeId, data: readonly Uint8Array[]): boolean {
     const bytes = data.reduce((sum, { byteLength }) => sum + byteLength, 0);
     const peer = this.#outgoing.get(to);
-    if (peer?.hasSpace(bytes, true) !== true) return false;
+    if (peer?.hasSpace(bytes, 'data') !== true) return false;
     const batch = new FrameBatch();
     writeForward(batch, data);
     peer.write(batch);
     return true;
   }
 
-  control(to: NodeId, value: ControlValue, payload: Uint8Array = NO_BYTES): boolean {
+  control(to: NodeId, value: ControlValue, payload: Uint8Array = NO_BYTES, overtakes = false): boolean {
+    const ordered = payload.byteLength > 0 ? 'data' : 'small';
     const peer = this.#outgoing.get(to);
-    if (peer?.hasSpace(payload.byteLength, payload.byteLength > 0) !== true) return false;
+    if (peer?.hasSpace(payload.byteLength, overtakes ? 'urgent' : ordered) !== true) return false;
     const batch = new FrameBatch();
     writeControl(batch, value, payload);
-    peer.write(batch);
+    peer.write(batch, overtakes);
     return true;
   }
 
@@ -156,6 +171,10 @@ export class Peers implements Transport {
 
   isConnected(id: NodeId): boolean {
     return this.#outgoing.get(id)?.isOpen === true;
+  }
+
+  takesChunksAhead(id: NodeId): boolean {
+    return this.#hellos.get(id)?.streams === true;
   }
 
   maxLevelOf(id: NodeId): number | undefined {
@@ -197,21 +216,23 @@ export class Peers implements Transport {
     this.#incoming.close();
   }
 
-  #sendTo(to: NodeId, messages: readonly Message[]): void {
+  #sendTo(to: NodeId, all: readonly Message[], overtakes: boolean): void {
+    const messages = all.filter((message) => message.to === to && isUrgent(message) === overtakes);
+    if (messages.length === 0) return;
     const peer = this.#outgoing.get(to);
     const sizes = messages.map((message) => sizesOf(message));
     const batch = new FrameBatch(sizes.reduce((sum, { copied }) => sum + copied, 0));
     let isDataLost = false;
     messages.forEach((message, i) => {
-      const isData = (message.type === 'append' && message.entries.length > 0) || message.type === 'snapshot';
-      if (peer?.hasSpace(sizes[i]?.all ?? 0, isData, batch.bytes) === true) {
+      const traffic = trafficOf(message);
+      if (peer?.hasSpace(sizes[i]?.all ?? 0, traffic, batch.bytes) === true) {
         writeMessage(batch, message);
         return;
       }
       this.counters.dropped++;
-      isDataLost ||= isData;
+      isDataLost ||= traffic === 'data';
     });
-    if (batch.bytes > 0) peer?.write(batch);
+    if (batch.bytes > 0) peer?.write(batch, overtakes);
     if (isDataLost) this.#events.unreachable(to);
   }
 
@@ -226,10 +247,8 @@ export class Peers implements Transport {
         else this.#events.control(from, value, payload);
         return;
       }
-      case HELLO:
-      case REFUSAL:
-        throw new Malformed('it has said twice who it is');
       default:
+        if (type < MESSAGE_BASE) throw new Malformed(`a frame of type ${type} is out of place`);
         this.#events.message(readMessage(type, body, from, this.#options.own.from));
     }
   }
@@ -265,6 +284,7 @@ export class Peers implements Transport {
         this.#events.connected(id, isConnected);
       },
       hello: (hello: Hello) => this.#hellos.set(id, hello),
+      carrying: (bytes: number) => this.#events.carrying(id, bytes),
     };
     this.#outgoing.set(id, new Outgoing({ id, address, isOwnWish }, this.#options, this.counters, events));
   }

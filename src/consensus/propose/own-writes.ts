@@ -11,6 +11,13 @@ import { Pending, type PendingEntry } from './pending.js';
 const PASS_BYTES = 4 * 1024 * 1024;
 /** Forwarded entries are resent after this long without progress. */
 const PASS_AGAIN_MS = 2000;
+/** Plus the oldest one's time at this rate, for disks and checksums. That part doubles with each attempt. */
+const HANDLED_BYTES_PER_MS = 32 * 1024;
+const DOUBLINGS_MAX = 6;
+/** Data that is slower than this holds off no timeout. It is 1 Mbit/s for the way to the leader and back. */
+const CARRIED_BYTES_PER_MS = 62;
+/** An entry of this size may have kept later ones waiting for the link. */
+const LARGE_BYTES = 64 * 1024;
 
 export interface OwnWritesSettings extends Placement {
   readonly id: NodeId;
@@ -29,6 +36,10 @@ export class OwnWrites {
   /** Distinguishes this run's entries from those of earlier runs; 0 until the node has recovered. */
   boot = 0n;
   #passedAt = 0;
+  /** Resends since an entry was last applied. */
+  #attempts = 0;
+  /** When data that the writes wait for was last seen to advance. Timeouts count from then. */
+  #carriedAt = Number.NEGATIVE_INFINITY;
 
   constructor(settings: OwnWritesSettings, parts: OwnWritesParts) {
     this.#settings = settings;
@@ -39,20 +50,39 @@ export class OwnWrites {
   pass(now: number, leader: NodeId): void {
     const { pending } = this;
     if (pending.count === 0) return;
-    if (now - this.#passedAt >= PASS_AGAIN_MS && leader !== this.#settings.id) pending.passAgain();
+    const isLeader = leader === this.#settings.id;
+    if (!isLeader && pending.isPassed && now - this.#passedAt >= this.#patienceMs) {
+      pending.passAgain();
+      this.#attempts++;
+    }
     // The retry timer runs for the oldest entry. Sending newer ones must not reset it.
     if (!pending.isPassed) this.#passedAt = now;
     for (;;) {
       const batch = pending.toPass(PASS_BYTES);
       if (batch.length === 0) return;
-      for (const entry of batch) this.#fillIn(entry);
+      for (const entry of batch) this.#fillIn(entry, isLeader);
       const data = batch.map((entry) => entry.data);
       if (!this.#parts.pass(leader, data)) return;
       pending.notePassed(batch);
     }
   }
 
-  #fillIn(entry: PendingEntry): void {
+  get #patienceMs(): number {
+    const handlingMs = Math.floor((this.pending.oldest?.data.byteLength ?? 0) / HANDLED_BYTES_PER_MS);
+    return PASS_AGAIN_MS + handlingMs * 2 ** Math.min(this.#attempts, DOUBLINGS_MAX);
+  }
+
+  /** A frame of this size advances on a link that the writes need. They are in it or behind it, and so not lost. */
+  carrying(bytes: number, now: number): void {
+    const { oldest, bytes: ownBytes } = this.pending;
+    this.#passedAt = now;
+    if (oldest !== undefined && now - oldest.since <= Math.max(bytes, ownBytes) / CARRIED_BYTES_PER_MS)
+      this.#carriedAt = now;
+  }
+
+  #fillIn(entry: PendingEntry, isLeader: boolean): void {
+    // A large entry is forwarded again as it is, because a copy would stall this thread.
+    if (entry.isSent && !isLeader && entry.data.byteLength >= LARGE_BYTES) return;
     // Copy on retry: the log or a socket may still reference the original.
     if (entry.isSent) entry.data = entry.data.slice();
     const { sequence, data } = entry;
@@ -65,6 +95,8 @@ export class OwnWrites {
   applied(sequence: number, now: number): boolean {
     const entry = this.pending.take(sequence);
     this.#passedAt = now;
+    this.#attempts = 0;
+    if (entry !== undefined && entry.data.byteLength >= LARGE_BYTES) this.carrying(entry.data.byteLength, now);
     return entry !== undefined && !entry.isTimedOut;
   }
 
@@ -77,7 +109,7 @@ export class OwnWrites {
   /** If a write has waited since before `before`, fails all unsent writes with `reason` and times out the old ones. */
   expire(before: number, reason: () => string): void {
     const { oldest } = this.pending;
-    if (oldest === undefined || oldest.since >= before) return;
+    if (oldest === undefined || Math.max(oldest.since, this.#carriedAt) >= before) return;
     this.dropUnsent(reason());
     this.pending.eachBefore(before, (entry) => {
       if (entry.isTimedOut) return;

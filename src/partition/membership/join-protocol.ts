@@ -1,4 +1,6 @@
 /** GROUP JOIN: a node without a place (server/place/search.ts) asks any other for one. Both sides are JSON. */
+import { prove, provenKey, secretsOf } from '../../config/cluster-secret.js';
+import type { Config } from '../../config/index.js';
 import { type HostPort, hostPortOf } from '../../message/client-address.js';
 import { isNodeId } from '../../raft/options.js';
 import type { LinkAddress } from '../links/dial.js';
@@ -16,6 +18,21 @@ export interface JoinRequest {
   readonly databases: number;
   /** The cluster that it has been in, or ''. */
   readonly cluster: string;
+  /** Set if it has a `cluster-secret`. This only catches a mistake early: each peer connection checks for itself. */
+  readonly secret?: { readonly proofs: string; readonly isRequired: boolean } | undefined;
+}
+
+export function describeSecrets(config: Config, name: string): JoinRequest['secret'] {
+  const { keys, isRequired } = secretsOf(config);
+  return keys.length === 0 ? undefined : { proofs: prove(keys, ['join', name]).toString('hex'), isRequired };
+}
+
+/** Whether the asking node and this one would accept each other's peer connections. */
+export function sharesSecret(config: Config, { name, secret }: JoinRequest): boolean {
+  const { keys, isRequired } = secretsOf(config);
+  if (secret === undefined) return !isRequired;
+  if (keys.length === 0) return !secret.isRequired;
+  return provenKey(keys, ['join', name], Buffer.from(secret.proofs, 'hex')) !== undefined;
 }
 
 /** A group's description that lists a node. A later one without it proves that the node was removed. */
@@ -41,10 +58,11 @@ export type JoinReply =
 
 export function parseJoinRequest(json: string): JoinRequest {
   const request: Partial<JoinRequest> | null = JSON.parse(json);
-  const { name, peerAddress, address, clusterName, databases, cluster } = request ?? {};
+  const { name, peerAddress, address, clusterName, databases, cluster, secret } = request ?? {};
   const isValid =
     [name, peerAddress, address?.host, clusterName, cluster].every((text) => typeof text === 'string') &&
     [address?.port, databases].every(Number.isInteger) &&
+    (secret === undefined || typeof secret?.proofs === 'string') &&
     isNodeId(name as string) &&
     hostPortOf(peerAddress as string).port > 0;
   if (!isValid) throw new Error('this is no request to join');

@@ -11,7 +11,7 @@ import { groupToJoin } from '../plan/seats.js';
 import { mayAbandon } from '../plan/steps.js';
 import { coordinatorOf, type GroupView, hasData, type View } from '../plan/view.js';
 import { type ClusterMap, findGroup, type Group, homeOf } from '../protocol/map.js';
-import type { JoinReply, JoinRequest } from './join-protocol.js';
+import { type JoinReply, type JoinRequest, sharesSecret } from './join-protocol.js';
 import { currentView, isDescribed, type MembershipParts, type OwnGroup } from './own-group.js';
 
 /** The limit on a change of members. */
@@ -41,12 +41,14 @@ export class Admission {
     return reply;
   }
 
-  #mismatch({ clusterName, databases, cluster }: JoinRequest): JoinReply | undefined {
+  #mismatch(request: JoinRequest): JoinReply | undefined {
+    const { clusterName, databases, cluster } = request;
     const { current } = this.#parts.config;
     if (clusterName !== current.clusterName) return refuse(`its cluster-name is ${current.clusterName}`);
     if (databases !== current.databases) return refuse(`it has ${current.databases} databases`);
     const own = this.#own.map?.cluster ?? cluster;
-    return cluster === '' || cluster === own ? undefined : wait('it is in another cluster than this node was');
+    if (cluster !== '' && cluster !== own) return wait('it is in another cluster than this node was');
+    return sharesSecret(current, request) ? undefined : refuse('the two nodes differ in their cluster-secret');
   }
 
   /** A node that others can't log in to would get bins that nobody can reach. */

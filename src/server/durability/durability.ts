@@ -17,6 +17,7 @@ import type { ClientParts } from '../../clients/parts.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import { supportedLevel } from '../../commands/levels.js';
+import { secretsOf } from '../../config/cluster-secret.js';
 import { type Config, logBufferBytes } from '../../config/index.js';
 import { NO_DATABASE } from '../../config/options/leaderless.js';
 import { parsePeers, peerAddressOf } from '../../config/peers.js';
@@ -49,6 +50,7 @@ import { problemWithLogLevel, useLevel } from '../feature-level.js';
 import { announcedAddress } from './announced-address.js';
 import { ApplyWatch } from './apply-watch.js';
 import { misfitOf } from './data-fit.js';
+import { followSecrets } from './peer-secrets.js';
 import { followSnapshotLimits } from './snapshot-limits.js';
 import { fsyncOf } from './stored-data.js';
 
@@ -207,6 +209,7 @@ export class Durability {
     const { config } = server;
     this.#unlisten = [
       ...followSnapshotLimits(config, server.groups, post),
+      ...followSecrets(server, post),
       ...TLS_OPTIONS.map((name) => config.on(name, () => this.reloadTls())),
       ...ANNOUNCED.map((name) => config.on(name, () => queueMicrotask(() => this.announce()))),
     ];
@@ -342,6 +345,7 @@ function settingsOf(
     fsync: fsyncOf(config),
     peers,
     tls: nodeTlsOf(config),
+    secrets: secretsOf(config),
     join: config.clusterJoin,
     ...origin,
     writeQuorum: config.writeQuorum,

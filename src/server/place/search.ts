@@ -4,7 +4,7 @@ import type { Environment } from '../../acceptor/environment.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import { formatPeers, parseJoin, peerAddressOf } from '../../config/peers.js';
 import { hostPortOf, hostPortText } from '../../message/client-address.js';
-import type { JoinReply, JoinRequest } from '../../partition/membership/join-protocol.js';
+import { describeSecrets, type JoinReply, type JoinRequest } from '../../partition/membership/join-protocol.js';
 import { type Contact, contact, contactAll, type Setback, setback, setbackOf } from './contacts.js';
 import { defaultName, isOwnHost, peerPortOf, reachableHost } from './identity.js';
 import type { Place } from './place-file.js';
@@ -166,7 +166,9 @@ export class Search {
       host: clusterAnnounceIp || hostPortOf(peerAddress).host,
       port: (current.tlsCluster ? clusterAnnounceTlsPort : clusterAnnouncePort) || this.#port,
     };
-    return { name: this.name, peerAddress, address, clusterName, databases, cluster: this.#former?.cluster ?? '' };
+    const { name } = this;
+    const secret = describeSecrets(current, name);
+    return { name, peerAddress, address, clusterName, databases, cluster: this.#former?.cluster ?? '', secret };
   }
 
   async #peerAddress(local: string | undefined): Promise<string> {

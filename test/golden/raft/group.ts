@@ -137,7 +137,7 @@ export class Group {
     for (const append of appends) {
       const { chunk, sequence, messages } = append;
       if (chunk?.offset === 0) member.received = [];
-      if (chunk !== undefined) member.received.push(chunk.data);
+      if (chunk !== undefined) member.received.push(...chunk.pieces);
       member.stored.write(append, Buffer.concat(member.received));
       for (const message of messages) this.#send(message);
       member.node?.advance({ type: 'appended', sequence });

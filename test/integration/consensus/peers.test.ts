@@ -4,6 +4,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { preamble } from '../../../src/consensus/peers/frame.js';
 import { ENTRY_HEADER } from '../../../src/message/log-entry.js';
+import { Link as NarrowLink } from '../../support/cluster/link.js';
 import { Link } from '../../support/peers/link.js';
 import { appendOf, heartbeat, type TestNode, TestNodes } from '../../support/peers/nodes.js';
 import { waitFor } from '../../support/wait.js';
@@ -14,7 +15,7 @@ afterEach(() => nodes.end());
 /** Node a connects to b through a proxy that can inject faults. */
 async function overLink(options = {}): Promise<{ a: TestNode; b: TestNode; link: Link }> {
   const a = await nodes.node('a', options);
-  const b = await nodes.node('b', { aliveMs: 20 });
+  const b = await nodes.node('b', options);
   const link = nodes.add(await Link.to(b.address));
   a.peers.setPeers([{ id: 'b', address: link.address }]);
   await waitFor(() => a.peers.isConnected('b'));
@@ -132,8 +133,9 @@ describe('a connection that', () => {
 
   it('is idle stays open', async () => {
     const { a, link } = await overLink({ aliveMs: 20 });
+    await waitFor(() => link.connections === 2);
     await new Promise((resolve) => setTimeout(resolve, 400));
-    expect(link.connections).toBe(1);
+    expect(link.connections).toBe(2);
     expect(a.changes).toEqual(['+b']);
   });
 
@@ -141,19 +143,38 @@ describe('a connection that', () => {
     const { a, b, link } = await overLink({ queueBytes: 4_000_000, aliveMs: 100_000 });
     link.stall();
     // Bytes in the kernel's socket buffer do not count toward the queue.
-    for (let index = 1; a.peers.counters.dropped === 0; index++) a.peers.send([appendOf('a', 'b', index, 1_000_000)]);
+    let sent = 0;
+    while (a.peers.counters.dropped === 0) a.peers.send([appendOf('a', 'b', ++sent, 1_000_000)]);
     expect(a.unreachable).toEqual(['b']);
     a.peers.send([appendOf('a', 'b', 1000, 1_000_000), heartbeat('a', 'b', 7)]);
     expect(a.unreachable).toEqual(['b', 'b']);
     expect(a.peers.counters.dropped).toBe(2);
     expect(a.peers.forward('b', [new Uint8Array(1_000_000)])).toBe(false);
     link.flow();
-    await waitFor(() => b.ticksFrom('a').length === 1);
+    await waitFor(() => b.ticksFrom('a').length === 1 && b.messages.length === sent);
     const indexes = b.messages.flatMap((one) => (one.type === 'append' ? [one.prevIndex] : []));
     expect(indexes).toEqual(indexes.map((_, i) => i));
     a.peers.send([appendOf('a', 'b', 1000, 6_000_000)]);
     await waitFor(() => b.messages.at(-1)?.type === 'append' && b.messages.length === indexes.length + 2);
   });
+});
+
+it('a frame beyond the queue limit is overtaken by heartbeats, reports its progress, and crowds out nothing', async () => {
+  const [a, b] = [await nodes.node('a', { queueBytes: 1_000_000 }), await nodes.node('b')];
+  const link = nodes.add(await NarrowLink.open('a', 'b', Number(b.address.split(':')[1])));
+  a.peers.setPeers([{ id: 'b', address: `127.0.0.1:${link.port}` }]);
+  await waitFor(() => a.peers.isConnected('b'));
+  link.slow({ bytesPerSecond: 50_000 });
+  for (const [i, bytes] of [10, 20_000_000, 10].entries()) a.peers.send([appendOf('a', 'b', i + 1, bytes)]);
+  const appends = () => b.messages.flatMap((one) => (one.type === 'append' ? [one.prevIndex] : []));
+  await waitFor(() => {
+    a.heartbeat('b', 1);
+    return b.ticksFrom('a').length !== 0 && a.carried.length !== 0;
+  });
+  expect(appends()).toEqual([0]);
+  expect([a.carried[0], b.carried[0]]).toEqual(['b', 'a'].map((id) => [id, expect.closeTo(20_000_000, -3)]));
+  link.clear();
+  await expect.poll(appends).toEqual([0, 1, 2]);
 });
 
 describe('a node that connects twice', () => {

@@ -1,4 +1,4 @@
-/** Guests of embedded servers, with a password and with TLS between the nodes. */
+/** Guests of embedded servers, with a password, a secret and with TLS between the nodes. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -25,6 +25,7 @@ async function start(nodeId: string, options: CreateServerOptions): Promise<Embe
     clusterPort: await steadyPort(),
     // On a busy machine the long value delays heartbeats by more than the default election timeout.
     ...{ clusterTick: 200, clusterWriteTimeout: 60_000 },
+    clusterSecret: 'the-secret-of-all-nodes',
     ...options,
     onLog: (line) => lines.push(`${nodeId} ${line.trimEnd()}`),
   });

@@ -90,6 +90,7 @@ export class MiniNode {
           client: { host: `${id}.example`, port: 6379, tlsPort: 0, hostname: '' },
           level: 1,
           maxLevel: 1,
+          streams: true,
         },
         random: chance,
         log: (_, message, fields) => line(message, fields),
@@ -107,6 +108,7 @@ export class MiniNode {
         connected: (peer, isConnected) => {
           if (!isConnected) this.raft.reportUnreachable(peer);
         },
+        carrying: () => {},
         unreachable: (peer) => this.raft.reportUnreachable(peer),
       },
     );

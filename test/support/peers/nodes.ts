@@ -17,6 +17,7 @@ export class TestNode {
   readonly controls: { readonly from: string; readonly value: ControlValue; readonly payload: Uint8Array }[] = [];
   readonly changes: string[] = [];
   readonly unreachable: string[] = [];
+  readonly carried: [string, number][] = [];
   readonly lines: string[] = [];
 
   constructor(id: string, address: string, options: Partial<Omit<PeersOptions, 'own'>>, cluster = 'c1') {
@@ -32,6 +33,7 @@ export class TestNode {
           client: { host: `${id}.example`, port: 6379, tlsPort: 0, hostname: '' },
           level: 1,
           maxLevel: 1,
+          streams: true,
         },
         random: () => random.below(1000) / 1000,
         log: (level, message, fields) => this.lines.push(`${level} ${message} ${JSON.stringify(fields)}`),
@@ -42,6 +44,7 @@ export class TestNode {
         forwarded: (from, data) => this.forwarded.push({ from, data }),
         control: (from, value, payload) => this.controls.push({ from, value, payload }),
         connected: (peer, isConnected) => this.changes.push(`${isConnected ? '+' : '-'}${peer}`),
+        carrying: (peer, bytes) => this.carried.push([peer, bytes]),
         unreachable: (peer) => this.unreachable.push(peer),
       },
     );

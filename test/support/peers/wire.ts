@@ -6,7 +6,14 @@ import { FrameReader } from '../../../src/consensus/peers/frame-reader.js';
 export function framesOf(write: (batch: FrameBatch) => void): Buffer {
   const batch = new FrameBatch();
   write(batch);
+  Array.from(batch.sum());
   return Buffer.concat(batch.chunks);
+}
+
+export function addFrame(batch: FrameBatch, type: number, body: Uint8Array): void {
+  batch.begin(type);
+  batch.bytesOf(body);
+  batch.end();
 }
 
 export interface Frame {

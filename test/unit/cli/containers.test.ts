@@ -34,7 +34,9 @@ it("accepts the StatefulSet's arguments", () => {
   const args = all(manifest, /^ +- (--.+)$/gm).map((flag) =>
     flag.replace('$(POD_NAME)', 'ringshard-4').replace('$(POD_NAMESPACE)', 'cache'),
   );
-  const variables = Object.fromEntries(all(manifest, /name: (RINGSHARD_\w+)/g).map((name) => [name, 'secret']));
+  const variables = Object.fromEntries(
+    all(manifest, /name: (RINGSHARD_\w+)/g).map((name) => [name, 'sixteen-characters']),
+  );
   expect(parse(args, variables)).toMatchObject({
     kind: 'serve',
     warnings: [],
@@ -43,7 +45,8 @@ it("accepts the StatefulSet's arguments", () => {
       replicas: 3,
       nodeId: 'ringshard-4',
       clusterAnnounceHostname: 'ringshard-4.ringshard-nodes.cache.svc',
-      requirepass: 'secret',
+      requirepass: 'sixteen-characters',
+      clusterSecret: 'sixteen-characters',
     },
   });
   expect(all(manifest, /containerPort: (\d+)/g).join(' ')).toBe(all(dockerfile, /^EXPOSE (.+)$/gm)[0]);

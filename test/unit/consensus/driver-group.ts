@@ -277,6 +277,7 @@ export class DriverGroup {
     const { id } = node;
     return {
       ...ALONE,
+      takesChunksAhead: () => true,
       send: (messages) => {
         for (const message of messages) {
           this.#checkReads(node, message);

@@ -7,8 +7,8 @@ import { NO_MEMBERS } from '../../../../src/raft/membership.js';
 const CHUNK = 100;
 const META = { index: 5, term: 1, membership: NO_MEMBERS };
 
-/** Requests the chunks at these offsets at these times, of an idle log. Returns the buffer in which each was sent. */
-function send(offsets: readonly number[], times: readonly number[] = []): Buffer[] {
+/** Requests the chunks at these offsets. Returns the buffer in which each was sent. */
+function send(offsets: readonly number[]): Buffer[] {
   const sent: Buffer[] = [];
   const file = {
     size: () => 10 * CHUNK,
@@ -21,13 +21,14 @@ function send(offsets: readonly number[], times: readonly number[] = []): Buffer
     store: store as unknown as SnapshotStore,
     chunkBytes: CHUNK,
     pace: new Pace({ bytesPerSecond: 1e6, chunkBytes: CHUNK, grown: () => 0 }),
+    takesAhead: () => false,
     send: ({ data }) => sent.push(data as Buffer),
     missing: () => expect.unreachable(),
   });
   for (const [i, offset] of offsets.entries()) {
-    sender.ask([{ to: 'b', term: 1, meta: META, offset }], times[i] ?? i);
+    sender.ask([{ to: 'b', term: 1, meta: META, offset }], i);
     expect(sender.isAsked).toBe(true);
-    sender.work(times[i] ?? i, 1);
+    sender.work(i, 1);
     expect(sender.isAsked).toBe(false);
   }
   return sent;
@@ -45,11 +46,6 @@ it('does not reuse a buffer that may still be in flight', () => {
   expect(second?.buffer).toBe(third?.buffer);
 });
 
-it('sends larger chunks once the log has been idle for a second, while the link is fast', () => {
-  const offsets = [0, 1, 2, 6].map((chunks) => chunks * CHUNK);
-  expect(send(offsets, [950, 960, 1000, 1200]).map(({ length }) => length / CHUNK)).toEqual([1, 1, 4, 1]);
-});
-
 it('respects the rate limit', () => {
   const sent: number[] = [];
   const pace = new Pace({ bytesPerSecond: 1000, chunkBytes: CHUNK, grown: () => 0 });
@@ -59,6 +55,7 @@ it('respects the rate limit', () => {
     store: { at: () => ({ name: 'x' }), open: () => file } as unknown as SnapshotStore,
     chunkBytes: CHUNK,
     pace,
+    takesAhead: () => false,
     send: ({ offset }) => sent.push(offset),
     missing: () => expect.unreachable(),
   });

@@ -29,6 +29,7 @@ class Node {
   dataBytes = 0;
   fileShare = 1;
   applyMs = 0;
+  isAwaited = false;
   snapshotError = '';
 
   static async start(capacity: number, limits: Partial<SnapshotLimits> = {}): Promise<Node> {
@@ -101,7 +102,7 @@ class Node {
       this.#job = undefined;
       job.end();
     }
-    this.taking.work(this.#now, false);
+    this.taking.work(this.#now, false, this.isAwaited);
     this.log.retry();
     await new Promise(setImmediate);
     expect(this.log.failure).toBeUndefined();
@@ -188,4 +189,16 @@ it('covers an entry that it is asked to, even if an earlier snapshot is running 
   node.snapshotError = '';
   await node.run(400);
   expect([node.store.snapshots[0]?.index, node.taking.counts.taken]).toEqual([7, 2]);
+});
+
+it('takes no snapshot for the sake of replay time while a node catches up on the last', async () => {
+  const node = await Node.start(1024 * MIB);
+  node.isAwaited = true;
+  await node.run(2, 'w');
+  node.applyMs = 60_000;
+  await node.run(2 * SNAPSHOT_STEPS);
+  expect(node.taking.counts.taken).toBe(0);
+  node.isAwaited = false;
+  await node.run(2 * SNAPSHOT_STEPS);
+  expect(node.taking.counts.taken).toBe(1);
 });

@@ -110,7 +110,7 @@ it('the cache keeps the newest entries within its byte limit', () => {
   const cache = new EntryCache(10);
   expect(cache.firstIndex).toBe(Number.POSITIVE_INFINITY);
   for (let i = 1; i <= 5000; i++) cache.push(entry(i, 'abcd'));
-  expect(cache.firstIndex).toBe(4999);
+  expect(cache.firstIndex).toBe(4998);
   expect(cache.get(5000).index).toBe(5000);
   cache.truncate(5000);
   cache.push(entry(5000, 'longer than ten bytes'));

@@ -8,24 +8,36 @@ import {
   Malformed,
   OtherVersion,
   preamble,
+  REFUSAL,
 } from '../../../../src/consensus/peers/frame.js';
 import type { FrameBatch } from '../../../../src/consensus/peers/frame-batch.js';
 import { FrameReader } from '../../../../src/consensus/peers/frame-reader.js';
-import { writeRefusal } from '../../../../src/consensus/peers/hello.js';
-import { framesOf, readFrames } from '../../../support/peers/wire.js';
+import { addFrame, framesOf, readFrames } from '../../../support/peers/wire.js';
 import { Random } from '../../../support/random.js';
 
 function someFrames(batch: FrameBatch): void {
-  writeRefusal(batch, 'no');
+  addFrame(batch, REFUSAL, Buffer.from('no'));
   batch.begin(ALIVE);
   batch.end();
   writeControl(batch, { kind: 'x' }, new Uint8Array(9000).fill(5));
-  writeRefusal(batch, '');
+  addFrame(batch, REFUSAL, Buffer.from(''));
 }
 
 function bodyOf(frame: unknown): Buffer {
   return Buffer.from((frame as { body: Uint8Array }).body);
 }
+
+it('reports a frame as slow while it advances from one check to the next', () => {
+  const frame = framesOf((batch) => addFrame(batch, REFUSAL, Buffer.alloc(88)));
+  const stream = Buffer.concat([frame, frame]);
+  const reader = new FrameReader(() => {});
+  reader.take(preamble());
+  const reports = [20, 40, 40, 60, 180, 200].map((end, i, ends) => {
+    reader.take(stream.subarray(ends[i - 1] ?? 0, end));
+    return reader.slowFrameBytes();
+  });
+  expect(reports).toEqual([0, 88, 0, 88, 0, 0]);
+});
 
 describe('frames', () => {
   const stream = Buffer.concat([preamble(), framesOf(someFrames)]);
@@ -51,7 +63,7 @@ describe('frames', () => {
 
   it('are refused with any bit changed', () => {
     const random = new Random(7);
-    const frame = framesOf((batch) => writeRefusal(batch, 'some reason'));
+    const frame = framesOf((batch) => addFrame(batch, REFUSAL, Buffer.from('some reason')));
     for (let i = 0; i < 400; i++) {
       const changed = Buffer.from(frame);
       const at = random.below(changed.length);

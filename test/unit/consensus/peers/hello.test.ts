@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { Malformed } from '../../../../src/consensus/peers/frame.js';
 import {
+  encodeHello,
   type Hello,
   helloTo,
   NO_GUEST,
   problemWith,
   readHello,
   readRefusal,
-  writeHello,
 } from '../../../../src/consensus/peers/hello.js';
-import { framesOf, readFrames } from '../../../support/peers/wire.js';
+import { addFrame, framesOf, readFrames } from '../../../support/peers/wire.js';
 
 const OWN = {
   cluster: 'c1',
@@ -35,12 +35,12 @@ const OLD = { ...HELLO, client: '[fe80::1]:6379' };
 
 describe('the handshake', () => {
   it('round-trips a hello', () => {
-    const [frame] = readFrames(framesOf((batch) => writeHello(batch, HELLO)));
+    const [frame] = readFrames(framesOf((batch) => addFrame(batch, 1, encodeHello(HELLO))));
     expect(readHello(frame?.body as Uint8Array)).toEqual(HELLO);
   });
 
   it('is compatible with earlier releases in both directions', () => {
-    const [frame] = readFrames(framesOf((batch) => writeHello(batch, HELLO)));
+    const [frame] = readFrames(framesOf((batch) => addFrame(batch, 1, encodeHello(HELLO))));
     expect(JSON.parse(Buffer.from(frame?.body as Uint8Array).toString())).toMatchObject(OLD);
     expect(readHello(Buffer.from(JSON.stringify(OLD)))).toEqual({
       ...HELLO,

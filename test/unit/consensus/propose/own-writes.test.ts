@@ -49,6 +49,29 @@ describe('writes of this node', () => {
     expect(node.passed).toHaveLength(3);
   });
 
+  it('are neither resent nor timed out while a large frame advances, but once it stops', () => {
+    const node = new Node();
+    node.add(1);
+    const run = (from: number, to: number, bytes = 0) => {
+      for (let now = from; now < to; now += 500) {
+        if (bytes !== 0) node.writes.carrying(bytes, now);
+        node.writes.pass(now, 'b');
+        node.writes.expire(now - 5000, () => '');
+      }
+      return [node.passed.length, node.errors.length];
+    };
+    expect(run(0, 60_000, 100e6)).toEqual([1, 0]);
+    expect(run(60_000, 65_500)).toEqual([3, 1]);
+  });
+
+  it('time out behind frames that only trickle', () => {
+    const node = new Node();
+    node.add(1);
+    node.writes.carrying(50_000, 5000);
+    node.writes.expire(1, () => '');
+    expect(node.errors).toHaveLength(1);
+  });
+
   it('time out as not done if never sent, and otherwise with an unknown outcome', () => {
     const node = new Node();
     node.add(1);
