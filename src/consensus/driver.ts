@@ -8,6 +8,9 @@
  */
 
 import { WRITES_LEVEL } from '../commands/levels.js';
+import type { RunLasts } from '../message/leader-run.js';
+import { NO_DISK_ROOM } from '../message/log-entry.js';
+import { overdueTicks, TROUBLES, type Trouble } from '../message/trouble.js';
 import type { NodeId, SnapshotMeta } from '../raft/entry.js';
 import type { Message } from '../raft/message.js';
 import type { Ready, StorageAppend } from '../raft/ready.js';
@@ -15,14 +18,17 @@ import { Applier } from './apply/applier.js';
 import { Origins } from './apply/origins.js';
 import { Compaction } from './compaction/compaction.js';
 import type { DriverParts, DriverSettings } from './driver-parts.js';
+import { Health } from './health.js';
 import { LeaderTime } from './leader-time.js';
 import { Leadership } from './leadership.js';
 import type { LogError } from './log/log-error.js';
 import { Outage } from './outage.js';
+import type { ControlValue } from './peers/control.js';
 import { DryRuns } from './propose/dry-runs.js';
 import { OwnWrites } from './propose/own-writes.js';
 import type { Pending } from './propose/pending.js';
 import { Proposer } from './propose/proposer.js';
+import { Sequencer } from './propose/sequencer.js';
 import { Freshness } from './read/freshness.js';
 import { Reads } from './read/reads.js';
 import { TailLender } from './tail.js';
@@ -45,7 +51,8 @@ const REMOVED_MS = 500;
 /** A recovering node that is never idle begins to serve when it exceeds the staleness bound by less than this. */
 const RECOVERED_LAG_MS = 2000;
 
-const TOO_LARGE = 'OOM the disk has no room for a write of this size: the write was not done';
+/** Kind of the control frames that tell a node that its script is still running. */
+export const RUN_LASTS = 'run-lasts';
 
 export class Driver {
   readonly #settings: DriverSettings;
@@ -55,11 +62,13 @@ export class Driver {
   readonly #proposer: Proposer;
   readonly leaderTime: LeaderTime;
   readonly dryRuns: DryRuns;
+  readonly sequencer: Sequencer;
   readonly #tail: TailLender | undefined;
   readonly applier: Applier;
   readonly reads: Reads;
   readonly compaction: Compaction;
   readonly #outage: Outage;
+  readonly health: Health;
   readonly #clock: TickClock;
   /** The latest entry time passed to the log's clock. */
   #appliedMs = 0;
@@ -127,7 +136,15 @@ export class Driver {
       proposer: this.#proposer,
       resume: (from, data) => this.takeForwarded(from, data),
       mayAppend: () => !this.#outage.isOn,
-      refusal: (bytes) => (this.compaction.hasRoomFor(bytes) ? undefined : TOO_LARGE),
+      refusal: (bytes) => (bytes <= this.compaction.entryBytesMax ? undefined : NO_DISK_ROOM),
+    });
+    this.sequencer = new Sequencer(settings, {
+      ...parts,
+      proposer: this.#proposer,
+      applier: this.applier,
+      origins: this.origins,
+      mayAppend: () => !this.#outage.isOn && this.dryRuns.windows.holder === undefined,
+      entryBytesMax: () => this.compaction.entryBytesMax,
     });
     this.#tail = parts.tail && new TailLender({ ...parts, tail: parts.tail, applier: this.applier });
     parts.log.beforeChange = () => this.recallTail();
@@ -139,6 +156,12 @@ export class Driver {
       isRecovered: () => this.isRecovered,
       restored: () => this.#restored(),
       propose: (data) => this.appendOwn(data),
+    });
+    this.health = new Health(overdueTicks(settings.tickMs, settings.writeTimeoutMs), {
+      ...parts,
+      probe: () => raft.readIndex(nextRequest()),
+      isRecovered: () => this.isRecovered,
+      hasLogFailed: () => this.#outage.isOn,
     });
     this.#outage = new Outage({
       ...parts,
@@ -179,27 +202,53 @@ export class Driver {
     return this.#isRecovered;
   }
 
-  /** Whether the acceptor's proposals should be taken now. */
+  /** Whether the acceptor's proposals should be taken now. A node that is down takes them to refuse them. */
   get wantsProposals(): boolean {
-    return this.pending.bytes < this.#settings.maxPendingBytes;
+    return this.pending.bytes < this.#settings.maxPendingBytes || this.#isDown;
+  }
+
+  get #isDown(): boolean {
+    return this.health.isDown && !this.#outage.isAlone;
   }
 
   /** The acceptor has proposed an entry. */
   propose(data: Uint8Array): void {
-    if (this.compaction.hasRoomFor(data.byteLength)) this.pending.add(data, this.#parts.monotonic());
-    else this.#parts.post({ type: 'refused', data, error: TOO_LARGE });
+    if (data.byteLength <= this.compaction.entryBytesMax) this.pending.add(data, this.#parts.monotonic());
+    else this.#parts.post({ type: 'refused', data, error: NO_DISK_ROOM });
   }
 
   /** Appends an entry without an origin, as the leader. Returns false if it is refused. */
   appendOwn(data: Uint8Array): boolean {
     this.recallTail();
-    return this.#append([data]);
+    return !this.#outage.isOn && this.#proposer.propose([data]);
   }
 
   /** Appends entries that a follower has forwarded. */
   takeForwarded(from: NodeId, data: readonly Uint8Array[]): void {
     if (!this.#proposer.hasGenesis || this.dryRuns.takeForwarded(from, data)) return;
-    if (this.#append(data)) this.#parts.raft.hurryCommit(from);
+    this.sequencer.add(from, data);
+  }
+
+  /** Passes on that a script is still running, to the node of its client. */
+  noteRunning(lasts: RunLasts, node = this.sequencer.runsFor): void {
+    const { transport, post, monotonic } = this.#parts;
+    if (node === this.#settings.id) {
+      this.#own.prolong(monotonic(), lasts.ms);
+      post(lasts);
+    } else if (node !== undefined) {
+      transport.control(node, { kind: RUN_LASTS, ...lasts });
+    }
+  }
+
+  /** Takes the control frame of `noteRunning`. */
+  takeRunning(from: NodeId, { unit, ms, busy }: ControlValue): void {
+    if (
+      from === this.#parts.raft.leader &&
+      typeof unit === 'number' &&
+      typeof ms === 'number' &&
+      typeof busy === 'string'
+    )
+      this.noteRunning({ type: 'run-lasts', unit, ms, busy }, this.#settings.id);
   }
 
   /** Call last in a round, if the acceptor has proposed nothing further. */
@@ -248,6 +297,7 @@ export class Driver {
     const now = monotonic();
     this.#tick(now);
     if (this.#outage.isOn) this.#refuseForOutage();
+    else if (this.#isDown) this.#dropUnsent(`CLUSTERDOWN ${TROUBLES[this.health.trouble as Trouble]}`);
     // Only an idle follower may delay waking the shards. Reads on a leader and pending reads need the latest writes.
     this.applier.mayDelayWake = this.isRecovered && raft.role !== 'leader' && this.reads.isEmpty && !this.#hasTicked;
     this.#hasTicked = false;
@@ -257,6 +307,7 @@ export class Driver {
     this.#serveCore();
     this.applier.step();
     this.#updateClock();
+    this.sequencer.append();
     this.#serveCore();
     if (!this.applier.mayDelayWake) this.#wokenIndex = this.applier.index;
     log.release(raft.passedOn);
@@ -266,6 +317,7 @@ export class Driver {
     this.#publishLane(now);
     if (!this.applier.isHeld) this.dryRuns.own.settle(this.applier.index);
     if (!this.isRecovered) this.#maybeRecover();
+    if (this.isRecovered) this.sequencer.startRun();
   }
 
   /** An entry of writes goes first: any other would take its place. */
@@ -273,6 +325,7 @@ export class Driver {
     const leader = this.isRecovered ? this.#leadership.leader : '';
     this.dryRuns.windows.review(now);
     this.dryRuns.own.pass(now, leader);
+    this.sequencer.append();
     if (leader !== '') this.#own.pass(now, leader);
     this.dryRuns.windows.grantNext(now);
   }
@@ -298,6 +351,7 @@ export class Driver {
     if (
       hasWork ||
       !this.dryRuns.isIdle ||
+      !this.sequencer.isIdle ||
       !this.isRecovered ||
       this.#outage.isOn ||
       this.#wokenIndex !== this.applier.index
@@ -316,13 +370,19 @@ export class Driver {
     if (!isQuiet) for (let i = 0; i < due; i++) raft.tick();
     if (due === 0) return;
     this.#hasTicked = true;
+    this.health.tick(due);
     this.#outage.review(now);
     this.reads.review(now);
-    const { writeTimeoutMs } = this.#settings;
+    const writeTimeoutMs = this.health.isCutOff && this.#isDown ? 0 : this.#settings.writeTimeoutMs;
     const timeoutMs = isRemoved() ? Math.min(REMOVED_MS, writeTimeoutMs) : writeTimeoutMs;
     this.#own.expire(now - timeoutMs, () => this.#whyNotPassed());
     this.dryRuns.own.expire(now - timeoutMs, () => this.#whyNotPassed());
-    if (!this.#outage.isOn) this.#proposer.tick(this.isRecovered, this.dryRuns.windows.holder !== undefined);
+    if (!this.#outage.isOn) this.#proposer.tick(this.isRecovered, this.#holder !== undefined);
+  }
+
+  /** The node for whose scripts the log waits. */
+  get #holder(): NodeId | undefined {
+    return this.sequencer.runsFor ?? this.dryRuns.windows.holder;
   }
 
   /** Updates the log's clock from applied entries. A leader only makes sure that its clock is not behind them. */
@@ -339,7 +399,9 @@ export class Driver {
   #serveCore(): void {
     const { raft } = this.#parts;
     for (let ready = raft.ready(); ready !== undefined; ready = raft.ready()) this.#serve(ready);
-    if (this.#leadership.review(raft)) this.#passAgain();
+    if (!this.#leadership.review(raft)) return;
+    this.health.noteLeader();
+    this.#passAgain();
   }
 
   #serve({ messages, append, apply, reads, chunks }: Ready): void {
@@ -361,6 +423,7 @@ export class Driver {
     for (const read of reads) {
       this.#freshness.answer(read);
       this.reads.answer(read);
+      this.health.answer(read.index);
     }
   }
 
@@ -387,31 +450,28 @@ export class Driver {
   /** Appends this node's entries, or forwards them to the leader. */
   #pass(leader: NodeId, data: readonly Uint8Array[]): boolean {
     const { raft, transport } = this.#parts;
-    if (raft.role !== 'leader') return transport.forward(leader, data);
-    return this.dryRuns.windows.holder === undefined && this.#append(data);
-  }
-
-  /** Appends entries as the leader. Returns false if they are refused. */
-  #append(data: readonly Uint8Array[]): boolean {
-    return !this.#outage.isOn && this.#proposer.propose(data);
+    return raft.role === 'leader' ? this.sequencer.add(this.#settings.id, data) : transport.forward(leader, data);
   }
 
   /** Fails unsent writes at once and, in a cluster, pending linearizable reads too. */
   #refuseForOutage(): void {
-    const reason = "MISCONF this node can't write its log";
-    this.#own.dropUnsent(reason);
-    this.dryRuns.own.dropUnsent(reason);
+    this.#dropUnsent("MISCONF this node can't write its log");
     if (!this.#outage.isAlone)
       this.reads.refuse("CLUSTERDOWN this node can't write its log and gets nothing new: ask another one");
+  }
+
+  #dropUnsent(reason: string): void {
+    this.#own.dropUnsent(reason);
+    this.dryRuns.own.dropUnsent(reason);
   }
 
   /** The start of the error reply for writes that never reached a leader. */
   #whyNotPassed(): string {
     if (!this.isRecovered) return 'LOADING this node does not have all data yet';
-    if (this.#parts.isRemoved()) return 'CLUSTERDOWN this node was removed from the cluster';
-    if (this.#leadership.leader === '') return 'CLUSTERDOWN there is no leader';
-    if (this.#leadership.leader !== this.#settings.id) return "CLUSTERDOWN the leader can't be reached";
-    const { holder } = this.dryRuns.windows;
+    if (this.#parts.isRemoved()) return `CLUSTERDOWN ${TROUBLES.removed}`;
+    if (this.#leadership.leader === '') return `CLUSTERDOWN ${TROUBLES['no leader']}`;
+    if (this.#leadership.leader !== this.#settings.id) return `CLUSTERDOWN ${TROUBLES['cut off']}`;
+    const holder = this.#holder;
     if (holder !== undefined) return `TRYAGAIN the log waits for a script on node ${holder}`;
     return `TRYAGAIN the leader takes nothing at the moment (${this.#proposer.refusal})`;
   }

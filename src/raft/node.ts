@@ -12,8 +12,9 @@ import { proposeChange, proposeLeave, proposeWriteQuorum, takeOver } from './cha
 import { Collector } from './collect.js';
 import { Core, type Role } from './core.js';
 import { campaign, isLeaderProtected, maybeCountSelfVote } from './election.js';
-import type { HardState, NodeId, SnapshotMeta } from './entry.js';
+import type { Entry, HardState, NodeId, SnapshotMeta } from './entry.js';
 import { leaseTicksLeft } from './lease.js';
+import { bytesOf } from './log.js';
 import type { MembershipChange } from './membership.js';
 import type { Message, SnapshotChunk } from './message.js';
 import { checkOptions, type RaftOptions } from './options.js';
@@ -23,6 +24,7 @@ import { positionAsVote } from './readmission.js';
 import type { Ready, StorageAnswer } from './ready.js';
 import { adopt, noteOwnMatch } from './replicate.js';
 import { becomeFollower } from './role.js';
+import { noteStored } from './slow-disk.js';
 import { type RaftStatus, statusOf } from './status.js';
 import { step } from './step.js';
 import { distrustClock, quietTicks, tick } from './tick.js';
@@ -63,6 +65,11 @@ export class RaftNode {
     return quietTicks(this.#core);
   }
 
+  /** For how many ticks the disk has completed none of the appends that wait for it. */
+  get stalledTicks(): number {
+    return this.#core.disk.stalledTicks;
+  }
+
   /** Call when the clock has jumped or the thread has stalled for more than a tick. Leases start over. */
   distrustClock(): void {
     distrustClock(this.#core);
@@ -85,6 +92,7 @@ export class RaftNode {
       return;
     }
     core.log.stabilise(answer.sequence);
+    noteStored(core, answer.sequence);
     maybeCountSelfVote(core, answer.sequence);
     const { leadership } = core;
     if (leadership === undefined) return;
@@ -265,6 +273,12 @@ export class RaftNode {
 
   get lastIndex(): number {
     return this.#core.log.lastIndex;
+  }
+
+  /** The entries from `index + 1` to the end. Undefined if they have more than `maxBytes`. */
+  entriesAfter(index: number, maxBytes: number): Entry[] | undefined {
+    const entries = this.#core.log.entries(index + 1, this.lastIndex, maxBytes);
+    return index + entries.length === this.lastIndex && bytesOf(entries) <= maxBytes ? entries : undefined;
   }
 
   get commit(): number {

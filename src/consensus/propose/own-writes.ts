@@ -1,6 +1,6 @@
 /**
  * Gets this node's writes into the log: passes them to the leader, retries those that may have been lost, and times out
- * waiting clients. Next: proposer.ts, directly on the leader and through peers/forward.ts from a follower.
+ * waiting clients. Next: sequencer.ts, directly on the leader and through peers/forward.ts from a follower.
  */
 import type { FromConsensus } from '../../message/consensus.js';
 import { ENTRY_KIND, type Placement, writeEntryHead } from '../../message/log-entry.js';
@@ -93,7 +93,7 @@ export class OwnWrites {
 
   /** An entry of this run has been applied; returns whether its clients still wait for the answer. */
   applied(sequence: number, now: number): boolean {
-    const entry = this.pending.take(sequence);
+    const entry = Number.isInteger(sequence) ? this.pending.take(sequence) : this.pending.oldest;
     this.#passedAt = now;
     this.#attempts = 0;
     if (entry !== undefined && entry.data.byteLength >= LARGE_BYTES) this.carrying(entry.data.byteLength, now);
@@ -108,9 +108,12 @@ export class OwnWrites {
 
   /** If a write has waited since before `before`, fails all unsent writes with `reason` and times out the old ones. */
   expire(before: number, reason: () => string): void {
-    const { oldest } = this.pending;
-    if (oldest === undefined || Math.max(oldest.since, this.#carriedAt) >= before) return;
-    this.dropUnsent(reason());
+    if (this.#carriedAt >= before) return;
+    let isOverdue = false;
+    this.pending.eachBefore(before, () => {
+      isOverdue = true;
+    });
+    if (isOverdue) this.dropUnsent(reason());
     this.pending.eachBefore(before, (entry) => {
       if (entry.isTimedOut) return;
       entry.isTimedOut = true;
@@ -124,10 +127,25 @@ export class OwnWrites {
   /** A loaded snapshot covers this node's entries up to sequence `done`, so their replies are lost. */
   restored(done: number): void {
     const { pending } = this;
-    for (let entry = pending.oldest; entry !== undefined && entry.sequence <= done; entry = pending.oldest) {
-      pending.take(entry.sequence);
+    for (let entry = pending.oldest; entry !== undefined && entry.sequence < done + 1; entry = pending.oldest) {
       if (!entry.isTimedOut) this.#refuse(entry.data, 'UNKNOWNOUTCOME this node was far behind: the write may be done');
+      entry.isTimedOut = true;
+      // Only some of its scripts have run, so it keeps its place in the sequence.
+      if (entry.sequence > done) return;
+      pending.take(entry.sequence);
     }
+  }
+
+  /**
+   * The leader has been running a script of the oldest entry for `ms`. That entry does not time out meanwhile, and the
+   * time of the others counts from the script's start.
+   */
+  prolong(now: number, ms: number): void {
+    const { oldest } = this.pending;
+    this.#passedAt = now;
+    this.pending.eachBefore(Number.POSITIVE_INFINITY, (entry) => {
+      entry.since = entry === oldest ? now : Math.max(entry.since, now - ms);
+    });
   }
 
   #refuse(data: Uint8Array, error: string): void {

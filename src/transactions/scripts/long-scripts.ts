@@ -70,7 +70,8 @@ export class LongScripts {
 
   begin(task: ScriptTask): LongScript {
     const script = new LongScript(task);
-    const threshold = Math.min(Number(this.#server.config.current.busyReplyThreshold), TIMER_MAX_MS);
+    const busyMs = task.dryRun?.limits.busyMs ?? Number(this.#server.config.current.busyReplyThreshold);
+    const threshold = Math.min(busyMs, TIMER_MAX_MS);
     if (threshold > 0) script.timer = setTimeout(() => this.#turnBusy(script), threshold).unref();
     if (this.#isStopping) stop(script);
     this.running.add(script);
@@ -123,9 +124,14 @@ export class LongScripts {
     return undefined;
   }
 
+  /** The script for which the log waits. */
+  get dryRun(): LongScript | undefined {
+    return [...this.running].find(({ task }) => task.dryRun !== undefined);
+  }
+
   /** For another node's client: kills the overdue script for which the log waits. Returns whether there is one. */
   killDryRun(kind: Kind): boolean {
-    const script = [...this.running].find(({ task }) => task.dryRun !== undefined);
+    const script = this.dryRun;
     if (script?.kind !== kind || !isDue(script)) return false;
     this.#killForUser(script);
     return true;

@@ -12,6 +12,7 @@ import { TailWriter } from '../../../src/consensus/log/tail-writer.js';
 import { ProposalRing } from '../../../src/consensus/propose/proposal-ring.js';
 import type { Transport } from '../../../src/consensus/transport.js';
 import { Crc64 } from '../../../src/files/crc64.js';
+import { spread } from '../../../src/handlers/multi-shard/spread.js';
 import type { FromConsensus, ToConsensus } from '../../../src/message/consensus.js';
 import { writeGenesis } from '../../../src/message/genesis.js';
 import { writeEntryHead } from '../../../src/message/log-entry.js';
@@ -31,6 +32,7 @@ import { FakeClock } from '../../support/fake-clock.js';
 import type { Random } from '../../support/random.js';
 import { SimulatedDisk } from '../../support/simulated-disk/simulated-disk.js';
 import { Stack } from '../../support/stack.js';
+import { STEPS_MAX } from './workload.js';
 
 const HASH_KEY = [1n, 2n] as const;
 /** The chance that a thread or the disk takes up its next piece of work in a step. */
@@ -102,7 +104,15 @@ export class SimulatedNode {
     this.#toAcceptor = [];
     this.#lane = new LaneMemory(reserveLane());
     const clock = Object.assign(new FakeClock(), { now });
-    this.stack = new Stack({ shards, clock, hashKey: HASH_KEY, enableDebugCommand: 'yes', replication: () => log });
+    this.stack = new Stack({
+      shards,
+      clock,
+      hashKey: HASH_KEY,
+      appendonly: true,
+      enableDebugCommand: 'yes',
+      scriptMaxSteps: STEPS_MAX,
+      replication: () => log,
+    });
     // Both would take real time. The steps stand in for the doorbell.
     this.stack.dispatcher.awaited.close();
     this.stack.parts.executor.inline = new Inline();
@@ -139,7 +149,7 @@ export class SimulatedNode {
       lane: this.#lane,
       tail: this.#isAlone ? new TailWriter(writer) : undefined,
       post,
-      handler: () => 'OK',
+      handler: (change) => (change.command.name === 'ping' ? 'OK' : spread(Object.assign(change, { server: parts }))),
       units: parts.loggedUnits,
       genesis: () => {},
       level: (level) => {
@@ -262,6 +272,7 @@ export class SimulatedNode {
     driver.recallTail(false);
     for (const message of messages) {
       if (message.type === 'window') driver.dryRuns.take(message);
+      else if (message.type === 'run-done') driver.sequencer.takeResult(message);
       else if (message.type === 'local-done') driver.applier.localDone(message.index);
     }
     this.#roundAt = Number.POSITIVE_INFINITY;

@@ -14,7 +14,7 @@ import { Recording, type RecordingLimits } from '../../session/recording.js';
 import type { Parts } from '../parts.js';
 
 /** Peers refuse messages of over 1 GiB. */
-const ENTRY_MAX = 768 * MIB;
+export const ENTRY_MAX = 768 * MIB;
 /** Several threads hold a copy of an entry, so it may take only this part of `maxmemory`, or ENTRY_MIN if that is more. */
 const ENTRY_SHARE = 1 / 2;
 const ENTRY_MIN = 64 * MIB;
@@ -25,6 +25,23 @@ const OVERDRAFT_SHARE = 1 / 4;
 const OVERDRAFT_MIN = 64 * MIB;
 /** A script that frees memory needs some for its journal. */
 const ROOM_MIN = MIB;
+
+/** What the client's node decides about a dry run. A limit of 0 is none. */
+export interface RunOptions extends Pick<RecordingLimits, 'steps' | 'memory' | 'busyMs'> {
+  readonly stored: number;
+  /** The node has tracking clients or key events. */
+  readonly needsReads: boolean;
+}
+
+export function runOptionsOf({ config: { current }, keyNotes }: Parts): RunOptions {
+  return {
+    steps: current.scriptMaxSteps,
+    stored: current.scriptMaxStored,
+    memory: current.scriptMaxMemory,
+    busyMs: Number(current.busyReplyThreshold),
+    needsReads: keyNotes.classes !== 0,
+  };
+}
 
 export class Recorder {
   readonly #server: Parts;
@@ -42,12 +59,17 @@ export class Recorder {
   /**
    * Starts recording, and returns the index and time of the entry to come. The execution must have all shards. Returns
    * undefined if those have yet to apply earlier entries. `client` is given if the run's changes will stay
-   * (direct-burst.ts).
+   * (direct-burst.ts). `given` is the mark of an entry that does not directly follow the applied ones.
    */
-  begin(execution: Execution, client: Client | undefined): Mark | undefined {
+  begin(
+    execution: Execution,
+    client: Client | undefined,
+    given?: Required<Omit<Mark, 'position'>>,
+    options: RunOptions = runOptionsOf(this.#server),
+  ): Mark | undefined {
     const { ports, config, replication } = this.#server;
     const log = replication() as Replication;
-    const mark = log.lane.end.nextMark(longestString(config.current));
+    const mark = given ?? log.lane.end.nextMark(longestString(config.current));
     let usedBytes = 0;
     for (const { committed, engine } of ports) {
       if (!committed.isDone) return undefined;
@@ -56,12 +78,12 @@ export class Recorder {
     const { budget, room: shardRoom, memoryRoom } = log.admission;
     const free = Math.max(0, budget - usedBytes) + Math.max(budget * OVERDRAFT_SHARE, OVERDRAFT_MIN);
     const room = Math.max(Math.min(free, shardRoom, memoryRoom), ROOM_MIN);
-    const stored = config.current.scriptMaxStored || Number.POSITIVE_INFINITY;
+    const stored = options.stored || Number.POSITIVE_INFINITY;
     const pages = Math.ceil(Math.min(room, stored) / PAGE);
     const { index, timeMs, aheadMs, databases, stringMax } = mark;
     for (const { engine } of ports) engine.exports.beginDryRun(index, timeMs, aheadMs, databases, stringMax, pages);
     this.#limitsGrowth = stored <= room;
-    this.recording.begin(this.#limits(stored, client === undefined));
+    this.recording.begin(this.#limits(options, stored, client === undefined));
     this.#evictor = log.evictor;
     log.evictor.isPaused = true;
     execution.beginLogged(client, timeMs);
@@ -69,15 +91,16 @@ export class Recorder {
     return mark;
   }
 
-  #limits(stored: number, keepsReads: boolean): RecordingLimits {
-    const { config, keyNotes } = this.#server;
-    const most = Math.min(ENTRY_MAX, Math.max(config.memoryBudget * ENTRY_SHARE, ENTRY_MIN));
-    const readsMax = keyNotes.classes === 0 ? READS_MAX : most;
+  #limits({ steps, memory, busyMs, needsReads }: RunOptions, stored: number, keepsReads: boolean): RecordingLimits {
+    const most = Math.min(ENTRY_MAX, Math.max(this.#server.config.memoryBudget * ENTRY_SHARE, ENTRY_MIN));
+    const readsMax = needsReads ? most : READS_MAX;
     this.#limitsEntry = stored <= most;
     return {
       bytes: Math.min(most, stored),
       localBytes: keepsReads ? readsMax : 0,
-      steps: config.current.scriptMaxSteps || Number.POSITIVE_INFINITY,
+      steps: steps || Number.POSITIVE_INFINITY,
+      memory,
+      busyMs,
     };
   }
 
