@@ -282,7 +282,9 @@ export class Driver {
   /** See TransportEvents. */
   carrying(id: NodeId, bytes: number): void {
     const { raft, monotonic } = this.#parts;
-    if (raft.role === 'leader' || id === raft.leader) this.#own.carrying(bytes, monotonic());
+    if (raft.role !== 'leader' && id !== raft.leader) return;
+    this.#own.carrying(bytes, monotonic());
+    this.health.noteCarrying();
   }
 
   /** Runs one round. */

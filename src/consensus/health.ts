@@ -91,6 +91,11 @@ export class Health {
     this.#awaited = Math.min(this.#awaited, Math.max(index, this.#parts.raft.lastIndex));
   }
 
+  /** A large entry advances on a link. That is no stall, unless the others have gone on without this node. */
+  noteCarrying(): void {
+    if (this.#parts.raft.commit >= this.#readIndex) this.#behind = 0;
+  }
+
   /** Call when the term or the leader has changed. */
   noteLeader(): void {
     if (this.#parts.raft.leader === '') return;

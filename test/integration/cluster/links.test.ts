@@ -4,7 +4,7 @@ import { countRoundTrips } from '../../support/cluster/round-trips.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 
 describe('links between nodes', () => {
-  const { cluster, open } = useCluster(3, { shards: 1 });
+  const { cluster, open } = useCluster(3, { shards: 1, 'cluster-tick': 500, 'cluster-write-timeout': 60_000 });
 
   it('delay a write by the round trip and by its size', async () => {
     const client = await open(await cluster().leader());

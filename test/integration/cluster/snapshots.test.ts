@@ -59,7 +59,10 @@ it('a restarted node catches up from a snapshot', { timeout: TIMEOUT_MS }, async
   expect(await ask(away, 'XLEN', 'groups')).toBe(7);
   expect(await ask(away, 'SCARD', 'many')).toBe(5000);
   expect(await ask(away, 'HPEXPIRETIME', 'expiring', 'FIELDS', '1', 'soon')).toEqual([LATER]);
-  expect((await statusOf(leader)).snapshots.sentBytes).toBeGreaterThan(0);
+  // The status lags, and the other node may lead by now.
+  await waitFor(async () =>
+    (await Promise.all([leader, other].map(statusOf))).some((one) => one.snapshots.sentBytes > 0),
+  );
   // The nodes' own consistency check agrees.
   await waitFor(async () => {
     const found = await Promise.all([leader, away, other].map(async (node) => (await statusOf(node)).snapshots));

@@ -10,6 +10,7 @@ const SAMPLE_MS = 2;
 /**
  * The round trips that `work` waits for, in halves. A hop lasts until every thread of every node sleeps, so a slow
  * machine adds none. A node that waits for one of its timers does. The links must be clear, and /proc must exist.
+ * Heartbeats are held too, so choose a `cluster-tick` at which a slow hop causes no election.
  */
 export async function countRoundTrips(cluster: Cluster, work: () => Promise<unknown>): Promise<number> {
   await idle(cluster);

@@ -69,3 +69,17 @@ it('names the disk before the leader, and nothing while it loads', () => {
 it('waits longer with a long write timeout', () => {
   expect([overdueTicks(50, 10), overdueTicks(50, 60_000)]).toEqual([60, 600]);
 });
+
+it('stays up while a large entry travels, unless the others have committed it', () => {
+  const whileCarrying = () => {
+    for (let i = 0; i < 30; i++) {
+      health.noteCarrying();
+      after(10);
+    }
+    return after(0);
+  };
+  raft.lastIndex = 6;
+  expect(whileCarrying()).toBe('up');
+  node.readIndex = 6;
+  expect(whileCarrying()).toBe('down log stalled');
+});
