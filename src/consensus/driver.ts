@@ -19,6 +19,7 @@ import { Origins } from './apply/origins.js';
 import { Compaction } from './compaction/compaction.js';
 import type { DriverParts, DriverSettings } from './driver-parts.js';
 import { Health } from './health.js';
+import { LargeEntryGrace } from './large-entry.js';
 import { LeaderTime } from './leader-time.js';
 import { Leadership } from './leadership.js';
 import type { LogError } from './log/log-error.js';
@@ -69,6 +70,7 @@ export class Driver {
   readonly compaction: Compaction;
   readonly #outage: Outage;
   readonly health: Health;
+  readonly #grace = new LargeEntryGrace();
   readonly #clock: TickClock;
   /** The latest entry time passed to the log's clock. */
   #appliedMs = 0;
@@ -373,6 +375,7 @@ export class Driver {
     if (due === 0) return;
     this.#hasTicked = true;
     this.health.tick(due);
+    this.#allowForSize(now);
     this.#outage.review(now);
     this.reads.review(now);
     const writeTimeoutMs = this.health.isCutOff && this.#isDown ? 0 : this.#settings.writeTimeoutMs;
@@ -385,6 +388,13 @@ export class Driver {
   /** The node for whose scripts the log waits. */
   get #holder(): NodeId | undefined {
     return this.sequencer.runsFor ?? this.dryRuns.windows.holder;
+  }
+
+  #allowForSize(now: number): void {
+    const bytes = this.#grace.review(this.applier.index, now);
+    if (bytes === 0) return;
+    this.#own.carrying(bytes, now);
+    this.health.noteStoring();
   }
 
   /** Updates the log's clock from applied entries. A leader only makes sure that its clock is not behind them. */
@@ -438,6 +448,7 @@ export class Driver {
     const { log, raft, transport, monotonic, wake } = this.#parts;
     if (this.#outage.isOn) return;
     const began = monotonic();
+    this.#grace.note(append.entries, began);
     log.append(append, (failure) => {
       // The log reports the failure once, through onFailure.
       if (failure !== undefined) return;

@@ -35,6 +35,8 @@ export class Health {
   /** An entry that is known to exist, and the ticks for which this node has waited for its commit. */
   #awaited = 0;
   #behind = 0;
+  /** Of the disk's stalled ticks, those that a large entry explains. */
+  #excused = 0;
 
   constructor(overdueTicks: number, parts: HealthParts) {
     this.#overdue = overdueTicks;
@@ -60,7 +62,7 @@ export class Health {
     const { raft, isRecovered, isRemoved } = this.#parts;
     if (!isRecovered()) return '';
     if (this.#failed >= ticks) return 'log failed';
-    if (raft.stalledTicks >= ticks) return 'disk hangs';
+    if (raft.stalledTicks - this.#excused >= ticks) return 'disk hangs';
     if (this.#silent >= ticks) return isRemoved() ? 'removed' : raft.leader === '' ? 'no leader' : 'cut off';
     // A large entry may take long. After twice the time, the requests behind it time out anyway.
     return this.#behind >= 2 * ticks ? 'log stalled' : '';
@@ -68,6 +70,7 @@ export class Health {
 
   tick(count: number): void {
     const { raft, isRecovered, hasLogFailed } = this.#parts;
+    this.#excused = Math.min(this.#excused, raft.stalledTicks);
     this.#silent += count;
     this.#unprobed += count;
     this.#failed = hasLogFailed() ? this.#failed + count : 0;
@@ -94,6 +97,12 @@ export class Health {
   /** A large entry advances on a link. That is no stall, unless the others have gone on without this node. */
   noteCarrying(): void {
     if (this.#parts.raft.commit >= this.#readIndex) this.#behind = 0;
+  }
+
+  /** A large entry is being stored, and still has time (large-entry.ts). */
+  noteStoring(): void {
+    this.#excused = this.#parts.raft.stalledTicks;
+    this.noteCarrying();
   }
 
   /** Call when the term or the leader has changed. */

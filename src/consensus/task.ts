@@ -2,6 +2,7 @@
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import type { FromConsensus } from '../message/consensus.js';
 import { SharedClock } from '../ring/shared-clock.js';
+import { copyInTurns, LARGE_ENTRY_BYTES } from './large-entry.js';
 import { genesisOf } from './propose/first-entry.js';
 import type { ConsensusData, ConsensusSettings } from './settings.js';
 
@@ -14,11 +15,13 @@ export const memories = task.memories as WebAssembly.Memory[];
 export const sharedClock: SharedClock = new SharedClock(memories.slice(0, -1));
 export const port = parentPort as NonNullable<typeof parentPort>;
 export const largePort: MessagePort = task.largePort;
-export const post = (message: FromConsensus): void =>
-  port.postMessage(
-    message,
-    message.type === 'local' || message.type === 'units' || message.type === 'run'
-      ? [message.data.buffer as ArrayBuffer]
-      : [],
-  );
+export function post(message: FromConsensus): void {
+  const { type } = message;
+  if (type === 'refused' && message.data.byteLength >= LARGE_ENTRY_BYTES) {
+    void copyInTurns(message.data).then((data) => port.postMessage({ ...message, data }, [data.buffer as ArrayBuffer]));
+    return;
+  }
+  const isMoved = type === 'local' || type === 'units' || type === 'run';
+  port.postMessage(message, isMoved ? [message.data.buffer as ArrayBuffer] : []);
+}
 export const genesis = (level: number = settings.maxLevel): Uint8Array => genesisOf(settings, level);

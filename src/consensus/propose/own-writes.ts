@@ -72,7 +72,7 @@ export class OwnWrites {
     return PASS_AGAIN_MS + handlingMs * 2 ** Math.min(this.#attempts, DOUBLINGS_MAX);
   }
 
-  /** A frame of this size advances on a link that the writes need. They are in it or behind it, and so not lost. */
+  /** Data of this size advances on a link or disk that the writes need. They are in it or behind it, and so not lost. */
   carrying(bytes: number, now: number): void {
     const { oldest, bytes: ownBytes } = this.pending;
     this.#passedAt = now;
@@ -108,7 +108,7 @@ export class OwnWrites {
 
   /** If a write has waited since before `before`, fails all unsent writes with `reason` and times out the old ones. */
   expire(before: number, reason: () => string): void {
-    if (this.#carriedAt >= before) return;
+    if (this.#carriedAt > before) return;
     let isOverdue = false;
     this.pending.eachBefore(before, () => {
       isOverdue = true;

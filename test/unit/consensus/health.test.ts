@@ -83,3 +83,13 @@ it('stays up while a large entry travels, unless the others have committed it', 
   node.readIndex = 6;
   expect(whileCarrying()).toBe('down log stalled');
 });
+
+it("does not count a large entry's time against the disk, but that of the next append", () => {
+  raft.stalledTicks = 100;
+  health.noteStoring();
+  const states = [110, 160, 0, 60].map((ticks) => {
+    raft.stalledTicks = ticks;
+    return after(1);
+  });
+  expect(states).toEqual(['up', 'down disk hangs', 'up', 'down disk hangs']);
+});
