@@ -1,6 +1,7 @@
 /** Messages from the main thread to the consensus thread, which handles them in consensus/main-messages.ts. */
 import type { ClientAddress } from './client-address.js';
 import type { RunDone, RunLasts } from './leader-run.js';
+import type { PeerSecrets } from './peer-address.js';
 import type { AnswerPeer, AskPeers } from './questions.js';
 import type { RegisterRequests, RegistersAllowed } from './registers.js';
 
@@ -158,6 +159,11 @@ interface NewTls {
   readonly tls: NodeTls;
 }
 
+interface NewSecrets {
+  readonly type: 'secrets';
+  readonly secrets: PeerSecrets;
+}
+
 /** This node's client address has changed. */
 interface NewClientAddress {
   readonly type: 'clients';
@@ -180,6 +186,7 @@ interface StopRequest {
 
 export type ToConsensus =
   | NewTls
+  | NewSecrets
   | GuestChannel
   | NewClientAddress
   | PublishRequest
