@@ -51,6 +51,8 @@ export class Client {
   isGone = false;
   /** The server has closed it, so its units that have not begun are dropped. */
   isKilled = false;
+  /** Of an in-process client, which cannot reconnect: fails its open calls, and later ones until those are answered. */
+  giveUp: ((refusal: string) => void) | undefined;
   /** If not, a blocking command that finds nothing replies null at once. */
   mayBlock = true;
   /** For a drop-in client, the address that it means. It may log in as anyone, and take the server for a cluster. */

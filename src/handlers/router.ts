@@ -415,6 +415,9 @@ export class CommandRouter<Parts extends RouterParts>
     // A read keeps its place behind the connection's writes by going along with them.
     if (connection.exchanges.length !== 0) return replication.change(context, goOn);
     if (replication.hasLease && replication.lane.reads.isEmpty) return this.#spread(context);
+    // A READONLY client's MGET comes this way while the node is down.
+    if (this.#server.gate.downError !== undefined && replication.lane.mayRead(context.connection))
+      return this.#spread(context);
     return replication.readable().then(
       () => this.#spread(context),
       (error: Error) => new Failure(error.message),

@@ -38,13 +38,15 @@ export class HttpContext {
 
   /**
    * The shared client for a purpose, database and user. Without a user it is unrestricted. Opened on first use, and
-   * reopened if it was closed.
+   * reopened if it was closed or is stuck.
    */
   client(purpose: Purpose, database: number, user: User | undefined): InProcessClient {
     const key = `${purpose}:${database}:${user?.name ?? '*'}`;
     const known = this.#clients.get(key);
     // After ACL LOAD the same name may belong to a new User object.
-    if (known !== undefined && !known.isClosed && known.identity.connection.user === user) return known;
+    if (known !== undefined && !known.isClosed && !known.isStuck && known.identity.connection.user === user)
+      return known;
+    if (known?.isStuck) void known.close();
     const client = this.#open(purpose, database, user);
     this.#clients.set(key, client);
     return client;

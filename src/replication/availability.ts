@@ -68,7 +68,8 @@ export class Availability {
     this.#stuckMs = isAlive ? 0 : this.#stuckMs + Math.min(now - this.#reviewedAt, STEP_MAX_MS);
     this.#reviewedAt = now;
     this.#update();
-    if (this.stuckError !== undefined) this.#dropWaiting();
+    const { stuckError } = this;
+    if (stuckError !== undefined) this.#dropWaiting(stuckError);
     else if (this.#waiting.size !== 0) this.#waiting.clear();
   }
 
@@ -102,7 +103,7 @@ export class Availability {
    * Only the stuck thread could time out the requests that it has. It may yet carry them out, and a closed connection
    * says just that in every protocol.
    */
-  #dropWaiting(): void {
+  #dropWaiting(refusal: string): void {
     const { clients, config } = this.#server;
     const before = this.#waiting;
     this.#waiting = new Map();
@@ -111,7 +112,8 @@ export class Availability {
       if (logged === 0 && units === 0 && (!isInCommand || isDiverted)) continue;
       const since = before.get(client) ?? this.#stuckMs;
       if (this.#stuckMs - since < config.current.clusterWriteTimeout / 2) this.#waiting.set(client, since);
-      else clients.close(client);
+      else if (client.giveUp === undefined) clients.close(client);
+      else client.giveUp(refusal);
     }
   }
 }

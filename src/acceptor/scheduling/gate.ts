@@ -10,6 +10,7 @@ import {
   COMMAND_NEWER,
   COMMAND_NOT_LOADING,
   COMMAND_PAUSABLE,
+  COMMAND_SPLIT_ARRAY,
   COMMAND_SPLIT_OK,
   COMMAND_SPLIT_SUM,
   COMMAND_WRITE,
@@ -129,6 +130,8 @@ export class Gate {
       (this.isLoading ? COMMAND_NOT_LOADING : 0) |
       (level < NEWEST_LEVEL ? COMMAND_NEWER : 0) |
       (this.isFull ? COMMAND_DENY_OOM : 0) |
+      // An MGET that fails after it has been split costs its client the connection.
+      (this.downError !== undefined ? COMMAND_SPLIT_ARRAY : 0) |
       (divertsSplit ? COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK : 0);
     this.#engine.exports.setPaused(flags, lastCommandOf(level));
     this.#engine.exports.setLevel(level);

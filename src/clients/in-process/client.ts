@@ -34,6 +34,8 @@ export const WORDS_AT_ONCE = 1024;
 /** The queue is compacted after this many answered calls. */
 const COMPACT_FROM = 1024;
 
+const GIVEN_UP = 'UNKNOWNOUTCOME the request was not answered in time: it may be done, or still be done later';
+
 /** Commands that don't have exactly one reply, so replies could not be matched to promises. */
 const UNSUPPORTED: ReadonlySet<string> = new Set([
   ...['subscribe', 'unsubscribe', 'psubscribe', 'punsubscribe', 'ssubscribe', 'sunsubscribe'],
@@ -51,6 +53,8 @@ export class InProcessClient {
   #isFull = false;
   #flushing = false;
   #ended = false;
+  /** The error for new calls, while the server has yet to answer some that were given up. */
+  #refusal: string | undefined;
   /** Settled when the connection has ended. */
   readonly closed: Promise<void>;
 
@@ -78,6 +82,7 @@ export class InProcessClient {
     this.#connection.setProtocol(PROTOCOL_RESP3);
     this.#connection.setDatabase(database);
     this.#connection.client.name = name;
+    this.#connection.client.giveUp = (refusal) => this.#giveUp(refusal);
     this.#writer = new RequestWriter((bytes) => {
       if (!this.#connection.write(bytes)) this.#isFull = true;
     });
@@ -90,6 +95,11 @@ export class InProcessClient {
 
   get isClosed(): boolean {
     return this.#connection.isClosed || this.#ended;
+  }
+
+  /** Whether new calls are refused, because they would wait behind some that were given up. */
+  get isStuck(): boolean {
+    return this.#refusal !== undefined;
   }
 
   /** Calls that have not been answered. */
@@ -150,6 +160,7 @@ export class InProcessClient {
 
   #refusalOf(words: readonly Word[]): Error | undefined {
     if (this.isClosed) return new Error('the client is closed');
+    if (this.#refusal !== undefined) return new ReplyError(this.#refusal);
     if (words.length === 0) return new TypeError('a call needs the name of a command');
     const name = String(words[0]).toLowerCase();
     const isMute = name === 'client' && String(words[1]).toLowerCase() === 'reply';
@@ -164,14 +175,14 @@ export class InProcessClient {
 
   /** Backpressure: resolves when the connection can accept more calls. */
   ready(): Promise<void> {
-    if (!this.#isFull || this.isClosed) return Promise.resolve();
+    if (!this.#isFull || this.isClosed || this.isStuck) return Promise.resolve();
     return new Promise((resolve) => this.#onDrained.push(resolve));
   }
 
   /** Resolves when the calls made so far have been answered or have failed. */
   protected answered(): Promise<void> {
     const last = this.#calls.at(-1);
-    if (last === undefined) return Promise.resolve();
+    if (last === undefined || this.isStuck) return Promise.resolve();
     last.answered ??= new Promise((done) => {
       const { resolve, reject } = last;
       last.resolve = (reply) => done(resolve(reply));
@@ -192,6 +203,7 @@ export class InProcessClient {
     if (this.#head === this.#calls.length) {
       this.#calls = [];
       this.#head = 0;
+      this.#refusal = undefined;
       this.#onBusy?.(false);
     } else if (this.#head === COMPACT_FROM) {
       this.#calls = this.#calls.slice(this.#head);
@@ -199,6 +211,14 @@ export class InProcessClient {
     }
     if (reply instanceof ReplyError) call.reject(reply);
     else call.resolve(reply);
+  }
+
+  /** The calls keep their places, so that their late replies are matched and dropped. */
+  #giveUp(refusal: string): void {
+    if (this.pending === 0 || this.isStuck) return;
+    this.#refusal = refusal;
+    for (const call of this.#calls) call?.reject(new ReplyError(GIVEN_UP));
+    this.#drained();
   }
 
   #failAll(error: Error): void {

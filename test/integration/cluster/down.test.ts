@@ -35,6 +35,8 @@ const WRITES = [
 const READS: Readonly<Record<string, unknown>> = {
   'GET k': 'old',
   'MGET k a b c': ['old', null, null, null],
+  'MGET k': ['old'],
+  'EXISTS k a b c': 1,
   'SUNION a b c d': [],
   'KEYS k': ['k'],
   'XREAD STREAMS stream 0': null,
@@ -88,7 +90,7 @@ async function expectRefused(node: ClusterNode, texts: readonly string[], error:
 
 async function expectDown(node: ClusterNode, error: string): Promise<void> {
   await expectRefused(node, [...WRITES, ...Object.keys(READS)], error);
-  expect(await pipeline(node, 'PING; PUBLISH news 1')).toEqual(['PONG', 0]);
+  expect(await pipeline(node, 'MGET a b c d; PUBLISH news 1; PING')).toEqual([`-${error}`, 0, 'PONG']);
   expect(await ask(node, 'CLUSTER', 'INFO')).toContain('cluster_state:fail');
   expect((await pipeline(node, `SELECT ${LEADERLESS}; SET k v`))[1]).toMatch(/^-CLUSTERDOWN/);
   expect(await memcached(node, 'get k\r\n')).toMatch(/^SERVER_ERROR/);
@@ -179,9 +181,15 @@ describe('in a group', () => {
     const [leader, follower] = await roles();
     const [writer, idle] = [await open(leader), await open(leader)];
     disks.get(leader)?.set({ syncMs: HANGS, blocks: true });
+    const put = async (): Promise<string> => {
+      const response = await http(leader, '/v1/keys/stuck', { method: 'PUT', body: '1' });
+      return response.startsWith('2') ? put() : response;
+    };
+    const response = put();
     let reply: unknown = 'OK';
     while (reply === 'OK') reply = await writer.call('SET', 'stuck', 1).catch(String);
     expect(reply).toMatch(/closed after 0|^-CLUSTERDOWN/);
+    expect(await response).toMatch(/^50[34] /);
     expect(await ask(follower, 'SET', 'meanwhile', 1)).toBe('OK');
     await expectDown(leader, NO_DISK);
     await expectRefused(leader, [`RAFT TRANSFER ${follower.id}`], NO_DISK);

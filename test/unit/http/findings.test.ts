@@ -22,7 +22,12 @@ function states({ status = {}, down = [], groups = [], figures = {}, ...more }: 
     saves: { isOk: true },
     pause: {},
     groups: { membership: {}, guests: { haveCaughtUp }, document: () => ({ group: 'own', groups }) },
-    cluster: { isEnabled: true, status: { leader: 'a', ...(status as object) }, topology: () => ({ nodes }) },
+    cluster: {
+      trouble: '',
+      isEnabled: true,
+      status: { leader: 'a', ...(status as object) },
+      topology: () => ({ nodes }),
+    },
     ...parts,
   };
   return shown(findStates(server as unknown as InfoParts, { figures: figures as object, top: [] }));

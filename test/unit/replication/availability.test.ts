@@ -1,4 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
+import { InProcessClient } from '../../../src/clients/in-process/client.js';
 import { Availability } from '../../../src/replication/availability.js';
 import { ParkedReads } from '../../../src/replication/reads/parked-reads.js';
 import { LaneMemory, reserveLane } from '../../../src/ring/lane-memory.js';
@@ -43,4 +44,19 @@ it('refuses nothing on the only voter, which is still not ready', async () => {
   availability.take({ ...DOWN, trouble: 'disk hangs', peers: DOWN.peers.slice(0, 1) });
   expect(availability.trouble).toBe('disk hangs');
   expect(await stack.line('SET k v')).toContain('OK');
+});
+
+it('fails the calls of an in-process client that wait for a stuck thread, and keeps the client', async () => {
+  const client = new InProcessClient(stack.parts);
+  const call = (...words: string[]) => client.call(words).catch(({ code }) => code);
+  const waiting = call('WAIT', '1', '0');
+  await expect.poll(() => stack.step() || stack.parts.blocked.size).toBe(1);
+  for (let ms = 100; ms <= 5500; ms += 100) availability.review(ms);
+  expect([await waiting, await call('PING')]).toEqual(['UNKNOWNOUTCOME', 'CLUSTERDOWN']);
+  availability.take(UP);
+  stack.parts.blocked.end(client.identity, 'timeout');
+  await expect.poll(() => client.isStuck).toBe(false);
+  const echoed = call('ECHO', 'next');
+  await expect.poll(() => stack.step() || client.pending).toBe(0);
+  expect(await echoed).toBe('next');
 });
