@@ -16,7 +16,9 @@ import { block } from '../../support/waiters.js';
 const TIMEOUT_MS = 120_000;
 /** Fills a log segment in a few writes. */
 const VALUE = 'x'.repeat(100_000);
-const { cluster, open } = useCluster(3, { shards: 2, 'log-keep-size': 0, 'cluster-compare-interval': 1 });
+/** A node that is down would end its clients' waits. */
+const PATIENT = { 'cluster-write-timeout': 2 * TIMEOUT_MS };
+const { cluster, open } = useCluster(3, { ...PATIENT, shards: 2, 'log-keep-size': 0, 'cluster-compare-interval': 1 });
 
 async function statusOf(node: ClusterNode): Promise<ClusterDocument> {
   return JSON.parse(String(await ask(node, 'RAFT', 'STATUS'))) as ClusterDocument;
