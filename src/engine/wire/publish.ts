@@ -31,7 +31,7 @@ const AROUND_MAX: u32 = PUBLISH_HEAD + 29;
 /** Buffers the request just parsed, if it qualifies. Otherwise returns false, and it goes to the acceptor as usual. */
 export function gatherMessage(connection: usize, id: u32): bool {
   const f = framer();
-  if (id != load<u32>(GATHERED, PUBLISH_COMMAND) || f.touchedCount != 0 || isInHeap()) return false;
+  if (id != load<u32>(GATHERED, PUBLISH_COMMAND) || f.touchedCount != 0 || f.forwarded != 0 || isInHeap()) return false;
   if ((f.paused & ~COMMAND_NEWER) != 0) return false;
   if ((<u32>load<u16>(connection, CONN_FLAGS) & CHECKED_FLAGS) != CONN_AUTHENTICATED) return false;
   const channel = frameAt + FRAME_HEADER;

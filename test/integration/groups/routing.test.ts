@@ -54,6 +54,12 @@ async function moveAway(bin: number): Promise<void> {
 }
 
 describe('a plain client', () => {
+  test('gets the reply to PUBLISH after that to a forwarded request', async () => {
+    const publish = ['PUBLISH', 'unheard', 'x'];
+    const client = await open(a, ...publish);
+    expect(await pipeline(client, publish, ['GET', `${B}missing`], publish)).toEqual([0, null, 0]);
+  });
+
   test('shares a link for simple requests that the acceptor routes, as it does those that a move has held', async () => {
     const clients = await Promise.all(Array.from({ length: 20 }, () => open(a, 'CLIENT', 'TRACKING', 'ON')));
     const observer = await open(b);
