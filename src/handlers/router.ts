@@ -417,6 +417,8 @@ export class CommandRouter<Parts extends RouterParts>
     if (connection.isInLog) return replication.change(context, goOn);
     const { reads } = replication.lane;
     if ((replication.hasLease && reads.isEmpty) || reads.isConfirmed(connection)) return this.#spread(context);
+    // A READONLY client's MGET comes this way while the node is down.
+    if (this.#server.gate.downError !== undefined && replication.lane.mayRead(connection)) return this.#spread(context);
     return replication.readable().then(
       () => this.#spread(context),
       (error: Error) => new Failure(error.message),

@@ -5,7 +5,7 @@ import { useCluster } from '../../support/cluster/use-cluster.js';
 import { names } from '../../support/values.js';
 import { block, consume } from '../../support/waiters.js';
 
-const { cluster, open } = useCluster(3, { shards: 4 });
+const { cluster, open } = useCluster(3, { shards: 4, 'cluster-write-timeout': 60_000 });
 
 it('delivers each element once, also when the leader dies', { timeout: 120_000 }, async () => {
   const leader = await cluster().leader();
