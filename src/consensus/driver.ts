@@ -247,7 +247,7 @@ export class Driver {
       this.#own.prolong(monotonic(), lasts.ms);
       post(lasts);
     } else if (node !== undefined) {
-      transport.control(node, { kind: RUN_LASTS, ...lasts });
+      transport.control(node, { kind: RUN_LASTS, ...lasts }, undefined, true);
     }
   }
 
