@@ -77,8 +77,8 @@ export class OwnWrites {
   /** If a write has waited since before `before`, fails all unsent writes with `reason` and times out the old ones. */
   expire(before: number, reason: () => string): void {
     let isOverdue = false;
-    this.pending.eachBefore(before, () => {
-      isOverdue = true;
+    this.pending.eachBefore(before, ({ isTimedOut }) => {
+      isOverdue ||= !isTimedOut;
     });
     if (isOverdue) this.dropUnsent(reason());
     this.pending.eachBefore(before, (entry) => {

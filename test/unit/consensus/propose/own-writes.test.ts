@@ -49,6 +49,16 @@ describe('writes of this node', () => {
     expect(node.passed).toHaveLength(3);
   });
 
+  it('are not refused for an earlier one that has already timed out', () => {
+    const node = new Node();
+    node.add(1);
+    node.writes.pass(0, 'b');
+    node.writes.expire(1, () => '');
+    node.add(1, 100);
+    node.writes.expire(2, () => '');
+    expect(node.errors).toHaveLength(1);
+  });
+
   it('time out as not done if never sent, and otherwise with an unknown outcome', () => {
     const node = new Node();
     node.add(1);
