@@ -17,7 +17,7 @@ const NOTES = [
   'The columns say where the clients are; they have no delay to their node. mixed is GET, SET and the limiter in equal parts, on one connection for each node. BullMQ counts completed jobs.',
   'CPU time is that of all three nodes. The links are proxies in the process of the clients, whose timers add up to a millisecond each way.',
 ];
-const SHARE = { group: 'Share of SET', unit: 'times' } as const;
+const SHARE = { group: 'Share of SET', unit: 'times', better: 'more' } as const;
 
 let runs = 0;
 

@@ -131,6 +131,8 @@ export async function faultsOfKind(call: Call, { name, reads }: KeyKind, key = n
   for (const [command, wanted] of Object.entries(reads)) {
     const reply = await call(...wordsOf(command, key));
     if (command.includes('EXPIRETIME') && isNear(reply, wanted, skewMs)) continue;
+    const hasPeriod = command.startsWith('CACHE.ENTRY') && Array.isArray(reply) && Array.isArray(wanted);
+    if (hasPeriod && wanted[2] > skewMs && isNear(reply[2], wanted[2], skewMs)) reply[2] = wanted[2];
     const isRight =
       wanted instanceof RegExp
         ? wanted.test(String(reply))
