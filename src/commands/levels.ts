@@ -24,7 +24,7 @@ const LEVELS = [
   },
   {
     level: 9,
-    adds: 'scripts that the leader runs, and stale marks and flags beside tags in a restore',
+    adds: 'scripts that the leader runs, bounds on the sources of writes, and stale marks and flags beside tags in a restore',
     lastCommand: NUMBERED.at(-1),
   },
 ] as const;
@@ -40,6 +40,8 @@ export const SERVER_GLOBAL_LEVEL = 8;
 export const IDLE_LOG_LEVEL = 8;
 /** HTTP's PATCH keeps a string's tags and flags. */
 export const AMEND_LEVEL = 9;
+/** A logged write is refused if its sources have outgrown its admission. */
+export const BOUNDS_LEVEL = 9;
 /** The leader runs the scripts of all nodes, and a connection's requests of all kinds share commits. */
 export const PIPELINE_LEVEL = 9;
 export const NEWEST_LEVEL: number = LEVELS.length;

@@ -15,6 +15,7 @@ import { HASH_TEXTS } from './texts/hashes.js';
 import { JSON_TEXTS } from './texts/json.js';
 import { LIST_TEXTS } from './texts/lists.js';
 import { MEMCACHED_TEXTS } from './texts/memcached.js';
+import { MEMORY_TEXTS } from './texts/memory.js';
 import { PAYLOAD_TEXTS } from './texts/payloads.js';
 import { SET_TEXTS } from './texts/sets.js';
 import { SORTED_SET_ALGEBRA_TEXTS } from './texts/sorted-set-algebra.js';
@@ -84,6 +85,7 @@ export const TEXTS = {
   ENCODING_EMBSTR: '$6\r\nembstr\r\n',
   ENCODING_RAW: '$3\r\nraw\r\n',
 
+  ...MEMORY_TEXTS,
   ...STRING_TEXTS,
   ...BIT_TEXTS,
   ...HASH_TEXTS,

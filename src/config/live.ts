@@ -93,6 +93,11 @@ export class LiveConfig {
     return Math.min(memoryBudget(this.current), this.memoryLimit);
   }
 
+  /** The memory of the machine or container. */
+  get machineBytes(): number {
+    return this.#machine.memoryBytes;
+  }
+
   /** What the machine's memory leaves for data and buffers. */
   get machineBudget(): number {
     const { shards, appendonly, clusterEnabled } = this.current;
@@ -278,9 +283,9 @@ export class LiveConfig {
 function matching(pattern: string): (readonly [string, NamedOption])[] {
   if (!isGlob(pattern)) {
     const option = findOption(pattern);
-    return option === undefined || option.unlisted ? [] : [[pattern, option]];
+    return option === undefined || option.unlisted || option.writeOnly ? [] : [[pattern, option]];
   }
-  return OPTION_LIST.filter((option) => !option.hidden)
+  return OPTION_LIST.filter((option) => !option.hidden && !option.writeOnly)
     .flatMap((option) => namesOf(option).map((name) => [name, option] as const))
     .filter(([name]) => matchesGlob(pattern.toLowerCase(), name));
 }

@@ -18,7 +18,9 @@ import { Applier } from './apply/applier.js';
 import { Origins } from './apply/origins.js';
 import { Compaction } from './compaction/compaction.js';
 import type { DriverParts, DriverSettings } from './driver-parts.js';
+import { handOver } from './hand-over.js';
 import { Health } from './health.js';
+import { LargeEntryGrace } from './large-entry.js';
 import { LeaderTime } from './leader-time.js';
 import { Leadership } from './leadership.js';
 import type { LogError } from './log/log-error.js';
@@ -69,6 +71,7 @@ export class Driver {
   readonly compaction: Compaction;
   readonly #outage: Outage;
   readonly health: Health;
+  readonly #grace = new LargeEntryGrace();
   readonly #clock: TickClock;
   /** The latest entry time passed to the log's clock. */
   #appliedMs = 0;
@@ -182,6 +185,14 @@ export class Driver {
     this.#parts.wake();
   }
 
+  /** From now on this node only stores the log and votes, because its shards cannot hold the data. */
+  halt(): void {
+    this.#isRecovered = false;
+    this.compaction.halt();
+    handOver(this.#settings.id, this.#parts.raft);
+    this.#parts.raft.resign();
+  }
+
   /** Changes of the leader that this node has seen. */
   get elections(): number {
     return this.#leadership.elections;
@@ -236,7 +247,7 @@ export class Driver {
       this.#own.prolong(monotonic(), lasts.ms);
       post(lasts);
     } else if (node !== undefined) {
-      transport.control(node, { kind: RUN_LASTS, ...lasts });
+      transport.control(node, { kind: RUN_LASTS, ...lasts }, undefined, true);
     }
   }
 
@@ -271,6 +282,20 @@ export class Driver {
     if (message.type === 'read-index') this.leaderTime.tell(message.from);
     if (message.type === 'snapshot') this.compaction.receive(message);
     else raft.step(message);
+  }
+
+  /** What was sent to this node on an earlier connection may be lost. */
+  reconnected(id: NodeId): void {
+    if (id === this.#parts.raft.leader) this.pending.passAgain();
+    this.compaction.reconnected(id);
+  }
+
+  /** See TransportEvents. */
+  carrying(id: NodeId, bytes: number): void {
+    const { raft, monotonic } = this.#parts;
+    if (raft.role !== 'leader' && id !== raft.leader) return;
+    this.#own.carrying(bytes, monotonic());
+    this.health.noteCarrying();
   }
 
   /** Runs one round. */
@@ -359,6 +384,7 @@ export class Driver {
     if (due === 0) return;
     this.#hasTicked = true;
     this.health.tick(due);
+    this.#allowForSize(now);
     this.#outage.review(now);
     this.reads.review(now);
     const writeTimeoutMs = this.health.isCutOff && this.#isDown ? 0 : this.#settings.writeTimeoutMs;
@@ -371,6 +397,13 @@ export class Driver {
   /** The node for whose scripts the log waits. */
   get #holder(): NodeId | undefined {
     return this.sequencer.runsFor ?? this.dryRuns.windows.holder;
+  }
+
+  #allowForSize(now: number): void {
+    const bytes = this.#grace.review(this.applier.index, now);
+    if (bytes === 0) return;
+    this.#own.carrying(bytes, now);
+    this.health.noteStoring();
   }
 
   /** Updates the log's clock from applied entries. A leader only makes sure that its clock is not behind them. */
@@ -424,6 +457,7 @@ export class Driver {
     const { log, raft, transport, monotonic, wake } = this.#parts;
     if (this.#outage.isOn) return;
     const began = monotonic();
+    this.#grace.note(append.entries, began);
     log.append(append, (failure) => {
       // The log reports the failure once, through onFailure.
       if (failure !== undefined) return;

@@ -86,6 +86,9 @@ export class MainMessages {
       case 'succeed':
         succession?.begin((error) => post({ type: 'admin-result', number: message.number, error }));
         break;
+      case 'halt':
+        driver.halt();
+        break;
       case 'hold-shard':
         shards[message.shard]?.hold();
         post({ type: 'shard-held' });
@@ -119,6 +122,9 @@ export class MainMessages {
         return;
       case 'tls':
         if (transport instanceof Peers) transport.useTls(message.tls);
+        return;
+      case 'secrets':
+        if (transport instanceof Peers) transport.useSecrets(message.secrets);
         return;
       case 'guest-channel':
         if (transport instanceof Peers) transport.connectThreads(message.group, message.port as MessagePort);

@@ -15,7 +15,7 @@ import type { ClientParts } from '../clients/parts.js';
 import type { ClusterParts } from '../cluster/parts.js';
 import { blocks } from '../commands/blocking.js';
 import { type Command, commandById } from '../commands/table.js';
-import { FRAME_COMMAND } from '../engine/layout/batch.js';
+import { FRAME_BOUND, FRAME_COMMAND } from '../engine/layout/batch.js';
 import { Failure } from '../message/value.js';
 
 type Parts = RequestParts & Pick<ClusterParts, 'replication'> & ClientParts & BlockingParts;
@@ -38,6 +38,7 @@ export async function runAsCall(context: CommandContext<Parts>): Promise<Answer>
   const { acceptor, internal, blocking } = server;
   const frame = context.frame ?? internal.writeFrame(command.id, context.args);
   if (frame === 0) return new Failure(NO_MEMORY);
+  if (context.bound !== undefined) acceptor.engine.bytes[frame + FRAME_BOUND] = context.bound;
   const since = performance.now();
   const pops: Promise<void>[] = [];
   const call = await new Promise<Call>((end) => {

@@ -315,7 +315,8 @@ export class CommandRouter<Parts extends RouterParts>
     const { request } = resolved;
     const moved = redirects.moved(clients.of(connection), resolved.command, request);
     const database = this.#server.acceptor.records.database(connection);
-    const closed = moved === undefined ? gate.refusal(resolved.command, database, request) : undefined;
+    const closed =
+      moved === undefined ? gate.refusal(resolved.command, database, request, reason === LOCAL_QUEUED) : undefined;
     // EXEC may find that the transaction is for another group, which is up.
     const isUndecided = reason === LOCAL_QUEUED && closed === gate.downError && this.#server.groups.isPartitioned;
     const refused = closed === undefined || isUndecided ? moved : new Failure(closed);
@@ -330,7 +331,7 @@ export class CommandRouter<Parts extends RouterParts>
     if (pause.mode === undefined || !isPausable(resolved.command)) return this.#measure(handler, context);
     return pause.waitForEnd(context.client).then((over) => {
       if (!over) return NO_REPLY;
-      const refusal = this.#server.gate.refusal(resolved.command, database);
+      const refusal = this.#server.gate.refusal(resolved.command, database, request);
       if (refusal === undefined) return this.#measure(handler, context);
       this.#server.stats.noteRejected(resolved.command);
       return new Failure(refusal);

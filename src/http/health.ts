@@ -34,6 +34,7 @@ export function statusOf(
   noLeader = false,
 ): string {
   if (isStopping()) return 'stopping';
+  if (gate.isTooSmall) return 'too small';
   if (gate.isBroken) return 'log failed';
   if (cluster.trouble === 'disk hangs') return cluster.trouble;
   if (noLeader) return 'ok';

@@ -1,6 +1,7 @@
 /** Messages from the main thread to the consensus thread, which handles them in consensus/main-messages.ts. */
 import type { ClientAddress } from './client-address.js';
 import type { RunDone, RunLasts } from './leader-run.js';
+import type { PeerSecrets } from './peer-address.js';
 import type { AnswerPeer, AskPeers } from './questions.js';
 import type { RegisterRequests, RegistersAllowed } from './registers.js';
 
@@ -59,6 +60,11 @@ interface SucceedRequest {
   readonly number: number;
 }
 
+/** The shards cannot hold the data: apply nothing further, and never lead. */
+interface Halt {
+  readonly type: 'halt';
+}
+
 /** A shard is about to move to a new memory: stop writing to the old one. Answered with ShardHeld. */
 interface HoldShard {
   readonly type: 'hold-shard';
@@ -80,6 +86,9 @@ interface SnapshotLimits {
   readonly percentage: number;
   readonly replayMs: number;
 }
+
+/** In place of a number of replicas: wait until this node's shards have been given its proposals. */
+export const ONLY_APPLIED: number = Number.NEGATIVE_INFINITY;
 
 /** WAIT and WAITAOF. Answered once `replicas` nodes have stored all of this node's proposals so far, or on timeout. */
 export interface WaitRequest {
@@ -150,6 +159,11 @@ interface NewTls {
   readonly tls: NodeTls;
 }
 
+interface NewSecrets {
+  readonly type: 'secrets';
+  readonly secrets: PeerSecrets;
+}
+
 /** This node's client address has changed. */
 interface NewClientAddress {
   readonly type: 'clients';
@@ -172,6 +186,7 @@ interface StopRequest {
 
 export type ToConsensus =
   | NewTls
+  | NewSecrets
   | GuestChannel
   | NewClientAddress
   | PublishRequest
@@ -185,6 +200,7 @@ export type ToConsensus =
   | AdminRequest
   | SnapshotRequest
   | SucceedRequest
+  | Halt
   | HoldShard
   | ShardMoved
   | SnapshotLimits

@@ -9,6 +9,7 @@ import type { Cut } from '../acceptor/persistence.js';
 import type { LimitParts } from '../acceptor/shards/database-limits.js';
 import type { Answer, CommandContext } from '../clients/handler.js';
 import { type Command, commandByName } from '../commands/table.js';
+import { TOO_SMALL } from '../commands/texts/memory.js';
 import { longestString } from '../config/index.js';
 import type {
   AdminAction,
@@ -26,6 +27,7 @@ import type {
 } from '../message/consensus.js';
 import type { RunDone, RunLasts, RunWanted } from '../message/leader-run.js';
 import { ENTRY_KIND, LOG_BATCHES, LOG_LOCAL } from '../message/log-entry.js';
+import { ONLY_APPLIED } from '../message/to-consensus.js';
 import { Failure } from '../message/value.js';
 import type { PubSubParts } from '../pubsub/parts.js';
 import type { LaneMemory } from '../ring/lane-memory.js';
@@ -139,7 +141,6 @@ export class Replication {
       elapsed: server.elapsed,
       budget: () => this.admission.budget,
       onChecked: (usedBytes, lags) => this.admission.review(usedBytes, lags),
-      fatal: options.fatal,
     });
     this.admission = new Admission({
       server,
@@ -147,6 +148,10 @@ export class Replication {
       peers: this.peers,
       nodes: () => this.status?.peers.length || 1,
       confirmed: () => this.confirmed(),
+      applied: async () => {
+        await this.#ask((number) => ({ type: 'wait', number, replicas: ONLY_APPLIED, timeoutMs: 0 }));
+        await this.lane.caughtUp();
+      },
       checkMemory: () => this.evictor.check(),
       // A local change runs once all earlier entries have been applied, so one that does nothing serves as a barrier.
       barrier: () => {
@@ -193,6 +198,13 @@ export class Replication {
     gate.set({ isFull: false, isBroken: false, downError: undefined });
   }
 
+  /** No further entry will be applied, so no client may wait for an eviction or a read index. */
+  halt(): void {
+    this.evictor.stop();
+    this.admission.stop();
+    this.lane.reads.close(TOO_SMALL);
+  }
+
   /** Whether nothing waits for the log and the shards have applied all of it. */
   get isQuiet(): boolean {
     const { lane, evictor } = this;
@@ -217,6 +229,7 @@ export class Replication {
     const { command, client, connection, frame } = context;
     return this.run(command, frame ?? context.args, {
       client,
+      bound: context.bound,
       onProposed,
       database: records.database(connection),
       protocol: records.protocol(connection),

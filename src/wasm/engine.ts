@@ -7,7 +7,7 @@
 import { performance } from 'node:perf_hooks';
 import { MEMORY_PAGES, PAGES } from '../engine/layout/memory.js';
 import type { BudgetAccount } from '../ring/budget.js';
-import type { GrowthExports } from './admission-exports.js';
+import type { GrowthExports, GrowthImports } from './admission-exports.js';
 import type { BinExports } from './bins.js';
 import { type BudgetExports, budgetImports } from './budget.js';
 import type { CodecExports } from './codec-exports.js';
@@ -131,6 +131,8 @@ export interface EngineExports
   suspendedLogged(): number;
   /** Number of commands from the log that ran out of memory. Nonzero means that this replica has diverged. */
   logFailures(): number;
+  /** Makes all further commands on data fail, as they do after such a failure. Needs no lock. */
+  refuseData(): void;
   setMark(index: number, timeMs: number, aheadMs: number, databases: number, stringMax: number): void;
   /** Frees expired and deleted data if the shard has grown. Marks in a commit ring do so by themselves. */
   keepUp(): void;
@@ -346,6 +348,10 @@ export class Engine {
   onUnitNote: OnNote | undefined;
   onMonitored: ((connection: number, frame: number) => void) | undefined;
   mayWake: MayWake | undefined;
+  /** See engine/lost-write.ts. It is called from inside a command. */
+  onLostWrite: (() => void) | undefined;
+  /** Set on the acceptor's engine before `limitGrowth` turns charging on. */
+  growth: GrowthImports | undefined;
   /** Set while the shard is locked. */
   links: ShardLinks | undefined;
 
@@ -372,7 +378,12 @@ export class Engine {
     const mayWake: MayWake = (connection, command, low, high) =>
       this.mayWake?.(connection, command, low, high) === true;
     const callbacks = { abort: failAssertion, note, monitor, mayWake, callShard, copyFrom, copyWithin, micros };
-    const env = { memory, ...callbacks, ...budgetImports(this.account) };
+    const growth: GrowthImports = {
+      storedSize: (shard, keyHash) => (this.growth as GrowthImports).storedSize(shard, keyHash),
+      bytesInFlight: () => (this.growth as GrowthImports).bytesInFlight(),
+    };
+    const lostWrite = (): void => this.onLostWrite?.();
+    const env = { memory, lostWrite, ...callbacks, ...growth, ...budgetImports(this.account) };
     const instance = new WebAssembly.Instance(this.#module, { env });
     this.exports = instance.exports as unknown as EngineExports;
     // A memory has its full size from the beginning, so these never go stale.

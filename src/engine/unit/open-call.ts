@@ -10,12 +10,13 @@ import { OUT_OF_MEMORY } from "../generated/texts";
 import { sampleFrames } from "../hot/sample";
 import { JOB_EDIT, JOB_KEYS } from "../job/job";
 import { BLOB_HEADER, blobData, dropBlob, formatBlob } from "../keyspace/blob";
-import { ARG_EXTERNAL, ARG_LENGTH, BATCH_CONNECTION } from "../layout/batch";
+import { ARG_EXTERNAL, ARG_LENGTH, BATCH_CONNECTION, FRAME_BOUND } from "../layout/batch";
 import { DIRECT_IN, DIRECT_SIZE, HEAP } from "../layout/memory";
 import { STAT_CALLS, STAT_CALLS_ENTRY, STAT_COMMANDS } from "../layout/stats";
 import { CONTEXT_DIVIDED, CONTEXT_CROSS_SHARD, CONTEXT_UNCOUNTED } from "../layout/unit";
 import { entryOfPart, Part, PART_SIZE } from "../cross-shard/part";
 import { enterPart, leavePart, releasePart } from "../cross-shard/run";
+import { noteLostWrite } from "../lost-write";
 import { allocateRun, allocateWork, free } from "../memory/heap";
 import { state } from "../state";
 import { countError, countMany, countRefusal } from "../stats";
@@ -58,6 +59,10 @@ export function addExternal(arg: usize, length: u32): usize {
   return blobData(blob);
 }
 
+export function boundCall(bound: u32): void {
+  store<u8>(entryOfPart(unitPart()).frame, bound, FRAME_BOUND);
+}
+
 export function callHasPatterns(): bool {
   return hasPatterns(entryOfPart(unitPart()).frame);
 }
@@ -94,7 +99,7 @@ export function countUnitCalls(id: u32, calls: i64): void {
 
 /** Accounts for a command that the host refuses for lack of memory. */
 export function refuseCall(id: u32): void {
-  if (isLogged(unitBatch())) state().logFailures++;
+  if (isLogged(unitBatch())) noteLostWrite();
   state().changing = 1;
   journalCallCounters(id);
   countUnitCalls(id, 1);

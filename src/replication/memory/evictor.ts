@@ -39,7 +39,7 @@ const ANY_DATABASE = -1;
 const SLACK = 4;
 const SLACK_MIN = 8 * 1024 ** 2;
 
-const slackOf = (limit: number, shards: number): number => Math.max(limit / SLACK, SLACK_MIN * shards);
+export const slackOf = (limit: number, shards: number): number => Math.max(limit / SLACK, SLACK_MIN * shards);
 const canFreeIn = ({ engine }: ShardPort): boolean => engine.exports.canFree() !== 0;
 const roundId = (shard: number, database: number): number => database * SHARDS_MAX + shard;
 
@@ -47,11 +47,6 @@ const roundId = (shard: number, database: number): number => database * SHARDS_M
 export function overshootOf(budget: number): number {
   return Math.max(budget / 16, logBufferBytes(budget));
 }
-
-/** Why a node stops that lacks a write of the log. */
-export const SHARD_FULL: string =
-  'a write of the log has failed because a shard is full, whatever maxmemory says: start with more --shards. ' +
-  'The keys of one hash tag must fit in one shard';
 
 export interface EvictorOptions {
   readonly config: LiveConfig;
@@ -69,7 +64,6 @@ export interface EvictorOptions {
   readonly elapsed: () => number;
   /** Called after each check, with the bytes of all shards, and whether writers must wait for memory to be freed. */
   readonly onChecked: (usedBytes: number, lags: boolean) => void;
-  readonly fatal: (reason: string) => void;
 }
 
 export class Evictor {
@@ -132,8 +126,6 @@ export class Evictor {
     this.#exhaustedLimits.clear();
     this.#gaps.review();
     this.check();
-    const failures = this.#options.ports.reduce((sum, { engine }) => sum + (engine.exports.logFailures() >>> 0), 0);
-    if (failures !== 0) this.#options.fatal(SHARD_FULL);
   }
 
   /** Checks memory use, starts eviction where needed, and updates the gate. */
@@ -148,13 +140,13 @@ export class Evictor {
     let isFull = false;
     let shardExcess = 0;
     for (const port of ports) {
-      const used = dataBytes(port);
-      total += used;
+      const used = neededBytes(port);
+      total += dataBytes(port);
       snapshots += port.engine.exports.snapshotBytes() >>> 0;
       // All writes in flight may be for this shard.
       if (used + lane.unanswered <= capacity) continue;
       const canFree = evicts && canFreeIn(port);
-      // Its address space ends soon after the slack.
+      // Writers cannot wait for eviction beyond the slack: that and the capacity take nearly all of a shard's 4 GiB.
       isFull ||= !canFree || used + lane.unanswered > capacity + capacity / SLACK;
       if (canFree) shardExcess = Math.max(shardExcess, used - capacity - overshootOf(capacity) / 2);
       if (evicts && used > capacity && leads()) this.#start(port, used - capacity + capacity / SPARE);
@@ -256,7 +248,7 @@ export class Evictor {
     if (reply === 0) return true;
     if (!Array.isArray(reply) || reply.length === 0) return false;
     // Listing the victims has updated the shard's rank. They stay if other shards have much older ones.
-    const isForBudget = from === ANY_DATABASE && dataBytes(port) <= shardCapacity(config.current);
+    const isForBudget = from === ANY_DATABASE && neededBytes(port) <= shardCapacity(config.current);
     if (isForBudget && !this.#donors().includes(port)) return true;
     const byDatabase = new Map<number, Buffer[]>();
     for (let i = 0; i < reply.length; i += 2) {
@@ -285,4 +277,9 @@ export class Evictor {
 /** Snapshot buffers do not count as data. */
 export function dataBytes({ engine: { exports } }: ShardPort): number {
   return exports.usedBytes() - (exports.snapshotBytes() >>> 0);
+}
+
+/** What a shard must be able to hold. The values that COPY has shared are separate after an edit, or in a snapshot. */
+export function neededBytes(port: ShardPort): number {
+  return Math.max(dataBytes(port), port.engine.exports.unsharedBytes());
 }

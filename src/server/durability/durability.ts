@@ -17,6 +17,7 @@ import type { ClientParts } from '../../clients/parts.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import { supportedLevel } from '../../commands/levels.js';
+import { secretsOf } from '../../config/cluster-secret.js';
 import { type Config, logBufferBytes } from '../../config/index.js';
 import { NO_DATABASE } from '../../config/options/leaderless.js';
 import { parsePeers, peerAddressOf } from '../../config/peers.js';
@@ -49,8 +50,10 @@ import { problemWithLogLevel, useLevel } from '../feature-level.js';
 import { announcedAddress } from './announced-address.js';
 import { ApplyWatch } from './apply-watch.js';
 import { misfitOf } from './data-fit.js';
+import { followSecrets } from './peer-secrets.js';
 import { followSnapshotLimits } from './snapshot-limits.js';
 import { fsyncOf } from './stored-data.js';
+import { TooSmall } from './too-small.js';
 
 type Parts = FunctionParts &
   LeaderlessParts &
@@ -119,6 +122,7 @@ function tailWriterOf(lane: LaneMemory): TailWriter {
 
 export class Durability {
   readonly replication: Replication;
+  readonly tooSmall: TooSmall;
   readonly #consensus: Consensus;
   readonly #server: Parts;
   /** Resolves once peers can connect. */
@@ -144,8 +148,26 @@ export class Durability {
       watch.sent(message);
       this.#consensus.post(message);
     };
-    const logSnapshots = new LogSnapshots({ server, module, post, snapshots, holdMemories: options.holdMemories });
+    const logSnapshots = new LogSnapshots({
+      server,
+      module,
+      post,
+      snapshots,
+      holdMemories: options.holdMemories,
+      doesNotFit: () => this.tooSmall.halt('snapshot'),
+    });
     this.#logSnapshots = logSnapshots;
+    this.tooSmall = new TooSmall({
+      server,
+      explain: (reason) => watch.explain(reason),
+      haltLog: () => {
+        post({ type: 'halt' });
+        queueMicrotask(() => {
+          logSnapshots.close();
+          this.replication.halt();
+        });
+      },
+    });
     this.replication = new Replication({
       server,
       lane: laneMemory,
@@ -179,6 +201,17 @@ export class Durability {
     const shards = server.ports.map(({ engine }) => engine);
     if (current.clusterEnabled) for (const { exports } of shards) exports.countSlots();
     let isStarting = options.successor === undefined;
+    const mayServe = (): boolean => {
+      if (this.tooSmall.review()) return false;
+      if (!isStarting) return true;
+      const isMixed = settings.leaderless !== undefined && server.groups.isPartitioned;
+      const problem =
+        misfitOf(shards, current.databases) ??
+        (isMixed ? `${NOT_PARTITIONED}: start without leaderless-database` : undefined);
+      if (problem === undefined) isStarting = false;
+      else fatal(problem);
+      return problem === undefined;
+    };
     if (settings.leaderless !== undefined)
       server.leaderless.attach(post, () => this.replication.availability.stuckError);
     this.#consensus = new Consensus(
@@ -188,13 +221,7 @@ export class Durability {
           watch.received(message);
           if (message.type === 'status' && message.snapshots.isDiskFull !== server.gate.isDiskFull && this.#isAttached)
             server.gate.set({ isDiskFull: message.snapshots.isDiskFull });
-          if (message.type === 'recovered' && isStarting) {
-            const misfit = misfitOf(shards, current.databases);
-            if (misfit !== undefined) return fatal(misfit);
-            if (settings.leaderless !== undefined && server.groups.isPartitioned)
-              return fatal(`${NOT_PARTITIONED}: start without leaderless-database`);
-            isStarting = false;
-          }
+          if (message.type === 'recovered' && !mayServe()) return;
           if (message.type === 'listening') listening();
           else if (message.type === 'register-replies') server.leaderless.take(message);
           else if (!logSnapshots.take(message)) this.replication.take(message);
@@ -208,6 +235,7 @@ export class Durability {
     const { config } = server;
     this.#unlisten = [
       ...followSnapshotLimits(config, server.groups, post),
+      ...followSecrets(server, post),
       ...TLS_OPTIONS.map((name) => config.on(name, () => this.reloadTls())),
       ...ANNOUNCED.map((name) => config.on(name, () => queueMicrotask(() => this.announce()))),
     ];
@@ -265,12 +293,12 @@ export class Durability {
   }
 
   /**
-   * Resolves when the server may accept clients. A standalone node has recovered all its data by then. A cluster node
-   * may need its peers for that, so it opens earlier: operators can inspect it, and requests for data get a LOADING
-   * error (acceptor/scheduling/gate.ts).
+   * Resolves when the server may accept clients. A standalone node has recovered all its data by then, or has halted.
+   * A cluster node may need its peers for that, so it opens earlier: operators can inspect it, and requests for data get
+   * a LOADING error (acceptor/scheduling/gate.ts).
    */
   async ready(isCluster: boolean): Promise<void> {
-    await (isCluster ? this.#isListening : this.replication.recovered());
+    await (isCluster ? this.#isListening : Promise.race([this.replication.recovered(), this.tooSmall.halted]));
   }
 
   /** Transfers leadership to a peer if possible, so that clients need not wait for an election. */
@@ -343,6 +371,7 @@ function settingsOf(
     fsync: fsyncOf(config),
     peers,
     tls: nodeTlsOf(config),
+    secrets: secretsOf(config),
     join: config.clusterJoin,
     ...origin,
     writeQuorum: config.writeQuorum,

@@ -270,7 +270,7 @@ export class Requests {
     const admitting = admitTransaction(admission, gate, acceptor.records.database(client.connection), parts);
     const admitted = admitting instanceof Promise ? await admitting : admitting;
     const settle = (outcome: Outcome): void => {
-      if (typeof admitted === 'number') admission.release(admitted);
+      if (!(admitted instanceof Failure)) admission.release(admitted.bytes);
       end(outcome);
     };
     const guard = watcher === undefined ? NO_GUARD : randomUUID();
@@ -278,7 +278,8 @@ export class Requests {
     if (client.isKilled) stop = KILLED;
     if (stop === undefined && watcher !== undefined) stop = await this.#openGuard(guard, client, watcher);
     const isMonitored = parts.some((part) => 'run' in part && part.run.isMonitored);
-    if (stop === undefined) this.#proposer.unit(parts, guard, { client, isMonitored, inPlace, settle });
+    const checked = admitted instanceof Failure ? parts : admitted.parts;
+    if (stop === undefined) this.#proposer.unit(checked, guard, { client, isMonitored, inPlace, settle });
     else settle(stop);
     const mayWake = this.#server.blocking.hasWaiters && parts.some((part) => 'run' in part);
     if (holdsClient !== true && !mayWake) this.#release(place, client, isRead !== true);

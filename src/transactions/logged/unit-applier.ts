@@ -33,6 +33,7 @@ import { type Awaited, hasResults, NO_RESULTS, type Outcome, WATCH_CHANGED } fro
 import type { Parts } from './parts.js';
 import { replayOf } from './replayed-batches.js';
 import { runOf } from './script-records.js';
+import { OUTGROWN } from './source-checks.js';
 import type { UnitProposer } from './unit-proposer.js';
 import {
   BODY,
@@ -268,7 +269,8 @@ export class UnitApplier {
     return (outcome, micros) => {
       const results = hasResults(outcome) ? outcome : NO_RESULTS;
       // This node is stopping, and lacks the unit's writes. Its log must not advance, or a snapshot would lose them.
-      if (outcome instanceof Failure || results.includes(SHUT_DOWN)) this.#onFinished = undefined;
+      if ((outcome instanceof Failure && outcome !== OUTGROWN) || results.includes(SHUT_DOWN))
+        this.#onFinished = undefined;
       if (awaited !== undefined) awaited.settle(outcome, micros);
       else for (const result of results) if (Array.isArray(result)) releaseReferences(result);
       if (--this.#unfinished === 0) this.#onFinished?.();
