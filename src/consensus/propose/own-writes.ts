@@ -110,8 +110,8 @@ export class OwnWrites {
   expire(before: number, reason: () => string): void {
     if (this.#carriedAt > before) return;
     let isOverdue = false;
-    this.pending.eachBefore(before, () => {
-      isOverdue = true;
+    this.pending.eachBefore(before, ({ isTimedOut }) => {
+      isOverdue ||= !isTimedOut;
     });
     if (isOverdue) this.dropUnsent(reason());
     this.pending.eachBefore(before, (entry) => {
