@@ -66,8 +66,8 @@ export class Transfer {
     for (let sent = this.#sent[0]; sent !== undefined && sent.end <= offset; sent = this.#sent[0]) {
       this.#sent.shift();
       this.#window.confirm(sent.flight, now);
-      // It falls slowly, because a second copy seems fast when the first is confirmed.
-      this.#patienceMs = Math.min(Math.max(0.9 * this.#patienceMs, 4 * (now - sent.flight.sentAt)), PATIENCE_MAX_MS);
+      // It only halves, because a second copy seems fast when the first is confirmed.
+      this.#patienceMs = Math.min(Math.max(this.#patienceMs / 2, 4 * (now - sent.flight.sentAt)), PATIENCE_MAX_MS);
       if (sent.buffer !== undefined) this.#free.push(sent.buffer);
     }
     this.next = Math.max(this.next, offset);

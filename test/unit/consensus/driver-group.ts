@@ -281,9 +281,11 @@ export class DriverGroup {
       send: (messages) => {
         for (const message of messages) {
           this.#checkReads(node, message);
-          this.#send(id, message.to, ({ driver, duties }) => {
+          const deliver = ({ driver, duties }: Awake) => {
             if (duties.heard(message)) driver.step(structuredClone(message) as Message);
-          });
+          };
+          // Chunks keep their order, as on a connection. One that is overtaken would count as lost.
+          this.#send(id, message.to, deliver, message.type === 'snapshot' ? DELAY_MAX_MS / 2 : undefined);
         }
       },
       forward: (to, data) => {
@@ -331,11 +333,11 @@ export class DriverGroup {
     }
   }
 
-  #send(from: string, to: string, deliver: (node: Awake) => void): void {
+  #send(from: string, to: string, deliver: (node: Awake) => void, delayMs?: number): void {
     const random = this.#random;
     if (random.chance(LOSS)) return;
     for (let copies = random.chance(REPEAT) ? 2 : 1; copies !== 0; copies--) {
-      const at = Math.max(this.#now + random.below(DELAY_MAX_MS), this.#node(to).isHeldUntil);
+      const at = Math.max(this.#now + (delayMs ?? random.below(DELAY_MAX_MS)), this.#node(to).isHeldUntil);
       this.#packets.push({ at, from, to, deliver });
     }
   }
