@@ -61,12 +61,7 @@ export class Link {
 
   /** Stalls the link. Data arrives after `clear`, unless the connection has been closed by then. */
   hold(): void {
-    for (const wire of this.#wires) wire.holdSince(0);
-  }
-
-  /** Delivers what has been sent so far, and holds what follows. */
-  step(): void {
-    for (const wire of this.#wires) wire.holdSince(performance.now());
+    for (const wire of this.#wires) wire.setHeld(true);
   }
 
   /** Applies to each direction. All connections of the link share the bandwidth. */
@@ -83,7 +78,7 @@ export class Link {
   clear(): void {
     this.#isBroken = false;
     this.slow(FULL_SPEED);
-    for (const wire of this.#wires) wire.holdSince(Number.POSITIVE_INFINITY);
+    for (const wire of this.#wires) wire.setHeld(false);
   }
 
   close(): void {

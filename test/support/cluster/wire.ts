@@ -36,8 +36,7 @@ export class Wire {
   /** Bytes taken from the senders so far. */
   bytes = 0;
   readonly #speed = { ...FULL_SPEED };
-  /** Bytes read after this time are held back. */
-  #heldSince = Number.POSITIVE_INFINITY;
+  #isHeld = false;
   /** In the order of their next turns. */
   readonly #streams = new Set<Stream>();
   readonly #travelling: (Packet & { readonly to: Socket })[] = [];
@@ -63,9 +62,9 @@ export class Wire {
     this.#advance();
   }
 
-  /** Holds back what is read after `time`, and lets the rest go. Infinity holds nothing. */
-  holdSince(time: number): void {
-    this.#heldSince = time;
+  /** A held wire transmits nothing. What travels already still arrives. */
+  setHeld(isHeld: boolean): void {
+    this.#isHeld = isHeld;
     this.#busyUntil = Math.max(this.#busyUntil, performance.now());
     this.#advance();
   }
@@ -82,7 +81,7 @@ export class Wire {
     const bytesPerMs = this.#speed.bytesPerSecond / 1000;
     for (const stream of this.#streams) {
       const packet = stream.waiting[0];
-      if (packet === undefined || packet.since > this.#heldSince) continue;
+      if (packet === undefined || this.#isHeld) continue;
       if (this.#busyUntil > now) return this.#busyUntil;
       const bytes = packet.bytes?.subarray(0, Math.ceil(bytesPerMs * TURN_MS));
       const length = bytes?.length ?? 0;
