@@ -112,8 +112,9 @@ export class Acceptor {
 
   #closeIfDone(connection: Connection): void {
     if (!connection.ended || connection.closed || connection.isHeld) return;
-    // An exchange may end while the rest of its read is still to be framed.
-    if (connection.exchanges.length === 0 && this.unframed(connection) === 0) connection.endAfterReply();
+    // An exchange may end while the rest of its read is still to be framed, or dispatched.
+    if (connection.staged !== 0) this.end(connection);
+    else if (connection.exchanges.length === 0 && this.unframed(connection) === 0) connection.endAfterReply();
   }
 
   /** Handles a disconnect. */

@@ -106,3 +106,18 @@ it("does not send a disconnected client's reply to the next client", async () =>
     expect(stack.dispatcher.awaited.count).toBe(0);
   }
 });
+
+it('answers a half-closed connection whose exchange ends while its last requests are staged', async () => {
+  const stack = new Stack({ dispatch: 'ring' });
+  const client = stack.connect();
+  client.send(request('INCR', 'n'));
+  stack.dispatcher.turn();
+  stack.stepShard(0);
+  client.send(request('INCR', 'n'));
+  stack.acceptor.end(client.connection);
+  for (let turn = 0; turn < 3; turn++) await new Promise(setImmediate);
+  expect(client.socket.isEnded).toBe(false);
+  await stack.settle();
+  await expect.poll(() => client.socket.isEnded).toBe(true);
+  expect(client.takeBytes().toString()).toBe(':1\r\n:2\r\n');
+});
