@@ -235,7 +235,7 @@ export class Durability {
     const { config } = server;
     this.#unlisten = [
       ...followSnapshotLimits(config, server.groups, post),
-      ...followSecrets(server, post),
+      ...followSecrets(server, post, this.#isListening),
       ...TLS_OPTIONS.map((name) => config.on(name, () => this.reloadTls())),
       ...ANNOUNCED.map((name) => config.on(name, () => queueMicrotask(() => this.announce()))),
     ];

@@ -6,7 +6,11 @@ import type { ToConsensus } from '../../message/consensus.js';
 import { guestGroupOf } from '../../message/guest-address.js';
 
 /** Returns the functions that end it. */
-export function followSecrets({ config, log }: Environment, post: (message: ToConsensus) => void): (() => void)[] {
+export function followSecrets(
+  { config, log }: Environment,
+  post: (message: ToConsensus) => void,
+  listening: Promise<void>,
+): (() => void)[] {
   let wasOpen = false;
   const warn = (): void => {
     const { peers, nodeId, tlsCluster } = config.current;
@@ -26,6 +30,6 @@ export function followSecrets({ config, log }: Environment, post: (message: ToCo
     post({ type: 'secrets', secrets: secretsOf(config.current) });
     warn();
   };
-  warn();
+  void listening.then(warn);
   return SECRET_OPTIONS.map((name) => config.on(name, () => queueMicrotask(send)));
 }
