@@ -13,7 +13,7 @@ const OPERATIONS = 100;
 const CANARY_SEEDS = 1000;
 
 /** Where the search begins for the bugs that few seeds expose. It only saves time. */
-const FIRST_SEEDS: Partial<Record<PaxosCanary, number>> = { 'promise-forgotten': 191, 'answer-before-sync': 43 };
+const FIRST_SEEDS: Partial<Record<PaxosCanary, number>> = { 'promise-forgotten': 2012, 'answer-before-sync': 43 };
 
 const options = (seed: number) => paxosOptionsOf(seed, OPERATIONS);
 
