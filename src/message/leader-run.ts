@@ -52,3 +52,9 @@ export interface RunLasts {
   /** The BUSY error once the script is overdue, and until then empty. */
   readonly busy: string;
 }
+
+/**
+ * A run replays at most this many bytes of plain writes, in about 2 ms, and as many of units. It takes proposals until they
+ * have as much.
+ */
+export const RUN_BYTES = 256 * 1024;

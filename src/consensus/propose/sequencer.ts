@@ -1,22 +1,31 @@
 /**
- * The leader's queue in front of the log. Proposals become entries in their order of arrival, most of them at once.
+ * The leader's queue in front of the log. Each node's proposals become entries in their order, most of them at once.
  * Proposals of scripts are never logged: the acceptor runs them on the state at the end of the log, and returns entries
  * with their writes and results. Later proposals wait for that, but never for a follower outside the quorum.
  *
  * Next: transactions/logged/leader/leader-runs.ts for scripts, and proposer.ts.
  */
 import type { FromConsensus } from '../../message/consensus.js';
-import { type RunDone, type RunEntry, UNITS_MAX } from '../../message/leader-run.js';
-import { ENTRY_KIND, LOG_LEVEL, LOG_SCRIPTS, mayWrite, readEntryHead, stampEntry } from '../../message/log-entry.js';
+import { RUN_BYTES, type RunDone, type RunEntry, UNITS_MAX } from '../../message/leader-run.js';
+import {
+  ENTRY_KIND,
+  LOG_LEVEL,
+  LOG_SCRIPTS,
+  LOG_UNITS,
+  mayWrite,
+  readEntryHead,
+  stampEntry,
+} from '../../message/log-entry.js';
 import { stringMaxOf } from '../../message/string-max.js';
 import { ENTRY_COMMANDS, type Entry, type NodeId } from '../../raft/entry.js';
+import { bytesOf } from '../../raft/log.js';
 import type { RaftNode } from '../../raft/node.js';
 import type { Applier } from '../apply/applier.js';
 import { Origins } from '../apply/origins.js';
 import type { Proposer } from './proposer.js';
 
-/** A run replays at most this much of the log, in about 2 ms, and takes proposals until they have as much. */
-const RUN_BYTES = 256 * 1024;
+/** A run gets at most this much of the log. It may exceed RUN_BYTES by the replies of scripts, which are not replayed. */
+const UNAPPLIED_BYTES = 4 * 1024 ** 2;
 /** Waiting proposals are appended in groups of about this size, because the core takes all of a group or none. */
 const GROUP_BYTES = 1024 ** 2;
 
@@ -136,8 +145,11 @@ export class Sequencer {
     const last = group.at(-1);
     if (last !== undefined) {
       if (!this.#parts.proposer.proposeTimed(group)) return;
+      const served = (this.#queue[0] as Proposal).from;
       this.#hurry(group.length);
       this.#remove(0, Number.isInteger(readEntryHead(last).sequence) ? group.length : group.length - 1);
+      // The nodes take turns, so that a series of long scripts holds up the others for only one of them.
+      this.#queue.sort((a, b) => Number(a.from === served) - Number(b.from === served));
     }
     this.#needsApplied = needsApplied;
     this.#run = undefined;
@@ -149,8 +161,9 @@ export class Sequencer {
     if (this.isIdle || !this.#leads() || this.#run !== undefined || !mayAppend()) return;
     if (!hasScripts((this.#queue[0] as Proposal).data) || applier.isBehind) return;
     if (applier.index < Math.min(this.#needsApplied, raft.lastIndex)) return;
-    const unapplied = raft.entriesAfter(applier.index, RUN_BYTES);
-    if (unapplied === undefined) return;
+    const unapplied = raft.entriesAfter(applier.index, UNAPPLIED_BYTES);
+    if (unapplied === undefined || bytesOf(unapplied.filter(({ data }) => data[ENTRY_KIND] !== LOG_UNITS)) > RUN_BYTES)
+      return;
     const plan = this.#plan(unapplied);
     if (plan === undefined) {
       this.#parts.wake();

@@ -6,6 +6,7 @@
 import type { Connection } from '../../acceptor/connection/connection.js';
 import { Fifo } from '../../base/fifo.js';
 import type { Client } from '../../clients/client.js';
+import { WEIGHT_MAX } from './script-weights.js';
 
 export type Way = 'read' | 'dry run' | 'entry';
 
@@ -26,6 +27,7 @@ export class Place {
   #holdsRequests = true;
   #isPassed = false;
   #mayWake = false;
+  #weight = 0;
 
   constructor(pipeline: Pipeline, unit: Ordered) {
     this.#pipeline = pipeline;
@@ -55,6 +57,12 @@ export class Place {
     this.#pipeline.onlyPushes = onlyPushes;
   }
 
+  /** Adds the weight of one of its scripts (script-weights.ts). */
+  weigh(weight: number): void {
+    this.#weight += weight;
+    this.#pipeline.weight += weight;
+  }
+
   /** Calls `answer` once `served` has resolved and the earlier units have been answered. */
   end(answer: () => void, served?: Promise<unknown>): void {
     const pipeline = this.#pipeline;
@@ -72,6 +80,7 @@ export class Place {
   #end(answer: () => void): void {
     if (this.#isPassed) this.#pipeline.connection.passed--;
     if (this.#mayWake) this.#pipeline.waking--;
+    this.#pipeline.weight -= this.#weight;
     if (this.#holdsRequests) this.#pipeline.connection.unproposed--;
     this.#holdsRequests = false;
     answer();
@@ -89,6 +98,8 @@ class Pipeline {
   waking = 0;
   /** Whether the last of those only pushes. The earlier ones then do too. */
   onlyPushes = false;
+  /** Of the unanswered units' scripts. */
+  weight = 0;
   /** Resolves when the units that have run have been answered. Undefined if they have. */
   answering: Promise<void> | undefined;
   /** The unit that started last has yet to call `pass`, so the next must not start. */
@@ -124,6 +135,7 @@ class Pipeline {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
     for (let next = this.#waiting.first; next !== undefined && !this.#isTaken; next = this.#waiting.first) {
+      if (this.weight >= WEIGHT_MAX) break;
       if (this.waking !== 0 && !(this.onlyPushes && next.unit.mayFollowPushes?.() === true)) break;
       const way = next.unit.way();
       if (this.#unanswered !== 0 && (way === 'read' || way !== this.#way)) break;

@@ -30,8 +30,9 @@ import { admitTransaction, isPlain } from './admit.js';
 import { ClientOrder, type Place, type Way } from './client-order.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
 import { describeWatches } from './guards.js';
-import { hasResults, type LoggedTransaction, type Outcome, WATCH_CHANGED } from './outcome.js';
+import { hasResults, type LoggedTransaction, type Outcome, type PartResult, WATCH_CHANGED } from './outcome.js';
 import type { Parts } from './parts.js';
+import { ScriptWeights } from './script-weights.js';
 import type { UnitProposer } from './unit-proposer.js';
 import { NO_GUARD } from './units-entry.js';
 import { WakingScripts } from './waking-scripts.js';
@@ -50,6 +51,7 @@ export class Requests {
   readonly #dryRuns: DryRunQueue;
   readonly #writers: WritingScripts;
   readonly #order = new ClientOrder();
+  readonly #weights = new ScriptWeights();
   readonly #wakers: WakingScripts;
 
   constructor(server: Parts, proposer: UnitProposer, dryRuns: DryRunQueue) {
@@ -98,7 +100,7 @@ export class Requests {
       way: () => {
         if (this.#writers.has(run)) return this.#writingWay;
         // A short read keeps its place behind its client's writes by going along with them.
-        const goesAlong = this.#log.lane.takesReads(connection) && connection.isInLog;
+        const goesAlong = this.#log.lane.takesReads(connection) && connection.isInLog && !this.#weights.isHeavy(run);
         return goesAlong && this.#server.executor.needs.find(run)?.wasLong !== true ? 'entry' : 'read';
       },
       start: (place, way) => {
@@ -149,6 +151,7 @@ export class Requests {
         this.#logScript(request, arrival, place);
         return;
       }
+      if (!(outcome instanceof Failure)) this.#weights.note(run, outcome, micros);
       place.pass('read');
       place.end(() => request.done(outcome, micros));
     };
@@ -178,12 +181,14 @@ export class Requests {
       const ran = result instanceof Failure ? undefined : result;
       isSettled = true;
       if (forecast !== undefined && ran !== undefined) this.#wakers.note(run, forecast, ran);
+      if (ran !== undefined) this.#weights.note(run, ran, ran.micros ?? micros);
       this.#writers.note(run, ran?.hasWritten === true);
       place.end(
         () => request.done(result, ran?.micros ?? micros),
         ran?.hasWoken === true ? this.#served(pops) : undefined,
       );
     };
+    if (this.#log.lane.isPipelined) place.weigh(this.#weights.take(run));
     const refusal = client.isKilled ? KILLED : this.#levelRefusal('a script that writes');
     if (refusal !== undefined) settle(refusal, 0);
     else if (way === 'entry')
@@ -271,8 +276,11 @@ export class Requests {
     const admitted = admitting instanceof Promise ? await admitting : admitting;
     const settle = (outcome: Outcome): void => {
       if (!(admitted instanceof Failure)) admission.release(admitted.bytes);
+      if (hasResults(outcome)) this.#noteWeights(parts, outcome);
       end(outcome);
     };
+    for (const part of parts)
+      if ('run' in part && this.#log.lane.isPipelined) place.weigh(this.#weights.take(part.run));
     const guard = watcher === undefined ? NO_GUARD : randomUUID();
     let stop: Stop = admitted instanceof Failure ? admitted : undefined;
     if (client.isKilled) stop = KILLED;
@@ -284,6 +292,13 @@ export class Requests {
     const mayWake = this.#server.blocking.hasWaiters && parts.some((part) => 'run' in part);
     if (holdsClient !== true && !mayWake) this.#release(place, client, isRead !== true);
     place.pass('entry');
+  }
+
+  #noteWeights(parts: LoggedTransaction['parts'], results: readonly PartResult[]): void {
+    for (const [i, part] of parts.entries()) {
+      const result = results[i] as ScriptResult | Failure;
+      if ('run' in part && !(result instanceof Failure)) this.#weights.note(part.run, result, result.micros ?? 0);
+    }
   }
 
   /** Logs a guard with this id for the watcher's keys (guards.ts), and resolves when it has been applied. */

@@ -1,7 +1,7 @@
 /** Converts between the records of an entry (units-entry.ts) and the runs and results of scripts. */
 import { Failure } from '../../message/value.js';
 import { textAt } from '../runner/convert/text.js';
-import type { Code, Effect, ScriptFailure, ScriptResult, ScriptRun } from '../runner/run.js';
+import type { Code, ScriptResult, ScriptRun } from '../runner/run.js';
 import { currentFunction, type Scripts } from '../scripts/scripts.js';
 import {
   FUNCTION,
@@ -38,14 +38,15 @@ export function resultRecord(
   result: ScriptResult,
   segments: Uint8Array,
   micros: number,
+  wasLong: boolean,
 ): ResultRecord {
   const { reply, failure, effects, hasWritten } = result;
   const text = typeof reply === 'string' ? reply : textAt(Buffer.from(reply.buffer), 0, reply.length);
   let details = NO_DETAILS;
-  if (failure !== undefined || effects !== undefined) {
+  if (failure !== undefined || effects !== undefined || wasLong) {
     const heads = effects?.map((effect) => (effect.kind === 'publish' ? { ...effect, message: '' } : effect));
     const messages = effects?.flatMap((effect) => (effect.kind === 'publish' ? [effect.message] : [])) ?? [];
-    details = [toJson({ failure, effects: heads }), ...messages];
+    details = [toJson({ failure, effects: heads, wasLong }), ...messages];
   }
   return [RESULT, hasWritten === true ? code.sha : '', segments, text, details, Math.min(micros, 2 ** 32 - 1)];
 }
@@ -54,10 +55,10 @@ export function resultOf([, sha, commands, reply, details, micros]: ResultRecord
   const hasWritten = sha !== '';
   if (details[0] === undefined)
     return { reply, failure: undefined, effects: undefined, hasWritten, hasWoken, commands, micros };
-  const { failure, effects: heads } = fromJson<{ failure?: ScriptFailure; effects?: Effect[] }>(details[0]);
+  const { failure, effects: heads, wasLong } = fromJson<Partial<ScriptResult>>(details[0]);
   let next = 1;
   const effects = heads?.map((head) =>
     head.kind === 'publish' ? { ...head, message: details[next++] as string } : head,
   );
-  return { reply, failure, effects, hasWritten, hasWoken, commands, micros };
+  return { reply, failure, effects, hasWritten, hasWoken, commands, micros, wasLong };
 }

@@ -6,6 +6,7 @@ import type { Command } from '../../commands/table.js';
 import { TEXTS } from '../../commands/texts.js';
 import { LuaError, type LuaTable, type LuaValue, step } from '../../lua/index.js';
 import type { Reply } from '../session/contract.js';
+import type { Recording } from '../session/recording.js';
 import type { Session } from '../session/session.js';
 import { type Callable, findCallable, matchesArity } from './callable.js';
 import { commandError, errorTable, fail } from './convert/errors.js';
@@ -127,6 +128,7 @@ export class Calls {
     if (this.#replicated !== undefined) return this.#replicated.call(callable, words);
     const { command, first, isOrdered } = callable;
     const rewrite = isOrdered ? this.#rewrites?.get(command.name) : undefined;
+    if (rewrite !== undefined && !SCANS.has(command.name)) (this.session.recording as Recording).sorted++;
     return rewrite?.(this.session, command, words.slice(first).map(String)) ?? this.session.call(command, words, first);
   }
 

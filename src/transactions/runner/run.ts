@@ -106,6 +106,8 @@ export interface ScriptResult {
   /** Its commands as segments (message/writes-entry.ts), and how long it has run there, in microseconds. */
   readonly commands?: Uint8Array;
   readonly micros?: number;
+  /** It has needed a script thread there. */
+  readonly wasLong?: boolean | undefined;
   /** What it has used of its `storeLimit`. */
   readonly storedBytes?: number;
 }

@@ -54,6 +54,8 @@ export class Recording implements MemoryViews {
   length = 0;
   /** The part of `length` that is for the log. */
   loggedBytes = 0;
+  /** Counts the replies that have been sorted for a script (runner/ordered/rewrites.ts). */
+  sorted = 0;
   limits: RecordingLimits = { bytes: 0, localBytes: 0, steps: 0, memory: 0, busyMs: 0 };
   /** The offset of the segment that takes further frames, and its header's second word. */
   #segment = NO_SEGMENT;

@@ -44,6 +44,17 @@ it("a follower's script sees that node's subscribers, and any node can kill it",
   for (const node of cluster().nodes) expect(await ask(node, 'SET', 'k', 'old', 'GET')).toBe('old');
 });
 
+it('sorts replies only for a script that writes, also behind a write', { timeout: TIMEOUT_MS }, async () => {
+  const fields =
+    "local fields = redis.call('HKEYS', 'h') if fields[1] == ARGV[1] then redis.call('DEL', 'x') end return fields";
+  for (const node of cluster().nodes) {
+    const client = await open(node);
+    const scripts = ['never', 'a', 'z'].map((first) => request('EVAL', fields, 0, first));
+    client.send(Buffer.concat([request('HSET', 'h', 'z', 1, 'a', 2), ...scripts]));
+    expect((await client.replies(4)).slice(1).map(plain).map(String)).toEqual(['z,a', 'a,z', 'a,z']);
+  }
+});
+
 it('runs a script again when its leader stops in the middle of it', { timeout: TIMEOUT_MS }, async () => {
   const leader = await cluster().leader();
   const [follower] = cluster().others(leader.id);

@@ -23,6 +23,8 @@ const KINDS = {
   publish: ['PUBLISH unheard m'],
   overShards: ['MSETNX a# 1 b# 1 c# 1 d# 1', 'SINTER e# f# g# h#'],
   large: [`SET large ${'x'.repeat(17_000)}`],
+  longReply: ["EVAL return(redis.call('INCR','n')..('x'):rep(1e5)) 0"],
+  longWrite: ["EVAL redis.call('SET','long',('x'):rep(7e4)) 0"],
   push: ['RPUSH queue e#'],
 };
 type Kind = keyof typeof KINDS;
@@ -31,7 +33,7 @@ async function start(world: World): Promise<SimulatedNode[]> {
   world.isFaulty = false;
   world.level = PIPELINE_LEVEL;
   await world.settle();
-  for (const node of world.nodes) await world.ask(node, 'EVAL', INCR, 1, 'n');
+  for (const node of world.nodes) await send(world, node, ['script', 'readingScript'], 2);
   for (const { id } of world.nodes) world.delays.set(id, ROUND_TRIP_MS / 2);
   return world.nodes.toSorted((a, b) => Number(b.raft?.role === 'leader') - Number(a.raft?.role === 'leader'));
 }
@@ -55,6 +57,7 @@ it.each<[Kind[], number, number, number?]>([
   [['set', 'script', 'get', 'transaction', 'publish'], 1, 2],
   [['script', 'readingScript', 'readingTransaction', 'mixedTransaction', 'overShards'], 1, 2],
   [['large', 'script'], 1, 2, 12],
+  [['set', 'longReply'], 1, 2, 16],
   [['get', 'script'], 1, 3],
   [['get', 'publish', 'readingScript', 'readingTransaction'], 0, 1],
 ])('%j takes %i at the leader, and %i at a follower', { timeout: TIMEOUT_MS }, (kinds, near, far, count) =>
@@ -77,6 +80,16 @@ it('serves a waiter between any two pushes of a pipeline, in their commit', { ti
       expect(new Set(replies)).toEqual(new Set([':1\r\n', '+OK\r\n']));
       for (const [at, waiter] of waiters.entries()) expect(`${waiter.takeReplies()}`).toContain(`\ne${2 * at}\r`);
     }
+  }),
+);
+
+it("lets other clients' writes pass a pipeline of scripts that takes many commits", { timeout: TIMEOUT_MS }, () =>
+  inWorld(1, async (world) => {
+    const [leader, busy] = (await start(world)) as [SimulatedNode, SimulatedNode];
+    await send(world, busy, ['longWrite'], 1);
+    busy.stack.connect().send(Buffer.concat(Array(100).fill(request(...KINDS.longWrite.join().split(' ')))));
+    expect((await send(world, busy, ['set'], 1)).trips).toBeLessThanOrEqual(7);
+    for (let i = 0; i < 4; i++) expect((await send(world, leader, ['set'], 1)).trips).toBeLessThanOrEqual(2);
   }),
 );
 

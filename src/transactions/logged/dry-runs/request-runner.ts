@@ -33,7 +33,7 @@ export class RequestRunner {
   }
 
   /** The journal must be open, unless the request has no script. */
-  runHere(request: Runnable, execution: Execution, ask: ScriptHost['ask']): PartsRun {
+  runHere(request: Runnable, execution: Execution, ask: ScriptHost['ask'], isProbe = false): PartsRun {
     const { recording } = this.#recorder;
     const parts = this.#partsOf(request);
     this.segments = recording;
@@ -49,7 +49,7 @@ export class RequestRunner {
     const { inline, needs } = this.#server.executor;
     return runParts(parts, execution.session, {
       runScript: (run) => {
-        const task = { client: request.client, run, ask };
+        const task = { client: request.client, run, ask, isProbe };
         const result = (inline as Inline).runInJournal(task, execution, recording.limits.memory);
         if (result === 'long') needs.of(run).noteLong();
         else needs.find(run)?.noteShort();

@@ -142,9 +142,17 @@ export class LeaderRun implements Unit {
     const unit = proposal.next as ProposedUnit;
     const request = this.#alone ?? this.#requestOf(unit, proposal, unapplied);
     if (request.script !== undefined) {
-      const start = this.#owner.recorder.recording.length;
+      const { recording } = this.#owner.recorder;
+      const { sorted } = recording;
+      const ask = this.#owner.answersFor(unit);
+      let start = recording.length;
       this.#since = performance.now();
-      const run = request.isLong ? undefined : this.#runner.runHere(request, execution, this.#owner.answersFor(unit));
+      let run = request.isLong ? undefined : this.#runner.runHere(request, execution, ask);
+      // Only a script that writes gets sorted replies. One that came along with a write must see what it would alone.
+      if (recording.sorted !== sorted && request !== this.#alone && isRead(request, run)) {
+        start = recording.length;
+        run = this.#runner.runHere(request, execution, ask, true);
+      }
       if (run === undefined || run.abort !== undefined) return this.#tryAgain(proposal, request, run);
       this.#alone = undefined;
       if (!this.#complete(proposal, request, run, start)) return DONE;
@@ -203,6 +211,7 @@ export class LeaderRun implements Unit {
       return DONE;
     }
     this.#alone = request;
+    if (run?.abort === 'write') return REVISED;
     const failure = run && this.#runner.noteAbort(request, run, true);
     if (failure === undefined) return run?.abort === 'held' ? AGAIN : REVISED;
     fail(proposal, request, failure);
@@ -210,7 +219,7 @@ export class LeaderRun implements Unit {
   }
 
   /** Returns false if the unit is refused instead. No other may then run on its changes. */
-  #complete(proposal: Proposal, { parts }: Runnable, { ends, results }: PartsRun, start: number): boolean {
+  #complete(proposal: Proposal, { parts, isLong }: Runnable, { ends, results }: PartsRun, start: number): boolean {
     const { bytes } = this.#runner.segments;
     const micros = (performance.now() - this.#since) * 1000;
     const proposed = (proposal.next as ProposedUnit).parts;
@@ -219,7 +228,8 @@ export class LeaderRun implements Unit {
     const records = parts.map((part, i): UnitRecord => {
       if (part instanceof Failure) return [FAILED, part.text];
       if ('frames' in part) return proposed[i] as UnitRecord;
-      return resultRecord(part.run, results[i] as ScriptResult, bytes.subarray(ends[i - 1] ?? start, ends[i]), micros);
+      const segments = bytes.subarray(ends[i - 1] ?? start, ends[i]);
+      return resultRecord(part.run, results[i] as ScriptResult, segments, micros, isLong);
     });
     const size = records.reduce((sum, record) => sum + boundOf(record), 0);
     if (size > ENTRY_MAX) return refuse(proposal, TOO_LARGE.text);
@@ -236,6 +246,10 @@ export class LeaderRun implements Unit {
     }
     this.#owner.ended(this);
   }
+}
+
+function isRead({ isTransaction }: Runnable, run: PartsRun | undefined): boolean {
+  return !isTransaction && run?.results[0] !== undefined && run.results[0].hasWritten !== true;
 }
 
 function fail(proposal: Proposal, { isTransaction }: Runnable, { text }: Failure): void {

@@ -17,7 +17,7 @@ import {
 } from '../../../engine/layout/batch.js';
 import { positionOf } from '../../../message/commit.js';
 import { eachBatch, frameSize, readFrame, writeFrame } from '../../../message/frames.js';
-import type { RunEntry } from '../../../message/leader-run.js';
+import { RUN_BYTES, type RunEntry } from '../../../message/leader-run.js';
 import { readLocalChange } from '../../../message/local-change.js';
 import { ENTRY_KIND, LOG_BATCHES, LOG_LOCAL, LOG_UNITS, readSections } from '../../../message/log-entry.js';
 import type { MemoryViews } from '../../../wasm/copy.js';
@@ -30,6 +30,7 @@ import type { Session } from '../../session/session.js';
 import { checkSources, isSourceCheck } from '../source-checks.js';
 import {
   BODY,
+  boundOf,
   FRAMES,
   FUNCTION,
   NO_GUARD,
@@ -54,6 +55,7 @@ export class Unapplied {
   /** The scripts that the entries have brought, by SHA-1. */
   readonly sources = new Map<string, Code>();
   #jobSteps = 0;
+  #unitBytes = 0;
 
   constructor(session: Session) {
     this.#session = session;
@@ -80,6 +82,8 @@ export class Unapplied {
 
   replayRecords(records: readonly UnitRecord[]): void {
     for (const record of records) {
+      this.#unitBytes += boundOf(record) - (record[0] === RESULT ? record[3].length : 0);
+      if (this.#unitBytes > RUN_BYTES) throw new Abort('long');
       // Only applied writes break a guard, so its outcome is not known yet.
       const isGuarded = record[0] === UNIT && record[2] !== NO_GUARD;
       if (isGuarded || record[0] === SCRIPT || record[0] === FUNCTION) throw new Abort('long');
