@@ -96,6 +96,8 @@ export class OwnWrites {
     const entry = Number.isInteger(sequence) ? this.pending.take(sequence) : this.pending.oldest;
     this.#passedAt = now;
     this.#attempts = 0;
+    // The leader is working through this node's scripts.
+    if (!Number.isInteger(sequence)) this.#carriedAt = now;
     if (entry !== undefined && entry.data.byteLength >= LARGE_BYTES) this.carrying(entry.data.byteLength, now);
     return entry !== undefined && !entry.isTimedOut;
   }

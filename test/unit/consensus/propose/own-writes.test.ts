@@ -74,6 +74,17 @@ describe('writes of this node', () => {
     expect(run(60_000, 65_500)).toEqual([3, 1]);
   });
 
+  it('do not time out while the leader works through their scripts', () => {
+    const node = new Node();
+    node.add(2);
+    node.writes.pass(0, 'b');
+    node.writes.applied(0.5, 4000);
+    node.writes.expire(3999, () => '');
+    expect(node.errors).toEqual([]);
+    node.writes.expire(4001, () => '');
+    expect(node.errors).toHaveLength(2);
+  });
+
   it('time out behind frames that only trickle', () => {
     const node = new Node();
     node.add(1);
