@@ -24,10 +24,10 @@ async function statusOf(node: ClusterNode): Promise<ClusterDocument> {
   return JSON.parse(String(await ask(node, 'RAFT', 'STATUS'))) as ClusterDocument;
 }
 
-/** Writes until the leader has compacted its log past index `last`. */
-async function outrun(leader: ClusterNode, last: number): Promise<void> {
-  const client = await open(leader);
-  for (let round = 0; (await statusOf(leader)).log.first <= last; round++) {
+/** Writes until the node has compacted its log past index `last`. */
+async function outrun(node: ClusterNode, last: number): Promise<void> {
+  const client = await open(node);
+  for (let round = 0; (await statusOf(node)).log.first <= last; round++) {
     for (let i = 0; i < 15; i++) expect(await client.call('SET', `big:${i}`, `${round}${VALUE}`)).toBe('OK');
     expect(await client.call('SET', `round:${round}`, round, 'EX', 1000)).toBe('OK');
     expect(await client.call('RAFT', 'SNAPSHOT')).toBe('OK');
@@ -51,7 +51,7 @@ it('a restarted node catches up from a snapshot', { timeout: TIMEOUT_MS }, async
   const sets = [dict('set', 'some', names('', 100)), dict('set', 'many', names('m', 5000))];
   for (const words of [...smallDicts(true), ...sets].flatMap(requestsFor)) await writer.callWith(words);
   for (const words of [...SMALL_TREES, ...NEWER_STREAMS]) await writer.callWith(words);
-  await outrun(leader, log.last);
+  for (const node of [leader, other]) await outrun(node, log.last);
   away.start();
   await away.ready();
   await cluster().settle();

@@ -48,7 +48,7 @@ it('waits until every node is ready', async () => {
 
 it.each([
   [{ ...ready, isReady: false, leader: '', missing: 'b says nothing' }, 'there is no leader: b says nothing'],
-  [{ ...ready, isReady: false }, 'node a is loading'],
+  [{ ...ready, isReady: false }, 'node a is loading, or cannot reach the leader or its disk'],
   [{ ...ready, nodes: [other('c', '', false)] }, "node c can't be reached by node a"],
 ])('reports what is missing on timeout (%#)', async (answer, missing) => {
   const { code, text } = await wait(await node(answer), '0.05');
