@@ -207,8 +207,7 @@ export class Requests {
     } else {
       const onlyPushes = forecast.kind === 'only pushes' && this.#proposer.isInOrder;
       place.noteWaking(onlyPushes);
-      if (onlyPushes && !process.env.NOPOP)
-        pops = this.#server.blocking.popAhead(forecast.waited.values(), run.database);
+      if (onlyPushes) pops = this.#server.blocking.popAhead(forecast.waited.values(), run.database);
     }
     place.pass(way);
   }

@@ -1,5 +1,5 @@
 /**
- * Predicts how long a script holds up the leader's queue, from its last run. The leader waits for a commit before a long
+ * Predicts how long a script holds up the leader's queue, from its last runs. The leader waits for a commit before a long
  * script, and after many bytes. The other clients of the script's node wait too, so a client proposes no further unit while
  * its scripts in flight weigh WEIGHT_MAX (client-order.ts). Weights are in bytes of the log.
  */
@@ -31,7 +31,9 @@ export class ScriptWeights {
 
   note(run: ScriptRun, { wasLong, reply, commands }: ScriptResult, micros: number): void {
     const ofTime = wasLong === true ? LONG : Math.min(Math.ceil(micros) * BYTES_PER_MICROSECOND, LONG);
-    this.#set(run, ofTime + reply.length + (commands?.length ?? 0));
+    // A script near the time limit of the acceptor is long only in some of its runs.
+    const least = this.isHeavy(run) ? Math.floor(Math.min(this.take(run), LONG) * 0.75) : 0;
+    this.#set(run, Math.max(least, ofTime + reply.length + (commands?.length ?? 0)));
   }
 
   #set(run: ScriptRun, weight: number): void {
