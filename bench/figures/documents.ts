@@ -2,10 +2,11 @@
 import { REDIS_PEERS } from '../../test/support/installed.js';
 import { KEYS } from '../scripts/workloads.js';
 import { countText, formatNumber, formatRatio, formatWithUnit, type Unit } from '../support/format.js';
+import { spreadOf } from '../support/statistics.js';
 import { markdownTable } from '../support/table.js';
 import { FLOOR, OURS } from '../types/context.js';
 import { CHART_TITLE, chartOf } from './chart.js';
-import { cpuOf, type Figure, figureOf, type Measured, throughputOf } from './measured.js';
+import { cpuOf, type Figure, figureOf, type Measured, type MeasuredNetwork, throughputOf } from './measured.js';
 import {
   CLUSTER_ROWS,
   LARGE_DATA,
@@ -23,9 +24,9 @@ export const README_TABLE = /(?<=<!-- figures -->\n)[\s\S]*?(?=<!-- \/figures --
 const ONE_NODE_HEAD = ['', 'throughput', 'CPU time', 'with a log: throughput', 'CPU time'];
 
 /** The text of each generated file, by its path from the project's root. Of the README, only the table changes. */
-export function documentsOf(measured: Measured, readme: string): Record<string, string> {
+export function documentsOf(measured: Measured, network: MeasuredNetwork, readme: string): Record<string, string> {
   return {
-    'docs/performance.md': pageOf(measured),
+    'docs/performance.md': pageOf(measured, network),
     'docs/performance.svg': chartOf(measured),
     'README.md': readme.replace(README_TABLE, () => readmeTableOf(measured)),
   };
@@ -87,11 +88,26 @@ function memoryTable(measured: Measured): string {
   return markdownTable([['resident memory', 'without a log', 'with a log'], ...rows]);
 }
 
-function pageOf(measured: Measured): string {
+function networkTable({ metrics }: MeasuredNetwork): string {
+  const median = (id: string, place: string): number | undefined =>
+    spreadOf(metrics.find((one) => one.id === id)?.samples[place] ?? [])?.median;
+  const cell = (label: string, place: string): string => {
+    const [share, rate = 0, cpu = 0] = ['share', 'per-second', 'cpu'].map((name) => median(`${label}/${name}`, place));
+    const own = `${formatWithUnit(rate, 'per second')}, ${formatWithUnit(cpu, 'us')}`;
+    return share === undefined ? own : `**${formatRatio(share)}x** (${own})`;
+  };
+  const rows = [...new Set(metrics.map(({ label }) => label))].map((label) => [
+    label.replace(/(.*)-(\d+)ms/, '$2 ms: $1'),
+    ...['leader', 'follower', 'spread'].map((place) => cell(label, place)),
+  ]);
+  return markdownTable([['round trip and load', 'clients at the leader', 'at a follower', 'at all nodes'], ...rows]);
+}
+
+function pageOf(measured: Measured, network: MeasuredNetwork): string {
   const { date, commit, machine, rounds, requests, note } = measured;
   return `# Performance
 
-<!-- Written by \`npm run bench:figures\` from bench/figures/measured.json. Change bench/figures, not this file. -->
+<!-- Written by \`npm run bench:figures\` from bench/figures/*.json. Change bench/figures, not this file. -->
 
 Each ratio is ringshard's figure divided by that of Redis or Valkey, whichever is better at that figure in the same run.
 Above 1x is better for throughput. Below 1x is better for CPU time and memory.
@@ -123,6 +139,17 @@ server with \`appendfsync always\`, so these ratios show the price of replicatio
 which share the machine's cores and disk.
 
 ${markdownTable([['', 'throughput', 'CPU time'], ...rowsOf(measured, CLUSTER_ROWS, ['cluster'], fullCell)])}
+
+## Three nodes with delay
+
+Here the ratios are to plain SETs at the same place in the same run. Each caller has one request or job at a time.
+*Mixed* is GET, SET and a rate limiter script on one shared connection, and *BullMQ* counts completed jobs. The
+microseconds are the CPU time of all three nodes per request.
+
+${networkTable(network)}
+
+[\`npm run bench:network\`](contribute/benchmarks.md#links-with-delay) measured this on ${network.date}, at commit ${network.commit}:
+${network.setup}.
 
 ## Memory
 

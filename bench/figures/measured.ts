@@ -20,6 +20,11 @@ export interface Measured {
   readonly metrics: readonly Metric[];
 }
 
+/** bench/figures/network.json, from `npm run bench:network -- --store`. Its samples are by the clients' place. */
+export interface MeasuredNetwork extends Pick<Measured, 'date' | 'commit' | 'metrics'> {
+  readonly setup: string;
+}
+
 /** Without the other build's samples, and with no more digits than a measurement can mean. */
 export function toStore(metric: Metric): Metric {
   const samples = Object.entries(metric.samples)

@@ -47,7 +47,7 @@ export function commitText(): string | undefined {
     }).trim();
   try {
     const commit = git('rev-parse', '--short=10', 'HEAD');
-    const changes = git('status', '--porcelain', '--', '.', ':!README.md', ':!docs', ':!bench/figures/measured.json');
+    const changes = git('status', '--porcelain', '--', '.', ':!README.md', ':!docs', ':!bench/figures/*.json');
     return changes === '' ? commit : `${commit} with changes`;
   } catch {
     return undefined;

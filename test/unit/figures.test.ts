@@ -7,8 +7,9 @@ import type { Metric } from '../../bench/support/metrics.js';
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 const measured: Measured = JSON.parse(read('bench/figures/measured.json'));
+const network = JSON.parse(read('bench/figures/network.json'));
 
-it.each(Object.entries(documentsOf(measured, read('README.md'))))(
+it.each(Object.entries(documentsOf(measured, network, read('README.md'))))(
   '%s is what `npm run bench:figures -- --stored` writes',
   (path, text) => expect(read(path)).toBe(text),
 );
@@ -27,7 +28,7 @@ it('shows the median of the ratios to the peer that is better at each figure', (
     metric('log/SET-p1/cpu', 'us', { redis: [2, 2, 2], valkey: [3, 3, 3], ringshard: [5, 6, 9] }),
   ];
   const readme = 'Before.\n<!-- figures -->\nold\n<!-- /figures -->\nAfter.\n';
-  const documents = documentsOf({ ...measured, metrics }, readme);
+  const documents = documentsOf({ ...measured, metrics }, network, readme);
   expect(documents['docs/performance.md']).toContain(
     '| SET, 50 clients |  |  | **0.50x** (100/s) | **3.00x** (6 us) |',
   );
