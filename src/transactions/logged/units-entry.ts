@@ -17,7 +17,8 @@
  *
  * From feature level 9 on, SCRIPT and FUNCTION occur only in proposals (LOG_SCRIPTS). The leader replaces them:
  *
- *   RESULT    text SHA-1, or empty if it has not written | bytes: its commands, as segments (message/writes-entry.ts)
+ *   RESULT    text SHA-1 or NAMED_BEFORE, or empty if it has not written
+ *             bytes: its commands, as segments (message/writes-entry.ts)
  *             text reply | texts: none, or JSON with its error and effects, and then its messages | u32 microseconds
  *   FAILED    text error of a script that has left no trace
  *   REFUSED   text error, in place of all parts of its unit
@@ -45,6 +46,9 @@ export const ROOM = 8;
 export const RESULT = 9;
 export const FAILED = 10;
 export const REFUSED = 11;
+
+/** Stands for a SHA-1 that an earlier RESULT of the entry has. Nodes need it only once, to cache the script. */
+export const NAMED_BEFORE = '=';
 
 /** The guard of a UNIT record that runs without watches. */
 export const NO_GUARD = '';

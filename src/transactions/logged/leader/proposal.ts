@@ -9,6 +9,9 @@ import {
   FUNCTION,
   fromJson,
   GUARD,
+  NAMED_BEFORE,
+  RESULT,
+  type ResultRecord,
   SCRIPT,
   SETTINGS,
   type Settings,
@@ -39,6 +42,7 @@ export class Proposal {
   readonly #units: ProposedUnit[] = [];
   #done: number;
   readonly #records: UnitRecord[];
+  readonly #named = new Set<string>();
   /** At least the size of `#records`. */
   bytes: number;
 
@@ -86,10 +90,21 @@ export class Proposal {
   /** Ends the next unit, with these records in place of its parts. */
   complete(parts: readonly UnitRecord[]): void {
     const { bodies, end } = this.#units[this.#done++] as ProposedUnit;
-    for (const record of [...bodies, ...parts, end]) {
-      this.#records.push(record);
-      this.bytes += boundOf(record);
-    }
+    for (const body of bodies) this.#add(body);
+    for (const part of parts) this.#add(part[0] === RESULT ? this.#shortened(part) : part);
+    this.#add(end);
+  }
+
+  #add(record: UnitRecord): void {
+    this.#records.push(record);
+    this.bytes += boundOf(record);
+  }
+
+  #shortened(result: ResultRecord): ResultRecord {
+    const [, sha, segments, reply, details, micros] = result;
+    if (this.#named.has(sha)) return [RESULT, NAMED_BEFORE, segments, reply, details, micros];
+    if (sha !== '') this.#named.add(sha);
+    return result;
   }
 
   /** The entry with the units that this run has completed. */
