@@ -5,6 +5,8 @@ import type { Config } from './options/table.js';
 
 const PROOF_BYTES = 32;
 
+export const OTHER_SECRET = 'the two nodes differ in their cluster-secret';
+
 export const SECRET_OPTIONS = ['cluster-secret', 'cluster-old-secret', 'cluster-secret-optional'] as const;
 
 export function secretsOf({ clusterSecret, clusterOldSecret, clusterSecretOptional }: Config): PeerSecrets {

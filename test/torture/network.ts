@@ -10,8 +10,8 @@ export interface Network {
 }
 
 /** Call after the links have been cleared. */
-export function shape(links: Iterable<Link>, { roundTripMs = 0, megabits = Number.POSITIVE_INFINITY }: Network): void {
-  for (const link of links) link.slow({ delayMs: roundTripMs / 2, bytesPerSecond: (megabits * 1e6) / 8 });
+export function shape(links: Iterable<Link>, { roundTripMs, megabits }: Network): void {
+  for (const link of links) link.distance(roundTripMs, megabits);
 }
 
 /** Like `Cluster.heal`. `goesOn`: more faults follow before the checks. */

@@ -11,7 +11,7 @@
  * nothing to test guesses against.
  */
 import { randomBytes } from 'node:crypto';
-import { prove, provenKey } from '../../config/cluster-secret.js';
+import { OTHER_SECRET, prove, provenKey } from '../../config/cluster-secret.js';
 import { type Address, type PeerSecrets, parseAddress } from '../../message/peer-address.js';
 import { type ConnectionEvents, PeerConnection } from './connection.js';
 import { CHALLENGE, HELLO, Malformed, PROOF, REFUSAL } from './frame.js';
@@ -21,7 +21,6 @@ import { dial } from './sockets.js';
 
 const NONCE_BYTES = 32;
 const NO_SECRETS: PeerSecrets = { keys: [], isRequired: false };
-const OTHER_SECRET = 'the two nodes differ in their cluster-secret';
 
 const lacksSecret = ({ from }: Hello): string => `node ${from} has no cluster-secret`;
 

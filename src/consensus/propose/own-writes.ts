@@ -3,7 +3,7 @@
  * waiting clients. Next: sequencer.ts, directly on the leader and through peers/forward.ts from a follower.
  */
 import type { FromConsensus } from '../../message/consensus.js';
-import { ENTRY_KIND, type Placement, writeEntryHead } from '../../message/log-entry.js';
+import { ENTRY_KIND, type Placement, UNCONFIRMED, writeEntryHead } from '../../message/log-entry.js';
 import type { NodeId } from '../../raft/entry.js';
 import { Pending, type PendingEntry } from './pending.js';
 
@@ -119,10 +119,7 @@ export class OwnWrites {
     this.pending.eachBefore(before, (entry) => {
       if (entry.isTimedOut) return;
       entry.isTimedOut = true;
-      this.#refuse(
-        entry.data,
-        'UNKNOWNOUTCOME the write was not confirmed in time: it may be done, or still be done later',
-      );
+      this.#refuse(entry.data, UNCONFIRMED);
     });
   }
 

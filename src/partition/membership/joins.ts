@@ -3,6 +3,7 @@
  * Other nodes refer to them.
  */
 import { setTimeout as after } from 'node:timers/promises';
+import { OTHER_SECRET } from '../../config/cluster-secret.js';
 import { hostPortText } from '../../message/client-address.js';
 import type { AdminAction, ConsensusStatus } from '../../message/consensus.js';
 import { REPLICAS_MAX } from '../../message/peer-address.js';
@@ -48,7 +49,7 @@ export class Admission {
     if (databases !== current.databases) return refuse(`it has ${current.databases} databases`);
     const own = this.#own.map?.cluster ?? cluster;
     if (cluster !== '' && cluster !== own) return wait('it is in another cluster than this node was');
-    return sharesSecret(current, request) ? undefined : refuse('the two nodes differ in their cluster-secret');
+    return sharesSecret(current, request) ? undefined : refuse(OTHER_SECRET);
   }
 
   /** A node that others can't log in to would get bins that nobody can reach. */

@@ -68,11 +68,11 @@ export interface LoadedSnapshot extends SnapshotFile {
 
 type Done = Extract<FromLoader, { type: 'done' }>;
 
-/** A file could not be loaded, and the shards have been emptied. The message is one line that names the file. */
 /** The reason in a LoadError if a shard is full. */
 export const TOO_LARGE =
   "there is not enough memory for it: see 'maxmemory' (the keys of one hash tag must also fit in 4032mb)";
 
+/** A file could not be loaded, and the shards have been emptied. The message is one line that names the file. */
 class LoadError extends Error {
   constructor(path: string, reason: string) {
     super(`${path} can't be loaded: ${reason}`);

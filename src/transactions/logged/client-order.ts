@@ -98,7 +98,7 @@ class Pipeline {
   waking = 0;
   /** Whether the last of those only pushes. The earlier ones then do too. */
   onlyPushes = false;
-  /** Of the unanswered units' scripts. */
+  /** The total weight of the scripts in the unanswered units. */
   weight = 0;
   /** Resolves when the units that have run have been answered. Undefined if they have. */
   answering: Promise<void> | undefined;

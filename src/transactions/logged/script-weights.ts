@@ -9,7 +9,10 @@ import { nameOf } from '../scripts/needs.js';
 
 export const WEIGHT_MAX: number = 4 * RUN_BYTES;
 const LONG = WEIGHT_MAX / 2;
-/** Of a script whose first run has not ended. That run itself weighs nothing, since some clients never repeat a script. */
+/**
+ * The weight of a script until its first run has ended. That run itself weighs nothing, since some clients never repeat
+ * a script.
+ */
 const UNKNOWN = WEIGHT_MAX / 16;
 const BYTES_PER_MICROSECOND = 16;
 const SCRIPTS_MAX = 1024;

@@ -1,4 +1,8 @@
-/** Collects the units of a turn in one entry (units-entry.ts), and remembers who waits for them. Next: leader/leader-runs.ts for scripts, and unit-applier.ts. */
+/**
+ * Collects the units of a turn in one entry (units-entry.ts), and remembers who waits for them.
+ *
+ * Next: leader/leader-runs.ts for scripts, and unit-applier.ts.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { atOnce, type Steps } from '../../acceptor/scheduling/slices.js';

@@ -24,7 +24,7 @@ const KEYS_MAX = 256;
 const SEARCHED_BYTES = 64 * 1024;
 
 export interface Forecast {
-  /** `only pushes`: scripts of which that holds too may follow it. `may wake`: nothing may. */
+  /** Before its reply, `only pushes` lets further scripts follow unless they `may wake`. `may wake` lets nothing follow. */
   readonly kind: 'wakes nobody' | 'only pushes' | 'may wake';
   /** Its keys that clients wait for, by name. */
   readonly waited: ReadonlyMap<string, WaitedKey>;

@@ -101,7 +101,7 @@ export class Cluster {
 
   /** Gives links, by default all, a round-trip time and a bandwidth in Mbit/s. */
   distance(roundTripMs: number, megabits = Number.POSITIVE_INFINITY, links = this.links): void {
-    for (const link of links) link.slow({ delayMs: roundTripMs / 2, bytesPerSecond: (megabits * 1e6) / 8 });
+    for (const link of links) link.distance(roundTripMs, megabits);
   }
 
   /** A one-way cut: no message of `from` reaches `to`, while those of `to` still arrive. */

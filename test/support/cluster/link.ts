@@ -54,9 +54,9 @@ export class Link {
     }
   }
 
-  /** The bytes that `from` has sent so far. */
-  get bytes(): number {
-    return this.#wires[0].bytes;
+  /** Sets the round-trip time, and the bandwidth in Mbit/s. */
+  distance(roundTripMs = 0, megabits = Number.POSITIVE_INFINITY): void {
+    this.slow({ delayMs: roundTripMs / 2, bytesPerSecond: (megabits * 1e6) / 8 });
   }
 
   /** Stalls the link. Data arrives after `clear`, unless the connection has been closed by then. */

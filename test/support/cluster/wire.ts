@@ -33,8 +33,6 @@ interface Stream {
 }
 
 export class Wire {
-  /** Bytes taken from the senders so far. */
-  bytes = 0;
   readonly #speed = { ...FULL_SPEED };
   #isHeld = false;
   /** In the order of their next turns. */
@@ -48,7 +46,6 @@ export class Wire {
     const take = (bytes?: Buffer) => {
       stream.waiting.push({ bytes, since: performance.now() });
       stream.waitingBytes += bytes?.length ?? 0;
-      this.bytes += bytes?.length ?? 0;
       if (stream.waitingBytes > WAITING_MAX) from.pause();
       this.#advance();
     };
