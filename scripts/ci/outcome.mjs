@@ -40,7 +40,7 @@ const MACHINE_ERRORS = [
   /^Error: (Test|Hook) timed out in \d+ms/,
   /^Error: waited in vain$/,
   /^Error: (listen|bind) EADDRINUSE/,
-  /^Error: the server did not start: [\s\S]*(Address already in use|EADDRINUSE)/,
+  /^Error: (the server did not start:|bench:\S+ has ended) [\s\S]*(Address already in use|EADDRINUSE)/,
   /^Error: .*has ended \(code 1\): .*(Address already in use|EADDRINUSE)/,
 ];
 const isMachineError = (text) => MACHINE_ERRORS.some((pattern) => pattern.test(text));
@@ -77,7 +77,9 @@ export function judge(files, first, again) {
     passed: named('passed').length,
     skipped: named('skipped'),
     failed: [...failed, ...runs.flatMap(otherFailures), ...missing],
-    causes: [...results.values()].flatMap(({ file, causes }) => causes.slice(0, 1).map((text) => `${file}: ${text}`)),
+    causes: runs
+      .flatMap((run) => [...run.results.values()])
+      .flatMap(({ file, causes }) => causes.slice(0, 1).map((text) => `${file}: ${text}`)),
     flaky: failedAtFirst.filter((name) => !failed.includes(name)),
   };
 }

@@ -12,7 +12,8 @@ describeBrowser('dashboard after an incident', () => {
     const http = await startHttpServer({ maxmemory: '8mb', maxmemoryPolicy: 'noeviction', httpWrites: true });
     onTestFinished(() => http.server.close());
     const client = http.server.client();
-    await recordPoint(http);
+    // The time without keys must be some pixels wide.
+    await recordPoint(http, 20_000);
     await client.get('missing');
     await Promise.allSettled(Array.from({ length: 200 }, (_, i) => client.set(`k${i}`, Buffer.alloc(60_000))));
     await recordPoint(http);

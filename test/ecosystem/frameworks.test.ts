@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { steadyPort } from '../support/cluster/steady-port.js';
+import { freePort } from '../support/free-port.js';
 
 const pathOf = (path: string) => fileURLToPath(new URL(`../../${path}`, import.meta.url));
 const FRAMEWORKS = pathOf('.cache/frameworks');
@@ -67,7 +67,7 @@ describe.skipIf(!existsSync(NEXT))('in a project with the package', () => {
       await node(NEXT, 'build');
       expect(await server.client().call('DBSIZE')).toBe(0);
       const start = async () => {
-        const port = await steadyPort();
+        const port = await freePort();
         children.push(
           spawn(process.execPath, [NEXT, 'start', '-H', '127.0.0.1', '-p', `${port}`], {
             cwd,

@@ -6,7 +6,7 @@ import { beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 
 import { Cluster } from '../support/cluster/cluster.js';
 import type { ClusterNode } from '../support/cluster/node.js';
 import { ask } from '../support/cluster/retry.js';
-import { steadyPort } from '../support/cluster/steady-port.js';
+import { freePort } from '../support/free-port.js';
 import { CACHES } from './libraries/caches.js';
 import { CLIENTS } from './libraries/clients.js';
 import { LIMITS } from './libraries/limits.js';
@@ -40,7 +40,7 @@ function runAll(casesOf: (library: Library) => Library['cases']) {
 
 describe.each([1, 4])('an embedded server with %i shards', (shards) => {
   beforeAll(async () => {
-    const memcachedPort = await steadyPort();
+    const memcachedPort = await freePort();
     const server = await createServer({ shards, memcachedPort, upstashPort: 'any', upstashToken: UPSTASH_TOKEN });
     const url = server.upstashUrl as string;
     const address = { host, port: server.port };

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 // @ts-expect-error scripts are plain JavaScript
 import { programOf } from '../../scripts/ci/node-versions.mjs';
 import { type Authority, makeAuthority, writeFiles } from '../support/certificates.js';
-import { steadyPort } from '../support/cluster/steady-port.js';
+import { freePort } from '../support/free-port.js';
 import { RawClient, request } from '../support/raw-client.js';
 import type { Options } from '../support/server-process.js';
 import { useServers } from '../support/servers.js';
@@ -140,7 +140,7 @@ describe.runIf(existsSync(NEW))('I/O threads', () => {
     afterAll(() => rmSync(files.folder, { recursive: true }));
 
     it("resume a session of the main thread or of each other's", async () => {
-      const port = await steadyPort();
+      const port = await freePort();
       const tls = { 'tls-cert-file': files.path('crt'), 'tls-key-file': files.path('key'), 'tls-auth-clients': 'no' };
       await start({ ...tls, 'tls-port': port, 'io-threads': 3, 'io-threads-min-clients': 1 });
       const open = async (session?: Buffer) => {

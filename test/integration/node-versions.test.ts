@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 // @ts-expect-error scripts are plain JavaScript
 import { MAJORS, programOf } from '../../scripts/ci/node-versions.mjs';
 import { type Authority, makeAuthority, writeFiles } from '../support/certificates.js';
-import { steadyPort } from '../support/cluster/steady-port.js';
+import { freePort } from '../support/free-port.js';
 import { RawClient, request } from '../support/raw-client.js';
 import { runProgram } from '../support/server-process.js';
 import { useServers } from '../support/servers.js';
@@ -37,9 +37,9 @@ afterAll(() => rmSync(certificates.folder, { recursive: true }));
 
 /** Starts a server with every protocol enabled. */
 async function start(node: string, dir: string) {
-  const ports = { tls: await steadyPort(), memcached: await steadyPort(), http: await steadyPort() };
+  const ports = { tls: await freePort(), memcached: await freePort(), http: await freePort() };
   const options = {
-    port: await steadyPort(),
+    port: await freePort(),
     'tls-port': ports.tls,
     'tls-cert-file': certificates.path('server.crt'),
     'tls-key-file': certificates.path('server.key'),

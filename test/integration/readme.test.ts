@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { steadyPort } from '../support/cluster/steady-port.js';
+import { freePort } from '../support/free-port.js';
 import { isInstalled } from '../support/installed.js';
 import { waitFor } from '../support/wait.js';
 
@@ -89,7 +89,7 @@ describe.skipIf(!['redis-cli', 'curl'].every(isInstalled))('the README and the f
     folder = mkdtempSync(join(tmpdir(), 'ringshard-readme-'));
     for (const name of ['dist', 'node_modules']) symlinkSync(join(ROOT, name), join(folder, name));
     copyFileSync(join(ROOT, 'package.json'), join(folder, 'package.json'));
-    for (const port of new Set([...(PAGES.match(PORT) ?? []), '17011', '17012'])) ports.set(port, await steadyPort());
+    for (const port of new Set([...(PAGES.match(PORT) ?? []), '17011', '17012'])) ports.set(port, await freePort());
     const line = /^npm ci && (npm start)/.exec(block('# ringshard'))?.[1] as string;
     const variables = { RINGSHARD_PORT: '6379', RINGSHARD_HTTP_PORT: '8080', RINGSHARD_MEMCACHED_PORT: '11211' };
     await serve(line, JSON.parse(onFreePorts(JSON.stringify(variables))));
@@ -133,7 +133,7 @@ describe.skipIf(!['redis-cli', 'curl'].every(isInstalled))('the README and the f
   it.concurrent("keeps data over a restart with the systemd unit's command and configuration", async () => {
     const copied = block('**In production**').match(/examples\/\S+/g) ?? [];
     const [conf, unit] = copied.map(read) as [string, string];
-    const [port, httpPort] = [await steadyPort(), await steadyPort()];
+    const [port, httpPort] = [await freePort(), await freePort()];
     const state = `/var/lib/${/^StateDirectory=(.*)/m.exec(unit)?.[1]}`;
     expect(conf).toContain(`\ndir ${state}\n`);
     const local = conf.replace(state, mkdtempSync(join(folder, 'state-')));

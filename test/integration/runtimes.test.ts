@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
-import { steadyPort } from '../support/cluster/steady-port.js';
+import { freePort } from '../support/free-port.js';
 import { BUN, DENO } from '../support/runtimes.js';
 import { runProgram } from '../support/server-process.js';
 import { useServers } from '../support/servers.js';
@@ -30,7 +30,7 @@ for (const runtime of [BUN, DENO]) {
 
   describe.skipIf(!isInstalled)(isInstalled ? name : `${name} is not installed: npm run peers`, () => {
     it('serves, runs long scripts by the same clock, and saves', async () => {
-      const http = await steadyPort();
+      const http = await freePort();
       const options = { dir: newDirectory(), shards: 2, 'http-port': http, 'script-max-memory': '16mb' };
       const server = await servers.start(options, { node });
       const redis = await servers.open(server);

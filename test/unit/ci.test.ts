@@ -52,6 +52,7 @@ it.each([
 
 it.each([
   'Error: listen EADDRINUSE: address already in use 127.0.0.1:4000',
+  'Error: bench:cluster has ended with 1\nFAILED: move: n1 has ended (1)\nlisten EADDRINUSE: address already in use',
   'Error: the server did not start: a warning\nCould not listen on port 4000: Address already in use.',
 ])('a taken port has its file rerun: %j', (cause) => {
   expect(filesToRepeat(report(START, A, result('b.test.ts', { one: 'failed' }, [], [cause]), END))).toEqual([

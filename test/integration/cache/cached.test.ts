@@ -1,7 +1,7 @@
 /** `client.cached`, waiting for a loader, and tags over memcached, HTTP, ACL and embedded snapshots. */
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { steadyPort } from '../../support/cluster/steady-port.js';
+import { freePort } from '../../support/free-port.js';
 import { RawClient } from '../../support/raw-client.js';
 import { TextClient } from '../../support/text-client.js';
 import { waitFor } from '../../support/wait.js';
@@ -10,7 +10,7 @@ let server: EmbeddedServer;
 let memcachedPort: number;
 
 beforeAll(async () => {
-  memcachedPort = await steadyPort();
+  memcachedPort = await freePort();
   server = await createServer({ shards: 2, httpPort: 'any', memcachedPort });
 });
 beforeEach(async () => {

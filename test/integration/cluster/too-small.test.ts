@@ -9,7 +9,7 @@ import type { Replication } from '../../../dist/replication/replication.js';
 import { TEXTS } from '../../../src/commands/texts.js';
 import { MIB } from '../../../src/engine/layout/memory.js';
 import { pipeline, shrink, start, times } from '../../support/admission.js';
-import { steadyPort } from '../../support/cluster/steady-port.js';
+import { freePort } from '../../support/free-port.js';
 import { UnitServer } from '../../support/unit-server.js';
 import { waitFor } from '../../support/wait.js';
 
@@ -71,7 +71,7 @@ it('starts, and says so, if its log has more data than its machine holds', async
 
 it('gives up the lead, and still counts for the quorum', { timeout: 3 * WAIT_MS }, async () => {
   const ids = ['a', 'b', 'c'];
-  const peers = (await Promise.all(ids.map(async (id) => `${id}=127.0.0.1:${await steadyPort()}`))).join(',');
+  const peers = (await Promise.all(ids.map(async (id) => `${id}=127.0.0.1:${await freePort()}`))).join(',');
   const nodes = await Promise.all(ids.map((nodeId) => startNode({ clusterEnabled: true, nodeId, peers, shards: 1 })));
   const leader = () => nodes.find((node) => logOf(node).status?.role === 'leader');
   await waitFor(() => leader() !== undefined && nodes.every(({ server }) => statusOf(server.parts) === 'ok'), WAIT_MS);

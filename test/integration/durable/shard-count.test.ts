@@ -3,7 +3,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { steadyPort } from '../../support/cluster/steady-port.js';
+import { freePort } from '../../support/free-port.js';
 import { stateOf, USED_DATABASES, writeMixed } from '../../support/mixed-writes.js';
 import { Random } from '../../support/random.js';
 import { request } from '../../support/raw-client.js';
@@ -21,7 +21,7 @@ function restarter() {
   let server: ServerProcess | undefined;
   return async (options: Options) => {
     await server?.kill();
-    const memcached = await steadyPort();
+    const memcached = await freePort();
     const common = {
       dir,
       'snapshot-dirname': 'images',

@@ -6,7 +6,7 @@ import { type CreateServerOptions, createServer, type EmbeddedServer } from 'rin
 import { afterAll, expect, it, onTestFailed } from 'vitest';
 import type { GroupsDocument } from '../../../src/partition/document.js';
 import { makeAuthority, writeFiles } from '../../support/certificates.js';
-import { steadyPort } from '../../support/cluster/steady-port.js';
+import { freePort } from '../../support/free-port.js';
 import { tagIn } from '../../support/groups.js';
 
 const authority = await makeAuthority();
@@ -19,10 +19,10 @@ const lines: string[] = [];
 async function start(nodeId: string, options: CreateServerOptions): Promise<EmbeddedServer> {
   const server = await createServer({
     ...{ nodeId, dir: join(directory, nodeId), logSegmentSize: '1mb', requirepass: 'secret' },
-    ...{ tlsCluster: true, tlsPort: await steadyPort(), tlsCaCertFile: files.path('ca.crt') },
+    ...{ tlsCluster: true, tlsPort: await freePort(), tlsCaCertFile: files.path('ca.crt') },
     ...{ tlsCertFile: files.path('node.crt'), tlsKeyFile: files.path('node.key') },
     // The default, the client port plus 10000, may be in use by an outgoing connection.
-    clusterPort: await steadyPort(),
+    clusterPort: await freePort(),
     // On a busy machine the long value delays heartbeats by more than the default election timeout.
     ...{ clusterTick: 200, clusterWriteTimeout: 60_000 },
     clusterSecret: 'the-secret-of-all-nodes',

@@ -7,7 +7,7 @@ import { blocks } from '../../../src/commands/blocking.js';
 import { COMMANDS } from '../../../src/commands/table.js';
 import type { GroupsDocument } from '../../../src/partition/document.js';
 import { ALL_BINS } from '../../support/bin-nodes.js';
-import { steadyPort } from '../../support/cluster/steady-port.js';
+import { freePort } from '../../support/free-port.js';
 import { tagIn } from '../../support/groups.js';
 import { plain, request } from '../../support/raw-client.js';
 import { UnitServer } from '../../support/unit-server.js';
@@ -47,8 +47,8 @@ const nodes: UnitServer[] = [];
 let single: UnitServer;
 
 async function nodeOptions(nodeId: string, shards: number): Promise<Options> {
-  const peers = `${nodeId}=127.0.0.1:${await steadyPort()}`;
-  return { nodeId, peers, shards, port: await steadyPort(), clusterEnabled: true, clusterBalance: false };
+  const peers = `${nodeId}=127.0.0.1:${await freePort()}`;
+  return { nodeId, peers, shards, port: await freePort(), clusterEnabled: true, clusterBalance: false };
 }
 
 async function start(how: Options): Promise<UnitServer> {

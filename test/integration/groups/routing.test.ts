@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { slotOfText } from '../../../src/base/slots.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { RedisCli } from '../../support/cluster/redis-cli.js';
-import { steadyPort } from '../../support/cluster/steady-port.js';
+import { freePort } from '../../support/free-port.js';
 import { ask, Groups, tagIn } from '../../support/groups.js';
 import { BINARY_CONVERSATIONS, binary, binaryReplies } from '../../support/memcached-binary.js';
 import { CONVERSATIONS } from '../../support/memcached-cases.js';
@@ -378,7 +378,7 @@ describe('memcached', () => {
     expect(String(await converse(a, Buffer.from(sets + get)))).toBe(values);
     expect(binaryReplies(await converse(a, binary(0, { key: B })))[0]).toContain('MN');
     await c.terminate();
-    const port = await steadyPort();
+    const port = await freePort();
     c.override({ 'memcached-udp-port': port });
     c.start();
     await c.ready();

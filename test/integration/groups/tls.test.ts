@@ -2,7 +2,7 @@
 import { rmSync } from 'node:fs';
 import { expect, onTestFinished, test } from 'vitest';
 import { makeAuthority, writeFiles } from '../../support/certificates.js';
-import { steadyPort } from '../../support/cluster/steady-port.js';
+import { freePort } from '../../support/free-port.js';
 import { ask } from '../../support/groups.js';
 import { Growing, untilStatus } from '../../support/growing.js';
 import { runTool } from '../../support/saving-servers.js';
@@ -23,9 +23,9 @@ test('forwards short and long replies of several clients at once', async () => {
     'tls-key-file': files.path('node.key'),
     'tls-ca-cert-file': files.path('ca.crt'),
   };
-  const port = await steadyPort();
+  const port = await freePort();
   const owner = await cluster.start('owner', { ...options, 'tls-port': port, replicas: 1 });
-  const other = await cluster.start('other', { ...options, 'tls-port': await steadyPort(), join: `127.0.0.1:${port}` });
+  const other = await cluster.start('other', { ...options, 'tls-port': await freePort(), join: `127.0.0.1:${port}` });
   await untilStatus(other, ({ groups }) => groups.length === 2);
   await other.ready();
   const values = [1, 5000, 70_000, 1_000_000].map((length) => ''.padEnd(length, `${length} bytes, `));

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer as createTcpServer, type Server } from '
 import { expect, it, onTestFinished } from 'vitest';
 import { identify } from '../../../src/load/run/identify.js';
 import { VERSION } from '../../../src/version.js';
-import { steadyPort } from '../../support/cluster/steady-port.js';
+import { freePort } from '../../support/free-port.js';
 import { startHttpServer } from '../../support/http-server.js';
 import { isInstalled, REDIS_PEERS, versionOf } from '../../support/installed.js';
 import { memcached, redisServer } from '../../support/load/real-servers.js';
@@ -21,7 +21,7 @@ async function listen(server: Server): Promise<string> {
 }
 
 it('recognises ringshard behind every protocol', async () => {
-  const port = await steadyPort();
+  const port = await freePort();
   const { server, url } = await startHttpServer({ memcachedPort: port, memcachedUdpPort: port });
   onTestFinished(() => server.close());
   const others = [`memcached://127.0.0.1:${port}`, `memcached+udp://127.0.0.1:${port}`];

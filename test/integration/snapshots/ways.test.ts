@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CreateServerOptions } from 'ringshard';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { steadyPort } from '../../support/cluster/steady-port.js';
+import { freePort } from '../../support/free-port.js';
 import { binOfKey, Groups } from '../../support/groups.js';
 import { fileOf, isInstalled, REDIS } from '../../support/installed.js';
 import { faultsOfKind, KEY_KINDS, type KeyKind, LEASE, writeKind } from '../../support/key-kinds.js';
@@ -156,7 +156,7 @@ it('a joining node', async () => {
   const member = async (nodeId: string) => ({
     nodeId,
     dir: newDirectory(),
-    clusterPort: await steadyPort(),
+    clusterPort: await freePort(),
   });
   const first = await filled({ ...(await member('a')), replicas: 2, logKeepSize: 0 });
   await rewriteLog(first.client);

@@ -1,9 +1,9 @@
 /** A cluster node in its own process. It keeps its ports and folder across restarts. */
 import { join } from 'node:path';
+import { freePort } from '../free-port.js';
 import { RawClient } from '../raw-client.js';
 import { type Options, ServerProcess } from '../server-process.js';
 import { soon, waitFor } from '../wait.js';
-import { steadyPort } from './steady-port.js';
 
 /** A node that does not answer within this time counts as down. */
 const ANSWER_MS = 2000;
@@ -50,10 +50,10 @@ export class ClusterNode {
 
   static async make(id: string, under: string): Promise<ClusterNode> {
     const ports = {
-      client: await steadyPort(),
-      memcached: await steadyPort(),
-      http: await steadyPort(),
-      peer: await steadyPort(),
+      client: await freePort(),
+      memcached: await freePort(),
+      http: await freePort(),
+      peer: await freePort(),
     };
     return new ClusterNode(id, ports, join(under, id));
   }

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { steadyPort } from '../cluster/steady-port.js';
+import { freePort } from '../free-port.js';
 import { fileOf, type RedisPeer } from '../installed.js';
 import { RawClient } from '../raw-client.js';
 import { waitFor } from '../wait.js';
@@ -37,7 +37,7 @@ export class RealServer {
 }
 
 export async function redisServer(peer: RedisPeer, ...options: readonly string[]): Promise<RealServer> {
-  const port = await steadyPort();
+  const port = await freePort();
   const folder = mkdtempSync(join(tmpdir(), 'load-redis-'));
   const usual = ['--port', String(port), '--bind', '127.0.0.1', '--save', '', '--dir', folder];
   return new RealServer(fileOf(peer), port, [...usual, ...options], folder);
@@ -45,7 +45,7 @@ export async function redisServer(peer: RedisPeer, ...options: readonly string[]
 
 /** TCP and UDP on one port. */
 export async function memcached(): Promise<RealServer> {
-  const port = await steadyPort();
+  const port = await freePort();
   const folder = mkdtempSync(join(tmpdir(), 'load-memcached-'));
   const args = ['-p', port, '-U', port, '-l', '127.0.0.1', '-u', 'nobody', '-m', 64].map(String);
   return new RealServer('memcached', port, args, folder);
