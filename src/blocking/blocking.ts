@@ -31,6 +31,7 @@ import {
   HASHES_PER_STEP,
   NOTE_ALL_READY,
 } from '../engine/layout/wait.js';
+import { readFrame } from '../message/frames.js';
 import { Failure } from '../message/value.js';
 import type { Call, WaitedKey } from './call.js';
 import { CallOrder, type CallParts, REPLIES_PER_SLICE } from './call-order.js';
@@ -154,13 +155,14 @@ export class Blocking implements LockUser {
    * to `pops`. Returns whether its client's next request can overtake no waiter now.
    */
   followWithPops(call: Call, isInRound: boolean, pops: Promise<void>[]): boolean {
-    const { unsigned } = this.#server.acceptor.engine;
+    const { bytes, unsigned } = this.#server.acceptor.engine;
     const args = unsigned[(call.frame + FRAME_ARGC) >>> 2] as number;
     const [key] = this.keys.of(call.frame);
     if (key === undefined) return args <= HASHES_PER_STEP;
     // Only a short push is proposed within its lock round, where its key can be looked at. It must not fail.
     const count = isInRound ? elementsPushedBy(call.command, args) : undefined;
     if (count === undefined || (key.typeIn(call.database) || call.type) !== call.type) return false;
+    if (call.command.name === 'zadd' && !hasPlainScore(bytes, call.frame)) return false;
     return key.first?.call.type === call.type && this.#order.popAhead(key, call.database, count, pops);
   }
 
@@ -309,4 +311,11 @@ export class Blocking implements LockUser {
   #count({ frames }: Call, change: number): void {
     for (const { shard } of frames) this.#calls[shard] = (this.#calls[shard] as number) + change;
   }
+}
+
+/** Whether the score of a ZADD with one member is certainly valid. */
+function hasPlainScore(bytes: Uint8Array, frame: number): boolean {
+  return /^-?\d{1,30}(\.\d{1,30})?$/.test(
+    Buffer.from(readFrame(bytes, frame).args[1] as Uint8Array).toString('latin1'),
+  );
 }

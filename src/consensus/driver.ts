@@ -8,7 +8,6 @@
  */
 
 import { WRITES_LEVEL } from '../commands/levels.js';
-import type { RunLasts } from '../message/leader-run.js';
 import { NO_DISK_ROOM } from '../message/log-entry.js';
 import { overdueTicks, TROUBLES, type Trouble } from '../message/trouble.js';
 import type { NodeId, SnapshotMeta } from '../raft/entry.js';
@@ -25,8 +24,8 @@ import { LeaderTime } from './leader-time.js';
 import { Leadership } from './leadership.js';
 import type { LogError } from './log/log-error.js';
 import { Outage } from './outage.js';
-import type { ControlValue } from './peers/control.js';
 import { DryRuns } from './propose/dry-runs.js';
+import { LongRuns } from './propose/long-runs.js';
 import { OwnWrites } from './propose/own-writes.js';
 import type { Pending } from './propose/pending.js';
 import { Proposer } from './propose/proposer.js';
@@ -53,9 +52,6 @@ const REMOVED_MS = 500;
 /** A recovering node that is never idle begins to serve when it exceeds the staleness bound by less than this. */
 const RECOVERED_LAG_MS = 2000;
 
-/** Kind of the control frames that tell a node that its script is still running. */
-export const RUN_LASTS = 'run-lasts';
-
 export class Driver {
   readonly #settings: DriverSettings;
   readonly #parts: DriverParts;
@@ -65,6 +61,7 @@ export class Driver {
   readonly leaderTime: LeaderTime;
   readonly dryRuns: DryRuns;
   readonly sequencer: Sequencer;
+  readonly longRuns: LongRuns;
   readonly #tail: TailLender | undefined;
   readonly applier: Applier;
   readonly reads: Reads;
@@ -149,6 +146,7 @@ export class Driver {
       mayAppend: () => !this.#outage.isOn && this.dryRuns.windows.holder === undefined,
       entryBytesMax: () => this.compaction.entryBytesMax,
     });
+    this.longRuns = new LongRuns({ ...parts, id: settings.id, sequencer: this.sequencer, own: this.#own });
     this.#tail = parts.tail && new TailLender({ ...parts, tail: parts.tail, applier: this.applier });
     parts.log.beforeChange = () => this.recallTail();
     this.compaction = new Compaction(settings.snapshots, {
@@ -238,28 +236,6 @@ export class Driver {
   takeForwarded(from: NodeId, data: readonly Uint8Array[]): void {
     if (!this.#proposer.hasGenesis || this.dryRuns.takeForwarded(from, data)) return;
     this.sequencer.add(from, data);
-  }
-
-  /** Passes on that a script is still running, to the node of its client. */
-  noteRunning(lasts: RunLasts, node = this.sequencer.runsFor): void {
-    const { transport, post, monotonic } = this.#parts;
-    if (node === this.#settings.id) {
-      this.#own.prolong(monotonic(), lasts.ms);
-      post(lasts);
-    } else if (node !== undefined) {
-      transport.control(node, { kind: RUN_LASTS, ...lasts }, undefined, true);
-    }
-  }
-
-  /** Takes the control frame of `noteRunning`. */
-  takeRunning(from: NodeId, { unit, ms, busy }: ControlValue): void {
-    if (
-      from === this.#parts.raft.leader &&
-      typeof unit === 'number' &&
-      typeof ms === 'number' &&
-      typeof busy === 'string'
-    )
-      this.noteRunning({ type: 'run-lasts', unit, ms, busy }, this.#settings.id);
   }
 
   /** Call last in a round, if the acceptor has proposed nothing further. */

@@ -54,7 +54,7 @@ export class MainMessages {
         driver.sequencer.takeResult(message);
         break;
       case 'run-lasts':
-        driver.noteRunning(message);
+        driver.longRuns.note(message);
         break;
       case 'local-done':
         driver.applier.localDone(message.index);

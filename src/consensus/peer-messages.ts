@@ -6,11 +6,12 @@
 import type { FromConsensus, PublishedHead } from '../message/consensus.js';
 import type { RaftNode } from '../raft/node.js';
 import type { Duties } from './cluster/duties.js';
-import { type Driver, RUN_LASTS } from './driver.js';
+import type { Driver } from './driver.js';
 import { LEADER_TIME } from './leader-time.js';
 import { AUDIT, PAXOS, type PaxosService } from './paxos/service.js';
 import type { ControlValue } from './peers/control.js';
 import { WINDOW } from './propose/dry-runs.js';
+import { RUN_LASTS } from './propose/long-runs.js';
 import type { TransportEvents } from './transport.js';
 
 /** Kind of the control frames that carry published messages. */
@@ -44,7 +45,7 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake }: PeerMess
       if (value.kind === PAXOS) paxos()?.take(sender, payload);
       else if (value.kind === AUDIT) paxos()?.compare(sender, payload);
       else if (value.kind === WINDOW) driver().dryRuns.takeControl(sender, value);
-      else if (value.kind === RUN_LASTS) driver().takeRunning(sender, value);
+      else if (value.kind === RUN_LASTS) driver().longRuns.takeControl(sender, value);
       else if (value.kind === LEADER_TIME) driver().leaderTime.take(sender, value);
       else if (value.kind === PUBLISHED) postPublished(post, value, payload);
       else if (value.kind === QUESTION || value.kind === REPLY) postQuestion(post, sender, value, payload);

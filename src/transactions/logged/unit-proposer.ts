@@ -8,6 +8,8 @@ import { isDeepStrictEqual } from 'node:util';
 import { atOnce, type Steps } from '../../acceptor/scheduling/slices.js';
 import { Fifo } from '../../base/fifo.js';
 import { Numbered } from '../../base/numbered.js';
+import type { Client } from '../../clients/client.js';
+import { type Command, commandByName } from '../../commands/table.js';
 import { longestString } from '../../config/index.js';
 import { UNITS_MAX } from '../../message/leader-run.js';
 import { ENTRY_KIND, LOG_SCRIPTS } from '../../message/log-entry.js';
@@ -18,6 +20,7 @@ import type { TransactionPart } from '../scripts/transaction-parts.js';
 import { type Bodies, IN_FLIGHT_MAX, weightOf } from './bodies.js';
 import { ENTRY_MAX, runOptionsOf } from './dry-runs/recorder.js';
 import type { Guard } from './guards.js';
+import { mayCallInfo } from './leader/client-info.js';
 import { type Subscribers, subscribersFor } from './leader/subscribers.js';
 import { grantOf } from './level-4/script-room.js';
 import { type Awaited, TOO_LARGE } from './outcome.js';
@@ -39,6 +42,8 @@ import {
   writeUnits,
 } from './units-entry.js';
 
+const INFO = commandByName('info') as Command;
+
 /** An entry takes no further unit beyond this size. */
 const ENTRY_BYTES = 128 * 1024;
 /** A script in the log must have limits, because nothing else ends it. */
@@ -52,6 +57,7 @@ class UnsentEntry {
   /** The run of the last SETTINGS record. */
   lastRun: ScriptRun | undefined;
   subscribers: Subscribers | undefined;
+  info: string | undefined;
   /** Its scripts, if it gets any, are for the leader to run. */
   readonly isForLeader: boolean;
   /** It can be sent at any moment, in one step. */
@@ -123,7 +129,7 @@ export class UnitProposer {
     }
     this.#add(awaited, bytes, (entry, number) => {
       for (const part of parts) {
-        if ('run' in part) this.#addScript(entry, part.run);
+        if ('run' in part) this.#addScript(entry, part.run, awaited.client);
         else entry.add([FRAMES, part.database, part.protocol, part.frames]);
       }
       entry.add([UNIT, number, guard]);
@@ -179,7 +185,7 @@ export class UnitProposer {
     this.#log.lane.unanswered += entry.bytes - bytes;
   }
 
-  #addScript(entry: UnsentEntry, run: ScriptRun): void {
+  #addScript(entry: UnsentEntry, run: ScriptRun, client: Client): void {
     const { code, functionName, database, protocol, flags, seed, keys, args } = run;
     const isKnown = entry.bodies.has(code.sha) || (this.#bodies.isYoung(code.sha) && this.#bodyWeight < IN_FLIGHT_MAX);
     if (functionName === undefined && !isKnown) {
@@ -192,10 +198,12 @@ export class UnitProposer {
     }
     const subscribers = entry.isForLeader ? subscribersFor(this.#server.pubsub, run) : undefined;
     const hasNewSubscribers = subscribers !== undefined && !isDeepStrictEqual(subscribers, entry.subscribers);
-    if (entry.lastRun === undefined || !haveSameSettings(entry.lastRun, run) || hasNewSubscribers) {
+    const needsInfo = entry.isForLeader && entry.info === undefined && mayCallInfo(run);
+    if (needsInfo) entry.info = this.#server.scripts.ask(client, INFO, ['everything'], 2);
+    if (entry.lastRun === undefined || !haveSameSettings(entry.lastRun, run) || hasNewSubscribers || needsInfo) {
       entry.add([
         SETTINGS,
-        toJson(entry.isForLeader ? this.#settingsForLeader(run, subscribers) : this.#settingsOf(run)),
+        toJson(entry.isForLeader ? this.#settingsForLeader(run, subscribers, entry.info) : this.#settingsOf(run)),
       ]);
       entry.subscribers = subscribers;
       entry.lastRun = run;
@@ -204,9 +212,13 @@ export class UnitProposer {
     entry.add([tag, database, protocol, flags, seed, functionName ?? code.sha, keys, args]);
   }
 
-  #settingsForLeader({ user, conditions, isMonitored }: ScriptRun, subscribers: Subscribers | undefined): Settings {
+  #settingsForLeader(
+    { user, conditions, isMonitored }: ScriptRun,
+    subscribers: Subscribers | undefined,
+    info: string | undefined,
+  ): Settings {
     const stringMax = longestString(this.#server.config.current);
-    return { user, conditions, isMonitored, subscribers, stringMax, options: runOptionsOf(this.#server) };
+    return { user, conditions, isMonitored, subscribers, info, stringMax, options: runOptionsOf(this.#server) };
   }
 
   #settingsOf({ user, conditions }: ScriptRun): Settings {

@@ -92,6 +92,8 @@ export type Settings = Pick<ScriptRun & ScriptTask, 'user' | 'conditions' | 'lim
   readonly isMonitored?: boolean;
   readonly options?: RunOptions;
   readonly subscribers?: Subscribers | undefined;
+  /** The reply to INFO EVERYTHING on the client's node (leader/client-info.ts). */
+  readonly info?: string | undefined;
 };
 
 export const toJson = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('latin1');

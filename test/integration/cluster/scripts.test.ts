@@ -44,6 +44,21 @@ it("a follower's script sees that node's subscribers, and any node can kill it",
   for (const node of cluster().nodes) expect(await ask(node, 'SET', 'k', 'old', 'GET')).toBe('old');
 });
 
+it("INFO in a script that writes describes its client's node", { timeout: TIMEOUT_MS }, async () => {
+  for (const node of cluster().nodes) {
+    const client = await open(node);
+    for (const call of ["'INFO', 'server', 'keyspace'", 'unpack(ARGV)']) {
+      const script = `redis.call('SET', 'k', 1) return redis.call(${call})`;
+      const text = String(
+        await client.call('EVAL', script, 0, ...(call.includes('ARGV') ? ['info', 'server', 'keyspace'] : [])),
+      );
+      expect(text).toContain(`tcp_port:${node.ports.client}\r\n`);
+      const withoutValues = (info) => String(info).replace(/:.*/g, '');
+      expect(withoutValues(text)).toBe(withoutValues(await client.call('INFO', 'server', 'keyspace')));
+    }
+  }
+});
+
 it('sorts replies only for a script that writes, also behind a write', { timeout: TIMEOUT_MS }, async () => {
   const fields =
     "local fields = redis.call('HKEYS', 'h') if fields[1] == ARGV[1] then redis.call('DEL', 'x') end return fields";
@@ -58,8 +73,9 @@ it('sorts replies only for a script that writes, also behind a write', { timeout
 it('runs a script again when its leader stops in the middle of it', { timeout: TIMEOUT_MS }, async () => {
   const leader = await cluster().leader();
   const [follower] = cluster().others(leader.id);
+  // With a computed name, INFO describes the node that runs the script.
   const script = `local runs = redis.call('INCR', 'runs')
-    if redis.call('INFO', 'server'):find('tcp_port:' .. ARGV[1]) then while true do end end
+    if redis.call('IN' .. 'FO', 'server'):find('tcp_port:' .. ARGV[1]) then while true do end end
     return runs`;
   const reply = (await open(follower)).call('EVAL', script, 0, leader.ports.client);
   await runsScript(leader);

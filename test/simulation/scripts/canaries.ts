@@ -2,10 +2,12 @@
 
 import { commandId } from '../../../src/commands/table.js';
 import { Applier } from '../../../src/consensus/apply/applier.js';
+import { Health } from '../../../src/consensus/health.js';
 import { Appender } from '../../../src/consensus/log/appender.js';
 import { DiskLog } from '../../../src/consensus/log/disk-log.js';
 import { OwnWindow } from '../../../src/consensus/propose/own-window.js';
 import { Proposer } from '../../../src/consensus/propose/proposer.js';
+import { Sequencer } from '../../../src/consensus/propose/sequencer.js';
 import { Windows } from '../../../src/consensus/propose/windows.js';
 import { ENTRY_KIND, LOG_BATCHES, readEntryHead } from '../../../src/message/log-entry.js';
 import { baseOf, WRITES_BASE } from '../../../src/message/writes-entry.js';
@@ -14,6 +16,7 @@ import { DryRunQueue } from '../../../src/transactions/logged/dry-runs/queue.js'
 import { LeaderRuns } from '../../../src/transactions/logged/leader/leader-runs.js';
 import { Unapplied } from '../../../src/transactions/logged/leader/unapplied.js';
 import { LoggedUnits } from '../../../src/transactions/logged/logged-units.js';
+import { ScriptWeights } from '../../../src/transactions/logged/script-weights.js';
 import { UNIT } from '../../../src/transactions/logged/units-entry.js';
 import { Recording } from '../../../src/transactions/session/recording.js';
 
@@ -145,4 +148,39 @@ export const SCRIPT_CANARIES: Record<string, () => () => void> = {
         },
     ),
   'tail-not-adopted': () => replace(Applier.prototype, 'adopt', () => () => {}),
+};
+
+export const DOWN_CANARIES = {
+  'never-down': () => replace(Health.prototype, 'isDown', () => () => false),
+  'down-during-an-election': () =>
+    replace(
+      Health.prototype,
+      'tick',
+      (tick) =>
+        function (count) {
+          tick.call(this, 6 * count);
+        },
+    ),
+  'down-for-ever': () =>
+    replace(
+      Health.prototype,
+      'answer',
+      (answer) =>
+        function (index) {
+          if (!this.isDown) answer.call(this, index);
+        },
+    ),
+};
+
+export const FAIRNESS_CANARIES = {
+  'scripts-weigh-nothing': () => replace(ScriptWeights.prototype, 'take', () => () => 0),
+  'nodes-take-no-turns': () =>
+    replace(
+      Sequencer.prototype,
+      'add',
+      (add) =>
+        function (_from, data) {
+          return add.call(this, 'any', data);
+        },
+    ),
 };

@@ -43,6 +43,8 @@ export class World {
   readonly counts = { done: 0, unknown: 0, windows: 0, restarts: 0, unsynced: 0 };
   readonly #time: VirtualTime;
   readonly #cut = new Set<string>();
+  /** Nodes whose messages are lost. */
+  readonly unheard = new Set<string>();
   #packets: { at: number; from: string; to: SimulatedNode; deliver: (node: SimulatedNode) => void }[] = [];
   #sessions: Session[] = [];
   readonly #subscribers = new Map<SimulatedNode, TestClient>();
@@ -112,7 +114,7 @@ export class World {
     const due = this.#packets.filter(isDue);
     this.#packets = this.#packets.filter((packet) => !isDue(packet));
     for (const { from, to, deliver } of due) {
-      if (this.#cut.has(from) || this.#cut.has(to.id)) continue;
+      if (this.#cut.has(from) || this.#cut.has(to.id) || this.unheard.has(from)) continue;
       deliver(to);
       to.wake();
     }

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { PIPELINE_LEVEL } from '../../../src/commands/levels.js';
 import { monotonicMs } from '../../../src/ring/clocks.js';
 import { request } from '../../support/resp.js';
+import { FAIRNESS_CANARIES } from './canaries.js';
 import type { SimulatedNode } from './node.js';
 import { inWorld, type World } from './play.js';
 
@@ -83,13 +84,38 @@ it('serves a waiter between any two pushes of a pipeline, in their commit', { ti
   }),
 );
 
+async function passLongPipeline(world: World): Promise<void> {
+  const [leader, busy] = (await start(world)) as [SimulatedNode, SimulatedNode];
+  await send(world, busy, ['longWrite'], 1);
+  busy.stack.connect().send(Buffer.concat(Array(100).fill(request(...KINDS.longWrite.join().split(' ')))));
+  expect((await send(world, busy, ['set'], 1)).trips, 'at the same node').toBeLessThanOrEqual(7);
+  for (let i = 0; i < 4; i++)
+    expect((await send(world, leader, ['set'], 1)).trips, 'at another node').toBeLessThanOrEqual(2);
+}
+
 it("lets other clients' writes pass a pipeline of scripts that takes many commits", { timeout: TIMEOUT_MS }, () =>
+  inWorld(1, passLongPipeline),
+);
+
+it.each<[keyof typeof FAIRNESS_CANARIES, string]>([
+  ['scripts-weigh-nothing', 'at the same node'],
+  ['nodes-take-no-turns', 'at another node'],
+])('detects the injected bug %s', { timeout: TIMEOUT_MS }, async (canary, finding) => {
+  const heal = FAIRNESS_CANARIES[canary]();
+  await expect(inWorld(1, passLongPipeline).finally(heal)).rejects.toThrow(finding);
+});
+
+it('keeps the turn of a waiter when a push fails', { timeout: TIMEOUT_MS }, () =>
   inWorld(1, async (world) => {
-    const [leader, busy] = (await start(world)) as [SimulatedNode, SimulatedNode];
-    await send(world, busy, ['longWrite'], 1);
-    busy.stack.connect().send(Buffer.concat(Array(100).fill(request(...KINDS.longWrite.join().split(' ')))));
-    expect((await send(world, busy, ['set'], 1)).trips).toBeLessThanOrEqual(7);
-    for (let i = 0; i < 4; i++) expect((await send(world, leader, ['set'], 1)).trips).toBeLessThanOrEqual(2);
+    const [leader] = (await start(world)) as [SimulatedNode];
+    const [waiter, client] = [leader.stack.connect(), leader.stack.connect()];
+    waiter.send(request('BZPOPMIN', 'z', 0));
+    for (let step = 0; step < 100; step++) await world.step(false);
+    client.send(Buffer.concat([request('ZADD', 'z', 'x', 'a'), request('ZADD', 'z', 1, 'b'), request('ZPOPMIN', 'z')]));
+    const replies: Buffer[] = [];
+    await world.until('the replies', () => replies.push(...client.takeReplies()) === 3);
+    expect(String(replies[2])).toBe('*0\r\n');
+    expect(String(waiter.takeReplies())).toContain('\nb\r');
   }),
 );
 

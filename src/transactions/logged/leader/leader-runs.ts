@@ -18,6 +18,7 @@ import { Recorder } from '../dry-runs/recorder.js';
 import type { Guards } from '../guards.js';
 import type { Parts } from '../parts.js';
 import { readUnits } from '../units-entry.js';
+import { infoOfClient } from './client-info.js';
 import { LeaderRun, type LeaderRunOwner } from './leader-run.js';
 import { Proposal, type ProposedUnit } from './proposal.js';
 import { subscriptionsOf } from './subscribers.js';
@@ -93,7 +94,9 @@ export class LeaderRuns implements LeaderRunOwner {
   answersFor({ settings }: ProposedUnit): ScriptHost['ask'] {
     return (command, args, protocol) => {
       const counts = subscriptionsOf(settings.findLast((one) => one?.subscribers !== undefined)?.subscribers ?? []);
-      return this.server.scripts.ask(this.#client, command, args, protocol, counts);
+      const reply = this.server.scripts.ask(this.#client, command, args, protocol, counts);
+      const info = command.name === 'info' ? settings.find((one) => one?.info !== undefined)?.info : undefined;
+      return info === undefined ? reply : infoOfClient(reply, info, protocol);
     };
   }
 
