@@ -15,6 +15,7 @@ import { libraries } from './bundle/libraries.mjs';
 import { nodeModules } from './bundle/node-modules.mjs';
 import { noticesOf } from './bundle/notices.mjs';
 import { buildPages } from './bundle/pages.mjs';
+import { usePlainNames } from './bundle/private-names.mjs';
 import { threadText } from './bundle/threads.mjs';
 import { timeModules } from './bundle/time-modules.mjs';
 import { copyTypes } from './bundle/types.mjs';
@@ -46,6 +47,8 @@ const files = inlineFiles((module) => {
 const noThreads = inlineFiles((module) => {
   throw new Error(`${module}: nested workers cannot be bundled`);
 });
+
+usePlainNames(DIST);
 
 // First, because the bundle includes the pages.
 const metafiles = [await buildPages(ROOT)];
