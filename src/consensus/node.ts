@@ -225,6 +225,7 @@ export class ConsensusNode implements ThreadControl {
         paxos: () => this.#paxos,
         post,
         wake,
+        work: () => this.#rounds.now(),
       }),
     );
     peers.listen((error) => {

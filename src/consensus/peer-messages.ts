@@ -29,13 +29,22 @@ export interface PeerMessagesParts {
   readonly post: (message: FromConsensus) => void;
   /** Schedules a round. */
   readonly wake: () => void;
+  /** Runs a round, unless one is scheduled. */
+  readonly work: () => void;
 }
 
-export function peerEvents({ raft, driver, duties, paxos, post, wake }: PeerMessagesParts): TransportEvents {
+export function peerEvents({ raft, driver, duties, paxos, post, wake, work }: PeerMessagesParts): TransportEvents {
+  let hasStepped = false;
   return {
     message: (message) => {
       if (duties().heard(message)) driver().step(message);
-      wake();
+      hasStepped = true;
+    },
+    read: (hasMore) => {
+      if (!hasStepped) return;
+      hasStepped = false;
+      if (hasMore) wake();
+      else work();
     },
     forwarded: (sender, data) => {
       driver().takeForwarded(sender, data);

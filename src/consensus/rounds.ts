@@ -1,6 +1,6 @@
 /**
- * Schedules the consensus thread's rounds: one for all input of an event loop iteration, one when the doorbell rings,
- * and one when a timer is due. Rounds never nest.
+ * Schedules the consensus thread's rounds: one after a peer's messages, one for all other input of an event loop
+ * iteration, one when the doorbell rings, and one when a timer is due. Rounds never nest.
  */
 import type { Doorbell } from '../ring/doorbell.js';
 
@@ -37,6 +37,11 @@ export class Rounds {
     this.#immediate ??= setImmediate(this.#round);
   }
 
+  /** Like `soon`, without the pass through the event loop. Only for that loop's own callbacks, so that rounds do not nest. */
+  now(): void {
+    if (this.#immediate === undefined) this.#round();
+  }
+
   stop(): void {
     this.#isStopped = true;
     clearTimeout(this.#timer);
@@ -51,7 +56,7 @@ export class Rounds {
   readonly #round = (): void => {
     if (this.#isStopped) return;
     const { bell, work, hasMore } = this.#options;
-    clearImmediate(this.#immediate);
+    if (this.#immediate !== undefined) clearImmediate(this.#immediate);
     this.#immediate = undefined;
     // Producers need not ring during a round.
     bell.cancel();

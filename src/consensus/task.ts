@@ -17,8 +17,11 @@ export const port = parentPort as NonNullable<typeof parentPort>;
 export const largePort: MessagePort = task.largePort;
 export function post(message: FromConsensus): void {
   const { type } = message;
-  if (type === 'refused' && message.data.byteLength >= LARGE_ENTRY_BYTES) {
-    void copyInTurns(message.data).then((data) => port.postMessage({ ...message, data }, [data.buffer as ArrayBuffer]));
+  if (type === 'refused') {
+    // A copy, because a message would carry the whole buffer that the entry shares with others.
+    const send = (data: Uint8Array) => port.postMessage({ ...message, data }, [data.buffer as ArrayBuffer]);
+    if (message.data.byteLength < LARGE_ENTRY_BYTES) send(new Uint8Array(message.data));
+    else void copyInTurns(message.data).then(send);
     return;
   }
   const isMoved = type === 'local' || type === 'units' || type === 'run';

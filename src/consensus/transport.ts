@@ -8,6 +8,8 @@ import type { ControlValue } from './peers/control.js';
 export interface TransportEvents {
   /** A Raft message has arrived. */
   readonly message: (message: Message) => void;
+  /** Follows the messages of each socket read. `hasMore`: another read is likely to follow at once. */
+  readonly read?: (hasMore: boolean) => void;
   /** A follower has forwarded proposals. */
   readonly forwarded: (from: NodeId, data: readonly Uint8Array[]) => void;
   /** A control frame has arrived. */

@@ -16,6 +16,7 @@ import {
   BATCH_VERSION,
   MARK_STRING_MAX,
 } from '../engine/layout/batch.js';
+import { readUint32, writeUint32 } from './numbers.js';
 
 export const MARK_SIZE = BATCH_HEADER;
 /** A version's low bits are the batch's place and the frame's index. */
@@ -68,10 +69,9 @@ export function writeMark(view: DataView, at: number, mark: Mark): void {
  * changes.
  */
 export function silence(bytes: Uint8Array, start: number, end: number): void {
-  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  for (let at = start; at < end; at += view.getUint32(at + BATCH_SIZE, true)) {
+  for (let at = start; at < end; at += readUint32(bytes, at + BATCH_SIZE)) {
     const flags = bytes[at + BATCH_FLAGS] as number;
     bytes[at + BATCH_FLAGS] = (flags | BATCH_SILENT) & ~BATCH_TRACK;
-    view.setUint32(at + BATCH_CONNECTION, NO_CONNECTION, true);
+    writeUint32(bytes, at + BATCH_CONNECTION, NO_CONNECTION);
   }
 }

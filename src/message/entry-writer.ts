@@ -1,7 +1,9 @@
 /** Builds a LOG_BATCHES entry (log-entry.ts): batches grouped by shard. The consensus thread fills in the header. */
+
+import { copyBytes } from '../base/copy-bytes.js';
 import { BATCH_FLAGS, BATCH_LOGGED, BATCH_PLACE } from '../engine/layout/batch.js';
 import { ENTRY_HEADER, ENTRY_KIND, LOG_BATCHES, SECTION_BYTES, SECTION_HEADER, SECTION_SHARD } from './log-entry.js';
-import { writeUint16, writeUint32 } from './numbers.js';
+import { writeUint16, writeUint32, writeZeroBytes } from './numbers.js';
 
 export class EntryWriter {
   readonly #bytes: Uint8Array;
@@ -15,7 +17,7 @@ export class EntryWriter {
   /** `bytes` must be large enough for everything that will be added: see bound(). */
   constructor(bytes: Uint8Array) {
     this.#bytes = bytes;
-    bytes.fill(0, 0, ENTRY_HEADER);
+    writeZeroBytes(bytes, 0, ENTRY_HEADER);
     bytes[ENTRY_KIND] = LOG_BATCHES;
   }
 
@@ -31,7 +33,7 @@ export class EntryWriter {
   /** Adds the batch at byte offset `start` of `from`. Add a shard's batches, at most PLACES_MAX, in a row. */
   add(shard: number, from: Uint8Array, start: number, size: number): void {
     if (shard !== this.#shard) this.#begin(shard);
-    this.#bytes.set(from.subarray(start, start + size), this.length);
+    copyBytes(this.#bytes, this.length, from, start, size);
     this.addInPlace(shard, size);
   }
 

@@ -29,7 +29,17 @@
  * retries every entry that it has not seen applied (Raft dissertation, section 6.3). From feature level 8 on,
  * LOG_BATCHES may have no origin: a single node has written it at once (consensus/tail.ts), and never retries it.
  */
-import { readUint32, writeBigUint64, writeFloat32, writeFloat64, writeUint16 } from './numbers.js';
+import {
+  readFloat32,
+  readFloat64,
+  readUint16,
+  readUint32,
+  writeBigUint64,
+  writeFloat32,
+  writeFloat64,
+  writeUint16,
+  writeZeroBytes,
+} from './numbers.js';
 
 export const LOG_BATCHES = 1;
 export const LOG_LOCAL = 2;
@@ -93,7 +103,7 @@ type NewHead = Omit<EntryHead, 'aheadMs' | 'format' | keyof Placement> & Partial
 
 /** Writes the header at the start of `data`. The leader sets the time later, with stampEntry(). */
 export function writeEntryHead(data: Uint8Array, head: NewHead): void {
-  data.fill(0, 0, ENTRY_HEADER);
+  writeZeroBytes(data, 0, ENTRY_HEADER);
   data[ENTRY_KIND] = head.kind;
   data[ENTRY_ORIGIN_LENGTH] = head.origin.length;
   writeUint16(data, ENTRY_FORMAT_AT, ENTRY_FORMAT);
@@ -105,19 +115,36 @@ export function writeEntryHead(data: Uint8Array, head: NewHead): void {
   for (let i = 0; i < head.origin.length; i++) data[ENTRY_ORIGIN + i] = head.origin.charCodeAt(i);
 }
 
+/** The last ones read. Consecutive entries mostly share them, which saves a BigInt, a string and its hash. */
+let lastBoot = { number: 0, boot: 0n };
+let lastOrigin = '';
+
+function readBoot(data: Uint8Array): bigint {
+  const number = readUint32(data, ENTRY_BOOT) + readUint16(data, ENTRY_BOOT + 4) * 2 ** 32;
+  if (number !== lastBoot.number) lastBoot = { number, boot: BigInt(number) };
+  return lastBoot.boot;
+}
+
+function readOrigin(data: Uint8Array): string {
+  const length = data[ENTRY_ORIGIN_LENGTH] as number;
+  let isSame = length === lastOrigin.length;
+  for (let i = 0; isSame && i < length; i++) isSame = data[ENTRY_ORIGIN + i] === lastOrigin.charCodeAt(i);
+  if (!isSame) lastOrigin = String.fromCharCode(...data.subarray(ENTRY_ORIGIN, ENTRY_ORIGIN + length));
+  return lastOrigin;
+}
+
 export function readEntryHead(data: Uint8Array): EntryHead {
-  const view = new DataView(data.buffer, data.byteOffset, data.byteLength);
-  const length = view.getUint8(ENTRY_ORIGIN_LENGTH);
+  if (data.length < ENTRY_ORIGIN) throw new RangeError(`an entry of ${data.length} bytes has no header`);
   return {
-    kind: view.getUint8(ENTRY_KIND),
-    format: view.getUint16(ENTRY_FORMAT_AT, true),
-    timeMs: view.getFloat64(ENTRY_TIME, true),
-    aheadMs: view.getFloat32(ENTRY_AHEAD, true),
-    sequence: view.getFloat64(ENTRY_SEQUENCE, true),
-    boot: BigInt.asUintN(48, view.getBigUint64(ENTRY_BOOT, true)),
-    shards: view.getUint8(ENTRY_SHARDS),
-    databases: view.getUint8(ENTRY_DATABASES),
-    origin: String.fromCharCode(...data.subarray(ENTRY_ORIGIN, ENTRY_ORIGIN + length)),
+    kind: data[ENTRY_KIND] as number,
+    format: readUint16(data, ENTRY_FORMAT_AT),
+    timeMs: readFloat64(data, ENTRY_TIME),
+    aheadMs: readFloat32(data, ENTRY_AHEAD),
+    sequence: readFloat64(data, ENTRY_SEQUENCE),
+    boot: readBoot(data),
+    shards: data[ENTRY_SHARDS] as number,
+    databases: data[ENTRY_DATABASES] as number,
+    origin: readOrigin(data),
   };
 }
 

@@ -20,6 +20,7 @@ import { setStringMax } from '../message/string-max.js';
 import { Doorbell } from '../ring/doorbell.js';
 import type { LaneMemory } from '../ring/lane-memory.js';
 import { RingProducer, recordSize } from '../ring/ring.js';
+import { copyBytes } from '../wasm/copy.js';
 
 /** Larger entries are built outside the ring. */
 const IN_RING_MAX = 2 * 1024 * 1024;
@@ -84,7 +85,7 @@ export class Proposals {
     if (writer.isEmpty) return;
     setStringMax(data, this.#stringMax());
     this.#commit(room, PROPOSAL_ENTRY, writer.length, 0);
-    this.#last = data.subarray(0, writer.length);
+    if (this.commitHere !== undefined) this.#last = data.subarray(0, writer.length);
   }
 
   /** Sends an entry, and takes over its buffer. Its header is filled in later. */
@@ -117,7 +118,7 @@ export class Proposals {
   #put({ kind, number, data }: Waiting): boolean {
     const room = this.#ring.claim(recordSize(PROPOSAL_HEADER + data.byteLength));
     if (room < 0) return false;
-    this.#lane.bytes.set(data, room + PROPOSAL_HEADER);
+    copyBytes(this.#lane.bytes, room + PROPOSAL_HEADER, data, 0, data.byteLength);
     this.#commit(room, kind, data.byteLength, number);
     return true;
   }

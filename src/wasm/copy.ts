@@ -1,31 +1,12 @@
-/**
- * Fast copies to and from shared memory. There `TypedArray.prototype.set` copies word by word, or byte by byte (2 GB/s)
- * if source and target are aligned differently. `Buffer.prototype.fill` with a pattern as long as the target uses
- * memcpy (20 to 30 GB/s), but has a higher call overhead.
- */
+/** Fast copies to and from the engines' memories, which are shared. */
+import { copyBytes, FILL_MISALIGNED } from '../base/copy-bytes.js';
 
-/** Measured sizes in bytes from which `fill` is faster, for equal and for different alignment. */
-const FILL_ALIGNED = 4096;
-const FILL_MISALIGNED = 256;
-/** Up to this size, a loop over the bytes costs less than a view. */
-const LOOPED_MAX = 64;
-
-/** It takes any Uint8Array as `this`, which saves a view of the target. */
-const fill: (this: Uint8Array, pattern: Uint8Array, start: number, end: number) => unknown = Buffer.prototype.fill;
-
-/** Copies `length` bytes from offset `start` of one array to offset `at` of another. */
-export function copyBytes(to: Uint8Array, at: number, from: Uint8Array, start: number, length: number): void {
-  const source = from.subarray(start, start + length);
-  const isMisaligned = ((to.byteOffset + at - source.byteOffset) & 7) !== 0;
-  if (length < (isMisaligned ? FILL_MISALIGNED : FILL_ALIGNED)) to.set(source, at);
-  else fill.call(to, source, at, at + length);
-}
+export { copyBytes };
 
 /** Copies the bytes from `start` to `end` into a new Buffer. */
 export function copyOf(from: Uint8Array, start: number, end: number): Buffer {
   const copy = Buffer.allocUnsafe(end - start);
-  if (copy.length > LOOPED_MAX) copyBytes(copy, 0, from, start, copy.length);
-  else for (let i = 0; i < copy.length; i++) copy[i] = from[start + i] as number;
+  copyBytes(copy, 0, from, start, copy.length);
   return copy;
 }
 

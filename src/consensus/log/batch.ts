@@ -4,6 +4,7 @@
  */
 import type { HardState, SnapshotMeta } from '../../raft/entry.js';
 import type { StorageAppend } from '../../raft/ready.js';
+import { KEPT_MAX, keepSum } from '../checksum.js';
 import { STEP_BYTES } from '../own-bytes.js';
 import { type BaseState, type Contents, membershipBytes, REPLACES_LOG } from './contents.js';
 import type { EntryCache } from './entry-cache.js';
@@ -24,10 +25,15 @@ export function batchBytes({ entries, hardState, snapshot, mark }: LogAppend): n
   let bytes = entries.length === 0 ? 0 : recordBytes(0);
   for (const { data } of entries) bytes += recordBytes(data.length);
   if (hardState !== undefined) bytes += recordBytes(hardState.votedFor.length);
-  for (const meta of [snapshot, mark])
-    if (meta !== undefined) bytes += recordBytes(membershipBytes(meta.membership).length);
-  return bytes;
+  return bytes + snapshotBytes(snapshot) + snapshotBytes(mark);
 }
+
+function snapshotBytes(meta: SnapshotMeta | undefined): number {
+  return meta === undefined ? 0 : recordBytes(membershipBytes(meta.membership).length);
+}
+
+/** Nearly every batch repeats the vote, with a new commit index. */
+let vote = { votedFor: '', bytes: NO_DATA };
 
 /** Where a batch will be written. */
 export interface Target {
@@ -85,6 +91,7 @@ export class BatchWriter {
     }
     for (const entry of entries) {
       const at = this.#length;
+      keepSum(entry.data);
       this.#write(ENTRY, entry.kind, entry.index, entry.term, entry.data);
       index.append(entry.term, this.#target.segment, this.#target.start + at);
       cache.push(entry);
@@ -99,7 +106,8 @@ export class BatchWriter {
   }
 
   hardState({ term, votedFor, commit }: HardState): void {
-    this.#write(HARD_STATE, 0, commit, term, Buffer.from(votedFor));
+    if (votedFor !== vote.votedFor) vote = { votedFor, bytes: new Uint8Array(Buffer.from(votedFor)) };
+    this.#write(HARD_STATE, 0, commit, term, vote.bytes);
   }
 
   snapshot({ index, term, membership }: SnapshotMeta, kind: number): void {
@@ -112,7 +120,7 @@ export class BatchWriter {
     const { salt, synced } = this.#target;
     const fields = { type, kind, index, term, synced };
     const at = this.#length;
-    if (data.length <= STEP_BYTES) writeRecord(this.#bytes, at, fields, data, salt);
+    if (data.length <= KEPT_MAX) writeRecord(this.#bytes, at, fields, data, salt);
     else this.#unwritten.push(writeRecordInSteps(this.#bytes, at, fields, data, salt, STEP_BYTES));
     this.#length += recordBytes(data.length);
   }

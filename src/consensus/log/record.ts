@@ -22,7 +22,8 @@
  *   SNAPSHOT    last covered      of that entry       1: replaces the   membership, as JSON
  *                                                     whole log
  */
-import { crc32 } from 'node:zlib';
+import { writeUint32, writeUint48, writeZeroBytes } from '../../message/numbers.js';
+import { sumAll, sumRange } from '../checksum.js';
 
 /** Each type has two bits set, so that a single bit flip yields neither another type nor 0. */
 export const ENTRY = 0x11;
@@ -60,7 +61,7 @@ export function recordBytes(length: number): number {
 /** Returns the offset after the record. */
 export function writeRecord(into: Buffer, at: number, fields: RecordFields, data: Uint8Array, salt: number): number {
   into.set(data, at + HEAD_BYTES);
-  return endRecord(into, at, fields, data.length, salt, 0, salt);
+  return endRecord(into, at, fields, data.length, salt, sumAll(data, salt));
 }
 
 /** Like `writeRecord`, for long data. Yields after every `stepBytes`. */
@@ -76,33 +77,25 @@ export function* writeRecordInSteps(
   for (let done = 0; done < data.length; done += stepBytes) {
     const part = data.subarray(done, done + stepBytes);
     into.set(part, at + HEAD_BYTES + done);
-    crc = crc32(part, crc);
+    crc = sumAll(part, crc);
     yield;
   }
-  endRecord(into, at, fields, data.length, salt, data.length, crc);
+  endRecord(into, at, fields, data.length, salt, crc);
 }
 
-/** Writes all but the data. `crc` is the checksum of the data's first `summed` bytes. */
-function endRecord(
-  into: Buffer,
-  at: number,
-  fields: RecordFields,
-  length: number,
-  salt: number,
-  summed: number,
-  crc: number,
-): number {
+/** Writes all but the data. `crc` is the checksum of the data. */
+function endRecord(into: Buffer, at: number, fields: RecordFields, length: number, salt: number, crc: number): number {
   const end = at + recordBytes(length);
   const body = at + HEAD_BYTES;
-  into.fill(0, body + length, end - END_BYTES);
-  into.writeUInt32LE(END, end - END_BYTES);
-  into.writeUInt32LE(crc32(into.subarray(body + summed, end), crc), at + 4);
-  into.writeUInt32LE(length, at + 8);
-  into.writeUInt32LE(fields.synced, at + 12);
-  into.writeUIntLE(fields.index, at + 16, 6);
-  into.writeUIntLE(fields.term, at + 22, 6);
-  into.writeUInt32LE((fields.type * 2 ** 24 + fields.kind) >>> 0, at + 28);
-  into.writeUInt32LE(crc32(into.subarray(at + 4, body), salt), at);
+  writeZeroBytes(into, body + length, end - END_BYTES);
+  writeUint32(into, end - END_BYTES, END);
+  writeUint32(into, at + 4, sumRange(into, body + length, end, crc));
+  writeUint32(into, at + 8, length);
+  writeUint32(into, at + 12, fields.synced);
+  writeUint48(into, at + 16, fields.index);
+  writeUint48(into, at + 22, fields.term);
+  writeUint32(into, at + 28, (fields.type << 24) | fields.kind);
+  writeUint32(into, at, sumRange(into, at + 4, body, salt));
   return end;
 }
 
@@ -114,7 +107,7 @@ export function readHead(bytes: Buffer, at: number, salt: number): RecordHead | 
   // Rejects most garbage without computing a checksum.
   if ((tail & 0x00ffff00) !== 0 || (type !== ENTRY && type !== HARD_STATE && type !== TRUNCATION && type !== SNAPSHOT))
     return undefined;
-  if (crc32(bytes.subarray(at + 4, at + HEAD_BYTES), salt) !== bytes.readUInt32LE(at)) return undefined;
+  if (sumRange(bytes, at + 4, at + HEAD_BYTES, salt) !== bytes.readUInt32LE(at)) return undefined;
   const length = bytes.readUInt32LE(at + 8);
   return {
     type,
@@ -128,9 +121,7 @@ export function readHead(bytes: Buffer, at: number, salt: number): RecordHead | 
 }
 
 export function hasBody(bytes: Buffer, at: number, head: RecordHead, salt: number): boolean {
-  return (
-    head.end <= bytes.length && crc32(bytes.subarray(at + HEAD_BYTES, head.end), salt) === bytes.readUInt32LE(at + 4)
-  );
+  return head.end <= bytes.length && sumRange(bytes, at + HEAD_BYTES, head.end, salt) === bytes.readUInt32LE(at + 4);
 }
 
 /** A view of the record's data. */

@@ -4,6 +4,7 @@
  */
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
+import { takeOver } from '../../acceptor/sockets/take-over.js';
 import { addLitter } from '../../wasm/litter.js';
 import { ALIVE, Malformed, OtherVersion, preamble } from './frame.js';
 import { FrameBatch } from './frame-batch.js';
@@ -23,11 +24,20 @@ const FLUSH_MS = 1000;
 /** More than a preamble, a hello and the keep-alive frames of a handshake. */
 const HANDSHAKE_BYTES_MAX = 8192;
 
+/** All accepted TCP sockets of a thread read into this, except the rest of a long frame. */
+const READ_BUFFER = new Uint8Array(32 * 1024);
+
+function isPlain(socket: Duplex): socket is Socket {
+  return socket instanceof Socket && !('encrypted' in socket);
+}
+
 /** Why a connection closed: invalid input, another protocol version, or any other reason. */
 export type Ending = 'malformed' | 'version' | 'ended';
 
 export interface ConnectionEvents {
   readonly frame: (type: number, body: Uint8Array) => void;
+  /** Follows the frames of each read. `hasMore`: another read is likely to follow at once. */
+  readonly read?: (hasMore: boolean) => void;
   /** Called once. */
   readonly closed: (reason: string, ending: Ending) => void;
 }
@@ -44,8 +54,14 @@ export class PeerConnection {
   #hasSentPreamble = false;
   #isKnown = false;
   #isClosed = false;
+  #isReleased = false;
+  /** Where the next read goes. */
+  #target: Uint8Array = READ_BUFFER;
 
-  constructor(socket: Duplex, events: ConnectionEvents) {
+  /** `isAccepted`: the other side has dialled, and so sends the traffic. */
+  constructor(given: Duplex, events: ConnectionEvents, isAccepted = false) {
+    const onread = { buffer: () => this.#target, callback: this.#onRead };
+    const socket = (isAccepted && isPlain(given) ? takeOver(given, onread) : undefined) ?? given;
     this.#socket = socket;
     this.#events = events;
     this.#writer = new FrameWriter(socket);
@@ -53,7 +69,7 @@ export class PeerConnection {
       if (!this.#isClosed && type !== ALIVE) events.frame(type, body);
     });
     if (socket instanceof Socket) socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
-    socket.on('data', this.#take);
+    socket.on('data', this.#onData);
     socket.on('error', (error) => this.close(error.message));
     socket.on('end', () => this.close('the other side has closed it'));
     socket.on('close', () => this.close('it has broken'));
@@ -79,12 +95,14 @@ export class PeerConnection {
     this.#handshake = Buffer.alloc(0);
     this.#silentTicks = 0;
     this.#reader.isGreeted = true;
+    if (isPlain(this.#socket)) this.#writer.writeDirectly();
   }
 
   /** Gives the socket up during the handshake, without an event. Its next reader gets all that has been received. */
   release(): Duplex {
     this.#isClosed = true;
-    this.#socket.off('data', this.#take).pause().unshift(this.#handshake);
+    this.#isReleased = true;
+    this.#socket.off('data', this.#onData).pause().unshift(this.#handshake);
     return this.#socket;
   }
 
@@ -124,13 +142,28 @@ export class PeerConnection {
     if (!this.#isClosed) this.#finish(reason, 'ended', true);
   }
 
-  readonly #take = (chunk: Buffer): void => {
-    if (this.#isClosed) return;
+  readonly #onData = (chunk: Buffer): void => {
     addLitter(chunk.length);
+    this.#take(chunk, chunk.length);
+    this.#events.read?.(true);
+  };
+
+  /** Returns false to pause the socket. */
+  readonly #onRead = (length: number): boolean => {
+    const target = this.#target;
+    if (this.#isReleased) return this.#socket.push(target.slice(0, length));
+    this.#take(target, length);
+    this.#target = (this.#isClosed ? undefined : this.#reader.gap(READ_BUFFER.length)) ?? READ_BUFFER;
+    this.#events.read?.(length === target.length);
+    return true;
+  };
+
+  #take(chunk: Uint8Array, length: number): void {
+    if (this.#isClosed) return;
     if (this.#isKnown) this.#silentTicks = 0;
-    else this.#handshake = Buffer.concat([this.#handshake, chunk]);
+    else this.#handshake = Buffer.concat([this.#handshake, chunk.subarray(0, length)]);
     try {
-      this.#reader.take(chunk);
+      this.#reader.take(chunk, length);
       if (!this.#isKnown && this.#handshake.length > HANDSHAKE_BYTES_MAX)
         throw new Malformed('its handshake does not end');
     } catch (error) {
@@ -144,7 +177,7 @@ export class PeerConnection {
       this.write(new FrameBatch());
       this.#finish(error.message, 'version', false);
     }
-  };
+  }
 
   #finish(reason: string, ending: Ending, atOnce: boolean): void {
     const socket = this.#socket;

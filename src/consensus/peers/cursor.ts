@@ -1,14 +1,15 @@
 /** Reads the fields of a frame body. Throws Malformed if the body is too short, too long or invalid. */
+
+import { readFloat64, readUint32 } from '../../message/numbers.js';
 import { Malformed } from './frame.js';
 
 export class Cursor {
   readonly #bytes: Uint8Array;
-  readonly #view: DataView;
-  #at = 0;
+  #at: number;
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, at = 0) {
     this.#bytes = bytes;
-    this.#view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength);
+    this.#at = at;
   }
 
   get left(): number {
@@ -16,7 +17,7 @@ export class Cursor {
   }
 
   u8(): number {
-    return this.#view.getUint8(this.#take(1));
+    return this.#bytes[this.#take(1)] as number;
   }
 
   flag(): boolean {
@@ -26,14 +27,15 @@ export class Cursor {
   }
 
   u32(): number {
-    return this.#view.getUint32(this.#take(4), true);
+    return readUint32(this.#bytes, this.#take(4));
   }
 
   /** An f64 that must be a safe integer of at least `min`. */
   whole(min = 0): number {
-    const value = this.#view.getFloat64(this.#take(8), true);
+    const value = readFloat64(this.#bytes, this.#take(8));
     if (!Number.isSafeInteger(value) || value < min) throw new Malformed(`${value} is no number to count with`);
-    return value;
+    // As a small integer if possible: V8 would box a double, in every object that it reaches.
+    return (value | 0) === value ? value | 0 : value;
   }
 
   /** A view, not a copy. */

@@ -1,13 +1,15 @@
 /**
- * Builds frames that are sent together. Numbers and short data are copied into the batch's buffers. Long data is only
+ * Builds frames that are sent together. Numbers and short data are copied into a shared buffer. Long data is only
  * referenced, so it must not change until the socket has written it.
  */
-import { crc32 } from 'node:zlib';
+import { writeFloat64, writeUint32 } from '../../message/numbers.js';
+import { KEPT_ABOVE, sumAll, sumRange } from '../checksum.js';
+import { ownBytes } from '../own-bytes.js';
 import { FRAME_HEAD, FRAME_TYPE } from './frame.js';
 
 /** A separate write costs about as much as copying this many bytes. */
-export const COPY_MAX = 8192;
-const BUFFER_BYTES = 4096;
+export const COPY_MAX: number = KEPT_ABOVE;
+const BUFFER_BYTES = 64 * 1024;
 /** The checksum of a longer frame is left to `sum`. */
 export const STEP_BYTES: number = 2 * 1024 ** 2;
 
@@ -17,57 +19,61 @@ export function* piecesOf(chunks: readonly Uint8Array[]): Generator<Uint8Array> 
   }
 }
 
+/** All batches of a thread fill one buffer after another. No byte is written twice, so a socket may keep its chunks. */
+const shared: { buffer: Uint8Array; used: number } = { buffer: new Uint8Array(0), used: 0 };
+
 export class FrameBatch {
-  /** The buffers to write, in order. */
-  readonly chunks: Uint8Array[] = [];
-  #buffer: Buffer;
-  #start = 0;
-  #at = 0;
-  #head = 0;
-  #headBuffer: Buffer;
-  /** The current frame's first chunk, and the number of bytes before it. */
+  readonly #chunks: Uint8Array[] = [];
+  /** The bytes from `#start` to `#at` are in no chunk yet. */
+  #buffer = shared.buffer;
+  #start = shared.used;
+  #at = shared.used;
+  /** The current frame's first chunk, its offset in that, and the number of bytes before it. */
   #firstChunk = 0;
+  #head = 0;
   #before = 0;
-  #bytes = 0;
   /** The chunks of each frame that lacks its checksum. */
   #unsummed: Uint8Array[][] | undefined;
+  /** The total size. */
+  bytes = 0;
 
-  /** `capacity` is the expected number of copied bytes. */
-  constructor(capacity = BUFFER_BYTES) {
-    this.#buffer = Buffer.allocUnsafe(Math.max(capacity, FRAME_HEAD));
-    this.#headBuffer = this.#buffer;
-  }
-
-  /** Total size of the completed frames. */
-  get bytes(): number {
-    return this.#bytes;
+  /** The buffers to write, in order. */
+  get chunks(): readonly Uint8Array[] {
+    this.#close();
+    return this.#chunks;
   }
 
   begin(type: number): void {
-    this.#need(FRAME_HEAD);
-    this.#headBuffer = this.#buffer;
-    this.#head = this.#at;
-    this.#firstChunk = this.chunks.length;
-    this.#before = this.#bytes;
-    this.#buffer.writeUInt32LE(type, this.#at + FRAME_TYPE);
-    this.#at += FRAME_HEAD;
+    this.#before = this.bytes;
+    const at = this.#claim(FRAME_HEAD);
+    this.#head = at - this.#start;
+    this.#firstChunk = this.#chunks.length;
+    writeUint32(this.#buffer, at + FRAME_TYPE, type);
   }
 
   end(): void {
-    this.#close();
-    const { chunks } = this;
-    const length = this.#bytes - this.#before - FRAME_HEAD;
-    this.#headBuffer.writeUInt32LE(length, this.#head);
-    if (length > STEP_BYTES) {
-      this.#unsummed = [...(this.#unsummed ?? []), chunks.slice(this.#firstChunk)];
+    const length = this.bytes - this.#before - FRAME_HEAD;
+    if (this.#firstChunk !== this.#chunks.length) {
+      this.#endChunks(length);
       return;
     }
-    let crc = 0;
-    for (let i = this.#firstChunk; i < chunks.length; i++) {
-      const chunk = chunks[i] as Uint8Array;
-      crc = crc32(i === this.#firstChunk ? chunk.subarray(FRAME_TYPE) : chunk, crc);
+    const head = this.#start + this.#head;
+    writeUint32(this.#buffer, head, length);
+    writeUint32(this.#buffer, head + 4, sumRange(this.#buffer, head + FRAME_TYPE, this.#at, 0));
+  }
+
+  /** Ends a frame that is not in one piece. */
+  #endChunks(length: number): void {
+    const head = (this.#chunks[this.#firstChunk] as Uint8Array).subarray(this.#head);
+    const rest = this.chunks.slice(this.#firstChunk + 1);
+    writeUint32(head, 0, length);
+    if (length > STEP_BYTES) {
+      this.#unsummed = [...(this.#unsummed ?? []), [head, ...rest]];
+      return;
     }
-    this.#headBuffer.writeUInt32LE(crc, this.#head + 4);
+    let crc = sumRange(head, FRAME_TYPE, head.length, 0);
+    for (const chunk of rest) crc = sumAll(chunk, crc);
+    writeUint32(head, 4, crc);
   }
 
   /** If not, `sum` must run before the batch is written. */
@@ -78,64 +84,69 @@ export class FrameBatch {
   /** Fills in the checksums of long frames, in steps of about a millisecond. */
   *sum(): Generator<void> {
     for (const [first, ...rest] of this.#unsummed ?? []) {
-      const head = first as Buffer;
+      const head = first as Uint8Array;
       let crc = 0;
       let bytes = 0;
       for (const piece of piecesOf([head.subarray(FRAME_TYPE), ...rest])) {
-        crc = crc32(piece, crc);
+        crc = sumAll(piece, crc);
         bytes += piece.byteLength;
         if (bytes < STEP_BYTES) continue;
         bytes = 0;
         yield;
       }
-      head.writeUInt32LE(crc, 4);
+      writeUint32(head, 4, crc);
     }
     this.#unsummed = undefined;
   }
 
   u8(value: number): void {
-    this.#need(1);
-    this.#buffer[this.#at++] = value;
+    const at = this.#claim(1);
+    this.#buffer[at] = value;
   }
 
   u32(value: number): void {
-    this.#need(4);
-    this.#at = this.#buffer.writeUInt32LE(value, this.#at);
+    const at = this.#claim(4);
+    writeUint32(this.#buffer, at, value);
   }
 
   /** For the core's integers, which may exceed 48 bits. */
   f64(value: number): void {
-    this.#need(8);
-    this.#at = this.#buffer.writeDoubleLE(value, this.#at);
+    const at = this.#claim(8);
+    writeFloat64(this.#buffer, at, value);
   }
 
   bytesOf(data: Uint8Array): void {
-    if (data.byteLength > COPY_MAX) {
+    if (data.length > COPY_MAX) {
       this.#close();
-      this.#push(data);
+      this.#chunks.push(data);
+      this.bytes += data.length;
       return;
     }
-    this.#need(data.byteLength);
-    this.#buffer.set(data, this.#at);
-    this.#at += data.byteLength;
+    const at = this.#claim(data.length);
+    this.#buffer.set(data, at);
   }
 
-  #need(bytes: number): void {
-    if (this.#at + bytes <= this.#buffer.length) return;
+  /** Returns an offset in `#buffer`, which it may replace. */
+  #claim(bytes: number): number {
+    const isLast = this.#buffer === shared.buffer && this.#at === shared.used;
+    if (!isLast || this.#at + bytes > this.#buffer.length) this.#renew();
+    this.bytes += bytes;
+    this.#at += bytes;
+    shared.used = this.#at;
+    return this.#at - bytes;
+  }
+
+  #renew(): void {
     this.#close();
-    this.#buffer = Buffer.allocUnsafe(Math.max(bytes, BUFFER_BYTES));
+    shared.buffer = ownBytes(BUFFER_BYTES);
+    this.#buffer = shared.buffer;
     this.#start = 0;
     this.#at = 0;
   }
 
   #close(): void {
     if (this.#at === this.#start) return;
-    this.#push(this.#buffer.subarray(this.#start, this.#at));
+    this.#chunks.push(this.#buffer.subarray(this.#start, this.#at));
     this.#start = this.#at;
-  }
-
-  #push(chunk: Uint8Array): void {
-    this.chunks.push(chunk);
-    this.#bytes += chunk.byteLength;
   }
 }

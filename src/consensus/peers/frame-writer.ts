@@ -2,23 +2,33 @@
  * Writes batches to a socket in order. A long frame is summed and written in steps: the checksum or encryption of
  * hundreds of megabytes at once would stop this thread for longer than an election timeout.
  */
+import type { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { PlainSocket } from '../../acceptor/sockets/plain-socket.js';
 import { type FrameBatch, piecesOf, STEP_BYTES } from './frame-batch.js';
 
 export class FrameWriter {
   readonly #socket: Writable;
+  /** The socket, or a shorter way to it. */
+  #output: Writable | PlainSocket;
   /** The first one is being written in steps. */
   readonly #waiting: FrameBatch[] = [];
   #waitingBytes = 0;
 
   constructor(socket: Writable) {
     this.#socket = socket;
+    this.#output = socket;
+  }
+
+  /** Bypasses the stream from now on. Only for a connected TCP socket without TLS. */
+  writeDirectly(): void {
+    if (this.queuedBytes === 0) this.#output = new PlainSocket(this.#socket as Socket);
   }
 
   /** Bytes not yet accepted by the kernel. A batch that is written in steps counts whole until its end. */
   get queuedBytes(): number {
-    return this.#waitingBytes + this.#socket.writableLength;
+    return this.#waitingBytes + this.#output.writableLength;
   }
 
   write(batch: FrameBatch): void {
@@ -32,7 +42,11 @@ export class FrameWriter {
 
   /** In one system call, if possible. */
   #writeWhole({ chunks }: FrameBatch): void {
-    const socket = this.#socket;
+    const socket = this.#output;
+    if (chunks.length === 1) {
+      socket.write(chunks[0] as Uint8Array);
+      return;
+    }
     socket.cork();
     for (const chunk of chunks) socket.write(chunk);
     socket.uncork();
@@ -48,11 +62,11 @@ export class FrameWriter {
   }
 
   async #writeInSteps(batch: FrameBatch): Promise<void> {
-    const socket = this.#socket;
+    const socket = this.#output;
     for (const _ of batch.sum()) await nextTurn();
     let bytes = 0;
     for (const piece of piecesOf(batch.chunks)) {
-      if (!socket.writable) return;
+      if (!this.#socket.writable) return;
       bytes += piece.byteLength;
       if (bytes < STEP_BYTES) {
         socket.write(piece);
@@ -60,7 +74,7 @@ export class FrameWriter {
       }
       bytes = 0;
       // A write that the kernel takes at once calls back before any timer or other socket has had its turn.
-      await Promise.all([new Promise((written) => socket.write(piece, written)), nextTurn()]);
+      await Promise.all([new Promise<void>((written) => socket.write(piece, () => written())), nextTurn()]);
     }
   }
 }

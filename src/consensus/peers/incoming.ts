@@ -1,7 +1,7 @@
 /** Incoming peer connections. Only the newest from each node is kept, with the urgent one that follows it. */
 import type { Duplex } from 'node:stream';
 import type { NodeId } from '../../raft/entry.js';
-import { PeerConnection } from './connection.js';
+import { type ConnectionEvents, PeerConnection } from './connection.js';
 import { HELLO, Malformed, PROGRESS, PROOF, REFUSAL } from './frame.js';
 import { Greeting } from './handshake.js';
 import { encodeRefusal, type Hello, NO_GUEST, problemWith } from './hello.js';
@@ -15,6 +15,7 @@ const LOG_AGAIN_TICKS = 120;
 export interface IncomingEvents {
   readonly hello: (hello: Hello) => void;
   readonly frame: (from: NodeId, type: number, body: Uint8Array) => void;
+  readonly read: (hasMore: boolean) => void;
   /** A slow frame of this size is arriving. */
   readonly carrying: (from: NodeId, bytes: number) => void;
   /** The node's incoming connection has closed. */
@@ -53,7 +54,8 @@ export class IncomingConnections {
     }
     let id: NodeId | undefined;
     let greeting: Greeting | undefined;
-    const connection: PeerConnection = new PeerConnection(socket, {
+    const events: ConnectionEvents = {
+      read: this.#events.read,
       frame: (type, body) => {
         if (id !== undefined) this.#events.frame(id, type, body);
         else if (greeting === undefined && type === HELLO) {
@@ -71,7 +73,8 @@ export class IncomingConnections {
         else if (ending === 'version') this.#refuse({ address: remote, reason });
         else this.#log('verbose', 'a connection of no node', { address: remote, reason });
       },
-    });
+    };
+    const connection = new PeerConnection(socket, events, true);
     this.#handshaking.add(connection);
   }
 

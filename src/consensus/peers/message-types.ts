@@ -34,7 +34,7 @@ export const MESSAGE_TYPES = [
 
 const NUMBERS = new Map<Message['type'], number>(MESSAGE_TYPES.map((type, i) => [type, MESSAGE_BASE + i]));
 
-const APPEND = frameTypeOf('append');
+export const APPEND: number = frameTypeOf('append');
 const SNAPSHOT = frameTypeOf('snapshot');
 
 export function frameTypeOf(type: Message['type']): number {

@@ -26,7 +26,7 @@ import { probeMaxLevel } from './probe.js';
 import { readMessage } from './read-message.js';
 import { replaceCertificates, serve } from './sockets.js';
 import { acceptTunnels, openTunnel } from './tunnel.js';
-import { sizesOf, writeMessage } from './write-message.js';
+import { sizeOf, writeMessage } from './write-message.js';
 
 const NO_BYTES = new Uint8Array(0);
 /** Kind of the control frame that announces a new client address. */
@@ -35,6 +35,10 @@ const CLIENTS = 'clients';
 function trafficOf(message: Message): Traffic {
   if (isUrgent(message)) return 'urgent';
   return (message.type === 'append' && message.entries.length > 0) || message.type === 'snapshot' ? 'data' : 'small';
+}
+
+function shareConnection(one: Message, other: Message): boolean {
+  return one.to === other.to && isUrgent(one) === isUrgent(other);
 }
 
 export class Peers implements Transport {
@@ -57,6 +61,7 @@ export class Peers implements Transport {
     this.#incoming = new IncomingConnections(this.#options, this.counters, {
       hello: (hello) => this.#greeted(hello),
       frame: (from, type, body) => this.#take(from, type, body),
+      read: (hasMore) => events.read?.(hasMore),
       carrying: events.carrying,
       gone: (id) => this.#review(id),
       guestFor: ({ guest, group = '' }) => {
@@ -132,9 +137,11 @@ export class Peers implements Transport {
   }
 
   send(messages: readonly Message[]): void {
-    for (const to of new Set(messages.map((message) => message.to))) {
-      this.#sendTo(to, messages, true);
-      this.#sendTo(to, messages, false);
+    for (let i = 0; i < messages.length; i++) {
+      const message = messages[i] as Message;
+      let earlier = i - 1;
+      while (earlier >= 0 && !shareConnection(messages[earlier] as Message, message)) earlier--;
+      if (earlier < 0) this.#sendFrom(i, messages);
     }
   }
 
@@ -216,24 +223,24 @@ export class Peers implements Transport {
     this.#incoming.close();
   }
 
-  #sendTo(to: NodeId, all: readonly Message[], overtakes: boolean): void {
-    const messages = all.filter((message) => message.to === to && isUrgent(message) === overtakes);
-    if (messages.length === 0) return;
-    const peer = this.#outgoing.get(to);
-    const sizes = messages.map((message) => sizesOf(message));
-    const batch = new FrameBatch(sizes.reduce((sum, { copied }) => sum + copied, 0));
+  /** Sends the message at `start` in one batch with the later ones for its connection. */
+  #sendFrom(start: number, messages: readonly Message[]): void {
+    const first = messages[start] as Message;
+    const peer = this.#outgoing.get(first.to);
+    const batch = new FrameBatch();
     let isDataLost = false;
-    messages.forEach((message, i) => {
+    for (let i = start; i < messages.length; i++) {
+      const message = messages[i] as Message;
+      if (i !== start && !shareConnection(first, message)) continue;
       const traffic = trafficOf(message);
-      if (peer?.hasSpace(sizes[i]?.all ?? 0, traffic, batch.bytes) === true) {
-        writeMessage(batch, message);
-        return;
+      if (peer?.hasSpace(sizeOf(message), traffic, batch.bytes) === true) writeMessage(batch, message);
+      else {
+        this.counters.dropped++;
+        isDataLost ||= traffic === 'data';
       }
-      this.counters.dropped++;
-      isDataLost ||= traffic === 'data';
-    });
-    if (batch.bytes > 0) peer?.write(batch, overtakes);
-    if (isDataLost) this.#events.unreachable(to);
+    }
+    if (batch.bytes > 0) peer?.write(batch, isUrgent(first));
+    if (isDataLost) this.#events.unreachable(first.to);
   }
 
   #take(from: NodeId, type: number, body: Uint8Array): void {

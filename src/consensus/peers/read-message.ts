@@ -1,87 +1,116 @@
 /** Decodes Raft messages (format: write-message.ts). Throws Malformed on invalid input. */
 
 import { ENTRY_HEADER } from '../../message/log-entry.js';
+import { readUint32 } from '../../message/numbers.js';
 import type { Entry, EntryKind, Membership, NodeId } from '../../raft/entry.js';
 import { ENTRY_COMMANDS, ENTRY_EMPTY, ENTRY_MEMBERSHIP } from '../../raft/entry.js';
 import { decodeMembership } from '../../raft/membership-codec.js';
 import type { Message } from '../../raft/message.js';
 import { isNodeId } from '../../raft/options.js';
+import { keepSum, sumAll, sumRange } from '../checksum.js';
 import { Cursor } from './cursor.js';
 import { Malformed, MESSAGE_BASE } from './frame.js';
-import { MESSAGE_TYPES } from './message-types.js';
+import { APPEND, MESSAGE_TYPES } from './message-types.js';
 import { ENTRY_BYTES } from './write-message.js';
 
 /** The minimum of fields in which -1 means "none". */
 const NONE = -1;
 
-interface Envelope {
-  readonly from: NodeId;
-  readonly to: NodeId;
-  readonly term: number;
+/** Offset of an append's number of entries, which its table follows. */
+const COUNT_AT = 32;
+
+/** The views whose sums `sumAppend` has kept, by body. */
+const summed = new WeakMap<Uint8Array, Uint8Array[]>();
+
+/** Continues `crc` over the body of an append, entry by entry, so that the log need not read those again. */
+export function sumAppend(body: Uint8Array, crc: number): number {
+  const parts = entryData(body);
+  let sum = sumRange(body, 0, COUNT_AT + 4 + parts.length * ENTRY_BYTES, crc);
+  for (const data of parts) {
+    keepSum(data);
+    sum = sumAll(data, sum);
+  }
+  summed.set(body, parts);
+  return sum;
+}
+
+/** Views of the data of an append's entries, which must fill the rest of its body. */
+function entryData(body: Uint8Array): Uint8Array[] {
+  const table = COUNT_AT + 4;
+  const tableEnd = table + readUint32(body, COUNT_AT) * ENTRY_BYTES;
+  if (tableEnd > body.length) throw new Malformed('a frame is too short');
+  const cursor = new Cursor(body, tableEnd);
+  const parts: Uint8Array[] = [];
+  for (let row = table; row < tableEnd; row += ENTRY_BYTES) parts.push(cursor.bytes(readUint32(body, row)));
+  cursor.end();
+  return parts;
 }
 
 /** The entries' data are views of `body`. */
 export function readMessage(frameType: number, body: Uint8Array, from: NodeId, to: NodeId): Message {
   const cursor = new Cursor(body);
-  const message = readRest(frameType, cursor, { from, to, term: cursor.whole() });
+  const term = cursor.whole();
+  if (frameType === APPEND) return readAppend(cursor, summed.get(body) ?? entryData(body), from, to, term);
+  const message = readRest(frameType, cursor, from, to, term);
   cursor.end();
   return message;
 }
 
-function readRest(frameType: number, cursor: Cursor, envelope: Envelope): Message {
+/** Fields are in the order in which the core writes them, so that each type has one shape. */
+function readRest(frameType: number, cursor: Cursor, from: NodeId, to: NodeId, term: number): Message {
   const type = MESSAGE_TYPES[frameType - MESSAGE_BASE];
   switch (type) {
     case 'pre-vote':
-      return { ...envelope, type, lastIndex: cursor.whole(), lastTerm: cursor.whole() };
+      return { type, from, to, term, lastIndex: cursor.whole(), lastTerm: cursor.whole() };
     case 'vote':
-      return { ...envelope, type, lastIndex: cursor.whole(), lastTerm: cursor.whole(), isTransfer: cursor.flag() };
+      return { type, from, to, term, lastIndex: cursor.whole(), lastTerm: cursor.whole(), isTransfer: cursor.flag() };
     case 'pre-vote-reply':
     case 'vote-reply':
-      return { ...envelope, type, granted: cursor.flag() };
-    case 'append':
-      return readAppend(cursor, envelope);
+      return { type, from, to, term, granted: cursor.flag() };
     case 'append-reply': {
       const accepted = cursor.flag();
       const index = cursor.whole();
-      return { ...envelope, type, accepted, index, hintIndex: cursor.whole(NONE), hintTerm: cursor.whole(NONE) };
+      return { type, from, to, term, accepted, index, hintIndex: cursor.whole(NONE), hintTerm: cursor.whole(NONE) };
     }
     case 'heartbeat':
-      return { ...envelope, type, commit: cursor.whole(), tick: cursor.whole(), round: cursor.whole() };
+      return { type, from, to, term, commit: cursor.whole(), tick: cursor.whole(), round: cursor.whole() };
     case 'heartbeat-reply':
-      return { ...envelope, type, tick: cursor.whole(), round: cursor.whole() };
+      return { type, from, to, term, tick: cursor.whole(), round: cursor.whole() };
     case 'snapshot':
-      return readSnapshot(cursor, envelope);
+      return readSnapshot(cursor, from, to, term);
     case 'snapshot-reply':
-      return { ...envelope, type, index: cursor.whole(), received: cursor.whole() };
+      return { type, from, to, term, index: cursor.whole(), received: cursor.whole() };
     case 'timeout-now':
-      return { ...envelope, type };
+      return { type, from, to, term };
     case 'transfer':
-      return { ...envelope, type, target: readId(cursor) };
+      return { type, from, to, term, target: readId(cursor) };
     case 'read-index':
-      return { ...envelope, type, request: cursor.whole() };
+      return { type, from, to, term, request: cursor.whole() };
     case 'read-index-reply':
-      return { ...envelope, type, request: cursor.whole(), index: cursor.whole(NONE) };
+      return { type, from, to, term, request: cursor.whole(), index: cursor.whole(NONE) };
     default:
       throw new Malformed(`a frame of type ${frameType} is no message`);
   }
 }
 
-function readAppend(cursor: Cursor, envelope: Envelope): Message {
+function readAppend(cursor: Cursor, parts: readonly Uint8Array[], from: NodeId, to: NodeId, term: number): Message {
   const prevIndex = cursor.whole();
   const prevTerm = cursor.whole();
   const commit = cursor.whole();
   const count = cursor.u32();
-  if (count * ENTRY_BYTES > cursor.left) throw new Malformed('a frame is too short');
-  const heads = Array.from({ length: count }, () => ({ bytes: cursor.u32(), kind: cursor.u8(), term: cursor.whole() }));
-  let lastTerm = prevTerm;
-  const entries = heads.map(({ bytes, kind, term }, i): Entry => {
-    if (term < lastTerm || term > envelope.term)
-      throw new Malformed(`an entry of term ${term} follows one of ${lastTerm}`);
-    lastTerm = term;
-    const data = cursor.bytes(bytes);
-    return { index: prevIndex + 1 + i, term, kind: checkedKind(kind, data), data };
-  });
-  return { ...envelope, type: 'append', prevIndex, prevTerm, entries, commit };
+  const entries: Entry[] = [];
+  for (let i = 0, lastTerm = prevTerm; i < count; i++) {
+    const data = parts[i] as Uint8Array;
+    // Its length.
+    cursor.u32();
+    const kind = checkedKind(cursor.u8(), data);
+    const entryTerm = cursor.whole();
+    if (entryTerm < lastTerm || entryTerm > term)
+      throw new Malformed(`an entry of term ${entryTerm} follows one of ${lastTerm}`);
+    lastTerm = entryTerm;
+    entries.push({ index: prevIndex + 1 + i, term: entryTerm, kind, data });
+  }
+  return { type: 'append', from, to, term, prevIndex, prevTerm, entries, commit };
 }
 
 /** Rejects entries that would make the core or the applier throw. */
@@ -100,14 +129,14 @@ function checkedKind(kind: number, data: Uint8Array): EntryKind {
   }
 }
 
-function readSnapshot(cursor: Cursor, envelope: Envelope): Message {
+function readSnapshot(cursor: Cursor, from: NodeId, to: NodeId, term: number): Message {
   const index = cursor.whole();
-  const term = cursor.whole();
+  const lastTerm = cursor.whole();
   const membership = readMembership(cursor.bytes(cursor.u32()));
   const offset = cursor.whole();
   const isLast = cursor.flag();
   const data = cursor.bytes(cursor.left);
-  return { ...envelope, type: 'snapshot', meta: { index, term, membership }, offset, data, isLast };
+  return { type: 'snapshot', from, to, term, meta: { index, term: lastTerm, membership }, offset, data, isLast };
 }
 
 function readMembership(bytes: Uint8Array): Membership {

@@ -13,9 +13,12 @@
  *   timeout-now        nothing more                   transfer          u8 length, target
  *   read-index         request                        read-index-reply  request index
  */
+
+import { bytesOf } from '../../raft/log.js';
 import { encodeMembership } from '../../raft/membership-codec.js';
 import type { Append, Message, SnapshotChunk } from '../../raft/message.js';
-import { COPY_MAX, type FrameBatch } from './frame-batch.js';
+import { keepSum } from '../checksum.js';
+import type { FrameBatch } from './frame-batch.js';
 import { frameTypeOf } from './message-types.js';
 
 /** Size of one row in an append's entry table. */
@@ -23,25 +26,10 @@ export const ENTRY_BYTES = 13;
 /** An upper bound on the fixed fields of any message. */
 const NUMBERS_BYTES = 96;
 
-/** Estimates of a message's size on the wire and of the part that is copied. */
-export interface Sizes {
-  readonly all: number;
-  readonly copied: number;
-}
-
-export function sizesOf(message: Message): Sizes {
-  let copied = NUMBERS_BYTES;
-  let all = NUMBERS_BYTES;
-  const add = ({ byteLength }: Uint8Array): void => {
-    all += byteLength;
-    if (byteLength <= COPY_MAX) copied += byteLength;
-  };
-  if (message.type === 'append') {
-    for (const { data } of message.entries) add(data);
-    return { all: all + message.entries.length * ENTRY_BYTES, copied: copied + message.entries.length * ENTRY_BYTES };
-  }
-  if (message.type === 'snapshot') add(message.data);
-  return { all, copied };
+/** An estimate of a message's size on the wire. */
+export function sizeOf(message: Message): number {
+  if (message.type === 'append') return NUMBERS_BYTES + message.entries.length * ENTRY_BYTES + bytesOf(message.entries);
+  return NUMBERS_BYTES + (message.type === 'snapshot' ? message.data.byteLength : 0);
 }
 
 export function writeMessage(batch: FrameBatch, message: Message): void {
@@ -110,6 +98,7 @@ function writeAppend(batch: FrameBatch, { prevIndex, prevTerm, commit, entries }
   batch.f64(commit);
   batch.u32(entries.length);
   for (const { data, kind, term } of entries) {
+    keepSum(data);
     batch.u32(data.byteLength);
     batch.u8(kind);
     batch.f64(term);

@@ -22,7 +22,7 @@ import type { LaneMemory } from '../../ring/lane-memory.js';
 import { RingConsumer } from '../../ring/ring.js';
 import { copyBytes } from '../../wasm/copy.js';
 import { addLitter } from '../../wasm/litter.js';
-import { ownBytes } from '../own-bytes.js';
+import { entryBytes } from '../own-bytes.js';
 
 /** An entry of this size cannot exceed PLACES_MAX batches. */
 const JOINED_MAX: number = PLACES_MAX * BATCH_HEADER;
@@ -34,7 +34,7 @@ const JOINED_MAX: number = PLACES_MAX * BATCH_HEADER;
  */
 function joinEntries(entries: readonly Uint8Array[]): Uint8Array {
   const bytes = entries.reduce((sum, { byteLength }) => sum + byteLength, 0);
-  const joined = ownBytes(bytes);
+  const joined = entryBytes(bytes);
   const writer = new EntryWriter(joined);
   const parts = entries.flatMap((data) => readSections(data).map((section) => ({ data, ...section })));
   parts.sort((a, b) => a.shard - b.shard);
@@ -126,7 +126,7 @@ export class ProposalRing {
 }
 
 function ownCopy(data: Uint8Array): Uint8Array {
-  const copy = ownBytes(data.byteLength);
+  const copy = entryBytes(data.byteLength);
   copyBytes(copy, 0, data, 0, data.byteLength);
   return copy;
 }

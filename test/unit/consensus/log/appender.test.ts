@@ -61,8 +61,8 @@ class Bench {
 
 it('encodes a large entry in steps, to the same bytes', async () => {
   const steps: (() => void)[] = [];
-  const text = Array.from({ length: 100_000 }, (_, i) => i).join();
-  const bench = new Bench({ segmentBytes: 1024 ** 2, later: (step) => steps.push(step) });
+  const text = Array.from({ length: 200_000 }, (_, i) => i).join();
+  const bench = new Bench({ segmentBytes: 2 * 1024 ** 2, later: (step) => steps.push(step) });
   bench.append('a', { entries: [entry(2, text), entry(3, 'short')] });
   bench.append('b', { entries: [entry(4, 'b')] });
   // Up to the start of a segment that is large enough.
@@ -79,8 +79,8 @@ it('encodes a large entry in steps, to the same bytes', async () => {
 
 it('finishes a large entry if the log is closed while it is encoded', () => {
   const steps: (() => void)[] = [];
-  const bench = new Bench({ segmentBytes: 1024 ** 2, later: (step) => steps.push(step) });
-  bench.append('a', { entries: [entry(2, 'x'.repeat(400_000))] });
+  const bench = new Bench({ segmentBytes: 2 * 1024 ** 2, later: (step) => steps.push(step) });
+  bench.append('a', { entries: [entry(2, 'x'.repeat(1_100_000))] });
   bench.log.close(() => bench.answers.push('closed'));
   bench.runAll();
   while (steps.length !== 0) steps.shift()?.();

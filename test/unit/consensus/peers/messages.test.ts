@@ -6,7 +6,7 @@ import { FORWARD, Malformed, MESSAGE_BASE } from '../../../../src/consensus/peer
 import { COPY_MAX, FrameBatch } from '../../../../src/consensus/peers/frame-batch.js';
 import { frameTypeOf, MESSAGE_TYPES } from '../../../../src/consensus/peers/message-types.js';
 import { readMessage } from '../../../../src/consensus/peers/read-message.js';
-import { sizesOf, writeMessage } from '../../../../src/consensus/peers/write-message.js';
+import { sizeOf, writeMessage } from '../../../../src/consensus/peers/write-message.js';
 import { ENTRY_HEADER } from '../../../../src/message/log-entry.js';
 import type { Append, Message } from '../../../../src/raft/message.js';
 import { anyMessage, messageArbitraries } from '../../../support/peers/messages.js';
@@ -40,9 +40,7 @@ describe('messages between nodes', () => {
     fc.assert(
       fc.property(anyMessage, (message) => {
         const bytes = framesOf((batch) => writeMessage(batch, message)).byteLength;
-        const { all, copied } = sizesOf(message);
-        expect(copied).toBeLessThanOrEqual(all);
-        if (message.type !== 'snapshot') expect(bytes).toBeLessThanOrEqual(all);
+        if (message.type !== 'snapshot') expect(bytes).toBeLessThanOrEqual(sizeOf(message));
       }),
       { ...SEED, numRuns: 300 },
     );

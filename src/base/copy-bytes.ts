@@ -1,0 +1,26 @@
+/**
+ * Fast copies to and from shared memory. There `TypedArray.prototype.set` copies word by word, or byte by byte (2 GB/s)
+ * if source and target are aligned differently. `Buffer.prototype.fill` with a pattern as long as the target uses
+ * memcpy (20 to 30 GB/s), but has a higher call overhead.
+ */
+
+/** Measured sizes in bytes from which `fill` is faster, for equal and for different alignment. */
+const FILL_ALIGNED = 4096;
+export const FILL_MISALIGNED = 256;
+/** Up to this size, a loop over the bytes costs less than a view. */
+const LOOPED_MAX = 64;
+
+/** It takes any Uint8Array as `this`, which saves a view of the target. */
+const fill: (this: Uint8Array, pattern: Uint8Array, start: number, end: number) => unknown = Buffer.prototype.fill;
+
+/** Copies `length` bytes from offset `start` of one array to offset `at` of another. */
+export function copyBytes(to: Uint8Array, at: number, from: Uint8Array, start: number, length: number): void {
+  if (length <= LOOPED_MAX) {
+    for (let i = 0; i < length; i++) to[at + i] = from[start + i] as number;
+    return;
+  }
+  const source = from.subarray(start, start + length);
+  const isMisaligned = ((to.byteOffset + at - source.byteOffset) & 7) !== 0;
+  if (length < (isMisaligned ? FILL_MISALIGNED : FILL_ALIGNED)) to.set(source, at);
+  else fill.call(to, source, at, at + length);
+}
