@@ -4,7 +4,7 @@
  */
 import { SteadyClock } from '../base/steady-clock.js';
 import { Crc64 } from '../files/crc64.js';
-import type { ToConsensus } from '../message/consensus.js';
+import type { ConsensusStatus, ToConsensus } from '../message/consensus.js';
 import { groupIdOf } from '../partition/protocol/map.js';
 import { RaftNode } from '../raft/node.js';
 import { RAFT_DEFAULTS } from '../raft/options.js';
@@ -32,14 +32,14 @@ import { ProposalRing } from './propose/proposal-ring.js';
 import { Rounds } from './rounds.js';
 import { lendsTail } from './settings.js';
 import { statusOf } from './status.js';
+import { StatusReports } from './status-reports.js';
 import { Succession, type Successors } from './succession.js';
 import { genesis, lane, largePort, memories, module, port, post, settings, sharedClock } from './task.js';
 import { ALONE, type Transport } from './transport.js';
 
 /** Sync interval of `everysec`. */
 const SYNC_MS = 1000;
-/** A changed status goes with the first round after this time, so that it costs no wake-up. Rounds have a longest pause. */
-const STATUS_MS = 190;
+/** The longest time between rounds. */
 const PAUSE_MAX_MS = 250;
 /** Capacity of this thread's memory for large batches that shards fetch, and for rerouting. */
 const LARGE_BATCH_BYTES = 3 * 1024 ** 3;
@@ -51,10 +51,11 @@ export class ConsensusNode implements ThreadControl {
     bell: new Doorbell(this.#lane.words, this.#lane.bell),
     work: () => this.#work(),
     hasMore: () => this.#hasProposals() || this.#lane.commitLock.isOwed,
-    untilNext: () =>
+    untilNext: (now) =>
       Math.min(
         this.#driver.untilNext(!this.#duties.isAwaited),
         this.#paxos?.untilNext ?? Number.POSITIVE_INFINITY,
+        this.#log.hasUnsynced ? Math.max(0, this.#syncAt - now) : Number.POSITIVE_INFINITY,
         PAUSE_MAX_MS,
       ),
     monotonic: monotonicMs,
@@ -71,16 +72,15 @@ export class ConsensusNode implements ThreadControl {
   /** Set if this log was switched on at run time and is to replace the old one. */
   readonly #succession: Succession | undefined;
   #stopping = false;
-  /** Values in the last status report. A change is reported at once, so that redirects name the current leader. */
-  #reportedLeader = '';
-  #reportedFailure: LogError | undefined;
-  #reportedMissing = '';
-  #reportedLevel = 1;
-  #reportedFull = false;
-  #reportedTrouble = '';
-  #reportedDown = false;
-  #reportedAt = monotonicMs();
-  #reportedText = '';
+  readonly #reports = new StatusReports({
+    status: () => this.#status(),
+    isOutdated: (reported) => this.#isOutdated(reported),
+    hasAdvanced: (reported) => this.#hasAdvanced(reported),
+    isStarting: () => !this.#driver.isRecovered,
+    post,
+  });
+  /** When `everysec` next syncs, if anything has been written by then. */
+  #syncAt = settings.fsync === 'everysec' ? monotonicMs() + SYNC_MS : Number.POSITIVE_INFINITY;
   #clusterId = '';
 
   /** `early`: messages that the main thread has sent during startup. */
@@ -191,7 +191,6 @@ export class ConsensusNode implements ThreadControl {
     for (const message of early) messages.handle(message);
     // Its descriptor closes with this thread.
     process.on('exit', () => this.#driver.recallTail(false));
-    if (settings.fsync === 'everysec') setInterval(() => this.#flush(), SYNC_MS);
     if (settings.peers.length <= 1 && !this.#isBlank) this.#raft.campaign();
     this.wake();
   }
@@ -257,6 +256,7 @@ export class ConsensusNode implements ThreadControl {
   }
 
   wake(): void {
+    this.#reports.expectChange();
     this.#rounds.soon();
   }
 
@@ -284,23 +284,16 @@ export class ConsensusNode implements ThreadControl {
       return;
     }
     this.#paxos?.work();
-    this.#duties.work();
+    const now = monotonicMs();
+    this.#duties.work(now);
     this.#transport.requireLevel(level);
     const { genesis } = this.#driver.compaction.jobs;
     if (genesis !== undefined && genesis.clusterId !== this.#clusterId) {
       this.#clusterId = genesis.clusterId;
       this.#transport.requireGroup(groupIdOf(genesis.clusterId));
     }
-    const { trouble, isDown } = this.#driver.health;
-    const hasChanged =
-      this.#raft.leader !== this.#reportedLeader ||
-      this.#log.failure !== this.#reportedFailure ||
-      trouble !== this.#reportedTrouble ||
-      isDown !== this.#reportedDown;
-    const isDue =
-      monotonicMs() - this.#reportedAt >= STATUS_MS || this.#driver.compaction.isDiskFull !== this.#reportedFull;
-    if (isDue || hasChanged || this.#missing !== this.#reportedMissing || level !== this.#reportedLevel)
-      this.reportStatus();
+    if (now >= this.#syncAt) this.#flush(now);
+    this.#reports.review(now);
     if (!this.#proposals.hasMore()) this.#driver.lendTail();
   }
 
@@ -308,27 +301,43 @@ export class ConsensusNode implements ThreadControl {
     return this.#driver.wantsProposals && this.#proposals.hasMore();
   }
 
-  #flush(): void {
+  #flush(now: number): void {
+    this.#syncAt = now + SYNC_MS;
     // The log reports a failure through onFailure.
-    if (this.#log.failure === undefined) this.#log.flush(() => {});
+    if (this.#log.hasUnsynced) this.#log.flush(() => {});
   }
 
   reportStatus(): void {
-    this.#reportedAt = monotonicMs();
-    this.#reportedLeader = this.#raft.leader;
-    this.#reportedFailure = this.#log.failure;
-    this.#reportedMissing = this.#missing;
-    this.#reportedLevel = this.#driver.applier.level;
-    this.#reportedFull = this.#driver.compaction.isDiskFull;
-    this.#reportedTrouble = this.#driver.health.trouble;
-    this.#reportedDown = this.#driver.health.isDown;
+    this.#reports.report(monotonicMs());
+  }
+
+  #status(): ConsensusStatus {
     const standing = { missing: this.#missing, isRemoved: this.#duties.isRemoved };
     const own = statusOf(settings, this.#raft.status, this.#log, this.#driver, this.#transport, standing);
-    const status = { ...own, paxos: this.#paxos?.status };
-    const text = JSON.stringify(status);
-    // During a start, the main thread looks for a stuck entry at each report (server/durability/apply-watch.ts).
-    if (text !== this.#reportedText || !this.#driver.isRecovered) post(status);
-    this.#reportedText = text;
+    return Object.assign(own, { paxos: this.#paxos?.status });
+  }
+
+  #isOutdated(reported: ConsensusStatus): boolean {
+    const { health, applier, compaction } = this.#driver;
+    return (
+      reported.leader !== this.#raft.leader ||
+      reported.logError !== (this.#log.failure?.message ?? '') ||
+      reported.trouble !== health.trouble ||
+      reported.isDown !== health.isDown ||
+      reported.missing !== this.#missing ||
+      reported.level !== applier.level ||
+      reported.snapshots.isDiskFull !== compaction.isDiskFull
+    );
+  }
+
+  #hasAdvanced(reported: ConsensusStatus): boolean {
+    const { applier, pending } = this.#driver;
+    return (
+      reported.lastIndex !== this.#raft.lastIndex ||
+      reported.appliedIndex !== applier.index ||
+      reported.term !== this.#raft.term ||
+      reported.pendingEntries !== pending.count
+    );
   }
 
   get #missing(): string {

@@ -65,6 +65,7 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake, work }: Pe
       driver().leaderTime.forget(id);
       if (isConnected) driver().reconnected(id);
       else raft.reportUnreachable(id);
+      wake();
     },
     carrying: (id, bytes) => driver().carrying(id, bytes),
     unreachable: (id) => raft.reportUnreachable(id),

@@ -14,7 +14,7 @@ export interface RoundsOptions {
   /** Whether another thread has queued more work. */
   readonly hasMore: () => boolean;
   /** Milliseconds until the next round is due if no input arrives. */
-  readonly untilNext: () => number;
+  readonly untilNext: (now: number) => number;
   /** The monotonic clock in milliseconds. */
   readonly monotonic: () => number;
 }
@@ -75,8 +75,9 @@ export class Rounds {
 
   #setTimer(): void {
     const { untilNext, monotonic } = this.#options;
-    const pause = untilNext();
-    const at = monotonic() + pause;
+    const now = monotonic();
+    const pause = untilNext(now);
+    const at = now + pause;
     if (this.#timer !== undefined && this.#timerAt <= at + EARLY_MS && this.#timerAt >= at - LATE_MS) return;
     clearTimeout(this.#timer);
     this.#timerAt = at;

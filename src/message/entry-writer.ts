@@ -1,9 +1,9 @@
 /** Builds a LOG_BATCHES entry (log-entry.ts): batches grouped by shard. The consensus thread fills in the header. */
 
 import { copyBytes } from '../base/copy-bytes.js';
-import { BATCH_FLAGS, BATCH_LOGGED, BATCH_PLACE } from '../engine/layout/batch.js';
+import { BATCH_FLAGS, BATCH_LOGGED, BATCH_PLACE, BATCH_SIZE } from '../engine/layout/batch.js';
 import { ENTRY_HEADER, ENTRY_KIND, LOG_BATCHES, SECTION_BYTES, SECTION_HEADER, SECTION_SHARD } from './log-entry.js';
-import { writeUint16, writeUint32, writeZeroBytes } from './numbers.js';
+import { readUint32, writeUint16, writeUint32, writeZeroBytes } from './numbers.js';
 
 export class EntryWriter {
   readonly #bytes: Uint8Array;
@@ -35,6 +35,14 @@ export class EntryWriter {
     if (shard !== this.#shard) this.#begin(shard);
     copyBytes(this.#bytes, this.length, from, start, size);
     this.addInPlace(shard, size);
+  }
+
+  /** Adds consecutive batches with one copy. */
+  addAll(shard: number, from: Uint8Array, start: number, end: number): void {
+    if (shard !== this.#shard) this.#begin(shard);
+    copyBytes(this.#bytes, this.length, from, start, end - start);
+    const length = this.length + end - start;
+    while (this.length < length) this.addInPlace(shard, readUint32(this.#bytes, this.length + BATCH_SIZE));
   }
 
   /** Adds a batch that is already where add() would put it. The first one is at `bound(0, 1)`. */

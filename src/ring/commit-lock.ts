@@ -32,6 +32,11 @@ export class CommitLock {
     return Atomics.compareExchange(this.#words, this.#index, state, next) === state;
   }
 
+  /** Neither thread holds or wants it. */
+  get isFree(): boolean {
+    return this.#state === 0;
+  }
+
   get isApplying(): boolean {
     return (this.#state & APPLYING) !== 0;
   }

@@ -190,6 +190,8 @@ export class Applier {
   step(): void {
     const before = this.index;
     const { lock, shards } = this.#options;
+    const isIdle = this.#head === this.#queue.length && this.#isBetweenEntries && shards.every(isSettled);
+    if (isIdle && lock.isFree) return;
     const rerouting = this.#localIndex === 0 ? this.#rerouting : undefined;
     if ((rerouting !== undefined || this.#mayContinue() || lock.isOwed) && lock.tryApply()) {
       if (rerouting !== undefined) this.#reroute(rerouting);
@@ -412,6 +414,8 @@ export class Applier {
     this.step();
   }
 }
+
+const isSettled = (shard: ShardCommits): boolean => shard.isSettled;
 
 function hasUnits({ kind, data }: Entry): boolean {
   return kind === ENTRY_COMMANDS && (data[ENTRY_KIND] === LOG_UNITS || data[ENTRY_KIND] === LOG_WRITES);

@@ -109,6 +109,11 @@ export class ShardCommits {
     return (this.#ring.position - this.#done.get()) | 0;
   }
 
+  /** Whether `publish` has nothing left to do for what has been flushed. */
+  get isSettled(): boolean {
+    return !this.#needsWake && this.#backlog.length === 0 && this.#lent.length === 0;
+  }
+
   get hasBacklog(): boolean {
     return this.#backlog.length !== 0;
   }

@@ -57,6 +57,7 @@ export class Calls {
 
   /** Fails the calls that have timed out. */
   review(now: number): void {
+    if (this.#calls.size === 0) return;
     for (const [number, call] of this.#calls) if (now >= call.until) this.#end(number, call, undefined);
   }
 

@@ -3,6 +3,7 @@ import type { AdminOutcome, AdminRequest, FromConsensus, LogLine, WaitRequest } 
 import type { NodeId } from '../../raft/entry.js';
 import type { Message } from '../../raft/message.js';
 import type { RaftNode } from '../../raft/node.js';
+import type { RaftStatus } from '../../raft/status.js';
 import type { Membership } from '../paxos/membership.js';
 import type { ControlValue } from '../peers/control.js';
 import type { Pending } from '../propose/pending.js';
@@ -65,6 +66,7 @@ export class Duties {
   readonly #quorum: ConfiguredQuorum;
   #missing = '';
   #warnedAt = 0;
+  #checked: RaftStatus | undefined;
   #checkedAt = Number.NEGATIVE_INFINITY;
 
   constructor(parts: DutiesParts) {
@@ -120,11 +122,11 @@ export class Duties {
   }
 
   /** Call in every round, after the driver. */
-  work(): void {
-    const now = this.#parts.monotonic();
-    if (now - this.#checkedAt >= CHECK_MS) {
+  work(now: number = this.#parts.monotonic()): void {
+    if (now - this.#checkedAt >= CHECK_MS && !this.#isSettled) {
       this.#checkedAt = now;
       const { status } = this.#parts.raft;
+      this.#checked = status;
       this.#members.work(status);
       this.#quorum.work(status);
       this.#survey.work(this.#parts.raft.leader);
@@ -134,6 +136,16 @@ export class Duties {
     this.#admin.work(now);
     this.#waits.work();
     this.#calls.review(now);
+  }
+
+  /** Whether a check would find the same as the last: a leader, and the whole log applied. */
+  get #isSettled(): boolean {
+    const { raft, writeQuorum } = this.#parts;
+    const checked = this.#checked;
+    if (checked === undefined || raft.leader === '' || this.#blank.isOn) return false;
+    // The proposal of the configured quorum may have been refused.
+    if (writeQuorum !== 0 && checked.membership.writeQuorum === undefined) return false;
+    return checked.leader === raft.leader && checked.term === raft.term && checked.applied === raft.lastIndex;
   }
 
   /** Observes an incoming Raft message. Returns whether to pass it to the core. */

@@ -8,6 +8,7 @@
  * to its end.
  */
 import type { SnapshotMeta } from '../../raft/entry.js';
+import { ownBytes } from '../own-bytes.js';
 import { BatchWriter, batchBytes, type LogAppend } from './batch.js';
 import type { Disk, Done } from './disk.js';
 import { LogError, systemMessage } from './log-error.js';
@@ -18,10 +19,10 @@ import { SegmentSizes } from './segment-sizes.js';
 import { Spare } from './spare.js';
 import type { Store } from './store.js';
 
-/** Writes and syncs up to this size run synchronously if the disk is fast (node-disk.ts). */
+/** Syncs up to this size run synchronously if the disk is fast (node-disk.ts). */
 const BRIEF_BYTES = 256 * 1024;
 
-/** Maximum size of the reusable write buffer. */
+/** Maximum size of the reusable write buffer, and of a synchronous write. */
 const BUFFER_BYTES_MAX = 1024 * 1024;
 
 export type AppendDone = (failure: LogError | undefined) => void;
@@ -83,7 +84,7 @@ export class Appender {
   #syncedEnd = 0;
   #freshEnd = 0;
   #isWriting = false;
-  #buffer = Buffer.alloc(0);
+  #buffer: Uint8Array = new Uint8Array(0);
   #isSyncing = false;
   #isRotating = false;
   /** The rotation has passed its sync. An answer's callback may have got it that far by appending. */
@@ -107,6 +108,10 @@ export class Appender {
 
   get failure(): LogError | undefined {
     return this.#failure;
+  }
+
+  get hasUnsynced(): boolean {
+    return this.#syncedEnd !== this.#writtenEnd || this.#isWriting || this.#waiting.length !== 0;
   }
 
   get spareBytes(): number {
@@ -268,7 +273,7 @@ export class Appender {
     if (writer.length === 0) written();
     else {
       const bytes = buffer.subarray(0, writer.length);
-      const write = (done: Done) => current.file.write(bytes, start, done, bytes.length <= BRIEF_BYTES);
+      const write = (done: Done) => current.file.write(bytes, start, done, bytes.length <= BUFFER_BYTES_MAX);
       this.#call((done) => this.#whenEncoded(writer, write, done), written);
     }
   }
@@ -294,9 +299,9 @@ export class Appender {
   }
 
   /** The buffer is safe to reuse: no write is in flight, not even one from before a failure. */
-  #bufferFor(bytes: number): Buffer {
-    if (bytes > BUFFER_BYTES_MAX) return Buffer.allocUnsafeSlow(bytes);
-    if (bytes > this.#buffer.length) this.#buffer = Buffer.allocUnsafeSlow(Math.max(bytes, 2 * this.#buffer.length));
+  #bufferFor(bytes: number): Uint8Array {
+    if (bytes > BUFFER_BYTES_MAX) return ownBytes(bytes);
+    if (bytes > this.#buffer.length) this.#buffer = ownBytes(Math.max(bytes, 2 * this.#buffer.length));
     return this.#buffer;
   }
 

@@ -46,13 +46,13 @@ export interface Target {
 
 /** Writes consecutive records into a buffer and updates the index and the cache. */
 export class BatchWriter {
-  readonly #bytes: Buffer;
+  readonly #bytes: Uint8Array;
   readonly #target: Target;
   #length = 0;
   /** Long records whose space is reserved. */
   readonly #unwritten: Generator<void, void>[] = [];
 
-  constructor(bytes: Buffer, target: Target) {
+  constructor(bytes: Uint8Array, target: Target) {
     this.#bytes = bytes;
     this.#target = target;
   }

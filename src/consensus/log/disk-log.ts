@@ -129,6 +129,11 @@ export class DiskLog implements LogView {
     return this.#appender.failure;
   }
 
+  /** Whether `flush` has anything to do. */
+  get hasUnsynced(): boolean {
+    return this.failure === undefined && this.#appender.hasUnsynced;
+  }
+
   /** Total size of the segments, without preallocated space. */
   get sizeBytes(): number {
     return this.#store.bytes;

@@ -59,14 +59,20 @@ export function recordBytes(length: number): number {
 }
 
 /** Returns the offset after the record. */
-export function writeRecord(into: Buffer, at: number, fields: RecordFields, data: Uint8Array, salt: number): number {
+export function writeRecord(
+  into: Uint8Array,
+  at: number,
+  fields: RecordFields,
+  data: Uint8Array,
+  salt: number,
+): number {
   into.set(data, at + HEAD_BYTES);
   return endRecord(into, at, fields, data.length, salt, sumAll(data, salt));
 }
 
 /** Like `writeRecord`, for long data. Yields after every `stepBytes`. */
 export function* writeRecordInSteps(
-  into: Buffer,
+  into: Uint8Array,
   at: number,
   fields: RecordFields,
   data: Uint8Array,
@@ -84,7 +90,14 @@ export function* writeRecordInSteps(
 }
 
 /** Writes all but the data. `crc` is the checksum of the data. */
-function endRecord(into: Buffer, at: number, fields: RecordFields, length: number, salt: number, crc: number): number {
+function endRecord(
+  into: Uint8Array,
+  at: number,
+  fields: RecordFields,
+  length: number,
+  salt: number,
+  crc: number,
+): number {
   const end = at + recordBytes(length);
   const body = at + HEAD_BYTES;
   writeZeroBytes(into, body + length, end - END_BYTES);

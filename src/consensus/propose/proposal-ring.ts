@@ -5,8 +5,7 @@
 import { BATCH_HEADER } from '../../engine/layout/batch.js';
 import { PLACES_MAX } from '../../message/commit.js';
 import { EntryWriter } from '../../message/entry-writer.js';
-import { eachBatch } from '../../message/frames.js';
-import { ENTRY_KIND, LOG_BATCHES, readSections } from '../../message/log-entry.js';
+import { ENTRY_KIND, LOG_BATCHES, readSections, type Section } from '../../message/log-entry.js';
 import {
   PROPOSAL_BYTES,
   PROPOSAL_ENTRY,
@@ -36,11 +35,10 @@ function joinEntries(entries: readonly Uint8Array[]): Uint8Array {
   const bytes = entries.reduce((sum, { byteLength }) => sum + byteLength, 0);
   const joined = entryBytes(bytes);
   const writer = new EntryWriter(joined);
-  const parts = entries.flatMap((data) => readSections(data).map((section) => ({ data, ...section })));
-  parts.sort((a, b) => a.shard - b.shard);
-  for (const { data, shard, start, end } of parts) {
-    eachBatch(data, start, end, (at, size) => writer.add(shard, data, at, size));
-  }
+  const parts: { readonly data: Uint8Array; readonly section: Section }[] = [];
+  for (const data of entries) for (const section of readSections(data)) parts.push({ data, section });
+  parts.sort((a, b) => a.section.shard - b.section.shard);
+  for (const { data, section } of parts) writer.addAll(section.shard, data, section.start, section.end);
   setStringMax(joined, stringMaxOf(entries.at(-1) as Uint8Array));
   return joined.subarray(0, writer.length);
 }
@@ -103,8 +101,7 @@ export class ProposalRing {
 
   #takeLarge(number: number): void {
     const data = this.#events.large(number);
-    // The log encodes it in a buffer of its own.
-    addLitter(2 * data.byteLength);
+    addLitter(data.byteLength);
     this.#events.entry(data);
   }
 

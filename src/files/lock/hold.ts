@@ -72,7 +72,8 @@ export class DirectoryLock {
   /** Call before every change to the directory. Throws if the lock is lost or may be lost. */
   guard(): void {
     if (this.#lost !== undefined) throw this.#lost;
-    const [at, wall] = this.#now();
+    const at = this.#options.clock.monotonic();
+    const wall = this.#options.clock.wall();
     if (at - this.#heartbeatAt < LATE_MS && Math.abs(wall - this.#heartbeatWall) < LATE_MS) return;
     try {
       const fd = openSync(this.#path, 'r+');
