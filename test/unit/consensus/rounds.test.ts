@@ -30,6 +30,15 @@ it('runs one round for all calls in an event loop iteration', async () => {
   expect(seen.rounds).toBe(1);
 });
 
+it('runs a round at once, unless one is scheduled', async () => {
+  const { seen, rounds } = started();
+  rounds.now();
+  expect(seen.rounds).toBe(0);
+  await waitFor(() => seen.rounds === 1);
+  rounds.now();
+  expect(seen.rounds).toBe(2);
+});
+
 it('wakes on every ring of the doorbell, also after rounds with another cause', async () => {
   const { seen, bell, rounds } = started();
   await waitFor(() => seen.rounds === 1);

@@ -10,7 +10,7 @@ import {
   preamble,
   REFUSAL,
 } from '../../../../src/consensus/peers/frame.js';
-import type { FrameBatch } from '../../../../src/consensus/peers/frame-batch.js';
+import { FrameBatch } from '../../../../src/consensus/peers/frame-batch.js';
 import { FrameReader } from '../../../../src/consensus/peers/frame-reader.js';
 import { addFrame, framesOf, readFrames } from '../../../support/peers/wire.js';
 import { Random } from '../../../support/random.js';
@@ -37,6 +37,39 @@ it('reports a frame as slow while it advances from one check to the next', () =>
     return reader.slowFrameBytes();
   });
   expect(reports).toEqual([0, 88, 0, 88, 0, 0]);
+});
+
+it('has the rest of a long frame read straight into its body', () => {
+  const data = Buffer.alloc(100_000, 'abcdefg');
+  const frame = framesOf((batch) => addFrame(batch, CONTROL, data));
+  const bodies: Uint8Array[] = [];
+  const reader = new FrameReader((_, body) => bodies.push(body));
+  reader.isGreeted = true;
+  reader.take(preamble());
+  reader.take(frame, 1000);
+  const first = reader.gap(1) as Uint8Array;
+  reader.take(first, frame.copy(first, 0, 1000, 5000));
+  const second = reader.gap(1) as Uint8Array;
+  reader.take(second, frame.copy(second, 0, 5000));
+  expect(bodies.map((body) => data.equals(body) && body.buffer === first.buffer)).toEqual([true]);
+  expect(reader.gap(1)).toBeUndefined();
+});
+
+it('makes one chunk of short frames, which later batches leave intact', () => {
+  const batches = Array.from({ length: 3000 }, (_, i) => {
+    const batch = new FrameBatch();
+    for (const text of ['first', `second ${i}`]) addFrame(batch, REFUSAL, Buffer.from(text));
+    return batch;
+  });
+  // The shared buffer ends two or three times.
+  expect(batches.filter(({ chunks }) => chunks.length !== 1).length).toBeLessThanOrEqual(3);
+  addFrame(batches[0] as FrameBatch, REFUSAL, Buffer.from('late'));
+  const texts = batches.map(({ chunks }) =>
+    readFrames(...chunks)
+      .map(bodyOf)
+      .join(),
+  );
+  expect(texts).toEqual(batches.map((_, i) => `first,second ${i}${i === 0 ? ',late' : ''}`));
 });
 
 describe('frames', () => {
