@@ -13,6 +13,7 @@ import { finishSuccession, SuccessorDisk } from './log/successor.js';
 import { ConsensusNode } from './node.js';
 import { type Leaderless, openLeaderless } from './paxos/open.js';
 import { firstVoters } from './propose/first-entry.js';
+import { lendsTail } from './settings.js';
 import type { Successors } from './succession.js';
 import { genesis, module, port, post, settings, sharedClock } from './task.js';
 
@@ -63,10 +64,11 @@ function start(directories: Directories, leaderless: Leaderless | undefined): vo
   };
   const { clusterName: clusterId, segmentBytes, cacheBytes, fsync } = settings;
   const sync = fsync === 'always' ? 'always' : 'later';
+  const mayBeSparse = sync === 'later' && !lendsTail(settings);
   const onFailure = (failure: LogError) => node?.logFailed(failure);
   openLog(
     disk,
-    { clusterId, initial, segmentBytes, cacheBytes, sync, onFailure, later: setImmediate },
+    { clusterId, initial, segmentBytes, cacheBytes, sync, mayBeSparse, onFailure, later: setImmediate },
     (failure, log) => {
       if (log === undefined) {
         disk.close();

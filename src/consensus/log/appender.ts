@@ -11,7 +11,7 @@ import type { SnapshotMeta } from '../../raft/entry.js';
 import { ownBytes } from '../own-bytes.js';
 import { BatchWriter, batchBytes, type LogAppend } from './batch.js';
 import type { Disk, Done } from './disk.js';
-import { LogError, systemMessage } from './log-error.js';
+import { isLackOfSpace, LogError, systemMessage } from './log-error.js';
 import { nextSegment } from './next-segment.js';
 import type { Segment } from './recover.js';
 import { rollBack } from './roll-back.js';
@@ -25,6 +25,9 @@ const BRIEF_BYTES = 256 * 1024;
 /** Maximum size of the reusable write buffer, and of a synchronous write. */
 const BUFFER_BYTES_MAX = 1024 * 1024;
 
+/** From writes of this size on, the zeros of a segment cost more than they save. */
+const BULK_BYTES = 16 * 1024;
+
 export type AppendDone = (failure: LogError | undefined) => void;
 
 export interface AppenderSettings {
@@ -36,6 +39,8 @@ export interface AppenderSettings {
    * it changes the term or vote or replaces the log with a snapshot.
    */
   readonly sync: 'always' | 'later';
+  /** Segments may be sparse files while writes are large. Not for a log whose end is lent, or whose writes wait for syncs. */
+  readonly mayBeSparse?: boolean;
   /** Calls back after other work has had a turn. Without it, large entries are encoded in one step. */
   readonly later?: (step: () => void) => void;
   /** Called when a write or sync fails, and not again until the log has resumed. */
@@ -94,6 +99,8 @@ export class Appender {
   /** Incremented on each failure, to recognise callbacks from before it. */
   #generation = 0;
   #failure: LogError | undefined;
+  /** A write has found the disk full. The log fails once the earlier ones are synced, so that it keeps them. */
+  #noSpace: Error | undefined;
   #closing: (() => void) | undefined;
 
   /** The store's contents must already be synced. */
@@ -158,6 +165,7 @@ export class Appender {
     if (this.#failure !== undefined) return;
     this.#failure = failureOf(this.#disk, error);
     this.#generation++;
+    this.#noSpace = undefined;
     this.#isWriting = false;
     this.#isSyncing = false;
     this.#isRotating = false;
@@ -264,7 +272,7 @@ export class Appender {
     const written = () => {
       this.#isWriting = false;
       this.#writtenEnd = current.end;
-      this.#prepareAhead(current);
+      this.#prepareAhead(current, writer.length >= BULK_BYTES);
       this.#acknowledge();
       this.#sync();
       this.#pump();
@@ -274,16 +282,24 @@ export class Appender {
     else {
       const bytes = buffer.subarray(0, writer.length);
       const write = (done: Done) => current.file.write(bytes, start, done, bytes.length <= BUFFER_BYTES_MAX);
-      this.#call((done) => this.#whenEncoded(writer, write, done), written);
+      this.#call((done) => this.#whenEncoded(writer, write, done), written, this.#writeFailed);
     }
   }
 
+  readonly #writeFailed = (error: Error): void => {
+    if (isLackOfSpace(error) && this.#syncedEnd < this.#writtenEnd) {
+      this.#noSpace = error;
+      this.#sync();
+    } else this.fail(error);
+  };
+
   /** Preallocates the next segment, once. After a failure or without room, that is left until it is needed. */
-  #prepareAhead({ sequence, size, end }: Segment): void {
+  #prepareAhead({ sequence, size, end }: Segment, isBulk = false): void {
     if (sequence === this.#preparedAfter || end <= this.sizes.prepareAt(size)) return;
     this.#preparedAfter = sequence;
     const bytes = this.sizes.next(this.#store.bytes);
-    if (bytes !== 0) this.#spare.prepare(bytes, () => {});
+    const isSparse = isBulk && this.#settings.mayBeSparse === true && this.sizes.hasPlenty;
+    if (bytes !== 0) this.#spare.prepare(bytes, () => {}, isSparse);
   }
 
   /** The steps count as part of the write. It is left out if the log has failed meanwhile. */
@@ -314,11 +330,12 @@ export class Appender {
     );
   }
 
-  /** Starts a sync if an append or a segment rotation is waiting for one. */
+  /** Starts a sync if an append, a rotation or a failure is waiting for one. */
   #sync(): void {
     const { current } = this.#store;
     if (this.#isSyncing || current === undefined || this.#syncedEnd === this.#writtenEnd) return;
-    if (!this.#isRotating && !this.#handed.some(({ needsSync }) => needsSync)) return;
+    const isWanted = this.#isRotating || this.#noSpace !== undefined;
+    if (!isWanted && !this.#handed.some(({ needsSync }) => needsSync)) return;
     const end = this.#writtenEnd;
     // With `later`, syncs are rare and large, so they never run synchronously.
     const isBrief = this.#settings.sync === 'always' && end - this.#syncedEnd <= BRIEF_BYTES;
@@ -330,7 +347,8 @@ export class Appender {
         this.#syncedEnd = end;
         this.#acknowledge();
         this.#sync();
-        if (this.#isRotating) this.#beginSegment();
+        if (this.#noSpace !== undefined) this.#writeFailed(this.#noSpace);
+        else if (this.#isRotating) this.#beginSegment();
         else this.#pump();
       },
     );
@@ -397,14 +415,15 @@ export class Appender {
   }
 
   /** Makes a disk call. Its result is ignored if the log has failed in the meantime. */
-  #call(start: (done: Done) => void, then: () => void): void {
+  #call(start: (done: Done) => void, then: () => void, failed?: (error: Error) => void): void {
     const generation = this.#generation;
     this.#outstanding++;
     start((error) => {
       this.#outstanding--;
       if (generation !== this.#generation) this.#closeIfIdle();
       else if (error === undefined) then();
-      else this.fail(error);
+      else if (failed === undefined) this.fail(error);
+      else failed(error);
     });
   }
 }

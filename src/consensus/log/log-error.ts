@@ -1,4 +1,5 @@
 /** Errors from opening or using the log. The message is one line, with file and offset where they apply. */
+import { constants } from 'node:os';
 
 /**
  * `damaged`: synced data is corrupt. `foreign`: not a log, or another cluster's. `missing`: a segment is gone.
@@ -20,4 +21,9 @@ export class LogError extends Error {
 /** The message of a system error such as ENOSPC or EIO. */
 export function systemMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
+}
+
+/** Node.js has no code for an exceeded quota. */
+export function isLackOfSpace({ code, errno }: NodeJS.ErrnoException): boolean {
+  return code === 'ENOSPC' || errno === -constants.errno.EDQUOT;
 }

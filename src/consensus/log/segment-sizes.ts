@@ -9,6 +9,10 @@ export const SEGMENT_MIN = 256 * 1024;
 /** A segment takes at most 1/ROOM_SHARE of the room: what is written to it may make the next snapshot grow as much. */
 const ROOM_SHARE = 4;
 
+/** With this much room, in bytes and in segments, a segment need not reserve its space. */
+const PLENTY_BYTES = 4 * 1024 ** 3;
+const PLENTY_SEGMENTS = 32;
+
 /** The owner of the disk's space (compaction/freeing.ts). */
 export interface LogSpace {
   /** Bytes that the log can take without using the reserve for a snapshot. May be negative. */
@@ -40,6 +44,10 @@ export class SegmentSizes {
     const unit = this.#least;
     const fitting = Math.floor(this.#room() / ROOM_SHARE / unit) * unit;
     return Math.max(0, Math.min(this.#most, fitting, Math.max(1, Math.ceil(logBytes / unit)) * unit));
+  }
+
+  get hasPlenty(): boolean {
+    return this.#room() >= Math.max(PLENTY_BYTES, PLENTY_SEGMENTS * this.#most);
   }
 
   /** Whether an append of `bytes` that needs a new segment should wait for space. */

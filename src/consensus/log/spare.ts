@@ -28,9 +28,9 @@ export class Spare {
 
   /**
    * `bytes` is ignored if a file is ready or being prepared. An error removes the partial file, and the call can be
-   * retried.
+   * retried. A sparse file gets only its last byte: the rest reads as zeros too, but has no space reserved.
    */
-  prepare(bytes: number, done: Done): void {
+  prepare(bytes: number, done: Done, isSparse = false): void {
     if (this.#isReady) {
       done(undefined);
       return;
@@ -47,7 +47,7 @@ export class Spare {
       this.#end(error as Error);
       return;
     }
-    this.#fill(this.#file, 0);
+    this.#fill(this.#file, isSparse ? bytes - 1 : 0);
   }
 
   /** Passes ownership of the prepared file to the caller. */

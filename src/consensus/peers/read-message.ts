@@ -19,8 +19,8 @@ const NONE = -1;
 /** Offset of an append's number of entries, which its table follows. */
 const COUNT_AT = 32;
 
-/** The views whose sums `sumAppend` has kept, by body. */
-const summed = new WeakMap<Uint8Array, Uint8Array[]>();
+/** The views whose sums `sumAppend` has kept, until their message is read. */
+let summed: { readonly body: Uint8Array; readonly parts: Uint8Array[] } | undefined;
 
 /** Continues `crc` over the body of an append, entry by entry, so that the log need not read those again. */
 export function sumAppend(body: Uint8Array, crc: number): number {
@@ -30,8 +30,14 @@ export function sumAppend(body: Uint8Array, crc: number): number {
     keepSum(data);
     sum = sumAll(data, sum);
   }
-  summed.set(body, parts);
+  summed = { body, parts };
   return sum;
+}
+
+function takeEntryData(body: Uint8Array): Uint8Array[] {
+  const parts = summed?.body === body ? summed.parts : entryData(body);
+  summed = undefined;
+  return parts;
 }
 
 /** Views of the data of an append's entries, which must fill the rest of its body. */
@@ -50,7 +56,7 @@ function entryData(body: Uint8Array): Uint8Array[] {
 export function readMessage(frameType: number, body: Uint8Array, from: NodeId, to: NodeId): Message {
   const cursor = new Cursor(body);
   const term = cursor.whole();
-  if (frameType === APPEND) return readAppend(cursor, summed.get(body) ?? entryData(body), from, to, term);
+  if (frameType === APPEND) return readAppend(cursor, takeEntryData(body), from, to, term);
   const message = readRest(frameType, cursor, from, to, term);
   cursor.end();
   return message;

@@ -28,6 +28,7 @@ export class SimulatedDisk implements Disk {
   volume: readonly SimulatedDisk[] = [this];
   /** Without it no versions of sectors are kept, which would be too slow for megabytes. */
   canCrash = true;
+  writtenBytes = 0;
   readonly #random: Random;
   readonly #schedule: Schedule;
   readonly #names: Map<string, SimulatedFile>;
@@ -167,6 +168,7 @@ export class SimulatedDisk implements Disk {
   };
 
   #write(file: SimulatedFile, bytes: Uint8Array, at: number, done: Done): void {
+    this.writtenBytes += bytes.length;
     const isFull = this.#used + Math.max(0, at + bytes.length - file.content.length) > this.capacity;
     const code = this.writeFault ?? (isFull ? 'ENOSPC' : undefined);
     const ended = file.write(code === undefined ? bytes : this.#prefixOf(bytes), at, this.canCrash);

@@ -288,3 +288,41 @@ it.each([100, 9000])('begins one segment when an answer appends what does not fi
   expect([bench.answers, bench.failures, bench.log.segmentCount]).toEqual([['b'], [], 2]);
   expect(textsOf(await opened(diskAtOnce(bench.disk.files)))).toEqual(['one', first, second]);
 });
+
+it.each([false, true])('keeps answered appends when a write finds the disk full; during a sync: %s', (isSyncing) => {
+  const bench = new Bench({ sync: 'later' });
+  bench.append('a', { entries: [entry(2, 'a')] });
+  bench.run('write');
+  if (isSyncing) bench.log.flush(() => {});
+  bench.append('b', { entries: [entry(3, 'b')] });
+  bench.run('write');
+  bench.disk.writeFault = 'ENOSPC';
+  bench.append('c', { entries: [entry(4, 'c')] });
+  bench.run('write');
+  bench.append('d', { entries: [entry(5, 'd')] });
+  bench.runAll();
+  expect([bench.answers, bench.failures.length]).toEqual([['a', 'b', 'c: no', 'd: no'], 1]);
+  bench.disk.writeFault = undefined;
+  bench.log.tryResume(() => {});
+  bench.runAll();
+  expect(textsOf(bench.log)).toEqual(['one', 'a', 'b']);
+});
+
+it.each([
+  ['large writes once', 20_000, Number.POSITIVE_INFINITY, true, 1],
+  ['small writes after zeros', 2000, Number.POSITIVE_INFINITY, true, 2],
+  ['large writes after zeros if space is scarce', 20_000, 1024 ** 3, true, 2],
+  ['large writes after zeros unless segments may be sparse', 20_000, Number.POSITIVE_INFINITY, false, 2],
+])('stores %s', async (_, bytes, capacity, mayBeSparse, times) => {
+  const bench = new Bench({ sync: 'later', segmentBytes: 128 * 1024, mayBeSparse });
+  const { disk } = bench;
+  const texts = Array.from({ length: 1_000_000 / bytes }, (_, i) => String(i).padEnd(bytes));
+  disk.capacity = capacity;
+  disk.writtenBytes = 0;
+  for (const [i, text] of texts.entries()) {
+    bench.append('', { entries: [entry(2 + i, text)] });
+    bench.runAll();
+  }
+  expect(Math.round(disk.writtenBytes / 1_000_000)).toBe(times);
+  expect(textsOf(await opened(diskAtOnce(disk.files)))).toEqual(['one', ...texts]);
+});
