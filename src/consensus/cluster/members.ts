@@ -26,6 +26,7 @@ export interface MembersParts {
 export class Members {
   readonly #parts: MembersParts;
   #index = -1;
+  #leader: NodeId | '' = '';
   #isRemoved = false;
   #wasMember = false;
 
@@ -39,11 +40,12 @@ export class Members {
   }
 
   /** Follows the latest membership, committed or not, as the core does. */
-  work({ membership, membershipIndex, isMembershipCommitted }: RaftStatus): void {
+  work({ membership, membershipIndex, isMembershipCommitted, leader }: RaftStatus): void {
     const { id } = this.#parts;
     if (isMember(membership, id)) this.#wasMember = true;
     else if (this.#wasMember && isMembershipCommitted) this.#leave();
-    if (membershipIndex === this.#index) return;
+    if (membershipIndex === this.#index && leader === this.#leader) return;
+    this.#leader = leader;
     this.#index = membershipIndex;
     this.#connect(membership);
   }
@@ -54,7 +56,10 @@ export class Members {
     const peers = [...new Set([...voters, ...outgoing, ...learners])].map((id) => {
       const logged = membership.addresses?.[id];
       const isFinal = logged !== undefined && (prefersLog === true || guestGroupOf(logged) !== undefined);
-      return { id, address: isFinal ? logged : (addresses.get(id) ?? logged ?? transport.peerAddress(id)) };
+      const configured = isFinal ? undefined : addresses.get(id);
+      // A node that catches up passes through old memberships, in which its leader may have had another address.
+      const isKept = id === this.#leader && transport.isConnected(id);
+      return { id, address: configured ?? (isKept ? undefined : logged) ?? transport.peerAddress(id) };
     });
     for (const { id, address } of peers) {
       if (address !== '' || id === own) continue;

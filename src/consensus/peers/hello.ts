@@ -141,7 +141,8 @@ export function problemWith(hello: Hello, { own, hasGuests }: Receiver, expected
   if (from === own.from) return `there are two nodes with the id ${own.from}`;
   if (expected !== undefined && from !== expected) return `node ${from} is where node ${expected} should be`;
   if (to !== own.from) return `node ${from} expects node ${to} where node ${own.from} is`;
-  if (hello.guest !== undefined && hello.guest !== guestGroupOf(own.address)) return NO_GUEST;
+  // A new node replays memberships in which a resident of its group may have been a guest.
+  if (hello.guest !== undefined && hello.guest !== (guestGroupOf(own.address) ?? own.group)) return NO_GUEST;
   const isForeign = Boolean(hello.group && own.group && hello.group !== own.group);
   // A new guest replays memberships in which this node was a resident.
   if (isForeign && guestGroupOf(hello.address) !== undefined) return NO_GUEST;

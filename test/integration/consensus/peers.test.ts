@@ -42,6 +42,15 @@ describe('nodes', () => {
     });
   });
 
+  it('reach a node that an old membership has as a guest', async () => {
+    const [a, b] = [await nodes.node('a'), await nodes.node('b')];
+    b.peers.requireGroup('55b0a021');
+    a.peers.setPeers([{ id: 'b', address: `${b.address}/55b0a021` }]);
+    await waitFor(() => a.peers.isConnected('b'));
+    a.heartbeat('b', 7);
+    await expect.poll(() => b.ticksFrom('a')).toEqual([7]);
+  });
+
   it('exchange their client addresses', async () => {
     const [a, b] = (await nodes.mesh(['a', 'b'])) as [TestNode, TestNode];
     expect(a.peers.clientAddress('b')).toMatchObject({ host: 'b.example', port: 6379 });
