@@ -62,6 +62,7 @@ export interface ClusterDocument {
   };
   readonly pending: { readonly entries: number; readonly bytes: number };
   readonly elections: number;
+  readonly hasReadLease: boolean;
   readonly nodes: readonly NodeDocument[];
   /** Only with a leaderless database. All other fields are Raft's. */
   readonly paxos?: PaxosStatus | undefined;
@@ -125,6 +126,7 @@ export function clusterDocument(
     snapshots: snapshotsOf(status.snapshots),
     pending: { entries: status.pendingEntries, bytes: status.pendingBytes },
     elections: status.elections,
+    hasReadLease: status.hasReadLease,
     nodes,
     paxos: status.paxos,
   };

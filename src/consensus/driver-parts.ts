@@ -19,6 +19,8 @@ export interface DriverSettings extends OwnWritesSettings, ProposerSettings {
   readonly writeTimeoutMs: number;
   /** Length of a full lease. */
   readonly leaseTicks: number;
+  /** Whether this node asks for read leases, and grants them. */
+  readonly hasReadLeases: boolean;
   /** Maximum age of the data that a follower serves to READONLY clients. */
   readonly stalenessMs: number;
   /** Limit on this node's unapplied proposals. At the limit the proposal ring is not drained. */

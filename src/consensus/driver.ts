@@ -7,7 +7,7 @@
  * replicate (peers/peers.ts), and again, once committed, for apply/applier.ts.
  */
 
-import { WRITES_LEVEL } from '../commands/levels.js';
+import { PIPELINE_LEVEL, WRITES_LEVEL } from '../commands/levels.js';
 import { NO_DISK_ROOM } from '../message/log-entry.js';
 import { overdueTicks, TROUBLES, type Trouble } from '../message/trouble.js';
 import type { NodeId, SnapshotMeta } from '../raft/entry.js';
@@ -31,6 +31,8 @@ import type { Pending } from './propose/pending.js';
 import { Proposer } from './propose/proposer.js';
 import { Sequencer } from './propose/sequencer.js';
 import { Freshness } from './read/freshness.js';
+import { LeaseHolder } from './read/lease-holder.js';
+import { Nearness } from './read/nearness.js';
 import { Reads } from './read/reads.js';
 import { TailLender } from './tail.js';
 import { TickClock } from './tick-clock.js';
@@ -65,6 +67,8 @@ export class Driver {
   readonly #tail: TailLender | undefined;
   readonly applier: Applier;
   readonly reads: Reads;
+  readonly readLease: LeaseHolder;
+  readonly #nearness = new Nearness();
   readonly compaction: Compaction;
   readonly #outage: Outage;
   readonly health: Health;
@@ -105,6 +109,13 @@ export class Driver {
       timeoutMs: settings.writeTimeoutMs,
       retryMs,
       nextRequest,
+    });
+    this.readLease = new LeaseHolder({
+      ...parts,
+      ticks: this.#clock,
+      nextRequest,
+      mayHold: () =>
+        settings.hasReadLeases && this.isRecovered && this.applier.level >= PIPELINE_LEVEL && !this.#skipsTicks(),
     });
     this.applier = new Applier({
       ...parts,
@@ -252,12 +263,21 @@ export class Driver {
 
   step(message: Message): void {
     const { raft, monotonic } = this.#parts;
+    const now = monotonic();
     // Run overdue ticks first, or they would shorten the promise that this message renews to the leader.
-    this.#tick(monotonic());
+    this.#tick(now);
+    this.#nearness.noteReceived(message, now);
+    if (message.type === 'lease-request' && !this.#mayGrant(message.from, now)) return;
+    if (message.type === 'lease-grant') this.readLease.noteGrant(message, now, this.#settings.tickMs);
     if (message.type === 'timeout-now' && this.#outage.isOn) return;
     if (message.type === 'read-index') this.leaderTime.tell(message.from);
     if (message.type === 'snapshot') this.compaction.receive(message);
     else raft.step(message);
+    if (message.type === 'heartbeat') this.readLease.renew(now);
+  }
+
+  #mayGrant(to: NodeId, now: number): boolean {
+    return this.#settings.hasReadLeases && this.#nearness.isNear(to, this.#parts.raft.status.membership, now);
   }
 
   /** What was sent to this node on an earlier connection may be lost. */
@@ -293,11 +313,11 @@ export class Driver {
     this.reads.ask(now);
     this.#checkFreshness(now);
     this.#passOwn(now);
-    this.#serveCore();
+    this.#serveCore(now);
     this.applier.step();
     this.#updateClock();
     this.sequencer.append();
-    this.#serveCore();
+    this.#serveCore(now);
     if (!this.applier.mayDelayWake) this.#wokenIndex = this.applier.index;
     log.release(raft.passedOn);
     this.compaction.work(now);
@@ -351,13 +371,12 @@ export class Driver {
   }
 
   #tick(now: number): void {
-    const { raft, isRemoved, isBlank } = this.#parts;
+    const { raft, isRemoved } = this.#parts;
     const { due, stalled } = this.#clock.take(now, raft.role === 'leader');
     if (stalled) raft.distrustClock();
-    // A node that cannot write its log must not campaign either: it could not persist its own vote.
-    const isQuiet = isBlank() || isRemoved() || (this.#outage.isOn && raft.role !== 'leader');
-    if (!isQuiet) for (let i = 0; i < due; i++) raft.tick();
     if (due === 0) return;
+    if (!this.#skipsTicks()) for (let i = 0; i < due; i++) raft.tick();
+    else raft.releaseLease();
     this.#hasTicked = true;
     this.health.tick(due);
     this.#allowForSize(now);
@@ -368,6 +387,12 @@ export class Driver {
     this.#own.expire(now - timeoutMs, () => this.#whyNotPassed());
     this.dryRuns.own.expire(now - timeoutMs, () => this.#whyNotPassed());
     if (!this.#outage.isOn) this.#proposer.tick(this.isRecovered, this.#holder !== undefined);
+  }
+
+  /** A node that cannot write its log must not campaign either: it could not persist its own vote. */
+  #skipsTicks(): boolean {
+    const { raft, isRemoved, isBlank } = this.#parts;
+    return isBlank() || isRemoved() || (this.#outage.isOn && raft.role !== 'leader');
   }
 
   /** The node for whose scripts the log waits. */
@@ -393,16 +418,19 @@ export class Driver {
   }
 
   /** Carries out the core's work until none is left. */
-  #serveCore(): void {
+  #serveCore(now: number): void {
     const { raft } = this.#parts;
-    for (let ready = raft.ready(); ready !== undefined; ready = raft.ready()) this.#serve(ready);
+    for (let ready = raft.ready(); ready !== undefined; ready = raft.ready()) this.#serve(ready, now);
     if (!this.#leadership.review(raft)) return;
     this.health.noteLeader();
+    this.#nearness.clear();
     this.#passAgain();
   }
 
-  #serve({ messages, append, apply, reads, chunks }: Ready): void {
+  #serve({ messages, append, apply, reads, chunks }: Ready, now: number): void {
     const { raft, lane, transport } = this.#parts;
+    this.readLease.publish(now);
+    if (append !== undefined) this.readLease.noteAppended(append.entries);
     if (chunks.length !== 0) this.compaction.send(chunks);
     if (apply !== undefined) {
       if (apply.snapshot !== undefined) this.#install(apply.snapshot);
@@ -414,6 +442,7 @@ export class Driver {
       // must see it from then on. And a leadership transfer ends the lease.
       this.#publishBehind();
       if (raft.leaseTicksLeft === 0) lane.setLease(0, 0);
+      for (const message of messages) this.#nearness.noteSent(message, now);
       transport.send(messages);
     }
     if (append !== undefined) this.#appendToLog(append);
@@ -476,12 +505,14 @@ export class Driver {
 
   /** Publishes the lease and freshness that let the acceptor serve reads without asking this thread. */
   #publishLane(now: number): void {
-    const { raft, lane } = this.#parts;
+    const { raft, lane, shards } = this.#parts;
     const { leaseTicks, stalenessMs, tickMs } = this.#settings;
     this.#publishBehind();
     lane.setApplied(this.applier.index, this.applier.timeMs);
     const left = this.isRecovered ? raft.leaseTicksLeft : 0;
     lane.setLease(now, left === 0 ? 0 : this.#clock.leaseEnd(left, leaseTicks) - now);
+    this.readLease.publish(now);
+    if (this.readLease.isHeld && !shards.some((shard) => shard.hasBacklog)) lane.pending.passed = this.applier.index;
     this.#freshness.applied(this.applier.index);
     // The shards may not have been woken for entries since the last tick (Applier.mayDelayWake).
     const unseenMs = left === 0 ? tickMs : 0;

@@ -86,6 +86,11 @@ export class MainMessages {
       case 'succeed':
         succession?.begin((error) => post({ type: 'admin-result', number: message.number, error }));
         break;
+      case 'leaving':
+        driver.readLease.stop();
+        // The release must be sent before a stop, which may come ahead of the next round.
+        driver.work();
+        break;
       case 'halt':
         driver.halt();
         break;

@@ -122,6 +122,7 @@ export class ConsensusNode implements ThreadControl {
         tickMs: settings.tickMs,
         leaseTicks: RAFT_DEFAULTS.electionTicks - RAFT_DEFAULTS.leaseMarginTicks,
         writeTimeoutMs: settings.writeTimeoutMs,
+        hasReadLeases: settings.hasReadLeases,
         stalenessMs: settings.stalenessMs,
         maxPendingBytes: settings.maxPendingBytes,
         idleTickMs: 1000,

@@ -50,6 +50,7 @@ export interface ConsensusSettings {
   readonly writeTimeoutMs: number;
   readonly maxPendingBytes: number;
   readonly stalenessMs: number;
+  readonly hasReadLeases: boolean;
   readonly shards: number;
   /** The acceptor runs committed batches on idle shards, so those need not be woken. */
   readonly acceptorRuns: boolean;

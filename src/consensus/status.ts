@@ -48,6 +48,7 @@ export function statusOf(
     pendingEntries: driver.pending.count,
     pendingBytes: driver.pending.bytes,
     elections: driver.elections,
+    hasReadLease: driver.readLease.isHeld,
     // A voter that is being demoted is still a member.
     peers: [...voters, ...learners, ...learnersNext].map((id) => {
       const peer = raft.peers.find((one) => one.id === id);

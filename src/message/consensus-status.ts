@@ -101,6 +101,7 @@ export interface ConsensusStatus {
   readonly pendingEntries: number;
   readonly pendingBytes: number;
   readonly elections: number;
+  readonly hasReadLease: boolean;
   readonly peers: readonly PeerStatus[];
   /** Of the leaderless database, if there is one. */
   readonly paxos?: PaxosStatus | undefined;

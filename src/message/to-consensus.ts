@@ -178,6 +178,11 @@ interface GuestChannel {
   readonly port: object;
 }
 
+/** The server has begun to shut down. */
+interface Leaving {
+  readonly type: 'leaving';
+}
+
 interface StopRequest {
   readonly type: 'stop';
   /** The server keeps running without the log. */
@@ -211,4 +216,5 @@ export type ToConsensus =
   | FirstSnapshotDone
   | RegisterRequests
   | RegistersAllowed
+  | Leaving
   | StopRequest;

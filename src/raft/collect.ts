@@ -2,6 +2,7 @@
 import { maybeLeaveJoint, maybePromote, maybeStepDown } from './change.js';
 import type { Core } from './core.js';
 import type { HardState } from './entry.js';
+import { maybeRevoke } from './grant.js';
 import type { Message } from './message.js';
 import { maybeAnswerReads } from './read.js';
 import type { Ready, StorageAppend } from './ready.js';
@@ -89,6 +90,7 @@ function lead(core: Core): void {
   if (leadership === undefined) return;
   maybeLeaveJoint(core, leadership);
   maybePromote(core, leadership);
+  maybeRevoke(core, leadership);
   sendAppends(core, leadership);
   sendHeartbeats(core, leadership);
   // A single-node group confirms its own reads.

@@ -11,6 +11,7 @@ import type { Message } from './message.js';
 import type { RaftOptions } from './options.js';
 import { Peers } from './peers.js';
 import type { Progress } from './progress.js';
+import { Grants, Holding } from './read-leases.js';
 import { lacksLostEntries } from './readmission.js';
 import { FollowerReads, LeaderReads } from './reads.js';
 import type { ChunkRequest, ReadState, ReceivedChunk } from './ready.js';
@@ -27,6 +28,7 @@ export interface Leadership {
   readonly firstIndex: number;
   readonly sinceTick: number;
   readonly reads: LeaderReads;
+  readonly grants: Grants;
   /** Proposals that are not applied yet. */
   readonly unapplied: Window;
   /** Ticks since the last heartbeats. */
@@ -80,6 +82,7 @@ export class Core {
   leaderElapsed = 0;
   readonly disk = new DiskPace();
   readonly asked = new FollowerReads();
+  readonly holding = new Holding();
   receiving: Receiving | undefined = undefined;
   /** False while the state machine has no data and so could not serve clients. */
   mayLead = true;
@@ -155,6 +158,7 @@ export function newLeadership(core: Core): Leadership {
     firstIndex: next,
     sinceTick: core.tick,
     reads: new LeaderReads(),
+    grants: new Grants(),
     unapplied: new Window(),
     heartbeatElapsed: 0,
     isHeartbeatDue: true,

@@ -64,7 +64,9 @@ export function handlePreVote(core: Core, message: PreVote): void {
 /** Requires message.term === core.term. */
 export function handleVote(core: Core, message: Vote): void {
   const { id: from, term } = core;
-  const isFree = core.leader === '' || core.votedFor === message.from;
+  // A reply may have raised the term while the promise to the last leader still holds.
+  const isBound = isLeaderProtected(core) && !message.isTransfer;
+  const isFree = (core.leader === '' && !isBound) || core.votedFor === message.from;
   const granted = isFree && core.rules.mayVote(core.votedFor, message.from) && isUpToDate(core, message);
   if (granted) {
     core.electionElapsed = 0;

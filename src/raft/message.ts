@@ -113,6 +113,34 @@ export interface ReadIndexReply extends Envelope {
   readonly index: number;
 }
 
+/** A follower asks for a read lease (grant.ts). */
+export interface LeaseRequest extends Envelope {
+  readonly type: 'lease-request';
+  readonly request: number;
+}
+
+export interface LeaseGrant extends Envelope {
+  readonly type: 'lease-grant';
+  readonly request: number;
+  /** Numbers the grants of a term, from 1. */
+  readonly serial: number;
+  /** See ReadLease. */
+  readonly ticks: number;
+  readonly index: number;
+}
+
+/** The leader asks for a release. */
+interface LeaseRevoke extends Envelope {
+  readonly type: 'lease-revoke';
+  readonly serial: number;
+}
+
+/** The follower will use none of the grants up to `serial` any more. */
+export interface LeaseRelease extends Envelope {
+  readonly type: 'lease-release';
+  readonly serial: number;
+}
+
 export type Message =
   | PreVote
   | PreVoteReply
@@ -127,4 +155,8 @@ export type Message =
   | TimeoutNow
   | Transfer
   | ReadIndex
-  | ReadIndexReply;
+  | ReadIndexReply
+  | LeaseRequest
+  | LeaseGrant
+  | LeaseRevoke
+  | LeaseRelease;

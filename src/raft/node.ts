@@ -13,6 +13,7 @@ import { Collector } from './collect.js';
 import { Core, type Role } from './core.js';
 import { campaign, isLeaderProtected, maybeCountSelfVote } from './election.js';
 import type { Entry, HardState, NodeId, SnapshotMeta } from './entry.js';
+import { readLeaseOf, releaseLease, requestLease } from './hold.js';
 import { leaseTicksLeft } from './lease.js';
 import { bytesOf } from './log.js';
 import type { MembershipChange } from './membership.js';
@@ -20,6 +21,7 @@ import type { Message, SnapshotChunk } from './message.js';
 import { checkOptions, type RaftOptions } from './options.js';
 import { propose } from './propose.js';
 import { readIndex } from './read.js';
+import type { ReadLease } from './read-leases.js';
 import { positionAsVote } from './readmission.js';
 import type { Ready, StorageAnswer } from './ready.js';
 import { adopt, noteOwnMatch } from './replicate.js';
@@ -145,6 +147,25 @@ export class RaftNode {
   /** For how many ticks, this one included, a leader may answer reads from what is committed; 0: use readIndex. */
   get leaseTicksLeft(): number {
     return leaseTicksLeft(this.#core);
+  }
+
+  /** As a follower, asks for a read lease or its renewal. `request` is unique like that of readIndex(). */
+  requestLease(request: number): void {
+    requestLease(this.#core, request);
+  }
+
+  releaseLease(): void {
+    releaseLease(this.#core, this.#core.holding.serial);
+  }
+
+  /** While a follower has one, no entry is committed that its log lacks. */
+  get readLease(): ReadLease | undefined {
+    return readLeaseOf(this.#core);
+  }
+
+  /** The ticks so far. */
+  get ticks(): number {
+    return this.#core.tick;
   }
 
   /**

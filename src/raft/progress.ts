@@ -49,6 +49,8 @@ export class Progress {
   heardTick = NEVER;
   /** When this leader made it a voter. It may have acknowledged entries by then, but no heartbeat yet. */
   promotedTick = NEVER;
+  /** For how many ticks in a row it has lacked what the quorum had a tick earlier. */
+  lateTicks = 0;
   /** The latest acknowledged read round. */
   heardRound = 0;
   /** State snapshot: the snapshot, the bytes acknowledged, and the tick of the outstanding chunk request or NEVER. */

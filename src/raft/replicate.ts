@@ -2,6 +2,7 @@
 import { assert } from './assert.js';
 import type { Core, Leadership } from './core.js';
 import type { Entry } from './entry.js';
+import { heldBack } from './grant.js';
 import { bytesOf } from './log.js';
 import type { AppendReply, HeartbeatReply } from './message.js';
 import type { Progress } from './progress.js';
@@ -100,15 +101,16 @@ export function noteOwnMatch(core: Core, leadership: Leadership): void {
 }
 
 /** Commits the index that a quorum has reached, but only if that entry is of the current term (section 3.6.2). */
-function maybeCommit(core: Core, { peers, reads }: Leadership): void {
+export function maybeCommit(core: Core, leadership: Leadership): void {
+  const { peers, reads } = leadership;
   const { log, rules, term } = core;
-  const index = peers.reached(matchOf);
+  const index = heldBack(core, leadership, peers.reached(matchOf));
   if (index <= log.committed || !rules.mayCount(log.term(index), term)) return;
   log.commitTo(index);
   reads.releaseEarly(index);
 }
 
-const matchOf = (peer: Progress): number => peer.match;
+export const matchOf = (peer: Progress): number => peer.match;
 
 export function sendHeartbeats(core: Core, leadership: Leadership): void {
   const { log, id: from, term, tick } = core;

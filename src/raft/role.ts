@@ -9,6 +9,7 @@ import { refuseRead } from './read.js';
 export function becomeFollower(core: Core, term: number, leader: NodeId | ''): void {
   assert(term >= core.term, `term ${term} is not before ${core.term}`);
   const wasLeader = core.role === 'leader';
+  core.holding.drop();
   if (term > core.term) {
     core.term = term;
     core.clearVote();
@@ -22,12 +23,13 @@ export function becomeFollower(core: Core, term: number, leader: NodeId | ''): v
 
 function leaveLeadership(core: Core): void {
   const pending = core.leadership?.reads.clear() ?? [];
+  const leased = core.rules.successorWaits(core.leadership?.grants.ticksLeft(core.tick) ?? 0);
   core.leadership = undefined;
   for (const read of pending) refuseRead(core, read);
   core.electionElapsed = 0;
   core.drawTimeout();
-  // A former leader is bound by no promise to another leader.
-  core.leaderElapsed = core.options.electionTicks;
+  // A former leader is bound only by the read leases that it has granted.
+  core.leaderElapsed = core.options.electionTicks - leased;
 }
 
 /** Starts a pre-vote, which changes no persistent state (section 9.6). */
@@ -47,6 +49,7 @@ export function becomeCandidate(core: Core): void {
 function beginCampaign(core: Core): void {
   assert(core.role !== 'leader', 'a leader does not campaign');
   for (const request of core.asked.clear()) core.reads.push({ request, index: -1 });
+  core.holding.drop();
   core.leader = '';
   core.votes = new Map();
   core.electionElapsed = 0;

@@ -27,6 +27,14 @@ export interface Rules {
   mayChangeAtOnce(size: number, nextSize: number): boolean;
   /** The tick at which the lease ends if a quorum acknowledged the heartbeat of tick `heard` (section 6.4.1). */
   leaseEnd(heard: number, electionTicks: number, marginTicks: number): number;
+  /** A read lease ends within the leader's, of whose `left` ticks one has begun. Writes may have to wait for its end. */
+  readLeaseTicks(left: number, electionTicks: number): number;
+  /** It counts from the request, because the grant may have been on its way for any time. */
+  readLeaseStart(askedTick: number, arrivalTick: number): number;
+  /** An entry is committed once a quorum and all holders have it. */
+  commitWithHolders(quorumIndex: number, holdersIndex: number): number;
+  /** For how many ticks a leader lets no other be elected, if the read leases that it has granted may last for `ticks`. */
+  successorWaits(ticks: number): number;
   /** Whether a voter has stored the entry that the leader's disk still has to. */
   isAhead(match: number, index: number): boolean;
   /** The ticks for which a leader waits for its disk once the others have stored an entry, which took them `ticks`. */
@@ -48,6 +56,10 @@ export const RULES: Rules = {
   electionQuorum,
   mayChangeAtOnce: (size, nextSize) => size === nextSize,
   leaseEnd: (heard, electionTicks, marginTicks) => heard + electionTicks - marginTicks,
+  readLeaseTicks: (left, electionTicks) => Math.min(left - 1, electionTicks >> 1),
+  readLeaseStart: (askedTick) => askedTick,
+  commitWithHolders: Math.min,
+  successorWaits: (ticks) => ticks,
   isAhead: (match, index) => match >= index,
   diskPatience: (ticks, electionTicks) => 4 * electionTicks + Math.min(3 * ticks, 20 * electionTicks),
   awaitsDisk: (ticks, electionTicks) => ticks >= electionTicks,

@@ -9,9 +9,11 @@ import {
   startElection,
 } from './election.js';
 import { followLeader, handleAppend, handleHeartbeat } from './follow.js';
+import { handleLeaseRelease, handleLeaseRequest } from './grant.js';
+import { handleLeaseGrant, releaseLease } from './hold.js';
 import type { Message } from './message.js';
 import { handleReadIndex, handleReadIndexReply } from './read.js';
-import { handleAppendReply, handleHeartbeatReply } from './replicate.js';
+import { handleAppendReply, handleHeartbeatReply, maybeCommit } from './replicate.js';
 import { becomeFollower } from './role.js';
 import { awaitsDisk } from './slow-disk.js';
 import { handleSnapshotChunk, handleSnapshotReply } from './snapshot.js';
@@ -60,13 +62,22 @@ export function step(core: Core, message: Message): void {
     case 'read-index-reply':
       handleReadIndexReply(core, message);
       break;
+    case 'lease-grant':
+      handleLeaseGrant(core, message);
+      break;
+    case 'lease-revoke':
+      releaseLease(core, message.serial);
+      break;
     default:
       stepLeader(core, message);
       break;
   }
 }
 
-type ToLeader = Extract<Message, { readonly type: 'append-reply' | 'heartbeat-reply' | 'snapshot-reply' }>;
+type ToLeader = Extract<
+  Message,
+  { readonly type: 'append-reply' | 'heartbeat-reply' | 'snapshot-reply' | 'lease-request' | 'lease-release' }
+>;
 
 function stepLeader(core: Core, message: ToLeader): void {
   const { leadership } = core;
@@ -78,6 +89,14 @@ function stepLeader(core: Core, message: ToLeader): void {
       break;
     case 'heartbeat-reply':
       handleHeartbeatReply(core, leadership, message);
+      break;
+    case 'lease-request':
+      handleLeaseRequest(core, leadership, message);
+      break;
+    case 'lease-release':
+      handleLeaseRelease(leadership, message);
+      maybeCommit(core, leadership);
+      maybeHandOver(core, leadership);
       break;
     case 'snapshot-reply':
       handleSnapshotReply(leadership, message);

@@ -1,11 +1,13 @@
 /** Timers: election timeouts, heartbeats and check-quorum (sections 3.4, 6.2). */
 import type { Core, Leadership } from './core.js';
 import { campaign } from './election.js';
+import { tickGrants } from './grant.js';
 import { hasQuorumContact } from './lease.js';
 import { expireReads } from './read.js';
+import { matchOf, maybeCommit } from './replicate.js';
 import { becomeFollower } from './role.js';
 import { awaitsDisk, maybeStepAside, tickDisk } from './slow-disk.js';
-import { maybeAbortTransfer } from './transfer.js';
+import { maybeAbortTransfer, maybeHandOver } from './transfer.js';
 
 export function tick(core: Core): void {
   core.tick++;
@@ -30,6 +32,7 @@ export function quietTicks(core: Core): number {
     const isFollowing = core.leader !== '' && core.electionElapsed <= options.heartbeatTicks;
     return isFollowing && core.electionElapsed + 1 < core.electionTimeout ? 1 : 0;
   }
+  if (leadership.grants.holders.size !== 0) return 0;
   const isAlone = leadership.own !== undefined && leadership.peers.all.size === 1;
   return isAlone ? Number.POSITIVE_INFINITY : options.heartbeatTicks - leadership.heartbeatElapsed - 1;
 }
@@ -40,6 +43,12 @@ function tickLeader(core: Core, leadership: Leadership): void {
     leadership.heartbeatElapsed = 0;
     leadership.isHeartbeatDue = true;
   }
+  const holders = leadership.grants.holders.size;
+  tickGrants(core, leadership, leadership.peers.reached(matchOf));
+  if (leadership.grants.holders.size < holders) {
+    maybeCommit(core, leadership);
+    maybeHandOver(core, leadership);
+  }
   maybeAbortTransfer(core, leadership);
   if (!hasQuorumContact(core, leadership)) becomeFollower(core, core.term, '');
   else maybeStepAside(core, leadership);
@@ -47,9 +56,10 @@ function tickLeader(core: Core, leadership: Leadership): void {
 
 /**
  * Handles a clock jump or a stalled thread. A leader's lease starts over with the next tick's heartbeats. Any other
- * node renews its promise to the leader for a full election timeout.
+ * node renews its promise to the leader for a full election timeout, and drops its read lease.
  */
 export function distrustClock(core: Core): void {
   core.leaderElapsed = 0;
+  core.holding.drop();
   if (core.leadership !== undefined) core.leadership.leaseFloor = core.tick + 1;
 }

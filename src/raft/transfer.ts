@@ -13,12 +13,16 @@ export function beginTransfer(core: Core, target: NodeId): boolean {
   return true;
 }
 
-/** Sends timeout-now once the target has the whole log. Proposals are refused meanwhile so that it can catch up. */
+/**
+ * Sends timeout-now once the target has the whole log, and no read lease holds. Proposals are refused meanwhile so that it
+ * can catch up.
+ */
 export function maybeHandOver(core: Core, leadership: Leadership): void {
   const { transfer, peers } = leadership;
   if (transfer === undefined || transfer.isSent) return;
   const target = peers.all.get(transfer.target);
   if (target?.match !== core.log.lastIndex) return;
+  if (core.rules.successorWaits(leadership.grants.ticksLeft(core.tick)) > 0) return;
   transfer.isSent = true;
   handOver(core, leadership, target);
 }

@@ -44,6 +44,7 @@ import { eachSender, entriesOf, takeBatches } from './batches.js';
 import { copyArguments } from './frame-copy.js';
 import type { LogEnd } from './log-end.js';
 import { Proposals } from './proposals.js';
+import { LeasedReads } from './reads/leased-reads.js';
 import { LogPause } from './reads/log-pause.js';
 import { ParkedReads, type ParkedReadsOptions } from './reads/parked-reads.js';
 import { StagedReads } from './reads/staged-reads.js';
@@ -62,6 +63,8 @@ export interface LogLaneOptions extends Pick<ParkedReadsOptions, 'arrivalOf'> {
   readonly lane: LaneMemory;
   readonly end: LogEnd;
   readonly slices: Slices;
+  /** The log's time. */
+  readonly now: () => number;
   /** The feature level in effect. */
   readonly level: () => number;
   /** Sends the consensus thread a message. */
@@ -93,6 +96,7 @@ export interface LogLaneOptions extends Pick<ParkedReadsOptions, 'arrivalOf'> {
 export class LogLane implements LogRoute {
   readonly proposals: Proposals;
   readonly reads: ParkedReads;
+  readonly leased: LeasedReads;
   readonly pause: LogPause;
   readonly end: LogEnd;
   /** The commit rings have batches that no thread has been woken for. */
@@ -123,7 +127,8 @@ export class LogLane implements LogRoute {
       hasLease: () => options.lane.hasLease(),
     });
     this.pause = new LogPause(options);
-    this.#stagedReads = new StagedReads({ ...options, parked: this.reads, pause: this.pause });
+    this.leased = new LeasedReads(options);
+    this.#stagedReads = new StagedReads({ ...options, leased: this.leased, parked: this.reads, pause: this.pause });
   }
 
   /** A node that commits on its acceptor has nothing to gain: its writes are answered within their turn. */
@@ -171,7 +176,11 @@ export class LogLane implements LogRoute {
   mayRead(connection: Connection): boolean {
     if (this.reads.isConfirmed(connection)) return true;
     return (
-      this.reads.isEmpty && (this.hasLease() || this.reads.servesStale || (connection.readsStale && this.isFresh()))
+      this.reads.isEmpty &&
+      (this.hasLease() ||
+        this.reads.servesStale ||
+        (connection.readsStale && this.isFresh()) ||
+        this.leased.coversAll())
     );
   }
 
@@ -206,7 +215,7 @@ export class LogLane implements LogRoute {
         if (this.proposals.hasBacklog) this.#options.holdUntilRoom(connection);
       }
     }
-    if (!this.reads.isEmpty || !this.hasLease()) this.#stagedReads.park(staged, this.isFresh());
+    if (!this.reads.isEmpty || !this.hasLease()) this.#stagedReads.park(staged);
     else this.#stagedReads.admit(staged);
   }
 

@@ -110,6 +110,7 @@ export class Replication {
       end: new LogEnd({ server, ports: server.ports, lane, tail: options.tail }),
       commitsBatches: options.tail !== undefined && dispatcher.dispatch !== 'ring',
       slices: server.slices,
+      now: server.now,
       level: () => server.gate.level,
       // In a partitioned cluster, an earlier request of the same read may have written here through another node.
       arrivalOf: (connection) =>
@@ -254,7 +255,7 @@ export class Replication {
   }
 
   async #barrier(isStrict: boolean): Promise<void> {
-    if (this.hasLease && this.lane.reads.isEmpty) return;
+    if ((this.hasLease || (!isStrict && this.lane.leased.coversAll())) && this.lane.reads.isEmpty) return;
     const confirmed = this.lane.reads.wait(isStrict);
     this.lane.proposals.publish();
     await confirmed;

@@ -3,13 +3,14 @@
  * the commit lock, the last applied entry, and the deadlines until which this node may answer reads by itself.
  *
  *   0      words, each in a cache line of its own
- *   4096   the log's tail (log-tail.ts), then the proposal ring
+ *   4096   the log's tail (log-tail.ts), a follower's pending writes (pending-writes.ts), then the proposal ring
  */
 
 import { monotonicMs } from './clocks.js';
 import { CommitLock } from './commit-lock.js';
 import { Flag } from './flag.js';
 import { LogTail, TAIL_BYTES } from './log-tail.js';
+import { PENDING_WRITES_BYTES, PendingWrites } from './pending-writes.js';
 import type { RingMemory } from './ring.js';
 
 const PROPOSALS_HEAD = 0;
@@ -22,9 +23,11 @@ const FRESH_UNTIL = 384;
 const BEHIND = 448;
 const COMMIT_LOCK = 512;
 const APPLIED = 576;
+const READ_LEASE_UNTIL = 640;
 const PAGE = 4096;
 const TAIL = PAGE;
-const DATA = TAIL + Math.ceil(TAIL_BYTES / PAGE) * PAGE;
+const PENDING = TAIL + Math.ceil(TAIL_BYTES / PAGE) * PAGE;
+const DATA = PENDING + Math.ceil(PENDING_WRITES_BYTES / PAGE) * PAGE;
 const MIB = 1024 * 1024;
 /** Bounds of the proposal ring's size: for the largest record, and for several turns of a busy acceptor. */
 const CAPACITY_MIN = 4 * MIB;
@@ -36,6 +39,7 @@ export function reserveLane(bytes: number = CAPACITY_MAX): SharedArrayBuffer {
   const buffer = new SharedArrayBuffer(DATA + capacity);
   const memory = new LaneMemory(buffer);
   memory.setLease(0, 0);
+  memory.setReadLease(0, 0);
   memory.setFresh(0, 0);
   return buffer;
 }
@@ -56,7 +60,9 @@ export class LaneMemory {
   /** The consensus thread sets it in each round, and the acceptor clears it to see whether they go on. */
   readonly pulse: Flag;
   readonly commitLock: CommitLock;
+  readonly pending: PendingWrites;
   readonly #leaseUntil: Flag;
+  readonly #readLeaseUntil: Flag;
   readonly #freshUntil: Flag;
   /** Index and time. */
   readonly #applied: BigInt64Array;
@@ -76,6 +82,8 @@ export class LaneMemory {
     this.pulse = new Flag(this.words, PULSE);
     this.commitLock = new CommitLock(this.words, COMMIT_LOCK);
     this.#leaseUntil = new Flag(this.words, LEASE_UNTIL);
+    this.#readLeaseUntil = new Flag(this.words, READ_LEASE_UNTIL);
+    this.pending = new PendingWrites(this.words, PENDING);
     this.#freshUntil = new Flag(this.words, FRESH_UNTIL);
     this.#applied = new BigInt64Array(buffer, APPLIED, 2);
   }
@@ -102,6 +110,16 @@ export class LaneMemory {
   /** Consensus thread: no other node can lead for `ms` after `now` (monotonicMs). `ms <= 0` revokes the lease. */
   setLease(now: number, ms: number): void {
     setUntil(this.#leaseUntil, now, ms);
+  }
+
+  /** Consensus thread: the same for a follower's read lease. */
+  setReadLease(now: number, ms: number): void {
+    setUntil(this.#readLeaseUntil, now, ms);
+  }
+
+  /** Acceptor: whether every committed write is applied or among the pending ones right now. */
+  hasReadLease(): boolean {
+    return isInFuture(this.#readLeaseUntil);
   }
 
   /** Consensus thread: for `ms` after `now`, this node's data is recent enough for reads that accept staleness. */

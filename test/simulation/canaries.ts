@@ -18,6 +18,11 @@ export type CanaryName =
   | 'snapshot-lacks-an-entry'
   | 'snapshot-lacks-a-piece'
   | 'empty-disk-votes'
+  | 'commit-without-a-holder'
+  | 'successor-ignores-leases'
+  | 'lease-outlasts-its-leader'
+  | 'lease-from-arrival'
+  | 'pending-key-missed'
   | 'hung-leader-stays'
   | 'steps-aside-for-nobody'
   | 'steps-aside-for-slow-disks'
@@ -41,6 +46,10 @@ export interface Breach {
   readonly skipsChunk?: boolean;
   /** A node that has lost its disk rejoins without readmission. */
   readonly forgetsLoss?: boolean;
+  /** Followers ask for read leases. */
+  readonly needsLeases?: boolean;
+  /** A read under such a lease overlooks the log's last entry. */
+  readonly missesKey?: boolean;
 }
 
 export interface Canary extends Breach {
@@ -51,6 +60,7 @@ export interface Canary extends Breach {
 }
 
 const half = (voters: number): number => voters >> 1;
+const LEASED = { plan: 'all', voters: 3, needsLeases: true } as const;
 
 export const CANARIES: Readonly<Record<CanaryName, Canary>> = {
   'vote-twice': { plan: 'all', voters: 3, rules: { mayVote: () => true } },
@@ -67,6 +77,11 @@ export const CANARIES: Readonly<Record<CanaryName, Canary>> = {
   'snapshot-lacks-an-entry': { plan: 'all', voters: 3, savesEarly: true },
   'snapshot-lacks-a-piece': { plan: 'all', voters: 3, skipsChunk: true },
   'empty-disk-votes': { plan: 'losses', voters: 3, forgetsLoss: true },
+  'commit-without-a-holder': { ...LEASED, rules: { commitWithHolders: (quorumIndex) => quorumIndex } },
+  'successor-ignores-leases': { ...LEASED, plan: 'handovers', rules: { successorWaits: () => 0 } },
+  'lease-outlasts-its-leader': { ...LEASED, voters: 5, rules: { readLeaseTicks: (_, election) => 2 * election } },
+  'lease-from-arrival': { ...LEASED, rules: { readLeaseStart: (_, arrivalTick) => arrivalTick } },
+  'pending-key-missed': { ...LEASED, missesKey: true },
   'hung-leader-stays': { plan: 'jams', voters: 3, rules: { diskPatience: () => Number.POSITIVE_INFINITY } },
   'steps-aside-for-nobody': { plan: 'jams', voters: 3, rules: { isAhead: () => true } },
   'steps-aside-for-slow-disks': {

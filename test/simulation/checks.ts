@@ -87,6 +87,13 @@ export class SafetyChecks {
     if (role === 'leader') this.#noteLeader(id, term);
   }
 
+  /** A node with a read lease has every entry that any node knows to be committed. */
+  onReadLease(id: NodeId): void {
+    const own = this.#termAt(id, this.lastCommitted);
+    const isThere = own === undefined || own === this.#committed.at(-1)?.entryTerm;
+    must(isThere, () => `${id} holds a read lease without entry ${this.lastCommitted}`);
+  }
+
   /** Election safety, and leader completeness. */
   #noteLeader(id: NodeId, term: number): void {
     const leader = this.#leaders.get(term);

@@ -33,7 +33,7 @@ export class Cluster {
   /** The hashes and sets after each log index. */
   readonly engineContents = new Map<number, string>();
 
-  constructor({ seed, voters, writeQuorum, canary, plan, engine }: SimulationOptions) {
+  constructor({ seed, voters, writeQuorum, canary, plan, engine, paxos }: SimulationOptions) {
     this.random = new Random(seed);
     this.size = voters;
     // A write that has one copy does not survive the loss of a disk.
@@ -51,6 +51,10 @@ export class Cluster {
       canary: broken,
       maxMessageBytes,
       hasLosses: plan === 'losses',
+      hasReadLeases: canary === undefined ? seed % 4 !== 0 && !paxos : broken.needsLeases === true,
+      checkLeases: () => {
+        for (const host of this.hosts) if (host.hasReadLease) checks.onReadLease(host.id);
+      },
       chunkBytes: engine ? 1000 : 12,
       newMachine: () => (engine ? new EngineMachine(random, this.engineContents) : new Machine()),
       send,

@@ -34,10 +34,12 @@ export interface World {
   readonly maxMessageBytes: number;
   /** Disks can be lost, so nodes run the readmission protocol. */
   readonly hasLosses: boolean;
+  readonly hasReadLeases: boolean;
   /** Size of a snapshot's chunks. */
   readonly chunkBytes: number;
   newMachine(): Machine;
   send(message: Packet): void;
+  checkLeases(): void;
 }
 
 type Action = (node: RaftNode) => void;
@@ -58,14 +60,15 @@ export class Host {
   #newcomer: Newcomer | undefined = undefined;
   #generation = 0;
   #nextTick = 0;
+  #leaseRequests = 0;
   /** Events queued while the process is stalled; undefined while it runs. */
   #backlog: { readonly own: Action[]; readonly foreign: Action[] } | undefined = undefined;
   #applyBusyUntil = 0;
   #snapshotAt = 0;
   /** The state before the last change. */
   #before: Uint8Array = new Uint8Array(0);
-  /** Snapshots installed, chunks sent, and chunks resent. */
-  readonly counts = { installs: 0, pieces: 0, repeats: 0 };
+  /** Snapshots installed, chunks sent, chunks resent, and reads under a follower's lease. */
+  readonly counts = { installs: 0, pieces: 0, repeats: 0, leasedReads: 0 };
   #lastChunk = '';
   #writes: Map<number, { readonly term: number; readonly onOutcome: OnOutcome }[]> = new Map();
   #reads: Map<number, (index: number) => void> = new Map();
@@ -146,7 +149,18 @@ export class Host {
       if (packet.type === 'companion') this.companion?.take(packet);
       else if (packet.type === 'note') this.#newcomer?.take(packet);
       else if (this.#newcomer?.heard(packet) !== false || this.#world.canary.forgetsLoss) node.step(packet);
+      if (packet.type === 'heartbeat' && this.#world.hasReadLeases) this.#renewLease(node);
     });
+  }
+
+  #renewLease(node: RaftNode): void {
+    if (this.#world.random.chance(0.02)) node.releaseLease();
+    else node.requestLease(++this.#leaseRequests);
+  }
+
+  /** A stalled process would notice the stall before it used its lease. */
+  get hasReadLease(): boolean {
+    return this.#backlog === undefined && this.node?.readLease !== undefined;
   }
 
   /** Stalls the process as SIGSTOP does. Its clock keeps running. */
@@ -205,6 +219,7 @@ export class Host {
       this.#carryOut(ready);
     }
     if (this.node === node) checks.onStep(node.status);
+    if (this.#world.hasReadLeases) this.#world.checkLeases();
   }
 
   #carryOut({ messages, append, apply, chunks, reads }: Ready): void {
@@ -322,9 +337,23 @@ export class Host {
         onIndex(commit);
         return;
       }
+      if (node.readLease !== undefined && !this.#hasPending(node, key)) {
+        this.counts.leasedReads++;
+        onValue(this.machine.read(key));
+        return;
+      }
       this.#reads.set(request, onIndex);
       node.readIndex(request);
     });
+  }
+
+  #hasPending(node: RaftNode, key: string): boolean {
+    const { applied } = this.machine;
+    const pending = applied + 1 < node.status.firstIndex ? undefined : node.entriesAfter(applied, 1 << 20);
+    const checked = this.#world.canary.missesKey ? pending?.slice(0, -1) : pending;
+    return (
+      checked?.some((entry) => isCommand(entry) && JSON.parse(Buffer.from(entry.data).toString()).key === key) ?? true
+    );
   }
 
   #readWaiting(): void {

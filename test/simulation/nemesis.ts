@@ -24,6 +24,7 @@ export class Nemesis {
       losses: this.#losses,
       blinks: this.#blinks,
       jams: this.#jams,
+      handovers: this.#handovers,
     }[plan];
     const changes = cluster.writeQuorums.length === 0 ? 0 : Math.ceil(faults.length / 8);
     this.#plan = [...faults, ...Array.from({ length: changes }, () => () => this.#changeWriteQuorum())];
@@ -135,6 +136,24 @@ export class Nemesis {
     () => this.#crash(this.#any),
     () => this.#transfer(),
   ];
+
+  /** The lead passes quickly, and a follower with a read lease does not hear of it. */
+  readonly #handovers: readonly (() => void)[] = [
+    () => this.#unnoticed(() => this.#transfer()),
+    () => this.#unnoticed(() => this.#transfer()),
+    () => this.#unnoticed(() => this.#changeMembership()),
+    () => this.#unnoticed(() => this.#cluster.leader?.run((node) => node.resign())),
+    () => this.#cluster.network.heal(),
+    () => this.#changeClock(),
+  ];
+
+  #unnoticed(change: () => void): void {
+    const holder = this.#cluster.hosts.find(({ hasReadLease }) => hasReadLease);
+    if (holder === undefined) return;
+    this.#cluster.network.heal();
+    this.#isolate(holder);
+    change();
+  }
 
   #hangDisk(host: Host | undefined): void {
     const { timeline, random } = this.#cluster;

@@ -2,8 +2,11 @@
 import type { CanaryName } from './canaries.js';
 import type { PaxosCanary } from './paxos/canaries.js';
 
-/** Fault plans: all kinds, leader crashes, process stalls, lost disks, instant restarts, hanging disks and narrow links. */
-export const PLANS = ['all', 'assaults', 'naps', 'losses', 'blinks', 'jams'] as const;
+/**
+ * Fault plans: all kinds, leader crashes, process stalls, lost disks, instant restarts, hanging disks and narrow links,
+ * and changes of leader that need no timeout.
+ */
+export const PLANS = ['all', 'assaults', 'naps', 'losses', 'blinks', 'jams', 'handovers'] as const;
 
 export type Plan = (typeof PLANS)[number];
 
@@ -41,7 +44,8 @@ const QUORUMS_DRAWN = [
 
 /** Derives the other options from the seed. */
 export function optionsOf(seed: number, operations: number): SimulationOptions {
-  const plan = seed % 11 === 0 ? 'jams' : (PLANS_DRAWN[seed % PLANS_DRAWN.length] ?? 'all');
+  const plan =
+    seed % 11 === 0 ? 'jams' : seed % 13 === 0 ? 'handovers' : (PLANS_DRAWN[seed % PLANS_DRAWN.length] ?? 'all');
   if (seed % 5 !== 0) return { seed, voters: seed % 3 === 0 ? 5 : 3, operations, plan };
   const [voters, writeQuorum] = QUORUMS_DRAWN[seed % QUORUMS_DRAWN.length] ?? [4, 2];
   return { seed, voters, writeQuorum, operations, plan };

@@ -29,6 +29,7 @@ export interface Outcome extends Partial<PaxosOutcome> {
   readonly installs: number;
   readonly pieces: number;
   readonly repeats: number;
+  readonly leasedReads: number;
   /** Disks that were lost. */
   readonly losses: number;
   /** Distinct contents that the engine went through. */
@@ -62,6 +63,7 @@ export function play(options: SimulationOptions): Outcome {
       installs: sum(cluster, ({ installs }) => installs),
       pieces: sum(cluster, ({ pieces }) => pieces),
       repeats: sum(cluster, ({ repeats }) => repeats),
+      leasedReads: sum(cluster, ({ leasedReads }) => leasedReads),
       losses: cluster.losses,
       engineStates: new Set(cluster.engineContents.values()).size,
     };

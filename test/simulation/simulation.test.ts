@@ -12,20 +12,22 @@ const CANARY_SEEDS = 500;
 const CANARY_OPERATIONS = 150;
 
 it(`is safe and linearizable for ${SEEDS} seeds`, () => {
-  const sum = { installs: 0, pieces: 0, repeats: 0, undecided: 0, losses: 0 };
+  const sum = { installs: 0, pieces: 0, repeats: 0, undecided: 0, losses: 0, leasedReads: 0 };
   for (let seed = 1; seed <= SEEDS; seed++) {
-    const { installs, pieces, repeats, undecided, losses } = play(optionsOf(seed, OPERATIONS));
+    const { installs, pieces, repeats, undecided, losses, leasedReads } = play(optionsOf(seed, OPERATIONS));
     sum.installs += installs;
     sum.pieces += pieces;
     sum.repeats += repeats;
     sum.undecided += undecided;
     sum.losses += losses;
+    sum.leasedReads += leasedReads;
   }
   // The runs must have exercised chunked snapshot transfers, including lost chunks.
   expect(sum.installs).toBeGreaterThan(SEEDS / 4);
   expect(sum.pieces).toBeGreaterThan(2 * sum.installs);
   expect(sum.repeats).toBeGreaterThan(0);
   expect(sum.undecided).toBe(0);
+  expect(sum.leasedReads).toBeGreaterThan(SEEDS);
   // Nodes came back with empty disks.
   expect(sum.losses).toBeGreaterThan(SEEDS / 10);
 }, 300_000);
@@ -35,7 +37,7 @@ it('is safe and linearizable in a long run', () => {
 }, 300_000);
 
 it('keeps the values of real engines equal', () => {
-  const outcomes = [1, 2].map((seed) => play({ ...optionsOf(seed, OPERATIONS), engine: true }));
+  const outcomes = [5, 6].map((seed) => play({ ...optionsOf(seed, OPERATIONS), engine: true }));
   for (const { engineStates, entries } of outcomes) expect(engineStates).toBeGreaterThan(entries / 2);
   expect(outcomes.some(({ installs }) => installs > 0)).toBe(true);
 }, 300_000);

@@ -58,6 +58,7 @@ export function statusOf(id: string, leader: string, change: Partial<ConsensusSt
     pendingEntries: 0,
     pendingBytes: 0,
     elections: 2,
+    hasReadLease: false,
     peers,
     ...change,
   };

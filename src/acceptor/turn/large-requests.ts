@@ -101,7 +101,7 @@ export class LargeRequests {
       send();
       return;
     }
-    log.reads.park([], (error) => {
+    log.reads.park([connection], (error) => {
       if (error === undefined) send();
       else dispatcher.failShard(connection, shard, Buffer.from(`-${error}\r\n`), exchange.id);
     });

@@ -31,7 +31,7 @@ export interface LogRoute {
   readonly proposals: { readonly hasBacklog: boolean; publish(): void };
   readonly reads: {
     readonly isEmpty: boolean;
-    park(reads: readonly [], settle: (error: string | undefined) => void): void;
+    park(senders: readonly Connection[], settle: (error: string | undefined) => void): void;
   };
   mayRead(connection: Connection): boolean;
   waitsForPause(connection: Connection): boolean;

@@ -138,6 +138,10 @@ export const CONSENSUS = {
     defaultText: 'maxmemory / 16, from 4mb to 64mb',
     summary: "limit on this node's unconfirmed writes; above it, no more writes are read from clients",
   }),
+  'cluster-read-leases': effective(boolean(), {
+    default: true,
+    summary: 'let followers answer reads without asking the leader; writes then wait briefly when one of them fails',
+  }),
   'replica-max-staleness': effective(integer(0, INT_MAX), {
     default: 1000,
     summary: 'maximum staleness of follower reads after READONLY',

@@ -30,6 +30,11 @@ export const MESSAGE_TYPES = [
   'transfer',
   'read-index',
   'read-index-reply',
+  // Sent only from feature level 9 on.
+  'lease-request',
+  'lease-grant',
+  'lease-revoke',
+  'lease-release',
 ] as const satisfies readonly Message['type'][];
 
 const NUMBERS = new Map<Message['type'], number>(MESSAGE_TYPES.map((type, i) => [type, MESSAGE_BASE + i]));

@@ -57,6 +57,19 @@ function readRest(frameType: number, cursor: Cursor, envelope: Envelope): Messag
       return { ...envelope, type };
     case 'transfer':
       return { ...envelope, type, target: readId(cursor) };
+    case 'lease-grant':
+      return {
+        ...envelope,
+        type,
+        request: cursor.whole(),
+        serial: cursor.whole(),
+        ticks: cursor.whole(),
+        index: cursor.whole(),
+      };
+    case 'lease-revoke':
+    case 'lease-release':
+      return { ...envelope, type, serial: cursor.whole() };
+    case 'lease-request':
     case 'read-index':
       return { ...envelope, type, request: cursor.whole() };
     case 'read-index-reply':

@@ -12,6 +12,8 @@
  *   snapshot-reply     index received
  *   timeout-now        nothing more                   transfer          u8 length, target
  *   read-index         request                        read-index-reply  request index
+ *   lease-request      request                        lease-grant       request serial ticks index
+ *   lease-revoke       serial                         lease-release     serial
  */
 import { encodeMembership } from '../../raft/membership-codec.js';
 import type { Append, Message, SnapshotChunk } from '../../raft/message.js';
@@ -94,6 +96,17 @@ function writeRest(batch: FrameBatch, message: Message): void {
       batch.u8(message.target.length);
       batch.bytesOf(Buffer.from(message.target, 'latin1'));
       return;
+    case 'lease-grant':
+      batch.f64(message.request);
+      batch.f64(message.serial);
+      batch.f64(message.ticks);
+      batch.f64(message.index);
+      return;
+    case 'lease-revoke':
+    case 'lease-release':
+      batch.f64(message.serial);
+      return;
+    case 'lease-request':
     case 'read-index':
       batch.f64(message.request);
       return;

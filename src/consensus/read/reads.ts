@@ -96,8 +96,11 @@ export class Reads {
   /** Fails the reads that have timed out and retries unanswered requests. */
   review(now: number): void {
     while (this.#pending.length !== 0 && now - (this.#pending[0] as PendingRequest).since >= this.#options.timeoutMs) {
-      const { number } = this.#pending.shift() as PendingRequest;
-      const error = 'CLUSTERDOWN there is no leader that could say what the newest data is';
+      const { number, index } = this.#pending.shift() as PendingRequest;
+      const error =
+        index >= 0
+          ? 'CLUSTERDOWN the newest data has not reached this node in time'
+          : 'CLUSTERDOWN there is no leader that could say what the newest data is';
       this.#options.post({ type: 'reads-refused', number, error });
     }
     if (this.#pending.at(-1)?.index === -1 && now - this.#askedAt >= this.#options.retryMs) this.#ask(now);

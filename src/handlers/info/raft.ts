@@ -16,6 +16,7 @@ function fields(server: ClusterParts, asker?: Asker): Fields {
     raft_leader: document.leader,
     raft_ready: document.isReady ? 1 : 0,
     raft_elections: document.elections,
+    raft_read_lease: document.hasReadLease ? 1 : 0,
     raft_write_quorum: document.quorum.write,
     raft_election_quorum: document.quorum.election,
     // Positions in the log, counted in entries.

@@ -92,6 +92,7 @@ const ClusterDocument = z
     }),
     pending: z.object({ entries: z.number(), bytes: z.number() }),
     elections: z.number(),
+    hasReadLease: z.boolean(),
     nodes: z.array(Node),
     paxos: Paxos,
     partitioning: Partitioning,

@@ -23,6 +23,12 @@ export function addRaft(text: MetricsText, server: ClusterParts): void {
   add('gauge', 'ready', 'Whether this node has recovered and knows who leads', document.isReady ? 1 : 0);
   add('gauge', 'term', 'Term', document.term);
   add('counter', 'elections_total', 'Changes of the leader that this node has seen', document.elections);
+  add(
+    'gauge',
+    'read_lease',
+    '1 if this follower answers reads without asking the leader',
+    Number(document.hasReadLease),
+  );
   add('gauge', 'write_quorum', 'Voters that commit a write', document.quorum.write);
   add('gauge', 'election_quorum', 'Voters that elect a leader', document.quorum.election);
   add('gauge', 'commit_index', 'Entries of the log that are committed', document.commit);

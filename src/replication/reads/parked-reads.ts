@@ -9,20 +9,16 @@ import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import { isAfter, numberAfter } from '../../base/serial-number.js';
 import type { ReadsAllowed } from '../../message/consensus.js';
 
-/** Batches of reads for one shard. */
-export interface ReadBatches {
-  readonly port: ShardPort;
-  readonly bytes: Uint8Array;
-}
+/** Called when reads may run, or with an error if they must fail. */
+export type Settle = (error: string | undefined) => void;
 
 interface Parked {
   readonly number: number;
   readonly arrival: number;
-  readonly reads: readonly ReadBatches[];
+  readonly senders: readonly Connection[];
   /** It needs the newest data even if clients may read stale data. */
   readonly isStrict: boolean;
-  /** Called when the reads may run, or with an error if they must fail. */
-  readonly settle: (error: string | undefined) => void;
+  readonly settles: Settle[];
 }
 
 export interface ParkedReadsOptions {
@@ -41,6 +37,7 @@ export class ParkedReads {
   readonly #options: ParkedReadsOptions;
   readonly #parked: Parked[] = [];
   readonly #allowed: ReadsAllowed[] = [];
+  readonly #latest = new Map<Connection, Settle[]>();
   #number = 0;
   /** The shards have all writes that were acknowledged before the requests up to this arrival. */
   confirmed = -1;
@@ -58,6 +55,11 @@ export class ParkedReads {
 
   get isEmpty(): boolean {
     return this.#parked.length === 0;
+  }
+
+  /** Whether `behind` finds anything for some connection. */
+  get hasSenders(): boolean {
+    return this.#latest.size !== 0;
   }
 
   /** Whether some reads have their read index and wait only for the shards. */
@@ -87,10 +89,18 @@ export class ParkedReads {
     this.#settle(this.#number, error);
   }
 
-  park(reads: readonly ReadBatches[], settle: (error: string | undefined) => void, isStrict = false): void {
+  /** What is called when the connection's last parked read may run. A read that only has to follow it adds itself. */
+  behind(connection: Connection): Settle[] | undefined {
+    return this.#latest.get(connection);
+  }
+
+  /** `senders` are the connections that go on sending meanwhile. */
+  park(senders: readonly Connection[], settle: Settle, isStrict = false): void {
     const number = numberAfter(this.#number);
     this.#number = number;
-    this.#parked.push({ number, arrival: this.#options.arrivalOf(), reads, isStrict, settle });
+    const settles = [settle];
+    this.#parked.push({ number, arrival: this.#options.arrivalOf(), senders, isStrict, settles });
+    for (const sender of senders) this.#latest.set(sender, settles);
     const { ports, ask, hasLease } = this.#options;
     const isLeased = hasLease();
     const refusal = this.#refusal ?? (isLeased ? undefined : this.#downError);
@@ -160,7 +170,9 @@ export class ParkedReads {
     for (let first = this.#parked[0]; first !== undefined && !isAfter(first.number, number); first = this.#parked[0]) {
       this.#parked.shift();
       if (isCaughtUp) this.confirmed = first.arrival;
-      first.settle(this.servesStale && !first.isStrict ? undefined : error);
+      // A call may run a turn, whose reads then join the list.
+      for (const settle of first.settles) settle(this.servesStale && !first.isStrict ? undefined : error);
+      for (const sender of first.senders) if (this.#latest.get(sender) === first.settles) this.#latest.delete(sender);
     }
   }
 }

@@ -2,9 +2,11 @@
  * Without a lease, reads wait for a read index. This file moves them from the staging areas to parked-reads.ts, except
  * for clients that accept stale reads.
  *
- * With a lease, one check at dispatch is enough. No other node can have acknowledged a write, and every acknowledged
- * write is in the shards or their rings, ahead of the read. A write acknowledged later is concurrent with the read, so
- * either order is valid.
+ * A follower with a read lease does so only for the reads that leased-reads.ts doubts.
+ *
+ * With the leader's lease, one check at dispatch is enough. No other node can have acknowledged a write, and every
+ * acknowledged write is in the shards or their rings, ahead of the read. A write acknowledged later is concurrent with the
+ * read, so either order is valid.
  *
  * A read that is split over several shards also needs a pause of the log (log-pause.ts). If it has to wait for one, so
  * do the later reads of its connection, but no others.
@@ -23,9 +25,11 @@ import {
   FRAME_COMMAND,
   FRAME_SIZE,
 } from '../../engine/layout/batch.js';
+import type { LaneMemory } from '../../ring/lane-memory.js';
 import type { Engine } from '../../wasm/engine.js';
 import { eachSender, takeBatches } from '../batches.js';
-import type { ParkedReads, ReadBatches } from './parked-reads.js';
+import type { LeasedReads } from './leased-reads.js';
+import type { ParkedReads, Settle } from './parked-reads.js';
 
 /** Commands that touch no data, such as PING. A health check must not wait for a leader. */
 const DATALESS_COMMANDS: ReadonlySet<number> = new Set(
@@ -37,6 +41,8 @@ export interface StagedReadsOptions {
   readonly engine: Engine;
   readonly ports: readonly ShardPort[];
   readonly parked: ParkedReads;
+  readonly leased: LeasedReads;
+  readonly lane: LaneMemory;
   readonly pause: Pause;
   /** Runs batches on an idle shard, or else writes them to its request ring. */
   readonly send: (port: ShardPort, batches: Uint8Array) => void;
@@ -50,6 +56,12 @@ export interface StagedReadsOptions {
 }
 
 type Chooser = (connection: Connection | undefined) => boolean;
+
+/** Batches of reads for one shard. */
+interface ReadBatches {
+  readonly port: ShardPort;
+  readonly bytes: Uint8Array;
+}
 
 /** The reads of one turn that wait for a pause. */
 interface Group {
@@ -82,28 +94,58 @@ export class StagedReads {
     else this.#sendInPause(this.#takeForPause(staged, () => true));
   }
 
-  /** Parks this turn's reads. If `isFresh`, READONLY clients are exempt. */
-  park(staged: StagedExchanges, isFresh: boolean): void {
-    const { parked, turn } = this.#options;
-    const servesStale = parked.servesStale && parked.isEmpty;
-    const needsIndex: Chooser = (connection) =>
-      !servesStale &&
-      (connection === undefined || !((isFresh && connection.readsStale) || parked.isConfirmed(connection)));
-    const split = this.#takeForPause(staged, needsIndex);
-    const reads = this.#take(staged, needsIndex);
-    if (reads.length !== 0 || split !== undefined) {
-      parked.park(reads, (error) => {
-        if (error === undefined) {
-          for (const { port, bytes } of reads) port.send(bytes, 0, bytes.byteLength);
-          this.#sendInPause(split);
-        } else {
-          if (split !== undefined) this.#forget(split);
-          this.#fail([...reads, ...(split?.reads ?? [])], error);
-        }
-        turn();
-      });
-    }
+  /** Parks this turn's reads, except those that a read lease covers, and those of READONLY clients on fresh data. */
+  park(staged: StagedExchanges): void {
+    const { parked, leased } = this.#options;
+    const isLeased = leased.check();
+    if (!isLeased || leased.doubtful.size !== 0) this.#askLeader(staged, isLeased);
+    if (isLeased && parked.hasSenders) this.#keepOrder(staged);
     this.admit(staged);
+  }
+
+  #askLeader(staged: StagedExchanges, isLeased: boolean): void {
+    const { parked, leased, lane } = this.#options;
+    if (parked.servesStale && parked.isEmpty) return;
+    const isFresh = lane.isFresh();
+    const settle = this.#setAside(staged, (connection) => {
+      if (connection === undefined) return true;
+      if (isLeased && !leased.doubtful.has(connection.id)) return false;
+      return !((isFresh && connection.readsStale) || parked.isConfirmed(connection));
+    });
+    if (settle === undefined) return;
+    const senders: Connection[] = [];
+    for (let i = 0; i < staged.count; i++) if (staged.at(i).isParked) senders.push(staged.at(i).connection);
+    parked.park(senders, settle);
+    leased.noteRead();
+  }
+
+  /** Reads that the lease covers wait only for the parked reads of their own connection. */
+  #keepOrder(staged: StagedExchanges): void {
+    const { parked } = this.#options;
+    for (let i = 0; i < staged.count; i++) {
+      const { connection, isParked, isLogged } = staged.at(i);
+      const earlier = isParked || isLogged ? undefined : parked.behind(connection);
+      const settle =
+        earlier && this.#setAside(staged, (other) => other !== undefined && parked.behind(other) === earlier);
+      if (settle !== undefined) earlier?.push(settle);
+    }
+  }
+
+  /** Takes the chosen connections' reads, and returns what sends them later. Undefined if they have none. */
+  #setAside(staged: StagedExchanges, isChosen: Chooser): Settle | undefined {
+    const split = this.#takeForPause(staged, isChosen);
+    const reads = this.#take(staged, isChosen);
+    if (reads.length === 0 && split === undefined) return undefined;
+    return (error) => {
+      if (error === undefined) {
+        for (const { port, bytes } of reads) port.send(bytes, 0, bytes.byteLength);
+        this.#sendInPause(split);
+      } else {
+        if (split !== undefined) this.#forget(split);
+        this.#fail([...reads, ...(split?.reads ?? [])], error);
+      }
+      this.#options.turn();
+    };
   }
 
   /** Call when the turn's batches have been dispatched. */

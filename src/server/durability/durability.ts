@@ -301,8 +301,9 @@ export class Durability {
     await (isCluster ? this.#isListening : Promise.race([this.replication.recovered(), this.tooSmall.halted]));
   }
 
-  /** Transfers leadership to a peer if possible, so that clients need not wait for an election. */
+  /** Transfers leadership to a peer if possible, or gives back a read lease, so that no client waits for a timeout. */
   async handOver(): Promise<void> {
+    if (this.replication.status?.role === 'follower') this.#consensus.post({ type: 'leaving' });
     const target = this.#transferTarget();
     if (target === undefined) return;
     const late = new Promise((resolve) => setTimeout(resolve, TRANSFER_MS).unref());
@@ -379,6 +380,7 @@ function settingsOf(
     tickMs: config.clusterTick,
     writeTimeoutMs: config.clusterWriteTimeout,
     maxPendingBytes: config.clusterPendingMax,
+    hasReadLeases: config.clusterReadLeases,
     stalenessMs: config.replicaMaxStaleness,
     shards: config.shards,
     acceptorRuns: config.dispatch !== 'ring',

@@ -9,9 +9,12 @@ import { OwnWindow } from '../../../src/consensus/propose/own-window.js';
 import { Proposer } from '../../../src/consensus/propose/proposer.js';
 import { Sequencer } from '../../../src/consensus/propose/sequencer.js';
 import { Windows } from '../../../src/consensus/propose/windows.js';
+import { LeaseHolder } from '../../../src/consensus/read/lease-holder.js';
 import { ENTRY_KIND, LOG_BATCHES, readEntryHead } from '../../../src/message/log-entry.js';
 import { baseOf, WRITES_BASE } from '../../../src/message/writes-entry.js';
+import { ParkedReads } from '../../../src/replication/reads/parked-reads.js';
 import { Replication } from '../../../src/replication/replication.js';
+import { PendingWrites } from '../../../src/ring/pending-writes.js';
 import { DryRunQueue } from '../../../src/transactions/logged/dry-runs/queue.js';
 import { LeaderRuns } from '../../../src/transactions/logged/leader/leader-runs.js';
 import { Unapplied } from '../../../src/transactions/logged/leader/unapplied.js';
@@ -183,4 +186,19 @@ export const FAIRNESS_CANARIES = {
           return add.call(this, 'any', data);
         },
     ),
+};
+
+export const LEASE_CANARIES = {
+  'only-first-key-pending': () =>
+    replace(
+      PendingWrites.prototype,
+      'noteKey',
+      (noteKey) =>
+        function (index, view, start, length) {
+          if (view.getUint8(start) === 'a'.charCodeAt(0)) noteKey.call(this, index, view, start, length);
+        },
+    ),
+  'unknown-keys-ignored': () => replace(PendingWrites.prototype, 'lastOnAll', () => () => 0),
+  'clocks-taken-for-equal': () => replace(LeaseHolder.prototype, 'noteGrant', () => () => {}),
+  'parked-reads-overtaken': () => replace(ParkedReads.prototype, 'hasSenders', () => () => false),
 };

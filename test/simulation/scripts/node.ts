@@ -185,6 +185,7 @@ export class SimulatedNode {
         tickMs: 50,
         leaseTicks: RAFT_DEFAULTS.electionTicks - RAFT_DEFAULTS.leaseMarginTicks,
         writeTimeoutMs: 2000,
+        hasReadLeases: true,
         stalenessMs: 1000,
         maxPendingBytes: 1 << 20,
         idleTickMs: 1000,

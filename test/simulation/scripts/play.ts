@@ -5,6 +5,7 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { PIPELINE_LEVEL, WRITES_LEVEL } from '../../../src/commands/levels.js';
+import { LEADER_TIME } from '../../../src/consensus/leader-time.js';
 import { WINDOW } from '../../../src/consensus/propose/dry-runs.js';
 import { ALONE, type Transport } from '../../../src/consensus/transport.js';
 import { monotonicMs } from '../../../src/ring/clocks.js';
@@ -100,6 +101,8 @@ export class World {
       forward: (to, data) => send(to, ({ driver }) => driver?.takeForwarded(id, structuredClone(data))),
       control: (to, value) => {
         if (value.request === 'grant') this.counts.windows++;
+        if (value.kind === LEADER_TIME && !this.isFaulty)
+          return send(to, ({ driver }) => driver?.leaderTime.take(id, value));
         return value.kind === WINDOW && send(to, ({ driver }) => driver?.dryRuns.takeControl(id, value));
       },
       isConnected: () => true,

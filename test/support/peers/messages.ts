@@ -83,6 +83,10 @@ export const messageArbitraries: { readonly [T in Message['type']]: fc.Arbitrary
   'timeout-now': of('timeout-now', {}),
   transfer: of('transfer', { target: id }),
   'read-index': of('read-index', { request: whole }),
+  'lease-request': of('lease-request', { request: whole }),
+  'lease-grant': of('lease-grant', { request: whole, serial: whole, ticks: whole, index }),
+  'lease-revoke': of('lease-revoke', { serial: whole }),
+  'lease-release': of('lease-release', { serial: whole }),
   'read-index-reply': of('read-index-reply', { request: whole, index: fc.oneof(index, fc.constant(-1)) }),
 };
 

@@ -187,6 +187,7 @@ export class DriverGroup {
         tickMs: TICK_MS,
         leaseTicks: RAFT_DEFAULTS.electionTicks - RAFT_DEFAULTS.leaseMarginTicks,
         writeTimeoutMs: 5000,
+        hasReadLeases: true,
         stalenessMs: STALENESS_MS,
         maxPendingBytes: 1 << 20,
         idleTickMs: 1000,

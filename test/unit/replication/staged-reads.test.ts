@@ -2,6 +2,7 @@
 
 import { beforeEach, expect, it } from 'vitest';
 import type { LogLane } from '../../../src/replication/log-lane.js';
+import { LeasedReads } from '../../../src/replication/reads/leased-reads.js';
 import { LogPause } from '../../../src/replication/reads/log-pause.js';
 import { ParkedReads } from '../../../src/replication/reads/parked-reads.js';
 import { StagedReads } from '../../../src/replication/reads/staged-reads.js';
@@ -30,11 +31,14 @@ beforeEach(async () => {
     arrivalOf: (connection) => connection?.lastRead ?? 0,
     runCommitted: () => {},
   });
+  const lane = Object.assign(new LaneMemory(reserveLane()), { isFresh: () => true });
   const reads = new StagedReads({
     engine,
     ports,
     parked,
-    pause: new LogPause({ ports, lane: new LaneMemory(reserveLane()), turn: dispatcher.turn }),
+    lane,
+    leased: new LeasedReads({ engine, ports, lane, now: () => 0 }),
+    pause: new LogPause({ ports, lane, turn: dispatcher.turn }),
     send: (port, batches) => dispatcher.sendShort(port, batches, true),
     connection: (id) => acceptor.connections[id],
     fail: (connection, shard, exchange, error) => dispatcher.failShard(connection, shard, error, exchange),
@@ -42,7 +46,7 @@ beforeEach(async () => {
     turn: dispatcher.turn,
   });
   const log: Partial<LogLane> = {
-    takeTurn: (staged) => reads.park(staged, true),
+    takeTurn: (staged) => reads.park(staged),
     noteEnded: () => {},
     afterDispatch: () => {},
     endTurn: () => {},

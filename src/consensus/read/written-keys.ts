@@ -1,0 +1,120 @@
+/** Enters the keys that an entry may change among a follower's pending writes. In doubt, an entry changes all keys. */
+import { atOnce } from '../../acceptor/scheduling/slices.js';
+import { ANY_KEY, writtenArguments } from '../../commands/reach.js';
+import { commandByName } from '../../commands/table.js';
+import {
+  BATCH_FRAMES,
+  BATCH_HEADER,
+  BATCH_SIZE,
+  FRAME_ARGC,
+  FRAME_COMMAND,
+  FRAME_HEADER,
+  FRAME_SIZE,
+} from '../../engine/layout/batch.js';
+import { LOCAL_FRAME } from '../../message/local-change.js';
+import {
+  ENTRY_HEADER,
+  ENTRY_KIND,
+  LOG_BATCHES,
+  LOG_COMPARE,
+  LOG_LOCAL,
+  LOG_TICK,
+  LOG_UNITS,
+  SECTION_BYTES,
+  SECTION_HEADER,
+} from '../../message/log-entry.js';
+import { SEGMENT_HEADER, SEGMENT_SIZE } from '../../message/writes-entry.js';
+import { ENTRY_COMMANDS, type Entry } from '../../raft/entry.js';
+import type { PendingWrites } from '../../ring/pending-writes.js';
+import {
+  BODY,
+  FAILED,
+  FRAMES,
+  GUARD,
+  REFUSED,
+  RESULT,
+  readUnits,
+  SETTINGS,
+  UNIT,
+} from '../../transactions/logged/units-entry.js';
+
+/** Decoding a larger entry of units would hold up the round. */
+const UNITS_BYTES_MAX = 512 * 1024;
+const KEYLESS_RECORDS: readonly number[] = [BODY, SETTINGS, UNIT, GUARD, FAILED, REFUSED];
+
+const viewOf = ({ buffer, byteOffset, byteLength }: Uint8Array): DataView =>
+  new DataView(buffer, byteOffset, byteLength);
+
+/** Its private methods return false if they cannot tell the keys. */
+export class WrittenKeys {
+  readonly #pending: PendingWrites;
+  #index = 0;
+
+  constructor(pending: PendingWrites) {
+    this.#pending = pending;
+  }
+
+  note({ kind, index, data }: Entry): void {
+    if (kind !== ENTRY_COMMANDS || data[ENTRY_KIND] === LOG_TICK || data[ENTRY_KIND] === LOG_COMPARE) return;
+    this.#index = index;
+    this.#pending.noteEntry(index, this.#entry(data));
+  }
+
+  #entry(data: Uint8Array): boolean {
+    if (data[ENTRY_KIND] === LOG_BATCHES) return this.#sections(viewOf(data));
+    if (data[ENTRY_KIND] === LOG_LOCAL) return this.#localChange(data);
+    return data[ENTRY_KIND] === LOG_UNITS && data.length <= UNITS_BYTES_MAX && this.#units(data);
+  }
+
+  #sections(view: DataView): boolean {
+    for (let at = ENTRY_HEADER; at < view.byteLength; ) {
+      const end = at + SECTION_HEADER + view.getUint32(at + SECTION_BYTES, true);
+      for (at += SECTION_HEADER; at < end; at += view.getUint32(at + BATCH_SIZE, true))
+        if (!this.#frames(view, at + BATCH_HEADER, end, view.getUint16(at + BATCH_FRAMES, true))) return false;
+    }
+    return true;
+  }
+
+  /** The frame's first argument is its command's name. */
+  #localChange(data: Uint8Array): boolean {
+    const view = viewOf(data);
+    const at = LOCAL_FRAME + FRAME_HEADER;
+    const command = commandByName(String.fromCharCode(...data.subarray(at + 4, at + 4 + view.getUint32(at, true))));
+    const count = view.getUint32(LOCAL_FRAME + FRAME_ARGC, true) - 1;
+    return command !== undefined && this.#keys(view, nextArgument(view, at), writtenArguments(command.id, count));
+  }
+
+  #units(data: Uint8Array): boolean {
+    return atOnce(readUnits(data)).every((record) => {
+      if (record[0] === FRAMES) return this.#frames(viewOf(record[3]), 0, record[3].length);
+      return record[0] === RESULT ? this.#segments(viewOf(record[2])) : KEYLESS_RECORDS.includes(record[0]);
+    });
+  }
+
+  #segments(view: DataView): boolean {
+    for (let at = 0, end = 0; at < view.byteLength; at = end) {
+      end = at + view.getUint32(at + SEGMENT_SIZE, true);
+      if (!this.#frames(view, at + SEGMENT_HEADER, end)) return false;
+    }
+    return true;
+  }
+
+  #frames(view: DataView, start: number, end: number, most = end): boolean {
+    for (let at = start, left = most; at < end && left > 0; at += view.getUint32(at + FRAME_SIZE, true), left--) {
+      const count = writtenArguments(view.getUint16(at + FRAME_COMMAND, true), view.getUint32(at + FRAME_ARGC, true));
+      if (!this.#keys(view, at + FRAME_HEADER, count)) return false;
+    }
+    return true;
+  }
+
+  #keys(view: DataView, first: number, count: number): boolean {
+    for (let at = first, left = count; left > 0; at = nextArgument(view, at), left--)
+      this.#pending.noteKey(this.#index, view, at + 4, view.getUint32(at, true));
+    return count !== ANY_KEY;
+  }
+}
+
+/** The arguments of a logged frame are all inline. */
+function nextArgument(view: DataView, at: number): number {
+  return at + 4 + ((view.getUint32(at, true) + 3) & ~3);
+}
