@@ -10,6 +10,7 @@ import { printProgress, runBenchmark } from '../support/run.js';
 import { measureFailOvers } from './fail-over.js';
 import { COMMAND_LINE } from './options.js';
 import { measurePartitioned } from './partitioned/index.js';
+import { measureReplicated } from './replicated/index.js';
 import { measureRoles } from './roles.js';
 import { buildsOf } from './run.js';
 import { measureClusters, measureSingle } from './sections.js';
@@ -25,6 +26,8 @@ const failOverNote = (gaps: readonly number[]): string =>
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   if (options.partitioned) return measurePartitioned(options);
+  if (options.replicated) return measureReplicated(options);
+  if (options.store) throw new Error('--store needs --replicated');
   const { rounds } = options;
   const peers = findPeers([...(options.etcd ? ['etcd' as const] : []), ...(options.redis ? REDIS_AND_VALKEY : [])]);
   const hasEtcd = peers.versions.etcd !== undefined;

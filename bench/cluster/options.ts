@@ -1,4 +1,5 @@
 /** The command line of bench:cluster. */
+import { FAR_READS, IDLE_ROWS, REPLICATED_ROWS } from '../figures/rows.js';
 import { LOGGED_REQUESTS } from '../scripts/workloads.js';
 import { commandLine, type OptionsOf } from '../support/options.js';
 
@@ -10,7 +11,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:cluster',
     about:
-      'Compares quorum-synced writes on three nodes with etcd, synced writes on one node with Redis and Valkey, and leader reads with an unreplicated server. Also measures SET, EVALSHA and BullMQ at the leader and at a follower, and the write outage after the leader is killed. With --partitioned it measures a cluster of several groups instead.',
+      'Compares quorum-synced writes on three nodes with etcd, synced writes on one node with Redis and Valkey, and leader reads with an unreplicated server. Also measures SET, EVALSHA and BullMQ at the leader and at a follower, and the write outage after the leader is killed. With --partitioned it measures a cluster of several groups instead, and with --replicated three nodes against a Redis primary with two replicas.',
     example: '--rounds 3 --seconds 2 --fail-overs 10',
   },
   {
@@ -22,12 +23,16 @@ export const COMMAND_LINE = commandLine(
     },
     requests: {
       kind: 'whole',
-      help: 'of roles: requests per run; fewer of the slow ones',
+      help: 'of roles and --replicated: requests per run; fewer of the slow ones',
       default: 60_000,
       smoke: 200,
     },
     jobs: { kind: 'whole', help: 'of roles: BullMQ jobs per run', default: 20_000, smoke: 20 },
-    baseline: { kind: 'text', value: '<folder>', help: 'of roles and fail-over: another build to compare with' },
+    baseline: {
+      kind: 'text',
+      value: '<folder>',
+      help: 'of roles, fail-over and --replicated: another build to compare with',
+    },
     rounds: { kind: 'whole', help: 'rounds over all servers', default: 5, smoke: 1 },
     seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 3, smoke: 0.5 },
     warmup: { kind: 'number', value: '<seconds>', help: 'warm-up before each measurement', default: 1, smoke: 0.05 },
@@ -49,6 +54,13 @@ export const COMMAND_LINE = commandLine(
       default: 1000,
       smoke: 1,
     },
+    replicated: { kind: 'flag', help: 'measure writes, reads at a follower and idle CPU, all with everysec' },
+    cases: {
+      kind: 'parts',
+      help: 'with --replicated: only the cases whose names contain these',
+      of: [...REPLICATED_ROWS.map(({ workload }) => workload.name), ...[FAR_READS, ...IDLE_ROWS].map(({ id }) => id)],
+    },
+    store: { kind: 'flag', help: 'with --replicated: put the figures into docs/performance.md and README.md' },
     etcd: { kind: 'unless', help: 'skip etcd' },
     redis: { kind: 'unless', help: 'skip Redis and Valkey' },
   },

@@ -32,13 +32,17 @@ export async function loadRedis({ port, pid, command, pipeline }: RedisLoad, opt
 }
 
 /** The builds to measure, by column, each with its entry point. */
-export function buildsOf({ baseline }: Options): { readonly name: string; readonly main: string }[] {
-  const ours = { name: 'nodes', main: MAIN };
+export function buildsOf({ baseline }: Options, name = 'nodes'): { readonly name: string; readonly main: string }[] {
+  const ours = { name, main: MAIN };
   return baseline === undefined ? [ours] : [{ name: 'baseline', main: resolve(baseline, 'dist/main.js') }, ours];
 }
 
-export async function startCluster(main = MAIN, hasProxies = false): Promise<Cluster> {
-  const cluster = await Cluster.make(3, { shards: 1, 'log-segment-size': '64mb' }, hasProxies);
+export async function startCluster(
+  main = MAIN,
+  hasProxies = false,
+  options: Record<string, string> = {},
+): Promise<Cluster> {
+  const cluster = await Cluster.make(3, { shards: 1, 'log-segment-size': '64mb', ...options }, hasProxies);
   for (const node of cluster.nodes) node.main = main;
   return cluster.begin();
 }

@@ -6,9 +6,21 @@ import { spreadOf } from '../support/statistics.js';
 import { markdownTable } from '../support/table.js';
 import { FLOOR, OURS } from '../types/context.js';
 import { CHART_TITLE, chartOf } from './chart.js';
-import { cpuOf, type Figure, figureOf, type Measured, type MeasuredNetwork, throughputOf } from './measured.js';
+import {
+  cpuOf,
+  type Figure,
+  figureOf,
+  type Measured,
+  type MeasuredNetwork,
+  type MeasuredReplicated,
+  type Samples,
+  type Stored,
+  throughputOf,
+} from './measured.js';
 import {
   CLUSTER_ROWS,
+  FAR_READS,
+  IDLE_ROWS,
   LARGE_DATA,
   LARGEST_DATA,
   MEMORY_MODES,
@@ -16,6 +28,7 @@ import {
   type Mode,
   memoryIdOf,
   ONE_NODE_ROWS,
+  REPLICATED_ROWS,
   type Row,
 } from './rows.js';
 
@@ -24,11 +37,11 @@ export const README_TABLE = /(?<=<!-- figures -->\n)[\s\S]*?(?=<!-- \/figures --
 const ONE_NODE_HEAD = ['', 'throughput', 'CPU time', 'with a log: throughput', 'CPU time'];
 
 /** The text of each generated file, by its path from the project's root. Of the README, only the table changes. */
-export function documentsOf(measured: Measured, network: MeasuredNetwork, readme: string): Record<string, string> {
+export function documentsOf(stored: Stored, readme: string): Record<string, string> {
   return {
-    'docs/performance.md': pageOf(measured, network),
-    'docs/performance.svg': chartOf(measured),
-    'README.md': readme.replace(README_TABLE, () => readmeTableOf(measured)),
+    'docs/performance.md': pageOf(stored),
+    'docs/performance.svg': chartOf(stored.measured),
+    'README.md': readme.replace(README_TABLE, () => readmeTableOf(stored)),
   };
 }
 
@@ -39,7 +52,7 @@ const fullCell: Cell = (figure, unit) =>
   figure === undefined ? '' : `**${ratioCell(figure, unit)}** (${formatWithUnit(figure.ours, unit)})`;
 const mebibytes = (bytes: number): string => formatWithUnit(bytes, 'bytes');
 
-function rowsOf(measured: Measured, rows: readonly Row[], modes: readonly Mode[], cell: Cell): string[][] {
+function rowsOf(measured: Samples, rows: readonly Row[], modes: readonly Mode[], cell: Cell): string[][] {
   return rows.map((row) => [
     row.title,
     ...modes.flatMap((mode) => [
@@ -53,12 +66,15 @@ function peersText({ machine }: Measured): string {
   return REDIS_PEERS.map(({ title, program }) => `${title} ${machine.peers[program]}`).join(' and ');
 }
 
-function readmeTableOf(measured: Measured): string {
-  const shown = ONE_NODE_ROWS.filter(({ isInReadme }) => isInReadme);
+function readmeTableOf({ measured, replicated }: Stored): string {
+  const shown = (rows: readonly Row[]) => rows.filter(({ isInReadme }) => isInReadme);
+  const head = ['three nodes against Redis with two replicas', 'throughput', 'CPU time'];
   return `Ratios to the better of ${peersText(measured)}, on ${countText(measured.machine.cores, 'core')} shared with the client.
 More throughput is better, and less CPU time per request. ${measured.note ?? ''}
 
-${markdownTable([ONE_NODE_HEAD, ...rowsOf(measured, shown, ['plain', 'log'], ratioCell)])}
+${markdownTable([ONE_NODE_HEAD, ...rowsOf(measured, shown(ONE_NODE_ROWS), ['plain', 'log'], ratioCell)])}
+
+${markdownTable([head, ...rowsOf(replicated, shown(REPLICATED_ROWS), ['replicated'], ratioCell)])}
 
 ${memoryTable(measured)}
 
@@ -88,11 +104,14 @@ function memoryTable(measured: Measured): string {
   return markdownTable([['resident memory', 'without a log', 'with a log'], ...rows]);
 }
 
+const medianOf = (metrics: Samples['metrics'], id: string, server: string): number | undefined =>
+  spreadOf(metrics.find((one) => one.id === id)?.samples[server] ?? [])?.median;
+
 function networkTable({ metrics }: MeasuredNetwork): string {
-  const median = (id: string, place: string): number | undefined =>
-    spreadOf(metrics.find((one) => one.id === id)?.samples[place] ?? [])?.median;
   const cell = (label: string, place: string): string => {
-    const [share, rate = 0, cpu = 0] = ['share', 'per-second', 'cpu'].map((name) => median(`${label}/${name}`, place));
+    const [share, rate = 0, cpu = 0] = ['share', 'per-second', 'cpu'].map((name) =>
+      medianOf(metrics, `${label}/${name}`, place),
+    );
     const own = `${formatWithUnit(rate, 'per second')}, ${formatWithUnit(cpu, 'us')}`;
     return share === undefined ? own : `**${formatRatio(share)}x** (${own})`;
   };
@@ -103,7 +122,35 @@ function networkTable({ metrics }: MeasuredNetwork): string {
   return markdownTable([['round trip and load', 'clients at the leader', 'at a follower', 'at all nodes'], ...rows]);
 }
 
-function pageOf(measured: Measured, network: MeasuredNetwork): string {
+function replicatedSection(run: MeasuredReplicated): string {
+  const floorRows = REPLICATED_ROWS.filter(({ workload }) => workload.hasFloor).map((row) => [
+    row.title,
+    fullCell(throughputOf(run, 'replicated', row, FLOOR), 'per second'),
+    fullCell(cpuOf(run, 'replicated', row, FLOOR), 'us'),
+    ratioCell(cpuOf(run, 'replicated', row, OURS, FLOOR), 'us'),
+  ]);
+  const far = fullCell(figureOf(run, FAR_READS.id, 'follower', 'leader'), 'per second');
+  const idleRows = IDLE_ROWS.map(({ id, title }) => [title, `${medianOf(run.metrics, id, OURS)?.toFixed(1)} %`]);
+  return `The peer is a Redis ${run.redis} primary with two replicas, and all servers have \`appendfsync everysec\`. CPU time is that of
+all three processes, which share the machine's cores and disk. Writes go to the leader, which answers when two nodes have
+them. Redis waits for a replica only in the row with \`WAIT 1\`, and its replicas may answer with stale data.
+
+${markdownTable([['', 'throughput', 'CPU time'], ...rowsOf(run, REPLICATED_ROWS, ['replicated'], fullCell)])}
+
+The floor here is a majority write in three plain Node.js processes, which log the requests without parsing them.
+
+${markdownTable([['', 'floor: throughput', 'CPU time', "ringshard's CPU time against the floor"], ...floorRows])}
+
+With round trips of ${FAR_READS.roundTripMs} ms between the nodes, and ${formatNumber(FAR_READS.writesPerSecond)} writes a second to other keys, ${FAR_READS.connections} clients at a follower get
+${far} of the GETs that they get at the leader.
+
+${markdownTable([['an idle node', 'share of one core'], ...idleRows])}
+
+[\`npm run bench:cluster -- --replicated\`](contribute/benchmarks.md#three-nodes-against-replicas) measured this on ${run.date}, at commit ${run.commit}:
+${run.setup}.`;
+}
+
+function pageOf({ measured, network, replicated }: Stored): string {
   const { date, commit, machine, rounds, requests, note } = measured;
   return `# Performance
 
@@ -133,6 +180,10 @@ peer show how much of a gap is due to Node.js. There is no log.
 ${floorTable(measured)}
 
 ## Three nodes
+
+${replicatedSection(replicated)}
+
+## Three nodes that sync every write
 
 The clients talk to the leader, which answers when two of the three nodes have synced the write. The peer is a *single*
 server with \`appendfsync always\`, so these ratios show the price of replication. CPU time is that of all three nodes,

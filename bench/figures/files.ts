@@ -2,15 +2,9 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { printProgress } from '../support/run.js';
 import { documentsOf, README_TABLE } from './documents.js';
-import type { Measured, MeasuredNetwork } from './measured.js';
+import type { Stored } from './measured.js';
 
 const ROOT = new URL('../../', import.meta.url);
-
-/** By file name. */
-interface Stored {
-  readonly measured: Measured;
-  readonly network: MeasuredNetwork;
-}
 
 const read = (path: string): string => readFileSync(new URL(path, ROOT), 'utf8');
 const load = <Name extends keyof Stored>(name: Name): Stored[Name] => JSON.parse(read(`bench/figures/${name}.json`));
@@ -28,6 +22,7 @@ export function store<Name extends keyof Stored>(name: Name, run: Omit<Stored[Na
 
 export function writeDocuments(): void {
   const readme = read('README.md');
-  for (const [path, text] of Object.entries(documentsOf(load('measured'), load('network'), readme))) write(path, text);
+  const stored = { measured: load('measured'), network: load('network'), replicated: load('replicated') };
+  for (const [path, text] of Object.entries(documentsOf(stored, readme))) write(path, text);
   if (!README_TABLE.test(readme)) throw new Error('README.md has no lines <!-- figures --> and <!-- /figures -->');
 }

@@ -24,17 +24,7 @@ import { BASELINE, buildCommands, OURS } from '../types/context.js';
 import { batchesOf, drive } from '../types/drive.js';
 import { floorCommand } from '../types/floor.js';
 import type { Options } from './options.js';
-import {
-  CLUSTER_ROWS,
-  caseOf,
-  MEMORY_MODES,
-  MEMORY_STEPS,
-  type Mode,
-  memoryIdOf,
-  PLAIN_RUNS,
-  REQUEST_ROWS,
-  type Row,
-} from './rows.js';
+import { CLUSTER_ROWS, MEMORY_MODES, MEMORY_STEPS, memoryIdOf, PLAIN_RUNS, REQUEST_ROWS, workloadsOf } from './rows.js';
 
 /** The servers are filled with this many keys at a time, which bounds the memory of the encoded requests. */
 const FILL_KEYS = 250_000;
@@ -45,9 +35,6 @@ interface Run {
   readonly options: Options;
   readonly metrics: Metrics;
 }
-
-const workloadsOf = (mode: Mode, rows: readonly Row[]) =>
-  rows.map((row) => ({ ...row.workload, name: caseOf(mode, row) }));
 
 export async function measureAll(run: Run, peers: readonly RedisPeer[]): Promise<void> {
   const baseline = run.options.baseline && resolve(run.options.baseline, 'dist/main.js');

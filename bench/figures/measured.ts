@@ -25,6 +25,21 @@ export interface MeasuredNetwork extends Pick<Measured, 'date' | 'commit' | 'met
   readonly setup: string;
 }
 
+/** bench/figures/replicated.json, from `npm run bench:cluster -- --replicated --store`. */
+export interface MeasuredReplicated extends MeasuredNetwork {
+  /** Its version. */
+  readonly redis: string;
+}
+
+/** By file name. */
+export interface Stored {
+  readonly measured: Measured;
+  readonly network: MeasuredNetwork;
+  readonly replicated: MeasuredReplicated;
+}
+
+export type Samples = Pick<Measured, 'metrics'>;
+
 /** Without the other build's samples, and with no more digits than a measurement can mean. */
 export function toStore(metric: Metric): Metric {
   const samples = Object.entries(metric.samples)
@@ -41,17 +56,17 @@ export interface Figure {
   readonly theirs: number;
 }
 
-/** Undefined if it was not measured. */
-export function figureOf({ metrics }: Measured, id: string, server = OURS): Figure | undefined {
+/** Undefined if it was not measured. `peer` takes the place of the better peer. */
+export function figureOf({ metrics }: Samples, id: string, server = OURS, peer?: string): Figure | undefined {
   const metric = metrics.find((one) => one.id === id);
   if (metric === undefined) return undefined;
   const median = (name = '') => spreadOf(metric.samples[name] ?? [])?.median;
-  const [ratio, ours, theirs] = [ratioOf(metric, server), median(server), median(bestPeer(metric)?.name)];
+  const [ratio, ours, theirs] = [ratioOf(metric, server, peer), median(server), median(peer ?? bestPeer(metric)?.name)];
   return ratio && ours !== undefined && theirs !== undefined ? { ratio, ours, theirs } : undefined;
 }
 
-export const throughputOf = (measured: Measured, mode: Mode, row: Row, server = OURS): Figure | undefined =>
+export const throughputOf = (measured: Samples, mode: Mode, row: Row, server = OURS): Figure | undefined =>
   figureOf(measured, `${caseOf(mode, row)}/per-second`, server);
 
-export const cpuOf = (measured: Measured, mode: Mode, row: Row, server = OURS): Figure | undefined =>
-  figureOf(measured, `${caseOf(mode, row)}/cpu`, server);
+export const cpuOf = (measured: Samples, mode: Mode, row: Row, server = OURS, peer?: string): Figure | undefined =>
+  figureOf(measured, `${caseOf(mode, row)}/cpu`, server, peer);

@@ -1,21 +1,13 @@
 /** The headline figures: what is measured, and what the documents call it. */
-import type { Data } from '../scripts/throughput.js';
-import {
-  ALONE,
-  EVALSHA,
-  GET,
-  KEYS,
-  MULTI,
-  PIPELINED,
-  SET,
-  SINGLE,
-  VALUE,
-  type Workload,
-} from '../scripts/workloads.js';
+import { type Data, SMALL_DATA } from '../scripts/throughput.js';
+import { ALONE, EVALSHA, GET, MULTI, PIPELINED, SET, SINGLE, type Workload } from '../scripts/workloads.js';
 import { valueText } from '../support/requests.js';
 
-/** How the servers keep their data. `cluster` is three nodes against a single peer that syncs every write. */
-export type Mode = 'plain' | 'log' | 'cluster';
+/**
+ * How the servers keep their data. `cluster` is three nodes against a single peer that syncs every write, and
+ * `replicated` against a primary with two replicas, all of which sync once a second.
+ */
+export type Mode = 'plain' | 'log' | 'cluster' | 'replicated';
 
 export interface Row {
   readonly title: string;
@@ -61,7 +53,7 @@ const largeSet = ({ value }: Data, share: number) => {
 
 /** The rows without a log, by the data that they run on. With a log, large values would measure the disk. */
 export const PLAIN_RUNS: readonly { readonly data: Data; readonly rows: readonly Row[] }[] = [
-  { data: { keys: KEYS, value: VALUE }, rows: REQUEST_ROWS },
+  { data: SMALL_DATA, rows: REQUEST_ROWS },
   {
     data: LARGE_DATA,
     rows: [
@@ -79,8 +71,55 @@ export const CLUSTER_ROWS: readonly Row[] = [
   row('SET, 50 clients, pipeline 16', 'SET-p16', { ...SET, ...PIPELINED, share: 1 / 2 }),
 ];
 
+const WAIT = {
+  commands: (key: () => string) => [...SET.commands(key), ['WAIT', '1', '0']],
+  reply: /\+OK\r\n:[12]\r\n/,
+};
+
+/** By the node that the clients talk to, and by their data. */
+export const REPLICATED_RUNS = [
+  {
+    role: 'follower',
+    data: SMALL_DATA,
+    rows: [
+      row('GET at a follower, 50 clients', 'GET-p1', { ...GET, ...SINGLE, share: 1 / 2 }, true),
+      row('GET at a follower, one client', 'GET-c1', { ...GET, ...ALONE }),
+    ],
+  },
+  {
+    role: 'leader',
+    data: SMALL_DATA,
+    rows: [
+      row('SET, one client', 'SET-c1', { ...SET, ...ALONE, ...FLOORED }),
+      row('SET, 50 clients', 'SET-p1', { ...SET, ...SINGLE, ...FLOORED, share: 1 / 2 }, true),
+      row('SET, 50 clients; Redis with `WAIT 1`', 'WAIT-p1', { ...SET, ...SINGLE, forPeers: WAIT }, true),
+      row('SET, 50 clients, pipeline 16', 'SET-p16', { ...SET, ...PIPELINED, share: 2 }, true),
+      row('EVALSHA, 50 clients', 'EVALSHA-p1', { ...EVALSHA, ...SINGLE, share: 1 / 2 }),
+      row('EVALSHA, 50 clients, pipeline 16', 'EVALSHA-p16', { ...EVALSHA, ...PIPELINED }),
+    ],
+  },
+  {
+    role: 'leader',
+    data: LARGE_DATA,
+    rows: [row('SET of 16 KiB, 50 clients', 'SET-16k', { ...largeSet(LARGE_DATA, 1 / 15), hasFloor: false })],
+  },
+] as const;
+
+export const REPLICATED_ROWS: readonly Row[] = REPLICATED_RUNS.flatMap(({ rows }) => rows);
+
+export const FAR_READS = { id: 'far-reads', roundTripMs: 20, connections: 30, writesPerSecond: 1000 } as const;
+
+/** With three replicas, each of four nodes is in three groups. */
+export const IDLE_ROWS = [
+  { id: 'idle-1', title: 'in one group', nodes: 3 },
+  { id: 'idle-3', title: 'in three groups', nodes: 4 },
+] as const;
+
 /** The name under which a row is measured. Its metrics are this, a slash, and `per-second` or `cpu`. */
 export const caseOf = (mode: Mode, { workload }: Row): string => `${mode}/${workload.name}`;
+
+export const workloadsOf = (mode: Mode, rows: readonly Row[]): Workload[] =>
+  rows.map((row) => ({ ...row.workload, name: caseOf(mode, row) }));
 
 /** Memory is measured with these multiples of `--keys`. */
 export const MEMORY_STEPS = [0, 1, 4] as const;

@@ -1,4 +1,5 @@
 /** Runs workloads in a closed loop, and compares every reply. */
+import { REDIS_PEERS } from '../../test/support/installed.js';
 import { matchesFilter } from '../support/options.js';
 import { encodeRequest, Random } from '../support/requests.js';
 import { withClient } from '../support/resp-client.js';
@@ -7,7 +8,7 @@ import { printProgress } from '../support/run.js';
 import { type RunningServer, withServers } from '../support/servers.js';
 import { runAlternately } from '../types/alternate.js';
 import { FLOOR } from '../types/context.js';
-import { type Batch, batchesOf, drive } from '../types/drive.js';
+import { type Batch, batchesOf, drive, openClient } from '../types/drive.js';
 import type { Context, Sizes } from './options.js';
 import { KEYS, VALUE, type Workload } from './workloads.js';
 
@@ -27,21 +28,38 @@ export interface Data {
   readonly value: string;
 }
 
+export const SMALL_DATA: Data = { keys: KEYS, value: VALUE };
+
+type Run = Pick<Sizes, 'metrics'> & { readonly options: Omit<Sizes['options'], 'jobs'> };
+
 export async function runWorkloads(
-  { options, metrics }: Pick<Sizes, 'metrics'> & { readonly options: Omit<Sizes['options'], 'jobs'> },
+  run: Run,
   servers: readonly RunningServer[],
   workloads: readonly Workload[],
-  data: Data = { keys: KEYS, value: VALUE },
+  data = SMALL_DATA,
 ): Promise<void> {
-  const cases = workloads.map((workload) => ({ ...workload, batches: encode(workload, options.requests, data) }));
+  for (const server of servers) if (server.name !== FLOOR) await prepare(server, workloads, data);
+  await runPrepared(run, servers, workloads, data);
+}
+
+export async function runPrepared(
+  { options, metrics }: Run,
+  servers: readonly RunningServer[],
+  workloads: readonly Workload[],
+  data: Data,
+): Promise<void> {
+  const loadOf = (workload: Workload) => ({ reply: workload.reply, batches: encode(workload, options.requests, data) });
+  const cases = workloads.map((workload) => {
+    const load = loadOf(workload);
+    return { ...workload, load, peersLoad: workload.forPeers ? loadOf({ ...workload, ...workload.forPeers }) : load };
+  });
   const storing = servers.filter(({ name }) => name !== FLOOR);
-  for (const server of storing) await prepare(server, workloads, data);
   // Round -1 is a warm-up.
   for (let round = -1; round < options.rounds; round++) {
-    for (const { name, batches, reply, connections, hasFloor } of cases) {
+    for (const { name, load, peersLoad, connections, hasFloor } of cases) {
       const shares = rotated(hasFloor ? servers : storing, round + 1).map((server) => ({
         server,
-        loads: [{ batches, reply }],
+        loads: [REDIS_PEERS.some((peer) => peer.name === server.name) ? peersLoad : load],
       }));
       const roundTrips = connections === 1 ? LONE_SLICE_ROUND_TRIPS : SLICE_ROUND_TRIPS;
       const totals = await runAlternately(shares, connections, roundTrips);
@@ -52,6 +70,19 @@ export async function runWorkloads(
     }
     printProgress('.');
   }
+}
+
+/** Runs a workload on a prepared server for some time, and returns its requests per second. */
+export async function runFor({ port }: RunningServer, workload: Workload, seconds: number): Promise<number> {
+  const batches = encode(workload, KEYS, SMALL_DATA);
+  const client = await openClient(port, workload.reply, workload.connections);
+  const began = performance.now();
+  function* repeated(): Iterable<Batch> {
+    for (let i = 0; i === 0 || performance.now() - began < 1000 * seconds; i++)
+      yield batches[i % batches.length] as Batch;
+  }
+  const requests = await client.run(repeated()).finally(client.close);
+  return (1000 * requests) / (performance.now() - began);
 }
 
 function encode({ commands, depth, share }: Workload, requests: number, { keys }: Data): Batch[] {
@@ -67,7 +98,11 @@ function encode({ commands, depth, share }: Workload, requests: number, { keys }
   }));
 }
 
-async function prepare(server: RunningServer, workloads: readonly Workload[], { keys, value }: Data): Promise<void> {
+export async function prepare(
+  server: RunningServer,
+  workloads: readonly Workload[],
+  { keys, value } = SMALL_DATA,
+): Promise<void> {
   const fill = batchesOf(keys, 100, (i) => ['SET', `key:${i}`, value]);
   await drive(server, fill, '+OK\r\n', 1);
   await withClient(server.port, async (client) => {

@@ -19,6 +19,8 @@ export interface Workload {
   readonly share: number;
   /** The floor (types/floor.ts) runs it too, if that is among the servers. */
   readonly hasFloor?: boolean;
+  /** What Redis and Valkey get instead, if they need other commands for the same effect. */
+  readonly forPeers?: Pick<Workload, 'commands' | 'reply'>;
 }
 
 function shaOf(script: string): string {

@@ -1,4 +1,4 @@
-/** Smoke test of bench:cluster, without etcd and Redis. */
+/** Smoke test of bench:cluster. */
 import { expect, it } from 'vitest';
 import { bytesField, message } from '../../bench/cluster/protobuf.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
@@ -33,4 +33,17 @@ it('fields of protocol buffers are written and read', () => {
   expect(message(bytes).get(1)).toEqual(Buffer.alloc(300, 'k'));
   expect(message(bytes).get(4)).toBe(300n);
   expect(() => message(Buffer.from([0x20, 0x80]))).toThrow(/cut short/);
+});
+
+it('bench:cluster --replicated measures writes, their floor, and reads at a follower', {
+  timeout: LIMIT_MS,
+}, async () => {
+  const cases = ['--cases', 'SET-p1,WAIT,GET-c1,far-reads,idle-1'];
+  const { json } = await runBench('cluster', ['--smoke', '--replicated', ...cases]);
+  const measured = (id: string) => Object.entries(sampled(json, id)).flatMap(([name, value]) => (value ? [name] : []));
+  const servers = 'redis-server' in json.machine.peers ? ['redis', 'ringshard'] : ['ringshard'];
+  expect(measured('replicated/SET-p1/per-second').sort()).toEqual(['floor', ...servers]);
+  for (const name of ['WAIT-p1', 'GET-c1']) expect(measured(`replicated/${name}/per-second`).sort()).toEqual(servers);
+  expect(measured('far-reads')).toEqual(['leader', 'follower']);
+  expect(sampled(json, 'idle-1').ringshard).toBeGreaterThanOrEqual(0);
 });

@@ -57,7 +57,7 @@ async function rateOf(
   return before === undefined || after === undefined ? undefined : (after - before) / seconds / pids.length;
 }
 
-async function idlePercent(pids: readonly number[], seconds: number): Promise<number | undefined> {
+export async function idlePercent(pids: readonly number[], seconds: number): Promise<number | undefined> {
   const rate = await rateOf(totalCpuSeconds, pids, seconds);
   return rate === undefined ? undefined : 100 * rate;
 }
