@@ -8,12 +8,13 @@ import type { Client } from '../../clients/client.js';
 import { notDeterministic } from '../../commands/deterministic.js';
 import type { Mark } from '../../message/commit.js';
 import { Failure } from '../../message/value.js';
+import type { MemoryViews } from '../../wasm/copy.js';
 import type { ScriptHost, ScriptResult } from '../runner/run.js';
 import { ExecReplies } from '../scheduler/exec-replies.js';
 import type { Execution } from '../scheduler/execution.js';
 import { AGAIN, DONE, type Logged, type Progress, type Unit } from '../scheduler/unit.js';
 import type { ScriptTask } from '../scripts/task.js';
-import { discardingSink, type FramesPart, viewsOf } from '../scripts/transaction-parts.js';
+import { discardingSink, type FramesPart, offsetIn, viewsOf } from '../scripts/transaction-parts.js';
 import { replay, avoidsHolds as segmentsAvoidHolds } from './dry-runs/replay.js';
 import type { Guards } from './guards.js';
 import type { ScriptRoom } from './level-4/script-room.js';
@@ -27,6 +28,7 @@ export type CommittedScript = ScriptTask & { readonly room: ScriptRoom };
 /** A script that the leader has run. `isAwaited`: its client is on this node. */
 export interface RecordedScript {
   readonly result: ResultRecord;
+  readonly entry: MemoryViews;
   readonly isAwaited: boolean;
 }
 /** A Failure stands for a script that cannot be found, or that the leader has aborted. */
@@ -101,10 +103,10 @@ export function* runParts(
   const results: PartResult[] = [];
   if (inPlace !== undefined) yield* inPlace(undefined);
   for (const part of own) {
-    if (results.length !== 0 && (inPlace !== undefined || !('result' in part))) yield;
+    if (results.length !== 0) yield;
     if (part instanceof Failure) results.push(part);
     else if ('frames' in part) results.push(yield* runFrames(execution, part, reply));
-    else if ('result' in part) results.push(yield* replayScript(execution, part));
+    else if ('result' in part) results.push(...(yield* replayScripts(execution, [part])));
     else
       results.push(
         part.room.charge((yield* settled(server.executor.runInside(execution, part))) as ScriptResult | Failure),
@@ -112,6 +114,15 @@ export function* runParts(
     if (inPlace !== undefined) yield* inPlace(results.at(-1));
   }
   return results;
+}
+
+/** Like `runParts`, for scripts that are units of their own, and so have no guard. */
+export function* runLoneScripts(
+  execution: Execution,
+  scripts: readonly RecordedScript[],
+): Steps<Outcome | typeof AGAIN> {
+  if (execution.hasHeldKeys && !(yield* avoidsHolds(execution, scripts))) return AGAIN;
+  return yield* replayScripts(execution, scripts);
 }
 
 /** Returns whether it was intact. */
@@ -134,10 +145,17 @@ function* avoidsHolds(execution: Execution, parts: readonly CommittedPart[]): St
   return true;
 }
 
-function* replayScript({ session }: Execution, { result, isAwaited }: RecordedScript): Steps<ScriptResult> {
-  const { signals } = session;
-  yield* replay(session, viewsOf(result[2]), 0, result[2].length, discardingSink(session), isAwaited);
-  return isAwaited ? resultOf(result, session.signals !== signals) : UNREAD;
+function* replayScripts({ session }: Execution, scripts: readonly RecordedScript[]): Steps<ScriptResult[]> {
+  const sink = discardingSink(session);
+  const results: ScriptResult[] = [];
+  for (let i = 0; i < scripts.length; i++) {
+    const { result, entry, isAwaited } = scripts[i] as RecordedScript;
+    const { signals } = session;
+    const from = offsetIn(entry, result[2]);
+    yield* replay(session, entry, from, from + result[2].length, sink, isAwaited);
+    results.push(isAwaited ? resultOf(result, session.signals !== signals) : UNREAD);
+  }
+  return results;
 }
 
 function* runFrames({ session }: Execution, part: FramesPart, reply: ExecReplies): Steps<AcceptorReply> {

@@ -6,6 +6,7 @@
  */
 
 import { atOnce, type Steps } from '../../acceptor/scheduling/slices.js';
+import { runWork } from '../../acceptor/scheduling/work.js';
 import type { LongLock } from '../../acceptor/turn/long-locks.js';
 import { ShardSet } from '../../base/shard-set.js';
 import type { UnitsNext, WindowNews } from '../../message/consensus.js';
@@ -106,11 +107,10 @@ export class LoggedUnits {
 
   /** Calls `done` when the entries have been applied. The shards must have run all earlier ones. */
   async apply(next: UnitsNext, done: () => void): Promise<void> {
-    const { gate, slices } = this.#server;
     this.#endBusy();
     const steps = this.#applier.apply(next, done);
     // During recovery, submitting all units together lets them share one lock round.
-    await (gate.isLoading ? atOnce(steps) : slices.run(steps));
+    await (this.#server.gate.isLoading ? atOnce(steps) : runWork(steps));
   }
 
   /** Fails the units of an entry that the log has rejected, or whose outcome is unknown. */

@@ -19,7 +19,7 @@ const NO_DETAILS: readonly string[] = [];
 /** `source` is the script's, if it is known. A function is looked up. */
 export function runOf(
   scripts: Scripts,
-  [tag, database, protocol, ownFlags, seed, name, keys, args]: ScriptRecord,
+  { 0: tag, 1: database, 2: protocol, 3: ownFlags, 4: seed, 5: name, 6: keys, 7: args }: ScriptRecord,
   { user, conditions, isMonitored = false }: Settings,
   source: Code | undefined,
 ): ScriptRun | Failure {
@@ -51,7 +51,10 @@ export function resultRecord(
   return [RESULT, hasWritten === true ? code.sha : '', segments, text, details, Math.min(micros, 2 ** 32 - 1)];
 }
 
-export function resultOf([, sha, commands, reply, details, micros]: ResultRecord, hasWoken: boolean): ScriptResult {
+export function resultOf(
+  { 1: sha, 2: commands, 3: reply, 4: details, 5: micros }: ResultRecord,
+  hasWoken: boolean,
+): ScriptResult {
   const hasWritten = sha !== '';
   if (details[0] === undefined)
     return { reply, failure: undefined, effects: undefined, hasWritten, hasWoken, commands, micros };

@@ -15,12 +15,14 @@ import type { Code, ScriptHost, ScriptResult } from '../runner/run.js';
 import { AGAIN, type Logged } from '../scheduler/unit.js';
 import { SHUT_DOWN } from '../scripts/limits.js';
 import type { ScriptRequest } from '../scripts/task.js';
+import { viewsOf } from '../scripts/transaction-parts.js';
 import type { Bodies } from './bodies.js';
 import {
   answersAt,
   type CommittedPart,
   type CommittedScript,
   type RecordedScript,
+  runLoneScripts,
   runParts,
   submitWork,
 } from './committed-unit.js';
@@ -29,7 +31,7 @@ import { mayShareUnit } from './dry-runs/replay.js';
 import type { Guard, Guards } from './guards.js';
 import { ScriptBatch } from './level-4/script-batch.js';
 import { ScriptRoom } from './level-4/script-room.js';
-import { type Awaited, hasResults, NO_RESULTS, type Outcome, WATCH_CHANGED } from './outcome.js';
+import { type Awaited, hasResults, NO_RESULTS, type Outcome, type PartResult, WATCH_CHANGED } from './outcome.js';
 import type { Parts } from './parts.js';
 import { replayOf } from './replayed-batches.js';
 import { runOf } from './script-records.js';
@@ -42,6 +44,7 @@ import {
   FUNCTION,
   fromJson,
   GUARD,
+  NAMED_BEFORE,
   NO_GUARD,
   REFUSED,
   RESULT,
@@ -120,6 +123,7 @@ export class UnitApplier {
     const scripts = new ScriptBatch(this.#server.executor);
     this.#bodies.age();
     const records = yield* readUnits(data);
+    const views = viewsOf(data);
     const lone: LoneScript[] = [];
     logged.mark = { ...entry, stringMax: stringMaxIn(records) };
     let refusal: Failure | undefined;
@@ -139,8 +143,9 @@ export class UnitApplier {
           parts.push({ database: record[1], protocol: record[2], frames: record[3] });
           break;
         case RESULT:
-          this.#remember(record[1]);
-          parts.push({ result: record, isAwaited: entry.isOwn });
+          if (record[1] !== NAMED_BEFORE) this.#remember(record[1]);
+          parts.push({ result: record, entry: views, isAwaited: entry.isOwn });
+          if (parts.length === 1) continue;
           break;
         case FAILED:
           parts.push(new Failure(record[1]));
@@ -150,13 +155,15 @@ export class UnitApplier {
           break;
         case UNIT: {
           const own = refused(awaited(record[1]), refusal);
-          const [part] = parts;
+          const part = parts[0];
           refusal = undefined;
           const isLone = parts.length === 1 && record[2] === NO_GUARD && own?.inPlace === undefined;
           if (isLone && part !== undefined && 'result' in part) {
             if (!this.#mayShare(lone.at(-1)?.awaited, own)) this.#submitLone(lone, logged);
             lone.push({ part, awaited: own });
             parts = [];
+            // A step ends only where a unit may have been submitted.
+            if (lone.length > 1) continue;
             break;
           }
           this.#submitLone(lone, logged);
@@ -193,13 +200,16 @@ export class UnitApplier {
     const server = this.#server;
     const client = lone.find(({ awaited }) => awaited?.client.connection.closed === false)?.awaited?.client;
     const parts = lone.map(({ part }) => part);
-    const ends = lone.splice(0).map(({ awaited }) => this.#begin(awaited));
+    const all = lone.splice(0);
+    const end = this.#begin(undefined);
     submitWork(
       server,
       { client, logged },
-      (execution) => runParts(server, execution, parts, this.#guards, NO_GUARD, client, undefined),
+      (execution) => runLoneScripts(execution, parts),
       (outcome) => {
-        for (const [i, end] of ends.entries()) end(hasResults(outcome) ? outcome.slice(i, i + 1) : outcome, 0);
+        for (let i = 0; i < all.length; i++)
+          all[i]?.awaited?.settle(hasResults(outcome) ? [outcome[i] as PartResult] : outcome, 0);
+        end(outcome, 0);
       },
     );
   }

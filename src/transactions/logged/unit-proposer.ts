@@ -18,7 +18,7 @@ import type { Replication } from '../../replication/replication.js';
 import type { ScriptRun } from '../runner/run.js';
 import type { TransactionPart } from '../scripts/transaction-parts.js';
 import { type Bodies, IN_FLIGHT_MAX, weightOf } from './bodies.js';
-import { ENTRY_MAX, runOptionsOf } from './dry-runs/recorder.js';
+import { ENTRY_MAX, type RunOptions, runOptionsOf } from './dry-runs/recorder.js';
 import type { Guard } from './guards.js';
 import { mayCallInfo } from './leader/client-info.js';
 import { type Subscribers, subscribersFor } from './leader/subscribers.js';
@@ -31,11 +31,13 @@ import {
   FRAMES,
   FUNCTION,
   GUARD,
+  NAMED_BEFORE,
   ROOM,
   readUnits,
   SCRIPT,
   SETTINGS,
   type Settings,
+  stringMaxRecord,
   toJson,
   UNIT,
   type UnitRecord,
@@ -56,6 +58,8 @@ class UnsentEntry {
   readonly bodies = new Set<string>();
   /** The run of the last SETTINGS record. */
   lastRun: ScriptRun | undefined;
+  /** The SHA-1 of the last SCRIPT record, if the next may refer to it. */
+  lastSha = '';
   subscribers: Subscribers | undefined;
   info: string | undefined;
   /** Its scripts, if it gets any, are for the leader to run. */
@@ -82,6 +86,7 @@ class UnsentEntry {
 export class UnitProposer {
   readonly #server: Parts;
   readonly #bodies: Bodies;
+  readonly #runOptions: () => RunOptions;
   readonly #awaited = new Numbered<{ awaited: Awaited; bytes: number; bodyWeight: number }>();
   readonly #unsent = new Fifo<UnsentEntry>();
   /** The last of `#unsent`, while it takes more units. */
@@ -99,10 +104,13 @@ export class UnitProposer {
   #isSending = false;
   /** Some unsent entry is not short. */
   #hasLong = false;
+  /** The last settings for the leader. Most entries have the same. */
+  #settings: { readonly value: Settings; readonly json: string } | undefined;
 
   constructor(server: Parts, bodies: Bodies) {
     this.#server = server;
     this.#bodies = bodies;
+    this.#runOptions = runOptionsOf(server);
   }
 
   get isIdle(): boolean {
@@ -203,22 +211,27 @@ export class UnitProposer {
     if (entry.lastRun === undefined || !haveSameSettings(entry.lastRun, run) || hasNewSubscribers || needsInfo) {
       entry.add([
         SETTINGS,
-        toJson(entry.isForLeader ? this.#settingsForLeader(run, subscribers, entry.info) : this.#settingsOf(run)),
+        entry.isForLeader ? this.#jsonForLeader(run, subscribers, entry.info) : toJson(this.#settingsOf(run)),
       ]);
       entry.subscribers = subscribers;
       entry.lastRun = run;
     }
     const tag = functionName === undefined ? SCRIPT : FUNCTION;
-    entry.add([tag, database, protocol, flags, seed, functionName ?? code.sha, keys, args]);
+    const name = functionName ?? (code.sha === entry.lastSha ? NAMED_BEFORE : code.sha);
+    if (tag === SCRIPT && entry.isForLeader) entry.lastSha = code.sha;
+    entry.add([tag, database, protocol, flags, seed, name, keys, args]);
   }
 
-  #settingsForLeader(
+  #jsonForLeader(
     { user, conditions, isMonitored }: ScriptRun,
     subscribers: Subscribers | undefined,
     info: string | undefined,
-  ): Settings {
+  ): string {
     const stringMax = longestString(this.#server.config.current);
-    return { user, conditions, isMonitored, subscribers, info, stringMax, options: runOptionsOf(this.#server) };
+    const value = { user, conditions, isMonitored, subscribers, info, stringMax, options: this.#runOptions() };
+    if (this.#settings === undefined || !areEqual(value, this.#settings.value))
+      this.#settings = { value, json: toJson(value) };
+    return this.#settings.json;
   }
 
   #settingsOf({ user, conditions }: ScriptRun): Settings {
@@ -254,7 +267,7 @@ export class UnitProposer {
   #sendSoon(): void {
     this.#lacksRoom = false;
     this.#isSending = true;
-    setImmediate(() => this.#server.slices.run(this.#send()));
+    setImmediate(() => (this.#hasLong ? this.#server.slices.run(this.#send()) : atOnce(this.#send())));
   }
 
   /** Writes the short entries at the head of the queue to the proposal ring. Every other proposal calls this first. */
@@ -282,8 +295,7 @@ export class UnitProposer {
     const { lane } = this.#log;
     const entry = this.#unsent.first as UnsentEntry;
     if (entry === this.#open) this.#open = undefined;
-    if (entry.lastRun === undefined)
-      entry.add([SETTINGS, toJson({ stringMax: longestString(this.#server.config.current) })]);
+    if (entry.lastRun === undefined) entry.add(stringMaxRecord(longestString(this.#server.config.current)));
     const data = yield* writeUnits(entry.records, entry.bytes);
     if (entry.isForLeader && entry.lastRun !== undefined) data[ENTRY_KIND] = LOG_SCRIPTS;
     this.#unsent.shift();
@@ -298,8 +310,15 @@ function bytesOf(part: TransactionPart): number {
     : part.frames.length;
 }
 
-function haveSameSettings(one: ScriptRun, other: ScriptRun): boolean {
-  const [a, b] = [one.conditions, other.conditions];
+function haveSameSettings(one: ScriptRun | Settings, other: ScriptRun | Settings): boolean {
+  const a = one.conditions;
+  const b = other.conditions;
   if (one.user !== other.user || one.isMonitored !== other.isMonitored) return false;
   return a.isFull === b.isFull && a.writeRefusal === b.writeRefusal && a.level === b.level;
+}
+
+/** `options` is another object after any change of the server's options. */
+function areEqual(one: Settings, other: Settings): boolean {
+  if (one.options !== other.options || one.subscribers !== other.subscribers || one.info !== other.info) return false;
+  return haveSameSettings(one, other);
 }

@@ -27,6 +27,7 @@
  */
 
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { rememberLast } from '../../base/remember-last.js';
 import { ENTRY_HEADER, ENTRY_KIND, LOG_UNITS } from '../../message/log-entry.js';
 import { textAt } from '../runner/convert/text.js';
 import type { ScriptRun } from '../runner/run.js';
@@ -47,7 +48,10 @@ export const RESULT = 9;
 export const FAILED = 10;
 export const REFUSED = 11;
 
-/** Stands for a SHA-1 that an earlier RESULT of the entry has. Nodes need it only once, to cache the script. */
+/**
+ * In a RESULT, this stands for a SHA-1 that an earlier one of the entry has: nodes need it only once, to cache the script.
+ * In a SCRIPT of a proposal for the leader, it stands for that of the previous SCRIPT.
+ */
 export const NAMED_BEFORE = '=';
 
 /** The guard of a UNIT record that runs without watches. */
@@ -99,10 +103,15 @@ export type Settings = Pick<ScriptRun & ScriptTask, 'user' | 'conditions' | 'lim
 export const toJson = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('latin1');
 export const fromJson = <T>(text: string): T => JSON.parse(Buffer.from(text, 'latin1').toString());
 
+/** The SETTINGS of an entry without scripts to run. */
+export const stringMaxRecord = rememberLast((stringMax: number): UnitRecord => [SETTINGS, toJson({ stringMax })]);
+
+const stringMaxOf = rememberLast((json: string) => fromJson<Settings>(json).stringMax ?? 0);
+
 /** The entry's limit on strings, or 0 if it has none. */
 export function stringMaxIn(records: readonly UnitRecord[]): number {
   const settings = records.find((record) => record[0] === SETTINGS);
-  return (settings && fromJson<Settings>(settings[1]).stringMax) ?? 0;
+  return settings === undefined ? 0 : stringMaxOf(settings[1]);
 }
 
 type Field = UnitRecord[number];
@@ -128,10 +137,15 @@ const FIELDS: Readonly<Record<number, readonly ('u32' | 'text' | 'texts' | 'byte
 /** Coding yields after this many bytes, or after a piece of a long field. */
 const STEP_BYTES = 4096;
 const PIECE_BYTES = 128 * 1024;
-/** A list of up to this many texts, each of at most STEP_BYTES, is coded without the cost of a generator. */
+/** An entry of up to this size is coded in one step. */
+const SHORT_ENTRY = 16 * 1024;
+/** A list of up to this many texts, each of at most STEP_BYTES, is read without the cost of a generator. */
 const SHORT_FIELDS = 32;
 /** Up to this length, a loop over the characters is faster than a call into Node.js. */
 const LOOPED_MAX = 32;
+
+/** Node.js has this method, but does not declare it. It skips the argument checks of `write`. */
+const latin1Write: (this: Buffer, text: string, at: number, length: number) => number = Buffer.prototype.latin1Write;
 
 const padded = (bytes: number, unit: number): number => (bytes + unit - 1) & -unit;
 
@@ -140,7 +154,8 @@ export function boundOf(fields: readonly Field[]): number {
   let bytes = 0;
   for (const field of fields) {
     if (typeof field === 'number') bytes += 4;
-    else bytes += 8 + (typeof field === 'string' || field instanceof Uint8Array ? field.length : boundOf(field));
+    else if (typeof field === 'string') bytes += 8 + field.length;
+    else bytes += 8 + (Array.isArray(field) ? boundOf(field) : field.length);
   }
   return bytes;
 }
@@ -148,12 +163,17 @@ export function boundOf(fields: readonly Field[]): number {
 class Cursor {
   readonly data: Buffer;
   readonly #view: DataView;
+  /** Those of `data`, whose getters are slow. */
+  readonly #buffer: ArrayBufferLike;
+  readonly #offset: number;
   at = ENTRY_HEADER;
-  #stepEnd = STEP_BYTES;
+  #stepEnd = SHORT_ENTRY;
 
   constructor(data: Buffer) {
     this.data = data;
-    this.#view = new DataView(data.buffer, data.byteOffset, data.length);
+    this.#buffer = data.buffer;
+    this.#offset = data.byteOffset;
+    this.#view = new DataView(this.#buffer, this.#offset, data.length);
   }
 
   endsStep(): boolean {
@@ -179,6 +199,29 @@ class Cursor {
     this.at += 4;
   }
 
+  /** Writes fields in one step. */
+  writeAll(fields: readonly Field[]): void {
+    for (let i = 0; i < fields.length; i++) {
+      const field = fields[i] as Field;
+      if (typeof field === 'number') this.writeNumber(field);
+      else if (typeof field === 'string') this.#writeText(field);
+      else {
+        this.writeNumber(field.length);
+        if (Array.isArray(field)) this.writeAll(field);
+        else this.data.set(field as Uint8Array, this.pass(field.length, false));
+      }
+    }
+  }
+
+  #writeText(text: string): void {
+    const { data } = this;
+    const { length } = text;
+    this.writeNumber(length);
+    const at = this.pass(length, true);
+    if (length > LOOPED_MAX) latin1Write.call(data, text, at, length);
+    else for (let i = 0; i < length; i++) data[at + i] = text.charCodeAt(i);
+  }
+
   /** Undefined, with nothing read, unless the list and its texts are short. */
   readFewTexts(): string[] | undefined {
     const start = this.at;
@@ -195,9 +238,8 @@ class Cursor {
   readString(isText: boolean): string | Uint8Array {
     const length = this.readNumber();
     const start = this.pass(length, isText);
-    return isText
-      ? textAt(this.data, start, length)
-      : new Uint8Array(this.data.buffer, this.data.byteOffset + start, length);
+    if (!isText) return new Uint8Array(this.#buffer, this.#offset + start, length);
+    return length === 0 ? '' : textAt(this.data, start, length);
   }
 }
 
@@ -206,7 +248,7 @@ export function* writeUnits(records: readonly UnitRecord[], bound: number): Step
   const cursor = new Cursor(Buffer.alloc(padded(ENTRY_HEADER + bound, 8)));
   cursor.data[ENTRY_KIND] = LOG_UNITS;
   for (const record of records) {
-    if (isShort(record)) writeShort(cursor, record);
+    if (bound <= SHORT_ENTRY || isShort(record)) cursor.writeAll(record);
     else yield* writeFields(cursor, record);
     if (cursor.endsStep()) yield;
   }
@@ -221,15 +263,6 @@ function isShort(fields: readonly Field[]): boolean {
     if (Array.isArray(field) ? !isShort(field) : field.length > STEP_BYTES) return false;
   }
   return true;
-}
-
-function writeShort(cursor: Cursor, fields: readonly Field[]): void {
-  for (const field of fields) {
-    cursor.writeNumber(typeof field === 'number' ? field : field.length);
-    if (typeof field === 'number') continue;
-    if (typeof field !== 'string' && !(field instanceof Uint8Array)) writeShort(cursor, field);
-    else copyPiece(cursor.data, cursor.pass(field.length, typeof field === 'string'), field, 0);
-  }
 }
 
 function* writeFields(cursor: Cursor, fields: readonly Field[]): Steps<void> {
@@ -250,8 +283,7 @@ function* writeFields(cursor: Cursor, fields: readonly Field[]): Steps<void> {
 
 function copyPiece(data: Buffer, at: number, field: string | Uint8Array, from: number): void {
   if (typeof field !== 'string') data.set(field.subarray(from, from + PIECE_BYTES), at + from);
-  else if (field.length > LOOPED_MAX) data.write(field.slice(from, from + PIECE_BYTES), at + from, 'latin1');
-  else for (let i = 0; i < field.length; i++) data[at + i] = field.charCodeAt(i);
+  else data.write(field.slice(from, from + PIECE_BYTES), at + from, 'latin1');
 }
 
 /** Frames are views of `entry`. */

@@ -38,6 +38,11 @@ export function viewsOf(bytes: Uint8Array): MemoryViews {
   return { bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length) };
 }
 
+/** Where a view of a part of `whole` begins. New views of each part would cost more than its commands. */
+export function offsetIn(whole: MemoryViews, part: Uint8Array): number {
+  return part.byteOffset - whole.bytes.byteOffset;
+}
+
 /** Drops replies. The shards must be locked for the session. */
 export function discardingSink({ engines }: Session): ReplySink {
   return {

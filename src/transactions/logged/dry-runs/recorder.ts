@@ -33,18 +33,24 @@ export interface RunOptions extends Pick<RecordingLimits, 'steps' | 'memory' | '
   readonly needsReads: boolean;
 }
 
-export function runOptionsOf({ config: { current }, keyNotes }: Parts): RunOptions {
-  return {
-    steps: current.scriptMaxSteps,
-    stored: current.scriptMaxStored,
-    memory: current.scriptMaxMemory,
-    busyMs: Number(current.busyReplyThreshold),
-    needsReads: keyNotes.classes !== 0,
+/** The function returns the same object until `needsReads` or any option of the server changes. */
+export function runOptionsOf(server: Parts): () => RunOptions {
+  let options: RunOptions | undefined;
+  let knownVersion = 0;
+  return () => {
+    const { current, version } = server.config;
+    const needsReads = server.keyNotes.classes !== 0;
+    if (options?.needsReads === needsReads && version === knownVersion) return options;
+    const { scriptMaxSteps: steps, scriptMaxStored: stored, scriptMaxMemory: memory } = current;
+    options = { steps, stored, memory, busyMs: Number(current.busyReplyThreshold), needsReads };
+    knownVersion = version;
+    return options;
   };
 }
 
 export class Recorder {
   readonly #server: Parts;
+  readonly #runOptions: () => RunOptions;
   readonly recording = new Recording();
   /** Whether `script-max-stored` is the tightest limit on the growth of a shard, and on the entry's size. */
   #limitsGrowth = false;
@@ -54,6 +60,7 @@ export class Recorder {
 
   constructor(server: Parts) {
     this.#server = server;
+    this.#runOptions = runOptionsOf(server);
   }
 
   /**
@@ -65,7 +72,7 @@ export class Recorder {
     execution: Execution,
     client: Client | undefined,
     given?: Required<Omit<Mark, 'position'>>,
-    options: RunOptions = runOptionsOf(this.#server),
+    options: RunOptions = this.#runOptions(),
   ): Mark | undefined {
     const { ports, config, replication } = this.#server;
     const log = replication() as Replication;

@@ -97,7 +97,7 @@ export function* replayOwn(
     for (let i = 0; i < parts.length; i++) {
       const part = parts[i] as Request['parts'][number];
       const reply = 'frames' in part ? new ExecReplies(ports, client) : undefined;
-      yield* replay(session, segments, ends[i - 1] ?? start, ends[i] as number, reply ?? discard);
+      yield* replay(session, segments, i === 0 ? start : (ends[i - 1] as number), ends[i] as number, reply ?? discard);
       const result = part instanceof Failure ? part : (reply?.take() ?? (results[i] as ScriptResult));
       outcome.push(result);
       if (inPlace !== undefined) yield* inPlace(result);

@@ -220,7 +220,7 @@ export class LeaderRun implements Unit {
 
   /** Returns false if the unit is refused instead. No other may then run on its changes. */
   #complete(proposal: Proposal, { parts, isLong }: Runnable, { ends, results }: PartsRun, start: number): boolean {
-    const { bytes } = this.#runner.segments;
+    const { buffer, byteOffset } = this.#runner.segments.view;
     const micros = (performance.now() - this.#since) * 1000;
     const proposed = (proposal.next as ProposedUnit).parts;
     if (results.some((result) => result !== undefined && result.reply.length > constants.MAX_STRING_LENGTH))
@@ -228,7 +228,8 @@ export class LeaderRun implements Unit {
     const records = parts.map((part, i): UnitRecord => {
       if (part instanceof Failure) return [FAILED, part.text];
       if ('frames' in part) return proposed[i] as UnitRecord;
-      const segments = bytes.subarray(ends[i - 1] ?? start, ends[i]);
+      const from = i === 0 ? start : (ends[i - 1] as number);
+      const segments = new Uint8Array(buffer, byteOffset + from, (ends[i] as number) - from);
       return resultRecord(part.run, results[i] as ScriptResult, segments, micros, isLong);
     });
     const size = records.reduce((sum, record) => sum + boundOf(record), 0);
@@ -242,7 +243,7 @@ export class LeaderRun implements Unit {
     const proposal = this.#first;
     if (error !== undefined && !proposal.hasResults) {
       for (let unit = proposal.next; unit !== undefined; unit = proposal.next)
-        proposal.complete(unit.hasScripts ? [[REFUSED, error]] : unit.parts);
+        proposal.complete(unit.parts.some(([tag]) => tag !== FRAMES) ? [[REFUSED, error]] : unit.parts);
     }
     this.#owner.ended(this);
   }

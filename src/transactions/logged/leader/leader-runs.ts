@@ -5,6 +5,7 @@
  * Next: leader-run.ts. The committed entries come to unit-applier.ts on every node.
  */
 import { performance } from 'node:perf_hooks';
+import { isDeepStrictEqual } from 'node:util';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import { runWork } from '../../../acceptor/scheduling/work.js';
 import type { Client } from '../../../clients/client.js';
@@ -50,7 +51,8 @@ export class LeaderRuns implements LeaderRunOwner {
 
   async start(wanted: RunWanted): Promise<void> {
     this.#wanted = wanted;
-    const proposals = await runWork(readProposals(wanted));
+    const reading = runWork(readProposals(wanted));
+    const proposals = reading instanceof Promise ? await reading : reading;
     if (this.#wanted !== wanted) return;
     this.server.replication()?.lane.catchUp();
     this.#run = new LeaderRun(this, wanted, proposals);
@@ -115,7 +117,7 @@ function* readProposals({ entries, data }: RunWanted): Steps<Proposal[]> {
     const own = data.subarray(entry.start, entry.end);
     const proposal = new Proposal(entry, own, yield* readUnits(own));
     // The scripts of a run share their limits.
-    if (proposals.length !== 0 && JSON.stringify(proposal.options) !== JSON.stringify(proposals[0]?.options)) break;
+    if (proposals.length !== 0 && !isDeepStrictEqual(proposal.options, proposals[0]?.options)) break;
     proposals.push(proposal);
   }
   return proposals;

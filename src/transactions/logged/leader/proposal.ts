@@ -1,26 +1,29 @@
 /** A proposal of scripts at the leader, and the entry that its units become (units-entry.ts). */
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import { rememberLast } from '../../../base/remember-last.js';
 import { type RunEntry, UNITS_MAX } from '../../../message/leader-run.js';
 import { LOG_UNITS, readEntryHead, stampEntry, writeEntryHead } from '../../../message/log-entry.js';
 import type { Code } from '../../runner/run.js';
 import {
   BODY,
   boundOf,
-  FUNCTION,
   fromJson,
   GUARD,
   NAMED_BEFORE,
   RESULT,
   type ResultRecord,
   SCRIPT,
+  type ScriptRecord,
   SETTINGS,
   type Settings,
-  stringMaxIn,
-  toJson,
+  stringMaxRecord,
   UNIT,
   type UnitRecord,
   writeUnits,
 } from '../units-entry.js';
+
+/** Runs then also share their user's parsed rules. */
+const parseSettings = rememberLast(fromJson<Settings>);
 
 /** A transaction, script or guard. */
 export interface ProposedUnit {
@@ -30,12 +33,12 @@ export interface ProposedUnit {
   /** For each part. */
   readonly settings: Settings[];
   readonly end: Extract<UnitRecord, { 0: typeof UNIT | typeof GUARD }>;
-  readonly hasScripts: boolean;
 }
 
 export class Proposal {
   readonly entry: RunEntry;
-  readonly stringMax: number;
+  /** That of its first settings. */
+  stringMax = 0;
   options: Settings['options'];
   readonly sources = new Map<string, Code>();
   readonly #data: Uint8Array;
@@ -48,32 +51,37 @@ export class Proposal {
 
   constructor(entry: RunEntry, data: Uint8Array, records: readonly UnitRecord[]) {
     this.entry = entry;
-    this.stringMax = stringMaxIn(records);
     this.#data = data;
     this.#done = entry.unitsDone;
-    this.#records = [[SETTINGS, toJson({ stringMax: this.stringMax })]];
-    this.bytes = boundOf(this.#records[0] as UnitRecord);
     this.#divide(records);
+    this.#records = [stringMaxRecord(this.stringMax)];
+    this.bytes = boundOf(this.#records[0] as UnitRecord);
     if (this.#units.length > UNITS_MAX || this.next === undefined)
       throw new Error(`a proposal has ${this.#units.length} units, of which ${this.#done} are done`);
   }
 
   #divide(records: readonly UnitRecord[]): void {
     let current: Settings | undefined;
-    let [bodies, parts, settings]: [UnitRecord[], UnitRecord[], Settings[]] = [[], [], []];
+    let sha = '';
+    let bodies: UnitRecord[] = [];
+    let parts: UnitRecord[] = [];
+    let settings: Settings[] = [];
     for (const record of records) {
       if (record[0] === SETTINGS) {
-        current = fromJson<Settings>(record[1]);
+        current = parseSettings(record[1]);
         this.options = current.options;
+        this.stringMax ||= current.stringMax ?? 0;
       } else if (record[0] === BODY) {
         bodies.push(record);
         this.sources.set(record[1], { sha: record[1], source: record[2] });
       } else if (record[0] === UNIT || record[0] === GUARD) {
-        const hasScripts = parts.some(([tag]) => tag === SCRIPT || tag === FUNCTION);
-        this.#units.push({ bodies, parts, settings, end: record, hasScripts });
-        [bodies, parts, settings] = [[], [], []];
+        this.#units.push({ bodies, parts, settings, end: record });
+        bodies = [];
+        parts = [];
+        settings = [];
       } else {
-        parts.push(record);
+        if (record[0] === SCRIPT && record[5] !== NAMED_BEFORE) sha = record[5];
+        parts.push(record[0] === SCRIPT ? named(record, sha) : record);
         settings.push(current as Settings);
       }
     }
@@ -101,7 +109,7 @@ export class Proposal {
   }
 
   #shortened(result: ResultRecord): ResultRecord {
-    const [, sha, segments, reply, details, micros] = result;
+    const { 1: sha, 2: segments, 3: reply, 4: details, 5: micros } = result;
     if (this.#named.has(sha)) return [RESULT, NAMED_BEFORE, segments, reply, details, micros];
     if (sha !== '') this.#named.add(sha);
     return result;
@@ -116,4 +124,8 @@ export class Proposal {
     stampEntry(data, head.timeMs, head.aheadMs);
     return data;
   }
+}
+
+function named(record: ScriptRecord, sha: string): ScriptRecord {
+  return [SCRIPT, record[1], record[2], record[3], record[4], sha, record[6], record[7]];
 }

@@ -22,7 +22,7 @@ import { readLocalChange } from '../../../message/local-change.js';
 import { ENTRY_KIND, LOG_BATCHES, LOG_LOCAL, LOG_UNITS, readSections } from '../../../message/log-entry.js';
 import type { MemoryViews } from '../../../wasm/copy.js';
 import type { Code } from '../../runner/run.js';
-import { discardingSink, type FramesPart, viewsOf } from '../../scripts/transaction-parts.js';
+import { discardingSink, type FramesPart, offsetIn, viewsOf } from '../../scripts/transaction-parts.js';
 import { Abort } from '../../session/abort.js';
 import type { ReplySink } from '../../session/contract.js';
 import { segmentAt } from '../../session/recording.js';
@@ -54,6 +54,8 @@ export class Unapplied {
   readonly #sink: ReplySink;
   /** The scripts that the entries have brought, by SHA-1. */
   readonly sources = new Map<string, Code>();
+  /** The entry that is being replayed. */
+  #entry!: MemoryViews;
   #jobSteps = 0;
   #unitBytes = 0;
 
@@ -73,6 +75,7 @@ export class Unapplied {
   replay(entry: RunEntry, data: Uint8Array): void {
     const kind = data[ENTRY_KIND];
     const records = kind === LOG_UNITS ? atOnce(readUnits(data)) : undefined;
+    this.#entry = viewsOf(data);
     this.mark(entry, records === undefined ? entry.stringMax : stringMaxIn(records));
     if (records !== undefined) this.replayRecords(records);
     else if (kind === LOG_BATCHES) this.#replayBatches(data);
@@ -88,7 +91,7 @@ export class Unapplied {
       const isGuarded = record[0] === UNIT && record[2] !== NO_GUARD;
       if (isGuarded || record[0] === SCRIPT || record[0] === FUNCTION) throw new Abort('long');
       if (record[0] === BODY) this.sources.set(record[1], { sha: record[1], source: record[2] });
-      if (record[0] === RESULT) this.#replaySegments(viewsOf(record[2]));
+      if (record[0] === RESULT) this.#replaySegments(record[2]);
       if (record[0] === FRAMES) this.#replayFrames({ database: record[1], protocol: record[2], frames: record[3] });
     }
   }
@@ -99,19 +102,20 @@ export class Unapplied {
     else if (atOnce(checkSources(this.#session, [part])) === undefined) throw new Abort('long');
   }
 
-  #replaySegments(segments: MemoryViews): void {
-    for (let at = 0; at < segments.bytes.length; ) {
-      const { database, protocol, isLocal, start, end } = segmentAt(segments, at);
+  #replaySegments(segments: Uint8Array): void {
+    const entry = this.#entry;
+    const from = offsetIn(entry, segments);
+    for (let at = from; at < from + segments.length; ) {
+      const { database, protocol, isLocal, start, end } = segmentAt(entry, at);
       this.#use(database, protocol);
-      if (!isLocal) this.#run(segments, start, end);
+      if (!isLocal) this.#run(entry, start, end);
       at = end;
     }
   }
 
   #replayBatches(data: Uint8Array): void {
-    const source = viewsOf(data);
     for (const { start, end } of readSections(data))
-      eachBatch(data, start, end, (batch) => this.#replayBatch(source, batch));
+      eachBatch(data, start, end, (batch) => this.#replayBatch(this.#entry, batch));
   }
 
   #replayBatch(source: MemoryViews, batch: number): void {
