@@ -95,7 +95,7 @@ export const REPLICATED_RUNS = [
       row('SET, 50 clients; Redis with `WAIT 1`', 'WAIT-p1', { ...SET, ...SINGLE, forPeers: WAIT }, true),
       row('SET, 50 clients, pipeline 16', 'SET-p16', { ...SET, ...PIPELINED, share: 2 }, true),
       row('EVALSHA, 50 clients', 'EVALSHA-p1', { ...EVALSHA, ...SINGLE, share: 1 / 2 }),
-      row('EVALSHA, 50 clients, pipeline 16', 'EVALSHA-p16', { ...EVALSHA, ...PIPELINED }),
+      row('EVALSHA, 50 clients, pipeline 16', 'EVALSHA-p16', { ...EVALSHA, ...PIPELINED, share: 1 / 2 }),
     ],
   },
   {

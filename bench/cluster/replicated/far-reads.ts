@@ -28,7 +28,7 @@ export async function measureFarReads(options: Options, metrics: Metrics): Promi
         const server = await serverOf(role, cluster, role);
         const read = async (): Promise<void> => {
           await runFor(server, READS, options.warmup);
-          metrics.add(METRIC, role, round, await runFor(server, READS, options.seconds));
+          metrics.add(METRIC, role, round, await runFor(server, READS, options.seconds / ROLES.length));
         };
         await withClient(leader.port, (client) => writeDuring(client, read()));
       }

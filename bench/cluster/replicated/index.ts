@@ -25,6 +25,7 @@ const PURPOSE = {
   name: `${COMMAND_LINE.name} --replicated`,
   about: 'Three nodes against a Redis primary with two replicas, all with everysec. CPU time is that of all three.',
 };
+const IDLE = { group: 'CPU of an idle node', unit: 'percent', better: 'less' } as const;
 /** V8 collects the garbage of a start for some seconds, so nodes count as idle after this many times `--seconds`. */
 const SETTLE_TIMES = 4;
 
@@ -39,8 +40,8 @@ export async function measureReplicated(options: Options): Promise<void> {
     await metrics.attempt(`at the ${run.role}`, () => measureRun(run, peers.redisPeers, options, metrics));
   if (matchesFilter(options.cases, 'far-reads'))
     await metrics.attempt('far-reads', () => measureFarReads(options, metrics));
-  for (const row of IDLE_ROWS.filter(({ id }) => matchesFilter(options.cases, id)))
-    await metrics.attempt(row.id, () => measureIdle(row, options, metrics));
+  const idleRows = IDLE_ROWS.filter(({ id }) => matchesFilter(options.cases, id));
+  if (idleRows.length !== 0) await metrics.attempt('idle', () => measureIdle(idleRows, [], options, metrics));
   const setup = `${countText(options.rounds, 'round')} of up to ${countText(options.requests, 'request')} or ${options.seconds} s after a warm-up; all nodes, disks and load on one machine`;
   const places = [
     { name: 'leader', title: 'leader', role: 'peer' },
@@ -82,12 +83,24 @@ async function measureRun(
   }
 }
 
-function measureIdle({ id, title, nodes }: (typeof IDLE_ROWS)[number], options: Options, metrics: Metrics) {
-  const metric = { id, group: 'CPU of an idle node', label: title, unit: 'percent', better: 'less' } as const;
-  return Fleet.with(nodes, ['--replicas', '3', '--appendfsync', 'everysec'], async (fleet) => {
-    await fleet.spread();
-    await sleep(options.smoke ? 0 : 1000 * SETTLE_TIMES * options.seconds);
-    for (let round = 0; round < options.rounds; round++)
-      metrics.add(metric, OURS, round, await idlePercent(fleet.pids, options.seconds));
-  });
+/** Starts a cluster for each row that has none yet, and then measures all at once. */
+async function measureIdle(
+  rows: readonly (typeof IDLE_ROWS)[number][],
+  fleets: readonly Fleet[],
+  options: Options,
+  metrics: Metrics,
+): Promise<void> {
+  const next = rows[fleets.length];
+  if (next !== undefined) {
+    return Fleet.with(next.nodes, ['--replicas', '3', '--appendfsync', 'everysec'], async (fleet) => {
+      await fleet.spread();
+      await measureIdle(rows, [...fleets, fleet], options, metrics);
+    });
+  }
+  await sleep(options.smoke ? 0 : 1000 * SETTLE_TIMES * options.seconds);
+  for (let round = 0; round < options.rounds; round++) {
+    const percents = await Promise.all(fleets.map(({ pids }) => idlePercent(pids, options.seconds)));
+    for (const [i, { id, title }] of rows.entries())
+      metrics.add({ ...IDLE, id, label: title }, OURS, round, percents[i]);
+  }
 }
