@@ -17,21 +17,13 @@ import { SHUT_DOWN } from '../scripts/limits.js';
 import type { ScriptRequest } from '../scripts/task.js';
 import { viewsOf } from '../scripts/transaction-parts.js';
 import type { Bodies } from './bodies.js';
-import {
-  answersAt,
-  type CommittedPart,
-  type CommittedScript,
-  type RecordedScript,
-  runLoneScripts,
-  runParts,
-  submitWork,
-} from './committed-unit.js';
+import { answersAt, type CommittedPart, type CommittedScript, runParts, submitWork } from './committed-unit.js';
 import type { DryRunQueue } from './dry-runs/queue.js';
-import { mayShareUnit } from './dry-runs/replay.js';
 import type { Guard, Guards } from './guards.js';
 import { ScriptBatch } from './level-4/script-batch.js';
 import { ScriptRoom } from './level-4/script-room.js';
-import { type Awaited, hasResults, NO_RESULTS, type Outcome, type PartResult, WATCH_CHANGED } from './outcome.js';
+import { LoneScripts } from './lone-scripts.js';
+import { type Awaited, hasResults, NO_RESULTS, type Outcome, WATCH_CHANGED } from './outcome.js';
 import type { Parts } from './parts.js';
 import { replayOf } from './replayed-batches.js';
 import { runOf } from './script-records.js';
@@ -56,12 +48,6 @@ import {
   stringMaxIn,
   UNIT,
 } from './units-entry.js';
-
-/** A unit that is one script which the leader has run. Consecutive ones are applied together. */
-interface LoneScript {
-  readonly part: RecordedScript;
-  readonly awaited: Awaited | undefined;
-}
 
 export class UnitApplier {
   readonly #server: Parts;
@@ -124,7 +110,7 @@ export class UnitApplier {
     this.#bodies.age();
     const records = yield* readUnits(data);
     const views = viewsOf(data);
-    const lone: LoneScript[] = [];
+    const lone = new LoneScripts(this.#server, logged, () => this.#begin(undefined));
     logged.mark = { ...entry, stringMax: stringMaxIn(records) };
     let refusal: Failure | undefined;
     for (const record of records) {
@@ -145,7 +131,6 @@ export class UnitApplier {
         case RESULT:
           if (record[1] !== NAMED_BEFORE) this.#remember(record[1]);
           parts.push({ result: record, entry: views, isAwaited: entry.isOwn });
-          if (parts.length === 1) continue;
           break;
         case FAILED:
           parts.push(new Failure(record[1]));
@@ -155,28 +140,15 @@ export class UnitApplier {
           break;
         case UNIT: {
           const own = refused(awaited(record[1]), refusal);
-          const part = parts[0];
+          if (!lone.take(parts, record[2], own))
+            yield* submit(this.#unitOf(parts, record[2], logged, own), scripts, room);
           refusal = undefined;
-          const isLone = parts.length === 1 && record[2] === NO_GUARD && own?.inPlace === undefined;
-          if (isLone && part !== undefined && 'result' in part) {
-            if (!this.#mayShare(lone.at(-1)?.awaited, own)) this.#submitLone(lone, logged);
-            lone.push({ part, awaited: own });
-            parts = [];
-            // A step ends only where a unit may have been submitted.
-            if (lone.length > 1) continue;
-            break;
-          }
-          this.#submitLone(lone, logged);
-          const unit = this.#unitOf(parts, record[2], logged, own);
-          if (typeof unit === 'function' || !scripts.takes(unit)) yield* scripts.submit(room);
-          if (typeof unit === 'function') unit();
-          else scripts.add(unit);
           parts = [];
           break;
         }
         case GUARD: {
           const [, number, id, deadline, keys] = record;
-          this.#submitLone(lone, logged);
+          lone.submit();
           yield* scripts.submit(room);
           this.#submitGuard({ id, since: logged.timeMs, deadline: Number(deadline), keys }, logged, awaited(number));
           break;
@@ -184,34 +156,11 @@ export class UnitApplier {
         default:
           parts.push(this.#taskOf(record, logged, ask, room));
       }
-      yield;
+      // Collecting lone scripts takes too little time for a step each, unless they bring sources.
+      if (!lone.isCollecting || parts.length > 1 || record[0] === BODY) yield;
     }
-    this.#submitLone(lone, logged);
+    lone.submit();
     yield* scripts.submit(room);
-  }
-
-  #mayShare(first: Awaited | undefined, next: Awaited | undefined): boolean {
-    return first === undefined || next === undefined ? first === next : mayShareUnit(this.#server, first, next);
-  }
-
-  /** Submits the scripts as one unit, and empties the list. */
-  #submitLone(lone: LoneScript[], logged: Logged): void {
-    if (lone.length === 0) return;
-    const server = this.#server;
-    const client = lone.find(({ awaited }) => awaited?.client.connection.closed === false)?.awaited?.client;
-    const parts = lone.map(({ part }) => part);
-    const all = lone.splice(0);
-    const end = this.#begin(undefined);
-    submitWork(
-      server,
-      { client, logged },
-      (execution) => runLoneScripts(execution, parts),
-      (outcome) => {
-        for (let i = 0; i < all.length; i++)
-          all[i]?.awaited?.settle(hasResults(outcome) ? [outcome[i] as PartResult] : outcome, 0);
-        end(outcome, 0);
-      },
-    );
   }
 
   /** EVALSHA then works on every node, and after a restart. */
@@ -286,6 +235,12 @@ export class UnitApplier {
       if (--this.#unfinished === 0) this.#onFinished?.();
     };
   }
+}
+
+function* submit(unit: ScriptRequest | (() => void), scripts: ScriptBatch, room: ScriptRoom): Steps<void> {
+  if (typeof unit === 'function' || !scripts.takes(unit)) yield* scripts.submit(room);
+  if (typeof unit === 'function') unit();
+  else scripts.add(unit);
 }
 
 /** A unit that the leader has refused runs without parts, which closes its guard, and its client gets the error. */

@@ -320,5 +320,5 @@ function haveSameSettings(one: ScriptRun | Settings, other: ScriptRun | Settings
 /** `options` is another object after any change of the server's options. */
 function areEqual(one: Settings, other: Settings): boolean {
   if (one.options !== other.options || one.subscribers !== other.subscribers || one.info !== other.info) return false;
-  return haveSameSettings(one, other);
+  return haveSameSettings(one, other) && one.conditions.allowsDebug === other.conditions.allowsDebug;
 }
