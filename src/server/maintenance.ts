@@ -10,6 +10,7 @@ import type { Snapshots } from '../snapshot/snapshots.js';
 import type { ServerClock } from './clock.js';
 import type { TooSmall } from './durability/too-small.js';
 import type { Listeners } from './listeners.js';
+import { Rest } from './rest.js';
 import type { SpareMemory } from './spare-memory.js';
 import type { ServerParts } from './wiring/index.js';
 
@@ -26,12 +27,15 @@ export interface MaintenanceParts {
   readonly snapshots: Snapshots;
   readonly spareMemory: SpareMemory;
   readonly guests: { review(): void } | undefined;
+  /** Set for a guest. */
+  readonly host: Maintenance | undefined;
   readonly tooSmall: () => TooSmall | undefined;
   readonly http: () => HttpService | undefined;
 }
 
 export class Maintenance {
   readonly #parts: MaintenanceParts;
+  readonly #rest: Rest;
   #timer: NodeJS.Timeout;
   readonly #reviewFullShards: () => void;
   #isReviewingClients = false;
@@ -42,6 +46,7 @@ export class Maintenance {
 
   constructor(parts: MaintenanceParts) {
     this.#parts = parts;
+    this.#rest = new Rest(parts.host === undefined ? undefined : parts.host.#rest);
     this.#reviewFullShards = watchFullShards(parts.server);
     this.#timer = this.#schedule();
   }
@@ -67,33 +72,52 @@ export class Maintenance {
     clearTimeout(this.#timer);
   }
 
-  /** `dueAt`: when the timer was to call this. */
+  /** `dueAt`: when the timer was to call this. Any other call skips nothing. */
   review(dueAt = Number.POSITIVE_INFINITY): void {
-    const { server, clock, snapshots, spareMemory, guests, http } = this.#parts;
+    const { server, clock, host, http } = this.#parts;
     clock.review();
-    if (!server.gate.isLoading) clock.reportSkew(server.log);
-    const { now, toWallClock, elapsed } = server;
-    server.acceptor.time = elapsed();
+    server.acceptor.time = server.elapsed();
     server.databaseLimits.review();
     this.#wakeShards();
-    server.sampler.tick(elapsed());
-    void this.#reviewClients();
-    server.acceptor.pool.trim();
-    server.acceptor.intake.review();
-    server.cluster.review(toWallClock(now()));
+    server.replication()?.availability.review(performance.now());
+    const isDue = this.#isClusterDue() || dueAt === Number.POSITIVE_INFINITY;
+    if (isDue) this.#reviewCluster();
+    // Requests go to a group's leader, so a guest that follows has nothing to review while its log stands still.
+    if (isDue || host === undefined || server.groups.leads) this.#reviewService();
+    http()?.review(Math.max(0, performance.now() - dueAt));
+  }
+
+  /** The consensus thread sends a status only if that differs from the last, as it does after any entry. */
+  #isClusterDue(): boolean {
+    const { cluster, groups, config, gate } = this.#parts.server;
+    const signs = [cluster.status, groups.map, groups.state, config.version, gate.isLoading];
+    return this.#rest.isDue(signs, performance.now()) || gate.isLoading;
+  }
+
+  #reviewCluster(): void {
+    const { server, guests } = this.#parts;
+    server.cluster.review(server.toWallClock(server.now()));
     server.redirects.review();
     server.sentinelEvents.review();
     server.groups.review();
     guests?.review();
+    this.#rest.noteReviewed(performance.now());
+  }
+
+  #reviewService(): void {
+    const { server, clock, snapshots, spareMemory, tooSmall } = this.#parts;
+    if (!server.gate.isLoading) clock.reportSkew(server.log);
+    server.sampler.tick(server.elapsed());
+    void this.#reviewClients();
+    server.acceptor.pool.trim();
+    server.acceptor.intake.review();
     server.routing.review();
     if (!server.gate.isLoading) server.leaderless.review();
-    this.#parts.tooSmall()?.review();
+    tooSmall()?.review();
     server.replication()?.evictor.review();
-    server.replication()?.availability.review(performance.now());
     snapshots.saves.review();
     spareMemory.review();
     this.#reviewFullShards();
-    http()?.review(Math.max(0, performance.now() - dueAt));
   }
 
   /** A shard's thread sleeps until its next expiry, which the main thread's commands or a clock jump may bring forward. */

@@ -279,6 +279,7 @@ export class Server {
       snapshots,
       spareMemory: this.#spareMemory,
       guests: options.guests,
+      host: options.guestOf === undefined ? undefined : options.guestOf.host.#maintenance,
       tooSmall: () => this.durability?.tooSmall,
       http: () => this.#http,
     });

@@ -26,7 +26,8 @@ export class Sampler {
 
   /** To be called about ten times a second; `at` is in milliseconds. */
   tick(at: number): void {
-    this.#samples.push({ at, ...this.#counters.flow() });
+    const { commands, bytesIn, bytesOut } = this.#counters.flow();
+    this.#samples.push({ at, commands, bytesIn, bytesOut });
     if (this.#samples.length > SAMPLES) this.#samples.shift();
     this.#peakBytes = Math.max(this.#peakBytes, this.#counters.nodeBytes);
   }
