@@ -103,7 +103,7 @@ export function* runParts(
   const results: PartResult[] = [];
   if (inPlace !== undefined) yield* inPlace(undefined);
   for (const part of own) {
-    if (results.length !== 0) yield;
+    if (results.length !== 0 && (inPlace !== undefined || !('result' in part))) yield;
     if (part instanceof Failure) results.push(part);
     else if ('frames' in part) results.push(yield* runFrames(execution, part, reply));
     else if ('result' in part) results.push(...(yield* replayScripts(execution, [part])));
