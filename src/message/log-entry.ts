@@ -17,7 +17,7 @@
  *   LOG_GENESIS   a cluster's first entry: see genesis.ts
  *   LOG_COMPARE   u8 0: prepare for a digest of the state; 1: compute the digest as of this entry
  *   LOG_LEVEL     u8 the feature level from this entry on (commands/levels.ts); never lowers it
- *   LOG_UNITS     transactions and scripts: see transactions/logged/units-entry.ts
+ *   LOG_UNITS     transactions and scripts: see unit-records.ts
  *   LOG_ACCEPTORS who keeps the leaderless database: see acceptors.ts
  *   LOG_WRITES    the write commands of scripts and transactions: see writes-entry.ts
  *   LOG_SCRIPTS   only a proposal, like LOG_UNITS. The leader runs its scripts, and logs it as LOG_UNITS with their results

@@ -28,19 +28,9 @@ import {
   LOG_WRITES,
   readSections,
 } from '../../message/log-entry.js';
+import { BODY, FRAMES, FUNCTION, RESULT, SCRIPT, UNIT } from '../../message/unit-records.js';
 import { WRITES_BYTES, WRITES_SEGMENTS } from '../../message/writes-entry.js';
-import {
-  BODY,
-  boundOf,
-  FRAMES,
-  FUNCTION,
-  RESULT,
-  readUnits,
-  SCRIPT,
-  UNIT,
-  type UnitRecord,
-  writeUnits,
-} from '../../transactions/logged/units-entry.js';
+import { boundOf, readUnits, type UnitRecord, writeUnits } from '../../transactions/logged/units-entry.js';
 import { segmentAt } from '../../transactions/session/recording.js';
 
 /** A command's line shows this many arguments, and this many bytes of each. */

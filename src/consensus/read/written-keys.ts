@@ -1,5 +1,4 @@
 /** Enters the keys that an entry may change among a follower's pending writes. In doubt, an entry changes all keys. */
-import { atOnce } from '../../acceptor/scheduling/slices.js';
 import { ANY_KEY, writtenArguments } from '../../commands/reach.js';
 import { commandByName } from '../../commands/table.js';
 import {
@@ -23,24 +22,13 @@ import {
   SECTION_BYTES,
   SECTION_HEADER,
 } from '../../message/log-entry.js';
+import { FIELDS, FRAMES, FUNCTION, SCRIPT } from '../../message/unit-records.js';
 import { SEGMENT_HEADER, SEGMENT_SIZE } from '../../message/writes-entry.js';
 import { ENTRY_COMMANDS, type Entry } from '../../raft/entry.js';
 import type { PendingWrites } from '../../ring/pending-writes.js';
-import {
-  BODY,
-  FAILED,
-  FRAMES,
-  GUARD,
-  REFUSED,
-  RESULT,
-  readUnits,
-  SETTINGS,
-  UNIT,
-} from '../../transactions/logged/units-entry.js';
 
-/** Decoding a larger entry of units would hold up the round. */
-const UNITS_BYTES_MAX = 512 * 1024;
-const KEYLESS_RECORDS: readonly number[] = [BODY, SETTINGS, UNIT, GUARD, FAILED, REFUSED];
+/** Searching a larger entry of units would hold up the round. */
+const UNITS_BYTES_MAX = 4 * 1024 ** 2;
 
 const viewOf = ({ buffer, byteOffset, byteLength }: Uint8Array): DataView =>
   new DataView(buffer, byteOffset, byteLength);
@@ -63,7 +51,7 @@ export class WrittenKeys {
   #entry(data: Uint8Array): boolean {
     if (data[ENTRY_KIND] === LOG_BATCHES) return this.#sections(viewOf(data));
     if (data[ENTRY_KIND] === LOG_LOCAL) return this.#localChange(data);
-    return data[ENTRY_KIND] === LOG_UNITS && data.length <= UNITS_BYTES_MAX && this.#units(data);
+    return data[ENTRY_KIND] === LOG_UNITS && data.length <= UNITS_BYTES_MAX && this.#units(viewOf(data));
   }
 
   #sections(view: DataView): boolean {
@@ -84,15 +72,28 @@ export class WrittenKeys {
     return command !== undefined && this.#keys(view, nextArgument(view, at), writtenArguments(command.id, count));
   }
 
-  #units(data: Uint8Array): boolean {
-    return atOnce(readUnits(data)).every((record) => {
-      if (record[0] === FRAMES) return this.#frames(viewOf(record[3]), 0, record[3].length);
-      return record[0] === RESULT ? this.#segments(viewOf(record[2])) : KEYLESS_RECORDS.includes(record[0]);
-    });
+  /** Fields of bytes hold a transaction's frames or a script's segments. */
+  #units(view: DataView): boolean {
+    for (let at = ENTRY_HEADER; at < view.byteLength; ) {
+      const tag = view.getUint32(at, true);
+      const types = FIELDS[tag];
+      if (types === undefined || tag === SCRIPT || tag === FUNCTION) return false;
+      at += 4;
+      for (const type of types) {
+        const size = view.getUint32(at, true);
+        at = type === 'text' ? nextArgument(view, at) : at + 4;
+        if (type === 'texts') for (let left = size; left > 0; left--) at = nextArgument(view, at);
+        if (type !== 'bytes') continue;
+        const start = (at + 7) & ~7;
+        at = start + size;
+        if (!(tag === FRAMES ? this.#frames(view, start, at) : this.#segments(view, start, at))) return false;
+      }
+    }
+    return true;
   }
 
-  #segments(view: DataView): boolean {
-    for (let at = 0, end = 0; at < view.byteLength; at = end) {
+  #segments(view: DataView, start: number, last: number): boolean {
+    for (let at = start, end = 0; at < last; at = end) {
       end = at + view.getUint32(at + SEGMENT_SIZE, true);
       if (!this.#frames(view, at + SEGMENT_HEADER, end)) return false;
     }
@@ -114,7 +115,7 @@ export class WrittenKeys {
   }
 }
 
-/** The arguments of a logged frame are all inline. */
+/** The arguments of a logged frame are all inline, and a record's texts have the same form. */
 function nextArgument(view: DataView, at: number): number {
   return at + 4 + ((view.getUint32(at, true) + 3) & ~3);
 }

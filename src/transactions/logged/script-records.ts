@@ -1,17 +1,11 @@
 /** Converts between the records of an entry (units-entry.ts) and the runs and results of scripts. */
+
+import { FUNCTION, RESULT } from '../../message/unit-records.js';
 import { Failure } from '../../message/value.js';
 import { textAt } from '../runner/convert/text.js';
 import type { Code, ScriptResult, ScriptRun } from '../runner/run.js';
 import { currentFunction, type Scripts } from '../scripts/scripts.js';
-import {
-  FUNCTION,
-  fromJson,
-  RESULT,
-  type ResultRecord,
-  type ScriptRecord,
-  type Settings,
-  toJson,
-} from './units-entry.js';
+import { fromJson, type ResultRecord, type ScriptRecord, type Settings, toJson } from './units-entry.js';
 
 const NO_BODY = new Failure('TRYAGAIN The script has not run, because too many new scripts were logged at once');
 const NO_DETAILS: readonly string[] = [];

@@ -10,6 +10,18 @@ import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { releaseReferences } from '../../acceptor/shards/reference.js';
 import type { UnitsEntry, UnitsNext } from '../../message/consensus.js';
 import { ENTRY_KIND, LOG_UNITS, LOG_WRITES } from '../../message/log-entry.js';
+import {
+  BODY,
+  FAILED,
+  FRAMES,
+  FUNCTION,
+  GUARD,
+  REFUSED,
+  RESULT,
+  ROOM,
+  SETTINGS,
+  UNIT,
+} from '../../message/unit-records.js';
 import { Failure } from '../../message/value.js';
 import type { Code, ScriptHost, ScriptResult } from '../runner/run.js';
 import { AGAIN, type Logged } from '../scheduler/unit.js';
@@ -30,23 +42,13 @@ import { runOf } from './script-records.js';
 import { OUTGROWN } from './source-checks.js';
 import type { UnitProposer } from './unit-proposer.js';
 import {
-  BODY,
-  FAILED,
-  FRAMES,
-  FUNCTION,
   fromJson,
-  GUARD,
   NAMED_BEFORE,
   NO_GUARD,
-  REFUSED,
-  RESULT,
-  ROOM,
   readUnits,
   type ScriptRecord,
-  SETTINGS,
   type Settings,
   stringMaxIn,
-  UNIT,
 } from './units-entry.js';
 
 export class UnitApplier {

@@ -13,6 +13,7 @@ import { type Command, commandByName } from '../../commands/table.js';
 import { longestString } from '../../config/index.js';
 import { UNITS_MAX } from '../../message/leader-run.js';
 import { ENTRY_KIND, LOG_SCRIPTS } from '../../message/log-entry.js';
+import { BODY, FRAMES, FUNCTION, GUARD, ROOM, SCRIPT, SETTINGS, UNIT } from '../../message/unit-records.js';
 import { Failure } from '../../message/value.js';
 import type { Replication } from '../../replication/replication.js';
 import type { ScriptRun } from '../runner/run.js';
@@ -26,20 +27,12 @@ import { grantOf } from './level-4/script-room.js';
 import { type Awaited, TOO_LARGE } from './outcome.js';
 import type { Parts } from './parts.js';
 import {
-  BODY,
   boundOf,
-  FRAMES,
-  FUNCTION,
-  GUARD,
   NAMED_BEFORE,
-  ROOM,
   readUnits,
-  SCRIPT,
-  SETTINGS,
   type Settings,
   stringMaxRecord,
   toJson,
-  UNIT,
   type UnitRecord,
   writeUnits,
 } from './units-entry.js';

@@ -11,6 +11,7 @@ import { Sequencer } from '../../../src/consensus/propose/sequencer.js';
 import { Windows } from '../../../src/consensus/propose/windows.js';
 import { LeaseHolder } from '../../../src/consensus/read/lease-holder.js';
 import { ENTRY_KIND, LOG_BATCHES, readEntryHead } from '../../../src/message/log-entry.js';
+import { UNIT } from '../../../src/message/unit-records.js';
 import { baseOf, WRITES_BASE } from '../../../src/message/writes-entry.js';
 import { ParkedReads } from '../../../src/replication/reads/parked-reads.js';
 import { Replication } from '../../../src/replication/replication.js';
@@ -20,7 +21,6 @@ import { LeaderRuns } from '../../../src/transactions/logged/leader/leader-runs.
 import { Unapplied } from '../../../src/transactions/logged/leader/unapplied.js';
 import { LoggedUnits } from '../../../src/transactions/logged/logged-units.js';
 import { ScriptWeights } from '../../../src/transactions/logged/script-weights.js';
-import { UNIT } from '../../../src/transactions/logged/units-entry.js';
 import { Recording } from '../../../src/transactions/session/recording.js';
 
 function replace(target, name, make) {

@@ -13,6 +13,7 @@ import { runWork, type Work } from '../../../acceptor/scheduling/work.js';
 import { ShardSet } from '../../../base/shard-set.js';
 import type { RunEntry, RunWanted } from '../../../message/leader-run.js';
 import { NO_DISK_ROOM } from '../../../message/log-entry.js';
+import { FAILED, FRAMES, REFUSED } from '../../../message/unit-records.js';
 import { Failure } from '../../../message/value.js';
 import type { Replication } from '../../../replication/replication.js';
 import type { ScriptHost, ScriptResult } from '../../runner/run.js';
@@ -28,16 +29,7 @@ import type { Guards } from '../guards.js';
 import { TOO_LARGE } from '../outcome.js';
 import type { Parts } from '../parts.js';
 import { resultRecord, runOf } from '../script-records.js';
-import {
-  boundOf,
-  FAILED,
-  FRAMES,
-  NO_GUARD,
-  REFUSED,
-  type ScriptRecord,
-  type Settings,
-  type UnitRecord,
-} from '../units-entry.js';
+import { boundOf, NO_GUARD, type ScriptRecord, type Settings, type UnitRecord } from '../units-entry.js';
 import type { Proposal, ProposedUnit } from './proposal.js';
 import { Unapplied } from './unapplied.js';
 

@@ -3,21 +3,16 @@ import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import { rememberLast } from '../../../base/remember-last.js';
 import { type RunEntry, UNITS_MAX } from '../../../message/leader-run.js';
 import { LOG_UNITS, readEntryHead, stampEntry, writeEntryHead } from '../../../message/log-entry.js';
+import { BODY, GUARD, RESULT, SCRIPT, SETTINGS, UNIT } from '../../../message/unit-records.js';
 import type { Code } from '../../runner/run.js';
 import {
-  BODY,
   boundOf,
   fromJson,
-  GUARD,
   NAMED_BEFORE,
-  RESULT,
   type ResultRecord,
-  SCRIPT,
   type ScriptRecord,
-  SETTINGS,
   type Settings,
   stringMaxRecord,
-  UNIT,
   type UnitRecord,
   writeUnits,
 } from '../units-entry.js';

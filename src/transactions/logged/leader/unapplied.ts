@@ -20,6 +20,7 @@ import { eachBatch, frameSize, readFrame, writeFrame } from '../../../message/fr
 import { RUN_BYTES, type RunEntry } from '../../../message/leader-run.js';
 import { readLocalChange } from '../../../message/local-change.js';
 import { ENTRY_KIND, LOG_BATCHES, LOG_LOCAL, LOG_UNITS, readSections } from '../../../message/log-entry.js';
+import { BODY, FRAMES, FUNCTION, RESULT, SCRIPT, UNIT } from '../../../message/unit-records.js';
 import type { MemoryViews } from '../../../wasm/copy.js';
 import type { Code } from '../../runner/run.js';
 import { discardingSink, type FramesPart, offsetIn, viewsOf } from '../../scripts/transaction-parts.js';
@@ -28,19 +29,7 @@ import type { ReplySink } from '../../session/contract.js';
 import { segmentAt } from '../../session/recording.js';
 import type { Session } from '../../session/session.js';
 import { checkSources, isSourceCheck } from '../source-checks.js';
-import {
-  BODY,
-  boundOf,
-  FRAMES,
-  FUNCTION,
-  NO_GUARD,
-  RESULT,
-  readUnits,
-  SCRIPT,
-  stringMaxIn,
-  UNIT,
-  type UnitRecord,
-} from '../units-entry.js';
+import { boundOf, NO_GUARD, readUnits, stringMaxIn, type UnitRecord } from '../units-entry.js';
 
 const EVICT = commandId('_evict');
 /** The steps inside long commands that one dry run may repeat. Each takes up to about 0.1 ms. */

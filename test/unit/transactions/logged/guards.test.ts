@@ -1,15 +1,9 @@
 /** A guard decides the same on a node that saw its entry and on one that has it from a snapshot. */
 import { describe, expect, it } from 'vitest';
 import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
+import { FRAMES, GUARD, UNIT } from '../../../../src/message/unit-records.js';
 import { type ClusterMap, newGroup, withGroup } from '../../../../src/partition/protocol/map.js';
-import {
-  boundOf,
-  FRAMES,
-  GUARD,
-  UNIT,
-  type UnitRecord,
-  writeUnits,
-} from '../../../../src/transactions/logged/units-entry.js';
+import { boundOf, type UnitRecord, writeUnits } from '../../../../src/transactions/logged/units-entry.js';
 import { binOfKey } from '../../../support/groups.js';
 import { Stack, type StackOptions } from '../../../support/stack.js';
 import { framesOf } from '../../../support/test-session.js';

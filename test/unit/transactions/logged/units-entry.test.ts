@@ -2,20 +2,9 @@
 import { expect, it } from 'vitest';
 import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
 import { ENTRY_HEADER } from '../../../../src/message/log-entry.js';
+import { BODY, FRAMES, FUNCTION, GUARD, SCRIPT, SETTINGS, UNIT } from '../../../../src/message/unit-records.js';
 import { Bodies } from '../../../../src/transactions/logged/bodies.js';
-import {
-  BODY,
-  boundOf,
-  FRAMES,
-  FUNCTION,
-  GUARD,
-  readUnits,
-  SCRIPT,
-  SETTINGS,
-  UNIT,
-  type UnitRecord,
-  writeUnits,
-} from '../../../../src/transactions/logged/units-entry.js';
+import { boundOf, readUnits, type UnitRecord, writeUnits } from '../../../../src/transactions/logged/units-entry.js';
 
 it.each<[UnitRecord, string]>([
   [[BODY, 'a', 'b\xff'], '1 1 61 2 ff62 0'],
