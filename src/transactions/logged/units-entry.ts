@@ -1,53 +1,33 @@
-/**
- * The log entry (message/log-entry.ts, LOG_UNITS) for transactions and scripts. Its payload is a sequence of records, each a
- * u32 tag and fields. Zeros pad it to a multiple of 8 bytes.
- *
- *   text      u32 length | bytes, padded to 4          texts     u32 count | text...
- *   bytes     u32 length | padding to 8 | bytes, a multiple of 8
- *
- *   BODY      text SHA-1 | text source
- *   SETTINGS  text JSON, for the entry's later scripts: their user, conditions and limits. The `stringMax` of an
- *             entry's first one holds for all its commands
- *   FRAMES    u32 database | u32 protocol | bytes: frames (engine/layout/batch.ts) with inline arguments
- *   SCRIPT    u32 database | u32 protocol | u32 flags | u32 seed | text SHA-1 | texts keys | texts arguments
- *   FUNCTION  the same, with the function's name for the SHA-1
- *   UNIT      u32 number | text guard, or empty: runs the FRAMES, SCRIPT and FUNCTION records since the last UNIT
- *   GUARD     u32 number | text guard | text deadline in Unix milliseconds | texts: keys, each after its database's byte
- *   ROOM      u32 bytes that the entry's later scripts may store together (level-4/script-room.ts)
- *
- * From feature level 9 on, SCRIPT and FUNCTION occur only in proposals (LOG_SCRIPTS). The leader replaces them:
- *
- *   RESULT    text SHA-1 or NAMED_BEFORE, or empty if it has not written
- *             bytes: its commands, as segments (message/writes-entry.ts)
- *             text reply | texts: none, or JSON with its error and effects, and then its messages | u32 microseconds
- *   FAILED    text error of a script that has left no trace
- *   REFUSED   text error, in place of all parts of its unit
- *
- * A number lets the origin find the request to reply to.
- */
+/** Encodes and decodes the records of an entry of units (format: message/unit-records.ts). */
 
 import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { rememberLast } from '../../base/remember-last.js';
 import { ENTRY_HEADER, ENTRY_KIND, LOG_UNITS } from '../../message/log-entry.js';
+import {
+  type BODY,
+  type FAILED,
+  FIELDS,
+  type FRAMES,
+  type FUNCTION,
+  type GUARD,
+  PADDING,
+  type REFUSED,
+  type RESULT,
+  type ROOM,
+  type SCRIPT,
+  SETTINGS,
+  type UNIT,
+} from '../../message/unit-records.js';
 import { textAt } from '../runner/convert/text.js';
 import type { ScriptRun } from '../runner/run.js';
 import type { ScriptTask } from '../scripts/task.js';
 import type { RunOptions } from './dry-runs/recorder.js';
 import type { Subscribers } from './leader/subscribers.js';
 
-const PADDING = 0;
-export const BODY = 1;
-export const SETTINGS = 2;
-export const FRAMES = 3;
-export const SCRIPT = 4;
-export const FUNCTION = 5;
-export const UNIT = 6;
-export const GUARD = 7;
-export const ROOM = 8;
-export const RESULT = 9;
-export const FAILED = 10;
-export const REFUSED = 11;
-
-/** Stands for a SHA-1 that an earlier RESULT of the entry has. Nodes need it only once, to cache the script. */
+/**
+ * In a RESULT, this stands for a SHA-1 that an earlier one of the entry has: nodes need it only once, to cache the script.
+ * In a SCRIPT of a proposal for the leader, it stands for that of the previous SCRIPT.
+ */
 export const NAMED_BEFORE = '=';
 
 /** The guard of a UNIT record that runs without watches. */
@@ -99,39 +79,31 @@ export type Settings = Pick<ScriptRun & ScriptTask, 'user' | 'conditions' | 'lim
 export const toJson = (value: unknown): string => Buffer.from(JSON.stringify(value)).toString('latin1');
 export const fromJson = <T>(text: string): T => JSON.parse(Buffer.from(text, 'latin1').toString());
 
+/** The SETTINGS of an entry without scripts to run. */
+export const stringMaxRecord = rememberLast((stringMax: number): UnitRecord => [SETTINGS, toJson({ stringMax })]);
+
+const stringMaxOf = rememberLast((json: string) => fromJson<Settings>(json).stringMax ?? 0);
+
 /** The entry's limit on strings, or 0 if it has none. */
 export function stringMaxIn(records: readonly UnitRecord[]): number {
   const settings = records.find((record) => record[0] === SETTINGS);
-  return (settings && fromJson<Settings>(settings[1]).stringMax) ?? 0;
+  return settings === undefined ? 0 : stringMaxOf(settings[1]);
 }
 
 type Field = UnitRecord[number];
 
-const SCRIPT_FIELDS = ['u32', 'u32', 'u32', 'u32', 'text', 'texts', 'texts'] as const;
-
-/** The stored format: the types of each record's fields, by tag. `UnitRecord` names them. A row must never change. */
-const FIELDS: Readonly<Record<number, readonly ('u32' | 'text' | 'texts' | 'bytes')[]>> = {
-  [PADDING]: [],
-  [BODY]: ['text', 'text'],
-  [SETTINGS]: ['text'],
-  [FRAMES]: ['u32', 'u32', 'bytes'],
-  [SCRIPT]: SCRIPT_FIELDS,
-  [FUNCTION]: SCRIPT_FIELDS,
-  [UNIT]: ['u32', 'text'],
-  [GUARD]: ['u32', 'text', 'text', 'texts'],
-  [ROOM]: ['u32'],
-  [RESULT]: ['text', 'bytes', 'text', 'texts', 'u32'],
-  [FAILED]: ['text'],
-  [REFUSED]: ['text'],
-};
-
 /** Coding yields after this many bytes, or after a piece of a long field. */
 const STEP_BYTES = 4096;
 const PIECE_BYTES = 128 * 1024;
-/** A list of up to this many texts, each of at most STEP_BYTES, is coded without the cost of a generator. */
+/** An entry of up to this size is coded in one step. */
+const SHORT_ENTRY = 16 * 1024;
+/** A list of up to this many texts, each of at most STEP_BYTES, is read without the cost of a generator. */
 const SHORT_FIELDS = 32;
 /** Up to this length, a loop over the characters is faster than a call into Node.js. */
 const LOOPED_MAX = 32;
+
+/** Node.js has this method, but does not declare it. It skips the argument checks of `write`. */
+const latin1Write: (this: Buffer, text: string, at: number, length: number) => number = Buffer.prototype.latin1Write;
 
 const padded = (bytes: number, unit: number): number => (bytes + unit - 1) & -unit;
 
@@ -140,7 +112,8 @@ export function boundOf(fields: readonly Field[]): number {
   let bytes = 0;
   for (const field of fields) {
     if (typeof field === 'number') bytes += 4;
-    else bytes += 8 + (typeof field === 'string' || field instanceof Uint8Array ? field.length : boundOf(field));
+    else if (typeof field === 'string') bytes += 8 + field.length;
+    else bytes += 8 + (Array.isArray(field) ? boundOf(field) : field.length);
   }
   return bytes;
 }
@@ -148,12 +121,17 @@ export function boundOf(fields: readonly Field[]): number {
 class Cursor {
   readonly data: Buffer;
   readonly #view: DataView;
+  /** Those of `data`, whose getters are slow. */
+  readonly #buffer: ArrayBufferLike;
+  readonly #offset: number;
   at = ENTRY_HEADER;
-  #stepEnd = STEP_BYTES;
+  #stepEnd = SHORT_ENTRY;
 
   constructor(data: Buffer) {
     this.data = data;
-    this.#view = new DataView(data.buffer, data.byteOffset, data.length);
+    this.#buffer = data.buffer;
+    this.#offset = data.byteOffset;
+    this.#view = new DataView(this.#buffer, this.#offset, data.length);
   }
 
   endsStep(): boolean {
@@ -179,6 +157,29 @@ class Cursor {
     this.at += 4;
   }
 
+  /** Writes fields in one step. */
+  writeAll(fields: readonly Field[]): void {
+    for (let i = 0; i < fields.length; i++) {
+      const field = fields[i] as Field;
+      if (typeof field === 'number') this.writeNumber(field);
+      else if (typeof field === 'string') this.#writeText(field);
+      else {
+        this.writeNumber(field.length);
+        if (Array.isArray(field)) this.writeAll(field);
+        else this.data.set(field as Uint8Array, this.pass(field.length, false));
+      }
+    }
+  }
+
+  #writeText(text: string): void {
+    const { data } = this;
+    const { length } = text;
+    this.writeNumber(length);
+    const at = this.pass(length, true);
+    if (length > LOOPED_MAX) latin1Write.call(data, text, at, length);
+    else for (let i = 0; i < length; i++) data[at + i] = text.charCodeAt(i);
+  }
+
   /** Undefined, with nothing read, unless the list and its texts are short. */
   readFewTexts(): string[] | undefined {
     const start = this.at;
@@ -195,9 +196,8 @@ class Cursor {
   readString(isText: boolean): string | Uint8Array {
     const length = this.readNumber();
     const start = this.pass(length, isText);
-    return isText
-      ? textAt(this.data, start, length)
-      : new Uint8Array(this.data.buffer, this.data.byteOffset + start, length);
+    if (!isText) return new Uint8Array(this.#buffer, this.#offset + start, length);
+    return length === 0 ? '' : textAt(this.data, start, length);
   }
 }
 
@@ -206,7 +206,7 @@ export function* writeUnits(records: readonly UnitRecord[], bound: number): Step
   const cursor = new Cursor(Buffer.alloc(padded(ENTRY_HEADER + bound, 8)));
   cursor.data[ENTRY_KIND] = LOG_UNITS;
   for (const record of records) {
-    if (isShort(record)) writeShort(cursor, record);
+    if (bound <= SHORT_ENTRY || isShort(record)) cursor.writeAll(record);
     else yield* writeFields(cursor, record);
     if (cursor.endsStep()) yield;
   }
@@ -221,15 +221,6 @@ function isShort(fields: readonly Field[]): boolean {
     if (Array.isArray(field) ? !isShort(field) : field.length > STEP_BYTES) return false;
   }
   return true;
-}
-
-function writeShort(cursor: Cursor, fields: readonly Field[]): void {
-  for (const field of fields) {
-    cursor.writeNumber(typeof field === 'number' ? field : field.length);
-    if (typeof field === 'number') continue;
-    if (typeof field !== 'string' && !(field instanceof Uint8Array)) writeShort(cursor, field);
-    else copyPiece(cursor.data, cursor.pass(field.length, typeof field === 'string'), field, 0);
-  }
 }
 
 function* writeFields(cursor: Cursor, fields: readonly Field[]): Steps<void> {
@@ -250,8 +241,7 @@ function* writeFields(cursor: Cursor, fields: readonly Field[]): Steps<void> {
 
 function copyPiece(data: Buffer, at: number, field: string | Uint8Array, from: number): void {
   if (typeof field !== 'string') data.set(field.subarray(from, from + PIECE_BYTES), at + from);
-  else if (field.length > LOOPED_MAX) data.write(field.slice(from, from + PIECE_BYTES), at + from, 'latin1');
-  else for (let i = 0; i < field.length; i++) data[at + i] = field.charCodeAt(i);
+  else data.write(field.slice(from, from + PIECE_BYTES), at + from, 'latin1');
 }
 
 /** Frames are views of `entry`. */

@@ -13,6 +13,7 @@ import { runWork, type Work } from '../../../acceptor/scheduling/work.js';
 import { ShardSet } from '../../../base/shard-set.js';
 import type { RunEntry, RunWanted } from '../../../message/leader-run.js';
 import { NO_DISK_ROOM } from '../../../message/log-entry.js';
+import { FAILED, FRAMES, REFUSED } from '../../../message/unit-records.js';
 import { Failure } from '../../../message/value.js';
 import type { Replication } from '../../../replication/replication.js';
 import type { ScriptHost, ScriptResult } from '../../runner/run.js';
@@ -28,16 +29,7 @@ import type { Guards } from '../guards.js';
 import { TOO_LARGE } from '../outcome.js';
 import type { Parts } from '../parts.js';
 import { resultRecord, runOf } from '../script-records.js';
-import {
-  boundOf,
-  FAILED,
-  FRAMES,
-  NO_GUARD,
-  REFUSED,
-  type ScriptRecord,
-  type Settings,
-  type UnitRecord,
-} from '../units-entry.js';
+import { boundOf, NO_GUARD, type ScriptRecord, type Settings, type UnitRecord } from '../units-entry.js';
 import type { Proposal, ProposedUnit } from './proposal.js';
 import { Unapplied } from './unapplied.js';
 
@@ -220,7 +212,7 @@ export class LeaderRun implements Unit {
 
   /** Returns false if the unit is refused instead. No other may then run on its changes. */
   #complete(proposal: Proposal, { parts, isLong }: Runnable, { ends, results }: PartsRun, start: number): boolean {
-    const { bytes } = this.#runner.segments;
+    const { buffer, byteOffset } = this.#runner.segments.view;
     const micros = (performance.now() - this.#since) * 1000;
     const proposed = (proposal.next as ProposedUnit).parts;
     if (results.some((result) => result !== undefined && result.reply.length > constants.MAX_STRING_LENGTH))
@@ -228,7 +220,8 @@ export class LeaderRun implements Unit {
     const records = parts.map((part, i): UnitRecord => {
       if (part instanceof Failure) return [FAILED, part.text];
       if ('frames' in part) return proposed[i] as UnitRecord;
-      const segments = bytes.subarray(ends[i - 1] ?? start, ends[i]);
+      const from = i === 0 ? start : (ends[i - 1] as number);
+      const segments = new Uint8Array(buffer, byteOffset + from, (ends[i] as number) - from);
       return resultRecord(part.run, results[i] as ScriptResult, segments, micros, isLong);
     });
     const size = records.reduce((sum, record) => sum + boundOf(record), 0);
@@ -242,7 +235,7 @@ export class LeaderRun implements Unit {
     const proposal = this.#first;
     if (error !== undefined && !proposal.hasResults) {
       for (let unit = proposal.next; unit !== undefined; unit = proposal.next)
-        proposal.complete(unit.hasScripts ? [[REFUSED, error]] : unit.parts);
+        proposal.complete(unit.parts.some(([tag]) => tag !== FRAMES) ? [[REFUSED, error]] : unit.parts);
     }
     this.#owner.ended(this);
   }

@@ -20,27 +20,16 @@ import { eachBatch, frameSize, readFrame, writeFrame } from '../../../message/fr
 import { RUN_BYTES, type RunEntry } from '../../../message/leader-run.js';
 import { readLocalChange } from '../../../message/local-change.js';
 import { ENTRY_KIND, LOG_BATCHES, LOG_LOCAL, LOG_UNITS, readSections } from '../../../message/log-entry.js';
+import { BODY, FRAMES, FUNCTION, RESULT, SCRIPT, UNIT } from '../../../message/unit-records.js';
 import type { MemoryViews } from '../../../wasm/copy.js';
 import type { Code } from '../../runner/run.js';
-import { discardingSink, type FramesPart, viewsOf } from '../../scripts/transaction-parts.js';
+import { discardingSink, type FramesPart, offsetIn, viewsOf } from '../../scripts/transaction-parts.js';
 import { Abort } from '../../session/abort.js';
 import type { ReplySink } from '../../session/contract.js';
 import { segmentAt } from '../../session/recording.js';
 import type { Session } from '../../session/session.js';
 import { checkSources, isSourceCheck } from '../source-checks.js';
-import {
-  BODY,
-  boundOf,
-  FRAMES,
-  FUNCTION,
-  NO_GUARD,
-  RESULT,
-  readUnits,
-  SCRIPT,
-  stringMaxIn,
-  UNIT,
-  type UnitRecord,
-} from '../units-entry.js';
+import { boundOf, NO_GUARD, readUnits, stringMaxIn, type UnitRecord } from '../units-entry.js';
 
 const EVICT = commandId('_evict');
 /** The steps inside long commands that one dry run may repeat. Each takes up to about 0.1 ms. */
@@ -54,6 +43,8 @@ export class Unapplied {
   readonly #sink: ReplySink;
   /** The scripts that the entries have brought, by SHA-1. */
   readonly sources = new Map<string, Code>();
+  /** The entry that is being replayed. */
+  #entry!: MemoryViews;
   #jobSteps = 0;
   #unitBytes = 0;
 
@@ -73,6 +64,7 @@ export class Unapplied {
   replay(entry: RunEntry, data: Uint8Array): void {
     const kind = data[ENTRY_KIND];
     const records = kind === LOG_UNITS ? atOnce(readUnits(data)) : undefined;
+    this.#entry = viewsOf(data);
     this.mark(entry, records === undefined ? entry.stringMax : stringMaxIn(records));
     if (records !== undefined) this.replayRecords(records);
     else if (kind === LOG_BATCHES) this.#replayBatches(data);
@@ -88,7 +80,7 @@ export class Unapplied {
       const isGuarded = record[0] === UNIT && record[2] !== NO_GUARD;
       if (isGuarded || record[0] === SCRIPT || record[0] === FUNCTION) throw new Abort('long');
       if (record[0] === BODY) this.sources.set(record[1], { sha: record[1], source: record[2] });
-      if (record[0] === RESULT) this.#replaySegments(viewsOf(record[2]));
+      if (record[0] === RESULT) this.#replaySegments(record[2]);
       if (record[0] === FRAMES) this.#replayFrames({ database: record[1], protocol: record[2], frames: record[3] });
     }
   }
@@ -99,19 +91,20 @@ export class Unapplied {
     else if (atOnce(checkSources(this.#session, [part])) === undefined) throw new Abort('long');
   }
 
-  #replaySegments(segments: MemoryViews): void {
-    for (let at = 0; at < segments.bytes.length; ) {
-      const { database, protocol, isLocal, start, end } = segmentAt(segments, at);
+  #replaySegments(segments: Uint8Array): void {
+    const entry = this.#entry;
+    const from = offsetIn(entry, segments);
+    for (let at = from; at < from + segments.length; ) {
+      const { database, protocol, isLocal, start, end } = segmentAt(entry, at);
       this.#use(database, protocol);
-      if (!isLocal) this.#run(segments, start, end);
+      if (!isLocal) this.#run(entry, start, end);
       at = end;
     }
   }
 
   #replayBatches(data: Uint8Array): void {
-    const source = viewsOf(data);
     for (const { start, end } of readSections(data))
-      eachBatch(data, start, end, (batch) => this.#replayBatch(source, batch));
+      eachBatch(data, start, end, (batch) => this.#replayBatch(this.#entry, batch));
   }
 
   #replayBatch(source: MemoryViews, batch: number): void {
