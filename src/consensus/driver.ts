@@ -314,10 +314,12 @@ export class Driver {
     this.#checkFreshness(now);
     this.#passOwn(now);
     this.#serveCore(now);
+    const { lastIndex } = raft;
+    const { index } = this.applier;
     this.applier.step();
     this.#updateClock();
     this.sequencer.append();
-    this.#serveCore(now);
+    if (raft.lastIndex !== lastIndex || this.applier.index !== index) this.#serveCore(now);
     if (!this.applier.mayDelayWake) this.#wokenIndex = this.applier.index;
     log.release(raft.passedOn);
     this.compaction.work(now);

@@ -19,6 +19,7 @@ import { Rerouter } from './apply/rerouter.js';
 import { ShardCommits } from './apply/shard-commits.js';
 import { Duties } from './cluster/duties.js';
 import { noteEnd } from './compaction/first-snapshot.js';
+import { Deferral } from './deferral.js';
 import { Driver } from './driver.js';
 import type { Disk } from './log/disk.js';
 import type { DiskLog } from './log/disk-log.js';
@@ -55,6 +56,7 @@ export class ConsensusNode implements ThreadControl {
       Math.min(
         this.#driver.untilNext(!this.#duties.isAwaited),
         this.#paxos?.untilNext ?? Number.POSITIVE_INFINITY,
+        this.#deferral.untilNext(now),
         this.#log.hasUnsynced ? Math.max(0, this.#syncAt - now) : Number.POSITIVE_INFINITY,
         PAUSE_MAX_MS,
       ),
@@ -65,6 +67,7 @@ export class ConsensusNode implements ThreadControl {
   readonly #snapshotDisk: Disk;
   readonly #raft: RaftNode;
   readonly #driver: Driver;
+  readonly #deferral: Deferral;
   readonly #proposals: ProposalRing;
   readonly #transport: Transport;
   readonly #duties: Duties;
@@ -111,6 +114,7 @@ export class ConsensusNode implements ThreadControl {
       applied: log.firstIndex - 1,
       random: Math.random,
     });
+    this.#deferral = new Deferral(this.#raft);
     // Random, so that late replies to an earlier run match no request of this one.
     const firstRequest = Math.floor(Math.random() * 2 ** 40) * 4096;
     this.#transport = this.#connect();
@@ -276,7 +280,10 @@ export class ConsensusNode implements ThreadControl {
     this.#lane.pulse.set(1);
     this.#driver.recallTail(false);
     this.drainProposals();
+    const now = monotonicMs();
+    this.#deferral.beginRound(now, this.#driver.applier.bytes, this.#duties.isAwaited);
     this.#driver.work();
+    this.#deferral.endRound(now);
     const { level, acceptors } = this.#driver.applier;
     const problem = problemWithDatabase(acceptors?.database, settings);
     if (problem !== undefined) {
@@ -285,7 +292,6 @@ export class ConsensusNode implements ThreadControl {
       return;
     }
     this.#paxos?.work();
-    const now = monotonicMs();
     this.#duties.work(now);
     this.#transport.requireLevel(level);
     const { genesis } = this.#driver.compaction.jobs;

@@ -24,6 +24,8 @@ export class Rounds {
   #immediate: NodeJS.Immediate | undefined;
   #timer: NodeJS.Timeout | undefined;
   #timerAt = 0;
+  /** When the next round is due. The timer may be earlier. */
+  #dueAt = 0;
   /** A waitAsync on the doorbell is pending. There is at most one, and always one while the thread is idle. */
   #isListening = false;
   #isStopped = false;
@@ -78,6 +80,7 @@ export class Rounds {
     const now = monotonic();
     const pause = untilNext(now);
     const at = now + pause;
+    this.#dueAt = at;
     if (this.#timer !== undefined && this.#timerAt <= at + EARLY_MS && this.#timerAt >= at - LATE_MS) return;
     clearTimeout(this.#timer);
     this.#timerAt = at;
@@ -85,7 +88,9 @@ export class Rounds {
   }
 
   readonly #onTimer = (): void => {
-    this.#timer = undefined;
-    this.#round();
+    const pause = this.#dueAt - this.#options.monotonic();
+    this.#timerAt = this.#dueAt;
+    this.#timer = pause > 0 ? setTimeout(this.#onTimer, pause) : undefined;
+    if (pause <= 0) this.#round();
   };
 }

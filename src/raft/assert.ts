@@ -2,5 +2,10 @@
 export class RaftAssertion extends Error {}
 
 export function assert(holds: boolean, claim: string): asserts holds {
-  if (!holds) throw new RaftAssertion(`raft: ${claim}`);
+  if (!holds) violated(claim);
+}
+
+/** For checks per message or entry, which must not build their text unless they fail. */
+export function violated(claim: string): never {
+  throw new RaftAssertion(`raft: ${claim}`);
 }

@@ -36,6 +36,8 @@ export interface Leadership {
   isHeartbeatDue: boolean;
   /** Entries for a learner are being held back by the rate limit (Core.learnerBytes). */
   isLearnerHeld: boolean;
+  /** Entries for a spare follower are being held back (Core.mayDefer). */
+  hasDeferred: boolean;
   /** Only answers to heartbeats sent at this tick or later count for the lease. */
   leaseFloor: number;
   /** A timeout-now was sent and may take effect at any time, so there is no lease for the rest of this term. */
@@ -90,6 +92,8 @@ export class Core {
   isDeaf = false;
   /** Byte budget for entries sent to learners. Negative after a message that overdrew it. */
   learnerBytes = Number.POSITIVE_INFINITY;
+  /** Entries for spare followers wait while this is set. */
+  mayDefer = false;
 
   messages: Message[] = [];
   /** Messages to send only once the current in-memory state is durable. */
@@ -163,6 +167,7 @@ export function newLeadership(core: Core): Leadership {
     heartbeatElapsed: 0,
     isHeartbeatDue: true,
     isLearnerHeld: false,
+    hasDeferred: false,
     leaseFloor: core.tick,
     hasHandedOver: false,
     transfer: undefined,

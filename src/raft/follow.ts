@@ -1,5 +1,5 @@
 /** A follower's handling of appends and heartbeats (section 3.5). All messages here are of the current term. */
-import { assert } from './assert.js';
+import { violated } from './assert.js';
 import type { Core } from './core.js';
 import type { NodeId } from './entry.js';
 import type { Append, AppendReply, Heartbeat } from './message.js';
@@ -7,8 +7,9 @@ import { becomeFollower } from './role.js';
 
 /** Accepts the sender of an append, heartbeat or snapshot as the leader of this term. */
 export function followLeader(core: Core, leader: NodeId): void {
-  assert(core.role !== 'leader', `${leader} and ${core.id} both lead in term ${core.term}`);
-  assert(core.leader === '' || core.leader === leader, `${leader} and ${core.leader} both lead in term ${core.term}`);
+  if (core.role === 'leader') violated(`${leader} and ${core.id} both lead in term ${core.term}`);
+  if (core.leader !== '' && core.leader !== leader)
+    violated(`${leader} and ${core.leader} both lead in term ${core.term}`);
   if (core.role !== 'follower' || core.leader !== leader) becomeFollower(core, core.term, leader);
   core.electionElapsed = 0;
   core.leaderElapsed = 0;

@@ -4,7 +4,7 @@
  *
  *   snapshot ... applied <= applying <= committed <= last        applying <= stable <= last
  */
-import { assert } from './assert.js';
+import { violated } from './assert.js';
 import type { Entry, SnapshotMeta } from './entry.js';
 import type { LogView } from './log-view.js';
 import type { StorageApply } from './ready.js';
@@ -103,8 +103,8 @@ export class RaftLog {
   append(entries: readonly Entry[]): void {
     const first = entries[0];
     if (first === undefined) return;
-    assert(first.index > this.committed, `entry ${first.index} is committed and can't be overwritten`);
-    assert(first.index <= this.lastIndex + 1, `no gap before entry ${first.index}`);
+    if (first.index <= this.committed) violated(`entry ${first.index} is committed and can't be overwritten`);
+    if (first.index > this.lastIndex + 1) violated(`no gap before entry ${first.index}`);
     this.unstable.append(entries);
   }
 
@@ -124,7 +124,7 @@ export class RaftLog {
   /** Returns whether the commit index advanced. */
   commitTo(index: number): boolean {
     if (index <= this.committed) return false;
-    assert(index <= this.lastIndex, `entry ${index} is committed elsewhere, this log ends at ${this.lastIndex}`);
+    if (index > this.lastIndex) violated(`entry ${index} is committed elsewhere, this log ends at ${this.lastIndex}`);
     this.committed = index;
     return true;
   }
@@ -167,7 +167,7 @@ export class RaftLog {
   }
 
   appliedTo(index: number): void {
-    assert(index <= this.#applying, `entry ${index} was not handed to the state machine`);
+    if (index > this.#applying) violated(`entry ${index} was not handed to the state machine`);
     this.applied = Math.max(this.applied, index);
     this.#inFlight.release(index);
   }

@@ -215,6 +215,16 @@ export class RaftNode {
     return this.#core.learnerBytes;
   }
 
+  /** While this is set, a leader sends no entries to the followers that its commits do not need. */
+  set mayDefer(may: boolean) {
+    this.#core.mayDefer = may;
+  }
+
+  /** Entries wait for `mayDefer` to be cleared. */
+  get hasDeferred(): boolean {
+    return this.#core.leadership?.hasDeferred === true;
+  }
+
   /** A learner waits for `learnerBytes` to be set to more than 0. */
   get isLearnerHeld(): boolean {
     return this.#core.leadership?.isLearnerHeld === true;

@@ -38,6 +38,11 @@ export class Peers {
     return Math.min(incoming, this.#reachedBy(this.#outgoing, this.#outgoingNeeded, select));
   }
 
+  /** `index` has been committed. If the leader alone is a quorum, no follower is spare: each may get the only copy. */
+  noteCommit(index: number): void {
+    for (const peer of this.#voters) peer.isSpare = this.#votersNeeded > 1 && peer.match < index;
+  }
+
   /** The lowest match index among voters and learners other than `except`; Infinity if there are none. */
   leastMatch(except: NodeId): number {
     let least = Number.POSITIVE_INFINITY;
@@ -47,7 +52,7 @@ export class Peers {
 
   #reachedBy(group: readonly Progress[], needed: number, select: (progress: Progress) => number): number {
     const values = this.#values;
-    values.length = group.length;
+    if (values.length !== group.length) values.length = group.length;
     for (let i = 0; i < group.length; i++) values[i] = select(group[i] as Progress);
     return reachedBy(values, needed);
   }

@@ -41,6 +41,8 @@ export class Progress {
   windowBytes = FIRST_BYTES;
   /** An append is due even without entries, to find out what was lost. */
   isAppendDue = false;
+  /** The latest commit was made with other followers. */
+  isSpare = false;
   /** The highest commit index sent. Only a hint: the message may have been lost. */
   sentCommit = 0;
   /** Commits up to this index are reported to the node immediately. */

@@ -17,11 +17,24 @@ const PROBE_BYTES = 1024 * 1024;
 /** Sends each peer as much as flow control allows. Called once per batch. */
 export function sendAppends(core: Core, leadership: Leadership): void {
   leadership.isLearnerHeld = false;
+  leadership.hasDeferred = false;
   for (const peer of leadership.peers.all.values()) {
     if (peer.id === core.id) continue;
+    if (isDeferred(core, leadership, peer)) {
+      leadership.hasDeferred = true;
+      continue;
+    }
     while (peer.state !== 'snapshot' && maybeSendAppend(core, leadership, peer));
     if (peer.state === 'snapshot') maybeRequestChunk(core, peer);
   }
+}
+
+/** Whether the peer lacks entries that no commit and none of its clients waits for. */
+function isDeferred({ mayDefer, log }: Core, leadership: Leadership, peer: Progress): boolean {
+  if (!mayDefer || !peer.isSpare || peer.state !== 'replicate' || peer.next > log.lastIndex) return false;
+  // A node that is catching up must not be slowed down.
+  if (peer.isLearner || !peer.isCaughtUp) return false;
+  return peer.sentCommit >= peer.awaitsCommit && !leadership.grants.holders.has(peer.id);
 }
 
 /** Returns false when there is nothing (more) to send for now. */
@@ -107,6 +120,7 @@ export function maybeCommit(core: Core, leadership: Leadership): void {
   const index = heldBack(core, leadership, peers.reached(matchOf));
   if (index <= log.committed || !rules.mayCount(log.term(index), term)) return;
   log.commitTo(index);
+  peers.noteCommit(index);
   reads.releaseEarly(index);
 }
 

@@ -305,3 +305,62 @@ it.each([
 ])('says in one line what is wrong with %j', (options, line) => {
   expect(() => nodeOf(['a'], options)).toThrow(line);
 });
+
+describe('a follower that the last commit did not need', () => {
+  /** Entry 2 was committed with b. `write` proposes another, and says how many entries go to b and c. */
+  function withSpare() {
+    const group = leaderOfThree();
+    const { node } = group;
+    const sent = () => {
+      const messages = drive(group).sent;
+      return ['b', 'c'].map((to) => appendsTo(to, messages).map(({ entries }) => entries.length));
+    };
+    const write = () => {
+      node.propose([bytes(1)]);
+      return sent();
+    };
+    answer(node, 'c', 1);
+    write();
+    for (const from of ['b', 'c']) answer(node, from, 2);
+    node.mayDefer = true;
+    return { node, sent, write };
+  }
+
+  it('gets its entries in one message, and takes the place of one that it outruns', () => {
+    const { node, sent, write } = withSpare();
+    for (let i = 0; i < 3; i++) expect(write()).toEqual([[1], []]);
+    expect(node.hasDeferred).toBe(true);
+    node.mayDefer = false;
+    expect([sent(), node.hasDeferred]).toEqual([[[], [3]], false]);
+    answer(node, 'c', 5);
+    node.mayDefer = true;
+    expect([node.commit, write()]).toEqual([5, [[], [1]]]);
+  });
+
+  it('gets them at once if its clients wait', () => {
+    const { node, sent, write } = withSpare();
+    write();
+    node.hurryCommit('c');
+    expect(sent()).toEqual([[], [1]]);
+  });
+
+  it('gets them at once while it has a read lease', () => {
+    const { node, write } = withSpare();
+    node.step({ type: 'heartbeat-reply', from: 'b', to: 'a', term: 1, tick: node.ticks, round: 0 });
+    node.step({ type: 'lease-request', from: 'c', to: 'a', term: 1, request: 1 });
+    expect(write()).toEqual([[1], [1]]);
+  });
+
+  it('gets them at once if the leader alone is a quorum', () => {
+    const { node, sent, write } = withSpare();
+    node.mayDefer = false;
+    node.changeWriteQuorum(1);
+    for (let i = 0; i < 3; i++) {
+      sent();
+      for (const from of ['b', 'c']) answer(node, from, node.lastIndex);
+    }
+    write();
+    node.mayDefer = true;
+    expect([write(), node.commit]).toEqual([[[1], [1]], node.lastIndex]);
+  });
+});
