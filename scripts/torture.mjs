@@ -88,6 +88,7 @@ try {
     refused,
     undecided,
     pipelined,
+    leased,
     snapshots,
     loaded,
     moves,
@@ -104,7 +105,7 @@ try {
       `${options.hasChurn ? `${joins} joins, ${drains} drains and ${replacements} replacements; ` : ''}` +
       `${options.hasLeaderless ? `${tokens} fencing tokens, of which none repeated or fell; ` : ''}` +
       `${options.hasScripts ? `${describeScripts(scripts)}; ` : ''}` +
-      `${pipelined} pipelined requests kept their order; ` +
+      `${pipelined} pipelined requests kept their order; ${leased} reads had a follower's lease; ` +
       `${snapshots} snapshots were taken, ${loaded} loaded; nothing acknowledged was lost, and every history is linearizable` +
       `${undecided === 0 ? '' : ` as far as it could be decided (${undecided} could not)`}`,
   );

@@ -22,6 +22,7 @@ import { checkLocks } from './locks.js';
 import type { Network } from './network.js';
 import { severalGroups } from './partitioned.js';
 import { Pipelines } from './pipelines.js';
+import { Readers } from './readers.js';
 import { oneGroup, type Subject } from './subject.js';
 
 export interface TortureOptions extends Network {
@@ -54,6 +55,8 @@ export interface TortureResult {
   undecided: number;
   /** Requests of mixed pipelines that took effect in their order. */
   pipelined: number;
+  /** Reads at followers that had a read lease. */
+  leased: number;
   /** Numbers of snapshots taken and loaded. */
   snapshots: number;
   loaded: number;
@@ -94,6 +97,7 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
     refused: 0,
     undecided: 0,
     pipelined: 0,
+    leased: 0,
     snapshots: 0,
     loaded: 0,
     moves: 0,
@@ -163,6 +167,7 @@ async function playRound(
   const leaderless = hasLeaderless ? new LeaderlessClients(cluster, { ...common, database: LEADERLESS }) : undefined;
   const scripts = hasScripts ? new FailingScripts(cluster, common, ended) : undefined;
   const pipelines = new Pipelines(cluster, common);
+  const readers = new Readers(cluster, common.prefix);
   const ballast = new Ballast(cluster);
   const endKinds = kinds.start();
   const endCompany = cluster.accompany(workload, new Random(seed + round));
@@ -186,6 +191,7 @@ async function playRound(
     await Promise.all([
       workload.end(),
       pipelines.end(),
+      readers.end(),
       ballast.end(),
       leaderless?.end(),
       scripts?.end(),
@@ -197,6 +203,7 @@ async function playRound(
     if (cluster.isPartitioned) await cluster.settle();
     await scripts?.verify(total.scripts);
     total.pipelined += await pipelines.verify();
+    total.leased += await readers.verify();
     await checkLocks(cluster, `${round}:`);
     const { counts, keys, notes, undecided } = await verify(cluster, workload);
     await kinds.verify();

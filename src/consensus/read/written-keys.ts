@@ -72,7 +72,6 @@ export class WrittenKeys {
     return command !== undefined && this.#keys(view, nextArgument(view, at), writtenArguments(command.id, count));
   }
 
-  /** Fields of bytes hold a transaction's frames or a script's segments. */
   #units(view: DataView): boolean {
     for (let at = ENTRY_HEADER; at < view.byteLength; ) {
       const tag = view.getUint32(at, true);
@@ -80,19 +79,17 @@ export class WrittenKeys {
       if (types === undefined || tag === SCRIPT || tag === FUNCTION) return false;
       at += 4;
       for (const type of types) {
-        const size = view.getUint32(at, true);
-        at = type === 'text' ? nextArgument(view, at) : at + 4;
-        if (type === 'texts') for (let left = size; left > 0; left--) at = nextArgument(view, at);
-        if (type !== 'bytes') continue;
-        const start = (at + 7) & ~7;
-        at = start + size;
-        if (!(tag === FRAMES ? this.#frames(view, start, at) : this.#segments(view, start, at))) return false;
+        const start = (at + 4 + 7) & ~7;
+        at = type === 'bytes' ? start + view.getUint32(at, true) : nextField(view, at, type);
+        if (type === 'bytes' && !this.#commands(view, tag, start, at)) return false;
       }
     }
     return true;
   }
 
-  #segments(view: DataView, start: number, last: number): boolean {
+  /** A field of bytes holds a transaction's frames, or a script's segments. */
+  #commands(view: DataView, tag: number, start: number, last: number): boolean {
+    if (tag === FRAMES) return this.#frames(view, start, last);
     for (let at = start, end = 0; at < last; at = end) {
       end = at + view.getUint32(at + SEGMENT_SIZE, true);
       if (!this.#frames(view, at + SEGMENT_HEADER, end)) return false;
@@ -118,4 +115,11 @@ export class WrittenKeys {
 /** The arguments of a logged frame are all inline, and a record's texts have the same form. */
 function nextArgument(view: DataView, at: number): number {
   return at + 4 + ((view.getUint32(at, true) + 3) & ~3);
+}
+
+function nextField(view: DataView, at: number, type: 'u32' | 'text' | 'texts'): number {
+  if (type === 'text') return nextArgument(view, at);
+  let next = at + 4;
+  if (type === 'texts') for (let left = view.getUint32(at, true); left > 0; left--) next = nextArgument(view, next);
+  return next;
 }
