@@ -70,6 +70,34 @@ it('sorts replies only for a script that writes, also behind a write', { timeout
   }
 });
 
+it('tells apart the scripts and functions of a pipeline', { timeout: TIMEOUT_MS }, async () => {
+  const client = await open(await cluster().leader());
+  const body = (name: string) => `redis.call('INCR', 'calls') return '${name}'`;
+  await client.call('FUNCTION', 'LOAD', `#!lua name=own\nredis.register_function('f', function() ${body('f')} end)`);
+  const names = [...'abfaabbafaffbb'];
+  client.send(
+    Buffer.concat(names.map((one) => (one === 'f' ? request('FCALL', one, 0) : request('EVAL', body(one), 0)))),
+  );
+  expect((await client.replies(names.length)).map(plain)).toEqual(names);
+});
+
+it("gives the leader each change of a follower's limits and users", { timeout: TIMEOUT_MS }, async () => {
+  const [follower] = cluster().others((await cluster().leader()).id);
+  const client = await open(follower);
+  const run = () =>
+    client.call('EVAL', "redis.call('SET', 'k', 1) for i = 1, 5000 do end return redis.call('DEL', 'k')", 0);
+  const [, steps] = (await client.call('CONFIG', 'GET', 'script-max-steps')) as string[];
+  expect(await run()).toBe(1);
+  await client.call('CONFIG', 'SET', 'script-max-steps', 1000);
+  expect(await run()).toMatch(/exceeded script-max-steps/);
+  await client.call('CONFIG', 'SET', 'script-max-steps', steps);
+  await client.call('ACL', 'SETUSER', 'app', 'on', '>secret', '~*', '+@all', '-get');
+  await client.call('AUTH', 'app', 'secret');
+  expect(await run()).toBe(1);
+  await client.call('ACL', 'SETUSER', 'app', '-del');
+  expect(await run()).toMatch(/no permissions to run the 'del' command/);
+});
+
 it('runs a script again when its leader stops in the middle of it', { timeout: TIMEOUT_MS }, async () => {
   const leader = await cluster().leader();
   const [follower] = cluster().others(leader.id);
