@@ -84,6 +84,21 @@ function readRest(frameType: number, cursor: Cursor, from: NodeId, to: NodeId, t
       return { type, from, to, term };
     case 'transfer':
       return { type, from, to, term, target: readId(cursor) };
+    case 'lease-grant':
+      return {
+        type,
+        from,
+        to,
+        term,
+        request: cursor.whole(),
+        serial: cursor.whole(),
+        ticks: cursor.whole(),
+        index: cursor.whole(),
+      };
+    case 'lease-revoke':
+    case 'lease-release':
+      return { type, from, to, term, serial: cursor.whole() };
+    case 'lease-request':
     case 'read-index':
       return { type, from, to, term, request: cursor.whole() };
     case 'read-index-reply':
