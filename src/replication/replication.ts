@@ -394,6 +394,7 @@ export class Replication {
         this.status = message;
         this.#noteLog(message.logError !== '');
         this.availability.take(message);
+        this.admission.noteMembers(message);
         break;
       case 'recovered':
         this.isRecovered = true;

@@ -15,6 +15,8 @@
  * share of it. For more, a node reserves the bytes and then asks the others what they have reserved. Of two nodes that
  * do so at the same time, at least one counts the other's write. Long reads take memory too, and must leave the
  * admitted bytes free (engine/memory/reads.ts).
+ *
+ * The free memory of the smallest machine is shared likewise. For more than its share, a node makes a claim (claims.ts).
  */
 
 import type { Environment } from '../../acceptor/environment.js';
@@ -30,9 +32,11 @@ import { type Command, commandId } from '../../commands/table.js';
 import { SHARD_MAX_BYTES, shardCapacity } from '../../config/index.js';
 import { COMPUTED_FACTOR, GROWTH_ELEMENT, GROWTH_PATH, SMALL_VALUE } from '../../engine/layout/growth-kinds.js';
 import { MIB, PAGE } from '../../engine/layout/memory.js';
+import type { ConsensusStatus } from '../../message/consensus.js';
 import { Failure } from '../../message/value.js';
 import type { PeerQuestions } from '../peers/peer-questions.js';
 import { Charges, type ChargesOptions } from './charges.js';
+import { Claims, numberIn } from './claims.js';
 import { Growth } from './estimate.js';
 import { overshootOf } from './evictor.js';
 import { gaugePayload } from './gauge.js';
@@ -41,6 +45,8 @@ import { GroupRoom } from './group-room.js';
 const USAGE = commandId('memory|usage');
 /** Unmeasured writes may take the room divided by this. The nodes of a cluster divide that among them. */
 const ROOM_SHARE = { single: 2, cluster: 4 };
+/** The same for the free memory of a cluster's smallest machine. Tolerances get as much again. */
+const MEMORY_SHARE = 2;
 /**
  * The bytes that all other nodes together may admit without asking. Reads always leave this much free, plus a margin.
  */
@@ -97,6 +103,9 @@ export class Admission {
   #alone: 'measured' | 'admitted' | undefined;
   readonly #group: GroupRoom;
   readonly #charges: Charges;
+  readonly #claims: Claims;
+  /** The reserved bytes of the write for which this node has a claim. */
+  #claimedFor: number | undefined;
   /** The databases that have an allowance of their own in the engine. */
   #limited: readonly LimitedDatabase[] | undefined;
   /**
@@ -119,7 +128,9 @@ export class Admission {
   constructor(options: AdmissionOptions) {
     this.#options = options;
     const { server, peers, lane } = options;
-    this.#group = new GroupRoom({ peers, elapsed: server.elapsed, ports: server.ports });
+    const { elapsed, ports, config, gate } = server;
+    this.#group = new GroupRoom({ peers, elapsed, ports, config, gate });
+    this.#claims = new Claims(peers, server, options.checkMemory);
     this.#charges = new Charges(options);
     server.acceptor.engine.growth = {
       storedSize: (shard, keyHash) => (server.ports[shard] as ShardPort).engine.exports.largestAt(keyHash),
@@ -141,11 +152,15 @@ export class Admission {
     return Math.max(0, this.#group.room - this.#options.lane.unanswered - this.#reserved);
   }
 
-  /** The bytes that the machine or container can still take. A `maxmemory` beyond its memory counts as available. */
+  /** The bytes that the machine or container of every member can still take. */
   get memoryRoom(): number {
-    const { memoryBudget, machineBudget } = this.#options.server.config;
-    const overshoot = overshootOf(memoryBudget);
-    return Math.max(overshoot, Math.max(machineBudget, memoryBudget + overshoot) - this.#used - this.#reserved);
+    return this.#memoryBeside(this.#reserved);
+  }
+
+  #memoryBeside(reserved: number): number {
+    const limit = this.#group.machineLimit;
+    const least = overshootOf(Math.min(limit, this.#options.server.config.memoryBudget));
+    return Math.max(least, limit + overshootOf(limit) - this.#used - reserved - this.#claims.ofOthers);
   }
 
   /** The bytes that the group's data may take. */
@@ -167,6 +182,16 @@ export class Admission {
       : Math.min(room / ROOM_SHARE.cluster / nodes, UNASKED_MAX / (nodes - 1));
   }
 
+  /** The part of the machines' free memory that this node uses without a claim. */
+  #memoryShareOf(room: number): number {
+    const nodes = this.#options.nodes();
+    return nodes === 1 ? room : room / MEMORY_SHARE / nodes;
+  }
+
+  noteMembers({ id: own, peers }: Pick<ConsensusStatus, 'id' | 'peers'>): void {
+    this.#group.noteMembers(peers.filter(({ id, isConnected }) => isConnected && id !== own).map(({ id }) => id));
+  }
+
   /** Call when the shards' memory use may have changed. `lags`: writers must wait for eviction. */
   review(usedBytes: number, lags: boolean): void {
     const { server, lane, nodes } = this.#options;
@@ -185,15 +210,16 @@ export class Admission {
     this.#largest = largest + lane.unanswered;
     this.#used = usedBytes;
     this.#lags = lags;
-    const { budget, room, memoryRoom } = this;
+    const { budget, room } = this;
+    const memoryShare = this.#memoryShareOf(this.memoryRoom);
     const holds = lags || this.#alone !== undefined;
-    const most = Math.min(this.#shareOf(Math.min(room, this.#group.longestRun)), memoryRoom);
+    const most = Math.min(this.#shareOf(Math.min(room, this.#group.longestRun)), memoryShare);
     const free = Math.max(0, budget - usedBytes) + overshootOf(budget);
     this.#allowance = holds ? 0 : Math.min(most, free / CAPACITY_FACTOR);
     const source = this.#largest + this.#reserved;
     acceptor.exports.limitGrowth(true, this.isIdle ? this.#allowance : 0, most, source, this.#element, this.#shared);
     // The estimates take at most half of the room, and the tolerances of all nodes a quarter.
-    const tolerance = Math.min(Math.max(0, room - this.#kept) / ROOM_SHARE.cluster, memoryRoom) / nodes();
+    const tolerance = Math.min(Math.max(0, room - this.#kept) / ROOM_SHARE.cluster / nodes(), memoryShare);
     acceptor.exports.limitTolerance(tolerance, free + Math.max(budget / OVERDRAFT_SHARE, OVERDRAFT_MIN));
     this.#reviewCharges(Math.min(this.#allowance, this.#limitDatabases()), most);
     intake.holdWriters(holds || lane.unanswered > server.config.current.clusterPendingMax || lane.proposals.hasBacklog);
@@ -365,6 +391,10 @@ export class Admission {
   /** Call once for each admitted write, with the bytes that it got, when it has been answered or has failed. */
   release(bytes: number): void {
     this.#reserved -= bytes;
+    if (bytes === this.#claimedFor) {
+      this.#claimedFor = undefined;
+      void this.#claims.set(0);
+    }
     this.#onChange?.();
     if (this.#alone !== 'admitted' || this.#reserved !== 0) return;
     this.#alone = undefined;
@@ -410,15 +440,20 @@ export class Admission {
   }
 
   async #reserve({ bytes, besides, longest }: Pick<Estimate, 'bytes' | 'besides' | 'longest'>): Promise<Admitted> {
-    if (bytes + besides > this.memoryRoom) return NO_MEMORY;
+    const isCluster = this.#options.nodes() > 1;
+    const memory = bytes + besides;
+    const exceedsShare = () => isCluster && memory > this.#memoryShareOf(this.memoryRoom);
     const needed = bytes * CAPACITY_FACTOR;
-    const asks = this.#options.nodes() > 1 && needed > this.#shareOf(this.room);
-    if (asks) await this.#group.ask();
+    const asks = isCluster && needed > this.#shareOf(this.room);
+    if (asks || exceedsShare()) await this.#group.ask();
+    if (memory > this.memoryRoom) return NO_MEMORY;
+    const claims = exceedsShare();
     // Requests that wait for a long read are still charged.
     const delayed = Math.max(0, this.#options.server.acceptor.engine.exports.chargedGrowth() - NEGLIGIBLE);
     if (needed + delayed > this.room || longest * CAPACITY_FACTOR > this.#group.longestRun) return NO_ROOM;
     this.#reserved += bytes;
-    const refusal = asks ? await this.#checkOthers(needed, needed - bytes) : undefined;
+    let refusal = asks ? await this.#checkOthers(needed, needed - bytes) : undefined;
+    if (claims) refusal ??= await this.#claim(bytes, memory);
     if (refusal !== undefined) this.release(bytes);
     return refusal ?? bytes;
   }
@@ -443,6 +478,21 @@ export class Admission {
     const elsewhere = answers.reduce((sum, answer) => sum + numberIn(answer), 0);
     const shares = this.#shareOf(this.room + this.#reserved) * (nodes() - 1);
     return spare + elsewhere + shares > this.room ? NO_ROOM : undefined;
+  }
+
+  /** Refuses a write with `bytes` reserved unless the machines hold its `memory` beside the others' claims and shares. */
+  async #claim(bytes: number, memory: number): Promise<Failure | undefined> {
+    const { nodes, checkMemory } = this.#options;
+    this.#claimedFor = bytes;
+    await this.#claims.set(Math.min(bytes, memory));
+    // A claim that ends during the wait may be of a write that this node has yet to apply.
+    const before = this.#memoryBeside(this.#reserved - bytes);
+    // Unlike a read, this also waits for a script that the leader began before it had the claim.
+    const refusal = await this.#settleEarlier();
+    if (refusal !== undefined) return refusal;
+    checkMemory();
+    const room = Math.min(before, this.#memoryBeside(this.#reserved - bytes));
+    return memory + this.#memoryShareOf(room) * (nodes() - 1) > room ? NO_MEMORY : undefined;
   }
 
   #catchUp(): Promise<boolean> {
@@ -483,8 +533,4 @@ export class Admission {
     const { payload, error } = yield* settled(internal.call(internal.shardOf(key), USAGE, [key], { database }));
     return error === undefined ? Number(parseReply(payload)) + coming : this.#largest;
   }
-}
-
-function numberIn(text: Uint8Array): number {
-  return Number(Buffer.from(text).toString()) || 0;
 }

@@ -1,13 +1,14 @@
 /**
- * What the shards of a group's members can still take. Every member applies every write, and one with fewer
- * shards, or with long reads under way, is full sooner than this node.
+ * What the shards and machines of a group's members can still take. Every member applies every write, and one with less
+ * memory, fewer shards, or long reads under way is full sooner than this node.
  */
 
+import type { Gate } from '../../acceptor/scheduling/gate.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
-import { SHARD_MAX_BYTES } from '../../config/index.js';
+import { type LiveConfig, SHARD_MAX_BYTES } from '../../config/index.js';
 import { MIB, PAGE } from '../../engine/layout/memory.js';
 import type { PeerQuestions } from '../peers/peer-questions.js';
-import { dataBytes, neededBytes } from './evictor.js';
+import { dataBytes, neededBytes, overshootOf, slackOf } from './evictor.js';
 
 /** Bytes of each shard that never count as room, for ordinary writes in flight. */
 const MARGIN = 64 * MIB;
@@ -16,7 +17,7 @@ const MARGIN = 64 * MIB;
  * spaces.
  */
 const ROOM = 'room';
-/** Less data than this fits any member, so nobody is asked unless a write is large. */
+/** Less data than this fits any member's shards, so they are not watched. */
 const ASKED_FROM = 256 * MIB;
 /** The members are asked again after this time, or this much growth. */
 const AGAIN_MS = 1000;
@@ -31,10 +32,14 @@ interface Report {
   /** What every shard can still take, and how much of that in one piece. */
   readonly room: number;
   readonly run: number;
+  /** The data that its machine can keep. Infinite for a node of an earlier release, which does not tell. */
+  readonly limit: number;
 }
 
 export interface GroupRoomOptions {
   readonly peers: PeerQuestions;
+  readonly config: LiveConfig;
+  readonly gate: Gate;
   readonly ports: readonly ShardPort[];
   /** Monotonic milliseconds. */
   readonly elapsed: () => number;
@@ -48,13 +53,21 @@ export class GroupRoom {
   #askedTotal = 0;
   /** The bytes of this node's data. */
   #total = 0;
+  /** The other members that are connected, and the last such list of which all have answered. */
+  #members: readonly string[] = [];
+  #answered = this.#members;
+  /** The least `limit` among them. Unlike the rest of a report, it stays valid while there is little data. */
+  #leastLimit = Number.POSITIVE_INFINITY;
 
   constructor(options: GroupRoomOptions) {
     this.#options = options;
     options.peers.answer(ROOM, () => {
+      // It applies no more writes, so it limits none.
+      if (options.gate.isTooSmall) return new Uint8Array(0);
       const sizes = options.ports.map(dataBytes);
       const total = sizes.reduce((sum, size) => sum + size, 0);
-      return Buffer.from([sizes.length, total, Math.max(...sizes), this.#ownRoom, this.#ownRun].join(' '));
+      const numbers = [sizes.length, total, Math.max(...sizes), this.#ownRoom, this.#ownRun, this.#ownLimit];
+      return Buffer.from(numbers.join(' '));
     });
   }
 
@@ -66,6 +79,17 @@ export class GroupRoom {
   /** The longest string that every shard can take. Values stay in place, so their gaps may all be shorter. */
   get longestRun(): number {
     return Math.min(this.#ownRun, this.#least('run'));
+  }
+
+  /** The data that every machine can keep, with room for an overshoot. */
+  get machineLimit(): number {
+    return Math.min(this.#ownLimit, this.#leastLimit);
+  }
+
+  /** A `maxmemory` beyond the machine's memory counts as available. */
+  get #ownLimit(): number {
+    const { memoryBudget, machineBudget } = this.#options.config;
+    return Math.max(memoryBudget, machineBudget - overshootOf(machineBudget));
   }
 
   get #ownRoom(): number {
@@ -81,12 +105,20 @@ export class GroupRoom {
     return pages * PAGE;
   }
 
+  /** Takes the other members that are connected. One that connects may have another machine than before. */
+  noteMembers(ids: readonly string[]): void {
+    if (ids.join() === this.#members.join()) return;
+    this.#members = ids;
+    void this.ask();
+  }
+
   /** Call with this node's data when that may have changed. */
   review(total: number): void {
     this.#total = total;
-    if (this.#isAsking || (total < ASKED_FROM && this.#reports.length === 0)) return;
+    const watches = total >= Math.min(ASKED_FROM, this.#leastLimit / 2) || this.#answered !== this.#members;
+    if (this.#isAsking || (!watches && this.#reports.length === 0)) return;
     const isOld = this.#options.elapsed() - this.#askedAt >= AGAIN_MS;
-    if (isOld && total < ASKED_FROM) this.#reports = [];
+    if (isOld && !watches) this.#reports = [];
     else if (isOld || total - this.#askedTotal >= AGAIN_BYTES) void this.ask();
   }
 
@@ -95,9 +127,16 @@ export class GroupRoom {
     this.#isAsking = true;
     this.#askedAt = this.#options.elapsed();
     this.#askedTotal = this.#total;
+    const members = this.#members;
     const answers = await this.#options.peers.ask(ROOM, new Uint8Array(0));
     this.#reports = answers.flatMap(readReport);
     this.#isAsking = false;
+    // A member that joins with far too little memory must not cost the others their data.
+    const able = this.#reports.filter(({ limit, shards }) => this.#total <= limit + slackOf(limit, shards));
+    const least = Math.min(...able.map(({ limit }) => limit));
+    const haveAllAnswered = members === this.#members && answers.length >= members.length;
+    if (haveAllAnswered) this.#answered = members;
+    this.#leastLimit = haveAllAnswered ? least : Math.min(least, this.#leastLimit);
   }
 
   /**
@@ -111,9 +150,9 @@ export class GroupRoom {
     return Math.max(0, least);
   }
 
-  /** How much data fills a shard of `capacity` on a member with fewer shards than this node. */
+  /** How much data fills another member's machine, or a shard of `capacity` on one with fewer shards than this node. */
   budget(capacity: number): number {
-    let least = Number.POSITIVE_INFINITY;
+    let least = this.#leastLimit;
     for (const report of this.#reports) {
       const filling = report.total + (capacity - report.fullest) * report.shards;
       if (report.shards < this.#options.ports.length) least = Math.min(least, Math.max(capacity, filling));
@@ -122,10 +161,10 @@ export class GroupRoom {
   }
 }
 
-/** Empty for a node that does not know the question. */
+/** Empty for a node that does not know the question, or has halted. */
 function readReport(answer: Uint8Array): Report[] {
   const numbers = Buffer.from(answer).toString().split(' ').map(Number);
   if (numbers.length < 5 || !numbers.every(Number.isFinite)) return [];
   const [shards, total, fullest, room, run] = numbers as [number, number, number, number, number];
-  return shards < 1 ? [] : [{ shards, total, fullest, room, run }];
+  return shards < 1 ? [] : [{ shards, total, fullest, room, run, limit: numbers[5] ?? Number.POSITIVE_INFINITY }];
 }

@@ -11,6 +11,7 @@ import type { PeerAsks, QuestionNews } from '../../message/questions.js';
 const TIMEOUT_MS = 1000;
 
 export type Answerer = (question: Uint8Array) => Uint8Array | Promise<Uint8Array>;
+type PeerAnswerer = (question: Uint8Array, from: string) => ReturnType<Answerer>;
 
 interface Asked {
   readonly answers: Uint8Array[];
@@ -20,7 +21,7 @@ interface Asked {
 
 export class PeerQuestions {
   readonly #post: (message: ToConsensus) => void;
-  readonly #answerers = new Map<string, Answerer>();
+  readonly #answerers = new Map<string, PeerAnswerer>();
   readonly #asked = new Map<number, Asked>();
   /** Random, so that a late answer to an earlier run matches no question of this one. */
   #number = randomInt(2 ** 47);
@@ -30,7 +31,7 @@ export class PeerQuestions {
   }
 
   /** Registers the function that answers a topic. A topic without one gets an empty answer. */
-  answer(topic: string, answerer: Answerer): void {
+  answer(topic: string, answerer: PeerAnswerer): void {
     this.#answerers.set(topic, answerer);
   }
 
@@ -66,7 +67,7 @@ export class PeerQuestions {
   }
 
   async #reply({ from, number, topic, bytes: question }: PeerAsks): Promise<void> {
-    const bytes = (await this.#answerers.get(topic)?.(question)) ?? new Uint8Array(0);
+    const bytes = (await this.#answerers.get(topic)?.(question, from)) ?? new Uint8Array(0);
     this.#post({ type: 'answer-peer', to: from, number, bytes });
   }
 }
