@@ -42,6 +42,8 @@ export interface ClusterDocument {
   /** Why no leader can be elected. Empty if there is a leader or may be one soon. */
   readonly missing: string;
   readonly isReady: boolean;
+  /** The node cannot hold its data, and serves none of it until it is restarted. */
+  readonly isTooSmall: boolean;
   readonly featureLevel: number;
   readonly quorum: QuorumStatus;
   readonly commit: number;
@@ -109,6 +111,7 @@ export function clusterDocument(
       cluster.trouble === '' &&
       !groups.membership.isBeginning &&
       groups.logCheck.doubt === '',
+    isTooSmall: log.isHalted,
     featureLevel: status.level,
     quorum: status.quorum,
     commit: status.commitIndex,

@@ -92,6 +92,7 @@ export class Replication {
   clusterId = '';
   /** All entries that were committed at startup have been applied. */
   isRecovered = false;
+  isHalted = false;
   #onRecovered: (() => void)[] = [];
   #onHeld: () => void = () => {};
   /** Starts a snapshot on all shards at the same log index (snapshot/log-snapshots.ts). */
@@ -200,6 +201,8 @@ export class Replication {
 
   /** No further entry will be applied, so no client may wait for an eviction or a read index. */
   halt(): void {
+    this.isHalted = true;
+    this.isRecovered = false;
     this.evictor.stop();
     this.admission.stop();
     this.lane.reads.close(TOO_SMALL);

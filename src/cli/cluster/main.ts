@@ -19,6 +19,7 @@ import { askGroups } from './groups.js';
 import { untilReady } from './ready.js';
 import { count, statusText } from './show.js';
 import { groupsText } from './show-groups.js';
+import { findTooSmall } from './too-small.js';
 
 const EXIT_NOT_YET = 3;
 /** Longer than a node can take to answer a membership change. */
@@ -183,9 +184,10 @@ async function showStatus(options: Options, { out }: Output): Promise<number> {
   const target = targetOf(options);
   const own = await askStatus(target);
   const partitioning = own.isCluster ? await askGroups(target) : undefined;
-  if (options.json) out(`${JSON.stringify({ ...own, partitioning })}\n`);
-  else if (partitioning === undefined) out(statusText(own));
-  else out(`${groupsText(partitioning)}\nIn group ${partitioning.group}: ${statusText(own)}`);
+  const tooSmall = await findTooSmall(target, own, partitioning);
+  if (options.json) out(`${JSON.stringify({ ...own, partitioning, tooSmall })}\n`);
+  else if (partitioning === undefined) out(statusText(own, tooSmall));
+  else out(`${groupsText(partitioning)}\nIn group ${partitioning.group}: ${statusText(own, tooSmall)}`);
   return 0;
 }
 

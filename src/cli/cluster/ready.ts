@@ -6,6 +6,7 @@ import type { GroupDocument, GroupsDocument } from '../../partition/document.js'
 import { TransientError } from '../transfer/link-errors.js';
 import { ask, askStatus, type Target } from './ask.js';
 import { askGroups, nodeNamesOf, targetsOf } from './groups.js';
+import { tooSmallText } from './too-small.js';
 
 const POLL_MS = 200;
 /** Timeout per request. It shrinks as the deadline nears, down to a minimum. */
@@ -119,6 +120,7 @@ async function readyGroup(target: Target, timeoutMs: number): Promise<ClusterDoc
 async function readyNode(target: Target, timeoutMs: number): Promise<ClusterDocument> {
   const document = await askStatus(target, timeoutMs);
   const { isReady, isCluster, leader, missing, node } = document;
+  if (document.isTooSmall) throw new TransientError(tooSmallText(node));
   if (leader === '') throw new TransientError(`there is no leader${missing ? `: ${missing}` : ''}`);
   if (!isReady) throw new TransientError(`node ${node} is loading, or cannot reach the leader or its disk`);
   if (isCluster && target.group === undefined && !(await hasSlots(target, timeoutMs)))

@@ -3,6 +3,7 @@ import Table from 'cli-table3';
 import { humanBytes } from '../../base/human-bytes.js';
 import type { ClusterDocument, NodeDocument } from '../../cluster/document.js';
 import { progressText } from './catch-up.js';
+import { tooSmallText } from './too-small.js';
 
 const HEAD = ['node', 'role', 'state', 'clients', 'peers', 'log', 'lag'];
 const NO_LINES = Object.fromEntries(
@@ -11,13 +12,14 @@ const NO_LINES = Object.fromEntries(
   ),
 );
 
-function rowOf(node: NodeDocument): string[] {
+function rowOf(node: NodeDocument, isTooSmall: boolean): string[] {
   const { name, role, isSelf, isConnected, clientAddress, peerAddress, match, lag, isNominee, image } = node;
+  const state = isTooSmall ? 'too small' : image === null ? 'connected' : progressText(node);
   const cell = (value: number | null) => (value === null ? '-' : String(value));
   return [
     isSelf ? `${name} (asked)` : name,
     isNominee ? `${role}, to vote` : role,
-    isConnected ? (image === null ? 'connected' : progressText(node)) : 'unreachable',
+    isConnected ? state : 'unreachable',
     clientAddress === '' ? '-' : clientAddress,
     peerAddress === '' ? '-' : peerAddress,
     cell(match),
@@ -37,7 +39,7 @@ export function tableLines(rows: readonly string[][]): string[] {
     .map((line) => line.trimEnd());
 }
 
-export function statusText(document: ClusterDocument): string {
+export function statusText(document: ClusterDocument, tooSmall: readonly string[] = []): string {
   const { leader, term, commit, applied, log, snapshots, pending, nodes, elections, missing } = document;
   const lines = [
     leader === ''
@@ -50,8 +52,9 @@ export function statusText(document: ClusterDocument): string {
     levelLine(document),
     ...quorumLines(document),
     ...paxosLines(document),
+    ...tooSmall.map((name) => `WARNING: ${tooSmallText(name)}`),
     '',
-    ...tableLines([HEAD, ...nodes.map(rowOf)]),
+    ...tableLines([HEAD, ...nodes.map((node) => rowOf(node, tooSmall.includes(node.name)))]),
   ];
   return `${lines.join('\n')}\n`;
 }

@@ -59,6 +59,7 @@ const ClusterDocument = z
     leader: z.string().openapi({ description: 'Empty when there is none.' }),
     missing: z.string().openapi({ description: 'What is needed to elect a leader; empty if there is one.' }),
     isReady: z.boolean().openapi({ description: 'The node has recovered and can serve.' }),
+    isTooSmall: z.boolean().openapi({ description: 'The node cannot hold its data, and serves none of it.' }),
     featureLevel: z.number(),
     quorum: z.object({
       chosen: z.number().openapi({ description: 'The write quorum that the cluster has chosen; 0: a majority.' }),

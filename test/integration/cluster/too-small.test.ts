@@ -3,6 +3,7 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { InternalRequests } from '../../../dist/acceptor/internal/internal-requests.js';
 import { InternalResult } from '../../../dist/acceptor/internal/internal-result.js';
+import { runCluster } from '../../../dist/cli/cluster/main.js';
 import { LiveConfig } from '../../../dist/config/index.js';
 import { statusOf } from '../../../dist/http/health.js';
 import type { Replication } from '../../../dist/replication/replication.js';
@@ -25,6 +26,17 @@ async function startNode(options: Parameters<typeof UnitServer.start>[0]): Promi
   const node = await UnitServer.start(options);
   onTestFinished(() => node.close());
   return node;
+}
+
+async function cli(node: UnitServer, ...args: string[]): Promise<string> {
+  const pieces: string[] = [];
+  const out = (piece: string) => void pieces.push(piece);
+  await runCluster(
+    [...args, '--url', `redis://127.0.0.1:${node.server.listeners.addresses[0]?.port}`],
+    {},
+    { out, error: out },
+  );
+  return pieces.join('');
 }
 
 it.each(['direct', 'ring'] as const)(
@@ -87,6 +99,11 @@ it('gives up the lead, and still counts for the quorum', { timeout: 3 * WAIT_MS 
   await waitFor(() => others.includes(leader() as UnitServer), WAIT_MS);
   expect(await pipeline(await small.open(), ['READONLY', 'GET k599'])).toEqual(['OK', TOO_SMALL]);
   const next = leader() as UnitServer;
+  expect(await small.call('INFO', 'raft')).toContain('raft_ready:0');
+  const id = ids[nodes.indexOf(small)];
+  const polled = (...args: string[]) => expect.poll(() => cli(next, ...args), { timeout: WAIT_MS });
+  await polled('status').toMatch(new RegExp(`^${id} +follower +too small`, 'm'));
+  await polled('wait', '--timeout', '0').toContain(`not ready within 0: node ${id} is too small`);
   await others.find((node) => node !== next)?.server.stop({ saves: false });
   await waitFor(async () => (await next.call('SET', 'more', 1)) === 'OK', WAIT_MS);
   expect(await next.call('DBSIZE')).toBe(601);
