@@ -6,16 +6,20 @@ import { PLACES_MAX } from '../message/commit.js';
 import { eachBatch } from '../message/frames.js';
 import type { Engine } from '../wasm/engine.js';
 
-/** Calls `visit` with each batch's connection and exchange id. */
+/** Calls `visit` with each batch's connection, exchange id and bytes. */
 export function eachSender(
   from: Uint8Array,
   start: number,
   end: number,
-  visit: (connection: number, exchange: number) => void,
+  visit: (connection: number, exchange: number, batch: Uint8Array) => void,
 ): void {
   const view = new DataView(from.buffer, from.byteOffset, from.byteLength);
-  eachBatch(from, start, end, (at) =>
-    visit(view.getUint32(at + BATCH_CONNECTION, true), view.getUint32(at + BATCH_EXCHANGE, true)),
+  eachBatch(from, start, end, (at, size) =>
+    visit(
+      view.getUint32(at + BATCH_CONNECTION, true),
+      view.getUint32(at + BATCH_EXCHANGE, true),
+      from.subarray(at, at + size),
+    ),
   );
 }
 

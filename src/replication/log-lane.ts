@@ -41,6 +41,7 @@ import type { LaneMemory } from '../ring/lane-memory.js';
 import { Durations } from '../stats/durations.js';
 import type { Engine } from '../wasm/engine.js';
 import { eachSender, entriesOf, takeBatches } from './batches.js';
+import type { FailBatch } from './fail-batch.js';
 import { copyArguments } from './frame-copy.js';
 import type { LogEnd } from './log-end.js';
 import { Proposals } from './proposals.js';
@@ -72,8 +73,7 @@ export interface LogLaneOptions extends Pick<ParkedReadsOptions, 'arrivalOf'> {
   /** The limit on strings that entries record. */
   readonly stringMax: () => number;
   readonly connection: (id: number) => Connection | undefined;
-  /** Fails one shard's part of an exchange. */
-  readonly fail: (connection: Connection, shard: number, exchange: number, error: Buffer) => void;
+  readonly fail: FailBatch;
   /** Counts refused batches in the command statistics. */
   readonly refused: (batches: readonly Uint8Array[], error: string) => void;
   /** Holds a connection until the rings have space. */
@@ -363,10 +363,10 @@ export class LogLane implements LogRoute {
       error,
     );
     for (const { shard, start, end } of sections) {
-      eachSender(data, start, end, (id, exchange) => {
+      eachSender(data, start, end, (id, exchange, batch) => {
         const connection = this.#options.connection(id);
         if (id === INTERNAL) this.#options.failInternal(exchange, text);
-        else if (connection !== undefined) this.#options.fail(connection, shard, exchange, text);
+        else if (connection !== undefined) this.#options.fail(connection, shard, exchange, text, batch);
       });
     }
   }

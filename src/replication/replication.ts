@@ -34,6 +34,7 @@ import type { LaneMemory } from '../ring/lane-memory.js';
 import type { TailAppender } from '../ring/log-tail.js';
 import type { StatsParts } from '../stats/parts.js';
 import { Availability, type AvailabilityParts } from './availability.js';
+import { batchFailer } from './fail-batch.js';
 import type { LocalChangesOptions } from './local-changes.js';
 import { type ChangeOptions, LocalChanges } from './local-changes.js';
 import { LogEnd } from './log-end.js';
@@ -120,7 +121,7 @@ export class Replication {
       release: (bytes) => this.admission.release(bytes),
       stringMax: () => longestString(server.config.current),
       connection: (id) => acceptor.connections[id],
-      fail: (connection, shard, exchange, error) => dispatcher.failShard(connection, shard, error, exchange),
+      fail: batchFailer(dispatcher),
       refused: (batches, error) => noteRefused(server.stats, batches, error),
       holdUntilRoom: (connection) => dispatcher.holdUntilRoom(connection),
       send: (port, batches) => dispatcher.sendShort(port, batches, true),

@@ -139,6 +139,8 @@ export class Connection {
   /** The ACL user. A connection without one is unrestricted. */
   user: User | undefined;
   isMemcached: boolean;
+  /** Whether a connection speaks memcached's binary protocol, which the framer finds out. */
+  isBinary: ((connection: Connection) => boolean) | undefined;
   /** The selected database is the leaderless one. */
   isLeaderless = false;
   /** The client accepts stale reads. */
@@ -411,7 +413,8 @@ export class Connection {
 
   /** Sends an error in place of incomplete replies, and closes the connection. */
   #abort(error: Buffer): void {
-    this.#sendAll([error], false);
+    // A binary reply needs its request's opcode and opaque field.
+    if (this.isBinary?.(this) !== true) this.#sendAll([error], false);
     this.#aborted = true;
     this.endAfterReply();
   }

@@ -4,6 +4,7 @@
  * Next: framing.ts.
  */
 
+import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
 import { CONN_MEMCACHED } from '../../engine/layout/connection.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { ClientSocket } from '../connection/client-socket.js';
@@ -58,11 +59,14 @@ export class Acceptor {
     this.#abandon = options.abandon;
   }
 
+  readonly #isBinary = (connection: Connection) => this.records.protocol(connection) === PROTOCOL_MEMCACHED_BINARY;
+
   /** Adds a client; `flags` are CONN_... */
   open(socket: ClientSocket, flags: number): Connection {
     const id = this.#freeIds.pop() ?? this.connections.length;
     const connection = new Connection(id, socket, this.pool, (flags & CONN_MEMCACHED) !== 0);
     connection.lastActive = this.time;
+    connection.isBinary = this.#isBinary;
     this.connections[id] = connection;
     this.engine.exports.openConnection(id, flags);
     connection.onEnd = (exchange) => this.#endExchange(connection, exchange);

@@ -2,22 +2,18 @@
 
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { AcceptorReply } from '../../acceptor/turn/acceptor-requests.js';
+import { type BinaryRequest, failure, readRequest, reply } from '../../clients/memcached-replies.js';
 import { MEMCACHED_TEXTS } from '../../commands/texts/memcached.js';
-import { MC_BITS, MC_OPAQUE, MC_OPCODE, MC_QUIET, MC_TIME } from '../../engine/layout/memcached.js';
 import {
   BINARY_FLUSH,
   BINARY_FLUSHQ,
-  BINARY_HEADER,
-  BINARY_REPLY,
   BINARY_SASL_AUTH,
   BINARY_SASL_LIST,
   BINARY_SASL_STEP,
   BINARY_STAT,
   STATUS_AUTH,
-  STATUS_NO_MEMORY,
   STATUS_NOT_FOUND,
   STATUS_OK,
-  STATUS_TEMPORARY,
   STATUS_TOO_LARGE,
 } from '../../engine/layout/memcached-binary.js';
 import { logIn, readPlain } from './login.js';
@@ -26,51 +22,10 @@ import { FLUSH, RESET_STATS, refusalText, STATS } from './permission.js';
 import { statsOf } from './stats/index.js';
 
 const MECHANISM = 'PLAIN';
-const NOTHING = Buffer.alloc(0);
-
-interface BinaryRequest {
-  readonly opcode: number;
-  readonly opaque: number;
-  readonly quiet: boolean;
-  readonly time: number;
-  readonly key: string;
-  readonly value: Uint8Array;
-}
-
-export function readRequest([key = NOTHING, options = NOTHING, value = NOTHING]: readonly Uint8Array[]): BinaryRequest {
-  const view = new DataView(options.buffer, options.byteOffset, options.byteLength);
-  return {
-    opcode: view.getUint32(MC_OPCODE, true),
-    opaque: view.getUint32(MC_OPAQUE, true),
-    quiet: (view.getUint32(MC_BITS, true) & MC_QUIET) !== 0,
-    time: view.getInt32(MC_TIME, true),
-    key: Buffer.from(key).toString('latin1'),
-    value,
-  };
-}
-
-function reply({ opcode, opaque }: BinaryRequest, status: number, value: Uint8Array = NOTHING, key = ''): Buffer {
-  const head = Buffer.alloc(BINARY_HEADER);
-  head[0] = BINARY_REPLY;
-  head[1] = opcode;
-  head.writeUInt16BE(key.length, 2);
-  head.writeUInt16BE(status, 6);
-  head.writeUInt32BE(key.length + value.byteLength, 8);
-  // Echo the opaque field byte for byte.
-  head.writeUInt32LE(opaque, 12);
-  return Buffer.concat([head, Buffer.from(key, 'latin1'), value]);
-}
 
 /** The reply to a value that exceeds the item size. */
 export function tooLarge(request: BinaryRequest): Buffer {
   return reply(request, STATUS_TOO_LARGE, Buffer.from(MEMCACHED_TEXTS.MC_BINARY_TOO_LARGE));
-}
-
-/** The reply for a RESP error such as OOM or LOADING. Quiet commands get it too. */
-export function failure(request: BinaryRequest, error: string): Buffer {
-  return error.startsWith('OOM')
-    ? reply(request, STATUS_NO_MEMORY, Buffer.from('Out of memory'))
-    : reply(request, STATUS_TEMPORARY, Buffer.from('Temporary failure'));
 }
 
 function refusal(request: BinaryRequest, text: string): Buffer {

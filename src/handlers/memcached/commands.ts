@@ -7,6 +7,7 @@ import type { Connection } from '../../acceptor/connection/connection.js';
 import type { UdpCounts } from '../../acceptor/sockets/udp/listener.js';
 import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../../acceptor/turn/acceptor-requests.js';
 import { type Answer, Pieces } from '../../clients/handler.js';
+import { continues, readRequest, refusedReply } from '../../clients/memcached-replies.js';
 import { type Command, commandById, commandId } from '../../commands/table.js';
 import { MEMCACHED_TEXTS } from '../../commands/texts/memcached.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
@@ -14,10 +15,10 @@ import { LOCAL_BUSY, LOCAL_PAUSED, LOCAL_REFUSED, LOCAL_UNROUTED } from '../../e
 import { MC_BITS, MC_MODE, MC_QUIET, MODE_SET } from '../../engine/layout/memcached.js';
 import { Failure } from '../../message/value.js';
 import type { GroupId } from '../../partition/protocol/map.js';
-import { continues, encodeMemcached, isRefusal, trimReply } from '../../partition/routing/memcached-requests.js';
+import { encodeMemcached, errorAmidValues, isRefusal, trimReply } from '../../partition/routing/memcached-requests.js';
 import type { Diversion } from '../../partition/routing/routing.js';
 import { piecesOf } from '../../request/replies.js';
-import { binaryCommand, failure, readRequest, refuseBinary, tooLarge } from './binary.js';
+import { binaryCommand, refuseBinary, tooLarge } from './binary.js';
 import { Flusher } from './flush.js';
 import { logIn, readLogin } from './login.js';
 import { type MemcachedParts, pauseIsOver } from './parts.js';
@@ -69,7 +70,7 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
     const command = commandById(id) as Command;
     const protocol = acceptor.records.protocol(connection);
     const early = gate.isLoading || !routing.isDivided ? gate.refusal(command) : undefined;
-    if (early !== undefined) return refusedReply(early, protocol, command, args);
+    if (early !== undefined) return this.#fail(connection, command, args, early);
     if (!(await pauseIsOver(this.parts, connection))) return [];
     while (routing.isDivided) {
       const diverted = divertMemcached(this.parts.server, connection, command, args);
@@ -79,12 +80,12 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
       if (answer instanceof Failure) return this.#fail(connection, command, args, answer.text);
     }
     const late = gate.refusal(command);
-    if (late !== undefined) return refusedReply(late, protocol, command, args);
+    if (late !== undefined) return this.#fail(connection, command, args, late);
     this.parts.server.monitors.showMemcached(connection, command, args);
     const log = replication();
     if (log !== undefined) {
       const answer = await log.run(command, args, { database: 0, protocol });
-      if (answer instanceof Failure) return refusedReply(answer.text, protocol, command, args);
+      if (answer instanceof Failure) return this.#fail(connection, command, args, answer.text);
       return answer instanceof Pieces ? answer.pieces : [];
     }
     const shard = internal.shardOf(args[0] as Uint8Array);
@@ -144,26 +145,13 @@ function divertMemcached(
       return new Pieces(isQuiet ? [] : [Buffer.from(MEMCACHED_TEXTS.MC_TOO_LARGE)]);
     }
     const reply = await send();
-    return reply instanceof Failure
-      ? reply
-      : new Pieces([trimReply(Buffer.concat(reply), protocol, continues(command, args))]);
+    if (reply instanceof Failure) return reply;
+    const isContinued = continues(command, args);
+    const trimmed = trimReply(Buffer.concat(reply), protocol, isContinued);
+    const error = isContinued ? errorAmidValues(trimmed) : undefined;
+    return error === undefined ? new Pieces([trimmed]) : new Failure(error);
   };
   return routing.carryOut(connection, () =>
     routing.planFor(connection, routing.table.locate(command, { args }, 0), forward),
   );
-}
-
-const FULL = 'SERVER_ERROR out of memory storing object\r\n';
-
-/**
- * Error replies to memcached requests that the gate (acceptor/scheduling/gate.ts) or the log refuses. `error` is a RESP
- * error such as OOM or LOADING. The command must be one that takes a key.
- */
-function refusedReply(error: string, protocol: number, { name }: Command, args: readonly Uint8Array[]): AcceptorReply {
-  if (protocol === PROTOCOL_MEMCACHED_BINARY) return [failure(readRequest(args), error)];
-  const options = args[1] as Uint8Array;
-  const bits = new DataView(options.buffer, options.byteOffset, options.byteLength).getUint32(MC_BITS, true);
-  // `noreply` suppresses errors, but the `q` flag of a meta command does not.
-  if ((bits & MC_QUIET) !== 0 && !name.startsWith('mc|meta|')) return [];
-  return [Buffer.from(error.startsWith('OOM') ? FULL : `SERVER_ERROR ${error}\r\n`)];
 }

@@ -19,7 +19,7 @@ import { bufferOver } from '../../wasm/buffer-over.js';
 import { copyOf } from '../../wasm/copy.js';
 import { Bundle, type BundleHost } from './bundle.js';
 import { GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
-import { encodeBundle, MARK_CONTINUES, trimReply } from './memcached-requests.js';
+import { encodeBundle, errorAmidValues, MARK_CONTINUES, trimReply } from './memcached-requests.js';
 import type { Relays } from './relays.js';
 import type { RouteTable } from './route-table.js';
 import { WholeBundle } from './whole-bundle.js';
@@ -45,7 +45,9 @@ class MemcachedBundle extends Bundle {
   override answer(bytes: Buffer, start: number, end: number): void {
     const last = bytes.subarray(start, end);
     const whole = this.#pieces.length === 0 ? last : Buffer.concat([...this.#pieces.splice(0), last]);
-    const reply = trimReply(whole, this.protocol, (this.markOf(this.answered) & MARK_CONTINUES) !== 0);
+    const isContinued = (this.markOf(this.answered) & MARK_CONTINUES) !== 0;
+    const reply = trimReply(whole, this.protocol, isContinued);
+    if (isContinued) this.failure ??= errorAmidValues(reply);
     super.answer(reply, 0, reply.length);
   }
 

@@ -2,6 +2,7 @@
  * Forwards memcached's requests. Each frame (engine/layout/memcached.ts) is written as a request again, so the owner
  * parses and checks it like any client's. A no-op follows it, whose reply marks the end of the request's own.
  */
+import { continues } from '../../clients/memcached-replies.js';
 import { type Command, commandById } from '../../commands/table.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
 import * as M from '../../engine/layout/memcached.js';
@@ -16,6 +17,7 @@ const STORES: readonly string[] = ['set', 'add', 'replace', 'append', 'prepend',
 const META: Readonly<Record<string, string>> = { get: 'mg', change: 'mg', store: 'ms', delete: 'md', delta: 'ma' };
 const NOT_MADE = 0xffffffff;
 const DELETEQ = B.BINARY_DELETE - B.BINARY_SET + B.BINARY_SETQ;
+const SERVER_ERROR = 'SERVER_ERROR ';
 const END = 'END\r\n';
 const TEXT_MARKER = Buffer.from('mn\r\n');
 const BINARY_MARKER = binaryHead(B.BINARY_NOOP, 0, 0, 0);
@@ -97,16 +99,16 @@ function binaryHead(opcode: number, extras: number, key: number, value: number):
   return head;
 }
 
-/** Whether more keys of the same `get` follow. */
-export function continues({ name }: Command, args: readonly Uint8Array[]): boolean {
-  return (name === 'mc|get' || name === 'mc|gat') && ((args[1]?.[M.MC_BITS] as number) & M.MC_END) === 0;
-}
-
 /** Removes what the client must not see from the owner's reply. */
 export function trimReply(reply: Buffer, protocol: number, isContinued: boolean): Buffer {
   const end = reply.length - (protocol === PROTOCOL_MEMCACHED_BINARY ? BINARY_MARKER : TEXT_MARKER).length;
   const dropsEnd = isContinued && reply.toString('latin1', end - END.length, end) === END;
   return reply.subarray(0, dropsEnd ? end - END.length : end);
+}
+
+/** The owner's error, if that is its trimmed reply for one key of a `get`. Anything else is empty or a VALUE. */
+export function errorAmidValues(reply: Buffer): string | undefined {
+  return reply[0] === SERVER_ERROR.charCodeAt(0) ? reply.toString('latin1', SERVER_ERROR.length).trimEnd() : undefined;
 }
 
 /** Turns a bundle of frames into one of requests. */

@@ -14,7 +14,7 @@ import type { Connection } from '../../acceptor/connection/connection.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { Pause } from '../../acceptor/turn/log-route.js';
 import type { StagedExchange, StagedExchanges } from '../../acceptor/turn/staged-exchanges.js';
-import { COMMANDS } from '../../commands/table.js';
+import { COMMANDS, commandId } from '../../commands/table.js';
 import {
   BATCH_FLAGS,
   BATCH_FRAMES,
@@ -25,12 +25,15 @@ import {
 } from '../../engine/layout/batch.js';
 import type { Engine } from '../../wasm/engine.js';
 import { eachSender, takeBatches } from '../batches.js';
+import type { FailBatch } from '../fail-batch.js';
 import type { ParkedReads, ReadBatches } from './parked-reads.js';
 
 /** Commands that touch no data, such as PING. A health check must not wait for a leader. */
-const DATALESS_COMMANDS: ReadonlySet<number> = new Set(
-  COMMANDS.filter(({ place }) => place === 'anywhere').map(({ id }) => id),
-);
+const DATALESS_COMMANDS: ReadonlySet<number> = new Set([
+  ...COMMANDS.filter(({ place }) => place === 'anywhere').map(({ id }) => id),
+  commandId('mc|text'),
+  commandId('mc|binary|status'),
+]);
 
 export interface StagedReadsOptions {
   /** The acceptor's engine. */
@@ -41,8 +44,7 @@ export interface StagedReadsOptions {
   /** Runs batches on an idle shard, or else writes them to its request ring. */
   readonly send: (port: ShardPort, batches: Uint8Array) => void;
   readonly connection: (id: number) => Connection | undefined;
-  /** Fails one shard's part of an exchange. */
-  readonly fail: (connection: Connection, shard: number, exchange: number, error: Buffer) => void;
+  readonly fail: FailBatch;
   /** Counts refused batches in the command statistics. */
   readonly refused: (batches: readonly Uint8Array[], error: string) => void;
   /** Runs a dispatcher turn, which publishes the request rings. */
@@ -182,9 +184,9 @@ export class StagedReads {
       error,
     );
     for (const { port, bytes } of reads) {
-      eachSender(bytes, 0, bytes.byteLength, (id, exchange) => {
+      eachSender(bytes, 0, bytes.byteLength, (id, exchange, batch) => {
         const sender = connection(id);
-        if (sender !== undefined) fail(sender, port.shard, exchange, text);
+        if (sender !== undefined) fail(sender, port.shard, exchange, text, batch);
       });
     }
   }

@@ -1,12 +1,15 @@
 /** Reads that need a read index are parked outside the staging areas. Other requests proceed. */
 
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
+import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../src/engine/layout/connection.js';
+import { batchFailer } from '../../../src/replication/fail-batch.js';
 import type { LogLane } from '../../../src/replication/log-lane.js';
 import { LogPause } from '../../../src/replication/reads/log-pause.js';
 import { ParkedReads } from '../../../src/replication/reads/parked-reads.js';
 import { StagedReads } from '../../../src/replication/reads/staged-reads.js';
 import { noteRefused } from '../../../src/replication/refused-requests.js';
 import { LaneMemory, reserveLane } from '../../../src/ring/lane-memory.js';
+import { binary, binaryReplies } from '../../support/memcached-binary.js';
 import { request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
 import type { TestClient } from '../../support/test-client.js';
@@ -37,7 +40,7 @@ beforeEach(async () => {
     pause: new LogPause({ ports, lane: new LaneMemory(reserveLane()), turn: dispatcher.turn }),
     send: (port, batches) => dispatcher.sendShort(port, batches, true),
     connection: (id) => acceptor.connections[id],
-    fail: (connection, shard, exchange, error) => dispatcher.failShard(connection, shard, error, exchange),
+    fail: batchFailer(dispatcher),
     refused: (batches, error) => noteRefused(stack.stats, batches, error),
     turn: dispatcher.turn,
   });
@@ -102,4 +105,51 @@ it('counts a refused request once, as rejected, however many shards it spans', a
   expect(figures.get('exists')).toMatchObject({ calls: 0, rejected: 1, failed: 0 });
   // The framer had already discounted the parts that were going to run.
   expect(stack.stats.ownCalls - before).toBe(3 + 3);
+});
+
+describe('a memcached client', () => {
+  const ERROR = 'SERVER_ERROR CLUSTERDOWN no leader\r\n';
+  const [GET, NOOP, VERSION, GETKQ, UNKNOWN] = [0, 10, 11, 13, 0x7f];
+
+  function sending(...requests: (string | Buffer)[]): TestClient {
+    const client = stack.connect(CONN_AUTHENTICATED | CONN_MEMCACHED | CONN_UNDECIDED);
+    client.send(Buffer.concat(requests.map((one) => Buffer.from(one))));
+    stack.step();
+    return client;
+  }
+
+  async function refused(client: TestClient, isClosed = false): Promise<Buffer> {
+    parked.setDown('CLUSTERDOWN no leader');
+    await stack.settle();
+    expect(client.connection.endsAfterReply).toBe(isClosed);
+    return client.takeBytes();
+  }
+
+  it.each(['a', 'abcdef'])('gets a text error for each of the keys %s, and its other replies', async (keys) => {
+    const keyless = 'version\r\nnonsense\r\nmn\r\n';
+    const usual = String(sending(keyless).takeBytes());
+    expect(usual).toMatch(/^VERSION .*MN\r\n$/s);
+    const client = sending(...[...keys].map((key) => `get ${key}\r\nmg ${key} v q\r\n${keyless}`));
+    expect(String(await refused(client))).toBe((ERROR + ERROR + usual).repeat(keys.length));
+  });
+
+  it.each(['a', 'abcdef'])('gets a binary error for each of the keys %s, and its other replies', async (keys) => {
+    const keyless = [binary(VERSION), binary(UNKNOWN), binary(NOOP)];
+    const usual = binaryReplies(sending(...keyless).takeBytes());
+    expect(usual).toHaveLength(3);
+    const client = sending(...[...keys].map((key, opaque) => binary(GETKQ, { key, opaque })), ...keyless);
+    const errors = [...keys].map((_, opaque) => `810d 0086 0000000${opaque}   Temporary failure`);
+    expect(binaryReplies(await refused(client))).toEqual([...errors, ...usual]);
+  });
+
+  it('gets one error for a get of several keys, and is disconnected', async () => {
+    expect(String(await refused(sending('get a b c\r\n'), true))).toBe(ERROR);
+  });
+
+  it('gets no text in the binary protocol if its requests are lost with a shard', async () => {
+    const client = sending(binary(GET, { key: 'a' }));
+    for (const { shard } of stack.ports)
+      stack.dispatcher.failShard(client.connection, shard, Buffer.from('-ERR lost\r\n'));
+    expect(await refused(client, true)).toHaveLength(0);
+  });
 });

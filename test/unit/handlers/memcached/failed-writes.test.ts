@@ -4,7 +4,7 @@ import { type Answer, Pieces } from '../../../../src/clients/handler.js';
 import { commandId } from '../../../../src/commands/table.js';
 import { PROTOCOL_MEMCACHED, PROTOCOL_MEMCACHED_BINARY } from '../../../../src/engine/layout/batch.js';
 import { LOCAL_COMMAND, LOCAL_PAUSED } from '../../../../src/engine/layout/connection.js';
-import { MC_BITS, MC_OPCODE, MC_QUIET } from '../../../../src/engine/layout/memcached.js';
+import { MC_BITS, MC_END, MC_OPCODE, MC_QUIET } from '../../../../src/engine/layout/memcached.js';
 import { BINARY_FLUSH, BINARY_FLUSHQ } from '../../../../src/engine/layout/memcached-binary.js';
 import { MemcachedCommands } from '../../../../src/handlers/memcached/commands.js';
 import { Failure, OK } from '../../../../src/message/value.js';
@@ -17,6 +17,7 @@ const PAST_SECONDS = 1_000_000_000;
 
 /** A server whose log replies `answer` to every write. */
 function serverWith(protocol: number, answer: Answer = new Failure(ERROR), gateError?: string) {
+  const endAfterReply = vi.fn();
   const warning = vi.fn();
   const server = {
     ports: [],
@@ -38,9 +39,11 @@ function serverWith(protocol: number, answer: Answer = new Failure(ERROR), gateE
   };
   const commands = new MemcachedCommands(server as never, vi.fn());
   const run = async (name: string, reason: number, args: Buffer[]) =>
-    Buffer.concat((await commands.run({} as never, { command: commandId(name), reason, args })) as Buffer[]);
+    Buffer.concat(
+      (await commands.run({ endAfterReply } as never, { command: commandId(name), reason, args })) as Buffer[],
+    );
   const line = async (text: string) => String(await run('mc|local', LOCAL_COMMAND, [Buffer.from(text)]));
-  return { run, line, warning };
+  return { run, line, warning, endAfterReply };
 }
 
 function argsOf(opcode: number, bits = 0): Buffer[] {
@@ -83,4 +86,12 @@ it('a paused text write gets an error unless it has noreply', async () => {
   const { run } = serverWith(PROTOCOL_MEMCACHED);
   expect(String(await run('mc|store', LOCAL_PAUSED, argsOf(0)))).toBe(`SERVER_ERROR ${ERROR}\r\n`);
   expect(String(await run('mc|store', LOCAL_PAUSED, argsOf(0, MC_QUIET)))).toBe('');
+});
+
+it.each([ERROR, undefined])('an error before the last key of a gat ends the connection (%#)', async (gateError) => {
+  const { run, endAfterReply } = serverWith(PROTOCOL_MEMCACHED, new Failure(ERROR), gateError);
+  await run('mc|gat', LOCAL_PAUSED, argsOf(0, MC_END));
+  expect(endAfterReply).not.toHaveBeenCalled();
+  expect(String(await run('mc|gat', LOCAL_PAUSED, argsOf(0)))).toBe(`SERVER_ERROR ${ERROR}\r\n`);
+  expect(endAfterReply).toHaveBeenCalled();
 });
