@@ -30,11 +30,16 @@ export const MESSAGE_TYPES = [
   'transfer',
   'read-index',
   'read-index-reply',
+  // Sent only from feature level 9 on.
+  'lease-request',
+  'lease-grant',
+  'lease-revoke',
+  'lease-release',
 ] as const satisfies readonly Message['type'][];
 
 const NUMBERS = new Map<Message['type'], number>(MESSAGE_TYPES.map((type, i) => [type, MESSAGE_BASE + i]));
 
-const APPEND = frameTypeOf('append');
+export const APPEND: number = frameTypeOf('append');
 const SNAPSHOT = frameTypeOf('snapshot');
 
 export function frameTypeOf(type: Message['type']): number {

@@ -12,10 +12,15 @@
  *   snapshot-reply     index received
  *   timeout-now        nothing more                   transfer          u8 length, target
  *   read-index         request                        read-index-reply  request index
+ *   lease-request      request                        lease-grant       request serial ticks index
+ *   lease-revoke       serial                         lease-release     serial
  */
+
+import { bytesOf } from '../../raft/log.js';
 import { encodeMembership } from '../../raft/membership-codec.js';
 import type { Append, Message, SnapshotChunk } from '../../raft/message.js';
-import { COPY_MAX, type FrameBatch } from './frame-batch.js';
+import { keepSum } from '../checksum.js';
+import type { FrameBatch } from './frame-batch.js';
 import { frameTypeOf } from './message-types.js';
 
 /** Size of one row in an append's entry table. */
@@ -23,25 +28,10 @@ export const ENTRY_BYTES = 13;
 /** An upper bound on the fixed fields of any message. */
 const NUMBERS_BYTES = 96;
 
-/** Estimates of a message's size on the wire and of the part that is copied. */
-export interface Sizes {
-  readonly all: number;
-  readonly copied: number;
-}
-
-export function sizesOf(message: Message): Sizes {
-  let copied = NUMBERS_BYTES;
-  let all = NUMBERS_BYTES;
-  const add = ({ byteLength }: Uint8Array): void => {
-    all += byteLength;
-    if (byteLength <= COPY_MAX) copied += byteLength;
-  };
-  if (message.type === 'append') {
-    for (const { data } of message.entries) add(data);
-    return { all: all + message.entries.length * ENTRY_BYTES, copied: copied + message.entries.length * ENTRY_BYTES };
-  }
-  if (message.type === 'snapshot') add(message.data);
-  return { all, copied };
+/** An estimate of a message's size on the wire. */
+export function sizeOf(message: Message): number {
+  if (message.type === 'append') return NUMBERS_BYTES + message.entries.length * ENTRY_BYTES + bytesOf(message.entries);
+  return NUMBERS_BYTES + (message.type === 'snapshot' ? message.data.byteLength : 0);
 }
 
 export function writeMessage(batch: FrameBatch, message: Message): void {
@@ -94,6 +84,17 @@ function writeRest(batch: FrameBatch, message: Message): void {
       batch.u8(message.target.length);
       batch.bytesOf(Buffer.from(message.target, 'latin1'));
       return;
+    case 'lease-grant':
+      batch.f64(message.request);
+      batch.f64(message.serial);
+      batch.f64(message.ticks);
+      batch.f64(message.index);
+      return;
+    case 'lease-revoke':
+    case 'lease-release':
+      batch.f64(message.serial);
+      return;
+    case 'lease-request':
     case 'read-index':
       batch.f64(message.request);
       return;
@@ -110,6 +111,7 @@ function writeAppend(batch: FrameBatch, { prevIndex, prevTerm, commit, entries }
   batch.f64(commit);
   batch.u32(entries.length);
   for (const { data, kind, term } of entries) {
+    keepSum(data);
     batch.u32(data.byteLength);
     batch.u8(kind);
     batch.f64(term);

@@ -4,6 +4,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../src/engine/layout/connection.js';
 import { batchFailer } from '../../../src/replication/fail-batch.js';
 import type { LogLane } from '../../../src/replication/log-lane.js';
+import { LeasedReads } from '../../../src/replication/reads/leased-reads.js';
 import { LogPause } from '../../../src/replication/reads/log-pause.js';
 import { ParkedReads } from '../../../src/replication/reads/parked-reads.js';
 import { StagedReads } from '../../../src/replication/reads/staged-reads.js';
@@ -33,11 +34,14 @@ beforeEach(async () => {
     arrivalOf: (connection) => connection?.lastRead ?? 0,
     runCommitted: () => {},
   });
+  const lane = Object.assign(new LaneMemory(reserveLane()), { isFresh: () => true });
   const reads = new StagedReads({
     engine,
     ports,
     parked,
-    pause: new LogPause({ ports, lane: new LaneMemory(reserveLane()), turn: dispatcher.turn }),
+    lane,
+    leased: new LeasedReads({ engine, ports, lane, now: () => 0 }),
+    pause: new LogPause({ ports, lane, turn: dispatcher.turn }),
     send: (port, batches) => dispatcher.sendShort(port, batches, true),
     connection: (id) => acceptor.connections[id],
     fail: batchFailer(dispatcher),
@@ -45,7 +49,7 @@ beforeEach(async () => {
     turn: dispatcher.turn,
   });
   const log: Partial<LogLane> = {
-    takeTurn: (staged) => reads.park(staged, true),
+    takeTurn: (staged) => reads.park(staged),
     noteEnded: () => {},
     afterDispatch: () => {},
     endTurn: () => {},
