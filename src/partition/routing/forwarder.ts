@@ -27,7 +27,7 @@ import { WholeBundle } from './whole-bundle.js';
 const NOTHING = Buffer.alloc(0);
 
 /** A bundle of memcached requests (memcached-requests.ts). */
-class MemcachedBundle extends Bundle {
+export class MemcachedBundle extends Bundle {
   protocol = 0;
   /** Ends the client's connection: an error amid the values of a `get` or quiet requests could not be told apart. */
   failure: string | undefined;
