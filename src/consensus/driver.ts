@@ -199,7 +199,7 @@ export class Driver {
     this.#isRecovered = false;
     this.compaction.halt();
     handOver(this.#settings.id, this.#parts.raft);
-    this.#parts.raft.resign();
+    this.#parts.raft.halt();
   }
 
   /** Changes of the leader that this node has seen. */

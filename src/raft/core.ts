@@ -18,6 +18,9 @@ import type { ChunkRequest, ReadState, ReceivedChunk } from './ready.js';
 import { RULES, type Rules } from './rules.js';
 import { Window } from './window.js';
 
+/** Election timeouts for which a halted node lets the others try to win without it. */
+const STAND_IN_DELAY = 3;
+
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader';
 
 /** Leader-only state, created for each term in which this node leads. */
@@ -86,6 +89,10 @@ export class Core {
   receiving: Receiving | undefined = undefined;
   /** False while the state machine has no data and so could not serve clients. */
   mayLead = true;
+  /** The state machine will never have data (stand-in.ts). */
+  isHalted = false;
+  /** The last voter that this halted node has refused for its shorter log, since it last heard from a leader. */
+  heir: NodeId | '' = '';
   /** Messages are dropped until the next batch, so that no entry reaches the disk before the hard state. */
   isDeaf = false;
   /** Byte budget for entries sent to learners. Negative after a message that overdrew it. */
@@ -120,7 +127,13 @@ export class Core {
   get isPromotable(): boolean {
     const { history, id, log } = this;
     const isNeeded = isVoter(history.latest, id) || isVoter(history.at(log.committed), id);
-    return this.mayLead && isNeeded && log.unstable.snapshot === undefined && !lacksLostEntries(this);
+    const standsIn = this.heir !== '' && this.leaderElapsed >= STAND_IN_DELAY * this.options.electionTicks;
+    return (
+      (this.isHalted ? standsIn : this.mayLead) &&
+      isNeeded &&
+      log.unstable.snapshot === undefined &&
+      !lacksLostEntries(this)
+    );
   }
 
   /** A leader knows the true commit index only after committing an entry of its own term (section 6.4, step 1). */

@@ -6,6 +6,7 @@ import type { Message, PreVote, PreVoteReply, Vote, VoteReply } from './message.
 import { type Outcome, tallyJoint } from './quorum.js';
 import { lacksLostEntries } from './readmission.js';
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './role.js';
+import { standIn } from './stand-in.js';
 
 /** Starts with a pre-vote, so that a node that cannot win does not disrupt the group. */
 export function campaign(core: Core): void {
@@ -47,6 +48,7 @@ function countVote(core: Core, voter: NodeId, granted: boolean): void {
   if (outcome !== 'won') return;
   if (core.role === 'pre-candidate') startElection(core, false);
   else becomeLeader(core);
+  if (core.isHalted && core.leadership !== undefined) standIn(core, core.leadership);
 }
 
 /** Whether this node is still bound by its promise to support no other candidate (sections 4.2.3, 6.4.1). */
@@ -57,6 +59,8 @@ export function isLeaderProtected(core: Core): boolean {
 /** Requires message.term >= core.term. */
 export function handlePreVote(core: Core, message: PreVote): void {
   const granted = message.term > core.term && isUpToDate(core, message);
+  if (core.isHalted && !isUpToDate(core, message) && core.history.latest.voters.includes(message.from))
+    core.heir = message.from;
   const term = granted ? message.term : core.term;
   core.messages.push({ type: 'pre-vote-reply', from: core.id, to: message.from, term, granted });
 }

@@ -50,9 +50,10 @@ export class RaftNode {
     const { log, options: before } = this.#core;
     const options = { ...before, hardState, applied: log.applying };
     if (log.applying > log.view.lastIndex || log.applying < log.view.firstIndex - 1) return false;
-    const { mayLead, learnerBytes } = this.#core;
+    const { mayLead, isHalted, learnerBytes } = this.#core;
     this.#core = new Core(options);
     this.#core.mayLead = mayLead;
+    this.#core.isHalted = isHalted;
     this.#core.learnerBytes = learnerBytes;
     this.#collector = new Collector(this.#core, hardState);
     return true;
@@ -196,6 +197,12 @@ export class RaftNode {
   /** Steps down without changing the term. */
   resign(): void {
     if (this.#core.role === 'leader') becomeFollower(this.#core, this.#core.term, '');
+  }
+
+  /** The state machine will never have data. From now on the node leads only to pass its log on (stand-in.ts). */
+  halt(): void {
+    this.#core.isHalted = true;
+    this.resign();
   }
 
   /** Set to false while the state machine has no data. The node then votes and follows but does not campaign. */

@@ -7,6 +7,7 @@ import { expireReads } from './read.js';
 import { matchOf, maybeCommit } from './replicate.js';
 import { becomeFollower } from './role.js';
 import { awaitsDisk, maybeStepAside, tickDisk } from './slow-disk.js';
+import { standIn } from './stand-in.js';
 import { maybeAbortTransfer, maybeHandOver } from './transfer.js';
 
 export function tick(core: Core): void {
@@ -20,6 +21,7 @@ export function tick(core: Core): void {
   core.electionElapsed++;
   core.leaderElapsed++;
   const { electionTicks } = core.options;
+  if (core.leaderElapsed < electionTicks) core.heir = '';
   const isDue = core.electionElapsed >= core.electionTimeout && core.leaderElapsed >= electionTicks;
   if (isDue && !awaitsDisk(core)) campaign(core);
 }
@@ -51,6 +53,7 @@ function tickLeader(core: Core, leadership: Leadership): void {
   }
   maybeAbortTransfer(core, leadership);
   if (!hasQuorumContact(core, leadership)) becomeFollower(core, core.term, '');
+  else if (core.isHalted && leadership.transfer === undefined) standIn(core, leadership);
   else maybeStepAside(core, leadership);
 }
 

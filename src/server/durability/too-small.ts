@@ -1,6 +1,6 @@
 /**
  * A node that cannot hold the committed data halts until it is restarted: it applies no entries, refuses commands on
- * data and does not lead. It still stores the log and votes, so its group keeps its quorum. An exit would only repeat
+ * data and gives up the lead. It still stores the log and votes, so its group keeps its quorum. An exit would only repeat
  * itself at each start.
  */
 
