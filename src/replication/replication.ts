@@ -34,6 +34,7 @@ import type { LaneMemory } from '../ring/lane-memory.js';
 import type { TailAppender } from '../ring/log-tail.js';
 import type { StatsParts } from '../stats/parts.js';
 import { Availability, type AvailabilityParts } from './availability.js';
+import { batchFailer } from './fail-batch.js';
 import type { LocalChangesOptions } from './local-changes.js';
 import { type ChangeOptions, LocalChanges } from './local-changes.js';
 import { LogEnd } from './log-end.js';
@@ -92,6 +93,7 @@ export class Replication {
   clusterId = '';
   /** All entries that were committed at startup have been applied. */
   isRecovered = false;
+  isHalted = false;
   #onRecovered: (() => void)[] = [];
   #onHeld: () => void = () => {};
   /** Starts a snapshot on all shards at the same log index (snapshot/log-snapshots.ts). */
@@ -120,7 +122,7 @@ export class Replication {
       release: (bytes) => this.admission.release(bytes),
       stringMax: () => longestString(server.config.current),
       connection: (id) => acceptor.connections[id],
-      fail: (connection, shard, exchange, error) => dispatcher.failShard(connection, shard, error, exchange),
+      fail: batchFailer(dispatcher),
       refused: (batches, error) => noteRefused(server.stats, batches, error),
       holdUntilRoom: (connection) => dispatcher.holdUntilRoom(connection),
       send: (port, batches) => dispatcher.sendShort(port, batches, true),
@@ -201,6 +203,8 @@ export class Replication {
 
   /** No further entry will be applied, so no client may wait for an eviction or a read index. */
   halt(): void {
+    this.isHalted = true;
+    this.isRecovered = false;
     this.evictor.stop();
     this.admission.stop();
     this.lane.reads.close(TOO_SMALL);
@@ -395,6 +399,7 @@ export class Replication {
         this.status = message;
         this.#noteLog(message.logError !== '');
         this.availability.take(message);
+        this.admission.noteMembers(message);
         break;
       case 'recovered':
         this.isRecovered = true;
