@@ -2,7 +2,7 @@
  * Converts between monotonic time and Raft ticks. Makes up for late ticks, and reports longer stalls, after which
  * leases cannot be trusted.
  */
-/** The most ticks delivered at once, besides a leader's skipped ones. A longer delay is a stall and restarts the schedule. */
+/** The most ticks delivered at once, besides skipped ones. A longer delay is a stall and restarts the schedule. */
 const LATE_MAX = 2;
 /** How many tick times are kept: more than the length of any lease. */
 const KEPT = 1024;
@@ -28,10 +28,10 @@ export class TickClock {
 
   /**
    * Consumes the ticks that are due. A leader's skipped ticks do not count as late: if they hide a forward clock jump,
-   * its lease only ends early.
+   * its lease only ends early. Of a follower's, the first does. It has added the others to its promise (raft/rest.ts).
    */
   take(nowMs: number, isLeader = false): Ticks {
-    const most = LATE_MAX + (isLeader ? Math.max(0, this.#skippedUntil - this.#count) : 0);
+    const most = LATE_MAX + Math.max(0, this.#skippedUntil - this.#count - (isLeader ? 0 : 1));
     let due = 0;
     while (this.#next <= nowMs && due < most) {
       this.#next += this.#tickMs;

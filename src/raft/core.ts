@@ -82,9 +82,12 @@ export class Core {
   electionTimeout = 0;
   /**
    * Ticks since this node heard from a leader. Below electionTicks it supports no other candidate (section 4.2.3);
-   * leases rely on that. Starts at 0 because the node may have made this promise before a restart.
+   * leases rely on that. Starts at 0 because the node may have made this promise before a restart. Negative at rest.
    */
   leaderElapsed = 0;
+  /** For how many ticks the log has ended at `idleIndex`, and been committed (rest.ts). */
+  idleTicks = 0;
+  idleIndex = 0;
   readonly disk = new DiskPace();
   readonly asked = new FollowerReads();
   readonly holding = new Holding();

@@ -3,6 +3,7 @@ import { violated } from './assert.js';
 import type { Core } from './core.js';
 import type { NodeId } from './entry.js';
 import type { Append, AppendReply, Heartbeat } from './message.js';
+import { restTicks } from './rest.js';
 import { becomeFollower } from './role.js';
 
 /** Accepts the sender of an append, heartbeat or snapshot as the leader of this term. */
@@ -12,7 +13,7 @@ export function followLeader(core: Core, leader: NodeId): void {
     violated(`${leader} and ${core.leader} both lead in term ${core.term}`);
   if (core.role !== 'follower' || core.leader !== leader) becomeFollower(core, core.term, leader);
   core.electionElapsed = 0;
-  core.leaderElapsed = 0;
+  core.leaderElapsed = 0 - restTicks(core);
 }
 
 export function handleAppend(core: Core, message: Append): void {

@@ -5,6 +5,7 @@ import { tickGrants } from './grant.js';
 import { hasQuorumContact } from './lease.js';
 import { expireReads } from './read.js';
 import { matchOf, maybeCommit } from './replicate.js';
+import { heartbeatPause, tickIdle } from './rest.js';
 import { becomeFollower } from './role.js';
 import { awaitsDisk, maybeStepAside, tickDisk } from './slow-disk.js';
 import { standIn } from './stand-in.js';
@@ -14,6 +15,7 @@ export function tick(core: Core): void {
   core.tick++;
   expireReads(core);
   tickDisk(core);
+  tickIdle(core);
   if (core.leadership !== undefined) {
     tickLeader(core, core.leadership);
     return;
@@ -30,18 +32,20 @@ export function tick(core: Core): void {
 export function quietTicks(core: Core): number {
   const { leadership, options } = core;
   if (leadership === undefined) {
-    // At most one. A longer sleep would hide a forward clock jump, which shortens the promise not to vote.
+    // One, except at rest. A longer sleep would hide a forward clock jump, which shortens the promise not to vote.
     const isFollowing = core.leader !== '' && core.electionElapsed <= options.heartbeatTicks;
-    return isFollowing && core.electionElapsed + 1 < core.electionTimeout ? 1 : 0;
+    return isFollowing && core.electionElapsed + 1 < core.electionTimeout ? 1 - Math.min(0, core.leaderElapsed) : 0;
   }
   if (leadership.grants.holders.size !== 0) return 0;
   const isAlone = leadership.own !== undefined && leadership.peers.all.size === 1;
-  return isAlone ? Number.POSITIVE_INFINITY : options.heartbeatTicks - leadership.heartbeatElapsed - 1;
+  return isAlone
+    ? Number.POSITIVE_INFINITY
+    : Math.max(0, heartbeatPause(core, leadership) - leadership.heartbeatElapsed - 1);
 }
 
 function tickLeader(core: Core, leadership: Leadership): void {
   leadership.heartbeatElapsed++;
-  if (leadership.heartbeatElapsed >= core.options.heartbeatTicks) {
+  if (leadership.heartbeatElapsed >= heartbeatPause(core, leadership)) {
     leadership.heartbeatElapsed = 0;
     leadership.isHeartbeatDue = true;
   }
