@@ -59,6 +59,16 @@ export function handlePreVote(core: Core, message: PreVote): void {
   const granted = message.term > core.term && isUpToDate(core, message);
   const term = granted ? message.term : core.term;
   core.messages.push({ type: 'pre-vote-reply', from: core.id, to: message.from, term, granted });
+  if (!granted && message.term > core.term && core.leader !== '') hastenCampaign(core);
+}
+
+/**
+ * The leader is silent, and the first node to notice lacks entries, as a spare follower does. Of three voters only this
+ * one can win, so it campaigns at its next tick. More voters keep some of their random distance.
+ */
+function hastenCampaign(core: Core): void {
+  const left = Math.max(0, core.electionTimeout - core.electionElapsed);
+  core.electionElapsed += Math.ceil(left * Math.min(1, 3 / core.history.latest.voters.length));
 }
 
 /** Requires message.term === core.term. */

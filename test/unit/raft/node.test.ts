@@ -5,7 +5,7 @@ import {
   REFUSED_NOT_LEADER,
   REFUSED_TOO_MUCH,
 } from '../../../src/raft/codes.js';
-import { ENTRY_MEMBERSHIP, type Entry } from '../../../src/raft/entry.js';
+import { ENTRY_EMPTY, ENTRY_MEMBERSHIP, type Entry } from '../../../src/raft/entry.js';
 import { NO_MEMBERS } from '../../../src/raft/membership.js';
 import { encodeMembership } from '../../../src/raft/membership-codec.js';
 import type { Append, Message } from '../../../src/raft/message.js';
@@ -363,4 +363,20 @@ describe('a follower that the last commit did not need', () => {
     node.mayDefer = true;
     expect([write(), node.commit]).toEqual([[[1], [1]], node.lastIndex]);
   });
+});
+
+it.each([
+  ['campaigns early if one with a shorter log misses the leader too', RAFT_DEFAULTS.electionTicks, 0, true],
+  ['leaves the campaign to one with the same log', RAFT_DEFAULTS.electionTicks, 1, false],
+  ['ignores a shorter log while it is bound to the leader', RAFT_DEFAULTS.electionTicks - 1, 0, false],
+])('a follower %s', (_, silentTicks, last, campaigns) => {
+  const group = nodeOf(['a', 'b', 'c'], { random: () => 0.99 });
+  const { node } = group;
+  const entries: Entry[] = [{ index: 1, term: 1, kind: ENTRY_EMPTY, data: bytes(0) }];
+  node.step({ type: 'append', from: 'b', to: 'a', term: 1, prevIndex: 0, prevTerm: 0, entries, commit: 0 });
+  drive(group);
+  for (let i = 0; i < silentTicks; i++) node.tick();
+  node.step({ type: 'pre-vote', from: 'c', to: 'a', term: 2, lastIndex: last, lastTerm: last });
+  node.tick();
+  expect(node.role).toBe(campaigns ? 'pre-candidate' : 'follower');
 });
