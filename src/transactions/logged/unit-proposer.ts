@@ -1,9 +1,10 @@
 /**
- * Collects the units of a turn in one entry (units-entry.ts), and remembers who waits for them.
+ * Collects the units of a turn or a few in one entry (units-entry.ts), and remembers who waits for them.
  *
  * Next: leader/leader-runs.ts for scripts, and unit-applier.ts.
  */
 
+import { performance } from 'node:perf_hooks';
 import { isDeepStrictEqual } from 'node:util';
 import { atOnce, type Steps } from '../../acceptor/scheduling/slices.js';
 import { Fifo } from '../../base/fifo.js';
@@ -24,6 +25,7 @@ import type { Guard } from './guards.js';
 import { mayCallInfo } from './leader/client-info.js';
 import { type Subscribers, subscribersFor } from './leader/subscribers.js';
 import { grantOf } from './level-4/script-room.js';
+import { Linger } from './linger.js';
 import { type Awaited, TOO_LARGE } from './outcome.js';
 import type { Parts } from './parts.js';
 import {
@@ -260,7 +262,15 @@ export class UnitProposer {
   #sendSoon(): void {
     this.#lacksRoom = false;
     this.#isSending = true;
-    setImmediate(() => (this.#hasLong ? this.#server.slices.run(this.#send()) : atOnce(this.#send())));
+    const linger = new Linger(performance.now());
+    const endTurn = (): void => {
+      const entry = this.#unsent.size === 1 ? this.#open : undefined;
+      if (this.#hasLong) void this.#server.slices.run(this.#send());
+      else if (entry?.lastRun !== undefined && linger.goesOn(entry.units, this.#awaited.size, performance.now()))
+        setImmediate(endTurn);
+      else atOnce(this.#send());
+    };
+    setImmediate(endTurn);
   }
 
   /** Writes the short entries at the head of the queue to the proposal ring. Every other proposal calls this first. */
