@@ -17,6 +17,8 @@ import type { Message } from '../../../src/raft/message.js';
 import { RaftNode } from '../../../src/raft/node.js';
 import { RAFT_DEFAULTS } from '../../../src/raft/options.js';
 import { LaneMemory } from '../../../src/ring/lane-memory.js';
+import { TAIL_BYTES } from '../../../src/ring/log-tail.js';
+import { PENDING_WRITES_BYTES } from '../../../src/ring/pending-writes.js';
 import { Random } from '../../support/random.js';
 import { SimulatedDisk } from '../../support/simulated-disk/simulated-disk.js';
 import { FakeSnapshots } from './fake-snapshots.js';
@@ -32,7 +34,7 @@ const DELAY_MAX_MS = 60;
 const LOAD_MAX_MS = 1500;
 const STALENESS_MS = 1000;
 /** Size of the lane's memory without its ring. */
-const LANE_BYTES = 4096;
+const LANE_BYTES = 2 * 4096 + TAIL_BYTES + PENDING_WRITES_BYTES;
 /** The staleness bound in steps, with slack because commits are sampled only at the end of a step. */
 const FRESH_STEPS = STALENESS_MS / STEP_MS + 2;
 
