@@ -3,7 +3,7 @@
  * property and prints how to reproduce it.
  *
  *   npm run simulate -- [--seconds 60] [--seed N] [--runs N] [--voters 3|5] [--operations 1000]
- *     [--plan all|assaults|naps|losses|blinks|jams] [--write-quorum N|fixed] [--canary NAME] [--engine] [--paxos]
+ *     [--plan all|assaults|naps|losses|blinks|jams|handovers] [--write-quorum N|fixed] [--canary NAME] [--engine] [--paxos]
  *   npm run simulate -- --groups [--seconds 60] [--seed N] [--runs N] [--canary NAME]
  *   npm run simulate -- --scripts [--seconds 60] [--seed N] [--runs N] [--canary NAME]
  *   npm run simulate -- --tangle [--seconds 60] [--seed N] [--runs N]

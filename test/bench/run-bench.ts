@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { JsonReport } from '../../bench/support/report.js';
-import { PORT_RANGE } from '../support/free-port.js';
+import { portRange } from '../support/free-port.js';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 /** The machine may be busy with other tests. */
@@ -29,7 +29,16 @@ export async function runBench<T extends object = object>(name: string, args: re
   const directory = mkdtempSync(join(tmpdir(), 'ringshard-bench-test-'));
   try {
     const file = join(directory, 'out.json');
-    const all = ['--import', 'tsx', `bench/${name}/main.ts`, ...args, '--ports', PORT_RANGE, '--json', file];
+    const all = [
+      '--import',
+      'tsx',
+      `bench/${name}/main.ts`,
+      ...args,
+      '--ports',
+      (await portRange()).join('-'),
+      '--json',
+      file,
+    ];
     const ran = await new Promise<Omit<Ran<T>, 'json'>>((resolve) => {
       const options = { cwd: ROOT, timeout: LIMIT_MS, maxBuffer: 1 << 24 };
       const child = execFile(process.execPath, all, options, (_error, stdout, stderr) => {

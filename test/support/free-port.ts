@@ -1,31 +1,48 @@
 /**
  * Ports that stay free until a server starts. They and their default peer ports, 10000 higher, are below the ephemeral
- * range, so no outgoing connection can take them. Each test worker cycles through a range of its own.
+ * range, so no outgoing connection can take them. Each process cycles through a range of its own.
  */
-import { createServer } from 'node:net';
+import { createServer, type Server } from 'node:net';
 
+const FIRST = 12_000;
 const RANGES = 50;
 const RANGE_PORTS = 200;
-const { VITEST_POOL_ID } = process.env;
-const WORKER = VITEST_POOL_ID === undefined ? process.pid : process.ppid + Number(VITEST_POOL_ID);
-const FIRST = 12_000 + (WORKER % RANGES) * RANGE_PORTS;
-/** The range, for a program that finds its own ports. */
-export const PORT_RANGE = `${FIRST}-${FIRST + RANGE_PORTS - 1}`;
-/** Starts at random, because a process of another run may have the same range. */
-let next = Math.floor(Math.random() * RANGE_PORTS);
 
-export async function freePort(): Promise<number> {
-  for (let tries = 0; tries < RANGE_PORTS; tries++) {
-    const port = FIRST + (next++ % RANGE_PORTS);
-    if (await isFree(port)) return port;
-  }
-  throw new Error(`no port of ${PORT_RANGE} is free`);
+type Range = readonly [first: number, last: number];
+
+let own: Promise<Range> | undefined;
+let next = 0;
+
+/** This process's range, also for a program that finds its own ports. */
+export function portRange(): Promise<Range> {
+  own ??= claimRange();
+  return own;
 }
 
-function isFree(port: number): Promise<boolean> {
-  const server = createServer();
+/** A process keeps a range by listening on the port before it. Vitest's worker ids would not do: they can repeat. */
+async function claimRange(): Promise<Range> {
+  for (let i = 0; i < RANGES; i++) {
+    const port = FIRST + ((process.pid + i) % RANGES) * RANGE_PORTS;
+    if ((await listen(port))?.unref() !== undefined) return [port + 1, port + RANGE_PORTS - 1];
+  }
+  throw new Error(`all ranges of ports from ${FIRST} on are taken`);
+}
+
+export async function freePort(): Promise<number> {
+  const [first, last] = await portRange();
+  for (let tries = first; tries <= last; tries++) {
+    const port = first + (next++ % (last - first + 1));
+    const server = await listen(port);
+    if (server !== undefined) return new Promise((resolve) => server.close(() => resolve(port)));
+  }
+  throw new Error(`no port from ${first} to ${last} is free`);
+}
+
+/** Undefined if the port is taken. */
+function listen(port: number): Promise<Server | undefined> {
+  const server = createServer((socket) => socket.destroy());
   return new Promise((resolve) => {
-    server.once('error', () => resolve(false));
-    server.listen(port, '127.0.0.1', () => server.close(() => resolve(true)));
+    server.once('error', () => resolve(undefined));
+    server.listen(port, '127.0.0.1', () => resolve(server));
   });
 }

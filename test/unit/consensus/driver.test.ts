@@ -82,7 +82,7 @@ describe('a driver', () => {
 
   it.each([
     ['alone, for less than its lease', [250]],
-    ['with peers, until the next heartbeat', [200, 230, 230]],
+    ['with peers, through one', [100, 130, 130]],
   ])('sleeps through ticks when idle: %s', (_, longest) => {
     const drivers: Driver[] = [];
     const group = new DriverGroup({ seed: 1, nodes: longest.length, change: (driver) => drivers.push(driver) });
