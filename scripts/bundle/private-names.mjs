@@ -7,7 +7,7 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** No instance of their classes reaches a program that embeds the server. */
-const FOLDERS = ['acceptor', 'base', 'consensus', 'files', 'raft', 'replication', 'ring', 'shard', 'wasm'];
+const FOLDERS = ['acceptor', 'base', 'consensus', 'files', 'raft', 'replication', 'ring', 'shard', 'socket', 'wasm'];
 /** A use or a declaration. The bundler refuses a use that this has missed. */
 const PRIVATE = /(?<=[\w)\]?]\.|^ +(?:\.|(?:(?:static|async|get|set) )*\*?))#(?=[a-zA-Z_])/gm;
 /** Its names could collide with those of its base class. */

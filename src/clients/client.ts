@@ -2,11 +2,11 @@
 
 import { textOf } from '../acceptor/acl/latin1.js';
 import { DEFAULT_USER } from '../acceptor/acl/user.js';
-import type { ClientSocket } from '../acceptor/connection/client-socket.js';
 import type { Connection } from '../acceptor/connection/connection.js';
 import type { Command } from '../commands/table.js';
 import { isLoopback } from '../message/client-address.js';
 import type { RespSubscriber } from '../pubsub/resp-subscriber.js';
+import type { ClientSocket } from '../socket/client-socket.js';
 import type { IdleWatch } from './idle.js';
 import type { TrackingState } from './tracking-state.js';
 import type { Watcher } from './watcher.js';

@@ -1,13 +1,13 @@
 /** The client registry: admission, lookup, idle timeouts and output buffer limits. */
 
 import type { Users } from '../acceptor/acl/users.js';
-import type { ClientSocket } from '../acceptor/connection/client-socket.js';
 import type { Connection } from '../acceptor/connection/connection.js';
 import { exceedsOutputLimit } from '../acceptor/connection/output-limit.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
 import type { LiveConfig } from '../config/index.js';
 import { CONN_AUTHENTICATED } from '../engine/layout/connection.js';
 import type { Logger } from '../logger/index.js';
+import type { ClientSocket } from '../socket/client-socket.js';
 import { Client, isLocal } from './client.js';
 import { idleSince, takenBy } from './idle.js';
 

@@ -1,12 +1,12 @@
 /** This node's view of the cluster, as presented to clients. */
 import { createHash } from 'node:crypto';
-import type { ClientSocket } from '../acceptor/connection/client-socket.js';
 import type { LiveConfig } from '../config/index.js';
 import type { HostPort } from '../message/client-address.js';
 import type { ConsensusStatus } from '../message/consensus.js';
 import type { Trouble } from '../message/trouble.js';
 import type { Groups } from '../partition/groups.js';
 import type { Replication } from '../replication/replication.js';
+import type { ClientSocket } from '../socket/client-socket.js';
 import { type ClusterShard, shardsOfGroups, soleShard } from './view/shards.js';
 import { type ClusterNode, PORT_OF, type PortOf, type Topology, topologyOf } from './view/topology.js';
 

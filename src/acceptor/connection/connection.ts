@@ -7,9 +7,9 @@
  */
 
 import { isAfter } from '../../base/serial-number.js';
+import type { ClientSocket } from '../../socket/client-socket.js';
 import type { User } from '../acl/user.js';
 import { type Reference, releaseReferences } from '../shards/reference.js';
-import type { ClientSocket } from './client-socket.js';
 import type { CommandQueue } from './command-queue.js';
 import { chunksOf, type DeferredBatch, type Exchange, type Part } from './exchange.js';
 import type { Gatherer } from './gather.js';

@@ -4,9 +4,10 @@
  *
  * Next: write-pool.ts.
  */
+
+import type { ClientSocket } from '../../socket/client-socket.js';
 import { copyOf } from '../../wasm/copy.js';
 import { isBuffered, type Keeper, type Reference, releaseReferences } from '../shards/reference.js';
-import type { ClientSocket } from './client-socket.js';
 import { Outbox } from './outbox.js';
 import type { Text } from './slab.js';
 import { type ByteRange, WRITE_MAX, type WritePool } from './write-pool.js';

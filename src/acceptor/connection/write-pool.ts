@@ -3,10 +3,11 @@
  * while it is still in the CPU cache. After a pending write, allocation continues past it. A slab is recycled once no
  * socket needs it, because fresh memory costs a page fault per 4 KiB, which is slower than the copy.
  *
- * Next: sockets/plain-socket.ts, a TLS socket, or in-process/socket.ts.
+ * Next: socket/plain-socket.ts, a TLS socket, or in-process/socket.ts.
  */
+
+import type { ClientSocket } from '../../socket/client-socket.js';
 import { copyBytes, copyWords, WORDS_MOST } from '../../wasm/copy.js';
-import type { ClientSocket } from './client-socket.js';
 
 const SLAB_SIZE = 1024 * 1024;
 /** Longer replies are written in chunks of this size. */

@@ -6,8 +6,8 @@
 
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
 import { CONN_MEMCACHED } from '../../engine/layout/connection.js';
+import type { ClientSocket } from '../../socket/client-socket.js';
 import type { Engine } from '../../wasm/engine.js';
-import type { ClientSocket } from '../connection/client-socket.js';
 import { Connection } from '../connection/connection.js';
 import { ConnectionRecords } from '../connection/connection-records.js';
 import type { Exchange } from '../connection/exchange.js';

@@ -4,7 +4,7 @@
  * Next: client.ts, which parses the replies and settles the calls.
  */
 import { performance } from 'node:perf_hooks';
-import type { ClientSocket } from '../../acceptor/connection/client-socket.js';
+import type { ClientSocket } from '../../socket/client-socket.js';
 
 export interface InProcessSocketEvents {
   /** Receives reply bytes, which are valid only during the call. */

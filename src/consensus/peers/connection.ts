@@ -4,7 +4,7 @@
  */
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { takeOver } from '../../acceptor/sockets/take-over.js';
+import { takeOver } from '../../socket/take-over.js';
 import { addLitter } from '../../wasm/litter.js';
 import { ALIVE, Malformed, OtherVersion, preamble } from './frame.js';
 import { FrameBatch } from './frame-batch.js';

@@ -1,10 +1,5 @@
 import { expect, it } from 'vitest';
-import {
-  type Handle,
-  handleWriter,
-  learnFrom,
-  type WriteRequest,
-} from '../../../../src/acceptor/sockets/handle-write.js';
+import { type Handle, handleWriter, learnFrom, type WriteRequest } from '../../../src/socket/handle-write.js';
 
 /** Mimics Node's class up to version 22. */
 class WriteWrap implements WriteRequest {

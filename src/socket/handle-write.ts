@@ -8,7 +8,7 @@
  * If neither form is detected, all writes go through streams. So they do in Bun and Deno, whose handles only resemble
  * those of Node.js.
  */
-import { RUNTIME } from '../../ring/runtime.js';
+import { RUNTIME } from '../ring/runtime.js';
 
 /** A write that did not complete synchronously. */
 export interface WriteRequest {

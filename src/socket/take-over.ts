@@ -1,7 +1,7 @@
 /** Makes an accepted socket read into an existing buffer (`onread`) instead of allocating one per read. */
 import { type OnReadOpts, Socket, type SocketConstructorOpts } from 'node:net';
-import { RUNTIME } from '../../ring/runtime.js';
-import type { ClientSocket } from '../connection/client-socket.js';
+import { RUNTIME } from '../ring/runtime.js';
+import type { ClientSocket } from './client-socket.js';
 
 /** Node's undocumented socket handle. */
 interface WithHandle {

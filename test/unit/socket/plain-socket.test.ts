@@ -3,9 +3,9 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { Worker } from 'node:worker_threads';
 import { afterEach, expect, it } from 'vitest';
-import { PlainSocket } from '../../../../src/acceptor/sockets/plain-socket.js';
-import { Random } from '../../../support/random.js';
-import { waitFor } from '../../../support/wait.js';
+import { PlainSocket } from '../../../src/socket/plain-socket.js';
+import { Random } from '../../support/random.js';
+import { waitFor } from '../../support/wait.js';
 
 const ends: { destroy(): unknown }[] = [];
 afterEach(() => {

@@ -4,7 +4,7 @@
  * and need none of that. While a write is pending in the handle, later ones queue in the stream.
  */
 import type { Socket } from 'node:net';
-import type { ClientSocket } from '../connection/client-socket.js';
+import type { ClientSocket } from './client-socket.js';
 import { type Handle, handleWriter, learnFrom, type WriteRequest } from './handle-write.js';
 
 /** `_handle` is undocumented and may be missing. It is null once the socket is closed. */
