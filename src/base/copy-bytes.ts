@@ -11,7 +11,11 @@ export const FILL_MISALIGNED = 256;
 const LOOPED_MAX = 64;
 
 /** It takes any Uint8Array as `this`, which saves a view of the target. */
-const fill: (this: Uint8Array, pattern: Uint8Array, start: number, end: number) => unknown = Buffer.prototype.fill;
+type Fill = (this: Uint8Array, pattern: Uint8Array, start: number, end: number) => unknown;
+
+/** Pure code uses this file, so it works without Node.js too. */
+const fill = (globalThis as unknown as { readonly Buffer?: { readonly prototype: { readonly fill: Fill } } }).Buffer
+  ?.prototype.fill;
 
 /** Copies `length` bytes from offset `start` of one array to offset `at` of another. */
 export function copyBytes(to: Uint8Array, at: number, from: Uint8Array, start: number, length: number): void {
@@ -21,6 +25,6 @@ export function copyBytes(to: Uint8Array, at: number, from: Uint8Array, start: n
   }
   const source = from.subarray(start, start + length);
   const isMisaligned = ((to.byteOffset + at - source.byteOffset) & 7) !== 0;
-  if (length < (isMisaligned ? FILL_MISALIGNED : FILL_ALIGNED)) to.set(source, at);
+  if (fill === undefined || length < (isMisaligned ? FILL_MISALIGNED : FILL_ALIGNED)) to.set(source, at);
   else fill.call(to, source, at, at + length);
 }
