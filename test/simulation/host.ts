@@ -189,6 +189,7 @@ export class Host {
     }
     this.#catchUp(this.node);
     action(this.node);
+    if (this.#world.hasReadLeases) this.node.mayDefer = this.#world.random.below(4) !== 0;
     if (!this.#world.canary.forgetsLoss) this.#newcomer?.work();
     this.companion?.work(this.node);
     this.#pump(this.node);

@@ -8,7 +8,7 @@ import { Receiver } from '../../src/consensus/compaction/receiver.js';
 import { Sender } from '../../src/consensus/compaction/sender.js';
 import { INCOMING, SnapshotStore } from '../../src/consensus/compaction/snapshot-store.js';
 import { isUrgent } from '../../src/consensus/peers/message-types.js';
-import { sizesOf } from '../../src/consensus/peers/write-message.js';
+import { sizeOf } from '../../src/consensus/peers/write-message.js';
 import { NO_MEMBERS } from '../../src/raft/membership.js';
 import type { Message } from '../../src/raft/message.js';
 import { RaftNode } from '../../src/raft/node.js';
@@ -106,7 +106,7 @@ class Pair {
     if (message.type.startsWith('snapshot') && this.#random.chance(loss)) return;
     let delayMs = ROUND_TRIP_MS / 2;
     if (message.from === 'a' && !overtakes(message)) {
-      const bytes = sizesOf(message).all;
+      const bytes = sizeOf(message);
       this.dataBytes += bytes;
       this.#busyUntil = Math.max(this.#busyUntil, this.time.now) + bytes / bytesPerMs;
       delayMs += this.#busyUntil - this.time.now;
