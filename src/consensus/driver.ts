@@ -114,8 +114,7 @@ export class Driver {
       ...parts,
       ticks: this.#clock,
       nextRequest,
-      mayHold: () =>
-        settings.hasReadLeases && this.isRecovered && this.applier.level >= PIPELINE_LEVEL && !this.#skipsTicks(),
+      mayHold: () => this.#mayHold(),
     });
     this.applier = new Applier({
       ...parts,
@@ -262,10 +261,12 @@ export class Driver {
   }
 
   step(message: Message): void {
-    const { raft, monotonic } = this.#parts;
+    const { raft, transport, monotonic } = this.#parts;
     const now = monotonic();
     // Run overdue ticks first, or they would shorten the promise that this message renews to the leader.
     this.#tick(now);
+    // A lease that this node times would outlast the promise in a reply.
+    if (transport.hasFasterPeer && raft.role === 'leader') raft.distrustClock();
     this.#nearness.noteReceived(message, now);
     if (message.type === 'lease-request' && !this.#mayGrant(message.from, now)) return;
     if (message.type === 'lease-grant') this.readLease.noteGrant(message, now, this.#settings.tickMs);
@@ -274,6 +275,11 @@ export class Driver {
     if (message.type === 'snapshot') this.compaction.receive(message);
     else raft.step(message);
     if (message.type === 'heartbeat') this.readLease.renew(now);
+  }
+
+  #mayHold(): boolean {
+    const isAllowed = this.#settings.hasReadLeases && !this.#parts.transport.hasFasterPeer;
+    return isAllowed && this.isRecovered && this.applier.level >= PIPELINE_LEVEL && !this.#skipsTicks();
   }
 
   #mayGrant(to: NodeId, now: number): boolean {

@@ -212,11 +212,11 @@ export class ConsensusNode implements ThreadControl {
       post({ type: 'listening' });
       return ALONE;
     }
-    const { id: from, clusterName: cluster, clientAddress: client, maxLevel, group } = settings;
+    const { id: from, clusterName: cluster, clientAddress: client, maxLevel, group, tickMs } = settings;
     const wake = () => this.wake();
     const peers = new Peers(
       {
-        own: { cluster, from, address, client, level: 1, maxLevel, answers: true, streams: true, group },
+        own: { cluster, from, address, client, level: 1, maxLevel, answers: true, streams: true, group, tickMs },
         secrets: settings.secrets,
         random: Math.random,
         log: (level, message, fields) => post({ type: 'log', level, message, fields }),

@@ -36,6 +36,8 @@ export interface Transport {
   isConnected(id: NodeId): boolean;
   /** Whether a node may be sent snapshot chunks before it has asked for them. */
   takesChunksAhead(id: NodeId): boolean;
+  /** Whether a member has a shorter tick. Its promise not to vote would end before a lease that this node times. */
+  readonly hasFasterPeer: boolean;
   /** The highest feature level that a node supports; undefined unless it is connected. */
   maxLevelOf(id: NodeId): number | undefined;
   /** Like maxLevelOf, but dials the node if necessary. `done` gets 0 for a release without feature levels. */
@@ -59,6 +61,7 @@ export const ALONE: Transport = {
   setPeers: () => {},
   isConnected: () => false,
   takesChunksAhead: () => false,
+  hasFasterPeer: false,
   maxLevelOf: () => undefined,
   askMaxLevel: (_id, _address, done) => done(undefined),
   requireLevel: () => {},

@@ -120,7 +120,7 @@ export const CONSENSUS = {
   }),
   'cluster-tick': effective(integer(5, 10_000), {
     default: 50,
-    summary: 'Raft tick: a heartbeat every 2 ticks, an election after 10 to 20 without one',
+    summary: 'Raft tick, the same on all nodes: a heartbeat every 2 ticks, an election after 10 to 20 without one',
     unit: 'ms',
   }),
   'cluster-write-timeout': effective(integer(10, INT_MAX), {

@@ -38,6 +38,8 @@ export interface Hello {
   readonly guest?: string | undefined;
   /** The sender takes an urgent connection, PROGRESS frames, and snapshot chunks ahead of its disk. Earlier releases do not. */
   readonly streams?: true;
+  /** The sender's cluster-tick. Earlier releases do not tell it. */
+  readonly tickMs?: number;
   /** This is the sender's second connection, for messages that must not wait behind data. */
   readonly isUrgent?: true;
   /** Set if the sender has dialled and has a secret. */
@@ -72,8 +74,8 @@ export function readHello(body: Uint8Array): Hello {
   if (
     typeof cluster !== 'string' ||
     !CLUSTER.test(cluster) ||
-    !isLevel(level) ||
-    !isLevel(maxLevel) ||
+    !isPositive(level) ||
+    !isPositive(maxLevel) ||
     typeof isOwnWish !== 'boolean'
   )
     throw new Malformed('its hello lacks something');
@@ -88,6 +90,7 @@ export function readHello(body: Uint8Array): Hello {
     maxLevel,
     ...(value?.answers === true && { answers: true }),
     ...(value?.streams === true && { streams: true }),
+    ...(isPositive(value?.tickMs) && { tickMs: value.tickMs }),
     ...(value?.isUrgent === true && { isUrgent: true }),
     ...(isWord(value?.nonce) && { nonce: value.nonce }),
     ...(isWord(value?.group) && { group: value.group }),
@@ -95,7 +98,7 @@ export function readHello(body: Uint8Array): Hello {
   };
 }
 
-function isLevel(value: unknown): value is number {
+function isPositive(value: unknown): value is number {
   return Number.isInteger(value) && (value as number) >= 1;
 }
 

@@ -53,6 +53,7 @@ export class Peers implements Transport {
   readonly #timer: NodeJS.Timeout;
   #members: ReadonlyMap<NodeId, string> = new Map();
   #isClosed = false;
+  hasFasterPeer = false;
   readonly counters: Counters = { malformed: 0, refused: 0, dropped: 0 };
 
   constructor(options: PeersOptions, events: TransportEvents) {
@@ -132,6 +133,7 @@ export class Peers implements Transport {
   setPeers(peers: readonly Peer[]): void {
     const others = peers.filter(({ id }) => id !== this.#options.own.from);
     this.#members = new Map(others.map(({ id, address }) => [id, address]));
+    this.#compareTicks();
     this.#options.hasGuests = peers.some(({ address }) => guestGroupOf(address) !== undefined);
     for (const id of new Set([...this.#outgoing.keys(), ...this.#members.keys()])) this.#review(id);
   }
@@ -265,8 +267,24 @@ export class Peers implements Transport {
     if (hello !== undefined) this.#hellos.set(from, { ...hello, client });
   }
 
-  #greeted(hello: Hello): void {
+  #noteHello(hello: Hello): void {
     this.#hellos.set(hello.from, hello);
+    this.#compareTicks();
+  }
+
+  #compareTicks(): void {
+    const { tickMs = 0 } = this.#options.own;
+    const node = [...this.#members.keys()].find((id) => (this.#hellos.get(id)?.tickMs ?? tickMs) < tickMs);
+    if (node !== undefined && !this.hasFasterPeer)
+      this.#options.log('warning', 'another node has a shorter cluster-tick, so reads here use no lease', {
+        node,
+        action: 'give all nodes the same cluster-tick',
+      });
+    this.hasFasterPeer = node !== undefined;
+  }
+
+  #greeted(hello: Hello): void {
+    this.#noteHello(hello);
     this.#review(hello.from);
     this.#outgoing.get(hello.from)?.retryNow();
   }
@@ -290,7 +308,7 @@ export class Peers implements Transport {
         if (isConnected && advertised !== client) this.control(id, { kind: CLIENTS, ...writeClientAddress(client) });
         this.#events.connected(id, isConnected);
       },
-      hello: (hello: Hello) => this.#hellos.set(id, hello),
+      hello: (hello: Hello) => this.#noteHello(hello),
       carrying: (bytes: number) => this.#events.carrying(id, bytes),
     };
     this.#outgoing.set(id, new Outgoing({ id, address, isOwnWish }, this.#options, this.counters, events));

@@ -66,7 +66,7 @@ export class Nearness {
       this.#peers.set(message.to, peer);
       peer.heartbeats.sent(message.tick, now);
       // Without writes, a node that was slow once must not count as slow for ever.
-      if (++peer.quiet % SAMPLES === 0) peer.appends.forgetOldest();
+      if (++peer.quiet > SAMPLES) peer.appends.forgetOldest();
     } else if (message.type === 'append' && message.entries.length !== 0) {
       const peer = this.#peers.get(message.to);
       if (peer === undefined || peer.quiet === 0) return;

@@ -37,10 +37,13 @@ it('a holder sees each acknowledged write, also one made while it was suspended'
   expect(await read).toBe('later');
 });
 
-it('a node with cluster-read-leases no gets none', async () => {
-  const [node] = cluster().others((await cluster().leader()).id);
+it.each([
+  { 'cluster-read-leases': 'no', 'cluster-tick': 50 },
+  { 'cluster-read-leases': 'yes', 'cluster-tick': 100 },
+])('a node with %j gets none', async (options) => {
+  const [node] = cluster().nodes;
   await node.terminate();
-  node.override({ 'cluster-read-leases': 'no' });
+  node.override(options);
   await cluster().heal();
   const others = cluster().others(node.id);
   let leases = 0;
@@ -51,4 +54,5 @@ it('a node with cluster-read-leases no gets none', async () => {
     for (const other of others) if (await readsWithLease(other)) leases++;
     return leases >= 10;
   });
+  expect(node.output.includes('a shorter cluster-tick')).toBe(options['cluster-tick'] > 50);
 });

@@ -47,6 +47,8 @@ export interface GroupOptions {
   readonly snapshotBytes?: number;
   /** Which snapshots a crash damages: the node's newest, or all of the first node's, which then needs a rescue. */
   readonly damages?: 'newest' | 'all';
+  /** The first node has a longer tick than the others, and takes the lead whenever it can. */
+  readonly slowTick?: 'known' | 'unknown';
 }
 
 /** A proposal, and its outcome as its origin reported it. */
@@ -186,7 +188,7 @@ export class DriverGroup {
         id: node.id,
         shards: 0,
         databases: 1,
-        tickMs: TICK_MS,
+        tickMs: node.id === 'n0' && this.#options.slowTick !== undefined ? 3 * TICK_MS : TICK_MS,
         leaseTicks: RAFT_DEFAULTS.electionTicks - RAFT_DEFAULTS.leaseMarginTicks,
         writeTimeoutMs: 5000,
         hasReadLeases: true,
@@ -281,6 +283,7 @@ export class DriverGroup {
     return {
       ...ALONE,
       takesChunksAhead: () => true,
+      hasFasterPeer: id === 'n0' && this.#options.slowTick === 'known',
       send: (messages) => {
         for (const message of messages) {
           this.#checkReads(node, message);
@@ -381,6 +384,8 @@ export class DriverGroup {
 
   /** Advances the simulation by STEP_MS. */
   step(): void {
+    if (this.#options.slowTick !== undefined && !this.#nodes[0].isCutOff)
+      for (const { raft } of this.#nodes.slice(1)) if (raft?.role === 'leader') raft.transferLeadership('n0');
     this.#now += STEP_MS;
     const isAwake = ({ sleepsUntil }: Node) => sleepsUntil <= this.#now;
     const isDue = ({ at, to }: Packet) => at <= this.#now && isAwake(this.#node(to));

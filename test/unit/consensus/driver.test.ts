@@ -102,6 +102,18 @@ describe('a driver', () => {
     expect(outages).toBeGreaterThan(SEEDS);
   });
 
+  it('uses no lease that would outlast the promises of nodes with a shorter tick', { timeout: LIMIT_MS }, () => {
+    const cutOffLeader = (slowTick: 'known' | 'unknown') => () => {
+      const group = new DriverGroup({ seed: 1, nodes: 3, slowTick });
+      for (let step = 1; step < 4 * STEPS; step++) {
+        if (step % 211 === 0) group.cut('n0');
+        group.step();
+      }
+    };
+    expect(cutOffLeader('unknown')).toThrow('answer reads without asking');
+    expect(cutOffLeader('known')).not.toThrow();
+  });
+
   it('writes only one genesis entry, however early leaders crash', { timeout: LIMIT_MS }, () => {
     for (let seed = 1; seed <= YOUNG_SEEDS; seed++) {
       const group = new DriverGroup({ seed, nodes: 3 });
