@@ -310,8 +310,7 @@ export class ConsensusNode implements ThreadControl {
 
   #flush(now: number): void {
     this.#syncAt = now + SYNC_MS;
-    // The log reports a failure through onFailure.
-    if (this.#log.hasUnsynced) this.#log.flush(() => {});
+    if (this.#log.hasUnsynced) this.#log.syncInBackground();
   }
 
   reportStatus(): void {

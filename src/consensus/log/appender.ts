@@ -28,6 +28,9 @@ const BUFFER_BYTES_MAX = 1024 * 1024;
 /** From writes of this size on, the zeros of a segment cost more than they save. */
 const BULK_BYTES = 16 * 1024;
 
+/** A sync starts when this much is unsynced, so that a rotation, which holds up appends, has little to wait for. */
+const UNSYNCED_BYTES = 4 * 1024 * 1024;
+
 export type AppendDone = (failure: LogError | undefined) => void;
 
 export interface AppenderSettings {
@@ -96,6 +99,8 @@ export class Appender {
   #isBeginning = false;
   /** Disk calls in flight, including those from before a failure. */
   #outstanding = 0;
+  /** The offset up to which `startSync` has asked for a sync. */
+  #dueEnd = 0;
   /** Incremented on each failure, to recognise callbacks from before it. */
   #generation = 0;
   #failure: LogError | undefined;
@@ -141,6 +146,14 @@ export class Appender {
     }
     this.#waiting.push({ append, bytes: batchBytes(append), force, done });
     this.#pump();
+  }
+
+  /** Syncs what has been written, while appends go on. Returns false if the sync of the previous call is unfinished. */
+  startSync(): boolean {
+    if (this.#failure !== undefined || this.#syncedEnd < this.#dueEnd) return false;
+    this.#dueEnd = this.#writtenEnd;
+    this.#sync();
+    return true;
   }
 
   /** Undefined while an append is under way. */
@@ -220,6 +233,7 @@ export class Appender {
   #begin(): void {
     this.#writtenEnd = this.#store.current?.end ?? 0;
     this.#syncedEnd = this.#writtenEnd;
+    this.#dueEnd = 0;
   }
 
   #closeIfIdle(): void {
@@ -330,11 +344,12 @@ export class Appender {
     );
   }
 
-  /** Starts a sync if an append, a rotation or a failure is waiting for one. */
+  /** Starts a sync if one is due, or if an append, a rotation or a failure is waiting for one. */
   #sync(): void {
     const { current } = this.#store;
     if (this.#isSyncing || current === undefined || this.#syncedEnd === this.#writtenEnd) return;
-    const isWanted = this.#isRotating || this.#noSpace !== undefined;
+    const isDue = this.#syncedEnd < this.#dueEnd || this.#writtenEnd - this.#syncedEnd >= UNSYNCED_BYTES;
+    const isWanted = isDue || this.#isRotating || this.#noSpace !== undefined;
     if (!isWanted && !this.#handed.some(({ needsSync }) => needsSync)) return;
     const end = this.#writtenEnd;
     // With `later`, syncs are rare and large, so they never run synchronously.
@@ -391,6 +406,7 @@ export class Appender {
           this.#writtenEnd = segment.end;
           this.#syncedEnd = segment.end;
           this.#freshEnd = segment.end;
+          this.#dueEnd = 0;
           this.#isRotating = false;
           this.#isBeginning = false;
           this.#pump();

@@ -1,6 +1,6 @@
 /**
  * The durable Raft log (docs/internals/storage.md). Appends go on to appender.ts. All I/O goes through a Disk, and
- * there are no timers: for `everysec` the caller runs flush() every second.
+ * there are no timers: for `everysec` the caller runs syncInBackground() every second.
  *
  * The view may be ahead of what is synced, so callers must not rely on an append before it completes. After a failure,
  * appends are rejected until tryResume() has rolled the log back to its synced state.
@@ -229,6 +229,13 @@ export class DiskLog implements LogView {
   /** Completes when all earlier appends are synced, regardless of the `sync` setting. */
   flush(done: AppendDone): void {
     this.#enqueue(NOTHING, true, done);
+  }
+
+  /** Later appends wait for this sync only if the previous one is unfinished. That bounds what a slow disk can lose. */
+  syncInBackground(): void {
+    this.beforeChange();
+    // A failure is reported through onFailure.
+    if (!this.#appender.startSync()) this.flush(() => {});
   }
 
   /**

@@ -155,6 +155,18 @@ it('later: completes after the write, but syncs for a vote or a flush', () => {
   expect(bench.answers).toContain('nothing to do');
 });
 
+it('later: appends wait for a background sync only once the next is due', () => {
+  const bench = new Bench({ sync: 'later' });
+  for (const [i, text] of ['a', 'b', 'c'].entries()) {
+    bench.append(text, { entries: [entry(2 + i, text)] });
+    bench.run('write');
+    bench.log.syncInBackground();
+  }
+  expect([bench.answers, bench.underway]).toEqual([['a', 'b'], ['sync']]);
+  bench.runAll();
+  expect([bench.answers, bench.log.hasUnsynced]).toEqual([['a', 'b', 'c'], false]);
+});
+
 it('later: syncs a new term even if the vote is unchanged', () => {
   const bench = new Bench({ sync: 'later' });
   bench.append('term', { hardState: { term: 2, votedFor: '', commit: 0 } });
