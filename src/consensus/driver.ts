@@ -265,7 +265,7 @@ export class Driver {
     const now = monotonic();
     // Run overdue ticks first, or they would shorten the promise that this message renews to the leader.
     this.#tick(now);
-    // A lease that this node times would outlast the promise in a reply.
+    // No reply may renew the leader's lease: a node with a shorter tick could vote for another before it ends.
     if (transport.hasFasterPeer && raft.role === 'leader') raft.distrustClock();
     this.#nearness.noteReceived(message, now);
     if (message.type === 'lease-request' && !this.#mayGrant(message.from, now)) return;

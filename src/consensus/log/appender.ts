@@ -403,10 +403,8 @@ export class Appender {
             this.fail(error);
             return;
           }
-          this.#writtenEnd = segment.end;
-          this.#syncedEnd = segment.end;
+          this.#begin();
           this.#freshEnd = segment.end;
-          this.#dueEnd = 0;
           this.#isRotating = false;
           this.#isBeginning = false;
           this.#pump();
