@@ -1,47 +1,116 @@
 /** Sends a command through any of the usual Redis clients. */
 import type { Send } from '../embed/cache.js';
+import { Mistake } from '../embed/cache-errors.js';
 
-/** ioredis and the embedded client; node-redis, also its pools and clusters; Bun's. */
+/** ioredis and the embedded client; node-redis, also its pools, clusters and sentinels; Bun's. */
 export type RedisClient =
   | { call(command: string, ...args: never[]): Promise<unknown> }
-  | { sendCommand(...args: never[]): Promise<unknown> }
+  | { sendCommand(...args: never[]): unknown }
   | { send(command: string, args: string[]): Promise<unknown> };
 
 /** A function is called at the first command, and again after it has failed. */
 export type ClientSource = RedisClient | Promise<RedisClient> | (() => RedisClient | Promise<RedisClient>);
 
+export interface Connection {
+  readonly client: RedisClient;
+  /** The client's `keyPrefix`, which `send` puts before the key and the tags. */
+  readonly prefix: string;
+  /** For invalidations, and commands whose first argument is their only key. */
+  readonly send: Send;
+  /** Whether the client will not connect by itself. */
+  isClosed(): boolean;
+}
+
 interface AnyClient {
-  readonly options?: { readonly keyPrefix?: string };
-  readonly masters?: unknown;
+  readonly options?: { readonly keyPrefix?: unknown; readonly legacyMode?: boolean };
+  readonly _self?: { readonly _keyPrefix?: unknown };
+  readonly v4?: AnyClient;
+  readonly status?: string;
+  readonly isOpen?: boolean;
+  readonly isCluster?: boolean;
   call?(...words: readonly string[]): Promise<unknown>;
   sendCommand?(...args: unknown[]): Promise<unknown>;
   send?(command: string, args: readonly string[]): Promise<unknown>;
 }
 
-const WITHOUT_KEY: ReadonlySet<string | undefined> = new Set(['CACHE.INVALIDATE', 'CACHE.STALE']);
+/** Overrides a type mapping of node-redis, so that strings arrive as text. */
+const PLAIN_TYPES = { typeMapping: {} };
 
-function senderOf(client: AnyClient): Send {
-  const { call, sendCommand, send } = client;
-  // The client would add it only to the commands that it knows.
-  if (client.options?.keyPrefix) throw new TypeError('ringshard/cache needs a client without keyPrefix');
-  if (call !== undefined) return (words) => call.apply(client, [...words]);
-  if (sendCommand !== undefined && 'masters' in client)
-    return (words) => sendCommand.call(client, WITHOUT_KEY.has(words[0]) ? undefined : words[1], false, words);
-  if (sendCommand !== undefined) return (words) => sendCommand.call(client, words);
-  if (send !== undefined) return ([name = '', ...args]) => send.call(client, name, args);
-  throw new TypeError('expected a Redis client with a method call, sendCommand or send');
+export function keyOf(words: readonly string[]): string | undefined {
+  return words[0] === 'CACHE.INVALIDATE' || words[0] === 'CACHE.STALE' ? undefined : words[1];
+}
+
+/** The index from which all words are tags. */
+function firstTagOf(words: readonly string[]): number {
+  if (keyOf(words) === undefined) return 1;
+  if (words[0] === 'CACHE.GET') return 3;
+  if (words[0] === 'CACHE.LEASE') return words[2] === 'STRICT' ? 4 : 3;
+  return (words[0] === 'CACHE.SET' && words.indexOf('TAGS', 3) + 1) || words.length;
+}
+
+function withPrefix(send: Send, prefix: string): Send {
+  return async (words) => {
+    const firstTag = firstTagOf(words);
+    const reply = await send(words.map((word, i) => (i === 1 || i >= firstTag ? prefix + word : word)));
+    if (words[0] !== 'CACHE.TAGS') return reply;
+    return (reply as string[]).filter((tag) => tag.startsWith(prefix)).map((tag) => tag.slice(prefix.length));
+  };
+}
+
+/**
+ * ioredis finds keys only in the commands of Redis. It would prefix only those, and send ours to a random node. So its
+ * `call` builds the command for a stand-in without options, which names the key.
+ */
+function keyedSender(client: Required<AnyClient>): Send {
+  return (words) => {
+    const key = keyOf(words);
+    const sendCommand = (command: object): Promise<unknown> =>
+      client.sendCommand(Object.assign(command, { getKeys: () => (key === undefined ? [] : [key]) }));
+    return client.call.apply({ options: {}, sendCommand }, words as string[]);
+  };
+}
+
+function nodeRedisSender(client: Required<AnyClient>): Send {
+  if (client.options?.legacyMode) return senderOf(client.v4);
+  if (client.constructor?.name === 'RedisLegacyClient') {
+    return (words) =>
+      new Promise((resolve, reject) => {
+        void client.sendCommand(...words, (error: unknown, reply: unknown) => (error ? reject(error) : resolve(reply)));
+      });
+  }
+  if ('masters' in client) return (words) => client.sendCommand(keyOf(words), false, words, PLAIN_TYPES);
+  const isOfSentinel = 'getMasterNode' in client || 'release' in client;
+  if (isOfSentinel) return (words) => client.sendCommand(false, words, PLAIN_TYPES);
+  return (words) => client.sendCommand(words, PLAIN_TYPES);
+}
+
+/** Sends the words as they are. */
+function senderOf(source: object): Send {
+  const client = source as Required<AnyClient>;
+  if (typeof client?.call === 'function')
+    return client.isCluster || client.options?.keyPrefix ? keyedSender(client) : (words) => client.call(...words);
+  if (typeof client?.sendCommand === 'function') return nodeRedisSender(client);
+  if (typeof client?.send === 'function') return ([name = '', ...args]) => client.send(name, args);
+  throw new Mistake('expected a Redis client with a method call, sendCommand or send');
+}
+
+export async function connect(source: ClientSource): Promise<Connection> {
+  const client = await (typeof source === 'function' ? source() : source);
+  const send = senderOf(client);
+  const known = client as AnyClient;
+  const prefix = String(known.options?.keyPrefix ?? known._self?._keyPrefix ?? '');
+  return {
+    client,
+    prefix,
+    send: prefix === '' ? send : withPrefix(send, prefix),
+    isClosed: () => known.status === 'end' || known.isOpen === false,
+  };
 }
 
 export function sendOf(source: ClientSource): Send {
-  let opening: Promise<Send> | undefined;
-  const open = async (): Promise<Send> =>
-    senderOf((await (typeof source === 'function' ? source() : source)) as AnyClient);
+  let opening: Promise<Connection> | undefined;
   return async (words) => {
-    opening ??= open();
-    const send = await opening.catch((error: unknown) => {
-      opening = undefined;
-      throw error;
-    });
-    return send(words);
+    opening ??= connect(source);
+    return (await opening).send(words);
   };
 }

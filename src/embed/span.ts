@@ -12,3 +12,10 @@ export function msOf(span: Span): number {
   }
   return ms;
 }
+
+/** The same for an option that cannot be 0. */
+export function positiveMs(span: Span, name: string): number {
+  const ms = msOf(span);
+  if (ms === 0) throw new RangeError(`${name} is at least 1 ms`);
+  return ms;
+}
