@@ -59,6 +59,7 @@ const { outputFiles, metafile } = await build({
     index: join(DIST, 'index.js'),
     run: join(DIST, 'cli/run.js'),
     cache: join(DIST, 'adapters/index.js'),
+    'next-wrapper': join(DIST, 'adapters/next/wrapper.js'),
     testing: join(DIST, 'testing/index.js'),
   },
   chunkNames: '[name]-[hash]',
@@ -89,7 +90,8 @@ for (const [name, module] of threads) {
 for (const [name, text] of Object.entries(ENTRIES)) writeFileSync(join(LIB, name), text);
 writeFileSync(join(LIB, 'package.json'), '{ "type": "commonjs" }\n');
 writeFileSync(join(LIB, 'third-party-licences.txt'), noticesOf(metafiles));
-for (const name of ['index.d.ts', 'adapters/index.d.ts']) copyTypes(DIST, join(LIB, 'types'), name);
+for (const name of ['index.d.ts', 'adapters/index.d.ts', 'adapters/next/wrapper.d.ts'])
+  copyTypes(DIST, join(LIB, 'types'), name);
 
 // Tests start many servers from dist. Their threads load a bundle in two thirds of the time of its modules.
 await build({

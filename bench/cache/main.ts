@@ -6,6 +6,7 @@ import { type JsonReport as Published, publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { type Comparison, compareAll, type Limits } from './compare.js';
 import { bytesForItems, itemsHeld, peerWith, ringshardLimit, ringshardWith } from './contestants.js';
+import { measureNext } from './next.js';
 import { COMMAND_LINE, type Options } from './options.js';
 import { comparisonRows } from './report.js';
 import { measureTags } from './tags.js';
@@ -57,6 +58,7 @@ function notesOf({ memory, sameItems, peers }: Limits): string[] {
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { value, seed, smoke, only } = options;
   const peers = findPeers(REDIS_AND_VALKEY);
+  if (options.next) return publish(COMMAND_LINE, await measureNext(options, peers), options);
   if (options.tags) {
     publish(COMMAND_LINE, await measureTags(options, peers), options);
     return;

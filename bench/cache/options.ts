@@ -35,6 +35,7 @@ export const COMMAND_LINE = commandLine(
     seed: { kind: 'whole', help: 'random seed for the traces', default: 1 },
     only: { kind: 'parts', help: 'traces, or parts of their names', of: traceNames() },
     tags: { kind: 'flag', help: 'measure tags instead: invalidation, memory and GET' },
+    next: { kind: 'flag', help: 'measure a page of Next.js instead, with the server up, silent and down' },
     tagged: { kind: 'whole', help: 'with --tags: keys of the large tag', default: 1_000_000, smoke: 1000 },
     rounds: { kind: 'whole', help: 'with --tags: repetitions', default: 3, smoke: 1 },
   },

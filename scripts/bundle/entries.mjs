@@ -1,6 +1,6 @@
 /**
- * The package's further entry points and their types. Each joins a package of the user's to src/testing, so it cannot
- * be part of the bundle.
+ * The package's further entry points and their types. Each joins a package of the user's to src/testing or
+ * src/adapters, so it cannot be part of the bundle.
  */
 
 /** The package is loaded by a path, because a test maps its name to this file. The last line names its exports for ESM. */
@@ -15,7 +15,72 @@ const SERVER_TYPES = `import type { EmbeddedServer } from './types/index.js';
 export declare const server: EmbeddedServer;
 `;
 
+/**
+ * Next.js bundles its handlers into middleware and edge routes, where Node's modules are missing. Its server gives those
+ * the handler of its own process, so these only have to load.
+ */
+const CACHE_AT_THE_EDGE = `'use strict';
+const nothing = async () => {};
+function unsupported() {
+  throw new Error('ringshard/cache needs the Node.js runtime');
+}
+
+exports.nextCacheHandler = () =>
+  class {
+    get = async () => null;
+    set = nothing;
+    revalidateTag = async () => unsupported();
+    resetRequestCache() {}
+  };
+exports.nextUseCacheHandler = () => ({
+  get: nothing,
+  set: nothing,
+  refreshTags: nothing,
+  getExpiration: async () => 0,
+  updateTags: nothing,
+});
+exports.createCache = unsupported;
+exports.KeyvStore = unsupported;
+`;
+
+const NEXT_ENTRIES = {
+  'cache-edge.js': CACHE_AT_THE_EDGE,
+  'next.js': `'use strict';
+const files = {
+  cacheHandler: require.resolve('./next-cache-handler.js'),
+  useCacheHandler: require.resolve('./next-use-cache-handler.js'),
+};
+
+exports.withRingshard = (config, options) => {
+  try {
+    require.resolve('ioredis');
+  } catch {
+    throw new Error('ringshard/next needs ioredis: npm install ioredis');
+  }
+  return require('./next-wrapper.js').wrapConfig(files, config, options);
+};
+`,
+  'next.d.ts': `import type { RingshardOptions } from './types/adapters/next/wrapper.js';
+
+export type { RingshardOptions };
+/** Makes all processes of a Next.js application share their caches. */
+export declare function withRingshard<Config extends object>(config?: Config, options?: RingshardOptions): Config;
+`,
+  // Next.js's bundlers drop the branch that does not apply.
+  'next-handlers.js': `'use strict';
+if (process.env.NEXT_RUNTIME === 'edge') {
+  const edge = require('./cache-edge.js');
+  module.exports = { cacheHandler: edge.nextCacheHandler(), useCacheHandler: edge.nextUseCacheHandler() };
+} else {
+  module.exports = require('./next-wrapper.js').wrappedHandlers(require('ioredis'));
+}
+`,
+  'next-cache-handler.js': `module.exports = require('./next-handlers.js').cacheHandler;\n`,
+  'next-use-cache-handler.js': `module.exports = require('./next-handlers.js').useCacheHandler;\n`,
+};
+
 export const ENTRIES = {
+  ...NEXT_ENTRIES,
   'ioredis.js': dropIn('wrapIoredis', 'ioredis/built/index.js'),
   'ioredis.d.ts': `export * from 'ioredis';
 export { default } from 'ioredis';

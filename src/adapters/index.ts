@@ -5,9 +5,10 @@ import { type ClientSource, sendOf } from './client.js';
 export type { Cache, CachedOptions, InvalidateOptions } from '../embed/cache.js';
 export type { ClientSource, RedisClient } from './client.js';
 export { KeyvStore, type KeyvStoreOptions } from './keyv.js';
-export { type NextCacheHandler, nextCacheHandler } from './next/cache-handler.js';
+export { nextCacheHandler } from './next/cache-handler.js';
 export type { NextOptions } from './next/store.js';
-export { type NextUseCacheHandler, nextUseCacheHandler } from './next/use-cache-handler.js';
+export type { NextCacheHandler, NextUseCacheHandler } from './next/types.js';
+export { nextUseCacheHandler } from './next/use-cache-handler.js';
 
 /** Gives a client the `cached` and `invalidate` of the embedded one. */
 export function createCache(client: ClientSource): Cache {

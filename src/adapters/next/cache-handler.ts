@@ -1,148 +1,122 @@
-/** Next.js's `cacheHandler`: pages, route handlers, `fetch` and `unstable_cache`. */
-import { readFileSync } from 'node:fs';
+/** Next.js's `cacheHandler`: pages, route handlers, images, `fetch` and `unstable_cache`. */
 import { join } from 'node:path';
 import type { ClientSource } from '../client.js';
-import { type Durations, type NextOptions, NextStore } from './store.js';
+import { Build } from './build.js';
+import { builtInCacheHandler, isBuilding } from './built-in.js';
+import { localNow } from './clock.js';
+import { Pages } from './pages.js';
+import { type NextOptions, NextStore } from './store.js';
+import type {
+  CacheValue,
+  Durations,
+  GetContext,
+  HandlerContext,
+  Hit,
+  NextCacheHandler,
+  NextCacheHandlerClass,
+  SetContext,
+} from './types.js';
+import { decode, encode } from './values.js';
 
-/** What this file uses of Next.js's types. */
-interface CacheValue {
-  readonly kind: string;
-  readonly headers?: Readonly<Record<string, unknown>>;
-  readonly segmentData?: Map<string, Buffer>;
+/** The reads of a key that may still be followed by a write. */
+interface Reads {
+  readonly since: number;
+  count: number;
 }
 
-interface CacheControl {
-  readonly revalidate: number | false;
-  readonly expire?: number | undefined;
-}
-
-interface GetContext {
-  readonly kind?: string;
-  readonly tags?: readonly string[];
-  readonly softTags?: readonly string[];
-}
-
-interface SetContext {
-  readonly tags?: readonly string[];
-  readonly cacheControl?: CacheControl;
-}
-
-interface Hit {
-  readonly value: CacheValue | null;
-  readonly lastModified: number;
-  readonly cacheControl?: CacheControl | undefined;
-}
-
-export interface NextCacheHandler {
-  get(key: string, context: GetContext): Promise<Hit | null>;
-  set(key: string, value: CacheValue | null, context: SetContext): Promise<void>;
-  revalidateTag(tags: string | readonly string[], durations?: Durations): Promise<void>;
-  resetRequestCache(): void;
-}
-
-/** A value with its bytes in base64. */
-interface Data {
-  readonly value: Readonly<Record<string, unknown>> | null;
-  readonly cacheControl?: CacheControl | undefined;
-}
-
-/** What the last read of a key has left for its write. */
-interface Read {
-  readonly time: number;
-  readonly tags: readonly string[];
-}
-
-const TAGS_HEADER = 'x-next-cache-tags';
-const BINARY_FIELDS = ['rscData', 'body', 'buffer'];
-/** Next.js makes a handler for each request, or keeps one for long. */
 const READS_MAX = 1000;
+/** The kinds that outlive a build, and how their keys begin. */
+const DATA_PREFIXES = new Map<string | undefined, string>([
+  ['FETCH', 'fetch:'],
+  ['IMAGE', 'image:'],
+]);
 
-/** Converts the fields that hold bytes. `segments` gets the converted pairs of `segmentData`. */
-function convert<From, To>(
-  value: object,
-  bytes: (from: From) => To,
-  segments: (pairs: [string, To][]) => unknown,
-): object {
-  const fields: Record<string, unknown> = { ...value };
-  for (const name of BINARY_FIELDS) if (fields[name] != null) fields[name] = bytes(fields[name] as From);
-  const pairs = fields.segmentData as Iterable<[string, From]> | undefined;
-  if (pairs != null) fields.segmentData = segments(Array.from(pairs, ([name, from]) => [name, bytes(from)]));
-  return fields;
+/** With a second to spare, so that Next.js will agree, and load nothing. */
+function isFreshData(hit: Hit | null, { revalidate }: GetContext): boolean {
+  const seconds = revalidate || hit?.value?.revalidate || 0;
+  return hit?.value?.kind === 'FETCH' && localNow() < hit.lastModified + (seconds - 1) * 1000;
 }
 
-const encode = (value: CacheValue): object =>
-  convert(
-    value,
-    (bytes: Uint8Array) => Buffer.from(bytes).toString('base64'),
-    (pairs) => pairs,
-  );
-const decode = (value: object): object =>
-  convert(
-    value,
-    (text: string) => Buffer.from(text, 'base64'),
-    (pairs) => new Map(pairs),
-  );
+class Handler implements NextCacheHandler {
+  readonly #store: NextStore;
+  readonly #pages: Pages;
+  readonly #headers: HandlerContext['_requestHeaders'];
+  readonly #reads = new Map<string, Reads>();
+  /** No load for this request began earlier. Without a request, a write that follows no read counts as new. */
+  #began: number;
+  #hasRead = false;
 
-/** The development server has no such file. */
-function readBuildId(serverDistDir = ''): string {
-  try {
-    return readFileSync(join(serverDistDir, '../BUILD_ID'), 'utf8').trim();
-  } catch {
-    return 'none';
+  constructor(store: NextStore, pages: Pages, headers: HandlerContext['_requestHeaders']) {
+    this.#store = store;
+    this.#pages = pages;
+    this.#headers = headers;
+    this.#began = headers === undefined ? Infinity : localNow();
+  }
+
+  async get(key: string, context: GetContext): Promise<Hit | null> {
+    const prefix = DATA_PREFIXES.get(context.kind);
+    const hit = await this.#store.outsideRender(() =>
+      prefix === undefined ? this.#pages.get(key, context, this.#headers) : this.#getData(prefix + key, context),
+    );
+    if (context.kind !== 'IMAGE' && !isFreshData(hit, context)) this.#noteRead(key, prefix === undefined);
+    return hit;
+  }
+
+  set(key: string, value: CacheValue | null, context: SetContext): Promise<void> {
+    const reads = this.#reads.get(key);
+    if (reads !== undefined && --reads.count === 0) this.#reads.delete(key);
+    // Nothing revalidates an image, and one handler serves them all.
+    const began = value?.kind === 'IMAGE' ? Infinity : (reads?.since ?? this.#began);
+    const prefix = DATA_PREFIXES.get(value?.kind);
+    return this.#store.outsideRender(() => {
+      if (value === null || prefix === undefined) return this.#pages.set(key, value, context, began, this.#headers);
+      const entry = { data: { value: encode(value) }, tags: context.tags ?? [], time: localNow() };
+      return this.#store.set(prefix + key, entry, began, context.cacheControl?.expire);
+    });
+  }
+
+  revalidateTag(tags: string | readonly string[], durations?: Durations): Promise<void> {
+    return this.#store.outsideRender(() => this.#store.revalidate([tags].flat(), durations));
+  }
+
+  resetRequestCache(): void {}
+
+  async #getData(name: string, { tags = [], softTags = [] }: GetContext): Promise<Hit | null> {
+    const found = await this.#store.get<{ value: object }>(name, [...tags, ...softTags]);
+    if (found === undefined) return null;
+    return { value: decode(found.data.value), lastModified: found.isStale ? Number.MIN_SAFE_INTEGER : found.time };
+  }
+
+  /** A request may load a key twice at once. Its writes cannot be told apart, so both count from the first read. */
+  #noteRead(key: string, isPage: boolean): void {
+    const [since, isOfRequest] = [localNow(), this.#headers !== undefined];
+    if (isOfRequest && isPage && !this.#hasRead) this.#began = since;
+    this.#hasRead = true;
+    const reads = isOfRequest ? this.#reads.get(key) : undefined;
+    if (reads !== undefined) reads.count++;
+    else this.#reads.set(key, { since, count: 1 });
+    if (!isOfRequest && this.#reads.size > READS_MAX) this.#reads.delete(this.#reads.keys().next().value as string);
   }
 }
 
-/** Next.js finds an entry stale by its age. Undefined for a page that no age makes stale. */
-function staleTime(isFetch: boolean, { revalidate }: CacheControl = { revalidate: false }): number | undefined {
-  if (isFetch) return Number.MIN_SAFE_INTEGER;
-  return revalidate === false ? undefined : Date.now() - (revalidate + 1) * 1000;
+/** Next.js's own cache. A build keeps its data apart from `.next/cache`, where no revalidation would reach it. */
+export function BuiltInHandler(context: HandlerContext): NextCacheHandler {
+  if (!isBuilding()) return builtInCacheHandler(context);
+  return builtInCacheHandler({ ...context, serverDistDir: join(context.serverDistDir ?? '', '../ringshard/server') });
+}
+
+export function cacheHandlerOf(store: NextStore): NextCacheHandlerClass {
+  if (isBuilding()) return BuiltInHandler as unknown as NextCacheHandlerClass;
+  let pages: Pages | undefined;
+  return class extends Handler {
+    constructor(context: HandlerContext) {
+      pages ??= new Pages(store, Build.of(context));
+      super(store, pages, context._requestHeaders);
+    }
+  };
 }
 
 /** Returns the class for the default export of the file that `cacheHandler` names. */
-export function nextCacheHandler(
-  client: ClientSource,
-  options: NextOptions = {},
-): new (context: {
-  readonly serverDistDir?: string;
-}) => NextCacheHandler {
-  const store = new NextStore(client, options);
-  let buildId: string | undefined;
-  /** A page refers to the files of its build, whereas fetched data outlives it. */
-  const nameOf = (key: string, isFetch: boolean): string => (isFetch ? `fetch:${key}` : `page:${buildId}:${key}`);
-
-  return class implements NextCacheHandler {
-    readonly #reads = new Map<string, Read>();
-
-    constructor({ serverDistDir }: { readonly serverDistDir?: string }) {
-      buildId ??= readBuildId(serverDistDir);
-    }
-
-    async get(key: string, { kind, tags = [], softTags }: GetContext): Promise<Hit | null> {
-      const [isFetch, time] = [kind === 'FETCH', Date.now()];
-      const found = await store.get<Data>(nameOf(key, isFetch), softTags);
-      if (this.#reads.size >= READS_MAX) this.#reads.delete(this.#reads.keys().next().value as string);
-      this.#reads.set(key, { time, tags: isFetch ? (found?.tags ?? []) : [] });
-      // The same request may be made with other tags elsewhere. The next entry gets them all.
-      if (found === undefined || tags.some((tag) => !found.tags.includes(tag))) return null;
-      const { value, cacheControl } = found.data;
-      const lastModified = found.isStale ? staleTime(isFetch, cacheControl) : found.time;
-      if (lastModified === undefined) return null;
-      return { value: value && (decode(value) as CacheValue), lastModified, cacheControl };
-    }
-
-    async set(key: string, value: CacheValue | null, { tags = [], cacheControl }: SetContext): Promise<void> {
-      const read = this.#reads.get(key) ?? { time: Date.now(), tags: [] };
-      this.#reads.delete(key);
-      const ofPage = String(value?.headers?.[TAGS_HEADER] ?? '').split(',');
-      const all = [...new Set([...read.tags, ...tags, ...ofPage])].filter((tag) => tag !== '');
-      const data = { value: value && encode(value), cacheControl };
-      await store.set(nameOf(key, value?.kind === 'FETCH'), { data, tags: all, time: read.time }, cacheControl?.expire);
-    }
-
-    revalidateTag(tags: string | readonly string[], durations?: Durations): Promise<void> {
-      return store.revalidate([tags].flat(), durations);
-    }
-
-    resetRequestCache(): void {}
-  };
+export function nextCacheHandler(client: ClientSource, options: NextOptions = {}): NextCacheHandlerClass {
+  return cacheHandlerOf(new NextStore(client, options));
 }

@@ -1,135 +1,239 @@
-/**
- * The entries of both Next.js cache handlers, with their tags. A revalidation also leaves a *record* of its time for
- * each tag. Records serve where an entry does not have the tag: while it is rendered, and for the tags of a path, which
- * Next.js names only when it reads data.
- */
-import { Cache, type Send } from '../../embed/cache.js';
-import { msOf, type Span } from '../../embed/span.js';
-import { TAG_BYTES_MAX, TAGS_BYTES_MAX, TAGS_MAX } from '../../engine/layout/tags.js';
-import { type ClientSource, sendOf } from '../client.js';
+/** The entries of both Next.js cache handlers, and their revalidation. No method rejects. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { isMistake, messageOf } from '../../embed/cache-errors.js';
+import { msOf, positiveMs, type Span } from '../../embed/span.js';
+import { INVALIDATED_MAX, TAG_BYTES_MAX, TAGS_BYTES_MAX, TAGS_MAX } from '../../engine/layout/tags.js';
+import type { ClientSource } from '../client.js';
+import { Guard, type GuardOptions } from '../guard.js';
+import { AT_ONCE, type Revalidation } from './history.js';
+import { Journal } from './journal.js';
+import { type BuildFacts, OutdatedPages } from './outdated-pages.js';
+import { RenderLeases } from './render-leases.js';
+import type { Durations } from './types.js';
 
-export interface NextOptions {
+export interface NextOptions extends Pick<GuardOptions, 'timeout' | 'onError'> {
   /** Before all keys and tags. Each application needs its own. Default: `next:`. */
   readonly prefix?: string;
   /** The longest that an entry is kept. Default: 30 days. */
   readonly maxAge?: Span;
-  /** Gets the errors of reads, which count as misses, and of writes. Default: `console.error`. */
-  readonly onError?: (error: unknown) => void;
+  /** The longest that a request waits for a page that another process renders. Default: 5 s. */
+  readonly lease?: Span;
 }
 
-/** The second argument of `revalidateTag`: entries may be served stale for `expire` seconds. */
-export interface Durations {
-  readonly expire?: number | undefined;
-}
-
-export interface Stored<Data> {
+interface Entry<Data> {
   readonly data: Data;
   readonly tags: readonly string[];
-  /** When its rendering began. All times are milliseconds since 1970, by the application's clock. */
+  /** When its age was 0: by the local clock, and in the stored form by the server's. */
   readonly time: number;
 }
 
-export interface Found<Data> extends Stored<Data> {
+interface Found<Data> extends Entry<Data> {
   readonly isStale: boolean;
 }
 
-interface Revalidation {
-  readonly time: number;
-  /** From then on, older entries must not be served. */
-  readonly expiry: number;
-}
+/** Earlier releases write no stamp. */
+type Stored<Data> = Entry<Data> & { readonly stamp?: string };
 
-const PATH_TAG = '_N_T_';
-/** Every revalidation includes it. It stands for the tags of an entry that has too many, or too long ones. */
-const ANY_TAG = '*';
+/** Every entry has this tag on the server. */
+const ALL = '_N_T_all';
 const MAX_AGE_MS = 30 * 86_400_000;
-/** Records are kept at least this long, so an entry that took longer to render is not stored. */
-const RENDER_MAX_MS = 600_000;
+const LEASE_MS = 5000;
+const UNSENT_MAX = 10_000;
+const HEARTBEAT_MS = 1000;
 
-const isBuilding = (): boolean => process.env.NEXT_PHASE === 'phase-production-build';
-const fits = (tag: string): boolean => Buffer.byteLength(tag) <= TAG_BYTES_MAX;
+const ignore = (): void => {};
 
 export class NextStore {
-  readonly #send: Send;
+  readonly leases: RenderLeases;
+  /** Next.js aborts a prerender in whose context anything reads the time or a random number, as clients do. */
+  readonly outsideRender = AsyncLocalStorage.snapshot();
+  buildId = 'none';
+  readonly #guard: Guard;
+  readonly #journal: Journal;
   readonly #prefix: string;
   readonly #maxAgeMs: number;
-  readonly #onError: (error: unknown) => void;
+  /** The deadlines of tags that the journal has yet to get. Nothing is read from the server until it has. */
+  #unsent = new Map<string, number>();
+  #pages: OutdatedPages | undefined;
+  #round: Promise<unknown> = Promise.resolve();
+  #nextRound: Promise<boolean> | undefined;
+  #heartbeat: ReturnType<typeof setTimeout> | undefined;
+  #mayShare = true;
+  /** Why the last round has failed. */
+  #failure: unknown;
 
-  constructor(client: ClientSource, { prefix = 'next:', maxAge = MAX_AGE_MS, onError = console.error }: NextOptions) {
-    this.#send = sendOf(client);
+  constructor(client: ClientSource, options: NextOptions) {
+    const { prefix = 'next:', maxAge = MAX_AGE_MS, lease = LEASE_MS } = options;
+    this.#guard = new Guard(client, options);
+    this.#journal = new Journal((words) => this.#guard.send(words), `${prefix}journal`);
+    this.leases = new RenderLeases(this.#guard, `${prefix}lease:`, positiveMs(lease, 'lease'));
     this.#prefix = prefix;
     this.#maxAgeMs = msOf(maxAge);
-    this.#onError = onError;
   }
 
-  /** `pathTags` are those of the page that reads the entry. */
-  async get<Data>(key: string, pathTags: readonly string[] = []): Promise<Found<Data> | undefined> {
-    if (isBuilding()) return undefined;
+  /** Whether the last attempt to read the journal has succeeded. */
+  get isInformed(): boolean {
+    return this.#failure === undefined;
+  }
+
+  /** By the server's clock. */
+  now(): number {
+    return this.#journal.clock.now();
+  }
+
+  /** Call it before any other method. */
+  follow(build: BuildFacts): OutdatedPages {
+    this.buildId = build.id;
+    this.#pages = new OutdatedPages(build);
+    this.#journal.reader = this.#pages;
+    return this.#pages;
+  }
+
+  /** `readerTags` count as if the entry had them. */
+  async get<Data>(key: string, readerTags: readonly string[] = []): Promise<Found<Data> | undefined> {
+    const [reply, isSynced] = await Promise.all([this.#send(['CACHE.GET', this.#prefix + key]), this.sync()]);
+    const [state, text = null] = (reply ?? []) as [string?, (string | null)?];
+    if (text === null || !isSynced) return undefined;
     try {
-      const [reply, ofPath] = await Promise.all([
-        this.#send(['CACHE.GET', this.#prefix + key]),
-        this.#records(pathTags),
-      ]);
-      const [state, text] = reply as [string, string | null];
-      if (text === null) return undefined;
-      const stored: Stored<Data> = JSON.parse(text);
-      const records = state === 'fresh' ? ofPath : [...ofPath, ...(await this.#records(stored.tags))];
-      const later = records.filter(({ time }) => time >= stored.time);
-      if (later.some(({ expiry }) => expiry <= Date.now())) return undefined;
-      return { ...stored, isStale: state !== 'fresh' || later.length !== 0 };
+      const { data, tags, time, stamp }: Stored<Data> = JSON.parse(text);
+      if (stamp === undefined) return undefined;
+      const all = [...tags, ...readerTags];
+      // The entry may have been read after the journal.
+      const freshness = this.#journal.judge(stamp, all) ?? ((await this.sync()) && this.#journal.judge(stamp, all));
+      if (!freshness || freshness === 'expired') return undefined;
+      const isStale = freshness === 'stale' || state !== 'fresh';
+      return { data, tags, time: time - this.#journal.clock.offset, isStale };
     } catch (error) {
-      this.#onError(error);
+      this.#guard.report(error);
       return undefined;
     }
   }
 
-  /** Stores nothing if a tag was revalidated during the rendering. */
-  async set<Data>(key: string, stored: Stored<Data>, expireSeconds = Number.POSITIVE_INFINITY): Promise<void> {
+  /** `began` is the local time at which its rendering began, or earlier. */
+  async set<Data>(key: string, entry: Entry<Data>, began: number, expireSeconds = Infinity): Promise<void> {
     const ttl = Math.floor(Math.min(expireSeconds * 1000, this.#maxAgeMs));
-    if (isBuilding() || ttl <= 0 || Date.now() - stored.time >= RENDER_MAX_MS) return;
-    const isOutdated = async (): Promise<boolean> =>
-      (await this.#records(stored.tags)).some(({ time }) => time >= stored.time);
-    const [name, tags] = [this.#prefix + key, this.#tagsOf(stored.tags)];
+    if (ttl <= 0 || !(await this.sync())) return;
+    const stamp = this.#journal.stampAt(began);
+    // No reader would accept it, and it might replace a newer one.
+    if (stamp === undefined || this.#journal.judge(stamp, entry.tags) === 'expired') return;
+    const stored: Stored<Data> = { ...entry, time: entry.time + this.#journal.clock.offset, stamp };
+    let bytes = 0;
+    const tags = this.#serverTags([ALL, ...entry.tags]).filter((tag, i) => {
+      bytes += Buffer.byteLength(tag);
+      return i < TAGS_MAX && bytes <= TAGS_BYTES_MAX / 2;
+    });
+    await this.#send(['CACHE.SET', this.#prefix + key, JSON.stringify(stored), 'PX', String(ttl), 'TAGS', ...tags]);
+  }
+
+  /** Whether none of the tags is known to have been revalidated since a local time. */
+  isUntouched(tags: readonly string[], since: number): boolean {
+    const stamp = this.#journal.stampAt(since);
+    return stamp !== undefined && this.#journal.judge(stamp, tags) === 'fresh';
+  }
+
+  /** A rejection would fail the Server Action whose change has been made. So a failure is reported, and repeated. */
+  async revalidate(tags: readonly string[], durations?: Durations): Promise<void> {
+    if (tags.length === 0) return;
+    const staleMs = durations === undefined ? 0 : (durations.expire ?? Infinity) * 1000;
+    // A deadline needs the server's time.
+    if (staleMs > 0 && !this.#journal.isOpen) await this.sync();
+    const deadline = staleMs > 0 ? Math.min(Math.round(this.now() + staleMs), Number.MAX_SAFE_INTEGER) : AT_ONCE;
+    for (const tag of tags) {
+      this.#pages?.add(tag, deadline);
+      this.#enqueue([tag, deadline]);
+    }
+    if (await this.sync()) return;
+    const what = `the revalidation of ${tags.slice(0, 10).join(', ')}`;
+    const message = `${messageOf(this.#failure)} (${what} has failed, and will be repeated while this process runs)`;
+    this.#guard.report(new Error(message, { cause: this.#failure }));
+  }
+
+  /** Writes and reads the journal, in a round that begins after this call. Returns whether that has succeeded. */
+  sync(): Promise<boolean> {
+    this.#nextRound ??= this.#round.then(async () => {
+      this.#nextRound = undefined;
+      this.#failure = await this.#exchange().catch((error: unknown) => {
+        if (isMistake(error)) this.#guard.report(error);
+        return error;
+      });
+      this.#keepBeating();
+      return this.isInformed;
+    });
+    this.#round = this.#nextRound;
+    return this.#nextRound;
+  }
+
+  async #exchange(): Promise<void> {
+    if (this.#unsent.size !== 0) await this.#sendRevalidations();
+    await this.#journal.read();
+    const news = this.#mayShare ? this.#pages?.news() : undefined;
+    if (news === undefined) return;
+    // A server that refuses writes still serves hits.
+    await this.#journal.append(news).catch(() => {
+      this.#mayShare = false;
+    });
+  }
+
+  /** An idle process must repeat what has failed, and know of outdated pages when an outage begins. */
+  #keepBeating(): void {
+    if (this.#heartbeat !== undefined || (this.#pages === undefined && this.#unsent.size === 0)) return;
+    this.#heartbeat = setTimeout(async () => {
+      const connection = await this.#guard.connection().catch(ignore);
+      this.#heartbeat = undefined;
+      this.#mayShare = true;
+      if (!connection?.isClosed()) void this.sync();
+    }, HEARTBEAT_MS).unref();
+  }
+
+  #enqueue([tag, deadline]: Revalidation): void {
+    const known = this.#unsent.get(tag);
+    if (known === undefined && this.#unsent.size >= UNSENT_MAX) this.#unsent.set(ALL, AT_ONCE);
+    else this.#unsent.set(tag, Math.min(deadline, known ?? Infinity));
+  }
+
+  async #sendRevalidations(): Promise<void> {
+    // During an outage this rejects at once, without a copy of the queue for each request.
+    if (!this.#guard.isAvailable) await this.#journal.read();
+    const batch = this.#unsent;
+    this.#unsent = new Map();
+    const revalidations = [...batch];
+    const invalidated = this.#invalidate(revalidations);
     try {
-      if (await isOutdated()) return;
-      const tagWords = tags.length === 0 ? [] : ['TAGS', ...tags];
-      await this.#send(['CACHE.SET', name, JSON.stringify(stored), 'PX', String(ttl), ...tagWords]);
-      // A revalidation writes its record first. So it is seen here, or else it reaches the entry.
-      if (await isOutdated()) await this.#send(['UNLINK', name]);
+      if (batch.has(ALL)) await this.#journal.drop();
+      await this.#journal.append({ revalidations });
     } catch (error) {
-      this.#onError(error);
+      for (const revalidation of revalidations) this.#enqueue(revalidation);
+      // The other processes can still read from a full server, and must not go on serving these entries.
+      if (messageOf(error).startsWith('OOM'))
+        await Promise.all([this.#journal.drop().catch(ignore), this.#invalidate([[ALL, AT_ONCE]])]);
+      throw error;
+    } finally {
+      await invalidated;
     }
   }
 
-  async revalidate(tags: readonly string[], durations: Durations | undefined): Promise<void> {
-    const staleMs = Math.min(durations === undefined ? 0 : (durations.expire ?? Infinity) * 1000, this.#maxAgeMs);
-    const time = Date.now();
-    const record = JSON.stringify({ time, expiry: time + staleMs } satisfies Revalidation);
-    const write = (tag: string): Promise<unknown> => {
-      const concernsReads = tag.startsWith(PATH_TAG) || (staleMs !== 0 && staleMs !== this.#maxAgeMs);
-      const ttl = Math.max(RENDER_MAX_MS, concernsReads ? this.#maxAgeMs : 0);
-      return this.#send(['SET', this.#recordKey(tag), record, 'PX', String(ttl)]);
-    };
-    const recorded = await Promise.allSettled(tags.map(write));
-    const names = [...tags, ANY_TAG].map((tag) => this.#prefix + tag).filter(fits);
-    // A full server refuses the records, but not this.
-    await new Cache(this.#send).invalidate(names, { stale: staleMs !== 0 });
-    for (const result of recorded) if (result.status === 'rejected') throw result.reason;
+  /** Frees the entries' memory, and reaches those of earlier releases. */
+  #invalidate(revalidations: readonly Revalidation[]): Promise<unknown> {
+    const sent: Promise<unknown>[] = [];
+    for (const isStale of [false, true]) {
+      const chosen = revalidations.filter(([, deadline]) => (deadline !== AT_ONCE) === isStale);
+      const tags = this.#serverTags(chosen.map(([tag]) => tag));
+      while (tags.length !== 0)
+        sent.push(this.#send([isStale ? 'CACHE.STALE' : 'CACHE.INVALIDATE', ...tags.splice(0, INVALIDATED_MAX)]));
+    }
+    return Promise.all(sent);
   }
 
-  #tagsOf(tags: readonly string[]): readonly string[] {
-    const names = [...new Set(tags)].map((tag) => this.#prefix + tag);
-    const areAllowed =
-      names.length <= TAGS_MAX && names.every(fits) && Buffer.byteLength(names.join('')) <= TAGS_BYTES_MAX;
-    return areAllowed ? names : [this.#prefix + ANY_TAG];
+  /** The journal covers the tags that are left out. Half of each limit is left for a client's `keyPrefix`. */
+  #serverTags(tags: readonly string[]): string[] {
+    const names = Array.from(new Set(tags), (tag) => this.#prefix + tag);
+    return names.filter((name) => name !== '' && Buffer.byteLength(name) <= TAG_BYTES_MAX / 2);
   }
 
-  #recordKey(tag: string): string {
-    return `${this.#prefix}revalidated:${tag}`;
-  }
-
-  async #records(tags: readonly string[]): Promise<Revalidation[]> {
-    const texts = await Promise.all(tags.map((tag) => this.#send(['GET', this.#recordKey(tag)])));
-    return texts.filter((text) => text !== null).map((text) => JSON.parse(text as string));
+  /** Resolves to undefined after an error. */
+  #send(words: readonly string[]): Promise<unknown> {
+    return this.#guard.send(words).catch((error: unknown) => {
+      if (isMistake(error)) this.#guard.report(error);
+    });
   }
 }

@@ -1,24 +1,8 @@
 /** An entry of Next.js's `cacheHandlers`, for `'use cache'`. */
 import type { ClientSource } from '../client.js';
-import { type Durations, type NextOptions, NextStore } from './store.js';
-
-/** As in Next.js. `timestamp` is in milliseconds, and the other times are durations in seconds. */
-interface CacheEntry {
-  readonly value: ReadableStream<Uint8Array>;
-  readonly tags: string[];
-  readonly stale: number;
-  readonly timestamp: number;
-  readonly expire: number;
-  readonly revalidate: number;
-}
-
-export interface NextUseCacheHandler {
-  get(key: string, softTags: readonly string[]): Promise<CacheEntry | undefined>;
-  set(key: string, pending: Promise<CacheEntry>): Promise<void>;
-  refreshTags(): Promise<void>;
-  getExpiration(): Promise<number>;
-  updateTags(tags: readonly string[], durations?: Durations): Promise<void>;
-}
+import { builtInUseCacheHandler, isBuilding } from './built-in.js';
+import { type NextOptions, NextStore } from './store.js';
+import type { CacheEntry, NextUseCacheHandler } from './types.js';
 
 /** With the value in base64. */
 type Data = Pick<CacheEntry, 'stale' | 'expire' | 'revalidate'> & { readonly value: string };
@@ -33,30 +17,35 @@ async function complete(pending: Promise<CacheEntry>): Promise<[CacheEntry, stri
   }
 }
 
-/** Returns the default export of a file that `cacheHandlers` names. */
-export function nextUseCacheHandler(client: ClientSource, options: NextOptions = {}): NextUseCacheHandler {
-  const store = new NextStore(client, options);
+export function useCacheHandlerOf(store: NextStore): NextUseCacheHandler {
+  if (isBuilding()) return builtInUseCacheHandler();
   /** A read waits for this process's write of its key. */
   const writes = new Map<string, Promise<void>>();
+  const nameOf = (key: string): string => `use:${store.buildId}:${key}`;
 
   async function write(key: string, pending: Promise<CacheEntry>): Promise<void> {
     const done = await complete(pending);
     if (done === undefined) return;
-    const [{ tags, timestamp, stale, expire, revalidate }, value] = done;
-    await store.set<Data>(`use:${key}`, { data: { value, stale, expire, revalidate }, tags, time: timestamp }, expire);
+    const [{ tags, timestamp: time, stale, expire, revalidate }, value] = done;
+    await store.set<Data>(nameOf(key), { data: { value, stale, expire, revalidate }, tags, time }, time, expire);
   }
 
   return {
     async get(key, softTags) {
       await writes.get(key);
-      const found = await store.get<Data>(`use:${key}`, softTags);
+      const found = await store.outsideRender(() => store.get<Data>(nameOf(key), softTags));
       if (found === undefined) return undefined;
       const { data, tags, time, isStale } = found;
-      const value = new Blob([Buffer.from(data.value, 'base64')]).stream();
+      const value = new ReadableStream<Uint8Array>({
+        start(controller) {
+          controller.enqueue(new Uint8Array(Buffer.from(data.value, 'base64')));
+          controller.close();
+        },
+      });
       return { ...data, value, tags: [...tags], timestamp: time, revalidate: isStale ? -1 : data.revalidate };
     },
     async set(key, pending) {
-      const writing = write(key, pending);
+      const writing = store.outsideRender(write, key, pending);
       writes.set(key, writing);
       await writing;
       if (writes.get(key) === writing) writes.delete(key);
@@ -64,6 +53,11 @@ export function nextUseCacheHandler(client: ClientSource, options: NextOptions =
     refreshTags: () => Promise.resolve(),
     // Next.js then passes the tags of the path to `get`.
     getExpiration: () => Promise.resolve(Number.POSITIVE_INFINITY),
-    updateTags: (tags, durations) => store.revalidate(tags, durations),
+    updateTags: (tags, durations) => store.outsideRender(() => store.revalidate(tags, durations)),
   };
+}
+
+/** Returns the default export of a file that `cacheHandlers` names. */
+export function nextUseCacheHandler(client: ClientSource, options: NextOptions = {}): NextUseCacheHandler {
+  return useCacheHandlerOf(new NextStore(client, options));
 }
