@@ -1,6 +1,7 @@
 /** Sends a command through any of the usual Redis clients. */
-import type { Send } from '../embed/cache.js';
+
 import { Mistake } from '../embed/cache-errors.js';
+import type { Send } from '../embed/cache-reads.js';
 
 /** ioredis and the embedded client; node-redis, also its pools, clusters and sentinels; Bun's. */
 export type RedisClient =
@@ -48,12 +49,16 @@ function firstTagOf(words: readonly string[]): number {
   return (words[0] === 'CACHE.SET' && words.indexOf('TAGS', 3) + 1) || words.length;
 }
 
+/** Leaves out the names that do not have it. */
+export function withoutPrefix(names: readonly string[], prefix: string): string[] {
+  return names.filter((name) => name.startsWith(prefix)).map((name) => name.slice(prefix.length));
+}
+
 function withPrefix(send: Send, prefix: string): Send {
   return async (words) => {
     const firstTag = firstTagOf(words);
     const reply = await send(words.map((word, i) => (i === 1 || i >= firstTag ? prefix + word : word)));
-    if (words[0] !== 'CACHE.TAGS') return reply;
-    return (reply as string[]).filter((tag) => tag.startsWith(prefix)).map((tag) => tag.slice(prefix.length));
+    return words[0] === 'CACHE.TAGS' ? withoutPrefix(reply as string[], prefix) : reply;
   };
 }
 
@@ -85,7 +90,7 @@ function nodeRedisSender(client: Required<AnyClient>): Send {
 }
 
 /** Sends the words as they are. */
-function senderOf(source: object): Send {
+export function senderOf(source: object): Send {
   const client = source as Required<AnyClient>;
   if (typeof client?.call === 'function')
     return client.isCluster || client.options?.keyPrefix ? keyedSender(client) : (words) => client.call(...words);

@@ -6,11 +6,13 @@
  * the backlog is empty. So a caller never reads a value that it has failed to remove.
  */
 import { isMistake, isReply, messageOf } from '../embed/cache-errors.js';
+import type { Send } from '../embed/cache-reads.js';
 import { positiveMs, type Span } from '../embed/span.js';
 import { INVALIDATED_MAX } from '../engine/layout/tags.js';
 import { Backlog, type Removal } from './backlog.js';
 import { type ClientSource, type Connection, connect, keyOf } from './client.js';
 import { Deadlines, idle } from './deadlines.js';
+import { ownInvalidations } from './own-invalidations.js';
 
 export interface GuardOptions {
   /** How long a read or a write waits for the server. Later ones do not wait, until it is back. Default: 500 ms. */
@@ -73,6 +75,8 @@ export class Guard {
   #isRecovering = false;
   /** An invalidation has waited in vain, so that the next ones go straight to the backlog. */
   #hasGivenUp = false;
+  /** The server takes the backlog. Writes go to it again, or else steady traffic would keep the backlog from ending. */
+  #isCatchingUp = false;
 
   constructor(source: ClientSource, { timeout = TIMEOUT_MS, invalidationTimeout, onError }: GuardOptions = {}) {
     this.timeoutMs = positiveMs(timeout, 'timeout');
@@ -87,6 +91,10 @@ export class Guard {
 
   get isAvailable(): boolean {
     return this.#outage === undefined;
+  }
+
+  isTolerable(error: unknown): boolean {
+    return !isMistake(error);
   }
 
   /** Never throws. */
@@ -112,10 +120,10 @@ export class Guard {
 
   /**
    * For commands that do no harm if they are lost or late: reads, leases, and writes under a lease. Rejects at once
-   * during an outage. Its errors have been reported, unless `isMistake` holds.
+   * during an outage. Its errors have been reported, if they are tolerable. `via` sends it in place of the client.
    */
-  send(words: Words): Promise<unknown> {
-    if (this.#outage === undefined) return this.#timed(words, this.timeoutMs, this.#onFailure);
+  send(words: Words, via?: Send): Promise<unknown> {
+    if (this.#outage === undefined) return this.#timed(words, this.timeoutMs, this.#onFailure, undefined, via);
     void this.#recover();
     return Promise.reject(this.#outage.error);
   }
@@ -136,7 +144,7 @@ export class Guard {
       if (!this.#backlog.add(removal, wider)) this.report(failureOf(error, false));
       this.#open(error, removal);
     };
-    if (this.#outage !== undefined) {
+    if (this.#outage !== undefined && !this.#isCatchingUp) {
       removeLater(this.#outage.error);
       throw this.#outage.error;
     }
@@ -146,7 +154,7 @@ export class Guard {
     } catch (error) {
       // In the client's queue it is right behind the write. Only a pool can change their order.
       const removed = this.#timed(removal, this.timeoutMs).catch((cause) => isFinal(cause) || removeLater(cause));
-      if (this.isAvailable) await removed;
+      if (this.isAvailable || this.#isCatchingUp) await removed;
       else removeLater(error);
       throw error;
     }
@@ -157,7 +165,8 @@ export class Guard {
     const parts: Promise<unknown>[] = [];
     for (let i = 0; i < tags.length; i += INVALIDATED_MAX)
       parts.push(this.#remove(isStale ? 'CACHE.STALE' : 'CACHE.INVALIDATE', tags.slice(i, i + INVALIDATED_MAX), wider));
-    for (const part of await Promise.allSettled(parts)) if (part.status === 'rejected') throw part.reason;
+    const outcomes = await ownInvalidations.during(tags, Promise.allSettled(parts));
+    for (const part of outcomes) if (part.status === 'rejected') throw part.reason;
   }
 
   /** Invalidates one key. Returns whether it existed. */
@@ -207,12 +216,13 @@ export class Guard {
     }
   }
 
-  /** A client cannot take a command back, so it may still run after its time. Then `onLate` gets the time-out again. */
+  /** A client cannot take a command back, so it may still run after its time. `onLate` is called when such a one ends. */
   #timed(
     words: Words,
     ms: number,
     onFailure?: (error: unknown, words: Words) => void,
     onLate?: (error: unknown) => void,
+    via?: Send,
   ): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const deadline = this.#deadlines.start(ms, () => {
@@ -220,7 +230,7 @@ export class Guard {
         onFailure?.(error, words);
         reject(error);
       });
-      this.#transmit(words).then(
+      (via?.(words) ?? this.#transmit(words)).then(
         (reply) => {
           this.#hasAnswered = true;
           if (this.#deadlines.stop(deadline)) return resolve(reply);
@@ -245,6 +255,7 @@ export class Guard {
   };
 
   #open(error: unknown, words: Words): void {
+    this.#isCatchingUp = false;
     this.#outage ??= { error, probe: probeFor(words) };
     void this.#recover();
   }
@@ -259,6 +270,7 @@ export class Guard {
       // A probe may be lost, or wait in the client's queue. With doubled waits, a day adds about fourteen to it.
       if (outcome === 'unanswered') waitMs *= 2;
       else if (outcome !== 'failed') await this.#backlog.drain((removal) => this.#repeat(removal)).catch(ignore);
+      this.#isCatchingUp = false;
       if (this.#backlog.isEmpty) this.#hasGivenUp = false;
       if (this.#backlog.isEmpty && outcome === 'prompt') this.#outage = undefined;
       else if (outcome !== 'late') await idle(RETRY_MS);
@@ -279,6 +291,8 @@ export class Guard {
   async #repeat(removal: Removal): Promise<void> {
     try {
       await this.#timed(removal, this.#patienceMs);
+      this.#hasGivenUp = false;
+      this.#isCatchingUp = true;
     } catch (error) {
       if (!isFinal(error)) throw error;
       this.report(failureOf(error, false));

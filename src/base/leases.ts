@@ -15,6 +15,8 @@ export interface LeaseRequest<Value> {
   read(): Promise<Entry<Value>>;
   /** CACHE.LEASE. */
   lease(): Promise<Entry<Value>>;
+  /** PEXPIRETIME, which tells one load from the next when another client takes the lease between two reads. */
+  leaseEnd?(): Promise<unknown>;
 }
 
 /** A pause between two reads is this part of the wait so far, within these bounds. */
@@ -42,18 +44,22 @@ export class LoadWaiter {
   }
 
   /**
-   * Call after the state `loading`. Returns another state, or that one once `givenUp` has resolved. Each waiter ends
-   * with a read of its own, which sees all that was acknowledged before it began.
+   * Call after the state `loading`. Returns another state, or that one once `givenUp` has resolved or `loadsMax` loads
+   * have stored nothing. Each waiter ends with a read of its own, which sees all that was acknowledged before it began.
    */
-  async wait<Value>(request: LeaseRequest<Value>, givenUp: Promise<unknown>): Promise<Entry<Value>> {
+  async wait<Value>(
+    request: LeaseRequest<Value>,
+    givenUp: Promise<unknown>,
+    loadsMax = Infinity,
+  ): Promise<Entry<Value>> {
     const hasGivenUp = givenUp.then(() => true);
-    for (;;) {
+    for (let loads = 1; ; loads++) {
       const watch = this.#join(request);
       const isOver = await Promise.race([hasGivenUp, watch.ended]);
       watch.waiters--;
       if (isOver === true) return ['loading', null, null];
       const entry = await readOrLease(request);
-      if (entry[0] !== 'loading') return entry;
+      if (entry[0] !== 'loading' || loads === loadsMax) return entry;
     }
   }
 
@@ -70,9 +76,13 @@ export class LoadWaiter {
 
   /** Never rejects: after an error, the waiters' own reads report it. */
   async #watch<Value>(request: LeaseRequest<Value>, watch: Watch): Promise<void> {
+    let firstEnd: unknown;
     const isLoading = (): Promise<boolean> =>
-      request.read().then(
-        ([state]) => state === 'loading',
+      Promise.all([request.read(), request.leaseEnd?.()]).then(
+        ([[state], end]) => {
+          firstEnd ??= end;
+          return state === 'loading' && end === firstEnd;
+        },
         () => false,
       );
     let waitedMs = 0;

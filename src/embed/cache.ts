@@ -1,7 +1,10 @@
 /** Cached loads and tags (docs/guide/caching.md), over any function that sends a command. It needs no server in the process. */
 import { setTimeout as after } from 'node:timers/promises';
-import { type Entry, type LeaseRequest, LoadWaiter, readOrLease } from '../base/leases.js';
-import { msOf, type Span } from './span.js';
+import { type Entry, type LeaseRequest, LoadWaiter } from '../base/leases.js';
+import { rememberLast } from '../base/remember-last.js';
+import { isMistake, isReply } from './cache-errors.js';
+import { EntryReader, type Send } from './cache-reads.js';
+import { msOf, positiveMs, type Span } from './span.js';
 
 export interface CachedOptions {
   /** How long the value is fresh. By default, until it is invalidated or evicted. */
@@ -13,7 +16,7 @@ export interface CachedOptions {
   readonly lease?: Span;
   /** Ends the wait for another caller's load, and rejects with the signal's reason. */
   readonly signal?: AbortSignal;
-  /** Gets the errors that no caller does: of a refresh in the background, and of storing a value. */
+  /** Gets the errors that no caller does: of the server, and of a refresh in the background. */
   readonly onError?: (error: unknown) => void;
 }
 
@@ -22,100 +25,224 @@ export interface InvalidateOptions {
   readonly stale?: boolean;
 }
 
-/** Resolves to the reply, with strings as text. */
-export type Send = (words: readonly string[]) => Promise<unknown>;
+/** Counts since the cache was made, and its present state. */
+export interface CacheStats {
+  /** Calls that got a stored value, also after a wait. */
+  readonly hits: number;
+  /** The hits that did not leave the process. */
+  readonly localHits: number;
+  /** The hits whose value was stale. */
+  readonly staleHits: number;
+  /** Calls that had to load. */
+  readonly misses: number;
+  /** Misses and refreshes. */
+  readonly loads: number;
+  /** The loads that threw. */
+  readonly loadErrors: number;
+  /** The errors that the cache's `onError` got. */
+  readonly errors: number;
+  /** False while the server is not asked. */
+  readonly isAvailable: boolean;
+  readonly localKeys: number;
+  readonly localBytes: number;
+}
+
+/** The way to the server. adapters/guard.ts describes the members. */
+export interface Backend {
+  readonly errors: number;
+  readonly isAvailable: boolean;
+  send(words: readonly string[]): Promise<unknown>;
+  release(key: string, token: string): Promise<unknown>;
+  invalidate(tags: readonly string[], isStale: boolean): Promise<unknown>;
+  report(error: unknown): void;
+  /** Whether an error of `send` only means that the caller must do without the cache. */
+  isTolerable(error: unknown): boolean;
+}
+
+export interface LocalValues {
+  readonly keys: number;
+  readonly bytes: number;
+  /** A copy of a fresh value, or undefined. */
+  get(key: string, tags: readonly string[]): unknown;
+  /** As the backend's, and keeps the values that it reads. */
+  send(words: readonly string[]): Promise<unknown>;
+}
 
 const LEASE_MS = 10_000;
+/** A caller waits for this many loads of others that store nothing. Then it loads without a lease, so no queue forms. */
+const LOADS_AWAITED = 2;
+const UNLEASED: Entry<string> = ['miss', null, null];
+const NO_TAGS: readonly string[] = [];
 
-function positiveMs(span: Span, name: string): string {
-  const ms = msOf(span);
-  if (ms === 0) throw new RangeError(`${name} is at least 1 ms`);
-  return String(ms);
+// Each call checks its options, and parsing them would take longer than a local hit.
+const ttlMsOf = rememberLast((ttl: Span) => positiveMs(ttl, 'ttl'));
+const leaseMsOf = rememberLast((lease: Span) => positiveMs(lease, 'lease'));
+const staleMsOf = rememberLast(msOf);
+
+function checkOptions({ ttl, stale = 0, lease = LEASE_MS, tags = NO_TAGS }: CachedOptions): void {
+  if (staleMsOf(stale) !== 0 && ttl === undefined) throw new TypeError('stale needs a ttl');
+  if (typeof tags === 'string') throw new TypeError('tags is an array');
+  if (ttl !== undefined) ttlMsOf(ttl);
+  leaseMsOf(lease);
 }
 
 function expiryWords({ ttl, stale = 0 }: CachedOptions): string[] {
-  const staleMs = msOf(stale);
-  if (ttl === undefined && staleMs !== 0) throw new TypeError('stale needs a ttl');
   if (ttl === undefined) return [];
-  return ['PX', positiveMs(ttl, 'ttl'), ...(staleMs === 0 ? [] : ['STALE', String(staleMs)])];
+  return ['PX', `${ttlMsOf(ttl)}`, ...(staleMsOf(stale) === 0 ? [] : ['STALE', `${staleMsOf(stale)}`])];
+}
+
+/** For a server in this process, which can refuse a command, but is never out of reach. */
+export function directBackend(send: Send): Backend {
+  return {
+    errors: 0,
+    isAvailable: true,
+    send,
+    release: (key, token) => send(['CACHE.RELEASE', key, token]).catch(() => {}),
+    invalidate: (tags, isStale) => send([isStale ? 'CACHE.STALE' : 'CACHE.INVALIDATE', ...tags]),
+    report: () => {},
+    isTolerable: (error) => isReply(error) && !isMistake(error),
+  };
 }
 
 export class Cache {
-  readonly #send: Send;
+  readonly #backend: Backend;
+  readonly #local: LocalValues | undefined;
+  readonly #reader: EntryReader;
   readonly #waiter = new LoadWaiter(after);
+  readonly #counts = { hits: 0, localHits: 0, staleHits: 0, misses: 0, loads: 0, loadErrors: 0 };
 
-  constructor(send: Send) {
-    this.#send = send;
+  constructor(backend: Backend, local?: LocalValues) {
+    this.#backend = backend;
+    this.#local = local;
+    this.#reader = new EntryReader((words) => (local ?? backend).send(words));
   }
 
   /**
    * Returns the key's value, which is stored as JSON. Of all callers that miss it, on any node, only one calls `load`.
-   * Undefined is returned, but not stored.
+   * Undefined is returned, but not stored. If the server is unavailable, each caller loads.
    */
   async cached<T>(key: string, options: CachedOptions, load: () => T | Promise<T>): Promise<T> {
-    const { tags = [], lease = LEASE_MS, signal, onError = (): void => {} } = options;
-    const expiry = expiryWords(options);
-    const leaseWords = ['CACHE.LEASE', key, positiveMs(lease, 'lease'), ...tags];
-    const request: LeaseRequest<string> = {
-      id: key,
-      read: () => this.#send(['CACHE.GET', key]) as Promise<Entry<string>>,
-      lease: () => this.#send(leaseWords) as Promise<Entry<string>>,
-    };
+    const { tags = NO_TAGS, signal } = options;
+    checkOptions(options);
     signal?.throwIfAborted();
-    const first = await readOrLease(request);
-    const [, text, token] = first[0] === 'loading' ? await this.#wait(request, signal) : first;
-    if (token === null) return JSON.parse(text as string);
-    const setOptions = [...expiry, 'LEASE', token, ...(tags.length === 0 ? [] : ['TAGS', ...tags])];
-    const loading = this.#load(key, token, setOptions, load, onError);
-    if (text === null) return loading;
-    loading.catch(onError);
-    return JSON.parse(text);
+    const kept = this.#local?.get(key, tags);
+    if (kept !== undefined) {
+      this.#counts.hits++;
+      this.#counts.localHits++;
+      return kept as T;
+    }
+    let entry = UNLEASED;
+    try {
+      entry = await this.#reader.read(key, tags);
+      if (entry[0] !== 'fresh' && entry[0] !== 'refreshing') entry = await this.#leaseOrWait(key, options, entry);
+    } catch (error) {
+      if (!this.#backend.isTolerable(error)) throw error;
+      options.onError?.(error);
+      // A stale value that nobody can refresh is returned only if this is the last time.
+      if (entry[0] !== 'stale' || !(await this.#drop(key))) entry = UNLEASED;
+    }
+    if (entry[1] === null) {
+      if (entry[0] === 'loading') signal?.throwIfAborted();
+      this.#counts.misses++;
+      return this.#load(key, options, load, entry);
+    }
+    this.#counts.hits++;
+    if (entry[0] !== 'fresh') this.#counts.staleHits++;
+    if (entry[2] !== null) this.#load(key, options, load, entry).catch((error) => this.#report(error, options));
+    return JSON.parse(entry[1]);
   }
 
   /** Deletes all keys that have one of the tags, at once. A load that has begun is not stored. */
   async invalidate(tags: string | readonly string[], { stale = false }: InvalidateOptions = {}): Promise<void> {
     const names = typeof tags === 'string' ? [tags] : tags;
-    if (names.length !== 0) await this.#send([stale ? 'CACHE.STALE' : 'CACHE.INVALIDATE', ...names]);
+    if (names.length !== 0) await this.#backend.invalidate([...names], stale);
   }
 
-  async #wait(request: LeaseRequest<string>, signal: AbortSignal | undefined): Promise<Entry<string>> {
-    signal?.throwIfAborted();
+  stats(): CacheStats {
+    const { errors, isAvailable } = this.#backend;
+    const { keys = 0, bytes = 0 } = this.#local ?? {};
+    return { ...this.#counts, errors, isAvailable, localKeys: keys, localBytes: bytes };
+  }
+
+  async #leaseOrWait(key: string, options: CachedOptions, read: Entry<string>): Promise<Entry<string>> {
+    const { tags = NO_TAGS, lease = LEASE_MS, signal } = options;
+    const request: LeaseRequest<string> = {
+      id: key,
+      read: () => this.#reader.read(key, tags),
+      lease: () => this.#reader.lease(key, leaseMsOf(lease), tags),
+      leaseEnd: () => this.#backend.send(['PEXPIRETIME', key]).catch(() => undefined),
+    };
+    const entry = read[0] === 'loading' ? read : await request.lease();
+    if (entry[0] !== 'loading' || signal?.aborted) return entry;
     let onAbort = (): void => {};
     const aborted = new Promise<void>((resolve) => {
       onAbort = resolve;
     });
     signal?.addEventListener('abort', onAbort);
     try {
-      const entry = await this.#waiter.wait(request, aborted);
-      if (entry[0] === 'loading') signal?.throwIfAborted();
-      return entry;
+      return await this.#waiter.wait(request, aborted, LOADS_AWAITED);
     } finally {
       signal?.removeEventListener('abort', onAbort);
     }
   }
 
-  /** Returns the value as other callers get it: parsed from its JSON. */
-  async #load<T>(
-    key: string,
-    token: string,
-    setOptions: readonly string[],
-    load: () => T | Promise<T>,
-    onError: (error: unknown) => void,
-  ): Promise<T> {
-    let isStored = false;
+  /** Returns the value as other callers get it: parsed from its JSON. It is stored only under a lease. */
+  async #load<T>(key: string, options: CachedOptions, load: () => T | Promise<T>, entry: Entry<string>): Promise<T> {
+    let text: string | undefined;
+    this.#counts.loads++;
     try {
-      const text: string | undefined = JSON.stringify(await load());
-      if (text === undefined) return undefined as T;
-      isStored = await this.#send(['CACHE.SET', key, text, ...setOptions]).then(
-        () => true,
-        (error) => {
-          onError(error);
-          return false;
-        },
-      );
-      return JSON.parse(text);
-    } finally {
-      if (!isStored) await this.#send(['CACHE.RELEASE', key, token]).catch(onError);
+      text = JSON.stringify(await load());
+    } catch (error) {
+      this.#counts.loadErrors++;
+      if (entry[2] !== null) await this.#backend.release(key, entry[2]);
+      throw error;
     }
+    const [, staleText, token] = entry;
+    if (token !== null && (text === undefined || !(await this.#store(key, options, text, entry)))) {
+      // The load has shown that the stale value is outdated, and the next refresh would not replace it either.
+      const isDropped = staleText !== null && (await this.#drop(key));
+      if (!isDropped) await this.#backend.release(key, token);
+    }
+    return text === undefined ? (undefined as T) : JSON.parse(text);
+  }
+
+  /** Returns whether the lease has ended. */
+  async #store(
+    key: string,
+    options: CachedOptions,
+    text: string,
+    [, staleText, token]: Entry<string>,
+  ): Promise<boolean> {
+    const { tags = NO_TAGS } = options;
+    // After a miss the value gets the lease's tags, with those that other callers need. A refresh sheds them again.
+    const tagWords = staleText === null || tags.length === 0 ? [] : ['TAGS', ...tags];
+    try {
+      await this.#backend.send([
+        'CACHE.SET',
+        key,
+        text,
+        ...expiryWords(options),
+        'LEASE',
+        token as string,
+        ...tagWords,
+      ]);
+      return true;
+    } catch (error) {
+      if (this.#backend.isTolerable(error)) options.onError?.(error);
+      else this.#report(error, options);
+      return false;
+    }
+  }
+
+  #drop(key: string): Promise<boolean> {
+    return this.#backend.send(['UNLINK', key]).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  #report(error: unknown, { onError }: CachedOptions): void {
+    if (onError === undefined) this.#backend.report(error);
+    else onError(error);
   }
 }

@@ -1,7 +1,7 @@
 /** The client of an embedded server. This file has its transactions, locks and cached loads; it inherits the methods of single commands. */
 import type { Reply } from '../clients/in-process/reply-parser.js';
 import type { Word } from '../clients/in-process/request-writer.js';
-import { Cache, type CachedOptions, type InvalidateOptions } from './cache.js';
+import { Cache, type CachedOptions, directBackend, type InvalidateOptions } from './cache.js';
 import type { Caller } from './connection.js';
 import { KeyMethods } from './key-methods.js';
 import { Lock, type LockOptions } from './lock.js';
@@ -29,7 +29,7 @@ const ATTEMPTS = 1000;
 
 export class Client extends KeyMethods {
   readonly #transport: Transactor;
-  readonly #cache = new Cache((words) => this.callWords(words));
+  readonly #cache = new Cache(directBackend((words) => this.callWords(words)));
 
   constructor(transport: Transactor) {
     super(transport);

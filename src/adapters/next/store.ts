@@ -3,7 +3,7 @@
  * each tag. Records serve where an entry does not have the tag: while it is rendered, and for the tags of a path, which
  * Next.js names only when it reads data.
  */
-import { Cache, type Send } from '../../embed/cache.js';
+import type { Send } from '../../embed/cache-reads.js';
 import { msOf, type Span } from '../../embed/span.js';
 import { TAG_BYTES_MAX, TAGS_BYTES_MAX, TAGS_MAX } from '../../engine/layout/tags.js';
 import { type ClientSource, sendOf } from '../client.js';
@@ -113,7 +113,7 @@ export class NextStore {
     const recorded = await Promise.allSettled(tags.map(write));
     const names = [...tags, ANY_TAG].map((tag) => this.#prefix + tag).filter(fits);
     // A full server refuses the records, but not this.
-    await new Cache(this.#send).invalidate(names, { stale: staleMs !== 0 });
+    await this.#send([staleMs === 0 ? 'CACHE.INVALIDATE' : 'CACHE.STALE', ...names]);
     for (const result of recorded) if (result.status === 'rejected') throw result.reason;
   }
 
