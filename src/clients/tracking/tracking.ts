@@ -10,7 +10,7 @@ import type { Connection } from '../../acceptor/connection/connection.js';
 import type { BlockAllocator } from '../../acceptor/connection/long-text.js';
 import { wholeOf } from '../../acceptor/connection/slab.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
-import { CLASS_CHANGES, CLASS_READ, NOTE_READ } from '../../engine/layout/note.js';
+import { CLASS_CHANGES, CLASS_TRACKING, NOTE_ALL_OUTDATED, NOTE_READ } from '../../engine/layout/note.js';
 import type { KeyNote } from '../../message/notes.js';
 import type { Name } from '../../pubsub/delivery.js';
 import type { NoteReader } from '../../pubsub/key-events/key-notes.js';
@@ -75,7 +75,7 @@ export class Tracking implements NoteReader {
   }
 
   get classes(): number {
-    return this.#clients.size === 0 ? 0 : CLASS_CHANGES | CLASS_READ;
+    return this.#clients.size === 0 ? 0 : CLASS_CHANGES | CLASS_TRACKING;
   }
 
   get clients(): number {
@@ -115,7 +115,7 @@ export class Tracking implements NoteReader {
 
   note({ event, connection, key }: KeyNote): void {
     const by = connection === 0 ? undefined : this.#options.clientOf(this.#options.connection(connection));
-    if (key === undefined) {
+    if (key === undefined || event === NOTE_ALL_OUTDATED) {
       if (event !== NOTE_READ) this.invalidateAll();
       return;
     }

@@ -18,7 +18,7 @@ const ON_TAGS = {
 // biome-ignore format: a table
 export const CACHE: readonly CommandSpec[] = [
   {
-    ...ON_KEY, name: 'cache.get', arity: 2, syntax: 'key',
+    ...ON_KEY, name: 'cache.get', arity: -2, syntax: 'key [check: STRICT [tag...]]',
     summary: 'Returns the state and the value of a key.',
     flags: ['readonly', 'fast'], keys: oneKey('RO', 'access'),
   },
@@ -29,12 +29,12 @@ export const CACHE: readonly CommandSpec[] = [
     flags: ['write', 'denyoom'], keys: oneKey('OW', 'update'),
   },
   {
-    ...ON_KEY, name: 'cache.lease', arity: -3, syntax: 'key lease-ms:integer [tag...]',
+    ...ON_KEY, name: 'cache.lease', arity: -3, syntax: 'key [STRICT] lease-ms:integer [tag...]',
     summary: 'Like CACHE.GET, and gives one client a lease to load a missing or stale value.',
     flags: ['write', 'denyoom', 'fast'], keys: oneKey('RW', 'access', 'update'),
   },
   {
-    ...ON_KEY, name: 'cache.blease', arity: -4, place: 'acceptor', syntax: 'key lease-ms:integer timeout-ms:integer [tag...]',
+    ...ON_KEY, name: 'cache.blease', arity: -4, place: 'acceptor', syntax: 'key [STRICT] lease-ms:integer timeout-ms:integer [tag...]',
     summary: 'Like CACHE.LEASE, but waits while another client loads a missing value.',
     flags: ['write', 'noscript', 'blocking', 'no_multi'], keys: oneKey('RW', 'access', 'update'),
   },

@@ -1,6 +1,6 @@
 /** Constant replies of the CACHE commands. */
 import { INVALIDATED_MAX, TAG_BYTES_MAX, TAGS_BYTES_MAX, TAGS_MAX } from '../../engine/layout/tags.js';
-import { INVALID_EXPIRE } from './templates.js';
+import { INVALID_EXPIRE, WRONG_ARITY } from './templates.js';
 
 export const CACHE_TEXTS = {
   STATE_FRESH: '+fresh\r\n',
@@ -9,6 +9,7 @@ export const CACHE_TEXTS = {
   STATE_REFRESHING: '+refreshing\r\n',
   STATE_LOADING: '+loading\r\n',
   INVALID_EXPIRE_CACHE_SET: INVALID_EXPIRE('cache.set'),
+  WRONG_ARITY_CACHE_GET: WRONG_ARITY('cache.get'),
   INVALID_PERIOD: '-ERR the period must be a positive number of milliseconds\r\n',
   INVALID_LEASE: '-ERR invalid lease token\r\n',
   STALE_WITHOUT_EXPIRY: '-ERR STALE needs an expiry time\r\n',

@@ -70,6 +70,7 @@ export const SAMPLES: u64 = 0x73656c706d6173;
 export const SAT: u64 = 0x746173;
 export const SET: u64 = 0x746573;
 export const STALE_WORD: u64 = 0x656c617473;
+export const STRICT: u64 = 0x746369727473;
 export const SYNC: u64 = 0x636e7973;
 export const TAGS: u64 = 0x73676174;
 export const TYPE: u64 = 0x65707974;

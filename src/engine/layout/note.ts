@@ -18,8 +18,8 @@ export const CLASS_EVICTED: u32 = 8;
 export const CLASS_NEW: u32 = 16;
 /** m: a read missed. */
 export const CLASS_MISS: u32 = 32;
-/** A client with CLIENT TRACKING read a key. */
-export const CLASS_READ: u32 = 64;
+/** Events that only CLIENT TRACKING needs. */
+export const CLASS_TRACKING: u32 = 64;
 /** h */
 export const CLASS_HASH: u32 = 128;
 /** s */
@@ -69,7 +69,11 @@ export const NOTE_EXPIRED: u32 = 0x401;
 export const NOTE_EVICTED: u32 = 0x801;
 export const NOTE_NEW: u32 = 0x1001;
 export const NOTE_MISS: u32 = 0x2001;
+/** A tracking client read the key. */
 export const NOTE_READ: u32 = 0x4001;
+/** A tag of the key was invalidated or marked stale; the same for more keys than can be named. */
+export const NOTE_OUTDATED: u32 = 0x4002;
+export const NOTE_ALL_OUTDATED: u32 = 0x4003;
 export const NOTE_OVERWRITTEN: u32 = 0x100001;
 export const NOTE_TYPE_CHANGED: u32 = 0x200001;
 

@@ -17,6 +17,7 @@ import { ownCall } from './own-call.js';
 type Parts = InProcessParts & ClientParts;
 type Context = CommandContext<Parts>;
 
+const STRICT = 'STRICT';
 const INVALID_PERIOD = new Failure('ERR the period must be a positive number of milliseconds');
 
 /** What the requests of one server share. */
@@ -68,23 +69,26 @@ async function waitForLoad(context: Context, request: LeaseRequest<Buffer>, ms: 
 
 export async function blockingLease(context: Context): Promise<Answer> {
   const { server, client, connection, args } = context;
-  const [key, leaseMs, timeout] = args as [Uint8Array, Uint8Array, Uint8Array];
+  const [key, second] = args as [Uint8Array, Uint8Array];
+  const isStrict = args.length > 3 && second.length === STRICT.length && textOfBytes(second).toUpperCase() === STRICT;
+  const tagsAt = isStrict ? 4 : 3;
+  const [leaseMs, timeout] = args.slice(tagsAt - 2, tagsAt) as [Uint8Array, Uint8Array];
   if (integerOf(textOfBytes(leaseMs)) <= 0) return INVALID_PERIOD;
   const timeoutMs = timeoutOf(textOfBytes(timeout));
   // One tag too many is enough for the engine's error.
-  const tags = args.slice(3, 4 + TAGS_MAX);
+  const tags = args.slice(tagsAt, tagsAt + TAGS_MAX + 1);
   const leases = leasesOf(server);
   const database = server.acceptor.records.database(connection);
   const request: LeaseRequest<Buffer> = {
     id: `${database} ${textOfBytes(key)}`,
-    read: () => leases.call(database, ['CACHE.GET', key]),
-    lease: () => leases.call(database, ['CACHE.LEASE', key, leaseMs, ...tags]),
+    read: () => leases.call(database, ['CACHE.GET', key, ...(isStrict ? [STRICT, ...tags] : [])]),
+    lease: () => leases.call(database, ['CACHE.LEASE', key, ...(isStrict ? [STRICT] : []), leaseMs, ...tags]),
   };
   let entry = await readOrLease(request);
   if (entry[0] === 'loading' && client.mayBlock && !connection.closed)
     entry = await waitForLoad(context, request, timeoutMs);
   const [state, value, token] = entry;
-  if (!connection.closed) return [new Status(state), value, token];
+  if (!connection.closed) return [new Status(state), value, token, ...(isStrict ? [entry.at(3) ?? 0] : [])];
   if (token !== null) await leases.call(database, ['CACHE.RELEASE', key, token]);
   return NO_REPLY;
 }

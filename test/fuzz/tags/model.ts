@@ -39,15 +39,27 @@ export class TagModel {
     return this.isLeased(entry) ? 'refreshing' : 'stale';
   }
 
+  /** What CACHE.GET replies, with STRICT if `needed` is given. */
+  read(key: string, needed?: string[]): [state: string, value: string | null, token: unknown, freshMs?: number] {
+    const [entry, state] = [this.find(key), this.state(key)];
+    if (needed === undefined) return [state, entry?.value ?? null, null];
+    if (entry?.value === undefined) return [state, null, null, 0];
+    if (needed.some((tag) => !entry.tags.includes(tag))) return ['miss', null, null, 0];
+    const freshMs = state === 'fresh' ? entry.expiry - entry.staleMs - this.now : 0;
+    return [state, entry.value, null, Number.isFinite(freshMs) ? freshMs : -1];
+  }
+
   set(key: string, value: string | undefined, tags: string[] = [], ttl = Number.POSITIVE_INFINITY, staleMs = 0): Entry {
     const entry = { value, tags: [...new Set(tags)], expiry: this.now + ttl + staleMs, staleMs, isMarked: false };
     this.keys.set(key, entry);
     return entry;
   }
 
-  lease(key: string, ms: number, tags: string[], token: string): void {
-    const found = this.find(key);
-    const entry = found?.value === undefined ? this.set(key, undefined, [], ms) : found;
+  lease(key: string, ms: number, tags: string[], token: string, isStrict: boolean): void {
+    let entry = this.find(key);
+    if (entry?.value === undefined) entry = this.set(key, undefined, [], ms);
+    else if (isStrict && this.read(key, tags)[0] === 'miss') entry = this.set(key, undefined, entry.tags, ms);
+    else if (isStrict) entry.expiry = Math.min(entry.expiry, this.now + Math.max(entry.staleMs, ms));
     entry.tags = [...new Set([...entry.tags, ...tags])];
     entry.lease = { token, end: this.now + ms };
   }

@@ -60,14 +60,21 @@ const set: Move = async (table, key) => {
 
 const lease: Move = async (table, key) => {
   const { random, model, call, tokens } = table;
-  const [ms, tags, state] = [random.pick([50, 500, LONG_MS]), someTags(table), model.state(key)];
+  const [ms, tags, isStrict] = [random.pick([50, 500, LONG_MS]), someTags(table), random.chance(0.5)];
+  const expected = model.read(key, isStrict ? tags : undefined);
+  const [state, , , freshMs = 0] = expected;
+  // A restart takes time that the model does not know.
+  if (freshMs > SHORT_MAX_MS) expected[3] = expect.closeTo(freshMs, -7);
+  if (isStrict) expect(await call('CACHE.GET', key, 'STRICT', ...tags)).toEqual(expected);
   const wins = state === 'miss' || state === 'stale';
-  const words = state !== 'loading' && random.chance(0.3) ? ['CACHE.BLEASE', key, ms, 0] : ['CACHE.LEASE', key, ms];
+  if (wins) expected[2] = expect.stringMatching(/^\d+$/);
+  const args = isStrict ? [key, 'strict', ms] : [key, ms];
+  const words = state !== 'loading' && random.chance(0.3) ? ['CACHE.BLEASE', ...args, 0] : ['CACHE.LEASE', ...args];
   const reply = (await call(...words, ...tags)) as string[];
-  expect(reply).toEqual([state, model.find(key)?.value ?? null, wins ? expect.stringMatching(/^\d+$/) : null]);
+  expect(reply).toEqual(expected);
   if (!wins) return;
   tokens.push(reply[2] as string);
-  model.lease(key, ms, tags, reply[2] as string);
+  model.lease(key, ms, tags, reply[2] as string, isStrict);
 };
 
 const release: Move = async (table, key) => {

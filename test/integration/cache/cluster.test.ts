@@ -11,6 +11,7 @@ import { TextClient } from '../../support/text-client.js';
 import { sleep, waitFor } from '../../support/wait.js';
 
 const TAGS = 3;
+const INVALIDATIONS = ['CACHE.INVALIDATE', 'CACHE.STALE'];
 
 async function pipeline(client: RawClient, requests: Word[][]): Promise<unknown[]> {
   client.send(Buffer.concat(requests.map((words) => request(...words))));
@@ -72,7 +73,7 @@ async function checkNoOldReads(
   const write = async (client: RawClient) => {
     const tag = random.below(TAGS);
     const version = ++versions[tag];
-    if ((await client.call(random.pick(['CACHE.INVALIDATE', 'CACHE.STALE']), tag)) !== 'OK') return;
+    if ((await client.call(random.pick(INVALIDATIONS), tag)) !== 'OK') return;
     acknowledged[tag] = version;
     invalidations++;
     await sleep(random.below(20));
@@ -87,12 +88,33 @@ async function checkNoOldReads(
   expect(oldReads, `SEED=${SEED} npx vitest run test/integration/cache/cluster`).toEqual([]);
 }
 
+/** A tracking client at each node reads a key of that node's group. Each node in turn then invalidates them. */
+async function checkTracking(nodes: readonly ClusterNode[], keys: readonly string[]): Promise<void> {
+  for (const [sender, command] of nodes.flatMap((node) => INVALIDATIONS.map((name) => [node, name] as const))) {
+    for (const key of keys) await ask(sender, 'CACHE.SET', key, 'v', 'TAGS', 'tracked');
+    const readers = await Promise.all(nodes.map((node) => node.open()));
+    for (const [i, reader] of readers.entries()) {
+      await reader.call('HELLO', 3);
+      await reader.call('CLIENT', 'TRACKING', 'ON');
+      expect(await reader.call('CACHE.GET', keys[i] as string, 'STRICT', 'tracked')).toEqual(['fresh', 'v', null, -1]);
+      expect(await reader.call('PING')).toBe('PONG');
+    }
+    await ask(sender, command, 'tracked');
+    for (const [i, reader] of readers.entries()) {
+      expect(plain(await reader.reply())).toEqual(['invalidate', [keys[i]]]);
+      reader.close();
+    }
+  }
+}
+
 describe('three replicas', () => {
   const { cluster } = useCluster(3, { shards: 2, appendfsync: 'no', 'cluster-compare-interval': 1 });
 
   it('load a key once for 1000 clients', async () => {
     expect(await countLoads(cluster().nodes, 1000)).toBe(1);
   });
+
+  it('tell the tracking clients of every node', () => checkTracking(cluster().nodes, ['a', 'b', 'c']));
 
   it('return no value from before an invalidation, also through a fail-over', async () => {
     const keys = Array.from({ length: 12 }, (_, i) => `k${i}`);
@@ -133,6 +155,8 @@ describe('three groups', () => {
   it('load a key once', async () => {
     expect(await countLoads(groups.nodes, 90)).toBe(1);
   });
+
+  it('tell the tracking clients of every group', () => checkTracking(groups.nodes, [0, 1, 2].map(tagIn)));
 
   it('invalidate and delete everywhere, also for a cluster client, but not in a transaction', async () => {
     const [client, aware] = [await open(0), await open(1)];

@@ -65,6 +65,53 @@ describe.each([1, 4])('with %i shards', (shards) => {
   });
 });
 
+describe('STRICT', () => {
+  const tokenOf = (reply: string) => /\n(\d+)\r\n:0\r\n$/.exec(reply)?.[1];
+
+  it('lets callers with different tags share a value after one load each', async () => {
+    const stack = new Stack();
+    const loaders = [];
+    for (const tag of ['old', 'new', 'old', 'new']) {
+      const token = tokenOf(await stack.line(`CACHE.LEASE k STRICT 1000 ${tag}`));
+      if (token !== undefined) loaders.push([tag, await stack.line(`CACHE.SET k v LEASE ${token}`)]);
+    }
+    expect(loaders).toEqual(['old', 'new'].map((tag) => [tag, '+OK\r\n']));
+  });
+
+  it("keeps only the caller's tags if both are too many, and the value if those are", async () => {
+    const stack = new Stack();
+    await stack.ask('CACHE.SET', 'k', 'v', 'TAGS', ...Array.from({ length: 250 }, (_, i) => `t${i}`));
+    const refused = await lines(stack, `CACHE.LEASE k STRICT 5${` ${'t'.repeat(1000)}`.repeat(15)}`, 'GET k');
+    expect(refused).toEqual([expect.stringContaining('too many tags'), '$1\r\nv\r\n']);
+    await stack.line('CACHE.LEASE k STRICT 1000 t0 new');
+    expect(await stack.line('CACHE.TAGS k')).toBe('*2\r\n$2\r\nt0\r\n$3\r\nnew\r\n');
+  });
+
+  it.each([
+    ['TAGS t', 2],
+    ['EX 1000 STALE 5000 TAGS t', 5],
+  ])('ends a marked value with %s after %i s of failed refreshes', async (options, seconds) => {
+    const stack = new Stack();
+    await lines(stack, `CACHE.SET k v ${options}`, 'CACHE.STALE t');
+    for (let i = 0; i < seconds; i++) {
+      const reply = await stack.line('CACHE.LEASE k STRICT 2000 t');
+      expect(reply).toContain('+stale');
+      await stack.line(`CACHE.RELEASE k ${tokenOf(reply)}`);
+      stack.clock.advance(1000);
+    }
+    expect(await stack.line('GET k')).toBe('$-1\r\n');
+  });
+
+  it('is refused at feature level 8, as by older releases', async () => {
+    const stack = new Stack();
+    stack.shards[0]?.exports.setLevel(8);
+    expect(await lines(stack, 'CACHE.GET k STRICT', 'CACHE.LEASE k STRICT 5')).toEqual([
+      "-ERR wrong number of arguments for 'cache.get' command\r\n",
+      '-ERR value is not an integer or out of range\r\n',
+    ]);
+  });
+});
+
 it.each([
   'INCR k',
   'INCRBYFLOAT k 1.5',
@@ -94,6 +141,12 @@ it.each([
   ['CACHE.BLEASE k 0 0', 'must be a positive number'],
   ['CACHE.BLEASE k 5 -1', 'timeout is negative'],
   ['CACHE.BLEASE list 5 0', 'WRONGTYPE'],
+  ['CACHE.GET k tag', 'wrong number of arguments'],
+  [`CACHE.GET k STRICT ${'t'.repeat(100_000)}`, 'at most 1000 bytes'],
+  [`CACHE.BLEASE k STRICT 5 0${' t'.repeat(251)}`, 'too many tags'],
+  ['CACHE.LEASE k STRICT', 'not an integer'],
+  ['CACHE.BLEASE k STRICT 5', 'not an integer'],
+  ['CACHE.LEASE list STRICT 5 t', 'WRONGTYPE'],
   ['CACHE.GET list', 'WRONGTYPE'],
   [`CACHE.INVALIDATE${' t'.repeat(4097)}`, 'too many tags'],
 ])('refuses bad request %#, and changes nothing', async (line, error) => {

@@ -44,23 +44,25 @@ export function checkTags(arg: usize, count: u32, most: u32): bool {
 }
 
 /** Whether `item`, which may be 0, has the tag in a checked argument. */
-export function isTagOf(item: usize, arg: usize): bool {
+function isTagOf(item: usize, arg: usize): bool {
   return item != 0 && hasTagSet(item) && hasTag(tagsOf(item), findTag(database, argSpan(arg)));
+}
+
+export function hasAllTags(item: usize, arg: usize, count: u32): bool {
+  for (; count != 0; count--, arg = nextArg(arg)) if (!isTagOf(item, arg)) return false;
+  return true;
 }
 
 /**
  * Appends checked arguments to the encoded tags at SCRATCH_TAGS, except those that `item` has. Returns their new end,
- * or 0 after an error reply.
+ * or 0 if they are too many for a key.
  */
 export function encodeArguments(end: usize, arg: usize, count: u32, item: usize): usize {
   let tags = countEncoded(SCRATCH_TAGS, end);
   for (; count != 0; count--, arg = nextArg(arg)) {
     if (isTagOf(item, arg)) continue;
     const bytes = <u32>end - SCRATCH_TAGS - ENCODED_HEADER - 2 * tags + argLength(arg);
-    if (++tags > TAGS_MAX || bytes > TAGS_BYTES_MAX) {
-      error(TOO_MANY_TAGS);
-      return 0;
-    }
+    if (++tags > TAGS_MAX || bytes > TAGS_BYTES_MAX) return 0;
     end = encodeTag(end, argSpan(arg));
   }
   return end;

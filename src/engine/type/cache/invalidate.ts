@@ -9,14 +9,18 @@ import { BIN_SEALED } from "../../layout/bins";
 import { INVALIDATED_MAX } from "../../layout/tags";
 import { BIN_STATES, state } from "../../state";
 import { findTag, invalidateTag } from "../../tags/tag";
+import { noteAllowance, noteOutdated } from "../../tags/tracking";
 import { ok } from "../../wire/resp";
 import { checkTags } from "./arguments";
 
 export function cacheInvalidate(): void {
   if (!checkTags(firstArg, argc, INVALIDATED_MAX) || (state().isPartitioned && !checkBins())) return;
+  let allowance = noteAllowance();
   for (let i: u32 = 0, arg = firstArg; i < argc; i++, arg = nextArg(arg)) {
     const tag = findTag(database, argSpan(arg));
-    if (tag != null) invalidateTag(tag, command == CACHE_STALE);
+    if (tag == null) continue;
+    allowance = noteOutdated(tag, command == CACHE_STALE, allowance);
+    invalidateTag(tag, command == CACHE_STALE);
   }
   if (state().shard == 0) countChange();
   ok();

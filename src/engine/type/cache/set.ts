@@ -4,7 +4,7 @@ import { argc, argLength, database, firstArg, hash, nextArg, now, root } from ".
 import { error, outOfMemory, syntaxError } from "../../command/errors";
 import { expiryUnit, INVALID_TIME, readExpiry } from "../../command/expiry-option";
 import { findKey } from "../../command/key";
-import { INVALID_EXPIRE_CACHE_SET, STALE_WITHOUT_EXPIRY, TAG_NOT_LEASED } from "../../generated/texts";
+import { INVALID_EXPIRE_CACHE_SET, STALE_WITHOUT_EXPIRY, TAG_NOT_LEASED, TOO_MANY_TAGS } from "../../generated/texts";
 import { newCas, STALE } from "../../keyspace/extension";
 import { TYPE_STRING } from "../../keyspace/item";
 import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
@@ -21,7 +21,7 @@ import { releaseTagSet, TagSet } from "../../tags/tag-set";
 import { nil, ok } from "../../wire/resp";
 import { makeSpaceForValue, putValue } from "../memcached/value";
 import { NO_EXPIRY } from "../string/value";
-import { checkTags, encodeArguments, isTagOf, readPeriod, readToken } from "./arguments";
+import { checkTags, encodeArguments, hasAllTags, readPeriod, readToken } from "./arguments";
 import { encodeTagsOf } from "./lease";
 import { holdsLease } from "./read";
 
@@ -101,13 +101,14 @@ function encodeTags(options: Options): usize {
       return 0;
     }
     if (options.tagCount == 0) return encodeTagsOf(item);
-    for (let i: u32 = 0, arg = options.tags; i < options.tagCount; i++, arg = nextArg(arg)) {
-      if (isTagOf(item, arg)) continue;
+    if (!hasAllTags(item, options.tags, options.tagCount)) {
       error(TAG_NOT_LEASED);
       return 0;
     }
   }
-  return encodeArguments(SCRATCH_TAGS + ENCODED_HEADER, options.tags, options.tagCount, 0);
+  const end = encodeArguments(SCRATCH_TAGS + ENCODED_HEADER, options.tags, options.tagCount, 0);
+  if (end == 0) error(TOO_MANY_TAGS);
+  return end;
 }
 
 export function cacheSet(): void {
