@@ -9,7 +9,7 @@
  * An id is `epoch-count`. The epoch is random and above any time, so XADD's `*` counts on from it without a clock.
  */
 import { randomInt, randomUUID } from 'node:crypto';
-import type { Send } from '../../embed/cache.js';
+import type { Send } from '../../embed/cache-reads.js';
 import { localNow, ServerClock } from './clock.js';
 import { type Freshness, type Revalidation, TagHistory } from './history.js';
 
