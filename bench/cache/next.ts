@@ -14,7 +14,7 @@ import type { Options } from './options.js';
 
 const [OURS, BASE] = ['ringshard', 'no cache'];
 const REQUESTS = 80;
-/** The signal that brings the server into each state. Both sides have rendered equally often until it is up. */
+/** The signal that brings the server into each state. */
 const STATES = { silent: 'SIGSTOP', up: 'SIGCONT', down: 'SIGKILL' } as const;
 
 const labelOf = (state: string) => `a page's latency with the server ${state}`;

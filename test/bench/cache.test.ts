@@ -5,6 +5,7 @@ import type { JsonReport } from '../../bench/cache/main.js';
 import { ExactS3Fifo } from '../../bench/cache/s3-fifo.js';
 import { makeTraces, type Trace, traceNames } from '../../bench/cache/traces.js';
 import { Random } from '../../bench/support/requests.js';
+import { HAS_FRAMEWORKS } from '../support/frameworks.js';
 import { LIMIT_MS, runBench } from './run-bench.js';
 
 const SCALE = { items: 1000, warmup: 4, counted: 4, seed: 3 };
@@ -120,6 +121,11 @@ describe('bench:cache', () => {
     const { json } = await runBench<JsonReport>('cache', ['--smoke', '--tags']);
     expect(json.failures).toEqual([]);
     expect(json.figures.map(({ id }) => id).sort()).toEqual(['get', 'memory', 'p999', 'reply']);
+  });
+
+  it.skipIf(!HAS_FRAMEWORKS)('measures a page of Next.js', { timeout: LIMIT_MS }, async () => {
+    const { json } = await runBench<JsonReport>('cache', ['--smoke', '--next']);
+    expect(json.figures.map(({ id }) => id).sort()).toEqual(['down', 'silent', 'up']);
   });
 
   it('compares all policies on the traces asked for', { timeout: LIMIT_MS }, async () => {

@@ -1,4 +1,4 @@
-/** `ringshard/next`: the wrapper of `next.config`, and the handlers that it names. scripts/bundle/entries.mjs has their files. */
+/** `ringshard/next`: the wrapper of `next.config` and its handlers. scripts/bundle/entries.mjs has their files. */
 import { positiveMs } from '../../embed/span.js';
 import type { RedisClient } from '../client.js';
 import { builtInUseCacheHandler, isBuilding } from './built-in.js';
@@ -26,6 +26,8 @@ type Ioredis = new (url: string, options: object) => RedisClient & { on(event: '
 
 /** Carries the options to the handlers. Standalone output does not run `next.config`, but has a copy of its result. */
 const OPTIONS_VARIABLE = 'NEXT_RINGSHARD_OPTIONS';
+const LINKED =
+  'ringshard/next: the package is a link. Turbopack and standalone output need it within the project: npm install --install-links';
 const SPANS = ['maxAge', 'timeout', 'lease'];
 const TEXTS = ['prefix', 'urlVariable'];
 
@@ -46,6 +48,7 @@ export function wrapConfig(files: HandlerFiles, config: object = {}, options: Ri
   if (config instanceof Promise) return config.then((awaited) => wrapConfig(files, awaited, options));
   // Code that is being edited must not write into a shared cache.
   if (process.env.NODE_ENV === 'development') return config;
+  if (!files.cacheHandler.includes('node_modules')) console.warn(LINKED);
   const { cacheHandler, cacheHandlers, env } = config as Config;
   process.env[OPTIONS_VARIABLE] = JSON.stringify(options);
   return {
