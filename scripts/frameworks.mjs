@@ -15,7 +15,7 @@ const PACKAGES = [
     'rxjs@7',
     'reflect-metadata',
   ],
-  ...['keyv@5', 'keyv6@npm:keyv@6', 'ioredis@6'],
+  ...['keyv@5', 'keyv6@npm:keyv@6', '@keyv/test-suite@2', 'ioredis@6'],
 ];
 const prefix = fileURLToPath(new URL('../.cache/frameworks', import.meta.url));
 

@@ -45,7 +45,7 @@ export class LocalCache implements LocalValues {
   readonly #maxAgeMs: number;
   /** By node. Undefined until its address is known. */
   readonly #feeds = new Map<string, Feed | undefined>();
-  readonly #onOwnInvalidation = (tags: Words): void => this.#values.dropTagged(tags);
+  readonly #onOwnInvalidation = (tags: Iterable<string>): void => this.#values.dropTagged(tags);
 
   constructor(guard: Guard, { maxBytes = MAX_BYTES, maxAge = MAX_AGE_MS }: LocalOptions) {
     if (!Number.isSafeInteger(maxBytes) || maxBytes < 1) throw new RangeError('maxBytes is a positive whole number');
@@ -75,13 +75,14 @@ export class LocalCache implements LocalValues {
     const connection = await this.#guard.connection();
     const [, key = '', , ...tags] = words.map(String);
     const feed = this.#feedOf(connection, key);
-    const mayKeep = feed?.tracker.isReady && !Number.isNaN(ownInvalidations.mark) && !LONE_SURROGATE.test(key);
+    // On the application's connection, a read stays behind an invalidation that was not awaited.
+    const mayKeep = feed?.tracker.isReady && !ownInvalidations.concern(tags) && !LONE_SURROGATE.test(key);
     return (mayKeep && (await this.#readTracked(feed, connection.prefix, key, tags))) || connection.send(words);
   };
 
   /** Undefined after an error, with which the application's client knows what to do. */
   #readTracked(feed: Feed, prefix: string, key: string, named: Words): Promise<unknown> {
-    const { mark } = ownInvalidations;
+    const { lastEnded } = ownInvalidations;
     const sentAt = performance.now();
     feed.lastReadAt = sentAt;
     return new Promise((resolve) => {
@@ -93,7 +94,7 @@ export class LocalCache implements LocalValues {
       feed.tracker.send(['CACHE.GET', prefix + key, 'STRICT', ...named.map((tag) => prefix + tag)], (reply) => {
         if (!Array.isArray(reply)) return resolve(undefined);
         const [state, text, , freshMs] = reply as [string, string, null, number];
-        if (state === 'fresh' && tags !== undefined && mark === ownInvalidations.mark) {
+        if (state === 'fresh' && tags !== undefined && !ownInvalidations.concern(tags, lastEnded)) {
           if (feed.keys.size === 0) feed.trustedUntil = sentAt + TRUST_MS;
           const freshUntil = sentAt + Math.min(freshMs < 0 ? Infinity : Number(freshMs), this.#maxAgeMs);
           this.#values.set(key, text, { origin: feed, tags, freshUntil });

@@ -75,8 +75,8 @@ export class Values {
     for (const key of keys) this.#byKey.delete(key);
   }
 
-  dropTagged(tags: readonly string[]): void {
-    for (const tag of tags) this.drop(this.#byTag.get(String(tag)) ?? []);
+  dropTagged(tags: Iterable<string>): void {
+    for (const tag of tags) this.drop(this.#byTag.get(tag) ?? []);
   }
 
   #unindex(key: string, { origin, tags }: Kept): void {

@@ -19,7 +19,7 @@ const TTL_MS = 600_000;
 const keyvAt = (address: Address) => closing(new Keyv(new KeyvRedis(urlOf(address))), (keyv) => keyv.disconnect());
 
 async function checkAdapters(...clients: [ClientSource, ClientSource]): Promise<void> {
-  const stores = clients.map((client) => new KeyvStore(client, { tags: (key) => [key.slice(0, 1)] }));
+  const stores = clients.map((client) => new KeyvStore(client, { tags: (key) => [key.slice(0, 1)], timeout: '1m' }));
   const [one, other] = stores.map((store) => createCache({ stores: [new Keyv({ store })], ttl: TTL_MS }));
   await one?.mset(['a1', 'a2', 'b1', 'b2'].map((key) => ({ key, value: key })));
   await stores[1]?.invalidate('a');
@@ -29,7 +29,9 @@ async function checkAdapters(...clients: [ClientSource, ClientSource]): Promise<
   expect(await one?.get('b1')).toBeUndefined();
 
   let loads = 0;
-  const values = clients.map((client) => cacheOver(client).cached('loaded', { tags: ['t'] }, () => ++loads));
+  const values = clients.map((client) =>
+    cacheOver(client, { timeout: '1m' }).cached('loaded', { tags: ['t'] }, () => ++loads),
+  );
   expect(await Promise.all(values)).toEqual([1, 1]);
 }
 

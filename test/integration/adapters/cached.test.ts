@@ -1,0 +1,148 @@
+/** `createCache` and `KeyvStore` with loads that fail, callers that name more tags, and a server that does not serve. */
+import { Keyv } from 'keyv';
+import { createCache, KeyvStore } from 'ringshard/cache';
+import { beforeEach, describe, expect, it, vi } from 'vitest';
+import { ioredisAt, PATIENT, proxyTo } from '../../support/adapters.js';
+import { useCluster } from '../../support/cluster/use-cluster.js';
+import { useEmbeddedServer } from '../../support/embedded-server.js';
+import { sleep, waitFor } from '../../support/wait.js';
+
+const { server } = useEmbeddedServer({ shards: 1, maxmemory: '8mb' });
+beforeEach(() => server().reset());
+
+const TAGGED = { tags: ['t'] };
+
+describe('the waiters of a load', () => {
+  const endings = {
+    'returns undefined': () => undefined,
+    throws: () => Promise.reject(new Error('down')),
+    'is overtaken': () =>
+      server()
+        .client()
+        .invalidate('t')
+        .then(() => 1),
+  };
+
+  it.each(Object.entries(endings))('that %s do not queue up', async (_, end) => {
+    const cache = createCache(ioredisAt(server().port), PATIENT);
+    let loads = 0;
+    const load = async () => {
+      // From the third on, a load ends only when all have begun.
+      await (++loads <= 2 ? sleep(20) : waitFor(() => loads === 20));
+      return end();
+    };
+    const all = Promise.allSettled(
+      Array.from({ length: 20 }, () => cache.cached('k', { ...TAGGED, lease: '1h' }, load)),
+    );
+    await waitFor(() => loads === 20);
+    await all;
+    expect(cache.stats()).toMatchObject({ hits: 0, misses: 20, loadErrors: end === endings.throws ? 20 : 0 });
+  });
+
+  it('do not starve while other processes pass the lease on', async () => {
+    const redis = ioredisAt(server().port);
+    const passOn = () => redis.multi().del('k').call('CACHE.LEASE', 'k', 3_600_000).exec();
+    await passOn();
+    const load = vi.fn(() => 1);
+    const waiting = createCache(redis, PATIENT).cached('k', {}, load);
+    await waitFor(() => passOn().then(() => load.mock.calls.length === 1));
+    expect(await waiting).toBe(1);
+  });
+});
+
+describe('a caller that names more tags', () => {
+  const { cluster } = useCluster(1, { 'max-feature-level': 8, appendfsync: 'no' });
+
+  it.each([8, 9])('gets no value that lacks them, at feature level %i', async (level) => {
+    const redis = ioredisAt(level === 8 ? (await cluster().leader()).ports.client : server().port);
+    const strict = await redis.call('CACHE.GET', 'k', 'STRICT').catch(() => undefined);
+    expect(strict !== undefined).toBe(level === 9);
+    const cache = createCache(redis, { ...PATIENT, local: true });
+    const read = (value: string, ...tags: string[]) => cache.cached('k', { tags }, () => value);
+    await read('old', 'a');
+    await cache.invalidate('b');
+    expect([await read('new', 'a', 'b'), await read('-', 'a', 'b'), await read('-', 'a')]).toEqual([
+      'new',
+      'new',
+      'new',
+    ]);
+    await cache.invalidate('a', { stale: true });
+    expect(await read('newer', 'a', 'c')).toBe('newer');
+
+    const keyvWith = (...tags: string[]) => new Keyv(new KeyvStore(redis, { ...PATIENT, tags: () => tags }));
+    await keyvWith('a').set('k', 1);
+    expect([await keyvWith('a').get('k'), await keyvWith('a', 'b').get('k')]).toEqual([1, undefined]);
+    expect(cache.stats().errors).toBe(0);
+  });
+});
+
+it.each(['hold', 'break'] as const)(
+  'serves through an outage (%s), and returns nothing old after it',
+  async (fault) => {
+    const [link, onError] = [await proxyTo(server().port), vi.fn()];
+    const direct = new Keyv(new KeyvStore(server().client(), PATIENT));
+    await server()
+      .client()
+      .cached('k', TAGGED, () => 'old');
+    for (const key of ['replaced', 'deleted', 'kept']) await direct.set(key, 'old');
+    const [redis, options] = [ioredisAt(link.port), { timeout: 100, invalidationTimeout: 200, onError }];
+    const [cache, keyv] = [createCache(redis, options), new Keyv(new KeyvStore(redis, options))];
+    await redis.ping();
+
+    link[fault]();
+    expect(await cache.cached('k', TAGGED, () => new Date(0))).toBe('1970-01-01T00:00:00.000Z');
+    expect(cache.stats()).toMatchObject({ isAvailable: false, errors: 1, misses: 1 });
+    await expect(cache.invalidate('other')).rejects.toThrow('the invalidation has failed');
+    await expect(cache.invalidate('t')).rejects.toThrow('the invalidation has failed');
+    expect([await keyv.set('late', 'old'), await keyv.set('replaced', 'new')]).toEqual([false, false]);
+    expect([await keyv.get(['kept']), await keyv.has('kept'), await keyv.delete('deleted')]).toEqual([
+      [undefined],
+      false,
+      false,
+    ]);
+    expect(onError).toHaveBeenCalledTimes(5);
+
+    link.clear();
+    await waitFor(async () => cache.stats().isAvailable && (await keyv.has('kept')));
+    expect(await server().client().get('k')).toBeNull();
+    expect(await direct.get(['late', 'replaced', 'deleted'])).toEqual([undefined, undefined, undefined]);
+  },
+);
+
+it('loads what a full server cannot store, and leaves no old value', async () => {
+  const [redis, onError, large] = [ioredisAt(server().port), vi.fn(), 'x'.repeat(100_000)];
+  const options = { ...PATIENT, onError };
+  const [cache, keyv] = [createCache(redis, options), new Keyv(new KeyvStore(redis, options))];
+  await Promise.all([cache.cached('k', TAGGED, () => 'old'), keyv.set('k', 'old')]);
+  await cache.invalidate('t', { stale: true });
+  let keys = 0;
+  for (const value of [large, 'x'.repeat(1000), ''])
+    while (await redis.call('CACHE.SET', `filler${keys++}`, value, 'TAGS', 'f').catch(() => false));
+  for (const one of [cache, server().client()]) expect(await one.cached('missing', TAGGED, () => large)).toBe(large);
+  expect(String(onError.mock.lastCall)).toMatch(/OOM/);
+  expect(await cache.cached('k', TAGGED, () => large)).toBe('old');
+  await waitFor(async () => (await cache.cached('k', TAGGED, () => large)) === large);
+  expect([await keyv.set('k', large), await keyv.get('k')]).toEqual([false, undefined]);
+});
+
+it('gets fresh values from a server that it may only read, and loads the others', async () => {
+  const client = server().client();
+  await client.call('ACL', 'SETUSER', 'reader', 'on', '>secret', '~*', '+@all', '-@write');
+  await Promise.all([client.cached('fresh', {}, () => 'old'), client.cached('stale', TAGGED, () => 'old')]);
+  await client.invalidate('t', { stale: true });
+  const cache = createCache(ioredisAt(server().port, { username: 'reader', password: 'secret' }), PATIENT);
+  const values = ['fresh', 'stale', 'missing'].map((key) => cache.cached(key, {}, () => 'new'));
+  expect(await Promise.all(values)).toEqual(['old', 'new', 'new']);
+  await expect(cache.invalidate('t')).rejects.toThrow('NOPERM');
+});
+
+it('rejects what is wrong with the call', async () => {
+  const cache = createCache(server().client(), PATIENT);
+  await server().client().call('LPUSH', 'list', 1);
+  await expect(cache.cached('list', {}, () => 1)).rejects.toThrow('WRONGTYPE');
+  await expect(cache.cached('k', { tags: ['x'.repeat(1001)] }, () => 1)).rejects.toThrow(/^ERR/);
+  await expect(cache.cached('k', { tags: 't' as never }, () => 1)).rejects.toThrow('tags is an array');
+  await expect(createCache({} as never).cached('k', {}, () => 1)).rejects.toThrow('expected a Redis client');
+  for (const options of [{ timeout: 0 }, { invalidationTimeout: 'soon' }, { local: { maxBytes: 0 } }])
+    expect(() => createCache(server().client(), options)).toThrow(RangeError);
+});
