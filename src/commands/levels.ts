@@ -24,7 +24,7 @@ const LEVELS = [
   },
   {
     level: 9,
-    adds: 'scripts that the leader runs, bounds on the sources of writes, and stale marks and flags beside tags in a restore',
+    adds: 'scripts that the leader runs, bounds on the sources of writes, stale marks and flags beside tags in a restore, strict leases, and leased keys as missing ones',
     lastCommand: NUMBERED.at(-1),
   },
 ] as const;

@@ -290,6 +290,8 @@ export class State {
   tagClock: u64;
   tagClockAtCut: u64;
   tagBytes: u64;
+  /** `find` has hidden a leased key from a write. Until then, adding a key needs no second lookup. */
+  hasHiddenLease: bool;
 }
 
 @inline

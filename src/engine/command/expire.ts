@@ -15,7 +15,7 @@ import { lastInteger, readInteger } from "./arguments";
 import { ahead, argc, command, firstArg, hash, nextArg, now, root } from "./context";
 import { error, errorNaming, outOfMemory } from "./errors";
 import { ABSOLUTE, INVALID_TIME, SECONDS, toMilliseconds } from "./expiry-option";
-import { findKey, peekKey } from "./key";
+import { endLease, findKey, peekKey } from "./key";
 
 // The options NX, XX, GT and LT, as flags.
 const IF_PERSISTENT: i32 = 1;
@@ -38,6 +38,7 @@ export function expireKey(): void {
   let item = findKey();
   // The item may need a larger block, and making space may evict this very key.
   if (item != 0 && expiryTime > now && makeSpace(itemBytes(item) + EXPIRY_FIELDS)) item = findKey();
+  if (item == 0 && expiryTime <= now) endLease();
   if (item == 0 || !conditionsHold(conditions, item, expiryTime)) {
     integer(0);
     return;

@@ -1,5 +1,6 @@
 /** Looks up the current frame's first key (keyspace/keys.ts). Each lookup returns the item, or 0. */
-import { find, findToInspect, findToPeek, findToRead } from "../keyspace/keys";
+import { find, findToInspect, findToPeek, findToRead, noteChange, removeHiddenLease } from "../keyspace/keys";
+import { NOTE_DEL } from "../layout/note";
 import { argData, argLength, firstArg, hash, root } from "./context";
 
 @inline
@@ -16,6 +17,14 @@ export function keyBytes(): u32 {
 @inline
 export function findKey(): usize {
   return find(root, argData(firstArg), argLength(firstArg), hash);
+}
+
+/**
+ * For a write that has found no value, but would have deleted or changed any. Its sender knows of a change that a load
+ * under way may have missed.
+ */
+export function endLease(): void {
+  if (removeHiddenLease(root, keyData(), keyBytes(), hash)) noteChange(NOTE_DEL);
 }
 
 /** For introspection: counts a hit or a miss. */

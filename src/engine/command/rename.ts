@@ -15,7 +15,7 @@ import { insert, remove } from "../index/table";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { hasTagSet } from "../keyspace/extension";
 import { flagsOf, VOLATILE } from "../keyspace/item";
-import { find, lastSlot, noteChange } from "../keyspace/keys";
+import { find, lastSlot, noteChange, removeHiddenLease } from "../keyspace/keys";
 import { NOTE_MOVE_FROM, NOTE_MOVE_TO, NOTE_NEW } from "../layout/note";
 import { noteBytes } from "../notify";
 import { preserve } from "../snapshot/copy-on-write";
@@ -99,6 +99,7 @@ export function move(): void {
     boolean(false);
     return;
   }
+  removeHiddenLease(targetRoot, argData(firstArg), argLength(firstArg), hash);
   const tags = hasTagSet(item) ? copyTagSet(thisShard(), item, target) : null;
   if ((hasTagSet(item) && tags == null) || insert(targetRoot, item, hash) == 0) {
     releaseTagSet(tags);

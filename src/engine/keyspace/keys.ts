@@ -1,5 +1,6 @@
 /** Finding, adding and removing keys: the layer between the commands and index, heap, wheel and eviction queues. */
-import { clock, database, isFrozen, noTouch, now } from "../command/context";
+import { clock, command, database, isFrozen, noTouch, now } from "../command/context";
+import { isWriteCommand } from "../command/logged";
 import { countsOnlyChanges, notePersisted, noteVolatile } from "../eviction/queues";
 import { announceEarly, announceRemoval } from "../expiry/announce";
 import { keyWheel, schedule, unschedule } from "../expiry/wheel";
@@ -10,6 +11,7 @@ import { NOTE_DEL, NOTE_EXPIRED, NOTE_HEXPIRED, NOTE_MISS } from "../layout/note
 import { STAT_DIRTY, STAT_EXPIRED, STAT_EXPIRED_FIELDS, STAT_HITS, STAT_MISSES } from "../layout/stats";
 import { noteArgument, noteBytes, noteItem, noteKey, wanted } from "../notify";
 import { preserve } from "../snapshot/copy-on-write";
+import { state } from "../state";
 import { count, countMany } from "../stats";
 import { dictOf, hasExpired } from "../value/value";
 import { hasWaitedKeys, signalRemoval } from "../wait/signal";
@@ -20,6 +22,7 @@ import {
   accessClock, COUNT_MASK, COUNT_ONE, expiryOf, flagsOf, keyLength, keyOf, setAccessClock, setExpiryField, setFlags,
   VOLATILE,
 } from "./item";
+import { countsAsMissing, seesLease } from "./valueless";
 
 /** A global: every lookup produces it, but only writes need it, often several calls further down. */
 let slot: usize = 0;
@@ -36,7 +39,10 @@ export function setLastSlot(at: usize): void {
   slot = at;
 }
 
-/** The key's item, or 0. An expired key counts as missing, and is removed unless the command is frozen. */
+/**
+ * The key's item, or 0. An expired key counts as missing, and is removed unless the command is frozen. A key that is
+ * only leased stays: which keys a command looks up can depend on the number of shards, and its effect must not.
+ */
 export function find(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize {
   slot = findSlot(root, key, keyBytes, keyHash);
   if (slot == 0) return 0;
@@ -51,7 +57,22 @@ export function find(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize
     slot = 0;
     return 0;
   }
-  return item;
+  return countsAsMissing(item) && !seesLease(item) ? hideLease() : item;
+}
+
+function hideLease(): usize {
+  if (isWriteCommand(command)) state().hasHiddenLease = true;
+  slot = 0;
+  return 0;
+}
+
+/** For a write that has found the key missing, which must call this before it adds the key. True if it was leased. */
+export function removeHiddenLease(root: Root, key: usize, keyBytes: u32, keyHash: u64): bool {
+  const at = state().hasHiddenLease ? findSlot(root, key, keyBytes, keyHash) : 0;
+  if (at == 0) return false;
+  assert(countsAsMissing(load<u32>(at)));
+  removeItem(root, at, keyHash, load<u32>(at));
+  return true;
 }
 
 /** Counts and notes an item for which `hasExpired` holds. */

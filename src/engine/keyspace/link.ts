@@ -17,7 +17,7 @@ import {
   databaseOf, expiryOf, EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, inlineLength,
   keyLength, keyOf, overhead, RAW, SEPARATE, TYPE_MASK, TYPE_STRING, typeOf, VOLATILE,
 } from "./item";
-import { initExpiry, lastSlot, setLastSlot } from "./keys";
+import { initExpiry, lastSlot, removeHiddenLease, setLastSlot } from "./keys";
 
 export const NO_EXPIRY: i64 = 0;
 
@@ -34,6 +34,7 @@ export function linkItem(root: Root, old: usize, fresh: usize, hash: u64, expiry
     if (expiry != NO_EXPIRY) initExpiry(root, fresh, expiry);
     noteReplacement(fresh, flags);
   } else {
+    if (state().hasHiddenLease) removeHiddenLease(root, keyOf(fresh), keyLength(fresh), hash);
     const at = insert(root, fresh, hash);
     if (at == 0) {
       if (typeOf(fresh) != TYPE_STRING) dropValue(fresh);

@@ -5,6 +5,7 @@ import { bucketAt, fingerprintOf, HOME_BUCKETS, homeIndex, SEGMENT_BUCKETS } fro
 import { entryOfPrefix, highOf, Root, segmentOf } from "../index/table";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { keyLength, keyOf, typeOf } from "../keyspace/item";
+import { countsAsMissing } from "../keyspace/valueless";
 import { DESCRIBED_TYPE_BITS } from "../layout/wait";
 import { treeOf } from "../tree/header";
 import { hasTrees, treesOf } from "../value/value";
@@ -15,7 +16,7 @@ const COUNT_MAX: u32 = 1 << 24;
 /** See DESCRIBED_TYPE_BITS. An expired key counts until it is removed. */
 export function describeKey(logical: u32, low: u32, high: u32): u32 {
   const item = findByHash(logical, <u64>low | (<u64>high << 32));
-  if (item == 0) return 0;
+  if (item == 0 || countsAsMissing(item)) return 0;
   const count = hasTrees(item) ? min(treeOf(treesOf(item), 0).count, COUNT_MAX) : 0;
   return typeOf(item) | (count << DESCRIBED_TYPE_BITS);
 }

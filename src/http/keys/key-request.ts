@@ -1,8 +1,10 @@
 /** Parses a `/v1/keys/{key}` request for resource.ts and picks its in-process client. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { refusalOf } from '../../acceptor/acl/check.js';
 import type { User } from '../../acceptor/acl/user.js';
 import type { InProcessClient } from '../../clients/in-process/client.js';
 import type { Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
+import { type Command, commandByName } from '../../commands/table.js';
 import type { HttpContext } from '../context.js';
 import { databaseOf, decodeBytes, type Target } from '../target.js';
 
@@ -41,12 +43,18 @@ export function keyRequestOf(
   return { context, req, res, key, path, verb, query, database, client: context.clientForKey(key, database, user) };
 }
 
+const PTTL = commandByName('pttl') as Command;
+
 /**
- * Sends EXISTS along with a write. Its error is returned, not thrown: only the write's reply says whether the key has
- * changed. A missing right is still thrown.
+ * Asks along with a write whether the key has a value: 1 or 0. An error is returned, not thrown: only the write's reply
+ * says whether the key has changed. A missing right is still thrown.
  */
 export function existsBesideWrite({ client, key }: KeyRequest): Promise<Reply> {
-  return client
-    .call(['EXISTS', key])
-    .catch((error: ReplyError) => (error.code === 'NOPERM' ? Promise.reject(error) : error));
+  const { user } = client.identity.connection;
+  // EXISTS also counts a key that is only leased, but the right to it must suffice.
+  const asksTtl = user === undefined || user.isUnrestricted || refusalOf(user, PTTL, [key]) === undefined;
+  return client.call([asksTtl ? 'PTTL' : 'EXISTS', key]).then(
+    (reply) => (asksTtl ? Number(reply !== -2) : reply),
+    (error: ReplyError) => (error.code === 'NOPERM' ? Promise.reject(error) : error),
+  );
 }

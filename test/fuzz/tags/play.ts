@@ -100,8 +100,8 @@ const edit: Move = async (table, key) => {
   const [entry, more] = [model.find(key), `${newValue(table)}1`];
   const appends = random.chance(0.5) && (entry?.value?.length ?? 0) < 100_000;
   await (appends ? call('APPEND', key, more) : call('SET', key, more, 'KEEPTTL'));
-  if (entry === undefined) return void model.set(key, more);
-  entry.value = (appends ? (entry.value ?? '') : '') + more;
+  if (entry?.value === undefined) return void model.set(key, more);
+  entry.value = (appends ? entry.value : '') + more;
   if (entry.lease) entry.lease.token = NO_TOKEN;
 };
 
@@ -125,7 +125,7 @@ const copy: Move = async ({ random, model, call }, key) => {
     command === 'MOVE' ? 1 - model.database : target,
     ...(command === 'COPY' ? ['REPLACE'] : []),
   );
-  if (entry === undefined || (command === 'MOVE' && model.find(key, keys))) return;
+  if (entry?.value === undefined || (command === 'MOVE' && model.find(key, keys)?.value !== undefined)) return;
   if (command !== 'COPY') model.keys.delete(key);
   keys?.set(target, { ...entry, lease: undefined });
 };

@@ -5,11 +5,10 @@
 import { database, hash, now } from "../../command/context";
 import { findKey } from "../../command/key";
 import { expire, NO_MEMORY } from "../../keyspace/expire";
-import {
-  BINARY_KEY, hasExtension, hasTagSet, marksOf, newCas, setCas, setMarks, STALE, TOKEN_SENT,
-} from "../../keyspace/extension";
+import { BINARY_KEY, hasTagSet, marksOf, newCas, setCas, setMarks, STALE, TOKEN_SENT } from "../../keyspace/extension";
 import { expiryOf, flagsOf, VOLATILE } from "../../keyspace/item";
 import { countChange, lastSlot, noteChange } from "../../keyspace/keys";
+import { isValueless } from "../../keyspace/valueless";
 import { SCRATCH_TAGS } from "../../layout/memory";
 import { NOTE_EXPIRE, NOTE_SET } from "../../layout/note";
 import { ENCODED_HEADER } from "../../layout/tags";
@@ -19,7 +18,6 @@ import { attachTagSet } from "../../tags/attach";
 import { marksWithTags, releaseTagSet, tagsOf } from "../../tags/tag-set";
 import { extended, NO_SPACE } from "../memcached/access";
 import { makeSpaceForValue, putJoined } from "../memcached/value";
-import { stringLength } from "../string/value";
 
 /** A string's marks at this time: its stale period may have begun, and its lease may have ended. */
 export function marksNow(item: usize): u32 {
@@ -28,12 +26,6 @@ export function marksNow(item: usize): u32 {
   const set = tagsOf(item);
   if ((flagsOf(item) & VOLATILE) != 0 && expiryOf(item) - now <= set.staleMs) marks |= STALE;
   return set.leaseEnd != 0 && set.leaseEnd <= now ? marks & ~TOKEN_SENT : marks;
-}
-
-/** Whether a string exists only for a lease. */
-export function isValueless(item: usize): bool {
-  if (!hasExtension(item) || stringLength(item) != 0) return false;
-  return hasTagSet(item) ? tagsOf(item).isValueless : (marksOf(item) & (STALE | TOKEN_SENT)) == TOKEN_SENT;
 }
 
 /**

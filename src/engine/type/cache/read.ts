@@ -11,6 +11,7 @@ import {
 import { casOf } from "../../keyspace/cas";
 import { clientFlagsOf, hasTagSet, marksOf, setMarks, STALE, TOKEN_SENT } from "../../keyspace/extension";
 import { countChange, lastSlot, noteChange, removeItem } from "../../keyspace/keys";
+import { isValueless } from "../../keyspace/valueless";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { NOTE_DEL } from "../../layout/note";
 import { TAGS_MAX } from "../../layout/tags";
@@ -22,7 +23,7 @@ import { array, boolean, bulk, integer, nil, text } from "../../wire/resp";
 import { replyString } from "../string/get";
 import { isString } from "../string/value";
 import { checkTags, encodeArguments, hasAllTags, readPeriod, readToken } from "./arguments";
-import { encodeTagsOf, freshMsOf, grantLease, isLeased, isValueless, limitStaleness, needsLoad, stalePeriodOf } from "./lease";
+import { encodeTagsOf, freshMsOf, grantLease, isLeased, limitStaleness, needsLoad, stalePeriodOf } from "./lease";
 
 /** Whether `item` is 0 or a string. Returns false after an error reply. */
 function checkType(item: usize): bool {

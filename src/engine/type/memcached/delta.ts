@@ -1,7 +1,7 @@
 /** incr and decr: unsigned 64-bit numbers in decimal, which wrap upwards and stop at 0 downwards. */
 import { parsedUnsigned, readCUnsigned } from "../../base/c-number";
 import { writeUnsigned } from "../../base/decimal";
-import { findKey } from "../../command/key";
+import { endLease, findKey } from "../../command/key";
 import { casOf } from "../../keyspace/cas";
 import { clientFlagsOf, hasExtension, marksOf, setCas } from "../../keyspace/extension";
 import { flagsOf, RAW, SEPARATE, setFlags } from "../../keyspace/item";
@@ -33,6 +33,7 @@ export function changeNumber(counter: Counter): u32 {
   let item = findKey();
   if (item == 0) {
     count(down ? STAT_MC_DECR_MISSES : STAT_MC_INCR_MISSES);
+    endLease();
     return NOT_FOUND;
   }
   if (!isString(item)) return WRONG_TYPE;

@@ -3,9 +3,10 @@ import { writeUnsigned } from "../../base/decimal";
 import { hash, nextArg, root } from "../../command/context";
 import { findKey } from "../../command/key";
 import { casOf } from "../../keyspace/cas";
-import { BINARY_KEY, marksOf, setCas, setMarks, STALE, TOKEN_SENT } from "../../keyspace/extension";
+import { BINARY_KEY, hasTagSet, marksOf, setCas, setMarks, STALE, TOKEN_SENT } from "../../keyspace/extension";
 import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
+import { countsAsMissing } from "../../keyspace/valueless";
 import {
   MC_COMPARE, MC_EMPTY, MC_INITIAL, MC_INVALIDATE, MC_MAKE, MC_MAKE_TIME, MC_QUIET, MC_TOUCH, MC_WITH_VALUE,
 } from "../../layout/memcached";
@@ -107,7 +108,7 @@ function invalidate(found: usize): bool {
 
 /** Empties the value and clears the client flags, but keeps the key. */
 function clearValue(found: usize): bool {
-  if (!isString(found)) return remove(found);
+  if (!isString(found) || (hasTagSet(found) && countsAsMissing(found))) return remove(found);
   if (!makeSpaceForValue(0, true)) return false;
   let item = findKey();
   if (item == 0) return true;

@@ -1,6 +1,6 @@
 /** Storing a value: set, add, replace, append, prepend and cas, whichever protocol asks for it. */
 import { argData, argLength, firstArg, hash, now, root } from "../../command/context";
-import { findKey } from "../../command/key";
+import { endLease, findKey } from "../../command/key";
 import { casOf } from "../../keyspace/cas";
 import { BINARY_KEY, clientFlagsOf, STALE, TOKEN_SENT } from "../../keyspace/extension";
 import { TYPE_STRING } from "../../keyspace/item";
@@ -37,14 +37,14 @@ export function storeValue(result: StoreResult, value: usize): u32 {
   if (!joins && !makeSpaceForValue(argLength(value), expiry != NO_EXPIRY || has(MC_INVALIDATE))) return noMemory(mode);
   const item = findKey();
   if (item != 0 && mode != MODE_SET && !isString(item)) return WRONG_TYPE;
-  if (joins) return item == 0 ? NOT_STORED : joinValue(result, item, value, mode);
+  if (joins) return item == 0 ? nothingToChange() : joinValue(result, item, value, mode);
   let marks: u32 = has(MC_BASE64) ? BINARY_KEY : 0;
   if (item == 0) {
     if (mode == MODE_CAS) {
       count(STAT_MC_CAS_MISSES);
       return NOT_FOUND;
     }
-    if (mode != MODE_SET && mode != MODE_ADD) return NOT_STORED;
+    if (mode != MODE_SET && mode != MODE_ADD) return nothingToChange();
     return put(result, 0, value, expiry, marks);
   }
   if (mode == MODE_ADD) {
@@ -67,12 +67,15 @@ export function storeValue(result: StoreResult, value: usize): u32 {
   return EXISTS;
 }
 
+function nothingToChange(): u32 {
+  endLease();
+  return NOT_STORED;
+}
+
 function put(result: StoreResult, item: usize, value: usize, expiry: i64, marks: u32): u32 {
   result.cas = casToAssign();
   if (expiry > NO_EXPIRY && expiry <= now) {
-    if (item == 0) return STORED;
-    removeItem(root, lastSlot(), hash, item);
-    noteChange(NOTE_DEL);
+    drop();
     return STORED;
   }
   const oldType = replacedType(item);
@@ -94,7 +97,7 @@ function noMemory(mode: u32): u32 {
 /** Removes the current key, if it is there. */
 export function drop(): void {
   const item = findKey();
-  if (item == 0) return;
+  if (item == 0) return endLease();
   removeItem(root, lastSlot(), hash, item);
   noteChange(NOTE_DEL);
 }

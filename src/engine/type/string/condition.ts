@@ -6,7 +6,7 @@ import { equalBytes } from "../../base/bytes";
 import { wordOf } from "../../base/words";
 import { argc, argData, argLength, command, firstArg, frame, hash, nextArg, root } from "../../command/context";
 import { error, outOfMemory } from "../../command/errors";
-import { findKey } from "../../command/key";
+import { endLease, findKey } from "../../command/key";
 import { DELEX, DELIFEQ } from "../../generated/commands";
 import { DELEX_CONDITION, DELEX_NOT_STRING, DIGEST_LENGTH, WRONG_ARITY_DELEX, WRONG_TYPE } from "../../generated/texts";
 import { startBlobJob } from "../../job/blob-job";
@@ -141,6 +141,7 @@ export function delifeq(): void {
 function deleteIf(verdict: u32): void {
   const item = findKey();
   const condition = command == DELIFEQ ? firstArg : nextArg(firstArg);
+  if (item == 0 && argc == 1) endLease();
   if (item == 0 && argc == 3) noteKey(NOTE_MISS);
   if (item == 0) verdict = CONDITION_FAILED;
   else if (verdict == UNDECIDED) verdict = testCondition(item, condition, deleteIf);

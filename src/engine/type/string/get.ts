@@ -3,7 +3,7 @@ import { PERSIST, wordOf } from "../../base/words";
 import { argc, argData, argLength, firstArg, hash, nextArg, root } from "../../command/context";
 import { syntaxError, wrongType } from "../../command/errors";
 import { expiryUnit, INVALID_TIME, readExpiry } from "../../command/expiry-option";
-import { findKey, readKey } from "../../command/key";
+import { endLease, findKey, readKey } from "../../command/key";
 import { makeSpace } from "../../eviction/reclaim";
 import { INVALID_EXPIRE_GETEX } from "../../generated/texts";
 import { expire, EXPIRED_NOW, NO_MEMORY } from "../../keyspace/expire";
@@ -11,12 +11,12 @@ import { hasTagSet } from "../../keyspace/extension";
 import { failReply } from "../../wire/reply";
 import { blobOfItem, EXPIRY_FIELDS, flagsOf, itemBytes, SEPARATE } from "../../keyspace/item";
 import { clearExpiry, findToRead, lastSlot, noteChange, removeItem } from "../../keyspace/keys";
+import { isValueless } from "../../keyspace/valueless";
 import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../../layout/note";
 import { bulk, bulkOfBlob, integer, nil } from "../../wire/resp";
-import { isValueless } from "../cache/lease";
 import { isString, NO_EXPIRY, stringData, stringLength } from "./value";
 
-/** Replies with the value of a string item, or nil if the key exists only for a lease. */
+/** Replies with the value of a string item, or with nil for a leased key, which is found below level 9. */
 export function replyString(item: usize): void {
   if ((flagsOf(item) & SEPARATE) != 0) bulkOfBlob(blobOfItem(item), 0, stringLength(item));
   else if (hasTagSet(item) && isValueless(item)) nil();
@@ -61,6 +61,7 @@ export function mgetPart(): void {
 
 export function getdel(): void {
   const item = readKey();
+  if (item == 0) endLease();
   if (!replyStringOrNil(item) || item == 0) return;
   removeItem(root, lastSlot(), hash, item);
   noteChange(NOTE_DEL);

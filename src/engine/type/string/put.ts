@@ -5,7 +5,7 @@ import {
 } from "../../command/context";
 import { outOfMemory } from "../../command/errors";
 import { INVALID_TIME, readExpiry, SECONDS } from "../../command/expiry-option";
-import { findKey, keyBytes, readKey } from "../../command/key";
+import { endLease, findKey, keyBytes, readKey } from "../../command/key";
 import { INVALID_EXPIRE_PSETEX, INVALID_EXPIRE_SETEX } from "../../generated/texts";
 import { dropBlob } from "../../keyspace/blob";
 import { expire, NO_MEMORY } from "../../keyspace/expire";
@@ -106,6 +106,7 @@ function setWithOptions(verdict: u32): void {
   }
   if (wantsOld && !replyStringOrNil(item)) return;
   if (!isAllowed) {
+    if (item == 0 && condition == 0) endLease();
     if (!wantsOld) nil();
     return;
   }
@@ -122,7 +123,7 @@ function setWithOptions(verdict: u32): void {
 
 function deleteKey(): void {
   const item = findKey();
-  if (item == 0) return;
+  if (item == 0) return endLease();
   removeItem(root, lastSlot(), hash, item);
   noteChange(NOTE_DEL);
 }
