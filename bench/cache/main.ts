@@ -1,11 +1,15 @@
-/** `npm run bench:cache`: hit ratios under eviction, on generated traces; and tags. See `--help`. */
+/** `npm run bench:cache`: hit ratios under eviction, on generated traces; tags; and hits of `cached()`. See `--help`. */
 import type { RedisPeer } from '../../test/support/installed.js';
+import { store, writeDocuments } from '../figures/files.js';
+import { toStore } from '../figures/measured.js';
+import { commitText } from '../support/machine.js';
 import { UsageError } from '../support/options.js';
-import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
+import { findPeers, needProgram, REDIS_AND_VALKEY } from '../support/peers.js';
 import { type JsonReport as Published, publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { type Comparison, compareAll, type Limits } from './compare.js';
 import { bytesForItems, itemsHeld, peerWith, ringshardLimit, ringshardWith } from './contestants.js';
+import { measureHits } from './hits.js';
 import { COMMAND_LINE, type Options } from './options.js';
 import { comparisonRows } from './report.js';
 import { measureTags } from './tags.js';
@@ -57,6 +61,20 @@ function notesOf({ memory, sameItems, peers }: Limits): string[] {
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { value, seed, smoke, only } = options;
   const peers = findPeers(REDIS_AND_VALKEY);
+  if (options.store && (smoke || !options.hits)) throw new UsageError('--store needs a full run with --hits');
+  if (options.store) REDIS_AND_VALKEY.forEach(needProgram);
+  if (options.hits) {
+    const report = await measureHits(options, peers);
+    publish(COMMAND_LINE, report, options);
+    if (!options.store) return;
+    store('hits', {
+      commit: commitText() ?? 'unknown',
+      setup: report.setup,
+      metrics: report.metrics.all().map(toStore),
+    });
+    writeDocuments();
+    return;
+  }
   if (options.tags) {
     publish(COMMAND_LINE, await measureTags(options, peers), options);
     return;

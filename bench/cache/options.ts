@@ -36,7 +36,9 @@ export const COMMAND_LINE = commandLine(
     only: { kind: 'parts', help: 'traces, or parts of their names', of: traceNames() },
     tags: { kind: 'flag', help: 'measure tags instead: invalidation, memory and GET' },
     tagged: { kind: 'whole', help: 'with --tags: keys of the large tag', default: 1_000_000, smoke: 1000 },
-    rounds: { kind: 'whole', help: 'with --tags: repetitions', default: 3, smoke: 1 },
+    hits: { kind: 'flag', help: 'measure hits of cached() instead, from the server and from the local cache' },
+    store: { kind: 'flag', help: 'with --hits: put the figures into docs/performance.md' },
+    rounds: { kind: 'whole', help: 'with --tags or --hits: repetitions', default: 3, smoke: 1 },
   },
 );
 

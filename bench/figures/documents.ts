@@ -20,6 +20,8 @@ import {
 import {
   CLUSTER_ROWS,
   FAR_READS,
+  HIT_CALLERS,
+  HIT_PLACES,
   IDLE_ROWS,
   LARGE_DATA,
   LARGEST_DATA,
@@ -150,7 +152,20 @@ ${markdownTable([['an idle node', 'share of one core'], ...idleRows])}
 ${run.setup}.`;
 }
 
-function pageOf({ measured, network, replicated }: Stored): string {
+function hitsSection(run: Stored['hits']): string {
+  const rows = HIT_CALLERS.map((callers) => [
+    countText(callers, 'caller'),
+    ...HIT_PLACES.map((place) => fullCell(figureOf(run, `hits/${callers}`, place), 'per second')),
+  ]);
+  return `One process reads objects of 1 kB with [\`cached()\`](guide/caching.md). With the peers it uses GET and \`JSON.parse\`.
+
+${markdownTable([['hits a second', 'from the server', 'from the local cache'], ...rows])}
+
+\`npm run bench:cache -- --hits\` measured this on ${run.date}, at commit ${run.commit}:
+${run.setup}.`;
+}
+
+function pageOf({ measured, network, replicated, hits }: Stored): string {
   const { date, commit, machine, rounds, requests, note } = measured;
   return `# Performance
 
@@ -201,6 +216,10 @@ ${networkTable(network)}
 
 [\`npm run bench:network\`](contribute/benchmarks.md#links-with-delay) measured this on ${network.date}, at commit ${network.commit}:
 ${network.setup}.
+
+## The cache library
+
+${hitsSection(hits)}
 
 ## Memory
 

@@ -22,7 +22,12 @@ export function store<Name extends keyof Stored>(name: Name, run: Omit<Stored[Na
 
 export function writeDocuments(): void {
   const readme = read('README.md');
-  const stored = { measured: load('measured'), network: load('network'), replicated: load('replicated') };
+  const stored = {
+    measured: load('measured'),
+    network: load('network'),
+    replicated: load('replicated'),
+    hits: load('hits'),
+  };
   for (const [path, text] of Object.entries(documentsOf(stored, readme))) write(path, text);
   if (!README_TABLE.test(readme)) throw new Error('README.md has no lines <!-- figures --> and <!-- /figures -->');
 }

@@ -36,6 +36,8 @@ export interface Stored {
   readonly measured: Measured;
   readonly network: MeasuredNetwork;
   readonly replicated: MeasuredReplicated;
+  /** From `npm run bench:cache -- --hits --store`. */
+  readonly hits: MeasuredNetwork;
 }
 
 export type Samples = Pick<Measured, 'metrics'>;

@@ -126,3 +126,7 @@ export const MEMORY_STEPS = [0, 1, 4] as const;
 export const MEMORY_MODES = ['plain', 'log'] as const;
 
 export const memoryIdOf = (mode: Mode, step: number): string => `memory/${mode}/${step}x`;
+
+/** The rows and columns of the hits of `cached()`. */
+export const HIT_CALLERS = [1, 50] as const;
+export const HIT_PLACES = ['remote', 'local'] as const;

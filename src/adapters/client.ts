@@ -28,6 +28,7 @@ interface AnyClient {
   readonly v4?: AnyClient;
   readonly status?: string;
   readonly isOpen?: boolean;
+  readonly stream?: { readonly writableCorked?: number; cork(): void; uncork(): void };
   readonly isCluster?: boolean;
   call?(...words: readonly string[]): Promise<unknown>;
   sendCommand?(...args: unknown[]): Promise<unknown>;
@@ -75,6 +76,19 @@ function keyedSender(client: Required<AnyClient>): Send {
   };
 }
 
+/** ioredis makes a system call for each command. Here those of concurrent callers share one. */
+function batchingSender(client: Required<AnyClient>): Send {
+  return (words) => {
+    const reply = client.call(...words);
+    const { stream } = client;
+    if (stream?.writableCorked === 0) {
+      stream.cork();
+      void Promise.resolve().then(() => stream.uncork());
+    }
+    return reply;
+  };
+}
+
 function nodeRedisSender(client: Required<AnyClient>): Send {
   if (client.options?.legacyMode) return senderOf(client.v4);
   if (client.constructor?.name === 'RedisLegacyClient') {
@@ -93,7 +107,7 @@ function nodeRedisSender(client: Required<AnyClient>): Send {
 export function senderOf(source: object): Send {
   const client = source as Required<AnyClient>;
   if (typeof client?.call === 'function')
-    return client.isCluster || client.options?.keyPrefix ? keyedSender(client) : (words) => client.call(...words);
+    return client.isCluster || client.options?.keyPrefix ? keyedSender(client) : batchingSender(client);
   if (typeof client?.sendCommand === 'function') return nodeRedisSender(client);
   if (typeof client?.send === 'function') return ([name = '', ...args]) => client.send(name, args);
   throw new Mistake('expected a Redis client with a method call, sendCommand or send');

@@ -5,11 +5,15 @@
 
 export interface Deadline {
   leftMs: number;
+  /** Extra time for the commands ahead of it, so that a burst is no outage. It is lost if one of them expires. */
+  graceMs: number;
   readonly onExpiry: () => void;
 }
 
 const TICKS_MIN = 5;
 const TICK_MAX_MS = 50;
+const COMMANDS_PER_MS = 5;
+const GRACE_MAX_MS = 5000;
 
 export class Deadlines {
   readonly #running = new Set<Deadline>();
@@ -21,8 +25,9 @@ export class Deadlines {
   }
 
   start(ms: number, onExpiry: () => void): Deadline {
+    const graceMs = Math.min(Math.floor(this.#running.size / COMMANDS_PER_MS), GRACE_MAX_MS);
     // A part of the current tick has passed already.
-    const deadline = { leftMs: this.#isTicking ? ms + this.#tickMs : ms, onExpiry };
+    const deadline = { leftMs: this.#isTicking ? ms + this.#tickMs : ms, graceMs, onExpiry };
     this.#running.add(deadline);
     if (!this.#isTicking) this.#schedule();
     return deadline;
@@ -39,9 +44,14 @@ export class Deadlines {
   }
 
   #tick(): void {
+    let hasExpired = false;
     for (const deadline of this.#running) {
       deadline.leftMs -= this.#tickMs;
-      if (deadline.leftMs <= 0 && this.stop(deadline)) deadline.onExpiry();
+      if (hasExpired) deadline.graceMs = 0;
+      if (deadline.leftMs + deadline.graceMs > 0) continue;
+      hasExpired = true;
+      this.stop(deadline);
+      deadline.onExpiry();
     }
     this.#schedule();
   }

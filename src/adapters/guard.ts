@@ -5,7 +5,7 @@
  * The breaker opens when a command gets no reply, or an invalidation fails. It closes when a probe is answered in time and
  * the backlog is empty. So a caller never reads a value that it has failed to remove.
  */
-import { isMistake, isReply, messageOf } from '../embed/cache-errors.js';
+import { isMistake, isReply, messageOf, replyOf } from '../embed/cache-errors.js';
 import type { Send } from '../embed/cache-reads.js';
 import { positiveMs, type Span } from '../embed/span.js';
 import { INVALIDATED_MAX } from '../engine/layout/tags.js';
@@ -33,7 +33,7 @@ const LOG_PAUSE_MS = 60_000;
 const UNUSED_TOKEN = '9223372036854775807';
 
 const ignore = (): void => {};
-const isFinal = (error: unknown): boolean => isMistake(error) || messageOf(error).startsWith('NOPERM');
+const isFinal = (error: unknown): boolean => isMistake(error) || replyOf(error).startsWith('NOPERM');
 
 /** A full server refuses a command for each miss, which would flood the log. */
 function sparseLogger(): (error: unknown) => void {

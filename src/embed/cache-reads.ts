@@ -3,7 +3,7 @@
  * passed it by. Below feature level 9 the server has no STRICT, and the tags are compared here.
  */
 import type { Entry } from '../base/leases.js';
-import { messageOf } from './cache-errors.js';
+import { replyOf } from './cache-errors.js';
 
 /** Resolves to the reply, with strings as text. */
 export type Send = (words: readonly string[]) => Promise<unknown>;
@@ -50,7 +50,7 @@ export class EntryReader {
   }
 
   #fallBack(error: unknown): void {
-    if (!LACKS_STRICT.test(messageOf(error))) throw error;
+    if (!LACKS_STRICT.test(replyOf(error))) throw error;
     this.#plainReadsLeft = PLAIN_READS;
   }
 

@@ -122,6 +122,11 @@ describe('bench:cache', () => {
     expect(json.figures.map(({ id }) => id).sort()).toEqual(['get', 'memory', 'p999', 'reply']);
   });
 
+  it('measures hits of cached()', { timeout: LIMIT_MS }, async () => {
+    const { json } = await runBench<JsonReport>('cache', ['--smoke', '--hits']);
+    expect(json.figures.map(({ id }) => id)).toEqual(['hits/1', 'hits/50']);
+  });
+
   it('compares all policies on the traces asked for', { timeout: LIMIT_MS }, async () => {
     const { stdout, json } = await runBench<JsonReport>('cache', ['--smoke', '--only', 'Zipf 0.8,loop of 1.1']);
     expect(json.comparisons.map(({ trace }) => trace)).toEqual(['Zipf 0.8', 'loop of 1.1 x items']);

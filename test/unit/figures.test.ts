@@ -7,10 +7,11 @@ import type { Metric } from '../../bench/support/metrics.js';
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 const measured: Measured = JSON.parse(read('bench/figures/measured.json'));
+const hits = JSON.parse(read('bench/figures/hits.json'));
 const network = JSON.parse(read('bench/figures/network.json'));
 const replicated = JSON.parse(read('bench/figures/replicated.json'));
 
-it.each(Object.entries(documentsOf({ measured, network, replicated }, read('README.md'))))(
+it.each(Object.entries(documentsOf({ measured, hits, network, replicated }, read('README.md'))))(
   '%s is what `npm run bench:figures -- --stored` writes',
   (path, text) => expect(read(path)).toBe(text),
 );
@@ -29,7 +30,7 @@ it('shows the median of the ratios to the peer that is better at each figure', (
     metric('log/SET-p1/cpu', 'us', { redis: [2, 2, 2], valkey: [3, 3, 3], ringshard: [5, 6, 9] }),
   ];
   const readme = 'Before.\n<!-- figures -->\nold\n<!-- /figures -->\nAfter.\n';
-  const documents = documentsOf({ measured: { ...measured, metrics }, network, replicated }, readme);
+  const documents = documentsOf({ measured: { ...measured, metrics }, hits, network, replicated }, readme);
   expect(documents['docs/performance.md']).toContain(
     '| SET, 50 clients |  |  | **0.50x** (100/s) | **3.00x** (6 us) |',
   );
@@ -44,7 +45,7 @@ it('compares three nodes with Redis and the floor, and a far follower with its l
     metric('replicated/SET-p1/cpu', 'us', { redis: [10], floor: [20], ringshard: [30] }),
     metric('far-reads', 'per second', { leader: [500], follower: [400] }),
   ];
-  const documents = documentsOf({ measured, network, replicated: { ...replicated, metrics } }, read('README.md'));
+  const documents = documentsOf({ measured, hits, network, replicated: { ...replicated, metrics } }, read('README.md'));
   expect(documents['README.md']).toContain('| SET, 50 clients | 0.60x | 3.00x |\n');
   expect(documents['docs/performance.md']).toContain('| **0.90x** (90/s) | **2.00x** (20 us) | 1.50x |');
   expect(documents['docs/performance.md']).toContain('**0.80x** (400/s) of the GETs');

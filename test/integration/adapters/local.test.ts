@@ -26,7 +26,7 @@ it('gives each caller a value of its own', async () => {
   expect(cache.stats()).toMatchObject({ loads: 1, misses: 1, localKeys: 1, errors: 0 });
 });
 
-it.each(['CACHE.INVALIDATE t', 'CACHE.STALE t', 'DEL kö', 'SET kö 2', 'FLUSHALL'])(
+it.each(['CACHE.INVALIDATE t', 'CACHE.STALE t', 'DEL kö', 'SET kö 2', 'FLUSHALL', 'SWAPDB 0 1'])(
   'drops a value after %s',
   async (line) => {
     const cache = cacheAt();

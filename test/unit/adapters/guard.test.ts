@@ -87,9 +87,19 @@ describe('a read', () => {
     expect(await stateAfter(800, guard.invalidate(['t']))).toBe('done');
   });
 
-  it('goes on while writes are refused', async () => {
+  it.each([true, false])('of a burst waits for its turn only if replies come: %s', async (isAnswered) => {
+    const { client, guard, read } = await setUp({ isSilent: true });
+    const last = Array.from({ length: 10_000 }, () => watch(read())).at(-1);
+    for (let i = 0; i < 10; i++) {
+      if (isAnswered) for (const run of client.queue.splice(0, 1000)) run();
+      await pass(100);
+    }
+    expect([guard.isAvailable, last?.state]).toEqual([isAnswered, expect.stringMatching(isAnswered ? /done/ : /within/)]);
+  });
+
+  it.each(['OOM full', 'a wrapper: OOM full'])('goes on while writes get %s', async (text) => {
     const { guard, onError, read } = await setUp({
-      refusal: (name) => (name === 'CACHE.LEASE' ? 'OOM full' : undefined),
+      refusal: (name) => (name === 'CACHE.LEASE' ? text : undefined),
     });
     await expect(guard.send(['CACHE.LEASE', 'k', '1'])).rejects.toThrow('OOM');
     expect([await read(), onError.mock.calls.length]).toEqual([1, 1]);
