@@ -69,11 +69,12 @@ export async function transfer(name: 'import' | 'export', from: string, to: stri
   expect(lines.filter((line) => !line.startsWith('warning: Redis '))).toEqual([]);
 }
 
-/** Copies all keys of database 0. */
+/** Copies all keys of database 0. One that is only leased has no dump. */
 export async function copyByDump(from: RawClient, to: RawClient): Promise<void> {
   for (const key of (await from.call('KEYS', '*')) as string[]) {
     const expiry = Math.max(0, Number(await from.call('PEXPIRETIME', key)));
     from.send(request('DUMP', key));
-    expect(await to.call('RESTORE', key, expiry, (await from.reply()) as Buffer, 'ABSTTL', 'REPLACE'), key).toBe('OK');
+    const dump = (await from.reply()) as Buffer | null;
+    if (dump !== null) expect(await to.call('RESTORE', key, expiry, dump, 'ABSTTL', 'REPLACE'), key).toBe('OK');
   }
 }

@@ -23,7 +23,19 @@ const EXCEPTIONS = list(`del | unlink | exists | type | expiretime | pexpiretime
   cache.get | cache.lease | cache.blease | cache.tags | cache.entry`);
 
 /** `k` is the key in question. The others give commands with several keys something to store. */
-const OTHERS = list(`SET string 1 | RPUSH list k | SADD set 1 | GEOADD zset 1 1 1 | PFADD hll 1`);
+const OTHERS = {
+  string: 'SET string 1',
+  list: 'RPUSH list k',
+  set: 'SADD set 1',
+  zset: 'GEOADD zset 1 1 1',
+  hll: 'PFADD hll 1',
+  new: 'DEL new',
+};
+const LEASE = 'CACHE.LEASE k 60000 t';
+
+/** What a command leaves: no time or tag of the lease, and no second item of that name. */
+const PROBES = list('DUMP k | PTTL k | CACHE.TAGS k | DEL k | EXISTS k');
+const traces = ([value, ttl, tags, , twin]: unknown[]) => [value, ttl, value && tags, twin];
 
 /** Options, other keys, and arguments that the syntax does not tell. */
 const LINES = list(`
@@ -97,32 +109,40 @@ describe.each([
     return (await client.replies(lines.length)).map(plain);
   }
 
-  const lease = () => run('CACHE.LEASE k 60000 t');
+  const lease = () => run(LEASE);
   const vivify = () => memcached.ask('mg k N60\r\n');
 
-  /** The reply, and what it leaves: no tag or time of the lease, and no second item of that name. */
   async function outcome(act: () => Promise<unknown>, prepare?: () => Promise<unknown>): Promise<unknown[]> {
-    await run('FLUSHALL', ...OTHERS);
+    await run('FLUSHALL');
     await prepare?.();
-    const reply = await act();
-    const [, value, ttl] = await run('CACHE.STALE t', 'DUMP k', 'PTTL k');
-    const state = value === null ? [] : await run('CACHE.GET k');
-    return [reply, value, ttl, state, (await run('DEL k', 'DBSIZE', 'DUMP string', 'DUMP list')).slice(1)];
+    return [await act(), traces(await run(...PROBES))];
+  }
+
+  /** The same in one round trip, and with the other keys that the lines name. */
+  async function outcomeOfLines(before: string[], lines: string[]): Promise<unknown[]> {
+    const words = lines.join(' ').split(' ');
+    const others = Object.entries(OTHERS).filter(([key]) => words.includes(key));
+    const ends = others.flatMap(([key]) => [`DUMP ${key}`, `DEL ${key}`]);
+    const replies = await run(...others.map(([, write]) => write), ...before, ...lines, ...ends, ...PROBES);
+    const left = traces(replies.splice(-PROBES.length));
+    return [...replies.slice(-ends.length - 1), left];
   }
 
   it.each([
-    ['alone', lease, (line: string) => [line]],
-    ['in a transaction', lease, (line: string) => ['MULTI', line, 'EXEC']],
-    ['in a script', lease, (line: string) => [`EVAL return(redis.pcall(unpack(ARGV))) 0 ${line}`]],
-    ["in a transaction, on memcached's lease", vivify, (line: string) => ['MULTI', line, 'EXEC']],
-  ])('every command %s', async (way, prepare, wrap) => {
+    ['alone', (line: string) => [line]],
+    ['in a transaction', (line: string) => ['MULTI', line, 'EXEC']],
+    ['in a script', (line: string) => [`EVAL return(redis.pcall(unpack(ARGV))) 0 ${line}`]],
+  ])('every command %s', async (way, wrap) => {
+    await run('FLUSHALL');
     const faults = [];
     for (const command of KEYED.filter(({ name }) => !EXCEPTIONS.includes(name))) {
       const replies = [];
       for (const line of linesOf(command, way === 'alone')) {
-        const act = async () => (await run(...wrap(line))).at(-1);
-        const [missing, leased] = [await outcome(act), await outcome(act, prepare)];
-        if (!isDeepStrictEqual(missing, leased)) faults.push({ line, missing, leased });
+        const [missing, leased] = [await outcomeOfLines([], wrap(line)), await outcomeOfLines([LEASE], wrap(line))];
+        // With a log, that would only add many commits.
+        const vivified = options.appendonly ? leased : await vivify().then(() => outcomeOfLines([], wrap(line)));
+        if (!isDeepStrictEqual([leased, vivified], [missing, missing]))
+          faults.push({ line, missing, leased, vivified });
         replies.push(String(missing[0]));
       }
       const isRefusal = (reply: string) => /^-[A-Z]/.test(reply) && !MISSING_KEY.test(reply);
