@@ -7,7 +7,7 @@ import { argData, argLength, connection, database, firstArg, isQuiet } from "./c
 import { physicalOf, rootOf, USE_LIVE } from "./keyspace/databases";
 import { databaseOf, keyLength, keyOf, typeOf } from "./keyspace/item";
 import { WATCHES } from "./layout/memory";
-import { NOTE_CLASS_SHIFT, NOTE_OVERWRITTEN, NOTE_TYPE_CHANGED } from "./layout/note";
+import { NOTE_ALL_OUTDATED, NOTE_CLASS_SHIFT, NOTE_OVERWRITTEN, NOTE_TYPE_CHANGED } from "./layout/note";
 import { DATABASES_MAX } from "./layout/placement";
 import { NOTE_TOUCHED, TOUCHED_HASH } from "./layout/watch";
 import { state } from "./state";
@@ -76,6 +76,11 @@ export function noteItem(event: u32, item: usize): void {
 
 function emitItemNote(event: u32, item: usize): void {
   if (isVisible(item)) emitNote(event, logicalOf(databaseOf(item)), keyOf(item), keyLength(item), 0);
+}
+
+/** Makes tracking clients drop all keys. */
+export function noteAllOutdated(): void {
+  if (hasListeners(NOTE_ALL_OUTDATED)) emitNote(NOTE_ALL_OUTDATED, 0, 0, 0, 0);
 }
 
 export function isVisible(item: usize): bool {

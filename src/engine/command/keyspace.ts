@@ -1,4 +1,5 @@
 /** DBSIZE, FLUSHDB, FLUSHALL, SWAPDB, RANDOMKEY. */
+import { noteAllOutdated } from "../notify";
 import { journalDatabases } from "../unit/journal";
 import { ASYNC, SYNC, wordOf } from "../base/words";
 import { listed, listedItem, listSegment } from "../bins/list";
@@ -78,6 +79,7 @@ export function swapdb(): void {
   journalDatabases();
   swap(<u32>a, <u32>b);
   followDatabaseMap();
+  if (a != b) noteAllOutdated();
   countSwap(<u32>a, <u32>b);
   selectDatabase(logicalDatabase);
   signalAll();

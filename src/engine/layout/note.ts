@@ -71,8 +71,9 @@ export const NOTE_NEW: u32 = 0x1001;
 export const NOTE_MISS: u32 = 0x2001;
 /** A tracking client read the key. */
 export const NOTE_READ: u32 = 0x4001;
-/** A tag of the key was invalidated or marked stale; the same for more keys than can be named. */
+/** A tag of the key was invalidated or marked stale. */
 export const NOTE_OUTDATED: u32 = 0x4002;
+/** More keys have changed than can be named. */
 export const NOTE_ALL_OUTDATED: u32 = 0x4003;
 export const NOTE_OVERWRITTEN: u32 = 0x100001;
 export const NOTE_TYPE_CHANGED: u32 = 0x200001;

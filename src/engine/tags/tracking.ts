@@ -3,8 +3,8 @@
  * rests during a snapshot, and leaves stale keys alone.
  */
 import { keyLength } from "../keyspace/item";
-import { NOTE_ALL_OUTDATED, NOTE_OUTDATED } from "../layout/note";
-import { emitNote, hasListeners, noteItem } from "../notify";
+import { NOTE_OUTDATED } from "../layout/note";
+import { hasListeners, noteAllOutdated, noteItem } from "../notify";
 import { Tag } from "./tag";
 import { TagSet } from "./tag-set";
 
@@ -25,16 +25,19 @@ export function noteOutdated(tag: Tag, keepsStale: bool, allowance: i32): i32 {
   // An earlier invalidation has done the same to the keys with a lower stamp.
   const since = keepsStale ? max(tag.goneBefore, tag.staleBefore) : tag.goneBefore;
   let link = tag.last;
-  for (; link != null && changetype<TagSet>(link.owner).stamp >= since; link = link!.previous) {
+  while (link != null && changetype<TagSet>(link.owner).stamp >= since) {
     const item = changetype<TagSet>(link.owner).item;
     allowance -= 1 + (item == 0 ? 0 : keyLength(item) / BYTES_PER_COUNT);
+    link = link.previous;
     if (allowance >= 0) continue;
-    emitNote(NOTE_ALL_OUTDATED, 0, 0, 0, 0);
+    noteAllOutdated();
     return NOBODY_TO_TELL;
   }
-  for (link = link == null ? tag.first : link.next; link != null; link = link!.next) {
+  link = link == null ? tag.first : link.next;
+  while (link != null) {
     const item = changetype<TagSet>(link.owner).item;
     if (item != 0) noteItem(NOTE_OUTDATED, item);
+    link = link.next;
   }
   return allowance;
 }

@@ -73,6 +73,12 @@ describe.each([
     expect([keysIn(second), second.includes(DROP_ALL)]).toEqual([['key:new'], false]);
   });
 
+  it.each(['SWAPDB 0 1', 'MULTI|SWAPDB 0 1|EXEC', "EVAL redis.call('SWAPDB',0,1) 0"])('%s drops all', async (lines) => {
+    const client = connect(new Stack(options));
+    expect(await client('HELLO 3', 'CLIENT TRACKING ON', 'GET key:a', 'SWAPDB 0 0')).not.toContain(DROP_ALL);
+    expect(await client(...lines.split('|'))).toContain(DROP_ALL);
+  });
+
   it('names a stale key again only when it is removed', async () => {
     const client = connect(await start(['key:a']));
     await client('HELLO 3', 'CACHE.STALE t', 'CLIENT TRACKING ON', 'GET key:a');
