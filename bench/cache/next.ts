@@ -34,7 +34,7 @@ async function latencies(sites: readonly NextProcess[], requests: number): Promi
   return runs.map(({ times }) => spreadOf(times)?.median);
 }
 
-export async function measureNext({ rounds, smoke }: Options, peers: Peers): Promise<Report> {
+export async function measureNext({ rounds, smoke }: Options, peers: Peers): Promise<Report & { metrics: Metrics }> {
   if (!HAS_FRAMEWORKS) throw new UsageError('--next needs `npm run frameworks`');
   const [app, metrics, requests] = [new NextApp('bench/cache/next-app'), new Metrics(), smoke ? 2 : REQUESTS];
   try {

@@ -45,7 +45,7 @@ describe.skipIf(!HAS_FRAMEWORKS)('examples/next', { timeout: NEXT_LIMIT_MS }, ()
     await expectPrice(31, a, b);
     expect(await changePrice(a, 32)).toBe('32');
     await expectPrice(32, b, a);
-    await expect.poll(() => a.output).toContain('the revalidation of price:lamp has failed');
+    await expect.poll(() => a.output).toMatch(/no connection.*the revalidation of price:lamp has failed/);
 
     server = await startServer({ port });
     for (const site of [a, b]) await expect.poll(() => cacheState(site)).toBe('HIT');

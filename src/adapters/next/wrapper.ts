@@ -22,7 +22,10 @@ interface HandlerFiles {
   readonly useCacheHandler: string;
 }
 
-type Ioredis = new (url: string, options: object) => RedisClient & { on(event: 'error', listener: () => void): void };
+type Ioredis = new (url: string, options: object) => {
+  call(...words: string[]): Promise<unknown>;
+  on(event: 'error' | 'ready', listener: (error?: Error) => void): void;
+};
 
 /** Carries the options to the handlers. Standalone output does not run `next.config`, but has a copy of its result. */
 const OPTIONS_VARIABLE = 'NEXT_RINGSHARD_OPTIONS';
@@ -64,6 +67,22 @@ export function wrapConfig(files: HandlerFiles, config: object = {}, options: Ri
   };
 }
 
+/** A command fails with its connection, and says why. Attempts to connect are not reported by themselves. */
+function connect(Redis: Ioredis, url: string): RedisClient {
+  const client = new Redis(url, { maxRetriesPerRequest: 0, retryStrategy: (n: number) => Math.min(n * 50, 500) });
+  let cause: Error | undefined;
+  const remember = (error?: Error): void => {
+    cause = error;
+  };
+  client.on('error', remember);
+  client.on('ready', remember);
+  const explain = (error: Error): never => {
+    if (error.name !== 'MaxRetriesPerRequestError') throw error;
+    throw new Error(`no connection to the cache server: ${cause?.message || 'closed'}`, { cause });
+  };
+  return { call: (...words: string[]) => client.call(...words).catch(explain) };
+}
+
 /** The handlers of this process, which share a connection. */
 export function wrappedHandlers(Redis: Ioredis): Record<keyof HandlerFiles, object> {
   const { env = process.env } = JSON.parse(process.env.__NEXT_PRIVATE_STANDALONE_CONFIG ?? '{}');
@@ -73,11 +92,6 @@ export function wrappedHandlers(Redis: Ioredis): Record<keyof HandlerFiles, obje
     if (!isBuilding()) console.warn(`ringshard/next: ${urlVariable} is not set, so this process shares no cache`);
     return { cacheHandler: BuiltInHandler, useCacheHandler: builtInUseCacheHandler() };
   }
-  const store = new NextStore(() => {
-    const client = new Redis(url, { maxRetriesPerRequest: 0, retryStrategy: (n: number) => Math.min(n * 50, 500) });
-    // The commands that fail are reported instead of each attempt to connect.
-    client.on('error', () => {});
-    return client;
-  }, options);
+  const store = new NextStore(() => connect(Redis, url), options);
   return { cacheHandler: cacheHandlerOf(store), useCacheHandler: useCacheHandlerOf(store) };
 }

@@ -1,6 +1,6 @@
 /** What `withRingshard` makes of each form of `next.config`. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { wrapConfig } from '../../dist/adapters/next/wrapper.js';
+import { wrapConfig } from '../../../dist/adapters/next/wrapper.js';
 
 const FILES = { cacheHandler: '/node_modules/pages.js', useCacheHandler: '/node_modules/uses.js' };
 
