@@ -18,7 +18,13 @@ const REQUESTS = 80;
 const STATES = { silent: 'SIGSTOP', up: 'SIGCONT', down: 'SIGKILL' } as const;
 
 const labelOf = (state: string) => `a page's latency with the server ${state}`;
-const TARGETS = ['silent', 'down'].map((figure) => ({ figure, text: labelOf(figure), server: OURS, peer: BASE, ...shareOf(1.2, 1) }));
+const TARGETS = ['silent', 'down'].map((figure) => ({
+  figure,
+  text: labelOf(figure),
+  server: OURS,
+  peer: BASE,
+  ...shareOf(1.2, 1),
+}));
 
 /** Each site's median, in microseconds. They take turns. */
 async function latencies(sites: readonly NextProcess[], requests: number): Promise<(number | undefined)[]> {
@@ -59,7 +65,10 @@ export async function measureNext({ rounds, smoke }: Options, peers: Peers): Pro
     setup: `${countText(rounds, 'round')} of ${countText(requests, 'request')}, one at a time, after the first second; a static page of 100 paragraphs that the build has not rendered`,
     peers,
     metrics,
-    columns: [{ name: BASE, title: BASE, role: 'peer' }, { name: OURS, title: OURS, role: 'ours' }],
+    columns: [
+      { name: BASE, title: BASE, role: 'peer' },
+      { name: OURS, title: OURS, role: 'ours' },
+    ],
     tables: [targetTable(judge(metrics, TARGETS))],
   };
 }

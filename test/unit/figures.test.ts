@@ -46,7 +46,10 @@ it('compares three nodes with Redis and the floor, and a far follower with its l
     metric('replicated/SET-p1/cpu', 'us', { redis: [10], floor: [20], ringshard: [30] }),
     metric('far-reads', 'per second', { leader: [500], follower: [400] }),
   ];
-  const documents = documentsOf({ measured, hits, next, network, replicated: { ...replicated, metrics } }, read('README.md'));
+  const documents = documentsOf(
+    { measured, hits, next, network, replicated: { ...replicated, metrics } },
+    read('README.md'),
+  );
   expect(documents['README.md']).toContain('| SET, 50 clients | 0.60x | 3.00x |\n');
   expect(documents['docs/performance.md']).toContain('| **0.90x** (90/s) | **2.00x** (20 us) | 1.50x |');
   expect(documents['docs/performance.md']).toContain('**0.80x** (400/s) of the GETs');

@@ -22,7 +22,10 @@ interface HandlerFiles {
   readonly useCacheHandler: string;
 }
 
-type Ioredis = new (url: string, options: object) => {
+type Ioredis = new (
+  url: string,
+  options: object,
+) => {
   call(...words: string[]): Promise<unknown>;
   on(event: 'error' | 'ready', listener: (error?: Error) => void): void;
 };
