@@ -158,7 +158,9 @@ class Workload {
       () => keyv.clear().then(() => model.clear()),
     ];
     return async () => {
-      await this.#random.pick([read, read, read, read, write, write, this.#random.pick(removals)])(this.#random.pick(BINS));
+      await this.#random.pick([read, read, read, read, write, write, this.#random.pick(removals)])(
+        this.#random.pick(BINS),
+      );
     };
   }
 }

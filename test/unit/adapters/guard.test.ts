@@ -94,7 +94,10 @@ describe('a read', () => {
       if (isAnswered) for (const run of client.queue.splice(0, 1000)) run();
       await pass(100);
     }
-    expect([guard.isAvailable, last?.state]).toEqual([isAnswered, expect.stringMatching(isAnswered ? /done/ : /within/)]);
+    expect([guard.isAvailable, last?.state]).toEqual([
+      isAnswered,
+      expect.stringMatching(isAnswered ? /done/ : /within/),
+    ]);
   });
 
   it.each(['OOM full', 'a wrapper: OOM full'])('goes on while writes get %s', async (text) => {
