@@ -33,8 +33,11 @@ class Row {
   version = 0;
   /** By adapter. */
   readonly owed = new Map<object, number>();
+  readonly tag: string;
 
-  constructor(readonly tag: string) {}
+  constructor(tag: string) {
+    this.tag = tag;
+  }
 
   owe(adapters: readonly object[], version: number): void {
     for (const adapter of adapters) this.owed.set(adapter, Math.max(version, this.owed.get(adapter) ?? 0));
