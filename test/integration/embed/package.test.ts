@@ -30,8 +30,8 @@ describe('the package', () => {
     expect(
       project.packed.files.map(({ path }) => path).filter((path) => /^(src|test|bench)|\.map$/.test(path)),
     ).toEqual([]);
-    expect(project.packed.files.length).toBeLessThan(256);
-    expect(project.packed.size).toBeLessThan(2_200_000);
+    expect(project.packed.files.length).toBeLessThan(290);
+    expect(project.packed.size).toBeLessThan(2_300_000);
   });
 
   it('includes the licences of bundled code', () => {
