@@ -13,7 +13,7 @@ import { noteArgument, noteBytes, noteItem, noteKey, wanted } from "../notify";
 import { preserve } from "../snapshot/copy-on-write";
 import { state } from "../state";
 import { count, countMany } from "../stats";
-import { dictOf, hasExpired } from "../value/value";
+import { dictOf, hasExpired, isAlwaysPresent } from "../value/value";
 import { hasWaitedKeys, signalRemoval } from "../wait/signal";
 import { databaseRoot, noteRemoved } from "./databases";
 import { disposeItem } from "./dispose";
@@ -47,6 +47,7 @@ export function find(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize
   slot = findSlot(root, key, keyBytes, keyHash);
   if (slot == 0) return 0;
   const item: usize = load<u32>(slot);
+  if (isAlwaysPresent(item)) return item;
   if (hasExpired(item, now)) {
     if (isFrozen) {
       announceEarly(item, keyHash, now);

@@ -129,12 +129,17 @@ function adoptRoot(item: usize): void {
   if (isTrie(dictOf(item))) nodeAt(asTrie(dictOf(item)).root).parent = valueField(item);
 }
 
+/** Whether the item has nothing that could make it count as missing. */
+@inline
+export function isAlwaysPresent(item: usize): bool {
+  return (flagsOf(item) & (VOLATILE | FIELD_TIMER | HAS_EXTENSION)) == 0;
+}
+
 /** Whether the key counts as missing at `time`: it has expired, or all its fields have, or a tag is invalidated. */
 @inline
 export function hasExpired(item: usize, time: i64): bool {
-  const flags = flagsOf(item);
-  if ((flags & (VOLATILE | FIELD_TIMER | HAS_EXTENSION)) == 0) return false;
-  if ((flags & VOLATILE) != 0 && expiryOf(item) <= time) return true;
+  if (isAlwaysPresent(item)) return false;
+  if ((flagsOf(item) & VOLATILE) != 0 && expiryOf(item) <= time) return true;
   if (hasTagSet(item)) return isGone(tagsOf(item));
   return hasFieldTimer(item) && !hasLiveEntry(dictOf(item), time);
 }
