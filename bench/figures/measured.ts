@@ -36,6 +36,10 @@ export interface Stored {
   readonly measured: Measured;
   readonly network: MeasuredNetwork;
   readonly replicated: MeasuredReplicated;
+  /** From `npm run bench:cache -- --hits --store`. */
+  readonly hits: MeasuredNetwork;
+  /** From `npm run bench:cache -- --next --store`. */
+  readonly next: MeasuredNetwork;
 }
 
 export type Samples = Pick<Measured, 'metrics'>;
