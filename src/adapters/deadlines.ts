@@ -57,7 +57,7 @@ export class Deadlines {
   }
 }
 
-/** A pause that does not keep the process alive. The timers of edge runtimes are numbers. */
+/** A pause that does not keep the process alive. The timers of jsdom are numbers. */
 export function idle(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms).unref?.());
 }

@@ -1,6 +1,6 @@
 /**
  * Keeps a server that is down, silent, read-only or full from holding up its callers: a time limit for each command, and
- * a circuit breaker. It also runs in edge runtimes, so it imports nothing of Node.js.
+ * a circuit breaker.
  *
  * The breaker opens when a command gets no reply, or an invalidation fails. It closes when a probe is answered in time and
  * the backlog is empty. So a caller never reads a value that it has failed to remove.
