@@ -19,6 +19,7 @@ import { usePlainNames } from './bundle/private-names.mjs';
 import { threadText } from './bundle/threads.mjs';
 import { timeModules } from './bundle/time-modules.mjs';
 import { copyTypes } from './bundle/types.mjs';
+import { UNSANDBOXED, unsandboxed } from './bundle/unsandboxed.mjs';
 
 const ROOT = fileURLToPath(new URL('../', import.meta.url));
 const DIST = join(ROOT, 'dist');
@@ -61,6 +62,7 @@ const { outputFiles, metafile } = await build({
     cache: join(DIST, 'adapters/index.js'),
     'next-wrapper': join(DIST, 'adapters/next/wrapper.js'),
     testing: join(DIST, 'testing/index.js'),
+    ...Object.fromEntries(UNSANDBOXED.map((path) => [basename(path, '.js'), join(DIST, path)])),
   },
   chunkNames: '[name]-[hash]',
   outdir: LIB,
@@ -69,7 +71,7 @@ const { outputFiles, metafile } = await build({
   define: { 'process.nextTick': 'ownNextTick', 'process.hrtime': 'ownHrtime', 'Date.now': 'ownDateNow' },
   format: 'esm',
   write: false,
-  plugins: [files, libraries, timeModules, nodeModules],
+  plugins: [unsandboxed, files, libraries, timeModules, nodeModules],
 });
 metafiles.push(metafile);
 

@@ -1,7 +1,8 @@
 /** The public interface: run a server inside a program or a test. */
 export { type Reply, ReplyError } from './clients/in-process/reply-parser.js';
 export type { Word } from './clients/in-process/request-writer.js';
-export { type Config, ConfigError, type ConfigOptions } from './config/index.js';
+export { ConfigError } from './config/error.js';
+export type { Config, ConfigOptions } from './config/index.js';
 export type { BloomInfo, BloomInsertOptions, BloomOptions } from './embed/bloom-methods.js';
 export type { CachedOptions, InvalidateOptions } from './embed/cache.js';
 export type { Client, ClientOptions, TransactionOptions } from './embed/client.js';
@@ -33,5 +34,5 @@ export type {
   TrimOptions,
 } from './embed/stream-methods.js';
 export type { Key, Keys, MatchOptions, Pairs, Value, WaitOptions } from './embed/words.js';
-export { dropInServer } from './testing/drop-in-server.js';
+export { allowRealServer, dropInServer } from './testing/drop-in-server.js';
 export { VERSION } from './version.js';

@@ -3,6 +3,7 @@
  * emits CommonJS only without code splitting, and every start would then have to read the whole bundle.
  */
 import { init, parse } from 'es-module-lexer';
+import { requireOf } from './unsandboxed.mjs';
 
 await init;
 
@@ -47,6 +48,5 @@ function statementOf(beginning, name) {
 }
 
 function loadOf(name) {
-  const text = JSON.stringify(name);
-  return name.startsWith('.') ? `require(${text})` : `process.getBuiltinModule(${text})`;
+  return name.startsWith('.') ? requireOf(name) : `process.getBuiltinModule(${JSON.stringify(name)})`;
 }

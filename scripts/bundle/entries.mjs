@@ -3,11 +3,33 @@
  * src/adapters, so it cannot be part of the bundle.
  */
 
-/** The package is loaded by a path, because a test maps its name to this file. The last line names its exports for ESM. */
-const dropIn = (wrap, path) => `'use strict';
-module.exports = require('./testing.js').${wrap}(require('${path}'));
+/**
+ * Loads the real package, although a test has mapped its name to a drop-in, or mocked it. Jest and Bun mock a file under
+ * all its names. Without `injectGlobals`, Jest gives its object only on request.
+ */
+const ACTUAL = `'use strict';
+module.exports = (path, load) => {
+  if (process.versions.bun && process.env.NODE_ENV === 'test') return require(require.resolve(path) + '?actual');
+  const isInJest = process.env.JEST_WORKER_ID && !(process.getBuiltinModule('node:vm').Script instanceof Function);
+  return isInJest ? module.require('@jest/globals').jest.requireActual(path) : load();
+};
+`;
+
+/** The plain `require` is for bundlers. */
+const actual = (path) => `require('./actual.js')('${path}', () => require('${path}'))`;
+
+/** The last line names the exports for ESM. */
+const dropIn = (wrap, path, load = actual(path)) => `'use strict';
+module.exports = require('./testing.js').${wrap}(() => ${load});
 0 && (module.exports = { ...require('${path}') });
 `;
+
+const LOAD_NODE_REDIS = `{
+  try {
+    if (parseInt(require('redis/package.json').version) < 4) return ${actual('redis/index.js')};
+  } catch {}
+  return ${actual('redis/dist/index.js')};
+}`;
 
 const SERVER_TYPES = `import type { EmbeddedServer } from './types/index.js';
 
@@ -81,6 +103,8 @@ if (process.env.NEXT_RUNTIME === 'edge') {
 
 export const ENTRIES = {
   ...NEXT_ENTRIES,
+  'actual.js': ACTUAL,
+  'ioredis-mock.js': dropIn('wrapIoredisAsMock', 'ioredis/built/index.js'),
   'ioredis.js': dropIn('wrapIoredis', 'ioredis/built/index.js'),
   'ioredis.d.ts': `export * from 'ioredis';
 export { default } from 'ioredis';
@@ -92,28 +116,43 @@ declare module 'ioredis' {
   }
 }
 `,
-  'redis.js': dropIn('wrapNodeRedis', 'redis/dist/index.js'),
+  'redis.js': dropIn('wrapNodeRedis', 'redis/dist/index.js', LOAD_NODE_REDIS),
   'redis.d.ts': `export * from 'redis';\n`,
-  'vitest.mjs': `import { afterEach, beforeAll, beforeEach } from 'vitest';
+  'register.js': `require('./testing.js').redirectClients();\n`,
+  'register.d.ts': 'export {};\n',
+  'vitest.mjs': `import { afterAll, beforeEach } from 'vitest';
 import testing from './testing.js';
 
 export const { server } = testing;
-await testing.serveTests({ beforeAll, beforeEach, afterEach });
+await testing.serveVitest({ afterAll, beforeEach });
 `,
-  // Jest awaits a function that a set-up file exports.
-  'jest.js': `'use strict';
-const { server, serveTests } = require('./testing.js');
+  'bun.mjs': `import { afterEach, beforeAll, beforeEach } from 'bun:test';
+import testing from './testing.js';
 
-const ready = serveTests({ beforeAll, beforeEach, afterEach });
+export const { server } = testing;
+await testing.serveJest({ afterEach, beforeAll, beforeEach });
+`,
+  // Jest 30 awaits a function that a set-up file exports.
+  'jest.js': `'use strict';
+const { server, serveJest } = require('./testing.js');
+
+const hooks = typeof beforeAll === 'function' ? globalThis : require('@jest/globals');
+if (!hooks.beforeAll) throw new Error('ringshard/jest belongs in setupFilesAfterEnv');
+const ready = serveJest(hooks);
 module.exports = () => ready;
 module.exports.server = server;
 `,
-  'node-test.js': `'use strict';
-const { afterEach, before, beforeEach } = require('node:test');
-const { server, serveTests } = require('./testing.js');
+  'mocha.js': `'use strict';
+const { server, serveMocha } = require('./testing.js');
 
 exports.server = server;
-exports.ready = serveTests({ beforeAll: before, beforeEach, afterEach });
+exports.mochaHooks = serveMocha();
+`,
+  'node-test.js': `'use strict';
+const { server, serveNodeTest } = require('./testing.js');
+
+exports.server = server;
+exports.ready = serveNodeTest(require('node:test'));
 `,
   'node-test.mjs': `import helper from './node-test.js';
 

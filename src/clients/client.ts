@@ -55,7 +55,7 @@ export class Client {
   giveUp: ((refusal: string) => void) | undefined;
   /** If not, a blocking command that finds nothing replies null at once. */
   mayBlock = true;
-  /** For a drop-in client, the address that it means. It may log in as anyone, and take the server for a cluster. */
+  /** Set for a drop-in client, which may log in as anyone, and see a Sentinel or a cluster with this one node. */
   dropInFor: { readonly host: string; readonly port: number } | undefined;
   /** It carries the HTTP requests of many clients. */
   isShared = false;

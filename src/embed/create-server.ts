@@ -3,27 +3,16 @@
  * prints nothing by default.
  */
 
-import { randomUUID } from 'node:crypto';
 import { InProcessClient } from '../clients/in-process/client.js';
-import {
-  ANY,
-  type Config,
-  type ConfigOptions,
-  configOf,
-  LiveConfig,
-  resolveOutputPath,
-  thisMachine,
-} from '../config/index.js';
-import { Logger } from '../logger/index.js';
-import { describePersistence } from '../server/durability/stored-data.js';
-import { Node } from '../server/node.js';
+import { ConfigError } from '../config/error.js';
+import type { ConfigOptions } from '../config/index.js';
 import type { Address, Server } from '../server/server.js';
 import { Client, type ClientOptions } from './client.js';
 import { ServerTime } from './clock.js';
 import type { Clock, Snapshot } from './controls.js';
-import { despiteFakeTicks } from './fake-ticks.js';
 import { KeepAlive } from './keep-alive.js';
 import { MemorySnapshot } from './snapshot.js';
+import type { StartedNode } from './start-node.js';
 import { Transport } from './transport.js';
 
 /**
@@ -70,16 +59,6 @@ export interface EmbeddedServer extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-const DEFAULTS = {
-  port: 0,
-  bind: ['127.0.0.1'],
-  httpPort: 0,
-  memcachedPort: 0,
-  httpBind: ['127.0.0.1'],
-  shards: 1,
-  ioThreads: 1,
-} satisfies Partial<Config>;
-
 /**
  * Starts a server. Rejects if it cannot listen, or with a `ConfigError` for invalid options. With `join`, it resolves
  * only when a member has given this node a place.
@@ -91,57 +70,36 @@ export function createServer(options: CreateServerOptions = {}): Promise<Embedde
 /** @internal A server without a port is for drop-in clients, and stays open until the process ends. */
 export async function startServer(options: CreateServerOptions, hasNoPort: boolean): Promise<Embedded> {
   const { onLog, onEnd, ...given } = options;
-  const { config } = configOf(given, thisMachine(), { ...DEFAULTS, upstashToken: randomUUID() });
-  const isLogged = onLog !== undefined || given.loglevel !== undefined || given.logfile !== undefined;
-  const log = new Logger({
-    level: isLogged ? config.loglevel : 'nothing',
-    format: config.logFormat,
-    ...(onLog === undefined ? { file: resolveOutputPath(config, config.logfile) } : { write: onLog }),
-  });
-  try {
-    // Do not load a dump file that merely happens to be in the host program's working directory.
-    const isFresh = given.dir === undefined && given.dbfilename === undefined && given.save === undefined;
-    let embedded: Embedded | undefined;
-    const ended: CreateServerOptions['onEnd'] = (...how) => {
-      embedded?.ended();
-      onEnd?.(...how);
-    };
-    const node = await despiteFakeTicks(
-      Node.start({ config: new LiveConfig(config), log, isFresh, hasNoPort, onEnd: ended }),
-    );
-    const { current } = node.server.parts.config;
-    node.server.unref();
-    log.notice(`Ready: ${describePersistence(current)}`);
-    embedded = new Embedded(node, log, hasNoPort);
-    if (hasFixedAddress(current)) embedded.markExposed();
-    return embedded;
-  } catch (error) {
-    log.close();
-    throw error;
-  }
+  let embedded: Embedded | undefined;
+  const ended: CreateServerOptions['onEnd'] = (...how) => {
+    embedded?.ended();
+    onEnd?.(...how);
+  };
+  const { startNode } = await import('./start-node.js');
+  const node = await startNode(given, { hasNoPort, onLog, onEnd: ended }).catch(rethrow);
+  embedded = new Embedded(node, hasNoPort);
+  return embedded;
 }
 
-/** Whether other processes can know the server's address in advance. */
-function hasFixedAddress(config: Config): boolean {
-  const { port, tlsPort, httpPort, httpTlsPort, memcachedPort, memcachedTlsPort, clusterEnabled } = config;
-  const ports = [port, tlsPort, httpPort, httpTlsPort, memcachedPort, memcachedTlsPort, config.upstashPort];
-  return clusterEnabled || config.unixsocket !== '' || ports.some((one) => one !== 0 && one !== ANY);
+/** An error from outside the program's sandbox gets the class that the program knows. */
+function rethrow(error: unknown): never {
+  if (error instanceof Error) throw error;
+  throw Object.setPrototypeOf(error, ((error as Error).name === 'ConfigError' ? ConfigError : Error).prototype);
 }
 
 /** @internal */
 export class Embedded implements EmbeddedServer {
-  readonly #node: Node;
-  readonly #log: Logger;
+  readonly #node: StartedNode;
   readonly #alive: KeepAlive;
   readonly #time: ServerTime;
   readonly clock: Clock;
 
-  constructor(node: Node, log: Logger, staysOpen: boolean) {
+  constructor(node: StartedNode, staysOpen: boolean) {
     this.#node = node;
-    this.#log = log;
     this.#alive = new KeepAlive(staysOpen ? () => Promise.resolve() : () => this.close());
     this.#time = new ServerTime(node.server);
     this.clock = this.#time.clock;
+    if (node.hasFixedAddress) this.#alive.markExposed();
   }
 
   get #server(): Server {
@@ -152,10 +110,6 @@ export class Embedded implements EmbeddedServer {
   ended(): void {
     this.#time.stop();
     this.#alive.end();
-  }
-
-  markExposed(): void {
-    this.#alive.markExposed();
   }
 
   /** The server, for the address getters: once an address has been read, it may be passed to other processes. */
@@ -195,7 +149,11 @@ export class Embedded implements EmbeddedServer {
   }
 
   reloadTls(): void {
-    this.#server.reloadTls();
+    try {
+      this.#server.reloadTls();
+    } catch (error) {
+      rethrow(error);
+    }
   }
 
   get isClosed(): boolean {
@@ -211,7 +169,7 @@ export class Embedded implements EmbeddedServer {
   readonly #onBusy = (isBusy: boolean): void => this.#alive.need(isBusy);
 
   client(options: ClientOptions = {}): Client {
-    return new Client(new Transport(this.parts, { ...options, onBusy: this.#onBusy }));
+    return new Client(new Transport(this.parts, this.#node.multi, { ...options, onBusy: this.#onBusy }));
   }
 
   async reset(): Promise<void> {
@@ -239,9 +197,8 @@ export class Embedded implements EmbeddedServer {
 
   async close(): Promise<void> {
     this.#alive.need(true);
-    const problem = await despiteFakeTicks(this.#node.stop());
+    const problem = await this.#node.stop();
     this.ended();
-    this.#log.close();
     if (problem !== undefined) process.emitWarning(`the data was not saved: ${problem}`, 'RingshardWarning');
   }
 

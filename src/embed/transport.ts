@@ -9,7 +9,7 @@ import { type Reply, ReplyError } from '../clients/in-process/reply-parser.js';
 import type { Word } from '../clients/in-process/request-writer.js';
 import { transactionOutcome } from '../clients/in-process/transaction.js';
 import type { ClientParts } from '../clients/parts.js';
-import { type Command, commandByName } from '../commands/table.js';
+import type { Command } from '../commands/table.js';
 
 type Parts = InProcessParts & ClientParts & { readonly isStopping: () => boolean };
 
@@ -20,6 +20,7 @@ const UNQUEUED: ReadonlySet<string> = new Set(['multi', 'exec', 'discard', 'watc
 
 export class Transport extends InProcessClient {
   readonly #server: Parts;
+  readonly #multi: Command;
   readonly #options: InProcessClientOptions;
   readonly #idle: InProcessClient[] = [];
   /** The connections that are in use, each with its call's signal. */
@@ -27,9 +28,10 @@ export class Transport extends InProcessClient {
   /** Waits per signal. They share one listener, since Node.js warns about more than ten. */
   readonly #signals = new Map<AbortSignal, number>();
 
-  constructor(server: Parts, options: InProcessClientOptions) {
+  constructor(server: Parts, multi: Command, options: InProcessClientOptions) {
     super(server, options);
     this.#server = server;
+    this.#multi = multi;
     this.#options = options;
     // CLIENT KILL and QUIT end the waits too.
     void this.closed.then(() => this.close());
@@ -77,7 +79,7 @@ export class Transport extends InProcessClient {
       if (UNQUEUED.has(String(words[0]).toLowerCase())) throw new TypeError(`${words[0]} cannot be in a transaction`);
     }
     // After a refused MULTI, the commands would run one by one.
-    const refusal = this.#server.access.refusal(this.identity.connection, commandByName('multi') as Command, []);
+    const refusal = this.#server.access.refusal(this.identity.connection, this.#multi, []);
     if (refusal !== undefined) throw new ReplyError(refusal.text);
     return transactionOutcome([['MULTI'], ...requests, ['EXEC']].map((words) => this.call(words, wantsBytes)));
   }
@@ -86,7 +88,7 @@ export class Transport extends InProcessClient {
   async fork(): Promise<Transport> {
     await this.answered();
     if (this.#isClosing) throw new Error('the client is closed');
-    const other = new Transport(this.#server, this.#options);
+    const other = new Transport(this.#server, this.#multi, this.#options);
     this.#shareState(other);
     return other;
   }

@@ -1,13 +1,16 @@
-/** The way from a drop-in client to its server's clock and data. */
+/** What a test can say about an address. */
 import type { EmbeddedServer } from '../embed/create-server.js';
-import { addressOf, hostedAt } from './servers.js';
+import { type AnyAddress, addressOf, textOf } from './address.js';
+import { currentScope } from './scope.js';
 
-/**
- * The server to which `ringshard/ioredis` and `ringshard/redis` connect for a URL, or a host and port. The default is
- * theirs, `localhost:6379`.
- */
-export function dropInServer(
-  address?: string | { readonly host?: string; readonly port?: number },
-): Promise<EmbeddedServer> {
-  return hostedAt(addressOf(address)).started;
+/** The server to which drop-in and redirected clients connect for an address. The default is theirs, `localhost:6379`. */
+export function dropInServer(address?: AnyAddress): Promise<EmbeddedServer> {
+  return currentScope().hostedAt(addressOf(address)).started;
+}
+
+/** Lets the clients that this test file makes from now on connect to whatever is at these addresses. */
+export function allowRealServer(...addresses: [AnyAddress, ...AnyAddress[]]): void {
+  // An environment variable that is not set must not stand for localhost:6379.
+  if (addresses.length === 0 || !addresses.every(Boolean)) throw new TypeError('allowRealServer needs an address');
+  for (const address of addresses) currentScope().allowed.add(textOf(addressOf(address)));
 }

@@ -1,11 +1,12 @@
-/** `ringshard/ioredis`: the user's own ioredis, whose clients connect to embedded servers. */
-import { type SeedOptions, seed } from './seed.js';
-import { type Address, type AddressOptions, addressOf, hostedAt } from './servers.js';
-import { DropInSocket } from './socket.js';
+/** `ringshard/ioredis` and `ringshard/ioredis-mock`: the user's own ioredis, whose clients connect to embedded servers. */
+import { type Address, type AddressOptions, type AnyAddress, addressOf } from './address.js';
+import { currentScope } from './scope.js';
+import { type SeedOptions, seedOf } from './seed.js';
+import type { DropInSocket } from './socket.js';
 
 interface Options extends AddressOptions, SeedOptions {
   readonly Connector?: unknown;
-  readonly sentinels?: unknown;
+  readonly sentinels?: readonly AddressOptions[] | null;
   /** The master's name, with `sentinels`. */
   readonly name?: string;
 }
@@ -14,13 +15,10 @@ interface ClusterOptions {
   readonly redisOptions?: Options;
 }
 
-type StartupNode = AddressOptions | string | number;
-
 /** What this file uses of the package. */
 interface Ioredis {
   new (...args: unknown[]): { readonly options: Options; emit(event: 'error', error: Error): unknown };
-  readonly Cluster: new (nodes: readonly StartupNode[], options: object) => object;
-  readonly defaultOptions: object;
+  readonly Cluster: new (nodes: readonly AnyAddress[], options: object) => object;
 }
 
 /** Implements ioredis's `Connector` option. */
@@ -42,7 +40,7 @@ class EmbeddedConnector {
   }
 
   connect(): Promise<DropInSocket> {
-    this.#socket = new DropInSocket(this.address);
+    this.#socket = currentScope().open(this.address, this.address);
     return Promise.resolve(this.#socket);
   }
 
@@ -51,7 +49,24 @@ class EmbeddedConnector {
   }
 }
 
-export function wrapIoredis(Real: Ioredis): unknown {
+/** Its servers follow fake timers, as ioredis-mock does. */
+export function wrapIoredisAsMock(load: () => Ioredis): unknown {
+  return wrapIoredis(load, true);
+}
+
+export function wrapIoredis(load: () => Ioredis, followsDate = false): unknown {
+  const scope = currentScope();
+  // First, because ioredis keeps the `dns.lookup` that it finds.
+  scope.redirect('in tests');
+  const Real = load();
+
+  /** Only ioredis knows how to read its arguments. */
+  function isAllowed(others: readonly unknown[], options: Options): boolean {
+    if (scope.allowed.size === 0) return false;
+    const parsed = new Real(...others, { ...options, lazyConnect: true }).options;
+    return scope.allows(addressOf(parsed.sentinels?.[0] ?? parsed));
+  }
+
   class Redis extends Real {
     static createClient(...args: unknown[]): Redis {
       return new Redis(...args);
@@ -61,11 +76,21 @@ export function wrapIoredis(Real: Ioredis): unknown {
       const isOptions = (arg: unknown): arg is Options => typeof arg === 'object' && arg !== null;
       const { data, Connector, ...options } = args.find(isOptions) ?? {};
       const others = args.filter((arg) => arg != null && !isOptions(arg));
+      const isReal = isAllowed(others, options);
+      if (isReal && data !== undefined) throw new TypeError('`data` is not stored on a real server');
       // ioredis lets earlier arguments win, and takes three.
-      super(...others, { ...options, Connector: isEmbedded(Connector) ? Connector : EmbeddedConnector });
+      super(
+        ...others,
+        isReal ? options : { ...options, Connector: isEmbedded(Connector) ? Connector : EmbeddedConnector },
+      );
+      if (isReal) return;
+      const { address } = new EmbeddedConnector(this.options);
+      if (followsDate) scope.hostedAt(address).followDate();
       if (data === undefined) return;
-      const hosted = hostedAt(new EmbeddedConnector(this.options).address);
-      seed(hosted, { ...this.options, data }, (error) => this.emit('error', error));
+      const [seed, hosted] = [seedOf({ ...this.options, data }), scope.hostedAt(address)];
+      const failed = (error: Error): unknown => this.emit('error', error);
+      hosted.whenStarted((server) => void seed(server).catch(failed), failed);
+      if (!scope.isInTest()) hosted.seeds.push(seed);
     }
 
     duplicate(override?: Options): Redis {
@@ -75,7 +100,7 @@ export function wrapIoredis(Real: Ioredis): unknown {
 
   /** All of its nodes are the server of the first. */
   class Cluster extends Real.Cluster {
-    constructor(nodes: readonly StartupNode[], options: ClusterOptions = {}) {
+    constructor(nodes: readonly AnyAddress[], options: ClusterOptions = {}) {
       const address = addressOf(nodes[0]);
       class Connector extends EmbeddedConnector {
         constructor() {
@@ -83,16 +108,14 @@ export function wrapIoredis(Real: Ioredis): unknown {
         }
       }
       const dnsLookup = (host: string, done: (error: null, address: string) => void): void => done(null, host);
-      super(nodes, {
-        ...options,
-        dnsLookup,
-        useSRVRecords: false,
-        redisOptions: { ...options.redisOptions, Connector },
-      });
+      const embedded = { dnsLookup, useSRVRecords: false, redisOptions: { ...options.redisOptions, Connector } };
+      super(nodes, scope.allows(address) ? options : { ...options, ...embedded });
+      if (scope.allows(address)) return;
+      scope.clusterNode ??= address;
+      if (followsDate) scope.hostedAt(address).followDate();
     }
   }
 
-  followVitestMock(Real);
   for (const [name, descriptor] of Object.entries(Object.getOwnPropertyDescriptors(Real))) {
     const own = { default: Redis, Redis, Cluster }[name];
     if (own !== undefined) Object.defineProperty(Redis, name, { value: own, enumerable: true });
@@ -103,24 +126,4 @@ export function wrapIoredis(Real: Ioredis): unknown {
 
 function isEmbedded(Connector: unknown): boolean {
   return typeof Connector === 'function' && Connector.prototype instanceof EmbeddedConnector;
-}
-
-/** Vitest's record of `vi.mock` calls, which is not documented. */
-interface Mocker {
-  getMockerRegistry?(): { keys(): Iterable<string>; get(key: string): { readonly raw?: string } | undefined };
-}
-
-/**
- * `vi.mock` does not reach libraries in node_modules, such as BullMQ, which would connect to a real Redis. So while a
- * test file mocks ioredis, the real package connects to the embedded servers too.
- */
-function followVitestMock({ defaultOptions }: Ioredis): void {
-  const mocker = (): Mocker | undefined => (globalThis as { __vitest_mocker__?: Mocker }).__vitest_mocker__;
-  if (mocker() === undefined) return;
-  const get = (): unknown => {
-    const mocks = mocker()?.getMockerRegistry?.();
-    const isMocked = [...(mocks?.keys() ?? [])].some((key) => mocks?.get(key)?.raw === 'ioredis');
-    return isMocked ? EmbeddedConnector : undefined;
-  };
-  Object.defineProperty(defaultOptions, 'Connector', { get, enumerable: true, configurable: true });
 }

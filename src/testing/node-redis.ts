@@ -1,10 +1,10 @@
 /**
  * `ringshard/redis`: the user's own node-redis, whose clients connect to embedded servers. node-redis has no option for
- * a socket, but passes its `socket` options on to Node.js. So the functions that open sockets are wrapped, and act only
- * on options that have a mark.
+ * a socket, but passes its `socket` options on to Node.js. So they get a mark, on which redirect.ts acts.
  */
-import { type Address, type AddressOptions, addressOf } from './servers.js';
-import { DropInSocket } from './socket.js';
+import { OPEN_SOCKET } from '../base/open-socket.js';
+import { type Address, type AddressOptions, addressOf } from './address.js';
+import { currentScope } from './scope.js';
 
 interface ClientOptions {
   readonly url?: string;
@@ -16,6 +16,11 @@ interface ClusterOptions {
   readonly defaults?: ClientOptions;
 }
 
+interface SentinelOptions {
+  readonly nodeClientOptions?: ClientOptions;
+  readonly sentinelClientOptions?: ClientOptions;
+}
+
 interface Client {
   duplicate(overrides?: ClientOptions): Client;
 }
@@ -25,27 +30,16 @@ interface NodeRedis {
   createClient(options: ClientOptions): Client;
   createClientPool?(options: ClientOptions, poolOptions: unknown): unknown;
   createCluster(options: ClusterOptions): unknown;
-  createSentinel?(): unknown;
-}
-
-/** Its value opens the socket. Jest loads this module many times, but Node's only once. */
-const MARK = Symbol.for('ringshard.connect');
-type Connect = ((...args: unknown[]) => unknown) & { [MARK]?: true };
-type Marked = { readonly [MARK]?: (options: AddressOptions) => DropInSocket } & AddressOptions;
-
-function wrapConnect(module: 'node:net' | 'node:tls', name: string): void {
-  const owner = process.getBuiltinModule(module) as unknown as Record<string, Connect>;
-  const real = owner[name] as Connect;
-  if (real[MARK] === true) return;
-  const connect: Connect = (...args) => (args[0] as Marked | undefined)?.[MARK]?.(args[0] as Marked) ?? real(...args);
-  connect[MARK] = true;
-  owner[name] = connect;
+  createSentinel?(options: SentinelOptions): unknown;
 }
 
 /** With `address`, the clients ignore their own. Maintenance notifications would look up the host. */
 function marked(options: ClientOptions = {}, address?: Address): ClientOptions {
-  const open = (own: AddressOptions): DropInSocket => new DropInSocket(address ?? addressOf(own));
-  const extra = { maintNotifications: 'disabled', socket: { ...options.socket, [MARK]: open } };
+  const open = (own: AddressOptions): unknown => {
+    const [scope, meant] = [currentScope(), address ?? addressOf(own)];
+    return scope.allows(meant) ? undefined : scope.open(meant, meant);
+  };
+  const extra = { maintNotifications: 'disabled', socket: { ...options.socket, [OPEN_SOCKET]: open } };
   return { ...options, ...extra };
 }
 
@@ -58,21 +52,27 @@ function withMarkedDuplicates(client: Client): Client {
   return Object.defineProperty(client, 'duplicate', { value, writable: true, configurable: true });
 }
 
-export function wrapNodeRedis(real: NodeRedis): unknown {
-  wrapConnect('node:net', 'connect');
-  wrapConnect('node:net', 'createConnection');
-  wrapConnect('node:tls', 'connect');
+export function wrapNodeRedis(load: () => NodeRedis): unknown {
+  const [scope, real] = [currentScope(), load()];
+  // Up to version 3, the package has no clusters, and passes no options on.
+  const takesMark = typeof real.createCluster === 'function';
+  scope.redirect(takesMark ? 'in tests' : 'always');
+  if (!takesMark) return real;
   const wrapped: Required<NodeRedis> = {
     createClient: (options) => withMarkedDuplicates(real.createClient(marked(options))),
     createClientPool: (options, poolOptions) => real.createClientPool?.(marked(options), poolOptions),
     createCluster: (options) => {
       const [first] = options.rootNodes ?? [];
       const address = addressOf(first?.url ?? first?.socket);
+      if (!scope.allows(address)) scope.clusterNode ??= address;
       return real.createCluster({ ...options, defaults: marked(options.defaults, address) });
     },
-    createSentinel: () => {
-      throw new Error('ringshard/redis has no createSentinel: use createClient');
-    },
+    createSentinel: (options) =>
+      real.createSentinel?.({
+        ...options,
+        nodeClientOptions: marked(options.nodeClientOptions),
+        sentinelClientOptions: marked(options.sentinelClientOptions),
+      }),
   };
   return { ...real, ...Object.fromEntries(Object.entries(wrapped).filter(([name]) => name in real)) };
 }

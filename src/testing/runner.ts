@@ -1,21 +1,24 @@
-/** `ringshard/vitest`, `ringshard/jest` and `ringshard/node-test`: a server for a test file. */
-import { type Embedded, type EmbeddedServer, startServer } from '../embed/create-server.js';
-import { variablesOf } from '../embed/variables.js';
-import { addressOf, host, resetAll } from './servers.js';
+/** The set-up modules of the test runners: a server for a test file, redirected clients, and a reset before each test. */
+import { randomUUID } from 'node:crypto';
+import { type EmbeddedServer, startServer } from '../embed/create-server.js';
+import { type Reachable, variablesOf } from '../embed/variables.js';
+import { addressOf } from './address.js';
+import { Hosted } from './hosted.js';
+import { currentScope } from './scope.js';
 
-type Hook = (run: () => unknown) => void;
+type Hook<Context = never> = (run: (context: Context) => unknown) => void;
+type Hooks<Name extends string, Context = never> = Readonly<Record<Name, Hook<Context>>>;
 
-interface Hooks {
-  readonly beforeAll: Hook;
-  readonly beforeEach: Hook;
-  readonly afterEach: Hook;
-}
-
-let current: Embedded | undefined;
+/** The variables have these hosts until the server has its ports. They lead to it within this process, and nowhere else. */
+const EARLY_HOST = 'ringshard.invalid';
+const EARLY_UPSTASH_HOST = 'upstash.ringshard.invalid';
+/** The variables of the application's one server. Clients that use others are redirected, unless the test allows them. */
+const REPLACED = /^((REDIS|VALKEY)_?[A-Z]+|KV_\w+)$/;
 
 /** Stands for the current file's server, because CommonJS cannot wait for it before it exports. */
 export const server = new Proxy({} as EmbeddedServer, {
   get(_, name): unknown {
+    const current = currentScope().own?.server;
     if (current !== undefined) {
       const value: unknown = Reflect.get(current, name);
       return typeof value === 'function' ? value.bind(current) : value;
@@ -25,28 +28,100 @@ export const server = new Proxy({} as EmbeddedServer, {
   },
 });
 
-async function start(): Promise<void> {
-  if (current === undefined || current.isClosed) current = await startServer({ upstashPort: 'any' }, false);
-  host(addressOf(current.url), Promise.resolve(current));
-  Object.assign(process.env, variablesOf(current));
+export function redirectClients(): void {
+  currentScope().redirect('always');
 }
 
-/**
- * Resolves when the server runs and its environment variables are set. No hook closes it, because the file's own hooks
- * may run later and still use it. It ends with the process, or in Jest with the next file (servers.ts).
- */
-export function serveTests(hooks: Hooks): Promise<void> {
-  const ready = start();
-  // Concurrent tests and subtests must not lose the data of one that runs.
+function setVariables(reachable: Reachable): void {
+  const inherited = Object.entries(process.env).filter(([name]) => REPLACED.test(name));
+  Object.assign(process.env, variablesOf(reachable, Object.fromEntries(inherited)));
+}
+
+/** No hook closes the server, because the file's own hooks may run later and still use it. It ends with the scope. */
+async function start(): Promise<void> {
+  const scope = currentScope();
+  redirectClients();
+  if (scope.own === undefined || scope.own.server?.isClosed === true) {
+    const [early, upstashToken] = [addressOf(EARLY_HOST), randomUUID()];
+    scope.own = scope.host(early, new Hosted(startServer({ upstashPort: 'any', upstashToken }, false)));
+    const url = `redis://${early.host}:${early.port}`;
+    setVariables({ url, port: early.port, upstashUrl: `http://${EARLY_UPSTASH_HOST}`, upstashToken });
+  }
+  const started = await scope.own.started;
+  scope.host(addressOf(started.url), scope.own);
+  scope.localPorts.set(EARLY_HOST, started.port).set(EARLY_UPSTASH_HOST, addressOf(started.upstashUrl).port);
+  setVariables(started);
+}
+
+/** Resets the servers before a test, unless that would take the data of a concurrent test or a parent. */
+class Tests {
+  /** Resolves when the server runs and the variables have its ports. */
+  readonly ready = start();
+  /** Runners leave out `afterEach` after a skip or a failed hook, so each test also has a way to ask. */
+  readonly #running = new Map<unknown, () => boolean>();
+  #reset: Promise<void> | undefined;
+
+  constructor() {
+    currentScope().isInTest = () => this.#isAnyRunning();
+  }
+
+  #isAnyRunning(): boolean {
+    for (const [test, isRunning] of this.#running) if (!isRunning()) this.end(test);
+    return this.#running.size !== 0;
+  }
+
+  begin(test: unknown, isRunning = (): boolean => true): Promise<void> | undefined {
+    // It may be a retry.
+    this.end(test);
+    if (!this.#isAnyRunning()) this.#reset = this.ready.then(() => currentScope().reset());
+    this.#running.set(test, isRunning);
+    return this.#reset;
+  }
+
+  end(test: unknown): void {
+    this.#running.delete(test);
+  }
+}
+
+/** Also for Bun. Their hooks do not learn which test they run for. */
+export function serveJest(hooks: Hooks<'beforeAll' | 'beforeEach' | 'afterEach'>): Promise<void> {
+  // After `jest.resetModules()` a test may load the module again, where no hook can be added.
+  const { own } = currentScope();
+  if (own !== undefined) return own.started.then(() => {});
+  const tests = new Tests();
   let running = 0;
-  let reset: Promise<void> | undefined;
-  hooks.beforeAll(() => ready);
-  hooks.beforeEach(() => {
-    if (running++ === 0) reset = ready.then(resetAll);
-    return reset;
-  });
+  hooks.beforeAll(() => tests.ready);
+  hooks.beforeEach(() => tests.begin(++running));
   hooks.afterEach(() => {
-    running = Math.max(0, running - 1);
+    if (running !== 0) tests.end(running--);
   });
-  return ready;
+  return tests.ready;
+}
+
+interface VitestContext {
+  readonly task: { readonly result?: { readonly state: string } };
+}
+
+export function serveVitest(hooks: Hooks<'beforeEach' | 'afterAll', VitestContext>): Promise<void> {
+  const tests = new Tests();
+  hooks.beforeEach(({ task }) => tests.begin(task, () => task.result?.state === 'run'));
+  hooks.afterAll(() => currentScope().forgetFile());
+  return tests.ready;
+}
+
+export function serveNodeTest(
+  hooks: Hooks<'before' | 'beforeEach' | 'afterEach', { readonly signal: AbortSignal }>,
+): Promise<void> {
+  const tests = new Tests();
+  hooks.before(() => tests.ready);
+  hooks.beforeEach(({ signal }) => tests.begin(signal, () => !signal.aborted));
+  hooks.afterEach(({ signal }) => tests.end(signal));
+  return tests.ready;
+}
+
+/** Returns the export `mochaHooks`, which Mocha awaits before it loads the tests. They never overlap. */
+export function serveMocha(): () => Promise<object> {
+  const tests = new Tests();
+  const hooks = { beforeEach: () => tests.begin(undefined), afterEach: () => tests.end(undefined) };
+  return () => tests.ready.then(() => hooks);
 }

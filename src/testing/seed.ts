@@ -1,7 +1,9 @@
 /** The `data` option of ioredis-mock: keys that a new client stores, with a type that follows from each value. */
+
+import { isUint8Array } from 'node:util/types';
 import { InProcessClient } from '../clients/in-process/client.js';
 import type { Word } from '../clients/in-process/request-writer.js';
-import type { Hosted } from './servers.js';
+import type { Embedded } from '../embed/create-server.js';
 
 export interface SeedOptions {
   readonly data?: Readonly<Record<string, unknown>> | undefined;
@@ -9,23 +11,19 @@ export interface SeedOptions {
   readonly keyPrefix?: string | undefined;
 }
 
-/** Stores the data before any request that a client sends later. Throws at once if a value has no Redis type. */
-export function seed(
-  hosted: Hosted,
-  { data = {}, db = 0, keyPrefix = '' }: SeedOptions,
-  failed: (error: Error) => void,
-): void {
+/** Returns what stores the data, before any request that is sent later. Throws if a value has no Redis type. */
+export function seedOf({ data = {}, db = 0, keyPrefix = '' }: SeedOptions): (server: Embedded) => Promise<unknown> {
   const requests = Object.entries(data).flatMap(([name, value]) => requestsOf(keyPrefix + name, value));
-  if (requests.length === 0) return;
-  hosted.whenStarted((server) => {
+  return async (server) => {
     const client = new InProcessClient(server.parts, { isOwn: true });
-    Promise.all([['SELECT', db], ...requests].map((request) => client.call(request))).catch(failed);
+    const stored = Promise.all([['SELECT', db], ...requests].map((request) => client.call(request)));
     void client.close();
-  }, failed);
+    return stored;
+  };
 }
 
 function requestsOf(key: string, value: unknown): Word[][] {
-  if (value === null || typeof value !== 'object' || value instanceof Uint8Array) return [['SET', key, wordOf(value)]];
+  if (value === null || typeof value !== 'object' || isUint8Array(value)) return [['SET', key, wordOf(value)]];
   const [command, words] = collectionOf(value);
   const remove = ['DEL', key];
   return words.length === 0 ? [remove] : [remove, [command, key, ...words.map(wordOf)]];
@@ -40,7 +38,7 @@ function collectionOf(value: object): [command: string, words: readonly unknown[
 }
 
 function wordOf(value: unknown): Word {
-  if (value instanceof Uint8Array) return Buffer.from(value);
+  if (isUint8Array(value)) return Buffer.from(value);
   if (['string', 'number', 'bigint', 'boolean'].includes(typeof value)) return String(value);
   throw new TypeError('`data` has a value that is no string, number or Buffer, or a collection of those');
 }

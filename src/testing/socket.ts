@@ -3,9 +3,17 @@
  * streams stop under a fake `process.nextTick`.
  */
 import { EventEmitter } from 'node:events';
+import { OPEN_SOCKET } from '../base/open-socket.js';
 import { InProcessConnection } from '../clients/in-process/connection.js';
 import type { Embedded } from '../embed/create-server.js';
-import { type Address, type Hosted, hostedAt } from './servers.js';
+import type { Address } from './address.js';
+import type { Hosted } from './hosted.js';
+
+/** See scope.ts. */
+interface Servers {
+  readonly hasEnded: boolean;
+  hostedAt(address: Address): Hosted;
+}
 
 /** A socket keeps the process alive while it awaits a reply, and checks that this often. */
 const CHECK_MS = 10;
@@ -18,24 +26,29 @@ export class DropInSocket extends EventEmitter {
   readonly writableNeedDrain = false;
   readonly remoteAddress: string;
   readonly remotePort: number;
-  readonly #hosted: Hosted;
+  /** Opens another to the same server. */
+  readonly [OPEN_SOCKET]: () => DropInSocket;
+  readonly #servers: Servers;
   #connection: InProcessConnection | undefined;
   #isAwaiting: () => boolean = () => false;
+  /** Written while it was connecting. */
+  readonly #early: Uint8Array[] = [];
   #corked: Uint8Array[] | undefined;
   #timer: NodeJS.Timeout | undefined;
   #idleTimer: NodeJS.Timeout | undefined;
 
-  constructor(address: Address) {
+  constructor(servers: Servers, address: Address, clusterNode: Address) {
     super();
     this.remoteAddress = address.host;
     this.remotePort = address.port;
-    this.#hosted = hostedAt(address);
+    this.#servers = servers;
+    this[OPEN_SOCKET] = () => new DropInSocket(servers, address, clusterNode);
     // The client adds its listeners in microtasks.
-    const open = (server: Embedded): unknown => setImmediate(() => this.#open(server, address));
-    this.#hosted.whenStarted(open, (error) => this.destroy(error));
+    const open = (server: Embedded): unknown => setImmediate(() => this.#open(server, clusterNode));
+    servers.hostedAt(address).whenStarted(open, (error) => this.destroy(error));
   }
 
-  #open(server: Embedded, address: Address): void {
+  #open(server: Embedded, clusterNode: Address): void {
     if (this.destroyed) return;
     try {
       const { parts } = server;
@@ -44,7 +57,7 @@ export class DropInSocket extends EventEmitter {
         received: (bytes) => process.nextTick(this.#receive, Buffer.from(bytes)),
         closed: () => this.destroy(),
       });
-      connection.client.dropInFor = address;
+      connection.client.dropInFor = clusterNode;
       this.#connection = connection;
       this.#isAwaiting = () => connection.isBusy && !parts.blocked.isEndless(connection.client);
     } catch (error) {
@@ -52,20 +65,26 @@ export class DropInSocket extends EventEmitter {
       return;
     }
     this.connecting = false;
+    if (this.#early.length !== 0) this.write(Buffer.concat(this.#early.splice(0)));
     this.emit('connect');
     this.emit('secureConnect');
   }
 
+  override emit(event: string, ...args: unknown[]): boolean {
+    return !this.#servers.hasEnded && super.emit(event, ...args);
+  }
+
   readonly #receive = (bytes: Buffer): void => {
     this.#idleTimer?.refresh();
-    if (!this.#hosted.isAbandoned) this.emit('data', bytes);
+    this.emit('data', bytes);
   };
 
   write(data: string | Uint8Array): boolean {
     if (!this.writable) return false;
     const bytes = typeof data === 'string' ? Buffer.from(data) : data;
-    if (this.#corked !== undefined) {
-      this.#corked.push(bytes);
+    const held = this.#corked ?? (this.connecting ? this.#early : undefined);
+    if (held !== undefined) {
+      held.push(bytes);
       return true;
     }
     this.#connection?.write(bytes);
@@ -99,6 +118,10 @@ export class DropInSocket extends EventEmitter {
     return this;
   }
 
+  destroySoon(): void {
+    this.end();
+  }
+
   destroy(error?: Error): this {
     if (this.destroyed) return this;
     this.destroyed = true;
@@ -107,7 +130,6 @@ export class DropInSocket extends EventEmitter {
     clearTimeout(this.#idleTimer);
     this.#connection?.destroy();
     process.nextTick(() => {
-      if (this.#hosted.isAbandoned) return;
       if (error !== undefined) this.emit('error', error);
       this.emit('close', error !== undefined);
     });

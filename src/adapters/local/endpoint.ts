@@ -1,7 +1,7 @@
 /** Finds out where and how a client of ioredis or node-redis connects, so that a tracker can do the same. */
 import type { EventEmitter } from 'node:events';
-import { connect, type NetConnectOpts, type Socket } from 'node:net';
-import { connect as connectTls } from 'node:tls';
+import type { NetConnectOpts, Socket } from 'node:net';
+import { OPEN_SOCKET } from '../../base/open-socket.js';
 import { Mistake } from '../../embed/cache-errors.js';
 import { senderOf } from '../client.js';
 
@@ -54,16 +54,24 @@ async function credentialsOf({ options = {} }: NodeRedis): Promise<Credentials> 
   return credentials;
 }
 
+/** In a test, these functions are replaced, and lead to the embedded server that the client has. */
+function connect(options: object, isEncrypted: boolean | undefined): Socket {
+  const marked = { [OPEN_SOCKET]: undefined, ...(options as NetConnectOpts) };
+  if (isEncrypted) return process.getBuiltinModule('node:tls').connect(marked);
+  return process.getBuiltinModule('node:net').connect(marked);
+}
+
 /** The address is the socket's, since the options of a sentinel client do not have it. */
 function connectAsIoredis({ stream, options: { path, family, tls } }: Ioredis): Socket {
   const address = path ? { path } : { host: stream._host ?? stream.remoteAddress, port: stream.remotePort, family };
-  const options = address as NetConnectOpts;
-  return stream.encrypted ? connectTls({ ...options, ...tls }) : connect(options);
+  return connect(
+    { ...address, ...(stream.encrypted && tls), [OPEN_SOCKET]: Reflect.get(stream, OPEN_SOCKET) },
+    stream.encrypted,
+  );
 }
 
 function connectAsNodeRedis({ options: { socket = {} } = {} }: NodeRedis): Socket {
-  const options = { ...socket, port: socket.port ?? 6379 };
-  return socket.tls ? connectTls(options) : connect(options);
+  return connect({ ...socket, port: socket.port ?? 6379 }, socket.tls);
 }
 
 /** Waits until the client is connected. */

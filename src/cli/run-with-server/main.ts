@@ -48,7 +48,7 @@ async function run({ options, command }: RunArguments): Promise<number> {
     ...(options.logfile === undefined && { onLog: (line: string) => process.stderr.write(line) }),
     onEnd: (_, reason = 'a client sent SHUTDOWN') => complain(`the server has stopped: ${reason}`),
   });
-  const code = await runChild(command, variablesOf(server, options.requirepass)).catch(
+  const code = await runChild(command, variablesOf(server, process.env, options.requirepass)).catch(
     (error: NodeJS.ErrnoException) => {
       const isMissing = error.code === 'ENOENT';
       const reason = error.code === 'EACCES' ? 'permission denied' : error.message;

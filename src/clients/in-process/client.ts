@@ -5,6 +5,7 @@
  * Next: connection.ts in this folder.
  */
 
+import { isUint8Array } from 'node:util/types';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import type { Client } from '../client.js';
@@ -152,7 +153,7 @@ export class InProcessClient {
     // Callers may be untyped JavaScript.
     for (const word of words) {
       const type = typeof word;
-      if (type === 'string' || type === 'number' || type === 'bigint' || word instanceof Uint8Array) continue;
+      if (type === 'string' || type === 'number' || type === 'bigint' || isUint8Array(word)) continue;
       return new TypeError('the words of a command are strings, numbers and bytes');
     }
     return this.#refusalOf(words);

@@ -8,7 +8,6 @@
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { Acceptor } from '../../acceptor/turn/acceptor.js';
 import type { Dispatcher } from '../../acceptor/turn/dispatcher.js';
-import { READ_BYTES } from '../../acceptor/turn/framing.js';
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
 import { copyBytes } from '../../wasm/copy.js';
 import type { Client } from '../client.js';
@@ -133,11 +132,12 @@ export class InProcessConnection {
 
   /** Fills the read buffer from the queue and returns the byte count. */
   #fill(): number {
+    const { length } = this.#readBuffer;
     let filled = 0;
-    while (filled < READ_BYTES) {
+    while (filled < length) {
       const first = this.#waiting[0];
       if (first === undefined) break;
-      const bytes = Math.min(first.byteLength - this.#at, READ_BYTES - filled);
+      const bytes = Math.min(first.byteLength - this.#at, length - filled);
       copyBytes(this.#readBuffer, filled, first, this.#at, bytes);
       filled += bytes;
       this.#at += bytes;

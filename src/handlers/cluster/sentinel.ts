@@ -4,7 +4,7 @@
  */
 
 import type { Environment } from '../../acceptor/environment.js';
-import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
+import { type Answer, type CommandContext, type Handlers, wrapHandlers } from '../../clients/handler.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import {
   listedReplicas,
@@ -77,7 +77,16 @@ function refused({ command }: Context): Answer {
   );
 }
 
-export const SENTINEL_HANDLERS: Handlers<Parts> = inCluster({
+/** A drop-in client finds a master of any name, at the host of that name. */
+const FOR_DROP_INS: Readonly<Record<string, (name: string) => Answer>> = {
+  'sentinel|get-master-addr-by-name': (name) => [name, '6379'],
+  'sentinel|master': (name) => new Map(Object.entries({ name, ip: name, port: '6379', flags: 'master' })),
+  'sentinel|replicas': () => [],
+  'sentinel|sentinels': () => [],
+  'sentinel|slaves': () => [],
+};
+
+const IN_CLUSTER: Handlers<Parts> = inCluster({
   ...Object.fromEntries(REFUSED_SENTINEL_COMMANDS.map((name) => [`sentinel|${name}`, refused])),
   'sentinel|ckquorum': checkQuorum,
   'sentinel|failover': failover,
@@ -88,4 +97,9 @@ export const SENTINEL_HANDLERS: Handlers<Parts> = inCluster({
   'sentinel|replicas': replicas,
   'sentinel|sentinels': sentinels,
   'sentinel|slaves': replicas,
+});
+
+export const SENTINEL_HANDLERS: Handlers<Parts> = wrapHandlers(IN_CLUSTER, (handler) => (context) => {
+  const answer = context.client.dropInFor && FOR_DROP_INS[context.command.name];
+  return answer === undefined ? handler(context) : answer(context.words[0] as string);
 });

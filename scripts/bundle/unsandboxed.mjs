@@ -1,0 +1,35 @@
+/**
+ * Loads some modules outside a sandbox such as Jest's. That evaluates all modules anew for each test file, and ends its
+ * `require` with the file. Each of these is an entry of the bundle, which other modules load by its file name.
+ */
+import { basename } from 'node:path';
+
+/** Their paths in dist. */
+export const UNSANDBOXED = ['embed/start-node.js', 'testing/redirect.js'];
+
+const fileOf = (path) => `./${basename(path)}`;
+const FILES = new Set(UNSANDBOXED.map(fileOf));
+
+export const unsandboxed = {
+  name: 'unsandboxed',
+  setup(build) {
+    build.onResolve({ filter: /^\.\// }, ({ path, resolveDir }) =>
+      UNSANDBOXED.includes(basename(resolveDir) + path.slice(1)) ? { path, external: true } : undefined,
+    );
+  },
+};
+
+/** Returns undefined without a sandbox, and within a program's own bundle. Jest replaces `process` and node:module. */
+function requireOutside(folder, file) {
+  const vm = process.getBuiltinModule('node:vm');
+  if (vm.runInThisContext instanceof Function || !/dist[\\/]lib$/.test(folder)) return undefined;
+  const { createRequire } = vm.runInThisContext('process').getBuiltinModule('node:module');
+  return createRequire(`${folder}/`)(file);
+}
+
+/** An expression that loads a file of the bundle. It keeps a plain `require` for bundlers. */
+export function requireOf(file) {
+  const text = JSON.stringify(file);
+  if (!FILES.has(file)) return `require(${text})`;
+  return `((${requireOutside})(typeof __dirname === 'string' && __dirname, ${text}) ?? require(${text}))`;
+}

@@ -1,0 +1,40 @@
+/** An embedded server that stands in for an address. Clients can use it before it has started. */
+import type { Embedded } from '../embed/create-server.js';
+
+export class Hosted {
+  /** Set once it has started. */
+  server: Embedded | undefined;
+  readonly started: Promise<Embedded>;
+  /** Each stores the data of a client that was made outside any test, again after each reset. */
+  readonly seeds: ((server: Embedded) => Promise<unknown>)[] = [];
+  #followsDate = false;
+
+  constructor(starting: Promise<Embedded>) {
+    this.started = starting.then((server) => (this.server = server));
+  }
+
+  /** Calls `use` at once if the server has started. Calls keep their order. */
+  whenStarted(use: (server: Embedded) => void, failed: (error: Error) => void): void {
+    if (this.server === undefined) this.started.then(use, failed);
+    else use(this.server);
+  }
+
+  /** As `clock.follow()`, and again after each reset. */
+  followDate(): void {
+    if (this.#followsDate) return;
+    this.#followsDate = true;
+    // Clients report a failed start.
+    this.whenStarted(
+      ({ clock }) => clock.follow(),
+      () => {},
+    );
+  }
+
+  async reset(): Promise<void> {
+    const server = await this.started;
+    if (server.isClosed) return;
+    await server.reset();
+    if (this.#followsDate) server.clock.follow();
+    for (const seed of this.seeds) await seed(server);
+  }
+}
