@@ -1,11 +1,11 @@
 /**
- * `npm run frameworks`: installs the frameworks with which the adapters are tested. They are no dependencies, because
- * Next.js alone is larger than all of those.
+ * `npm run frameworks`: installs the frameworks and test runners with which the adapters are tested. They are no
+ * dependencies, because Next.js alone is larger than all of those.
  */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 
-const PACKAGES = [
+const FRAMEWORKS = [
   ...['next@16', 'react@19', 'react-dom@19'],
   ...[
     '@nestjs/common@11',
@@ -17,8 +17,19 @@ const PACKAGES = [
   ],
   ...['keyv@5', 'keyv6@npm:keyv@6', '@keyv/test-suite@2', 'ioredis@6'],
 ];
-const prefix = fileURLToPath(new URL('../.cache/frameworks', import.meta.url));
+const RUNNERS = [
+  'jest@29',
+  'jest-environment-jsdom@29',
+  'mocha@11',
+  'vitest@3',
+  'happy-dom@20',
+  'iovalkey@0',
+  'typescript@5',
+];
 
-execFileSync('npm', ['install', '--ignore-scripts', '--no-audit', '--prefix', prefix, ...PACKAGES], {
-  stdio: 'inherit',
-});
+for (const [folder, packages] of Object.entries({ frameworks: FRAMEWORKS, runners: RUNNERS })) {
+  const prefix = fileURLToPath(new URL(`../.cache/${folder}`, import.meta.url));
+  execFileSync('npm', ['install', '--ignore-scripts', '--no-audit', '--prefix', prefix, ...packages], {
+    stdio: 'inherit',
+  });
+}

@@ -11,6 +11,7 @@ import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { redisCommand, withServer } from '../support/servers.js';
+import { JEST_FILES, jestRound } from './jest-files.js';
 import { COMMAND_LINE, type Options } from './options.js';
 import { DROP_IN, installMock, testFileRound } from './test-file.js';
 
@@ -24,6 +25,10 @@ const METRICS = {
   resetMs: ['reset() of 1000 keys (median)', 'ms'],
   restoreMs: ['restore() of 1000 keys (median)', 'ms'],
   testFileMs: ['a file of 100 small tests, whole Vitest run', 'ms'],
+  jestMs: [`${JEST_FILES} Jest files in one process: CPU time`, 'ms'],
+  jestBytes: ['their peak memory', 'bytes'],
+  setUpMs: ['the same with ringshard/jest: CPU time', 'ms'],
+  setUpBytes: ['their peak memory', 'bytes'],
   serialUs: ['sequential GET latency', 'us'],
   batchedPerSecond: ['GETs, 1000 at once', 'per second'],
 } as const satisfies Record<string, readonly [string, Unit]>;
@@ -48,15 +53,36 @@ function redisRound(peer: RedisPeer, { calls }: Options): Promise<Round> {
   });
 }
 
+interface Contestant {
+  readonly name: string;
+  readonly take: () => Promise<Round>;
+}
+
+function againstMock(mock: string): Contestant[] {
+  async function withMock(): Promise<Round> {
+    const [jestMs, jestBytes] = await jestRound(mock, 'ioredis-mock');
+    return { ...(await testFileRound(mock)), jestMs, jestBytes, setUpMs: jestMs, setUpBytes: jestBytes };
+  }
+  async function withDropIn(): Promise<Round> {
+    const [jestMs, jestBytes] = await jestRound(mock, 'ringshard/ioredis');
+    const [setUpMs, setUpBytes] = await jestRound(mock, 'ringshard/ioredis', ['ringshard/jest']);
+    return { jestMs, jestBytes, setUpMs, setUpBytes };
+  }
+  return [
+    { name: 'mock', take: withMock },
+    { name: 'ringshard', take: withDropIn },
+  ];
+}
+
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { rounds, servers, calls } = options;
   const peers = findPeers(REDIS_AND_VALKEY);
   const metrics = new Metrics();
   const mock = options.smoke ? undefined : await installMock();
-  const contestants: { name: string; take: () => Promise<Round> }[] = [
+  const contestants: Contestant[] = [
     { name: 'ringshard', take: () => ringshardRound(options) },
     { name: 'ringshard', take: () => testFileRound(DROP_IN) },
-    ...(mock === undefined ? [] : [{ name: 'mock', take: () => testFileRound(mock) }]),
+    ...(mock === undefined ? [] : againstMock(mock)),
     ...peers.redisPeers.map((peer) => ({ name: peer.name, take: () => redisRound(peer, options) })),
   ];
   for (let round = 0; round < rounds; round++) {

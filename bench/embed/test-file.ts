@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
+export const pathOf = (relative: string): string => fileURLToPath(new URL(relative, import.meta.url));
 const run = promisify(execFile);
 
 export const DROP_IN = pathOf('../../dist/lib/ioredis.js');

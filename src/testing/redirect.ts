@@ -78,11 +78,12 @@ function guardSocket(args: unknown[], socket: Socket): void {
   const address = addressOf(options);
   if (!redirects(current, address) || isServerCalling()) return;
   let isChecked = false;
-  const check = ([data]: unknown[]): void => {
-    if (!isChecked && isRedisRequest(data)) socket.destroy(refusalOf(address));
+  const check = ([data]: unknown[]): unknown => {
+    const isRefused = !isChecked && isRedisRequest(Array.isArray(data) ? data[0].chunk : data);
     isChecked = true;
+    return isRefused ? socket.destroy(refusalOf(address)) : undefined;
   };
-  for (const name of ['write', 'end']) intercept(socket, name, check);
+  for (const name of ['_write', '_writev']) if (Reflect.get(socket, name)) intercept(socket, name, check);
 }
 
 function optionsOf(first: unknown, second: unknown): AddressOptions {

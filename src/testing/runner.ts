@@ -43,7 +43,9 @@ async function start(): Promise<void> {
   redirectClients();
   if (scope.own === undefined || scope.own.server?.isClosed === true) {
     const [early, upstashToken] = [addressOf(EARLY_HOST), randomUUID()];
-    scope.own = scope.host(early, new Hosted(startServer({ upstashPort: 'any', upstashToken }, false)));
+    // The `fetch` of happy-dom obeys CORS. A request still needs the token.
+    const options = { upstashPort: 'any', upstashToken, httpCorsOrigins: '*' };
+    scope.own = scope.host(early, new Hosted(startServer(options, false)));
     const url = `redis://${early.host}:${early.port}`;
     setVariables({ url, port: early.port, upstashUrl: `http://${EARLY_UPSTASH_HOST}`, upstashToken });
   }

@@ -2,7 +2,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll } from 'vitest';
 
@@ -20,8 +20,9 @@ export function usePackedProject() {
   const installed = join(folder, 'node_modules', 'ringshard');
   // A test runner in the project must not take itself for a part of this run.
   const inherited = Object.entries(process.env).filter(([name]) => !/^(VITEST|CI_REPORT)/.test(name));
-  const env = { ...Object.fromEntries(inherited), NO_COLOR: '1' };
+  const env: NodeJS.ProcessEnv = { ...Object.fromEntries(inherited), NO_COLOR: '1' };
   const project = {
+    env,
     folder,
     installed,
     packed: undefined as unknown as Packed,
@@ -31,14 +32,17 @@ export function usePackedProject() {
       if (result.status === 0) return result.stdout;
       throw new Error(`${[command, ...args].join(' ')}: ${result.error ?? ''}\n${result.stdout}${result.stderr}`);
     },
-    write: (name: string, text: string) => writeFileSync(join(folder, name), text),
+    write(name: string, text: string): void {
+      mkdirSync(dirname(join(folder, name)), { recursive: true });
+      writeFileSync(join(folder, name), text);
+    },
     /** Installs packages of the checkout. `ioredis=ioredis5` installs the second under the first name. */
     link(...names: string[]): void {
       for (const [name = '', source = name] of names.map((both) => both.split('='))) {
         const place = join(folder, 'node_modules', name);
         mkdirSync(dirname(place), { recursive: true });
         if (existsSync(place)) rmSync(place);
-        symlinkSync(join(ROOT, 'node_modules', source), place, 'dir');
+        symlinkSync(resolve(ROOT, 'node_modules', source), place, 'dir');
       }
     },
   };

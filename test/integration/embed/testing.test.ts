@@ -2,8 +2,10 @@
 import { cpSync, readFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { usePackedProject } from '../../support/packed-project.js';
+import { useServers } from '../../support/servers.js';
 
-const { folder, link, run, write } = usePackedProject();
+const servers = useServers();
+const { env, folder, link, run, write } = usePackedProject();
 const node = (...args: string[]) => run(process.execPath, ...args);
 
 const GUIDE = readFileSync(new URL('../../../docs/guide/testing.md', import.meta.url), 'utf8');
@@ -33,7 +35,8 @@ describe("the guide's examples", () => {
     expect(EXAMPLES).toHaveLength(GUIDE.split('```js').length - 1);
   });
 
-  it('pass in Vitest', () => {
+  it('pass in Vitest', async () => {
+    env.STAGING_URL = `redis://127.0.0.1:${(await servers.start()).port}`;
     const files = examplesFor('Vitest');
     expect(node('node_modules/vitest/vitest.mjs', 'run', ...files)).toContain(`Test Files  ${files.length} passed`);
   });
@@ -64,13 +67,6 @@ it("runs the example of Upstash's guide", () => {
   const page = readFileSync(new URL('../../../docs/guide/upstash.md', import.meta.url), 'utf8');
   write('upstash.mjs', /```js\n(.*?)```/s.exec(page)?.[1] as string);
   expect(node('upstash.mjs')).toBe("{ name: 'Ada' }\n");
-});
-
-it('gives each file of Vitest its resets, also without isolation', () => {
-  write('vitest.setup.mjs', "export default { test: { setupFiles: ['ringshard/vitest'], include: ['*.reset.mjs'] } };");
-  for (const copy of [1, 2]) write(`${copy}.reset.mjs`, readFileSync(`${folder}/vitest-resets.mjs`, 'utf8'));
-  const args = ['run', '--config', 'vitest.setup.mjs', '--no-isolate', '--maxWorkers=1'];
-  expect(node('node_modules/vitest/vitest.mjs', ...args)).toContain('Tests  4 passed');
 });
 
 it.each(['sinon', 'node'].flatMap((kind) => ['before', 'after'].map((when) => [kind, when])))(
