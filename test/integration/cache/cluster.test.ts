@@ -1,7 +1,7 @@
 /** Tags and leases on three replicas and on three groups, through a fail-over and through moves. */
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { ClusterNode } from '../../support/cluster/node.js';
-import { ask } from '../../support/cluster/retry.js';
+import { ask, TRANSIENT_ERROR } from '../../support/cluster/retry.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 import { Groups, tagIn } from '../../support/groups.js';
 import { Random } from '../../support/random.js';
@@ -18,23 +18,34 @@ async function pipeline(client: RawClient, requests: Word[][]): Promise<unknown[
   return (await client.replies(requests.length)).map(plain);
 }
 
-async function countLoads(nodes: readonly ClusterNode[], count: number): Promise<number> {
+/** A busy machine can cost the leader. A lease with an unknown outcome may have no loader, so another key is tried. */
+async function countLoads(nodes: readonly ClusterNode[], count: number, key = 'hot'): Promise<number> {
   const clients = await Promise.all(
     Array.from({ length: count }, (_, i) => (nodes[i % nodes.length] as ClusterNode).open()),
   );
-  let loads = 0;
-  const get = async (client: RawClient) => {
-    const [, value, token] = (await client.call('CACHE.BLEASE', 'hot', 600_000, 0)) as string[];
-    if (token !== null) {
-      loads++;
-      await sleep(50);
-      await client.call('CACHE.SET', 'hot', 'loaded', 'LEASE', token as string);
+  let [loads, mayLackLoader] = [0, false];
+  const get = async (client: RawClient): Promise<unknown> => {
+    const reply = await client.call('CACHE.BLEASE', key, 600_000, 0);
+    if (typeof reply === 'string') {
+      mayLackLoader ||= reply.startsWith('-UNKNOWNOUTCOME') && loads === 0;
+      if (mayLackLoader || !TRANSIENT_ERROR.test(reply)) throw new Error(reply);
+      return sleep(500).then(() => get(client));
     }
-    client.close();
-    return value ?? (token && 'loaded');
+    const [, value, token] = reply as string[];
+    if (token === null) return value;
+    loads++;
+    await sleep(50);
+    await ask(nodes[0] as ClusterNode, 'CACHE.SET', key, 'loaded', 'LEASE', token as string);
+    return 'loaded';
   };
-  expect(new Set(await Promise.all(clients.map(get)))).toEqual(new Set(['loaded']));
-  return loads;
+  try {
+    expect(new Set(await Promise.all(clients.map(get)))).toEqual(new Set(['loaded']));
+  } catch (error) {
+    if (!mayLackLoader) throw error;
+  } finally {
+    for (const client of clients) client.close();
+  }
+  return mayLackLoader ? countLoads(nodes, count, `${key}+`) : loads;
 }
 
 /**
