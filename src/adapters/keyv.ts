@@ -1,6 +1,6 @@
 /** A store for Keyv 5 and 6, and so for cache-manager and NestJS. Each key has its namespace as a tag. */
 import { EventEmitter } from 'node:events';
-import { EntryReader } from '../embed/cache-reads.js';
+import { EntryReader, tagList } from '../embed/cache-reads.js';
 import { type ClientSource, senderOf, withoutPrefix } from './client.js';
 import { Guard, type GuardOptions } from './guard.js';
 import { clientOfNode, nodesOf } from './nodes.js';
@@ -94,8 +94,7 @@ export class KeyvStore extends EventEmitter {
 
   /** Deletes the keys that have one of the tags, in all namespaces. */
   async invalidate(tags: string | readonly string[]): Promise<void> {
-    const names = typeof tags === 'string' ? [tags] : [...tags];
-    await this.#guard.invalidate(names, false, tags === this.#prefix ? tags : undefined);
+    await this.#guard.invalidate(tagList(tags), false, tags === this.#prefix ? tags : undefined);
   }
 
   /** Yields each key of the namespace once, with its value. Throws if the server is unavailable. */
@@ -142,7 +141,7 @@ export class KeyvStore extends EventEmitter {
     const errors: unknown[] = [];
     for (const reading of readings) {
       try {
-        for (const tag of this.opts.tags?.(reading) ?? []) if (tag !== undefined) tags.add(String(tag));
+        for (const tag of tagList(this.opts.tags?.(reading) ?? [])) if (tag !== undefined) tags.add(String(tag));
       } catch (error) {
         if (errors.push(error) === readings.length) throw errors[0];
       }

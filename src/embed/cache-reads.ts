@@ -16,6 +16,10 @@ const PLAIN_READS = 1000;
 
 const hasAll = (own: Tags, tags: Tags): boolean => tags.every((tag) => own.includes(String(tag)));
 
+/** Untyped callers also give one tag or a Set. Spreading a string would make a tag of each letter. */
+export const tagList = (tags: string | Tags): string[] =>
+  typeof tags === 'string' || typeof tags === 'number' ? [`${tags}`] : [...tags];
+
 export class EntryReader {
   readonly #send: (words: readonly string[]) => Promise<Entry<string>>;
   readonly #tagsOf: (key: string) => Promise<Tags>;

@@ -3,7 +3,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import { type Entry, type LeaseRequest, LoadWaiter } from '../base/leases.js';
 import { rememberLast } from '../base/remember-last.js';
 import { isMistake, isReply } from './cache-errors.js';
-import { EntryReader, type Send } from './cache-reads.js';
+import { EntryReader, type Send, tagList } from './cache-reads.js';
 import { msOf, positiveMs, type Span } from './span.js';
 
 export interface CachedOptions {
@@ -16,7 +16,7 @@ export interface CachedOptions {
   readonly lease?: Span;
   /** Ends the wait for another caller's load, and rejects with the signal's reason. */
   readonly signal?: AbortSignal;
-  /** Gets the errors that no caller does: of the server, and of a refresh in the background. */
+  /** Gets the errors that no caller does: of the server, of JSON, and of a refresh in the background. */
   readonly onError?: (error: unknown) => void;
 }
 
@@ -79,9 +79,8 @@ const ttlMsOf = rememberLast((ttl: Span) => positiveMs(ttl, 'ttl'));
 const leaseMsOf = rememberLast((lease: Span) => positiveMs(lease, 'lease'));
 const staleMsOf = rememberLast(msOf);
 
-function checkOptions({ ttl, stale = 0, lease = LEASE_MS, tags = NO_TAGS }: CachedOptions): void {
+function checkOptions({ ttl, stale = 0, lease = LEASE_MS }: CachedOptions): void {
   if (staleMsOf(stale) !== 0 && ttl === undefined) throw new TypeError('stale needs a ttl');
-  if (typeof tags === 'string') throw new TypeError('tags is an array');
   if (ttl !== undefined) ttlMsOf(ttl);
   leaseMsOf(lease);
 }
@@ -123,6 +122,7 @@ export class Cache {
    */
   async cached<T>(key: string, options: CachedOptions, load: () => T | Promise<T>): Promise<T> {
     const { tags = NO_TAGS, signal } = options;
+    if (!Array.isArray(tags)) return this.cached(key, { ...options, tags: tagList(tags) }, load);
     checkOptions(options);
     signal?.throwIfAborted();
     const kept = this.#local?.get(key, tags);
@@ -137,11 +137,12 @@ export class Cache {
       if (entry[0] !== 'fresh' && entry[0] !== 'refreshing') entry = await this.#leaseOrWait(key, options, entry);
     } catch (error) {
       if (!this.#backend.isTolerable(error)) throw error;
-      options.onError?.(error);
+      this.#tellCaller(error, options);
       // A stale value that nobody can refresh is returned only if this is the last time.
       if (entry[0] !== 'stale' || !(await this.#drop(key))) entry = UNLEASED;
     }
-    if (entry[1] === null) {
+    const value = this.#parse(entry[1], options);
+    if (value === undefined) {
       if (entry[0] === 'loading') signal?.throwIfAborted();
       this.#counts.misses++;
       return this.#load(key, options, load, entry);
@@ -149,13 +150,13 @@ export class Cache {
     this.#counts.hits++;
     if (entry[0] !== 'fresh') this.#counts.staleHits++;
     if (entry[2] !== null) this.#load(key, options, load, entry).catch((error) => this.#report(error, options));
-    return JSON.parse(entry[1]);
+    return value as T;
   }
 
   /** Deletes all keys that have one of the tags, at once. A load that has begun is not stored. */
   async invalidate(tags: string | readonly string[], { stale = false }: InvalidateOptions = {}): Promise<void> {
-    const names = typeof tags === 'string' ? [tags] : tags;
-    if (names.length !== 0) await this.#backend.invalidate([...names], stale);
+    const names = tagList(tags);
+    if (names.length !== 0) await this.#backend.invalidate(names, stale);
   }
 
   stats(): CacheStats {
@@ -186,16 +187,22 @@ export class Cache {
     }
   }
 
-  /** Returns the value as other callers get it: parsed from its JSON. It is stored only under a lease. */
+  /** Returns the value as other callers get it: parsed from its JSON, if it has one. It is stored only under a lease. */
   async #load<T>(key: string, options: CachedOptions, load: () => T | Promise<T>, entry: Entry<string>): Promise<T> {
-    let text: string | undefined;
+    let value: T;
     this.#counts.loads++;
     try {
-      text = JSON.stringify(await load());
+      value = await load();
     } catch (error) {
       this.#counts.loadErrors++;
       if (entry[2] !== null) await this.#backend.release(key, entry[2]);
       throw error;
+    }
+    let text: string | undefined;
+    try {
+      text = JSON.stringify(value);
+    } catch (error) {
+      this.#report(error, options);
     }
     const [, staleText, token] = entry;
     if (token !== null && (text === undefined || !(await this.#store(key, options, text, entry)))) {
@@ -203,7 +210,17 @@ export class Cache {
       const isDropped = staleText !== null && (await this.#drop(key));
       if (!isDropped) await this.#backend.release(key, token);
     }
-    return text === undefined ? (undefined as T) : JSON.parse(text);
+    return text === undefined ? value : JSON.parse(text);
+  }
+
+  /** Undefined if there is no text, or another program has stored one that is not JSON. */
+  #parse(text: string | null, options: CachedOptions): unknown {
+    try {
+      return text === null ? undefined : JSON.parse(text);
+    } catch (error) {
+      this.#report(error, options);
+      return undefined;
+    }
   }
 
   /** Returns whether the lease has ended. */
@@ -228,7 +245,7 @@ export class Cache {
       ]);
       return true;
     } catch (error) {
-      if (this.#backend.isTolerable(error)) options.onError?.(error);
+      if (this.#backend.isTolerable(error)) this.#tellCaller(error, options);
       else this.#report(error, options);
       return false;
     }
@@ -241,8 +258,13 @@ export class Cache {
     );
   }
 
-  #report(error: unknown, { onError }: CachedOptions): void {
-    if (onError === undefined) this.#backend.report(error);
-    else onError(error);
+  #report(error: unknown, options: CachedOptions): void {
+    if (options.onError === undefined) this.#backend.report(error);
+    else this.#tellCaller(error, options);
+  }
+
+  /** A handler that fails must neither fail the read, nor end the process from a background refresh. */
+  #tellCaller(error: unknown, options: CachedOptions): void {
+    (async () => options.onError?.(error))().catch((failure) => this.#backend.report(failure));
   }
 }

@@ -54,7 +54,11 @@ export class Values {
     if (kept === undefined || now >= kept.freshUntil || now >= kept.origin.trustedUntil) return undefined;
     for (const tag of tags) if (!kept.tags.includes(tag)) return undefined;
     if (kept.text !== undefined) {
-      kept.value = JSON.parse(kept.text);
+      try {
+        kept.value = JSON.parse(kept.text);
+      } catch {
+        // The value stays undefined, so callers read the text from the server, and report it.
+      }
       kept.text = undefined;
     }
     return copyOf(kept.value);

@@ -2,7 +2,7 @@
 import { Keyv } from 'keyv';
 import { createCache, KeyvStore } from 'ringshard/cache';
 import { beforeEach, describe, expect, it, vi } from 'vitest';
-import { ioredisAt, PATIENT, proxyTo } from '../../support/adapters.js';
+import { ioredisAt, keepLocally, PATIENT, proxyTo } from '../../support/adapters.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 import { useEmbeddedServer } from '../../support/embedded-server.js';
 import { sleep, waitFor } from '../../support/wait.js';
@@ -72,6 +72,21 @@ describe('a caller that names more tags', () => {
     expect([await keyvWith('a').get('k'), await keyvWith('a', 'b').get('k')]).toEqual([1, undefined]);
     expect(cache.stats().errors).toBe(0);
   });
+
+  it.each([['users'], [42], [new Set(['users'])]] as never[][])('may give them as %o', async (tags) => {
+    for (const port of [(await cluster().leader()).ports.client, server().port]) {
+      const redis = ioredisAt(port);
+      const [cache, store] = [createCache(redis, PATIENT), new KeyvStore(redis, { ...PATIENT, tags: () => tags })];
+      const read = async (value: string) => [await cache.cached('c', { tags }, () => value), await store.get('s')];
+      for (const one of [store, cache]) {
+        await redis.del('c');
+        await Promise.all([read('old'), store.set('s', 'old')]);
+        expect(await read('new')).toEqual(['old', 'old']);
+        await one.invalidate(tags);
+        expect(await read('new')).toEqual(['new', undefined]);
+      }
+    }
+  });
 });
 
 it.each(['hold', 'break'] as const)(
@@ -134,12 +149,45 @@ it('gets fresh values from a server that it may only read, and loads the others'
   await expect(cache.invalidate('t')).rejects.toThrow('NOPERM');
 });
 
+it('returns a value that has no JSON, and leaves neither a lease nor a stale value', async () => {
+  const [client, onError, row] = [server().client(), vi.fn(), { id: 1n }];
+  const cache = createCache(client, { ...PATIENT, onError });
+  expect(await cache.cached('k', TAGGED, () => row)).toBe(row);
+  expect([await client.exists('k'), onError.mock.calls]).toEqual([0, [[expect.any(TypeError)]]]);
+  await cache.cached('k', TAGGED, () => 'old');
+  await cache.invalidate('t', { stale: true });
+  await waitFor(async () => (await cache.cached('k', { ...TAGGED, lease: '1h' }, () => row)) === row);
+});
+
+it.each([false, true])('loads in place of a stored text that is no JSON (local: %s)', async (local) => {
+  const [redis, onError] = [ioredisAt(server().port), vi.fn()];
+  const cache = createCache(redis, { ...PATIENT, local });
+  if (local) await keepLocally(cache, 'other', {}, 1);
+  await redis.set('k', '<html>');
+  for (const value of [1, 2, 3]) expect(await cache.cached('k', { onError }, () => value)).toBe(value);
+  expect([await redis.get('k'), onError.mock.calls]).toEqual(['<html>', Array(3).fill([expect.any(SyntaxError)])]);
+});
+
+it.each(['throws', 'rejects'])("survives a call's onError that %s", async (how) => {
+  const [client, heard, failure] = [server().client(), vi.fn(), new Error('no logger')];
+  const onError = () => {
+    if (how === 'throws') throw failure;
+    return Promise.reject(failure);
+  };
+  const closed = ioredisAt(server().port);
+  await closed.quit();
+  expect(await createCache(closed, PATIENT).cached('k', { onError }, () => 1)).toBe(1);
+  await client.call('CACHE.SET', 'k', 1, 'OUTDATED');
+  await createCache(client, { ...PATIENT, onError: heard }).cached('k', { onError }, () => Promise.reject('down'));
+  await expect.poll(() => heard.mock.calls).toEqual([[failure]]);
+});
+
 it('rejects what is wrong with the call', async () => {
   const cache = createCache(server().client(), PATIENT);
   await server().client().call('LPUSH', 'list', 1);
   await expect(cache.cached('list', {}, () => 1)).rejects.toThrow('WRONGTYPE');
   await expect(cache.cached('k', { tags: ['x'.repeat(1001)] }, () => 1)).rejects.toThrow(/^ERR/);
-  await expect(cache.cached('k', { tags: 't' as never }, () => 1)).rejects.toThrow('tags is an array');
+  await expect(cache.invalidate(undefined as never)).rejects.toThrow(TypeError);
   await expect(createCache({} as never).cached('k', {}, () => 1)).rejects.toThrow('expected a Redis client');
   for (const options of [{ timeout: 0 }, { invalidationTimeout: 'soon' }, { local: { maxBytes: 0 } }])
     expect(() => createCache(server().client(), options)).toThrow(RangeError);
