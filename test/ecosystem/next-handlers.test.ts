@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { HAS_FRAMEWORKS } from '../support/frameworks.js';
 import { Random } from '../support/random.js';
 import { SEED } from '../support/seed.js';
-import { type Item, PLAIN, Site, type SiteProcess, TAGGED } from './next-site.js';
+import { type Item, PLAIN, SHELL, Site, type SiteProcess, TAGGED } from './next-site.js';
 
 const JOURNAL = 'next:journal';
 const KINDS = ['page', 'fetch', 'use'] as const;
@@ -223,6 +223,21 @@ describe.skipIf(!HAS_FRAMEWORKS)('the handlers of Next.js', () => {
     await site.call('DELMATCH', 'next:page:*');
     expect(await b.see(PLAIN)).toBe('miss');
   });
+
+  it.each(['fetched', 'used-16.1', 'used-16.5', '_N_T_/tagged'])(
+    "drop the build's shell with its data: %s",
+    async (tag) => {
+      const [, a, b] = await twoProcesses();
+      await a.revalidate(PLAIN.tags);
+      expect([await b.see(PLAIN), await b.see(TAGGED), await b.see(SHELL)]).toEqual(['miss', '0', '0']);
+      await a.revalidate([tag]);
+      // Next.js asks for a page before its shell.
+      await b.see(TAGGED);
+      expect(await b.see(SHELL)).toBe('miss');
+      await b.put(SHELL, '1');
+      expect(await a.see(SHELL)).toBe('1');
+    },
+  );
 
   it('bound the journal, and still tell a new process of an outdated page', async () => {
     const site = await Site.open();

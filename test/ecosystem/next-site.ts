@@ -1,6 +1,7 @@
-/** A build with two pages, and processes that call the handlers as Next.js does, without running it. */
+/** A build with two pages and a shell, and processes that call the handlers as Next.js does, without running it. */
 import { existsSync, mkdirSync, mkdtempSync, promises, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { deflateSync } from 'node:zlib';
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { type NextOptions, nextCacheHandler, nextUseCacheHandler } from 'ringshard/cache';
 import { onTestFinished } from 'vitest';
@@ -23,7 +24,14 @@ export interface Reading {
 /** The build has rendered both as `0`. */
 export const PLAIN: Item = { kind: 'page', key: '/plain', tags: ['_N_T_/plain'] };
 export const TAGGED: Item = { kind: 'page', key: '/tagged', tags: ['_N_T_/tagged', 'a'] };
+/** The shell of TAGGED's route. It holds data whose tags it does not have. */
+export const SHELL: Item = { kind: 'page', key: '/[name]', tags: ['_N_T_/[name]/page'] };
 
+const RESUMED = {
+  fetch: { a: { tags: ['fetched'] } },
+  cache: { b: { tags: ['used-16.1'] }, c: { entry: { tags: ['used-16.5'] } } },
+};
+const POSTPONED = `4:null${deflateSync(JSON.stringify({ store: RESUMED })).toString('base64')}`;
 const YEAR_SECONDS = 31_536_000;
 const now = () => performance.timeOrigin + performance.now();
 const headersOf = ({ tags }: Item) => ({ 'x-next-cache-tags': tags.join() });
@@ -36,13 +44,16 @@ function writeBuild(code: string): string {
   const files: Record<string, string> = {
     BUILD_ID: 'constant',
     'server/app/page.js': code,
-    'prerender-manifest.json': JSON.stringify({ routes: { [PLAIN.key]: route, [TAGGED.key]: route } }),
+    'prerender-manifest.json': JSON.stringify({
+      routes: { [PLAIN.key]: route, [TAGGED.key]: { ...route, srcRoute: SHELL.key } },
+      dynamicRoutes: { [SHELL.key]: { fallback: SHELL.key } },
+    }),
   };
-  for (const page of [PLAIN, TAGGED])
+  for (const page of [PLAIN, TAGGED, SHELL])
     for (const [ending, text] of [
       ['html', '0'],
       ['rsc', ''],
-      ['meta', JSON.stringify({ headers: headersOf(page) })],
+      ['meta', JSON.stringify({ headers: headersOf(page), postponed: page === SHELL ? POSTPONED : undefined })],
     ])
       files[`server/app${page.key}.${ending}`] = text as string;
   for (const [name, text] of Object.entries(files)) {

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { builtInCacheHandler, builtInLifetimes } from './built-in.js';
 import { type BuildFacts, pageTag } from './outdated-pages.js';
 import type { CacheControl, GetContext, HandlerContext, Hit, NextCacheHandler } from './types.js';
-import { tagsOf } from './values.js';
+import { resumedTagsOf, tagsOf } from './values.js';
 
 /** Of prerender-manifest.json. */
 interface Route {
@@ -14,6 +14,7 @@ interface Route {
   readonly initialRevalidateSeconds?: number | false;
   readonly initialExpireSeconds?: number;
   readonly fallback?: unknown;
+  readonly fallbackSourceRoute?: string;
   readonly fallbackRevalidate?: number | false;
   readonly fallbackExpire?: number;
 }
@@ -46,6 +47,9 @@ export class Build implements BuildFacts {
   readonly #revalidationSecret: unknown;
   readonly #files: NextCacheHandler | undefined;
   readonly #lifetimes: Map<string, CacheControl> | undefined;
+  /** By their source routes. */
+  readonly #shells = new Map<string, string[]>();
+  readonly #resumedTags = new Map<string, readonly string[]>();
   #tags: ReadonlySet<string> | undefined;
 
   /** The development server has none. */
@@ -61,6 +65,8 @@ export class Build implements BuildFacts {
     this.time = statSync(join(folder, 'BUILD_ID')).mtimeMs;
     const manifest = JSON.parse(this.#text('prerender-manifest.json') || '{}');
     this.#routes = new Map(Object.entries({ ...manifest.dynamicRoutes, ...manifest.routes }));
+    for (const [route, { fallback, fallbackSourceRoute: source = route }] of this.#routes)
+      if (typeof fallback === 'string') this.#shells.set(source, [...(this.#shells.get(source) ?? []), route]);
     this.#notFound = new Set(manifest.notFoundRoutes);
     const preview = manifest.preview ?? JSON.parse(this.#text('server/preview-props.json') || '{}');
     this.#revalidationSecret = preview.previewModeId;
@@ -82,6 +88,18 @@ export class Build implements BuildFacts {
   needsEntry(route: string, kind: string | undefined): boolean {
     const source = this.#routes.get(this.#routes.get(route)?.srcRoute ?? '');
     return this.#notFound.has(route) || (kind === 'APP_PAGE' && source?.fallback === false);
+  }
+
+  /** The shells with which Next.js may answer while the page is missing. */
+  shellsOf(route: string): string[] {
+    const shells = this.#shells.get(this.#routes.get(route)?.srcRoute ?? '') ?? [];
+    return shells.filter((shell) => `${route}/`.startsWith(shell.slice(0, shell.indexOf('['))));
+  }
+
+  tagsOfPage(route: string, { value }: Hit): string[] {
+    const resumed = this.#resumedTags.get(route) ?? resumedTagsOf(value);
+    this.#resumedTags.set(route, resumed);
+    return [pageTag(route), ...tagsOf(value), ...resumed];
   }
 
   async page(key: string, context: GetContext): Promise<Hit | undefined> {
@@ -109,8 +127,11 @@ export class Build implements BuildFacts {
   async allTags(): Promise<ReadonlySet<string>> {
     if (this.#tags !== undefined) return this.#tags;
     const tags = new Set([...this.#routes.keys(), ...this.#notFound].map(pageTag));
-    for (const file of filesIn(join(this.#folder, 'server')))
-      if (file.endsWith('.meta')) for (const tag of tagsOf(JSON.parse(await readFile(file, 'utf8')))) tags.add(tag);
+    for (const file of filesIn(join(this.#folder, 'server'))) {
+      if (!file.endsWith('.meta')) continue;
+      const meta = JSON.parse(await readFile(file, 'utf8'));
+      for (const tag of [...tagsOf(meta), ...resumedTagsOf(meta)]) tags.add(tag);
+    }
     this.#tags = tags;
     return tags;
   }

@@ -89,13 +89,17 @@ export class Pages {
   }
 
   async #built(key: string, context: GetContext): Promise<Hit | undefined> {
-    const hit = await this.#build?.page(key, context);
+    if (this.#build === undefined) return undefined;
+    const hit = await this.#build.page(key, context);
     if (hit === undefined) return undefined;
     const route = routeOf(key);
-    const tags = [pageTag(route), ...tagsOf(hit.value)];
+    const tags = this.#build.tagsOfPage(route, hit);
     const freshness = this.#outdated?.judge(tags, this.#store.now(), this.#store.isInformed);
     if (freshness !== 'expired') return freshness === 'stale' ? asStale(hit) : hit;
-    return this.#build?.needsEntry(route, context.kind) ? { ...hit, lastModified: EXPIRED } : undefined;
+    // A shell from the build may hold this page's data.
+    if (context.kind === 'APP_PAGE')
+      for (const shell of this.#build.shellsOf(route)) this.#outdated?.add(pageTag(shell));
+    return this.#build.needsEntry(route, context.kind) ? { ...hit, lastModified: EXPIRED } : undefined;
   }
 
   /** Undefined if this process is to render the page. */

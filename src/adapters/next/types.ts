@@ -9,6 +9,7 @@ export interface CacheValue {
   readonly kind: string;
   readonly revalidate?: number;
   readonly headers?: Readonly<Record<string, unknown>>;
+  readonly postponed?: string | undefined;
   readonly segmentData?: Map<string, Buffer>;
 }
 

@@ -1,4 +1,5 @@
 /** The values of Next.js's `cacheHandler`: their tags, and their form as JSON, with bytes in base64. */
+import { inflateSync } from 'node:zlib';
 import type { CacheValue } from './types.js';
 
 const BINARY_FIELDS = ['rscData', 'body', 'buffer'];
@@ -7,6 +8,24 @@ export function tagsOf(value: Pick<CacheValue, 'headers'> | null): string[] {
   return String(value?.headers?.['x-next-cache-tags'] ?? '')
     .split(',')
     .filter((tag) => tag !== '');
+}
+
+/**
+ * The tags of the data with which Next.js resumes a partial page. The build gives a route's shell the data of one of the
+ * route's pages, but not its tags. The state is `length:`, React's part of that length, and the data.
+ */
+export function resumedTagsOf(value: Pick<CacheValue, 'postponed'> | null): string[] {
+  type Item = { readonly tags?: string[]; readonly entry?: Item };
+  const state = value?.postponed;
+  if (!state) return [];
+  const data = state.slice(state.indexOf(':') + 1 + Number.parseInt(state, 10));
+  try {
+    const { store } = JSON.parse(data.startsWith('{') ? data : inflateSync(Buffer.from(data, 'base64')).toString());
+    return Object.values<Item>({ ...store.fetch, ...store.cache }).flatMap((item) => (item.entry ?? item).tags ?? []);
+  } catch {
+    // There is no data, or it has the form of an unknown version.
+    return [];
+  }
 }
 
 /** Converts the fields that hold bytes. `segments` gets the converted pairs of `segmentData`. */
