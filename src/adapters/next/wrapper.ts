@@ -1,8 +1,8 @@
 /** `ringshard/next`: the wrapper of `next.config` and its handlers. scripts/bundle/entries.mjs has their files. */
-import { positiveMs } from '../../embed/span.js';
-import type { RedisClient } from '../client.js';
+import { msOf, positiveMs } from '../../embed/span.js';
 import { builtInUseCacheHandler, isBuilding } from './built-in.js';
 import { BuiltInHandler, cacheHandlerOf } from './cache-handler.js';
+import { connect, type Ioredis } from './connection.js';
 import { type NextOptions, NextStore } from './store.js';
 import { useCacheHandlerOf } from './use-cache-handler.js';
 
@@ -21,14 +21,6 @@ interface HandlerFiles {
   readonly cacheHandler: string;
   readonly useCacheHandler: string;
 }
-
-type Ioredis = new (
-  url: string,
-  options: object,
-) => {
-  call(...words: string[]): Promise<unknown>;
-  on(event: 'error' | 'ready', listener: (error?: Error) => void): void;
-};
 
 /** Carries the options to the handlers. Standalone output does not run `next.config`, but has a copy of its result. */
 const OPTIONS_VARIABLE = 'NEXT_RINGSHARD_OPTIONS';
@@ -70,22 +62,6 @@ export function wrapConfig(files: HandlerFiles, config: object = {}, options: Ri
   };
 }
 
-/** A command fails with its connection, and says why. Attempts to connect are not reported by themselves. */
-function connect(Redis: Ioredis, url: string): RedisClient {
-  const client = new Redis(url, { maxRetriesPerRequest: 0, retryStrategy: (n: number) => Math.min(n * 50, 500) });
-  let cause: Error | undefined;
-  const remember = (error?: Error): void => {
-    cause = error;
-  };
-  client.on('error', remember);
-  client.on('ready', remember);
-  const explain = (error: Error): never => {
-    if (error.name !== 'MaxRetriesPerRequestError') throw error;
-    throw new Error(`no connection to the cache server: ${cause?.message || 'closed'}`, { cause });
-  };
-  return { call: (...words: string[]) => client.call(...words).catch(explain) };
-}
-
 /** The handlers of this process, which share a connection. */
 export function wrappedHandlers(Redis: Ioredis): Record<keyof HandlerFiles, object> {
   const { env = process.env } = JSON.parse(process.env.__NEXT_PRIVATE_STANDALONE_CONFIG ?? '{}');
@@ -95,6 +71,6 @@ export function wrappedHandlers(Redis: Ioredis): Record<keyof HandlerFiles, obje
     if (!isBuilding()) console.warn(`ringshard/next: ${urlVariable} is not set, so this process shares no cache`);
     return { cacheHandler: BuiltInHandler, useCacheHandler: builtInUseCacheHandler() };
   }
-  const store = new NextStore(() => connect(Redis, url), options);
+  const store = new NextStore(() => connect(Redis, url, msOf(options.timeout ?? 0)), options);
   return { cacheHandler: cacheHandlerOf(store), useCacheHandler: useCacheHandlerOf(store) };
 }
