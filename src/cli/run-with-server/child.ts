@@ -1,8 +1,8 @@
 /** Runs a command in the foreground: it shares this process's standard streams, and gets its signals. */
-import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
+import spawn from 'cross-spawn';
 
 /** A terminal sends these to the command too. Many programs skip their clean-up when they get a second one. */
 const KEYBOARD_SIGNALS: readonly NodeJS.Signals[] = ['SIGINT', 'SIGQUIT'];
