@@ -2,12 +2,35 @@
  * Starts a Worker from a source string. Every thread of the bundle starts this way. This file must import nothing from
  * dist: esbuild would initialize that lazily, and common-js.mjs would export its constants before they are set.
  */
-import { setEnvironmentData, Worker } from 'node:worker_threads';
+import { getEnvironmentData, isMainThread, setEnvironmentData, Worker } from 'node:worker_threads';
 import { startParkingThread } from './parking-thread.mjs';
 
 const { bun, deno } = process.versions;
 /** Node ignores `--import` in `eval` workers. It honours it in data: URL workers, which start slightly slower. */
 const isPreloaded = [...process.execArgv, process.env.NODE_OPTIONS].some((words) => words?.includes('--import'));
+
+/** The flags that a thread still needs: permissions, TLS, name resolution, warnings and profiles. */
+const KEPT_FLAG =
+  /^--((experimental-)?permission|allow-|tls-(min|max|keylog)|dns-result-order|no-(warnings|deprecation)|disable-warning|(cpu|heap)-prof)/;
+
+/** A flag's value may be the next word. */
+function keptFlags(words) {
+  let isKept = false;
+  return words.filter((word) => {
+    const bare = word.replace(/^"/, '');
+    if (bare.startsWith('-')) isKept = KEPT_FLAG.test(bare);
+    return isKept;
+  });
+}
+
+/**
+ * A Worker runs the process's preloads unless it has flags of its own. Those cannot be all the others, because it
+ * refuses any that concern the whole process.
+ */
+function withoutPreloads() {
+  const words = process.env.NODE_OPTIONS?.match(/(?:"(?:\\.|[^"\\])*"|[^\s"])+/g) ?? [];
+  return { execArgv: keptFlags(process.execArgv), env: { ...process.env, NODE_OPTIONS: keptFlags(words).join(' ') } };
+}
 
 /** For ring/clocks.ts. It is taken anew for each thread, because the wall clock may have jumped. */
 function passClockOffset() {
@@ -18,6 +41,9 @@ function passClockOffset() {
 export function startThread(text, options) {
   if (bun !== undefined || deno !== undefined) passClockOffset();
   if (bun !== undefined) return startParkingThread(text, options);
+  // The preloads of `ringshard serve` are meant for the server (cli/serve.ts). Any others are the host program's.
+  const isStandalone = isMainThread && getEnvironmentData('ringshard:standalone') === true;
+  if (!isStandalone && deno === undefined) return new Worker(text, { ...options, ...withoutPreloads(), eval: true });
   if (!isPreloaded || deno !== undefined) return new Worker(text, { ...options, eval: true });
   return new Worker(new URL(`data:text/javascript,${encodeURIComponent(text)}`), options);
 }

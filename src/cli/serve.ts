@@ -1,4 +1,5 @@
 /** `ringshard serve`: sets up the server log, the PID file and signal handlers, and starts the server. */
+import { setEnvironmentData } from 'node:worker_threads';
 import { humanBytes } from '../base/human-bytes.js';
 import { isBug } from '../base/is-bug.js';
 import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../config/index.js';
@@ -15,6 +16,8 @@ import { shrinkHeapWhenIdle } from './shrink-heap.js';
 import { StopSignals } from './stop-signals.js';
 
 export async function serve(config: Config, file: string | undefined, warnings: readonly string[]): Promise<void> {
+  // There is no host program, so the threads run the process's preloads too (scripts/bundle/start-thread.mjs).
+  setEnvironmentData('ringshard:standalone', true);
   let log: Logger;
   try {
     log = new Logger({
