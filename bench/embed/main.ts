@@ -24,6 +24,7 @@ const METRICS = {
   resetMs: ['reset() of 1000 keys (median)', 'ms'],
   restoreMs: ['restore() of 1000 keys (median)', 'ms'],
   testFileMs: ['a file of 100 small tests, whole Vitest run', 'ms'],
+  addressesBytes: ['resident memory after 50 drop-in addresses', 'bytes'],
   serialUs: ['sequential GET latency', 'us'],
   batchedPerSecond: ['GETs, 1000 at once', 'per second'],
 } as const satisfies Record<string, readonly [string, Unit]>;
@@ -54,6 +55,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   const metrics = new Metrics();
   const mock = options.smoke ? undefined : await installMock();
   const contestants: { name: string; take: () => Promise<Round> }[] = [
+    { name: 'ringshard', take: () => runRound('./addresses.mjs') },
     { name: 'ringshard', take: () => ringshardRound(options) },
     { name: 'ringshard', take: () => testFileRound(DROP_IN) },
     ...(mock === undefined ? [] : [{ name: 'mock', take: () => testFileRound(mock) }]),

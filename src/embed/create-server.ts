@@ -107,7 +107,7 @@ export async function startServer(options: CreateServerOptions, hasNoPort: boole
       onEnd?.(...how);
     };
     const node = await despiteFakeTicks(
-      Node.start({ config: new LiveConfig(config), log, isFresh, hasNoPort, onEnd: ended }),
+      Node.start({ config: new LiveConfig(config), log, isFresh, hasNoPort, defersThreads: true, onEnd: ended }),
     );
     const { current } = node.server.parts.config;
     node.server.unref();

@@ -121,8 +121,9 @@ export {
 
 function initMemory(limitPages: u32, reservePages: u32, key0: u64, key1: u64): void {
   checkState();
+  // A new memory is zero already, and a fill would make these pages resident.
+  if (state().topPage != 0) memory.fill(LOCKS, 0, LOCKS_SIZE);
   memory.fill(STATE, 0, STATE_SIZE);
-  memory.fill(LOCKS, 0, LOCKS_SIZE);
   initPages(limitPages, reservePages);
   initSlabs();
   const s = state();

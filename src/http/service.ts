@@ -260,5 +260,7 @@ export class HttpService {
     for (const listener of this.#listeners) listener.closeAllConnections();
     this.#context.listeners.destroy();
     await this.#context.close();
+    // Bun never frees a listener, whose handlers would keep the whole server and its memories.
+    for (const listener of this.#listeners) listener.removeAllListeners();
   }
 }

@@ -10,6 +10,8 @@ import { applyToAcceptor, initShard } from './shard-settings.js';
 
 /** Memory limit for the incomplete requests of all clients together. */
 const ACCEPTOR_BYTES = 2 * 1024 ** 3;
+/** What a small memory can hold beside its fixed areas and work in progress. */
+const SMALL_MAXMEMORY = 64 * 1024 ** 2;
 const PAGE = 4096;
 /** Extra records for connections that are still closing while `maxclients` others are open. */
 const SPARE_CONNECTIONS = 1024;
@@ -26,10 +28,12 @@ export interface Memories {
   readonly shards: readonly Engine[];
 }
 
-interface AcceptorCapacity {
-  readonly connections: number;
+interface Capacity {
+  /** Reserves little address space, and lowers `maxmemory` to fit. */
+  readonly isSmall?: boolean;
+  readonly connections?: number;
   /** For incomplete requests of all clients together. */
-  readonly bytes: number;
+  readonly bytes?: number;
 }
 
 /** Number of clients for which connection records are reserved. */
@@ -47,18 +51,22 @@ export function makeMemories(
   config: LiveConfig,
   key: HashKey,
   now: number,
-  { connections, bytes }: AcceptorCapacity = {
-    connections: clientCapacity(config.current) + SPARE_CONNECTIONS,
-    bytes: ACCEPTOR_BYTES,
-  },
+  {
+    isSmall = false,
+    connections = clientCapacity(config.current) + SPARE_CONNECTIONS,
+    bytes = ACCEPTOR_BYTES,
+  }: Capacity = {},
 ): Memories {
-  const { shards: count } = config.current;
+  const { shards: count, maxmemory } = config.current;
+  if (isSmall) config.settle({ maxmemory: Math.min(maxmemory, SMALL_MAXMEMORY) });
   const all: WebAssembly.Memory[] = [];
   try {
-    for (let i = 0; i <= count + 1; i++) all.push(reserveMemory());
+    for (let i = 0; i <= count + 1; i++) all.push(reserveMemory(isSmall));
   } catch {
-    const hint = RUNTIME === 'Bun' ? '. Bun allows a process 15 such memories, and closed servers keep theirs' : '';
-    throw new Error(`too little address space for ${count} shards: each reserves 4 GiB${hint}`);
+    const hint = RUNTIME === 'Bun' ? '. Bun allows a process about 60 GiB: close other servers' : '';
+    throw new Error(
+      `too little address space for ${count} shards: each reserves ${isSmall ? '128 MiB' : '4 GiB'}${hint}`,
+    );
   }
   const acceptor = new Engine(module, all[0] as WebAssembly.Memory);
   const shards = all.slice(1, -1).map((memory, i) => new Engine(module, memory, new BudgetAccount(acceptor.memory, i)));

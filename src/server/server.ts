@@ -13,6 +13,7 @@ import type { HttpService } from '../http/index.js';
 import type { Logger } from '../logger/index.js';
 import type { Replication } from '../replication/replication.js';
 import { watchBudget } from '../ring/budget.js';
+import { RUNTIME } from '../ring/runtime.js';
 import type { ShardPool } from '../shard/pool.js';
 import type { Snapshots } from '../snapshot/snapshots.js';
 import { compileEngine } from '../wasm/load.js';
@@ -38,6 +39,8 @@ const SHORT_FILE_BYTES = 16 * 1024 ** 2;
 const SHORT_FILE_MS = 60_000;
 /** For each second of `shutdown-timeout`, running scripts get this long to finish. */
 const SCRIPT_GRACE_MS = 25;
+/** Bun has address space for five servers. Beside this many, one without a port gets small memories. */
+const BUN_FULL_SERVERS = 2;
 
 export type { Address } from '../acceptor/lifecycle.js';
 
@@ -50,6 +53,8 @@ export interface ServerOptions {
   readonly isFresh?: boolean;
   /** Serves only clients within the process. */
   readonly hasNoPort?: boolean;
+  /** Starts the shards' threads only when they have enough work, unless there is a log or `dispatch` is `ring`. */
+  readonly defersThreads?: boolean;
   /** Loads Lua at the start. Otherwise the first script does, and delays all clients for some milliseconds. */
   readonly preloadsLua?: boolean;
   /** Uses the build of the engine that has assertions. */
@@ -63,6 +68,8 @@ export interface ServerOptions {
 }
 
 export class Server {
+  /** The number of this thread's servers that have not stopped. */
+  static #open = 0;
   readonly #options: ServerOptions;
   readonly #pool: ShardPool;
   readonly #memcached: MemcachedCommands;
@@ -87,6 +94,7 @@ export class Server {
   /** Starts a server; rejects when an address can't be listened on, or there is too little memory. */
   static async start(options: ServerOptions): Promise<Server> {
     const server = new Server(options);
+    Server.#open++;
     const ended = new Promise<never>((_, reject) => {
       server.#onEndedEarly = reject;
     });
@@ -197,7 +205,8 @@ export class Server {
     this.#storedData = new StoredData(config.current);
     const module = compileEngine(options.checked);
     const key = hashKey(config.current.hashSeed);
-    const memories = makeMemories(module, config, key, Date.now());
+    const isSmall = RUNTIME === 'Bun' && options.hasNoPort === true && Server.#open >= BUN_FULL_SERVERS;
+    const memories = makeMemories(module, config, key, Date.now(), { isSmall });
     this.clock = new ServerClock(memories.all.slice(0, -1), hasLog(config.current));
     const { now, toWallClock, elapsed, waitTime, isFrozen } = this.clock;
     const { acceptor: engine } = memories;
@@ -229,6 +238,7 @@ export class Server {
     this.listeners = new Listeners(parts);
     const { pool, supervisor } = startShardThreads({
       ...{ server: parts, module, memories },
+      defersThreads: options.defersThreads === true && !isLogged && config.current.dispatch !== 'ring',
       isReplica: () => this.durability !== undefined,
       giveUp: (reason) => void this.#endBySelf(1, this.durability?.explain(reason) ?? reason),
     });
@@ -403,6 +413,7 @@ export class Server {
       log.warning(`Error trying to save the DB, can't exit: ${problem}. SHUTDOWN NOSAVE ends without the data`);
       return problem;
     }
+    Server.#open--;
     this.#maintenance.stop();
     this.#options.placement?.close();
     this.parts.groups.close();

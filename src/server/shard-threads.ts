@@ -10,6 +10,7 @@ export interface ShardThreadsOptions extends Pick<SupervisorOptions, 'isReplica'
   readonly server: ServerParts;
   readonly module: WebAssembly.Module;
   readonly memories: Memories;
+  readonly defersThreads: boolean;
 }
 
 export interface ShardThreads {
@@ -17,7 +18,8 @@ export interface ShardThreads {
   readonly supervisor: Supervisor;
 }
 
-export function startShardThreads({ server, module, memories, isReplica, giveUp }: ShardThreadsOptions): ShardThreads {
+export function startShardThreads(options: ShardThreadsOptions): ShardThreads {
+  const { server, module, memories, defersThreads, isReplica, giveUp } = options;
   const { config, log, now, elapsed, dispatcher, internal, acceptor, ports, keyNotes, blocking } = server;
   const supervisor = new Supervisor({
     ...{ log, dispatcher, internal, isReplica, giveUp },
@@ -36,6 +38,7 @@ export function startShardThreads({ server, module, memories, isReplica, giveUp 
     module,
     shards: ports.length,
     memories: memories.all,
+    inlineEngines: defersThreads ? memories.shards : undefined,
     onFailure: (shard, error) => supervisor.onFailure(shard, error),
   });
   for (const port of ports) pool.start(port.shard);

@@ -15,7 +15,14 @@ import {
   BATCH_REMOTE,
   BATCH_SIZE,
 } from '../engine/layout/batch.js';
-import { ORDER_NONE, ORDER_STOP, ORDER_THROW, ORDER_TRAP, OWNER_LONG } from '../engine/layout/control.js';
+import {
+  ORDER_NONE,
+  ORDER_STOP,
+  ORDER_THROW,
+  ORDER_TRAP,
+  OWNER_ACCEPTOR,
+  OWNER_LONG,
+} from '../engine/layout/control.js';
 import { CONTROL, ENDED_FRAME } from '../engine/layout/memory.js';
 import { REPLY_HEADER } from '../engine/layout/reply.js';
 import { isLockRequest } from '../message/lock-request.js';
@@ -132,13 +139,36 @@ export class DutyCycle {
 
   /** Loops until ORDER_STOP is set and all work is done. */
   run(): void {
-    while (this.#order.get() !== ORDER_STOP || this.#hasMore() || this.#isBusy() || this.#notes.hasBacklog) {
-      const worked = this.doWork();
-      if (this.#isReplyRingFull) this.#waitForSpace();
-      else if (!this.#owns) this.#sleepWhileLocked();
-      else if ((!worked || this.#hasLongWork()) && this.rest()) this.#bell.wait(this.pauseMs(worked));
+    while (this.#order.get() !== ORDER_STOP || this.#hasUnfinished()) {
+      const pauseMs = this.step();
+      if (pauseMs !== 0) this.#bell.wait(pauseMs);
     }
     this.#release();
+  }
+
+  /** Runs one round. Returns 0 if the next is due, or else how long to wait at the doorbell, which it has announced. */
+  step(): number {
+    const worked = this.doWork();
+    if (this.#isReplyRingFull) return this.#pauseForSpace();
+    if (!this.#owns) return this.#pauseWhileLocked();
+    return (!worked || this.#hasLongWork()) && this.rest() ? this.pauseMs(worked) : 0;
+  }
+
+  /** Whether a round would block until the acceptor unlocks the shard. */
+  isLockedOut(): boolean {
+    return this.#lock.holder() === OWNER_ACCEPTOR;
+  }
+
+  /** Gives the shard up, so that another cycle can take over. Returns false if work is still under way. */
+  leave(): boolean {
+    if (this.#hasUnfinished() || (this.#walker.isBusy && this.#order.get() !== ORDER_STOP)) return false;
+    this.#bell.cancel();
+    this.#release();
+    return true;
+  }
+
+  #hasUnfinished(): boolean {
+    return this.#hasMore() || this.#isBusy() || this.#notes.hasBacklog;
   }
 
   /**
@@ -188,10 +218,11 @@ export class DutyCycle {
     if (this.#replies.publish()) this.#ringAcceptor();
   }
 
-  #sleepWhileLocked(): void {
+  #pauseWhileLocked(): number {
     this.#bell.announce();
-    if (this.#lock.isHandedOver) this.#bell.wait(this.#lock.holder() === OWNER_LONG ? TICK_MS : LOCKED_PAUSE_MS);
-    else this.#bell.cancel();
+    if (this.#lock.isHandedOver) return this.#lock.holder() === OWNER_LONG ? TICK_MS : LOCKED_PAUSE_MS;
+    this.#bell.cancel();
+    return 0;
   }
 
   #acquire(): void {
@@ -372,17 +403,17 @@ export class DutyCycle {
     return false;
   }
 
-  /** Backpressure: waits until the acceptor has freed space in the reply ring. */
-  #waitForSpace(): void {
+  /** Backpressure: the pause lasts until the acceptor has freed space in the reply ring. */
+  #pauseForSpace(): number {
     this.#publish();
     this.#bell.announce();
     this.#roomWanted.set(1);
     if (this.#replies.claimArea(AREA_MIN, AREA_MAX) >= 0) {
       this.#bell.cancel();
-      return;
+      return 0;
     }
     this.#ringAcceptor();
-    this.#bell.wait(TICK_MS);
+    return TICK_MS;
   }
 
   #ringAcceptor(): void {

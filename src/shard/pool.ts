@@ -1,10 +1,15 @@
-/** The shard threads: one long-lived Piscina task (worker.ts) per shard. */
+/**
+ * The shard threads: one long-lived Piscina task (worker.ts) per shard. A pool that defers its threads runs the shards on
+ * the main thread (inline-cycle.ts) until one of them is busy.
+ */
 
 import { Piscina } from 'piscina';
 import { ORDER_NONE, ORDER_STOP } from '../engine/layout/control.js';
 import { Doorbell } from '../ring/doorbell.js';
 import { DOORBELL, orderFlag } from '../ring/shard-rings.js';
-import type { ShardTask } from './worker.js';
+import type { Engine } from '../wasm/engine.js';
+import { cycleOn, runInline } from './inline-cycle.js';
+import { type ShardTask, serverClock } from './worker.js';
 
 /**
  * Shard threads that have not stopped by then are terminated. Generous because on a busy machine a thread may still be
@@ -17,6 +22,8 @@ export interface ShardPoolOptions {
   readonly shards: number;
   /** All memories by number: the acceptor's is 0, shard k's is k + 1. */
   readonly memories: readonly WebAssembly.Memory[];
+  /** The acceptor's engines of the shards. If they are given, the threads are deferred. */
+  readonly inlineEngines?: readonly Engine[] | undefined;
   /** Called when a shard's task ends unexpectedly. */
   readonly onFailure: (shard: number, error: Error) => void;
 }
@@ -28,18 +35,25 @@ interface WorkerInfo {
 
 export class ShardPool {
   readonly #options: ShardPoolOptions;
-  readonly #piscina: Piscina;
+  /** Undefined while the threads are deferred. */
+  #piscina: Piscina | undefined;
   readonly #running: Promise<void>[] = [];
   readonly #workers = new Set<WorkerInfo>();
   /** Shards that are being stopped on purpose and will be restarted. */
   readonly #pausing = new Set<number>();
   #holdsProcess = true;
   #stopping = false;
+  #hasStopped = false;
 
   constructor(options: ShardPoolOptions) {
     this.#options = options;
-    const { shards } = options;
-    this.#piscina = new Piscina({
+    if (options.inlineEngines === undefined) this.#startThreads();
+  }
+
+  #startThreads(): void {
+    if (this.#piscina !== undefined || this.#stopping) return;
+    const { shards } = this.#options;
+    const piscina = new Piscina({
       filename: new URL('./worker.js', import.meta.url).href,
       minThreads: shards,
       maxThreads: shards,
@@ -50,18 +64,16 @@ export class ShardPool {
       resourceLimits: { maxYoungGenerationSizeMb: 1 },
     });
     // Piscina replaces an idle thread that dies. A busy thread's death rejects its task.
-    this.#piscina.on('error', () => {});
-    this.#piscina.on('workerCreate', (worker: object) => {
+    piscina.on('error', () => {});
+    piscina.on('workerCreate', (worker: object) => {
       const info = infoOf(worker);
       this.#workers.add(info);
       // Deferred because the worker gets its task, and is referenced again, after this event.
       setImmediate(() => !this.#holdsProcess && info.unref());
     });
-    this.#piscina.on('workerDestroy', (worker: object) => this.#workers.delete(infoOf(worker)));
-  }
-
-  get threads(): readonly { readonly threadId: number }[] {
-    return this.#piscina.threads;
+    piscina.on('workerDestroy', (worker: object) => this.#workers.delete(infoOf(worker)));
+    this.#piscina = piscina;
+    for (let shard = 0; shard < this.#running.length; shard++) this.#bell(shard).ring();
   }
 
   /** `hasMoved`: the shard's memory has been replaced since its last task. */
@@ -72,7 +84,7 @@ export class ShardPool {
     const task: ShardTask = { shard, module, memories: needed, hasMoved };
     this.#pausing.delete(shard);
     orderFlag(this.#words(shard)).set(ORDER_NONE);
-    this.#running[shard] = this.#piscina.run(task).then(
+    this.#running[shard] = this.#run(task).then(
       () => {
         if (!this.#stopping && !this.#pausing.has(shard)) onFailure(shard, new Error('the task returned'));
       },
@@ -81,8 +93,26 @@ export class ShardPool {
         if (!this.#stopping) onFailure(shard, error instanceof Error ? error : new Error(String(error)));
       },
     );
+  }
+
+  async #run(task: ShardTask): Promise<void> {
+    const engine = this.#options.inlineEngines?.[task.shard];
+    if (engine !== undefined && this.#piscina === undefined) {
+      const clock = serverClock(engine.memory);
+      const order = orderFlag(this.#words(task.shard));
+      await runInline({
+        cycle: cycleOn(engine, task.memories, clock),
+        bell: this.#bell(task.shard),
+        elapsed: clock.elapsed,
+        onBusy: () => this.#startThreads(),
+        shouldLeave: () => this.#piscina !== undefined || order.get() === ORDER_STOP,
+        isAbandoned: () => this.#hasStopped,
+      });
+      if (order.get() === ORDER_STOP) return;
+    }
     // A new task makes an existing thread keep the process alive again.
     if (!this.#holdsProcess) setImmediate(() => this.unref());
+    await this.#piscina?.run(task);
   }
 
   /** From now on the threads don't keep the process alive. */
@@ -103,9 +133,12 @@ export class ShardPool {
   }
 
   #requestStop(shard: number): void {
-    const words = this.#words(shard);
-    orderFlag(words).set(ORDER_STOP);
-    new Doorbell(words, DOORBELL).ring();
+    orderFlag(this.#words(shard)).set(ORDER_STOP);
+    this.#bell(shard).ring();
+  }
+
+  #bell(shard: number): Doorbell {
+    return new Doorbell(this.#words(shard), DOORBELL);
   }
 
   #words(shard: number): Int32Array {
@@ -116,9 +149,14 @@ export class ShardPool {
   async stop(): Promise<void> {
     this.#stopping = true;
     for (let shard = 0; shard < this.#running.length; shard++) this.#requestStop(shard);
-    const late = new Promise((resolve) => setTimeout(resolve, STOP_MS).unref());
+    let timer: NodeJS.Timeout | undefined;
+    const late = new Promise((resolve) => {
+      timer = setTimeout(resolve, STOP_MS);
+    });
     await Promise.race([Promise.all(this.#running), late]);
-    await this.#piscina.destroy();
+    clearTimeout(timer);
+    this.#hasStopped = true;
+    await this.#piscina?.destroy();
   }
 }
 

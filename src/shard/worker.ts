@@ -25,6 +25,6 @@ export default function runShard({ shard, module, memories, hasMoved }: ShardTas
 }
 
 /** The clock of a shard's thread. It reads the server's time from a memory's control words. */
-function serverClock(memory: WebAssembly.Memory): Clock {
+export function serverClock(memory: WebAssembly.Memory): Clock {
   return { now: new SharedClock([memory]).now, elapsed: () => performance.now() };
 }

@@ -5,8 +5,9 @@
  */
 
 import { performance } from 'node:perf_hooks';
-import { MEMORY_PAGES, PAGES } from '../engine/layout/memory.js';
+import { MEMORY_PAGES, PAGES, SMALL_MEMORY_PAGES } from '../engine/layout/memory.js';
 import type { BudgetAccount } from '../ring/budget.js';
+import { RUNTIME } from '../ring/runtime.js';
 import type { GrowthExports, GrowthImports } from './admission-exports.js';
 import type { BinExports } from './bins.js';
 import { type BudgetExports, budgetImports } from './budget.js';
@@ -400,9 +401,15 @@ export class Engine {
   }
 }
 
-/** Reserves 4 GiB of address space, or throws a RangeError. Untouched pages cost nothing. */
-export function reserveMemory(): WebAssembly.Memory {
-  return new WebAssembly.Memory({ initial: MEMORY_PAGES, maximum: MEMORY_PAGES, shared: true });
+/** Reserves 4 GiB of address space (128 MiB if small), or throws a RangeError. Untouched pages cost nothing. */
+export function reserveMemory(isSmall = false): WebAssembly.Memory {
+  const pages = isSmall ? SMALL_MEMORY_PAGES : MEMORY_PAGES;
+  // In Bun, growing by so much takes seconds.
+  if (RUNTIME !== 'Node.js') return new WebAssembly.Memory({ initial: pages, maximum: pages, shared: true });
+  // Node.js 26 takes a large initial size for memory pressure, and collects all garbage at once.
+  const memory = new WebAssembly.Memory({ initial: 0, maximum: pages, shared: true });
+  memory.grow(pages);
+  return memory;
 }
 
 /** Only the checked build of the engine has assertions. */

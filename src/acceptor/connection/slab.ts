@@ -19,7 +19,8 @@ export function wholeOf(bytes: Buffer): Text {
 }
 
 export class Slab implements Text {
-  #slab = Buffer.allocUnsafeSlow(SLAB_SIZE);
+  /** Empty until it is first used. */
+  #slab = Buffer.allocUnsafeSlow(0);
   #used = 0;
   /** Sockets may still need the bytes before this offset. */
   #kept = 0;
@@ -36,7 +37,7 @@ export class Slab implements Text {
       this.end = size;
       return this;
     }
-    if (this.#used + size > SLAB_SIZE) {
+    if (this.#used + size > this.#slab.length) {
       this.#slab = Buffer.allocUnsafeSlow(SLAB_SIZE);
       this.#used = 0;
       this.#kept = 0;

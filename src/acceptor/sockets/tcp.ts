@@ -76,7 +76,7 @@ export class TcpListener {
   readonly #acceptor: Acceptor;
   readonly #options: TcpOptions;
   readonly #servers: Server[] = [];
-  readonly #window: ReadWindow;
+  #madeWindow: ReadWindow | undefined;
   bytesRead = 0;
   reads = 0;
   #bytesWritten = 0;
@@ -86,7 +86,12 @@ export class TcpListener {
   constructor(acceptor: Acceptor, options: TcpOptions) {
     this.#acceptor = acceptor;
     this.#options = options;
-    this.#window = new ReadWindow(acceptor.readBuffer);
+  }
+
+  /** Made for the first client, because most listeners never have one. */
+  get #window(): ReadWindow {
+    this.#madeWindow ??= new ReadWindow(this.#acceptor.readBuffer);
+    return this.#madeWindow;
   }
 
   /** Listens on an address; resolves to the port (0 asks for any). */

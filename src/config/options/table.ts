@@ -129,9 +129,17 @@ export function isSecret(name: string): boolean {
   return findOption(name)?.secret ?? false;
 }
 
+/** Each start of a server asks for all of them several times. */
+const properties = new Map<OptionName, string>();
+
 /** The property that holds an option's value. */
 export function propertyOf<N extends OptionName>(name: N): PropertyOf<N> & keyof Config {
-  return name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase()) as PropertyOf<N> & keyof Config;
+  if (!properties.has(name))
+    properties.set(
+      name,
+      name.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase()),
+    );
+  return properties.get(name) as PropertyOf<N> & keyof Config;
 }
 
 function groupOf(name: string): OptionGroup | undefined {

@@ -32,8 +32,10 @@
 export const KIB: u32 = 1024;
 export const MIB: u32 = 1048576;
 
-/** Size of a Wasm32 memory in 64 KiB Wasm pages. Every memory reserves all of it and touches only what it uses. */
+/** Size of a Wasm32 memory in 64 KiB Wasm pages. A memory reserves all of it and touches only what it uses. */
 export const MEMORY_PAGES: u32 = 65536;
+/** The size where address space is scarce. It is `initialMemory` in asconfig.json. */
+export const SMALL_MEMORY_PAGES: u32 = 2048;
 
 export const CONTROL: u32 = 64 * KIB;
 export const CONTROL_SIZE: u32 = 4 * KIB;

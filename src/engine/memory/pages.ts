@@ -13,7 +13,7 @@
  * touched. A shard that shares a budget first tries to have its limit raised (grant.ts).
  */
 import { SHARD_MAX_PAGES } from "../layout/budget";
-import { HEAP, MEMORY_PAGES, PAGE_ENTRY, PAGE_SHIFT, PAGES } from "../layout/memory";
+import { HEAP, PAGE_ENTRY, PAGE_SHIFT, PAGES } from "../layout/memory";
 import { KIND_FREE, KIND_FREE_END, KIND_MASK, KIND_NONE, KIND_RUN, KIND_SLAB } from "../layout/page";
 import { JOURNAL_SPARE_PAGES } from "../layout/unit";
 import { RUN_BIN_COUNT, RUN_BINS, RUN_BITMAP, state } from "../state";
@@ -25,7 +25,10 @@ export { KIND_MASK, KIND_RUN, KIND_SLAB };
 
 const FIRST_PAGE: u32 = HEAP >> PAGE_SHIFT;
 /** The end of the heap. The journal's spare pages follow, and one more, so that reading past a block stays in bounds. */
-export const LAST_PAGE: u32 = (<u32>MEMORY_PAGES << (16 - PAGE_SHIFT)) - JOURNAL_SPARE_PAGES - 1;
+@inline
+export function lastPage(): u32 {
+  return (<u32>memory.size() << (16 - PAGE_SHIFT)) - JOURNAL_SPARE_PAGES - 1;
+}
 
 const EXACT_BINS: u32 = 64;
 /** Compaction yields runs of a slab's length. Longer ones it yields only by chance. */
@@ -61,7 +64,7 @@ export function numberOf(page: u32): u32 {
  * would make `freePages` merge pages that are in use.
  */
 export function clearPageTable(): void {
-  memory.fill(PAGES, 0, min(state().topPage, LAST_PAGE) * PAGE_ENTRY);
+  memory.fill(PAGES, 0, min(state().topPage, lastPage()) * PAGE_ENTRY);
 }
 
 export function initPages(limitPages: u32, reservePages: u32): void {
@@ -92,7 +95,7 @@ function mayUse(count: u32, extra: u32): bool {
 
 /** Whether the heap may grow up to the page `top`, for a run of `count`. Its free runs count too: they are resident. */
 function mayGrow(top: u32, count: u32, extra: u32): bool {
-  if (top > LAST_PAGE) return false;
+  if (top > lastPage()) return false;
   const s = state();
   const heap = top - FIRST_PAGE;
   const least = min(extra, s.reservePages);
@@ -184,7 +187,7 @@ export function hasPages(count: u32): bool {
   const s = state();
   const top = s.topPage + count;
   // Far from the limit, which is usual, the top of the heap alone has them.
-  return (s.unitPages == 0 && top <= LAST_PAGE && top - FIRST_PAGE <= s.limitPages) || hasPagesNearLimit(count);
+  return (s.unitPages == 0 && top <= lastPage() && top - FIRST_PAGE <= s.limitPages) || hasPagesNearLimit(count);
 }
 
 function hasPagesNearLimit(count: u32): bool {

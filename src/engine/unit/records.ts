@@ -11,7 +11,7 @@ import {
 import { JOURNAL_SPARE_PAGES, UNIT_JOURNAL, UNIT_RECORDS } from "../layout/unit";
 import { ALL_PAGES } from "../memory/grant";
 import { allocateRun } from "../memory/heap";
-import { addressOf, LAST_PAGE } from "../memory/pages";
+import { addressOf, lastPage } from "../memory/pages";
 import { SLAB_SIZE } from "../memory/slab";
 import { state } from "../state";
 
@@ -153,8 +153,8 @@ function takeSpare(size: u32): bool {
   const j = journal();
   if (j.usesSpare || size > JOURNAL_SPARE_PAGES * PAGE) return false;
   j.usesSpare = true;
-  j.next = addressOf(LAST_PAGE);
-  j.end = addressOf(LAST_PAGE + JOURNAL_SPARE_PAGES);
+  j.next = addressOf(lastPage());
+  j.end = addressOf(lastPage() + JOURNAL_SPARE_PAGES);
   return true;
 }
 

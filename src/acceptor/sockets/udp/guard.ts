@@ -26,7 +26,7 @@ export class UdpGuard {
   readonly #options: GuardOptions;
   /** Number of open TCP connections per address. */
   readonly #verified = new Map<string, number>();
-  readonly #counts = new Uint32Array(COUNTERS);
+  #counts: Uint32Array | undefined;
   /** The second that is being counted. */
   #second = 0;
 
@@ -58,6 +58,7 @@ export class UdpGuard {
   admits(address: string): boolean {
     const rate = this.#options.rate();
     if (rate === 0) return true;
+    this.#counts ??= new Uint32Array(COUNTERS);
     const second = Math.floor(this.#options.now() / SECOND_MS);
     if (second !== this.#second) {
       this.#second = second;
