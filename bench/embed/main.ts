@@ -29,6 +29,7 @@ const METRICS = {
   jestBytes: ['their peak memory', 'bytes'],
   setUpMs: ['the same with ringshard/jest: CPU time', 'ms'],
   setUpBytes: ['their peak memory', 'bytes'],
+  addressesBytes: ['resident memory after 50 drop-in addresses', 'bytes'],
   serialUs: ['sequential GET latency', 'us'],
   batchedPerSecond: ['GETs, 1000 at once', 'per second'],
 } as const satisfies Record<string, readonly [string, Unit]>;
@@ -80,6 +81,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   const metrics = new Metrics();
   const mock = options.smoke ? undefined : await installMock();
   const contestants: Contestant[] = [
+    { name: 'ringshard', take: () => runRound('./addresses.mjs') },
     { name: 'ringshard', take: () => ringshardRound(options) },
     { name: 'ringshard', take: () => testFileRound(DROP_IN) },
     ...(mock === undefined ? [] : againstMock(mock)),

@@ -56,7 +56,9 @@ export async function startNode(given: ConfigOptions, { hasNoPort, onLog, onEnd 
   try {
     // Do not load a dump file that merely happens to be in the host program's working directory.
     const isFresh = given.dir === undefined && given.dbfilename === undefined && given.save === undefined;
-    const node = await despiteFakeTicks(Node.start({ config: new LiveConfig(config), log, isFresh, hasNoPort, onEnd }));
+    const node = await despiteFakeTicks(
+      Node.start({ config: new LiveConfig(config), log, isFresh, hasNoPort, defersThreads: true, onEnd }),
+    );
     const { server } = node;
     const { current } = server.parts.config;
     server.unref();
