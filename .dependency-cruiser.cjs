@@ -109,7 +109,7 @@ module.exports = {
       name: 'sockets-only-in-network-folders',
       from: {
         pathNot: folder(
-          'socket|acceptor/(sockets|tls)|partition/links|cli/cluster|cli/transfer|consensus/peers|files/lock|http|load/worker|load/run|adapters/local',
+          'socket|acceptor/(sockets|tls)|partition/links|cli/cluster|cli/transfer|consensus/peers|files/lock|http|load/worker|load/run',
         ),
       },
       to: { path: '^(node:)?(net|dgram|http|https|tls)$' },

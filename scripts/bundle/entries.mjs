@@ -8,8 +8,20 @@
  * all its names. Without `injectGlobals`, Jest gives its object only on request.
  */
 const ACTUAL = `'use strict';
+/** A query makes Bun evaluate the file again. That of ioredis defines its exports on a class, which works only once. */
+function loadInBun(path) {
+  const inner = path.startsWith('ioredis') ? module.require('ioredis/built/Redis.js') : { default: Object };
+  const Real = inner.default;
+  inner.default = class extends Real {};
+  try {
+    return module.require(require.resolve(path) + '?actual');
+  } finally {
+    inner.default = Real;
+  }
+}
+
 module.exports = (path, load) => {
-  if (process.versions.bun && process.env.NODE_ENV === 'test') return require(require.resolve(path) + '?actual');
+  if (process.versions.bun && process.env.NODE_ENV === 'test') return loadInBun(path);
   const isInJest = process.env.JEST_WORKER_ID && !(process.getBuiltinModule('node:vm').Script instanceof Function);
   return isInJest ? module.require('@jest/globals').jest.requireActual(path) : load();
 };

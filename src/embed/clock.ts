@@ -2,6 +2,7 @@
 import type { Server } from '../server/server.js';
 import type { Clock } from './controls.js';
 import { msOf, type Span } from './span.js';
+import { hasTestFileEnded } from './test-runner.js';
 
 /** How often a followed clock is read while no request reads it, in real milliseconds. */
 const FOLLOW_MS = 2;
@@ -81,15 +82,16 @@ export class ServerTime {
   #follow(): void {
     const { clock } = this.#server;
     let followed = globalDate();
-    let time = followed.now();
+    let time = readDate(followed);
     this.#change(() => {
       clock.freeze();
       this.#adjust(time - this.#now());
     });
     if (this.#server.isStopping) return;
     clock.beforeFrozenRead = () => {
+      if (hasTestFileEnded?.()) return;
       const date = globalDate();
-      const ms = date.now() - time;
+      const ms = readDate(date) - time;
       // Switching fake timers on or off replaces `Date`, which is no time that passes.
       if (date !== followed) this.#adjust(ms);
       else if (ms !== 0) this.#move(ms);
@@ -108,6 +110,15 @@ export class ServerTime {
 /** The program's current `Date`, which may be a fake. The bundler turns a literal `Date.now` into the real one. */
 function globalDate(): DateConstructor {
   return globalThis.Date;
+}
+
+/** Tests also mock `Date` and `Date.now` by hand. Calling a mock would count, and use up its values for single calls. */
+function readDate(date: DateConstructor): number {
+  type Mock = (() => number) & { getMockImplementation?(): (() => number) | undefined };
+  const now: Mock | undefined = date.now;
+  const read = now?.getMockImplementation === undefined ? now : now.getMockImplementation();
+  const ms = Number(read?.call(date) ?? new date());
+  return Number.isFinite(ms) ? ms : Date.now();
 }
 
 function timeOf(time: Date | number): number {

@@ -4,6 +4,7 @@
  */
 import process from 'node:process';
 import { TIMER_MAX_MS } from '../base/timer.js';
+import { isTest } from './test-runner.js';
 
 /** The close functions of all open servers. */
 const open = new Set<() => Promise<void>>();
@@ -46,22 +47,4 @@ export class KeepAlive {
     open.delete(this.#close);
     if (open.size === 0) process.off('beforeExit', closeAll);
   }
-}
-
-/** Traces of Jest, Vitest, Mocha and node:test. Unlike environment variables, child processes do not inherit them. */
-const { moduleLoadList = [] } = process as { readonly moduleLoadList?: readonly string[] };
-const MATCHERS = Symbol.for('$$jest-matchers-object');
-const BUN_TEST_FILE = /[._](test|spec)\.\w+$/;
-
-export function isTest(): boolean {
-  // `bun test` leaves no other trace.
-  if (
-    process.versions.bun !== undefined &&
-    process.env.NODE_ENV === 'test' &&
-    BUN_TEST_FILE.test(process.argv[1] ?? '')
-  )
-    return true;
-  const { describe, it } = globalThis as { readonly describe?: unknown; readonly it?: unknown };
-  if (typeof describe === 'function' && typeof it === 'function') return true;
-  return MATCHERS in globalThis || moduleLoadList.includes('NativeModule test');
 }

@@ -24,21 +24,16 @@ function stackFiles(): string[] {
   return files;
 }
 
-/** The files of the functions that have called into this package, and the package's folder. */
-function callers(): [files: string[], own: string] {
-  const files = stackFiles();
-  const own = folderOf(files[0] ?? '');
-  return [files.slice(files.findIndex((file) => folderOf(file) !== own)), own];
-}
-
-/** `depth` is the number of callers to consider. */
+/** `depth` is the number of callers to consider, after those in this package. */
 export function isClientCalling(depth: number): boolean {
-  const nearest = callers()[0].slice(0, depth);
+  const [own = '', ...files] = stackFiles();
+  const nearest = files.filter((file) => folderOf(file) !== folderOf(own)).slice(0, depth);
   return nearest.some((file) => CLIENT_FILES.some((pattern) => pattern.test(file)));
 }
 
-/** Whether this package has called the function of Node.js that is calling, as a node does to reach its cluster. */
+/** Whether a server of this package is calling, as a node does to reach its cluster. The wrappers are bundled with this file. */
 export function isServerCalling(): boolean {
-  const [files, own] = callers();
-  return folderOf(files.find((file) => !file.startsWith('node:')) ?? '') === own;
+  const [own = '', ...files] = stackFiles();
+  const caller = files.find((file) => file !== own && !file.startsWith('node:'));
+  return caller !== undefined && folderOf(caller) === folderOf(own);
 }

@@ -17,6 +17,7 @@ export interface Redirection {
   readonly hasEnded: boolean;
   readonly localPorts: ReadonlyMap<string, number>;
   allows(address: Address): boolean;
+  isOpenOwnServer(address: Address): boolean;
   open(address: Address): unknown;
   end(): void;
 }
@@ -46,8 +47,8 @@ export function scopeOf<Scope extends Redirection>(objectPrototype: object, crea
   return scopes.get(objectPrototype) as Scope;
 }
 
-function redirects(scope: Redirection | undefined, address: Address): scope is Redirection {
-  if (scope?.isRedirecting !== true || scope.allows(address)) return false;
+function redirects(scope: Redirection, address: Address): boolean {
+  if (!scope.isRedirecting || scope.allows(address)) return false;
   return scope.hasEnded || !ownListeners.has(address.host === LOCALHOST ? address.port : address.host);
 }
 
@@ -64,8 +65,8 @@ function openForClient([first]: unknown[]): unknown {
   const options: Options = first;
   if (options[OPEN_SOCKET] !== undefined) return options[OPEN_SOCKET](options);
   const [scope, address] = [scopes.get(Object.getPrototypeOf(options)), addressOf(options)];
-  const isOurs = redirects(scope, address) && (OPEN_SOCKET in options || isClientCalling(CALLER_DEPTH));
-  return isOurs ? scope.open(address) : undefined;
+  if (scope === undefined || !(redirects(scope, address) || scope.isOpenOwnServer(address))) return undefined;
+  return OPEN_SOCKET in options || isClientCalling(CALLER_DEPTH) ? scope.open(address) : undefined;
 }
 
 function guardSocket(args: unknown[], socket: Socket): void {

@@ -1,6 +1,7 @@
 /** The set-up modules of the test runners: a server for a test file, redirected clients, and a reset before each test. */
 import { randomUUID } from 'node:crypto';
 import { type EmbeddedServer, startServer } from '../embed/create-server.js';
+import { noteTest } from '../embed/test-runner.js';
 import { type Reachable, variablesOf } from '../embed/variables.js';
 import { addressOf } from './address.js';
 import { Hosted } from './hosted.js';
@@ -13,7 +14,7 @@ type Hooks<Name extends string, Context = never> = Readonly<Record<Name, Hook<Co
 const EARLY_HOST = 'ringshard.invalid';
 const EARLY_UPSTASH_HOST = 'upstash.ringshard.invalid';
 /** The variables of the application's one server. Clients that use others are redirected, unless the test allows them. */
-const REPLACED = /^((REDIS|VALKEY)_?[A-Z]+|KV_\w+)$/;
+const REPLACED = /^((REDIS|VALKEY)_?(UR[LI]|HOST|PORT|ADDR)|KV_\w+)$/;
 
 /** Stands for the current file's server, because CommonJS cannot wait for it before it exports. */
 export const server = new Proxy({} as EmbeddedServer, {
@@ -40,6 +41,7 @@ function setVariables(reachable: Reachable): void {
 /** No hook closes the server, because the file's own hooks may run later and still use it. It ends with the scope. */
 async function start(): Promise<void> {
   const scope = currentScope();
+  noteTest();
   redirectClients();
   if (scope.own === undefined || scope.own.server?.isClosed === true) {
     const [early, upstashToken] = [addressOf(EARLY_HOST), randomUUID()];

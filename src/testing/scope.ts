@@ -3,15 +3,12 @@
  * object. So it covers the whole process where the runner gives a file no sandbox or process of its own.
  */
 import { startServer } from '../embed/create-server.js';
-import { isTest } from '../embed/keep-alive.js';
+import { hasTestFileEnded, isTest } from '../embed/test-runner.js';
 import { type Address, addressOf, textOf } from './address.js';
 import { exemptClientsFromFakeTimers } from './fake-timers.js';
 import { Hosted } from './hosted.js';
 import { installRedirect, type Redirection, scopeOf } from './redirect.js';
 import { DropInSocket } from './socket.js';
-
-/** Jest passes it to each module. It has the method from 29.5 on. */
-declare const jest: { isEnvironmentTornDown?(): boolean } | undefined;
 
 /** How often Jest is asked whether the test file has ended, since it does not tell. */
 const END_CHECK_MS = 50;
@@ -28,8 +25,7 @@ class Scope implements Redirection {
   /** Set by a set-up module. */
   isInTest: () => boolean = () => false;
   readonly #servers = new Map<string, Hosted>();
-  readonly #isTornDown = typeof jest === 'undefined' ? undefined : jest.isEnvironmentTornDown;
-  readonly #endCheck = this.#isTornDown && setInterval(() => this.hasEnded && this.end(), END_CHECK_MS).unref();
+  readonly #endCheck = hasTestFileEnded && setInterval(() => this.hasEnded && this.end(), END_CHECK_MS).unref();
   #redirects: 'never' | 'in tests' | 'always' = 'never';
   #hasEnded = false;
 
@@ -46,11 +42,17 @@ class Scope implements Redirection {
 
   /** From then on its clients are told nothing, so that they neither run nor reconnect. */
   get hasEnded(): boolean {
-    return this.#hasEnded || this.#isTornDown?.() === true;
+    return this.#hasEnded || hasTestFileEnded?.() === true;
   }
 
   allows(address: Address): boolean {
     return this.allowed.has(textOf(address));
+  }
+
+  /** Whether it is that of `own`, and needs no socket. A connection without one would skip a password. */
+  isOpenOwnServer(address: Address): boolean {
+    const server = this.#servers.get(textOf(address)) === this.own ? this.own?.server : undefined;
+    return server?.isClosed === false && server.parts.access.users.default.isOpen && !this.allows(address);
   }
 
   open(address: Address, clusterNode: Address = this.clusterNode ?? addressOf()): DropInSocket {

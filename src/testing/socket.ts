@@ -12,10 +12,11 @@ import type { Hosted } from './hosted.js';
 /** See scope.ts. */
 interface Servers {
   readonly hasEnded: boolean;
+  isInTest(): boolean;
   hostedAt(address: Address): Hosted;
 }
 
-/** A socket keeps the process alive while it awaits a reply, and checks that this often. */
+/** A socket keeps the process alive while it awaits a reply, or a test may await a message. It checks that this often. */
 const CHECK_MS = 10;
 
 export class DropInSocket extends EventEmitter {
@@ -94,7 +95,7 @@ export class DropInSocket extends EventEmitter {
   }
 
   readonly #check = (): void => {
-    this.#timer = this.#isAwaiting() ? setTimeout(this.#check, CHECK_MS) : undefined;
+    this.#timer = this.#isAwaiting() || this.#servers.isInTest() ? setTimeout(this.#check, CHECK_MS) : undefined;
   };
 
   cork(): void {

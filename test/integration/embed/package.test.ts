@@ -30,7 +30,7 @@ describe('the package', () => {
     expect(
       project.packed.files.map(({ path }) => path).filter((path) => /^(src|test|bench)|\.map$/.test(path)),
     ).toEqual([]);
-    expect(project.packed.files.length).toBeLessThan(290);
+    expect(project.packed.files.length).toBeLessThan(310);
     expect(project.packed.size).toBeLessThan(2_300_000);
   });
 

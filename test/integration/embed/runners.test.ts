@@ -23,14 +23,13 @@ const COUNTS = `${HEAD}
   for (const name of ['counts', 'counts from 1 again']) it(name, () => require('clients')());`;
 /** Its clients are made before the first hook. */
 const EARLY = `
-  const early = new (require('ioredis'))(process.env.REDIS_URL, { lazyConnect: true });
+  const early = new (require('ioredis'))(process.env.REDIS_URL, { username: 'app', password: 'any' });
   const seeded = new (require('ringshard/ioredis'))(url, { data: { list: ['a'] } });
   for (const name of ['has its data', 'has it again']) it(name, async () => assert.equal(await seeded.rpush('list', 'b'), 2));
   it('has the variables', async () => {
     await server.client().hset('h', { f: Buffer.from('v') });
     assert.deepEqual(await server.client().call('HGETALL', 'h'), new Map([['f', 'v']]));
     assert.equal(await early.eval("return redis.call('HGET', 'h', 'f')", 0), 'v');
-    early.disconnect();
   });`;
 const UPSTASH = `
   const upstash = require('@upstash/redis').Redis.fromEnv();
@@ -211,9 +210,7 @@ describe.each([[30, pathOf('node_modules')], ...(hasMore ? [[29, MORE]] : [])])(
   );
 
   it.runIf(version === 29)('has its set-up in jsdom', () => {
-    // node-redis 6 needs this, which jsdom 20 lacks.
-    const polyfill = 'AbortSignal.timeout = () => new AbortController().signal;';
-    writeTests({ 'a.test.js': `${polyfill}${head}${COUNTS}${EARLY} assert.equal(typeof setImmediate, 'undefined');` });
+    writeTests({ 'a.test.js': `${head}${COUNTS}${EARLY} assert.equal(typeof setImmediate, 'undefined');` });
     expect(jest({ testEnvironment: `${MORE}/jest-environment-jsdom`, setupFilesAfterEnv })).toBe(5);
   });
 

@@ -42,18 +42,26 @@ describe("the guide's examples", () => {
   });
 
   it('pass in Jest, which closes the servers of each file', () => {
-    const files = [...examplesFor('Jest'), 'jest-timers.cjs', 'jest-bullmq.cjs', 'jest-threads.cjs'];
-    for (const copy of [1, 2, 3]) write(`${copy}.jest-threads.cjs`, readFileSync(`${folder}/jest-threads.cjs`, 'utf8'));
+    const files = [...examplesFor('Jest'), 'jest-timers.cjs', 'jest-bullmq.cjs', 'jest-closes.cjs'];
+    for (const copy of [1, 2, 3]) write(`${copy}.jest-closes.cjs`, readFileSync(`${folder}/jest-closes.cjs`, 'utf8'));
     const match = files.map((name) => `--testMatch=**/*${name}`);
     // The linked packages really are in the checkout, from where Jest would not find ringshard.
     const paths = `--modulePaths=${folder}/node_modules`;
-    const args = ['--runInBand', '--json', '--no-cache', '--transform={}', paths, ...match];
+    const args = [
+      '--runInBand',
+      '--json',
+      '--no-cache',
+      '--transform={}',
+      '--testEnvironmentOptions={"globalsCleanup":"on"}',
+      paths,
+      ...match,
+    ];
     expect(JSON.parse(node('node_modules/jest/bin/jest.js', ...args))).toMatchObject({ numPassedTestSuites: 7 });
   });
 
   it('pass in node:test', () => {
     const output = node('--test', '--test-reporter=tap', ...examplesFor('node:test'), 'node-test.cjs');
-    expect(output).toMatch(/# pass 4\n# fail 0\n# cancelled 0/);
+    expect(output).toMatch(/# pass 6\n# fail 0\n# cancelled 0/);
   });
 
   it.each(['mts', 'cts'])('have types (%s)', (extension) => {
