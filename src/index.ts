@@ -7,7 +7,7 @@ export type { BloomInfo, BloomInsertOptions, BloomOptions } from './embed/bloom-
 export type { CachedOptions, InvalidateOptions } from './embed/cache.js';
 export type { Client, ClientOptions, TransactionOptions } from './embed/client.js';
 export type { BlockingOptions } from './embed/connection.js';
-export type { Clock, Snapshot } from './embed/controls.js';
+export type { Clock, FailOptions, Faults, Snapshot } from './embed/controls.js';
 export { type CreateServerOptions, createServer, type EmbeddedServer } from './embed/create-server.js';
 export type {
   Claimed,

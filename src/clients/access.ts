@@ -9,7 +9,7 @@ import { textOf } from '../acceptor/acl/latin1.js';
 import { encodeRights } from '../acceptor/acl/rights.js';
 import type { User } from '../acceptor/acl/user.js';
 import type { Users } from '../acceptor/acl/users.js';
-import type { Connection } from '../acceptor/connection/connection.js';
+import type { Connection, Screen } from '../acceptor/connection/connection.js';
 import { SerialQueue } from '../acceptor/scheduling/serial-queue.js';
 import type { Steps } from '../acceptor/scheduling/slices.js';
 import type { Acceptor } from '../acceptor/turn/acceptor.js';
@@ -57,10 +57,21 @@ export class Access {
   /** Binds a connection to a user. */
   attach(connection: Connection, user: User): void {
     connection.user = user;
+    this.#updateRights(connection);
+  }
+
+  setScreen(connection: Connection, screen: Screen | undefined): void {
+    connection.screen = screen;
+    this.#updateRights(connection);
+  }
+
+  /** A screened connection is restricted and has no permission block, so the framer passes every request to the router. */
+  #updateRights(connection: Connection): void {
     const { records } = this.#acceptor;
-    const isRestricted = !user.isUnrestricted;
-    records.setFlag(connection, CONN_RESTRICTED, isRestricted);
-    records.setRights(connection, isRestricted ? this.#rightsOf(user) : 0);
+    const { user, screen } = connection;
+    const isRestricted = user !== undefined && !user.isUnrestricted;
+    records.setFlag(connection, CONN_RESTRICTED, isRestricted || screen !== undefined);
+    records.setRights(connection, isRestricted && screen === undefined ? this.#rightsOf(user) : 0);
   }
 
   /** Puts a connection into its initial state, bound to the default user. */

@@ -57,6 +57,8 @@ export class Client {
   mayBlock = true;
   /** Set for a drop-in client, which may log in as anyone, and see a Sentinel or a cluster with this one node. */
   dropInFor: { readonly host: string; readonly port: number } | undefined;
+  /** It has a socket, or stands for clients that have one. A test's faults apply to it. */
+  isExternal = false;
   /** It carries the HTTP requests of many clients. */
   isShared = false;
   /** The last command or subcommand that the acceptor handled for this client. */

@@ -112,7 +112,15 @@ export class Clients {
     this.#clients.set(connection, client);
     this.#byId.set(client.id, client);
     this.#activate(connection);
+    if (connection.socket.inProcess !== true) this.markExternal(client);
   }
+
+  markExternal(client: Client): void {
+    client.isExternal = true;
+    this.onExternal?.(client);
+  }
+
+  onExternal: ((client: Client) => void) | undefined;
 
   readonly #activate = (connection: Connection): void => {
     const client = this.#clients.get(connection);

@@ -1,4 +1,4 @@
-/** The types by which a test controls an embedded server's time and data. */
+/** The types by which a test controls an embedded server's time, data and faults. */
 import type { Span } from './span.js';
 
 /**
@@ -24,4 +24,29 @@ export interface Clock {
 export interface Snapshot {
   /** The number of keys. */
   readonly keys: number;
+}
+
+/** What goes wrong in production. The clients of `server.client()` see none of it. */
+export interface Faults {
+  /** Ends all connections, and refuses new ones with ECONNREFUSED. The data stays. */
+  down(): Promise<void>;
+  /** Accepts connections again, at the same addresses. */
+  up(): Promise<void>;
+  /** Ends all connections. Clients can connect again at once. */
+  dropConnections(): void;
+  /** Commands run at once, and their replies are this late, in real time. 0 ends that, and sends the waiting replies. */
+  delay(span: Span): void;
+  /** Refuses the next command without running it. `error` begins with its code, as in `READONLY no writes`. */
+  failNext(error?: string, options?: FailOptions): void;
+  /** Refuses keys of several slots in one command, transaction or script, as Redis Cluster does. `false` ends that. */
+  crossSlot(isOn?: boolean): void;
+  /** Ends all faults, and keeps the data. */
+  clear(): Promise<void>;
+}
+
+export interface FailOptions {
+  /** Such as `set` or `script load`. The default is any but MULTI, DISCARD and those that manage a connection. */
+  readonly command?: string;
+  /** How many commands fail: 1 by default, and up to `Infinity`. */
+  readonly times?: number;
 }

@@ -9,7 +9,8 @@ import type { ConfigOptions } from '../config/index.js';
 import type { Address, Server } from '../server/server.js';
 import { Client, type ClientOptions } from './client.js';
 import { ServerTime } from './clock.js';
-import type { Clock, Snapshot } from './controls.js';
+import type { Clock, Faults, Snapshot } from './controls.js';
+import { faultsOf } from './faults.js';
 import { KeepAlive } from './keep-alive.js';
 import { MemorySnapshot } from './snapshot.js';
 import type { StartedNode } from './start-node.js';
@@ -42,9 +43,10 @@ export interface EmbeddedServer extends AsyncDisposable {
   /** Their token: the option `upstashToken`, or else a random one. */
   readonly upstashToken: string;
   readonly clock: Clock;
+  readonly faults: Faults;
   /** Creates an in-process client, which needs no socket. It is closed with the server. */
   client(options?: ClientOptions): Client;
-  /** Removes all keys and functions, and lets the clock run at the machine's time. Clients and settings stay. */
+  /** Removes all keys, functions and faults, and lets the clock run at the machine's time. Clients and settings stay. */
   reset(): Promise<void>;
   /** Copies the keys and functions. Writes that arrive meanwhile may be included or not. */
   snapshot(): Promise<Snapshot>;
@@ -93,12 +95,14 @@ export class Embedded implements EmbeddedServer {
   readonly #alive: KeepAlive;
   readonly #time: ServerTime;
   readonly clock: Clock;
+  readonly faults: Faults;
 
   constructor(node: StartedNode, staysOpen: boolean) {
     this.#node = node;
     this.#alive = new KeepAlive(staysOpen ? () => Promise.resolve() : () => this.close());
     this.#time = new ServerTime(node.server);
     this.clock = this.#time.clock;
+    this.faults = faultsOf(node, rethrow);
     if (node.hasFixedAddress) this.#alive.markExposed();
   }
 
@@ -160,6 +164,10 @@ export class Embedded implements EmbeddedServer {
     return this.#server.isStopping;
   }
 
+  get refusesConnections(): boolean {
+    return this.isClosed || this.#node.faults.isDown;
+  }
+
   /** Throws once the server is closed. */
   get parts(): Server['parts'] {
     if (this.#server.isStopping) throw new Error('the server is closed');
@@ -173,7 +181,7 @@ export class Embedded implements EmbeddedServer {
   }
 
   async reset(): Promise<void> {
-    await this.restore(MemorySnapshot.EMPTY);
+    await Promise.all([this.faults.clear(), this.restore(MemorySnapshot.EMPTY)]);
     this.#time.reset();
   }
 

@@ -16,6 +16,7 @@ import {
 } from '../config/index.js';
 import { Logger } from '../logger/index.js';
 import { describePersistence } from '../server/durability/stored-data.js';
+import { ServerFaults } from '../server/faults/faults.js';
 import { Node, type NodeOptions } from '../server/node.js';
 import type { Server } from '../server/server.js';
 import { despiteFakeTicks } from './fake-ticks.js';
@@ -27,6 +28,7 @@ export interface StartOptions extends Required<Pick<NodeOptions, 'hasNoPort' | '
 
 export interface StartedNode {
   readonly server: Server;
+  readonly faults: ServerFaults;
   /** Whether other processes can know its address in advance. */
   readonly hasFixedAddress: boolean;
   /** MULTI in the server's own command table. */
@@ -64,11 +66,17 @@ export async function startNode(given: ConfigOptions, { hasNoPort, onLog, onEnd 
     server.unref();
     noteListeners(new WeakRef(server));
     log.notice(`Ready: ${describePersistence(current)}`);
+    const faults = new ServerFaults(server);
     return {
       server,
+      faults,
       hasFixedAddress: hasFixedAddress(current),
       multi: commandByName('multi') as Command,
-      stop: () => despiteFakeTicks(node.stop()).finally(() => log.close()),
+      stop: () => {
+        // Shutdown answers the requests that it has received.
+        faults.delay(0);
+        return despiteFakeTicks(node.stop()).finally(() => log.close());
+      },
     };
   } catch (error) {
     log.close();

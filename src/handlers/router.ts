@@ -158,6 +158,7 @@ export class CommandRouter<Parts extends RouterParts>
   }
 
   runQuickly(connection: Connection, frame: number): boolean {
+    if (connection.screen !== undefined) return false;
     if (connection.isLeaderless) return this.#leaderless.take(connection, frame);
     const take = this.#quickHandlers[this.#server.acceptor.engine.halves[(frame + FRAME_COMMAND) >>> 1] as number];
     if (take !== undefined) return take(connection, frame);
@@ -384,7 +385,7 @@ export class CommandRouter<Parts extends RouterParts>
   }
 
   /**
-   * Returns an error if ACL rules, subscriber mode or MONITOR prevent the command from running.
+   * Returns an error if ACL rules, subscriber mode, MONITOR or a test's faults prevent the command from running.
    * `isAllowed` means that it has already passed the ACL check.
    */
   #refusal(connection: Connection, { command, request }: Resolved, isAllowed: boolean): Failure | undefined {
@@ -394,7 +395,8 @@ export class CommandRouter<Parts extends RouterParts>
     if (forbidden !== undefined) return forbidden;
     const client = clients.of(connection);
     if (isRefusedToSubscriber(this.#server, client, command.name)) return refusedToSubscriber(command);
-    return client.isMonitor ? refusalToMonitor(command) : undefined;
+    if (client.isMonitor) return refusalToMonitor(command);
+    return client.isLink ? undefined : connection.screen?.refusal(connection, command, request.args);
   }
 
   /** Runs a multi-shard command. With a log, writes go through it and reads wait until this node is up to date. */

@@ -91,7 +91,10 @@ export class HttpContext {
     client.identity.isShared = true;
     client.identity.isLocal = purpose === 'local-commands';
     if (user !== undefined) this.server.access.attach(client.identity.connection, user);
-    if (purpose === 'upstash') this.server.acceptor.records.setProtocol(client.identity.connection, PROTOCOL_RESP2);
+    if (purpose === 'upstash') {
+      this.server.acceptor.records.setProtocol(client.identity.connection, PROTOCOL_RESP2);
+      this.server.clients.markExternal(client.identity);
+    }
     return client;
   }
 

@@ -236,6 +236,16 @@ export class HttpService {
     for (const listener of this.#listeners) listener.unref();
   }
 
+  get ports(): readonly Server[] {
+    return this.#listeners;
+  }
+
+  dropConnections(): void {
+    for (const endpoint of this.#tlsEndpoints) endpoint.close();
+    for (const listener of this.#listeners) listener.closeAllConnections();
+    this.#context.listeners.destroy();
+  }
+
   /** Stops accepting connections. */
   stopAccepting(): void {
     for (const endpoint of this.#tlsEndpoints) endpoint.close();
@@ -257,8 +267,7 @@ export class HttpService {
       if ((this.#open.size === 0 && this.#context.listeners.isEmpty) || performance.now() >= until) break;
       await after(DRAIN_POLL_MS);
     }
-    for (const listener of this.#listeners) listener.closeAllConnections();
-    this.#context.listeners.destroy();
+    this.dropConnections();
     await this.#context.close();
     // Bun never frees a listener, whose handlers would keep the whole server and its memories.
     for (const listener of this.#listeners) listener.removeAllListeners();

@@ -114,7 +114,7 @@ export class Listeners {
     this.#memcachedTls = new TcpListener(acceptor, { ...memcached, handshaker });
   }
 
-  get #tcp(): readonly TcpListener[] {
+  get tcp(): readonly TcpListener[] {
     return [this.#resp, this.#respTls, this.#memcached, this.#memcachedTls];
   }
 
@@ -126,7 +126,7 @@ export class Listeners {
   /** Updates the traffic counters. */
   *count(clients: Iterable<{ readonly connection: Connection }>): Steps<void> {
     for (const { connection } of clients) {
-      for (const listener of this.#tcp) listener.count(connection);
+      for (const listener of this.tcp) listener.count(connection);
       yield;
     }
   }
@@ -134,7 +134,7 @@ export class Listeners {
   get traffic(): Traffic {
     const { udp } = this;
     const traffic = { in: udp.bytesRead, out: udp.bytesWritten, reads: 0 };
-    for (const { bytesRead, bytesWritten, reads } of this.#tcp) {
+    for (const { bytesRead, bytesWritten, reads } of this.tcp) {
       traffic.in += bytesRead;
       traffic.out += bytesWritten;
       traffic.reads += reads;
@@ -213,11 +213,11 @@ export class Listeners {
 
   /** Stops the listeners from keeping the process alive. */
   unref(): void {
-    for (const listener of [...this.#tcp, this.udp]) listener.unref();
+    for (const listener of [...this.tcp, this.udp]) listener.unref();
   }
 
   /** Stops accepting connections. Existing ones stay open, and `udp` refuses datagrams. */
   close(): void {
-    for (const listener of this.#tcp) listener.close();
+    for (const listener of this.tcp) listener.close();
   }
 }

@@ -4,6 +4,7 @@
  */
 
 import { randomBytes } from 'node:crypto';
+import type { Server as Listener } from 'node:net';
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import type { Address, Lifecycle, ShutdownOptions } from '../acceptor/lifecycle.js';
@@ -315,6 +316,17 @@ export class Server {
   /** From now on only external clients keep the process alive. */
   unref(): void {
     for (const part of [this.#maintenance, this.#pool, this.listeners, this.#http, this.#logSwitch]) part?.unref();
+  }
+
+  /** The listeners that accept clients' connections, of all protocols. */
+  get ports(): readonly Listener[] {
+    return [...this.listeners.tcp, this.#http].flatMap<Listener>((one) => one?.ports ?? []);
+  }
+
+  /** Closes the clients' sockets that are not in `parts.clients`: those of HTTP, and those in a TLS handshake. */
+  dropOtherSockets(): void {
+    for (const listener of this.listeners.tcp) listener.dropHandshakes();
+    this.#http?.dropConnections();
   }
 
   get httpAddresses(): readonly Address[] {

@@ -29,3 +29,6 @@ export interface ClientSocket {
   cork?(): void;
   uncork?(): void;
 }
+
+/** The part that replies are written to. */
+export type OutputSocket = Omit<ClientSocket, 'bytesWritten' | 'pause' | 'resume' | 'on'>;

@@ -2,11 +2,13 @@
  * What ioredis and node-redis use of a `net.Socket`, over an in-process connection. It is no stream, because Node's
  * streams stop under a fake `process.nextTick`.
  */
+
 import { EventEmitter } from 'node:events';
+import { constants } from 'node:os';
 import { OPEN_SOCKET } from '../base/open-socket.js';
 import { InProcessConnection } from '../clients/in-process/connection.js';
 import type { Embedded } from '../embed/create-server.js';
-import type { Address } from './address.js';
+import { type Address, textOf } from './address.js';
 import type { Hosted } from './hosted.js';
 
 /** See scope.ts. */
@@ -17,6 +19,12 @@ interface Servers {
 
 /** A socket keeps the process alive while it awaits a reply, and checks that this often. */
 const CHECK_MS = 10;
+
+/** The error of a `net.Socket`. */
+function connectionRefused({ remoteAddress: address, remotePort: port }: DropInSocket): Error {
+  const fields = { errno: -constants.errno.ECONNREFUSED, code: 'ECONNREFUSED', syscall: 'connect', address, port };
+  return Object.assign(new Error(`connect ECONNREFUSED ${textOf({ host: address, port })}`), fields);
+}
 
 export class DropInSocket extends EventEmitter {
   connecting = true;
@@ -51,15 +59,18 @@ export class DropInSocket extends EventEmitter {
   #open(server: Embedded, clusterNode: Address): void {
     if (this.destroyed) return;
     try {
+      if (server.refusesConnections) throw connectionRefused(this);
       const { parts } = server;
       const connection = new InProcessConnection(parts, {
         // A client's listeners must not run within the server's turn.
         received: (bytes) => process.nextTick(this.#receive, Buffer.from(bytes)),
-        closed: () => this.destroy(),
+        closed: () => this.#closedByServer(),
       });
       connection.client.dropInFor = clusterNode;
+      parts.clients.markExternal(connection.client);
+      const { output } = connection.client.connection;
       this.#connection = connection;
-      this.#isAwaiting = () => connection.isBusy && !parts.blocked.isEndless(connection.client);
+      this.#isAwaiting = () => output.isLate || (connection.isBusy && !parts.blocked.isEndless(connection.client));
     } catch (error) {
       this.destroy(error as Error);
       return;
@@ -68,6 +79,11 @@ export class DropInSocket extends EventEmitter {
     if (this.#early.length !== 0) this.write(Buffer.concat(this.#early.splice(0)));
     this.emit('connect');
     this.emit('secureConnect');
+  }
+
+  #closedByServer(): void {
+    if (!this.destroyed) process.nextTick(() => this.emit('end'));
+    this.destroy();
   }
 
   override emit(event: string, ...args: unknown[]): boolean {

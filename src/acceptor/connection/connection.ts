@@ -7,6 +7,8 @@
  */
 
 import { isAfter } from '../../base/serial-number.js';
+import type { Command } from '../../commands/table.js';
+import type { Failure } from '../../message/value.js';
 import type { ClientSocket } from '../../socket/client-socket.js';
 import type { User } from '../acl/user.js';
 import { type Reference, releaseReferences } from '../shards/reference.js';
@@ -20,6 +22,13 @@ import type { WritePool } from './write-pool.js';
 /** Stands in for an exchange id while the acceptor answers a command itself. */
 const COMMAND = 'command';
 export type Answering = number | typeof COMMAND;
+
+/** Sees each request of a connection before it runs or is queued (server/faults/refusals.ts). */
+export interface Screen {
+  /** Whether the calls of scripts must keep to slots, as in Redis Cluster. */
+  readonly hasSlotRules: boolean;
+  refusal(connection: Connection, command: Command, args: readonly Uint8Array[]): Failure | undefined;
+}
 
 /**
  * The fields are grouped by the code that writes them; all other code only reads them. They are on one object, because
@@ -151,6 +160,10 @@ export class Connection {
   skips = 0;
   /** For a link from another node: how many nodes have forwarded its requests. */
   hops = 0;
+
+  // Written by clients/access.ts, for the faults of a test.
+
+  screen: Screen | undefined;
 
   // Callbacks. Each has room for one listener, which the comment names.
 

@@ -5,7 +5,8 @@
  * Next: write-pool.ts.
  */
 
-import type { ClientSocket } from '../../socket/client-socket.js';
+import type { ClientSocket, OutputSocket } from '../../socket/client-socket.js';
+import { DelayedSocket } from '../../socket/delayed-socket.js';
 import { copyOf } from '../../wasm/copy.js';
 import { isBuffered, type Keeper, type Reference, releaseReferences } from '../shards/reference.js';
 import { Outbox } from './outbox.js';
@@ -26,7 +27,7 @@ interface LongValue {
 }
 
 export class Output {
-  readonly #socket: ClientSocket;
+  #socket: OutputSocket;
   readonly #pool: WritePool;
   /** Long values and the output queued after them, in order. */
   readonly #waiting: (Buffer | LongValue)[] = [];
@@ -49,6 +50,20 @@ export class Output {
     this.#socket = socket;
     this.#pool = pool;
     socket.on('drain', () => this.#drain());
+  }
+
+  /** Makes further output late by `delayMs()`. Undefined ends that, and sends what has been held. */
+  delay(delayMs: (() => number) | undefined): void {
+    if (this.#socket instanceof DelayedSocket) {
+      if (delayMs === undefined) this.#socket = this.#socket.release();
+    } else if (delayMs !== undefined) {
+      this.#socket = new DelayedSocket(this.#socket, delayMs);
+    }
+  }
+
+  /** Whether `delay` holds output back. That does not count as pending. */
+  get isLate(): boolean {
+    return this.#socket instanceof DelayedSocket && this.#socket.isHolding;
   }
 
   /** Bytes not yet sent. */
@@ -307,6 +322,7 @@ export class Output {
 
   /** Releases all unsent output after a disconnect. */
   abandon(): void {
+    if (this.#socket instanceof DelayedSocket) this.#socket.discard();
     this.#outbox.clear();
     for (const item of this.#waiting) {
       if (!Buffer.isBuffer(item)) item.reference.keeper.noteRead(item.reference.blob, item.reference.epoch);

@@ -6,7 +6,7 @@
  * Next: socket/plain-socket.ts, a TLS socket, or in-process/socket.ts.
  */
 
-import type { ClientSocket } from '../../socket/client-socket.js';
+import type { OutputSocket } from '../../socket/client-socket.js';
 import { copyBytes, copyWords, WORDS_MOST } from '../../wasm/copy.js';
 
 const SLAB_SIZE = 1024 * 1024;
@@ -50,14 +50,14 @@ export class WritePool {
   }
 
   /** Writes a copy of the bytes. */
-  write(socket: ClientSocket, from: Uint8Array, start: number, length: number): void {
+  write(socket: OutputSocket, from: Uint8Array, start: number, length: number): void {
     const end = start + length;
     for (let at = start; at < end; at += WRITE_MAX) {
       this.#writeChunk(socket, from, at, Math.min(WRITE_MAX, end - at));
     }
   }
 
-  #writeChunk(socket: ClientSocket, from: Uint8Array, start: number, length: number): void {
+  #writeChunk(socket: OutputSocket, from: Uint8Array, start: number, length: number): void {
     const slab = this.#slabFor(length);
     if (length <= WORDS_MOST && (start & 7) === 0 && this.#hasWords(from)) {
       copyWords(slab.words, slab.used >> 3, this.#sourceWords, start / 8, (length + 7) >> 3);
@@ -77,7 +77,7 @@ export class WritePool {
   }
 
   /** Copies several ranges into one write. Their total size must not exceed WRITE_MAX. */
-  writeTogether(socket: ClientSocket, ranges: readonly ByteRange[]): void {
+  writeTogether(socket: OutputSocket, ranges: readonly ByteRange[]): void {
     const length = ranges.reduce((sum, range) => sum + range.length, 0);
     if (length === 0) return;
     const slab = this.#slabFor(length);
@@ -102,7 +102,7 @@ export class WritePool {
     return slab;
   }
 
-  #submit(socket: ClientSocket, slab: Slab, length: number): void {
+  #submit(socket: OutputSocket, slab: Slab, length: number): void {
     const bytes = this.#view(slab, length);
     // A write callback costs a microsecond, and most writes complete synchronously. So ask for one only if the write is
     // pending, by adding an empty write. TLS writes are always asynchronous, and their callback is free.

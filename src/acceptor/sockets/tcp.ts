@@ -158,6 +158,10 @@ export class TcpListener {
     return ('encrypted' in socket ? this.#open(socket, socket as TLSSocket) : this.#openPlain(socket)).connection;
   }
 
+  get ports(): readonly Server[] {
+    return this.#servers;
+  }
+
   /** Stops the listener from keeping the process alive. Open connections still do. */
   unref(): void {
     for (const server of this.#servers) server.unref();
@@ -167,6 +171,10 @@ export class TcpListener {
   close(): void {
     for (const server of this.#servers) server.close();
     this.#servers.length = 0;
+    this.dropHandshakes();
+  }
+
+  dropHandshakes(): void {
     this.#handshaker?.close();
   }
 

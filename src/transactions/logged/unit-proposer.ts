@@ -316,7 +316,8 @@ function bytesOf(part: TransactionPart): number {
 function haveSameSettings(one: ScriptRun | Settings, other: ScriptRun | Settings): boolean {
   const a = one.conditions;
   const b = other.conditions;
-  if (one.user !== other.user || one.isMonitored !== other.isMonitored) return false;
+  if (one.user !== other.user || one.isMonitored !== other.isMonitored || a.hasSlotRules !== b.hasSlotRules)
+    return false;
   return a.isFull === b.isFull && a.writeRefusal === b.writeRefusal && a.level === b.level;
 }
 

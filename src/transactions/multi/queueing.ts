@@ -9,6 +9,7 @@ import type { ClientParts } from '../../clients/parts.js';
 import type { Command } from '../../commands/table.js';
 import { evictsAnywhere } from '../../config/index.js';
 import { Failure, Status } from '../../message/value.js';
+import { CROSS_SLOT } from '../../partition/routing/refusals.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { WatchParts } from '../watches.js';
 import { discardTransaction, execAbort } from './state.js';
@@ -24,7 +25,7 @@ export function reject(server: Parts, connection: Connection, command: Command |
   if (connection.queue !== undefined) connection.queue.hasFailed = true;
   if (command?.name !== 'exec') return error;
   discardTransaction(server, server.clients.of(connection));
-  return execAbort(error.text.replace(/^ERR /, ''));
+  return error === CROSS_SLOT ? error : execAbort(error.text.replace(/^ERR /, ''));
 }
 
 /** Answers a queued request that has passed the ordinary checks. */

@@ -1,7 +1,9 @@
 /** The commands that one run calls: checks each in Redis's order, runs it and converts its reply. */
 
+import { slotOfText } from '../../base/slots.js';
 import { refusalToEnter } from '../../commands/leaderless.js';
 import { levelRefusal } from '../../commands/levels.js';
+import { commonSlot, NO_SLOT, SEVERAL_SLOTS, slotOfRequest } from '../../commands/request-slot.js';
 import type { Command } from '../../commands/table.js';
 import { TEXTS } from '../../commands/texts.js';
 import { LuaError, type LuaTable, type LuaValue, step } from '../../lua/index.js';
@@ -13,7 +15,7 @@ import { commandError, errorTable, fail } from './convert/errors.js';
 import { fromResp, isError, replyOf } from './convert/from-resp.js';
 import { doubleToText } from './convert/text.js';
 import { Effects } from './effects.js';
-import { ALLOW_OOM, NO_WRITES } from './flags.js';
+import { ALLOW_CROSS_SLOT, ALLOW_OOM, NO_WRITES, UNDECLARED } from './flags.js';
 import { ReplicatedCalls } from './level-4/replicated-calls.js';
 import { ORDERED, type Rewrite, SCANS } from './ordered/rewrites.js';
 import type { CheckAccess, Denial, ScriptHost, ScriptRun } from './run.js';
@@ -46,6 +48,8 @@ export class Calls {
   readonly #uncheckedLevel: number;
   /** Nothing refuses a write. */
   readonly #mayWrite: boolean;
+  /** With `hasSlotRules`: the slot of the calls so far. */
+  #slot = NO_SLOT;
   hasWritten = false;
 
   constructor(run: ScriptRun, session: Session, host: ScriptHost, checkAccess: CheckAccess) {
@@ -53,11 +57,11 @@ export class Calls {
     this.session = session;
     this.host = host;
     this.#checkAccess = checkAccess;
-    const { hasLog, storeLimit, level, writeRefusal, isFull, leaderless } = run.conditions;
+    const { hasLog, storeLimit, level, writeRefusal, isFull, leaderless, hasSlotRules } = run.conditions;
     this.#replicated = storeLimit === undefined ? undefined : new ReplicatedCalls(session, storeLimit);
     if (hasLog) this.#rewrites = session.recording === undefined || host.isProbe === true ? SCANS : ORDERED;
     const isChecked = storeLimit !== undefined || run.user !== undefined || run.isMonitored || leaderless !== undefined;
-    this.#uncheckedLevel = isChecked ? -1 : level;
+    this.#uncheckedLevel = isChecked || hasSlotRules ? -1 : level;
     this.#mayWrite = (run.flags & NO_WRITES) === 0 && writeRefusal === undefined && !isFull;
   }
 
@@ -100,7 +104,7 @@ export class Calls {
   #callChecked(words: Words, raises: boolean): LuaValue {
     const callable = this.#find(words);
     if (callable === undefined) return this.#refuse(0, 'ERR Unknown Redis command called from script', raises);
-    const refusal = this.#refusal(callable, words);
+    const refusal = this.#refusal(callable, words) ?? this.#slotRefusal(callable, words);
     if (refusal !== undefined) return this.#refuse(callable.command.id, refusal, raises);
     if (callable.isWrite && !this.hasWritten) this.#beginWriting();
     const reply = callable.isInEngine ? this.#callEngine(callable, words) : this.#callAcceptor(callable, words);
@@ -154,6 +158,19 @@ export class Calls {
     const needsRoom = conditions.storeLimit === undefined ? callable.command.isRefusedWhenFull : callable.needsMemory;
     const lacksMemory = conditions.isFull && needsRoom && (flags & ALLOW_OOM) === 0;
     return conditions.writeRefusal ?? (lacksMemory ? OOM : undefined);
+  }
+
+  #slotRefusal({ command, first }: Callable, words: Words): string | undefined {
+    const { conditions, flags, keys } = this.run;
+    if (!conditions.hasSlotRules) return undefined;
+    const own = slotOfRequest(command, words.slice(first).map(String));
+    if (own === SEVERAL_SLOTS)
+      return `ERR Command '${command.name}' in script attempted to access keys that don't hash to the same slot`;
+    if ((flags & (UNDECLARED | ALLOW_CROSS_SLOT)) !== 0) return undefined;
+    const slot = commonSlot(keys[0] === undefined ? this.#slot : slotOfText(keys[0]), own);
+    if (slot === SEVERAL_SLOTS) return 'ERR Script attempted to access keys that do not hash to the same slot';
+    this.#slot = slot;
+    return undefined;
   }
 
   #intrusion({ command, first }: Callable, words: Words): string | undefined {

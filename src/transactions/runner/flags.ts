@@ -3,6 +3,7 @@
 export const NO_WRITES = 1;
 export const ALLOW_OOM = 2;
 export const NO_CLUSTER = 8;
+export const ALLOW_CROSS_SLOT = 16;
 /** A script without a shebang line declares nothing, so its commands are checked only as it calls them. */
 export const UNDECLARED = 32;
 /** For SCRIPT LOAD: the run ends after compiling. */
@@ -14,7 +15,7 @@ export const FLAGS_BY_NAME: ReadonlyMap<string, number> = new Map([
   ['allow-oom', ALLOW_OOM],
   ['allow-stale', 4],
   ['no-cluster', NO_CLUSTER],
-  ['allow-cross-slot-keys', 16],
+  ['allow-cross-slot-keys', ALLOW_CROSS_SLOT],
   // Upstash's hint to lock only the declared keys. It changes no result, so it has no bit.
   ['allow-key-locking', 0],
 ]);

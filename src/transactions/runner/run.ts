@@ -36,6 +36,8 @@ export interface Conditions {
   readonly storeLimit?: number;
   /** Scripts may call DEBUG PROTOCOL and DEBUG SLEEP, for tests. */
   readonly allowsDebug: boolean;
+  /** Calls must keep to slots as in Redis Cluster, because a test has asked for that. */
+  readonly hasSlotRules?: true;
 }
 
 /** Everything besides the data, the time and the host's answers that decides what a script does. */

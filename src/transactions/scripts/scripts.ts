@@ -122,7 +122,7 @@ export class Scripts {
       database,
       protocol: acceptor.records.protocol(connection),
       user: scriptUserOf(connection.user),
-      conditions,
+      conditions: connection.screen?.hasSlotRules ? { ...conditions, hasSlotRules: true } : conditions,
       seed: drawSeed(),
       isMonitored: monitors.isActive,
     };
