@@ -66,11 +66,21 @@ export interface EmbeddedServer extends AsyncDisposable {
  * only when a member has given this node a place.
  */
 export function createServer(options: CreateServerOptions = {}): Promise<EmbeddedServer> {
-  return startServer(options, false);
+  return startServer(options, {});
 }
 
-/** @internal A server without a port is for drop-in clients, and stays open until the process ends. */
-export async function startServer(options: CreateServerOptions, hasNoPort: boolean): Promise<Embedded> {
+interface Purpose {
+  /** It serves only clients within the process. */
+  readonly hasNoPort?: boolean;
+  /** It neither keeps the process alive, nor closes at its end, which would make open clients reconnect. */
+  readonly isForTests?: boolean;
+}
+
+/** @internal */
+export async function startServer(
+  options: CreateServerOptions,
+  { hasNoPort = false, isForTests = false }: Purpose,
+): Promise<Embedded> {
   const { onLog, onEnd, ...given } = options;
   let embedded: Embedded | undefined;
   const ended: CreateServerOptions['onEnd'] = (...how) => {
@@ -79,7 +89,7 @@ export async function startServer(options: CreateServerOptions, hasNoPort: boole
   };
   const { startNode } = await import('./start-node.js');
   const node = await startNode(given, { hasNoPort, onLog, onEnd: ended }).catch(rethrow);
-  embedded = new Embedded(node, hasNoPort);
+  embedded = new Embedded(node, isForTests);
   return embedded;
 }
 
@@ -97,9 +107,9 @@ export class Embedded implements EmbeddedServer {
   readonly clock: Clock;
   readonly faults: Faults;
 
-  constructor(node: StartedNode, staysOpen: boolean) {
+  constructor(node: StartedNode, isForTests: boolean) {
     this.#node = node;
-    this.#alive = new KeepAlive(staysOpen ? () => Promise.resolve() : () => this.close());
+    this.#alive = new KeepAlive(isForTests ? undefined : () => this.close());
     this.#time = new ServerTime(node.server);
     this.clock = this.#time.clock;
     this.faults = faultsOf(node, rethrow);

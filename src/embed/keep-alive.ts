@@ -15,14 +15,18 @@ function closeAll(): void {
 
 export class KeepAlive {
   readonly #timer = setInterval(() => {}, TIMER_MAX_MS).unref();
-  readonly #close: () => Promise<void>;
+  readonly #close: (() => Promise<void>) | undefined;
   /** Reference count: the process stays alive while it is not 0. */
   #count = 0;
   #isExposed = false;
 
-  /** `close` is called when the event loop empties, so that data is saved and threads stop cleanly. */
-  constructor(close: () => Promise<void>) {
+  /**
+   * `close` is called when the event loop empties, so that data is saved and threads stop cleanly. A server without it
+   * just ends with the process.
+   */
+  constructor(close: (() => Promise<void>) | undefined) {
     this.#close = close;
+    if (close === undefined) return;
     if (open.size === 0) process.on('beforeExit', closeAll);
     open.add(close);
   }
@@ -36,7 +40,7 @@ export class KeepAlive {
 
   /** Keeps the process alive from now on, because others may know the address. Ignored under a test runner. */
   markExposed(): void {
-    if (this.#isExposed || isTest()) return;
+    if (this.#isExposed || this.#close === undefined || isTest()) return;
     this.#isExposed = true;
     this.need(true);
   }
@@ -44,7 +48,7 @@ export class KeepAlive {
   /** Call once the server has stopped. */
   end(): void {
     clearInterval(this.#timer);
-    open.delete(this.#close);
+    if (this.#close !== undefined) open.delete(this.#close);
     if (open.size === 0) process.off('beforeExit', closeAll);
   }
 }

@@ -6,15 +6,7 @@ const { moduleLoadList = [] } = process as { readonly moduleLoadList?: readonly 
 const MATCHERS = Symbol.for('$$jest-matchers-object');
 const BUN_TEST_FILE = /[._](test|spec)\.\w+$/;
 
-let isKnownTest = false;
-
-/** For a set-up module, which Mocha loads before there is any trace. */
-export function noteTest(): void {
-  isKnownTest = true;
-}
-
 export function isTest(): boolean {
-  if (isKnownTest) return true;
   // `bun test` leaves no other trace.
   if (
     process.versions.bun !== undefined &&

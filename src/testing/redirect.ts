@@ -6,6 +6,7 @@
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { OPEN_SOCKET } from '../base/open-socket.js';
 import { ownListeners } from '../embed/own-listeners.js';
+import { collectGarbage } from '../wasm/collect-garbage.js';
 import { type Address, type AddressOptions, addressOf, LOCALHOST, textOf } from './address.js';
 import { isClientCalling, isServerCalling } from './callers.js';
 
@@ -29,17 +30,38 @@ const REDIS_REQUEST = /^\*\d+\r\n|\r\nupstash-(encoding|sync-token):/i;
 const REQUEST_HEAD_BYTES = 2048;
 /** One more function may have wrapped ours, as those of tracing agents do. */
 const CALLER_DEPTH = 2;
+const GROWTH_MAX = 3;
 
 /** By the `Object.prototype` of their sandboxes. */
 const scopes = new WeakMap<object, Redirection>();
 let current: Redirection | undefined;
+/** The least memory in use since the last forced collection. */
+let leastBytes = Number.POSITIVE_INFINITY;
 let isInstalled = false;
 const warnedOf = new Set<string>();
+
+/**
+ * V8 does not count the Wasm memories of closed servers, and so lets them pile up. Collecting by growth keeps the cost
+ * in proportion, also in a large heap.
+ */
+function freeEndedScopes(): void {
+  const usedBytes = (): number => {
+    const { heapUsed, external } = process.memoryUsage();
+    return heapUsed + external;
+  };
+  if (usedBytes() < leastBytes * GROWTH_MAX) {
+    leastBytes = Math.min(leastBytes, usedBytes());
+  } else {
+    collectGarbage();
+    leastBytes = usedBytes();
+  }
+}
 
 /** The first call from a sandbox ends the previous one's scope. */
 export function scopeOf<Scope extends Redirection>(objectPrototype: object, create: () => Scope): Scope {
   if (!scopes.has(objectPrototype)) {
     if (current !== scopes.get(Object.prototype)) current?.end();
+    freeEndedScopes();
     for (const [where, isOpen] of ownListeners) if (!isOpen()) ownListeners.delete(where);
     current = create();
     scopes.set(objectPrototype, current);

@@ -1,7 +1,6 @@
 /** The set-up modules of the test runners: a server for a test file, redirected clients, and a reset before each test. */
 import { randomUUID } from 'node:crypto';
 import { type EmbeddedServer, startServer } from '../embed/create-server.js';
-import { noteTest } from '../embed/test-runner.js';
 import { type Reachable, variablesOf } from '../embed/variables.js';
 import { addressOf } from './address.js';
 import { Hosted } from './hosted.js';
@@ -41,13 +40,12 @@ function setVariables(reachable: Reachable): void {
 /** No hook closes the server, because the file's own hooks may run later and still use it. It ends with the scope. */
 async function start(): Promise<void> {
   const scope = currentScope();
-  noteTest();
   redirectClients();
   if (scope.own === undefined || scope.own.server?.isClosed === true) {
     const [early, upstashToken] = [addressOf(EARLY_HOST), randomUUID()];
     // The `fetch` of happy-dom obeys CORS. A request still needs the token.
     const options = { upstashPort: 'any', upstashToken, httpCorsOrigins: '*' };
-    scope.own = scope.host(early, new Hosted(startServer(options, false)));
+    scope.own = scope.host(early, new Hosted(startServer(options, { isForTests: true })));
     const url = `redis://${early.host}:${early.port}`;
     setVariables({ url, port: early.port, upstashUrl: `http://${EARLY_UPSTASH_HOST}`, upstashToken });
   }

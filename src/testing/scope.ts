@@ -63,7 +63,10 @@ class Scope implements Redirection {
   hostedAt(address: Address): Hosted {
     const found = this.#servers.get(textOf(address));
     if (found !== undefined && found.server?.isClosed !== true) return found;
-    return this.host(address, new Hosted(this.hasEnded ? new Promise(() => {}) : startServer({}, true)));
+    return this.host(
+      address,
+      new Hosted(this.hasEnded ? new Promise(() => {}) : startServer({}, { hasNoPort: true, isForTests: true })),
+    );
   }
 
   host(address: Address, hosted: Hosted): Hosted {
