@@ -30,12 +30,12 @@ const REDIS_REQUEST = /^\*\d+\r\n|\r\nupstash-(encoding|sync-token):/i;
 const REQUEST_HEAD_BYTES = 2048;
 /** One more function may have wrapped ours, as those of tracing agents do. */
 const CALLER_DEPTH = 2;
-const GROWTH_MAX = 3;
+const GROWTH_MAX = 2.5;
 
 /** By the `Object.prototype` of their sandboxes. */
 const scopes = new WeakMap<object, Redirection>();
 let current: Redirection | undefined;
-/** The least memory in use since the last forced collection. */
+/** The smallest heap since the last forced collection. */
 let leastBytes = Number.POSITIVE_INFINITY;
 let isInstalled = false;
 const warnedOf = new Set<string>();
@@ -45,16 +45,10 @@ const warnedOf = new Set<string>();
  * in proportion, also in a large heap.
  */
 function freeEndedScopes(): void {
-  const usedBytes = (): number => {
-    const { heapUsed, external } = process.memoryUsage();
-    return heapUsed + external;
-  };
-  if (usedBytes() < leastBytes * GROWTH_MAX) {
-    leastBytes = Math.min(leastBytes, usedBytes());
-  } else {
-    collectGarbage();
-    leastBytes = usedBytes();
-  }
+  const isDue = process.memoryUsage().heapUsed >= leastBytes * GROWTH_MAX;
+  if (isDue) collectGarbage();
+  const { heapUsed } = process.memoryUsage();
+  if (isDue || heapUsed < leastBytes) leastBytes = heapUsed;
 }
 
 /** The first call from a sandbox ends the previous one's scope. */
