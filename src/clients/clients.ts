@@ -62,6 +62,10 @@ export class Clients {
     return this.#clients.values();
   }
 
+  get hasHadAny(): boolean {
+    return this.#nextId !== 1;
+  }
+
   get #counted(): number {
     return this.#clients.size - this.#own.size;
   }

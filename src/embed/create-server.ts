@@ -174,6 +174,16 @@ export class Embedded implements EmbeddedServer {
     return this.#server.isStopping;
   }
 
+  get hasHadClients(): boolean {
+    return this.#server.parts.clients.hasHadAny;
+  }
+
+  /** Leaves the running server to another `Embedded`. */
+  release(): StartedNode {
+    this.ended();
+    return this.#node;
+  }
+
   get refusesConnections(): boolean {
     return this.isClosed || this.#node.faults.isDown;
   }

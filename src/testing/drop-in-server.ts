@@ -5,7 +5,9 @@ import { currentScope } from './scope.js';
 
 /** The server to which drop-in and redirected clients connect for an address. The default is theirs, `localhost:6379`. */
 export function dropInServer(address?: AnyAddress): Promise<EmbeddedServer> {
-  return currentScope().hostedAt(addressOf(address)).started;
+  const hosted = currentScope().hostedAt(addressOf(address));
+  hosted.isHandedOut = true;
+  return hosted.started;
 }
 
 /** Lets the clients that this test file makes from now on connect to whatever is at these addresses. */

@@ -7,10 +7,16 @@ export class Hosted {
   readonly started: Promise<Embedded>;
   /** Each stores the data of a client that was made outside any test, again after each reset. */
   readonly seeds: ((server: Embedded) => Promise<unknown>)[] = [];
+  /** The test has got hold of the server itself, with its clock and faults. */
+  isHandedOut = false;
   #followsDate = false;
 
   constructor(starting: Promise<Embedded>) {
     this.started = starting.then((server) => (this.server = server));
+  }
+
+  get isUnused(): boolean {
+    return !this.isHandedOut && !this.#followsDate && this.server?.hasHadClients === false;
   }
 
   /** Calls `use` at once if the server has started. Calls keep their order. */
@@ -32,7 +38,7 @@ export class Hosted {
 
   async reset(): Promise<void> {
     const server = await this.started;
-    if (server.isClosed) return;
+    if (server.isClosed || this.isUnused) return;
     await server.reset();
     if (this.#followsDate) server.clock.follow();
     for (const seed of this.seeds) await seed(server);

@@ -90,7 +90,7 @@ export function wrapIoredis(load: () => Ioredis, followsDate = false): unknown {
       const [seed, hosted] = [seedOf({ ...this.options, data }), scope.hostedAt(address)];
       const failed = (error: Error): unknown => this.emit('error', error);
       hosted.whenStarted((server) => void seed(server).catch(failed), failed);
-      if (!scope.isInTest()) hosted.seeds.push(seed);
+      if (scope.own !== undefined && !scope.isInTest()) hosted.seeds.push(seed);
     }
 
     duplicate(override?: Options): Redis {

@@ -6,22 +6,13 @@
 import type { AddressInfo, Server, Socket } from 'node:net';
 import { OPEN_SOCKET } from '../base/open-socket.js';
 import { ownListeners } from '../embed/own-listeners.js';
-import { collectGarbage } from '../wasm/collect-garbage.js';
 import { type Address, type AddressOptions, addressOf, LOCALHOST, textOf } from './address.js';
 import { isClientCalling, isServerCalling } from './callers.js';
+import { current, type Redirection, scopes } from './scopes.js';
 
+// Code within a sandbox must get these from here.
+export { scopeOf, spareNodes } from './scopes.js';
 export { isClientCalling };
-
-/** See scope.ts. */
-export interface Redirection {
-  readonly isRedirecting: boolean;
-  readonly hasEnded: boolean;
-  readonly localPorts: ReadonlyMap<string, number>;
-  allows(address: Address): boolean;
-  isOpenOwnServer(address: Address): boolean;
-  open(address: Address): unknown;
-  end(): void;
-}
 
 type Options = AddressOptions & { readonly [OPEN_SOCKET]?: (options: AddressOptions) => unknown };
 
@@ -30,38 +21,9 @@ const REDIS_REQUEST = /^\*\d+\r\n|\r\nupstash-(encoding|sync-token):/i;
 const REQUEST_HEAD_BYTES = 2048;
 /** One more function may have wrapped ours, as those of tracing agents do. */
 const CALLER_DEPTH = 2;
-const GROWTH_MAX = 2.5;
 
-/** By the `Object.prototype` of their sandboxes. */
-const scopes = new WeakMap<object, Redirection>();
-let current: Redirection | undefined;
-/** The smallest heap since the last forced collection. */
-let leastBytes = Number.POSITIVE_INFINITY;
 let isInstalled = false;
 const warnedOf = new Set<string>();
-
-/**
- * V8 does not count the Wasm memories of closed servers, and so lets them pile up. Collecting by growth keeps the cost
- * in proportion, also in a large heap.
- */
-function freeEndedScopes(): void {
-  const isDue = process.memoryUsage().heapUsed >= leastBytes * GROWTH_MAX;
-  if (isDue) collectGarbage();
-  const { heapUsed } = process.memoryUsage();
-  if (isDue || heapUsed < leastBytes) leastBytes = heapUsed;
-}
-
-/** The first call from a sandbox ends the previous one's scope. */
-export function scopeOf<Scope extends Redirection>(objectPrototype: object, create: () => Scope): Scope {
-  if (!scopes.has(objectPrototype)) {
-    if (current !== scopes.get(Object.prototype)) current?.end();
-    freeEndedScopes();
-    for (const [where, isOpen] of ownListeners) if (!isOpen()) ownListeners.delete(where);
-    current = create();
-    scopes.set(objectPrototype, current);
-  }
-  return scopes.get(objectPrototype) as Scope;
-}
 
 function redirects(scope: Redirection, address: Address): boolean {
   if (!scope.isRedirecting || scope.allows(address)) return false;

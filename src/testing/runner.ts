@@ -1,9 +1,10 @@
 /** The set-up modules of the test runners: a server for a test file, redirected clients, and a reset before each test. */
 import { randomUUID } from 'node:crypto';
-import { type EmbeddedServer, startServer } from '../embed/create-server.js';
+import { Embedded, type EmbeddedServer, startServer } from '../embed/create-server.js';
 import { type Reachable, variablesOf } from '../embed/variables.js';
 import { addressOf } from './address.js';
 import { Hosted } from './hosted.js';
+import { spareNodes } from './redirect.js';
 import { currentScope } from './scope.js';
 
 type Hook<Context = never> = (run: (context: Context) => unknown) => void;
@@ -18,10 +19,11 @@ const REPLACED = /^((REDIS|VALKEY)_?(UR[LI]|HOST|PORT|ADDR)|KV_\w+)$/;
 /** Stands for the current file's server, because CommonJS cannot wait for it before it exports. */
 export const server = new Proxy({} as EmbeddedServer, {
   get(_, name): unknown {
-    const current = currentScope().own?.server;
-    if (current !== undefined) {
-      const value: unknown = Reflect.get(current, name);
-      return typeof value === 'function' ? value.bind(current) : value;
+    const { own } = currentScope();
+    if (own?.server !== undefined) {
+      own.isHandedOut = true;
+      const value: unknown = Reflect.get(own.server, name);
+      return typeof value === 'function' ? value.bind(own.server) : value;
     }
     if (typeof name === 'symbol' || name === 'then') return undefined;
     throw new Error('the test server is not running: use it within a test or a hook');
@@ -37,15 +39,28 @@ function setVariables(reachable: Reachable): void {
   Object.assign(process.env, variablesOf(reachable, Object.fromEntries(inherited)));
 }
 
+function takeSpare(): Embedded | undefined {
+  const node = spareNodes.pop();
+  const spare = node && new Embedded(node, true);
+  if (spare?.hasHadClients !== true) return spare;
+  // A child process of the last file has connected late.
+  void spare.close();
+  return undefined;
+}
+
 /** No hook closes the server, because the file's own hooks may run later and still use it. It ends with the scope. */
 async function start(): Promise<void> {
   const scope = currentScope();
   redirectClients();
   if (scope.own === undefined || scope.own.server?.isClosed === true) {
-    const [early, upstashToken] = [addressOf(EARLY_HOST), randomUUID()];
+    const spare = takeSpare();
+    const [early, upstashToken] = [addressOf(EARLY_HOST), spare?.upstashToken ?? randomUUID()];
     // The `fetch` of happy-dom obeys CORS. A request still needs the token.
     const options = { upstashPort: 'any', upstashToken, httpCorsOrigins: '*' };
-    scope.own = scope.host(early, new Hosted(startServer(options, { isForTests: true })));
+    scope.own = scope.host(
+      early,
+      new Hosted(spare ? Promise.resolve(spare) : startServer(options, { isForTests: true })),
+    );
     const url = `redis://${early.host}:${early.port}`;
     setVariables({ url, port: early.port, upstashUrl: `http://${EARLY_UPSTASH_HOST}`, upstashToken });
   }

@@ -7,7 +7,8 @@ import { hasTestFileEnded, isTest } from '../embed/test-runner.js';
 import { type Address, addressOf, textOf } from './address.js';
 import { exemptClientsFromFakeTimers } from './fake-timers.js';
 import { Hosted } from './hosted.js';
-import { installRedirect, type Redirection, scopeOf } from './redirect.js';
+import { installRedirect, scopeOf, spareNodes } from './redirect.js';
+import type { Redirection } from './scopes.js';
 import { DropInSocket } from './socket.js';
 
 /** How often Jest is asked whether the test file has ended, since it does not tell. */
@@ -91,7 +92,11 @@ class Scope implements Redirection {
   end(): void {
     this.#hasEnded = true;
     clearInterval(this.#endCheck);
-    for (const { started } of this.#all) started.then((server) => server.close()).catch(() => {});
+    for (const hosted of this.#all) {
+      if (hosted === this.own && hosted.server !== undefined && hosted.isUnused)
+        spareNodes.push(hosted.server.release());
+      else hosted.started.then((server) => server.close()).catch(() => {});
+    }
     this.#servers.clear();
   }
 }

@@ -214,6 +214,24 @@ describe.each([[30, pathOf('node_modules')], ...(hasMore ? [[29, MORE]] : [])])(
     expect(jest({ testEnvironment: `${MORE}/jest-environment-jsdom`, setupFilesAfterEnv })).toBe(5);
   });
 
+  it('passes a server on to the next file only if nothing has used it', () => {
+    const steps = [
+      '',
+      "assert(isSame); await new (require('ioredis'))(process.env.REDIS_URL).config('SET', 'timeout', 9)",
+      'assert(!isSame); server.clock.freeze()',
+      "assert(!isSame); await require('@upstash/redis').Redis.fromEnv().set('k', 'v')",
+      'assert(!isSame)',
+    ];
+    for (const [i, step] of steps.entries()) {
+      const test = `it('runs', async () => {
+        const isSame = require('node:os').token === (require('node:os').token = process.env.KV_REST_API_TOKEN);
+        ${step};
+      });`;
+      write(`test/${i}.test.js`, (head + HEAD + test).padEnd(2000 - i));
+    }
+    expect(jest({ setupFilesAfterEnv })).toBe(steps.length);
+  });
+
   it('takes factories, and leaves nothing to the next file', async () => {
     writeTests({
       'a.test.js': `${HEAD}
