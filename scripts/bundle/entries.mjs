@@ -8,22 +8,25 @@
  * all its names. Without `injectGlobals`, Jest gives its object only on request.
  */
 const ACTUAL = `'use strict';
+/** A bundler would fail on a name that the project lacks. */
+const unbundled = (name) => module.require(name);
+
 /** A query makes Bun evaluate the file again. That of ioredis defines its exports on a class, which works only once. */
 function loadInBun(path) {
-  const inner = path.startsWith('ioredis') ? module.require('ioredis/built/Redis.js') : { default: Object };
+  const inner = path.startsWith('ioredis') ? unbundled('ioredis/built/Redis.js') : { default: Object };
   const Real = inner.default;
   inner.default = class extends Real {};
   try {
-    return module.require(require.resolve(path) + '?actual');
+    return unbundled(require.resolve(path) + '?actual');
   } finally {
     inner.default = Real;
   }
 }
 
-module.exports = (path, load) => {
+module.exports = (path, load = () => unbundled(path)) => {
   if (process.versions.bun && process.env.NODE_ENV === 'test') return loadInBun(path);
   const isInJest = process.env.JEST_WORKER_ID && !(process.getBuiltinModule('node:vm').Script instanceof Function);
-  return isInJest ? module.require('@jest/globals').jest.requireActual(path) : load();
+  return isInJest ? unbundled('@jest/globals').jest.requireActual(path) : load();
 };
 `;
 
@@ -38,7 +41,7 @@ module.exports = require('./testing.js').${wrap}(() => ${load});
 
 const LOAD_NODE_REDIS = `{
   try {
-    if (parseInt(require('redis/package.json').version) < 4) return ${actual('redis/index.js')};
+    if (parseInt(require('redis/package.json').version) < 4) return require('./actual.js')('redis/index.js');
   } catch {}
   return ${actual('redis/dist/index.js')};
 }`;

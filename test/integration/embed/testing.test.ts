@@ -1,5 +1,6 @@
 /** The drop-in clients, the test runners' set-up and fake timers, in a project that has installed the package. */
 import { cpSync, readFileSync } from 'node:fs';
+import { buildSync } from 'esbuild';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { usePackedProject } from '../../support/packed-project.js';
 import { useServers } from '../../support/servers.js';
@@ -82,6 +83,18 @@ it.each(['sinon', 'node'].flatMap((kind) => ['before', 'after'].map((when) => [k
   (kind, when) => expect(node('fake-timers.cjs', kind, when)).toBe('done\n'),
 );
 
+it('has drop-ins that can be bundled', () => {
+  write('both.cjs', "require('ringshard/redis'); new (require('ringshard/ioredis'))().ping().then(console.log);");
+  buildSync({
+    absWorkingDir: folder,
+    entryPoints: ['both.cjs'],
+    outfile: 'bundle.cjs',
+    bundle: true,
+    platform: 'node',
+  });
+  expect(node('bundle.cjs')).toBe('PONG\n');
+});
+
 // Last, because these replace the installed clients. Each program ends by itself with its clients still open.
 it.each([
   ['ioredis', 'ioredis'],
@@ -92,4 +105,11 @@ it.each([
 ])('ringshard/%s works with %s', (name, source) => {
   link(`${name}=${source}`);
   expect(node(`${name}.mjs`)).toBe('done\n');
+});
+
+it('ringshard/redis works with node-redis 3, which redis-mock imitates', () => {
+  link('redis=bee-queue/node_modules/redis');
+  expect(node('-e', "require('ringshard/redis').createClient(6379, 'cache.invalid').incr('n', console.log)")).toBe(
+    'null 1\n',
+  );
 });
