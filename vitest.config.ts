@@ -24,6 +24,8 @@ const WITH_PEERS = { ...PROCESSES, globalSetup: ['test/support/print-peers.ts'] 
 
 /** These cause many full garbage collections, which are slow in a thread that has loaded all other modules. */
 const MUCH_GARBAGE = ['test/unit/load/engine/*.test.ts', 'test/simulation/**/*.test.ts'];
+/** These redirect the connections of their process for good, so no other file may run in it afterwards. */
+const REDIRECTING = ['test/integration/embed/faults.test.ts'];
 const allIn = (folders: string) => `test/${folders}/**/*.test.ts`;
 
 const PROJECTS = [
@@ -40,8 +42,9 @@ const PROJECTS = [
     ...WITH_PEERS,
     name: 'servers',
     include: [allIn('{integration,ecosystem,browser,fuzz/restarts,fuzz/modes,fuzz/redis}')],
-    exclude: QUICK_SERVERS,
+    exclude: [...QUICK_SERVERS, ...REDIRECTING],
   },
+  { ...PROCESSES, name: 'redirecting', include: REDIRECTING, isolate: true },
   { ...PROCESSES, name: 'bench', include: [allIn('bench')] },
   // One at a time: these start several clusters at once, some on fixed ports.
   { ...PROCESSES, name: 'released', include: [allIn('released')], maxWorkers: 1 },
