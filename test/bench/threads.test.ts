@@ -12,7 +12,7 @@ const canRun = hasRedisCli && process.platform === 'linux' && existsSync(program
 it.runIf(canRun)('bench:threads measures each thread', { timeout: LIMIT_MS }, async () => {
   const { stdout, json } = await runBench('threads', ['--smoke']);
   const times = json.figures.filter(({ id }) => id.endsWith('/main'));
-  expect(times.map(({ id }) => id)).toEqual(['TCP/main', 'TLS/main']);
+  expect(times.map(({ id }) => id)).toEqual(['TCP/main', 'TLS/main', 'saturated/main']);
   for (const { id, samples } of times) expect(samples.with?.[0], id).toBeGreaterThan(0);
   expect(stdout).toContain('Projected rate by cores');
 });

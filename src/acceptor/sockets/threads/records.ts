@@ -78,7 +78,7 @@ export class Records implements MemoryViews {
   id = 0;
   value = 0;
   payload = 0;
-  /** The position up to which this round of `listen` reads. */
+  /** The position up to which this round reads. */
   #until = 0;
 
   constructor(memory: SharedArrayBuffer, side: 'acceptor' | 'thread') {
@@ -134,6 +134,13 @@ export class Records implements MemoryViews {
     return true;
   }
 
+  /** One round: `read` gets the records that have been published so far from `next`. */
+  poll(read: () => void): void {
+    this.#until = this.#consumer.head;
+    read();
+    this.#consumer.release();
+  }
+
   /**
    * Calls `read` whenever there are records, once per iteration of the event loop at most. Returns a function that
    * stops that. The wait does not keep the event loop alive.
@@ -151,9 +158,7 @@ export class Records implements MemoryViews {
     };
     const round = (): void => {
       if (isStopped) return;
-      this.#until = this.#consumer.head;
-      read();
-      this.#consumer.release();
+      this.poll(read);
       // Staying awake until the end of the iteration spares the other side a wake-up for what it sends meanwhile.
       setImmediate(wait);
     };
