@@ -18,6 +18,8 @@ export interface ClientSocket {
   readonly encrypted?: boolean;
   /** The bytes must not change while `writableLength` counts them. */
   write(bytes: Uint8Array, taken?: () => void): boolean;
+  /** Copies `length` bytes from word `index` on, for a socket that would copy them anyway. False: use `write`. */
+  writeWords?(words: BigInt64Array, index: number, length: number): boolean;
   end(taken?: () => void): unknown;
   destroy(): unknown;
   destroySoon(): void;

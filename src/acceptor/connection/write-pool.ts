@@ -60,6 +60,7 @@ export class WritePool {
   #writeChunk(socket: OutputSocket, from: Uint8Array, start: number, length: number): void {
     const slab = this.#slabFor(length);
     if (length <= WORDS_MOST && (start & 7) === 0 && this.#hasWords(from)) {
+      if (socket.writeWords?.(this.#sourceWords, start / 8, length) === true) return;
       copyWords(slab.words, slab.used >> 3, this.#sourceWords, start / 8, (length + 7) >> 3);
     } else {
       copyBytes(slab.bytes, slab.used, from, start, length);

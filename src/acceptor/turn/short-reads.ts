@@ -52,19 +52,22 @@ export class ShortReads {
     this.#readWords = new BigInt64Array(memory.buffer, options.readBuffer.byteOffset, SHORT_BYTES / 8);
   }
 
-  /** Takes a read of `length` bytes, or returns false. The read buffer must be free: earlier reads may be run first. */
-  offer(connection: Connection, words: BigInt64Array, length: number): boolean {
+  /**
+   * Takes a read of `length` bytes from word `index` on, or returns false. The read buffer must be free: earlier reads
+   * may be run first.
+   */
+  offer(connection: Connection, words: BigInt64Array, length: number, index = 0): boolean {
     this.#inRow = connection.id === this.#lastId ? Math.min(this.#inRow + 1, ALONE_FROM) : 1;
     this.#lastId = connection.id;
     const mayWait = connection.readsMayWait && length <= SHORT_BYTES;
     if (!mayWait || this.#count === READS_MAX) this.run();
-    if (mayWait) this.#keep(connection, words, length);
+    if (mayWait) this.#keep(connection, words, length, index);
     return mayWait;
   }
 
-  #keep(connection: Connection, words: BigInt64Array, length: number): void {
+  #keep(connection: Connection, words: BigInt64Array, length: number, index: number): void {
     const offset = this.#count * SHORT_BYTES;
-    copyWords(this.#places, offset >> 3, words, 0, (length + 7) >> 3);
+    copyWords(this.#places, offset >> 3, words, index, (length + 7) >> 3);
     if (this.#count === this.#inputs.length) this.#inputs.push({ connection, at: 0, end: 0 });
     const input = this.#inputs[this.#count++] as ScriptInput;
     input.connection = connection;
