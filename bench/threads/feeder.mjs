@@ -5,6 +5,7 @@
  */
 import { workerData } from 'node:worker_threads';
 import {
+  AcceptorBells,
   CONFIRM,
   CONFIRM_OUTPUT_BYTES,
   DATA,
@@ -26,6 +27,7 @@ const REQUEST_WORDS = Math.ceil(REQUEST_BYTES / 8);
 
 class Feeder {
   #records = new Records(workerData.memory, 'thread');
+  #bells = new AcceptorBells(workerData.bells);
   #requests = new BigInt64Array(SHAPE.keys * REQUEST_WORDS);
   #ids = [];
   /** Bytes of replies, by id. */
@@ -40,10 +42,14 @@ class Feeder {
       this.#records.poll(this.#read);
       if (this.#ids.length < SHAPE.connections) sleepThread(IDLE_MS);
       else if (this.#sent - this.#answered <= HALF) {
-        this.#records.publish();
+        this.#publish();
         this.#addHalf();
       }
     }
+  }
+
+  #publish() {
+    if (this.#records.publish()) this.#bells.ring(HALF);
   }
 
   #addHalf() {
@@ -72,7 +78,7 @@ class Feeder {
   }
 
   #takeReply(id, bytes) {
-    if (this.#answered++ % HALF === 0) this.#records.publish();
+    if (this.#answered++ % HALF === 0) this.#publish();
     this.#unconfirmed[id] += bytes;
     if (this.#unconfirmed[id] < CONFIRM_OUTPUT_BYTES) return;
     this.#records.add(CONFIRM, id, this.#unconfirmed[id], 0);
@@ -80,4 +86,4 @@ class Feeder {
   }
 }
 
-if (workerData?.memory instanceof SharedArrayBuffer && workerData.port !== undefined) new Feeder().run();
+if (workerData?.bells !== undefined) new Feeder().run();

@@ -12,7 +12,7 @@ import { rotated } from '../support/rounds.js';
 import { runBenchmark } from '../support/run.js';
 import { redisCommand, withServers } from '../support/servers.js';
 import { spreadOf } from '../support/statistics.js';
-import { commandOn, IO_THREADS, measureCeiling, throughSockets } from './measure.js';
+import { commandOn, IO_THREADS, measureCeiling, throughSockets, warmUp } from './measure.js';
 import { COMMAND_LINE } from './options.js';
 import { CORES, type Costs, MODEL, projectedRate, projectionChart } from './projection.js';
 import SHAPE from './shape.json' with { type: 'json' };
@@ -48,8 +48,10 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     );
     const valkey = peers.redisPeers.filter(({ name }) => name === 'valkey').map((peer) => redisCommand(peer, more));
     await withServers([...valkey, ...ours], async (servers) => {
-      for (const server of servers)
-        for (const command of ['SET', 'GET'] as const) await throughSockets(server, command, requests / 2, tls);
+      for (const server of servers) {
+        await throughSockets(server, 'SET', requests / 2, tls);
+        await warmUp(server, requests, tls);
+      }
       for (let round = 0; round < rounds; round++) {
         for (const server of rotated(servers, round)) {
           const times = await throughSockets(server, 'GET', requests, tls);

@@ -40,6 +40,11 @@ export async function throughSockets(
   return { main, all: (serverCpuSeconds * 1e6) / requests, kernel: (main * kernel) / Math.max(user + kernel, 1) };
 }
 
+/** Two runs: code that runs once per batch is optimized late, and again after the first clients have left. */
+export async function warmUp(server: RunningServer, requests: number, tls = {}): Promise<void> {
+  for (let run = 0; run < 2; run++) await throughSockets(server, 'GET', requests, tls);
+}
+
 /** Waits for at least `count` hits since the server's start, and returns their number. */
 async function awaitHits(control: RespClient, count: number): Promise<number> {
   for (let waited = 0; waited < STALL_LIMIT_MS; waited += POLL_MS) {
@@ -76,8 +81,8 @@ export interface CeilingRound {
   readonly saturated: number;
 }
 
-/** `node` is a Node.js program that has I/O threads. A round of 100,000 requests takes about four seconds. */
-export function measureCeiling(node: string, rounds = 5, requests = 100_000): Promise<CeilingRound[]> {
+/** `node` is a Node.js program that has I/O threads. A round of 100,000 requests takes up to six seconds. */
+export function measureCeiling(node: string, rounds = 4, requests = 100_000): Promise<CeilingRound[]> {
   const commands = [
     commandOn(node, 'without', ['--io-threads', '1']),
     commandOn(node, 'defaults', ['--io-threads', String(IO_THREADS)]),
@@ -86,7 +91,7 @@ export function measureCeiling(node: string, rounds = 5, requests = 100_000): Pr
   return withServers(commands, async (servers) => {
     const [without, defaults, fed] = servers as [RunningServer, RunningServer, RunningServer];
     for (const { port } of servers) await withClient(port, storeKeys);
-    for (const server of [without, defaults]) await throughSockets(server, 'GET', requests);
+    for (const server of [without, defaults]) await warmUp(server, requests);
     return withClient(fed.port, async (control) => {
       await control.send('CONFIG', 'SET', 'io-threads-min-clients', 0);
       const results: CeilingRound[] = [];

@@ -59,7 +59,7 @@ export class Listeners {
     const { config, acceptor, access, clients, blocked, redirects, tls, elapsed, isStopping } = server;
     const { users } = access;
     this.#server = server;
-    this.threads = new IoThreads(server);
+    this.threads = new IoThreads(server, () => server.dispatcher.awaited.count !== 0);
     const guard = new UdpGuard({
       replyFactor: () => config.current.udpReplyFactor,
       rate: () => config.current.udpRate,

@@ -2,6 +2,7 @@
 
 import { once } from 'node:events';
 import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { TLSSocket } from 'node:tls';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
@@ -27,6 +28,17 @@ async function shares(client: RawClient): Promise<number[]> {
   return [...info.matchAll(/^io_thread_\d+:clients=(\d+)/gm)].map(([, count]) => Number(count));
 }
 
+/** The bytes that the main thread has written, or its system calls for that. */
+function mainThreadCount(pid: number, field: 'wchar' | 'syscw'): number {
+  return Number.parseInt(readFileSync(`/proc/${pid}/task/${pid}/io`, 'latin1').split(`${field}:`)[1] ?? '', 10);
+}
+
+async function openMany(server: Awaited<ReturnType<typeof start>>, count: number): Promise<RawClient[]> {
+  const clients = await Promise.all(Array.from({ length: count }, () => servers.open(server)));
+  await Promise.all(clients.map((client) => client.call('PING')));
+  return clients;
+}
+
 it.runIf(existsSync(OLD))('says so once on a Node.js that has none, and serves', async () => {
   const server = await servers.start({ 'io-threads': 4, 'io-threads-min-clients': 0 }, { node: OLD });
   const client = await servers.open(server);
@@ -35,16 +47,18 @@ it.runIf(existsSync(OLD))('says so once on a Node.js that has none, and serves',
 });
 
 describe.runIf(existsSync(NEW))('I/O threads', () => {
-  it('get even shares of the connections after the first two, whose places are refilled', async () => {
+  it('get eight each and then even shares of the connections after the first two, whose places are refilled', async () => {
     const server = await start({ 'io-threads': 4, 'io-threads-min-clients': 2 });
     const [first, second] = [await servers.open(server), await servers.open(server)];
     expect(await shares(second)).toEqual([]);
-    for (let i = 0; i < 6; i++) expect(await (await servers.open(server)).call('INCR', 'n')).toBe(i + 1);
-    expect(await shares(first)).toEqual([2, 2, 2]);
+    await openMany(server, 9);
+    expect(await shares(first)).toEqual([8, 1]);
+    await openMany(server, 21);
+    expect(await shares(first)).toEqual([10, 10, 10]);
     second.close();
-    await expect.poll(() => first.call('INFO', 'clients')).toContain('connected_clients:7');
+    await expect.poll(() => first.call('INFO', 'clients')).toContain('connected_clients:31');
     expect(await (await servers.open(server)).call('CLIENT', 'INFO')).toMatch(/ fd=\d+ /);
-    expect(await shares(first)).toEqual([2, 2, 2]);
+    expect(await shares(first)).toEqual([10, 10, 10]);
   });
 
   it('get the next connections when io-threads-min-clients is lowered, and none when it is raised', async () => {
@@ -62,13 +76,37 @@ describe.runIf(existsSync(NEW))('I/O threads', () => {
     const client = await servers.open(server);
     const value = 'v'.repeat(1000);
     await client.call('SET', 'k', value);
-    const written = () =>
-      Number(/wchar: (\d+)/.exec(readFileSync(`/proc/${server.pid}/task/${server.pid}/io`, 'latin1'))?.[1]);
+    const written = () => mainThreadCount(server.pid, 'wchar');
     const before = written();
     for (let i = 0; i < 500; i++) expect(await client.call('GET', 'k')).toBe(value);
     // A wake-up is a write of 8 bytes.
     expect((written() - before) / 500).toBeLessThan(40);
   });
+
+  it.runIf(process.platform === 'linux')(
+    "share wake-ups among a crowd, whatever the main thread's own client sends",
+    async () => {
+      const server = await start({ 'io-threads': 3, 'io-threads-min-clients': 1, 'io-threads-batch-us': 100_000 });
+      const kept = await servers.open(server);
+      const crowd = await openMany(server, 48);
+      /** Each wake-up of a thread is one write, and so is each reply to the kept client. */
+      const writesPerRequest = async () => {
+        const before = mainThreadCount(server.pid, 'syscw');
+        const replies = [];
+        for (const client of crowd) {
+          replies.push(client.call('GET', 'k'));
+          kept.send(request('GET', 'k'));
+          await sleep(1);
+        }
+        expect(await Promise.all(replies)).toEqual(crowd.map(() => null));
+        await kept.replies(crowd.length);
+        return (mainThreadCount(server.pid, 'syscw') - before) / crowd.length;
+      };
+      await expect.poll(writesPerRequest).toBeLessThan(0.3);
+      await kept.call('CONFIG', 'SET', 'io-threads-batch-us', 0);
+      await expect.poll(writesPerRequest).toBeGreaterThan(1);
+    },
+  );
 
   it('carry values that are longer than their rings, for several clients at once', async () => {
     const server = await start();
@@ -117,15 +155,16 @@ describe.runIf(existsSync(NEW))('I/O threads', () => {
 
   it('close only their own connections when they die, and are replaced', async () => {
     const server = await start({ 'io-threads': 3 }, { NODE_OPTIONS: `--require ${JSON.stringify(END_THREAD)}` });
-    const [survivor, victim] = [await servers.open(server), await servers.open(server)];
+    const [survivor] = (await openMany(server, 8)) as [RawClient];
+    const victim = await servers.open(server);
     await victim.call('SET', 'k', 'v');
     victim.send(request('BLPOP', 'list', 0));
     await expect.poll(() => survivor.call('INFO', 'clients')).toContain('blocked_clients:1');
     server.signal('SIGUSR2');
     expect(await victim.closed()).toEqual([]);
-    await expect.poll(() => survivor.call('INFO', 'clients')).toMatch(/connected_clients:1\r[\s\S]*blocked_clients:0/);
+    await expect.poll(() => survivor.call('INFO', 'clients')).toMatch(/connected_clients:8\r[\s\S]*blocked_clients:0/);
     expect(await (await servers.open(server)).call('GET', 'k')).toBe('v');
-    expect(await shares(survivor)).toEqual([1, 1]);
+    expect(await shares(survivor)).toEqual([8, 1]);
     expect(server.output).toContain('An I/O thread has died');
   });
 

@@ -187,14 +187,14 @@ export class TcpListener {
 
   #acceptPlain(socket: Socket): void {
     if (this.#isRefused(socket) || socket.destroyed) return;
-    const thread = this.#options.threads.choose();
+    const thread = this.#options.threads.choose(false);
     if (thread === undefined) this.#openPlain(socket);
     else this.#openOnThread(thread.adopt(socket, this.#readBytes));
   }
 
   #acceptTls(socket: Socket, handshaker: TlsHandshaker): void {
     const { threads } = this.#options;
-    const thread = threads.choose();
+    const thread = threads.choose(true);
     if (thread === undefined) {
       // A TLS socket counts from now on, or all clients that connect together would stay here.
       threads.kept++;
@@ -245,17 +245,23 @@ export class TcpListener {
   #openOnThread(socket: ThreadSocket): Opened {
     const opened = this.#open(socket, socket);
     socket.onread = (records, at, length) => {
-      this.#window.fill(records, at, length);
-      this.#read(opened, length);
+      if (this.#acceptor.shortReads.offer(opened.connection, records.words, length, at >> 3)) this.#countRead(length);
+      else {
+        this.#window.fill(records, at, length);
+        this.#readNow(opened, length);
+      }
     };
     return opened;
   }
 
   /** Called with `length` new bytes in the window. */
   #read(opened: Opened, length: number): void {
-    if (this.#acceptor.shortReads.offer(opened.connection, this.#window.words, length)) {
-      this.#countRead(length);
-    } else if (length > READ_BYTES || this.#acceptor.records.outstanding(opened.connection) !== 0) {
+    if (this.#acceptor.shortReads.offer(opened.connection, this.#window.words, length)) this.#countRead(length);
+    else this.#readNow(opened, length);
+  }
+
+  #readNow(opened: Opened, length: number): void {
+    if (length > READ_BYTES || this.#acceptor.records.outstanding(opened.connection) !== 0) {
       this.#readLong(opened.connection, length);
     } else {
       this.#window.pass(length);

@@ -42,6 +42,13 @@ export const NETWORK = {
     unit: 'n',
     live: true,
   }),
+  'io-threads-batch-us': effective(integer(0, 100_000), {
+    default: 200,
+    summary:
+      'how long the main thread may wait for more requests while many clients of I/O threads are sending; 0: never',
+    unit: 'us',
+    live: true,
+  }),
   'tcp-backlog': effective(integer(0, INT_MAX), {
     default: 511,
     summary: 'connections that may wait to be accepted',

@@ -7,10 +7,11 @@
 import type { Socket } from 'node:net';
 import { MessageChannel, type MessagePort, type TransferListItem, Worker } from 'node:worker_threads';
 import { TIMER_MAX_MS } from '../../../base/timer.js';
-import { copyBytes } from '../../../wasm/copy.js';
+import { copyBytes, copyWords } from '../../../wasm/copy.js';
 import type { Handshake } from '../../tls/handshakes.js';
 import type { TlsSettings } from '../../tls/settings.js';
-import { DATA, type Handover, OPEN, PAYLOAD_MAX, Records, ringsMemory, STOP } from './records.js';
+import type { Pace } from './pace.js';
+import { type AcceptorBells, DATA, type Handover, OPEN, PAYLOAD_MAX, Records, ringsMemory, STOP } from './records.js';
 import { type Carrier, ThreadSocket } from './thread-socket.js';
 import type { IoThreadData } from './worker.js';
 
@@ -22,6 +23,7 @@ const SET_MAX = 4096;
 export class IoThread implements Carrier {
   readonly #worker: Worker;
   readonly #port: MessagePort;
+  readonly #pace: Pace;
   readonly #records: Records;
   readonly #sockets = new Map<number, ThreadSocket>();
   readonly #exited: Promise<void>;
@@ -37,17 +39,17 @@ export class IoThread implements Carrier {
   hasWorked = false;
 
   /** `onExit` is called before the remaining sockets are closed. */
-  constructor(onExit: (error: Error | undefined) => void) {
+  constructor(bells: AcceptorBells, pace: Pace, onExit: (error: Error | undefined) => void) {
     const { port1, port2 } = new MessageChannel();
-    const workerData: IoThreadData = { memory: ringsMemory(), port: port2 };
+    const workerData: IoThreadData = { memory: ringsMemory(), bells: bells.memory, port: port2 };
     this.#port = port1;
+    this.#pace = pace;
     this.#records = new Records(workerData.memory, 'acceptor');
     this.#worker = new Worker(new URL('./worker.js', import.meta.url), {
       workerData,
       transferList: [port2],
       resourceLimits: LIMITS,
     });
-    const stopReading = this.#records.listen(this.#read);
     let failure: Error | undefined;
     this.#worker.on('error', (error) => {
       failure = error;
@@ -55,7 +57,6 @@ export class IoThread implements Carrier {
     this.#exited = new Promise((resolve) => {
       this.#worker.once('exit', () => {
         this.#hasExited = true;
-        stopReading();
         port1.close();
         onExit(failure);
         for (const socket of this.#sockets.values()) socket.closed();
@@ -99,11 +100,23 @@ export class IoThread implements Carrier {
     if (this.#sockets.size === 0) this.#worker.unref();
   }
 
+  get hasInput(): boolean {
+    return this.#records.hasMore();
+  }
+
+  /** Passes the published records to their sockets. */
+  read(): void {
+    this.#records.poll(this.#read);
+  }
+
   readonly #read = (): void => {
     const records = this.#records;
     while (records.next()) {
       this.hasWorked = true;
-      this.#sockets.get(records.id)?.receive(records);
+      const socket = this.#sockets.get(records.id);
+      if (socket === undefined) continue;
+      if (records.kind === DATA) this.#pace.count(socket);
+      socket.receive(records);
     }
   };
 
@@ -118,6 +131,14 @@ export class IoThread implements Carrier {
     const copied = this.#backlog.length === 0 ? this.#copy(socket.id, bytes, 0) : 0;
     if (copied !== bytes.length) this.#sendLater(socket, bytes, copied);
     return copied === bytes.length;
+  }
+
+  sendWords(id: number, words: BigInt64Array, index: number, length: number): boolean {
+    const to = this.#backlog.length === 0 ? this.#records.add(DATA, id, length, length) : -1;
+    if (to < 0) return false;
+    copyWords(this.#records.words, to >> 3, words, index, (length + 7) >> 3);
+    this.#schedule();
+    return true;
   }
 
   #sendLater(socket: ThreadSocket, bytes: Uint8Array, start: number): void {
@@ -163,7 +184,7 @@ export class IoThread implements Carrier {
     let done = 0;
     while (done < backlog.length && ((backlog[done] as () => boolean)() || this.#hasExited)) done++;
     if (done !== 0) backlog.splice(0, done);
-    this.#records.publish();
+    if (this.#records.publish()) this.#records.threadBell.ring();
     this.#isScheduled = backlog.length !== 0;
     if (this.#isScheduled) setImmediate(this.#flush);
     if (this.#copied.length === 0) return;

@@ -3,8 +3,16 @@
  * through an I/O thread costs two more wake-ups. A thread starts when it gets its first connection.
  */
 import { Socket } from 'node:net';
+import { performance } from 'node:perf_hooks';
 import type { Environment } from '../../environment.js';
+import { Inbox } from './inbox.js';
 import { IoThread } from './io-thread.js';
+
+/**
+ * A thread gets this many plaintext connections before the next gets any, so that their requests share wake-ups. TLS
+ * connections are spread at once, because encrypting for one of them can fill a core.
+ */
+const PLAIN_SHARE = 8;
 
 /** Node.js marks the classes that `postMessage` can transfer with a symbol that it does not export. */
 function canTransferSockets(): boolean {
@@ -15,12 +23,19 @@ function canTransferSockets(): boolean {
 export class IoThreads {
   readonly #environment: Environment;
   readonly #threads = new Set<IoThread>();
+  readonly #inbox: Inbox;
   /** How many threads may run. */
   #most = 0;
   /** The open sockets that the acceptor serves itself. The listeners count them. */
   kept = 0;
 
-  constructor(environment: Environment) {
+  /** `awaitsReplies`: see `PaceOptions`. */
+  constructor(environment: Environment, awaitsReplies: () => boolean) {
+    this.#inbox = new Inbox({
+      roundMs: () => environment.config.current.ioThreadsBatchUs / 1000,
+      now: () => performance.now(),
+      awaitsReplies,
+    });
     this.#environment = environment;
   }
 
@@ -43,17 +58,23 @@ export class IoThreads {
   }
 
   /** Returns the thread for a socket that has just been accepted, or undefined if the acceptor keeps it. */
-  choose(): IoThread | undefined {
+  choose(isSecure: boolean): IoThread | undefined {
     if (this.#most === 0 || this.kept < this.#environment.config.current.ioThreadsMinClients) return undefined;
     let least: IoThread | undefined;
-    for (const thread of this.#threads) if (least === undefined || thread.size < least.size) least = thread;
-    return least?.size === 0 || this.#threads.size === this.#most ? least : (this.#start() ?? least);
+    for (const thread of this.#threads) {
+      if (thread.size < (isSecure ? 1 : PLAIN_SHARE)) return thread;
+      if (least === undefined || thread.size < least.size) least = thread;
+    }
+    return this.#threads.size === this.#most ? least : (this.#start() ?? least);
   }
 
   #start(): IoThread | undefined {
     try {
-      const thread: IoThread = new IoThread((error) => this.#exited(thread, error));
+      const thread: IoThread = new IoThread(this.#inbox.bells, this.#inbox.pace, (error) =>
+        this.#exited(thread, error),
+      );
       this.#threads.add(thread);
+      this.#inbox.add(thread);
       return thread;
     } catch (error) {
       this.#startNoMore(error as Error);
@@ -62,6 +83,7 @@ export class IoThreads {
   }
 
   #exited(thread: IoThread, error: Error | undefined): void {
+    this.#inbox.remove(thread);
     if (!this.#threads.delete(thread)) return;
     this.#environment.log.warning('An I/O thread has died, and its clients are disconnected', {
       clients: thread.size,

@@ -6,6 +6,7 @@
  * a window of unconfirmed bytes. So a ring is always emptied promptly, and a slow client delays no other.
  */
 import type { Socket } from 'node:net';
+import { Countdown } from '../../../ring/countdown.js';
 import { Doorbell } from '../../../ring/doorbell.js';
 import { RingConsumer, type RingMemory, RingProducer, recordSize } from '../../../ring/ring.js';
 import type { MemoryViews } from '../../../wasm/copy.js';
@@ -63,6 +64,24 @@ export function ringsMemory(): SharedArrayBuffer {
   return new SharedArrayBuffer(2 * (CONTROL_BYTES + RING_BYTES));
 }
 
+/** How all I/O threads wake the acceptor: by the doorbell from its event loop, by the countdown from pace.ts. */
+export class AcceptorBells {
+  readonly memory: SharedArrayBuffer;
+  readonly doorbell: Doorbell;
+  readonly countdown: Countdown;
+
+  constructor(memory = new SharedArrayBuffer(2 * LINE)) {
+    this.memory = memory;
+    this.doorbell = new Doorbell(new Int32Array(memory), 0);
+    this.countdown = new Countdown(new Int32Array(memory), LINE);
+  }
+
+  /** Announces published records, which are worth so many short requests. */
+  ring(requests: number): void {
+    if (!this.doorbell.ring()) this.countdown.subtract(requests);
+  }
+}
+
 /** One side's ends of the two rings. */
 export class Records implements MemoryViews {
   readonly bytes: Uint8Array;
@@ -71,8 +90,7 @@ export class Records implements MemoryViews {
   readonly #header: Int32Array;
   readonly #producer: RingProducer;
   readonly #consumer: RingConsumer;
-  readonly #ownBell: Doorbell;
-  readonly #otherBell: Doorbell;
+  readonly threadBell: Doorbell;
   /** The fields of the record that `next` has found. `payload` is an offset in `bytes`, and a multiple of 8. */
   kind = 0;
   id = 0;
@@ -98,8 +116,7 @@ export class Records implements MemoryViews {
     });
     this.#consumer = new RingConsumer(ringAt(own));
     this.#producer = new RingProducer(ringAt(other));
-    this.#ownBell = new Doorbell(words, own);
-    this.#otherBell = new Doorbell(words, other);
+    this.threadBell = new Doorbell(words, 0);
   }
 
   /** Adds a record. Returns the offset at which to put its payload before `publish`, or -1 if the ring is full. */
@@ -116,9 +133,9 @@ export class Records implements MemoryViews {
     return at + HEADER_BYTES;
   }
 
-  /** Shows the added records to the other side, and wakes it if it sleeps. */
-  publish(): void {
-    if (this.#producer.publish()) this.#otherBell.ring();
+  /** Shows the added records to the other side. If there were any, it returns true, and the caller must ring. */
+  publish(): boolean {
+    return this.#producer.publish();
   }
 
   /** Moves to the next record. Returns false at the end of this round. Payloads stay valid until then. */
@@ -141,31 +158,7 @@ export class Records implements MemoryViews {
     this.#consumer.release();
   }
 
-  /**
-   * Calls `read` whenever there are records, once per iteration of the event loop at most. Returns a function that
-   * stops that. The wait does not keep the event loop alive.
-   */
-  listen(read: () => void): () => void {
-    let isStopped = false;
-    const wait = (): void => {
-      this.#ownBell.announce();
-      if (!isStopped && !this.#consumer.hasMore()) {
-        this.#ownBell.waitAsync(round);
-        return;
-      }
-      this.#ownBell.cancel();
-      round();
-    };
-    const round = (): void => {
-      if (isStopped) return;
-      this.poll(read);
-      // Staying awake until the end of the iteration spares the other side a wake-up for what it sends meanwhile.
-      setImmediate(wait);
-    };
-    wait();
-    return () => {
-      isStopped = true;
-      this.#ownBell.ring();
-    };
+  hasMore(): boolean {
+    return this.#consumer.hasMore();
   }
 }

@@ -32,6 +32,8 @@ export interface Carrier {
   signal(kind: number, id: number, value?: number): void;
   /** Returns false if the ring is full. Then the bytes are kept, and the socket's `copied` is called later. */
   send(socket: ThreadSocket, bytes: Uint8Array): boolean;
+  /** Returns false if the ring is full, and then keeps nothing. */
+  sendWords(id: number, words: BigInt64Array, index: number, length: number): boolean;
   /** Calls back, not synchronously, once all that has been sent so far is in the ring. */
   whenCopied(callback: () => void): void;
   forget(socket: ThreadSocket): void;
@@ -51,6 +53,8 @@ export class ThreadSocket extends EventEmitter implements ClientSocket {
   fd: number | undefined;
   bytesWritten = 0;
   allowHalfOpen = true;
+  /** For pace.ts. */
+  period = 0;
   onread: OnRead | undefined;
   readonly #carrier: Carrier;
   readonly #readBytes: number;
@@ -103,6 +107,13 @@ export class ThreadSocket extends EventEmitter implements ClientSocket {
     }
     if (taken !== undefined) this.#carrier.whenCopied(taken);
     return !this.writableNeedDrain;
+  }
+
+  writeWords(words: BigInt64Array, index: number, length: number): boolean {
+    if (this.#isEnded || this.#isClosed || !this.#carrier.sendWords(this.id, words, index, length)) return false;
+    this.bytesWritten += length;
+    this.#unconfirmed += length;
+    return true;
   }
 
   /** Called when a write that had to wait is in the ring. */

@@ -8,11 +8,25 @@ import { copyBytes, copyWords, WORDS_MOST } from '../../../wasm/copy.js';
 import { type ByteRange, WRITE_MAX, WritePool } from '../../connection/write-pool.js';
 import { Handshakes } from '../../tls/handshakes.js';
 import type { TlsSettings } from '../../tls/settings.js';
-import { CLOSE_SOON, CONFIRM, DATA, END, type Handover, OPEN, PAYLOAD_MAX, Records, STOP } from './records.js';
+import { listen } from './listen.js';
+import {
+  AcceptorBells,
+  CLOSE_SOON,
+  CONFIRM,
+  DATA,
+  END,
+  type Handover,
+  OPEN,
+  PAYLOAD_MAX,
+  Records,
+  STOP,
+} from './records.js';
 import { ServedSocket, type Shared } from './served-socket.js';
 
 export interface IoThreadData {
   readonly memory: SharedArrayBuffer;
+  /** The memory of the `AcceptorBells`. */
+  readonly bells: SharedArrayBuffer;
   /** Has a `Handover` for each OPEN record. */
   readonly port: MessagePort;
 }
@@ -21,20 +35,26 @@ export interface IoThreadData {
 const FULL_MS = 0.2;
 /** Buffers that slow clients have needed are freed after one to two such intervals. */
 const TRIM_MS = 10_000;
+/** So many bytes, sent or confirmed, count as one more request, so that a long value does not wait for a batch. */
+const BYTES_PER_REQUEST = 1024;
 
 class Sockets implements Shared {
   readonly pool = new WritePool();
   readonly readBuffer = Buffer.allocUnsafeSlow(PAYLOAD_MAX);
   readonly #readWords = new BigInt64Array(this.readBuffer.buffer);
   readonly #records: Records;
+  readonly #bells: AcceptorBells;
   readonly #port: MessagePort;
   readonly #sockets = new Map<number, ServedSocket>();
   readonly #handshakes = new Handshakes();
   #settings: TlsSettings | undefined;
+  /** What the unpublished records are worth. */
+  #requests = 0;
   #isScheduled = false;
   #isStopping = false;
 
-  constructor({ memory, port }: IoThreadData) {
+  constructor({ memory, bells, port }: IoThreadData) {
+    this.#bells = new AcceptorBells(bells);
     this.#records = new Records(memory, 'thread');
     this.#port = port;
   }
@@ -43,7 +63,8 @@ class Sockets implements Shared {
     // The wait for the doorbell does not keep the thread alive.
     parentPort?.on('message', () => {});
     setInterval(() => this.pool.trim(), TRIM_MS).unref();
-    this.#records.listen(this.#read);
+    const records = this.#records;
+    listen(records.threadBell, { hasMore: () => records.hasMore(), read: () => records.poll(this.#read) });
   }
 
   readonly #read = (): void => {
@@ -123,19 +144,25 @@ class Sockets implements Shared {
 
   /** Blocks while the ring is full. The acceptor is behind then, and empties it without waiting for any client. */
   #add(kind: number, id: number, value: number, payloadBytes: number): number {
-    if (!this.#isScheduled) setImmediate(this.#publish);
+    if (!this.#isScheduled) setImmediate(this.#endIteration);
     this.#isScheduled = true;
+    this.#requests += 1 + Math.trunc(value / BYTES_PER_REQUEST);
     for (;;) {
       const at = this.#records.add(kind, id, value, payloadBytes);
       if (at >= 0) return at;
-      this.#records.publish();
+      this.#publish();
       sleepThread(FULL_MS);
     }
   }
 
-  readonly #publish = (): void => {
+  #publish(): void {
+    if (this.#records.publish()) this.#bells.ring(this.#requests);
+    this.#requests = 0;
+  }
+
+  readonly #endIteration = (): void => {
     this.#isScheduled = false;
-    this.#records.publish();
+    this.#publish();
   };
 }
 
