@@ -22,14 +22,14 @@ import type { LogRoute } from './log-route.js';
 import { LongLocks } from './long-locks.js';
 import { type InternalReply, ReplyDelivery } from './reply-delivery.js';
 import { StagedExchanges } from './staged-exchanges.js';
-import { TurnVolume } from './turn-volume.js';
+import { LONG_REQUEST, TurnVolume } from './turn-volume.js';
 
 export type Dispatch = 'auto' | 'direct' | 'ring';
 
 /**
- * In auto mode, a shard with this many staged bytes gets them by ring, if there are spare cores. Turns grow that large
- * only when the acceptor is busy. With two cores, one of them the client's, the direct lane is faster at every size
- * (see native-free-notes.md).
+ * In auto mode, a shard with this many bytes of short requests gets them by ring, if there are spare cores. Turns grow
+ * that large only when the acceptor is busy. With two cores, one of them the client's, the direct lane is faster at every
+ * size (see native-free-notes.md).
  */
 const AUTO_RING_BYTES = 64 * 1024;
 const AUTO_RING_CORES = 3;
@@ -108,9 +108,12 @@ export class Dispatcher {
     return this.#staged.count !== 0;
   }
 
-  /** Ends the turn early if it has grown large. Called after each read is framed. */
-  endLongTurn(): void {
-    if (this.#staged.count !== 0 && this.#volume.isLong) this.turn();
+  /** Ends the turn early if it has grown large. Called after each read is framed, with its length. */
+  endLongTurn(readBytes: number): void {
+    if (this.#staged.count === 0) return;
+    let stagedBytes = 0;
+    if (readBytes >= LONG_REQUEST) for (const port of this.ports) stagedBytes += this.#bytesStaged(port);
+    if (this.#volume.isLong(stagedBytes)) this.turn();
   }
 
   /** Calls `feed` once before the next scheduled turn. In-process clients supply their input this way. */
@@ -180,7 +183,6 @@ export class Dispatcher {
   #dispatchStaged(): void {
     this.log?.takeTurn(this.#staged);
     const nowMs = this.#now();
-    this.#volume.begin();
     let directLow = 0;
     let directHigh = 0;
     for (const port of this.ports) {
@@ -189,6 +191,7 @@ export class Dispatcher {
       if (port.shard < 32) directLow |= 1 << port.shard;
       else directHigh |= 1 << (port.shard - 32);
     }
+    this.#volume.begin();
     this.#staged.open(directLow, directHigh);
     for (const port of this.ports) {
       if (this.#bytesStaged(port) === 0 || isIn(port.shard, directLow, directHigh)) continue;
@@ -215,7 +218,7 @@ export class Dispatcher {
   };
 
   #goesByRing(bytes: number): boolean {
-    return this.dispatch === 'ring' || (this.#handsOver && bytes >= AUTO_RING_BYTES);
+    return this.dispatch === 'ring' || (this.#handsOver && bytes >= AUTO_RING_BYTES && !this.#volume.hasLongRequests(bytes));
   }
 
   #bytesStaged(port: ShardPort): number {

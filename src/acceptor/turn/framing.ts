@@ -190,7 +190,7 @@ export class Framing {
     // Bytes that were put back count when they are framed.
     connection.unanswered += length - (connection.input?.length ?? 0);
     this.#owner.intake.noteFramed(connection, length);
-    this.#dispatcher.endLongTurn();
+    this.#dispatcher.endLongTurn(length);
     if (connection.unanswered >= UNANSWERED_MAX) this.#awaitAnswers(connection);
   }
 

@@ -1,10 +1,12 @@
 /**
- * Estimates a turn's reply bytes. A large turn ends before the event loop has read all sockets. This keeps replies in
- * the CPU cache while they are copied, and limits how many must be buffered for merging.
+ * Estimates a turn's bytes. A large turn ends before the event loop has read all sockets. This keeps long values in
+ * the CPU cache while they are copied, and limits how many replies must be buffered for merging.
  */
 
-/** Reply bytes at which a turn ends early: a quarter of a typical per-core cache. */
+/** Bytes of replies, or of long requests, at which a turn ends early: a quarter of a typical per-core cache. */
 const LONG = 128 * 1024;
+/** From this size on, a request takes longer to copy than to run. */
+export const LONG_REQUEST = 4096;
 /** Window of the moving average of reply size, in turns. */
 const MEAN_OVER = 8;
 
@@ -19,11 +21,16 @@ export class TurnVolume {
     this.#due += replies;
   }
 
-  get isLong(): boolean {
-    return this.#due * this.#mean >= LONG;
+  /** Whether so many staged bytes are mostly long requests. */
+  hasLongRequests(stagedBytes: number): boolean {
+    return stagedBytes >= this.#due * LONG_REQUEST;
   }
 
-  /** Called when dispatch starts. */
+  isLong(stagedBytes: number): boolean {
+    return this.#due * this.#mean >= LONG || (stagedBytes >= LONG && this.hasLongRequests(stagedBytes));
+  }
+
+  /** Called when the lanes have been chosen. */
   begin(): void {
     this.#due = 0;
   }

@@ -1,5 +1,5 @@
 /** Writes RESP2 and RESP3 replies into the reply area (reply.ts). Next: acceptor/turn/reply-delivery.ts. */
-import { copyBytes } from "../base/bytes";
+import { copyBytes, copyLong } from "../base/bytes";
 import { digitCount, EIGHT_DIGITS, writeShortUnsigned, writeSigned, writeUnsigned } from "../base/decimal";
 import { DOUBLE_TEXT_MAX, writeDouble } from "../base/print-double";
 import { protocol } from "../command/context";
@@ -96,6 +96,9 @@ export function bulk(data: usize, length: u32): void {
   } else {
     store<u8>(at, 0x24);
     at = crlf(writeUnsigned(at + 1, length));
+    copyLong(at, data, length);
+    moveOut(crlf(at + length));
+    return;
   }
   copyBytes(at, data, length);
   moveOut(crlf(at + length));

@@ -34,6 +34,7 @@ import {
   fitsBatch, forgetKept, frameAt, isInHeap, isWhole, markExternals, moveToHeap, sealFrame, takeOutOfHeap,
 } from "./request";
 import { checkLongLocks } from "./long-locks";
+import { stageLongWrite } from "./long-write";
 import { mayRun, mayRunOnAnyKeys } from "./rights";
 import { hashOfArgument, shardOfArgument } from "./sharding";
 import { splitRequest } from "./split";
@@ -116,7 +117,7 @@ export function routeRequest(connection: usize): u32 {
     else shard = f.lastShard;
   }
   showToMonitors(f);
-  if (!fits) return remote(connection, shard);
+  if (!fits) return routeLarge(connection, shard, flags);
   store<u16>(frameAt, f.index++, FRAME_INDEX);
   stage(shard, frameAt, size, flags);
   return FRAMED_ALL;
@@ -212,14 +213,15 @@ function localSealed(connection: usize, reason: u32): u32 {
   return FRAMED_LOCAL;
 }
 
-/** A request that goes to its shard by reference: the frame stays in this memory until the reply is there. */
-export function remote(connection: usize, shard: u32): u32 {
+/** Unless it can be staged, a large request goes by reference: its frame stays in this memory until the reply is there. */
+export function routeLarge(connection: usize, shard: u32, flags: u32): u32 {
   const f = framer();
   if (!isInHeap() && !moveToHeap(connection, 0)) return localSealed(connection, LOCAL_UNKNOWN);
   markExternals(connection);
+  forgetKept(connection);
+  if (stageLongWrite(shard, frameAt, flags)) return FRAMED_ALL;
   f.stoppedFrame = <u32>frameAt;
   f.stoppedReason = shard;
   f.stoppedInHeap = 1;
-  forgetKept(connection);
   return FRAMED_REMOTE;
 }

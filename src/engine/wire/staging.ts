@@ -19,7 +19,7 @@ import { SHARDS_MAX } from "../layout/placement";
 import { allocateRun } from "../memory/heap";
 import { FRAMER } from "../state";
 
-/** Frames up to this size travel in batches; larger ones on their own. */
+/** Frames up to this size travel in batches; larger ones on their own, except those of long-write.ts. */
 export const FRAME_MAX: u32 = 32768;
 /** Maximum total size of a frame after it is split by key. */
 const SPLIT_MAX: u32 = 12 * FRAME_MAX;
@@ -152,8 +152,13 @@ export function beginFraming(connection: usize, id: u32): Framer {
 
 /** Where the next frame is built. */
 export function buildAt(): usize {
-  if (framer().shards > 1) return framer().build;
-  const a = area(0);
+  return framer().shards > 1 ? framer().build : nextFrameIn(0);
+}
+
+/** Where `stage` puts a shard's next frame. */
+@inline
+export function nextFrameIn(shard: u32): usize {
+  const a = area(shard);
   return load<u32>(a, 8) != 0 ? load<u32>(a, 4) : load<u32>(a, 4) + BATCH_HEADER;
 }
 
@@ -171,7 +176,7 @@ export function stage(shard: u32, frame: usize, size: u32, flags: u32): void {
     f.touched |= (<u64>1) << shard;
     f.touchedCount++;
   }
-  if (f.shards > 1) copyBytes(next, frame, size);
+  if (frame != next) copyBytes(next, frame, size);
   next += size;
   assert(next <= load<u32>(a) + DIRECT_SIZE);
   store<u32>(a, next, 4);

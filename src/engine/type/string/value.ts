@@ -45,7 +45,7 @@ export function putString(
 ): usize {
   if (item != 0 && fitsInPlace(item, keyBytes, length, expiry)) {
     preserve(item);
-    copyBytes(valueField(item), value, length);
+    copyLong(valueField(item), value, length);
     setInlineLength(item, length);
     setFlags(item, flagsOf(item) & ~RAW);
     if (expiry != KEEP_EXPIRY) {
@@ -62,7 +62,7 @@ export function putString(
     const fresh = newItem(base + length, time != NO_EXPIRY ? HAS_EXPIRY_FIELDS : 0, key, keyBytes, tagged);
     if (fresh == 0) return 0;
     setInlineLength(fresh, length);
-    if (value != 0) copyBytes(fresh + base, value, length);
+    if (value != 0) copyLong(fresh + base, value, length);
     else memory.fill(fresh + base, 0, length);
     return linkItem(root, item, fresh, hash, time) ? fresh : 0;
   }

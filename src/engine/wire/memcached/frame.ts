@@ -20,7 +20,7 @@ import {
 } from "../request";
 import { checkLongLocks } from "../long-locks";
 import { mayRun } from "../rights";
-import { local, remote } from "../route";
+import { local, routeLarge } from "../route";
 import { framer, stage } from "../staging";
 
 /** Begins a frame whose first argument is its key. */
@@ -82,7 +82,7 @@ export function routeMemcached(connection: usize): u32 {
     shard = f.lastShard;
   }
   showToMonitors(f);
-  if (!fits) return remote(connection, shard);
+  if (!fits) return routeLarge(connection, shard, flags);
   store<u16>(frameAt, f.index++, FRAME_INDEX);
   stage(shard, frameAt, size, flags);
   return FRAMED_ALL;
