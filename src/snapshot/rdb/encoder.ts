@@ -20,6 +20,7 @@ import {
   SNAPSHOT_SIZE,
   SNAPSHOT_VALUE_BYTES,
 } from '../../engine/layout/snapshot.js';
+import { copyBytes } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
 import { COVERAGE_FIELD, KEYS_FIELD } from '../file.js';
 import { digestOf } from './digest.js';
@@ -126,7 +127,7 @@ export class Encoder {
   add(source: RecordSource, from: number, end: number, check = (): void => {}): void {
     const { exports, bytes, unsigned } = this.#engine;
     const memory = source instanceof Uint8Array ? source : source.bytes;
-    bytes.set(memory.subarray(from, end), INPUT);
+    copyBytes(bytes, INPUT, memory, from, end - from);
     const inputEnd = INPUT + end - from;
     if (!(source instanceof Uint8Array)) source.exports.beginNodes(from, end, this.#ahead, this.#write !== undefined);
     for (let at = INPUT; at < inputEnd; ) {
@@ -177,7 +178,7 @@ export class Encoder {
     const value = new DataView(bytes.buffer).getUint32(keyEnd, true) + BLOB_HEADER;
     const length = unsigned[(record + SNAPSHOT_VALUE_BYTES) >> 2] as number;
     if (this.#write !== undefined && length <= LONG_BYTES) {
-      bytes.set(source.subarray(value, value + length), VALUE);
+      copyBytes(bytes, VALUE, source, value, length);
       this.#emit(OUTPUT, exports.encodeWith(record, VALUE, OUTPUT) >>> 0);
     } else {
       this.#addLong(record, source.subarray(value, value + length));
@@ -191,7 +192,7 @@ export class Encoder {
     // An empty value also needs one chunk, because the last chunk is what counts the key.
     for (let at = 0; at === 0 || at < value.length; at += LONG_BYTES) {
       const chunk = value.subarray(at, at + LONG_BYTES);
-      bytes.set(chunk, VALUE);
+      copyBytes(bytes, VALUE, chunk, 0, chunk.length);
       exports.digestPiece(VALUE, chunk.length, at + chunk.length === value.length ? 1 : 0);
       if (this.#write === undefined) continue;
       exports.addToCrc(VALUE, chunk.length);

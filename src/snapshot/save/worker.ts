@@ -1,8 +1,8 @@
 /**
  * The snapshot thread: encodes the shards' chunks into a file, without yielding to its event loop, then waits for the
- * next task. It runs at normal priority: it shares V8 and kernel locks with the other threads, so a lower priority
- * would cause priority inversion.
+ * next task.
  */
+import { getPriority, setPriority } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { isBug } from '../../base/is-bug.js';
@@ -20,6 +20,11 @@ import { ShardChunks } from './shard-chunks.js';
 /** Sleep when no chunk is ready. The shards can work this far ahead. */
 const PAUSE_MS = 0.5;
 const PROGRESS_MS = 100;
+/**
+ * Added to the thread's nice value, so that it takes a quarter of a core that it shares with the acceptor. With much
+ * more it could starve while it holds a lock of V8 that the other threads need.
+ */
+const NICE = 5;
 
 /** Answers have a port of their own, because only Node.js can read `parentPort` synchronously. */
 const { answers } = workerData as { readonly answers: MessagePort };
@@ -89,6 +94,13 @@ function addRegisters(encoder: Encoder, database: number, ahead: number): void {
     encoder.add(records, 0, records.length);
     isLast = headOfPage(page).next === 0;
   }
+}
+
+try {
+  // Elsewhere the call would apply to the whole process.
+  if (process.platform === 'linux') setPriority(getPriority() + NICE);
+} catch {
+  // A sandbox forbids it, or the priority is near the lowest already.
 }
 
 parentPort?.on('message', (task: SaveTask) => {

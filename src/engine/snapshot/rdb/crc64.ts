@@ -17,9 +17,17 @@ function makeTables(): void {
   }
 }
 
+/** The tables' addresses are constant offsets of the loads, which saves an addition for each byte. */
 @inline
-function tableEntry(word: u64, position: u32): u64 {
-  return load<u64>(RDB_CRC + (7 - position) * TABLE + ((<u32>(word >> (position << 3)) & 255) << 3));
+function addWord(crc: u64, at: usize): u64 {
+  const word = crc ^ load<u64>(at);
+  const low = <u32>word;
+  const high = <u32>(word >> 32);
+  const a = load<u64>((low & 255) << 3, RDB_CRC + 7 * TABLE) ^ load<u64>((low >> 5) & 0x7f8, RDB_CRC + 6 * TABLE);
+  const b = load<u64>((low >> 13) & 0x7f8, RDB_CRC + 5 * TABLE) ^ load<u64>((low >> 24) << 3, RDB_CRC + 4 * TABLE);
+  const c = load<u64>((high & 255) << 3, RDB_CRC + 3 * TABLE) ^ load<u64>((high >> 5) & 0x7f8, RDB_CRC + 2 * TABLE);
+  const d = load<u64>((high >> 13) & 0x7f8, RDB_CRC + TABLE) ^ load<u64>((high >> 24) << 3, RDB_CRC);
+  return (a ^ b) ^ (c ^ d);
 }
 
 /** Extends `crc` (initially 0) over `length` bytes. */
@@ -27,12 +35,7 @@ export function crc64(crc: u64, at: usize, length: u32): u64 {
   // The last entry of the last table is 0 until the tables are there.
   if (load<u64>(RDB_CRC + 8 * TABLE - 8) == 0) makeTables();
   const end = at + length;
-  while (at + 8 <= end) {
-    const word = crc ^ load<u64>(at);
-    crc = tableEntry(word, 0) ^ tableEntry(word, 1) ^ tableEntry(word, 2) ^ tableEntry(word, 3)
-      ^ tableEntry(word, 4) ^ tableEntry(word, 5) ^ tableEntry(word, 6) ^ tableEntry(word, 7);
-    at += 8;
-  }
+  for (; at + 8 <= end; at += 8) crc = addWord(crc, at);
   while (at < end) {
     crc = (crc >> 8) ^ load<u64>(RDB_CRC + ((<u32>(crc ^ load<u8>(at)) & 255) << 3));
     at++;

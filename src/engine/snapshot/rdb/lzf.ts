@@ -32,9 +32,9 @@ function threeAt(at: usize): u32 {
 
 /** Writes literal runs. Returns the end of the output, or 0 if it would exceed `limit`. */
 function putLiterals(to: usize, limit: usize, from: usize, end: usize): usize {
+  if (to + (end - from) + (end - from + LITERALS_MAX - 1) / LITERALS_MAX > limit) return 0;
   while (from < end) {
     const count = min<u32>(<u32>(end - from), LITERALS_MAX);
-    if (to + 1 + count > limit) return 0;
     store<u8>(to, count - 1);
     copyBytes(to + 1, from, count);
     to += 1 + count;

@@ -1,5 +1,5 @@
 /** Lengths and strings, as Redis writes them to files and into DUMP's answers. */
-import { copyBytes } from "../../base/bytes";
+import { copyLong } from "../../base/bytes";
 import { parsedInteger, readSigned } from "../../base/decimal";
 import { RDB_INT16, RDB_INT32, RDB_INT8, RDB_LENGTH_14, RDB_LENGTH_32, RDB_LENGTH_64, RDB_LZF } from "../../layout/rdb";
 import { compress } from "./lzf";
@@ -85,6 +85,6 @@ export function writeString(to: usize, data: usize, length: u32): usize {
     if (end != 0) return end;
   }
   const body = writeLength(to, length);
-  copyBytes(body, data, length);
+  copyLong(body, data, length);
   return body + length;
 }
