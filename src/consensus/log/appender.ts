@@ -28,8 +28,14 @@ const BUFFER_BYTES_MAX = 1024 * 1024;
 /** From writes of this size on, the zeros of a segment cost more than they save. */
 const BULK_BYTES = 16 * 1024;
 
-/** A sync starts when this much is unsynced, so that a rotation, which holds up appends, has little to wait for. */
-const UNSYNCED_BYTES = 4 * 1024 * 1024;
+/**
+ * A sync starts when half as much is unsynced as the segment has left, within these bounds. So a rotation, which holds up
+ * appends, has little to wait for.
+ */
+const UNSYNCED_MIN = 256 * 1024;
+const UNSYNCED_MAX = 4 * 1024 * 1024;
+const unsyncedLimit = ({ size, end }: Segment): number =>
+  Math.min(Math.max((size - end) / 2, UNSYNCED_MIN), UNSYNCED_MAX);
 
 export type AppendDone = (failure: LogError | undefined) => void;
 
@@ -73,7 +79,7 @@ export interface LogEnd {
   readonly synced: number;
   readonly offset: number;
   readonly limit: number;
-  /** Beyond this offset, the next segment should be prepared. */
+  /** Beyond this offset, a sync or the next segment's preparation is due. */
   readonly wakeAt: number;
 }
 
@@ -157,13 +163,16 @@ export class Appender {
   }
 
   /** Undefined while an append is under way. */
-  get end(): LogEnd | undefined {
+  lendEnd(): LogEnd | undefined {
+    if (this.#failure === undefined) this.#sync();
     const { current } = this.#store;
     const isBusy = this.#isWriting || this.#isRotating || this.#waiting.length !== 0 || this.#failure !== undefined;
     const descriptor = isBusy ? undefined : current?.file.descriptor();
     if (descriptor === undefined || current === undefined) return undefined;
     const { salt, end: offset, size: limit } = current;
-    return { descriptor, salt, synced: this.#syncedEnd, offset, limit, wakeAt: this.sizes.prepareAt(limit) };
+    const prepareAt = this.sizes.prepareAt(limit);
+    const wakeAt = Math.min(offset + unsyncedLimit(current), offset <= prepareAt ? prepareAt : limit);
+    return { descriptor, salt, synced: this.#syncedEnd, offset, limit, wakeAt };
   }
 
   /** Another thread has written the last segment up to its `end`. */
@@ -348,7 +357,7 @@ export class Appender {
   #sync(): void {
     const { current } = this.#store;
     if (this.#isSyncing || current === undefined || this.#syncedEnd === this.#writtenEnd) return;
-    const isDue = this.#syncedEnd < this.#dueEnd || this.#writtenEnd - this.#syncedEnd >= UNSYNCED_BYTES;
+    const isDue = this.#syncedEnd < this.#dueEnd || this.#writtenEnd - this.#syncedEnd >= unsyncedLimit(current);
     const isWanted = isDue || this.#isRotating || this.#noSpace !== undefined;
     if (!isWanted && !this.#handed.some(({ needsSync }) => needsSync)) return;
     const end = this.#writtenEnd;

@@ -192,7 +192,7 @@ export class DiskLog implements LogView {
 
   /** Lets another thread append entries (tail-writer.ts), until `adopt`. Undefined while an append is under way. */
   lendEnd(): LogEnd | undefined {
-    return this.#appender.end;
+    return this.#appender.lendEnd();
   }
 
   /** Adds the entries that that thread has written, given the lengths of their data. Returns the sum of those. */

@@ -22,6 +22,7 @@
  *   SNAPSHOT    last covered      of that entry       1: replaces the   membership, as JSON
  *                                                     whole log
  */
+import { copyBytes } from '../../base/copy-bytes.js';
 import { writeUint32, writeUint48, writeZeroBytes } from '../../message/numbers.js';
 import { sumAll, sumRange } from '../checksum.js';
 
@@ -66,7 +67,7 @@ export function writeRecord(
   data: Uint8Array,
   salt: number,
 ): number {
-  into.set(data, at + HEAD_BYTES);
+  copyBytes(into, at + HEAD_BYTES, data, 0, data.length);
   return endRecord(into, at, fields, data.length, salt, sumAll(data, salt));
 }
 

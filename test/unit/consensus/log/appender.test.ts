@@ -338,3 +338,24 @@ it.each([
   expect(Math.round(disk.writtenBytes / 1_000_000)).toBe(times);
   expect(textsOf(await opened(diskAtOnce(disk.files)))).toEqual(['one', ...texts]);
 });
+
+it('syncs what another thread appends, so that little is left at the end of a segment', () => {
+  const MIB = 1024 ** 2;
+  const bench = new Bench({ sync: 'later', segmentBytes: 16 * MIB });
+  const { log } = bench;
+  for (let index = 2; log.lendEnd().limit < 16 * MIB; index++) {
+    bench.append('', { entries: [entry(index, 'x'.repeat(200_000))] });
+    bench.runAll();
+  }
+  const unsynced: number[] = [];
+  for (let end = log.lendEnd(); end.wakeAt + 64 < end.limit; end = log.lendEnd()) {
+    log.adopt(1, Uint32Array.of(end.wakeAt - end.offset));
+    const { offset, synced } = log.lendEnd();
+    unsynced.push((offset - synced) / MIB);
+    bench.runAll();
+  }
+  const { limit, synced } = log.lendEnd();
+  expect(limit - synced).toBeLessThan(MIB / 2);
+  expect(Math.max(...unsynced)).toBeLessThan(8);
+  expect(unsynced.length).toBeLessThan(10);
+});
