@@ -35,6 +35,7 @@ export const SLOW_UNITS: string[] = [
   ...filesIn('unit/engine/tree', 'deep ends full-memory'),
   ...filesIn('unit/engine/zset', 'algebra cut index model'),
   ...filesIn('unit/http', 'json'),
+  ...filesIn('unit/replication', 'evictor'),
   ...filesIn('unit/lua', 'language'),
   ...filesIn('unit/lua/lib', 'answers'),
   ...filesIn('unit/transactions/runner', 'burst effects replicated-calls'),

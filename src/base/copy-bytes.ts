@@ -23,8 +23,10 @@ export function copyBytes(to: Uint8Array, at: number, from: Uint8Array, start: n
     for (let i = 0; i < length; i++) to[at + i] = from[start + i] as number;
     return;
   }
-  const source = from.subarray(start, start + length);
-  const isMisaligned = ((to.byteOffset + at - source.byteOffset) & 7) !== 0;
-  if (fill === undefined || length < (isMisaligned ? FILL_MISALIGNED : FILL_ALIGNED)) to.set(source, at);
+  const source = length === from.length && start === 0 ? from : from.subarray(start, start + length);
+  // Reading `byteOffset` is a call, so the sizes are compared first.
+  const isShort =
+    length < FILL_MISALIGNED || (length < FILL_ALIGNED && ((to.byteOffset + at - source.byteOffset) & 7) === 0);
+  if (fill === undefined || isShort) to.set(source, at);
   else fill.call(to, source, at, at + length);
 }

@@ -102,6 +102,8 @@ export class LogLane implements LogRoute {
   /** The commit rings have batches that no thread has been woken for. */
   #hasCommitted = false;
   #isInTurn = false;
+  /** This turn has dispatched requests, and none to the log. */
+  #hasOnlyRead = false;
   /** The time of requests in the log, from their dispatch to their replies. */
   readonly durations = new Durations();
   readonly #stagedReads: StagedReads;
@@ -114,7 +116,7 @@ export class LogLane implements LogRoute {
   /** Total size of the unanswered batches from this node's clients. */
   unanswered = 0;
   /** Called at the end of each turn, and for a large write. */
-  onTurn: (() => void) | undefined;
+  onTurn: ((hasOnlyRead: boolean) => void) | undefined;
 
   constructor(options: LogLaneOptions) {
     this.#options = options;
@@ -195,18 +197,19 @@ export class LogLane implements LogRoute {
 
   /** Moves this turn's writes from the staging areas to the log, and parks reads that must wait. */
   takeTurn(staged: StagedExchanges): void {
-    let any = false;
+    let logged = 0;
     for (let i = 0; i < staged.count; i++) {
       const exchange = staged.at(i);
       const { connection } = exchange;
       if (!goesToLog(connection)) continue;
-      any = true;
+      logged++;
       if (connection.writes) connection.readsAlong = 0;
       exchange.isLogged = true;
       connection.goesToLog = true;
       connection.defers = connection.isReading || connection.deferred.length !== 0;
     }
-    if (any) {
+    this.#hasOnlyRead = logged === 0;
+    if (logged !== 0) {
       this.#takeBatches(staged.count <= PLACES_MAX);
       for (let i = 0; i < staged.count; i++) {
         const { connection } = staged.at(i);
@@ -215,6 +218,7 @@ export class LogLane implements LogRoute {
         if (this.proposals.hasBacklog) this.#options.holdUntilRoom(connection);
       }
     }
+    if (logged === staged.count) return;
     if (!this.reads.isEmpty || !this.hasLease()) this.#stagedReads.park(staged);
     else this.#stagedReads.admit(staged);
   }
@@ -236,17 +240,29 @@ export class LogLane implements LogRoute {
   #takeArea(shard: number, writer: EntryWriter | undefined, overflow: DeferredBatch[]): void {
     const { engine, connection: find } = this.#options;
     const { bytes } = engine;
+    // Consecutive batches for the entry are copied together, before any other is moved over them.
+    let start = 0;
+    let end = 0;
+    const addRun = (): void => {
+      if (start !== end) writer?.addAll(shard, bytes, start, end);
+      start = end;
+    };
     takeBatches(engine, shard, (id, at, size) => {
       const connection = find(id);
+      if (connection === undefined || !connection.goesToLog || connection.defers) addRun();
       if (connection === undefined || !connection.goesToLog) return false;
       this.batches++;
       this.unanswered += size;
       connection.logBytes += size;
       if (connection.defers) connection.deferred.push({ shard, bytes: bytes.slice(at, at + size) });
       else if (writer === undefined) overflow.push({ shard, bytes: bytes.slice(at, at + size) });
-      else writer.add(shard, bytes, at, size);
+      else {
+        if (start === end) start = at;
+        end = at + size;
+      }
       return true;
     });
+    addRun();
   }
 
   /** Called when an exchange ends. Proposes the batches that were deferred for it. */
@@ -275,21 +291,34 @@ export class LogLane implements LogRoute {
   }
 
   /** On a single node, this turn's writes are committed and applied before it ends. */
-  afterDispatch(): void {
-    if (this.proposals.commitHere === undefined) return;
+  afterDispatch(staged: StagedExchanges): void {
+    if (!this.commitsInTurn) return;
+    const began = staged.unopenedWrites === 0 ? 0 : performance.now();
     this.#isInTurn = true;
     this.proposals.publish();
     this.#isInTurn = false;
-    if (!this.#hasCommitted) return;
-    this.#hasCommitted = false;
-    this.#options.runCommitted();
+    if (this.#hasCommitted) {
+      this.#hasCommitted = false;
+      this.#options.runCommitted();
+    }
+    if (staged.unopenedWrites === 0) return;
+    const { replies, logBytes } = staged.settleWrites();
+    this.unanswered -= logBytes;
+    this.durations.note((performance.now() - began) * 1000, replies);
+  }
+
+  get commitsInTurn(): boolean {
+    return this.proposals.commitHere !== undefined;
   }
 
   /** Publishes this turn's proposals. */
   endTurn(): void {
     this.#stagedReads.endTurn();
     this.pause.advance();
-    this.onTurn?.();
+    this.reads.review();
+    const hasOnlyRead = this.#hasOnlyRead;
+    this.#hasOnlyRead = false;
+    this.onTurn?.(hasOnlyRead);
     this.proposals.publish();
   }
 
@@ -330,7 +359,7 @@ export class LogLane implements LogRoute {
     const data = yield* copyArguments(engine, frame, frameAt + FRAME_HEADER, (bytes) => {
       exchange.logBytes = bytes;
       this.unanswered += bytes;
-      this.onTurn?.();
+      this.onTurn?.(false);
     });
     data.set(engine.bytes.subarray(frame, frame + FRAME_HEADER), frameAt);
     const bound = engine.bytes[frame + FRAME_BOUND] as number;

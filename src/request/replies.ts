@@ -23,7 +23,7 @@ export function optionsOf({
   connection,
   isLogged = false,
   bound = 0,
-}: CommandContext<RequestParts>): Required<Omit<CallOptions, 'force'>> {
+}: CommandContext<RequestParts>): Required<Omit<CallOptions, 'force' | 'direct'>> {
   const { records } = server.acceptor;
   return { database: records.database(connection), protocol: records.protocol(connection), logged: isLogged, bound };
 }

@@ -1,5 +1,7 @@
 /** The reads and writes that a request costs the whole process, as Linux counts them. Waking the acceptor is a write. */
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { useServers } from '../support/servers.js';
 
@@ -36,9 +38,23 @@ describe.runIf(existsSync('/proc/self/io'))('a client that waits for each reply'
       const set = await callsPer(server.pid, () => client.call('SET', 'key', value));
       expect(set.writes, `SET of ${bytes} B`).toBe(1);
       expect(await client.call('STRLEN', 'key')).toBe(bytes);
-      if (bytes > 16 * 1024) continue;
+      if (bytes > 64 * 1024) continue;
       const get = await callsPer(server.pid, () => client.call('GET', 'key'));
       expect(get, `GET of ${bytes} B`).toEqual({ reads: 1, writes: 1 });
     }
+  });
+
+  it('costs one more write with a log, and wakes no thread, up to the size of a page', async () => {
+    // After a slow write the log is left to the consensus thread for a while, hence the polling.
+    const dir = mkdtempSync(join(tmpdir(), 'ringshard-calls-'));
+    servers.later(() => rmSync(dir, { recursive: true }));
+    const server = await servers.start({ dir, appendonly: 'yes', maxmemory: '64mb' });
+    const client = await servers.open(server);
+    for (const bytes of [64, 16 * 1024, 100 * 1024]) {
+      const value = 'v'.repeat(bytes);
+      const writes = async () => (await callsPer(server.pid, () => client.call('SET', 'key', value))).writes;
+      await expect.poll(writes, { message: `SET of ${bytes} B` }).toBe(2);
+    }
+    await server.kill();
   });
 });

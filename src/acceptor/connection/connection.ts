@@ -342,7 +342,8 @@ export class Connection {
     }
     let at = this.exchanges.length;
     while (at > 0 && isAfter((this.exchanges[at - 1] as Exchange).id, exchange.id)) at--;
-    this.exchanges.splice(at, 0, exchange);
+    if (at === this.exchanges.length) this.exchanges.push(exchange);
+    else this.exchanges.splice(at, 0, exchange);
   }
 
   /** Whether an exchange has been answered. Also works for one that was never opened. */

@@ -37,6 +37,8 @@ import type { InternalReply } from '../turn/reply-delivery.js';
 import { InternalResult } from './internal-result.js';
 
 export interface CallOptions {
+  /** An idle shard runs it at once, on this thread. Not during the delivery of a reply. */
+  readonly direct?: boolean;
   readonly database?: number;
   readonly protocol?: number;
   /** The call is part of the log entry that is being applied. */
@@ -148,7 +150,7 @@ export class InternalRequests {
     const port = this.#ports[shard] as ShardPort;
     const isForced = options.force === true;
     // Urgent, because other clients may be waiting for the held keys. A logged hold must not overtake earlier entries.
-    if (isForced || command === HOLD) {
+    if (isForced || command === HOLD || options.direct === true) {
       dispatcher.sendUrgent(port, batch, isForced || options.logged !== true);
     } else {
       dispatcher.send(port, batch);

@@ -11,7 +11,6 @@ import { BATCH_SIZE } from '../../engine/layout/batch.js';
 import { ORDER_NONE, ORDER_TRAP } from '../../engine/layout/control.js';
 import { DIRECT_IN, DIRECT_OUT, DIRECT_OUT_SIZE, STATS } from '../../engine/layout/memory.js';
 import { STAT_COMMANDS } from '../../engine/layout/stats.js';
-import { copyBytes } from '../../wasm/copy.js';
 import type { Loader } from '../../wasm/loader.js';
 import type { Deliver, LostBatch, ShardView } from './shard-view.js';
 
@@ -38,21 +37,22 @@ export class DirectLane {
     this.#port = port;
   }
 
-  /** Copies batches into the locked shard and executes them. Calls `onFailure` if the engine fails. */
-  execute(
-    from: Uint8Array,
-    start: number,
-    end: number,
-    nowMs: number,
-    deliver: Deliver,
-    onFailure: OnDirectFailure,
-  ): void {
-    const { bytes, unsigned } = this.#port.engine;
-    const last = DIRECT_IN + end - start;
-    copyBytes(bytes, DIRECT_IN, from, start, end - start);
+  /** Executes `length` bytes of batches at DIRECT_IN of the locked shard. Calls `onFailure` if the engine fails. */
+  execute(length: number, nowMs: number, deliver: Deliver, onFailure: OnDirectFailure): void {
+    const { unsigned } = this.#port.engine;
+    const last = DIRECT_IN + length;
     const before = unsigned[this.#counted] as number;
     for (let at = DIRECT_IN; at < last; ) at = this.#run(at, last, nowMs, deliver, onFailure);
     this.commands += ((unsigned[this.#counted] as number) - before) >>> 0;
+  }
+
+  /** Releases blobs that replies have referred to. */
+  unpin(blobs: readonly number[], onFailure: OnDirectFailure): void {
+    try {
+      for (const blob of blobs) this.#port.engine.exports.unpinReply(blob);
+    } catch (error) {
+      onFailure(this.#port, { error: errorOf(error), changing: true, lost: [] });
+    }
   }
 
   /**

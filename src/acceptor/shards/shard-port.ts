@@ -147,13 +147,13 @@ export class ShardPort implements ShardView {
   }
 
   /** Applies the commit ring if the shard is idle, or else wakes its thread. */
-  runCommitted(nowMs: number, deliver: Deliver, onFailure: OnDirectFailure): void {
+  runCommitted(now: () => number, deliver: Deliver, onFailure: OnDirectFailure): void {
     if (this.committed.isEmpty) return;
     const { exports } = this.engine;
     const snapshot = exports.snapshotNumber();
     if (this.#tryLock(false)) {
       try {
-        this.committed.run(this, nowMs, deliver);
+        this.committed.run(this, now(), deliver);
       } catch (error) {
         // This node cannot apply an entry that others have applied. Keep the shard locked until the server stops.
         onFailure(this, { error: error as Error, changing: true, lost: [] });

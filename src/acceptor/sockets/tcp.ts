@@ -253,9 +253,17 @@ export class TcpListener {
 
   /** Called with `length` new bytes in the window. */
   #read(opened: Opened, length: number): void {
-    if (this.#acceptor.shortReads.offer(opened.connection, this.#window.words, length)) {
-      this.#countRead(length);
-    } else if (length > READ_BYTES || this.#acceptor.records.outstanding(opened.connection) !== 0) {
+    const { dispatcher, shortReads } = this.#acceptor;
+    const isAlone = dispatcher.beginsLoneRead();
+    // The replies of scripts and transactions leave soonest through `shortReads`.
+    const mayWait = !isAlone || opened.connection.runsScripts || opened.connection.transacts;
+    if (mayWait && shortReads.offer(opened.connection, this.#window.words, length)) this.#countRead(length);
+    else this.#readNow(opened, length);
+    if (isAlone) dispatcher.endLoneRead();
+  }
+
+  #readNow(opened: Opened, length: number): void {
+    if (length > READ_BYTES || this.#acceptor.records.outstanding(opened.connection) !== 0) {
       this.#readLong(opened.connection, length);
     } else {
       this.#window.pass(length);

@@ -29,6 +29,7 @@ export class Acceptor {
   readonly engine: Engine;
   readonly records: ConnectionRecords;
   readonly intake: Intake;
+  readonly dispatcher: Dispatcher;
   readonly units: UnitReplies;
   readonly shortReads: ShortReads;
   readonly pool = new WritePool();
@@ -38,7 +39,6 @@ export class Acceptor {
   /** See `Framing.readBuffer`. */
   readonly readBuffer: Uint8Array;
   readonly #framing: Framing;
-  readonly #dispatcher: Dispatcher;
   readonly #abandon: AcceptorOptions['abandon'];
   #holdsAll = false;
   /** A cached reading of the monotonic clock, in milliseconds. */
@@ -55,7 +55,7 @@ export class Acceptor {
     this.units = this.#framing.units;
     this.shortReads = this.#framing.shortReads;
     this.readBuffer = this.#framing.readBuffer;
-    this.#dispatcher = options.dispatcher;
+    this.dispatcher = options.dispatcher;
     this.#abandon = options.abandon;
   }
 
@@ -70,7 +70,7 @@ export class Acceptor {
     this.connections[id] = connection;
     this.engine.exports.openConnection(id, flags);
     connection.onEnd = (exchange) => this.#endExchange(connection, exchange);
-    connection.onRead = () => this.#dispatcher.log?.proposeDeferred(connection);
+    connection.onRead = () => this.dispatcher.log?.proposeDeferred(connection);
     connection.onReleased = () => this.#resume(connection);
     if (this.#holdsAll) {
       connection.watch(true);
@@ -93,11 +93,11 @@ export class Acceptor {
   }
 
   #endExchange(connection: Connection, exchange: Exchange): void {
-    this.#dispatcher.awaited.count--;
+    this.dispatcher.awaited.count--;
     if (exchange.frame !== 0) this.engine.exports.releaseRequest(exchange.frame);
     this.intake.noteAnswered(connection);
     connection.onAnswered?.();
-    this.#dispatcher.log?.noteEnded(connection, exchange);
+    this.dispatcher.log?.noteEnded(connection, exchange);
     if (connection.exchanges.length !== 0) return;
     connection.unanswered = 0;
     if (connection.awaitsAnswers) {
@@ -129,8 +129,8 @@ export class Acceptor {
     connection.output.abandon();
     this.#framing.forget(connection);
     this.intake.forget(connection);
-    // Dispatch its staged requests now, or their replies would go to the next connection with this id.
-    if (connection.staged !== 0) this.#dispatcher.turn();
+    // Otherwise its replies would go to the next connection with this id.
+    this.dispatcher.accountFor(connection);
     this.#forgetWhenDone(connection, connection.exchanges.length === 0 ? undefined : this.#abandon(connection));
   }
 

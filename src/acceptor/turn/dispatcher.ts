@@ -9,6 +9,8 @@
  * Replies from all lanes return through reply-delivery.ts.
  */
 
+import { DIRECT_IN } from '../../engine/layout/memory.js';
+import { copyBetween, copyBytes } from '../../wasm/copy.js';
 import type { Engine } from '../../wasm/engine.js';
 import { Loader } from '../../wasm/loader.js';
 import type { Connection } from '../connection/connection.js';
@@ -19,6 +21,7 @@ import type { ShardPort } from '../shards/shard-port.js';
 import { AwaitedReplies } from './awaited-replies.js';
 import type { Forwarding } from './forwarding.js';
 import type { LogRoute } from './log-route.js';
+import { LoneReads } from './lone-reads.js';
 import { LongLocks } from './long-locks.js';
 import { type InternalReply, ReplyDelivery } from './reply-delivery.js';
 import { StagedExchanges } from './staged-exchanges.js';
@@ -67,6 +70,8 @@ export class Dispatcher {
   /** By shard. They fetch large requests from the acceptor's memory. */
   readonly #loaders: readonly Loader[];
   #scheduled = false;
+  readonly #loneReads = new LoneReads();
+  #isInLoneRead = false;
   /** The rings take turns at being drained first. */
   #lastDrained = 0;
   #feeds: (() => void)[] = [];
@@ -104,6 +109,12 @@ export class Dispatcher {
     this.#schedule();
   }
 
+  /** Leaves none of a connection's requests outside its open exchanges. CLIENT KILL may call this amid a turn. */
+  accountFor(connection: Connection): void {
+    if (connection.staged !== 0) this.turn();
+    else this.#staged.openWriteOf(connection);
+  }
+
   get hasStaged(): boolean {
     return this.#staged.count !== 0;
   }
@@ -122,22 +133,27 @@ export class Dispatcher {
     this.#schedule();
   }
 
-  /** Like `beforeTurn`, but runs that turn now, unless one is scheduled already. The read buffer must be free. */
-  turnNow(feed: () => void): void {
-    this.#feeds.push(feed);
-    if (this.#scheduled) return;
-    this.#scheduled = true;
-    this.#begin();
+  /** Call before a socket read is handled. If it returns true, no earlier input waits, and `endLoneRead` must follow. */
+  beginsLoneRead(): boolean {
+    this.#isInLoneRead = this.#loneReads.noteRead() && !this.#scheduled && this.#feeds.length === 0;
+    return this.#isInLoneRead;
+  }
+
+  /** Runs the turn that the read has asked for. */
+  endLoneRead(): void {
+    this.#isInLoneRead = false;
+    if (this.#scheduled || this.#feeds.length !== 0) this.#begin();
   }
 
   #schedule(): void {
     if (this.#scheduled) return;
     this.#scheduled = true;
-    setImmediate(this.#begin);
+    if (!this.#isInLoneRead) setImmediate(this.#begin);
   }
 
   /** Only scheduled turns read feeds. Other turns may run during framing, when the read buffer is in use. */
   readonly #begin = (): void => {
+    this.#loneReads.noteTurn();
     this.readFeeds();
     this.turn();
     // A feed added by another feed could not schedule a turn, because `#scheduled` was still set.
@@ -169,7 +185,7 @@ export class Dispatcher {
     if (this.awaited.isExpecting) this.drain(this.awaited.expectsNotes);
     this.runCommitted();
     if (this.#staged.count !== 0) this.#dispatchStaged();
-    this.log?.afterDispatch();
+    this.log?.afterDispatch(this.#staged);
     for (const port of this.ports) {
       this.#sendRead(port);
       port.publish();
@@ -182,7 +198,6 @@ export class Dispatcher {
 
   #dispatchStaged(): void {
     this.log?.takeTurn(this.#staged);
-    const nowMs = this.#now();
     let directLow = 0;
     let directHigh = 0;
     for (const port of this.ports) {
@@ -192,13 +207,13 @@ export class Dispatcher {
       else directHigh |= 1 << (port.shard - 32);
     }
     this.#volume.begin();
-    this.#staged.open(directLow, directHigh);
+    this.#staged.open(directLow, directHigh, this.log?.commitsInTurn === true);
     for (const port of this.ports) {
       if (this.#bytesStaged(port) === 0 || isIn(port.shard, directLow, directHigh)) continue;
       this.ringTurns++;
       this.#sendStaged(port);
     }
-    if ((directLow | directHigh) !== 0) this.#runDirect(directLow, directHigh, nowMs);
+    if ((directLow | directHigh) !== 0) this.#runDirect(directLow, directHigh, this.#now());
     this.#staged.clear();
   }
 
@@ -213,12 +228,13 @@ export class Dispatcher {
   /** Applies committed batches on idle shards. */
   readonly runCommitted = (): void => {
     if (!this.#runsCommitted) return;
-    const nowMs = this.#now();
-    for (const port of this.ports) port.runCommitted(nowMs, this.#deliver, this.#onFailure);
+    for (const port of this.ports) port.runCommitted(this.#now, this.#deliver, this.#onFailure);
   };
 
   #goesByRing(bytes: number): boolean {
-    return this.dispatch === 'ring' || (this.#handsOver && bytes >= AUTO_RING_BYTES && !this.#volume.hasLongRequests(bytes));
+    return (
+      this.dispatch === 'ring' || (this.#handsOver && bytes >= AUTO_RING_BYTES && !this.#volume.hasLongRequests(bytes))
+    );
   }
 
   #bytesStaged(port: ShardPort): number {
@@ -243,12 +259,14 @@ export class Dispatcher {
   }
 
   #runDirect(low: number, high: number, nowMs: number): void {
-    const { exports, bytes } = this.#engine;
+    const { exports } = this.#engine;
     for (const port of this.ports) {
       if (!isIn(port.shard, low, high)) continue;
       this.directTurns++;
       const start = exports.areaStart(port.shard) >>> 0;
-      port.direct.execute(bytes, start, exports.areaNext(port.shard) >>> 0, nowMs, this.#deliver, this.#onFailure);
+      const length = (exports.areaNext(port.shard) >>> 0) - start;
+      copyBetween(port.engine, DIRECT_IN, this.#engine, start, length);
+      port.direct.execute(length, nowMs, this.#deliver, this.#onFailure);
       exports.emptyArea(port.shard);
     }
     for (const port of this.ports) {
@@ -308,7 +326,8 @@ export class Dispatcher {
       port.send(batch, 0, batch.byteLength);
       return;
     }
-    port.direct.execute(batch, 0, batch.byteLength, this.#now(), this.#deliver, this.#onFailure);
+    copyBytes(port.engine.bytes, DIRECT_IN, batch, 0, batch.byteLength);
+    port.direct.execute(batch.byteLength, this.#now(), this.#deliver, this.#onFailure);
     port.unlock();
   }
 
@@ -345,7 +364,11 @@ export class Dispatcher {
   #sendRead(port: ShardPort): void {
     if (port.isLongLocked) return;
     const blobs = port.takeRead();
-    if (blobs.length !== 0) this.onRead?.(port, blobs);
+    if (blobs.length === 0) return;
+    if (this.dispatch !== 'ring' && port.tryLock()) {
+      port.direct.unpin(blobs, this.#onFailure);
+      port.unlock();
+    } else this.onRead?.(port, blobs);
   }
 
   onRead: ((port: ShardPort, blobs: readonly number[]) => void) | undefined;

@@ -39,6 +39,8 @@ export interface LogRoute {
   proposeLarge(connection: Connection, write: LargeWrite): void;
   noteEnded(connection: Connection, exchange: Exchange): void;
   proposeDeferred(connection: Connection): void;
-  afterDispatch(): void;
+  afterDispatch(staged: StagedExchanges): void;
+  /** Whether `afterDispatch` usually answers the turn's writes. */
+  readonly commitsInTurn: boolean;
   endTurn(): void;
 }

@@ -1,8 +1,7 @@
 /**
  * Keeps short reads until the turn ends, and then handles them one after another. The framer's code stays in the CPU's
  * caches when no system call comes between, and the scripts of all clients can form one burst. A kept read has had no
- * effect yet, and every later read of a TCP socket comes after it. A client that is alone has nobody to wait for,
- * so its read ends the turn at once, which saves a pass through Node's immediate queue before the reply.
+ * effect yet, and every later read of a TCP socket comes after it.
  *
  * Next: transactions/eval/quick.ts for the scripts at the start, and `received` in framing.ts for the rest.
  */
@@ -16,8 +15,6 @@ import type { UnitReplies } from './unit-replies.js';
 const READS_MAX = 32;
 /** The longest read that is kept, a multiple of 8. A longer one is enough work to be framed by itself. */
 const SHORT_BYTES = 512;
-/** A client counts as alone after this many reads in a row. */
-const ALONE_FROM = 4;
 
 export interface ShortReadsOptions {
   readonly engine: Engine;
@@ -40,9 +37,6 @@ export class ShortReads {
   readonly #inputs: ScriptInput[] = [];
   #count = 0;
   #isScheduled = false;
-  /** The id of the connection that was read last, and how often in a row, up to ALONE_FROM. */
-  #lastId = 0;
-  #inRow = 0;
 
   constructor(options: ShortReadsOptions) {
     const { exports, memory } = options.engine;
@@ -54,8 +48,6 @@ export class ShortReads {
 
   /** Takes a read of `length` bytes, or returns false. The read buffer must be free: earlier reads may be run first. */
   offer(connection: Connection, words: BigInt64Array, length: number): boolean {
-    this.#inRow = connection.id === this.#lastId ? Math.min(this.#inRow + 1, ALONE_FROM) : 1;
-    this.#lastId = connection.id;
     const mayWait = connection.readsMayWait && length <= SHORT_BYTES;
     if (!mayWait || this.#count === READS_MAX) this.run();
     if (mayWait) this.#keep(connection, words, length);
@@ -72,8 +64,7 @@ export class ShortReads {
     input.end = input.at + length;
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    if (this.#inRow === ALONE_FROM) this.#options.dispatcher.turnNow(this.#endTurn);
-    else this.#options.dispatcher.beforeTurn(this.#endTurn);
+    this.#options.dispatcher.beforeTurn(this.#endTurn);
   }
 
   readonly #endTurn = (): void => {

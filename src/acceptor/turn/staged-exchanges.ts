@@ -38,6 +38,9 @@ export class StagedExchanges {
   readonly #entries: StagedExchange[] = [];
   /** Number of entries in use. */
   count = 0;
+  /** The logged exchanges that `open` has left for `settleWrites`, and their number. Nothing is staged in between. */
+  readonly #writes: StagedExchange[] = [];
+  unopenedWrites = 0;
 
   /** `engine` is the acceptor's. */
   constructor(engine: Engine, shards: number, awaited: AwaitedReplies) {
@@ -96,13 +99,42 @@ export class StagedExchanges {
     return entry;
   }
 
-  /** Opens all exchanges except those that the locked shards (mask `low`, `high`) will answer immediately. */
-  open(low: number, high: number): void {
+  /**
+   * Opens all exchanges except those that the locked shards (mask `low`, `high`) will answer immediately. With
+   * `commitsInTurn` that is expected of most writes too, and `settleWrites` must follow.
+   */
+  open(low: number, high: number, commitsInTurn: boolean): void {
     for (let i = 0; i < this.count; i++) {
       const staged = this.at(i);
-      if (!this.#isAnsweredAtOnce(staged, low, high)) this.#open(staged);
+      if (commitsInTurn && isLoneWrite(staged)) this.#writes[this.unopenedWrites++] = staged;
+      else if (!this.#isAnsweredAtOnce(staged, low, high)) this.#open(staged);
     }
     for (let i = 0; i < this.count; i++) this.at(i).connection.staged = 0;
+  }
+
+  /** Opens a connection's write ahead of `settleWrites`. */
+  openWriteOf(connection: Connection): void {
+    for (const staged of this.#writes.slice(0, this.unopenedWrites))
+      if (staged.connection === connection) this.#openLate(staged);
+  }
+
+  /** Opens the writes that are still unanswered. Returns the sums of the others. */
+  settleWrites(): { readonly replies: number; readonly logBytes: number } {
+    let replies = 0;
+    let logBytes = 0;
+    for (let i = 0; i < this.unopenedWrites; i++) {
+      const staged = this.#writes[i] as StagedExchange;
+      const { connection } = staged;
+      // Opening moves `logBytes` to the exchange.
+      if (connection.logBytes !== 0 && connection.hasDelivered(staged.exchange)) {
+        replies += staged.count;
+        logBytes += connection.logBytes;
+        connection.logBytes = 0;
+        connection.unanswered = 0;
+      } else this.#openLate(staged);
+    }
+    this.unopenedWrites = 0;
+    return { replies, logBytes };
   }
 
   /** Whether running the locked shards produces all its replies, in order. */
@@ -158,4 +190,9 @@ export class StagedExchanges {
   clear(): void {
     this.count = 0;
   }
+}
+
+/** Whether it is logged, and its replies need no order with any others. */
+function isLoneWrite({ isLogged, shards, remote, connection }: StagedExchange): boolean {
+  return isLogged && shards === 1 && remote === 0 && connection.staged === 1 && connection.exchanges.length === 0;
 }

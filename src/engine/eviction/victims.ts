@@ -21,7 +21,7 @@ import { count } from "../stats";
 import { weightOfOwnTags } from "../tags/tag-set";
 import { freeNodes } from "../value/nodes";
 import { weightOfItem } from "../value/value";
-import { array, bulk, bulkInteger, integer } from "../wire/resp";
+import { array, bulk, integer } from "../wire/resp";
 import { isJournaling } from "../unit/records";
 import { canEvict, pickPool, pickVictimIn } from "./policy";
 import { kindOf, ownPool, poolAt, SHARED_POOL } from "./pools";
@@ -73,7 +73,7 @@ export function victimsCommand(): void {
   for (let i: u32 = 0; i < taken; i++) {
     const item = itemAt(i);
     if (!isLive(item)) continue;
-    bulkInteger(logicalOf(databaseOf(item)));
+    integer(logicalOf(databaseOf(item)));
     bulk(keyOf(item), keyLength(item));
   }
 }

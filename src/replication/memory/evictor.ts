@@ -12,6 +12,7 @@
  * affects only that database's keys and writers (acceptor/shards/database-limits.ts).
  */
 
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { InternalRequests } from '../../acceptor/internal/internal-requests.js';
 import { parseReply } from '../../acceptor/internal/parse-reply.js';
 import type { Gate } from '../../acceptor/scheduling/gate.js';
@@ -31,8 +32,13 @@ const EVICT = commandId('_evict');
 
 /** Maximum victims per shard and round: a few hundred microseconds of work. */
 const VICTIMS_MAX = 2048;
-/** A round frees an extra 1/SPARE of the limit, so that not every write triggers one. */
+/**
+ * A round frees more than it must, so that not every write triggers one: the least of 1/SPARE of the limit, SPARE_BYTES,
+ * and SPARE_VICTIMS keys. The shard's clients wait while it evicts them and closes their gaps.
+ */
 const SPARE = 64;
+const SPARE_BYTES = 512 * 1024;
+const SPARE_VICTIMS = 256;
 /** In place of a database: a round that takes victims from all that allow it. */
 const ANY_DATABASE = -1;
 /** While nobody evicts, evictable data may exceed a limit by 1/SLACK of it or SLACK_MIN per shard, whichever is more. */
@@ -81,6 +87,11 @@ export class Evictor {
   /** By database, for those that have had a limit since the options last changed. */
   readonly #patienceIn = new Map<number, Patience>();
   #evicts: boolean;
+  /** The bytes that the last round asked for, per victim. */
+  #victimBytes = SPARE_BYTES;
+  /** The data and the writes in flight at the last check, and whether there were any such writes. */
+  #checkedBytes = 0;
+  #hadUnanswered = true;
   /** A dry run is in progress. What it has stored may be undone, so it must not evict keys or close the gate. */
   isPaused = false;
   /** Number of eviction rounds, for tests and diagnostics. */
@@ -88,7 +99,9 @@ export class Evictor {
 
   constructor(options: EvictorOptions) {
     this.#options = options;
-    options.lane.onTurn = () => this.check();
+    options.lane.onTurn = (hasOnlyRead) => {
+      if (!hasOnlyRead || !this.#isUnchanged()) this.check();
+    };
     const { config } = options;
     this.#patience = new Patience(options);
     this.#evicts = evictsAnywhere(config.current);
@@ -128,6 +141,14 @@ export class Evictor {
     this.check();
   }
 
+  /** Whether the data has the size of the last check, and no writer waits for the next. */
+  #isUnchanged(): boolean {
+    const { ports, intake, gate, lane } = this.#options;
+    let total = lane.unanswered;
+    for (const port of ports) total += dataBytes(port);
+    return total === this.#checkedBytes && !this.#hadUnanswered && !intake.holdsAnyWriters && !gate.isFull;
+  }
+
   /** Checks memory use, starts eviction where needed, and updates the gate. */
   check(): void {
     if (this.#isStopped || this.isPaused) return;
@@ -149,14 +170,16 @@ export class Evictor {
       // Writers cannot wait for eviction beyond the slack: that and the capacity take nearly all of a shard's 4 GiB.
       isFull ||= !canFree || used + lane.unanswered > capacity + capacity / SLACK;
       if (canFree) shardExcess = Math.max(shardExcess, used - capacity - overshootOf(capacity) / 2);
-      if (evicts && used > capacity && leads()) this.#start(port, used - capacity + capacity / SPARE);
+      if (evicts && used > capacity && leads()) this.#start(port, used - capacity + this.#spareOf(capacity));
     }
+    this.#checkedBytes = total + lane.unanswered;
+    this.#hadUnanswered = lane.unanswered !== 0;
     const mayStart = evicts && this.#exhausted.size < ports.length && leads();
     const overshoot = overshootOf(budget);
     const target = budget - (mayStart ? this.#gaps.toFree(ports, budget, overshoot / 2) : 0);
     // What a database must evict anyway costs the others no keys.
     const over = total - this.#checkDatabases() - target;
-    if (mayStart && over > 0) this.#spread(over + budget / SPARE);
+    if (mayStart && over > 0) this.#spread(over + this.#spareOf(budget));
     // A snapshot has an overshoot of its own, or what the operator has given it.
     const ofSnapshots = Math.max(0, snapshots - Math.max(overshoot, config.current.snapshotMemory));
     const isOutOfRoom = this.#isOutOfRoom(total, budget);
@@ -168,6 +191,13 @@ export class Evictor {
     isFull ||= isOutOfRoom || verdict === 'refuse' || (beyondSlack > 0 && total > config.machineBudget);
     if (isFull !== gate.isFull) gate.set({ isFull });
     this.#options.onChecked(total, verdict === 'wait');
+  }
+
+  #spareOf(limit: number): number {
+    return Math.min(
+      limit / SPARE,
+      Math.min(SPARE_BYTES, SPARE_VICTIMS * this.#victimBytes) * this.#options.ports.length,
+    );
   }
 
   /** Whether the budget is spent, and eviction cannot change that. */
@@ -189,7 +219,7 @@ export class Evictor {
       const { database, limit, excess, excesses, over } = limited;
       for (const port of ports) {
         const bytes = excesses[port.shard] as number;
-        if (bytes > 0 && leads()) this.#start(port, bytes + limit / SPARE / ports.length, database);
+        if (bytes > 0 && leads()) this.#start(port, bytes + this.#spareOf(limit) / ports.length, database);
       }
       const patience = this.#patienceIn.get(database) ?? new Patience(this.#options);
       this.#patienceIn.set(database, patience);
@@ -243,7 +273,10 @@ export class Evictor {
     const { shard } = port;
     const { config, internal, lane } = this.#options;
     const asked = [bytes, VICTIMS_MAX, from].map((number) => Buffer.from(String(number)));
-    const reply = parseReply((await internal.call(shard, VICTIMS, asked)).payload);
+    // The caller may be in a turn, where no shard may be run. Rounds that free only garbage must not starve clients either.
+    await nextTurn();
+    if (this.#isStopped) return false;
+    const reply = parseReply((await internal.call(shard, VICTIMS, asked, { direct: true })).payload);
     // The shard has freed garbage instead.
     if (reply === 0) return true;
     if (!Array.isArray(reply) || reply.length === 0) return false;
@@ -252,14 +285,16 @@ export class Evictor {
     if (isForBudget && !this.#donors().includes(port)) return true;
     const byDatabase = new Map<number, Buffer[]>();
     for (let i = 0; i < reply.length; i += 2) {
-      const database = Number(reply[i]);
-      // CONFIG SET may have come in between.
-      if (policyOf(config.current, database) === 'noeviction') continue;
+      const database = reply[i] as number;
       const keys = byDatabase.get(database) ?? [];
       byDatabase.set(database, keys);
       keys.push(reply[i + 1] as Buffer);
     }
+    // CONFIG SET may have come in between.
+    for (const database of byDatabase.keys())
+      if (policyOf(config.current, database) === 'noeviction') byDatabase.delete(database);
     this.rounds++;
+    this.#victimBytes = bytes / (reply.length / 2);
     const onlyVolatile = (database: number) =>
       Buffer.from(policyOf(config.current, database).startsWith('volatile') ? '1' : '0');
     const results = await Promise.all(

@@ -142,27 +142,38 @@ export class ParkedReads {
     this.#settle(this.#number, error);
   }
 
+  /** Call at the end of a turn. A shard's thread causes one with its replies, long before the timer would fire. */
+  review(): void {
+    if (this.#allowed.length !== 0 && this.#hasRun(this.#allowed[0] as ReadsAllowed))
+      queueMicrotask(() => this.#poll());
+  }
+
+  #hasRun({ positions }: ReadsAllowed): boolean {
+    return this.#options.ports.every(
+      ({ committed, shard }) => committed.isBypassed || committed.hasRun(positions[shard] as number),
+    );
+  }
+
   #poll(): void {
-    this.#isPolling = false;
-    const { ports, runCommitted } = this.#options;
-    runCommitted();
+    this.#options.runCommitted();
     while (this.#allowed.length !== 0) {
-      const { number, positions } = this.#allowed[0] as ReadsAllowed;
-      if (
-        !ports.every(({ committed, shard }) => committed.isBypassed || committed.hasRun(positions[shard] as number))
-      ) {
+      const first = this.#allowed[0] as ReadsAllowed;
+      if (!this.#hasRun(first)) {
         this.#pollLater();
         return;
       }
       this.#allowed.shift();
-      this.#settle(number, undefined);
+      this.#settle(first.number, undefined);
     }
   }
 
   #pollLater(): void {
     if (this.#isPolling) return;
     this.#isPolling = true;
-    setTimeout(() => this.#poll(), CATCH_UP_POLL_MS);
+    setTimeout(() => {
+      this.#isPolling = false;
+      this.#poll();
+    }, CATCH_UP_POLL_MS);
   }
 
   #settle(number: number, error: string | undefined): void {

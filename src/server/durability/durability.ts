@@ -33,7 +33,6 @@ import { type LeaderlessParts, NOT_PARTITIONED } from '../../leaderless/requests
 import type { LogLine, ToConsensus } from '../../message/consensus.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
 import { Replication } from '../../replication/replication.js';
-import { systemMs } from '../../ring/clocks.js';
 import { Doorbell } from '../../ring/doorbell.js';
 import { LaneMemory, reserveLane } from '../../ring/lane-memory.js';
 import { LogSnapshots } from '../../snapshot/log-snapshots.js';
@@ -117,7 +116,7 @@ export interface DurabilityOptions {
 
 function tailWriterOf(lane: LaneMemory): TailWriter {
   const bell = new Doorbell(lane.words, lane.bell);
-  return new TailWriter({ tail: lane.tail, write: writeNow, now: systemMs, wake: () => bell.ring() });
+  return new TailWriter({ tail: lane.tail, write: writeNow, now: () => Date.now(), wake: () => bell.ring() });
 }
 
 export class Durability {

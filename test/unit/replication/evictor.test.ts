@@ -147,3 +147,21 @@ it.each([
   lane.unanswered = 3 * LIMIT;
   expect(writers()).toBe(expected);
 });
+
+it('evicts little more than it must, without waking the shard', async () => {
+  const { port, evictor, run, writers, finishRounds } = start();
+  const evicted: number[] = [];
+  const keys = () => port.engine.exports.keysIn(0);
+  const sent = port.sentPosition;
+  for (let i = 0; evicted.length < 10; i++) {
+    await run(`MSET ${Array.from({ length: 100 }, (_, k) => `${i}:${k} ${'v'.repeat(100)}`).join(' ')}`);
+    const before = keys();
+    writers();
+    if (!evictor.isBusy) continue;
+    await finishRounds();
+    evicted.push(before - keys());
+  }
+  // The first round learns the size of the victims.
+  expect(Math.max(...evicted.slice(1))).toBeLessThan(600);
+  expect(port.sentPosition).toBe(sent);
+});

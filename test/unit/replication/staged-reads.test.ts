@@ -157,3 +157,23 @@ describe('a memcached client', () => {
     expect(await refused(client, true)).toHaveLength(0);
   });
 });
+
+it('lets reads run after the turn in which their shard has caught up, without a timer', async () => {
+  let done = 0;
+  const ports = [{ shard: 0, committed: { hasRun: (position) => position <= done } }];
+  const reads = new ParkedReads({
+    ports,
+    ask: () => {},
+    hasLease: () => false,
+    arrivalOf: () => 0,
+    runCommitted: () => {},
+  });
+  const settled: number[] = [];
+  reads.park([], () => settled.push(done));
+  reads.allow({ type: 'reads', number: 1, positions: [16] });
+  for (done of [8, 16]) {
+    reads.review();
+    await Promise.resolve();
+  }
+  expect(settled).toEqual([16]);
+});

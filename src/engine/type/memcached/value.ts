@@ -1,5 +1,5 @@
 /** Values that memcached's protocols write: strings whose item has an extension. */
-import { copyBytes } from "../../base/bytes";
+import { copyLong } from "../../base/bytes";
 import { adoptBlob, argData, argLength, clock, database, hash, isExternal, root } from "../../command/context";
 import { keyBytes, keyData } from "../../command/key";
 import { makeSpace } from "../../eviction/reclaim";
@@ -34,7 +34,7 @@ export function putValue(item: usize, value: usize, expiry: i64, flags: u32, mar
   const length = argLength(value);
   if (item != 0 && !isExternal(value) && fitsInPlace(item, length, expiry)) {
     preserve(item);
-    copyBytes(valueField(item), argData(value), length);
+    copyLong(valueField(item), argData(value), length);
     setInlineLength(item, length);
     if (expiry != KEEP_EXPIRY) {
       if (expiry != NO_EXPIRY) setExpiry(root, item, hash, expiry);
@@ -48,7 +48,7 @@ export function putValue(item: usize, value: usize, expiry: i64, flags: u32, mar
   const blob = isExternal(value) ? adoptBlob(value) : 0;
   const fresh = newItem(length, blob, expiry != NO_EXPIRY);
   if (fresh == 0) return 0;
-  if (blob == 0) copyBytes(stringData(fresh), argData(value), length);
+  if (blob == 0) copyLong(stringData(fresh), argData(value), length);
   setExtension(fresh, cas, flags, marks);
   return install(item, fresh, expiry);
 }

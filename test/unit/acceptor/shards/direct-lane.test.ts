@@ -3,7 +3,7 @@ import { type DirectFailure, DirectLane } from '../../../../src/acceptor/shards/
 import type { ShardPort } from '../../../../src/acceptor/shards/shard-port.js';
 import { BATCH_CONNECTION, BATCH_EXCHANGE, BATCH_SIZE } from '../../../../src/engine/layout/batch.js';
 import { ORDER_THROW } from '../../../../src/engine/layout/control.js';
-import { DIRECT_OUT } from '../../../../src/engine/layout/memory.js';
+import { DIRECT_IN, DIRECT_OUT } from '../../../../src/engine/layout/memory.js';
 
 const SIZE = 32;
 const RECORD = 24;
@@ -80,10 +80,8 @@ function run(port: FakePort, order = 0): DirectFailure[] {
   const failures: DirectFailure[] = [];
   const lane = new DirectLane(port as unknown as ShardPort);
   lane.order = order;
-  const from = new Uint8Array(batches.buffer);
+  port.engine.bytes.set(new Uint8Array(batches.buffer), DIRECT_IN);
   lane.execute(
-    from,
-    0,
     4 * SIZE,
     0,
     () => undefined,

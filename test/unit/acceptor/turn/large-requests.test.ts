@@ -77,7 +77,7 @@ it('do not end a half-closed connection before the requests behind them', async 
   const stack = new Stack();
   const client = stack.connect();
   stack.acceptor.holdAll(true);
-  client.send(Buffer.concat([request('SET', 'a', MEDIUM.subarray(0, 20_000)), request('STRLEN', 'a')]));
+  client.send(Buffer.concat([request('MSET', 'b', 1, 'a', MEDIUM.subarray(0, 20_000)), request('STRLEN', 'a')]));
   stack.acceptor.end(client.connection);
   stack.acceptor.holdAll(false);
   await waitFor(() => client.socket.isEnded);

@@ -94,3 +94,22 @@ it('keeps no state from the previous turn', () => {
   staged.open(0, 0);
   expect([before, now].map(openOf)).toEqual([[], [2]]);
 });
+
+it('opens a write that commits in its turn only if it stays unanswered, or its client is closed meanwhile', () => {
+  const all = [[2], [2], [2], [2, 3]].map((shards, i) => connectionThatAsks(i + 1, shards));
+  const [answered, slow, closed] = all;
+  for (const [i, connection] of all.entries()) {
+    staged.at(i).isLogged = true;
+    connection.logBytes = 100 + i;
+  }
+  staged.open(0, 0, true);
+  staged.clear();
+  staged.openWriteOf(closed);
+  expect(all.map(openOf)).toEqual([[], [], [3], [4]]);
+  answered.delivered = 1;
+  slow.deliveredPart = 2;
+  expect(staged.settleWrites()).toEqual({ replies: 3, logBytes: 100 });
+  expect(all.map(openOf)).toEqual([[], [2], [3], [4]]);
+  expect(slow.find(2)).toMatchObject({ isLogged: true, logBytes: 101, answered: 2 });
+  expect([awaited.count, answered.logBytes, staged.unopenedWrites]).toEqual([3, 0, 0]);
+});
