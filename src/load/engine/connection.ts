@@ -11,7 +11,7 @@ import { allocateZeroed } from "./base";
 
 /** Entry flag: the request was due within the measured period. */
 export const MEASURED: u8 = 1;
-/** The second request of a read-modify-write. */
+/** The write of a read-modify-write, or of a lookup that missed. */
 export const SECOND: u8 = 2;
 /** A write of the preload phase. */
 export const PRELOAD: u8 = 4;

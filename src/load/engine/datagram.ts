@@ -89,7 +89,7 @@ export function receiveReply(c: Connection, id: u32, at: usize, end: usize): voi
   c.bytes = <u32>HEADER;
   readMemcached(c, at, end);
   const isSettled = c.head == tail + 1;
-  // A read-modify-write has appended its write.
+  // A read-modify-write or a lookup has appended its write.
   const second = c.tail != tail + 1;
   if (second) memory.copy(changetype<usize>(entryAt(c, tail)), changetype<usize>(entryAt(c, tail + 1)), ENTRY_SIZE);
   c.head = head;

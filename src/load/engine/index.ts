@@ -37,7 +37,7 @@ export { initProgram, keyBytes } from "./program";
 export { cellCount, countersOf, drainHistogram, initRecorder, record } from "./recorder";
 export { initRun, measure, stop } from "./run";
 export { advanceSchedule, dueUntil, endSchedule, initSchedule, startSchedule } from "./schedule";
-export { drawValueSize, initValues, setValueList, setValueRange } from "./values";
+export { drawValueSize, initValues, setValueList, setValueLogRange, setValueRange } from "./values";
 export { initVerify } from "./verify";
 
 /** Allocates the connections, each with a queue for the deepest pipeline. Call after `initRun`. */

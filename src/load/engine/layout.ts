@@ -11,6 +11,7 @@ export const KIND_INSERT: u32 = 2;
 export const KIND_SCAN: u32 = 3;
 export const KIND_MODIFY: u32 = 4;
 export const KIND_COMMAND: u32 = 5;
+export const KIND_LOOKUP: u32 = 6;
 
 export const KEYS_UNIFORM: u32 = 0;
 export const KEYS_ZIPF: u32 = 1;
@@ -54,7 +55,7 @@ export const OPERATION_KIND: u32 = 0;
 export const OPERATION_THRESHOLD: u32 = 4;
 export const OPERATION_PROGRAM: u32 = 8;
 export const OPERATION_LENGTH: u32 = 12;
-/** The second request of KIND_MODIFY. */
+/** The second request of KIND_MODIFY and KIND_LOOKUP. */
 export const OPERATION_PROGRAM_2: u32 = 16;
 export const OPERATION_LENGTH_2: u32 = 20;
 /** Upper bound of the request's size in bytes. */

@@ -64,18 +64,18 @@ export function runProgram(program: usize, length: u32, to: usize, key: u64, ver
         to = writeBase64(to, keyBytes(key), keyLength());
         break;
       case WRITE_VALUE_LENGTH:
-        if (size == VALUE_DRAWN) size = drawValueSize();
+        if (size == VALUE_DRAWN) size = drawValueSize(<u32>key);
         to = writeDecimal(to, size);
         break;
       case WRITE_VALUE: {
-        if (a == VALUE_DRAWN && size == VALUE_DRAWN) size = drawValueSize();
+        if (a == VALUE_DRAWN && size == VALUE_DRAWN) size = drawValueSize(<u32>key);
         const bytes = a == VALUE_DRAWN ? size : a;
         writeValue(to, bytes, key, version);
         to += bytes;
         break;
       }
       case WRITE_VALUE_BASE64: {
-        if (a == VALUE_DRAWN && size == VALUE_DRAWN) size = drawValueSize();
+        if (a == VALUE_DRAWN && size == VALUE_DRAWN) size = drawValueSize(<u32>key);
         const bytes = a == VALUE_DRAWN ? size : a;
         writeValue(scratch, bytes, key, version);
         to = writeBase64(to, scratch, bytes);

@@ -3,7 +3,7 @@ import { Connection, Entry, MEASURED, PRELOAD, push, SECOND, SETUP } from "./con
 import {
   COUNT_BYTES_RECEIVED, COUNT_FAILED, COUNT_HITS, COUNT_MISSES, COUNT_SUCCEEDED, FAIL_MISSING, FAIL_MOVED,
   FAIL_PRELOAD, FAIL_REPLY, FAIL_SETUP, FAIL_STALE, FAIL_TIMEOUT, FAIL_WRONG, HISTOGRAM_LATENCY, HISTOGRAM_SERVICE,
-  KIND_INSERT, KIND_MODIFY, KIND_READ, KIND_WRITE,
+  KIND_INSERT, KIND_LOOKUP, KIND_MODIFY, KIND_READ, KIND_WRITE,
 } from "./layout";
 import { kindOf } from "./operation";
 import { keyBytes, keyLength } from "./program";
@@ -35,13 +35,19 @@ export function setHasCapacity(): void {
 @inline
 export function isReading(e: Entry): bool {
   const kind = kindOf(e.operation);
-  return kind == KIND_READ || (kind == KIND_MODIFY && (e.flags & SECOND) == 0);
+  return kind == KIND_READ || ((kind == KIND_MODIFY || kind == KIND_LOOKUP) && (e.flags & SECOND) == 0);
 }
 
 @inline
 export function isWriting(e: Entry): bool {
   const kind = kindOf(e.operation);
-  return kind == KIND_WRITE || kind == KIND_INSERT || (kind == KIND_MODIFY && (e.flags & SECOND) != 0);
+  return kind == KIND_WRITE || kind == KIND_INSERT || (e.flags & SECOND) != 0;
+}
+
+@inline
+function isFollowedByWrite(e: Entry, outcome: u32): bool {
+  const kind = kindOf(e.operation);
+  return (kind == KIND_MODIFY || (kind == KIND_LOOKUP && outcome == MISS)) && (e.flags & SECOND) == 0;
 }
 
 /** Settles an answered request. `e` is already dequeued and is only read here. `text` is the error message, if any. */
@@ -49,7 +55,7 @@ export function settle(c: Connection, e: Entry, outcome: u32, text: usize, lengt
   setHasCapacity();
   const operation: u32 = e.operation;
   // Fast path.
-  if (e.flags == MEASURED && outcome != ERROR && !isVerified && kindOf(operation) != KIND_MODIFY) {
+  if (e.flags == MEASURED && outcome != ERROR && !isVerified && !isFollowedByWrite(e, outcome)) {
     succeed(e, outcome, bytes);
     return;
   }
@@ -83,7 +89,7 @@ export function settle(c: Connection, e: Entry, outcome: u32, text: usize, lengt
     add(operation, COUNT_BYTES_RECEIVED, bytes);
     return;
   }
-  if (kindOf(operation) == KIND_MODIFY && (e.flags & SECOND) == 0) {
+  if (isFollowedByWrite(e, outcome)) {
     if ((e.flags & MEASURED) != 0) count(operation, true, outcome, bytes);
     queueWrite(c, e);
     return;
@@ -106,7 +112,7 @@ function count(operation: u32, isRead: bool, outcome: u32, bytes: u32): void {
   if (isRead) add(operation, outcome == MISS ? COUNT_MISSES : COUNT_HITS, 1);
 }
 
-/** Queues the write of a read-modify-write. */
+/** Queues the write of a read-modify-write, or of a lookup that missed. */
 function queueWrite(c: Connection, e: Entry): void {
   const second = push(c);
   memory.copy(changetype<usize>(second), changetype<usize>(e), offsetof<Entry>());

@@ -3,7 +3,7 @@
  *
  *   | key u32 | version u32 | bytes u32 | tag u32 | pool bytes, from an offset derived from the tag |
  */
-import { allocate, copyLoose, mix, random64, randomBelow } from "./base";
+import { allocate, copyLoose, mix, random64 } from "./base";
 import { VALUE_HEADER_SIZE } from "./layout";
 
 /** A power of two. */
@@ -14,11 +14,15 @@ let runTag: u64 = 0;
 
 let least: u32 = 0;
 let spread: u64 = 1;
+/** Above 0 for log-uniform sizes: the logarithm of the range's end over its start. */
+let logSpread: f64 = 0;
+let isSizeByKey: bool = false;
 /** Weighted sizes: pairs of cumulative threshold and size in bytes. */
 let list: usize = 0;
 let listed: u32 = 0;
 
-export function initValues(tag: u64): void {
+export function initValues(tag: u64, sizeByKey: bool): void {
+  isSizeByKey = sizeByKey;
   runTag = tag;
   pool = allocate(POOL * 2);
   for (let i: u32 = 0; i < POOL; i += 8) store<u64>(pool + i, random64());
@@ -31,6 +35,11 @@ export function setValueRange(from: u32, to: u32): void {
   listed = 0;
 }
 
+export function setValueLogRange(from: u32, to: u32): void {
+  setValueRange(from, to);
+  logSpread = Math.log((<f64>to + 1) / <f64>from);
+}
+
 /** Returns the address where the host must store `entries` pairs of u32 (see `list`). */
 export function setValueList(entries: u32): usize {
   list = allocate(entries * 8);
@@ -38,9 +47,12 @@ export function setValueList(entries: u32): usize {
   return list;
 }
 
-export function drawValueSize(): u32 {
-  if (listed == 0) return spread == 1 ? least : least + <u32>randomBelow(spread);
-  const word = <u32>(random64() >> 32);
+export function drawValueSize(key: u32): u32 {
+  if (listed == 0 && spread == 1) return least;
+  // A key's size does not depend on the seed, so that one run can warm a cache for another.
+  const word = <u32>((isSizeByKey ? mix((<u64>key + 1) * 0x9e3779b97f4a7c15) : random64()) >> 32);
+  if (logSpread > 0) return <u32>(<f64>least * Math.exp(logSpread * <f64>word / 4294967296.0));
+  if (listed == 0) return least + <u32>((<u64>word * spread) >> 32);
   let at = list;
   for (let i: u32 = 1; i < listed && word >= load<u32>(at); i++) at += 8;
   return load<u32>(at, 4);

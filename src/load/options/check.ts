@@ -15,7 +15,7 @@ import { MAX_VALUE_BYTES } from '../plan/template.js';
 import { leastConnections, TYPED_WORKLOADS } from '../plan/typed-workloads.js';
 import { UsageError } from '../plan/usage-error.js';
 import { sizeRange } from '../plan/value-sizes.js';
-import type { Workload } from '../plan/workload.js';
+import { READING, type Workload, WRITING } from '../plan/workload.js';
 import { MAX_KEY_BYTES } from './table/workload.js';
 import type { CommonValues } from './table.js';
 import { isFixedPath } from './workload-of.js';
@@ -41,8 +41,8 @@ export function checkPlan(plan: Plan, values: CommonValues): void {
   checkTyped(plan, values);
   if (plan.workload.isQueue) checkQueue(plan);
   checkKeys(plan);
-  checkVerify(plan, values);
-  checkValues(plan, values);
+  checkVerify(plan);
+  checkValues(plan);
   if (plan.target.protocol === 'http') checkHttp(plan, values);
   if (plan.target.cluster) checkCluster(plan);
 }
@@ -94,7 +94,7 @@ function checkKeys({ target, workload }: Plan): void {
     throw new UsageError(`--key-prefix '${keyPrefix}' has characters that keys can't have here`);
 }
 
-function checkVerify({ workload, preload, threads }: Plan, values: CommonValues): void {
+function checkVerify({ workload, preload, threads }: Plan): void {
   if (!workload.verify) {
     if (workload.allowMisses) throw new UsageError('--allow-misses is for --verify: give both');
     return;
@@ -102,7 +102,7 @@ function checkVerify({ workload, preload, threads }: Plan, values: CommonValues)
   if (hasCommands(workload)) {
     throw new UsageError('--verify knows what gets and sets do, not what a command does: use --workload or --ratio');
   }
-  if (!workload.operations.some(({ kind }) => kind === 'read' || kind === 'modify')) {
+  if (!workload.operations.some(({ kind }) => READING.has(kind))) {
     throw new UsageError('--verify checks what is read, and this workload reads no value by itself');
   }
   if (workload.keys < threads) {
@@ -120,13 +120,12 @@ function checkVerify({ workload, preload, threads }: Plan, values: CommonValues)
   if (workload.allowMisses) return;
   if (!preload)
     throw new UsageError('--verify must know what is stored: leave out --no-preload, or give --allow-misses');
-  if (values.ttl !== undefined) throw new UsageError('with --ttl values go away: give --verify an --allow-misses');
+  if (workload.ttl !== undefined) throw new UsageError('with --ttl values go away: give --verify an --allow-misses');
 }
 
-function checkValues({ target, workload, preload }: Plan, values: CommonValues): void {
-  const writes =
-    preload || workload.operations.some(({ kind }) => kind === 'write' || kind === 'insert' || kind === 'modify');
-  if (values.ttl !== undefined && !writes)
+function checkValues({ target, workload, preload }: Plan): void {
+  const writes = preload || workload.operations.some(({ kind }) => WRITING.has(kind));
+  if (workload.ttl !== undefined && !writes)
     throw new UsageError('--ttl is for sets and --preload; a command has its own words for it');
   if (target.protocol !== 'memcached-udp') return;
   const most = maxDatagramValue(keyBytes(workload));
@@ -154,8 +153,9 @@ function checkHttp({ target, workload, preload }: Plan, values: CommonValues): v
     if (asked !== undefined || preload)
       throw new UsageError(`${asked ?? '--preload'} needs a {key} in the URL's path, which is always the same`);
   }
-  if (values.ttl !== undefined && target.path !== KEYS_PATH) {
-    throw new UsageError("--ttl works with ringshard's own REST API only: other servers each have their own way");
+  if (workload.ttl !== undefined && target.path !== KEYS_PATH) {
+    const advice = values.ttl === undefined ? 'give --ttl none' : 'other servers each have their own way';
+    throw new UsageError(`--ttl works with ringshard's own REST API only: ${advice}`);
   }
 }
 

@@ -39,6 +39,7 @@ export function workloadOf(
   const preset = operationsOf(target, values, given, environment);
   refuseTogether(values, ['preload', '--preload'], ['noPreload', '--no-preload']);
   const verify = values.verify === true;
+  const fillsItself = preset.operations.some(({ kind }) => kind === 'lookup');
   const workload: Workload = {
     operations: preset.operations,
     keys: values.keys ?? preset.keys ?? DEFAULT_KEYS,
@@ -49,11 +50,12 @@ export function workloadOf(
     ...(preset.fields === undefined ? {} : { fields: preset.fields }),
     ...(preset.members === undefined ? {} : { members: preset.members }),
     ...(preset.isQueue ? { isQueue: true } : {}),
-    ...(values.ttl === undefined ? {} : { ttl: values.ttl }),
+    ...(preset.isSizeByKey ? { isSizeByKey: true } : {}),
+    ...(values.ttl ?? preset.expiry),
     verify,
-    allowMisses: values.allowMisses === true,
+    allowMisses: values.allowMisses === true || (verify && fillsItself),
   };
-  const usual = preset.preload === true || verify;
+  const usual = preset.preload === true || (verify && !fillsItself);
   return { workload, preload: values.preload === true || (usual && values.noPreload !== true) };
 }
 

@@ -5,7 +5,7 @@ import { formatDuration } from './quantity.js';
 import { meanRate } from './schedule.js';
 import type { Target } from './target.js';
 import { hasKey, hasValue } from './template.js';
-import type { KeyDistribution, Operation, ValueSizes, Workload } from './workload.js';
+import { type KeyDistribution, type Operation, type ValueSizes, type Workload, WRITING } from './workload.js';
 
 export function settingsOf(plan: Plan): Settings {
   const { target, workload, load } = plan;
@@ -19,8 +19,11 @@ export function settingsOf(plan: Plan): Settings {
     operations: describeOperations(workload.operations),
     keys: workload.keys,
     distribution: usesKeys(plan) ? describeKeys(workload) : 'no keys',
-    values: usesValues(plan) ? describeValues(workload.values) : 'no values',
+    values: usesValues(plan)
+      ? `${describeValues(workload.values)}${workload.isSizeByKey ? ', fixed per key' : ''}`
+      : 'no values',
     ...(workload.ttl === undefined ? {} : { ttl: workload.ttl }),
+    ...(workload.maxTtl === undefined ? {} : { maxTtl: workload.maxTtl }),
     warmup: plan.warmup,
     timeout: plan.timeout,
     seed: plan.seed,
@@ -87,7 +90,9 @@ function distributionText(distribution: KeyDistribution): string {
 /** `64 bytes`; `64 to 1,024 bytes`; `64 bytes 90 %, 1,024 bytes 10 %` */
 function describeValues(sizes: ValueSizes): string {
   if (sizes.kind === 'fixed') return `${numberText(sizes.bytes)} ${sizes.bytes === 1 ? 'byte' : 'bytes'}`;
-  if (sizes.kind === 'range') return `${numberText(sizes.least)} to ${numberText(sizes.most)} bytes`;
+  if (sizes.kind !== 'list') {
+    return `${numberText(sizes.least)} to ${numberText(sizes.most)} bytes${sizes.kind === 'log' ? ', log-uniform' : ''}`;
+  }
   const total = sizes.entries.reduce((sum, { weight }) => sum + weight, 0);
   return sizes.entries
     .map(({ bytes, weight }) => `${numberText(bytes)} bytes ${percentText(weight / total)}`)
@@ -103,8 +108,6 @@ function usesValues({ workload, preload }: Plan): boolean {
   if (workload.members !== undefined) return false;
   return preload || workload.operations.some(({ kind, words = [] }) => WRITING.has(kind) || words.some(hasValue));
 }
-
-const WRITING: ReadonlySet<Operation['kind']> = new Set(['write', 'insert', 'modify']);
 
 function percentText(share: number): string {
   return `${Number((share * 100).toPrecision(3))} %`;

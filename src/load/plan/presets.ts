@@ -1,12 +1,14 @@
 /** Named workloads for --workload and -t. */
 import type { Protocol } from './target.js';
-import type { KeyDistribution, Operation, ValueSizes } from './workload.js';
+import type { Expiry, KeyDistribution, Operation, ValueSizes } from './workload.js';
 
 /** Options can override every field except `operations`. */
 export interface Preset {
   readonly operations: readonly Operation[];
   readonly distribution?: KeyDistribution;
   readonly values?: ValueSizes;
+  readonly isSizeByKey?: boolean;
+  readonly expiry?: Expiry;
   readonly fields?: number;
   readonly members?: number;
   readonly isQueue?: boolean;
@@ -40,10 +42,20 @@ const INSERT: Operation = { name: 'insert', kind: 'insert', weight: 5 };
 const SCAN: Operation = { name: 'scan', kind: 'scan', weight: 95, scanLength: 100 };
 const MODIFY: Operation = { name: 'modify', kind: 'modify', weight: 50 };
 
+/** A look-aside cache of fragments and pages. */
+const CACHE: Preset = {
+  operations: [{ name: 'lookup', kind: 'lookup', weight: 1 }],
+  distribution: { kind: 'zipf', exponent: 0.99 },
+  values: { kind: 'log', least: 100, most: 100 * 1024 },
+  isSizeByKey: true,
+  expiry: { ttl: 10, maxTtl: 600 },
+};
+
 export const PRESETS: ReadonlyMap<string, Preset> = new Map<string, Preset>([
   ['get', { operations: [GET] }],
   ['set', { operations: [SET] }],
   ['mixed', { operations: mixOf(1, 1) }],
+  ['cache', CACHE],
   ['ycsb-a', { ...YCSB, operations: [READ, UPDATE] }],
   [
     'ycsb-b',

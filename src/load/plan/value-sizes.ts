@@ -1,10 +1,11 @@
-/** Parses value sizes: `64`, `1kb`, `64-1024`, `64:90,1kb:9,16kb:1`. */
+/** Parses value sizes: `64`, `1kb`, `64-1024`, `log:100-100kb`, `64:90,1kb:9,16kb:1`. */
 import { readBytes, readWeight } from './quantity.js';
 import { MAX_VALUE_BYTES } from './template.js';
 import { UsageError } from './usage-error.js';
 import type { ValueSizes } from './workload.js';
 
 export function readValueSizes(text: string): ValueSizes {
+  if (text.startsWith('log:')) return logRangeOf(text.slice('log:'.length));
   if (text.includes(':') || text.includes(',')) return listOf(text.split(','));
   const [first = '', last, more] = text.split('-');
   if (more !== undefined)
@@ -19,9 +20,17 @@ export function readValueSizes(text: string): ValueSizes {
 /** Minimum and maximum value size, in bytes. */
 export function sizeRange(sizes: ValueSizes): { readonly least: number; readonly most: number } {
   if (sizes.kind === 'fixed') return { least: sizes.bytes, most: sizes.bytes };
-  if (sizes.kind === 'range') return sizes;
+  if (sizes.kind !== 'list') return sizes;
   const all = sizes.entries.map(({ bytes }) => bytes);
   return { least: Math.min(...all), most: Math.max(...all) };
+}
+
+function logRangeOf(text: string): ValueSizes {
+  const sizes = readValueSizes(text);
+  if (sizes.kind !== 'range' || sizes.least === 0) {
+    throw new UsageError('expected a range that starts above 0, such as log:100-100kb');
+  }
+  return { ...sizes, kind: 'log' };
 }
 
 function listOf(parts: readonly string[]): ValueSizes {

@@ -15,7 +15,8 @@ export type KeyDistribution =
 /** Bytes of a value. */
 export type ValueSizes =
   | { readonly kind: 'fixed'; readonly bytes: number }
-  | { readonly kind: 'range'; readonly least: number; readonly most: number }
+  /** A `range` is uniform. In a `log` range, each doubling of the size is as likely as any other. */
+  | { readonly kind: 'range' | 'log'; readonly least: number; readonly most: number }
   | { readonly kind: 'list'; readonly entries: readonly { readonly bytes: number; readonly weight: number }[] };
 
 /** A part of an argument, a path or a body. */
@@ -41,9 +42,22 @@ export type Word = readonly Segment[];
  *   insert   stores a value under a new key
  *   scan     reads up to `scanLength` consecutive keys in one request (redis MGET, memcached multi-key get)
  *   modify   reads a key, then writes it: two requests, timed as one
+ *   lookup   reads a key, and writes it after a miss: one or two requests, timed as one
  *   command  sends the template in `words`
  */
-export type OperationKind = 'read' | 'write' | 'insert' | 'scan' | 'modify' | 'command';
+export type OperationKind = 'read' | 'write' | 'insert' | 'scan' | 'modify' | 'lookup' | 'command';
+
+/** The kinds that read a single value, and those that may write one. */
+export const READING: ReadonlySet<OperationKind> = new Set(['read', 'modify', 'lookup']);
+export const WRITING: ReadonlySet<OperationKind> = new Set(['write', 'insert', 'modify', 'lookup']);
+
+/** In seconds. */
+export interface Expiry {
+  /** TTL of written values, if any. */
+  readonly ttl?: number;
+  /** If given, each write draws its TTL uniformly from `ttl` to this. */
+  readonly maxTtl?: number;
+}
 
 export interface Operation {
   /** For reports, e.g. `get`, `set`, `ZADD`. Unique in a workload. */
@@ -63,7 +77,7 @@ export interface Operation {
   readonly scanLength?: number;
 }
 
-export interface Workload {
+export interface Workload extends Expiry {
   readonly operations: readonly Operation[];
   /** Keys 0 to keys - 1. */
   readonly keys: number;
@@ -72,14 +86,14 @@ export interface Workload {
   readonly keyDigits: number;
   readonly distribution: KeyDistribution;
   readonly values: ValueSizes;
+  /** A key has the same size in every write and every run. */
+  readonly isSizeByKey?: boolean;
   /** Fields per key, if the keys are hashes. */
   readonly fields?: number;
   /** Members per key, if the keys are sorted sets. */
   readonly members?: number;
   /** The operations are a blocking pop and the push that serves it, on separate connections. */
   readonly isQueue?: boolean;
-  /** TTL of written values in seconds, if any. */
-  readonly ttl?: number;
   readonly verify: boolean;
   /** With verify: a key that was written may be gone (evicted, expired). */
   readonly allowMisses: boolean;

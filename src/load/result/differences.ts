@@ -156,6 +156,7 @@ const SETTINGS = [
   'distribution',
   'values',
   'ttl',
+  'maxTtl',
   'timeout',
   'verify',
 ] as const satisfies readonly (keyof Settings)[];

@@ -66,6 +66,7 @@ const settings = z.object({
   distribution: z.string(),
   values: z.string(),
   ttl: amount.exactOptional(),
+  maxTtl: amount.exactOptional(),
   warmup: amount,
   timeout: amount,
   seed: z.number(),

@@ -36,7 +36,7 @@ export interface LoadResult extends Subject {
   readonly objectives: readonly ObjectiveResult[];
 }
 
-/** The plan as reports show it. `ttl`, `warmup` and `timeout` are seconds. */
+/** The plan as reports show it. `ttl`, `maxTtl`, `warmup` and `timeout` are seconds. */
 export interface Settings {
   readonly target: string;
   readonly protocol: string;
@@ -54,6 +54,7 @@ export interface Settings {
   readonly distribution: string;
   readonly values: string;
   readonly ttl?: number;
+  readonly maxTtl?: number;
   readonly warmup: number;
   readonly timeout: number;
   readonly seed: number;

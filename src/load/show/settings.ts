@@ -17,7 +17,7 @@ export function settingsPairs(settings: Settings): Pair[] {
     ['connections', connectionsText(settings)],
     ['operations', settings.operations],
     ['keys', `${countText(settings.keys)}, ${settings.distribution}`],
-    ['values', `${settings.values}${settings.ttl === undefined ? '' : `, expire after ${durationText(settings.ttl)}`}`],
+    ['values', `${settings.values}${expiryText(settings)}`],
     ['warm-up', durationText(settings.warmup)],
     ['timeout', durationText(settings.timeout)],
     ['verified', settings.verify ? 'yes' : 'no'],
@@ -64,4 +64,9 @@ function loadText({ load, arrivals, schedule, offered }: Settings): string {
 
 function connectionsText({ connections, pipeline, threads }: Settings): string {
   return `${countText(connections)}, pipeline ${pipeline}, ${plural(threads, 'thread')}`;
+}
+
+function expiryText({ ttl, maxTtl }: Settings): string {
+  if (ttl === undefined) return '';
+  return `, expire after ${durationText(ttl)}${maxTtl === undefined ? '' : ` to ${durationText(maxTtl)}`}`;
 }

@@ -156,7 +156,7 @@ export class Generator implements LinkPoolOwner {
     }
     if (this.#phase === 'preload' || (this.#phase === 'run' && !this.#isOpenLoop)) this.#fill(link, this.#lastReply);
     else if (this.#task.plan.workload.isQueue) this.#pool.sendPushes();
-    // The second half of a read-modify-write.
+    // The second half of a read-modify-write or a lookup.
     else if (this.#engine.exports.hasUnbuilt(link.number) !== 0) link.flush();
   }
 

@@ -28,8 +28,9 @@ export interface LoadEngineExports {
   ): number;
   initOperations(count: number): number;
   initRecorder(operations: number): void;
-  initValues(tag: bigint): void;
+  initValues(tag: bigint, sizeByKey: number): void;
   setValueRange(least: number, most: number): void;
+  setValueLogRange(least: number, most: number): void;
   setValueList(entries: number): number;
   initVerify(places: number): void;
   initSchedule(phases: number, poisson: number, first: number): number;
@@ -77,7 +78,7 @@ export interface LoadEngineExports {
   // Exported for unit tests.
   drawKey(): bigint;
   drawOperation(): number;
-  drawValueSize(): number;
+  drawValueSize(key: number): number;
   initZipf(exponent: number): void;
   zipfRank(n: bigint): bigint;
   scramble(rank: bigint, n: bigint): bigint;

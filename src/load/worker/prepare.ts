@@ -9,6 +9,7 @@ import {
   KEYS_ZIPF,
   KIND_COMMAND,
   KIND_INSERT,
+  KIND_LOOKUP,
   KIND_MODIFY,
   KIND_READ,
   KIND_SCAN,
@@ -39,7 +40,14 @@ import type { Phase, Plan } from '../plan/plan.js';
 import type { Target } from '../plan/target.js';
 import { preloadCommand } from '../plan/typed-workloads.js';
 import { sizeRange } from '../plan/value-sizes.js';
-import type { KeyDistribution, Operation, OperationKind, ValueSizes, Workload } from '../plan/workload.js';
+import {
+  type KeyDistribution,
+  type Operation,
+  type OperationKind,
+  READING,
+  type Workload,
+  WRITING,
+} from '../plan/workload.js';
 import type { LoadEngine } from './load-engine.js';
 import { type KeyFormat, type Program, ProgramWriter } from './program-writer.js';
 import type { Wire } from './wire.js';
@@ -60,6 +68,7 @@ const KINDS: Readonly<Record<OperationKind, number>> = {
   insert: KIND_INSERT,
   scan: KIND_SCAN,
   modify: KIND_MODIFY,
+  lookup: KIND_LOOKUP,
   command: KIND_COMMAND,
 };
 
@@ -100,7 +109,7 @@ export function prepare(
   exports.initConnectionsFor(connections, Math.max(plan.pipeline, PRELOAD_PIPELINE[plan.target.protocol]));
   const { kind, a, b } = codesOf(workload.distribution);
   exports.initKeys(kind, keys, a, b, thread, threads, Number(verify));
-  setValues(engine, workload.values, seed);
+  setValues(engine, workload, seed);
   const prefix = Buffer.from(keyPrefix);
   const at = exports.initProgram(prefix.length, keyDigits, Number(verify), largestOf(workload), thread, threads) >>> 0;
   engine.bytes.set(prefix, at);
@@ -145,14 +154,15 @@ function codesOf(distribution: KeyDistribution): { kind: number; a: number; b: n
   }
 }
 
-function setValues({ exports, words }: LoadEngine, values: ValueSizes, seed: number): void {
-  exports.initValues(BigInt(seed));
+function setValues({ exports, words }: LoadEngine, { values, isSizeByKey = false }: Workload, seed: number): void {
+  exports.initValues(BigInt(seed), Number(isSizeByKey));
   if (values.kind === 'fixed') {
     exports.setValueRange(values.bytes, values.bytes);
     return;
   }
-  if (values.kind === 'range') {
-    exports.setValueRange(values.least, values.most);
+  if (values.kind !== 'list') {
+    if (values.kind === 'log') exports.setValueLogRange(values.least, values.most);
+    else exports.setValueRange(values.least, values.most);
     return;
   }
   const at = (exports.setValueList(values.entries.length) >>> 0) >>> 2;
@@ -181,9 +191,9 @@ function largestOf({ values, operations }: Workload): number {
 }
 
 function wireOf({ target, workload }: Plan, nowSeconds: number): Wire {
-  if (target.protocol === 'redis') return redisWire(workload.ttl);
-  if (target.protocol === 'http') return httpWire(target, workload.ttl);
-  return memcachedWire(workload.ttl, nowSeconds);
+  if (target.protocol === 'redis') return redisWire(workload);
+  if (target.protocol === 'http') return httpWire(target, workload);
+  return memcachedWire(workload, nowSeconds);
 }
 
 function preloadOf(workload: Workload): Operation {
@@ -211,10 +221,10 @@ function setOperations(engine: LoadEngine, plan: Plan, key: KeyFormat, nowSecond
     const first = write((writer) => {
       if (kind === 'command') wire.command(writer, words);
       else if (kind === 'scan') wire.scan?.(writer, scanLength);
-      else if (kind === 'read' || kind === 'modify') wire.read(writer);
+      else if (READING.has(kind)) wire.read(writer);
       else wire.write(writer);
     });
-    const second = kind === 'modify' ? write((writer) => wire.write(writer)) : undefined;
+    const second = READING.has(kind) && WRITING.has(kind) ? write((writer) => wire.write(writer)) : undefined;
     const maxRequestBytes = Math.max(first.maxRequestBytes, second?.maxRequestBytes ?? 0);
     most = Math.max(most, maxRequestBytes);
     const fields: [number, number][] = [

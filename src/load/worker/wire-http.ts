@@ -3,9 +3,9 @@ import { bytesOfText } from '../../config/text/byte-text.js';
 import { WRITE_END_BODY } from '../engine/layout.js';
 import type { Target } from '../plan/target.js';
 import { parseWord } from '../plan/template.js';
-import type { Word } from '../plan/workload.js';
+import type { Expiry, Word } from '../plan/workload.js';
 import type { ProgramWriter } from './program-writer.js';
-import type { Wire } from './wire.js';
+import { ttlSegment, type Wire } from './wire.js';
 
 const GET: Word = [{ kind: 'text', text: 'GET' }];
 const PUT: Word = [{ kind: 'text', text: 'PUT' }];
@@ -26,11 +26,12 @@ export function headerLines({ host, port, username, password, tls }: Target): st
   return fields.map((field) => `${field}\r\n`).join('');
 }
 
-export function httpWire(target: Target, ttl: number | undefined): Wire {
+export function httpWire(target: Target, expiry: Expiry): Wire {
   const head = headerLines(target);
   const path = pathOf(target.path);
+  const ttl = ttlSegment(expiry);
   const writePath: Word =
-    ttl === undefined ? path : [...path, { kind: 'text', text: `${querySeparator(target.path)}ttl=${ttl}` }];
+    ttl === undefined ? path : [...path, { kind: 'text', text: `${querySeparator(target.path)}ttl=` }, ttl];
   return {
     read: (writer) => writeRequest(writer, [GET, path], head),
     write: (writer) => writeRequest(writer, [PUT, writePath, VALUE], head),

@@ -1,18 +1,20 @@
 /** Request programs for memcached's text protocol. */
 import { WRITE_END_LINE, WRITE_SCAN_LINE } from '../engine/layout.js';
 import { textOf } from '../plan/template.js';
-import type { Word } from '../plan/workload.js';
+import type { Expiry, Word } from '../plan/workload.js';
 import type { ProgramWriter } from './program-writer.js';
-import type { Wire } from './wire.js';
+import { ttlSegment, type Wire } from './wire.js';
 
 /** memcached reads a larger exptime as a Unix time (doc/protocol.txt, "Expiration times"). */
 const RELATIVE_MAX = 30 * 24 * 3600;
 
-export function memcachedWire(ttl: number | undefined, nowSeconds: number): Wire {
-  const exptime = ttl === undefined ? 0 : ttl > RELATIVE_MAX ? Math.floor(nowSeconds) + ttl : ttl;
+export function memcachedWire(expiry: Expiry, nowSeconds: number): Wire {
+  const isAbsolute = (expiry.maxTtl ?? expiry.ttl ?? 0) > RELATIVE_MAX;
+  const exptime = ttlSegment(expiry, isAbsolute ? Math.floor(nowSeconds) : 0) ?? { kind: 'text', text: '0' };
   return {
     read: (writer) => writer.text('get ').key().text('\r\n'),
-    write: (writer) => writer.text('set ').key().text(` 0 ${exptime} `).valueLength().text('\r\n').value().text('\r\n'),
+    write: (writer) =>
+      writer.text('set ').key().text(' 0 ').segment(exptime).text(' ').valueLength().text('\r\n').value().text('\r\n'),
     scan: (writer, keys) => writer.text('get').scan(WRITE_SCAN_LINE, keys, 1).text('\r\n'),
     command: writeCommand,
     isBodiless: () => false,

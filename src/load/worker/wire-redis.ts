@@ -1,8 +1,8 @@
 /** Request programs for the Redis protocol. */
 import { WRITE_END_RESP, WRITE_SCAN_RESP } from '../engine/layout.js';
-import type { Segment, Word } from '../plan/workload.js';
+import type { Expiry, Segment, Word } from '../plan/workload.js';
 import type { ProgramWriter } from './program-writer.js';
-import type { Wire } from './wire.js';
+import { ttlSegment, type Wire } from './wire.js';
 
 const KEY: Word = [{ kind: 'key' }];
 const VALUE: Word = [{ kind: 'value' }];
@@ -11,11 +11,12 @@ function words(...texts: string[]): Word[] {
   return texts.map((text) => [{ kind: 'text', text }]);
 }
 
-export function redisWire(ttl: number | undefined): Wire {
-  const expiry = ttl === undefined ? [] : words('EX', String(ttl));
+export function redisWire(expiry: Expiry): Wire {
+  const ttl = ttlSegment(expiry);
+  const options = ttl === undefined ? [] : [...words('EX'), [ttl]];
   return {
     read: (writer) => writeCommand(writer, [...words('GET'), KEY]),
-    write: (writer) => writeCommand(writer, [...words('SET'), KEY, VALUE, ...expiry]),
+    write: (writer) => writeCommand(writer, [...words('SET'), KEY, VALUE, ...options]),
     scan: (writer, keys) => writer.scan(WRITE_SCAN_RESP, keys, 16),
     command: writeCommand,
     isBodiless: () => false,

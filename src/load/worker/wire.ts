@@ -1,5 +1,5 @@
 /** The per-protocol interface that turns a workload's operations into request programs. */
-import type { Word } from '../plan/workload.js';
+import type { Expiry, Segment, Word } from '../plan/workload.js';
 import type { ProgramWriter } from './program-writer.js';
 
 export interface Wire {
@@ -10,4 +10,11 @@ export interface Wire {
   command(writer: ProgramWriter, words: readonly Word[]): void;
   /** Whether the reply to a command has no body, whatever its header says. */
   isBodiless(words: readonly Word[]): boolean;
+}
+
+/** The TTL of a write in seconds, plus `offset`. */
+export function ttlSegment({ ttl, maxTtl }: Expiry, offset = 0): Segment | undefined {
+  if (ttl === undefined) return undefined;
+  if (maxTtl === undefined) return { kind: 'text', text: String(ttl + offset) };
+  return { kind: 'int', least: ttl + offset, most: maxTtl + offset };
 }

@@ -19,6 +19,7 @@ describe('a correct server', () => {
     { args: ['--workload', 'ycsb-d', '--key-digits', 12] },
     { args: ['--workload', 'ycsb-f', '-P', 4] },
     { args: ['--workload', 'ycsb-f', '--rate', 5000] },
+    { args: ['--workload', 'cache', '--rate', 5000] },
   ])('passes $args', async ({ args }) => {
     const server = await started(new RespServer());
     const result = await load(`redis://127.0.0.1:${server.port}`, ...FEW, ...args);

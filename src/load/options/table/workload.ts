@@ -6,6 +6,7 @@ import { readCount, readDuration, readWeight } from '../../plan/quantity.js';
 import { DEFAULT_FIELDS, DEFAULT_MEMBERS, MAX_ELEMENTS, TYPED_WORKLOADS } from '../../plan/typed-workloads.js';
 import { UsageError } from '../../plan/usage-error.js';
 import { readValueSizes } from '../../plan/value-sizes.js';
+import type { Expiry } from '../../plan/workload.js';
 import { flag, listOf, repeatable, single } from '../option.js';
 
 const MAX_KEYS = 1e9;
@@ -18,7 +19,7 @@ export const OPERATIONS = {
     {
       names: ['workload'],
       argument: '<name>',
-      summary: `${[...PRESETS.keys()].slice(0, 3).join(', ')}, hash (HGET, HSET, HGETALL), leaderboard (ZINCRBY, ZREVRANK, ZREVRANGE), queue (LPUSH, BRPOP), or YCSB's ycsb-a to ycsb-f (values of 1000 bytes, zipf:0.99, preloaded)`,
+      summary: `${[...PRESETS.keys()].slice(0, 3).join(', ')}, cache (a get, and a set after a miss; zipf:0.99, log:100-100kb fixed per key, TTLs of 10s-10m), hash (HGET, HSET, HGETALL), leaderboard (ZINCRBY, ZREVRANK, ZREVRANGE), queue (LPUSH, BRPOP), or YCSB's ycsb-a to ycsb-f (values of 1000 bytes, zipf:0.99, preloaded)`,
       default: 'mixed: half get, half set',
     },
     readPreset,
@@ -136,14 +137,20 @@ export const VALUES = {
       names: ['value-size', 'data-size', 'data-size-range', 'data-size-list'],
       short: 'd',
       argument: '<bytes>',
-      summary: 'size of values: 64, 1kb, a range 64-1024, or weighted sizes 64:90,1kb:9,16kb:1',
+      summary:
+        'size of values: 64, 1kb, a range 64-1024, a log-uniform range log:100-100kb, or weighted sizes 64:90,1kb:9,16kb:1',
       default: '64',
     },
     readValueSizes,
   ),
   ttl: single(
-    { names: ['ttl'], argument: '<time>', summary: 'TTL of written values, in whole seconds', default: 'none' },
-    readTtl,
+    {
+      names: ['ttl'],
+      argument: '<time>',
+      summary: 'TTL of written values, in whole seconds: 60s, a range 10s-10m, or none',
+      default: 'none',
+    },
+    readExpiry,
   ),
 };
 
@@ -164,6 +171,15 @@ function readRatio(text: string): { readonly sets: number; readonly gets: number
 
 /** memcached reads a larger value as a Unix time. */
 const MAX_TTL = 30 * 24 * 3600;
+
+function readExpiry(text: string): Expiry {
+  if (text === 'none') return {};
+  const [, first, last] = /^([^-]+)-([^-]+)$/.exec(text) ?? [];
+  if (first === undefined || last === undefined) return { ttl: readTtl(text) };
+  const [ttl, maxTtl] = [readTtl(first), readTtl(last)];
+  if (maxTtl < ttl) throw new UsageError(`${first} is more than ${last}`);
+  return { ttl, maxTtl };
+}
 
 function readTtl(text: string): number {
   const seconds = readDuration(text, 1, MAX_TTL);

@@ -221,7 +221,7 @@ describe('random draws', () => {
         },
         thread,
       );
-      return Array.from({ length: 20 }, () => [exports.drawKey(), exports.drawValueSize()]);
+      return Array.from({ length: 20 }, () => [exports.drawKey(), exports.drawValueSize(0)]);
     };
     expect(draws(1)).toEqual(draws(1));
     expect(draws(1)).not.toEqual(draws(2));
@@ -281,12 +281,12 @@ describe('operations', () => {
 describe('value sizes', () => {
   it('are fixed', () => {
     const { exports } = new Harness({ workload: { values: { kind: 'fixed', bytes: 77 } } });
-    for (let i = 0; i < 100; i++) expect(exports.drawValueSize()).toBe(77);
+    for (let i = 0; i < 100; i++) expect(exports.drawValueSize(0)).toBe(77);
   });
 
   it('are uniform over a range, both ends included', () => {
     const { exports } = new Harness({ workload: { values: { kind: 'range', least: 10, most: 40 } } });
-    const seen = tally(31, 50_000, () => exports.drawValueSize() - 10);
+    const seen = tally(31, 50_000, () => exports.drawValueSize(0) - 10);
     expect(chiSquare(seen, new Array<number>(31).fill(1))).toBeLessThan(criticalChi(30));
   });
 
@@ -298,7 +298,7 @@ describe('value sizes', () => {
     ];
     const { exports } = new Harness({ workload: { values: { kind: 'list', entries } } });
     const places = new Map(entries.map(({ bytes }, i) => [bytes, i]));
-    const seen = tally(3, 50_000, () => places.get(exports.drawValueSize()) ?? -1);
+    const seen = tally(3, 50_000, () => places.get(exports.drawValueSize(0)) ?? -1);
     expect(chiSquare(seen, [90, 9, 1])).toBeLessThan(criticalChi(2));
   });
 });

@@ -23,7 +23,7 @@ describe("memcached's requests", () => {
         texts.push(String(text));
         return ProgramWriter.prototype.text.call(this, text);
       };
-      memcachedWire(ttl, 1_800_000_000.7).write(writer);
+      memcachedWire({ ttl }, 1_800_000_000.7).write(writer);
       return texts.join('');
     });
     expect(texts[0]).toContain(' 0 2592000 ');

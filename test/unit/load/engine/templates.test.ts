@@ -139,7 +139,7 @@ describe('any template', () => {
         const harness = new Harness({ workload: { operations: [operation], values: { kind: 'fixed', bytes: FIXED } } });
         const key: KeyFormat = { prefix: Buffer.from('key:'), digits: 6 };
         const writer = new ProgramWriter(harness.engine, key, { least: FIXED, most: FIXED });
-        redisWire(undefined).command(writer, operation.words ?? []);
+        redisWire({}).command(writer, operation.words ?? []);
         const { maxRequestBytes } = writer.end();
         const bytes = buildWithin(harness, maxRequestBytes);
         const [parts = [], ...more] = parseCommands(bytes);

@@ -52,7 +52,7 @@ it.each<[string | string[], string]>([
   ['redis://h --pacing spin', '--pacing is for an open loop: give --rate, --ramp or --steps too'],
   ['redis://h -c 1000 -P 10k', '10000000 requests under way are too many for a thread'],
   // The workload.
-  ['redis://h --workload ycsb', "invalid value 'ycsb' for --workload: expected get, set, mixed, ycsb-a"],
+  ['redis://h --workload ycsb', "invalid value 'ycsb' for --workload: expected get, set, mixed, cache, ycsb-a"],
   ['redis://h --workload get --ratio 1:1', '--workload and --ratio exclude each other: give one of them'],
   ['redis://h --mix mix -t get', '-t and --mix exclude each other: give one of them'],
   ['redis://h --ratio 1', "invalid value '1' for --ratio: expected sets:gets, such as 1:10"],
