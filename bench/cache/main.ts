@@ -1,4 +1,4 @@
-/** `npm run bench:cache`: hit ratios under eviction, on generated traces; tags; and hits of `cached()`. See `--help`. */
+/** `npm run bench:cache`: hit ratios under eviction, on generated traces; a real cache; tags; hits of `cached()`. See `--help`. */
 import type { RedisPeer } from '../../test/support/installed.js';
 import { store, writeDocuments } from '../figures/files.js';
 import { toStore } from '../figures/measured.js';
@@ -12,6 +12,7 @@ import { bytesForItems, itemsHeld, peerWith, ringshardLimit, ringshardWith } fro
 import { measureHits } from './hits.js';
 import { measureNext } from './next.js';
 import { COMMAND_LINE, type Options } from './options.js';
+import { measureReal } from './real/measure.js';
 import { comparisonRows } from './report.js';
 import { measureTags } from './tags.js';
 import { makeTraces, type Trace } from './traces.js';
@@ -75,6 +76,10 @@ await runBenchmark(COMMAND_LINE, async (options) => {
       metrics: report.metrics.all().map(toStore),
     });
     writeDocuments();
+    return;
+  }
+  if (options.real) {
+    publish(COMMAND_LINE, await measureReal(options), options);
     return;
   }
   if (options.tags) {

@@ -20,6 +20,11 @@ export function totalCpuSeconds(pids: number | readonly number[]): number | unde
   return Number.isNaN(sum) ? undefined : sum;
 }
 
+/** Like `cpuSeconds`, but on Linux with the threads and children that have ended, and in steps of 10 ms. */
+export function familyCpuSeconds(pid: number): number | undefined {
+  return IS_LINUX ? cpuOfStat(pid, 11) + cpuOfStat(pid, 13) : cpuSeconds(pid);
+}
+
 /** CPU time of this process's children that have ended, in seconds; Linux only. */
 export function endedChildrenCpuSeconds(): number | undefined {
   try {

@@ -6,7 +6,7 @@ import { ExactS3Fifo } from '../../bench/cache/s3-fifo.js';
 import { makeTraces, type Trace, traceNames } from '../../bench/cache/traces.js';
 import { Random } from '../../bench/support/requests.js';
 import { HAS_FRAMEWORKS } from '../support/frameworks.js';
-import { LIMIT_MS, runBench } from './run-bench.js';
+import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
 const SCALE = { items: 1000, warmup: 4, counted: 4, seed: 3 };
 
@@ -131,6 +131,18 @@ describe('bench:cache', () => {
   it('measures hits of cached()', { timeout: LIMIT_MS }, async () => {
     const { json } = await runBench<JsonReport>('cache', ['--smoke', '--hits']);
     expect(json.figures.map(({ id }) => id)).toEqual(['hits/1', 'hits/50']);
+  });
+
+  it.each([[[]], [['--log']]])('measures a real cache that evicts %j', { timeout: LIMIT_MS }, async (args) => {
+    const { json } = await runBench('cache', ['--smoke', '--real', ...args]);
+    const peers = Object.keys(json.machine.peers).map((program) => program.replace('-server', ''));
+    expect(Object.keys(sampled(json, 'cpu'))).toEqual([...peers, 'ringshard']);
+    for (const server of [...peers, 'ringshard']) {
+      for (const id of ['hits', 'p99', 'p999', 'resident', 'limit']) {
+        expect(sampled(json, id)[server], `${id} of ${server}`).toBeGreaterThan(0);
+      }
+      expect(sampled(json, 'hits')[server]).toBeLessThan(100);
+    }
   });
 
   it('compares all policies on the traces asked for', { timeout: LIMIT_MS }, async () => {
