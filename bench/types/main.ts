@@ -14,6 +14,7 @@ import { CONNECTIONS } from './compare.js';
 import { COLUMNS, type Context, ourCommand } from './context.js';
 import { measureDelete } from './delete.js';
 import { measureJson } from './json.js';
+import { measureJsonLong } from './json-long.js';
 import { measureLong } from './long.js';
 import { measureMemory } from './memory.js';
 import { COMMAND_LINE, PARTS } from './options.js';
@@ -42,6 +43,7 @@ const MEASURE: Readonly<Record<Part, (context: Context) => Promise<void>>> = {
   'ordered-long': (context) => measureLong(context, 'ordered-long'),
   bloom: measureBloom,
   json: measureJson,
+  'json-long': measureJsonLong,
 };
 
 const NOTES = [
@@ -75,7 +77,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   publish(
     COMMAND_LINE,
     {
-      setup: `${countText(rounds, 'round')} (DEL and long commands of ordered types: at most 3; memory and save: 1) of ${countText(requests, 'request')} (a fifth without a pipeline or over shards, a tenth with both and for the queue, three quarters for ordered types, 1/25 for ranges); ${CONNECTIONS} connections; ${countText(shards, 'shard')} unless stated otherwise`,
+      setup: `${countText(rounds, 'round')} (DEL and long commands of ordered types and JSON: at most 3; memory and save: 1) of ${countText(requests, 'request')} (a fifth without a pipeline or over shards, a tenth with both and for the queue, three quarters for ordered types, 1/25 for ranges); ${CONNECTIONS} connections; ${countText(shards, 'shard')} unless stated otherwise`,
       peers,
       metrics,
       columns: COLUMNS,

@@ -4,7 +4,7 @@ import { commandLine, type OptionsOf } from '../support/options.js';
 export const PARTS = [
   ...(['small', 'large', 'strings', 'memory', 'long', 'delete', 'shards', 'save'] as const),
   ...(['ordered-small', 'ordered-large', 'ranges', 'queue', 'ordered-memory', 'ordered-long'] as const),
-  ...(['bloom', 'json'] as const),
+  ...(['bloom', 'json', 'json-long'] as const),
 ];
 
 const WORKLOADS = [
@@ -24,7 +24,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:types',
     about:
-      'Hashes, sets and the ordered types (lists, sorted sets, streams) against Redis, Valkey and their targets: throughput on small keys and on one large key, ranges, a queue, memory, long commands, DEL, commands over several shards, and saves. Also strings against another build, Bloom filters against SADD, and JSON documents against strings.',
+      'Hashes, sets and the ordered types (lists, sorted sets, streams) against Redis, Valkey and their targets: throughput on small keys and on one large key, ranges, a queue, memory, long commands, DEL, commands over several shards, and saves. Also strings against another build, Bloom filters against SADD, JSON documents against strings, and the wait beside long JSON commands.',
     example: '--only ordered-large --workloads ZRANK,LINDEX --no-redis',
   },
   {
@@ -36,7 +36,7 @@ export const COMMAND_LINE = commandLine(
     },
     rounds: {
       kind: 'whole',
-      help: 'rounds; delete and ordered-long have at most 3, memory and save have 1',
+      help: 'rounds; delete, ordered-long and json-long have at most 3, memory and save have 1',
       default: 5,
       smoke: 1,
     },
@@ -53,7 +53,11 @@ export const COMMAND_LINE = commandLine(
       smoke: 2000,
     },
     shards: { kind: 'whole', help: 'shards, except in the parts strings and shards', default: 1 },
-    baseline: { kind: 'text', value: '<directory>', help: 'a built checkout to compare GET, SET and COPY with' },
+    baseline: {
+      kind: 'text',
+      value: '<directory>',
+      help: 'a built checkout to compare GET, SET, COPY and json-long with',
+    },
     floor: { kind: 'flag', help: 'in large and ordered-large, also measure a server that only sends canned replies' },
     redis: { kind: 'unless', help: 'do not measure Redis and Valkey' },
   },

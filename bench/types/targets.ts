@@ -86,6 +86,7 @@ export function targetsOf(metrics: Metrics): Target[] {
         of: 'value',
       }),
     ),
+    target('longest wait beside any JSON command (ms)', 'json-long/wait/any', below(20, 2)),
     ...JSON_SHARES.map(([name, base]) => {
       const isWhole = !base.startsWith('JSON');
       const what = isWhole ? `${name} of 1 kB against our ${base}` : `${name} in 1 MB against that in 1 kB`;

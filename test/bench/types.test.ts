@@ -15,7 +15,7 @@ it.runIf(process.platform === 'linux')('bench:types has a figure for every targe
     '--floor',
   ]);
   expect(json.failures).toEqual([]);
-  expect(json.targets).toHaveLength(87);
+  expect(json.targets).toHaveLength(88);
   for (const { figure } of json.targets) expect(sampled(json, figure), figure).toHaveProperty('ringshard');
   expect(sampled(json, 'ordered-large/LINDEX-p16/per-second').floor).toBeGreaterThan(0);
   expect(sampled(json, 'strings-4/GET-p16/per-second').baseline).toBeGreaterThan(0);
