@@ -1,10 +1,7 @@
 /** `npm run bench:cache`: hit ratios under eviction, on generated traces; a real cache; tags; hits of `cached()`. See `--help`. */
 import type { RedisPeer } from '../../test/support/installed.js';
-import { store, writeDocuments } from '../figures/files.js';
-import { toStore } from '../figures/measured.js';
-import { commitText } from '../support/machine.js';
 import { UsageError } from '../support/options.js';
-import { findPeers, needProgram, REDIS_AND_VALKEY } from '../support/peers.js';
+import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
 import { type JsonReport as Published, publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { type Comparison, compareAll, type Limits } from './compare.js';
@@ -63,23 +60,16 @@ function notesOf({ memory, sameItems, peers }: Limits): string[] {
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { value, seed, smoke, only } = options;
   const peers = findPeers(REDIS_AND_VALKEY);
-  const isOfLibrary = options.hits || options.next;
-  if (options.store && (smoke || !isOfLibrary)) throw new UsageError('--store needs a full run with --hits or --next');
-  if (options.store && options.hits) REDIS_AND_VALKEY.forEach(needProgram);
-  if (isOfLibrary) {
-    const report = await (options.hits ? measureHits : measureNext)(options, peers);
-    publish(COMMAND_LINE, report, options);
-    if (!options.store) return;
-    store(options.hits ? 'hits' : 'next', {
-      commit: commitText() ?? 'unknown',
-      setup: report.setup,
-      metrics: report.metrics.all().map(toStore),
-    });
-    writeDocuments();
+  if (options.hits || options.next) {
+    publish(COMMAND_LINE, await (options.hits ? measureHits : measureNext)(options, peers), options);
     return;
   }
   if (options.real) {
-    publish(COMMAND_LINE, await measureReal(options), options);
+    publish(
+      { ...COMMAND_LINE, about: 'A full cache of pages in an open loop, at equal resident memory.' },
+      await measureReal(options),
+      options,
+    );
     return;
   }
   if (options.tags) {

@@ -62,7 +62,6 @@ export const COMMAND_LINE = commandLine(
     next: { kind: 'flag', help: 'measure a page of Next.js instead, with the server up, silent and down' },
     tagged: { kind: 'whole', help: 'with --tags: keys of the large tag', default: 1_000_000, smoke: 1000 },
     hits: { kind: 'flag', help: 'measure hits of cached() instead, from the server and from the local cache' },
-    store: { kind: 'flag', help: 'with --hits or --next: put the figures into docs/performance.md' },
     rounds: { kind: 'whole', help: 'with --tags, --hits or --next: repetitions', default: 3, smoke: 1 },
   },
 );

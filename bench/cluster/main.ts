@@ -27,7 +27,6 @@ const failOverNote = (gaps: readonly number[]): string =>
 await runBenchmark(COMMAND_LINE, async (options) => {
   if (options.partitioned) return measurePartitioned(options);
   if (options.replicated) return measureReplicated(options);
-  if (options.store) throw new Error('--store needs --replicated');
   const { rounds } = options;
   const peers = findPeers([...(options.etcd ? ['etcd' as const] : []), ...(options.redis ? REDIS_AND_VALKEY : [])]);
   const hasEtcd = peers.versions.etcd !== undefined;

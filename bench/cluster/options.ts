@@ -60,7 +60,6 @@ export const COMMAND_LINE = commandLine(
       help: 'with --replicated: only the cases whose names contain these',
       of: [...REPLICATED_ROWS.map(({ workload }) => workload.name), ...[FAR_READS, ...IDLE_ROWS].map(({ id }) => id)],
     },
-    store: { kind: 'flag', help: 'with --replicated: put the figures into docs/performance.md and README.md' },
     etcd: { kind: 'unless', help: 'skip etcd' },
     redis: { kind: 'unless', help: 'skip Redis and Valkey' },
   },

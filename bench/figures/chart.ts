@@ -1,7 +1,7 @@
 /** The chart of docs/performance.md: throughput ratios as bars from 1x. Its scale gives a loss as much room as a win. */
 import { formatRatio } from '../support/format.js';
 import type { Spread } from '../support/statistics.js';
-import { type Measured, throughputOf } from './measured.js';
+import { type Samples, throughputOf } from './measured.js';
 import { ONE_NODE_ROWS } from './rows.js';
 
 export const CHART_TITLE = 'Throughput against the better of Redis and Valkey';
@@ -13,9 +13,9 @@ const SERIES = [
 const INK = '#1b1d22';
 
 /** In pixels. The plot is inset, so that a label fits beside the longest bar. */
-const WIDTH = 780;
-const TITLES_RIGHT = 260;
-const PLOT = { left: 315, right: 725, top: 64 };
+const WIDTH = 820;
+const TITLES_RIGHT = 300;
+const PLOT = { left: 355, right: 765, top: 64 };
 const ROW_HEIGHT = 38;
 const BAR_HEIGHT = 14;
 
@@ -43,13 +43,14 @@ function bar({ median, min, max }: Spread, y: number, colour: string, xOf: Scale
   ];
 }
 
-export function chartOf(measured: Measured): string {
-  const ratios = ONE_NODE_ROWS.map((row) => SERIES.map(({ mode }) => throughputOf(measured, mode, row)?.ratio));
+export function chartOf(measured: Samples): string {
+  const shown = ONE_NODE_ROWS.filter((row) => SERIES.some(({ mode }) => throughputOf(measured, mode, row)));
+  const ratios = shown.map((row) => SERIES.map(({ mode }) => throughputOf(measured, mode, row)?.ratio));
   const extremes = ratios.flat().flatMap((spread) => (spread === undefined ? [] : [spread.max, 1 / spread.min]));
   /** The axis runs from 2 ** -reach to 2 ** reach. */
   const reach = Math.ceil(Math.log2(Math.max(2, ...extremes)));
   const xOf: Scale = (ratio) => PLOT.left + ((Math.log2(ratio) + reach) / (2 * reach)) * (PLOT.right - PLOT.left);
-  const bottom = PLOT.top + ONE_NODE_ROWS.length * ROW_HEIGHT;
+  const bottom = PLOT.top + shown.length * ROW_HEIGHT;
   const height = bottom + 48;
 
   const legend = SERIES.flatMap(({ label, colour }, i) => [
@@ -60,7 +61,7 @@ export function chartOf(measured: Measured): string {
     tag('line', { x1: xOf(ratio), x2: xOf(ratio), y1: PLOT.top, y2: bottom, stroke: ratio === 1 ? INK : '#d9d9d4' }),
     text(xOf(ratio), bottom + 16, 'middle', `${ratio}x`),
   ]);
-  const rows = ONE_NODE_ROWS.flatMap(({ title }, i) => {
+  const rows = shown.flatMap(({ title }, i) => {
     const top = PLOT.top + i * ROW_HEIGHT + 4;
     const bars = SERIES.flatMap(({ colour }, series) => {
       const spread = ratios[i]?.[series];

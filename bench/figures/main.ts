@@ -1,33 +1,32 @@
-/** `npm run bench:figures`: measures the headline figures, and writes the documents that show them. See `--help`. */
-import { countText } from '../support/format.js';
-import { commitText, describeMachine } from '../support/machine.js';
+/** `npm run bench:figures`: measures the published figures, and writes the documents that show them. See `--help`. */
 import { Metrics } from '../support/metrics.js';
-import { findPeers, needProgram, REDIS_AND_VALKEY } from '../support/peers.js';
+import { needProgram, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';
 import { runBenchmark } from '../support/run.js';
-import { COLUMNS } from '../types/context.js';
 import { store, writeDocuments } from './files.js';
-import { measureAll } from './measure.js';
-import { toStore } from './measured.js';
-import { COMMAND_LINE, type Options } from './options.js';
-
-async function measure(options: Options): Promise<void> {
-  const { rounds, requests, keys, note, smoke } = options;
-  if (!smoke) REDIS_AND_VALKEY.forEach(needProgram);
-  const peers = findPeers(REDIS_AND_VALKEY);
-  // Taken first: the checkout may change while the servers run.
-  const commit = commitText() ?? 'unknown';
-  const metrics = new Metrics();
-  await measureAll({ options, metrics }, peers.redisPeers);
-  const setup = `${countText(rounds, 'round')} of up to ${countText(requests, 'request')} after a warm-up; 1 shard`;
-  publish(COMMAND_LINE, { setup, peers, metrics, columns: COLUMNS }, options);
-  if (metrics.failures.length > 0) throw new Error('nothing is written, because not everything could be measured');
-  if (smoke) return;
-  const machine = describeMachine(peers.versions);
-  store('measured', { commit, machine, rounds, requests, keys, note, metrics: metrics.all().map(toStore) });
-}
+import type { Stored } from './measured.js';
+import { COMMAND_LINE } from './options.js';
+import { PARTS, partsNamed } from './parts.js';
+import { runPart } from './run-part.js';
 
 await runBenchmark(COMMAND_LINE, async (options) => {
-  if (!options.stored) await measure(options);
-  if (!options.smoke) writeDocuments();
+  if (options.stored) return options.smoke ? undefined : writeDocuments();
+  const names = partsNamed(options.only);
+  if (!options.smoke) REDIS_AND_VALKEY.forEach(needProgram);
+  if (!options.smoke && names.includes('real')) needProgram('memcached');
+  const metrics = new Metrics();
+  const parts: Stored = {};
+  for (const name of names) {
+    await metrics.attempt(name, async () => {
+      const began = performance.now();
+      const measured = await runPart(PARTS[name], options);
+      parts[name] = measured;
+      metrics.add({ id: name, group: 'Parts', label: name, unit: 's' }, 'time', 0, (performance.now() - began) / 1000);
+      if (options.smoke) return;
+      store(name, measured);
+      writeDocuments();
+    });
+  }
+  const columns = [{ name: 'time', title: 'time', role: 'aside' }] as const;
+  publish(COMMAND_LINE, { setup: names.join(', '), metrics, columns, more: { parts } }, options);
 });

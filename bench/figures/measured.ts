@@ -1,56 +1,56 @@
-/** The stored result of a run, from which all documents with figures are made. */
+/** The stored result of each part, from which all documents with figures are made. */
+
+import { REDIS_PEERS } from '../../test/support/installed.js';
 import { bestPeer, ratioOf } from '../support/comparison.js';
+import type { Unit } from '../support/format.js';
 import type { Machine } from '../support/machine.js';
 import type { Metric } from '../support/metrics.js';
+import type { JsonReport } from '../support/report.js';
 import { type Spread, spreadOf } from '../support/statistics.js';
-import { BASELINE, OURS } from '../types/context.js';
+import { OURS } from '../types/context.js';
+import type { PartName } from './parts.js';
 import { caseOf, type Mode, type Row } from './rows.js';
 
-/** bench/figures/measured.json */
 export interface Measured {
   /** As YYYY-MM-DD. */
   readonly date: string;
   readonly commit: string;
-  readonly machine: Machine;
-  readonly rounds: number;
-  readonly requests: number;
-  /** The unit of MEMORY_STEPS. */
-  readonly keys: number;
-  readonly note?: string | undefined;
+  /** As far as it was recorded. */
+  readonly machine: Partial<Machine>;
+  readonly setup: string;
+  readonly caveats: readonly string[];
   readonly metrics: readonly Metric[];
 }
 
-/** bench/figures/network.json, from `npm run bench:network -- --store`. Its samples are by the clients' place. */
-export interface MeasuredNetwork extends Pick<Measured, 'date' | 'commit' | 'metrics'> {
-  readonly setup: string;
+export type Stored = Partial<Record<PartName, Measured>>;
+
+/** Undefined if the part is not stored. */
+export type Samples = Pick<Measured, 'metrics'> | undefined;
+
+export function measuredOf({ startedAt, commit = 'unknown', machine, setup, caveats, figures }: JsonReport): Measured {
+  return { date: startedAt.slice(0, 10), commit, machine, setup, caveats, metrics: figures.map(rounded) };
 }
 
-/** bench/figures/replicated.json, from `npm run bench:cluster -- --replicated --store`. */
-export interface MeasuredReplicated extends MeasuredNetwork {
-  /** Its version. */
-  readonly redis: string;
-}
-
-/** By file name. */
-export interface Stored {
-  readonly measured: Measured;
-  readonly network: MeasuredNetwork;
-  readonly replicated: MeasuredReplicated;
-  /** From `npm run bench:cache -- --hits --store`. */
-  readonly hits: MeasuredNetwork;
-  /** From `npm run bench:cache -- --next --store`. */
-  readonly next: MeasuredNetwork;
-}
-
-export type Samples = Pick<Measured, 'metrics'>;
-
-/** Without the other build's samples, and with no more digits than a measurement can mean. */
-export function toStore(metric: Metric): Metric {
-  const samples = Object.entries(metric.samples)
-    .filter(([server]) => server !== BASELINE)
-    .map(([server, values]) => [server, values.map((value) => value && Number(value.toPrecision(4)))]);
+/** With no more digits than a measurement can mean. */
+function rounded(metric: Metric): Metric {
+  const samples = Object.entries(metric.samples).map(([server, values]) => [
+    server,
+    values.map((value) => value && Number(value.toPrecision(4))),
+  ]);
   return { ...metric, samples: Object.fromEntries(samples) };
 }
+
+export function peersText({ machine: { peers = {} } }: Measured): string {
+  const titleOf = (name: string): string => REDIS_PEERS.find(({ program }) => program === name)?.title ?? name;
+  return new Intl.ListFormat('en-GB').format(
+    Object.entries(peers).map(([name, version]) => `${titleOf(name)} ${version}`),
+  );
+}
+
+export const metricOf = (run: Samples, id: string): Metric | undefined => run?.metrics.find((one) => one.id === id);
+
+export const medianOf = (run: Samples, id: string, server = OURS): number | undefined =>
+  spreadOf(metricOf(run, id)?.samples[server] ?? [])?.median;
 
 export interface Figure {
   /** Of the rounds' ratios to the better peer. */
@@ -58,15 +58,16 @@ export interface Figure {
   /** The medians of the server and of that peer. */
   readonly ours: number;
   readonly theirs: number;
+  readonly unit: Unit;
 }
 
 /** Undefined if it was not measured. `peer` takes the place of the better peer. */
-export function figureOf({ metrics }: Samples, id: string, server = OURS, peer?: string): Figure | undefined {
-  const metric = metrics.find((one) => one.id === id);
+export function figureOf(run: Samples, id: string, server = OURS, peer?: string): Figure | undefined {
+  const metric = metricOf(run, id);
   if (metric === undefined) return undefined;
-  const median = (name = '') => spreadOf(metric.samples[name] ?? [])?.median;
+  const median = (name = '') => medianOf(run, id, name);
   const [ratio, ours, theirs] = [ratioOf(metric, server, peer), median(server), median(peer ?? bestPeer(metric)?.name)];
-  return ratio && ours !== undefined && theirs !== undefined ? { ratio, ours, theirs } : undefined;
+  return ratio && ours !== undefined && theirs !== undefined ? { ratio, ours, theirs, unit: metric.unit } : undefined;
 }
 
 export const throughputOf = (measured: Samples, mode: Mode, row: Row, server = OURS): Figure | undefined =>

@@ -25,6 +25,12 @@ const row = (title: string, name: string, workload: Omit<Workload, 'name'>, isIn
 const FLOORED = { hasFloor: true };
 const LPUSH = { commands: (key: () => string) => [['LPUSH', 'list', key()]], reply: /:\d+\r\n/ };
 const SADD = { commands: (key: () => string) => [['SADD', 'set', key()]], reply: /:[01]\r\n/ };
+const ZPOPMIN = {
+  commands: () => [['ZPOPMIN', 'zset']],
+  reply: /\*2\r\n\$\d+\r\nmember:\d+\r\n\$\d+\r\n\d+\r\n/,
+  // The scores are out of step with the order of insertion.
+  supply: (i: number) => ['ZADD', 'zset', `${(i * 7919) % 100_003}`, `member:${i}`],
+};
 
 /** Measured without and with a log. */
 export const REQUEST_ROWS: readonly Row[] = [
@@ -36,6 +42,7 @@ export const REQUEST_ROWS: readonly Row[] = [
   row('SET, 50 clients, pipeline 16', 'SET-p16', { ...SET, ...PIPELINED }, true),
   row('LPUSH on one key, 50 clients, pipeline 16', 'LPUSH-p16', { ...LPUSH, ...PIPELINED }),
   row('SADD on one key, 50 clients, pipeline 16', 'SADD-p16', { ...SADD, ...PIPELINED }),
+  row('ZPOPMIN on one key, 50 clients, pipeline 16', 'ZPOPMIN-p16', { ...ZPOPMIN, ...PIPELINED }),
   row('EVALSHA, 50 clients', 'EVALSHA-p1', { ...EVALSHA, ...SINGLE }),
   row('EVALSHA, 50 clients, pipeline 16', 'EVALSHA-p16', { ...EVALSHA, ...PIPELINED }, true),
   row('MULTI, 50 clients, pipeline 16', 'MULTI-p16', MULTI),
@@ -64,7 +71,19 @@ export const PLAIN_RUNS: readonly { readonly data: Data; readonly rows: readonly
   { data: LARGEST_DATA, rows: [row('SET of 256 KiB, 50 clients', 'SET-256k', largeSet(LARGEST_DATA, 1 / 60))] },
 ];
 
-export const ONE_NODE_ROWS: readonly Row[] = PLAIN_RUNS.flatMap(({ rows }) => rows);
+export const FULL_MEBIBYTES = 100;
+/** So many keys that nearly every SET adds one, and evicts another. */
+export const FULL_DATA: Data = { keys: 1e9, value: valueText(1000) };
+const FULL_SET = { ...largeSet(FULL_DATA, SINGLE.share), hasFloor: false, isFresh: true };
+
+/** Measured without and with a log, on servers of their own. */
+export const FULL_ROWS: readonly Row[] = [
+  row('SET of 1 kB into a full cache, 50 clients', 'SET-full-p1', FULL_SET),
+  row('SET of 1 kB into a full cache, pipeline 16', 'SET-full-p16', { ...FULL_SET, ...PIPELINED, share: 1 / 2 }),
+];
+
+export const ONE_NODE_MODES = ['plain', 'log'] as const;
+export const ONE_NODE_ROWS: readonly Row[] = [...PLAIN_RUNS.flatMap(({ rows }) => rows), ...FULL_ROWS];
 
 export const CLUSTER_ROWS: readonly Row[] = [
   row('SET, 50 clients', 'SET-p1', { ...SET, ...SINGLE, share: 1 / 15 }),
@@ -121,9 +140,15 @@ export const caseOf = (mode: Mode, { workload }: Row): string => `${mode}/${work
 export const workloadsOf = (mode: Mode, rows: readonly Row[]): Workload[] =>
   rows.map((row) => ({ ...row.workload, name: caseOf(mode, row) }));
 
+/** The rows of bench:requests, besides memory. */
+export const CASES: readonly string[] = [
+  ...workloadsOf('plain', ONE_NODE_ROWS),
+  ...workloadsOf('log', [...REQUEST_ROWS, ...FULL_ROWS]),
+  ...workloadsOf('cluster', CLUSTER_ROWS),
+].map(({ name }) => name);
+
 /** Memory is measured with these multiples of `--keys`. */
 export const MEMORY_STEPS = [0, 1, 4] as const;
-export const MEMORY_MODES = ['plain', 'log'] as const;
 
 export const memoryIdOf = (mode: Mode, step: number): string => `memory/${mode}/${step}x`;
 

@@ -3,11 +3,8 @@ import { resolve } from 'node:path';
 import type { Cluster } from '../../test/support/cluster/cluster.js';
 import type { ClusterNode } from '../../test/support/cluster/node.js';
 import { startCluster } from '../cluster/run.js';
-import { store, writeDocuments } from '../figures/files.js';
-import { toStore } from '../figures/measured.js';
 import { countText } from '../support/format.js';
 import { lengthText } from '../support/load.js';
-import { commitText } from '../support/machine.js';
 import { Metrics } from '../support/metrics.js';
 import { totalCpuSeconds } from '../support/process-stats.js';
 import { publish } from '../support/report.js';
@@ -81,7 +78,6 @@ async function measureRound(cluster: Cluster, round: number, options: Options, m
 
 await runBenchmark(COMMAND_LINE, async (options) => {
   const { build, rounds, clients, places } = options;
-  const commit = commitText() ?? 'unknown';
   const metrics = new Metrics();
   const cluster = await startCluster(build && resolve(build, 'dist/main.js'), true);
   try {
@@ -94,9 +90,4 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   const setup = `${countText(rounds, 'round')} of ${lengthText(options)}; ${countText(clients, 'client')}; all nodes, disks and load on one machine`;
   const columns = places.map((name) => ({ name, title: name, role: 'ours' as const }));
   publish(COMMAND_LINE, { setup, metrics, columns, notes: NOTES }, options);
-  if (!options.store) return;
-  if (metrics.failures.length > 0 || places.length < 3 || build !== undefined || options.smoke)
-    throw new Error('nothing is stored, because this checkout was not measured at all places');
-  store('network', { commit, setup, metrics: metrics.all().map(toStore) });
-  writeDocuments();
 });

@@ -16,7 +16,6 @@ export const COMMAND_LINE = commandLine(
     rounds: { kind: 'whole', help: 'rounds over all rows', default: 1 },
     seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 4, smoke: 0.1 },
     warmup: { kind: 'number', value: '<seconds>', help: 'warm-up before each measurement', default: 1.5, smoke: 0.05 },
-    store: { kind: 'flag', help: 'put the figures into docs/performance.md' },
     build: { kind: 'text', value: '<folder>', help: 'another built checkout to measure in place of this one' },
   },
 );

@@ -48,15 +48,20 @@ export async function runPrepared(
   workloads: readonly Workload[],
   data: Data,
 ): Promise<void> {
-  const loadOf = (workload: Workload) => ({ reply: workload.reply, batches: encode(workload, options.requests, data) });
-  const cases = workloads.map((workload) => {
+  const loadsOf = (workload: Workload, seed?: number) => {
+    const loadOf = (one: Workload) => ({ reply: one.reply, batches: encode(one, options.requests, data, seed) });
     const load = loadOf(workload);
-    return { ...workload, load, peersLoad: workload.forPeers ? loadOf({ ...workload, ...workload.forPeers }) : load };
-  });
+    return { load, peersLoad: workload.forPeers ? loadOf({ ...workload, ...workload.forPeers }) : load };
+  };
+  const cases = workloads.map((workload) => ({ workload, loads: workload.isFresh ? undefined : loadsOf(workload) }));
+  let seed = 1;
   const storing = servers.filter(({ name }) => name !== FLOOR);
   // Round -1 is a warm-up.
   for (let round = -1; round < options.rounds; round++) {
-    for (const { name, load, peersLoad, connections, hasFloor } of cases) {
+    for (const { workload, loads } of cases) {
+      const { name, connections, hasFloor } = workload;
+      const { load, peersLoad } = loads ?? loadsOf(workload, ++seed);
+      await supplyAll(storing, workload, load.batches.length);
       const shares = rotated(hasFloor ? servers : storing, round + 1).map((server) => ({
         server,
         loads: [REDIS_PEERS.some((peer) => peer.name === server.name) ? peersLoad : load],
@@ -72,6 +77,16 @@ export async function runPrepared(
   }
 }
 
+async function supplyAll(
+  servers: readonly RunningServer[],
+  { supply, depth }: Workload,
+  batches: number,
+): Promise<void> {
+  if (supply === undefined) return;
+  const additions = [...batchesOf(batches * depth, 100, supply)];
+  await Promise.all(servers.map((server) => drive(server, additions, ':1\r\n', 1)));
+}
+
 /** Runs a workload on a prepared server for some time, and returns its requests per second. */
 export async function runFor({ port }: RunningServer, workload: Workload, seconds: number): Promise<number> {
   const batches = encode(workload, KEYS, SMALL_DATA);
@@ -85,8 +100,8 @@ export async function runFor({ port }: RunningServer, workload: Workload, second
   return (1000 * requests) / (performance.now() - began);
 }
 
-function encode({ commands, depth, share }: Workload, requests: number, { keys }: Data): Batch[] {
-  const random = new Random(1);
+function encode({ commands, depth, share }: Workload, requests: number, { keys }: Data, seed = 1): Batch[] {
+  const random = new Random(seed);
   const request = (): string =>
     commands(() => `key:${random.below(keys)}`)
       .map(encodeRequest)

@@ -19,6 +19,10 @@ export interface Workload {
   readonly share: number;
   /** The floor (types/floor.ts) runs it too, if that is among the servers. */
   readonly hasFloor?: boolean;
+  /** Each round draws other keys. */
+  readonly isFresh?: boolean;
+  /** Adds the element that a request removes, and replies with 1. These run before each round, unmeasured. */
+  readonly supply?: (i: number) => string[];
   /** What Redis and Valkey get instead, if they need other commands for the same effect. */
   readonly forPeers?: Pick<Workload, 'commands' | 'reply'>;
 }

@@ -22,6 +22,8 @@ export interface Report {
   /** The servers to compare. */
   readonly columns?: readonly Column[];
   readonly notes?: readonly string[];
+  /** Notes on what went amiss in this run. They stay with its figures if those are published. */
+  readonly caveats?: readonly string[];
   /** Additional tables, shown after the comparisons. */
   readonly tables?: readonly HeadedTable[];
   /** Additional top-level fields for `--json`. */
@@ -37,6 +39,9 @@ export interface JsonReport<Options = CommonOptions> {
   readonly startedAt: string;
   readonly wallSeconds: number;
   readonly parameters: Options;
+  readonly setup: string;
+  /** Those of the report, and `--note`. They are among the notes too. */
+  readonly caveats: readonly string[];
   readonly notes: readonly string[];
   readonly failures: readonly string[];
   readonly figures: readonly Metric[];
@@ -78,10 +83,11 @@ export function publish({ name, about }: Purpose, report: Report, options: Commo
 
 function jsonReportOf(
   name: string,
-  { peers, metrics, columns = [], notes = [] }: Report,
+  { setup, peers, metrics, columns = [], notes = [], caveats: own = [] }: Report,
   options: CommonOptions,
 ): JsonReport {
   const all = metrics?.all() ?? [];
+  const caveats = options.note === undefined ? own : [...own, options.note];
   const has = (role: Column['role']) =>
     columns.some((column) => column.role === role && all.some(({ samples }) => samples[column.name] !== undefined));
   return {
@@ -92,13 +98,15 @@ function jsonReportOf(
     startedAt: new Date(performance.timeOrigin).toISOString(),
     wallSeconds: Math.round(performance.now() / 1000),
     parameters: options,
+    setup,
+    caveats,
     notes: [
       ...(peers?.absent ?? []),
       ...(has('ours') && has('peer') ? [RATIO_NOTE] : []),
       ...(all.some(({ samples }) => REDIS_COLUMNS.every(({ name }) => name in samples)) ? [BEST_PEER_NOTE] : []),
       ...(all.some(({ bounded }) => bounded.length > 0) ? [BOUNDED_NOTE] : []),
       ...notes,
-      ...(options.note === undefined ? [] : [options.note]),
+      ...caveats,
       ...(options.smoke ? ['A smoke run: the results are meaningless.'] : []),
     ],
     failures: metrics?.failures ?? [],

@@ -1,20 +1,34 @@
 /** Smoke test of bench:figures. test/unit/figures.test.ts checks the documents. */
-import { readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import type { Measured } from '../../bench/figures/measured.js';
-import { LIMIT_MS, runBench, sampled } from './run-bench.js';
+import { documentsOf } from '../../bench/figures/documents.js';
+import { loadStored } from '../../bench/figures/files.js';
+import type { Stored } from '../../bench/figures/measured.js';
+import { PARTS, type Part } from '../../bench/figures/parts.js';
+// @ts-expect-error scripts are plain JavaScript
+import { LTS, programOf } from '../../scripts/ci/node-versions.mjs';
+import { LIMIT_MS, runBench } from './run-bench.js';
 
-const stored = (): string => readFileSync(new URL('../../bench/figures/measured.json', import.meta.url), 'utf8');
+async function smokePageOf(names: string): Promise<string> {
+  const before = loadStored();
+  const { json } = await runBench<{ parts: Stored }>('figures', ['--smoke', '--only', names]);
+  expect(loadStored()).toEqual(before);
+  return documentsOf(json.parts, '')['docs/performance.md'] as string;
+}
 
-it('bench:figures measures the stored figures of one node, and a smoke run keeps those', {
-  timeout: LIMIT_MS,
-}, async () => {
-  const before = stored();
-  const { json } = await runBench('figures', ['--smoke']);
-  const ids = (JSON.parse(before) as Measured).metrics.map(({ id }) => id).filter((id) => !id.startsWith('cluster/'));
-  expect(json.figures.map(({ id }) => id)).toEqual(ids);
-  for (const id of ids) expect(sampled(json, id).ringshard, id).toBeGreaterThan(0);
-  for (const name of ['GET-c1', 'GET-16k', 'SET-256k'])
-    expect(sampled(json, `plain/${name}/per-second`).floor, name).toBeGreaterThan(0);
-  expect(stored()).toBe(before);
+it.each(Object.entries<Part>(PARTS))('the benchmark of %s accepts its arguments', async (_, { command, size = '' }) => {
+  const [folder, ...args] = `${command} ${size}`.trim().split(' ');
+  const { COMMAND_LINE } = await import(`../../bench/${folder}/options.ts`);
+  expect(() => COMMAND_LINE.read(args)).not.toThrow();
+});
+
+it('the parts fill their rows, and a smoke run stores nothing', { timeout: LIMIT_MS }, async () => {
+  const page = await smokePageOf('types,json-long');
+  expect(page.match(/^## .*/gm)).toEqual(['## JSON and Bloom filters', '## Method']);
+  expect(page.match(/x\*\* \(/g)).toHaveLength(7);
+  expect(page.match(/^\| [^|]*JSON[^|]* \| [\d.,]+ ms/gm)).toHaveLength(4);
+});
+
+it.skipIf(!existsSync(programOf(LTS)))('a part runs on the LTS', { timeout: LIMIT_MS }, async () => {
+  expect(await smokePageOf('lts-real')).toContain(`Node.js v${LTS}.`);
 });

@@ -141,8 +141,7 @@ export async function measureReal(options: Options): Promise<Report> {
     peers,
     metrics,
     columns: [{ name: MEMCACHED, title: MEMCACHED, role: 'peer' }, ...COLUMNS],
-    notes: caveats,
+    caveats,
     tables: [targetTable(judge(metrics, TARGETS))],
-    more: { caveats },
   };
 }

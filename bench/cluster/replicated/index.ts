@@ -1,13 +1,10 @@
 /** `npm run bench:cluster -- --replicated`: three nodes against a Redis primary with two replicas. */
 import type { RedisPeer } from '../../../test/support/installed.js';
 import { sleep } from '../../../test/support/wait.js';
-import { store, writeDocuments } from '../../figures/files.js';
-import { toStore } from '../../figures/measured.js';
 import { IDLE_ROWS, REPLICATED_RUNS, workloadsOf } from '../../figures/rows.js';
 import { prepare, runFor, runPrepared } from '../../scripts/throughput.js';
 import type { Workload } from '../../scripts/workloads.js';
 import { countText } from '../../support/format.js';
-import { commitText } from '../../support/machine.js';
 import { Metrics } from '../../support/metrics.js';
 import { matchesFilter } from '../../support/options.js';
 import { findPeers } from '../../support/peers.js';
@@ -31,10 +28,6 @@ const SETTLE_TIMES = 4;
 
 export async function measureReplicated(options: Options): Promise<void> {
   const peers = findPeers(options.redis ? ['redis-server'] : []);
-  const redis = peers.versions['redis-server'];
-  if (options.store && (redis === undefined || options.cases.length !== 0 || options.smoke))
-    throw new Error('--store needs a full run with Redis');
-  const commit = commitText() ?? 'unknown';
   const metrics = new Metrics();
   for (const run of REPLICATED_RUNS)
     await metrics.attempt(`at the ${run.role}`, () => measureRun(run, peers.redisPeers, options, metrics));
@@ -48,10 +41,6 @@ export async function measureReplicated(options: Options): Promise<void> {
     { name: 'follower', title: 'follower', role: 'ours' },
   ] as const;
   publish(PURPOSE, { setup, peers, metrics, columns: [...COLUMNS, ...places] }, options);
-  if (!options.store || redis === undefined) return;
-  if (metrics.failures.length > 0) throw new Error('nothing is stored, because not everything could be measured');
-  store('replicated', { commit, setup, redis, metrics: metrics.all().map(toStore) });
-  writeDocuments();
 }
 
 /** Each run gets new servers, so that no snapshot or read lease of an earlier one burdens it. */

@@ -1,13 +1,28 @@
-/** Measures the rows of rows.ts on Redis, Valkey and ringshard, and on another build of it if one is given. */
+/** Measures the rows of figures/rows.ts on Redis, Valkey and ringshard, and on another build of it if one is given. */
 import { resolve } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { RedisPeer } from '../../test/support/installed.js';
 import { serverOf } from '../cluster/roles.js';
 import { startCluster } from '../cluster/run.js';
-import { type Data, runWorkloads } from '../scripts/throughput.js';
+import {
+  CLUSTER_ROWS,
+  FULL_DATA,
+  FULL_MEBIBYTES,
+  FULL_ROWS,
+  MEMORY_STEPS,
+  type Mode,
+  memoryIdOf,
+  ONE_NODE_MODES,
+  PLAIN_RUNS,
+  REQUEST_ROWS,
+  type Row,
+  workloadsOf,
+} from '../figures/rows.js';
+import { type Data, runPrepared, runWorkloads } from '../scripts/throughput.js';
 import { VALUE, type Workload } from '../scripts/workloads.js';
 import { countText } from '../support/format.js';
 import type { Metrics } from '../support/metrics.js';
+import { matchesFilter } from '../support/options.js';
 import { residentBytes } from '../support/process-stats.js';
 import { keyOf } from '../support/requests.js';
 import { printProgress } from '../support/run.js';
@@ -20,14 +35,15 @@ import {
   withServer,
   withServers,
 } from '../support/servers.js';
-import { BASELINE, buildCommands, OURS } from '../types/context.js';
+import { BASELINE, buildCommands, infoNumber, OURS } from '../types/context.js';
 import { batchesOf, drive } from '../types/drive.js';
 import { floorCommand } from '../types/floor.js';
 import type { Options } from './options.js';
-import { CLUSTER_ROWS, MEMORY_MODES, MEMORY_STEPS, memoryIdOf, PLAIN_RUNS, REQUEST_ROWS, workloadsOf } from './rows.js';
 
 /** The servers are filled with this many keys at a time, which bounds the memory of the encoded requests. */
 const FILL_KEYS = 250_000;
+/** A cache is filled with this many times its limit. */
+const OVERFILL = 1.3;
 /** Time for allocators and garbage collectors to settle. */
 const SETTLE_MS = 1500;
 
@@ -40,23 +56,46 @@ export async function measureAll(run: Run, peers: readonly RedisPeer[]): Promise
   const baseline = run.options.baseline && resolve(run.options.baseline, 'dist/main.js');
   const commands = [...peers.map((peer) => redisCommand(peer)), ...buildCommands({ baseline }, 1)];
 
-  printProgress('no log ');
-  await withServers(commands, async (servers) => {
-    for (const { rows, data } of PLAIN_RUNS) {
-      const workloads = workloadsOf('plain', rows);
-      await withServer(floorOf(workloads, data), (floor) => runWorkloads(run, [...servers, floor], workloads, data));
-    }
-  });
-  printProgress('\nwith a log ');
-  await withServers(commands.map(withLog), (servers) => runWorkloads(run, servers, workloadsOf('log', REQUEST_ROWS)));
-  // Starting the nodes would double the cost of a smoke run, and that of bench:cluster drives them in the same way.
-  if (!run.options.smoke) {
-    printProgress('\nthree nodes ');
-    await measureCluster(run, peers, { [OURS]: MAIN, ...(baseline && { [BASELINE]: baseline }) });
+  const plain = PLAIN_RUNS.map(({ rows, data }) => ({ workloads: chosen(run, 'plain', rows), data })).filter(
+    ({ workloads }) => workloads.length > 0,
+  );
+  if (plain.length > 0) {
+    await withServers(commands, async (servers) => {
+      for (const { workloads, data } of plain) {
+        await withServer(floorOf(workloads, data), (floor) => runWorkloads(run, [...servers, floor], workloads, data));
+      }
+    });
   }
-  printProgress('\nmemory ');
-  await measureMemory(run, commands);
+  await measureFull(run, commands, chosen(run, 'plain', FULL_ROWS));
+  const logged = chosen(run, 'log', REQUEST_ROWS);
+  if (logged.length > 0) await withServers(commands.map(withLog), (servers) => runWorkloads(run, servers, logged));
+  await measureFull(run, commands.map(withLog), chosen(run, 'log', FULL_ROWS));
+  // Starting the nodes would double the cost of a smoke run, and that of bench:cluster drives them in the same way.
+  if (!run.options.smoke) await measureCluster(run, peers, { [OURS]: MAIN, ...(baseline && { [BASELINE]: baseline }) });
+  if (matchesFilter(run.options.rows, 'memory')) await measureMemory(run, commands);
   printProgress('\n');
+}
+
+function chosen({ options }: Run, mode: Mode, rows: readonly Row[]): Workload[] {
+  return workloadsOf(mode, rows).filter(({ name }) => matchesFilter(options.rows, name));
+}
+
+async function measureFull(
+  run: Run,
+  commands: readonly ServerCommand[],
+  workloads: readonly Workload[],
+): Promise<void> {
+  if (workloads.length === 0) return;
+  const bytes = (run.options.smoke ? 8 : FULL_MEBIBYTES) * 1024 ** 2;
+  const limit = ['--maxmemory', `${bytes}`, '--maxmemory-policy', 'allkeys-lru'];
+  const limited = commands.map((command) => ({ ...command, args: [...command.args, ...limit] }));
+  await withServers(limited, async (servers) => {
+    await fill(servers, 0, Math.ceil((OVERFILL * bytes) / FULL_DATA.value.length), FULL_DATA.value);
+    for (const server of servers) {
+      if ((await infoNumber(server, 'stats', 'evicted_keys')) === 0) throw new Error(`${server.name} is not full`);
+    }
+    await runPrepared(run, servers, workloads, FULL_DATA);
+  });
 }
 
 function floorOf(workloads: readonly Workload[], { keys }: Data): ServerCommand {
@@ -70,15 +109,15 @@ function floorOf(workloads: readonly Workload[], { keys }: Data): ServerCommand 
 
 /** `builds` has the entry point for each column. */
 async function measureCluster(run: Run, peers: readonly RedisPeer[], builds: Record<string, string>): Promise<void> {
+  const workloads = chosen(run, 'cluster', CLUSTER_ROWS);
+  if (workloads.length === 0) return;
   const syncing = peers.map((peer) => redisCommand(peer, ['--appendonly', 'yes', '--appendfsync', 'always']));
   const leaders: RunningServer[] = [];
   try {
     for (const [name, main] of Object.entries(builds)) {
       leaders.push(await serverOf(name, await startCluster(main), 'leader'));
     }
-    await withServers(syncing, (servers) =>
-      runWorkloads(run, [...servers, ...leaders], workloadsOf('cluster', CLUSTER_ROWS)),
-    );
+    await withServers(syncing, (servers) => runWorkloads(run, [...servers, ...leaders], workloads));
   } finally {
     await Promise.all(leaders.map((leader) => leader.stop()));
   }
@@ -86,7 +125,7 @@ async function measureCluster(run: Run, peers: readonly RedisPeer[], builds: Rec
 
 /** One round, because memory hardly differs between rounds. */
 async function measureMemory({ options, metrics }: Run, commands: readonly ServerCommand[]): Promise<void> {
-  for (const mode of MEMORY_MODES) {
+  for (const mode of ONE_NODE_MODES) {
     await withServers(mode === 'log' ? commands.map(withLog) : commands, async (servers) => {
       let stored = 0;
       for (const step of MEMORY_STEPS) {
@@ -104,10 +143,10 @@ async function measureMemory({ options, metrics }: Run, commands: readonly Serve
 }
 
 /** Stores the keys with the numbers from `first` to before `end`. */
-async function fill(servers: readonly RunningServer[], first: number, end: number): Promise<void> {
+async function fill(servers: readonly RunningServer[], first: number, end: number, value = VALUE): Promise<void> {
   const keys = { prefix: 'key:', count: end };
   for (let from = first; from < end; from += FILL_KEYS) {
-    const sets = [...batchesOf(Math.min(FILL_KEYS, end - from), 100, (i) => ['SET', keyOf(keys, from + i), VALUE])];
+    const sets = [...batchesOf(Math.min(FILL_KEYS, end - from), 100, (i) => ['SET', keyOf(keys, from + i), value])];
     await Promise.all(servers.map((server) => drive(server, sets, '+OK\r\n', 1)));
   }
 }

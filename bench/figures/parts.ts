@@ -1,0 +1,51 @@
+/** The parts of the published figures. Each is one run of another benchmark, and is stored in `<name>.json` here. */
+import { CASES, caseOf, ONE_NODE_MODES, ONE_NODE_ROWS } from './rows.js';
+
+export interface Part {
+  /** The benchmark's folder, and its arguments. */
+  readonly command: string;
+  /** Further arguments, except in a smoke run. */
+  readonly size?: string;
+  /** It runs on the current LTS of Node.js, whichever runs bench:figures. */
+  readonly isOnLts?: boolean;
+}
+
+const HEADLINES = ONE_NODE_ROWS.filter(({ isInReadme }) => isInReadme)
+  .flatMap((row) => ONE_NODE_MODES.map((mode) => caseOf(mode, row)))
+  .filter((name) => CASES.includes(name));
+
+/** Without a log, no rewrites have to fit into the run. */
+const REAL = { command: 'cache --real', size: '--slices 3 --seconds 3' };
+const REAL_LOG = { command: 'cache --real --log' };
+
+const OF_ONE_NODE = {
+  real: REAL,
+  'real-log': REAL_LOG,
+  requests: { command: 'requests --rows plain,log' },
+  'lts-real': { ...REAL, command: `${REAL.command} --servers redis,valkey,ringshard`, isOnLts: true },
+  'lts-real-log': { ...REAL_LOG, isOnLts: true },
+  'lts-requests': { command: `requests --rows ${HEADLINES.join()}`, isOnLts: true },
+  threads: { command: 'threads', size: '--rounds 3 --requests 50000', isOnLts: true },
+  tags: { command: 'cache --tags', size: '--rounds 1' },
+  types: { command: 'types --only bloom,json --no-redis', size: '--rounds 3 --requests 100000' },
+  'json-long': { command: 'types --only json-long --no-redis', size: '--rounds 3' },
+  memory: { command: 'requests --rows memory' },
+};
+
+export const PARTS = {
+  ...OF_ONE_NODE,
+  replicated: { command: 'cluster --replicated' },
+  synced: { command: 'requests --rows cluster' },
+  network: { command: 'network' },
+  hits: { command: 'cache --hits', size: '--rounds 7' },
+  next: { command: 'cache --next' },
+} satisfies Record<string, Part>;
+
+export type PartName = keyof typeof PARTS;
+
+export const PART_NAMES = Object.keys(PARTS) as PartName[];
+/** Stands for all parts that measure one server. */
+export const ONE_NODE = 'one-node';
+
+export const partsNamed = (names: readonly string[]): PartName[] =>
+  PART_NAMES.filter((name) => names.includes(name) || (names.includes(ONE_NODE) && name in OF_ONE_NODE));

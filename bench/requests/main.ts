@@ -1,0 +1,19 @@
+/** `npm run bench:requests`: the published rows of single commands and of memory. See `--help`. */
+import { countText } from '../support/format.js';
+import { Metrics } from '../support/metrics.js';
+import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';
+import { publish } from '../support/report.js';
+import { runBenchmark } from '../support/run.js';
+import { COLUMNS } from '../types/context.js';
+import { measureAll } from './measure.js';
+import { COMMAND_LINE } from './options.js';
+
+await runBenchmark(COMMAND_LINE, async (options) => {
+  const peers = findPeers(REDIS_AND_VALKEY);
+  const metrics = new Metrics();
+  await measureAll({ options, metrics }, peers.redisPeers);
+  const setup = metrics.all().every(({ unit }) => unit === 'bytes')
+    ? countText(1, 'round')
+    : `${countText(options.rounds, 'round')} of up to ${countText(options.requests, 'request')} after a warm-up`;
+  publish(COMMAND_LINE, { setup, peers, metrics, columns: COLUMNS }, options);
+});
