@@ -136,7 +136,7 @@ describe('bench:cache', () => {
   it.each([[[]], [['--log']]])('measures a real cache that evicts %j', { timeout: LIMIT_MS }, async (args) => {
     const { json } = await runBench('cache', ['--smoke', '--real', ...args]);
     const peers = Object.keys(json.machine.peers).map((program) => program.replace('-server', ''));
-    expect(Object.keys(sampled(json, 'cpu'))).toEqual([...peers, 'ringshard']);
+    expect(Object.keys(sampled(json, 'cpu'))).toEqual(['ringshard', ...peers]);
     for (const server of [...peers, 'ringshard']) {
       for (const id of ['hits', 'p99', 'p999', 'resident', 'limit']) {
         expect(sampled(json, id)[server], `${id} of ${server}`).toBeGreaterThan(0);

@@ -19,6 +19,7 @@ import type { Options } from '../options.js';
 export const MEMCACHED = 'memcached';
 export const MIB = 1024 ** 2;
 const POLL_MS = 50;
+const SYNC_MS = 1000;
 const REWRITE_LIMIT_MS = 120_000;
 
 /** All values together are about three times the resident memory. */
@@ -30,9 +31,9 @@ export function commandsOf(options: Options, peers: Peers): ServerCommand[] {
   const limit = ['--maxmemory', `${resident}mb`, '--maxmemory-policy', 'allkeys-lfu'];
   const builds = buildCommands({ baseline: options.baseline && resolve(options.baseline, 'dist/main.js') }, 1);
   return [
+    ...builds.map((build) => ({ ...build, args: [...build.args, ...limit] })),
     ...peers.redisPeers.map((peer) => redisCommand(peer, [...limit, '--rdbcompression', 'no'])),
     ...(MEMCACHED in peers.versions ? [memcachedCommand(resident)] : []),
-    ...builds.map((build) => ({ ...build, args: [...build.args, ...limit] })),
   ]
     .filter(({ name }) => name === BASELINE || servers.includes(name))
     .map((command) => (log ? withLog(command) : command));
@@ -68,10 +69,12 @@ export async function evictionsOf(server: RunningServer): Promise<number> {
   return Number(/^STAT evictions (\d+)/m.exec(await askMemcached(server, 'stats'))?.[1]);
 }
 
-/** Waits for a rewrite of the log, which would else disturb the next server and be missing from the CPU time. */
-export async function finishRewrite(server: RunningServer, { log }: Options): Promise<void> {
+/** Waits for the log's sync and rewrite, which would else disturb the next server and be missing from the CPU time. */
+export async function settleLog(server: RunningServer, { log, smoke }: Options): Promise<void> {
+  if (!log) return;
+  if (!smoke) await sleep(SYNC_MS);
   const deadline = performance.now() + REWRITE_LIMIT_MS;
-  while (log && (await infoNumber(server, 'persistence', 'aof_rewrite_in_progress')) !== 0) {
+  while ((await infoNumber(server, 'persistence', 'aof_rewrite_in_progress')) !== 0) {
     if (performance.now() > deadline) throw new Error(`${server.name} does not finish rewriting its log`);
     await sleep(POLL_MS);
   }

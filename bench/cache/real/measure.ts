@@ -1,5 +1,4 @@
 /** `npm run bench:cache -- --real`: full caches of equal resident memory take turns under an open loop of lookups. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { decodeHistogram, merged, microsAt } from '../../../dist/load/result/histogram.js';
 import type { Latency } from '../../../dist/load/result/result.js';
 import { countText, formatNumber } from '../../support/format.js';
@@ -15,15 +14,13 @@ import { spreadOf } from '../../support/statistics.js';
 import { judge, shareOf, type Target, targetTable } from '../../support/targets.js';
 import { COLUMNS, OURS } from '../../types/context.js';
 import type { Options } from '../options.js';
-import { commandsOf, evictionsOf, finishRewrite, keysOf, lookUp, MEMCACHED, MIB } from './caches.js';
-import { calibrate } from './calibrate.js';
+import { commandsOf, evictionsOf, keysOf, lookUp, MEMCACHED, MIB, settleLog } from './caches.js';
+import { calibrate, residentMebibytes } from './calibrate.js';
 
 /** Seconds at the start of a slice, in which the generator's new thread compiles its code. */
 const WARMUP = 0.5;
-/** Resident memory that is further off than this share gets a note. */
+/** Resident memory that differs by more than this share gets a note. */
 const UNEQUAL = 0.05;
-/** A peer decides ten times a second whether to rewrite its log. */
-const DECISION_MS = 150;
 
 const ROWS = {
   hits: { label: 'hit ratio', unit: 'percent', better: 'more' },
@@ -65,8 +62,7 @@ async function measureSlice(server: RunningServer, options: Options, turn: numbe
   const load = ['--rate', `${options.rate}`, '--pacing', options.pacing, ...lengthArgs({ ...options, warmup: WARMUP })];
   const result = await lookUp(server, options, turn, load);
   const resident = residentBytes(server.pid);
-  await sleep(DECISION_MS);
-  await finishRewrite(server, options);
+  await settleLog(server, options);
   return { result, resident, cpuSeconds: cpu() - cpuBefore, evictions: (await evictionsOf(server)) - evictionsBefore };
 }
 
@@ -92,23 +88,26 @@ function figuresOf({ limit, slices }: Cache, { rate }: Options): Figures {
   };
 }
 
-function caveatsOf({ server: { name }, slices }: Cache, { resident = 0 }: Figures, options: Options): string[] {
+function caveatsOf({ server: { name }, slices }: Cache): string[] {
   const late = slices.filter(({ result }) => !result.generator.valid).length;
   const roomy = slices.filter(({ evictions }) => evictions === 0).length;
   const all = countText(slices.length, 'slice');
-  const isUnequal = Math.abs(resident / MIB / options.resident - 1) > UNEQUAL;
   return [
     ...(late > 0 ? [`With ${name}, the generator was late in ${late} of ${all}, which adds to the latency.`] : []),
     ...(roomy > 0 ? [`In ${roomy} of ${all}, ${name} evicted nothing.`] : []),
-    ...(isUnequal ? [`The resident memory of ${name} is more than ${100 * UNEQUAL} % off.`] : []),
   ];
 }
 
 async function takeTurns(servers: readonly RunningServer[], options: Options): Promise<Cache[]> {
   const caches: Cache[] = [];
+  let wanted = options.resident;
   for (const server of servers) {
-    const limit = await calibrate(server, options);
-    printProgress(`${server.name} is warm, with a limit of ${limit} MiB\n`);
+    const limit = await calibrate(server, options, wanted);
+    const resident = Math.round(residentMebibytes(server));
+    // ringshard is first. If a snapshot has taken it beyond the mark, the peers get as much.
+    if (server.name === OURS) wanted = Math.max(wanted, resident);
+    await settleLog(server, options);
+    printProgress(`${server.name} is warm: ${resident} MiB resident with a limit of ${limit} MiB\n`);
     caches.push({ server, limit, slices: [] });
   }
   for (let turn = 0; turn < options.slices; turn++) {
@@ -128,16 +127,20 @@ export async function measureReal(options: Options): Promise<Report> {
   const caches = await withServers(commandsOf(options, peers), (servers) => takeTurns(servers, options));
   const metrics = new Metrics();
   const group = log ? 'A real cache with a log' : 'A real cache';
+  const residents: number[] = [];
   const caveats: string[] = [];
   for (const cache of caches) {
     const figures = figuresOf(cache, options);
     for (const [id, row] of Object.entries(ROWS)) {
       metrics.add({ id, group, ...row }, cache.server.name, 0, figures[id as keyof Figures]);
     }
-    caveats.push(...caveatsOf(cache, figures, options));
+    caveats.push(...caveatsOf(cache));
+    residents.push(figures.resident ?? Number.NaN);
   }
+  const gap = Math.max(...residents) / Math.min(...residents) - 1;
+  if (gap > UNEQUAL) caveats.push(`The servers' resident memory differs by ${Math.round(100 * gap)} %.`);
   return {
-    setup: `${countText(rate, 'lookup')} a second on 50 connections, with --pacing ${pacing}; ${countText(keysOf(options), 'key')}; ${resident} MiB resident; ${countText(slices, 'slice')} of ${seconds} s for each server, pooled`,
+    setup: `${countText(rate, 'lookup')} a second on 50 connections, with --pacing ${pacing}; ${countText(keysOf(options), 'key')}; about ${resident} MiB resident; ${countText(slices, 'slice')} of ${seconds} s for each server, pooled`,
     peers,
     metrics,
     columns: [{ name: MEMCACHED, title: MEMCACHED, role: 'peer' }, ...COLUMNS],
