@@ -16,15 +16,15 @@ const HEADLINES = ONE_NODE_ROWS.filter(({ isInReadme }) => isInReadme)
 
 /** Without a log, no rewrites have to fit into the run. */
 const REAL = { command: 'cache --real', size: '--slices 3 --seconds 3' };
-const REAL_LOG = { command: 'cache --real --log' };
+const REAL_LOG = { command: 'cache --real --log', size: '--slices 3 --seconds 6' };
 
 const OF_ONE_NODE = {
   real: REAL,
   'real-log': REAL_LOG,
-  requests: { command: 'requests --rows plain,log' },
+  requests: { command: 'requests --rows plain,log', size: '--requests 64000' },
   'lts-real': { ...REAL, command: `${REAL.command} --servers redis,valkey,ringshard`, isOnLts: true },
   'lts-real-log': { ...REAL_LOG, isOnLts: true },
-  'lts-requests': { command: `requests --rows ${HEADLINES.join()}`, isOnLts: true },
+  'lts-requests': { command: `requests --rows ${HEADLINES.join()}`, size: '--requests 64000', isOnLts: true },
   threads: { command: 'threads', size: '--rounds 3 --requests 50000', isOnLts: true },
   tags: { command: 'cache --tags', size: '--rounds 1' },
   types: { command: 'types --only bloom,json --no-redis', size: '--rounds 3 --requests 100000' },

@@ -1,4 +1,6 @@
 /** `npm run bench:cache -- --real`: full caches of equal resident memory take turns under an open loop of lookups. */
+import { readdirSync } from 'node:fs';
+import { constants, setPriority } from 'node:os';
 import { decodeHistogram, merged, microsAt } from '../../../dist/load/result/histogram.js';
 import type { Latency } from '../../../dist/load/result/result.js';
 import { countText, formatNumber } from '../../support/format.js';
@@ -18,7 +20,7 @@ import { commandsOf, evictionsOf, keysOf, lookUp, MEMCACHED, MIB, settleLog } fr
 import { calibrate, residentMebibytes } from './calibrate.js';
 
 /** Seconds at the start of a slice, in which the generator's new thread compiles its code. */
-const WARMUP = 0.5;
+const WARMUP = 1.5;
 /** Resident memory that differs by more than this share gets a note. */
 const UNEQUAL = 0.05;
 
@@ -98,6 +100,17 @@ function caveatsOf({ server: { name }, slices }: Cache): string[] {
   ];
 }
 
+/**
+ * V8 compiles the generator's code on helper threads, in bursts that would take the server's core and set its p99. Linux
+ * has a priority for each thread, and the generator's threads inherit that of the main one.
+ */
+function lowerHelperThreads(): void {
+  if (process.platform !== 'linux') return;
+  for (const thread of readdirSync('/proc/self/task').map(Number)) {
+    if (thread !== process.pid) setPriority(thread, constants.priority.PRIORITY_LOW);
+  }
+}
+
 async function takeTurns(servers: readonly RunningServer[], options: Options): Promise<Cache[]> {
   const caches: Cache[] = [];
   let wanted = options.resident;
@@ -124,6 +137,7 @@ async function takeTurns(servers: readonly RunningServer[], options: Options): P
 export async function measureReal(options: Options): Promise<Report> {
   const { log, rate, slices, seconds, resident, pacing } = options;
   const peers = findPeers(log ? REDIS_AND_VALKEY : [...REDIS_AND_VALKEY, MEMCACHED]);
+  lowerHelperThreads();
   const caches = await withServers(commandsOf(options, peers), (servers) => takeTurns(servers, options));
   const metrics = new Metrics();
   const group = log ? 'A real cache with a log' : 'A real cache';
