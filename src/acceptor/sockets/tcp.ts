@@ -256,8 +256,13 @@ export class TcpListener {
 
   /** Called with `length` new bytes in the window. */
   #read(opened: Opened, length: number): void {
-    if (this.#acceptor.shortReads.offer(opened.connection, this.#window.words, length)) this.#countRead(length);
+    const { dispatcher, shortReads } = this.#acceptor;
+    const isAlone = dispatcher.beginsLoneRead();
+    // The replies of scripts and transactions leave soonest through `shortReads`.
+    const mayWait = !isAlone || opened.connection.runsScripts || opened.connection.transacts;
+    if (mayWait && shortReads.offer(opened.connection, this.#window.words, length)) this.#countRead(length);
     else this.#readNow(opened, length);
+    if (isAlone) dispatcher.endLoneRead();
   }
 
   #readNow(opened: Opened, length: number): void {
