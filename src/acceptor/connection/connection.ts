@@ -477,8 +477,14 @@ export class Connection {
 
   /** Sends a payload and the values it references. */
   send(part: Part, muted = this.muted): void {
-    if (part.references.length !== 0) this.#sendAll(chunksOf(part), muted);
-    else if (!muted) this.sendBytes(part.from, part.start, part.end);
+    if (muted || this.#isSilent()) {
+      releaseReferences(part.references);
+      return;
+    }
+    this.noteActivity();
+    this.beforeSend?.();
+    if (part.references.length === 0) this.output.write(part.from, part.start, part.end - part.start);
+    else this.output.writePart(part);
   }
 
   #sendAll(pieces: readonly (Buffer | Reference)[], muted: boolean): void {

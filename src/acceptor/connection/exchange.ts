@@ -109,11 +109,10 @@ export interface DeferredBatch {
   readonly bytes: Uint8Array;
 }
 
-/** Splits a payload at its references. The text is copied, because its memory will be reused. */
-export function chunksOf({ from, start, end, references }: Part): (Buffer | Reference)[] {
-  if (references.length === 0 && end > start) return [copyOf(from, start, end)];
+/** Splits a payload at its references. The text from address `at` on is copied, because its memory will be reused. */
+export function chunksOf({ from, start, end, references }: Part, at: number = start): (Buffer | Reference)[] {
+  if (references.length === 0 && end > at) return [copyOf(from, at, end)];
   const pieces: (Buffer | Reference)[] = [];
-  let at = start;
   for (const reference of references) {
     const to = start + reference.at;
     if (to > at) pieces.push(copyOf(from, at, to));

@@ -8,7 +8,14 @@
 import type { ClientSocket, OutputSocket } from '../../socket/client-socket.js';
 import { DelayedSocket } from '../../socket/delayed-socket.js';
 import { copyOf } from '../../wasm/copy.js';
-import { isBuffered, type Keeper, type Reference, releaseReferences } from '../shards/reference.js';
+import {
+  isBuffered,
+  type Keeper,
+  type PlacedReference,
+  type Reference,
+  releaseReferences,
+} from '../shards/reference.js';
+import { chunksOf, type Part } from './exchange.js';
 import { Outbox } from './outbox.js';
 import type { Text } from './slab.js';
 import { type ByteRange, WRITE_MAX, type WritePool } from './write-pool.js';
@@ -117,6 +124,30 @@ export class Output {
     }
     this.#enqueue({ reference, sent: 0 }, length);
     this.#pumpLater();
+  }
+
+  /** Like `writeAll` for the part's chunks. While the client keeps up, its text needs no buffers of its own. */
+  writePart(part: Part): void {
+    if (this.#outbox.size !== 0) this.#sendPosts();
+    const { from, start, end, references } = part;
+    let at = start;
+    let sent = 0;
+    for (let writes = 0; writes < PUMP_MAX / WRITE_MAX && this.pending === 0; writes++) {
+      const ranges: ByteRange[] = [];
+      for (let room = WRITE_MAX; sent < references.length; sent++) {
+        const reference = references[sent] as PlacedReference;
+        const to = start + reference.at;
+        const tail = sent === references.length - 1 ? end - to : 0;
+        room -= to - at + reference.length + tail;
+        if (room < 0 || reference.epoch !== reference.keeper.epoch) break;
+        ranges.push({ from, start: at, length: to - at }, rangeOf(reference), { from, start: to, length: tail });
+        at = to + tail;
+      }
+      this.#pool.writeTogether(this.#socket, ranges);
+      if (sent === references.length) break;
+    }
+    releaseReferences(references.slice(0, sent));
+    if (sent < references.length) this.writeAll(chunksOf({ ...part, references: references.slice(sent) }, at));
   }
 
   /** Sends chunks in order, combining short ones into one write. */
