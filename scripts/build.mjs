@@ -12,6 +12,7 @@ import { copyFileSync, existsSync, readdirSync, readFileSync, rmSync, statSync, 
 import { fileURLToPath } from 'node:url';
 import { currentCommit } from './bundle/commit.mjs';
 import { writeEngineFile } from './bundle/engine-file.mjs';
+import { writeSteppedCopy } from './engine/stepped-copy.mjs';
 
 const INPUTS = ['src', 'scripts', 'package.json', 'tsconfig.json', 'asconfig.json', 'asconfig.load.json'];
 
@@ -50,16 +51,19 @@ async function update(output, sources, variant, make) {
   return true;
 }
 
-function compile(description, config, target) {
+function compile(description, config, target, ...options) {
   console.log(`Building ${description}.`);
-  return run('node_modules/assemblyscript/bin/asc.js', '--config', config, '--target', target);
+  return run('node_modules/assemblyscript/bin/asc.js', '--config', config, '--target', target, ...options);
 }
 
 async function buildEngines() {
   const config = 'asconfig.json';
-  const sources = fingerprint(['src/engine', config]);
+  writeSteppedCopy();
+  const sources = fingerprint(['src/engine', 'scripts/engine', config]);
   const build = (output, target, description) =>
-    update(output, sources, target, () => compile(description, config, target));
+    update(output, sources, target, () =>
+      compile(description, config, target, '--transform', './scripts/engine/coroutines.mjs'),
+    );
   if (has('--dev')) {
     await build('checked', 'development', 'the engine for development');
     await update('engine', sources, 'development', () => copyFileSync('dist/engine-checked.wasm', 'dist/engine.wasm'));

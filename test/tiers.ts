@@ -27,7 +27,7 @@ export const SLOW_UNITS: string[] = [
   ...filesIn('unit/engine/bloom', 'commands payloads'),
   ...filesIn('unit/engine/dict', 'memory model versions'),
   ...filesIn('unit/engine/hash', 'model'),
-  ...filesIn('unit/engine/json', 'budget commands memory model payloads'),
+  ...filesIn('unit/engine/json', 'budget commands jobs memory model payloads'),
   ...filesIn('unit/engine/list', 'jobs model'),
   ...filesIn('unit/engine/set', 'jobs model'),
   ...filesIn('unit/engine/snapshot', 'copy-on-write dicts pressure'),

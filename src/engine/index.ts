@@ -38,7 +38,7 @@ export { expiringHashesIn } from "./expiry/field-timer";
 export { expireDue, nextExpiry } from "./expiry/expire";
 export { keepUp } from "./keep-up";
 export { housekeep } from "./background";
-export { setJsonWorkMax } from "./type/json/work";
+export { setJsonSlices, setJsonWorkMax } from "./type/json/budgets";
 export { checkValues } from "./value/check";
 export { bytesIn, setQuota, unsharedBytes } from "./eviction/limits";
 export { victimIdleSeconds } from "./eviction/victim-age";
@@ -393,7 +393,7 @@ export function snapshotPeak(): u32 {
 export function usedBytes(): f64 {
   // Another thread may ask while a JSON command runs, and must not evict for its working memory.
   const before = state().bytesBeforeLoan;
-  return before != 0 ? <f64>before : <f64>state().usedBytes;
+  return max<f64>((before != 0 ? <f64>before : <f64>state().usedBytes) - <f64>state().exemptBytes, 0);
 }
 
 export function usedPages(): u32 {

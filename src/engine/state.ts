@@ -74,6 +74,9 @@ export class State {
   lentPages: u32;
   /** `usedBytes` before the JSON command that is running, or 0 (type/json/loan.ts). */
   bytesBeforeLoan: u32;
+  /** The working memory of paused JSON commands, and the one that may have much (type/json/steps/coroutine.ts). */
+  exemptBytes: u32;
+  largeBorrower: usize;
   /** memory/resident.ts */
   pagesTouchedOutsideLoans: u32;
   /** The batch and the frame in execution, for the supervisor of a dead shard. */

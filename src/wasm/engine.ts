@@ -213,6 +213,8 @@ export interface EngineExports
   checkValues(): number;
   /** Replaces the budget of a JSON command, in an engine with assertions. */
   setJsonWorkMax(units: number): void;
+  /** Likewise, the work after which it becomes a job, and that of each step. */
+  setJsonSlices(atOnce: number, perStep: number): void;
   /** Error of an eviction queue's byte count. NaN if items are not where the policy requires. */
   queueError(isMain: number): number;
   /** Error of the databases' byte counts. */

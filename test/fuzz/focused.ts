@@ -19,7 +19,12 @@ export function predict(model: Model, [name, ...args]: readonly Buffer[]): Expec
 }
 
 /** A round is one request. Even seeds use RESP3. The variable SEED overrides the seed. */
-export async function playFocused(weighted: Weighted, sizes: Sizes, options: FuzzOptions): Promise<void> {
+export async function playFocused(
+  weighted: Weighted,
+  sizes: Sizes,
+  options: FuzzOptions,
+  beforeRequest?: (stack: Stack, random: Random) => void,
+): Promise<void> {
   const seed = Number(process.env.SEED ?? options.seed);
   const generators = weighted.flatMap(([length, generator]) => Array.from({ length }, () => generator));
   const random = new Random(seed);
@@ -32,6 +37,7 @@ export async function playFocused(weighted: Weighted, sizes: Sizes, options: Fuz
     if (drawn === undefined) continue;
     const words = drawn.map((word) => Buffer.from(bytesOf(word)));
     const expected = predict(tools.model, words);
+    beforeRequest?.(stack, random);
     const reply = Buffer.from(await stack.ask(...words), 'latin1');
     const isRight = Buffer.isBuffer(expected) ? expected.equals(reply) : expected?.accepts(reply);
     assert(isRight, `SEED=${seed}, request ${round}: ${words.slice(0, 16).join(' ').slice(0, 200)}`);

@@ -2,6 +2,7 @@
 import { argLength, isExternal, nextArg } from "../command/context";
 import { enterLogged, isLogged } from "../command/logged";
 import { allocateWorkEvicting } from "../eviction/reclaim";
+import { hasManyDocuments } from "../job/held-tables";
 import { COPY_SLICE, JOB_WAITING_PART } from "../job/job";
 import { allocateArgument } from "../job/load";
 import { batchOf, indexFirstFrame, SUSPENDED_HEADER } from "../job/suspended";
@@ -84,7 +85,8 @@ export function loadPart(part: Part, nowMs: f64): u32 {
     part.argsLeft--;
   }
   if (part.argsLeft != 0 || part.chunk != 0) return PART_LOADING;
-  return !part.isDivided || indexFirstFrame(entryOfPart(part)) ? PART_LOADED : PART_LOADING;
+  if (hasManyDocuments(own)) part.putsMany = true;
+  return !part.putsMany || indexFirstFrame(entryOfPart(part)) ? PART_LOADED : PART_LOADING;
 }
 
 /** Replaces the address of an argument's chunks by that of a new blob. */

@@ -24,6 +24,8 @@ export class Part extends Job {
   /** Home: the job that the command has become, or 0. */
   job: usize;
   kept: Kept | null;
+  /** One of the kept blocks, in which the tasks of a JSON job run (type/json/commands/tasks.ts). */
+  coroutine: usize;
   /** If the home has moved here (home.ts): the handler to call, the offset of its key, and its other arguments. */
   handler: usize;
   keyOffset: u32;

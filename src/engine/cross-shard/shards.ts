@@ -23,6 +23,7 @@ export function listShards(frame: usize): u32 {
     const shard = shardOfArgument(f, keyArgument(key));
     shards |= <u64>1 << shard;
     if (key == first || isKeyWritten(frame, key)) home = shard;
+    if (needsAll) break;
   }
   store<u8>(SCRATCH_LIST, home);
   let listed: u32 = 1;

@@ -1,20 +1,35 @@
 /**
- * The keys of long MSETNX and MSETEX commands. They would fill the filter (filter.ts), so each command holds them by a
- * key table of its own. A command with few keys is checked against the tables, and any other command waits.
+ * The keys of long MSETNX, MSETEX, JSON.MSET and JSON.MGET commands. They would fill the filter (filter.ts), so each
+ * command holds them by a key table of its own. A command with few keys is checked against the tables, and any other
+ * command waits.
  */
-import { argData, argLength, nextArg } from "../command/context";
-import { HEADER_OF_ARRAY, MSETEX, MSETNX } from "../generated/commands";
+import { argData, argLength } from "../command/context";
+import { HEADER_OF_ARRAY, JSON_MGET, JSON_MSET, MSETEX, MSETNX } from "../generated/commands";
 import { hashOf } from "../index/hash";
 import { FRAME_COMMAND } from "../layout/batch";
 import { free } from "../memory/heap";
 import { state } from "../state";
+import { commandEntry } from "../wire/commands";
+import { argumentsPerKey, skipArguments } from "../wire/key-run";
 import { firstKey, frameKeyCount, keyArgument, keyHash, keysLeft, nextKey } from "../wire/keys";
 import { addKey, entryAt, INDEXED_PER_STEP, isPending, KeyTable, newKeyTable, offsetOf } from "./key-table";
 import { KEYS_AT_ONCE } from "./many-keys";
 
+/** With more keys than this in the filter, over one in 20,000 other keys would wait. */
+const FEW_DOCUMENTS: u32 = 100;
+
 export function isPutMany(frame: usize): bool {
   const id: u32 = load<u16>(frame, FRAME_COMMAND);
-  return id == MSETNX || id == MSETEX;
+  return id == MSETNX || id == MSETEX || takesDocuments(frame);
+}
+
+export function takesDocuments(frame: usize): bool {
+  const id: u32 = load<u16>(frame, FRAME_COMMAND);
+  return id == JSON_MSET || id == JSON_MGET;
+}
+
+export function hasManyDocuments(frame: usize): bool {
+  return takesDocuments(frame) && frameKeyCount(frame) > FEW_DOCUMENTS;
 }
 
 /** Allocates the empty table of such a frame, whose arguments must all be loaded. Returns null if out of memory. */
@@ -33,10 +48,11 @@ export function fillSome(table: KeyTable): bool {
   const frame = table.frame;
   const keys = frameKeyCount(frame);
   const end = min(keys, table.entered + INDEXED_PER_STEP);
+  const stride = argumentsPerKey(commandEntry(load<u16>(frame, FRAME_COMMAND)));
   while (table.entered < end) {
     const key = table.entered == 0
       ? keyArgument(firstKey(frame))
-      : nextArg(nextArg(frame + offsetOf(entryAt(address, table.entered))));
+      : skipArguments(frame + offsetOf(entryAt(address, table.entered)), stride);
     addKey(address, hashOf(argData(key), argLength(key)), <u32>(key - frame));
   }
   return end == keys;

@@ -44,7 +44,7 @@ export class Job {
   pinsReads: bool;
   /** See `keepTime`. */
   keepsTime: bool;
-  /** It is a long MSETNX or MSETEX. Without memory for a table (held-tables.ts), it holds the whole shard. */
+  /** It holds its keys by a table (held-tables.ts). Without memory for that, it holds the whole shard. */
   putsMany: bool;
 }
 

@@ -23,7 +23,7 @@ import {
   clearFilter, holdConnection, holdEveryKey, holdFlushes, holdKeys, holdListed, holdPrefix, isConnectionHeld, isFlush,
   isHeld, isListedHeld, isWide, keysToHold, listKeys, releaseKeys, releaseListed, waitsForShard,
 } from "./filter";
-import { fillSome, freeHeldTable, holdTable, newHeldTable } from "./held-tables";
+import { fillSome, freeHeldTable, holdTable, newHeldTable, takesDocuments } from "./held-tables";
 import { endExclusive, freeJob, isHold, isWaitingPart, Job, JOB_LOAD, JOB_PART } from "./job";
 import { KeyTable } from "./key-table";
 import { dequeueJob, EachKeyJob, isEachKeyJob, YIELDING } from "./many-keys";
@@ -37,7 +37,7 @@ export class Suspended {
   /** The frame for which `list` was computed (`listKeys` in filter.ts), or 0. */
   listed: u32;
   list: u32;
-  /** The keys of its first frame, if that is a long MSETNX or MSETEX (held-tables.ts). */
+  /** The keys of its first frame, if that holds them by a table (held-tables.ts). */
   table: KeyTable | null;
   /** Its client has disconnected (abandon.ts). */
   isAbandoned: bool;
@@ -212,7 +212,7 @@ export function hold(entry: Suspended, hasFirstFrame: bool = false): void {
   if (connection != NO_CONNECTION) holdConnection(connection);
   // A large frame has got its table in steps, while it was loaded.
   const job = changetype<Job>(entry.job);
-  if (entry.job != 0 && job.putsMany && !isHold(entry.job) && state().exclusiveJob != entry.job) {
+  if (entry.job != 0 && job.putsMany && !job.pinsReads && !isHold(entry.job) && state().exclusiveJob != entry.job) {
     while (!indexFirstFrame(entry));
   }
   holdShard(entry);
@@ -270,8 +270,9 @@ export function forgetTable(entry: Suspended): void {
   entry.table = null;
 }
 
-/** The entry's table, unless it is still being built. */
+/** The entry's table, unless it is still being built or no longer needed. */
 function tableOf(entry: Suspended): KeyTable | null {
+  if (hasPinnedReads(entry)) return null;
   return entry.job != 0 && changetype<Job>(entry.job).kind == JOB_LOAD ? null : entry.table;
 }
 
@@ -313,6 +314,8 @@ function holdShard(entry: Suspended): void {
   const job = changetype<Job>(entry.job);
   const table = tableOf(entry);
   if (isWaitingPart(entry.job) || (entry.job != 0 && job.kind == JOB_PART && isWrite(entry.frame))) holdFlushes();
+  // These look their keys up, or store them, later than they begin.
+  if (entry.job != 0 && job.kind != JOB_LOAD && !job.pinsReads && takesDocuments(entry.frame)) holdFlushes();
   if (isBarrier(entry)) {
     holdEveryKey();
     holdFlushes();

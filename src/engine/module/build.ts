@@ -1,12 +1,12 @@
 /** Builds a module value from its elements (layout/snapshot.ts), for snapshot/build.ts. */
 import { EMPTY_SPAN, Span, spanData, spanLength } from "../base/span";
 import { MODULE_FIELD_END, MODULE_UNFINISHED } from "../layout/modules";
-import { allocateWork } from "../memory/heap";
+import { allocateWork, free } from "../memory/heap";
 import { insertRecord } from "../tree/change";
 import { moduleOf, setModule, TreeValue } from "../tree/header";
 import { RECORD_INLINE_MAX } from "../tree/record";
 import { Conversion, CONVERSION_STATE_BYTES } from "./conversion";
-import { convertedModule, convertField, isKnownModule, isValidRecord } from "./hooks";
+import { abandonWork, convertedModule, convertField, isKnownModule, isValidRecord } from "./hooks";
 import { isOwnId, moduleOfRedisId, versionOfId } from "./names";
 import { recordsOf } from "./value";
 
@@ -28,6 +28,11 @@ export function newModuleBuilder(): ModuleBuilder | null {
   const block = allocateWork(size);
   if (block != 0) memory.fill(block, 0, size);
   return changetype<ModuleBuilder | null>(block);
+}
+
+export function freeModuleBuilder(builder: ModuleBuilder): void {
+  abandonWork(conversionOf(builder));
+  free(changetype<usize>(builder));
 }
 
 /** The tag that a saved value with this id gets; 0 if it cannot be loaded. */
@@ -55,8 +60,12 @@ export function addToModule(builder: ModuleBuilder, draft: TreeValue, name: Span
   const field = spanData(name);
   if (!isOwnId(builder.id)) return convert(builder, draft, load<u8>(field, 8), load<u64>(field), value);
   const records = recordsOf(draft);
-  return spanLength(name) <= RECORD_INLINE_MAX && insertRecord(records, records.count, name, value)
-    && isValidRecord(moduleOf(draft) & ~MODULE_UNFINISHED, records);
+  const conversion = conversionOf(builder);
+  if (spanLength(name) > RECORD_INLINE_MAX) return false;
+  if (!conversion.repeats && !insertRecord(records, records.count, name, value)) return false;
+  conversion.records = records;
+  conversion.bytes = value;
+  return isValidRecord(moduleOf(draft) & ~MODULE_UNFINISHED, conversion);
 }
 
 /** The draft may have the earlier records of a value that is moving. */

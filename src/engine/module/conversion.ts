@@ -1,4 +1,4 @@
-/** What a module gets when it turns a value in Redis's encoding into its records (hooks.ts). */
+/** What a module gets when it turns a value in Redis's encoding into its records, or checks one (hooks.ts). */
 import { Span } from "../base/span";
 import { Tree } from "../tree/header";
 
@@ -15,6 +15,8 @@ export class Conversion {
   /** The version of Redis's encoding. */
   version: u32;
   records: Tree;
+  /** A block that the module keeps while it `repeats`, or 0. See `abandonWork`. */
+  work: usize;
   /** Set by the module to get the same field again in the next step, so that a long string stalls nobody. */
   repeats: bool;
 }

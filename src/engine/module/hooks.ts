@@ -3,11 +3,10 @@
  * the module's commands must be safe on all that these functions accept. None may reply or call `makeSpace`.
  */
 import { MODULE_BLOOM, MODULE_JSON } from "../layout/modules";
-import { Tree } from "../tree/header";
 import { isValidBloomRecord } from "../type/bloom/check";
 import { convertBloomField, REDIS_BLOOM_VERSION } from "../type/bloom/convert";
-import { isValidJsonRecord } from "../type/json/load/check";
-import { convertJsonField, isConvertedJson } from "../type/json/load/convert";
+import { endJsonLoading, loadJsonPart } from "../type/json/hooks";
+import { isConvertedJson } from "../type/json/load/convert";
 import { Conversion } from "./conversion";
 
 /** Whether this build has commands for values with this tag. */
@@ -19,11 +18,14 @@ export function isKnownModule(module: u32): bool {
   }
 }
 
-/** Checks the last record, which has just been appended. The earlier ones have been checked. It may stay the last. */
-export function isValidRecord(module: u32, records: Tree): bool {
+/**
+ * Checks the last of the `records`, which has just been appended with the tail `bytes`. The earlier ones have been
+ * checked. It may stay the last.
+ */
+export function isValidRecord(module: u32, conversion: Conversion): bool {
   switch (module) {
-    case MODULE_BLOOM: return isValidBloomRecord(records);
-    case MODULE_JSON: return isValidJsonRecord(records);
+    case MODULE_BLOOM: return isValidBloomRecord(conversion.records);
+    case MODULE_JSON: return loadJsonPart(conversion, false);
     default: return false;
   }
 }
@@ -44,7 +46,12 @@ export function convertedModule(moduleNumber: u32, version: u32): u32 {
 export function convertField(module: u32, conversion: Conversion): bool {
   switch (module) {
     case MODULE_BLOOM: return convertBloomField(conversion);
-    case MODULE_JSON: return convertJsonField(conversion);
+    case MODULE_JSON: return loadJsonPart(conversion, true);
     default: return false;
   }
+}
+
+/** Frees `work`, if a value is given up while its module repeats an element. Only JSON has any. */
+export function abandonWork(conversion: Conversion): void {
+  endJsonLoading(conversion);
 }

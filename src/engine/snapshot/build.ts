@@ -8,7 +8,9 @@ import { PAGE } from "../layout/memory";
 import { allocateWork, free } from "../memory/heap";
 import { nodeAt } from "../memory/node";
 import { SLAB_BLOCK_MAX, SLAB_SIZE } from "../memory/slab";
-import { addToModule, convertsNext, endModule, ModuleBuilder, newModuleBuilder, repeatsElement } from "../module/build";
+import {
+  addToModule, convertsNext, endModule, freeModuleBuilder, ModuleBuilder, newModuleBuilder, repeatsElement,
+} from "../module/build";
 import { moduleFormat } from "../module/value";
 import { hasTreeFailed, setTreeFailed } from "../tree/change";
 import { TreeValue } from "../tree/header";
@@ -73,7 +75,7 @@ export function freeBuilder(builder: Builder | null): void {
   if (builder == null) return;
   freeVersion(builder.draft);
   if (builder.stream != null) free(changetype<usize>(builder.stream));
-  if (builder.module != null) free(changetype<usize>(builder.module));
+  if (builder.module != null) freeModuleBuilder(changetype<ModuleBuilder>(builder.module));
   free(changetype<usize>(builder));
 }
 

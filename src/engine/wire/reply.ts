@@ -6,6 +6,7 @@
  *   area    | payload ...→            ←... references |
  *           start            out      limit           end
  */
+import { copyBytes } from "../base/bytes";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, setBlobLength, shareBlob } from "../keyspace/blob";
 import {
   REFERENCE_ADDRESS, REFERENCE_AT, REFERENCE_BLOB, REFERENCE_LENGTH, REFERENCE_SIZE, REFERENCE_TEXT,
@@ -163,4 +164,62 @@ export function bytesSince(start: usize, referencesBefore: u32): u32 {
     bytes += load<u32>(areaEnd - (i + 1) * REFERENCE_SIZE, REFERENCE_LENGTH);
   }
   return bytes;
+}
+
+/** The writer's state for a second area, in which a job collects a reply that it may still withdraw. */
+@unmanaged
+export class ParkedArea {
+  out: usize;
+  limit: usize;
+  start: usize;
+  end: usize;
+  references: u32;
+  resumeAt: usize;
+  spill: usize;
+  spillSize: u32;
+  failed: u32;
+}
+
+/** `parked` must be zeros. The payload must not be longer than SLACK. */
+export function formatArea(parked: ParkedArea, start: usize, end: usize): void {
+  parked.out = parked.start = start;
+  parked.limit = end - REFERENCES_BYTES;
+  parked.end = end;
+  assert(parked.limit - start <= SLACK);
+}
+
+/** Parks the open area, and opens the parked one. */
+export function swapArea(parked: ParkedArea): void {
+  const at = changetype<usize>(parked);
+  out = exchange(at + offsetof<ParkedArea>("out"), out);
+  limit = exchange(at + offsetof<ParkedArea>("limit"), limit);
+  areaStart = exchange(at + offsetof<ParkedArea>("start"), areaStart);
+  areaEnd = exchange(at + offsetof<ParkedArea>("end"), areaEnd);
+  references = exchange(at + offsetof<ParkedArea>("references"), references);
+  resumeAt = exchange(at + offsetof<ParkedArea>("resumeAt"), resumeAt);
+  spill = exchange(at + offsetof<ParkedArea>("spill"), spill);
+  spillSize = exchange(at + offsetof<ParkedArea>("spillSize"), spillSize);
+  failed = exchange(at + offsetof<ParkedArea>("failed"), <u32>failed) != 0;
+}
+
+@inline
+function exchange(at: usize, value: u32): u32 {
+  const old = load<u32>(at);
+  store<u32>(at, value);
+  return old;
+}
+
+/** Copies a finished reply to the open area, which must have no references yet. The blobs are shared. */
+export function appendArea(parked: ParkedArea): void {
+  assert(references == 0 && parked.spill == 0);
+  const start = out;
+  copyBytes(start, parked.start, parked.out - parked.start);
+  for (let i: u32 = 1; i <= parked.references; i++) {
+    const r = parked.end - i * REFERENCE_SIZE;
+    const blob = load<u32>(r, REFERENCE_BLOB);
+    const kind = blob & REFERENCE_TEXT;
+    out = start + load<u32>(r, REFERENCE_AT);
+    addReference(load<u32>(r, REFERENCE_ADDRESS), load<u32>(r, REFERENCE_LENGTH), blob - kind, kind);
+  }
+  out = start + (parked.out - parked.start);
 }

@@ -8,7 +8,7 @@ import { expiryOrNone } from "../../keyspace/link";
 import { EDIT_EXISTING, EDIT_REPLACING, EDIT_TYPE_JSON } from "../../layout/edits";
 import { isDictType } from "../../value/any-version";
 import { ok } from "../../wire/resp";
-import { editDocument } from "../json/commands/edit";
+import { editJson } from "../json/dispatch";
 import { startDictEdits } from "./dicts";
 import { startTreeEdits } from "./trees";
 
@@ -24,7 +24,7 @@ export function editCommand(): void {
   const item = findKey();
   // The caller saw the key. If it has expired or been evicted since, the edits are gone with it.
   if (item == 0 && mode == EDIT_EXISTING) return ok();
-  if (type == EDIT_TYPE_JSON) return editDocument(mode == EDIT_REPLACING, expiry);
+  if (type == EDIT_TYPE_JSON) return editJson(mode == EDIT_REPLACING, expiry);
   const base: usize = mode == EDIT_REPLACING ? 0 : item;
   if (base != 0 && typeOf(base) != type) return wrongType();
   const keyExpiry = expiry >= 0 ? expiry : item == 0 ? 0 : expiryOrNone(item);

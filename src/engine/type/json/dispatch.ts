@@ -1,43 +1,23 @@
-/** Calls the handler of a JSON command. */
-import { command } from "../../command/context";
-import { arrappend, arrindex, arrinsert, arrpop, arrtrim } from "./commands/arrays";
-import { get } from "./commands/get";
-import { arrlen, debugMemory, objkeys, objlen, resp, strlen, typeOfValues } from "./commands/inspect";
-import { mget, mset } from "./commands/many";
-import { merge } from "./commands/merge";
-import { run } from "./commands/run";
-import { calculate, strappend, toggle } from "./commands/scalars";
-import { clear, del, set } from "./commands/set";
-import * as C from "../../generated/commands";
+/** Runs a JSON command at once, or else as a job in the stepped copy (mode.ts). */
+import { startJsonJob } from "../../generated/json/steps/command";
+import { editDocument } from "./commands/edit";
+import { countedKeys } from "./commands/run";
+import { runCommand } from "./commands/table";
+import { failure, TAKES_LONG } from "./work";
 
 /** Returns false if the current command is not one. */
 export function dispatchJson(): bool {
-  switch (command) {
-    case C.JSON_SET: run(set, true); break;
-    case C.JSON_GET: run(get); break;
-    case C.JSON_MGET: run(mget); break;
-    case C.JSON_MSET: run(mset); break;
-    case C.JSON_MERGE: run(merge, true); break;
-    case C.JSON_DEL:
-    case C.JSON_FORGET: run(del); break;
-    case C.JSON_CLEAR: run(clear); break;
-    case C.JSON_TYPE: run(typeOfValues); break;
-    case C.JSON_TOGGLE: run(toggle); break;
-    case C.JSON_NUMINCRBY: run((): void => calculate(false)); break;
-    case C.JSON_NUMMULTBY: run((): void => calculate(true)); break;
-    case C.JSON_STRLEN: run(strlen); break;
-    case C.JSON_STRAPPEND: run(strappend, true); break;
-    case C.JSON_OBJKEYS: run(objkeys); break;
-    case C.JSON_OBJLEN: run(objlen); break;
-    case C.JSON_ARRAPPEND: run(arrappend, true); break;
-    case C.JSON_ARRINDEX: run(arrindex); break;
-    case C.JSON_ARRINSERT: run(arrinsert, true); break;
-    case C.JSON_ARRLEN: run(arrlen); break;
-    case C.JSON_ARRPOP: run(arrpop); break;
-    case C.JSON_ARRTRIM: run(arrtrim); break;
-    case C.JSON_RESP: run(resp); break;
-    case C.JSON_DEBUG_MEMORY: run(debugMemory); break;
-    default: return false;
-  }
+  if (!runCommand()) return false;
+  if (failure == TAKES_LONG) startJsonJob(countedKeys);
   return true;
+}
+
+/** `_edit` for a document. A negative expiry keeps the key's. */
+export function editJson(replaces: bool, expiry: i64): void {
+  editDocument(replaces, expiry);
+  if (failure != TAKES_LONG) return;
+  const job = startJsonJob(1);
+  if (job == null) return;
+  job.replaces = replaces;
+  job.newExpiry = expiry;
 }

@@ -1,14 +1,20 @@
 /**
  * What one JSON command uses while it runs: buffers, a budget of work, and its first failure. After a failure the
  * buffers ignore what does not fit, so callers need to check only before they rely on a buffer's content.
+ *
+ * Work is *charged* to the budget, which is a stored format. It also uses up the *slice*, at whose end a job pauses and
+ * an attempt at once gives up (mode.ts). *Effort* counts only for the slice, so it can be tuned freely.
  */
 import { copyBytes, copyLong } from "../../base/bytes";
-import { Span, span, spanData, spanLength } from "../../base/span";
+import { EMPTY_SPAN, span, Span, spanData, spanLength } from "../../base/span";
 import { JSON_TOO_DEEP, JSON_TOO_LARGE, JSON_TOO_MUCH_WORK, OUT_OF_MEMORY } from "../../generated/texts";
 import { BLOB_HEADER, blobCapacity, blobData, dropBlob, formatBlob, setBlobLength } from "../../keyspace/blob";
-import { JSON_DEPTH_MAX, JSON_REPLY_MAX, JSON_WORK_MAX } from "../../layout/json";
-import { JSON_WORK, JSON_WORK_SIZE } from "../../layout/memory";
+import { JSON_DEPTH_MAX, JSON_REPLY_MAX } from "../../layout/json";
+import { JSON_WORK, JSON_WORK_SIZE, MIB } from "../../layout/memory";
 import { allocateWork, extend } from "../../memory/heap";
+import { pieceBytes, workMax } from "./budgets";
+import { IS_STEPPED } from "./mode";
+import { pause } from "./steps/stack";
 
 /** Starts in the fixed area, and moves to a blob when it outgrows that. */
 @unmanaged
@@ -20,7 +26,8 @@ export class Buffer {
 }
 
 const BUFFERS: u32 = 12;
-const FIXED_BYTES: u32 = 8192;
+const FIXED_BYTES: u32 = IS_STEPPED ? 2048 : 8192;
+export const SMALL_BUFFERS_BYTES: u32 = BUFFERS * FIXED_BYTES;
 /** Takes the records that `push` has no memory for. */
 const SINK: usize = JSON_WORK + 256;
 /** The head of a record, or a key to search for (document/records.ts). */
@@ -29,8 +36,11 @@ export const WORK_HEAD: usize = JSON_WORK + 320;
 export const WORK_TOKEN: usize = JSON_WORK + 384;
 /** A draft of the open document. */
 export const WORK_DRAFT: usize = JSON_WORK + 512;
-/** The state of a command with several keys (commands/many.ts). It outlives `endWork`. */
-export const WORK_SHARED: usize = JSON_WORK + 768;
+/** The state of a command with several keys (commands/tasks.ts, drafts.ts). It outlives `endWork`. */
+export const WORK_OUTCOME: usize = JSON_WORK + 576;
+export const WORK_DRAFTS: usize = JSON_WORK + 608;
+/** All of the above, which a coroutine saves. */
+export const WORK_STATE_BYTES: u32 = 640;
 const FIXED_START: usize = JSON_WORK + 1024;
 
 @inline
@@ -58,15 +68,29 @@ function bufferAt(index: u32): Buffer {
 @inline export function temporary(): Buffer { return bufferAt(11); }
 
 export const NO_FAILURE: u32 = u32.MAX_VALUE;
+/** The failure of an attempt at once whose slice has ended. */
+export const TAKES_LONG: u32 = NO_FAILURE - 1;
 export const NO_OFFSET: u32 = u32.MAX_VALUE;
+export const UNSLICED: i64 = 1 << 60;
 
 /** The text of the error reply, and the offset that it ends with. */
 export let failure: u32 = NO_FAILURE;
 export let failureOffset: u32 = NO_OFFSET;
 /** It depends only on the request, the records and the feature level, so replicas agree on it (layout/json.ts). */
 export let workDone: u64 = 0;
-let workMax: u32 = JSON_WORK_MAX;
+/** The value of `workDone` at which the slice ends. Effort lowers it. */
+let sliceEnd: i64 = 0;
 let hasBlobs: bool = false;
+/** A coroutine's replacement for the fixed area. */
+let smallBuffers: usize = 0;
+/** The blob that `copyToBlob` is filling, which must not leak if the job is abandoned. */
+let unfinishedBlob: usize = 0;
+/** The size that a buffer will have after this pause. */
+export let wantedBytes: u32 = 0;
+
+export function useSmallBuffers(start: usize): void {
+  smallBuffers = start;
+}
 
 export function beginWork(): void {
   if (FIXED_START + BUFFERS * FIXED_BYTES > JSON_WORK + JSON_WORK_SIZE) ERROR("The buffers exceed JSON_WORK_SIZE.");
@@ -75,7 +99,7 @@ export function beginWork(): void {
     fields = i32x4.add(fields, i32x4(FIXED_BYTES, 0, 0, 0));
   }
   failure = NO_FAILURE;
-  workDone = 0;
+  setWorkDone(0);
   hasBlobs = false;
 }
 
@@ -83,12 +107,13 @@ export function beginWork(): void {
 @inline
 export function endWork(): void {
   if (hasBlobs) for (let i: u32 = 0; i < BUFFERS; i++) release(bufferAt(i));
+  if (IS_STEPPED && unfinishedBlob != 0) dropBlob(unfinishedBlob);
 }
 
 /** The four fields of a buffer that is empty and in the fixed area. */
 @inline
 function fixedFields(index: u32): v128 {
-  return i32x4(<u32>FIXED_START + index * FIXED_BYTES, 0, FIXED_BYTES, 0);
+  return i32x4(<u32>(IS_STEPPED ? smallBuffers : FIXED_START) + index * FIXED_BYTES, 0, FIXED_BYTES, 0);
 }
 
 /** Empties a buffer, and gives up its blob. */
@@ -119,22 +144,108 @@ export function charge(units: u64): void {
   workDone += units;
 }
 
+/** Leaves the rest of the slice as it is. */
 @inline
 export function setWorkDone(units: u64): void {
+  sliceEnd += units - workDone;
   workDone = units;
-}
-
-/** For tests. Only an engine with assertions obeys it. */
-export function setJsonWorkMax(units: u32): void {
-  workMax = units;
 }
 
 /** Charges for a step of a loop. Returns false if the loop must end, because the budget is spent or anything failed. */
 @inline
 export function mayContinue(units: u32): bool {
   charge(units);
-  if (workDone > <u64>(ASC_NO_ASSERT ? JSON_WORK_MAX : workMax)) fail(JSON_TOO_MUCH_WORK);
+  if (<i32>(workDone > <u64>workMax()) | <i32>(<i64>workDone > sliceEnd)) endBudgetOrSlice();
   return !hasFailed();
+}
+
+function endBudgetOrSlice(): void {
+  if (workDone > <u64>workMax()) fail(JSON_TOO_MUCH_WORK);
+  else endSlice();
+}
+
+@inline
+function endSlice(): void {
+  if (IS_STEPPED) pause();
+  else fail(TAKES_LONG);
+}
+
+@inline
+export function beginSlice(units: i64): void {
+  sliceEnd = workDone + units;
+}
+
+@inline
+export function sliceLeft(): i64 {
+  return sliceEnd - <i64>workDone;
+}
+
+@inline
+export function spend(effort: i64): void {
+  sliceEnd -= effort;
+}
+
+/** `mayContinue` for effort. An attempt at once may fail here, so it must not have changed its key. */
+@inline
+export function pace(effort: u32): bool {
+  spend(effort);
+  if (sliceLeft() < 0) endSlice();
+  return !hasFailed();
+}
+
+/** `pace` for work of which an attempt at once cannot have much. */
+@inline
+export function paceJob(effort: u32): void {
+  if (IS_STEPPED) pace(effort);
+}
+
+/** Lets an attempt at once give up before something that would outlast its slice. */
+@inline
+export function fitsSlice(effort: u64): bool {
+  if (IS_STEPPED || <i64>effort <= sliceLeft()) return true;
+  fail(TAKES_LONG);
+  return false;
+}
+
+/** How many of these bytes a loop processes before it calls `paceJob`. */
+@inline
+export function pieceOf(bytes: u32): u32 {
+  return IS_STEPPED ? min(bytes, pieceBytes()) : bytes;
+}
+
+/** The effort is mostly that of faulting new pages in. */
+export function copyInPieces(to: usize, from: usize, bytes: u32): void {
+  for (let done: u32 = 0; done < bytes; ) {
+    const piece = pieceOf(bytes - done);
+    copyLong(to + done, from + done, piece);
+    done += piece;
+    paceJob(piece / 2);
+  }
+}
+
+/** It rounds `bytes` up to a multiple of 16. */
+export function clearBytes(start: usize, bytes: u32): void {
+  for (let at = start, end = start + bytes; at < end; ) {
+    const piece = pieceOf(<u32>(end - at));
+    for (const stop = at + piece; at < stop; at += 16) v128.store(at, i64x2.splat(0));
+    paceJob(piece / 2);
+  }
+}
+
+/** A new blob of that length, which begins with `bytes` and `more`. 0 after a failure. */
+export function copyToBlob(bytes: Span, length: u32, more: Span = EMPTY_SPAN): usize {
+  if (!fitsSlice(spanLength(bytes))) return 0;
+  const blob = allocateWork(BLOB_HEADER + length);
+  if (blob == 0) {
+    fail(OUT_OF_MEMORY);
+    return 0;
+  }
+  formatBlob(blob, length);
+  unfinishedBlob = blob;
+  copyInPieces(blobData(blob), spanData(bytes), spanLength(bytes));
+  copyInPieces(blobData(blob) + spanLength(bytes), spanData(more), spanLength(more));
+  unfinishedBlob = 0;
+  return blob;
 }
 
 /** Guards every recursion over a document: a forged payload can have any depth, and cycles. */
@@ -152,26 +263,30 @@ export function reserve(buffer: Buffer, bytes: u32): bool {
 
 function grow(buffer: Buffer, needed: u64): bool {
   if (needed > JSON_REPLY_MAX) fail(JSON_TOO_LARGE);
-  if (hasFailed()) return false;
+  if (hasFailed() || !fitsSlice(needed - buffer.length)) return false;
   const capacity = min(max(<u32>needed, buffer.capacity * 2), JSON_REPLY_MAX);
+  spend(buffer.length / 2);
+  if (IS_STEPPED) if (capacity >= MIB) announceGrowth(capacity);
   if (buffer.blob != 0 && extend(buffer.blob, BLOB_HEADER + capacity)) {
     setBlobLength(buffer.blob, capacity);
     buffer.capacity = min(blobCapacity(buffer.blob), JSON_REPLY_MAX);
     return true;
   }
-  const blob = allocateWork(BLOB_HEADER + capacity);
-  if (blob == 0) {
-    fail(OUT_OF_MEMORY);
-    return false;
-  }
-  formatBlob(blob, capacity);
-  copyLong(blobData(blob), buffer.data, buffer.length);
+  const blob = copyToBlob(contentOf(buffer), capacity);
+  if (blob == 0) return false;
   if (buffer.blob != 0) dropBlob(buffer.blob);
   buffer.blob = blob;
   buffer.data = blobData(blob);
   buffer.capacity = min(blobCapacity(blob), JSON_REPLY_MAX);
   hasBlobs = true;
   return true;
+}
+
+/** The job may have to wait for its turn to borrow so much (steps/coroutine.ts). */
+function announceGrowth(bytes: u32): void {
+  wantedBytes = bytes;
+  pause();
+  wantedBytes = 0;
 }
 
 @inline
@@ -190,6 +305,7 @@ export function append(buffer: Buffer, from: usize, to: usize): void {
   const bytes = <u32>(to - from);
   if (!reserve(buffer, bytes)) return;
   if (bytes <= 64) copyBytes(endOf(buffer), from, bytes);
+  else if (IS_STEPPED) copyInPieces(endOf(buffer), from, bytes);
   else copyLong(endOf(buffer), from, bytes);
   buffer.length += bytes;
 }
@@ -226,14 +342,19 @@ export function recordAt<T>(buffer: Buffer, index: u32): T {
   return changetype<T>(buffer.data + index * offsetof<T>());
 }
 
+const SIFT_EFFORT: u32 = 100;
+
 /** Heapsort by the u64 with which each record begins. The size of a record is a multiple of 8. */
 export function sortRecords<T>(buffer: Buffer): void {
   const count = countOf<T>(buffer);
   let sorted: u32 = 1;
-  while (sorted < count && keyAt<T>(buffer, sorted - 1) <= keyAt<T>(buffer, sorted)) sorted++;
+  while (sorted < count && keyAt<T>(buffer, sorted - 1) <= keyAt<T>(buffer, sorted)) {
+    sorted++;
+    paceJob(1);
+  }
   if (sorted >= count) return;
-  for (let i = count / 2; i-- != 0; ) siftDown<T>(buffer, i, count);
-  for (let end = count; --end != 0; ) {
+  for (let i = count / 2; i-- != 0; paceJob(SIFT_EFFORT)) siftDown<T>(buffer, i, count);
+  for (let end = count; --end != 0; paceJob(SIFT_EFFORT)) {
     swap<T>(buffer, 0, end);
     siftDown<T>(buffer, 0, end);
   }

@@ -8,6 +8,7 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { NEWEST_LEVEL } from '../../../../src/commands/levels.js';
 import * as layout from '../../../../src/engine/layout/json.js';
+import { inTinySteps } from '../../../support/json-slices.js';
 import { bulkBytes } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';
 import { GROUPS, type Write } from './budget-writes.js';
@@ -32,33 +33,38 @@ async function outcome(stack: Stack, write: Write, budget: number): Promise<stri
 }
 
 describe.each([
-  { level: 8, shards: 1, isRestored: false },
-  { level: NEWEST_LEVEL, shards: 3, isRestored: true },
-])('a write needs the released budget: level $level, $shards shards', ({ level, shards, isRestored }) => {
-  const stack = stackAt(level, shards);
+  { level: 8, shards: 1, isRestored: false, isStepped: false },
+  { level: NEWEST_LEVEL, shards: 3, isRestored: true, isStepped: false },
+  { level: 8, shards: 2, isRestored: true, isStepped: true },
+])(
+  'a write needs the released budget: level $level, $shards shards, tiny steps $isStepped',
+  ({ level, shards, isRestored, isStepped }) => {
+    const stack = stackAt(level, shards);
+    if (isStepped) inTinySteps(stack);
 
-  it.each(GROUPS.filter(({ lastLevel = level }) => level <= lastLevel))('$name', async (group) => {
-    await stack.askAll(['HELLO', group.protocol ?? 2], ['JSON.SET', 'original', '$', Buffer.from(group.document)]);
-    if (isRestored) {
-      const payload = bulkBytes(Buffer.from(await stack.line('DUMP original'), 'latin1'));
-      expect(await stack.ask('RESTORE', 'original', 0, payload, 'REPLACE')).toBe('+OK\r\n');
-    }
-    const unchanged = await stack.line('DEBUG DIGEST-VALUE original missing');
-    const [, digest, ...budgets] = RELEASED.find(([name]) => name === group.name) ?? [];
-    const hash = createHash('sha1');
-    for (const [i, write] of group.writes.entries()) {
-      const [budget, label] = [Number(budgets[i]), write.join(' ').slice(0, 100)];
-      const applied = await outcome(stack, write, budget);
-      expect(applied, label).not.toMatch(/would take too long/);
-      hash.update(applied);
-      if (budget === 0) continue;
-      const refused = await outcome(stack, write, budget - 1);
-      expect(refused, label).toMatch(/^-ERR .*would take too long/);
-      expect(refused, label).toContain(unchanged);
-    }
-    expect(hash.digest('hex').slice(0, 12)).toBe(digest);
-  });
-});
+    it.each(GROUPS.filter(({ lastLevel = level }) => level <= lastLevel))('$name', async (group) => {
+      await stack.askAll(['HELLO', group.protocol ?? 2], ['JSON.SET', 'original', '$', Buffer.from(group.document)]);
+      if (isRestored) {
+        const payload = bulkBytes(Buffer.from(await stack.line('DUMP original'), 'latin1'));
+        expect(await stack.ask('RESTORE', 'original', 0, payload, 'REPLACE')).toBe('+OK\r\n');
+      }
+      const unchanged = await stack.line('DEBUG DIGEST-VALUE original missing');
+      const [, digest, ...budgets] = RELEASED.find(([name]) => name === group.name) ?? [];
+      const hash = createHash('sha1');
+      for (const [i, write] of group.writes.entries()) {
+        const [budget, label] = [Number(budgets[i]), write.join(' ').slice(0, 100)];
+        const applied = await outcome(stack, write, budget);
+        expect(applied, label).not.toMatch(/would take too long/);
+        hash.update(applied);
+        if (budget === 0) continue;
+        const refused = await outcome(stack, write, budget - 1);
+        expect(refused, label).toMatch(/^-ERR .*would take too long/);
+        expect(refused, label).toContain(unchanged);
+      }
+      expect(hash.digest('hex').slice(0, 12)).toBe(digest);
+    });
+  },
+);
 
 it('has the released limits', () => {
   expect({ ...layout }).toMatchObject({

@@ -1,6 +1,7 @@
 /** What the model of the fuzzer does not cover: syntax, numbers, patterns, limits and full memory. */
 import { describe, expect, it } from 'vitest';
 import { JSON_DEPTH_MAX, JSON_MATCHES_MAX, JSON_PATH_MAX, JSON_SIZE_MAX } from '../../../../src/engine/layout/json.js';
+import { inTinySteps } from '../../../support/json-slices.js';
 import { Random } from '../../../support/random.js';
 import { type Arg, bulkBytes } from '../../../support/resp.js';
 import { Stack, type StackOptions } from '../../../support/stack.js';
@@ -20,12 +21,18 @@ function open(options: StackOptions = { maxmemory: 1024 ** 3 }) {
   return { stack, call, stored };
 }
 
+const MODES = [
+  ['at once', () => {}],
+  ['in tiny steps', inTinySteps],
+] as const;
+
 const nested = (depth: number, inner = ''): string => `${'['.repeat(depth)}${inner}${']'.repeat(depth)}`;
 const objectOf = (keys: readonly string[], value: unknown): string =>
   JSON.stringify(Object.fromEntries(keys.map((key) => [key, value])));
 
-describe('a text', () => {
-  const { stored } = open();
+describe.each(MODES)('a text, %s', (_, setMode) => {
+  const { stack, stored } = open();
+  setMode(stack);
 
   it.each([
     [' { "b" : 1 ,\r\n\t"a" : [ ] } ', '{"b":1,"a":[]}'],
@@ -80,8 +87,9 @@ describe('a text', () => {
   });
 });
 
-describe('a path', () => {
-  const { call, stored } = open();
+describe.each(MODES)('a path, %s', (_, setMode) => {
+  const { stack, call, stored } = open();
+  setMode(stack);
   const select = async (path: string) => {
     await stored(`{"a":[{"n":1,"s":"x"},{"n":2},{"n":3,"s":"y"}],"it's":4,"$x":5,"a b":6}`);
     return call('JSON.GET', 'k', path);
@@ -120,8 +128,9 @@ describe('a path', () => {
   });
 });
 
-describe('=~', () => {
-  const { call, stored } = open();
+describe.each(MODES)('=~, %s', (_, setMode) => {
+  const { stack, call, stored } = open();
+  setMode(stack);
   const matching = async (pattern: string, subjects: readonly string[]) => {
     await stored(JSON.stringify({ pattern, subjects }));
     return call('JSON.GET', 'k', '$.subjects[?(@ =~ $.pattern)]');

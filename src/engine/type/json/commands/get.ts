@@ -3,13 +3,14 @@ import { EMPTY_SPAN, equalSpans, Span, spanLength } from "../../../base/span";
 import { wordOf } from "../../../base/words";
 import { argc, argSpan, firstArg, nextArg } from "../../../command/context";
 import { JSON_NO_PATH, JSON_PATH_TOO_COMPLEX, SYNTAX } from "../../../generated/texts";
+import { ARGUMENT_COST } from "../../../layout/json";
 import { nil } from "../../../wire/resp";
 import { beginMember, endContainer, endName, render, setLayout } from "../document/render";
 import { isLegacy } from "../path/compile";
 import { matchAt, matchCount } from "../path/select";
 import { CLOSE_ARRAY, CLOSE_OBJECT, OPEN_ARRAY, OPEN_OBJECT } from "../text/scan";
 import { appendQuoted } from "../text/strings";
-import { appendByte, countOf, edits, fail, hasFailed, matches, mayContinue, output, push, recordAt } from "../work";
+import { appendByte, countOf, edits, fail, matches, mayContinue, output, pace, push, recordAt, spend } from "../work";
 import { replyOutput } from "./replies";
 import { defaultPath, openToRead, selectPath } from "./run";
 
@@ -51,7 +52,7 @@ function readArguments(): bool {
   let newline = EMPTY_SPAN;
   let space = EMPTY_SPAN;
   let areLegacy = true;
-  for (let left = argc - 1, arg = nextArg(firstArg); left != 0 && !hasFailed(); left--, arg = nextArg(arg)) {
+  for (let left = argc - 1, arg = nextArg(firstArg); left != 0 && pace(ARGUMENT_COST); left--, arg = nextArg(arg)) {
     const word = wordOf(arg);
     if (word == INDENT || word == NEWLINE || word == SPACE) {
       if (--left == 0) {
@@ -80,6 +81,7 @@ function renderPaths(paths: u32, areLegacy: bool): void {
   for (let i: u32 = 0; i < paths; i++) {
     let earlier: u32 = 0;
     while (!equalSpans(pathAt(earlier), pathAt(i))) earlier++;
+    spend(earlier);
     if (!mayContinue(earlier * spanLength(pathAt(i)) / 8)) return;
     if (earlier != i) continue;
     matches().length = 0;

@@ -14,7 +14,7 @@ import { renderCompact } from "../document/render";
 import { matchAt, matchCount } from "../path/select";
 import { doubleOf, isInteger, readLong } from "../text/numbers";
 import { byteAt, isArray, isBoolean, isContainer, isNull, isNumber, isObject, isString, TRUE } from "../text/scan";
-import { fail, isWithinDepth, mayContinue, NO_FAILURE, output } from "../work";
+import { fail, isWithinDepth, mayContinue, NO_FAILURE, output, pace } from "../work";
 import { replyDecoded } from "./replies";
 import { hasLegacyPath, openToRead, pathArgument, selectPath, usePath } from "./run";
 
@@ -111,7 +111,9 @@ function describeNames(object: Node): bool {
 /** The header of a reply must be right even if a forged payload's counts are not. */
 function countByWalking(container: Node): u32 {
   let count: u32 = 0;
-  for (let member = firstMember(container); member != NO_NODE; member = nextMember(container, member)) count++;
+  for (let member = firstMember(container); member != NO_NODE && pace(0); count++) {
+    member = nextMember(container, member);
+  }
   return count;
 }
 

@@ -2,9 +2,8 @@
 import { Span, span, spanLength } from "../../../base/span";
 import { argc, argSpan } from "../../../command/context";
 import { JSON_NOT_AT_ROOT, SYNTAX } from "../../../generated/texts";
-import { PATCH_MEMBER_COST } from "../../../layout/json";
+import { PATCH_MEMBER_COST, STEP_COST } from "../../../layout/json";
 import { NOTE_JSON_MERGE } from "../../../layout/note";
-import { openedItem } from "../../../value/tree-edit";
 import { nil, ok } from "../../../wire/resp";
 import { addMembers, insertOf, insertSince, removeMember, replaceValue } from "../document/edits";
 import { findMember, firstMember, nameOf, nextMember, NO_NODE, Node, textOf, valueIn } from "../document/members";
@@ -12,18 +11,18 @@ import { compilePath, isRootPath } from "../path/compile";
 import { matchAt, matchCount, selectAll } from "../path/select";
 import { parsedDepth, parseJson } from "../text/parse";
 import { CLOSE_OBJECT, COMMA, isNull, isObject, OPEN_OBJECT, skipValue } from "../text/scan";
-import { append, appendByte, appendSpan, fail, hasFailed, inserts, mayContinue, packed } from "../work";
-import { applyToKey, argument, checkDepth, commit, openToWrite, pathArgument } from "./run";
+import { append, appendByte, appendSpan, fail, hasFailed, inserts, mayContinue, pace, packed } from "../work";
+import { applyToKey, argument, checkDepth, commit, keyExists, openToWrite, pathArgument } from "./run";
 import { planAddition, replaceDocument } from "./set";
 
 export function merge(): void {
   if (argc > 3) fail(SYNTAX);
   if (!openToWrite()) return;
   const text = parseJson(argSpan(argument(2)));
-  if (openedItem == 0 && !isRootPath(pathArgument())) fail(JSON_NOT_AT_ROOT);
+  if (!keyExists() && !isRootPath(pathArgument())) fail(JSON_NOT_AT_ROOT);
   if (hasFailed()) return;
   let isMerged = true;
-  if (openedItem == 0) {
+  if (!keyExists()) {
     // As in Redis, a patch that has nothing to change is stored with its nulls.
     replaceDocument(text);
   } else {
@@ -49,7 +48,7 @@ export function planMerge(path: Span, text: Span): bool {
     planAddition(steps, insertOf(span(packed().data, spanLength(text))), nesting);
     return false;
   }
-  for (let i: u32 = 0; i < matchCount() && !hasFailed(); i++) {
+  for (let i: u32 = 0; i < matchCount() && pace(STEP_COST); i++) {
     checkDepth(matchAt(i).depth, nesting);
     mergeValue(matchAt(i).value, packed().data);
   }

@@ -1,6 +1,6 @@
 /**
  * Runs a command whole or not at all. A handler reports a failure with `fail`, at any point before `commit`: its reply
- * so far is then replaced by the error.
+ * so far is then replaced by the error. A job reads the version that it has pinned, and changes a draft of that.
  */
 import { writeUnsigned } from "../../../base/decimal";
 import { Span, span } from "../../../base/span";
@@ -18,17 +18,22 @@ import { bytesOfTrees, TreeValue } from "../../../tree/header";
 import { cloneTrees, releaseTrees } from "../../../tree/version";
 import { makeSpaceForElements } from "../../../value/store";
 import { closeTrees, leaveTrees, openedItem, openTrees, replaceTrees } from "../../../value/tree-edit";
+import { endTreeWrite } from "../../../value/tree-jobs";
 import { hasFormat, treesOf } from "../../../value/value";
 import { failed, out, references, rewind } from "../../../wire/reply";
 import { textNaming } from "../../../wire/resp";
+import { workAtOnce } from "../budgets";
 import { applyEdits, areEditsLocal, editCount, settleEdits, tidyDocument } from "../document/edits";
 import { useRecords } from "../document/records";
 import { beginLoan, checkGrowth, endLoan, lendArguments, lendReply, makeMissingSpace } from "../loan";
+import { IS_STEPPED } from "../mode";
 import { compilePath, isLegacy } from "../path/compile";
 import { selectAll } from "../path/select";
+import { job } from "../steps/job";
 import { POINT } from "../text/scan";
 import {
-  beginWork, endWork, fail, failure, failureOffset, hasFailed, NO_OFFSET, WORK_DRAFT, WORK_TOKEN,
+  beginSlice, beginWork, endWork, fail, failure, failureOffset, forgetFailure, hasFailed, NO_OFFSET, TAKES_LONG,
+  WORK_DRAFT, WORK_TOKEN,
 } from "../work";
 
 const DEFAULT_PATH: usize = memory.data<u8>([<u8>POINT]);
@@ -37,25 +42,38 @@ const DEFAULT_PATH: usize = memory.data<u8>([<u8>POINT]);
 let opened: TreeValue | null = null;
 /** The command's path is a legacy one. */
 export let hasLegacyPath: bool = false;
+/** The keys whose access the command has recorded, which its job must not do again. */
+export let countedKeys: u32 = 0;
+
+@inline
+export function countKey(): void {
+  countedKeys++;
+}
 
 /** A command that `grows` is refused when memory is full. One that adds much is repeated once space is made for it. */
 export function run(handler: () => void, grows: bool = false): void {
-  if (grows) lendArguments();
-  if (grows && !makeSpaceForElements(2)) return outOfMemory();
+  if (!IS_STEPPED && grows) {
+    forgetFailure();
+    lendArguments();
+    if (!makeSpaceForElements(2)) return outOfMemory();
+  }
   const start = out;
   const referencesBefore = references;
   for (let isFirst = true; ; isFirst = false) {
     beginLoan();
     beginWork();
+    if (!IS_STEPPED) beginSlice(workAtOnce());
     opened = null;
+    countedKeys = 0;
     handler();
-    if (opened != null) leaveTrees();
+    if (IS_STEPPED) releaseVersions();
+    else if (opened != null) leaveTrees();
     if (failed) fail(OUT_OF_MEMORY);
     endWork();
     if (hasFailed()) rewind(start, referencesBefore);
     else lendReply(referencesBefore);
     endLoan();
-    if (!hasFailed()) return;
+    if (!hasFailed() || failure == TAKES_LONG) return;
     if (failure != OUT_OF_MEMORY || !isFirst || !makeMissingSpace()) break;
   }
   if (failure == OUT_OF_MEMORY) {
@@ -66,6 +84,12 @@ export function run(handler: () => void, grows: bool = false): void {
     countError(command, failure);
     textNaming(failure, WORK_TOKEN, <u32>(writeUnsigned(WORK_TOKEN, failureOffset) - WORK_TOKEN));
   }
+}
+
+/** Lets the end of the loan free what a job has replaced. After a failure, it may run again. */
+function releaseVersions(): void {
+  if (job.draft != null) releaseTrees(changetype<TreeValue>(job.draft));
+  if (job.pinned != null && !failed && !hasFailed()) releaseTrees(changetype<TreeValue>(job.pinned));
 }
 
 /** The argument at this position after the key. */
@@ -95,31 +119,48 @@ export function selectPath(path: Span): bool {
   return !hasFailed();
 }
 
-/** Makes an item's value the document. Returns false if there is no item, or after a failure. */
-export function useItem(item: usize): bool {
-  if (item != 0 && !hasFormat(item, moduleFormat(MODULE_JSON))) fail(WRONG_TYPE);
-  if (item == 0 || hasFailed()) return false;
-  useRecords(recordsOf(treesOf(item)));
-  return true;
+/** The document in the first key's item; for a job, the pinned one. Null if there is none, or after a failure. */
+@inline
+export function documentIn(item: usize): TreeValue | null {
+  const exists = IS_STEPPED ? job.existed : item != 0;
+  if (exists && (IS_STEPPED ? job.pinned == null : !hasFormat(item, moduleFormat(MODULE_JSON)))) fail(WRONG_TYPE);
+  if (!exists || hasFailed()) return null;
+  return IS_STEPPED ? job.pinned : treesOf(item);
 }
 
-@inline
+/** Makes the first key's value the document. Returns false if it is missing, or after a failure. */
 export function openToRead(): bool {
-  return useItem(readKey());
+  countKey();
+  const value = documentIn(IS_STEPPED ? 0 : readKey());
+  if (value != null) useRecords(recordsOf(value));
+  return value != null;
 }
 
 /** Makes the first key's value the document, even if it is missing. Returns false after a failure or an error reply. */
 export function openToWrite(): bool {
   if (hasFailed()) return false;
-  opened = openTrees(firstArg, hash, moduleFormat(MODULE_JSON), 2, 0);
+  countKey();
+  opened = IS_STEPPED ? openDraftOfJob() : openTrees(firstArg, hash, moduleFormat(MODULE_JSON), 2, 0);
   if (opened != null) useRecords(recordsOf(opened));
   return opened != null;
+}
+
+function openDraftOfJob(): TreeValue | null {
+  const pinned = documentIn(0);
+  if (pinned != null) cloneTrees(changetype<usize>(job.draft), pinned);
+  return hasFailed() ? null : job.draft;
+}
+
+/** For the key that is open for writing. */
+@inline
+export function keyExists(): bool {
+  return IS_STEPPED ? job.existed : openedItem != 0;
 }
 
 /** Opens the first key, which must exist, and selects the path in it. Returns false if the command is over. */
 export function selectToWrite(path: Span): bool {
   if (!openToWrite()) return false;
-  if (openedItem == 0) fail(JSON_NO_KEY);
+  if (!keyExists()) fail(JSON_NO_KEY);
   return selectPath(path);
 }
 
@@ -163,7 +204,8 @@ export function applyToKey(): u32 {
 export function commit(event: u32): void {
   if (hasFailed()) return;
   opened = null;
-  closeTrees();
+  if (IS_STEPPED) endTreeWrite(job, argSpan(firstArg), hash);
+  else closeTrees();
   if (!failed) noteChange(event);
 }
 

@@ -3,9 +3,9 @@ import { Span, spanLength } from "../../../base/span";
 import { NX, wordOf, XX } from "../../../base/words";
 import { argc, argSpan, nextArg } from "../../../command/context";
 import { JSON_INDEX_RANGE, JSON_NOT_AT_ROOT, JSON_NOT_STATIC, SYNTAX } from "../../../generated/texts";
+import { ARGUMENT_COST, STEP_COST } from "../../../layout/json";
 import { NOTE_JSON_CLEAR, NOTE_JSON_DEL, NOTE_JSON_SET } from "../../../layout/note";
 import { clearTree } from "../../../tree/version";
-import { openedItem } from "../../../value/tree-edit";
 import { integer, nil, ok } from "../../../wire/resp";
 import { addMembers, Insert, insertOf, insertSince, removeMember, replaceValue } from "../document/edits";
 import { firstMember, movedTo, NO_NODE, rootNode, textOf } from "../document/members";
@@ -16,10 +16,10 @@ import { matchAt, matchCount, selectAll } from "../path/select";
 import { doubleOf } from "../text/numbers";
 import { parsedDepth, parseJson } from "../text/parse";
 import { closerOf, COLON, COMMA, isContainer, isNumber, isObject, OPEN_ARRAY, OPEN_OBJECT, ZERO } from "../text/scan";
-import { append, appendByte, appendSpan, fail, hasFailed, inserts, matches, reserve } from "../work";
+import { append, appendByte, appendSpan, fail, hasFailed, inserts, matches, pace, reserve } from "../work";
 import {
-  applyToKey, argument, beginDraft, checkDepth, commit, commitEdits, endDraft, openToWrite, pathArgument, selectPath,
-  selectToWrite,
+  applyToKey, argument, beginDraft, checkDepth, commit, commitEdits, endDraft, keyExists, openToWrite, pathArgument,
+  selectPath, selectToWrite,
 } from "./run";
 
 /** Asks Redis to store arrays of doubles with less precision. Here they keep all of it. */
@@ -33,9 +33,9 @@ export function set(): void {
   if (hasFailed()) return;
   let isSet = false;
   if (isRootPath(path)) {
-    isSet = condition != (openedItem == 0 ? XX : NX);
+    isSet = condition != (keyExists() ? NX : XX);
     if (isSet) replaceDocument(value);
-  } else if (openedItem != 0) {
+  } else if (keyExists()) {
     planSet(path, value, condition);
     isSet = applyToKey() != 0;
   } else if (condition != XX) {
@@ -49,7 +49,7 @@ export function set(): void {
 /** NX, XX or 0. */
 function readCondition(): u64 {
   let condition: u64 = 0;
-  for (let left = argc - 3, arg = argument(2); left != 0 && !hasFailed(); left--) {
+  for (let left = argc - 3, arg = argument(2); left != 0 && pace(ARGUMENT_COST); left--) {
     arg = nextArg(arg);
     const word = wordOf(arg);
     if ((word == NX || word == XX) && condition == 0) {
@@ -136,7 +136,7 @@ export function planAddition(path: Step | null, value: Insert, nesting: u32): vo
 export function del(): void {
   if (argc > 2) fail(SYNTAX);
   if (!openToWrite()) return;
-  let removed = <u32>(openedItem != 0);
+  let removed = <u32>keyExists();
   if (removed != 0 && !isRootPath(pathArgument())) {
     selectPath(pathArgument());
     for (let i: u32 = 0; i < matchCount() && !hasFailed(); i++) {
@@ -155,7 +155,7 @@ export function del(): void {
 export function clear(): void {
   if (argc > 2) fail(SYNTAX);
   if (!selectToWrite(pathArgument())) return;
-  for (let i: u32 = 0; i < matchCount() && !hasFailed(); i++) {
+  for (let i: u32 = 0; i < matchCount() && pace(STEP_COST); i++) {
     const value = matchAt(i).value;
     const start = inserts().length;
     if (isContainer(textOf(value)) && firstMember(value) != NO_NODE) {

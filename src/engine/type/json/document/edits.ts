@@ -15,7 +15,7 @@ import {
 } from "../text/scan";
 import {
   append, appendByte, appendSpan, contentOf, countOf, dropped, edits, endOf, fail, hasFailed, inserts, isWithinDepth,
-  mayContinue, output, push, recordAt, reserve, setCount, sortRecords, temporary,
+  mayContinue, output, pace, paceJob, push, recordAt, reserve, setCount, sortRecords, spend, temporary,
 } from "../work";
 import { hasSpareSpace, isLongString, longStringAt } from "./long-strings";
 import {
@@ -23,8 +23,8 @@ import {
   textOf,
 } from "./members";
 import {
-  addToIndex, beginChange, check, documentBytes, endChange, extendChunk, isWornOut, removeContainer, removeFromIndex,
-  replaceChunk, storeDocument,
+  addToIndex, beginChange, CHANGE_EFFORT, check, documentBytes, endChange, extendChunk, isWornOut, removeContainer,
+  removeFromIndex, replaceChunk, storeDocument,
 } from "./pack";
 import {
   chunkAt, closerAt, hashOfName, headOf, INLINE_MAX, keyAt, lastRankOf, numberAt, openerOf, ownedPlace, ownerAt,
@@ -35,6 +35,8 @@ import { renderCompact } from "./render";
 /** A part of `inserts()`: its offset in bits 0-31, and its length. */
 export type Insert = u64;
 const NOTHING: Insert = 0;
+/** One pass over an edit, or over a record's head. */
+const EDIT_EFFORT: u32 = 20;
 
 @unmanaged
 class Edit {
@@ -81,7 +83,10 @@ export function replaceValue(value: Node, insert: Insert): void {
 /** `insert` is the inside of a normalized string. */
 export function extendString(value: Node, insert: Insert): void {
   const start = textOf(value);
-  const quote = (isLongString(value) ? skipTo(start, closerAt(placeAt(rankOfNode(value)))) : skipValue(start)) - 1;
+  const isLong = isLongString(value);
+  const quote = (isLong ? skipTo(start, closerAt(placeAt(rankOfNode(value)))) : skipValue(start)) - 1;
+  // The charge for a long string has taken no time.
+  if (isLong) spend(-<i64>(quote - start));
   plan(movedTo(value, quote), quote, insert, false);
 }
 
@@ -150,6 +155,7 @@ export function settleEdits(): void {
   let kept: u32 = 0;
   for (let i: u32 = 0; i < editCount() && !hasFailed(); i++) {
     const edit = editAt(i);
+    paceJob(EDIT_EFFORT);
     if (kept != 0 && covers(editAt(kept - 1), edit)) continue;
     const start = spanData(chunkAt(placeAt(edit.rank))) + startOf(edit);
     listDropped(start, start + edit.removed, 0);
@@ -162,6 +168,7 @@ export function settleEdits(): void {
   kept = 0;
   for (let i: u32 = 0, next: u32 = 0; i < editCount(); i++) {
     const owner = ownerAt(placeAt(editAt(i).rank));
+    paceJob(EDIT_EFFORT);
     while (next + 1 < countOf<Dropped>(dropped()) && droppedAt(next) < owner) next++;
     if (droppedAt(next) != owner) keepEdit(kept++, i);
   }
@@ -222,7 +229,10 @@ export function areEditsLocal(): bool {
 /** Applies the settled edits. Unless they are local, a failure leaves the records half changed. */
 export function applyEdits(): void {
   let inserted: u64 = 0;
-  for (let i: u32 = 0; i < editCount(); i++) inserted += spanLength(editAt(i).insert);
+  for (let i: u32 = 0; i < editCount(); i++) {
+    inserted += spanLength(editAt(i).insert);
+    paceJob(1);
+  }
   // Members are inserted with a comma that they may not keep.
   if (inserted > JSON_SIZE_MAX + editCount()) fail(JSON_TOO_LARGE);
   else if (editCount() > 1 && <f64>inserted > frameBound()) fail(SOURCE_GREW);
@@ -269,6 +279,7 @@ function editContainer(end: u32): u32 {
 function renumber(owner: u32, rank: u32, index: u32): void {
   for (let place = ownedPlace(owner, rank); place != NO_PLACE; place = ownedPlace(owner, ++rank)) {
     if (!mayContinue(RENUMBER_COST)) return;
+    spend(EDIT_EFFORT);
     const members = numberAt(place);
     if (keyAt(place) != index) check(overwriteHead(records, rank, headOf(owner, index, members)));
     index += members;
@@ -286,6 +297,7 @@ function editChunk(owner: u32, first: u32, end: u32): bool {
   output().length = 0;
   for (let i = first; i < end; i++) {
     const edit = editAt(i);
+    paceJob(EDIT_EFFORT);
     join(at, old + startOf(edit), mayHaveComma);
     mayHaveComma = edit.changesMembers != 0;
     changesMembers = changesMembers || mayHaveComma;
@@ -294,7 +306,7 @@ function editChunk(owner: u32, first: u32, end: u32): bool {
     at = old + startOf(edit) + edit.removed;
   }
   join(at, closerAt(place) + 1, mayHaveComma);
-  if (hasFailed()) return false;
+  if (!pace(CHANGE_EFFORT + output().length / 4)) return false;
 
   const before = numberAt(place);
   const isCounted = changesMembers && owner != 0;

@@ -2,17 +2,16 @@
  * Measures and extends a *long string*: one that is the only member of a chunk in a page run. Neither takes time for
  * the bytes that it has already, but both charge the work and leave the records that a scan and a copy would.
  */
-import { copyLong } from "../../../base/bytes";
 import { blobSpan, Span, span, spanData, spanLength } from "../../../base/span";
 import { TEXT_NODE_MAX } from "../../../dict/text";
 import {
-  BLOB_HEADER, blobCapacity, blobData, blobLength, dropBlob, formatBlob, isShared, setBlobLength,
+  BLOB_HEADER, blobCapacity, blobData, blobLength, dropBlob, isShared, setBlobLength,
 } from "../../../keyspace/blob";
-import { allocateWork } from "../../../memory/heap";
 import { entryOf, pageOf } from "../../../memory/pages";
 import { overwriteHead, replaceRecord } from "../../../tree/change";
 import { isObject, isString, skipString } from "../text/scan";
 import { countEscapes, decodedLength, Escapes, stringLength } from "../text/strings";
+import { copyInPieces, copyToBlob, hasFailed } from "../work";
 import { NO_NODE, Node, nodeIn, rankOfNode, textOf } from "./members";
 import { chunkAt, closerAt, headOf, keyAt, numberAt, ownerAt, placeAt, records } from "./records";
 
@@ -69,12 +68,14 @@ function remember(blob: usize, escapes: Escapes): void {
 
 function escapesOf(value: Node): Escapes {
   const blob = blobAt(rankOfNode(value));
-  if (measureOf(blob).mark != MEASURED) remember(blob, countEscapes(insideOf(value)));
-  return measureOf(blob).escapes;
+  if (measureOf(blob).mark == MEASURED) return measureOf(blob).escapes;
+  const escapes = countEscapes(insideOf(value));
+  if (!hasFailed()) remember(blob, escapes);
+  return escapes;
 }
 
 /**
- * Appends to a record's long string, in place unless another version has it too. Returns false if out of memory; the
+ * Appends to a record's long string, in place unless another version has it too. Returns false after a failure; the
  * string is then unchanged. The caller updates the document's size.
  */
 export function extendLongString(rank: u32, suffix: Span): bool {
@@ -83,20 +84,20 @@ export function extendLongString(rank: u32, suffix: Span): bool {
   const place = placeAt(rank);
   const head = headOf(ownerAt(place), keyAt(place), numberAt(place));
   // This copies the nodes above the blob if they are shared, so that its own references tell whether it is.
-  if (!overwriteHead(records, rank, head)) return false;
+  if (hasFailed() || !overwriteHead(records, rank, head)) return false;
   const old = blobAt(rank);
   const length = blobLength(old) + spanLength(suffix);
   // The closing quote and bracket follow.
   const kept = blobLength(old) - 2;
+  const closers = load<u16>(blobData(old) + kept);
   let blob = old;
   if (isShared(old) || length > blobCapacity(old)) {
-    blob = allocateWork(BLOB_HEADER + length + length / SPARE_SHARE);
+    blob = copyToBlob(span(blobData(old), kept), length + length / SPARE_SHARE, suffix);
     if (blob == 0) return false;
-    formatBlob(blob, length);
-    copyLong(blobData(blob), blobData(old), kept);
+  } else {
+    copyInPieces(blobData(blob) + kept, spanData(suffix), spanLength(suffix));
   }
-  store<u16>(blobData(blob) + length - 2, load<u16>(blobData(old) + kept));
-  copyLong(blobData(blob) + kept, spanData(suffix), spanLength(suffix));
+  store<u16>(blobData(blob) + length - 2, closers);
   setBlobLength(blob, length);
   remember(blob, escapes);
   if (blob == old) return true;

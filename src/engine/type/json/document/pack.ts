@@ -2,18 +2,22 @@
  * Stores text as records (records.ts), and splits the containers that are too large. Ids only rise, so whatever is
  * added here comes after the chunk being written, and leaves the ranks up to that chunk as they are.
  */
-import { EMPTY_SPAN, Span, span, spanData, spanLength } from "../../../base/span";
+import { blobSpan, EMPTY_SPAN, span, Span, spanData, spanLength } from "../../../base/span";
+import { TEXT_NODE_MAX } from "../../../dict/text";
 import { JSON_TOO_LARGE, OUT_OF_MEMORY } from "../../../generated/texts";
+import { blobData, dropBlob } from "../../../keyspace/blob";
 import { JSON_SIZE_MAX, RECORD_COST } from "../../../layout/json";
 import { insertRecord, overwriteHead, removeRecords, replaceRecord } from "../../../tree/change";
 import { NO_PLACE } from "../../../tree/record";
 import { clearTree } from "../../../tree/version";
+import { IS_STEPPED } from "../mode";
 import {
   ARRAY_REFERENCE, byteAt, CLOSE_ARRAY, closerOf, COMMA, isObject, isOpener, OBJECT_REFERENCE, OPEN_ARRAY,
   REFERENCE_BYTES, skipContainer, skipName, skipValue,
 } from "../text/scan";
 import {
-  append, appendByte, appendSpan, charge, contentOf, fail, hasFailed, isWithinDepth, packed, WORK_TOKEN,
+  append, appendByte, appendSpan, charge, contentOf, copyToBlob, fail, hasFailed, isWithinDepth, pace, paceJob, packed,
+  WORK_TOKEN,
 } from "../work";
 import { extendLongString } from "./long-strings";
 import { firstMember, nameOf, nextMember, NO_NODE } from "./members";
@@ -25,6 +29,8 @@ import {
 /** A new chunk is filled up to here, which leaves it space to grow. */
 const CHUNK_FILL: u32 = INLINE_MAX / 2;
 const NOT_INDEXED: u32 = u32.MAX_VALUE;
+/** Adding, replacing or removing a record, beside its bytes. */
+export const CHANGE_EFFORT: u32 = 300;
 
 /** The root's head, while the document changes. */
 let nextId: u32 = 0;
@@ -52,6 +58,18 @@ export function check(hasSucceeded: bool): void {
   if (!hasSucceeded) fail(OUT_OF_MEMORY);
 }
 
+/** Inserts or replaces a record. The tree would copy a long text in one go, but shares a blob. */
+function putChunk(rank: u32, head: Span, text: Span, replaces: bool): void {
+  let blob: usize = 0;
+  if (IS_STEPPED && spanLength(text) > TEXT_NODE_MAX) {
+    blob = copyToBlob(text, spanLength(text));
+    if (blob == 0) return;
+    text = blobSpan(blobData(blob), spanLength(text));
+  }
+  check(replaces ? replaceRecord(records, rank, head, text) : insertRecord(records, rank, head, text));
+  if (blob != 0) dropBlob(blob);
+}
+
 /** Replaces all records. A text of up to INLINE_MAX bytes takes one change, which fails as a whole. */
 export function storeDocument(text: Span): void {
   nextId = 1;
@@ -60,10 +78,7 @@ export function storeDocument(text: Span): void {
   if (spanLength(text) > INLINE_MAX) check(insertRecord(records, 0, headOf(0, 0, 0), EMPTY_SPAN));
   packRoot(text);
   documentBytes = spanLength(text);
-  if (hasFailed()) return;
-  const head = headOf(0, nextId, documentBytes);
-  if (records.count == 0) check(insertRecord(records, 0, head, contentOf(packed())));
-  else check(replaceRecord(records, 0, head, contentOf(packed())));
+  if (!hasFailed()) putChunk(0, headOf(0, nextId, documentBytes), contentOf(packed()), records.count != 0);
 }
 
 /** Leaves the root's tail in `packed()`. */
@@ -82,7 +97,7 @@ export function replaceChunk(rank: u32, owner: u32, text: Span, members: u32): v
   if (owner == 0) {
     packRoot(span(spanData(text) + 1, spanLength(text) - 2));
     documentBytes += packed().length - 1;
-    if (!hasFailed()) check(replaceRecord(records, 0, headOf(0, nextId, max(documentBytes, 0)), contentOf(packed())));
+    if (!hasFailed()) putChunk(0, headOf(0, nextId, max(documentBytes, 0)), contentOf(packed()), true);
   } else if (members != 0 && spanLength(text) <= INLINE_MAX) {
     documentBytes += spanLength(text) - 1;
     check(replaceRecord(records, rank, headOf(owner, position, members), text));
@@ -107,6 +122,7 @@ function packValue(value: usize, depth: u32): usize {
     append(packed(), value, end);
     return end;
   }
+  paceJob(INLINE_MAX);
   const owner = (nextId++ << 2) | (isObject(value) ? OBJECT_REFERENCE : ARRAY_REFERENCE);
   if (owner >= COUNTER_MAX) isWornOut = true;
   // The reference stands for the opening bracket; each chunk counts without its own.
@@ -161,7 +177,8 @@ function insertChunk(start: u32, closer: u32, owner: u32, rank: u32, position: u
   store<u8>(packed().data + closer, closerOf(byteAt(chunk)));
   documentBytes += closer - start;
   if (position >= COUNTER_MAX) isWornOut = true;
-  check(insertRecord(records, rank, headOf(owner, position, members), span(chunk, closer + 1 - start)));
+  putChunk(rank, headOf(owner, position, members), span(chunk, closer + 1 - start), false);
+  pace(CHANGE_EFFORT + closer - start);
   if (!isObject(chunk) || position == indexed) return;
   for (let member = firstMember(chunk); member != NO_NODE && !hasFailed(); member = nextMember(chunk, member)) {
     const hash = hashOfName(nameOf(member));
@@ -173,6 +190,7 @@ function insertChunk(start: u32, closer: u32, owner: u32, rank: u32, position: u
 export function addToIndex(owner: u32, hash: u32, position: u32): void {
   const rank = rankOf(indexOwner(owner), hash);
   check(insertRecord(records, rank, headOf(indexOwner(owner), hash, position), EMPTY_SPAN));
+  pace(CHANGE_EFFORT);
 }
 
 export function removeFromIndex(owner: u32, hash: u32, position: u32): void {
@@ -182,6 +200,7 @@ export function removeFromIndex(owner: u32, hash: u32, position: u32): void {
     charge(RECORD_COST);
     if (numberAt(entry) != position) continue;
     check(removeRecords(records, rank, 1));
+    pace(CHANGE_EFFORT);
     return;
   }
 }
@@ -191,8 +210,10 @@ export function removeContainer(owner: u32): void {
   const first = rankOf(owner, 0);
   for (let rank = first, end = lastRankOf(owner) + 1; rank < end; rank++) {
     documentBytes -= spanLength(chunkAt(placeAt(rank))) - 1;
+    paceJob(RECORD_COST);
   }
   documentBytes += REFERENCE_BYTES - 1;
   const last = lastRankOf((owner & 3) == OBJECT_REFERENCE ? indexOwner(owner) : owner);
   check(removeRecords(records, first, last + 1 - first));
+  pace(CHANGE_EFFORT);
 }

@@ -5,9 +5,11 @@ import { NO_PLACE } from "../../../tree/record";
 import {
   closerOf, COLON, COMMA, findReference, isContainer, isObject, OPEN_ARRAY, OPEN_OBJECT, REFERENCE_BYTES, skipValue,
 } from "../text/scan";
-import { append, appendByte, appendSpan, isWithinDepth, mayContinue, output, reserve } from "../work";
+import { append, appendByte, appendSpan, isWithinDepth, mayContinue, output, reserve, spend } from "../work";
 import { firstMember, nameOf, nextMember, NO_NODE, Node, nodeIn, textOf, valueIn } from "./members";
 import { chunkAt, closerAt, numberAt, openerOf, ownedPlace, placeAt, rankOf, referredOwner } from "./records";
+
+const INDENT_EFFORT: u32 = 8;
 
 /** The options of JSON.GET. */
 let indent: Span = 0;
@@ -93,5 +95,6 @@ export function endContainer(closer: u32, members: u32, level: u32): void {
 
 function breakLine(level: u32): void {
   appendSpan(output(), newline);
+  spend(level * INDENT_EFFORT);
   if (spanLength(indent) != 0) for (; level != 0; level--) appendSpan(output(), indent);
 }

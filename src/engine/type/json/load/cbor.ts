@@ -5,13 +5,15 @@
 import { writeSigned, writeUnsigned } from "../../../base/decimal";
 import { Span, span, spanData, spanLength } from "../../../base/span";
 import { JSON_INVALID, JSON_TOO_DEEP } from "../../../generated/texts";
-import { JSON_SIZE_MAX } from "../../../layout/json";
+import { JSON_SIZE_MAX, STEP_COST } from "../../../layout/json";
 import { writeFloat } from "../text/numbers";
 import {
   closerOf, CLOSE_ARRAY, COLON, COMMA, FALSE, FALSE_WORD, NULL_WORD, OPEN_ARRAY, OPEN_OBJECT, TRUE_WORD,
 } from "../text/scan";
 import { appendQuoted } from "../text/strings";
-import { append, appendByte, fail, failure, forgetFailure, hasFailed, isWithinDepth, output, WORK_TOKEN } from "../work";
+import {
+  append, appendByte, fail, failure, forgetFailure, hasFailed, isWithinDepth, output, paceJob, WORK_TOKEN,
+} from "../work";
 
 // Major types.
 const UNSIGNED: u32 = 0;
@@ -80,6 +82,7 @@ function readHead(): u32 {
 }
 
 function renderItem(depth: u32): void {
+  paceJob(STEP_COST);
   const major = readHead();
   const count = argument;
   if (!isWithinDepth(depth + <u32>(isMeasuring && major >= ARRAY && major <= TAG))) return;
@@ -123,6 +126,7 @@ function renderTypedArray(tag: u64): void {
   const unused = <u64>(64 - size * 8);
   appendMark(OPEN_ARRAY);
   for (let element = first; element < at && !hasFailed(); element += size) {
+    paceJob(STEP_COST);
     const bits = load<u64>(element) << unused;
     if (element != first) appendMark(COMMA);
     if (tag == TYPED_BFLOAT) appendFloat(floatOf(bits >> 32, 4));

@@ -17,7 +17,8 @@ import { parseJson } from "../text/parse";
 import { BACKSLASH, byteAt, CLOSE_ARRAY, COLON, COMMA, isDigit, MINUS, OPEN_ARRAY, POINT, QUOTE } from "../text/scan";
 import { sequenceLength, writeEscaped } from "../text/strings";
 import {
-  appendByte, appendSpan, endOf, fail, forgetFailure, hasFailed, literals, mayContinue, push, reserve, steps,
+  appendByte, appendSpan, endOf, fail, failure, forgetFailure, hasFailed, literals, mayContinue, push, reserve, steps,
+  TAKES_LONG,
 } from "../work";
 import { forgetPattern } from "./regex";
 
@@ -320,7 +321,7 @@ function parseScalar(): usize {
   while (at < end && (isWordByte(byteAt(at)) || byteAt(at) == POINT)) at++;
   appendSpan(literals(), parseJson(span(start, <u32>(at - start))));
   appendByte(literals(), COMMA);
-  if (hasFailed()) {
+  if (hasFailed() && failure != TAKES_LONG) {
     forgetFailure();
     at = start;
     invalid();

@@ -9,9 +9,11 @@ import { JSON_INVALID, JSON_NUMBER_RANGE, JSON_TOO_LARGE } from "../../../genera
 import { hashOf } from "../../../index/hash";
 import { JSON_REPLY_MAX, JSON_SIZE_MAX, NUMBER_COST, TEXT_BYTE_COST } from "../../../layout/json";
 import { hasLevel, LEVEL_9 } from "../../../level";
+import { pieceBytes } from "../budgets";
+import { IS_STEPPED } from "../mode";
 import {
-  append, appendByte, appendSpan, contentOf, countOf, fail, hasFailed, isWithinDepth, mayContinue, names, parsed, push,
-  recordAt, release, reserve, setWorkDone, temporary, WORK_TOKEN, workDone,
+  append, appendByte, appendSpan, clearBytes, contentOf, countOf, fail, hasFailed, isWithinDepth, mayContinue, names,
+  paceJob, parsed, push, recordAt, release, reserve, setWorkDone, temporary, WORK_TOKEN, workDone,
 } from "../work";
 import { doubleBetween, EXPONENT, LEADING_ZEROS_MAX, WHOLE_DIGITS_MAX, writeFloat } from "./numbers";
 import {
@@ -27,6 +29,8 @@ const PLUS: u32 = 0x2b;
 const KEPT_DIGITS_MAX: i32 = 17;
 /** The names of a larger object are compared by a keyed hash, so that no input makes them collide. */
 const SMALL_OBJECT: u32 = 32;
+const BYTE_EFFORT: u32 = 3;
+const NAME_EFFORT: u32 = 40;
 
 /** A member of an open object. */
 @unmanaged
@@ -44,6 +48,8 @@ let end: usize = 0;
 /** The output is `parsed()`, followed by the input from here on. */
 let pending: usize = 0;
 let isStored: bool = false;
+/** Where a job next counts its effort. */
+let pieceEnd: usize = 0;
 /** The nesting of the last text parsed: 0 for a scalar. */
 export let parsedDepth: u32 = 0;
 
@@ -71,6 +77,7 @@ function parseWhole(text: Span, stored: bool): bool {
   input = pending = spanData(text);
   end = input + spanLength(text);
   isStored = stored;
+  if (IS_STEPPED) pieceEnd = input + pieceBytes();
   parsedDepth = 0;
   parsed().length = 0;
   names().length = 0;
@@ -78,6 +85,21 @@ function parseWhole(text: Span, stored: bool): bool {
   const at = valueEnd == 0 ? end : skipSpace(valueEnd);
   if (at != end) invalid(at);
   return !hasFailed();
+}
+
+@inline
+function isInPiece(at: usize): bool {
+  return !IS_STEPPED || at < pieceEnd;
+}
+
+/** Returns whether a piece has ended. */
+@inline
+function pacePiece(at: usize): bool {
+  if (!IS_STEPPED) return false;
+  if (at < pieceEnd) return false;
+  pieceEnd = at + pieceBytes();
+  paceJob(pieceBytes() * BYTE_EFFORT);
+  return true;
 }
 
 function invalid(at: usize): usize {
@@ -120,13 +142,16 @@ function skipSpace(at: usize): usize {
 
 function dropSpace(start: usize): usize {
   let at = start;
-  for (let c = peek(at); c == 0x20 || c == 0x0a || c == 0x0d || c == 0x09; c = peek(at)) at++;
+  do {
+    for (let c = peek(at); (c == 0x20 || c == 0x0a || c == 0x0d || c == 0x09) && isInPiece(at); c = peek(at)) at++;
+  } while (pacePiece(at));
   if (at != start) rewrite(start, at, WORK_TOKEN);
   return at;
 }
 
 /** `depth` containers are open. */
 function parseValue(at: usize, depth: u32): usize {
+  pacePiece(at);
   const first = peek(at);
   if (first == QUOTE) return parseString(at);
   if (isDigit(first) || first == MINUS) return parseNumber(at);
@@ -211,11 +236,12 @@ function markRepeated(first: u32): bool {
   temporary().length = 0;
   if (!reserve(temporary(), (mask + 1) << 2)) return false;
   const table = temporary().data;
-  for (let i: u32 = 0; i <= mask; i += 4) v128.store(table + (i << 2), i64x2.splat(0));
+  clearBytes(table, (mask + 1) << 2);
   let isAnyRepeated = false;
   for (let i = first; i < first + count; i++) {
     const name = recordAt<Name>(names(), i);
     const text = outputAt(name.offset);
+    paceJob(NAME_EFFORT + name.length / 4);
     name.last = i;
     let slot = (count > SMALL_OBJECT ? <u32>hashOf(text, name.length) : quickHash(text, name.length)) & mask;
     for (; load<u32>(table + (slot << 2)) != 0; slot = (slot + 1) & mask) {
@@ -248,6 +274,7 @@ function dropRepeated(first: u32, closer: usize): void {
   temporary().length = 0;
   for (let i = first; i < count; i++) {
     const last = recordAt<Name>(names(), i).last;
+    paceJob(NAME_EFFORT);
     if (last == REPEATED) continue;
     const next = last + 1 == count ? parsed().length : recordAt<Name>(names(), last + 1).offset;
     append(temporary(), parsed().data + recordAt<Name>(names(), last).offset, parsed().data + next);
@@ -266,6 +293,7 @@ function parseString(at: usize): usize {
     const found = i8x16.bitmask(v128.or(unusual, equalTo(bytes, QUOTE)));
     if (found == 0) {
       at += 16;
+      pacePiece(at);
       continue;
     }
     at += ctz(found);
@@ -274,6 +302,7 @@ function parseString(at: usize): usize {
     if (byte < 0x20) break;
     at = byte == BACKSLASH ? parseEscape(at) : parseNonAscii(at);
     if (at == 0) return 0;
+    pacePiece(at);
   }
   return invalid(at);
 }
@@ -283,7 +312,7 @@ function parseNonAscii(at: usize): usize {
     const length = sequenceLength(at, end);
     if (length == 0) return invalid(at);
     at += length;
-  } while (peek(at) > 127);
+  } while (peek(at) > 127 && isInPiece(at));
   return at;
 }
 
@@ -318,7 +347,9 @@ function codeUnitAt(at: usize): u32 {
 @inline
 function parseDigits(start: usize): usize {
   let at = start;
-  while (isDigit(peek(at))) at++;
+  do {
+    while (isDigit(peek(at)) && isInPiece(at)) at++;
+  } while (pacePiece(at));
   return at == start ? invalid(at) : at;
 }
 
@@ -366,6 +397,6 @@ function isKeptFraction(whole: usize, point: usize, at: usize): bool {
   if (byteAt(at - 1) == ZERO && at != point + 2) return false;
   if (byteAt(whole) != ZERO) return <i32>(point - whole) < WHOLE_DIGITS_MAX && <i32>(at - whole) <= KEPT_DIGITS_MAX + 1;
   let first = point + 1;
-  while (first < at && byteAt(first) == ZERO) first++;
+  while (first < at && byteAt(first) == ZERO && <i32>(first - point) <= LEADING_ZEROS_MAX + 1) first++;
   return <i32>(first - point) <= LEADING_ZEROS_MAX + 1 && <i32>(at - first) <= KEPT_DIGITS_MAX;
 }

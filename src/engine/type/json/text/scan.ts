@@ -4,7 +4,9 @@
  * container (document/records.ts): a control character, which occurs nowhere else, and its number in eight letters.
  */
 import { VALUE_COST } from "../../../layout/json";
-import { charge } from "../work";
+import { pieceBytes } from "../budgets";
+import { IS_STEPPED } from "../mode";
+import { charge, paceJob, sliceLeft } from "../work";
 
 export const QUOTE: u32 = 0x22;
 export const COMMA: u32 = 0x2c;
@@ -29,6 +31,7 @@ export const ARRAY_REFERENCE: u32 = 1;
 export const OBJECT_REFERENCE: u32 = 2;
 export const REFERENCE_BYTES: u32 = 9;
 export const FIRST_LETTER: u32 = 0x61;
+const EVEN_BITS: u32 = 0x5555;
 
 @inline
 export function byteAt(at: usize): u32 {
@@ -111,11 +114,29 @@ export function skipString(at: usize, limit: usize = usize.MAX_VALUE): usize {
       at += 16;
     } else {
       at += ctz(found);
-      if (byteAt(at) == QUOTE) break;
-      at += 2;
+      if (byteAt(at) != QUOTE) at = findClosingQuote(at, limit);
+      break;
     }
   }
   return at + 1;
+}
+
+/**
+ * Takes the same time for any number of escapes, so that even the longest string needs no pause. An addition carries
+ * through each run of backslashes, and so shows whether its length is odd, as in simdjson.
+ */
+@inline
+function findClosingQuote(at: usize, limit: usize): usize {
+  for (let carry: u32 = 0; at < limit; at += 16) {
+    const bytes = v128.load(at);
+    const backslashes = <u32>i8x16.bitmask(equalTo(bytes, BACKSLASH)) & ~carry;
+    const following = (backslashes << 1) | carry;
+    const sum = (backslashes & ~EVEN_BITS & ~following) + backslashes;
+    const quotes = <u32>i8x16.bitmask(equalTo(bytes, QUOTE)) & ~((EVEN_BITS ^ (sum << 1)) & following);
+    if (quotes != 0) return at + ctz(quotes);
+    carry = sum >> 16;
+  }
+  return at;
 }
 
 /** Returns 0 if the container ends after `limit`. */
@@ -141,9 +162,24 @@ export function skipContainer(at: usize, limit: usize): usize {
 export function skipValue(value: usize): usize {
   let at = value;
   if (isString(at)) at = skipString(at);
-  else if (isOpener(byteAt(at))) at = skipContainer(at, usize.MAX_VALUE);
+  else if (isOpener(byteAt(at))) at = skipContainer(at, IS_STEPPED ? at + pieceBytes() : usize.MAX_VALUE);
   else do at++; while (byteAt(at) != COMMA && !isCloser(byteAt(at)));
+  if (IS_STEPPED) if (at == 0 || sliceLeft() < 0) at = skipInPieces(value, at);
   return skipTo(value, at);
+}
+
+/** Pauses if that is due. Unless the `end` is known, the value is a long container, such as an argument has. */
+function skipInPieces(at: usize, end: usize): usize {
+  paceJob(0);
+  for (let depth: u32 = 0; end == 0; paceJob(pieceBytes())) {
+    for (const stop = at + pieceBytes(); at < stop && end == 0; ) {
+      const byte = byteAt(at);
+      at = byte == QUOTE ? skipString(at) : at + 1;
+      depth += <u32>isOpener(byte) - <u32>isCloser(byte);
+      if (depth == 0) end = at;
+    }
+  }
+  return end;
 }
 
 /** `skipValue` for a value whose end is known. */

@@ -1,7 +1,9 @@
 /** Converts between bytes and normalized strings. These escape only the quote, the backslash and control characters. */
 import { Span, span, spanData, spanLength } from "../../../base/span";
 import { DECODED_BYTE_COST, ESCAPE_COST } from "../../../layout/json";
-import { append, appendByte, Buffer, charge, contentOf, WORK_TOKEN } from "../work";
+import {
+  append, appendByte, Buffer, charge, contentOf, fitsSlice, paceJob, setWorkDone, spend, WORK_TOKEN, workDone,
+} from "../work";
 import { BACKSLASH, byteAt, equalTo, isDigit, QUOTE, skipString, ZERO } from "./scan";
 
 export const UNICODE_ESCAPE: u32 = 0x75;
@@ -53,7 +55,9 @@ export function appendQuoted(buffer: Buffer, bytes: Span): void {
   let plain = spanData(bytes);
   appendByte(buffer, QUOTE);
   for (let at = plain; at < end; at++) {
+    paceJob(1);
     if (!needsEscape(byteAt(at))) continue;
+    spend(ESCAPE_COST);
     append(buffer, plain, at);
     append(buffer, WORK_TOKEN, writeEscaped(WORK_TOKEN, byteAt(at)));
     plain = at + 1;
@@ -62,21 +66,31 @@ export function appendQuoted(buffer: Buffer, bytes: Span): void {
   appendByte(buffer, QUOTE);
 }
 
+/** The first backslash from `at` on. If there is none before `end`, an address from `end` on. */
+@inline
+function findEscape(at: usize, end: usize): usize {
+  for (; at < end; at += 16) {
+    const found = i8x16.bitmask(equalTo(v128.load(at), BACKSLASH));
+    if (found != 0) return at + ctz(found);
+  }
+  return at;
+}
+
 /** The bytes of a string. If it has escapes, they are put into `buffer`, in place of its content. */
 export function decodeString(value: usize, buffer: Buffer): Span {
   const end = skipString(value) - 1;
   let plain = value + 1;
   buffer.length = 0;
   charge(<u32>(end - value) * DECODED_BYTE_COST);
-  for (let at = plain; at < end; at++) {
-    if (byteAt(at) != BACKSLASH) continue;
+  if (!fitsSlice(0)) return span(plain, 0);
+  for (let at = findEscape(plain, end); at < end; at = findEscape(plain, end)) {
     append(buffer, plain, at);
     const isLong = byteAt(at + 1) == UNICODE_ESCAPE;
     if (isLong) appendByte(buffer, (hexValue(byteAt(at + 4)) << 4) | hexValue(byteAt(at + 5)));
     else appendByte(buffer, escapedByte(byteAt(at + 1)));
-    at += isLong ? 5 : 1;
-    plain = at + 1;
+    plain = at + (isLong ? 6 : 2);
     charge(ESCAPE_COST);
+    paceJob(0);
   }
   if (plain == value + 1) return span(plain, <u32>(end - plain));
   append(buffer, plain, end);
@@ -86,14 +100,14 @@ export function decodeString(value: usize, buffer: Buffer): Span {
 /** The number of escapes in bits 0-31, and how many bytes longer they are than what they stand for. They add up. */
 export type Escapes = u64;
 
-/** `inside` is a normalized string without its quotes. */
+/** `inside` is a normalized string without its quotes. The result means nothing after a failure. */
 export function countEscapes(inside: Span): Escapes {
   const end = spanData(inside) + spanLength(inside);
   let escapes: Escapes = 0;
-  for (let at = spanData(inside); at < end; ) {
-    const found = i8x16.bitmask(equalTo(v128.load(at), BACKSLASH));
-    at += found == 0 ? 16 : ctz(found);
-    if (found == 0 || at >= end) continue;
+  if (!fitsSlice(spanLength(inside))) return 0;
+  spend(spanLength(inside) / 4);
+  for (let at = findEscape(spanData(inside), end); at < end; at = findEscape(at, end)) {
+    paceJob(4);
     const extra: u32 = byteAt(at + 1) == UNICODE_ESCAPE ? 5 : 1;
     escapes += (<u64>extra << 32) + 1;
     at += extra + 1;
@@ -103,7 +117,7 @@ export function countEscapes(inside: Span): Escapes {
 
 /** The length of what `decodeString` returns, for the same charge. */
 export function decodedLength(inside: Span, escapes: Escapes): u32 {
-  charge((spanLength(inside) + 1) * DECODED_BYTE_COST + <u32>escapes * ESCAPE_COST);
+  setWorkDone(workDone + (spanLength(inside) + 1) * DECODED_BYTE_COST + <u32>escapes * ESCAPE_COST);
   return spanLength(inside) - <u32>(escapes >> 32);
 }
 
