@@ -13,7 +13,7 @@ const PONG = '+PONG\r\n';
 /** Stands for the reply of the last DUMP. */
 const PAYLOAD = 'PAYLOAD';
 
-export interface JsonWait {
+interface JsonWait {
   readonly name: string;
   /** How long the command itself took. */
   readonly ms: number;
@@ -78,7 +78,10 @@ async function exchange(port: number, requests: Buffer): Promise<Buffer[]> {
   throw new Error('the server has closed the connection');
 }
 
-/** Runs each command once, while another process sends a GET every millisecond. The server needs 512 MiB. */
+/**
+ * Runs each command once, while another process sends a GET every millisecond. The server needs 512 MiB.
+ * @public
+ */
 export async function jsonWaits({ port, pid }: Pick<RunningServer, 'port' | 'pid'>, scale = 1): Promise<JsonWait[]> {
   const generator = new Generator();
   const waits: JsonWait[] = [];

@@ -3,14 +3,20 @@
  * functions that src/engine/type/json/steps/stack.ts declares, and leaves all other code as it is.
  */
 import binaryen from 'assemblyscript/binaryen';
+import { speedUpFreshCalls } from './fresh-calls.mjs';
 import { STEPPED_COPY } from './stepped-copy.mjs';
 
 /** GLOBALS_BYTES in stack.ts. */
 const GLOBALS_BYTES = 768;
 const SLOT = 8;
+/** What runs once for each value that a command parses, visits or renders. */
+const HOT =
+  /\/(path\/(select|compare)|document\/(members|render))\/|\/(regex\/run|skipValue|append|appendByte|parse\/parse\w+)$/;
 
 const isStepped = (name) => name.startsWith(STEPPED_COPY);
 const list = (length, at) => Array.from({ length }, (_, i) => at(i));
+const functionsOf = (module) =>
+  list(module.getNumFunctions(), (i) => binaryen.getFunctionInfo(module.getFunctionByIndex(i)));
 
 function defineGlobalsAccess(module) {
   const globals = list(module.getNumGlobals(), (i) => binaryen.getGlobalInfo(module.getGlobalByIndex(i))).filter(
@@ -32,7 +38,7 @@ function defineGlobalsAccess(module) {
 
 /** Binaryen's Asyncify pass takes any indirect call for one that may pause, so all other folders are excluded. */
 function asyncify(module) {
-  const others = list(module.getNumFunctions(), (i) => binaryen.getFunctionInfo(module.getFunctionByIndex(i)))
+  const others = functionsOf(module)
     .filter(({ name, body }) => body !== 0 && !isStepped(name))
     .map(({ name }) => `${/^(src\/engine\/)?[\w~-]+/.exec(name)[0]}*`);
   binaryen.setPassArgument('asyncify-ignore-imports', '1');
@@ -48,12 +54,18 @@ export default class Coroutines {
     // Asyncify tells by their calls which functions switch stacks, and leaves those alone.
     binaryen.setPassArgument('no-inline', `${STEPPED_COPY}steps/stack/*`);
     module.runPasses(['no-inline']);
-    // The compiler has no hook after its optimizer. Running before it takes longer, and gives slower code.
+    // The compiler has no hook after its optimizer. Running before it makes the build much longer.
     const compiled = this.program.module;
     const optimize = compiled.optimize.bind(compiled);
     compiled.optimize = (...options) => {
       optimize(...options);
       asyncify(module);
+      speedUpFreshCalls(
+        module,
+        functionsOf(module)
+          .map(({ name }) => name)
+          .filter((name) => isStepped(name) && HOT.test(name)),
+      );
     };
   }
 }

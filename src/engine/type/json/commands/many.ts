@@ -3,7 +3,7 @@ import { EMPTY_SPAN } from "../../../base/span";
 import {
   argc, argData, argLength, argSpan, command, firstArg, frame, nextArg, noTouch, root,
 } from "../../../command/context";
-import { ownerOf } from "../../../cross-shard/remote";
+import { ownerOf, thisShard } from "../../../cross-shard/remote";
 import { JSON_MGET } from "../../../generated/commands";
 import {
   JSON_NO_PATH, JSON_NOT_AT_ROOT, JSON_TOO_LARGE, JSON_WRONG_ARITY_MSET, OUT_OF_MEMORY, WRONG_TYPE,
@@ -32,20 +32,50 @@ import { compilePath, isRootPath } from "../path/compile";
 import { job } from "../steps/job";
 import { parseJson } from "../text/parse";
 import {
-  beginWork, charge, endWork, fail, failure, fitsSlice, forgetFailure, hasFailed, mayContinue, paceJob, setWorkDone,
+  beginWork, charge, endWork, fail, failure, fitsSlice, forgetFailure, hasFailed, mayContinue, output, paceJob,
+  setWorkDone, workDone,
 } from "../work";
 import { createDrafts, Draft, draftOf, drafts, fillDraft, freeDrafts } from "./drafts";
 import { renderMatches } from "./get";
-import { replyFromShard } from "./replies";
+import { replyCopy, replyFromShard } from "./replies";
 import { argument, countKey, hasLegacyPath, selectPath } from "./run";
 import { planSet } from "./set";
-import { outcome, runTask, serve } from "./tasks";
+import { kindIn, outcome, runOnOther, serve, workIn } from "./tasks";
 
 /** Bytes of an item beside its key, rounded up generously. */
 const ITEM_BYTES: u32 = 128;
 /** Pinning or storing a key. */
 const KEY_EFFORT: u32 = 500;
 
+// Kinds of tasks.
+const PIN: u32 = 0;
+const RENDER: u32 = 1;
+const CHANGE: u32 = 2;
+const STORE: u32 = 3;
+const FREE_BUFFERS: u32 = 4;
+const FREE_DRAFTS: u32 = 5;
+
+@inline
+function runTask(shard: u32, kind: u32, keyOffset: usize = 0, extra: usize = 0): void {
+  if (shard == thisShard()) perform(kind, keyOffset, extra, <usize>workDone);
+  else runOnOther(shard, serveHome, kind, keyOffset, extra, kind == RENDER || kind == CHANGE);
+}
+
+function serveHome(keyOffset: usize, extra: usize, order: usize): i64 {
+  return serve((a: usize, b: usize, c: usize): void => perform(kindIn(c), a, b, workIn(c)), keyOffset, extra, order);
+}
+
+@inline
+function perform(kind: u32, keyOffset: usize, extra: usize, workBefore: usize): void {
+  if (kind == RENDER) renderKey(keyOffset, extra, workBefore);
+  else if (kind == CHANGE) changeDraft(keyOffset, extra, workBefore);
+  else if (kind == STORE) storeDraft(keyOffset);
+  else if (kind == FREE_BUFFERS) endWork();
+  else if (kind == FREE_DRAFTS) freeDrafts();
+  else if (IS_STEPPED) pinKey(keyOffset, extra);
+}
+
+@inline
 function beginKey(workBefore: usize): void {
   beginWork();
   setWorkDone(workBefore);
@@ -68,14 +98,14 @@ function pinAll(keys: u32): u64 {
   for (let i: u32 = 0, key = firstArg; i < keys && !hasFailed(); i++) {
     const shard = ownerOf(key);
     shards |= <u64>1 << shard;
-    runTask(shard, (a, b, c) => serve(pinKey, a, b, c), key - frame, <usize>(i >= job.countedKeys), false);
+    runTask(shard, PIN, key - frame, <usize>(i >= job.countedKeys));
     paceJob(KEY_EFFORT + argLength(key));
     key = command == JSON_MGET ? nextArg(key) : nextKey(key);
   }
   return shards;
 }
 
-function pinKey(keyOffset: usize, counts: usize, _: usize): void {
+function pinKey(keyOffset: usize, counts: usize): void {
   const key = frame + keyOffset;
   forgetFailure();
   if (command == JSON_MGET) {
@@ -92,9 +122,7 @@ function pinKey(keyOffset: usize, counts: usize, _: usize): void {
 }
 
 function freeAll(shards: u64): void {
-  for (; shards != 0; shards &= shards - 1) {
-    runTask(<u32>ctz(shards), (a, b, c) => serve(() => freeDrafts(), a, b, c), 0, 0, false);
-  }
+  for (; shards != 0; shards &= shards - 1) runTask(<u32>ctz(shards), FREE_DRAFTS);
 }
 
 export function mget(): void {
@@ -109,13 +137,14 @@ export function mget(): void {
   for (let key = firstArg; key != path && mayContinue(0); key = nextArg(key)) {
     const shard = ownerOf(key);
     countKey();
-    runTask(shard, (a, b, c) => serve(renderKey, a, b, c), key - frame, path - frame, true);
-    const length = outcome().length;
+    runTask(shard, RENDER, key - frame, path - frame);
+    const length = shard == thisShard() ? output().length : outcome().length;
     bytes += length;
     if (bytes > JSON_REPLY_MAX) fail(JSON_TOO_LARGE);
     if (length == 0 || hasFailed()) nil();
+    else if (shard == thisShard()) replyCopy(output().data, length);
     else replyFromShard(shard, outcome().text, length);
-    runTask(shard, (a, b, c) => serve(() => endWork(), a, b, c), 0, 0, false);
+    runTask(shard, FREE_BUFFERS);
   }
   if (IS_STEPPED) freeAll(shards);
 }
@@ -152,14 +181,14 @@ export function mset(): void {
   for (let left = argc / 3, key = firstArg; left != 0 && mayContinue(0); left--, key = nextKey(key)) {
     const shard = ownerOf(key);
     countKey();
-    runTask(shard, (a, b, c) => serve(changeDraft, a, b, c), key - frame, <usize>(~shards >> shard) & 1, true);
+    runTask(shard, CHANGE, key - frame, <usize>(~shards >> shard) & 1);
     shards |= <u64>1 << shard;
   }
   beginLoan();
   // Only a table of held keys (job/held-tables.ts) keeps SCAN and snapshots from seeing some of them stored.
   const mayPause = IS_STEPPED && job.putsMany;
   for (let left = argc / 3, key = firstArg; left != 0 && !hasFailed(); left--, key = nextKey(key)) {
-    runTask(ownerOf(key), (a, b, c) => serve(storeDraft, a, b, c), key - frame, 0, false);
+    runTask(ownerOf(key), STORE, key - frame);
     if (mayPause) paceJob(KEY_EFFORT + argLength(key));
   }
   // Otherwise the drafts go with the coroutines.
@@ -174,6 +203,11 @@ function nextKey(key: usize): usize {
 
 function prepareShard(): void {
   lendArguments();
+  if (!IS_STEPPED) {
+    makeSpaceForElements(1);
+    return createDrafts(argc / 3);
+  }
+  // Evicting for a large table would take long.
   if (!hasLoan()) beginLoan();
   createDrafts(argc / 3);
   if (!hasFailed()) lendBlob(drafts().table);
@@ -223,7 +257,7 @@ function makeSpaceToStore(latest: TreeValue): bool {
   return fitsWithReserve(pages) || (canEverAllocate(bytesOfTrees(latest)) && makePages(pages));
 }
 
-function storeDraft(keyOffset: usize, _: usize, __: usize): void {
+function storeDraft(keyOffset: usize): void {
   const key = frame + keyOffset;
   const draft = draftOf(key);
   if (draft.isChanged == 0) return;

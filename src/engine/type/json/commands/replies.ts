@@ -30,7 +30,7 @@ export function replyFromShard(shard: u32, data: usize, length: u32): void {
 }
 
 @inline
-function replyCopy(data: usize, length: u32): void {
+export function replyCopy(data: usize, length: u32): void {
   if (IS_STEPPED && length > pieceBytes()) replyFromShard(thisShard(), data, length);
   else bulk(data, length);
 }

@@ -5,7 +5,7 @@
  */
 import { isFrozen } from "../../../command/context";
 import { keepUntilEnd, Part } from "../../../cross-shard/part";
-import { copyFrom, currentPart, onShard, Task, thisShard } from "../../../cross-shard/remote";
+import { copyFrom, currentPart, onShard, Task } from "../../../cross-shard/remote";
 import { OUT_OF_MEMORY } from "../../../generated/texts";
 import { keepForWrites, restoreLimit } from "../../../memory/reads";
 import { workAtOnce, workPerStep } from "../budgets";
@@ -36,43 +36,50 @@ const PAUSED: i64 = 1;
 const FAILED: i64 = 2;
 const SUCCEEDED: i64 = 3;
 
-/** As the work so far: the task runs on the home, which has it already. No budget is as large. */
-const AT_HOME: usize = usize.MAX_VALUE;
+/** A call has three arguments, so one has both the kind of the task and the work so far, which is below 2^29. */
+const KIND_BITS: u32 = 3;
+
+@inline
+export function kindIn(order: usize): u32 {
+  return <u32>order & ((1 << KIND_BITS) - 1);
+}
+
+@inline
+export function workIn(order: usize): usize {
+  return order >> KIND_BITS;
+}
 
 @inline
 export function outcome(): Outcome {
   return changetype<Outcome>(WORK_OUTCOME);
 }
 
-/** Runs a task that calls `serve`, and takes over its failure. If it `works`, also its work and its `outcome()`. */
-export function runTask(shard: u32, task: Task, a: usize, b: usize, works: bool): void {
-  const isHome = shard == thisShard();
+/** `task` must call `serve`. Takes over its failure, and if it `works`, also its work and its `outcome()`. */
+export function runOnOther(shard: u32, task: Task, kind: u32, a: usize, b: usize, works: bool): void {
   let result = PAUSED;
   while (result == PAUSED) {
-    result = onShard(shard, task, a, b, isHome ? AT_HOME : <usize>min<u64>(workDone, AT_HOME - 1));
+    result = onShard(shard, task, a, b, (<usize>workDone << KIND_BITS) | kind);
     if (IS_STEPPED) if (result == PAUSED) pause();
   }
   if (result == NO_MEMORY) return fail(OUT_OF_MEMORY);
-  if (isHome || (result == SUCCEEDED && !works)) return;
+  if (result == SUCCEEDED && !works) return;
   copyFrom(WORK_OUTCOME, shard, WORK_OUTCOME, <u32>offsetof<Outcome>());
   setWorkDone(outcome().workDone);
   spend(outcome().spent);
   if (result == FAILED) fail(outcome().failure, outcome().failureOffset);
 }
 
-/** Calls `body` with the arguments of `runTask` and the work so far. */
+/** Calls `body` on a shard other than the home. */
 @inline
-export function serve(body: Body, a: usize, b: usize, work: usize): i64 {
-  if (IS_STEPPED) if (work != AT_HOME) return stepTask(body, a, b, work);
-  if (work != AT_HOME) {
-    forgetFailure();
-    beginSlice(workAtOnce());
-  }
-  body(a, b, work == AT_HOME ? <usize>workDone : work);
+export function serve(body: Body, a: usize, b: usize, order: usize): i64 {
+  if (IS_STEPPED) return stepTask(body, a, b, order);
+  forgetFailure();
+  beginSlice(workAtOnce());
+  body(a, b, order);
   return report(workAtOnce());
 }
 
-function stepTask(body: Body, a: usize, b: usize, work: usize): i64 {
+function stepTask(body: Body, a: usize, b: usize, order: usize): i64 {
   const part = changetype<Part>(currentPart);
   if (part.coroutine == 0) {
     const block = changetype<usize>(newCoroutine());
@@ -80,7 +87,7 @@ function stepTask(body: Body, a: usize, b: usize, work: usize): i64 {
     part.coroutine = block;
   }
   const kept = keepForWrites(isFrozen);
-  const hasEnded = stepCoroutine(changetype<Coroutine>(part.coroutine), body, a, b, work);
+  const hasEnded = stepCoroutine(changetype<Coroutine>(part.coroutine), body, a, b, order);
   restoreLimit(kept);
   return hasEnded ? report(workPerStep()) : PAUSED;
 }

@@ -38,8 +38,8 @@ const WORK_STATE: u32 = GLOBALS + GLOBALS_BYTES;
 const SMALL_BUFFERS: u32 = WORK_STATE + WORK_STATE_BYTES;
 const REPLY_AREA: u32 = SMALL_BUFFERS + SMALL_BUFFERS_BYTES;
 const LOCALS: u32 = REPLY_AREA + 16 * KIB;
-/** JSON_CALLS_MAX and JSON_DEPTH_MAX bound the paused calls. */
-const PAGES: u32 = (LOCALS + 96 * KIB) / PAGE + 1;
+/** JSON_CALLS_MAX and JSON_DEPTH_MAX bound the paused calls to about 1000, most with under 128 bytes. */
+const PAGES: u32 = (LOCALS + 160 * KIB) / PAGE + 1;
 const SMALL_LOAN_PAGES: u32 = 4 * MIB / PAGE;
 
 /** Null if out of memory. */
