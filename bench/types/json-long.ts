@@ -114,7 +114,7 @@ export async function measureJsonLong(context: Context): Promise<void> {
   const { options, metrics } = context;
   const groups = { wait: "Another client's longest wait beside a JSON command", time: 'The time of that command' };
   await withServers(buildCommands(context, options.shards), async (servers) => {
-    for (let round = 0; round < Math.min(options.rounds, 3); round++) {
+    for (let round = 0; round < Math.min(options.rounds, 2); round++) {
       for (const server of servers) {
         const waits = await jsonWaits(server, Math.min(options.elements / 1_000_000, 1));
         const add = (kind: keyof typeof groups, label: string, ms: number): void =>

@@ -77,7 +77,7 @@ await runBenchmark(COMMAND_LINE, async (options) => {
   publish(
     COMMAND_LINE,
     {
-      setup: `${countText(rounds, 'round')} (DEL and long commands of ordered types and JSON: at most 3; memory and save: 1) of ${countText(requests, 'request')} (a fifth without a pipeline or over shards, a tenth with both and for the queue, three quarters for ordered types, 1/25 for ranges); ${CONNECTIONS} connections; ${countText(shards, 'shard')} unless stated otherwise`,
+      setup: `${countText(rounds, 'round')} (DEL and long commands of ordered types: at most 3; of JSON: 2; memory and save: 1) of ${countText(requests, 'request')} (a fifth without a pipeline or over shards, a tenth with both and for the queue, three quarters for ordered types, 1/25 for ranges); ${CONNECTIONS} connections; ${countText(shards, 'shard')} unless stated otherwise`,
       peers,
       metrics,
       columns: COLUMNS,

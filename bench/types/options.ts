@@ -36,7 +36,7 @@ export const COMMAND_LINE = commandLine(
     },
     rounds: {
       kind: 'whole',
-      help: 'rounds; delete, ordered-long and json-long have at most 3, memory and save have 1',
+      help: 'rounds; delete and ordered-long have at most 3, json-long 2, memory and save have 1',
       default: 5,
       smoke: 1,
     },
