@@ -4,6 +4,6 @@ import { createRequire } from 'node:module';
 
 createRequire(import.meta.url)('../../dist/lib/engine.js').pop = () => {
   console.log('The engine has assertions');
-  return readFileSync(new URL('../../dist/engine-checked.wasm', import.meta.url), 'base64');
+  return readFileSync(new URL('../../dist/engine-checked.wasm', import.meta.url), 'hex');
 };
 await import('../../dist/main.js');
