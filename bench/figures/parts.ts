@@ -14,9 +14,12 @@ const HEADLINES = ONE_NODE_ROWS.filter(({ isInReadme }) => isInReadme)
   .flatMap((row) => ONE_NODE_MODES.map((mode) => caseOf(mode, row)))
   .filter((name) => CASES.includes(name));
 
-/** Without a log, no rewrites have to fit into the run. */
-const REAL = { command: 'cache --real', size: '--slices 3 --seconds 3' };
-const REAL_LOG = { command: 'cache --real --log', size: '--slices 3 --seconds 6' };
+/**
+ * Without a log, no rewrites have to fit into the run. The rate is one that each server keeps up with on the single core
+ * that the generator leaves it: beyond that, latency shows only how long the run was.
+ */
+const REAL = { command: 'cache --real', size: '--rate 10000 --slices 3 --seconds 4' };
+const REAL_LOG = { command: 'cache --real --log', size: '--rate 10000 --slices 3 --seconds 8' };
 
 const OF_ONE_NODE = {
   real: REAL,

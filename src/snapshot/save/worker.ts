@@ -2,13 +2,13 @@
  * The snapshot thread: encodes the shards' chunks into a file, without yielding to its event loop, then waits for the
  * next task.
  */
-import { getPriority, setPriority } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
 import { isBug } from '../../base/is-bug.js';
 import { NewFile } from '../../files/new-file.js';
 import { entriesOfPage, headOfPage } from '../../leaderless/saved-page.js';
 import { bodyForFile, expiryText, isDumped } from '../../leaderless/value.js';
+import { lowerPriority } from '../../ring/priority.js';
 import { sleepThread } from '../../ring/sleep.js';
 import { Engine, reserveMemory } from '../../wasm/engine.js';
 import { SnapshotError } from '../file.js';
@@ -24,7 +24,7 @@ const PROGRESS_MS = 100;
  * Added to the thread's nice value, so that it takes a quarter of a core that it shares with the acceptor. With much
  * more it could starve while it holds a lock of V8 that the other threads need.
  */
-const NICE = 5;
+const NICENESS = 5;
 
 /** Answers have a port of their own, because only Node.js can read `parentPort` synchronously. */
 const { answers } = workerData as { readonly answers: MessagePort };
@@ -96,13 +96,7 @@ function addRegisters(encoder: Encoder, database: number, ahead: number): void {
   }
 }
 
-try {
-  // Elsewhere the call would apply to the whole process.
-  if (process.platform === 'linux') setPriority(getPriority() + NICE);
-} catch {
-  // A sandbox forbids it, or the priority is near the lowest already.
-}
-
+lowerPriority(NICENESS);
 parentPort?.on('message', (task: SaveTask) => {
   try {
     save(task);

@@ -1,5 +1,5 @@
 /** A script thread. It runs one job at a time, with engines of its own over the memories of the shards. */
-import { getPriority, setPriority } from 'node:os';
+
 import { performance } from 'node:perf_hooks';
 import { getHeapStatistics } from 'node:v8';
 import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
@@ -8,6 +8,7 @@ import { BATCH_LOGGED } from '../../../engine/layout/batch.js';
 import type { Supervisor } from '../../../lua/index.js';
 import { stepsUsed } from '../../../lua/runtime/meter.js';
 import { BudgetAccount } from '../../../ring/budget.js';
+import { lowerPriority } from '../../../ring/priority.js';
 import { RUNTIME } from '../../../ring/runtime.js';
 import { collectGarbage } from '../../../wasm/collect-garbage.js';
 import { Engine } from '../../../wasm/engine.js';
@@ -206,15 +207,6 @@ function askAcceptor(question: Question): unknown {
   }
 }
 
-/** Elsewhere than on Linux, a priority applies to the whole process. */
-function lowerPriority(): void {
-  try {
-    if (process.platform === 'linux') setPriority(Math.min(getPriority() + NICENESS, 19));
-  } catch {
-    // A sandbox may forbid it.
-  }
-}
-
 const host = new Host();
 port.on('message', (job: Job) => {
   const done = host.run(job);
@@ -227,4 +219,4 @@ port.on('message', (job: Job) => {
   );
 });
 port.postMessage({ type: 'ready' } satisfies FromThread);
-lowerPriority();
+lowerPriority(NICENESS);
