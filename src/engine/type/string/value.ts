@@ -2,7 +2,7 @@
  * Stores string values: short ones in the item, after the key, and long ones in a blob (keyspace/blob.ts). A value is
  * overwritten in place if it needs the same size class, as most cache writes do.
  */
-import { copyBytes, copyLong } from "../../base/bytes";
+import { copyLong } from "../../base/bytes";
 import { clock, database, root } from "../../command/context";
 import { BLOB_HEADER, blobData, blobLength, formatBlob } from "../../keyspace/blob";
 import { hasTagSet, newCas, setExtension } from "../../keyspace/extension";
