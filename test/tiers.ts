@@ -45,7 +45,7 @@ export const SLOW_UNITS: string[] = [
 /** Of the tests with real servers it runs these: the cheapest for each feature. They need no program but Node.js. */
 export const QUICK_SERVERS: string[] = [
   // The Redis protocol, the data types, scripts and the embedded client
-  ...filesIn('integration', 'protocol arity large-sets script-run script-clients run-with-server tour'),
+  ...filesIn('integration', 'protocol arity large-sets script-run script-clients tour'),
   ...filesIn('integration/embed', 'types ordered waiting transactions lock'),
   // Tags and leases
   ...filesIn('integration/cache', 'cached'),
