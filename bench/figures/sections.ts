@@ -101,7 +101,7 @@ function threadsSection({ threads }: Stored): string {
   return introduced(
     `## I/O threads
 
-CPU time per GET with I/O threads, against ringshard without them. The main thread's time bounds the rate on many cores.
+CPU time per GET of 50 clients with I/O threads, against ringshard without them. The main thread's time bounds the rate on many cores.
 *Saturated* means that a thread without sockets feeds it through the same rings, so that it never waits.`,
     tableOf(['', 'main thread', 'all threads'], rows),
   );
@@ -155,7 +155,10 @@ function typesSection({ types, 'json-long': long }: Stored): string {
       "Here the ratios are to ringshard's own commands, with 50 clients and pipeline 16.",
       tableOf(['', 'throughput', 'CPU time'], rows),
     ),
-    tableOf(['', "others' longest wait", "the command's time"], waits),
+    introduced(
+      'Long commands run in steps. These figures are without a log: [with one](reference/with-a-log.md), other clients wait for the whole of a long write.',
+      tableOf(['', "others' longest wait", "the command's time"], waits),
+    ),
   );
 }
 
