@@ -1,9 +1,13 @@
 import { constants, getPriority, setPriority } from 'node:os';
 
+const { PRIORITY_LOW } = constants.priority;
+
 /** Adds to this thread's nice value. It does nothing except on Linux, since elsewhere that is the whole process's. */
 export function lowerPriority(niceness: number): void {
+  if (process.platform !== 'linux') return;
   try {
-    if (process.platform === 'linux') setPriority(Math.min(getPriority() + niceness, constants.priority.PRIORITY_LOW));
+    const wanted = getPriority() + niceness;
+    setPriority(wanted < PRIORITY_LOW ? wanted : PRIORITY_LOW);
   } catch {
     // A sandbox may forbid it.
   }
