@@ -35,3 +35,22 @@ it('GETEX and touch fail like EXPIRE when there is no memory for a TTL', async (
   expect(memcached.socket.take().toString()).toMatch(/^SERVER_ERROR out of memory[^\n]*\n$/);
   expect(await stack.ask('TTL', keyOf(i))).toBe(':-1\r\n');
 });
+
+it.each([
+  [100, 20_000],
+  [60_000, 100],
+  [60_000, 90_000],
+  [600_000, 20_000],
+])('APPEND to %i bytes of %i starts afresh if it evicts its own key', async (old, more) => {
+  const stack = new Stack({ maxmemory: '4mb', maxmemoryPolicy: 'noeviction' });
+  const [value, suffix] = ['v'.repeat(old), 's'.repeat(more)];
+  await stack.ask('SET', 'key', value);
+  // A copy shares the value, so that it cannot grow in place.
+  await stack.ask('COPY', 'key', 'copy');
+  await stack.ask('SET', 'spare', 'x'.repeat(900_000));
+  await stack.askAll(['EXPIRE', 'key', 1000], ['EXPIRE', 'spare', 100_000]);
+  for (let i = 0; (await stack.ask('SET', i, 'f'.repeat(17_000))) === '+OK\r\n'; i++);
+  await stack.ask('CONFIG', 'SET', 'maxmemory-policy', 'volatile-ttl');
+  expect(await stack.ask('APPEND', 'key', suffix)).toBe(`:${more}\r\n`);
+  expect((await stack.ask('GET', 'key')) === `$${more}\r\n${suffix}\r\n`).toBe(true);
+});

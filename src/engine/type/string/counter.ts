@@ -99,6 +99,9 @@ export function incrbyfloat(): void {
     return;
   }
   const length = <u32>(LongDouble.write(SCRATCH_TEXT) - SCRATCH_TEXT);
-  // Making space may evict this very key, so look it up again.
-  if (makeSpaceForNumber(length) && putNumber(findKey(), length, NOTE_INCRBYFLOAT)) bulk(SCRATCH_TEXT, length);
+  if (!makeSpaceForNumber(length)) return;
+  // Making space may evict this very key, whose sum would then come back without its expiry.
+  const found = findKey();
+  if (found == 0 && item != 0) incrbyfloat();
+  else if (putNumber(found, length, NOTE_INCRBYFLOAT)) bulk(SCRATCH_TEXT, length);
 }

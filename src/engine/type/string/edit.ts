@@ -72,7 +72,7 @@ export function lengthen(item: usize, length: u32): usize {
     return 0;
   }
   item = findKey();
-  if (item == 0) return createZeroed(length);
+  if (item == 0) return old == 0 ? createZeroed(length) : rerunAfterEviction();
   const size = itemBytes(item) - inlineLength(item) + length;
   if ((flagsOf(item) & SEPARATE) != 0 || size > INLINE_ITEM_MAX) return toNewBlob(item, old, length, more);
   item = moveItem(item, lastSlot(), min<u32>(size + more, INLINE_ITEM_MAX));
@@ -185,6 +185,11 @@ function waitForReaders(item: usize): usize {
   return 0;
 }
 
+/** Making space has evicted the key itself, so the length and the offset that followed from its value are void. */
+function rerunAfterEviction(): usize {
+  return waitForReaders(0);
+}
+
 function startEdit(item: usize, length: u32, arg: usize, offset: u32): usize {
   // No reader advances during a unit.
   if (state().unitPages == 0 && isBeingRead(holder(item), hash)) return waitForReaders(item);
@@ -203,6 +208,10 @@ function startEdit(item: usize, length: u32, arg: usize, offset: u32): usize {
     if (makeSpace(size)) blob = allocateRun(size, 0);
     item = findKey();
     if (blob != 0) formatBlob(blob, 0);
+    if (item == 0 && old != 0) {
+      if (blob != 0) dropBlob(blob);
+      return rerunAfterEviction();
+    }
   }
   const job = startEditJob(blob);
   if (job == null) {
