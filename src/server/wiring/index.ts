@@ -103,7 +103,11 @@ export function wire(options: WiringOptions): Wiring {
       gathered: (connection) => router.gathered(connection),
       runGathered: (connection, isLast) => router.runGathered(connection, isLast),
     },
-    onInput: () => databaseLimits.review(),
+    onInput: () => {
+      // Reading catches up with a test's fake clock, which the threads that may run this input cannot see.
+      if (environment.isFrozen()) environment.waitTime();
+      databaseLimits.review();
+    },
     onBroken: (connection, error, isTooLarge) => {
       parts.stats.noteError(error);
       if (isTooLarge) clients.inputLimitClosed++;

@@ -82,6 +82,31 @@ describe.each(Object.entries(MODES))('with %s', (_, options) => {
     expect(await client.get('later')).toBe('value');
   });
 
+  it.each([
+    ['a read', ['PTTL', 'key']],
+    ['a script', ['EVAL', "return redis.call('PTTL', KEYS[1])", 1, 'key']],
+    ['a writing script', ['EVAL', "redis.call('APPEND', KEYS[1], '.') return redis.call('PTTL', KEYS[1])", 1, 'key']],
+  ] as const)("shows each step of the runner's clock to %s", async (_, [name, ...args]) => {
+    vi.useFakeTimers({ toFake: ['Date'] });
+    server.clock.follow();
+    await client.set('key', 'value', { ttl: 1000 });
+    // A timer also reads the runner's clock, and may hide a request that does not, but not this often.
+    for (let left = 999; left > 950; left--) {
+      vi.advanceTimersByTime(1);
+      expect(await client.call(name, ...args)).toBe(left);
+    }
+  });
+
+  it.each([10, 30_000, 600_000])("starts the TTL of %i bytes at the runner's time", async (bytes) => {
+    vi.useFakeTimers({ toFake: ['Date'] });
+    server.clock.follow();
+    for (let round = 0; round < 20; round++) {
+      vi.advanceTimersByTime(1);
+      await client.set('key', Buffer.alloc(bytes), { ttl: 1000 });
+      expect(await client.call('PEXPIRETIME', 'key')).toBe(Date.now() + 1000);
+    }
+  });
+
   it('resets keys, functions and the clock', async () => {
     await server.client({ database: 3 }).set('key', 'value');
     await client.call('FUNCTION', 'LOAD', LIBRARY);
