@@ -55,6 +55,8 @@ const AREA_MAX = 256 * 1024;
 const RUN_BYTES = 32 * 1024;
 /** How long the thread does long work before it checks the rings again. */
 const SLICE_MS = 0.25;
+/** The whole log waits for a logged job, and would for its pauses. So it goes on this long, unless a request arrives. */
+const LOGGED_SLICE_MS = 2;
 /**
  * Sleep between slices. With fewer cores than threads, a waiting thread then gets the core at once rather than after
  * the scheduler's time slice, which is ten times as long as ours.
@@ -360,7 +362,6 @@ export class DutyCycle {
   #workSlices(): boolean {
     const { exports } = this.#engine;
     const since = this.#clock.elapsed();
-    const until = since + SLICE_MS;
     const isApplying = exports.suspendedLogged() !== 0;
     let worked = false;
     do {
@@ -374,10 +375,14 @@ export class DutyCycle {
       }
       this.#replies.commit(exports.runJobs(area, area + this.#replies.claimed, this.#clock.now()));
       this.#noteEndedJob();
-    } while (this.#notes.count < NOTES_PER_SLICE && this.#clock.elapsed() < until);
+    } while (this.#notes.count < NOTES_PER_SLICE && this.#clock.elapsed() < since + this.#jobSliceMs());
     if (isApplying && worked) this.#meter.countApplying((this.#clock.elapsed() - since + PAUSE_MS) * 1000);
     this.#publish();
     return worked;
+  }
+
+  #jobSliceMs(): number {
+    return this.#engine.exports.suspendedLogged() === 0 || this.#requests.hasMore() ? SLICE_MS : LOGGED_SLICE_MS;
   }
 
   #workOnSnapshot(): boolean {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { commandId } from '../../../src/commands/table.js';
-import { PROTOCOL_RESP2 } from '../../../src/engine/layout/batch.js';
+import { BATCH_LOGGED, PROTOCOL_RESP2 } from '../../../src/engine/layout/batch.js';
 import { MARK_SIZE, writeMark } from '../../../src/message/commit.js';
 import { writeBatch } from '../../../src/message/frames.js';
 import { RingConsumer, RingProducer } from '../../../src/ring/ring.js';
@@ -46,4 +46,41 @@ it('does not starve requests under a continuous stream of commits', () => {
   cycle.doWork();
   expect(new RingConsumer(replyRing(words)).hasMore()).toBe(true);
   expect(clock.marks).toBeLessThan(MARKS_MAX);
+});
+
+it('works longer on a logged job between pauses, unless a request arrives', () => {
+  const engine = new Stack({ dispatch: 'ring' }).shards[0] as Stack['shards'][number];
+  const send = (ring: typeof commitRing, flags: number, name: string, ...args: string[]) => {
+    const header = { connection: 1 + flags, exchange: 1, flags, database: 0, protocol: PROTOCOL_RESP2 };
+    const batch = writeBatch(
+      header,
+      commandId(name),
+      args.map((arg) => Buffer.from(arg)),
+      0n,
+    );
+    const producer = new RingProducer(ring(engine.words));
+    engine.bytes.set(batch, producer.claim(batch.byteLength));
+    producer.commit(batch.byteLength);
+    producer.publish();
+  };
+  let ms = 0;
+  let arrival = Number.POSITIVE_INFINITY;
+  const elapsed = () => {
+    ms += 1 / 16;
+    if (ms === arrival) send(requestRing, 0, 'get', 'other');
+    return ms;
+  };
+  const cycle = new DutyCycle(engine, [engine.memory], { now: new FakeClock().now, elapsed });
+  const round = () => {
+    const start = ms;
+    cycle.doWork();
+    expect(engine.exports.suspendedLogged()).toBe(1);
+    return ms - start;
+  };
+  engine.exports.setJsonSlices(0, 100);
+  send(commitRing, BATCH_LOGGED, 'json.set', 'key', '$', JSON.stringify(Array(5000).fill(0)));
+  round();
+  expect(round()).toBeGreaterThan(2);
+  arrival = ms + 0.5;
+  expect(round()).toBeLessThan(1);
 });
