@@ -64,6 +64,19 @@ describe.each([1, 3])('with 20 MiB on %i shards', (shards) => {
     await expectNoLeak(stack);
   });
 
+  it('JSON.MSET does not evict for keys that exist', async () => {
+    const stack = new Stack({ shards, maxmemory: 20 * MIB, maxmemoryPolicy: 'volatile-lru' });
+    const keys = names('m', 10_000);
+    const size = async () => Number((await stack.line('DBSIZE')).slice(1));
+    await stack.ask('JSON.MSET', ...keys.flatMap((key) => [key, '$', 1]));
+    await stack.askAll(...names('ballast', 12_000).map((key) => ['SET', key, 'x'.repeat(2000), 'EX', 999]));
+    const before = await size();
+    expect(before).toBeLessThan(22_000);
+    expect(await stack.ask('JSON.MSET', ...keys.flatMap((key) => [key, '$', 2]))).toBe('+OK\r\n');
+    expect((before - (await size())) * 2000).toBeLessThan(2.5 * MIB);
+    expect(await stack.ask('JSON.MGET', ...keys, '.')).toBe(`*10000\r\n${'$1\r\n2\r\n'.repeat(10_000)}`);
+  });
+
   it.each(['JSON.SET', 'JSON.MSET'])('%s evicts nothing for a document that can never fit', async (name) => {
     const stack = new Stack({ shards, maxmemory: 12 * MIB, maxmemoryPolicy: 'allkeys-lru' });
     await stack.ask('JSON.SET', 'k', '$', ZEROS);

@@ -18,6 +18,7 @@ import { canEverAllocate } from "../../../memory/heap";
 import { fitsWithReserve } from "../../../memory/pages";
 import { SLAB_PAGES } from "../../../memory/slab";
 import { moduleFormat, recordsOf } from "../../../module/value";
+import { state } from "../../../state";
 import { bytesOfTrees, TreeValue } from "../../../tree/header";
 import { makeSpaceForElements, storeTrees } from "../../../value/store";
 import { hasFormat, treesOf } from "../../../value/value";
@@ -231,11 +232,13 @@ function changeDraft(keyOffset: usize, isFirst: usize, workBefore: usize): void 
   if (hasFailed() || !makeSpaceForElements(2)) return fail(OUT_OF_MEMORY);
   beginLoan();
   const draft = draftToChange(key, true);
-  if (draft.keyOffset == keyOffset) drafts().itemBytes += (argLength(key) + ITEM_BYTES) * 2;
   if (draft.value == null) fail(WRONG_TYPE);
   if (!hasFailed()) {
     useRecords(recordsOf(draft.value));
     if (records.count == 0 && !isRootPath(path)) fail(JSON_NOT_AT_ROOT);
+    // A job stores under a loan, and frees each old item as it goes, unless a journal keeps them.
+    const reusesItem = IS_STEPPED && records.count != 0 && state().journaling == 0;
+    if (draft.keyOffset == keyOffset && !reusesItem) drafts().itemBytes += (argLength(key) + ITEM_BYTES) * 2;
   }
   const text = parseJson(argSpan(nextArg(nextArg(key))));
   if (!hasFailed() && isRootPath(path)) {
