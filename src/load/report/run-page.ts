@@ -148,7 +148,7 @@ function verificationSection({ verification }: LoadResult): Html | undefined {
     ...(value > 0 && { mood: 'bad' }),
   });
   return html`<h2>Verification</h2>${tiles([
-    { name: 'Values checked', figure: countText(checked) },
+    { name: 'Reads checked', figure: countText(checked) },
     count('Wrong', wrong),
     count('Stale', stale),
     count('Missing', missing),

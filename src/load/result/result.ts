@@ -154,6 +154,7 @@ export interface Generator {
 }
 
 export interface Verification {
+  /** Reads, including those that have missed. */
   readonly checked: number;
   readonly wrong: number;
   readonly stale: number;

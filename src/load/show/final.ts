@@ -39,8 +39,10 @@ export function headline(result: LoadResult, colors: Colors = colorsOf(false)): 
   if (totals.succeeded === 0) {
     return `${bad('NO SUCCESSFUL REPLY')} from ${target}: ${plural(totals.failed, 'request')} failed`;
   }
+  const isCache = result.operations.some(({ name }) => name === 'lookup');
   const figures = [
     `${rateText(totals.throughput)}`,
+    ...(isCache ? [`${shareText(totals.hits / (totals.hits + totals.misses))} hits`] : []),
     `p50 ${latencyText(totals.latency.p50)}`,
     `p99 ${latencyText(totals.latency.p99)}`,
     plural(totals.failed, 'error'),
@@ -127,7 +129,7 @@ function verification({ verification: found }: LoadResult, colors: Colors): stri
   if (found === undefined) return '';
   const { checked, wrong, stale, missing, lost, passed } = found;
   const bad = `${countText(wrong)} wrong, ${countText(stale)} stale, ${countText(missing)} missing, ${countText(lost)} lost`;
-  const line = `${countText(checked)} values checked: ${bad}`;
+  const line = `${countText(checked)} reads checked: ${bad}`;
   return section(colors, 'verification', `  ${passed ? colors.green('passed') : colors.red('FAILED')}, ${line}`);
 }
 

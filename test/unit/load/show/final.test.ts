@@ -20,6 +20,12 @@ describe('the final report', () => {
     expect(report.split('\n').every((line) => line === line.trimEnd())).toBe(true);
   });
 
+  it('begins with the hit ratio only for a cache', () => {
+    const totals = { ...good.totals, hits: 842, misses: 158 };
+    expect(firstLine({ ...good, totals })).not.toContain('hits');
+    expect(firstLine({ ...good, totals, operations: [{ ...totals, name: 'lookup' }] })).toContain(', 84.2 % hits, p50');
+  });
+
   it('fits a terminal of 100 columns', () => {
     expect(
       Math.max(
@@ -67,7 +73,7 @@ describe('the final report', () => {
     const report = text({ ...bad, datagrams });
     expect(report).toMatch(/^reply +OOM +[\d,]+ +-1\.5 s +OOM used memory/m);
     expect(report).toContain('1,000 sent, 25 lost (2.50 %), 1 duplicate, 3 late, 0 strange');
-    expect(report).toContain('FAILED, 1,200,000 values checked: 0 wrong, 0 stale, 2 missing, 1 lost');
+    expect(report).toContain('FAILED, 1,200,000 reads checked: 0 wrong, 0 stale, 2 missing, 1 lost');
     expect(firstLine(bad)).toMatch(/^WRONG REPLIES: /);
   });
 
