@@ -30,15 +30,8 @@ export class EntryWriter {
     return this.length === ENTRY_HEADER;
   }
 
-  /** Adds the batch at byte offset `start` of `from`. Add a shard's batches, at most PLACES_MAX, in a row. */
-  add(shard: number, from: Uint8Array, start: number, size: number): void {
-    if (shard !== this.#shard) this.#begin(shard);
-    copyBytes(this.#bytes, this.length, from, start, size);
-    this.addInPlace(shard, size);
-  }
-
-  /** Adds consecutive batches with one copy. */
-  addAll(shard: number, from: Uint8Array, start: number, end: number): void {
+  /** Adds the batches between two byte offsets of `from`. Add a shard's batches, at most PLACES_MAX, in a row. */
+  add(shard: number, from: Uint8Array, start: number, end: number): void {
     if (shard !== this.#shard) this.#begin(shard);
     copyBytes(this.#bytes, this.length, from, start, end - start);
     const length = this.length + end - start;

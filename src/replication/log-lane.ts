@@ -244,13 +244,14 @@ export class LogLane implements LogRoute {
     let start = 0;
     let end = 0;
     const addRun = (): void => {
-      if (start !== end) writer?.addAll(shard, bytes, start, end);
+      if (start !== end) writer?.add(shard, bytes, start, end);
       start = end;
     };
     takeBatches(engine, shard, (id, at, size) => {
       const connection = find(id);
-      if (connection === undefined || !connection.goesToLog || connection.defers) addRun();
-      if (connection === undefined || !connection.goesToLog) return false;
+      const isTaken = connection?.goesToLog === true;
+      if (!isTaken || connection.defers) addRun();
+      if (!isTaken) return false;
       this.batches++;
       this.unanswered += size;
       connection.logBytes += size;

@@ -38,7 +38,7 @@ function joinEntries(entries: readonly Uint8Array[]): Uint8Array {
   const parts: { readonly data: Uint8Array; readonly section: Section }[] = [];
   for (const data of entries) for (const section of readSections(data)) parts.push({ data, section });
   parts.sort((a, b) => a.section.shard - b.section.shard);
-  for (const { data, section } of parts) writer.addAll(section.shard, data, section.start, section.end);
+  for (const { data, section } of parts) writer.add(section.shard, data, section.start, section.end);
   setStringMax(joined, stringMaxOf(entries.at(-1) as Uint8Array));
   return joined.subarray(0, writer.length);
 }
