@@ -55,7 +55,7 @@ const AREA_MAX = 256 * 1024;
 const RUN_BYTES = 32 * 1024;
 /** How long the thread does long work before it checks the rings again. */
 const SLICE_MS = 0.25;
-/** The whole log waits for a logged job, and would for its pauses. So it goes on this long, unless a request arrives. */
+/** The slice of a logged job while no request waits. It is longer, because each pause delays all later log entries. */
 const LOGGED_SLICE_MS = 2;
 /**
  * Sleep between slices. With fewer cores than threads, a waiting thread then gets the core at once rather than after

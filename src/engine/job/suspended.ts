@@ -314,7 +314,7 @@ function holdShard(entry: Suspended): void {
   const job = changetype<Job>(entry.job);
   const table = tableOf(entry);
   if (isWaitingPart(entry.job) || (entry.job != 0 && job.kind == JOB_PART && isWrite(entry.frame))) holdFlushes();
-  // These look their keys up, or store them, later than they begin.
+  // JSON.MGET and JSON.MSET look their keys up, or store them, later than they begin.
   if (entry.job != 0 && job.kind != JOB_LOAD && !job.pinsReads && takesDocuments(entry.frame)) holdFlushes();
   if (isBarrier(entry)) {
     holdEveryKey();

@@ -10,7 +10,7 @@ import type { Countdown } from '../../../ring/countdown.js';
 
 /** A crowd is at least this many different clients that send within one period. With fewer, waiting would gain little. */
 const CROWD_MIN = 24;
-/** The length of a period, in the longest rounds. */
+/** Senders are counted in periods of this many times `roundMs`. */
 const PERIOD_ROUNDS = 5;
 /** A crowd counts for so many periods, because a thread that waits for a core makes a gap in its requests. */
 const CROWD_PERIODS = 5;

@@ -53,7 +53,7 @@ export class ThreadSocket extends EventEmitter implements ClientSocket {
   fd: number | undefined;
   bytesWritten = 0;
   allowHalfOpen = true;
-  /** For pace.ts. */
+  /** The last period in which pace.ts has counted this socket as a sender. */
   period = 0;
   onread: OnRead | undefined;
   readonly #carrier: Carrier;

@@ -48,7 +48,7 @@ class Sockets implements Shared {
   readonly #sockets = new Map<number, ServedSocket>();
   readonly #handshakes = new Handshakes();
   #settings: TlsSettings | undefined;
-  /** What the unpublished records are worth. */
+  /** The number of requests that the unpublished records count as (see BYTES_PER_REQUEST). */
   #requests = 0;
   #isScheduled = false;
   #isStopping = false;

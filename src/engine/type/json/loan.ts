@@ -52,7 +52,10 @@ export function hasLoan(): bool {
   return state().bytesBeforeLoan != 0;
 }
 
-/** Call `endLoan` or `parkLoan` before the engine returns. Unless it `raises` the limit, it serves only for parking. */
+/**
+ * Call `endLoan` or `parkLoan` before the engine returns. Without `raises`, the limit stays as it is, and the loan only
+ * measures the memory that `parkLoan` exempts.
+ */
 @inline
 export function beginLoan(raises: bool = true): void {
   const s = state();
@@ -62,7 +65,7 @@ export function beginLoan(raises: bool = true): void {
   missingPages = 0;
   // With a log, the limit is the shard's capacity already.
   raisedPages = s.replicated != 0 || !raises ? 0 : mostLent() - min(s.lentPages + s.unitPages, mostLent());
-  // The caller of a step has done this.
+  // For a job, whoever runs the step has called `keepForWrites`.
   keptPages = !IS_STEPPED && isFrozen ? keepForWrites(true) : 0;
   inline.always(raiseLimits(raisedPages));
 }
@@ -88,7 +91,7 @@ function borrowedPages(): u32 {
   return state().usedPages - min(state().usedPages, pagesBefore);
 }
 
-/** Returns the pages borrowed. */
+/** Lowers the limit while a job pauses, except for the pages that it has borrowed. Returns their number. */
 export function parkLoan(): u32 {
   const s = state();
   parkedPages = borrowedPages();
@@ -116,7 +119,7 @@ export function lendBlob(blob: usize): void {
 export function lendArguments(): void {
   if ((load<u32>(frame, FRAME_JOIN) & FRAME_EXTERNALS) == 0) return;
   for (let left = argc, arg = firstArg; left != 0; left--, arg = nextArg(arg)) {
-    if (isExternal(arg)) lendRun(argData(arg) - BLOB_HEADER, mostLent());
+    if (isExternal(arg)) lendBlob(argData(arg) - BLOB_HEADER);
   }
 }
 
@@ -124,7 +127,7 @@ export function lendArguments(): void {
 @inline
 export function lendReply(first: u32): void {
   endSpill();
-  for (let i = first; i < references; i++) lendRun(referredBlob(i), mostLent());
+  for (let i = first; i < references; i++) lendBlob(referredBlob(i));
 }
 
 /** Fails unless the real limit allows a document to grow between these sizes. The reserve covers a slab's worth. */

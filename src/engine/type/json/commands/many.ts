@@ -192,7 +192,7 @@ export function mset(): void {
     runTask(ownerOf(key), STORE, key - frame);
     if (mayPause) paceJob(KEY_EFFORT + argLength(key));
   }
-  // Otherwise the drafts go with the coroutines.
+  // `freeAll` may pause. A job that must not pause leaves its drafts to `freeCoroutine`.
   if (!IS_STEPPED || mayPause || hasFailed()) freeAll(shards);
   ok();
 }

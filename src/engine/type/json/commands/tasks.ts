@@ -54,7 +54,10 @@ export function outcome(): Outcome {
   return changetype<Outcome>(WORK_OUTCOME);
 }
 
-/** `task` must call `serve`. Takes over its failure, and if it `works`, also its work and its `outcome()`. */
+/**
+ * Runs a task, which must call `serve`, on another shard. Its failure becomes the command's. With `works`, its work is
+ * charged here too, and `outcome()` has its result.
+ */
 export function runOnOther(shard: u32, task: Task, kind: u32, a: usize, b: usize, works: bool): void {
   let result = PAUSED;
   while (result == PAUSED) {
