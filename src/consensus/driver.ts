@@ -178,6 +178,7 @@ export class Driver {
       ...parts,
       id: settings.id,
       over: () => {
+        this.health.noteResumed();
         this.#proposer.restart();
         this.#passAgain();
         parts.wake();

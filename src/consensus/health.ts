@@ -105,6 +105,12 @@ export class Health {
     this.noteCarrying();
   }
 
+  /** Call when a failed log works again. Writes succeed before the next tick, and the awaited entry may be gone. */
+  noteResumed(): void {
+    this.#failed = 0;
+    this.#awaitNewest();
+  }
+
   /** Call when the term or the leader has changed. */
   noteLeader(): void {
     if (this.#parts.raft.leader === '') return;

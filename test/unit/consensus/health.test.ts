@@ -66,6 +66,16 @@ it('names the disk before the leader, and nothing while it loads', () => {
   expect(after(0)).toBe('up');
 });
 
+it('is up as soon as a failed log has resumed, without the entry that it has lost', () => {
+  node.hasLogFailed = true;
+  raft.lastIndex = 6;
+  expect(after(200)).toBe('down log failed');
+  node.hasLogFailed = false;
+  raft.lastIndex = 5;
+  health.noteResumed();
+  expect([after(0), after(200)]).toEqual(['up', 'up']);
+});
+
 it('waits longer with a long write timeout', () => {
   expect([overdueTicks(50, 10), overdueTicks(50, 60_000)]).toEqual([60, 600]);
 });
