@@ -17,6 +17,7 @@ const GROUPS = new Map([
   ['stream', 'Streams'],
   ['json', 'JSON'],
   ['bf', 'Bloom filters'],
+  ['search', 'Search'],
   ['generic', 'Keys'],
   ['connection', 'Connection'],
   ['cluster', 'Cluster'],

@@ -4,7 +4,7 @@
  */
 export const LAYERS = {
   src: `
-    version.ts engine base lua raft paxos chat files message commands ring socket wasm logger config load acceptor pubsub clients stats
+    version.ts engine base lua raft paxos chat files message commands search ring socket wasm logger config load acceptor pubsub clients stats
     replication partition cluster request blocking transactions leaderless consensus handlers snapshot shard http server embed
     adapters testing cli index.ts main.ts browser`,
   'src/acceptor':

@@ -38,6 +38,7 @@ json.set json.get json.mget json.mset json.merge json.del json.forget json.clear
 json.nummultby json.strlen json.strappend json.objkeys json.objlen json.arrappend json.arrindex json.arrinsert json.arrlen
 json.arrpop json.arrtrim json.resp json.debug|memory
 cache.entry _outgrew
+_indexes _index-source _index-paths _search ft.search ft.info
 `
   .trim()
   .split(/\s+/);

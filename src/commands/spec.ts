@@ -54,6 +54,7 @@ export const CATEGORIES = [
   'scripting',
   'bloom',
   'json',
+  'search',
 ] as const;
 export type Category = (typeof CATEGORIES)[number];
 
@@ -72,6 +73,7 @@ export type Group =
   | 'stream'
   | 'json'
   | 'bf'
+  | 'search'
   | 'connection'
   | 'server'
   | 'transactions'

@@ -17,6 +17,7 @@ import { LIST_TEXTS } from './texts/lists.js';
 import { MEMCACHED_TEXTS } from './texts/memcached.js';
 import { MEMORY_TEXTS } from './texts/memory.js';
 import { PAYLOAD_TEXTS } from './texts/payloads.js';
+import { SEARCH_TEXTS } from './texts/search.js';
 import { SET_TEXTS } from './texts/sets.js';
 import { SORTED_SET_ALGEBRA_TEXTS } from './texts/sorted-set-algebra.js';
 import { SORTED_SET_TEXTS } from './texts/sorted-sets.js';
@@ -96,6 +97,7 @@ export const TEXTS = {
   ...GEO_TEXTS,
   ...STREAM_TEXTS,
   ...BLOOM_TEXTS,
+  ...SEARCH_TEXTS,
   ...JSON_TEXTS,
   ...BLOCKING_TEXTS,
   ...PAYLOAD_TEXTS,

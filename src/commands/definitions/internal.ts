@@ -70,6 +70,12 @@ export const INTERNAL: readonly InternalSpec[] = [
   { name: '_tombstones', arity: 3 },
   { name: '_weigh', arity: 2 },
 
+  /** Search (engine/search/commands.ts): set all definitions, get one by name, check JSON paths, run a plan. */
+  { name: '_indexes', arity: -1 },
+  { name: '_index-source', arity: 2 },
+  { name: '_index-paths', arity: -2 },
+  { name: '_search', arity: 2 },
+
   /**
    * An atomic HTTP write through the log: key, guard, change (handlers/compare-and-set/compare-and-set.ts).
    */

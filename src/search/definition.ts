@@ -1,0 +1,74 @@
+/** The definition of a search index, which is all that is stored of it. Each shard derives the rest from its keys. */
+
+/** One character for each byte, as `latin1` decodes them. */
+export type ByteString = string;
+
+interface CommonField {
+  /** The field of a hash, or a JSON path. */
+  readonly path: ByteString;
+  /** What queries call it: the word after AS, or else the path. */
+  readonly name: ByteString;
+  readonly isSortable: boolean;
+  /** UNF: a sortable field sorts by its value as it is, and not in lower case. */
+  readonly isUnnormalized: boolean;
+  /** False for NOINDEX. */
+  readonly isIndexed: boolean;
+  readonly indexesMissing: boolean;
+  readonly indexesEmpty: boolean;
+}
+
+export interface TagField extends CommonField {
+  readonly type: 'TAG';
+  /** One byte, or empty if values are not split. */
+  readonly separator: ByteString;
+  readonly isCaseSensitive: boolean;
+}
+
+export interface TextField extends CommonField {
+  readonly type: 'TEXT';
+  readonly weight: number;
+  readonly isStemmed: boolean;
+}
+
+export interface VectorField extends CommonField {
+  readonly type: 'VECTOR';
+  readonly algorithm: 'FLAT' | 'HNSW';
+  readonly dimensions: number;
+  readonly metric: 'COSINE' | 'L2' | 'IP';
+  /** The default of a query's EF_RUNTIME. */
+  readonly efRuntime: number;
+}
+
+export interface PlainField extends CommonField {
+  readonly type: 'NUMERIC' | 'GEO';
+}
+
+export type Field = TagField | TextField | VectorField | PlainField;
+
+export interface Definition {
+  readonly name: ByteString;
+  readonly on: 'HASH' | 'JSON';
+  /** At least one. The empty prefix covers all keys. */
+  readonly prefixes: readonly ByteString[];
+  /** In lower case (`foldCase`). */
+  readonly stopWords: readonly ByteString[];
+  readonly fields: readonly Field[];
+  /** The arguments of FT.CREATE, from the name on. They are the stored form. */
+  readonly source: readonly ByteString[];
+}
+
+/** A definition as one server has it. */
+export interface Index {
+  /** Names the index to the shards. A server never uses a number twice. */
+  readonly id: number;
+  readonly definition: Definition;
+}
+
+/** Lower case as the shards compute it (engine/search/text.ts): a letter whose length in UTF-8 would change stays. */
+export function foldCase(text: ByteString): ByteString {
+  return text.replace(/[A-Z]|[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/g, (bytes) => {
+    const letter = Buffer.from(bytes, 'latin1').toString();
+    const lower = Buffer.from(letter.toLowerCase()).toString('latin1');
+    return lower.length === bytes.length && !letter.includes('\ufffd') ? lower : bytes;
+  });
+}
