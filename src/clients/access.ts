@@ -179,6 +179,21 @@ export class Access {
     return this.#refuse(user, command, refusal, () => this.#describe(connection));
   }
 
+  /** The error unless the user has `access` (engine/layout/rights.ts) to all keys under the prefixes of an index. */
+  prefixRefusal(
+    connection: Connection,
+    command: Command,
+    prefixes: readonly string[],
+    access: number,
+    context?: AclContext,
+  ): Failure | undefined {
+    const { user } = connection;
+    if (user === undefined || user.coversPrefixes(command, prefixes, access)) return undefined;
+    const prefix = prefixes.find((one) => !user.coversPrefixes(command, [one], access)) ?? prefixes[0];
+    const client = (): string => (connection.closed ? '' : this.#describe(connection));
+    return this.#refuse(user, command, { reason: 'key', object: `${prefix}*` }, client, context);
+  }
+
   #refuse(user: User, command: Command, refusal: Refusal, client: () => string, context?: AclContext): Failure {
     const off = this.users.disabledName(command);
     if (off !== undefined) return new Failure(`ERR unknown command '${off}': it is off (rename-command)`);

@@ -24,7 +24,7 @@ const LEVELS = [
   },
   {
     level: 9,
-    adds: 'scripts that the leader runs, bounds on the sources of writes, stale marks and flags beside tags in a restore, strict leases, and leased keys as missing ones',
+    adds: 'scripts that the leader runs, bounds on the sources of writes, stale marks and flags beside tags in a restore, strict leases, leased keys as missing ones, and search indexes',
     lastCommand: NUMBERED.at(-1),
   },
 ] as const;
@@ -44,6 +44,7 @@ export const AMEND_LEVEL = 9;
 export const BOUNDS_LEVEL = 9;
 /** The leader runs the scripts of all nodes, and a connection's requests of all kinds share commits. */
 export const PIPELINE_LEVEL = 9;
+export const SEARCH_LEVEL = 9;
 export const NEWEST_LEVEL: number = LEVELS.length;
 
 const LAST_IDS: readonly number[] = LEVELS.map(({ lastCommand }) => NUMBERED.indexOf(lastCommand as string) + 1);

@@ -1,4 +1,5 @@
 /** The handlers of all commands that the acceptor answers itself. router.ts looks them up by full command name. */
+
 import type { Handler, Handlers } from '../clients/handler.js';
 import { commandHelp } from '../commands/replies/command-docs.js';
 import { type Command, PUBLIC_COMMANDS } from '../commands/table.js';
@@ -36,6 +37,7 @@ import { onAllGroups } from './partition/everywhere/code.js';
 import { GROUP_HANDLERS } from './partition/index.js';
 import { PUBSUB_HANDLERS } from './pubsub.js';
 import { PUBSUB_CENSUS_HANDLERS } from './pubsub-census.js';
+import { INDEX_CHANGE_HANDLERS, INDEX_LIST_HANDLERS } from './search/indexes.js';
 import { COMMAND_HANDLERS } from './server/command.js';
 import { CONFIG_HANDLERS } from './server/config.js';
 import { KILL_SCRIPT_HANDLERS } from './server/kill-script.js';
@@ -65,6 +67,8 @@ export const HANDLERS: Handlers<InfoParts> = withTransactions<InfoParts>({
   ...CLIENT_TRACKING_HANDLERS,
   'cache.blease': blockingLease,
   delmatch: deleteMatching,
+  ...INDEX_CHANGE_HANDLERS,
+  ...INDEX_LIST_HANDLERS,
   ...CONFIG_HANDLERS,
   ...INFO_HANDLERS,
   ...COMMAND_HANDLERS,

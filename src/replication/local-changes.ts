@@ -155,8 +155,8 @@ export class LocalChanges {
     try {
       answer = await handler(context);
     } catch (error) {
-      // Other nodes may have changed their libraries or bins, so this one must stop.
-      if (!(error instanceof Failure) && (name.startsWith('function|') || name === '_group')) throw error;
+      // Other nodes may have changed their libraries, indexes or bins, so this one must stop.
+      if (!(error instanceof Failure) && /^(function\||ft\.|_group$)/.test(name)) throw error;
       answer = error instanceof Failure ? error : new Failure('ERR internal error');
     }
     if (frame !== 0) {

@@ -3,6 +3,9 @@
 /** One character for each byte, as `latin1` decodes them. */
 export type ByteString = string;
 
+/** The arguments of FT.CREATE, from the name on. They are the stored form of a definition. */
+export type Source = readonly ByteString[];
+
 interface CommonField {
   /** The field of a hash, or a JSON path. */
   readonly path: ByteString;
@@ -53,8 +56,7 @@ export interface Definition {
   /** In lower case (`foldCase`). */
   readonly stopWords: readonly ByteString[];
   readonly fields: readonly Field[];
-  /** The arguments of FT.CREATE, from the name on. They are the stored form. */
-  readonly source: readonly ByteString[];
+  readonly source: Source;
 }
 
 /** A definition as one server has it. */
@@ -62,6 +64,14 @@ export interface Index {
   /** Names the index to the shards. A server never uses a number twice. */
   readonly id: number;
   readonly definition: Definition;
+}
+
+export function bytesOf(text: ByteString): Buffer {
+  return Buffer.from(text, 'latin1');
+}
+
+export function isSameSource(first: Source, second: Source): boolean {
+  return first.length === second.length && first.every((word, i) => word === second[i]);
 }
 
 /** Lower case as the shards compute it (engine/search/text.ts): a letter whose length in UTF-8 would change stays. */

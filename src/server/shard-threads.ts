@@ -20,7 +20,7 @@ export interface ShardThreads {
 
 export function startShardThreads(options: ShardThreadsOptions): ShardThreads {
   const { server, module, memories, defersThreads, isReplica, giveUp } = options;
-  const { config, log, now, elapsed, dispatcher, internal, acceptor, ports, keyNotes, blocking } = server;
+  const { config, log, now, elapsed, dispatcher, internal, acceptor, ports, keyNotes, blocking, indexes } = server;
   const supervisor = new Supervisor({
     ...{ log, dispatcher, internal, isReplica, giveUp },
     connections: () => acceptor.connections,
@@ -28,6 +28,7 @@ export function startShardThreads(options: ShardThreadsOptions): ShardThreads {
     empty: (shard) => {
       initShard(memories.shards[shard] as Engine, shard, config, memories.acceptor.hashKey, now(), keyNotes.classes);
       blocking.signalAll();
+      if (indexes.count !== 0) void indexes.resend();
     },
     start: (shard) => pool.start(shard),
     restartLimit: () => config.current.restartLimit,

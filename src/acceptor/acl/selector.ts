@@ -112,6 +112,19 @@ export class Selector {
     return false;
   }
 
+  /**
+   * Whether one pattern allows every key that begins with `prefix`. It must match the prefix and end in a wildcard. A
+   * final star that is escaped or in an open class is none: it cannot match both itself and NUL, which no pattern has.
+   */
+  allowsPrefix(prefix: string, access: number): boolean {
+    if (this.allKeys) return true;
+    for (const [pattern, allowed] of this.#keys) {
+      if ((allowed & access) !== access || !pattern.endsWith('*')) continue;
+      if (['', '*', '\0'].every((rest) => matchesGlob(pattern, prefix + rest))) return true;
+    }
+    return false;
+  }
+
   /** A subscription pattern must equal an allowed pattern, because the channels it will match are unknown. */
   allowsChannel(name: string, isPattern: boolean): boolean {
     if (this.allChannels) return true;

@@ -59,6 +59,14 @@ export class User {
     return this.#isUnrestricted;
   }
 
+  /** Whether one selector allows the command, and `access` to all keys under the prefixes. */
+  coversPrefixes(command: Command, prefixes: readonly string[], access: number): boolean {
+    return this.selectors.some(
+      (selector) =>
+        selector.allowsCommand(command, undefined) && prefixes.every((prefix) => selector.allowsPrefix(prefix, access)),
+    );
+  }
+
   /** Enabled and passwordless. If the default user is open, new connections need no AUTH. */
   get isOpen(): boolean {
     return this.enabled && this.noPassword;

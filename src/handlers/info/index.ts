@@ -19,6 +19,7 @@ import { Verbatim } from '../../message/value.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
 import { knownNames } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
+import type { SearchParts } from '../../search/indexes.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { FunctionParts } from '../../transactions/functions/libraries.js';
 import type { LoggedUnitParts } from '../../transactions/logged/logged-units.js';
@@ -59,6 +60,7 @@ export type InfoParts = Environment &
   BlockingParts &
   ClusterParts &
   ScriptParts &
+  SearchParts &
   LeaderlessParts &
   LoggedUnitParts &
   TlsParts &

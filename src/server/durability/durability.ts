@@ -28,6 +28,7 @@ import { lendsTail } from '../../consensus/settings.js';
 import { Consensus } from '../../consensus/thread.js';
 import { compareAndSetChange } from '../../handlers/compare-and-set/compare-and-set.js';
 import { spread } from '../../handlers/multi-shard/spread.js';
+import { INDEX_CHANGE_HANDLERS } from '../../handlers/search/indexes.js';
 import { answerKills } from '../../handlers/server/kill-script.js';
 import { type LeaderlessParts, NOT_PARTITIONED } from '../../leaderless/requests/leaderless.js';
 import type { LogLine, ToConsensus } from '../../message/consensus.js';
@@ -35,6 +36,7 @@ import type { PubSubParts } from '../../pubsub/parts.js';
 import { Replication } from '../../replication/replication.js';
 import { Doorbell } from '../../ring/doorbell.js';
 import { LaneMemory, reserveLane } from '../../ring/lane-memory.js';
+import type { SearchParts } from '../../search/indexes.js';
 import { LogSnapshots } from '../../snapshot/log-snapshots.js';
 import type { Snapshots } from '../../snapshot/snapshots.js';
 import type { StatsParts } from '../../stats/parts.js';
@@ -59,6 +61,7 @@ type Parts = FunctionParts &
   LoggedUnitParts &
   UnitParts &
   ScriptParts &
+  SearchParts &
   Environment &
   Lifecycle &
   RequestParts &
@@ -331,6 +334,7 @@ export class Durability {
 const LOCAL_CHANGES: Handlers<Parts> = {
   ...FUNCTION_CHANGE_HANDLERS,
   ...SCRIPT_CHANGE_HANDLERS,
+  ...INDEX_CHANGE_HANDLERS,
   '_compare-and-set': compareAndSetChange,
   _group: ({ server, words }) => server.groups.applyLogged(words[0] as string),
 };

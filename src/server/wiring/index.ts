@@ -19,7 +19,8 @@ import type { ConsensusView } from '../../cluster/cluster.js';
 import { Cluster } from '../../cluster/cluster.js';
 import { Redirects } from '../../cluster/redirects.js';
 import { SentinelEvents } from '../../cluster/sentinel-events.js';
-import { supportedLevel } from '../../commands/levels.js';
+import { SEARCH_LEVEL, supportedLevel } from '../../commands/levels.js';
+import { commandId } from '../../commands/table.js';
 import { describeConnection } from '../../handlers/client/list.js';
 import { HANDLERS } from '../../handlers/index.js';
 import type { InfoParts } from '../../handlers/info/index.js';
@@ -31,10 +32,12 @@ import { Leaderless } from '../../leaderless/requests/leaderless.js';
 import { makeBinData } from '../../partition/data/index.js';
 import { copyCode } from '../../partition/everywhere/code.js';
 import { Everywhere } from '../../partition/everywhere/everywhere.js';
+import { copyIndexes } from '../../partition/everywhere/indexes.js';
 import { Relay } from '../../partition/everywhere/publish.js';
 import { Groups } from '../../partition/groups.js';
 import { Routing } from '../../partition/routing/routing.js';
 import type { Replication } from '../../replication/replication.js';
+import { Indexes } from '../../search/indexes.js';
 import { downloads } from '../../snapshot/save/downloads.js';
 import { Snapshots } from '../../snapshot/snapshots.js';
 import type { Traffic } from '../../stats/counters.js';
@@ -130,7 +133,10 @@ export function wire(options: WiringOptions): Wiring {
   const isTentative = (): boolean => replication()?.evictor.isPaused === true;
   const databaseLimits = new DatabaseLimits({ config, ports, gate, keepsLog, isTentative });
   const slices = new Slices();
-  const core = { ...environment, ...lifecycle, ...requestParts, gate, databaseLimits, longChanges, slices };
+  const indexes = new Indexes((encoded) =>
+    Promise.all(ports.map(({ shard }) => internal.call(shard, commandId('_indexes'), encoded))),
+  );
+  const core = { ...environment, ...lifecycle, ...requestParts, gate, databaseLimits, longChanges, slices, indexes };
   useLevel(core, supportedLevel(core.config.current));
 
   const watches = new Watches(core);
@@ -193,7 +199,10 @@ export function wire(options: WiringOptions): Wiring {
     logControl,
   };
 
-  groups.moves.prepareTarget = (group) => copyCode(groups, parts.everywhere, group, scripts.cache.kept);
+  groups.moves.prepareTarget = async (group) => {
+    await copyCode(groups, parts.everywhere, group, scripts.cache.kept);
+    if (gate.level >= SEARCH_LEVEL) await copyIndexes(parts, group);
+  };
   parts.publisher.relay = new Relay(core, groups).forward;
 
   const router = new CommandRouter(parts, HANDLERS, spread);
