@@ -9,6 +9,7 @@
  *   short, with keys in another group        forwarded in a bundle                partition/routing/forwarder.ts
  *   any other with keys in another group     forwarded alone, or MOVED            partition/routing/routing.ts
  *   very many keys, or whole databases       a part for each shard                multi-shard/spread.ts
+ *   FT.SEARCH, FT.INFO                       a job on each shard of all groups    search/search.ts
  *   RENAME, SINTER, ... over several shards  cross-shard command in a lock round  multi-shard/cross-shard.ts
  *     with a log, if either writes           local change, on every node          replication/local-changes.ts
  *   BLPOP, ...; a write to a waited key      call in a lock round                 blocking/blocking.ts
@@ -76,6 +77,8 @@ import { rememberKeys } from '../request/remember-keys.js';
 import { RequestContext, type ResolvedRequest } from '../request/request-context.js';
 import { isLow, noteSizes } from '../request/sizes.js';
 import { noteTime, reachesSlowThreshold } from '../request/timing.js';
+import type { SearchParts } from '../search/indexes.js';
+import { readsIndex } from '../search/reads.js';
 import { isRefusal } from '../stats/command-stats.js';
 import type { StatsParts } from '../stats/parts.js';
 import type { LoggedUnitParts } from '../transactions/logged/logged-units.js';
@@ -90,6 +93,7 @@ import { screenKeys } from './multi-shard/screen-keys.js';
 import { runOnGroups, scopeOf } from './partition/everywhere/keyspace.js';
 import { isPublish } from './pipelined.js';
 import { isRefusedToSubscriber, pongToSubscriber } from './pubsub.js';
+import { readIndex } from './search/search.js';
 import { UnknownCommands } from './unknown.js';
 
 /** The command or subcommand to run, and its arguments without the names. */
@@ -108,6 +112,7 @@ type RouterParts = Environment &
   WatchParts &
   BlockingParts &
   ScriptParts &
+  SearchParts &
   LeaderlessParts &
   LoggedUnitParts &
   ClusterParts;
@@ -401,6 +406,7 @@ export class CommandRouter<Parts extends RouterParts>
 
   /** Runs a multi-shard command. With a log, writes go through it and reads wait until this node is up to date. */
   readonly #runMultiShard: Handler<Parts> = (context) => {
+    if (readsIndex(context.command)) return readIndex(context);
     const scope = scopeOf(context);
     if (scope !== undefined) return runOnGroups(context, scope);
     if (this.#server.blocking.concerns(context.command)) return runAsCall(context);

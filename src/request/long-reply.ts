@@ -13,7 +13,7 @@ const COLLECTED_MAX = 2048;
 const COPIED_MAX = 64 * 1024;
 
 /** Moves its output to linear memory as it grows. */
-class LongWriter extends RespWriter {
+export class LongWriter extends RespWriter {
   readonly #text: Blocks;
   #moved = 0;
 

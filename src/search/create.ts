@@ -45,12 +45,12 @@ const ABSENT_OPTIONS = [
 ];
 
 const shown = (word: ByteString): string => Buffer.from(word.slice(0, SHOWN_MAX), 'latin1').toString();
-const absent = (what: string): Failure => new Failure(`ERR ringshard's search has no ${shown(what)}`);
+export const absent = (what: string): Failure => new Failure(`ERR ringshard's search has no ${shown(what)}`);
 const tooMany = (most: number, what: string): Failure => new Failure(`ERR an index may have at most ${most} ${what}`);
-const badValue = (option: string, expected: string): Failure =>
+export const badValue = (option: string, expected: string): Failure =>
   new Failure(`ERR Bad arguments for ${option}: expected ${expected}`);
 
-class Words {
+export class Words {
   readonly #words: readonly ByteString[];
   #at = 0;
 

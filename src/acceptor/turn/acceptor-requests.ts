@@ -101,7 +101,8 @@ export const ARGS_AT_ONCE = 1024;
 function isReadInSlices(id: number, argc: number, reason: number): boolean {
   const command = commandById(id);
   if (staysFrame(command)) return true;
-  return argc > ARGS_AT_ONCE && (command === undefined || command.place === 'acceptor' || reason === LOCAL_ARITY);
+  const isOwn = command === undefined || command.place === 'acceptor' || command.group === 'search';
+  return argc > ARGS_AT_ONCE && (isOwn || reason === LOCAL_ARITY);
 }
 
 export class AcceptorRequests {

@@ -39,6 +39,7 @@ export const GROUP: CommandSpec = container('group', 'cluster', since, 'the grou
   subcommand('part', -4, 'database:integer command [argument...]', "Between nodes: runs this group's part of a command on all keys."),
   subcommand('publish', 3, 'messages', "Between nodes: publishes another group's messages in this one.", ADMIN),
   subcommand('refuse', 4, 'source move:integer', 'Between nodes: ends a move unless it was accepted.'),
+  subcommand('search', -7, 'bins round:integer digest command argument...', "Between nodes: runs this group's part of a search."),
   subcommand('spread', 3, 'replicas:integer', 'Makes this cluster the first group of a partitioned one.'),
   subcommand('status', 2, '', 'Describes the groups, their bins and moves as JSON.', ADMIN),
 ]);

@@ -1,8 +1,6 @@
 /** The GROUP command. Its handlers report a problem by throwing. */
 
 import type { Environment } from '../../acceptor/environment.js';
-import type { RequestParts } from '../../acceptor/internal/parts.js';
-import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { type Answer, type CommandContext, type Handler, type Handlers, wrapHandlers } from '../../clients/handler.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
@@ -14,6 +12,8 @@ import type { PubSubParts } from '../../pubsub/parts.js';
 import { SYNTAX_ERROR } from '../../request/arguments.js';
 import { inCluster } from '../cluster/helpers.js';
 import { KEY_HANDLERS } from '../compare-and-set/for-other-groups.js';
+import { GROUP_SEARCH_HANDLERS } from '../search/groups.js';
+import type { ShardParts } from '../search/shards.js';
 import { waiting } from './everywhere/helpers.js';
 import { EVERYWHERE_HANDLERS } from './everywhere/parts-of-groups.js';
 import { LINK_HANDLERS } from './link.js';
@@ -50,7 +50,7 @@ const MEMBER_HANDLERS: Handlers<ClusterParts> = {
   'group|join': join,
 };
 
-type Parts = Environment & RequestParts & SchedulingParts & ClientParts & PubSubParts & ClusterParts & LeaderlessParts;
+type Parts = Environment & ShardParts & ClientParts & PubSubParts & LeaderlessParts;
 
 function reporting(handlers: Handlers<Parts>): Handlers<Parts> {
   return wrapHandlers(handlers, (handler) => (context) => waiting(context, answerOrFailure(handler, context)));
@@ -72,5 +72,6 @@ export const GROUP_HANDLERS = inCluster(
     ...MEMBER_HANDLERS,
     ...MOVE_HANDLERS,
     ...EVERYWHERE_HANDLERS,
+    ...GROUP_SEARCH_HANDLERS,
   }),
 );

@@ -3,7 +3,7 @@
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import { type Command, commandByName } from '../../commands/table.js';
-import { COMMAND_DENY_OOM, COMMAND_NOT_LOADING, COMMAND_WRITE } from '../../engine/layout/command.js';
+import { COMMAND_DENY_OOM, COMMAND_NOT_LOADING, COMMAND_SLOW, COMMAND_WRITE } from '../../engine/layout/command.js';
 import { reachesSlowThreshold } from '../../request/timing.js';
 import type { TransactionParts } from './parts.js';
 
@@ -28,9 +28,9 @@ export function gateRefusal(
   return queue.has(COMMAND_NOT_LOADING) ? gate.refusal(GET) : undefined;
 }
 
-/** Whether the user may no longer be allowed a queued command. */
+/** Whether the user may no longer be allowed a queued command. A search, which is slow, depends on its index too. */
 export function mayHaveLostRights({ access }: TransactionParts, { user }: Connection, queue: CommandQueue): boolean {
-  return access.version !== queue.accessVersion && user?.isUnrestricted === false;
+  return user?.isUnrestricted === false && (access.version !== queue.accessVersion || queue.has(COMMAND_SLOW));
 }
 
 /** Whether MONITOR or the slow log must see each command. */

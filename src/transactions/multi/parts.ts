@@ -8,6 +8,7 @@ import type { ClientParts } from '../../clients/parts.js';
 import type { TrackingParts } from '../../clients/tracking/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
 import type { PubSubParts } from '../../pubsub/parts.js';
+import type { SearchParts } from '../../search/indexes.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { LoggedUnitParts } from '../logged/logged-units.js';
 import type { UnitParts } from '../parts.js';
@@ -25,5 +26,6 @@ export type TransactionParts = Environment &
   UnitParts &
   BlockingParts &
   ScriptParts &
+  SearchParts &
   LoggedUnitParts &
   WatchParts;

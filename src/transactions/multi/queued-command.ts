@@ -4,13 +4,17 @@ import { refusalInSteps } from '../../acceptor/acl/check.js';
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { Client } from '../../clients/client.js';
+import { latin1 } from '../../commands/ascii.js';
 import { runsScript } from '../../commands/queueing.js';
 import type { Spelled } from '../../commands/spelling.js';
 import { type Command, subcommandByName } from '../../commands/table.js';
 import { COMMAND_PAUSABLE, COMMAND_UNIT } from '../../engine/layout/command.js';
+import { ACCESS_READ } from '../../engine/layout/rights.js';
 import { Failure } from '../../message/value.js';
 import { decodeArguments } from '../../request/decode-arguments.js';
 import { failureOf } from '../../request/measure.js';
+import { DEFINITION_BYTES_MAX } from '../../search/create.js';
+import { noSuchIndex, readsIndex } from '../../search/reads.js';
 import { byteStrings } from '../eval/eval.js';
 import { NO_WRITES } from '../runner/flags.js';
 import type { ScriptRun } from '../runner/run.js';
@@ -38,15 +42,23 @@ const LOST_RIGHTS = {
   auth: 'no permission',
 };
 
-/** Checks the command against the user's current rules. */
+/** Checks the command against the user's current rules, and a search's index against their key patterns. */
 export function* checkAgain(
-  { access }: TransactionParts,
+  { access, indexes }: TransactionParts,
   { connection }: Client,
   { command, args }: QueuedCommand,
 ): Steps<Failure | undefined> {
   const { user } = connection;
-  const refusal = user && (yield* refusalInSteps(user, command, args));
-  if (user === undefined || refusal === undefined) return undefined;
+  if (user === undefined) return undefined;
+  const refusal = yield* refusalInSteps(user, command, args);
+  if (refusal === undefined) {
+    if (!readsIndex(command) || user.coversPrefixes(command, [''], ACCESS_READ)) return undefined;
+    const name = latin1((args[0] as Uint8Array).subarray(0, DEFINITION_BYTES_MAX));
+    const prefixes = indexes.find(name)?.definition.prefixes;
+    return prefixes
+      ? access.prefixRefusal(connection, command, prefixes, ACCESS_READ, 'multi')
+      : noSuchIndex(command, name);
+  }
   access.noteDenial(connection, user.name, refusal, 'multi');
   return new Failure(
     'NOPERM ACLs rules changed between the moment the transaction was accumulated and the EXEC call. ' +

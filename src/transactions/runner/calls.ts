@@ -7,6 +7,7 @@ import { commonSlot, NO_SLOT, SEVERAL_SLOTS, slotOfRequest } from '../../command
 import type { Command } from '../../commands/table.js';
 import { TEXTS } from '../../commands/texts.js';
 import { LuaError, type LuaTable, type LuaValue, step } from '../../lua/index.js';
+import { readsIndex } from '../../search/reads.js';
 import type { Reply } from '../session/contract.js';
 import type { Recording } from '../session/recording.js';
 import type { Session } from '../session/session.js';
@@ -183,7 +184,8 @@ export class Calls {
     const { user } = this.run;
     if (user === undefined) return undefined;
     step(ACL_STEPS + CALL_STEPS * words.length);
-    return this.#checkAccess(user, command, words.slice(first).map(String));
+    const args = words.slice(first).map(String);
+    return this.#checkAccess(user, command, readsIndex(command) ? this.session.prefixesOf(args[0] as string) : args);
   }
 
   #refuse(command: number, error: string, raises: boolean): LuaValue {

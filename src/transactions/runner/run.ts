@@ -128,5 +128,5 @@ export interface ScriptHost {
   beforeCompile?(size: number): void;
 }
 
-/** Checks a call against a user's rules (scripts/script-user.ts). */
+/** Checks a call against a user's rules (scripts/script-user.ts). For a search, `args` are its index's prefixes. */
 export type CheckAccess = (user: ScriptUser, command: Command, args: readonly string[]) => Denial | undefined;

@@ -14,7 +14,7 @@ import { COPY_STEP } from './write-frame.js';
 
 /** Where the engine writes a unit's replies. */
 export const PAYLOAD = DIRECT_OUT + REPLY_HEADER;
-const TAIL_SIZE = 16 * 1024;
+export const TAIL_SIZE = 16 * 1024;
 /** A script gets an error instead of a longer reply. */
 const JOINED_MAX = 2 ** 30;
 const MINUS = 0x2d;
@@ -83,6 +83,11 @@ export class CallReply {
 
   prepend(line: string): void {
     this.#chunks.unshift(Buffer.from(line, 'latin1'));
+  }
+
+  append(chunks: readonly Buffer[]): void {
+    this.#closeTail();
+    for (const chunk of chunks) this.#chunks.push(chunk);
   }
 
   /** Removes a reply that is an integer of 0 or more, and returns that. */

@@ -1,9 +1,10 @@
-/** A unit's commands on whole databases: DBSIZE, KEYS, SCAN, RANDOMKEY, FLUSHDB, FLUSHALL, SWAPDB and invalidations. */
+/** A unit's commands on whole databases: DBSIZE, KEYS, SCAN, RANDOMKEY, flushes, SWAPDB, invalidations and searches. */
 import type { Command } from '../../commands/table.js';
 import { SHARDS_MAX } from '../../engine/layout/placement.js';
 import { CONTEXT_UNCOUNTED } from '../../engine/layout/unit.js';
 import type { Argument, Steps } from './contract.js';
 import type { OpenCall } from './open-call.js';
+import { readIndex } from './search.js';
 
 type Handler = (call: OpenCall, command: Command, args: readonly Argument[]) => Steps;
 
@@ -57,6 +58,6 @@ const randomkey: Handler = function* (call, command, args) {
 };
 
 export const KEYSPACE: ReadonlyMap<string, Handler> = new Map([
-  ...Object.entries({ dbsize, keys, scan, randomkey }),
+  ...Object.entries({ dbsize, keys, scan, randomkey, 'ft.search': readIndex, 'ft.info': readIndex }),
   ...['flushdb', 'flushall', 'swapdb', 'cache.invalidate', 'cache.stale'].map((name) => [name, change] as const),
 ]);

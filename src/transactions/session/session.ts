@@ -20,6 +20,7 @@ import { FrameRunner } from './frame-runner.js';
 import { OpenCall } from './open-call.js';
 import type { Recording } from './recording.js';
 import { routeOf, shardOf } from './routes.js';
+import { findIndex, INDEX_SOURCE } from './search.js';
 import { UnitShards } from './unit-shards.js';
 
 export { recoverShard } from './unit-shards.js';
@@ -76,6 +77,12 @@ export class Session extends UnitShards {
     }
     this.sequence++;
     return { bytes: engine.fixed, start: PAYLOAD, end: result };
+  }
+
+  /** The key prefixes of a search index; none if there is no such index. */
+  prefixesOf(name: string): readonly string[] {
+    this.#arguments.forget();
+    return this.#complete(findIndex(this.#call, INDEX_SOURCE, name))?.definition.prefixes ?? [];
   }
 
   /** The command does not run, so a dry run neither records nor counts it. */
