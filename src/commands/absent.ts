@@ -22,7 +22,7 @@ export const ABSENT_COMMANDS = {
 
 /** Maps a module's command prefix (`ts` for `TS.ADD`) to its ACL category and feature name. */
 const MODULES: ReadonlyMap<string, readonly [category: string, topic: string]> = new Map([
-  ['ft', ['search', 'search indexes']],
+  ['ft', ['search', 'such search command']],
   ['ts', ['timeseries', 'time series']],
   ['cf', ['cuckoo', 'cuckoo filters']],
   ['topk', ['topk', 'Top-K lists']],

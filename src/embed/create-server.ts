@@ -6,6 +6,7 @@
 import { InProcessClient } from '../clients/in-process/client.js';
 import { ConfigError } from '../config/error.js';
 import type { ConfigOptions } from '../config/index.js';
+import type { Source } from '../search/definition.js';
 import type { Address, Server } from '../server/server.js';
 import { Client, type ClientOptions } from './client.js';
 import { ServerTime } from './clock.js';
@@ -46,11 +47,11 @@ export interface EmbeddedServer extends AsyncDisposable {
   readonly faults: Faults;
   /** Creates an in-process client, which needs no socket. It is closed with the server. */
   client(options?: ClientOptions): Client;
-  /** Removes all keys, functions and faults, and lets the clock run at the machine's time. Clients and settings stay. */
+  /** Removes all keys, functions, indexes and faults, and lets the clock run at the machine's time. Clients and settings stay. */
   reset(): Promise<void>;
-  /** Copies the keys and functions. Writes that arrive meanwhile may be included or not. */
+  /** Copies the keys, functions and indexes. Writes that arrive meanwhile may be included or not. */
   snapshot(): Promise<Snapshot>;
-  /** Replaces the keys and functions. Each key has the time left that it had in the snapshot. */
+  /** Replaces the keys, functions and indexes. Each key has the time left that it had in the snapshot. */
   restore(snapshot: Snapshot): Promise<void>;
   /** Reloads certificates and keys, as SIGHUP does. If they are unusable, throws and keeps the old ones. */
   reloadTls(): void;
@@ -200,8 +201,13 @@ export class Embedded implements EmbeddedServer {
     return new Client(new Transport(this.parts, this.#node.multi, { ...options, onBusy: this.#onBusy }));
   }
 
-  async reset(): Promise<void> {
-    await Promise.all([this.faults.clear(), this.restore(MemorySnapshot.EMPTY)]);
+  reset(): Promise<void> {
+    return this.resetWith([]);
+  }
+
+  /** Like `reset`, and then the server has these search indexes. */
+  async resetWith(indexes: readonly Source[]): Promise<void> {
+    await Promise.all([this.faults.clear(), this.restore(MemorySnapshot.withoutKeys(indexes))]);
     this.#time.reset();
   }
 

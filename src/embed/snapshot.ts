@@ -1,8 +1,10 @@
 /** Copies and replaces an embedded server's data through ordinary commands, so that it works alike in every mode. */
+
 import { type CacheEntry, lacksCommand, olderEntry } from '../clients/in-process/cache-entry.js';
 import type { InProcessClient } from '../clients/in-process/client.js';
 import type { Reply } from '../clients/in-process/reply-parser.js';
 import type { Word } from '../clients/in-process/request-writer.js';
+import type { Source } from '../search/definition.js';
 import type { Snapshot } from './controls.js';
 
 type Request = readonly Word[];
@@ -17,15 +19,20 @@ export class MemorySnapshot implements Snapshot {
   /** They create the data in an empty server. Expiries are relative, so that it does not matter when. */
   readonly #requests: readonly Request[];
 
-  static readonly EMPTY = new MemorySnapshot(0, []);
-
   private constructor(keys: number, requests: readonly Request[]) {
     this.keys = keys;
     this.#requests = requests;
   }
 
+  static withoutKeys(indexes: readonly Source[]): MemorySnapshot {
+    const requests = indexes.map((source) => ['FT.CREATE', ...source.map((word) => Buffer.from(word, 'latin1'))]);
+    return new MemorySnapshot(0, requests);
+  }
+
   static async take(client: InProcessClient, databases: number): Promise<MemorySnapshot> {
     const requests: Request[] = [['FUNCTION', 'RESTORE', (await client.call(['FUNCTION', 'DUMP'], true)) as Buffer]];
+    const indexes = (await client.call(['FT._DEFINITIONS'], true)) as Buffer[][];
+    for (const words of indexes) requests.push(['FT.CREATE', ...words]);
     let count = 0;
     for (let database = 0; database < databases; database++) {
       await client.call(['SELECT', database]);

@@ -70,6 +70,11 @@ export function bytesOf(text: ByteString): Buffer {
   return Buffer.from(text, 'latin1');
 }
 
+/** From an element of the reply of FT._DEFINITIONS. */
+export function sourceOf(words: readonly Buffer[]): Source {
+  return words.map((word) => word.toString('latin1'));
+}
+
 export function isSameSource(first: Source, second: Source): boolean {
   return first.length === second.length && first.every((word, i) => word === second[i]);
 }

@@ -24,6 +24,8 @@ type Send = (encoded: readonly Buffer[]) => Promise<unknown>;
 export class Indexes {
   /** Counts the changes by clients, for save points. */
   changes = 0;
+  /** Called for each index that is added, and without a source for each that is removed. */
+  onChange: ((name: ByteString, source: Source | undefined) => void) | undefined;
   readonly #send: Send;
   readonly #indexes = new Map<ByteString, Index & { readonly encoded: Buffer }>();
   #lastId = 0;
@@ -57,16 +59,25 @@ export class Indexes {
   add(definition: Definition): Promise<void> {
     const index = { id: ++this.#lastId, definition };
     this.#indexes.set(definition.name, { ...index, encoded: encodeIndex(index) });
+    this.onChange?.(definition.name, definition.source);
     return this.resend();
   }
 
   delete(name: ByteString): Promise<void> {
     this.#indexes.delete(name);
+    this.onChange?.(name, undefined);
     return this.resend();
+  }
+
+  /** For a client's flush of database 0. */
+  flush(): Promise<void> {
+    this.changes += this.count;
+    return this.clear();
   }
 
   clear(): Promise<void> {
     if (this.count === 0) return Promise.resolve();
+    for (const name of this.#indexes.keys()) this.onChange?.(name, undefined);
     this.#indexes.clear();
     return this.resend();
   }

@@ -28,6 +28,9 @@ import { loadFlushedImport, saveFlushedImport } from '../partition/data/flushed-
 import { coverageOf } from '../partition/everywhere/part.js';
 import type { GroupState } from '../partition/protocol/state.js';
 import { eachSender } from '../replication/batches.js';
+import type { Source } from '../search/definition.js';
+import type { SearchParts } from '../search/indexes.js';
+import { auxOfIndexes } from '../search/stored.js';
 import type { FunctionParts } from '../transactions/functions/libraries.js';
 import type { LoggedUnitParts } from '../transactions/logged/logged-units.js';
 import type { UnitParts } from '../transactions/parts.js';
@@ -44,6 +47,7 @@ type Parts = Environment &
   TrackingParts &
   ClusterParts &
   FunctionParts &
+  SearchParts &
   UnitParts &
   LoggedUnitParts;
 
@@ -151,13 +155,15 @@ export class LogSnapshots {
         batches.push(batch);
       }),
     );
-    // The next message of the consensus thread may change the libraries or the group's state.
-    const made = new Promise<[string, string[], GroupState | undefined]>((resolve) =>
-      this.#cuts.set(number, (state) => resolve([state, server.libraries.sources, server.groups.state])),
+    // The next message of the consensus thread may change the libraries, the indexes or the group's state.
+    const made = new Promise<[string, string[], readonly Source[], GroupState | undefined]>((resolve) =>
+      this.#cuts.set(number, (state) =>
+        resolve([state, server.libraries.sources, server.indexes.sources, server.groups.state]),
+      ),
     );
     post({ type: 'cut', number, batches, waits: replacesLog });
     server.dispatcher.awaited.arm();
-    const [state, libraries, group] = await made;
+    const [state, libraries, indexes, group] = await made;
     if (state === '') {
       const error = Buffer.from('-ERR the image is not wanted any more\r\n');
       for (const batch of batches) {
@@ -171,7 +177,7 @@ export class LogSnapshots {
     if (server.gate.isTooSmall || server.ports.some(({ engine }) => engine.exports.logFailures() !== 0))
       throw new Error('a shard had no room for a write of the log');
     const bins = group && !replacesLog ? { [COVERAGE_FIELD]: JSON.stringify(coverageOf(group, group)) } : {};
-    return { aux: { [STATE_FIELD]: state, ...ofUnits, ...bins }, libraries };
+    return { aux: { [STATE_FIELD]: state, ...ofUnits, ...bins, ...auxOfIndexes(indexes) }, libraries };
   }
 
   /** The log waits at the cut until this is done. */

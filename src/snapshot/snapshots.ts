@@ -34,6 +34,8 @@ import { DATABASES_MAX } from '../engine/layout/placement.js';
 import type { LeaderlessParts } from '../leaderless/requests/leaderless.js';
 import type { Logger } from '../logger/index.js';
 import { readSharedState, STATE_FIELD } from '../message/shared-state.js';
+import type { SearchParts } from '../search/indexes.js';
+import { auxOfIndexes } from '../search/stored.js';
 import type { StatsParts } from '../stats/parts.js';
 import type { FunctionParts } from '../transactions/functions/libraries.js';
 import { VERSION } from '../version.js';
@@ -71,6 +73,7 @@ type Parts = Pick<
   | 'replication'
 > &
   FunctionParts &
+  SearchParts &
   LeaderlessParts;
 
 export class Snapshots {
@@ -105,7 +108,7 @@ export class Snapshots {
     this.loads = new Loads(now);
     this.saves = new Saves({
       write: (onProgress, signal) => this.#write(onProgress, signal),
-      changes: () => counters.changes + server.libraries.changes,
+      changes: () => counters.changes + server.libraries.changes + server.indexes.changes,
       keys: () => this.keys,
       extraBytes: () => ({
         now: sum(ports, ({ engine }) => engine.exports.snapshotBytes() >>> 0),
@@ -199,8 +202,8 @@ export class Snapshots {
     const { module, engines, databases } = this.#parts;
     const { hashKey } = engines[0] as Engine;
     const level = supportedLevel(this.#server.config.current);
-    const { internal, libraries, log } = this.#server;
-    return { module, shards: engines.length, databases, level, hashKey, internal, libraries, log };
+    const { internal, libraries, indexes, log } = this.#server;
+    return { module, shards: engines.length, databases, level, hashKey, internal, libraries, indexes, log };
   }
 
   /** Path of the saved file. */
@@ -326,8 +329,8 @@ export class Snapshots {
   }
 
   async #cutNow(args: readonly Uint8Array[]): Promise<Cut> {
-    const { ports, internal, libraries } = this.#server;
-    const cut = { aux: {}, libraries: libraries.sources };
+    const { ports, internal, libraries, indexes } = this.#server;
+    const cut = { aux: auxOfIndexes(indexes.sources), libraries: libraries.sources };
     assertBegun(await Promise.all(ports.map(({ shard }) => internal.call(shard, BEGIN_SNAPSHOT, args))));
     return cut;
   }

@@ -1,5 +1,7 @@
 /** An embedded server that stands in for an address. Clients can use it before it has started. */
+
 import type { Embedded } from '../embed/create-server.js';
+import type { ByteString, Source } from '../search/definition.js';
 
 export class Hosted {
   /** Set once it has started. */
@@ -7,12 +9,22 @@ export class Hosted {
   readonly started: Promise<Embedded>;
   /** Each stores the data of a client that was made outside any test, again after each reset. */
   readonly seeds: ((server: Embedded) => Promise<unknown>)[] = [];
+  /** The search indexes that were created outside any test. An application creates them once, when it starts. */
+  readonly indexes = new Map<ByteString, Source>();
   /** The test has got hold of the server itself, with its clock and faults. */
   isHandedOut = false;
   #followsDate = false;
 
-  constructor(starting: Promise<Embedded>) {
-    this.started = starting.then((server) => (this.server = server));
+  constructor(starting: Promise<Embedded>, isInTest: () => boolean) {
+    this.started = starting.then((server) => {
+      server.parts.indexes.onChange = (name, source) => {
+        if (isInTest()) return;
+        if (source === undefined) this.indexes.delete(name);
+        else this.indexes.set(name, source);
+      };
+      this.server = server;
+      return server;
+    });
   }
 
   get isUnused(): boolean {
@@ -39,7 +51,7 @@ export class Hosted {
   async reset(): Promise<void> {
     const server = await this.started;
     if (server.isClosed || this.isUnused) return;
-    await server.reset();
+    await server.resetWith([...this.indexes.values()]);
     if (this.#followsDate) server.clock.follow();
     for (const seed of this.seeds) await seed(server);
   }

@@ -59,7 +59,7 @@ async function start(): Promise<void> {
     const options = { upstashPort: 'any', upstashToken, httpCorsOrigins: '*' };
     scope.own = scope.host(
       early,
-      new Hosted(spare ? Promise.resolve(spare) : startServer(options, { isForTests: true })),
+      new Hosted(spare ? Promise.resolve(spare) : startServer(options, { isForTests: true }), () => scope.isInTest()),
     );
     const url = `redis://${early.host}:${early.port}`;
     setVariables({ url, port: early.port, upstashUrl: `http://${EARLY_UPSTASH_HOST}`, upstashToken });

@@ -66,7 +66,9 @@ class Scope implements Redirection {
     if (found !== undefined && found.server?.isClosed !== true) return found;
     return this.host(
       address,
-      new Hosted(this.hasEnded ? new Promise(() => {}) : startServer({}, { hasNoPort: true, isForTests: true })),
+      new Hosted(this.hasEnded ? new Promise(() => {}) : startServer({}, { hasNoPort: true, isForTests: true }), () =>
+        this.isInTest(),
+      ),
     );
   }
 
@@ -86,7 +88,10 @@ class Scope implements Redirection {
   /** For a runner that goes on to another file in this scope. */
   forgetFile(): void {
     this.allowed.clear();
-    for (const { seeds } of this.#all) seeds.length = 0;
+    for (const { seeds, indexes } of this.#all) {
+      seeds.length = 0;
+      indexes.clear();
+    }
   }
 
   end(): void {

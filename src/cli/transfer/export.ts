@@ -1,18 +1,19 @@
-/** Writes a server's keys and function libraries to an RDB file. */
+/** Writes a server's keys, function libraries and search indexes to an RDB file. */
 
 import { chmodSync, realpathSync, statSync } from 'node:fs';
 import { NewFile, temporaryName } from '../../files/new-file.js';
+import { auxOfIndexes } from '../../search/stored.js';
 import { type Element, readElements, writeElements } from '../../snapshot/rdb/elements.js';
 import { Encoder } from '../../snapshot/rdb/encoder.js';
 import { type ExactKey, writeRecords } from '../../snapshot/rdb/snapshot-key.js';
-import { describeCounts } from '../../snapshot/rdb/types.js';
+import { countIndexes, describeCounts } from '../../snapshot/rdb/types.js';
 import { VERSION } from '../../version.js';
 import type { Engine } from '../../wasm/engine.js';
 import { ownValueName } from './fit.js';
 import type { Omissions } from './omissions.js';
 import { SeenKeys } from './seen-keys.js';
 import type { ServerSource } from './server-source.js';
-import { newCodec } from './source.js';
+import { newCodec, type Survey } from './source.js';
 
 /** Who must be able to load the file. `redis-json` is a Redis or Valkey that has the JSON type. */
 export const READERS = ['ringshard', 'redis', 'redis-json'] as const;
@@ -34,7 +35,7 @@ interface Exported {
 /** An existing file is replaced only once the new one is complete. */
 export async function exportKeys(
   source: ServerSource,
-  libraries: readonly string[],
+  { libraries, indexes }: Survey,
   path: string,
   { reader, omissions, onKeys }: ExportOptions,
 ): Promise<Exported> {
@@ -57,7 +58,9 @@ export async function exportKeys(
     file.removeLeftovers();
     const engine = newCodec();
     const encoder = new Encoder(engine, (piece, position) => file.write(piece, position));
-    encoder.begin({ 'ringshard-ver': VERSION, 'redis-bits': '64', ctime: String(Math.floor(Date.now() / 1000)) });
+    const aux = { 'ringshard-ver': VERSION, 'redis-bits': '64', ctime: String(Math.floor(Date.now() / 1000)) };
+    if (reader !== 'ringshard') omissions.add(countIndexes(indexes.length));
+    encoder.begin({ ...aux, ...auxOfIndexes(reader === 'ringshard' ? indexes : []) });
     encoder.addLibraries(libraries);
     const addPart = partCollector(engine, encoder);
     for await (const keys of source.read({

@@ -2,8 +2,10 @@
 
 import { statSync } from 'node:fs';
 import { SNAPSHOT_DATABASE, SNAPSHOT_FLAGS, SNAPSHOT_NOT_LAST } from '../../engine/layout/snapshot.js';
+import { indexesOfAux } from '../../search/stored.js';
 import { type Decoder, RdbError } from '../../snapshot/rdb/decoder.js';
 import { eachRecord, fileRecords, filterRecords, recordKey } from '../../snapshot/rdb/file-records.js';
+import { MODULE_FIELD } from '../../snapshot/rdb/types.js';
 import type { Engine } from '../../wasm/engine.js';
 import type { Target } from './fit.js';
 import { type Requests, requestsOf, type Source, type Survey } from './source.js';
@@ -54,7 +56,8 @@ export class FileSource implements Source {
       last = decoder;
     }
     const { skipped, libraries, aux } = last as Decoder;
-    return { unsupported: skipped, databases: [...databases], libraries, keys, aux };
+    const definitions = { indexes: indexesOfAux(aux), hasForeignIndexes: MODULE_FIELD in skipped };
+    return { unsupported: skipped, databases: [...databases], libraries, ...definitions, keys, aux };
   }
 
   *requests(target: Target): Generator<Requests> {

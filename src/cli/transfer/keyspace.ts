@@ -1,6 +1,8 @@
 /** Finds a server's databases and keys. INFO keyspace is only one group's in a partitioned cluster. */
+
 import { ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Word } from '../../clients/in-process/request-writer.js';
+import { readIndexes } from './indexes.js';
 import { readLibraries } from './libraries.js';
 import type { Link } from './link.js';
 
@@ -55,6 +57,8 @@ export async function assertEmpty(link: Link): Promise<void> {
   if ((await databasesOf(link)).length !== 0) throw new Error('the destination has keys; --replace deletes them all');
   if ((await readLibraries(link)).length !== 0)
     throw new Error('the destination has functions; --replace deletes them all');
+  if ((await readIndexes(link)).indexes.length !== 0)
+    throw new Error('the destination has search indexes; --replace deletes them all');
 }
 
 /** Call before any write: after a refused SELECT, the requests that follow it would change another database. */

@@ -2,13 +2,18 @@
 import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
 import type { Link } from './link.js';
 
-/** Servers before Redis 7 lack the command, and a user that was set up for copying keys may lack the permission. */
+/** A server may lack the command, and a user that was set up for copying keys may lack the permission. */
 const UNAVAILABLE = /^(ERR|NOPERM) /;
 
-export async function readLibraries(link: Link): Promise<string[]> {
-  const [reply] = await link.callAll([['FUNCTION', 'LIST', 'WITHCODE']]);
+/** The elements of a command's reply; none if the command is unavailable. */
+export async function listIfAvailable(link: Link, request: readonly string[]): Promise<readonly Reply[]> {
+  const [reply] = await link.callAll([request]);
   if (reply instanceof ReplyError && !UNAVAILABLE.test(reply.message)) throw reply;
-  if (!Array.isArray(reply)) return [];
+  return Array.isArray(reply) ? reply : [];
+}
+
+export async function readLibraries(link: Link): Promise<string[]> {
+  const reply = await listIfAvailable(link, ['FUNCTION', 'LIST', 'WITHCODE']);
   return (reply as Reply[][]).map((fields) => {
     const at = fields.findIndex((field, i) => i % 2 === 0 && String(field) === 'library_code');
     return (fields[at + 1] as Buffer).toString('latin1');

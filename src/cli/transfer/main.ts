@@ -8,7 +8,7 @@ import { Command, CommanderError, Option } from 'commander';
 import { humanBytes } from '../../base/human-bytes.js';
 import { UsageError } from '../../load/plan/usage-error.js';
 import { DATABASES } from '../../snapshot/rdb/file-records.js';
-import { countLibraries, describeCounts } from '../../snapshot/rdb/types.js';
+import { countIndexes, countLibraries, describeCounts } from '../../snapshot/rdb/types.js';
 import { commanderText } from '../commander-text.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';
 import { addPasswordOption, addServerOptions, type Environment, urlOf } from '../server-options.js';
@@ -22,6 +22,7 @@ import { abilitiesOf } from './fit.js';
 import { finish, follow } from './follow/follow.js';
 import { StatusLine } from './follow/status.js';
 import { assertSeparate, importKeys } from './import.js';
+import { FOREIGN_WARNING, writeIndexes } from './indexes.js';
 import { assertDatabases, databasesOf } from './keyspace.js';
 import { writeLibraries } from './libraries.js';
 import { Link } from './link.js';
@@ -94,7 +95,7 @@ function importCommand({ environment, progress, output, report }: Parts): Comman
     .argument('[target]', 'the destination server; defaults to --url. With /database, the keys go there')
     .option('--skip-unknown', 'skip unsupported types and oversized documents instead of failing')
     .option('--follow', 'keep copying the writes of a running Redis, until Ctrl-C')
-    .option('--replace', 'with --follow: delete all keys and functions that the destination has')
+    .option('--replace', 'with --follow: delete all keys, functions and indexes that the destination has')
     .option('--no-compare', 'with --follow: do not compare both sides before the switch')
     .option('--finish', 'after a killed --follow: restore expiry times; takes only the destination')
     .action((from: string, to: string | undefined, options: Options, command: Command) =>
@@ -102,7 +103,7 @@ function importCommand({ environment, progress, output, report }: Parts): Comman
         checkImport(options, to);
         const url = urlOf(command, options.finish ? from : to);
         if (options.follow) return importAndFollow(from, url, options, output);
-        if (!options.finish) return importOnce(from, addressOf(url, options), options, progress);
+        if (!options.finish) return importOnce(from, addressOf(url, options), options, { progress, output });
         const target = await followedServerOf('--finish', url, options, options);
         return finish(target, dialerOf(options, target.isSecure));
       }),
@@ -115,13 +116,18 @@ function checkImport({ follow, replace, compare, finish }: Options, to: string |
   if (finish && (follow || to)) throw new UsageError('--finish takes only the destination');
 }
 
-function importOnce(from: string, target: Address, options: Options, progress: Progress): Promise<string> {
+function importOnce(
+  from: string,
+  target: Address,
+  options: Options,
+  { progress, output }: Pick<Parts, 'progress' | 'output'>,
+): Promise<string> {
   const origin = isUrl(from) ? addressOf(from) : undefined;
   const into = target.database;
   if (into !== undefined && into >= DATABASES) throw new UsageError(`the highest database is ${DATABASES - 1}`);
   const dialer = dialerOf(options, target.isSecure || origin?.isSecure === true);
   const copy = async (source: Source, name: string, sourceLink?: Link): Promise<string> => {
-    const { unsupported, databases, libraries } = await source.survey();
+    const { unsupported, databases, libraries, indexes, hasForeignIndexes } = await source.survey();
     const described = describeCounts(unsupported);
     if (described !== '' && options.skipUnknown !== true) {
       throw new Error(`${name} has ${described}, which ringshard cannot store; --skip-unknown imports the rest`);
@@ -138,7 +144,10 @@ function importOnce(from: string, target: Address, options: Options, progress: P
       const fitted = { ...(await abilitiesOf(link)), omissions, database: into };
       await assertDatabases(link, into === undefined ? databases : [into]);
       const refused = await writeLibraries(link, libraries, options.skipUnknown === true);
-      omissions.add({ ...unsupported, ...countLibraries(refused) });
+      // Indexes cover only database 0, so they are of no use to keys that go elsewhere.
+      const lost = (into ?? 0) === 0 ? await writeIndexes(link, indexes, options.skipUnknown === true) : indexes.length;
+      omissions.add({ ...unsupported, ...countLibraries(refused), ...countIndexes(lost) });
+      if (hasForeignIndexes) output.error(FOREIGN_WARNING);
       const keys = await importKeys(source.requests(fitted), link, (count) => progress.show(count, source.share));
       return `imported ${progress.summary(keys)}${omissions.suffix}`;
     });
@@ -187,7 +196,8 @@ function exportCommand({ environment, progress, output, report }: Parts): Comman
         assertPath(path, 'file');
         return Link.use(origin, dialerOf(options, origin.isSecure), async (link) => {
           const source = new ServerSource(link, origin.database);
-          const { unsupported, libraries } = await source.survey(false);
+          const survey = await source.survey(false);
+          const { unsupported, hasForeignIndexes } = survey;
           const others = describeCounts(unsupported);
           if (others !== '' && options.skipUnknown !== true) {
             throw new Error(`${link.name} has ${others}, which can't be exported; --skip-unknown exports the rest`);
@@ -195,8 +205,8 @@ function exportCommand({ environment, progress, output, report }: Parts): Comman
           const omissions = new Omissions();
           omissions.add(unsupported);
           const onKeys = (count: number) => progress.show(count, source.share);
-          const exported = await exportKeys(source, libraries, path, { reader: options.for, omissions, onKeys });
-          const warning = warningsOf(exported);
+          const exported = await exportKeys(source, survey, path, { reader: options.for, omissions, onKeys });
+          const warning = warningsOf(exported) + (hasForeignIndexes ? FOREIGN_WARNING : '');
           progress.end();
           if (warning !== '') output.error(warning);
           return `exported ${progress.summary(exported.keys)}${omissions.suffix}`;

@@ -9,6 +9,7 @@ import { Refusals } from '../../snapshot/rdb/refusals.js';
 import { type ExactKey, writeRecords } from '../../snapshot/rdb/snapshot-key.js';
 import type { Engine } from '../../wasm/engine.js';
 import { LEASE_KEY, type Target } from './fit.js';
+import { readIndexes } from './indexes.js';
 import { type Database, databasesOf, scanKeys } from './keyspace.js';
 import { readLibraries } from './libraries.js';
 import type { Link } from './link.js';
@@ -152,7 +153,10 @@ export class ServerSource implements Source {
       if (checksLimits && !this.#isRingshard) await this.#checkDocuments(engine, found, refusals);
     }
     const databases = this.#databases.map(({ number }) => number);
-    return { unsupported: { ...counts, ...refusals.counts }, databases, libraries: await readLibraries(this.#link) };
+    const libraries = await readLibraries(this.#link);
+    // Indexes cover only database 0.
+    const definitions = (only ?? 0) === 0 ? await readIndexes(this.#link) : { indexes: [], hasForeignIndexes: false };
+    return { unsupported: { ...counts, ...refusals.counts }, databases, libraries, ...definitions };
   }
 
   async #checkDocuments(engine: Engine, keys: readonly DumpedKey[], refusals: Refusals): Promise<void> {

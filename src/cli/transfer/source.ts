@@ -1,9 +1,11 @@
 /** A source of keys: an RDB file or a running server. */
+
 import { CODEC_REQUESTS } from '../../engine/layout/codec.js';
 import type { FileRecords } from '../../snapshot/rdb/file-records.js';
 import { Engine, reserveMemory } from '../../wasm/engine.js';
 import { compileEngine } from '../../wasm/load.js';
 import { fitRecords, type Target } from './fit.js';
+import type { Definitions } from './indexes.js';
 
 /** Encoded requests, their number, and the number of keys that they complete. */
 export interface Requests {
@@ -13,7 +15,7 @@ export interface Requests {
 }
 
 /** What a source has. */
-export interface Survey {
+export interface Survey extends Definitions {
   /** The numbers of keys of unsupported types, by type name. */
   readonly unsupported: Readonly<Record<string, number>>;
   /** Those that have keys. */

@@ -104,12 +104,12 @@ const PLAIN: readonly CommandSpec[] = [
   },
 ];
 
-/** There are no modules, but tools still ask for the list. */
+/** No module can be loaded, but clients ask for the list. */
 // biome-ignore format: a table
 const MODULE = container('module', 'server', '4.0.0', 'modules', [
   help('5.0.0'),
   {
-    name: 'list', arity: 2, since: '4.0.0', summary: 'Lists the modules; always empty.',
+    name: 'list', arity: 2, since: '4.0.0', summary: 'Lists the modules of Redis whose commands are built in.',
     complexity: 'O(N), N being the number of modules', flags: ['admin', 'noscript'],
     tips: ['nondeterministic_output_order'],
   },

@@ -23,6 +23,7 @@ import type { WatchParts } from '../../transactions/watches.js';
 import { REDIS_VERSION } from '../../version.js';
 import { markClusterAware } from '../cluster/helpers.js';
 import { endSubscriptions, updateSubscriber } from '../pubsub.js';
+import { MODULE_LIST } from '../server/modules.js';
 import { endTracking } from './tracking.js';
 
 type Parts = Environment &
@@ -145,7 +146,7 @@ function hello(context: CommandContext<Parts>): Answer {
       'role',
       server.cluster.isFollower && announcedRole(server.config.current, client) === undefined ? 'replica' : 'master',
     ],
-    ['modules', []],
+    ['modules', MODULE_LIST],
   ]);
 }
 

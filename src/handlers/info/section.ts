@@ -2,8 +2,8 @@
 import type { AnnouncedRole } from '../../cluster/announced-role.js';
 import type { Asker } from '../../cluster/cluster.js';
 
-/** Names and values in the order in which they are shown. */
-export type Fields = Readonly<Record<string, string | number>>;
+/** Names and values in the order in which they are shown. A list has a line for each element. */
+export type Fields = Readonly<Record<string, string | number | readonly string[]>>;
 
 export interface Section<Parts = object> {
   /** Lower-case names that select this section. */
@@ -33,7 +33,7 @@ export function selectSections<S extends Selectable>(words: readonly string[], s
 export function renderSections(sections: readonly { readonly title: string; readonly fields: Fields }[]): string {
   return sections
     .map(({ title, fields }) => {
-      const lines = Object.entries(fields).map(([name, value]) => `${name}:${value}`);
+      const lines = Object.entries(fields).flatMap(([name, value]) => [value].flat().map((one) => `${name}:${one}`));
       return [`# ${title}`, ...lines].map((line) => `${line}\r\n`).join('');
     })
     .join('\r\n');

@@ -13,8 +13,9 @@ import { Failure } from '../../message/value.js';
 import { flushKeys } from '../../partition/everywhere/keyspace.js';
 import { binsOfDatabase } from '../../partition/protocol/map.js';
 import { errorAmong } from '../../request/replies.js';
+import type { SearchParts } from '../../search/indexes.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & ClusterParts & PersistenceParts;
+type Parts = Environment & RequestParts & SchedulingParts & ClusterParts & PersistenceParts & SearchParts;
 
 const FLUSHDB = commandById(commandId('flushdb')) as Command;
 const DATABASE = 0;
@@ -81,14 +82,16 @@ export class Flusher {
   }
 
   async #emptyNow(): Promise<string | undefined> {
-    const { internal, locks, ports, replication } = this.#server;
+    const { internal, locks, ports, replication, indexes } = this.#server;
     const log = replication();
     const options = { database: DATABASE, protocol: PROTOCOL_RESP2 };
     if (log !== undefined) return errorOf(await log.run(FLUSHDB, [], options));
     const results = await locks.betweenWrites(() =>
       Promise.all(ports.map(({ shard }) => internal.call(shard, FLUSHDB.id, [], options))),
     );
-    return errorOf(errorAmong(results));
+    const error = errorAmong(results);
+    if (error === undefined) await indexes.flush();
+    return errorOf(error);
   }
 }
 

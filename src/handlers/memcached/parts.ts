@@ -9,6 +9,7 @@ import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import type { UdpCounts } from '../../acceptor/sockets/udp/listener.js';
 import type { ClientParts } from '../../clients/parts.js';
 import type { ClusterParts } from '../../cluster/parts.js';
+import type { SearchParts } from '../../search/indexes.js';
 import type { StatsParts } from '../../stats/parts.js';
 import type { Flusher } from './flush.js';
 import type { Baseline } from './stats/baseline.js';
@@ -18,6 +19,7 @@ type Parts = Environment &
   RequestParts &
   SchedulingParts &
   ClientParts &
+  SearchParts &
   StatsParts &
   ClusterParts &
   PersistenceParts;

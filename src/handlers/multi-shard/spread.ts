@@ -16,14 +16,21 @@ import { firstKey } from '../../commands/find-keys.js';
 import { shardOfCursor } from '../../message/scan-cursor.js';
 import { Failure } from '../../message/value.js';
 import { errorAmong, optionsOf, piecesOf } from '../../request/replies.js';
+import type { SearchParts } from '../../search/indexes.js';
 import { runCrossShard } from './cross-shard.js';
 import { Division } from './division.js';
 import { mergeArrays } from './merge-arrays.js';
 
-type Parts = Environment & RequestParts & SchedulingParts & TrackingParts & ClusterParts & PersistenceParts;
+type Parts = Environment &
+  RequestParts &
+  SchedulingParts &
+  TrackingParts &
+  ClusterParts &
+  PersistenceParts &
+  SearchParts;
 
-/** Sends the command to every shard. */
-function askAll(context: CommandContext<Parts>): Promise<InternalResult[]> {
+/** Sends the command to every shard. `onWritten` is part of a write that has succeeded, so no snapshot comes between. */
+function askAll(context: CommandContext<Parts>, onWritten?: () => Promise<void>): Promise<InternalResult[]> {
   const { server, command, args } = context;
   const options = optionsOf(context);
   const send = () =>
@@ -32,7 +39,11 @@ function askAll(context: CommandContext<Parts>): Promise<InternalResult[]> {
     const pause = server.ports.length === 1 ? undefined : server.dispatcher.log?.pause;
     return pause === undefined ? send() : pause.during(send);
   }
-  const write = () => server.locks.betweenWrites(send);
+  const write = async (): Promise<InternalResult[]> => {
+    const results = await server.locks.betweenWrites(send);
+    if (results.every(({ error }) => error === undefined)) await onWritten?.();
+    return results;
+  };
   // It may have to wait on some shards only, and a snapshot must not start then.
   return context.isLogged === true ? write() : server.longChanges.make(write);
 }
@@ -45,8 +56,11 @@ async function allOk(context: CommandContext<Parts>): Promise<Answer> {
 /** FLUSHALL and FLUSHDB. As in Redis, tracking clients must drop their cached keys of all databases. */
 async function flush(context: CommandContext<Parts>): Promise<Answer> {
   const { server, command } = context;
-  const results = await askAll(context);
-  if (results.every(({ error }) => error === undefined)) server.tracking.invalidateAll();
+  const dropsIndexes = command.name === 'flushall' || optionsOf(context).database === 0;
+  const results = await askAll(context, async () => {
+    server.tracking.invalidateAll();
+    if (dropsIndexes) await server.indexes.flush();
+  });
   // With a log, the log entry already makes the flush durable.
   if (command.name === 'flushall' && server.replication() === undefined) await server.saves.emptied();
   return okOf(results);

@@ -6,6 +6,7 @@ import type { Lifecycle } from '../../acceptor/lifecycle.js';
 import type { Answer, CommandContext, Handlers } from '../../clients/handler.js';
 import { Failure, OK } from '../../message/value.js';
 import { limitOptions, SYNTAX_ERROR } from '../../request/arguments.js';
+import { MODULE_LIST } from './modules.js';
 
 type Parts = Environment & Lifecycle;
 
@@ -45,7 +46,7 @@ async function shutdown({ server, words }: CommandContext<Parts>): Promise<Answe
 }
 
 export const SERVER_HANDLERS: Handlers<Parts> = {
-  'module|list': () => [],
+  'module|list': () => MODULE_LIST,
   time,
   shutdown,
 };

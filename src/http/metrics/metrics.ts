@@ -91,9 +91,9 @@ function addInstance(
     'run_id',
     'process_id',
   ];
-  const labels = Object.fromEntries(names.map((name) => [name, info[name] ?? '']));
+  const labels = Object.fromEntries(names.map((name) => [name, String(info[name] ?? '')]));
   text.add('gauge', 'redis_instance_info', 'Information about the server', 1, {
-    role: info.role ?? 'master',
+    role: String(info.role ?? 'master'),
     ...labels,
   });
   text.add(

@@ -6,7 +6,7 @@
 
 import type { Reply } from '../../clients/in-process/reply-parser.js';
 import { type Failure, OK, type Status } from '../../message/value.js';
-import { type ByteString, bytesOf, isSameSource, type Source } from '../../search/definition.js';
+import { type ByteString, bytesOf, isSameSource, type Source, sourceOf } from '../../search/definition.js';
 import { INDEX_DIFFERS, INDEX_EXISTS, UNKNOWN_INDEX } from '../../search/indexes.js';
 import type { Groups } from '../groups.js';
 import { binsOfDatabase, type Claim, type GroupId, liveGroups } from '../protocol/map.js';
@@ -51,7 +51,7 @@ const dropIn = (parts: Parts, group: GroupId, name: ByteString): Promise<Failure
 
 async function definitionsIn(parts: Parts, group: GroupId): Promise<Source[]> {
   const reply = (await call(parts, group, 'ft._definitions')) as Buffer[][];
-  return reply.map((words) => words.map((word) => word.toString('latin1')));
+  return reply.map(sourceOf);
 }
 
 /** Changes the groups besides `first`. Throws if that fails for one of `required`; the others are only tried. */

@@ -12,9 +12,9 @@ type Parts = Omit<RunParts, 'onFlushed'> &
   Pick<TrackingParts & ClusterParts & PersistenceParts, 'tracking' | 'replication' | 'saves'>;
 
 export function makeUnitParts(server: Parts, module: WebAssembly.Module): UnitParts {
-  const onFlushed: RunParts['onFlushed'] = (command) => {
+  const onFlushed: RunParts['onFlushed'] = (flush) => {
     server.tracking.invalidateAll();
-    if (command === 'flushall' && server.replication() === undefined) void server.saves.emptied();
+    if (flush === 'flushall' && server.replication() === undefined) void server.saves.emptied();
   };
   const units = new Units({ ...server, onFlushed });
   return { units, executor: new ScriptExecutor(server, units, module) };

@@ -6,12 +6,17 @@
 
 import { performance } from 'node:perf_hooks';
 import { Worker } from 'node:worker_threads';
-import { UNITS_LEVEL } from '../../commands/levels.js';
+import { SEARCH_LEVEL, UNITS_LEVEL } from '../../commands/levels.js';
 import { commandId } from '../../commands/table.js';
 import type { Logger } from '../../logger/index.js';
+import { Failure } from '../../message/value.js';
+import { parseDefinition } from '../../search/create.js';
+import type { Source } from '../../search/definition.js';
+import { INDEXES_MAX, type Indexes } from '../../search/indexes.js';
+import { indexesOfAux } from '../../search/stored.js';
 import { type HashKey, reserveMemory } from '../../wasm/engine.js';
 import type { SnapshotFile } from '../file.js';
-import { countLibraries, describeCounts } from '../rdb/types.js';
+import { countIndexes, countLibraries, describeCounts } from '../rdb/types.js';
 import type { FromLoader, LoadProgress, LoadTask, Range, ToLoader } from './messages.js';
 
 const LOAD = commandId('_load');
@@ -41,6 +46,7 @@ export interface LoadParts {
   readonly internal: Internal;
   /** The function libraries (transactions/functions/libraries.ts). */
   readonly libraries: { restore(source: string): Promise<string | undefined>; clear(): void };
+  readonly indexes: Indexes;
 }
 
 export interface LoadOptions {
@@ -87,7 +93,11 @@ export async function loadSnapshot(parts: LoadParts, options: LoadOptions): Prom
   try {
     const done = await runLoader(parts, options);
     const { bytes, keys: records, duplicates, digest, aux, expired } = done;
-    const skipped = { ...done.skipped, ...countLibraries(await loadLibraries(parts, options, done.libraries)) };
+    const skipped = {
+      ...done.skipped,
+      ...countLibraries(await loadLibraries(parts, options, done.libraries)),
+      ...countIndexes(await loadIndexes(parts, options, indexesOfAux(aux))),
+    };
     if (unknownTypes === 'refuse' && Object.keys(skipped).length !== 0) {
       const kinds = describeCounts(skipped);
       const why =
@@ -118,9 +128,28 @@ async function loadLibraries(parts: LoadParts, options: LoadOptions, sources: re
   return skipped;
 }
 
-/** Removes all keys and function libraries, bypassing the log. */
-export async function emptyShards({ shards, internal, libraries }: LoadParts): Promise<void> {
+/** Like `loadLibraries`. A later release may have written a definition that this one refuses. */
+async function loadIndexes(parts: LoadParts, options: LoadOptions, sources: readonly Source[]): Promise<number> {
+  const { level, indexes } = parts;
+  const sent: Promise<void>[] = [];
+  for (const source of sources.slice(0, INDEXES_MAX)) {
+    try {
+      if (level < SEARCH_LEVEL) throw new Failure(`it needs feature level ${SEARCH_LEVEL}`);
+      sent.push(indexes.add(parseDefinition(source)));
+    } catch (error) {
+      if (!(error instanceof Failure)) throw error;
+      if (options.unknownTypes === 'refuse')
+        throw new Error(`a search index fails: ${error.text}; --rdb-unknown-types skip loads the rest`);
+    }
+  }
+  await Promise.all(sent);
+  return sources.length - sent.length;
+}
+
+/** Removes all keys, function libraries and search indexes, bypassing the log. */
+export async function emptyShards({ shards, internal, libraries, indexes }: LoadParts): Promise<void> {
   libraries.clear();
+  await indexes.clear();
   await Promise.all(Array.from({ length: shards }, (_, shard) => internal.call(shard, FLUSHALL, [])));
 }
 

@@ -105,7 +105,7 @@ export class Decoder {
   }
 
   get digest(): string {
-    return digestOf(this.#engine, this.libraries);
+    return digestOf(this.#engine, this.libraries, this.#aux);
   }
 
   /** The file's aux fields (metadata). */

@@ -59,6 +59,7 @@ export class Encoder {
   #ahead = 0;
   #countsBins = false;
   #libraries: readonly string[] = [];
+  #fields: Readonly<Record<string, string | Uint8Array>> = {};
   /** End of the collected output. It is flushed before a public method returns. */
   #out = OUTPUT;
 
@@ -79,7 +80,7 @@ export class Encoder {
 
   /** 16 hexadecimal digits, the same for the same data. */
   get digest(): string {
-    return digestOf(this.#engine, this.#libraries);
+    return digestOf(this.#engine, this.#libraries, this.#fields);
   }
 
   /** Writes the signature and the aux fields. `ahead` milliseconds will be subtracted from expiry times. */
@@ -88,6 +89,7 @@ export class Encoder {
     exports.initCodec();
     exports.setCodecAhead(ahead);
     this.#ahead = ahead;
+    this.#fields = aux;
     this.#countsBins = COVERAGE_FIELD in aux;
     if (this.#countsBins) exports.countCodecBins();
     for (const { database, keys, volatile } of sizes) exports.setDatabaseSize(database, keys, volatile);

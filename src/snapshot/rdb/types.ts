@@ -1,6 +1,9 @@
 /** Names of the RDB types that may be skipped, by type number. A lower feature level skips more of them. */
 import { RDB_MODULE_AUX, RDB_SLOT_IMPORT } from '../../engine/layout/rdb.js';
 
+/** What a module of Redis saves besides keys. Of the common modules, only search does so. */
+export const MODULE_FIELD = 'module field (such as search indexes)';
+
 const NAMES: Readonly<Record<number, string>> = {
   1: 'list',
   2: 'set',
@@ -32,7 +35,7 @@ const NAMES: Readonly<Record<number, string>> = {
   32: 'templated hash',
   34: 'expiring-member set',
   35: 'expiring-member set',
-  [RDB_MODULE_AUX]: 'module field',
+  [RDB_MODULE_AUX]: MODULE_FIELD,
   [RDB_SLOT_IMPORT]: 'unfinished slot migration',
 };
 
@@ -50,6 +53,10 @@ export function countLibraries(count: number): Readonly<Record<string, number>> 
   return count === 0 ? {} : { 'function library': count };
 }
 
+export function countIndexes(count: number): Readonly<Record<string, number>> {
+  return count === 0 ? {} : { 'search index': count };
+}
+
 /** "3 hashes, 1 list". */
 export function describeCounts(counts: Readonly<Record<string, number>>): string {
   return Object.entries(counts)
@@ -62,5 +69,5 @@ function plural(name: string): string {
   const remark = name.indexOf(' (');
   if (remark > 0) return plural(name.slice(0, remark)) + name.slice(remark);
   if (name.endsWith('library')) return name.replace(/y$/, 'ies');
-  return name.endsWith('h') ? `${name}es` : `${name}s`;
+  return /[hx]$/.test(name) ? `${name}es` : `${name}s`;
 }

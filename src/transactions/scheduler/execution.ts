@@ -13,16 +13,18 @@ import { ShardSet } from '../../base/shard-set.js';
 import type { Client } from '../../clients/client.js';
 import { BATCH_LOGGED, BATCH_NO_TOUCH, BATCH_TRACK, PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
 import { CONN_NO_TOUCH_FLAG, CONN_TRACKED } from '../../engine/layout/connection.js';
+import type { SearchParts } from '../../search/indexes.js';
 import type { MemoryViews } from '../../wasm/copy.js';
 import { Abort } from '../session/abort.js';
 import type { SessionHost } from '../session/contract.js';
 import { recoverShard, Session } from '../session/session.js';
+import { type Flush, widerFlush } from '../session/unit-shards.js';
 import type { LockedShards } from './locked-shards.js';
 import { batchesOf, type Notes } from './note-batches.js';
 
-export interface ExecutionParts extends RequestParts, SchedulingParts {
+export interface ExecutionParts extends RequestParts, SchedulingParts, SearchParts {
   /** Called after a unit that has flushed. */
-  readonly onFlushed: (command: 'flushdb' | 'flushall') => void;
+  readonly onFlushed: (flush: Flush) => void;
 }
 
 export class Execution implements SessionHost {
@@ -39,7 +41,7 @@ export class Execution implements SessionHost {
   /** Undefined under a long lock: no further shards can be locked then. */
   #locked: LockedShards | undefined;
   readonly #notes: Notes[] = [];
-  #flushed: Session['flushed'];
+  #flushed: Flush;
 
   constructor(server: ExecutionParts) {
     this.#server = server;
@@ -155,9 +157,12 @@ export class Execution implements SessionHost {
   }
 
   /** Adds a session's results to those that `publish` passes on. */
-  defer(notes: Notes, flushed: Session['flushed']): void {
+  defer(notes: Notes, flushed: Flush): void {
     if (notes.length !== 0) this.#notes.push(notes);
-    if (flushed !== undefined && this.#flushed !== 'flushall') this.#flushed = flushed;
+    if (flushed === undefined) return;
+    this.#flushed = widerFlush(this.#flushed, flushed);
+    // The log's next entry may create an index, and does not wait for `publish`.
+    if (flushed !== 'flushdb') void this.#server.indexes.flush();
   }
 
   /** After an unexpected error or a thread's death: rolls back. Returns false if a shard had to be emptied. */

@@ -5,6 +5,7 @@ import { CONTEXT_UNCOUNTED } from '../../engine/layout/unit.js';
 import type { Argument, Steps } from './contract.js';
 import type { OpenCall } from './open-call.js';
 import { readIndex } from './search.js';
+import { widerFlush } from './unit-shards.js';
 
 type Handler = (call: OpenCall, command: Command, args: readonly Argument[]) => Steps;
 
@@ -20,8 +21,10 @@ function* onAll(call: OpenCall, command: Command, args: readonly Argument[], aft
 
 const change: Handler = function* (call, command, args) {
   if (!(yield* onAll(call, command, args, () => call.reply.set('+OK\r\n')))) return;
-  if (command.name === 'flushall') call.unit.flushed = 'flushall';
-  if (command.name === 'flushdb') call.unit.flushed ??= 'flushdb';
+  const { unit } = call;
+  if (command.name === 'flushall') unit.flushed = 'flushall';
+  if (command.name === 'flushdb')
+    unit.flushed = widerFlush(unit.flushed, unit.database === 0 ? 'flushdb 0' : 'flushdb');
 };
 
 const dbsize: Handler = function* (call, command, args) {

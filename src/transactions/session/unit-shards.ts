@@ -6,6 +6,14 @@ import { Abort } from './abort.js';
 import type { SessionHost, UnitSettings } from './contract.js';
 import { UnitNotes } from './notes.js';
 
+/** In ascending width. `flushdb 0` also drops the search indexes. */
+const FLUSHES = [undefined, 'flushdb', 'flushdb 0', 'flushall'] as const;
+export type Flush = (typeof FLUSHES)[number];
+
+export function widerFlush(first: Flush, second: Flush): Flush {
+  return FLUSHES.indexOf(first) < FLUSHES.indexOf(second) ? second : first;
+}
+
 export class UnitShards {
   readonly engines: readonly Engine[];
   readonly host: SessionHost;
@@ -17,7 +25,7 @@ export class UnitShards {
   /** Whether `denyoom` calls run although memory is full. `begin` clears it, and the first write sets it. */
   allowsOom = false;
   /** The widest flush of the unit. The host must then invalidate tracked keys, as it must after dropped notes. */
-  flushed: 'flushdb' | 'flushall' | undefined;
+  flushed: Flush;
   nowMs = 0;
   /** The shard that has caused the last abort for memory. */
   fullShard = 0;
@@ -33,7 +41,7 @@ export class UnitShards {
   /** The open journal also has the changes of scripts that have ended (`shareJournal`). */
   #isJournalShared = false;
   /** What `rollback` restores. */
-  readonly #saved = { sequence: 0, allowsOom: false, flushed: undefined as UnitShards['flushed'] };
+  readonly #saved = { sequence: 0, allowsOom: false, flushed: undefined as Flush };
 
   /** `engines` has this thread's instance for every shard. */
   constructor(engines: readonly Engine[], host: SessionHost) {

@@ -28,7 +28,11 @@ it.each([
     '1 Valkey Bloom filter ("cart")',
     () => bytes('\x07\x04cart\x81', idOf('bloomfltr', 1), '\x02\x01\0'),
   ],
-  ['a search index', '1 module field', () => bytes('\xf7\x81', idOf('ft_index0', 20), '\x02\x01\x02\x01\x05\x01i\0')],
+  [
+    'a search index',
+    '1 module field (such as search indexes)',
+    () => bytes('\xf7\x81', idOf('ft_index0', 20), '\x02\x01\x02\x01\x05\x01i\0'),
+  ],
 ])('%s is refused by name, or skipped', async (_, name, record) => {
   const [dir, { url, client }] = [directoryWith(record()), await start()];
   expect(await runTool('import', fileIn(dir), url)).toContain(`${name}, which ringshard cannot store; --skip-unknown`);

@@ -37,7 +37,7 @@ it.each([
   ['COMMAND DOCS', '*0\r\n'],
   ['LATENCY HISTOGRAM', '*0\r\n'],
   ['LATENCY RESET', ':0\r\n'],
-  ['INFO nosuch MODULES', '$11\r\n# Modules\r\n\r\n'],
+  ['INFO nosuch ERRORSTATS', '$14\r\n# Errorstats\r\n\r\n'],
 ])('%s yields after each argument', async (command, expected) => {
   const { reply, turns } = await run(...command.split(' '), ...NAMES);
   expect(reply).toBe(expected);

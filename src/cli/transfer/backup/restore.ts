@@ -7,6 +7,7 @@ import type { Address } from '../address.js';
 import { FileSource, type FileSurvey } from '../file-source.js';
 import { abilitiesOf, type Target } from '../fit.js';
 import { importKeys } from '../import.js';
+import { writeIndexes } from '../indexes.js';
 import { assertDatabases, assertEmpty, isPartitioned } from '../keyspace.js';
 import { flushLibraries, writeLibraries } from '../libraries.js';
 import { Link } from '../link.js';
@@ -49,6 +50,8 @@ export async function restore(
       if (replaces) await link.call('FLUSHALL');
       await flushLibraries(link);
       await writeLibraries(link, (surveys[0] as Survey).libraries);
+      // The group with the first bin decides which indexes exist.
+      await writeIndexes(link, surveys.find((_, i) => files[i]?.bins?.includes(0) ?? true)?.indexes ?? []);
       const keys = await importKeys(requestsOfAll(sources, fitted), link, (count) => onKeys(count, share()));
       if (keys + omissions.keys !== saved) throw new Error(`${keys} of ${saved - omissions.keys} keys were restored`);
       for (const [member, count] of await countEvicted(target, dialer)) {

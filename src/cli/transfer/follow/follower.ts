@@ -3,8 +3,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { humanBytes } from '../../../base/human-bytes.js';
 import type { Dialer } from '../../../load/worker/dialer.js';
-import { countLibraries, describeCounts } from '../../../snapshot/rdb/types.js';
+import { countLibraries, describeCounts, MODULE_FIELD } from '../../../snapshot/rdb/types.js';
 import type { Address } from '../address.js';
+import { FOREIGN_ADVICE } from '../indexes.js';
 import { Link } from '../link.js';
 import { LinkLost, type Position, PrimaryLink } from '../primary-link.js';
 import { CannotCompare, Comparison, reading, SourceChanged } from './comparison.js';
@@ -154,6 +155,7 @@ export class Follower {
     if (unsupported !== '') {
       if (!skipsUnknown) throw new Error(`the source has ${unsupported}; --skip-unknown imports the rest`);
       show('left out', unsupported);
+      if (unsupported.includes(MODULE_FIELD)) show('warning', FOREIGN_ADVICE);
     }
     await this.#assertMayReplace();
     const isOtherHistory = this.#position !== undefined && this.#position.id !== id;

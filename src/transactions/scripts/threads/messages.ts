@@ -7,6 +7,7 @@ import type { History, Stop } from '../../runner/debug/messages.js';
 import type { ScriptResult } from '../../runner/run.js';
 import type { AbortReason } from '../../session/abort.js';
 import type { UnitSettings } from '../../session/contract.js';
+import type { Flush } from '../../session/unit-shards.js';
 import type { ScriptTask } from '../task.js';
 import type { PartsRun } from '../transaction-parts.js';
 
@@ -55,7 +56,7 @@ export interface Done {
   readonly dryRun?: ThreadDryRun;
   /** See `packNotes`. */
   readonly notes: Uint8Array;
-  readonly flushed: 'flushdb' | 'flushall' | undefined;
+  readonly flushed: Flush;
   readonly sequence: number;
   readonly ms: number;
 }
