@@ -7,6 +7,7 @@ import { expireFields } from "./expiry/fields";
 import { freeDeadKeys } from "./keyspace/flush";
 import { compactNodes, compactOne } from "./memory/compact";
 import { pagesOverLimit } from "./memory/grant";
+import { indexSome } from "./search/indexer";
 import { SAVING } from "./snapshot/copy-on-write";
 import { state } from "./state";
 import { BLOCKS_PER_STEP, freeNodes } from "./value/nodes";
@@ -20,7 +21,7 @@ export function housekeep(): bool {
   state().changing = 1;
   // Keep flushed and invalidated keys during a snapshot: freeing them would force copies.
   const busy = freeNodes(BLOCKS_PER_STEP) || (state().snapshotPhase != SAVING && freeDeadKeys()) || adoptSome()
-    || enforceLimits() || givePages()
+    || enforceLimits() || givePages() || indexSome()
     || (overTarget() ? compactNodes(0) || shrink() : compactNodes(SPARE_SLABS) || closeGaps());
   reviewBudget();
   state().excessPages = min(state().excessPages, pagesOverLimit());

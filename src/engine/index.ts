@@ -61,6 +61,7 @@ export { closePart, mayStartPart, pinsReads, runPart, serveCall } from "./cross-
 export { runShortPart } from "./cross-shard/short";
 export { existsElsewhere, isUnsettled, nextExpiryOf } from "./watch/probe";
 export { tagBytes } from "./tags/tag";
+export { indexBytes } from "./search/commands";
 export { describeKey } from "./wait/describe";
 
 // A shard's memory during a transaction or a script.

@@ -282,9 +282,10 @@ export class State {
   /** The token of the import, and of the last one that a flush has spoilt; or 0. */
   importToken: u32;
   flushedImport: u32;
-  /** bins/follow.ts: the export or 0, 1 until it fails, its number of changed keys, and the value that it is in. */
-  binExport: usize;
+  /** FOLLOWED_BY_...: who must hear of changed keys. */
   followsChanges: u32;
+  /** bins/follow.ts: the export or 0, its number of changed keys, and the value that it is in. */
+  binExport: usize;
   changedKeys: u32;
   exportedValue: usize;
 
@@ -295,7 +296,20 @@ export class State {
   tagBytes: u64;
   /** `find` has hidden a leased key from a write. Until then, adding a key needs no second lookup. */
   hasHiddenLease: bool;
+
+  /** search/: the lists of indexes and of dropped ones, the physical database that they describe, and their memory. */
+  indexes: usize;
+  droppedIndexes: usize;
+  indexedDatabase: u32;
+  indexBytes: u64;
+  /** Writes have left rows to index (search/indexer.ts); there may be rows or indexes to free (search/sweep.ts). */
+  hasIndexDebt: bool;
+  hasDeadRows: bool;
 }
+
+/** An export, until it fails; and search indexes. */
+export const FOLLOWED_BY_EXPORT: u32 = 1;
+export const FOLLOWED_BY_INDEXES: u32 = 2;
 
 @inline
 export function state(): State {

@@ -1,5 +1,5 @@
 /**
- * The arguments and replies of the shards' search commands (engine/search/commands.ts). A definition or a plan is a
+ * The arguments and replies of the shards' search commands (engine/search). A definition or a plan is a
  * block of records in the order of the engine's classes. A *reference* is a u32 offset in the block and a u32 count.
  */
 import * as L from '../engine/layout/search.js';
@@ -7,6 +7,9 @@ import type { ByteString, Field, Index } from './definition.js';
 import type { Found, Part, Plan, Query } from './plan.js';
 
 type Reference = readonly [offset: number, count: number];
+
+/** The place of an address that the shard sets. */
+const UNSET = 0;
 
 /** A record: doubles, then references, then integers. */
 function record(doubles: readonly number[], references: readonly Reference[], integers: readonly number[]): Buffer {
@@ -70,7 +73,7 @@ function flagsOf(field: Field): number {
 function fieldRecord(block: Block, field: Field): Buffer {
   const separator = field.type === 'TAG' && field.separator !== '' ? field.separator.charCodeAt(0) : L.ABSENT;
   const vector = field.type === 'VECTOR' ? [field.dimensions, METRICS[field.metric]] : [0, 0];
-  const integers = [FIELD_KINDS[field.type], flagsOf(field), separator, ...vector];
+  const integers = [FIELD_KINDS[field.type], flagsOf(field), separator, ...vector, UNSET];
   return record([field.type === 'TEXT' ? field.weight : 0], [block.text(field.path)], integers);
 }
 
@@ -138,7 +141,7 @@ function nodeRecord(block: Block, query: Query): Buffer {
   const [first, second, third, parameter] = operandsOf(query);
   const fields = 'fields' in query ? query.fields : 'field' in query ? [query.field] : [];
   const references = [itemsOf(block, query), block.list([Buffer.from(fields)], fields.length)];
-  return record([query.weight ?? 1, first, second, third], references, [QUERY_KINDS[query.kind], parameter]);
+  return record([query.weight ?? 1, first, second, third], references, [QUERY_KINDS[query.kind], parameter, UNSET]);
 }
 
 /** A bit for each bin of database 0. */
@@ -161,7 +164,7 @@ export function encodePlan(indexId: number, plan: Plan): Buffer {
     flag(plan.findsFailed, L.PLAN_FINDS_FAILED);
   const references = [
     block.list([nodeRecord(block, plan.query)]),
-    block.list(plan.probes.map(({ field, vector }) => record([], [block.text(vector)], [field]))),
+    block.list(plan.probes.map(({ field, vector }) => record([], [block.text(vector)], [field, UNSET]))),
     block.texts(content === 'all' ? [] : content),
   ];
   const ordering = [ORDERS[order.by], 'probe' in order ? order.probe : L.ABSENT, plan.sortField ?? L.ABSENT];

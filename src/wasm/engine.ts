@@ -207,6 +207,8 @@ export interface EngineExports
   /** Number of flushed keys that have yet to be freed. */
   garbageKeys(): number;
   tagBytes(): number;
+  /** The memory of the search indexes. */
+  indexBytes(): number;
 
   // Shard: for tests.
   /** Asserts the invariants of all values. Returns the number of nodes in use. */

@@ -15,13 +15,13 @@ import { BINS } from "../layout/bins";
 import { SNAPSHOT_HEADER } from "../layout/snapshot";
 import { EXPORT_IN_RECORD, EXPORT_SCANNED } from "../layout/transfer";
 import { allocateWork, free } from "../memory/heap";
-import { state } from "../state";
+import { FOLLOWED_BY_EXPORT, state } from "../state";
 import { sweepTags } from "../tags/sweep";
 import { hasExpired } from "../value/value";
 import { array, integer, ok } from "../wire/resp";
 import {
-  addChanged, changedKeys, changedQueue, currentExport, EXPORT_SIZE, exportedBins, scannedQueue, stopFollowing,
-  unchainOldest,
+  addChanged, changedKeys, changedQueue, currentExport, EXPORT_SIZE, exportedBins, isExporting, scannedQueue,
+  stopFollowing, unchainOldest,
 } from "./follow";
 import { clearKeys, dropOldestKey, KeyQueue, oldestKey, pushKey, QueuedKey, queuedName } from "./key-queue";
 import { cursorDatabase, listBins, listed, LISTED_ALL, listedItem, skipEmpty } from "./list";
@@ -47,7 +47,7 @@ export function beginExportCommand(): void {
   memory.copy(exportedBins(), argData(nextArg(firstArg)), BINS);
   currentExport().id = <u32>lastInteger();
   currentExport().cursor = skipEmpty(exportedBins(), 0);
-  s.followsChanges = 1;
+  s.followsChanges |= FOLLOWED_BY_EXPORT;
   ok();
 }
 
@@ -81,7 +81,7 @@ function endExport(): void {
 export function exportCommand(): void {
   if (!readInteger(firstArg)) return;
   const s = state();
-  if (!isCurrent(lastInteger()) || s.followsChanges == 0) {
+  if (!isCurrent(lastInteger()) || !isExporting()) {
     error(EXPORT_LOST);
     return;
   }
@@ -98,7 +98,7 @@ export function exportCommand(): void {
     scanSegment();
     writeQueued(queue);
   }
-  if (s.followsChanges == 0) {
+  if (!isExporting()) {
     dropBuffer();
     error(EXPORT_LOST);
     return;

@@ -9,7 +9,7 @@ import { hasTagSet } from "../keyspace/extension";
 import { databaseOf, keyLength, keyOf } from "../keyspace/item";
 import { BIN_SEALED, BINS } from "../layout/bins";
 import { logicalOf } from "../notify";
-import { state } from "../state";
+import { FOLLOWED_BY_EXPORT, state } from "../state";
 import { hasStaleTag, isGone, tagsOf } from "../tags/tag-set";
 import { KeyQueue, oldestKey, pushKey, QueuedKey, queuedName } from "./key-queue";
 import { binOfItem, hasBinWith, stateOfBin } from "./table";
@@ -60,7 +60,13 @@ function headOf(hash: u64): usize {
   return state().binExport + HEADS + ((<u32>(hash >> 32) & (CHAINS - 1)) << 2);
 }
 
-/** Call only while `state().followsChanges`. */
+/** Whether there is an export that has not failed. */
+@inline
+export function isExporting(): bool {
+  return (state().followsChanges & FOLLOWED_BY_EXPORT) != 0;
+}
+
+/** Call only while `isExporting`. */
 export function followChange(item: usize): void {
   if (rootOf(databaseOf(item)).use != USE_LIVE) return;
   const logical = logicalOf(databaseOf(item));
@@ -105,11 +111,11 @@ export function unchainOldest(): void {
 
 /** The export fails at its next step. Its memory stays until it is closed, because a command may be half done. */
 export function stopFollowing(): void {
-  state().followsChanges = 0;
+  state().followsChanges &= ~FOLLOWED_BY_EXPORT;
 }
 
 export function noteFlushed(logical: u32): void {
-  if (state().followsChanges != 0 && hasBinWith(exportedBins(), logical, 1)) stopFollowing();
+  if (isExporting() && hasBinWith(exportedBins(), logical, 1)) stopFollowing();
 }
 
 /** The sweep may add more. */

@@ -10,6 +10,8 @@ import { evictCommand, victimsCommand } from "../eviction/victims";
 import { PONG, WRONG_ARITY_PING } from "../generated/texts";
 import { abandonCommand } from "../job/abandon";
 import { hasPartialWrite } from "../job/partial-write";
+import { indexesCommand, indexPathsCommand, indexSourceCommand } from "../search/commands";
+import { searchCommand } from "../search/search";
 import { digestCommand } from "../serial/digest";
 import { dump } from "../serial/dump";
 import { restore } from "../serial/restore";
@@ -204,6 +206,10 @@ export function dispatch(): void {
     case C.END_EXPORT: endExportCommand(); break;
     case C.TOMBSTONES: tombstonesCommand(); break;
     case C.WEIGH: weighCommand(); break;
+    case C.INDEXES: indexesCommand(); break;
+    case C.INDEX_SOURCE: indexSourceCommand(); break;
+    case C.INDEX_PATHS: indexPathsCommand(); break;
+    case C.SEARCH: searchCommand(); break;
 
     case C.MC_GET:
     case C.MC_GAT: memcachedGet(); break;
@@ -234,7 +240,8 @@ export function dispatch(): void {
 
 function usesData(): bool {
   switch (command) {
-    case C.DBSIZE: case C.KEYS: case C.SCAN: case C.RANDOMKEY: case C.METADUMP: case C.SLOT: case C.EXPORT: return true;
+    case C.DBSIZE: case C.KEYS: case C.SCAN: case C.RANDOMKEY: case C.METADUMP: case C.SLOT: case C.EXPORT:
+    case C.SEARCH: return true;
     default: return takesKeys(commandEntry(command));
   }
 }

@@ -26,6 +26,7 @@ import {
 import { RING_PAD } from "../layout/ring";
 import { STAT_COMMANDS } from "../layout/stats";
 import { free } from "../memory/heap";
+import { payIndexDebt } from "../search/indexer";
 import { state } from "../state";
 import { countCall, countMany } from "../stats";
 import {
@@ -107,6 +108,7 @@ export function execute(batches: usize, end: usize, area: usize, areaEnd: usize,
   s.consumed = <u32>batch;
   s.currentBatch = 0;
   forgetNames();
+  payIndexDebt();
   enforceLimits();
   reviewBudget();
   return <u32>(record - area);

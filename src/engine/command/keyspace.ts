@@ -15,6 +15,7 @@ import { flush } from "../keyspace/flush";
 import { keyLength, keyOf } from "../keyspace/item";
 import { DATABASES_MAX } from "../layout/placement";
 import { STAT_DIRTY } from "../layout/stats";
+import { followDatabaseZero } from "../search/follow";
 import { countMany } from "../stats";
 import { hasExpired } from "../value/value";
 import { signalAll } from "../wait/signal";
@@ -79,6 +80,7 @@ export function swapdb(): void {
   journalDatabases();
   swap(<u32>a, <u32>b);
   followDatabaseMap();
+  followDatabaseZero();
   if (a != b) noteAllOutdated();
   countSwap(<u32>a, <u32>b);
   selectDatabase(logicalDatabase);

@@ -18,6 +18,7 @@ import { flagsOf, VOLATILE } from "../keyspace/item";
 import { find, lastSlot, noteChange, removeHiddenLease } from "../keyspace/keys";
 import { NOTE_MOVE_FROM, NOTE_MOVE_TO, NOTE_NEW } from "../layout/note";
 import { noteBytes } from "../notify";
+import { noteForIndexes } from "../search/follow";
 import { preserve } from "../snapshot/copy-on-write";
 import { attachCopy, copyTagSet } from "../tags/copy";
 import { releaseTagSet } from "../tags/tag-set";
@@ -111,6 +112,7 @@ export function move(): void {
   preserve(item);
   if (isJournaling()) journalNewKey(item, target, hash);
   changeDatabase(item, target);
+  noteForIndexes(item);
   if (tags != null) attachCopy(item, tags);
   if ((flagsOf(item) & VOLATILE) != 0) {
     root.volatileKeys--;

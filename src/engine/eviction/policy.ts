@@ -11,6 +11,7 @@ import { NOTE_EVICTED } from "../layout/note";
 import { POLICY_BY_EXPIRY, POLICY_FIFO, POLICY_NONE, POLICY_RANDOM, POLICY_VOLATILE_TTL } from "../layout/policy";
 import { STAT_EVICTED } from "../layout/stats";
 import { noteItem } from "../notify";
+import { sweepEvicted } from "../search/sweep";
 import { DATABASE_COUNT, state } from "../state";
 import { count } from "../stats";
 import { hasQueues, kindOf, poolAt, SHARED_POOL } from "./pools";
@@ -25,6 +26,7 @@ const EXPIRY_SAMPLES: u32 = 5;
 export function evict(victim: usize): void {
   noteItem(NOTE_EVICTED, victim);
   removeByAddress(victim);
+  sweepEvicted();
   count(STAT_EVICTED);
 }
 

@@ -12,6 +12,7 @@ import { evenPages, pagesOverLimit } from "../memory/grant";
 import { allocateWork, canAllocate, canEverAllocate } from "../memory/heap";
 import { releaseIdle, SLAB_PAGES, SLAB_SIZE } from "../memory/slab";
 import { noteItem } from "../notify";
+import { sweepEvicted } from "../search/sweep";
 import { state } from "../state";
 import { count } from "../stats";
 import { BLOCKS_PER_STEP, freeNodes } from "../value/nodes";
@@ -73,6 +74,7 @@ function evictFor(size: u32): bool {
     if (due != 0) {
       noteItem(NOTE_EXPIRED, due);
       removeByAddress(due);
+      sweepEvicted();
       count(STAT_EXPIRED);
     } else {
       const victim = pickVictim();

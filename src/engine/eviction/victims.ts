@@ -16,6 +16,8 @@ import { NOTE_EVICTED } from "../layout/note";
 import { POLICY_VOLATILE_TTL } from "../layout/policy";
 import { STAT_EVICTED } from "../layout/stats";
 import { logicalOf, noteItem } from "../notify";
+import { weightInIndexes } from "../search/follow";
+import { sweepEvicted } from "../search/sweep";
 import { state } from "../state";
 import { count } from "../stats";
 import { weightOfOwnTags } from "../tags/tag-set";
@@ -37,7 +39,7 @@ const COMPACTED_MAX: u32 = 64;
 
 /** Whether rounds of eviction would free anything. It may be called without the shard's lock. */
 export function canFree(): bool {
-  return canEvict() || (state().garbageDatabases | state().garbageNodes) != 0;
+  return canEvict() || (state().garbageDatabases | state().garbageNodes) != 0 || state().hasDeadRows;
 }
 
 /**
@@ -79,7 +81,7 @@ export function victimsCommand(): void {
 }
 
 function bytesFreedBy(item: usize): u32 {
-  return weightOfItem(item) + weightOfOwnTags(item);
+  return weightOfItem(item) + weightOfOwnTags(item) + weightInIndexes(item);
 }
 
 @inline
@@ -120,6 +122,7 @@ export function evictCommand(): void {
     if (item != 0 && (!onlyVolatile || (flagsOf(item) & VOLATILE) != 0)) {
       noteItem(NOTE_EVICTED, item);
       removeItem(root, lastSlot(), keyHash, item);
+      sweepEvicted();
       count(STAT_EVICTED);
       countChange();
       gone++;

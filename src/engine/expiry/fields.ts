@@ -20,6 +20,7 @@ import { NOTE_HEXPIRED } from "../layout/note";
 import { STAT_EXPIRED_FIELDS } from "../layout/stats";
 import { sizeOf } from "../memory/heap";
 import { noteItem } from "../notify";
+import { noteForIndexes } from "../search/follow";
 import { keepOldItem } from "../snapshot/copy-on-write";
 import { state } from "../state";
 import { countMany } from "../stats";
@@ -45,6 +46,7 @@ function purgeItem(item: usize, time: i64, budget: i32): i32 {
   const fieldsBefore = dict.count;
   const bytesBefore = outsideBytes(item);
   keepOldItem(item);
+  noteForIndexes(item);
   stopFieldTimer(item);
   // It keeps the names for the note. Without memory for it, the event has no fields.
   const before: Dict | null = hasFieldListeners() ? pinDict(dict) : null;

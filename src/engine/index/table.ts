@@ -169,9 +169,9 @@ export function remove(root: Root, slot: usize, hash: u64): void {
   if (localDepth(entry) != 0 && itemCount(segmentOf(entry)) < MERGE_BELOW) merge(root, entry, <u32>hash);
 }
 
-/** Returns false if out of memory. */
+/** Returns false if out of memory. The tables of tags and of rows, which lie after the databases, need no counts. */
 function prepareSlotCounts(root: Root): bool {
-  if (state().countsSlots == 0 || changetype<usize>(root) == TAG_INDEX) return true;
+  if (state().countsSlots == 0 || changetype<usize>(root) >= TAG_INDEX) return true;
   if (root.slotCounts == 0) root.slotCounts = <u32>newSlotCounts();
   return root.slotCounts != 0;
 }

@@ -21,6 +21,7 @@ import {
 import { ENDED_FRAME, ENDED_FRAME_SIZE } from "../layout/memory";
 import { GATHER_HEADER, REPLY_LAST, REPLY_PART, REPLY_READY } from "../layout/reply";
 import { STAT_COMMANDS } from "../layout/stats";
+import { payIndexDebt } from "../search/indexer";
 import { state } from "../state";
 import { count } from "../stats";
 import { AREA_MIN, bytesSince, endSpill, failed, moveOut, out, payloadBytes, references, rewind } from "../wire/reply";
@@ -81,6 +82,7 @@ export function runJobs(area: usize, areaEnd: usize, nowMs: f64): u32 {
     clearFilter();
     s.rescan = 0;
   }
+  payIndexDebt();
   enforceLimits();
   reviewBudget();
   return <u32>(record - area);

@@ -11,7 +11,7 @@ import { hasTagSet } from "./extension";
 import { flagsOf, TYPE_STRING, typeOf, VOLATILE } from "./item";
 
 export function disposeItem(root: Root, item: usize): void {
-  preserve(item);
+  preserve(item, true);
   if ((flagsOf(item) & VOLATILE) != 0) {
     unschedule(keyWheel(), item);
     root.volatileKeys--;

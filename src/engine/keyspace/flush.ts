@@ -4,6 +4,8 @@ import { slotAt, usedSlots } from "../index/bucket";
 import { bucketAt, emptySegment, itemCount, SEGMENT_BUCKETS } from "../index/segment";
 import { dropTable, entryOfPrefix, localDepth, nextPrefix, Root, segmentOf } from "../index/table";
 import { STAT_LAZY_FREED } from "../layout/stats";
+import { followDatabaseZero } from "../search/follow";
+import { sweepIndexes } from "../search/sweep";
 import { DATABASE_COUNT, DATABASE_MAP, state } from "../state";
 import { countMany } from "../stats";
 import { sweepTags } from "../tags/sweep";
@@ -28,6 +30,7 @@ export function flush(logical: u32): u32 {
   // In this order, `canFree` on another thread finds either the keys or their garbage.
   if (!journalFlush(old, fresh)) discardDatabase(root);
   store<u8>(DATABASE_MAP + logical, fresh);
+  followDatabaseZero();
   return keys;
 }
 
@@ -44,9 +47,9 @@ function freeDatabase(): u32 {
   return DATABASE_COUNT;
 }
 
-/** One step of freeing the keys of flushed databases and invalidated tags. False when there is nothing to free. */
+/** One step of freeing the keys of flushed databases and invalidated tags, or dead rows. False if there are none. */
 export function freeDeadKeys(): bool {
-  return freeGarbage() || sweepTags();
+  return freeGarbage() || sweepTags() || sweepIndexes();
 }
 
 /** Frees at most one segment of a flushed database's index. */

@@ -1,13 +1,14 @@
 /** Inserts items into the index, and copies items. */
 import { journalNewKey } from "../unit/journal";
 import { isJournaling } from "../unit/records";
-import { followChange } from "../bins/follow";
+import { followChange, isExporting } from "../bins/follow";
 import { clock } from "../command/context";
 import { noteNewItem, noteReplacement } from "../eviction/queues";
 import { insert, Root } from "../index/table";
 import { NOTE_NEW } from "../layout/note";
 import { allocateItemWithReserve, free } from "../memory/heap";
 import { noteBytes, wanted } from "../notify";
+import { noteForIndexes } from "../search/follow";
 import { state } from "../state";
 import { dropValue, shareValue } from "../value/value";
 import { hasWaitedKeys, signalStore } from "../wait/signal";
@@ -42,12 +43,13 @@ export function linkItem(root: Root, old: usize, fresh: usize, hash: u64, expiry
       return false;
     }
     if (isJournaling()) journalNewKey(fresh, databaseOf(fresh), hash);
-    if (state().followsChanges != 0) followChange(fresh);
+    if (isExporting()) followChange(fresh);
     setLastSlot(at);
     if (expiry != NO_EXPIRY) initExpiry(root, fresh, expiry);
     noteNewItem(fresh, hash);
     if (wanted(NOTE_NEW)) noteBytes(NOTE_NEW, databaseOf(fresh), keyOf(fresh), keyLength(fresh));
   }
+  noteForIndexes(fresh);
   return true;
 }
 

@@ -10,7 +10,7 @@
 import { journalItem } from "../unit/journal";
 import { isJournaling } from "../unit/records";
 import { copyBytes } from "../base/bytes";
-import { followChange } from "../bins/follow";
+import { followChange, isExporting } from "../bins/follow";
 import { binOfItem, isHiddenState } from "../bins/table";
 import { clock } from "../command/context";
 import { countsOnlyChanges } from "../eviction/queues";
@@ -30,6 +30,7 @@ import {
   SNAPSHOT_VALUE_BYTES, SNAPSHOT_VERSION,
 } from "../layout/snapshot";
 import { hasLevel, LEVEL_8 } from "../level";
+import { noteForIndexes } from "../search/follow";
 import { BIN_STATES, DATABASE_COUNT, SNAPSHOT_BINS, SNAPSHOT_MAP, state } from "../state";
 import { encodedBytes } from "../tags/encoded";
 import { isGone, marksWithTags, tagsOf } from "../tags/tag-set";
@@ -85,16 +86,20 @@ export function endSnapshot(): void {
   if (s.snapshotPhase == SAVING) s.snapshotPhase = MARKING;
 }
 
-/** Call before an item changes visibly or is freed. Tells a running snapshot, the undo journal, an export and LRM. */
+/**
+ * Call before an item changes visibly, or with `isFreed` before it is freed. Tells a running snapshot, the undo journal,
+ * an export, the search indexes and LRM.
+ */
 @inline
-export function preserve(item: usize): void {
+export function preserve(item: usize, isFreed: bool = false): void {
   const s = state();
-  if ((s.snapshotPhase | s.journaling | s.followsChanges | s.byModification) != 0) reportChange(item);
+  if ((s.snapshotPhase | s.journaling | s.followsChanges | s.byModification) != 0) reportChange(item, isFreed);
 }
 
-function reportChange(item: usize): void {
+function reportChange(item: usize, isFreed: bool): void {
   keepOldItem(item);
-  if (state().followsChanges != 0) followChange(item);
+  if (isExporting()) followChange(item);
+  noteForIndexes(item, isFreed);
   if (countsOnlyChanges(item)) markModified(item, clock);
 }
 

@@ -2,7 +2,7 @@
  * Frees the keys of invalidated tags. They count as expired already, so replicas may do it at any time. It also tells
  * an export of the keys that have become stale.
  */
-import { followChange } from "../bins/follow";
+import { followChange, isExporting } from "../bins/follow";
 import { noteExpired, removeByAddress } from "../keyspace/keys";
 import { state } from "../state";
 import { dropIfUnused, Tag } from "./tag";
@@ -20,18 +20,17 @@ export function sweepTags(): bool {
 }
 
 function sweepOne(tag: Tag): void {
-  const s = state();
   const first = tag.first;
   const stale = tag.unexported;
   if (first != null && changetype<TagSet>(first.owner).stamp < tag.goneBefore) {
     const item = changetype<TagSet>(first.owner).item;
     noteExpired(item, 0);
     removeByAddress(item);
-  } else if (stale != null && s.followsChanges != 0 && changetype<TagSet>(stale.owner).stamp < tag.staleBefore) {
+  } else if (stale != null && isExporting() && changetype<TagSet>(stale.owner).stamp < tag.staleBefore) {
     followChange(changetype<TagSet>(stale.owner).item);
     tag.unexported = stale.next;
   } else {
-    s.sweptTag = changetype<usize>(tag.below);
+    state().sweptTag = changetype<usize>(tag.below);
     tag.unexported = null;
     tag.awaitsSweep = false;
     dropIfUnused(tag);

@@ -6,6 +6,7 @@
  */
 import { copyBytes } from "../base/bytes";
 import { Span, span, spanData, spanLength } from "../base/span";
+import { isExporting } from "../bins/follow";
 import { hashOf } from "../index/hash";
 import { dropTable, findSlot, insert, remove, Root, slotOf } from "../index/table";
 import { rootOf } from "../keyspace/databases";
@@ -134,7 +135,7 @@ export function invalidateTag(tag: Tag, keepsStale: bool): void {
   }
   if (!keepsStale) tag.goneBefore = ++s.tagClock;
   else tag.staleBefore = ++s.tagClock;
-  if (keepsStale && s.followsChanges != 0) tag.unexported = tag.first;
+  if (keepsStale && isExporting()) tag.unexported = tag.first;
   if (tag.awaitsSweep) return;
   tag.awaitsSweep = true;
   tag.below = changetype<Tag | null>(s.sweptTag);

@@ -17,6 +17,7 @@ import { initExpiry } from "../keyspace/keys";
 import { noteLostWrite } from "../lost-write";
 import { ALL_PAGES } from "../memory/grant";
 import { allocateItem, free } from "../memory/heap";
+import { followDatabaseZero, noteForIndexes } from "../search/follow";
 import { countUnowned } from "../snapshot/allowance";
 import { DATABASE_COUNT, state } from "../state";
 import { releaseTagSet, shareTagSet, tagsOf } from "../tags/tag-set";
@@ -121,6 +122,7 @@ function restoreKey(record: KeyRecord): void {
     setAnnounced(item, isAnnounced(saved));
   }
   noteReplacement(item, flagsOf(saved));
+  noteForIndexes(item);
 }
 
 /** The copy has the mark of an item that a running snapshot has saved, because `preserve` did that first. */
@@ -145,5 +147,7 @@ function settleDatabases(rollsBack: bool): void {
       discardDatabase(each);
     }
   }
-  if (rollsBack) followDatabaseMap();
+  if (!rollsBack) return;
+  followDatabaseMap();
+  followDatabaseZero();
 }

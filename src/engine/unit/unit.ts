@@ -27,6 +27,7 @@ import { compactOne } from "../memory/compact";
 import { ALL_PAGES, isGranted, pagesOverLimit } from "../memory/grant";
 import { canAllocate } from "../memory/heap";
 import { SLAB_SIZE } from "../memory/slab";
+import { payIndexDebt } from "../search/indexer";
 import { state } from "../state";
 import { BLOCKS_PER_STEP, freeNodes } from "../value/nodes";
 import { keyArgument, KeyCursor } from "../wire/keys";
@@ -67,6 +68,7 @@ export function leaveUnit(mayEvict: bool): void {
   const s = state();
   assert(!isJournaling() && !s.hasCall);
   s.unitPages = 0;
+  if (mayEvict) payIndexDebt();
   if (mayEvict) enforceLimits();
   if (mayEvict && mustEvict()) makeSpaceAside(HEADER);
   reviewBudget();

@@ -67,6 +67,7 @@ function fields(server: Parts, _asker?: unknown, _role?: unknown, database?: num
     mem_cluster_links: 0,
     mem_aof_buffer: 0,
     mem_tags: sumOfShards(server, (exports) => exports.tagBytes()),
+    mem_search_indexes: sumOfShards(server, (exports) => exports.indexBytes()),
     mem_allocator: 'ringshard',
     active_defrag_running: 0,
     lazyfree_pending_objects: sumOfShards(server, (exports) => exports.garbageKeys()),

@@ -1,0 +1,152 @@
+/** A search: its plan, as search/wire.ts writes it, and its state between steps. */
+import { Span, spanLength } from "../base/span";
+import { Content } from "./content";
+import { Target } from "./nearest";
+import { Index, Row } from "./rows";
+import { recordIn } from "./schema";
+
+/** A node of the query. */
+@unmanaged
+export class Clause {
+  weight: f64;
+  /** The bounds of a range of numbers; a longitude, a latitude and metres; or a radius. */
+  first: f64;
+  second: f64;
+  third: f64;
+  /** A list of clauses or of words. */
+  items: Span;
+  /** A byte for each field. */
+  fields: Span;
+  kind: u32;
+  /** EXCLUDES_...; a probe; or the edits of a fuzzy word. For AND, the shard sets it to the child with the fewest rows. */
+  parameter: u32;
+  /** The shard sets it: the next clause whose postings give candidates. */
+  next: Clause | null;
+}
+
+@unmanaged
+export class Probe {
+  vector: Span;
+  field: u32;
+  /** The shard sets it. */
+  target: Target | null;
+}
+
+@unmanaged
+export class Plan {
+  timeoutMs: f64;
+  query: Span;
+  probes: Span;
+  /** The hash fields or JSON paths to return. */
+  returned: Span;
+  /** A bit for each bin. */
+  lowBins: u64;
+  highBins: u64;
+  indexId: u32;
+  flags: u32;
+  order: u32;
+  probe: u32;
+  sortField: u32;
+  efRuntime: u32;
+  keep: u32;
+  skip: u32;
+}
+
+// The phases of a search.
+/** Until the rows that were changed before the search are current. */
+export const CATCHING_UP: u32 = 0;
+export const GATHERING: u32 = 1;
+export const SCANNING: u32 = 2;
+export const REPLYING: u32 = 3;
+
+/** Followed in memory by space for a posting. */
+@unmanaged
+export class Search {
+  /** The copy of the plan, in which `plan` is. */
+  block: usize;
+  plan: Plan;
+  phase: u32;
+  /** Null while it replies, and once the index is dropped. It is in the index's list, with this number. */
+  index: Index | null;
+  next: Search | null;
+  number: u32;
+  isJson: bool;
+  /** The index has been dropped or its database replaced, so the search must begin again. */
+  isVoid: bool;
+  /** There was no memory to catch up, so neither postings nor codes can be relied on. */
+  isBehind: bool;
+
+  /** candidates.ts: later rows are newer than the search. Unless all are candidates, a bitmap has those that are. */
+  rowLimit: u32;
+  scansAll: bool;
+  bitmap: usize;
+  /** The clause and the position in its fields whose postings are being read, and the length of the next one or 0. */
+  source: Clause | null;
+  sourceField: u32;
+  resumeBytes: u32;
+
+  /** scan.ts: the next row, and the probe that rules rows out by their codes. */
+  cursor: u32;
+  screen: Target | null;
+  total: u32;
+  failures: u32;
+  /** The row that is being tested, its content, and its item if that has been looked up. */
+  row: Row;
+  content: Content;
+  item: usize;
+
+  /** results.ts: a heap of the best documents, with the worst on top. */
+  heap: usize;
+  heapCount: u32;
+  heapCapacity: u32;
+  /** reply.ts: the document whose content is being written, and the next of its elements. */
+  open: usize;
+  element: u32;
+}
+
+/** Like `nextIndex`. */
+@inline
+export function nextSearch(search: Search | null): Search | null {
+  return changetype<Search>(search).next;
+}
+
+@inline
+export function hasPlanFlag(search: Search, flag: u32): bool {
+  return (search.plan.flags & flag) != 0;
+}
+
+@inline
+export function queryOf(search: Search): Clause {
+  return recordIn<Clause>(search.plan.query, 0);
+}
+
+@inline
+export function childOf(clause: Clause, i: u32): Clause {
+  return recordIn<Clause>(clause.items, i);
+}
+
+@inline
+export function fieldOfClause(clause: Clause, i: u32): u32 {
+  return load<u8>(<usize>clause.fields + i);
+}
+
+@inline
+export function probeCount(search: Search): u32 {
+  return spanLength(search.plan.probes);
+}
+
+@inline
+export function probeAt(search: Search, i: u32): Probe {
+  return recordIn<Probe>(search.plan.probes, i);
+}
+
+@inline
+export function targetAt(search: Search, i: u32): Target {
+  return changetype<Target>(probeAt(search, i).target);
+}
+
+/** For a search that is in its index's list. */
+@inline
+export function indexOf(search: Search): Index {
+  return changetype<Index>(search.index);
+}

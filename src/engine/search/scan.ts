@@ -1,0 +1,127 @@
+/**
+ * Goes through a search's candidates in the order of their numbers, and tests each once. A row that has been changed
+ * meanwhile, or may have expired, is tested by what its key has at that moment.
+ */
+import { spanLength } from "../base/span";
+import { isHiddenState, stateOfBin } from "../bins/table";
+import { now } from "../command/context";
+import { SLOT_BINS } from "../layout/bins";
+import {
+  ORDER_DISTANCE, PLAN_FINDS_FAILED, PLAN_IS_NEAREST, QUERY_ALL, QUERY_AND, QUERY_RANGE,
+} from "../layout/search";
+import { free } from "../memory/heap";
+import { nextCandidate } from "./candidates";
+import { Content, readContent } from "./content";
+import { addEffort, effort } from "./effort";
+import { NO_MATCH, scoreOf } from "./match";
+import { keepEstimate, measure, NEAR, newTarget, nextNear, Target } from "./nearest";
+import { childOf, Clause, hasPlanFlag, indexOf, probeAt, probeCount, queryOf, Search, targetAt } from "./plan";
+import { foundAt, offer } from "./results";
+import { CHANGED, counterOf, CURRENT, findDocument, queueOf, REMOVED, Row, rowAt } from "./rows";
+
+function isWantedBin(search: Search, bin: u32): bool {
+  const bins = bin < 64 ? search.plan.lowBins : search.plan.highBins;
+  return ((bins >> <u64>bin) & 1) != 0 && !isHiddenState(stateOfBin(bin));
+}
+
+/** Returns false if out of memory. */
+export function beginScan(search: Search): bool {
+  const plan = search.plan;
+  const isNearest = hasPlanFlag(search, PLAN_IS_NEAREST);
+  for (let i: u32 = 0; i < probeCount(search); i++) {
+    const mayMiss = isNearest && i == plan.probe && !search.isBehind;
+    probeAt(search, i).target = newTarget(search, probeAt(search, i), mayMiss ? max(plan.keep, plan.efRuntime) : 0);
+    if (probeAt(search, i).target == null) return false;
+  }
+  if (!search.isBehind) search.screen = isNearest ? targetAt(search, plan.probe) : requiredRange(search, queryOf(search));
+  if (plan.keep == 0 && (isNearest || countAtOnce(search))) search.cursor = search.rowLimit;
+  return true;
+}
+
+/** The target of a vector range that every match must be in, or null. */
+function requiredRange(search: Search, clause: Clause): Target | null {
+  if (clause.kind == QUERY_RANGE) {
+    targetAt(search, clause.parameter).limit = clause.first;
+    return targetAt(search, clause.parameter);
+  }
+  for (let i: u32 = 0; clause.kind == QUERY_AND && i < spanLength(clause.items); i++) {
+    const target = requiredRange(search, childOf(clause, i));
+    if (target != null) return target;
+  }
+  return null;
+}
+
+/** Counts all documents without a scan, if that is possible. Clients ask FT.INFO for the number before every write. */
+function countAtOnce(search: Search): bool {
+  const index = indexOf(search);
+  const isCurrent = (queueOf(index, CHANGED).length | queueOf(index, REMOVED).length | index.expiringRows) == 0;
+  if (!isCurrent || index.isWalking || queryOf(search).kind != QUERY_ALL) return false;
+  for (let bin: u32 = 0; bin < SLOT_BINS; bin++) {
+    if (!isWantedBin(search, bin)) continue;
+    search.total += load<u32>(counterOf(index, bin, hasPlanFlag(search, PLAN_FINDS_FAILED)));
+    search.failures += load<u32>(counterOf(index, bin, true));
+  }
+  return true;
+}
+
+@inline
+export function hasScanned(search: Search): bool {
+  return search.cursor >= search.rowLimit;
+}
+
+/** Goes on until `until`. Returns false if out of memory. */
+export function scanRows(search: Search, until: u64): bool {
+  const screen = search.screen;
+  while (effort < until) {
+    let id = search.cursor = nextCandidate(search, search.cursor);
+    if (hasScanned(search)) break;
+    if (screen != null) {
+      const found = nextNear(screen, id, search.scansAll ? search.rowLimit : id + 1);
+      id = search.cursor = found & ~NEAR;
+      if (found == id) continue;
+    }
+    search.cursor++;
+    addEffort(100);
+    const row = rowAt(indexOf(search), id);
+    if (row != null && row.status <= CHANGED && isWantedBin(search, row.bin) && !testRow(search, row)) return false;
+  }
+  return true;
+}
+
+/** Returns false if out of memory. */
+function testRow(search: Search, row: Row): bool {
+  const content = row.content;
+  search.row = row;
+  search.item = 0;
+  if (row.status == CURRENT && (content == null || content.expiresAt > now)) {
+    return content == null || testContent(search, content);
+  }
+  search.item = findDocument(indexOf(search), row, now);
+  if (search.item == 0) return true;
+  const fresh = readContent(indexOf(search).schema, search.item, now);
+  if (fresh == null) return false;
+  const hasMemory = testContent(search, fresh);
+  free(changetype<usize>(fresh));
+  return hasMemory;
+}
+
+function testContent(search: Search, content: Content): bool {
+  const plan = search.plan;
+  search.content = content;
+  search.failures += <u32>(content.failure != 0);
+  if ((content.failure != 0) != hasPlanFlag(search, PLAN_FINDS_FAILED)) return true;
+  for (let i: u32 = 0; i < probeCount(search); i++) targetAt(search, i).distance = NaN;
+  const score = scoreOf(search, queryOf(search));
+  if (score == NO_MATCH) return true;
+  if (!hasPlanFlag(search, PLAN_IS_NEAREST)) {
+    search.total++;
+    return offer(search, plan.order == ORDER_DISTANCE ? targetAt(search, plan.probe).distance : score);
+  }
+  const target = targetAt(search, plan.probe);
+  keepEstimate(target);
+  if (!measure(search, target, target.limit)) return true;
+  if (!offer(search, target.distance)) return false;
+  search.total = search.heapCount;
+  if (search.heapCount == plan.keep) target.limit = foundAt(search, 0).rank;
+  return true;
+}
