@@ -207,7 +207,7 @@ export function dispatch(): void {
     case C.TOMBSTONES: tombstonesCommand(); break;
     case C.WEIGH: weighCommand(); break;
     case C.INDEXES: indexesCommand(); break;
-    case C.INDEX_SOURCE: indexSourceCommand(); break;
+    case C.INDEX_SOURCE: case C.FT_SEARCH: case C.FT_INFO: indexSourceCommand(); break;
     case C.INDEX_PATHS: indexPathsCommand(); break;
     case C.SEARCH: searchCommand(); break;
 
