@@ -4,7 +4,8 @@
  * shards (`faults`), blocked clients (`blocking`), rollbacks (`sessions`), and random input to the memcached framers
  * (`memcached`). `lua` compares random programs with the reference Lua. `modes` compares a server with a log, one
  * without and Redis; `modes-cluster` does so for a node of three. `redis` compares all commands' replies and key events
- * with Redis's. Stops at the first mismatch and prints how to reproduce it.
+ * with Redis's. `search` compares searches with a scan of all keys, and `queries` tests their parser. Stops at the
+ * first mismatch and prints how to reproduce it.
  *
  *   npm run fuzz -- [--what model|crowd|blocking|sessions|transactions|faults|restarts|cluster|memcached|lua|modes|...]
  *     [--seconds 60] [--seed N] [--shards N] [--dispatch auto|direct|ring] [--rounds N] [--scripts]
@@ -25,6 +26,8 @@ import { playModes } from '../test/fuzz/modes/play.ts';
 import { play } from '../test/fuzz/play.ts';
 import { playAgainstRedis } from '../test/fuzz/redis/play.ts';
 import { playRestarts } from '../test/fuzz/restarts/play.ts';
+import { playQueries } from '../test/fuzz/search/parser.ts';
+import { playSearch } from '../test/fuzz/search/play.ts';
 import { playSessions } from '../test/fuzz/sessions.ts';
 import { playTransactions } from '../test/fuzz/transactions.ts';
 
@@ -43,6 +46,8 @@ const TURNS = [
   'lua',
   'modes',
   'cluster',
+  'search',
+  'queries',
 ];
 const SEED_LIMIT = 2 ** 32;
 
@@ -88,6 +93,8 @@ for (let seed = first; runs === 0 || (!isReplay && Date.now() < until); seed = (
     else if (what === 'transactions') commands += await playTransactions({ ...optionsOf(seed), goOn });
     else if (what === 'sessions') commands += await playSessions({ ...optionsOf(seed), goOn });
     else if (what === 'faults') commands += await playFaults({ ...optionsOf(seed), goOn });
+    else if (what === 'search') commands += await playSearch({ ...optionsOf(seed), what, goOn });
+    else if (what === 'queries') commands += await playQueries({ ...optionsOf(seed), what, goOn });
     else if (what === 'redis') commands += await playAgainstRedis({ ...optionsOf(seed), what, goOn });
     else if (what === 'modes' || what === 'modes-cluster')
       commands += await playModes({ ...optionsOf(seed), what, goOn });

@@ -57,13 +57,15 @@ const NONE: Query = { kind: 'none' };
 const DOTTED_NAME = new RegExp(String.raw`${NAME.source}(?:\.${NAME.source})*`, 'y');
 const PLAIN_WORD = new RegExp(String.raw`(?=(${WORD.source}))\1(?!\*)`, 'y');
 const SUFFIX = new RegExp(String.raw`\*\$?${NAME.source}`, 'y');
-const STOP_WORDS = new WeakMap<Definition, ReadonlySet<ByteString>>();
 
 /** Merges children of the same kind, so that a chain of conditions in parentheses has no depth. */
 export function joined(kind: 'and' | 'or', nodes: readonly Node[]): Node {
-  const children = nodes.flatMap((node) =>
-    node?.kind === kind && node.weight === undefined ? node.children : (node ?? []),
-  );
+  if (nodes.length === 1) return nodes[0];
+  const children: Query[] = [];
+  for (const node of nodes) {
+    if (node?.kind === kind && node.weight === undefined) children.push(...node.children);
+    else if (node !== undefined) children.push(node);
+  }
   return children.length > 1 ? { kind, children } : children[0];
 }
 
@@ -75,7 +77,7 @@ function depthOf(query: Query): number {
 class Parser {
   readonly #in: Scanner;
   readonly #fields: readonly Field[];
-  readonly #stopWords: ReadonlySet<ByteString>;
+  readonly #stopWords: readonly ByteString[];
   readonly #options: QueryOptions;
   readonly #probes: NamedProbe[] = [];
   #depth = 0;
@@ -85,8 +87,7 @@ class Parser {
   constructor(definition: Definition, text: ByteString, options: QueryOptions) {
     this.#in = new Scanner(text, options.dialect >= 2, options.parameters);
     this.#fields = definition.fields;
-    this.#stopWords = STOP_WORDS.get(definition) ?? new Set(definition.stopWords);
-    STOP_WORDS.set(definition, this.#stopWords);
+    this.#stopWords = definition.stopWords;
     this.#options = options;
   }
 
@@ -193,7 +194,7 @@ class Parser {
       if (named.size !== 0) this.#count();
       named.add(this.#fieldName());
     } while (scanner.take('|'));
-    const scope = { named: [...named], text: text.filter((field) => named.has(field)) };
+    const scope = { named: [...named], text: [...named].filter((field) => text.includes(field)) };
     const operator = scanner.match(/[<>]=?|[!=]=/y);
     if (operator !== undefined) return this.#comparison(scope, operator);
     scanner.expect(':');
@@ -236,7 +237,9 @@ class Parser {
   }
 
   #isStopWord(word: ByteString): boolean {
-    return this.#stopWords.has(/[\x80-\xff]/.test(word) ? foldCase(word) : word.toLowerCase());
+    // Folding is slow, and keeps the length.
+    if (!this.#stopWords.some(({ length }) => length === word.length)) return false;
+    return this.#stopWords.includes(/[\x80-\xff]/.test(word) ? foldCase(word) : word.toLowerCase());
   }
 
   #word(): ByteString | undefined {

@@ -13,6 +13,8 @@ export interface FuzzOptions {
     | 'cluster'
     | 'memcached'
     | 'redis'
+    | 'search'
+    | 'queries'
     | 'modes'
     | 'modes-cluster';
   /** Sends most commands inside scripts. For the default fuzzer, `restarts` and `cluster`. */

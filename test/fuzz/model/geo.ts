@@ -12,7 +12,7 @@ export const METRES: Readonly<Record<string, number>> = { m: 1, km: 1000, ft: 0.
 const LATITUDE_LIMIT = 85.05112878;
 const CELLS = 2 ** 26;
 
-function scoreOf([longitude, latitude]: Position, latitudeLimit = LATITUDE_LIMIT): number {
+export function scoreOf([longitude, latitude]: Position, latitudeLimit = LATITUDE_LIMIT): number {
   // Binary digits that are read in base 4 take every other bit.
   const spread = (degrees: number, limit: number) =>
     Number.parseInt(Math.floor(((degrees + limit) / (2 * limit)) * CELLS).toString(2), 4);
@@ -33,7 +33,7 @@ export function positionOf(score: number): Position {
   return [middle(score / 2, 180), middle(score, LATITUDE_LIMIT)];
 }
 
-function metresBetween(from: Position, to: Position): number {
+export function metresBetween(from: Position, to: Position): number {
   const [x1 = 0, y1 = 0, x2 = 0, y2 = 0] = [...from, ...to].map((degrees) => degrees * (Math.PI / 180));
   const [u, v] = [Math.sin((y2 - y1) / 2), Math.sin((x2 - x1) / 2)];
   const angle = v === 0 ? Math.abs(y2 - y1) : 2 * Math.asin(Math.sqrt(u * u + Math.cos(y1) * Math.cos(y2) * v * v));

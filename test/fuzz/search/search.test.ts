@@ -1,0 +1,14 @@
+import { it } from 'vitest';
+import { MODES, playSearch } from './play.js';
+
+/** Only a hung run takes this long, even on a busy machine. */
+const HANGING_MS = 600_000;
+
+it.each(MODES)(
+  'searches find what a scan of all keys finds: %s',
+  async (mode) => {
+    const shards = { plain: 4, evicting: 1, log: 2, followers: 2, groups: 2 }[mode];
+    await playSearch({ what: 'search', seed: MODES.indexOf(mode), shards, dispatch: 'auto', rounds: 40 });
+  },
+  HANGING_MS,
+);
