@@ -29,7 +29,7 @@ export const SLOW_UNITS: string[] = [
   ...filesIn('unit/engine/hash', 'model'),
   ...filesIn('unit/engine/json', 'budget commands jobs memory model payloads'),
   ...filesIn('unit/engine/list', 'jobs model'),
-  ...filesIn('unit/engine/search', 'stem'),
+  ...filesIn('unit/engine/search', 'meanwhile memory stem vectors'),
   ...filesIn('unit/engine/set', 'jobs model'),
   ...filesIn('unit/engine/snapshot', 'copy-on-write dicts pressure'),
   ...filesIn('unit/engine/stream', 'jobs model'),

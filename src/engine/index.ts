@@ -62,6 +62,7 @@ export { runShortPart } from "./cross-shard/short";
 export { existsElsewhere, isUnsettled, nextExpiryOf } from "./watch/probe";
 export { tagBytes } from "./tags/tag";
 export { indexBytes } from "./search/commands";
+export { stopIndexing } from "./search/indexer";
 export { describeKey } from "./wait/describe";
 
 // A shard's memory during a transaction or a script.

@@ -305,6 +305,8 @@ export class State {
   /** Writes have left rows to index (search/indexer.ts); there may be rows or indexes to free (search/sweep.ts). */
   hasIndexDebt: bool;
   hasDeadRows: bool;
+  /** With a log: the server is over `maxmemory`, and nothing can be evicted. */
+  stopsIndexing: bool;
 }
 
 /** An export, until it fails; and search indexes. */

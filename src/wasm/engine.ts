@@ -209,6 +209,8 @@ export interface EngineExports
   tagBytes(): number;
   /** The memory of the search indexes. */
   indexBytes(): number;
+  /** With a log: whether search indexes must not grow. It needs no lock. */
+  stopIndexing(stops: boolean): void;
 
   // Shard: for tests.
   /** Asserts the invariants of all values. Returns the number of nodes in use. */

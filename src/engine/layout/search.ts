@@ -16,6 +16,8 @@ export const DOCUMENT_BYTES_MAX: u32 = 1024 * 1024;
 export const SORT_TEXT_MAX: u32 = 1024;
 /** A longer word matches fuzzily only if it is equal. */
 export const FUZZY_BYTES_MAX: u32 = 128;
+/** Where nothing can be evicted, a shard's indexes may exceed the limit by this, for the last writes that it took. */
+export const INDEX_EXCESS_BYTES: u32 = 512 * 1024;
 
 // Kinds of fields.
 export const FIELD_TAG: u32 = 0;

@@ -4,19 +4,17 @@
  */
 import { copyBytes } from "../base/bytes";
 import { EMPTY_SPAN, equalSpans, Span, span, spanData, spanLength } from "../base/span";
-import {
-  FIELD_STEMS, QUERY_AND, QUERY_NONE, QUERY_OR, QUERY_PHRASE, QUERY_PREFIX, QUERY_STEMMED,
-} from "../layout/search";
+import { QUERY_AND, QUERY_NONE, QUERY_OR, QUERY_PHRASE, QUERY_PREFIX, QUERY_STEMMED } from "../layout/search";
 import { allocateWork, free } from "../memory/heap";
 import { stepPlace } from "../tree/cursor";
 import { inlineAt } from "../tree/record";
 import { AFTER_PREFIX, AT_KEY, foundPlace, searchTree } from "../tree/search";
 import { addEffort, effort, STEP_EFFORT } from "./effort";
-import { matchesTerm } from "./match";
+import { matchesTerm, usesStem } from "./match";
 import { childOf, Clause, fieldOfClause, indexOf, queryOf, Search } from "./plan";
 import { CUT, postingKey, ROW_BYTES, rowOfPosting, SEARCH_EFFORT, STEM, WHOLE, withEnding } from "./postings";
 import { Index } from "./rows";
-import { fieldAt, hasFieldFlag, textIn } from "./schema";
+import { fieldAt, textIn } from "./schema";
 import { endOfSpan } from "./text";
 
 /** The bitmap is a directory of pages, which exist only if they have a candidate. */
@@ -111,10 +109,8 @@ function listSources(search: Search, clause: Clause): void {
 
 /** What a clause's postings in a field begin with. A phrase uses its longest word, which is likely to be rare. */
 function keyOfRange(index: Index, clause: Clause, number: u32): Span {
-  let word = clause.kind > QUERY_PREFIX ? EMPTY_SPAN : textIn(clause.items, 0);
-  if (clause.kind == QUERY_STEMMED && hasFieldFlag(fieldAt(index.schema, number), FIELD_STEMS)) {
-    word = textIn(clause.items, 1);
-  }
+  if (clause.kind > QUERY_PREFIX) return postingKey(number, EMPTY_SPAN);
+  let word = textIn(clause.items, <u32>usesStem(clause, fieldAt(index.schema, number)));
   for (let i: u32 = 1; clause.kind == QUERY_PHRASE && i < spanLength(clause.items); i++) {
     if (spanLength(textIn(clause.items, i)) > spanLength(word)) word = textIn(clause.items, i);
   }
@@ -132,7 +128,7 @@ export function gatherCandidates(search: Search, until: u64): bool {
   while (search.source != null && !search.scansAll) {
     const clause = changetype<Clause>(search.source);
     for (; search.sourceField < spanLength(clause.fields); search.sourceField++) {
-      if (effort >= until || !gatherRange(search, clause, fieldOfClause(clause, search.sourceField), until)) return false;
+      if (effort >= until || !gatherRange(search, clause, until)) return false;
     }
     search.source = clause.next;
     search.sourceField = 0;
@@ -141,12 +137,14 @@ export function gatherCandidates(search: Search, until: u64): bool {
 }
 
 /** The tree changes between steps, so a range is resumed at a record and not at a rank. */
-function gatherRange(search: Search, clause: Clause, number: u32, until: u64): bool {
+function gatherRange(search: Search, clause: Clause, until: u64): bool {
   const index = indexOf(search);
+  const number = fieldOfClause(clause, search.sourceField);
   const resume = changetype<usize>(search) + offsetof<Search>();
   const key = keyOfRange(index, clause, number);
   const end = endOfRange(index, clause, key);
-  let rank = searchTree(index.postings, search.resumeBytes == 0 ? key : span(resume, search.resumeBytes), EMPTY_SPAN, AT_KEY);
+  const start = search.resumeBytes == 0 ? key : span(resume, search.resumeBytes);
+  let rank = searchTree(index.postings, start, EMPTY_SPAN, AT_KEY);
   let place = foundPlace;
   let tested = EMPTY_SPAN;
   let isWanted = true;
@@ -156,7 +154,7 @@ function gatherRange(search: Search, clause: Clause, number: u32, until: u64): b
     const record = inlineAt(place);
     const head = span(spanData(record), spanLength(record) - ROW_BYTES);
     addEffort(20);
-    if (effort >= until + STEP_EFFORT / 10) {
+    if (effort >= until) {
       copyBytes(resume, spanData(record), spanLength(record));
       search.resumeBytes = spanLength(record);
       return false;

@@ -42,10 +42,11 @@ export function newCodes(field: Field): Codes | null {
   if (block == 0) return null;
   memory.fill(block, 0, size);
   const codes = changetype<Codes>(block);
-  const columns = block + offsetof<Codes>();
+  codes.bytes = changetype<Column>(block + offsetof<Codes>());
+  codes.signs = changetype<Column>(block + offsetof<Codes>() + offsetof<Column>());
   // Eviction frees runs of a slab's size, but hardly longer ones.
-  codes.bytes = formatColumn(changetype<Column>(columns), ROUNDED_HEADER + paddedDimensions(field), SLAB_SIZE);
-  codes.signs = formatColumn(changetype<Column>(columns + offsetof<Column>()), SIGNS_HEADER + signBytes(field), SLAB_SIZE);
+  formatColumn(codes.bytes, ROUNDED_HEADER + paddedDimensions(field), SLAB_SIZE);
+  formatColumn(codes.signs, SIGNS_HEADER + signBytes(field), SLAB_SIZE);
   if (hasSigns) codes.centre = block + head;
   codes.writesUntilCentre = FIRST_CENTRE_AFTER;
   return codes;

@@ -1,4 +1,4 @@
-/** The commands by which the acceptor gives a shard the definitions. None of them is logged. search.ts has `_search`. */
+/** The internal commands for definitions. None of them is logged. search.ts has `_search`. */
 import { equalSpans, spanData, spanLength } from "../base/span";
 import { argc, argData, argLength, argSpan, firstArg, nextArg } from "../command/context";
 import { physicalOf } from "../keyspace/databases";

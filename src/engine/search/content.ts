@@ -30,7 +30,7 @@ import { matchAt, matchCount, selectAll } from "../type/json/path/select";
 import { COMMA, isArray, isBoolean, isNull, isNumber, isString, skipValue } from "../type/json/text/scan";
 import { decodeString } from "../type/json/text/strings";
 import {
-  beginSlice, beginWork, endOf, endWork, fail, failure, hasFailed, matches, mayContinue, packed, reserve,
+  beginSlice, beginWork, contentOf, endOf, endWork, fail, failure, hasFailed, matches, mayContinue, packed, reserve,
   TAKES_LONG, temporary, workDone,
 } from "../type/json/work";
 import { dictOf, treesOf } from "../value/value";
@@ -128,11 +128,12 @@ function visitValues(schema: Schema, field: Field, item: usize, time: i64, visit
   for (let i: u32 = 0; i < matchCount() && !hasFailed(); i++) {
     const value = matchAt(i).value;
     isFound = isFound || !isNull(textOf(value));
-    if (!isArray(textOf(value))) visitJson(schema, field, textOf(value), visit);
-    else {
-      for (let at = firstMember(value); at != NO_NODE && mayContinue(32); at = nextMember(value, at)) {
-        visitJson(schema, field, textOf(at), visit);
-      }
+    if (!isArray(textOf(value))) {
+      visitJson(schema, field, textOf(value), visit);
+      continue;
+    }
+    for (let at = firstMember(value); at != NO_NODE && mayContinue(32); at = nextMember(value, at)) {
+      visitJson(schema, field, textOf(at), visit);
     }
   }
   return isFound;
@@ -162,7 +163,8 @@ export function readContent(schema: Schema, item: usize, time: i64): Content | n
     fieldStart = buffer.length;
     problem = 0;
     const isFound = !hasFailed() && visitValues(schema, field, item, time, appendValue);
-    if (isFound && problem == 0 && field.kind == FIELD_VECTOR && schema.isJson) checkVector(field, endOf(buffer), buffer.length - fieldStart);
+    const hasFloats = isFound && problem == 0 && field.kind == FIELD_VECTOR && schema.isJson;
+    if (hasFloats) checkVector(field, contentOf(buffer, fieldStart));
     if (hasFailed()) problem = FAILED_SIZE;
     if (problem != 0) buffer.length = fieldStart;
     if (problem != 0 && firstFailure == 0) firstFailure = (problem << 8) | number;
@@ -197,7 +199,7 @@ function appendValue(schema: Schema, field: Field, value: Span, type: u32): void
   } else if (field.kind == FIELD_NUMERIC && (type == RAW_VALUE || type == NUMBER_VALUE)) {
     end = writeNumber(end, numberOf(value, type), FAILED_NUMBER);
   } else if (field.kind == FIELD_VECTOR && type == RAW_VALUE) {
-    checkVector(field, endOfSpan(value), spanLength(value));
+    checkVector(field, value);
   } else if (field.kind == FIELD_VECTOR && type == NUMBER_VALUE) {
     store<f32>(end, <f32>numberOf(value, type));
     end += 4;
@@ -208,8 +210,9 @@ function appendValue(schema: Schema, field: Field, value: Span, type: u32): void
   buffer.length = <u32>(end - buffer.data);
 }
 
-function checkVector(field: Field, end: usize, bytes: u32): void {
-  if (bytes != field.dimensions << 2 || !areFinite(end - bytes, field.dimensions)) problem = FAILED_VECTOR;
+function checkVector(field: Field, floats: Span): void {
+  const isValid = spanLength(floats) == field.dimensions << 2 && areFinite(spanData(floats), field.dimensions);
+  if (!isValid) problem = FAILED_VECTOR;
 }
 
 function writeNumber(to: usize, number: f64, problemOfNaN: u32): usize {
@@ -235,7 +238,10 @@ function geohashOf(value: Span): f64 {
   return isOnMap(longitude, latitude) ? <f64>positionCode(longitude, latitude) : NaN;
 }
 
-/** The start of a TAG or TEXT field's first value, or EMPTY_SPAN, which no empty value equals. Valid until the next call. */
+/**
+ * The start of a TAG or TEXT field's first value, until the next call. Without a value it is EMPTY_SPAN, which differs
+ * from an empty text.
+ */
 export function sortTextOf(schema: Schema, field: Field, item: usize, time: i64): Span {
   sortText = EMPTY_SPAN;
   beginReading();

@@ -3,12 +3,12 @@
  * much to do. It may evict, but never makes a write fail. Without memory, rows stay changed.
  */
 import { listed, listedItem, listSegment } from "../bins/list";
-import { canEvict } from "../eviction/policy";
 import { makeSpace } from "../eviction/reclaim";
 import { hashOf } from "../index/hash";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { keyLength, keyOf } from "../keyspace/item";
 import { PAGE } from "../layout/memory";
+import { INDEX_EXCESS_BYTES } from "../layout/search";
 import { pagesOverLimit } from "../memory/grant";
 import { free } from "../memory/heap";
 import { keepForWrites, restoreLimit } from "../memory/reads";
@@ -93,18 +93,23 @@ function takeStep(index: Index, until: u64): u32 {
   if (index.changing.row == null && changed.length == 0 && !index.isWalking) return UP_TO_DATE;
   if (!makeRoom()) return NO_ROOM;
   // Making room may have begun to remove a row.
+  const row = index.removing.row == null ? changed.first : null;
   let hasMemory = true;
   if (index.changing.row != null) hasMemory = continueUpdate(index, index.changing, until);
   else if (index.isWalking && changed.length < WALK_BACKLOG_MAX) hasMemory = walkSegment(index);
-  else if (changed.length != 0 && index.removing.row == null) hasMemory = renewRow(index, changetype<Row>(changed.first));
+  else if (row != null) hasMemory = renewRow(index, row);
   return hasMemory ? UNFINISHED : NO_ROOM;
 }
 
-/** Where nothing can be evicted, an index may exceed the limit by a part of the reserve, for the last writes. */
 function makeRoom(): bool {
   const s = state();
-  if (s.replicated == 0) return makeSpace(SLAB_SIZE) || pagesOverLimit() < s.reservePages / 2;
-  return makeSpace(SLAB_SIZE) && (s.usedBytes / PAGE < <u64>s.targetPages + s.reservePages / 2 || canEvict());
+  if (s.replicated != 0) return !s.stopsIndexing && makeSpace(SLAB_SIZE);
+  return makeSpace(SLAB_SIZE) || pagesOverLimit() < INDEX_EXCESS_BYTES / PAGE;
+}
+
+/** With a log, only the acceptor knows whether the server is full. It calls this without the shard's lock. */
+export function stopIndexing(stops: bool): void {
+  state().stopsIndexing = stops;
 }
 
 function recentreSome(index: Index, until: u64): bool {

@@ -3,8 +3,8 @@ import { copyBytes } from "../base/bytes";
 import { equalSpans, Span, span, spanData, spanLength } from "../base/span";
 import {
   EXCLUDES_MAX, EXCLUDES_MIN, FIELD_KEEPS_CASE, FIELD_STEMS, ORDER_SCORE, QUERY_ALL, QUERY_AND, QUERY_FUZZY, QUERY_GEO,
-  QUERY_INFIX, QUERY_MISSING, QUERY_NONE, QUERY_NOT, QUERY_NUMERIC, QUERY_OPTIONAL, QUERY_OR, QUERY_PHRASE, QUERY_PREFIX,
-  QUERY_RANGE, QUERY_STEMMED, QUERY_SUFFIX,
+  QUERY_INFIX, QUERY_MISSING, QUERY_NONE, QUERY_NOT, QUERY_NUMERIC, QUERY_OPTIONAL, QUERY_OR, QUERY_PHRASE,
+  QUERY_PREFIX, QUERY_RANGE, QUERY_STEMMED, QUERY_SUFFIX,
 } from "../layout/search";
 import { distanceWithin, OUTSIDE, setCentre, Shape } from "../type/geo/shape";
 import { fieldBytes, isPresent } from "./content";
@@ -29,7 +29,8 @@ export function prepareClause(clause: Clause, block: usize, schema: Schema): voi
     return;
   }
   clause.items = locateTexts(block, clause.items);
-  if (spanLength(clause.fields) == 0 || hasFieldFlag(fieldAt(schema, fieldOfClause(clause, 0)), FIELD_KEEPS_CASE)) return;
+  if (spanLength(clause.fields) == 0) return;
+  if (hasFieldFlag(fieldAt(schema, fieldOfClause(clause, 0)), FIELD_KEEPS_CASE)) return;
   for (let i: u32 = 0; i < spanLength(clause.items); i++) foldCase(textIn(clause.items, i));
   if (clause.kind != QUERY_STEMMED) return;
   const copy = spanData(textIn(clause.items, 1));
@@ -140,10 +141,14 @@ export function matchesTerm(clause: Clause, field: Field, term: Span): bool {
     case QUERY_SUFFIX: return endsWith(term, word);
     case QUERY_INFIX: return contains(term, word);
     case QUERY_FUZZY: return isWithinEdits(term, word, clause.parameter);
-    default:
-      if (clause.kind == QUERY_STEMMED && hasFieldFlag(field, FIELD_STEMS)) return hasStem(term, textIn(clause.items, 1));
-      return equalSpans(term, word);
+    default: return usesStem(clause, field) ? hasStem(term, textIn(clause.items, 1)) : equalSpans(term, word);
   }
+}
+
+/** The stem is the clause's second word. */
+@inline
+export function usesStem(clause: Clause, field: Field): bool {
+  return clause.kind == QUERY_STEMMED && hasFieldFlag(field, FIELD_STEMS);
 }
 
 function continuesPhrase(clause: Clause, at: usize, end: usize): bool {

@@ -5,6 +5,7 @@
  * is several times faster, and may miss a row.
  */
 import { spanData } from "../base/span";
+import { now } from "../command/context";
 import { allocateWork } from "../memory/heap";
 import { Codes } from "./codes";
 import { cellAt, endOfPage, placeOfCell } from "./column";
@@ -17,13 +18,14 @@ import {
   BYTE_LEVELS, estimateOf, exactDistance, isBeyond, paddedDimensions, queryLevels, Rounded, ROUNDED_HEADER, roundVector,
   signBytes, Signs, SIGNS_HEADER, writeCosines, writeSigns,
 } from "./vectors";
-import { now } from "../command/context";
 
 /** The estimates that are kept, for each wanted neighbour or unit of EF_RUNTIME. */
 const ESTIMATES_EACH: u64 = 50;
 const NEIGHBOURS_MIN: u32 = 10;
 /** The signs pay only if there are this many rows for each kept estimate. */
 const ROWS_PER_ESTIMATE: u64 = 20;
+
+export const NEAR: u32 = 1 << 31;
 
 /** Followed in memory by its parts. */
 @unmanaged
@@ -86,20 +88,20 @@ export function newTarget(search: Search, probe: Probe, neighbours: u32): Target
 }
 
 /**
- * Looks for a row that may be near, from `id` on and before `end`. Returns its number with the bit NEAR, or else the row
- * at which to go on. It reads at most one page of codes.
+ * Looks for a row that may be near, from `id` on and before `end`. Returns its number with the bit NEAR, or else the
+ * row at which to go on. It reads at most one page of codes.
  */
 export function nextNear(target: Target, id: u32, end: u32): u32 {
   if (target.signs != null && target.version != target.codes.version) target.signs = null;
   const column = target.signs == null ? target.codes.bytes : target.codes.signs;
   const cell = placeOfCell(column, id);
   end = min(end, endOfPage(column, id));
-  const found = cell == 0 ? end : target.signs == null ? scanBytes(target, cell, id, end) : scanSigns(target, cell, id, end);
-  addEffort(20 + (cell == 0 ? 0 : (found - id) * (4 + (column.cellBytes >> 3))));
+  addEffort(20);
+  if (cell == 0) return end;
+  const found = target.signs == null ? scanBytes(target, cell, id, end) : scanSigns(target, cell, id, end);
+  addEffort((found - id) * (4 + (column.cellBytes >> 3)));
   return found == end ? end : found | NEAR;
 }
-
-export const NEAR: u32 = 1 << 31;
 
 function scanBytes(target: Target, cell: usize, id: u32, end: u32): u32 {
   const rounded = target.rounded;
@@ -132,7 +134,8 @@ export function keepEstimate(target: Target): void {
   const heap = target.estimates;
   let hole: u32 = 0;
   for (let child: u32 = 1; child < target.estimateCount; child = 2 * hole + 1) {
-    if (child + 1 < target.estimateCount) child += <u32>(load<f32>(heap + (child << 2), 4) > load<f32>(heap + (child << 2)));
+    const at = heap + (child << 2);
+    if (child + 1 < target.estimateCount) child += <u32>(load<f32>(at, 4) > load<f32>(at));
     if (load<f32>(heap + (child << 2)) <= target.estimate) break;
     store<f32>(heap + (hole << 2), load<f32>(heap + (child << 2)));
     hole = child;

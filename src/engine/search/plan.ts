@@ -18,7 +18,7 @@ export class Clause {
   /** A byte for each field. */
   fields: Span;
   kind: u32;
-  /** EXCLUDES_...; a probe; or the edits of a fuzzy word. For AND, the shard sets it to the child with the fewest rows. */
+  /** EXCLUDES_...; a probe; or the edits of a fuzzy word. The shard sets it to an AND's rarest child. */
   parameter: u32;
   /** The shard sets it: the next clause whose postings give candidates. */
   next: Clause | null;

@@ -51,10 +51,11 @@ export function rowOfPosting(record: Span): u32 {
 }
 
 /** Adds or removes a record, unless that is done already. Returns false if out of memory. */
-function setPosting(index: Index, number: u32, term: Span, ending: u32, id: u32, isAdded: bool): bool {
-  let record = postingKey(number, term);
+function setPosting(index: Index, update: Update, term: Span, ending: u32): bool {
+  const isAdded = update.isAdding;
+  let record = postingKey(update.field, term);
   record = withEnding(record, ending == WHOLE && spanLength(record) <= spanLength(term) ? CUT : ending);
-  store<u32>(endOfSpan(record), bswap(id));
+  store<u32>(endOfSpan(record), bswap(changetype<Row>(update.row).id));
   record = span(spanData(record), spanLength(record) + ROW_BYTES);
   const rank = searchTree(index.postings, record, EMPTY_SPAN, AT_KEY);
   addEffort(2 * SEARCH_EFFORT);
@@ -62,7 +63,7 @@ function setPosting(index: Index, number: u32, term: Span, ending: u32, id: u32,
   return isAdded ? insertRecord(index.postings, rank, record, EMPTY_SPAN) : removeRecords(index.postings, rank, 1);
 }
 
-/** Goes on with an update until it is complete, `until` has passed or memory is full. Returns false in the last case. */
+/** Goes on with an update until it is complete or `until` has passed. Returns false if out of memory. */
 export function updatePostings(index: Index, update: Update, until: u64): bool {
   // This may run within any write's `makeSpace`. And a snapshot must not take the tree's growth for its own.
   const hadFailed = hasTreeFailed;
@@ -93,11 +94,9 @@ function updateFields(index: Index, update: Update, row: Row, until: u64): bool 
       if (effort >= until) return true;
       const at = spanData(terms) + update.offset;
       const term = termAt(at);
-      if (!isBoundary(at)) {
-        if (!setPosting(index, update.field, term, WHOLE, row.id, update.isAdding)) return false;
-        const stem = hasFieldFlag(field, FIELD_STEMS) ? stemOf(term) : term;
-        if (!equalSpans(stem, term) && !setPosting(index, update.field, stem, STEM, row.id, update.isAdding)) return false;
-      }
+      const stem = hasFieldFlag(field, FIELD_STEMS) ? stemOf(term) : term;
+      if (!isBoundary(at) && !setPosting(index, update, term, WHOLE)) return false;
+      if (!equalSpans(stem, term) && !setPosting(index, update, stem, STEM)) return false;
       update.offset = <u32>(endOfSpan(term) - spanData(terms));
     }
     update.offset = 0;

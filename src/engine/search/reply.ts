@@ -49,7 +49,8 @@ function hasContent(search: Search, found: Found): bool {
 }
 
 function elementsOf(search: Search, found: Found): u32 {
-  return hasPlanFlag(search, PLAN_RETURNS_ALL) ? changetype<Dict>(found.pinned).count : spanLength(search.plan.returned);
+  if (hasPlanFlag(search, PLAN_RETURNS_ALL)) return changetype<Dict>(found.pinned).count;
+  return spanLength(search.plan.returned);
 }
 
 function openFound(search: Search, found: Found): void {

@@ -9,8 +9,8 @@ import { pinDict } from "../dict/version";
 import { OUT_OF_MEMORY } from "../generated/texts";
 import { SCRATCH_DIGITS } from "../layout/memory";
 import {
-  ABSENT, FIELD_NUMERIC, FOUND_NUMBERS_SIZE, ORDER_FIELD, PLAN_DESCENDS, PLAN_FINDS_FAILED, PLAN_RETURNS_ALL, PROBES_MAX,
-  SORT_TEXT_MAX,
+  ABSENT, FIELD_NUMERIC, FOUND_NUMBERS_SIZE, ORDER_FIELD, PLAN_DESCENDS, PLAN_FINDS_FAILED, PLAN_RETURNS_ALL,
+  PROBES_MAX, SORT_TEXT_MAX,
 } from "../layout/search";
 import { allocateWork, free } from "../memory/heap";
 import { pinTrees } from "../tree/version";
@@ -72,7 +72,8 @@ function isWorse(search: Search, a: Found, b: Found): bool {
   const lacksSecond = isNaN(second) && !(byField && b.text != EMPTY_SPAN);
   addEffort(20);
   if (lacksFirst != lacksSecond) return lacksFirst;
-  const order = byField && a.text != EMPTY_SPAN ? compareTexts(a.text, b.text) : <i32>(first > second) - <i32>(first < second);
+  const hasTexts = byField && a.text != EMPTY_SPAN;
+  const order = hasTexts ? compareTexts(a.text, b.text) : <i32>(first > second) - <i32>(first < second);
   return order == 0 ? compareTexts(a.key, b.key) > 0 : order > 0 != hasPlanFlag(search, PLAN_DESCENDS);
 }
 
@@ -131,7 +132,8 @@ function copyOffered(search: Search, offered: Found): Found | null {
   found.rank = offered.rank;
   found.number = offered.number;
   for (let i: u32 = 0; i < PROBES_MAX; i++) {
-    store<f32>(block + (i << 2), i < probeCount(search) ? targetAt(search, i).distance : NaN, offsetof<Found>("distances"));
+    const distance: f32 = i < probeCount(search) ? targetAt(search, i).distance : NaN;
+    store<f32>(block + (i << 2), distance, offsetof<Found>("distances"));
   }
   copyLong(key, spanData(offered.key), keyBytes);
   copyLong(key + keyBytes, spanData(offered.text), textBytes);

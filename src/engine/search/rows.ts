@@ -6,11 +6,11 @@
  * that has seen it is running, even if its key is deleted and written again. So a search that goes through the numbers
  * meets each key once.
  */
+import { Span, span, spanData, spanLength } from "../base/span";
+import { binOfItem } from "../bins/table";
 import { NEVER } from "../dict/entry";
 import { hashOf } from "../index/hash";
 import { findSlot, insert, remove, Root, slotOf } from "../index/table";
-import { binOfItem } from "../bins/table";
-import { Span, span, spanData, spanLength } from "../base/span";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { formatItem, keyLength, keyOf, overhead, TYPE_HASH, typeOf } from "../keyspace/item";
 import { SLOT_BINS } from "../layout/bins";

@@ -33,7 +33,8 @@ export function beginScan(search: Search): bool {
     probeAt(search, i).target = newTarget(search, probeAt(search, i), mayMiss ? max(plan.keep, plan.efRuntime) : 0);
     if (probeAt(search, i).target == null) return false;
   }
-  if (!search.isBehind) search.screen = isNearest ? targetAt(search, plan.probe) : requiredRange(search, queryOf(search));
+  const screen = isNearest ? targetAt(search, plan.probe) : requiredRange(search, queryOf(search));
+  if (!search.isBehind) search.screen = screen;
   if (plan.keep == 0 && (isNearest || countAtOnce(search))) search.cursor = search.rowLimit;
   return true;
 }

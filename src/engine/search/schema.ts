@@ -21,7 +21,7 @@ export class Field {
 
 @unmanaged
 export class Schema {
-  /** Lists of texts. The first of `source` is the index's name, and the stop words are in the order of `compareSpans`. */
+  /** Lists of texts. `source` begins with the index's name, and the stop words are in the order of `compareSpans`. */
   source: Span;
   prefixes: Span;
   stopWords: Span;

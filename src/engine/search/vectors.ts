@@ -1,7 +1,7 @@
 /**
  * Arithmetic on float32 vectors and their two compact forms. *Bytes* are a vector scaled and rounded to 8 bits, with
- * the length of the rounding error, which gives a lower bound on any distance. *Bits* are the signs of the vector minus
- * a centre, which give only an estimate. For the cosine, both describe the vector at length 1.
+ * the length of the rounding error, which gives a lower bound on any distance. *Signs* are a bit for each number of the
+ * vector minus a centre, and give only an estimate. For the cosine, both describe the vector at length 1.
  */
 import { METRIC_COSINE, METRIC_IP, METRIC_L2 } from "../layout/search";
 import { addEffort } from "./effort";
@@ -163,7 +163,8 @@ export function writeSigns(to: Signs, rounded: Rounded, centre: usize, field: Fi
     const low = f32x4.sub(fourOf(rounded, i), v128.load(centre));
     const high = f32x4.sub(fourOf(rounded, i + 4), v128.load(centre, 16));
     squares = f32x4.add(squares, f32x4.add(f32x4.mul(low, low), f32x4.mul(high, high)));
-    products = f32x4.add(products, f32x4.add(f32x4.mul(low, v128.load(centre)), f32x4.mul(high, v128.load(centre, 16))));
+    products = f32x4.add(products, f32x4.mul(low, v128.load(centre)));
+    products = f32x4.add(products, f32x4.mul(high, v128.load(centre, 16)));
     store<u8>(bits + (i >> 3), i32x4.bitmask(low) | (i32x4.bitmask(high) << 4));
   }
   to.length = max(sqrt(sumOfLanes(squares)), f32.MIN_NORMAL_VALUE);
@@ -177,7 +178,8 @@ export function writeSigns(to: Signs, rounded: Rounded, centre: usize, field: Fi
  */
 export function writeCosines(to: usize, query: Signs, field: Field): void {
   for (let differing: u32 = 0; differing <= field.dimensions; differing++) {
-    store<f32>(to + (differing << 2), query.length * NativeMathf.cos(NativeMathf.PI * <f32>differing / <f32>field.dimensions));
+    const angle = NativeMathf.PI * <f32>differing / <f32>field.dimensions;
+    store<f32>(to + (differing << 2), query.length * NativeMathf.cos(angle));
   }
   addEffort(16 * field.dimensions);
 }

@@ -87,8 +87,8 @@ export function endSnapshot(): void {
 }
 
 /**
- * Call before an item changes visibly, or with `isFreed` before it is freed. Tells a running snapshot, the undo journal,
- * an export, the search indexes and LRM.
+ * Call before an item changes visibly, or with `isFreed` before it is freed. Tells a running snapshot, the undo
+ * journal, an export, the search indexes and LRM.
  */
 @inline
 export function preserve(item: usize, isFreed: bool = false): void {

@@ -23,6 +23,7 @@ import { evictionRank, RANK_TOLERANCE } from '../../base/eviction-rank.js';
 import { commandId } from '../../commands/table.js';
 import { evictsAnywhere, type LiveConfig, logBufferBytes, policyOf, shardCapacity } from '../../config/index.js';
 import { SHARDS_MAX } from '../../engine/layout/placement.js';
+import { INDEX_EXCESS_BYTES } from '../../engine/layout/search.js';
 import type { LogLane } from '../log-lane.js';
 import { HeapGaps } from './heap-gaps.js';
 import { Patience } from './patience.js';
@@ -83,6 +84,7 @@ export class Evictor {
   readonly #unlisten: readonly (() => void)[];
   readonly #gaps = new HeapGaps();
   #isStopped = false;
+  #stopsIndexing = false;
   readonly #patience: Patience;
   /** By database, for those that have had a limit since the options last changed. */
   readonly #patienceIn = new Map<number, Patience>();
@@ -123,6 +125,7 @@ export class Evictor {
   /** Called when the log is turned off. The engine then enforces `maxmemory` again. */
   stop(): void {
     this.#isStopped = true;
+    this.#stopIndexing(false);
     for (const end of this.#unlisten) end();
     this.#releaseDatabases();
   }
@@ -183,6 +186,7 @@ export class Evictor {
     // A snapshot has an overshoot of its own, or what the operator has given it.
     const ofSnapshots = Math.max(0, snapshots - Math.max(overshoot, config.current.snapshotMemory));
     const isOutOfRoom = this.#isOutOfRoom(total, budget);
+    this.#stopIndexing(isOutOfRoom && total > budget + INDEX_EXCESS_BYTES * ports.length);
     const data = isOutOfRoom ? Math.min(total, budget) : total;
     const excess = Math.max(shardExcess, data + ofSnapshots - target - overshoot / 2);
     const beyondSlack = data - budget - slackOf(budget, ports.length);
@@ -191,6 +195,13 @@ export class Evictor {
     isFull ||= isOutOfRoom || verdict === 'refuse' || (beyondSlack > 0 && total > config.machineBudget);
     if (isFull !== gate.isFull) gate.set({ isFull });
     this.#options.onChecked(total, verdict === 'wait');
+  }
+
+  /** Search indexes grow outside the log, so the gate does not stop them. */
+  #stopIndexing(stops: boolean): void {
+    if (stops === this.#stopsIndexing) return;
+    this.#stopsIndexing = stops;
+    for (const { engine } of this.#options.ports) engine.exports.stopIndexing(stops);
   }
 
   #spareOf(limit: number): number {
