@@ -80,7 +80,6 @@ function endExport(): void {
  */
 export function exportCommand(): void {
   if (!readInteger(firstArg)) return;
-  const s = state();
   if (!isCurrent(lastInteger()) || !isExporting()) {
     error(EXPORT_LOST);
     return;

@@ -74,16 +74,15 @@ export function hasScanned(search: Search): bool {
 export function scanRows(search: Search, until: u64): bool {
   const screen = search.screen;
   while (effort < until) {
-    let id = search.cursor = nextCandidate(search, search.cursor);
+    search.cursor = nextCandidate(search, search.cursor);
     if (hasScanned(search)) break;
     if (screen != null) {
-      const found = nextNear(screen, id, search.scansAll ? search.rowLimit : id + 1);
-      id = search.cursor = found & ~NEAR;
-      if (found == id) continue;
+      const found = nextNear(screen, search.cursor, search.scansAll ? search.rowLimit : search.cursor + 1);
+      search.cursor = found & ~NEAR;
+      if ((found & NEAR) == 0) continue;
     }
-    search.cursor++;
     addEffort(100);
-    const row = rowAt(indexOf(search), id);
+    const row = rowAt(indexOf(search), search.cursor++);
     if (row != null && row.status <= CHANGED && isWantedBin(search, row.bin) && !testRow(search, row)) return false;
   }
   return true;
