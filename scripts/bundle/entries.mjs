@@ -77,6 +77,7 @@ exports.nextUseCacheHandler = () => ({
   updateTags: nothing,
 });
 exports.createCache = unsupported;
+exports.createSemanticCache = unsupported;
 exports.KeyvStore = unsupported;
 `;
 

@@ -79,7 +79,7 @@ const ttlMsOf = rememberLast((ttl: Span) => positiveMs(ttl, 'ttl'));
 const leaseMsOf = rememberLast((lease: Span) => positiveMs(lease, 'lease'));
 const staleMsOf = rememberLast(msOf);
 
-function checkOptions({ ttl, stale = 0, lease = LEASE_MS }: CachedOptions): void {
+export function checkOptions({ ttl, stale = 0, lease = LEASE_MS }: CachedOptions): void {
   if (staleMsOf(stale) !== 0 && ttl === undefined) throw new TypeError('stale needs a ttl');
   if (ttl !== undefined) ttlMsOf(ttl);
   leaseMsOf(lease);

@@ -1,11 +1,11 @@
-/** `cached`, its local cache and Keyv with every kind of client of ioredis and node-redis. */
+/** `cached`, its local cache, the semantic cache and Keyv with every kind of client of ioredis and node-redis. */
 import * as ioredis6 from 'ioredis';
 import * as ioredis5 from 'ioredis5';
 import { Keyv } from 'keyv';
 import * as redis6 from 'redis';
 import * as redis4 from 'redis4';
 import * as redis5 from 'redis5';
-import { type ClientSource, createCache, KeyvStore } from 'ringshard/cache';
+import { type ClientSource, createCache, createSemanticCache, KeyvStore } from 'ringshard/cache';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { HOST, keepLocally, PATIENT } from '../../support/adapters.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
@@ -113,6 +113,15 @@ describe.each(Object.entries(LIBRARIES))('%s', (_, kinds) => {
       await ask(node, 'CACHE.INVALIDATE', `${prefix}t`);
       await waitFor(() => local.stats().localKeys === 0);
     }
+
+    const semantic = createSemanticCache(client, { ...options, name: 'n', dimensions: 2, metric: 'l2', distance: 1 });
+    const scope = { scope: 'ö', ttl: '1h' };
+    const answerAll = (x: number) => Promise.all([0, 10, 20].map((y) => semantic.cached([x, y], scope, () => x + y)));
+    expect([await answerAll(0), await answerAll(0.5)]).toEqual(Array(2).fill([0, 10, 20]));
+    expect(await semantic.find([0.5, 10], scope)).toEqual({ value: 10, distance: 0.25 });
+    expect(await semantic.forget([0.5, 10], scope)).toBe(1);
+    await semantic.clear('ö');
+    expect(await ask(node, 'KEYS', '*semantic*')).toEqual([]);
 
     const keyv = new Keyv(new KeyvStore(client, options));
     await keyv.setMany([...keys, 'gone'].map((key) => ({ key, value: key })));

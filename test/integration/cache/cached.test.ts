@@ -1,5 +1,6 @@
 /** `client.cached`, waiting for a loader, and tags over memcached, HTTP, ACL and embedded snapshots. */
 import { createServer, type EmbeddedServer } from 'ringshard';
+import { createSemanticCache } from 'ringshard/cache';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { freePort } from '../../support/free-port.js';
 import { RawClient } from '../../support/raw-client.js';
@@ -169,4 +170,10 @@ it('keeps tags in a snapshot in memory, but no leases', async () => {
   await server.restore(await server.snapshot());
   expect(await client.exists('loading')).toBe(0);
   expect([await client.get('k'), await client.call('CACHE.TAGS', 'k')]).toEqual(['1', ['t']]);
+});
+
+it('a semantic cache answers a similar question of the same scope', async () => {
+  const cache = createSemanticCache(server.client(), { name: 'n', dimensions: 2, distance: 0.1, timeout: '1m' });
+  const ask = (y: number, scope: string) => cache.cached([1, y], { scope }, () => scope + y);
+  expect([await ask(0, 'a'), await ask(0.1, 'a'), await ask(1, 'a'), await ask(0, 'b')].join()).toBe('a0,a0,a1,b0');
 });

@@ -28,7 +28,7 @@ beforeAll(() => {
     writeFileSync(join(folder, 'none.json'), '{}');
     const options = ['--config', join(folder, 'none.json'), '--runtime', 'stub', '--initialMemory', '1', '-o', file];
     execFileSync(process.execPath, ['node_modules/assemblyscript/bin/asc.js', 'src/engine/search/stem.ts', ...options]);
-    const { exports } = new WebAssembly.Instance(new WebAssembly.Module(readFileSync(file)));
+    const { exports } = new WebAssembly.Instance(new WebAssembly.Module(readFileSync(file)), {});
     memory = Buffer.from((exports.memory as WebAssembly.Memory).buffer);
     stemInPlace = exports.stemInPlace as typeof stemInPlace;
   } finally {
