@@ -1,6 +1,6 @@
 /**
- * `npm run frameworks`: installs the frameworks and test runners with which the adapters are tested. They are no
- * dependencies, because Next.js alone is larger than all of those.
+ * `npm run frameworks`: installs the frameworks and test runners with which the adapters and search are tested. They are
+ * no dependencies, because Next.js alone is larger than all of those.
  */
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
@@ -26,8 +26,12 @@ const RUNNERS = [
   'iovalkey@0',
   'typescript@5',
 ];
+const SEARCH = [
+  ...['@langchain/core@1', '@langchain/redis@1', '@langchain/langgraph@1', '@langchain/langgraph-checkpoint-redis@1'],
+  ...['redis-om@0.4', 'redis@4'],
+];
 
-for (const [folder, packages] of Object.entries({ frameworks: FRAMEWORKS, runners: RUNNERS })) {
+for (const [folder, packages] of Object.entries({ frameworks: FRAMEWORKS, runners: RUNNERS, search: SEARCH })) {
   const prefix = fileURLToPath(new URL(`../.cache/${folder}`, import.meta.url));
   execFileSync('npm', ['install', '--ignore-scripts', '--no-audit', '--prefix', prefix, ...packages], {
     stdio: 'inherit',

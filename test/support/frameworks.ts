@@ -20,8 +20,8 @@ export const NEXT_LIMIT_MS = 600_000;
 
 type Env = Readonly<Record<string, string>>;
 
-export function makeProject(): string {
-  const folder = mkdtempSync(join(FRAMEWORKS, 'project-'));
+export function makeProject(parent = FRAMEWORKS): string {
+  const folder = mkdtempSync(join(parent, 'project-'));
   for (const path of ['package.json', 'dist/lib'])
     cpSync(pathOf(path), join(folder, 'node_modules/ringshard', path), { recursive: true });
   return folder;

@@ -9,7 +9,7 @@ import { Repository, Schema } from 'redis-om';
 import * as redis4 from 'redis4';
 import * as redis5 from 'redis5';
 import { expect } from 'vitest';
-import { type Address, closing, ioredis, type Library, urlOf } from '../library.js';
+import { type Address, closing, ioredis, type Library, type Target, urlOf } from '../library.js';
 
 const ADD = "return redis.call('INCRBY', KEYS[1], ARGV[1])";
 
@@ -104,6 +104,50 @@ function nodeRedisLibrary(name: string, module: unknown): Library {
   };
 }
 
+async function repositoryAt(address: Address, schema: Schema): Promise<Repository> {
+  const client = closing(redis4.createClient({ url: urlOf(address) }), (one) => one.disconnect());
+  return new Repository(schema, (await client.connect()) as never);
+}
+
+async function searchEntities({ first, second }: Target, dataStructure: 'HASH' | 'JSON'): Promise<void> {
+  const fields = {
+    artist: { type: 'string' },
+    title: { type: 'text' },
+    year: { type: 'number', sortable: true },
+    isLive: { type: 'boolean' },
+    genres: { type: 'string[]' },
+    studio: { type: 'point' },
+  } as const;
+  const schema = new Schema('album', fields, { dataStructure });
+  const [writer, reader] = [await repositoryAt(first, schema), await repositoryAt(second, schema)];
+  const save = (id: string, artist: string, title: string, year: number, genres: string[], longitude: number) =>
+    writer.save(id, { artist, title, year, genres, isLive: year > 1970, studio: { longitude, latitude: 50 } });
+  await save('a', 'The Owls, Jr.', 'Walking at night', 1959, ['jazz', 'hard bop'], 7);
+  await writer.createIndex();
+  await reader.createIndex();
+  await save('b', 'Mira', 'Night walks', 1975, ['jazz'], 7.1);
+  await save('c', 'Mira', 'Morning', 1968, ['folk'], 20);
+
+  const where = (field: string) => reader.search().where(field);
+  const searches = [
+    where('artist').equals('the owls, jr.'),
+    where('title').matches('walk'),
+    where('title').matchesExactly('night walks'),
+    where('title').matches('mornin', { fuzzyMatching: true }),
+    where('year').between(1960, 1980).and('isLive').is.false(),
+    where('genres').containsOneOf('hard bop', 'folk'),
+    where('genres').does.not.contain('jazz').or('year').gt(1970),
+    where('studio').inRadius((circle) => circle.origin(7, 50).radius(10).kilometers),
+  ];
+  const found = await Promise.all(searches.map((search) => search.sortDescending('year').return.allIds()));
+  expect(found.map((ids) => ids.join(''))).toEqual(['a', 'ba', 'b', 'c', 'c', 'ca', 'bc', 'ba']);
+  expect(await reader.search().return.min('year')).toMatchObject({ genres: ['jazz', 'hard bop'], isLive: false });
+  await writer.remove('a');
+  expect(await reader.search().return.count()).toBe(2);
+  await writer.dropIndex();
+  await expect(reader.search().return.count()).rejects.toThrow('no such index');
+}
+
 const redisOm: Library = {
   packages: ['redis-om'],
   cases: {
@@ -114,11 +158,7 @@ const redisOm: Library = {
         genres: { type: 'string[]' },
         price: { type: 'number', path: '$.shop.price' },
       });
-      const repositoryAt = async (address: Address) => {
-        const client = closing(redis4.createClient({ url: urlOf(address) }), (one) => one.disconnect());
-        return new Repository(schema, (await client.connect()) as never);
-      };
-      const [writer, reader] = [await repositoryAt(first), await repositoryAt(second)];
+      const [writer, reader] = [await repositoryAt(first, schema), await repositoryAt(second, schema)];
       const album = {
         title: 'Kind of Blue',
         released: new Date('1959-08-17'),
@@ -132,6 +172,8 @@ const redisOm: Library = {
       await reader.remove('one');
       expect(Object.keys(await writer.fetch('one'))).toEqual([]);
     },
+    'searches hashes': (target) => searchEntities(target, 'HASH'),
+    'searches JSON': (target) => searchEntities(target, 'JSON'),
   },
 };
 
