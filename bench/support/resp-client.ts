@@ -4,6 +4,8 @@ import Parser from 'redis-parser';
 
 export type Reply = string | number | null | Error | Reply[];
 
+export type Words = readonly (string | number | Uint8Array)[];
+
 /** Detects a hung server. */
 const REPLY_LIMIT_MS = 60_000;
 
@@ -11,6 +13,15 @@ interface Waiting {
   resolve(reply: Reply): void;
   reject(error: Error): void;
   timer: NodeJS.Timeout;
+}
+
+function encode(args: Words): string | Buffer {
+  const parts = args.flatMap((arg) =>
+    typeof arg === 'object' ? [`$${arg.length}\r\n`, arg, '\r\n'] : `$${Buffer.byteLength(String(arg))}\r\n${arg}\r\n`,
+  );
+  parts.unshift(`*${args.length}\r\n`);
+  if (parts.length === args.length + 1) return parts.join('');
+  return Buffer.concat(parts.map((part) => (typeof part === 'string' ? Buffer.from(part) : part)));
 }
 
 export class RespClient {
@@ -48,13 +59,20 @@ export class RespClient {
   }
 
   /** Sends a command; an error reply is returned, not thrown. */
-  send(...args: (string | number)[]): Promise<Reply> {
-    const parts = args.map((arg) => `$${Buffer.byteLength(String(arg))}\r\n${arg}\r\n`);
-    this.#socket.write(`*${args.length}\r\n${parts.join('')}`);
+  send(...args: Words): Promise<Reply> {
+    this.#socket.write(encode(args));
     return new Promise((resolve, reject) => {
       const timer = setTimeout(() => reject(new Error(`no reply to ${args[0]}`)), REPLY_LIMIT_MS);
       this.#waiting.push({ resolve, reject, timer });
     });
+  }
+
+  /** Sends the commands in one write. */
+  pipeline(commands: readonly Words[]): Promise<Reply[]> {
+    this.#socket.cork();
+    const replies = commands.map((words) => this.send(...words));
+    this.#socket.uncork();
+    return Promise.all(replies);
   }
 
   async integer(...args: (string | number)[]): Promise<number> {
