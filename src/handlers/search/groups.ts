@@ -10,12 +10,14 @@ import { type Command, commandByName } from '../../commands/table.js';
 import { SLOT_BINS } from '../../engine/layout/bins.js';
 import { Failure } from '../../message/value.js';
 import { failureOfGroup } from '../../partition/everywhere/everywhere.js';
+import { decidingDefinitions } from '../../partition/everywhere/indexes.js';
 import { coverageOf } from '../../partition/everywhere/part.js';
 import { binsOfDatabase, type GroupId } from '../../partition/protocol/map.js';
+import { parseDefinition } from '../../search/create.js';
 import { type ByteString, bytesOf, type Definition } from '../../search/definition.js';
-import { inquiryOf, readsIndex, wordsOf } from '../../search/reads.js';
+import { inquiryOf, noSuchIndex, readsIndex, wordsOf } from '../../search/reads.js';
 import { waiting } from '../partition/everywhere/helpers.js';
-import { askShards, catchUp, indexNamed, type ShardParts } from './shards.js';
+import { askShards, catchUp, currentIndex, indexNamed, type ShardParts } from './shards.js';
 
 type Context = CommandContext<ShardParts & Environment>;
 
@@ -67,6 +69,18 @@ async function askGroup(context: Context, group: GroupId, request: Request, bins
   } catch (error) {
     throw failureOfGroup(group, error, false);
   }
+}
+
+/** A group without bins of database 0 need not have the definitions. */
+export async function definitionInCluster(context: Context, name: ByteString): Promise<Definition> {
+  const { server, command } = context;
+  const { state, isDeparting } = server.groups;
+  const hasBins = !isDeparting && server.everywhere.ownersOf(binsOfDatabase(0)).some((id) => id === state?.id);
+  const sources = hasBins ? undefined : await waiting(context, decidingDefinitions(server));
+  if (sources === undefined) return (await currentIndex(context, name)).definition;
+  const source = sources.find(([own]) => own === name);
+  if (source === undefined) throw noSuchIndex(command, name);
+  return parseDefinition(source);
 }
 
 /** Resolves to shards' replies that together cover each bin once. */

@@ -12,8 +12,8 @@ import type { ByteString } from '../../search/definition.js';
 import { type Inquiry, ReplyReader } from '../../search/inquiry.js';
 import type { Part } from '../../search/plan.js';
 import { inquiryOf, OTHER_DATABASE, wordsOf } from '../../search/reads.js';
-import { askGroups } from './groups.js';
-import { askShards, catchUp, indexNamed, type ShardParts } from './shards.js';
+import { askGroups, definitionInCluster } from './groups.js';
+import { askShards, currentIndex, type ShardParts } from './shards.js';
 
 type Context = CommandContext<ShardParts & Environment & ClientParts>;
 
@@ -33,14 +33,14 @@ export async function readIndex(context: Context): Promise<Answer> {
   const { server, connection, command } = context;
   if (server.acceptor.records.database(connection) !== 0) return OTHER_DATABASE;
   const words = wordsOf(context.args);
-  await catchUp(context);
-  const index = indexNamed(context, command, words[0] as ByteString);
-  const { definition } = index;
+  const name = words[0] as ByteString;
+  const index = server.groups.isPartitioned ? undefined : await currentIndex(context, name);
+  const definition = index?.definition ?? (await definitionInCluster(context, name));
   const refusal = server.access.prefixRefusal(connection, command, definition.prefixes, ACCESS_READ);
   if (refusal !== undefined) return refusal;
   const inquiry = inquiryOf(command, definition, words);
   for (let isRepeated = false; ; isRepeated = true) {
-    const replies = await (server.groups.isPartitioned
+    const replies = await (index === undefined
       ? askGroups(context, definition, words, isRepeated)
       : askShards(context, command, index, inquiry.plan(isRepeated, 1 / server.ports.length)));
     const answer = await server.slices.run(answerOf(context, inquiry, isRepeated, replies), context);

@@ -37,6 +37,11 @@ export function indexNamed({ server }: Context, command: Command, name: ByteStri
   return index;
 }
 
+export async function currentIndex(context: Context, name: ByteString): Promise<Index> {
+  await catchUp(context);
+  return indexNamed(context, context.command, name);
+}
+
 function bytesIn(piece: Buffer | Reference): Uint8Array {
   if (Buffer.isBuffer(piece)) return piece;
   if (piece.epoch !== piece.keeper.epoch) throw new Failure('TRYAGAIN a shard was reset during the search');

@@ -23,8 +23,8 @@ export type Plan =
 
 /** What a read-only token may run besides the commands that read keys. */
 const HARMLESS: ReadonlySet<string> = new Set(['ping', 'echo', 'time', 'eval_ro', 'evalsha_ro', 'fcall_ro']);
-/** Upstash denies these to a read-only token. */
-const LISTINGS: ReadonlySet<string> = new Set(['keys', 'scan']);
+/** Upstash denies KEYS and SCAN to a read-only token. A search lists keys too. */
+const LISTINGS: ReadonlySet<string> = new Set(['keys', 'scan', 'ft.search']);
 /** A command with more words is no valid ZRANGE or SCAN, and is passed on as it is. */
 const OPTIONS_MAX = 16;
 

@@ -49,9 +49,9 @@ function* answer(call: OpenCall, command: Command, args: readonly Argument[], wr
   const words = args.map((arg) => (typeof arg === 'object' ? Buffer.concat(arg).toString('latin1') : String(arg)));
   const index = yield* findIndex(call, command, words[0] as ByteString);
   if (unit.database !== 0) throw OTHER_DATABASE;
-  if (index === undefined) throw noSuchIndex(command, words[0] as ByteString);
   const { exports } = unit.use(0);
   if (exports.isPartitioned() !== 0 && binsOfDatabase(0).some((bin) => exports.ownsBin(bin) === 0)) throw OTHER_GROUPS;
+  if (index === undefined) throw noSuchIndex(command, words[0] as ByteString);
   const inquiry = inquiryOf(command, index.definition, words);
   for (let isRepeated = false; ; isRepeated = true) {
     const plan = encodePlan(index.id, inquiry.plan(isRepeated, 1 / unit.engines.length)).toString('latin1');

@@ -144,7 +144,8 @@ class SearchPlayer implements Player {
     const random = this.#random;
     this.#keys = random.pick([10, 30, 30, 100, 100, 1200]);
     this.#tag = random.chance(0.15) ? '{t}' : '';
-    await this.#send([[random.pick(['FLUSHALL', 'FLUSHDB'])]]);
+    // A flush would end the move that is going on.
+    await this.#send([this.#mode === 'groups' ? ['DELMATCH', '*'] : [random.pick(['FLUSHALL', 'FLUSHDB'])]]);
     for (const position of NAMES.keys()) await this.#define(position);
     await this.#send(several(this.#keys, (number) => this.#document(this.#key(number))));
   }

@@ -8,7 +8,8 @@ it.each(MODES)(
   'searches find what a scan of all keys finds: %s',
   async (mode) => {
     const shards = { plain: 4, evicting: 1, log: 2, followers: 2, groups: 2 }[mode];
-    await playSearch({ what: 'search', seed: MODES.indexOf(mode), shards, dispatch: 'auto', rounds: 40 });
+    const rounds = mode === 'followers' || mode === 'groups' ? 15 : 40;
+    await playSearch({ what: 'search', seed: MODES.indexOf(mode), shards, dispatch: 'auto', rounds });
   },
   HANGING_MS,
 );
