@@ -39,7 +39,7 @@ redis-server command lines work too, so a container needs only a new image:
 | \`rename-command FLUSHALL ""\` | disables the command for all clients, including memcached and HTTP clients |
 | \`rename-command CONFIG secret-name\` | also disables the command; renaming is not supported |
 | \`user alice on >pw ~* +@all -hget\`, \`aclfile\` | loads users saved by Redis; rules for commands that ringshard lacks have no effect |
-| \`loadmodule redisearch.so\` | none for the JSON, search, time series and Bloom filter modules of Redis and Valkey, or for their settings; other modules are refused |
+| \`loadmodule redisearch.so\` | none for the JSON, search, time series and Bloom filter modules of Redis and Valkey, or for their settings: JSON, search and Bloom filters are built in; other modules are refused |
 | \`replicaof host port\`, \`sentinel ...\`, \`tls-auth-clients-user CN\` | refused |
 | \`unixsocket path\` | listens there too. If that fails, a server with a port logs a warning and goes on. A socket that a killed server has left is replaced |
 | \`port 0\` | a free port, or no plaintext port if \`tls-port\` or \`unixsocket\` is set (\`port any\` always picks a free one) |

@@ -109,6 +109,18 @@ export const LEASE: KeyKind = kind(
   },
 );
 
+/** A search index for each type of document. `matches` are the keys of KEY_KINDS that the query finds. */
+export const INDEX_KINDS = [
+  { source: 'hashes SCHEMA g NUMERIC f TAG', query: '@g:[2 2] @f:{1}', matches: ['hash', 'hash-expiring'] },
+  { source: 'documents ON JSON SCHEMA $.a AS a NUMERIC', query: '@a:[1 1]', matches: ['json', 'json-expiring'] },
+].map(({ source, ...rest }) => ({ source: source.split(' '), name: source.split(' ')[0] as string, ...rest }));
+
+/** The sorted keys that the query of an index finds, or the error. */
+export async function searchKind(call: Call, { name, query }: (typeof INDEX_KINDS)[number]): Promise<unknown> {
+  const reply = await call('FT.SEARCH', name, query, 'NOCONTENT', 'LIMIT', 0, 10_000);
+  return Array.isArray(reply) ? reply.slice(1).sort() : reply;
+}
+
 const wordsOf = (command: string, key: string): string[] => command.replaceAll('@', key).split(' ');
 
 /** Rejects unless all writes were acknowledged. */

@@ -49,9 +49,12 @@ const createIn = (parts: Parts, group: GroupId, source: Source): Promise<Failure
 const dropIn = (parts: Parts, group: GroupId, name: ByteString): Promise<Failure | undefined> =>
   attempt(call(parts, group, 'ft.dropindex', [name]), UNKNOWN_INDEX);
 
+/** During an upgrade, a group may lack the command. */
 async function definitionsIn(parts: Parts, group: GroupId): Promise<Source[]> {
-  const reply = (await call(parts, group, 'ft._definitions')) as Buffer[][];
-  return reply.map(sourceOf);
+  const reply = await call(parts, group, 'ft._definitions').catch((failure: Failure) =>
+    failure.text.startsWith('ERR unknown command') ? [] : Promise.reject(failure),
+  );
+  return (reply as Buffer[][]).map(sourceOf);
 }
 
 /** Changes the groups besides `first`. Throws if that fails for one of `required`; the others are only tried. */

@@ -70,6 +70,29 @@ it('a follower that lags calls no replaced function', { timeout: TIMEOUT_MS }, a
   expect(String(await reply)).toMatch(/^(2$|-CLUSTERDOWN)/);
 });
 
+it('an existing index is refused without a log entry, but not by a follower that lags', {
+  timeout: TIMEOUT_MS,
+}, async () => {
+  const [leader, follower] = await leaderAndFollower();
+  const client = await open(follower);
+  const create = ['FT.CREATE', 'i', 'SCHEMA', 't', 'TAG'];
+  const lastIndex = async () => Number(/raft_last_index:(\d+)/.exec(String(await ask(leader, 'INFO', 'raft')))?.[1]);
+  await ask(follower, ...create);
+  const before = await lastIndex();
+  for (let i = 0; i < 100; i++) expect(await ask(follower, ...create)).toBe('-Index already exists');
+  // An election adds entries of its own.
+  expect((await lastIndex()) - before).toBeLessThan(100);
+  for (const link of cluster().around(follower.id)) link.hold();
+  await ask(leader, 'FT.DROPINDEX', 'i');
+  const reply = client.call(...create);
+  await ask(follower, 'PING');
+  for (const link of cluster().around(follower.id)) link.clear();
+  expect(String(await reply)).toMatch(/^(OK$|-CLUSTERDOWN|-UNKNOWNOUTCOME)/);
+  await ask(follower, ...create);
+  await ask(follower, 'EVAL', "redis.call('FLUSHDB')", 0);
+  for (const node of cluster().nodes) expect(await ask(node, 'FT._LIST')).toEqual([]);
+});
+
 it('keys expire at all nodes', { timeout: TIMEOUT_MS }, async () => {
   const [leader, other] = await leaderAndFollower();
   const client = await open(other);

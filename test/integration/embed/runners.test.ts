@@ -31,6 +31,17 @@ const EARLY = `
     assert.deepEqual(await server.client().call('HGETALL', 'h'), new Map([['f', 'v']]));
     assert.equal(await early.eval("return redis.call('HGET', 'h', 'f')", 0), 'v');
   });`;
+const INDEXES = `
+  const create = (name) => server.client().call('FT.CREATE', name, 'SCHEMA', 't', 'TAG');
+  describe('an index', () => {
+    beforeAll(() => create('early'));
+    afterAll(() => server.client().call('FT.DROPINDEX', 'early'));
+    for (const name of ['of a hook stays', 'of a test goes']) it(name, async () => {
+      await create('own');
+      assert.deepEqual(await server.client().call('FT._LIST'), ['early', 'own']);
+    });
+  });
+  it('has no dropped index', async () => assert.deepEqual(await server.client().call('FT._LIST'), []));`;
 const UPSTASH = `
   const upstash = require('@upstash/redis').Redis.fromEnv();
   it('has Upstash', async () => assert.equal(await upstash.incr('n'), await server.client().incr('n') - 1));`;
@@ -167,7 +178,8 @@ describe('Vitest', () => {
         afterEach(() => assert.fail());
         it.fails('fails', () => {});
       });`;
-    const text = head + COUNTS + EARLY + UPSTASH + underFakeTimers('vi.useFakeTimers()', 'vi.useRealTimers()');
+    const text =
+      head + COUNTS + EARLY + INDEXES + UPSTASH + underFakeTimers('vi.useFakeTimers()', 'vi.useRealTimers()');
     writeTests({ 'a.test.mjs': text, 'b.test.mjs': text });
     expect(vitest({ ...settings, setupFiles: ['ringshard/vitest'] })).toContain('Test Files  2 passed');
   });

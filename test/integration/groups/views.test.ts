@@ -239,7 +239,7 @@ describe('scripts and functions', () => {
     expect(await onLeaders('FCALL', 'f', '0')).toEqual([1, 1]);
   });
 
-  it('are copied to a group with its first bins', async () => {
+  it('are copied to a group with its first bins, as are search indexes', async () => {
     const pair = await Groups.start(2, { isUnspread: true });
     onTestFinished(() => pair.end());
     // As if they had been loaded before the second group joined.
@@ -247,9 +247,46 @@ describe('scripts and functions', () => {
     await link.call('GROUP', 'LINK', '');
     await link.function('LOAD', library(3));
     const sha = String(await link.script('LOAD', "return 'é'"));
+    await link.call('FT.CREATE', 'i', 'SCHEMA', 't', 'TAG');
+    const target = connect(await pair.leader(1));
+    await target.call('GROUP', 'LINK', '');
+    await target.call('FT.CREATE', 'flushed', 'SCHEMA', 't', 'TAG');
+    expect(await ask(await pair.leader(1), 'FT._LIST')).toEqual(['i']);
     await pair.move(0, 1, [0]);
+    expect(await target.call('FT._LIST')).toEqual(['i']);
     expect(await ask(await pair.leader(1), 'FCALL', 'f', '0')).toBe(3);
     expect(await ask(await pair.leader(1), 'SCRIPT', 'EXISTS', sha)).toEqual([1]);
+  });
+});
+
+describe('search indexes', () => {
+  const source = (field: string) => ['i', 'SCHEMA', field, 'TAG'];
+  /** A link's commands concern only its own group. */
+  async function inGroup(group: number, name: string, ...args: string[]): Promise<unknown> {
+    const link = connect(await cluster.leader(group));
+    await link.call('GROUP', 'LINK', '');
+    return link.call(name, ...args);
+  }
+  const definitions = () => Promise.all([0, 1].map((group) => inGroup(group, 'FT._DEFINITIONS')));
+
+  it('are the same in all groups, even if both get a definition at once', async () => {
+    const clients = await Promise.all([0, 1].map(async (group) => connect(await cluster.leader(group))));
+    const results = await Promise.allSettled(clients.map((one, i) => one.call('FT.CREATE', ...source(`f${i}`))));
+    expect(results.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
+    const winner = source(`f${results.findIndex(({ status }) => status === 'fulfilled')}`);
+    expect(await definitions()).toEqual([[winner], [winner]]);
+    await plain.flushdb();
+    expect(await definitions()).toEqual([[], []]);
+  });
+
+  it('are completed by a repeated FT.CREATE, and dropped with the documents of all groups', async () => {
+    await inGroup(0, 'FT.CREATE', ...source('f'));
+    await inGroup(1, 'FT.CREATE', ...source('leftover'));
+    await expect(plain.call('FT.CREATE', ...source('f'))).rejects.toThrow(/^Index already exists$/);
+    expect(await definitions()).toEqual([[source('f')], [source('f')]]);
+    for (const key of KEYS) await plain.hset(key, 'f', 'v');
+    expect(await ask(await cluster.leader(1), 'FT.DROPINDEX', 'i', 'DD')).toBe('OK');
+    expect([await definitions(), await plain.exists(KEYS)]).toEqual([[[], []], 0]);
   });
 });
 
@@ -337,7 +374,14 @@ describe('CLUSTER MIGRATION and SLOT-STATS', () => {
 it('names a group that is down, and flushes nothing', async () => {
   await plain.set(OWN, 'kept');
   for (const node of cluster.groups[1]?.nodes ?? []) await node.kill();
-  for (const words of [['DBSIZE'], ['KEYS', '*'], ['RANDOMKEY'], ['FLUSHALL'], ['SCRIPT', 'FLUSH']])
+  for (const words of [
+    ['DBSIZE'],
+    ['KEYS', '*'],
+    ['RANDOMKEY'],
+    ['FLUSHALL'],
+    ['SCRIPT', 'FLUSH'],
+    ['FT.CREATE', 'i', 'SCHEMA', 't', 'TAG'],
+  ])
     await expect(ask(first, ...words)).rejects.toThrow(`group ${cluster.ids[1]} does not answer`);
   expect(await plain.get(OWN)).toBe('kept');
   expect(await plain.wait(1, 100)).toBe(0);

@@ -58,6 +58,8 @@ it('lets only the source expire keys and fields, and restores their times at the
 
 it('replaces the function libraries, and follows their changes', async () => {
   const { primary, client, call, follow } = await setUp();
+  await call('FT.CREATE i SCHEMA t TAG');
+  expect(await follow().ended).toMatch(/^1 .*the destination has search indexes/);
   await client.call('FUNCTION', 'LOAD', library('old', 'return 0'));
   expect(await follow().ended).toMatch(/^1 .*the destination has functions/);
   const run = follow('--replace');

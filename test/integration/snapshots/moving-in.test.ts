@@ -37,7 +37,9 @@ it.each([
   const [dir, { url, client }] = [directoryWith(record()), await start()];
   expect(await runTool('import', fileIn(dir), url)).toContain(`${name}, which ringshard cannot store; --skip-unknown`);
   expect(await client.call('DBSIZE')).toBe(0);
-  expect(await runTool('import', fileIn(dir), url, '--skip-unknown')).toContain(`left out: ${name}`);
+  const said = await runTool('import', fileIn(dir), url, '--skip-unknown');
+  expect(said).toContain(`left out: ${name}`);
+  expect(said.includes('search indexes are not copied')).toBe(name.includes('search'));
   await expect(start({ dir })).rejects.toThrow(name);
   const skipping = await start({ dir, rdbUnknownTypes: 'skip' });
   for (const one of [client, skipping.client]) expect(await one.call('KEYS', '*')).toEqual(['k']);

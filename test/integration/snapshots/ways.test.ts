@@ -1,4 +1,4 @@
-/** Every kind of key, along every way that data travels. */
+/** Every kind of key and of search index, along every way that data travels. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CreateServerOptions } from 'ringshard';
@@ -6,7 +6,15 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../../support/free-port.js';
 import { binOfKey, Groups } from '../../support/groups.js';
 import { fileOf, isInstalled, REDIS } from '../../support/installed.js';
-import { faultsOfKind, KEY_KINDS, type KeyKind, LEASE, writeKind } from '../../support/key-kinds.js';
+import {
+  faultsOfKind,
+  INDEX_KINDS,
+  KEY_KINDS,
+  type KeyKind,
+  LEASE,
+  searchKind,
+  writeKind,
+} from '../../support/key-kinds.js';
 import { type RawClient, request } from '../../support/raw-client.js';
 import { copyByDump, fileIn, runTool, useSavingServers } from '../../support/saving-servers.js';
 
@@ -20,6 +28,7 @@ const WITHOUT_LEASE = new RegExp(
 
 async function fill(client: RawClient, kinds: readonly KeyKind[] = ALL): Promise<void> {
   for (const kind of kinds) await writeKind((...words) => client.call(...words), kind);
+  if (kinds === ALL) for (const { source } of INDEX_KINDS) expect(await client.call('FT.CREATE', ...source)).toBe('OK');
 }
 
 async function filled(options: CreateServerOptions = {}) {
@@ -33,6 +42,11 @@ async function expectKinds({ client }: { client: RawClient }, kinds = KEY_KINDS)
   const faults: string[] = [];
   for (const kind of kinds) faults.push(...(await faultsOfKind((...words) => client.call(...words), kind)));
   expect(faults).toEqual([]);
+  // A way that takes all kinds of keys takes the indexes too.
+  if (kinds.length < KEY_KINDS.length) return;
+  expect(await client.call('FT._DEFINITIONS')).toEqual(INDEX_KINDS.map(({ source }) => source));
+  for (const index of INDEX_KINDS)
+    expect(await searchKind((...words) => client.call(...words), index)).toEqual(index.matches);
 }
 
 /** The second patch takes back the first. */
@@ -211,8 +225,11 @@ it('restore changes nothing if it finds fewer keys than the server counted', asy
 
 it('feature level 8 takes and gives what it can, and its writes mean what they did', async () => {
   const older = await start({ appendonly: true, dir: newDirectory(), maxFeatureLevel: 8, httpPort: 'any' });
-  const said = await runTool('import', (await filled()).url, older.url);
-  for (const part of ['0 imported', '4 stale values', '2 memcached flag values']) expect(said).toContain(part);
+  const { url } = await filled();
+  expect(await runTool('import', url, older.url)).toMatch(/^1 .*refuses a search index: FEATURELEVEL.*--skip-unknown/);
+  const said = await runTool('import', url, older.url, '--skip-unknown');
+  for (const part of ['0 imported', '2 search indexes', '4 stale values', '2 memcached flag values'])
+    expect(said).toContain(part);
   const back = await start();
   expect(await runTool('import', older.url, back.url)).toMatch(/^0 .*any stale periods and memcached flags/);
   await expectKinds(
@@ -232,11 +249,20 @@ it('feature level 8 takes and gives what it can, and its writes mean what they d
 it("export --for redis-json gives documents Redis's form", async () => {
   const dir = newDirectory();
   const said = await runTool('export', (await filled()).url, fileIn(dir), '--for', 'redis-json');
-  expect(said).toMatch(/^0 warning: Redis before 8.8 .*\n.*left out: .*2 Bloom filters/);
+  expect(said).toMatch(/^0 warning: Redis before 8.8 .*\n.*left out: 2 search indexes.*2 Bloom filters/);
   await expectKinds(
     await start({ dir }),
     KEY_KINDS.filter(({ name }) => !name.includes('bloom')),
   );
+});
+
+it.skipIf(!isInstalled(fileOf(REDIS)))('Redis loads a saved file that has search indexes', async () => {
+  const dir = newDirectory();
+  const { client } = await start({ dir });
+  for (const { source } of INDEX_KINDS) await client.call('FT.CREATE', ...source);
+  await client.call('HSET', 'hash', 'g', 2);
+  await client.call('SAVE');
+  expect(await (await startPeer(REDIS, dir)).client.call('HGET', 'hash', 'g')).toBe('2');
 });
 
 it.skipIf(!isInstalled(fileOf(REDIS)))('Redis loads an export for it, and takes an import', async () => {

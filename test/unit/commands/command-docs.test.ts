@@ -87,7 +87,7 @@ describe('help text', () => {
       [
         'MODULE <subcommand> [<arg> [value] [opt] ...]. Subcommands are:',
         'LIST',
-        '    Lists the modules; always empty.',
+        '    Lists the modules of Redis whose commands are built in.',
         'HELP',
         '    Print this help.',
       ].map((line) => new Status(line)),
