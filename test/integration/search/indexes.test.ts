@@ -72,7 +72,9 @@ describe.each(['no', 'yes'])('appendonly %s', (appendonly) => {
   });
 
   const script = (code: string) => () => client.call('EVAL', code, 0);
-  const lines = (text: string) => () => Promise.all(text.split('; ').map((line) => call(line)));
+  const lines = (text: string) => async () => {
+    for (const line of text.split('; ')) await call(line);
+  };
   it.each([
     ['FLUSHALL', lines('SELECT 1; FLUSHALL'), 0],
     ['FLUSHDB', lines('FLUSHDB'), 0],
@@ -161,9 +163,7 @@ describe('on disk', () => {
 
   it('is limited in number', async () => {
     const { client } = await start();
-    const replies = await Promise.all(
-      Array.from({ length: 257 }, (_, i) => run(client, `FT.CREATE ${i} SCHEMA t TAG`)),
-    );
-    expect(replies.filter((reply) => reply !== 'OK')).toEqual(['-ERR a server may have at most 256 indexes']);
+    for (let i = 0; i < 256; i++) expect(await run(client, `FT.CREATE ${i} SCHEMA t TAG`)).toBe('OK');
+    expect(await run(client, CREATE)).toBe('-ERR a server may have at most 256 indexes');
   });
 });
