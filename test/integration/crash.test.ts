@@ -75,6 +75,16 @@ describe.each([
     expect(await client.call('DBSIZE')).toBe(KEYS);
   });
 
+  it('gets the search indexes again once it is emptied', async () => {
+    const client = await open();
+    await client.call('FT.CREATE', 'i', 'SCHEMA', 't', 'TAG');
+    await crash(client, 'TRAP');
+    for (let i = 0; i < 20; i++) await client.call('HSET', `hash${i}`, 't', 'v');
+    // Unlike a plain search, a script cannot send a shard the definitions.
+    expect(await client.call('EVAL', "return redis.call('FT.SEARCH', 'i', '*', 'LIMIT', 0, 0)", 0)).toEqual([20]);
+    await client.call('FLUSHALL');
+  });
+
   it('answers every request of a pipeline over a crash in the middle of a change', async () => {
     const client = await open();
     const admin = await open();

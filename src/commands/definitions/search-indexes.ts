@@ -9,7 +9,7 @@ const PER_INDEX = 'O(N), N being the number of indexes';
 // biome-ignore format: a table
 export const SEARCH_INDEXES: readonly CommandSpec[] = [
   {
-    ...COMMON, name: 'ft.create', arity: -2, flags: ['write', 'denyoom', ...ALONE],
+    ...COMMON, name: 'ft.create', arity: -4, flags: ['write', 'denyoom', ...ALONE],
     syntax: 'index [ON type] [PREFIX (prefixes: count:integer prefix...)] [STOPWORDS (stopwords: count:integer [stopword...])] SCHEMA field...',
     summary: 'Defines an index of the hashes or JSON documents under some prefixes.',
     complexity: 'O(1); existing keys are indexed in the background',

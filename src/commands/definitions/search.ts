@@ -7,6 +7,7 @@ const COMMON = { group: 'search', since: '8.0.0', categories: ['search'] } as co
 export const SEARCH_READS: readonly CommandSpec[] = [
   {
     ...COMMON, name: 'ft.search', arity: -3, place: 'shard', slow: true, flags: ['readonly'],
+    syntax: 'index query [NOCONTENT] [RETURN (fields: count:integer [field...])] [SORTBY (sort: field [order: ASC | DESC])] [LIMIT (range: offset:integer count:integer)] [PARAMS (params: count:integer [word...])] [DIALECT dialect:integer]',
     summary: 'Returns the documents of an index that match a query.',
     complexity: 'O(N), N being the number of documents with the rarest required term, or of all if there is none',
   },

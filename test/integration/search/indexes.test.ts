@@ -38,6 +38,14 @@ describe.each(['no', 'yes'])('appendonly %s', (appendonly) => {
     expect([await call('FT.DROPINDEX i'), await call('FT._LIST')]).toEqual(['OK', []]);
   });
 
+  it('names the built-in modules', async () => {
+    const modules = (await call('MODULE LIST')) as unknown[][];
+    expect(modules.map((fields) => fields.slice(0, 4).join(' '))).toEqual(
+      ['search', 'ReJSON', 'bf'].map((name) => `name ${name} ver 80000`),
+    );
+    expect(String(await call('INFO modules')).match(/^module:name=\w+,ver=80000,/gm)).toHaveLength(3);
+  });
+
   it('lets one of two simultaneous definitions win', async () => {
     const replies = await Promise.all(['a', 'b'].map(async (f) => run(await open(), `FT.CREATE j SCHEMA ${f} TAG`)));
     expect(replies.toSorted()).toEqual(['-Index already exists', 'OK']);
@@ -93,7 +101,8 @@ describe.each(['no', 'yes'])('appendonly %s', (appendonly) => {
   });
 
   it("drops the indexes at memcached's flush_all", async () => {
-    const memcached = await TextClient.open(server().memcachedPort as number);
+    const [, memcachedPort] = (await call('CONFIG GET memcached-port')) as string[];
+    const memcached = await TextClient.open(Number(memcachedPort));
     onTestFinished(() => memcached.close());
     expect(await memcached.ask('flush_all\r\n')).toBe('OK\r\n');
     expect(await call('FT._LIST')).toEqual([]);
@@ -159,6 +168,13 @@ describe('on disk', () => {
     await expect(start({ dir })).rejects.toThrow('a search index fails: ERR Invalid field type');
     const skipping = await start({ dir, rdbUnknownTypes: 'skip' });
     expect([await run(skipping.client, 'GET k'), await run(skipping.client, 'FT._LIST')]).toEqual(['v', []]);
+  });
+
+  it('is missed with a warning if the source has only its name, as Redis does', async () => {
+    const [from, to] = [await start(), await start()];
+    for (const line of [CREATE, 'ACL SETUSER default -ft._definitions']) await run(from.client, line);
+    expect(await runTool('import', from.url, to.url)).toMatch(/^0 .*search indexes are not copied.*redis-om/s);
+    expect(await runTool('export', from.url, fileIn(newDirectory()))).toMatch(/^0 .*search indexes are not copied/s);
   });
 
   it('is limited in number', async () => {

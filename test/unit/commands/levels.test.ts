@@ -15,7 +15,7 @@ const LEVELS = [
   { level: 6, last: '_weigh', digest: '0fd44d7383e40f00' },
   { level: 7, last: '_weigh', digest: '0fd44d7383e40f00' },
   { level: 8, last: 'json.debug|memory', digest: '14ae75b06f93e0fc' },
-  { level: 9, last: '_outgrew', digest: 'c553a4fbeadf09eb' },
+  { level: 9, last: 'ft.info', digest: '0c8c0595992903db' },
 ];
 
 it('a released level keeps its commands: open a new level for new ones (docs/contribute/adding-a-command.md)', () => {

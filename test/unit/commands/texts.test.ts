@@ -21,7 +21,7 @@ describe('the texts', () => {
       else if (name.startsWith('PFDEBUG_UNKNOWN')) expect(text).toMatch(/'(\r\n)?$/);
       else if (/^JSON_(INVALID|NUMBER_RANGE)/.test(name)) expect(text).toMatch(/^-ERR [^\r\n]+ at offset $/);
       else if (name === 'GEO_INVALID_POSITION') expect(text).toMatch(/^-ERR .* $/);
-      else expect(text).toMatch(/^(?:[+](?:[A-Za-z]+|[[{])|-[A-Z]+ [^\r\n]+|\$\d+\r\n[a-z-]*|\*0)\r\n$/);
+      else expect(text).toMatch(/^(?:[+](?:[A-Za-z]+|[[{])|-(?:[A-Z]+|Timeout) [^\r\n]+|\$\d+\r\n[a-z-]*|\*0)\r\n$/);
     }
   });
 
