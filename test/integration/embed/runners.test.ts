@@ -155,7 +155,7 @@ describe("the guide's command", () => {
 });
 
 describe('Vitest', () => {
-  const REQUIRE = `import { afterEach, describe, it, vi } from 'vitest';
+  const REQUIRE = `import { afterAll, afterEach, beforeAll, describe, it, vi } from 'vitest';
     const require = (await import('node:module')).createRequire(process.cwd() + '/test/a.js');`;
   function vitest(settings: object): string {
     const test = { ...settings, testTimeout: 60_000, hookTimeout: 60_000, maxWorkers: 1 };

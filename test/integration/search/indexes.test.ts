@@ -2,21 +2,29 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createServer } from 'ringshard';
 import { afterAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
-import { useEmbeddedServer } from '../../support/embedded-server.js';
+import { freePort } from '../../support/free-port.js';
 import type { RawClient } from '../../support/raw-client.js';
 import { fileIn, runTool, useSavingServers } from '../../support/saving-servers.js';
+import { useShared } from '../../support/servers.js';
 import { TextClient } from '../../support/text-client.js';
 import { LONG } from '../../support/unit-server.js';
 
 const CREATE = 'FT.CREATE i PREFIX 1 doc: SCHEMA t TAG';
 const run = (client: RawClient, line: string): Promise<unknown> => client.call(...line.split(' '));
 
-describe.each(['no', 'yes'])('appendonly %s', (appendonly) => {
+describe.each([false, true])('appendonly %s', (appendonly) => {
   const dir = mkdtempSync(join(tmpdir(), 'ringshard-indexes-'));
   afterAll(() => rmSync(dir, { recursive: true, force: true }));
-  const options = { appendonly, dir, shards: 2, 'memcached-port': 'any', 'script-max-memory': '32mb' };
-  const { server, open } = useEmbeddedServer(options);
+  let memcachedPort: number;
+  const { server, open } = useShared(
+    async () => {
+      memcachedPort = await freePort();
+      return createServer({ appendonly, dir, shards: 2, memcachedPort, scriptMaxMemory: '32mb' });
+    },
+    (running) => running.close(),
+  );
   let client: RawClient;
   const call = (line: string): Promise<unknown> => run(client, line);
   beforeEach(async () => {
@@ -101,8 +109,7 @@ describe.each(['no', 'yes'])('appendonly %s', (appendonly) => {
   });
 
   it("drops the indexes at memcached's flush_all", async () => {
-    const [, memcachedPort] = (await call('CONFIG GET memcached-port')) as string[];
-    const memcached = await TextClient.open(Number(memcachedPort));
+    const memcached = await TextClient.open(memcachedPort);
     onTestFinished(() => memcached.close());
     expect(await memcached.ask('flush_all\r\n')).toBe('OK\r\n');
     expect(await call('FT._LIST')).toEqual([]);
