@@ -141,7 +141,7 @@ export function matchesTerm(clause: Clause, field: Field, term: Span): bool {
     case QUERY_SUFFIX: return endsWith(term, word);
     case QUERY_INFIX: return contains(term, word);
     case QUERY_FUZZY: return isWithinEdits(term, word, clause.parameter);
-    default: return usesStem(clause, field) ? hasStem(term, textIn(clause.items, 1)) : equalSpans(term, word);
+    default: return equalSpans(term, word) || (usesStem(clause, field) && hasStem(term, textIn(clause.items, 1)));
   }
 }
 
