@@ -318,6 +318,12 @@ export function state(): State {
   return changetype<State>(STATE);
 }
 
+/** Whether there is an export that has not failed. */
+@inline
+export function isExporting(): bool {
+  return (state().followsChanges & FOLLOWED_BY_EXPORT) != 0;
+}
+
 // Tables after the State fields, as a running sum inside STATE.
 const FIELDS_SIZE: u32 = 1024;
 

@@ -15,13 +15,13 @@ import { BINS } from "../layout/bins";
 import { SNAPSHOT_HEADER } from "../layout/snapshot";
 import { EXPORT_IN_RECORD, EXPORT_SCANNED } from "../layout/transfer";
 import { allocateWork, free } from "../memory/heap";
-import { FOLLOWED_BY_EXPORT, state } from "../state";
+import { FOLLOWED_BY_EXPORT, isExporting, state } from "../state";
 import { sweepTags } from "../tags/sweep";
 import { hasExpired } from "../value/value";
 import { array, integer, ok } from "../wire/resp";
 import {
-  addChanged, changedKeys, changedQueue, currentExport, EXPORT_SIZE, exportedBins, isExporting, scannedQueue,
-  stopFollowing, unchainOldest,
+  addChanged, changedKeys, changedQueue, currentExport, EXPORT_SIZE, exportedBins, scannedQueue, stopFollowing,
+  unchainOldest,
 } from "./follow";
 import { clearKeys, dropOldestKey, KeyQueue, oldestKey, pushKey, QueuedKey, queuedName } from "./key-queue";
 import { cursorDatabase, listBins, listed, LISTED_ALL, listedItem, skipEmpty } from "./list";

@@ -9,7 +9,7 @@ import { hasTagSet } from "../keyspace/extension";
 import { databaseOf, keyLength, keyOf } from "../keyspace/item";
 import { BIN_SEALED, BINS } from "../layout/bins";
 import { logicalOf } from "../notify";
-import { FOLLOWED_BY_EXPORT, state } from "../state";
+import { FOLLOWED_BY_EXPORT, isExporting, state } from "../state";
 import { hasStaleTag, isGone, tagsOf } from "../tags/tag-set";
 import { KeyQueue, oldestKey, pushKey, QueuedKey, queuedName } from "./key-queue";
 import { binOfItem, hasBinWith, stateOfBin } from "./table";
@@ -58,12 +58,6 @@ export function exportedBins(): usize {
 @inline
 function headOf(hash: u64): usize {
   return state().binExport + HEADS + ((<u32>(hash >> 32) & (CHAINS - 1)) << 2);
-}
-
-/** Whether there is an export that has not failed. */
-@inline
-export function isExporting(): bool {
-  return (state().followsChanges & FOLLOWED_BY_EXPORT) != 0;
 }
 
 /** Call only while `isExporting`. */

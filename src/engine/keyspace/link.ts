@@ -1,7 +1,7 @@
 /** Inserts items into the index, and copies items. */
 import { journalNewKey } from "../unit/journal";
 import { isJournaling } from "../unit/records";
-import { followChange, isExporting } from "../bins/follow";
+import { followChange } from "../bins/follow";
 import { clock } from "../command/context";
 import { noteNewItem, noteReplacement } from "../eviction/queues";
 import { insert, Root } from "../index/table";
@@ -9,7 +9,7 @@ import { NOTE_NEW } from "../layout/note";
 import { allocateItemWithReserve, free } from "../memory/heap";
 import { noteBytes, wanted } from "../notify";
 import { noteForIndexes } from "../search/follow";
-import { state } from "../state";
+import { isExporting, state } from "../state";
 import { dropValue, shareValue } from "../value/value";
 import { hasWaitedKeys, signalStore } from "../wait/signal";
 import { disposeItem } from "./dispose";

@@ -19,14 +19,14 @@ export const FUZZY_BYTES_MAX: u32 = 128;
 /** Where nothing can be evicted, a shard's indexes may exceed the limit by this, for the last writes that it took. */
 export const INDEX_EXCESS_BYTES: u32 = 512 * 1024;
 
-// Kinds of fields.
+/** Kinds of fields. */
 export const FIELD_TAG: u32 = 0;
 export const FIELD_TEXT: u32 = 1;
 export const FIELD_NUMERIC: u32 = 2;
 export const FIELD_GEO: u32 = 3;
 export const FIELD_VECTOR: u32 = 4;
 
-// Flags of fields.
+/** Flags of fields. */
 export const FIELD_KEEPS_CASE: u32 = 1;
 export const FIELD_STEMS: u32 = 2;
 export const FIELD_NOT_INDEXED: u32 = 4;
@@ -41,7 +41,7 @@ export const METRIC_IP: u32 = 2;
 /** In place of a separator, a field or a probe. */
 export const ABSENT: u32 = 0xffff;
 
-// Kinds of query nodes.
+/** Kinds of query nodes. */
 export const QUERY_ALL: u32 = 0;
 export const QUERY_NONE: u32 = 1;
 export const QUERY_AND: u32 = 2;
@@ -52,7 +52,7 @@ export const QUERY_NUMERIC: u32 = 6;
 export const QUERY_GEO: u32 = 7;
 export const QUERY_MISSING: u32 = 8;
 export const QUERY_RANGE: u32 = 9;
-// From here on, a node has words.
+/** From here on, a node has words. */
 export const QUERY_PHRASE: u32 = 10;
 export const QUERY_EXACT: u32 = 11;
 export const QUERY_STEMMED: u32 = 12;
@@ -61,7 +61,7 @@ export const QUERY_SUFFIX: u32 = 14;
 export const QUERY_INFIX: u32 = 15;
 export const QUERY_FUZZY: u32 = 16;
 
-// The parameter of QUERY_NUMERIC.
+/** The parameter of QUERY_NUMERIC. */
 export const EXCLUDES_MIN: u32 = 1;
 export const EXCLUDES_MAX: u32 = 2;
 
@@ -69,14 +69,14 @@ export const ORDER_SCORE: u32 = 0;
 export const ORDER_DISTANCE: u32 = 1;
 export const ORDER_FIELD: u32 = 2;
 
-// Flags of a plan.
+/** Flags of a plan. */
 export const PLAN_DESCENDS: u32 = 1;
 /** Only the nearest documents are wanted, and no count of the others. */
 export const PLAN_IS_NEAREST: u32 = 2;
 export const PLAN_RETURNS_ALL: u32 = 4;
 export const PLAN_FINDS_FAILED: u32 = 8;
 
-// Why a document is not indexed.
+/** Why a document is not indexed. */
 export const FAILED_TYPE: u32 = 1;
 export const FAILED_NUMBER: u32 = 2;
 export const FAILED_POSITION: u32 = 3;

@@ -33,13 +33,19 @@ export class Codes {
   outdated: u32;
 }
 
-/** Null if out of memory. */
-export function newCodes(field: Field): Codes | null {
+/** Null unless it is an indexed vector field. */
+@inline
+export function codesOf(field: Field): Codes | null {
+  return changetype<Codes | null>(field.codes);
+}
+
+/** Returns false if out of memory. */
+export function addCodes(field: Field): bool {
   const hasSigns = hasFieldFlag(field, FIELD_APPROXIMATE) && field.dimensions >= SIGNED_DIMENSIONS_MIN;
   const head = <u32>(offsetof<Codes>() + 2 * offsetof<Column>());
   const size = head + (hasSigns ? paddedDimensions(field) << 2 : 0);
   const block = allocateWork(size);
-  if (block == 0) return null;
+  if (block == 0) return false;
   memory.fill(block, 0, size);
   const codes = changetype<Codes>(block);
   codes.bytes = changetype<Column>(block + offsetof<Codes>());
@@ -49,7 +55,8 @@ export function newCodes(field: Field): Codes | null {
   formatColumn(codes.signs, SIGNS_HEADER + signBytes(field), SLAB_SIZE);
   if (hasSigns) codes.centre = block + head;
   codes.writesUntilCentre = FIRST_CENTRE_AFTER;
-  return codes;
+  field.codes = block;
+  return true;
 }
 
 /** Call when no row has codes. */

@@ -7,7 +7,7 @@ import { physicalOf } from "../keyspace/databases";
 import { databaseOf, keyLength, keyOf, TYPE_STRING, typeOf } from "../keyspace/item";
 import { FOLLOWED_BY_INDEXES, state } from "../state";
 import { weightOfItem } from "../value/value";
-import { nextSearch } from "./plan";
+import { firstSearch, nextSearch } from "./plan";
 import { addRow, CHANGED, CURRENT, findRow, firstIndex, Index, nextIndex, REMOVED, Row, setStatus } from "./rows";
 import { mayCover } from "./schema";
 
@@ -65,7 +65,7 @@ export function followDatabaseZero(): void {
   for (let index = firstIndex(); index != null; index = nextIndex(index)) {
     walkAgain(index);
     index.unmarked = index.rowLimit;
-    for (let search = index.searches; search != null; search = nextSearch(search)) search.isVoid = true;
+    for (let search = firstSearch(index); search != null; search = nextSearch(search)) search.isVoid = true;
   }
 }
 

@@ -14,7 +14,7 @@ import { free } from "../memory/heap";
 import { keepForWrites, restoreLimit } from "../memory/reads";
 import { SLAB_SIZE } from "../memory/slab";
 import { state } from "../state";
-import { clearCodes, recentre, setCodes } from "./codes";
+import { clearCodes, codesOf, recentre, setCodes } from "./codes";
 import { Content, readContent, vectorOf } from "./content";
 import { addEffort, effort, STEP_EFFORT } from "./effort";
 import {
@@ -115,7 +115,7 @@ export function stopIndexing(stops: bool): void {
 function recentreSome(index: Index, until: u64): bool {
   for (let number: u32 = 0; number < fieldCount(index.schema); number++) {
     const field = fieldAt(index.schema, number);
-    const codes = field.codes;
+    const codes = codesOf(field);
     if (codes != null && recentre(codes, field, index.rowLimit, until)) return true;
   }
   return false;
@@ -157,7 +157,7 @@ function renewRow(index: Index, row: Row): bool {
 function renewCodes(index: Index, row: Row, content: Content, item: usize): bool {
   for (let number: u32 = 0; number < fieldCount(index.schema); number++) {
     const field = fieldAt(index.schema, number);
-    const codes = field.codes;
+    const codes = codesOf(field);
     if (codes == null) continue;
     const vector = vectorOf(index.schema, content, number, item);
     if (vector == 0) clearCodes(codes, row.id);

@@ -9,8 +9,8 @@ import {
 import { distanceWithin, OUTSIDE, setCentre, Shape } from "../type/geo/shape";
 import { fieldBytes, isPresent } from "./content";
 import { addEffort } from "./effort";
-import { measure } from "./nearest";
-import { childOf, Clause, fieldOfClause, indexOf, Search, targetAt } from "./plan";
+import { measure, targetAt } from "./nearest";
+import { childOf, Clause, fieldOfClause, indexOf, Search } from "./plan";
 import { Field, fieldAt, hasFieldFlag, locateTexts, Schema, textIn } from "./schema";
 import {
   beginsWith, contains, endOfSpan, endsWith, foldCase, hasStem, isBoundary, isWithinEdits, stemOf, termAt,
@@ -120,7 +120,7 @@ function scoreOfWords(search: Search, clause: Clause): f64 {
     const terms = fieldBytes(schema, search.content, fieldOfClause(clause, i));
     const end = endOfSpan(terms);
     let occurrences: u32 = 0;
-    addEffort(10 + spanLength(terms));
+    addEffort(50 + 2 * spanLength(terms));
     for (let at = spanData(terms); at < end; at = endOfSpan(termAt(at))) {
       if (!matchesTerm(clause, field, termAt(at)) || isBoundary(at)) continue;
       if (clause.kind == QUERY_PHRASE && !continuesPhrase(clause, endOfSpan(termAt(at)), end)) continue;

@@ -11,7 +11,7 @@ import { Codes } from "./codes";
 import { cellAt, endOfPage, placeOfCell } from "./column";
 import { vectorOf } from "./content";
 import { addEffort } from "./effort";
-import { indexOf, Probe, Search } from "./plan";
+import { indexOf, Probe, probeAt, Search } from "./plan";
 import { CURRENT, findDocument } from "./rows";
 import { Field, fieldAt } from "./schema";
 import {
@@ -52,8 +52,13 @@ export class Target {
   estimate: f32;
 }
 
-/** `neighbours` is 0 if no row may be missed. Null if out of memory. */
-export function newTarget(search: Search, probe: Probe, neighbours: u32): Target | null {
+@inline
+export function targetAt(search: Search, i: u32): Target {
+  return changetype<Target>(probeAt(search, i).target);
+}
+
+/** `neighbours` is 0 if no row may be missed. Returns false if out of memory. */
+export function addTarget(search: Search, probe: Probe, neighbours: u32): bool {
   const field = fieldAt(indexOf(search).schema, probe.field);
   const codes = changetype<Codes>(field.codes);
   const estimates = neighbours == 0 ? 0 : ESTIMATES_EACH * max(neighbours, NEIGHBOURS_MIN);
@@ -62,7 +67,7 @@ export function newTarget(search: Search, probe: Probe, neighbours: u32): Target
   const cosinesAt = signsAt + SIGNS_HEADER + signBytes(field);
   const estimatesAt = cosinesAt + 4 * (field.dimensions + 1);
   const block = allocateWork(usesSigns ? estimatesAt + 4 * <u32>estimates : signsAt);
-  if (block == 0) return null;
+  if (block == 0) return false;
   const target = changetype<Target>(block);
   target.limit = Infinity;
   target.vector = spanData(probe.vector);
@@ -84,7 +89,8 @@ export function newTarget(search: Search, probe: Probe, neighbours: u32): Target
     for (let i: u32 = 0; i < target.estimateCount; i++) store<f32>(target.estimates + (i << 2), Infinity);
   }
   roundVector<i16>(target.rounded, target.vector, field, queryLevels(field));
-  return target;
+  probe.target = block;
+  return true;
 }
 
 /**

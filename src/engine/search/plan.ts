@@ -1,7 +1,6 @@
 /** A search: its plan, as search/wire.ts writes it, and its state between steps. */
 import { Span, spanLength } from "../base/span";
 import { Content } from "./content";
-import { Target } from "./nearest";
 import { Index, Row } from "./rows";
 import { recordIn } from "./schema";
 
@@ -28,8 +27,8 @@ export class Clause {
 export class Probe {
   vector: Span;
   field: u32;
-  /** The shard sets it. */
-  target: Target | null;
+  /** The shard sets it (nearest.ts). */
+  target: usize;
 }
 
 @unmanaged
@@ -85,9 +84,9 @@ export class Search {
   sourceField: u32;
   resumeBytes: u32;
 
-  /** scan.ts: the next row, and the probe that rules rows out by their codes. */
+  /** scan.ts: the next row, and the target that rules rows out by their codes, or 0. */
   cursor: u32;
-  screen: Target | null;
+  screen: usize;
   total: u32;
   failures: u32;
   /** The row that is being tested, its content, and its item if that has been looked up. */
@@ -102,6 +101,17 @@ export class Search {
   /** reply.ts: the document whose content is being written, and the next of its elements. */
   open: usize;
   element: u32;
+}
+
+/** Whether the row joined its queue before the search began. The counter may wrap around. */
+@inline
+export function precedes(row: Row, search: Search): bool {
+  return <i32>(row.stamp - search.number) < 0;
+}
+
+@inline
+export function firstSearch(index: Index): Search | null {
+  return changetype<Search | null>(index.searches);
 }
 
 /** Like `nextIndex`. */
@@ -138,11 +148,6 @@ export function probeCount(search: Search): u32 {
 @inline
 export function probeAt(search: Search, i: u32): Probe {
   return recordIn<Probe>(search.plan.probes, i);
-}
-
-@inline
-export function targetAt(search: Search, i: u32): Target {
-  return changetype<Target>(probeAt(search, i).target);
 }
 
 /** For a search that is in its index's list. */

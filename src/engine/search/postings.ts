@@ -28,7 +28,8 @@ export const STEM: u32 = 2;
 const TERM_MAX: u32 = 200;
 export const ROW_BYTES: u32 = 4;
 export const POSTING_MAX: u32 = 1 + TERM_MAX + 1 + ROW_BYTES;
-export const SEARCH_EFFORT: u32 = 500;
+/** One search of the tree. A change takes about as long again. */
+export const SEARCH_EFFORT: u32 = 1000;
 
 /** The field and the term as a record begins with them. Valid until the next call. */
 export function postingKey(number: u32, term: Span): Span {

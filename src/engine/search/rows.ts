@@ -23,11 +23,10 @@ import { moduleFormat } from "../module/value";
 import { state } from "../state";
 import { Tree } from "../tree/header";
 import { hasExpired, hasFormat } from "../value/value";
-import { bytesOfCodes, clearCodes, freeCodes, newCodes } from "./codes";
+import { addCodes, bytesOfCodes, clearCodes, codesOf, freeCodes } from "./codes";
 import { bytesOfCells, cellAt, claimCell, Column, formatColumn } from "./column";
 import { Content } from "./content";
 import { addEffort } from "./effort";
-import { Search } from "./plan";
 import { copyBlock, fieldAt, fieldCount, hasFieldFlag, locateSchema, Schema } from "./schema";
 
 // The status of a row. All but the first name its queue.
@@ -97,8 +96,8 @@ export class Index {
   walkPrefix: u32;
   /** After database 0 has been replaced, the rows below this number are yet to be marked as changed. */
   unmarked: u32;
-  /** The running searches, oldest first, and the number of those that have ever begun. */
-  searches: Search | null;
+  /** The running searches (plan.ts), oldest first, and the number of those that have ever begun. */
+  searches: usize;
   searchCount: u32;
   /** The effort that writes have caused and not paid for (indexer.ts). */
   debt: u64;
@@ -150,9 +149,7 @@ export function newIndex(definition: Span): Index | null {
   index.isWalking = true;
   for (let number: u32 = 0; number < fieldCount(index.schema); number++) {
     const field = fieldAt(index.schema, number);
-    if (field.kind != FIELD_VECTOR || hasFieldFlag(field, FIELD_NOT_INDEXED)) continue;
-    field.codes = newCodes(field);
-    if (field.codes != null) continue;
+    if (field.kind != FIELD_VECTOR || hasFieldFlag(field, FIELD_NOT_INDEXED) || addCodes(field)) continue;
     freeIndex(index);
     return null;
   }
@@ -162,7 +159,7 @@ export function newIndex(definition: Span): Index | null {
 /** Call when it has no rows and no postings. */
 export function freeIndex(index: Index): void {
   for (let number: u32 = 0; number < fieldCount(index.schema); number++) {
-    const codes = fieldAt(index.schema, number).codes;
+    const codes = codesOf(fieldAt(index.schema, number));
     if (codes != null) freeCodes(codes);
   }
   free(index.block);
@@ -174,7 +171,7 @@ export function countBytes(index: Index): void {
   let bytes = index.rowBytes + bytesOfCells(index.rows) + <u64>index.table.segments * PAGE;
   if (index.postings.root != 0) bytes += nodeAt(index.postings.root).size;
   for (let number: u32 = 0; number < fieldCount(index.schema); number++) {
-    const codes = fieldAt(index.schema, number).codes;
+    const codes = codesOf(fieldAt(index.schema, number));
     if (codes != null) bytes += bytesOfCodes(codes);
   }
   state().indexBytes += bytes - index.bytes;
@@ -239,7 +236,7 @@ export function removeRow(index: Index, row: Row): void {
 /** Frees the row's memory, but leaves the table and the queues as they are. */
 export function freeRow(index: Index, row: Row): void {
   for (let number: u32 = 0; number < fieldCount(index.schema); number++) {
-    const codes = fieldAt(index.schema, number).codes;
+    const codes = codesOf(fieldAt(index.schema, number));
     if (codes != null) clearCodes(codes, row.id);
   }
   freeContent(index, row.content);
@@ -305,12 +302,6 @@ export function setStatus(index: Index, row: Row, status: u8): void {
   else last.next = row;
   queue.last = row;
   queue.length++;
-}
-
-/** Whether the row joined its queue before the search began. The counter may wrap around. */
-@inline
-export function precedes(row: Row, search: Search): bool {
-  return <i32>(row.stamp - search.number) < 0;
 }
 
 /** The item of the row's key if it is a document of the index at that time, or 0. */

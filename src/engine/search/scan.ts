@@ -14,8 +14,8 @@ import { nextCandidate } from "./candidates";
 import { Content, readContent } from "./content";
 import { addEffort, effort } from "./effort";
 import { NO_MATCH, scoreOf } from "./match";
-import { keepEstimate, measure, NEAR, newTarget, nextNear, Target } from "./nearest";
-import { childOf, Clause, hasPlanFlag, indexOf, probeAt, probeCount, queryOf, Search, targetAt } from "./plan";
+import { addTarget, keepEstimate, measure, NEAR, nextNear, Target, targetAt } from "./nearest";
+import { childOf, Clause, hasPlanFlag, indexOf, probeAt, probeCount, queryOf, Search } from "./plan";
 import { foundAt, offer } from "./results";
 import { CHANGED, counterOf, CURRENT, findDocument, queueOf, REMOVED, Row, rowAt } from "./rows";
 
@@ -30,11 +30,10 @@ export function beginScan(search: Search): bool {
   const isNearest = hasPlanFlag(search, PLAN_IS_NEAREST);
   for (let i: u32 = 0; i < probeCount(search); i++) {
     const mayMiss = isNearest && i == plan.probe && !search.isBehind;
-    probeAt(search, i).target = newTarget(search, probeAt(search, i), mayMiss ? max(plan.keep, plan.efRuntime) : 0);
-    if (probeAt(search, i).target == null) return false;
+    if (!addTarget(search, probeAt(search, i), mayMiss ? max(plan.keep, plan.efRuntime) : 0)) return false;
   }
   const screen = isNearest ? targetAt(search, plan.probe) : requiredRange(search, queryOf(search));
-  if (!search.isBehind) search.screen = screen;
+  if (!search.isBehind) search.screen = changetype<usize>(screen);
   if (plan.keep == 0 && (isNearest || countAtOnce(search))) search.cursor = search.rowLimit;
   return true;
 }
@@ -72,7 +71,7 @@ export function hasScanned(search: Search): bool {
 
 /** Goes on until `until`. Returns false if out of memory. */
 export function scanRows(search: Search, until: u64): bool {
-  const screen = search.screen;
+  const screen = changetype<Target | null>(search.screen);
   while (effort < until) {
     search.cursor = nextCandidate(search, search.cursor);
     if (hasScanned(search)) break;

@@ -4,7 +4,6 @@ import { compareSpans, Span, spanData, spanLength } from "../base/span";
 import { keyLength, keyOf, TYPE_HASH, TYPE_MODULE, typeOf } from "../keyspace/item";
 import { FIELD_NOT_INDEXED, FIELD_TEXT } from "../layout/search";
 import { allocateWork } from "../memory/heap";
-import { Codes } from "./codes";
 
 @unmanaged
 export class Field {
@@ -15,8 +14,8 @@ export class Field {
   separator: u32;
   dimensions: u32;
   metric: u32;
-  /** The shard sets it, for an indexed vector field. */
-  codes: Codes | null;
+  /** The shard sets it, for an indexed vector field (codes.ts). */
+  codes: usize;
 }
 
 @unmanaged

@@ -15,12 +15,12 @@ import { effort, STEP_EFFORT } from "./effort";
 import { advance, NO_ROOM, UP_TO_DATE } from "./indexer";
 import { prepareClause } from "./match";
 import {
-  CATCHING_UP, GATHERING, indexOf, Plan, probeAt, probeCount, queryOf, REPLYING, SCANNING, Search,
+  CATCHING_UP, GATHERING, indexOf, Plan, precedes, probeAt, probeCount, queryOf, REPLYING, SCANNING, Search,
 } from "./plan";
 import { POSTING_MAX } from "./postings";
 import { beginReply, continueReply } from "./reply";
 import { freeResults } from "./results";
-import { CHANGED, firstIndex, Index, precedes, queueOf, RETIRED } from "./rows";
+import { CHANGED, firstIndex, Index, queueOf, RETIRED } from "./rows";
 import { beginScan, hasScanned, scanRows } from "./scan";
 import { copyBlock, locateTexts, mainRecord } from "./schema";
 
@@ -139,7 +139,7 @@ function endSearch(job: SearchJob): void {
   freeCandidates(search);
   freeResults(search);
   for (let i: u32 = 0; i < probeCount(search); i++) {
-    if (probeAt(search, i).target != null) free(changetype<usize>(probeAt(search, i).target));
+    if (probeAt(search, i).target != 0) free(probeAt(search, i).target);
   }
   free(search.block);
   free(changetype<usize>(search));

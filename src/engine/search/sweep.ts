@@ -8,11 +8,11 @@ import { addCandidate } from "./candidates";
 import { freeDirectory, releaseCell } from "./column";
 import { Content } from "./content";
 import { addEffort, effort, STEP_EFFORT } from "./effort";
-import { nextSearch } from "./plan";
+import { firstSearch, nextSearch, precedes } from "./plan";
 import { isComplete, updatePostings } from "./postings";
 import {
-  CHANGED, countBytes, CURRENT, firstIndex, freeContent, freeIndex, freeRow, Index, nextIndex, precedes, queueOf,
-  REMOVED, removeRow, RETIRED, Row, rowAt, setStatus, swapContent, Update,
+  CHANGED, countBytes, CURRENT, firstIndex, freeContent, freeIndex, freeRow, Index, nextIndex, queueOf, REMOVED,
+  removeRow, RETIRED, Row, rowAt, setStatus, swapContent, Update,
 } from "./rows";
 
 /** An evicted key's rows are freed at once, up to this effort. */
@@ -27,7 +27,7 @@ export function beginUpdate(index: Index, update: Update, row: Row, content: Con
   update.field = 0;
   update.offset = 0;
   update.isAdding = false;
-  for (let search = index.searches; search != null; search = nextSearch(search)) addCandidate(search, row.id);
+  for (let search = firstSearch(index); search != null; search = nextSearch(search)) addCandidate(search, row.id);
   addEffort(300);
 }
 
@@ -70,7 +70,7 @@ export function sweepEvicted(): void {
 /** Returns false if there is nothing to do. */
 function sweepRow(index: Index, until: u64): bool {
   const retired = queueOf(index, RETIRED).first;
-  const oldest = index.searches;
+  const oldest = firstSearch(index);
   const removed = queueOf(index, REMOVED).first;
   if (retired != null && (oldest == null || precedes(retired, oldest))) removeRow(index, retired);
   else if (index.removing.row != null) continueUpdate(index, index.removing, until);
@@ -84,7 +84,7 @@ function sweepRow(index: Index, until: u64): bool {
 /** Leaves an index that is in no list to be freed in steps. Its searches end. */
 export function dropIndex(index: Index): void {
   const s = state();
-  for (let search = index.searches; search != null; search = nextSearch(search)) {
+  for (let search = firstSearch(index); search != null; search = nextSearch(search)) {
     search.isVoid = true;
     search.index = null;
   }

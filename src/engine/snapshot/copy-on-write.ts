@@ -10,7 +10,7 @@
 import { journalItem } from "../unit/journal";
 import { isJournaling } from "../unit/records";
 import { copyBytes } from "../base/bytes";
-import { followChange, isExporting } from "../bins/follow";
+import { followChange } from "../bins/follow";
 import { binOfItem, isHiddenState } from "../bins/table";
 import { clock } from "../command/context";
 import { countsOnlyChanges } from "../eviction/queues";
@@ -31,7 +31,7 @@ import {
 } from "../layout/snapshot";
 import { hasLevel, LEVEL_8 } from "../level";
 import { noteForIndexes } from "../search/follow";
-import { BIN_STATES, DATABASE_COUNT, SNAPSHOT_BINS, SNAPSHOT_MAP, state } from "../state";
+import { BIN_STATES, DATABASE_COUNT, isExporting, SNAPSHOT_BINS, SNAPSHOT_MAP, state } from "../state";
 import { encodedBytes } from "../tags/encoded";
 import { isGone, marksWithTags, tagsOf } from "../tags/tag-set";
 import { cloneVersion, versionNodeBytes, versionSize } from "../value/any-version";

@@ -2,9 +2,9 @@
  * Frees the keys of invalidated tags. They count as expired already, so replicas may do it at any time. It also tells
  * an export of the keys that have become stale.
  */
-import { followChange, isExporting } from "../bins/follow";
+import { followChange } from "../bins/follow";
 import { noteExpired, removeByAddress } from "../keyspace/keys";
-import { state } from "../state";
+import { isExporting, state } from "../state";
 import { dropIfUnused, Tag } from "./tag";
 import { TagSet } from "./tag-set";
 

@@ -6,14 +6,13 @@
  */
 import { copyBytes } from "../base/bytes";
 import { Span, span, spanData, spanLength } from "../base/span";
-import { isExporting } from "../bins/follow";
 import { hashOf } from "../index/hash";
 import { dropTable, findSlot, insert, remove, Root, slotOf } from "../index/table";
 import { rootOf } from "../keyspace/databases";
 import { formatItem, keyLength, keyOf, overhead } from "../keyspace/item";
 import { PAGE, SCRATCH_TAG } from "../layout/memory";
 import { allocateWork, free, sizeOf } from "../memory/heap";
-import { state, TAG_INDEX } from "../state";
+import { isExporting, state, TAG_INDEX } from "../state";
 import { isJournaling, journalBytes } from "../unit/records";
 
 /** An item without a value follows, for the index. Its key is the physical database's byte and the name. */

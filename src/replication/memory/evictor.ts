@@ -125,7 +125,7 @@ export class Evictor {
   /** Called when the log is turned off. The engine then enforces `maxmemory` again. */
   stop(): void {
     this.#isStopped = true;
-    this.#stopIndexing(false);
+    this.#limitIndexing(false, 0);
     for (const end of this.#unlisten) end();
     this.#releaseDatabases();
   }
@@ -186,7 +186,7 @@ export class Evictor {
     // A snapshot has an overshoot of its own, or what the operator has given it.
     const ofSnapshots = Math.max(0, snapshots - Math.max(overshoot, config.current.snapshotMemory));
     const isOutOfRoom = this.#isOutOfRoom(total, budget);
-    this.#stopIndexing(isOutOfRoom && total > budget + INDEX_EXCESS_BYTES * ports.length);
+    this.#limitIndexing(isOutOfRoom, total - budget);
     const data = isOutOfRoom ? Math.min(total, budget) : total;
     const excess = Math.max(shardExcess, data + ofSnapshots - target - overshoot / 2);
     const beyondSlack = data - budget - slackOf(budget, ports.length);
@@ -198,10 +198,12 @@ export class Evictor {
   }
 
   /** Search indexes grow outside the log, so the gate does not stop them. */
-  #stopIndexing(stops: boolean): void {
+  #limitIndexing(isOutOfRoom: boolean, excess: number): void {
+    const { ports } = this.#options;
+    const stops = isOutOfRoom && excess > INDEX_EXCESS_BYTES * ports.length;
     if (stops === this.#stopsIndexing) return;
     this.#stopsIndexing = stops;
-    for (const { engine } of this.#options.ports) engine.exports.stopIndexing(stops);
+    for (const { engine } of ports) engine.exports.stopIndexing(stops);
   }
 
   #spareOf(limit: number): number {

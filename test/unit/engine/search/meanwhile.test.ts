@@ -12,7 +12,7 @@ const VECTOR = floatBytes([1, 0]);
 
 /** Calls `write` between the steps of a search, and frees what it has removed. Returns the reply and the calls. */
 async function searchAmid(stack: Stack, args: Arg[], write: () => Arg[][]): Promise<[string, number]> {
-  const [reader, writer] = [stack.connect(), stack.connect()];
+  const reader = stack.connect();
   reader.send(request('FT.SEARCH', 'i', ...args));
   while (stack.shards[0]?.exports.suspendedBatches() === 0) {
     stack.step();
@@ -21,10 +21,11 @@ async function searchAmid(stack: Stack, args: Arg[], write: () => Arg[][]): Prom
   let rounds = 0;
   do {
     stack.step();
-    writer.send(Buffer.concat(write().map((words) => request(...words))));
+    // An earlier connection may still be waiting for a reply.
+    stack.connect().send(Buffer.concat(write().map((words) => request(...words))));
     stack.step();
     await new Promise(setImmediate);
-    if (rounds++ % 2 === 0 && stack.shards[0]?.exports.isChanging() === 0) stack.shards[0].exports.housekeep();
+    if (rounds++ % 3 !== 2) housekeep(stack);
   } while (stack.shards[0]?.exports.suspendedBatches() !== 0);
   await stack.settle();
   return [reader.takeBytes().toString('latin1'), rounds];
@@ -36,7 +37,7 @@ describe('a search amid writes', () => {
   it.each([
     ['hel*'],
     ['@tag:{a|b}'],
-    ['%%hello%%'],
+    ['%%helm%%'],
     ['@n:[0 +inf]'],
     [`*=>[KNN ${DOCUMENTS} @v $v]`],
     ['@v:[VECTOR_RANGE 9 $v]'],
@@ -46,7 +47,9 @@ describe('a search amid writes', () => {
     const keys = names('d:', DOCUMENTS);
     let version = 0;
     const store = (key: string): Arg[] => {
-      const [text, tag] = [random.pick(['hello', 'helm', 'help']), random.pick(['a', 'b'])];
+      // So many words make the search read its postings in several steps, between which a document changes sides.
+      const text = names(random.pick(['hela', 'helz']), query === 'hel*' ? 20 : 1).join(' ');
+      const tag = random.pick(['a', 'b']);
       return ['HSET', key, 'text', text, 'tag', tag, 'n', ++version, 'v', floatBytes(randomVector(random, 2))];
     };
     await createIndex(
@@ -54,15 +57,26 @@ describe('a search amid writes', () => {
       'PREFIX 1 d: SCHEMA text TEXT tag TAG n NUMERIC v VECTOR FLAT 6 TYPE FLOAT32 DIM 2 DISTANCE_METRIC COSINE',
     );
     await sendMany(stack, DOCUMENTS, (i) => store(keys[i] as string));
+    housekeep(stack);
     const rewrite = (key: string): Arg[][] =>
       random.pick([
         [store(key)],
         [['MULTI'], ['DEL', key], store(key), ['EXEC']],
-        // The search within the transaction frees nothing, but indexes the state between its writes.
-        [['MULTI'], ['DEL', key], ['FT.SEARCH', 'i', '@tag:{none}'], store(key), ['EXEC']],
-        [store('other'), ['RENAME', 'other', key]],
+        [store(`new${key}`), ['COPY', `new${key}`, key, 'REPLACE']],
       ]);
-    const write = () => Array.from({ length: 20 }, () => rewrite(random.pick(keys))).flat();
+    // A search within a transaction indexes the state between its writes.
+    const halfway = (key: string): Arg[][] => [
+      ['MULTI'],
+      store(key),
+      ['DEL', key],
+      ['FT.SEARCH', 'i', 'none'],
+      store(key),
+      ['EXEC'],
+    ];
+    const write = () => [
+      ...Array.from({ length: 30 }, () => rewrite(random.pick(keys))).flat(),
+      ...halfway(random.pick(keys)),
+    ];
     const [reply, rounds] = await searchAmid(stack, [query, 'PARAMS', 2, 'v', VECTOR, ...everything], write);
     expect(rounds).toBeGreaterThan(3);
     expect(resultsOf(reply).keys.toSorted()).toEqual(keys.toSorted());
@@ -74,6 +88,7 @@ describe('a search amid writes', () => {
     const random = new Random(2);
     await createIndex(stack, 'SCHEMA tag TAG');
     await sendMany(stack, DOCUMENTS, (i) => ['HSET', `d:${i}`, 'tag', 'a']);
+    housekeep(stack);
     const change = (key: string): Arg[] =>
       random.pick([
         ['DEL', key],
@@ -81,7 +96,7 @@ describe('a search amid writes', () => {
         ['HSET', key, 'tag', 'b'],
       ]);
     const write = () => Array.from({ length: 300 }, () => change(`d:${random.below(DOCUMENTS)}`));
-    const [reply, rounds] = await searchAmid(stack, ['@tag:{a}', ...everything], write);
+    const [reply, rounds] = await searchAmid(stack, ['@tag:{a}', 'SORTBY', 'tag', ...everything], write);
     const { total, keys, documents } = resultsOf(reply);
     expect(rounds).toBeGreaterThan(3);
     expect([new Set(keys).size, keys.length]).toEqual([total, total]);
