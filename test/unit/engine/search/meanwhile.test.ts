@@ -37,7 +37,7 @@ describe('a search amid writes', () => {
   it.each([
     ['hel*'],
     ['@tag:{a|b}'],
-    ['%%helm%%'],
+    ['%helm%'],
     ['@n:[0 +inf]'],
     [`*=>[KNN ${DOCUMENTS} @v $v]`],
     ['@v:[VECTOR_RANGE 9 $v]'],
@@ -47,8 +47,9 @@ describe('a search amid writes', () => {
     const keys = names('d:', DOCUMENTS);
     let version = 0;
     const store = (key: string): Arg[] => {
-      // So many words make the search read its postings in several steps, between which a document changes sides.
-      const text = names(random.pick(['hela', 'helz']), query === 'hel*' ? 20 : 1).join(' ');
+      // The search takes several steps for these postings. Meanwhile the other documents change sides.
+      const isBetween = query === 'hel*' && /[0-4]$/.test(key);
+      const text = isBetween ? names('helm', 40).join(' ') : random.pick(['hela', 'helz']);
       const tag = random.pick(['a', 'b']);
       return ['HSET', key, 'text', text, 'tag', tag, 'n', ++version, 'v', floatBytes(randomVector(random, 2))];
     };
