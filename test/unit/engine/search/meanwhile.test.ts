@@ -49,7 +49,7 @@ describe('a search amid writes', () => {
     const store = (key: string): Arg[] => {
       // The search takes several steps for these postings. Meanwhile the other documents change sides.
       const isBetween = query === 'hel*' && /[0-4]$/.test(key);
-      const text = isBetween ? names('helm', 40).join(' ') : random.pick(['hela', 'helz']);
+      const text = isBetween ? names('helm', 120).join(' ') : random.pick(['hela', 'helz']);
       const tag = random.pick(['a', 'b']);
       return ['HSET', key, 'text', text, 'tag', tag, 'n', ++version, 'v', floatBytes(randomVector(random, 2))];
     };
