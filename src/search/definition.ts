@@ -42,7 +42,7 @@ export interface VectorField extends CommonField {
   readonly efRuntime: number;
 }
 
-export interface PlainField extends CommonField {
+interface PlainField extends CommonField {
   readonly type: 'NUMERIC' | 'GEO';
 }
 

@@ -64,10 +64,15 @@ it('a released resident keeps its clients, and long values reach the guests', as
   const second = await start('b', options);
   const client = second.client();
   await expect.poll(() => votersAt(first)).toEqual(['ab']);
+  await call(first, 'FT.CREATE', 'early', 'SCHEMA', 't', 'TAG');
   const third = await start('c', options);
   await expect.poll(() => votersAt(third)).toEqual(['Ab', 'Bc', 'Ca']);
   await client.set('key', 'value');
   await client.close();
+
+  // A search needs the index in every group, whether that was founded before it or after.
+  await call(third, 'FT.CREATE', 'late', 'SCHEMA', 't', 'TAG');
+  for (const index of ['early', 'late']) expect(await call(second, 'FT.SEARCH', index, '*')).toBeInstanceOf(Map);
 
   // More than the tunnel between a host and its guest takes at once.
   const value = 'v'.repeat(12 * 1024 ** 2);
