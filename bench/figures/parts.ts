@@ -32,6 +32,7 @@ const OF_ONE_NODE = {
   tags: { command: 'cache --tags', size: '--rounds 1' },
   types: { command: 'types --only bloom,json --no-redis', size: '--rounds 3 --requests 100000' },
   'json-long': { command: 'types --only json-long --no-redis', size: '--rounds 3' },
+  search: { command: 'search' },
   memory: { command: 'requests --rows memory' },
 };
 

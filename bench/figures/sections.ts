@@ -162,6 +162,42 @@ function typesSection({ types, 'json-long': long }: Stored): string {
   );
 }
 
+function searchSection({ search }: Stored): string {
+  const scans = ['flat/clustered', 'flat/noise', 'hnsw/clustered', 'hnsw/noise'].map((id) => [
+    id.replace(/(.*)\//, (_, kind: string) => `${kind.toUpperCase()}, `),
+    ...['time', 'cpu'].map((kind) => againstCell(figureOf(search, `knn/${id}/${kind}`))),
+    valueCell(search, `knn/${id}/recall`),
+  ]);
+  const graphs = (search?.metrics ?? [])
+    .filter(({ id }) => /^graph\/\d+\/time$/.test(id))
+    .map(({ id, label }) => [
+      label.replace(': time', ''),
+      ...[OURS, 'ef-30', 'ef-100'].flatMap((server) => [
+        valueCell(search, id, server),
+        valueCell(search, id.replace('time', 'recall'), server),
+      ]),
+    ]);
+  const others = [
+    ['HSET until searchable, against VADD: FLAT', againstCell(figureOf(search, 'load/flat/rate'))],
+    ['the same for HNSW', againstCell(figureOf(search, 'load/hnsw/rate'))],
+    ['a TAG query with 10 matches, against a tenth of the documents', againstCell(figureOf(search, 'tag/time'))],
+    ["others' longest GET beside searches of a FLAT field", againstCell(figureOf(search, 'wait/flat/time'))],
+  ];
+  return introduced(
+    '## Search',
+    introduced(
+      `The 10 nearest vectors, against Redis's exact scan, \`VSIM ... TRUTH\`. The vectors are [synthetic](contribute/benchmarks.md#search).
+Clustered ones vary along few directions, as embeddings do. Noise is the worst case for a field declared HNSW.`,
+      tableOf(['', 'time', 'CPU time', 'recall'], scans),
+    ),
+    introduced(
+      "A field declared HNSW, against Redis's real graph of the clustered vectors:",
+      tableOf(['', 'time', 'recall', 'Redis with EF 30', 'recall', 'with EF 100', 'recall'], graphs),
+    ),
+    tableOf(['', 'ratio'], others),
+  );
+}
+
 function replicatedSection({ replicated: run }: Stored): string {
   if (run === undefined) return '';
   const floorRows = REPLICATED_ROWS.filter(({ workload }) => workload.hasFloor).map((row) => [
@@ -293,6 +329,7 @@ export const SECTIONS: readonly ((stored: Stored) => string)[] = [
   threadsSection,
   tagsSection,
   typesSection,
+  searchSection,
   replicatedSection,
   syncedSection,
   networkSection,
