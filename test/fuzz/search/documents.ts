@@ -34,7 +34,8 @@ export const memberOf = ({ path }: Field): string => /m\d+/.exec(path)?.[0] as s
 function drawField(random: Random, on: Definition['on'], position: number): string[] {
   const maybe = (chance: number, ...words: string[]): string[] => (random.chance(chance) ? words : []);
   const type = random.pick(TYPES);
-  const member = `m${position}`;
+  // Two indexes then share only members of one type, and most documents suit both.
+  const member = `m${TYPES.indexOf(type)}${position}`;
   const paths = [`$.${member}`, `$["${member}"]`, ...(type === 'VECTOR' ? [] : [`$.${member}[*]`])];
   const alias = ['AS', random.pick([`f${position}`, `meta.f${position}`, `f-${position}`])];
   const head = on === 'JSON' ? [random.pick(paths), ...alias] : [member, ...maybe(0.5, ...alias)];
@@ -100,7 +101,11 @@ export function drawJsonValue(random: Random, field: Field): unknown {
 }
 
 /** The command that stores a whole document. */
-export function drawDocument(random: Random, { on, fields }: Definition, key: ByteString): ByteString[] {
+export function drawDocument(
+  random: Random,
+  { on, fields }: Pick<Definition, 'on' | 'fields'>,
+  key: ByteString,
+): ByteString[] {
   const present = fields.filter(() => random.chance(0.85));
   const other = 'o'.repeat(random.chance(0.01) ? 70_000 : 3);
   if (on === 'HASH')

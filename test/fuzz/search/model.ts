@@ -64,7 +64,7 @@ function termsOf({ stopWords }: Definition, field: Field, text: ByteString): Byt
 function numbersOf(field: Field, value: unknown, isJson: boolean): number[] | undefined {
   if (field.type === 'GEO') {
     const [longitude = Number.NaN, latitude = Number.NaN] =
-      typeof value === 'string' ? value.split(/[, ]/).map(parsed) : [];
+      typeof value === 'string' ? value.split(/[, ](.*)/s).map(parsed) : [];
     return Math.abs(longitude) <= 180 && Math.abs(latitude) < 85
       ? [...positionOf(geohashOf([longitude, latitude]))]
       : undefined;

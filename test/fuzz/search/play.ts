@@ -127,12 +127,15 @@ class SearchPlayer implements Player {
   }
 
   #document(key = this.#key()): Words {
-    return drawDocument(this.#random, this.#random.pick(this.#definitions), key);
+    const { on } = this.#random.pick(this.#definitions);
+    const fields = this.#definitions.flatMap((definition) => (definition.on === on ? definition.fields : []));
+    return drawDocument(this.#random, { on, fields }, key);
   }
 
-  async #define(position: number): Promise<void> {
+  async #define(position: number, loads: boolean): Promise<void> {
     const source = drawSchema(this.#random, NAMES[position] as string);
     this.#definitions[position] = parseDefinition(source);
+    if (loads) await this.#send(several(this.#keys, (number) => this.#document(this.#key(number))));
     const [, created] = await this.#send([
       ['FT.DROPINDEX', source[0] as string],
       ['FT.CREATE', ...source],
@@ -146,7 +149,7 @@ class SearchPlayer implements Player {
     this.#tag = random.chance(0.15) ? '{t}' : '';
     // A flush would end the move that is going on.
     await this.#send([this.#mode === 'groups' ? ['DELMATCH', '*'] : [random.pick(['FLUSHALL', 'FLUSHDB'])]]);
-    for (const position of NAMES.keys()) await this.#define(position);
+    for (const position of NAMES.keys()) await this.#define(position, false);
     await this.#send(several(this.#keys, (number) => this.#document(this.#key(number))));
   }
 
@@ -243,7 +246,7 @@ class SearchPlayer implements Player {
   async #expire(): Promise<void> {
     const random = this.#random;
     const expiries = several(4, (): Words => {
-      const fields = ['other', ...several(7, (i) => `m${i}`)].filter(() => random.chance(0.7));
+      const fields = ['other', ...random.pick(this.#definitions).fields.map(memberOf)].filter(() => random.chance(0.7));
       const ofFields = ['HPEXPIRE', this.#key(), `${TTL_MS}`, 'FIELDS', `${fields.length}`, ...fields];
       return random.chance(0.5) ? ofFields : ['PEXPIRE', this.#key(), `${TTL_MS}`];
     });
@@ -306,12 +309,12 @@ class SearchPlayer implements Player {
   async round(number: number): Promise<void> {
     const random = this.#random;
     if (number === 0 || random.chance(this.#keys > 1000 ? 0.2 : 0.04)) await this.#restart();
-    if (random.chance(0.1)) await this.#define(random.below(NAMES.length));
+    if (random.chance(0.1)) await this.#define(random.below(NAMES.length), random.chance(0.7));
     if (random.chance(0.15)) await this.#expire();
     const writes: Words[] = [];
     for (let left = random.below(12); left > 0; left--) writes.push(...(await this.#write()));
-    if (this.#mode === 'evicting') {
-      const filler = several(4 * this.#shards, (i) => ['SET', `filler${number}:${i}`, 'f'.repeat(100_000)]);
+    if (this.#mode === 'evicting' && random.chance(0.3)) {
+      const filler = several(10 * this.#shards, (i) => ['SET', `filler${number}:${i}`, 'f'.repeat(100_000)]);
       await this.#send([...writes.splice(0), ...filler]);
     }
     const definition = random.pick(this.#definitions);
@@ -324,6 +327,7 @@ class SearchPlayer implements Player {
       .filter(([key]) => definition.prefixes.some((prefix) => key.startsWith(prefix)))
       .map(([key, members]) => documentOf(definition, key, members));
     const again = random.chance(0.3) ? await this.#readWhileRewritten(definition, documents, reads) : replies;
+    // The scan must have seen the same keys as the searches.
     if ((await this.#evictions()) !== evictions) return;
     for (const own of new Set([replies, again])) check(definition, documents, requests, own);
   }
