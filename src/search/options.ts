@@ -8,8 +8,8 @@ import { Scanner, shown } from './scanner.js';
 import { circle, range } from './values.js';
 
 /** LIMIT's offset and count together. */
-export const RESULTS_MAX = 100_000;
-export const RETURNED_MAX = 256;
+const RESULTS_MAX = 100_000;
+const RETURNED_MAX = 256;
 const FILTERS_MAX = 32;
 const DIALECT_MAX = 4;
 

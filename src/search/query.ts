@@ -11,12 +11,12 @@ import { NAME, numberOf, QUERY_BYTES_MAX, Scanner, shown, unescaped, WORD, WORDS
 import { circle, comparison, quoted, range, starred, tag, vector, WILDCARD, type Word } from './values.js';
 
 /** The shards evaluate a query recursively. */
-export const DEPTH_MAX = 64;
+const DEPTH_MAX = 64;
 /** Words, tags, ranges and operators. */
-export const TERMS_MAX = 2048;
+const TERMS_MAX = 2048;
 /** Prefixes, suffixes, infixes and fuzzy words, which are compared with every word of a document. */
-export const PATTERNS_MAX = 64;
-export const NEIGHBOURS_MAX = 10_000;
+const PATTERNS_MAX = 64;
+const NEIGHBOURS_MAX = 10_000;
 const EDITS_MAX = 3;
 const EF_RUNTIME_MAX = 2 ** 20;
 
