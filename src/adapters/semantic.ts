@@ -1,7 +1,7 @@
 /**
  * A cache whose keys are embeddings (docs/guide/semantic-cache.md). An entry has two keys. Its answer is a value of
- * `cached`, with that one's leases, tags and TTL. Its embedding is a hash in a search index, and only leads to the answer.
- * So an embedding that outlives its answer does no harm, and is deleted when a search finds it.
+ * `cached`, with that one's leases, tags and TTL. Its embedding is a hash in a search index, and only leads to the
+ * answer. So an embedding that outlives its answer does no harm, and is deleted when a search finds it.
  */
 import { createHash } from 'node:crypto';
 import { Cache, type CachedOptions, type CacheStats, checkOptions } from '../embed/cache.js';

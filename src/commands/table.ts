@@ -25,8 +25,7 @@ import { KEY_COMMANDS } from './definitions/keys.js';
 import { LISTS } from './definitions/lists.js';
 import { PUBSUB } from './definitions/pubsub.js';
 import { SCRIPTING } from './definitions/scripting.js';
-import { SEARCH_READS } from './definitions/search.js';
-import { SEARCH_INDEXES } from './definitions/search-indexes.js';
+import { SEARCH } from './definitions/search.js';
 import { SENTINEL } from './definitions/sentinel.js';
 import { SERVER } from './definitions/server.js';
 import { SETS } from './definitions/sets.js';
@@ -86,8 +85,7 @@ const ENTRIES: readonly CommandSpec[] = [
   ...STREAMS,
   ...JSON_COMMANDS,
   ...BLOOM,
-  ...SEARCH_INDEXES,
-  ...SEARCH_READS,
+  ...SEARCH,
   ...KEY_COMMANDS,
   ...SORT,
   ...CONNECTION,

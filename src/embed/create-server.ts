@@ -47,7 +47,10 @@ export interface EmbeddedServer extends AsyncDisposable {
   readonly faults: Faults;
   /** Creates an in-process client, which needs no socket. It is closed with the server. */
   client(options?: ClientOptions): Client;
-  /** Removes all keys, functions, indexes and faults, and lets the clock run at the machine's time. Clients and settings stay. */
+  /**
+   * Removes all keys, functions, indexes and faults, and lets the clock run at the machine's time. Clients and settings
+   * stay.
+   */
   reset(): Promise<void>;
   /** Copies the keys, functions and indexes. Writes that arrive meanwhile may be included or not. */
   snapshot(): Promise<Snapshot>;

@@ -9,6 +9,7 @@ import {
   type Definition,
   type Field,
   foldCase,
+  shown,
   type TagField,
   type TextField,
   type VectorField,
@@ -18,7 +19,6 @@ export const PREFIXES_MAX = 64;
 export const STOP_WORDS_MAX = 1024;
 /** All arguments together, each counted with one byte more than it has. */
 export const DEFINITION_BYTES_MAX = 32 * 1024;
-const SHOWN_MAX = 128;
 const EF_RUNTIME = 10;
 const COUNT_MAX = 2 ** 31 - 1;
 
@@ -44,7 +44,6 @@ const ABSENT_OPTIONS = [
   'NOFIELDS',
 ];
 
-const shown = (word: ByteString): string => Buffer.from(word.slice(0, SHOWN_MAX), 'latin1').toString();
 export const absent = (what: string): Failure => new Failure(`ERR ringshard's search has no ${shown(what)}`);
 const tooMany = (most: number, what: string): Failure => new Failure(`ERR an index may have at most ${most} ${what}`);
 export const badValue = (option: string, expected: string): Failure =>

@@ -87,3 +87,8 @@ export function foldCase(text: ByteString): ByteString {
     return lower.length === bytes.length && !letter.includes('\ufffd') ? lower : bytes;
   });
 }
+
+const SHOWN_MAX = 256;
+
+/** A client's word, for an error. */
+export const shown = (text: ByteString): string => Buffer.from(text.slice(0, SHOWN_MAX), 'latin1').toString();

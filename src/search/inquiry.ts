@@ -3,8 +3,8 @@
  * That may ask for a second round.
  */
 import { Failure, type Value } from '../message/value.js';
-import type { Part, Plan } from './plan.js';
-import { decodePart, type PartReply } from './wire.js';
+import type { Found, Part, Plan } from './plan.js';
+import { decodeFound, type FoundReply } from './wire.js';
 
 /** Long work, which yields between its steps. */
 export type Steps<T> = Generator<void, T, void>;
@@ -69,13 +69,12 @@ export class ReplyReader {
     return elements;
   }
 
-  /** The reply of `_search`. */
+  /** The reply of `_search`: four counts, and then the documents from the worst to the best. */
   *part(): Steps<Part> {
-    let left = this.#head();
-    const counts: Element[] = [];
-    for (; counts.length < 4; left--) counts.push(yield* this.next());
-    const found: Part['found'][number][] = [];
-    for (; left > 0; left--) found.push(...decodePart([...counts, yield* this.next()] as unknown as PartReply).found);
-    return { ...decodePart(counts as unknown as PartReply), found: found.reverse() };
+    const length = this.#head();
+    const [total, failures, bytes, postings] = [this.#head(), this.#head(), this.#head(), this.#head()];
+    const found: Found[] = [];
+    while (4 + found.length < length) found.push(decodeFound((yield* this.next()) as unknown as FoundReply));
+    return { total, failures, bytes, postings, found: found.reverse() };
   }
 }

@@ -1,10 +1,10 @@
 /** The options of FT.SEARCH. */
 import { Failure } from '../message/value.js';
 import { absent, badValue, Words } from './create.js';
-import type { ByteString, Definition, Field } from './definition.js';
+import { type ByteString, type Definition, type Field, shown } from './definition.js';
 import type { Query } from './plan.js';
 import type { QueryOptions } from './query.js';
-import { Scanner, shown } from './scanner.js';
+import { Scanner } from './scanner.js';
 import { circle, range } from './values.js';
 
 /** LIMIT's offset and count together. */

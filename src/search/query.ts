@@ -5,9 +5,9 @@
  *   2   query = or [KNN]  or = and ('|' and)*  and = unit+              unit = ('-' | '~' | '@f:') unit | atom
  */
 import { PROBES_MAX } from '../engine/layout/search.js';
-import { type ByteString, type Definition, type Field, foldCase, type VectorField } from './definition.js';
+import { type ByteString, type Definition, type Field, foldCase, shown, type VectorField } from './definition.js';
 import type { Probe, Query } from './plan.js';
-import { NAME, numberOf, QUERY_BYTES_MAX, Scanner, shown, unescaped, WORD, WORDS } from './scanner.js';
+import { NAME, numberOf, QUERY_BYTES_MAX, Scanner, unescaped, WORD, WORDS } from './scanner.js';
 import { circle, comparison, quoted, range, starred, tag, vector, WILDCARD, type Word } from './values.js';
 
 /** The shards evaluate a query recursively. */

@@ -1,16 +1,14 @@
 /** Where the acceptor and the units begin FT.SEARCH and FT.INFO. */
 import type { Command } from '../commands/table.js';
 import { Failure } from '../message/value.js';
-import type { ByteString, Definition } from './definition.js';
+import { type ByteString, type Definition, shown } from './definition.js';
 import { UNKNOWN_INDEX } from './indexes.js';
 import { Info } from './info.js';
 import type { Inquiry } from './inquiry.js';
-import { shown } from './scanner.js';
 import { Search } from './search.js';
 
 const ARGUMENTS_MAX = 4096;
 const REQUEST_BYTES_MAX = 512 * 1024;
-const NAME_SHOWN_MAX = 256;
 
 export const OTHER_DATABASE: Failure = new Failure('ERR search indexes exist only in database 0');
 
@@ -29,7 +27,7 @@ export function wordsOf(args: readonly Uint8Array[]): ByteString[] {
 
 /** Libraries compare these texts. */
 export function noSuchIndex({ name }: Command, index: ByteString): Failure {
-  return new Failure(name === 'ft.info' ? UNKNOWN_INDEX : `${shown(index, NAME_SHOWN_MAX)}: no such index`);
+  return new Failure(name === 'ft.info' ? UNKNOWN_INDEX : `${shown(index)}: no such index`);
 }
 
 /** `args` begin with the index's name. Throws a Failure. */

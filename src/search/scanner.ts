@@ -1,10 +1,10 @@
 /** The words, numbers and parameters of a query, and the errors that name a position in it. */
 import { Failure } from '../message/value.js';
-import type { ByteString } from './definition.js';
+import { type ByteString, shown } from './definition.js';
 
 /** Of a query, with each parameter that it uses as a word. */
 export const QUERY_BYTES_MAX = 64 * 1024;
-const SHOWN_MAX = 32;
+const NEAR_BYTES_MAX = 32;
 
 const LETTER = String.raw`(?:[\w\x80-\xff]|\\[^])`;
 const DECIMAL = String.raw`(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?`;
@@ -21,10 +21,6 @@ const GAPS = [new RegExp(`(?:${IGNORED}|')*`, 'y'), new RegExp(`(?:${IGNORED}|(?
 const SPACE = /[\0-\x20]*/y;
 
 export const unescaped = (text: ByteString): ByteString => text.replace(/\\(.)/gs, '$1');
-
-/** A client's word, for an error. */
-export const shown = (text: ByteString, limit = SHOWN_MAX): string =>
-  Buffer.from(text.slice(0, limit), 'latin1').toString();
 
 /** NaN unless the whole text is a number. */
 export function numberOf(text: ByteString): number {
@@ -49,7 +45,7 @@ export class Scanner {
   }
 
   fail(what = 'Syntax error', at = this.at): never {
-    const near = /^.[^\0-\x20]*/s.exec(this.text.slice(at, at + SHOWN_MAX))?.[0];
+    const near = /^.[^\0-\x20]*/s.exec(this.text.slice(at, at + NEAR_BYTES_MAX))?.[0];
     throw new Failure(`${what} at offset ${at} near ${near === undefined ? 'the end' : shown(near)}`);
   }
 

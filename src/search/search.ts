@@ -1,12 +1,11 @@
 /** FT.SEARCH: the plan for the shards, the merging of their documents, and the reply. */
 import { Failure, Status } from '../message/value.js';
 import { absent } from './create.js';
-import { type ByteString, bytesOf, type Definition, type Field } from './definition.js';
+import { type ByteString, bytesOf, type Definition, type Field, shown } from './definition.js';
 import type { Inquiry, Steps, Writer } from './inquiry.js';
 import { SearchOptions } from './options.js';
 import type { Found, Order, Part, Plan, Query } from './plan.js';
 import { joined, type ParsedQuery, parseQuery } from './query.js';
-import { shown } from './scanner.js';
 
 type Comparison = (a: Found, b: Found) => number;
 type Run = Pick<Part, 'total' | 'found'>;

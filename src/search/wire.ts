@@ -4,7 +4,7 @@
  */
 import * as L from '../engine/layout/search.js';
 import type { ByteString, Field, Index } from './definition.js';
-import type { Found, Part, Plan, Query } from './plan.js';
+import type { Found, Plan, Query } from './plan.js';
 
 type Reference = readonly [offset: number, count: number];
 
@@ -173,12 +173,15 @@ export function encodePlan(indexId: number, plan: Plan): Buffer {
   return block.end(record([plan.timeoutMs], references, integers));
 }
 
-type FoundReply = readonly [numbers: Buffer, key: Buffer, text: Buffer | null, content: (Buffer | null)[] | null];
+/** A document in the reply of `_search`, with its bulk strings as buffers. */
+export type FoundReply = readonly [
+  numbers: Buffer,
+  key: Buffer,
+  text: Buffer | null,
+  content: (Buffer | null)[] | null,
+];
 
-/** The reply of `_search`, with its bulk strings as buffers. The documents are in reverse order. */
-export type PartReply = readonly [total: number, failures: number, bytes: number, postings: number, ...FoundReply[]];
-
-function decodeFound([numbers, key, text, content]: FoundReply): Found {
+export function decodeFound([numbers, key, text, content]: FoundReply): Found {
   const number = numbers.readDoubleLE(8);
   return {
     key,
@@ -187,10 +190,6 @@ function decodeFound([numbers, key, text, content]: FoundReply): Found {
     distances: Array.from({ length: L.PROBES_MAX }, (_, probe) => numbers.readFloatLE(16 + 4 * probe)),
     content: content ?? undefined,
   };
-}
-
-export function decodePart([total, failures, bytes, postings, ...found]: PartReply): Part {
-  return { total, failures, bytes, postings, found: found.map(decodeFound).reverse() };
 }
 
 const FAILURES = new Map([

@@ -2,7 +2,6 @@
  * FT.CREATE, FT.DROPINDEX, FT._LIST and FT._DEFINITIONS. With a log, a change is checked for the client and proposed,
  * and then runs on every node as a local change. partition/everywhere/indexes.ts takes it to all groups.
  */
-
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import { OOM } from '../../acceptor/scheduling/gate.js';
@@ -24,6 +23,7 @@ import { INDEX_DIFFERS, INDEX_EXISTS, INDEXES_MAX, type SearchParts, UNKNOWN_IND
 import type { ScriptParts } from '../../transactions/scripts/scripts.js';
 import { deleteScanned } from '../cache/delete-matching.js';
 import { waiting } from '../partition/everywhere/helpers.js';
+import { catchUp } from './shards.js';
 
 type Parts = Environment &
   RequestParts &
@@ -39,15 +39,6 @@ const INDEX_PATHS = commandId('_index-paths');
 const TYPE_NAMES = { HASH: 'hash', JSON: 'ReJSON-RL' };
 
 const concernsGroups = ({ server, client }: Context): boolean => server.groups.isPartitioned && !client.isLink;
-
-/** With a log, waits until this node has all acknowledged changes. */
-async function catchUp(context: Context): Promise<void> {
-  const log = context.server.replication();
-  if (log === undefined) return;
-  await waiting(context, context.command.flags.has('write') ? log.confirmed() : log.readable()).catch((error) => {
-    throw new Failure((error as Error).message);
-  });
-}
 
 async function currentDefinitions(context: Context): Promise<readonly Definition[]> {
   const { server } = context;

@@ -25,10 +25,11 @@ const REPLY_BYTES_MAX = 2 ** 30;
 const COPY_STEP = 128 * 1024;
 
 /** With a log, waits until this node has all acknowledged changes. */
-export async function catchUp(context: Context): Promise<void> {
+export async function catchUp(context: CommandContext<ClusterParts>): Promise<void> {
   const log = context.server.replication();
   if (log === undefined) return;
-  await waiting(context, log.readable()).catch((error: Error) => Promise.reject(new Failure(error.message)));
+  const isCurrent = context.command.flags.has('write') ? log.confirmed() : log.readable();
+  await waiting(context, isCurrent).catch((error: Error) => Promise.reject(new Failure(error.message)));
 }
 
 export function indexNamed({ server }: Context, command: Command, name: ByteString): Index {

@@ -3,7 +3,6 @@
  * decides which exist. It gains an index first and loses it last, so a change that has failed halfway can be repeated.
  * Only groups with bins of database 0 must follow it: a flush reaches no others.
  */
-
 import type { Reply } from '../../clients/in-process/reply-parser.js';
 import { type Failure, OK, type Status } from '../../message/value.js';
 import { type ByteString, bytesOf, isSameSource, type Source, sourceOf } from '../../search/definition.js';

@@ -35,7 +35,9 @@ function* ask(call: OpenCall, command: Command, shard: number, arg: ByteString, 
   return new ReplyReader(end > TAIL_SIZE ? bytes : Buffer.from(bytes.subarray(start, end)));
 }
 
-/** To the engine, FT.SEARCH and FT.INFO are `_index-source` by other names. With those, it counts the client's command. */
+/**
+ * To the engine, FT.SEARCH and FT.INFO are `_index-source` by other names. With those, it counts the client's command.
+ */
 export function* findIndex(call: OpenCall, command: Command, name: ByteString): Steps<Index | undefined> {
   const reader = yield* ask(call, command, 0, name, command === INDEX_SOURCE ? CONTEXT_UNCOUNTED : 0);
   const [id, ...source] = ((yield* reader.next()) ?? []) as [number?, ...Buffer[]];

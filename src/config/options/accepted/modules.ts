@@ -7,7 +7,10 @@ import { accepted, type Option } from '../option.js';
 /** File names of the modules bundled with Redis 8 and Valkey, which only add data types and search. */
 const DATA_MODULE = /^(redisbloom|redisearch|rejson|redistimeseries|(lib)?(valkey[_-]?)?(bloom|search|json))\.so$/;
 
-/** A data module is safe to ignore: its commands are built in, or just fail. Any other module may control access, so it is refused. */
+/**
+ * A data module is safe to ignore: its commands are built in, or just fail. Any other module may control access, so it
+ * is refused.
+ */
 export const MODULES = {
   loadmodule: accepted(
     wordLines({
