@@ -13,10 +13,13 @@ const UNSET = 0;
 
 /** A record: doubles, then references, then integers. */
 function record(doubles: readonly number[], references: readonly Reference[], integers: readonly number[]): Buffer {
-  const words = [...references.flat(), ...integers];
-  const bytes = Buffer.alloc((8 * doubles.length + 4 * words.length + 7) & ~7);
-  for (const [i, double] of doubles.entries()) bytes.writeDoubleLE(double, 8 * i);
-  for (const [i, word] of words.entries()) bytes.writeUInt32LE(word, 8 * doubles.length + 4 * i);
+  const size = 8 * (doubles.length + references.length + Math.ceil(integers.length / 2));
+  const bytes = Buffer.allocUnsafe(size);
+  let at = 0;
+  for (const double of doubles) at = bytes.writeDoubleLE(double, at);
+  for (const [offset, count] of references) at = bytes.writeUInt32LE(count, bytes.writeUInt32LE(offset, at));
+  for (const integer of integers) at = bytes.writeUInt32LE(integer, at);
+  if (at < size) bytes.writeUInt32LE(0, at);
   return bytes;
 }
 

@@ -6,12 +6,13 @@
  */
 import { spanData } from "../base/span";
 import { now } from "../command/context";
+import { QUERY_ALL } from "../layout/search";
 import { allocateWork } from "../memory/heap";
 import { Codes } from "./codes";
 import { cellAt, endOfPage, placeOfCell } from "./column";
 import { vectorOf } from "./content";
 import { addEffort } from "./effort";
-import { indexOf, Probe, probeAt, Search } from "./plan";
+import { indexOf, Probe, probeAt, queryOf, Search } from "./plan";
 import { CURRENT, findDocument } from "./rows";
 import { Field, fieldAt } from "./schema";
 import {
@@ -20,10 +21,10 @@ import {
 } from "./vectors";
 
 /** The estimates that are kept, for each wanted neighbour or unit of EF_RUNTIME. */
-const ESTIMATES_EACH: u64 = 50;
+const ESTIMATES_EACH: u64 = 20;
 const NEIGHBOURS_MIN: u32 = 10;
 /** The signs pay only if there are this many rows for each kept estimate. */
-const ROWS_PER_ESTIMATE: u64 = 20;
+const ROWS_PER_ESTIMATE: u64 = 50;
 
 export const NEAR: u32 = 1 << 31;
 
@@ -50,6 +51,8 @@ export class Target {
   estimateCount: u32;
   /** Of the row that `nextNear` has returned. */
   estimate: f32;
+  /** All rows match, so an estimate is kept without the cache misses of testing its row. */
+  isUnfiltered: bool;
 }
 
 @inline
@@ -86,6 +89,7 @@ export function addTarget(search: Search, probe: Probe, neighbours: u32): bool {
     target.cosines = block + cosinesAt;
     target.estimates = block + estimatesAt;
     target.estimateCount = <u32>estimates;
+    target.isUnfiltered = queryOf(search).kind == QUERY_ALL && indexOf(search).expiringRows == 0;
     for (let i: u32 = 0; i < target.estimateCount; i++) store<f32>(target.estimates + (i << 2), Infinity);
   }
   roundVector<i16>(target.rounded, target.vector, field, queryLevels(field));
@@ -123,13 +127,16 @@ function scanSigns(target: Target, cell: usize, id: u32, end: u32): u32 {
   const signs = changetype<Signs>(target.signs);
   const cosines = target.cosines;
   const bytes = signBytes(target.field);
-  const limit = load<f32>(target.estimates);
+  let limit = load<f32>(target.estimates);
   for (; id < end; id++, cell += SIGNS_HEADER + bytes) {
     if (load<u32>(cell) == 0) continue;
     const estimate = estimateOf(signs, changetype<Signs>(cell), cosines, bytes);
     if (estimate > limit) continue;
     target.estimate = estimate;
-    break;
+    if (!target.isUnfiltered || scanBytes(target, cellAt(target.codes.bytes, id), id, id + 1) == id) break;
+    addEffort(target.field.dimensions / 4);
+    keepEstimate(target);
+    limit = load<f32>(target.estimates);
   }
   return id;
 }
