@@ -20,9 +20,15 @@ interface Point {
   readonly vector: Buffer;
 }
 
+export interface Neighbour {
+  readonly id: string;
+  readonly distance: number;
+}
+
 type Words = readonly (string | Buffer)[];
 
 const METRICS = ['cosine', 'ip', 'l2'];
+const NO_EXPIRY = -1;
 
 /** The strings and numbers of a reply, in order. Clients give a map of RESP3 as an array, an object or a Map. */
 function leavesOf(reply: unknown): string[] {
@@ -71,10 +77,15 @@ export class EmbeddingIndex {
     return Buffer.from(floats.buffer);
   }
 
-  async add({ id, scope, vector }: Point, ttlMs: number | undefined): Promise<void> {
+  /**
+   * Stores an embedding for as long as its answer lives, which may be another caller's, or gone. The answer is checked
+   * last, so that a `clear` either has deleted it by then, or finds the embedding.
+   */
+  async add({ id, scope, vector }: Point, answerKey: string): Promise<void> {
     const key = this.#keyStart + id;
     await this.#guard.send(['HSET', key, 'scope', scope, this.#field, vector] as string[]);
-    if (ttlMs !== undefined) await this.#guard.send(['PEXPIRE', key, `${ttlMs}`]);
+    const end = Number(await this.#guard.send(['PEXPIRETIME', answerKey]));
+    await this.#guard.send(end >= 0 ? ['PEXPIREAT', key, `${end}`] : [end === NO_EXPIRY ? 'PERSIST' : 'UNLINK', key]);
   }
 
   /** Counts as an access for eviction. Returns whether the embedding exists. */
@@ -87,11 +98,11 @@ export class EmbeddingIndex {
   }
 
   /** The nearest come first. */
-  async near(around: Point & { distance: number }, limit: number): Promise<{ id: string; distance: number }[]> {
+  async near(around: Point & { distance: number }, limit: number, offset = 0): Promise<Neighbour[]> {
     const range = `@${this.#field}:[VECTOR_RANGE $radius $vector]=>{$YIELD_DISTANCE_AS: distance}`;
     const parameters = ['PARAMS', '4', 'radius', `${around.distance}`, 'vector', around.vector];
     const results = ['RETURN', '1', 'distance', 'SORTBY', 'distance'];
-    const leaves = await this.#search([`@scope:{${around.scope}} ${range}`, ...parameters, ...results], limit);
+    const leaves = await this.#search([`@scope:{${around.scope}} ${range}`, ...parameters, ...results], limit, offset);
     const distances = leaves.filter((_, i) => leaves[i - 1] === 'distance');
     return this.#idsIn(leaves).map((id, i) => ({ id, distance: Number(distances[i]) }));
   }
@@ -106,8 +117,8 @@ export class EmbeddingIndex {
   }
 
   /** The index is missing at the first use, and after a flush. */
-  async #search(query: Words, limit: number): Promise<string[]> {
-    const words = ['FT.SEARCH', this.name, ...query, 'LIMIT', '0', `${limit}`, 'DIALECT', '2'];
+  async #search(query: Words, limit: number, offset = 0): Promise<string[]> {
+    const words = ['FT.SEARCH', this.name, ...query, 'LIMIT', `${offset}`, `${limit}`, 'DIALECT', '2'];
     const search = (): Promise<unknown> => this.#send(words, /no such index/);
     return leavesOf((await search()) ?? (await this.#create().then(search)));
   }

@@ -5,10 +5,10 @@
  */
 import { createHash } from 'node:crypto';
 import { Cache, type CachedOptions, type CacheStats, checkOptions } from '../embed/cache.js';
+import { messageOf } from '../embed/cache-errors.js';
 import { EntryReader, tagList } from '../embed/cache-reads.js';
-import { msOf } from '../embed/span.js';
 import type { ClientSource } from './client.js';
-import { type Embedding, EmbeddingIndex, type IndexOptions } from './embedding-index.js';
+import { type Embedding, EmbeddingIndex, type IndexOptions, type Neighbour } from './embedding-index.js';
 import { Guard, type GuardOptions } from './guard.js';
 
 export interface SemanticCacheOptions extends IndexOptions, GuardOptions {
@@ -46,9 +46,9 @@ interface Question {
 
 /** A language model takes longer than a database. */
 const LEASE_MS = 120_000;
-/** A call tries this many of the nearest embeddings, since some may have lost their answers. */
-const CANDIDATES = 8;
-const REMOVED_AT_ONCE = 100;
+/** The most embeddings that one search returns. */
+const PAGE_MAX = 100;
+const OPTIONS = ['name', 'dimensions', 'distance', 'metric', 'timeout', 'invalidationTimeout', 'onError'];
 
 const digestOf = (bytes: Buffer): string => createHash('sha256').update(bytes).digest('hex').slice(0, 32);
 
@@ -73,6 +73,9 @@ export class SemanticCache {
   #nearHits = 0;
 
   constructor(client: ClientSource, options: SemanticCacheOptions) {
+    const unknown = Object.keys(options).find((name) => !OPTIONS.includes(name));
+    // A `ttl` that was ignored here would keep the answers for ever.
+    if (unknown !== undefined) throw new TypeError(`${unknown} must not be given to createSemanticCache`);
     this.#distance = checkedDistance(options.distance);
     this.#guard = new Guard(client, options);
     this.#index = new EmbeddingIndex(this.#guard, options);
@@ -103,7 +106,7 @@ export class SemanticCache {
     try {
       // The embedding of a stored answer is missing if it has been evicted, or its writer has failed.
       if (hasLoaded || !(await this.#index.touch(question.id)))
-        await this.#index.add(question, options.ttl === undefined ? undefined : msOf(options.ttl));
+        await this.#index.add(question, this.#keyOf(question.id));
     } catch (error) {
       if (!this.#guard.isTolerable(error)) this.#guard.report(error);
       this.#tellCaller(error, options);
@@ -128,9 +131,16 @@ export class SemanticCache {
       if (await this.#guard.delete(this.#keyOf(id))) count++;
       await this.#index.remove(id);
     };
-    // A search would miss this entry while it is being loaded.
-    await remove(question.id);
-    await inPages(async () => (await this.#index.near(question, REMOVED_AT_ONCE)).map(({ id }) => id), remove);
+    try {
+      // A search would miss this entry while it is being loaded.
+      await remove(question.id);
+      await inPages(async () => (await this.#index.near(question, PAGE_MAX)).map(({ id }) => id), remove);
+    } catch (error) {
+      if (!this.#guard.isTolerable(error)) throw error;
+      // The guard's error promises a repetition, but only of one deletion.
+      const cause = (error as Error).cause ?? error;
+      throw new Error(`${messageOf(cause)} (forget has failed, and will not be repeated)`, { cause });
+    }
     return count;
   }
 
@@ -139,7 +149,7 @@ export class SemanticCache {
     const digest = scopeDigest(scope);
     await this.#answers.invalidate(this.#tagOf(digest));
     await inPages(
-      () => this.#index.inScope(digest, REMOVED_AT_ONCE),
+      () => this.#index.inScope(digest, PAGE_MAX),
       (id) => this.#index.remove(id),
     );
   }
@@ -167,16 +177,33 @@ export class SemanticCache {
     return `${this.#index.name}:${scope}`;
   }
 
+  /** The nearest embedding usually has the answer. Those after it are read in ever longer pages. */
   async #nearest<T>(question: Question, tags: readonly string[]): Promise<SemanticMatch<T> | undefined> {
-    for (const { id, distance } of await this.#index.near(question, CANDIDATES)) {
-      const key = this.#keyOf(id);
-      // A search counts as no access, so the embedding of a popular answer would be evicted early.
-      const [[state, text]] = await Promise.all([this.#reader.read(key, tags), this.#index.touch(id)]);
-      if (state === 'fresh') return { value: JSON.parse(text as string), distance };
-      // An answer that only lacks a tag still serves other callers.
-      if (state === 'miss' && Number(await this.#guard.send(['EXISTS', key])) === 0) await this.#index.remove(id);
+    for (let limit = 1, offset = 0; ; limit = Math.min(10 * limit, PAGE_MAX)) {
+      const page = await this.#index.near(question, limit, offset);
+      const answers = await Promise.all(page.map((neighbour) => this.#answerOf(neighbour, tags)));
+      const match = answers.find((answer) => typeof answer === 'object');
+      if (match !== undefined) return { value: JSON.parse(match.text), distance: match.distance };
+      if (page.length < limit) return undefined;
+      offset += answers.filter((answer) => answer === 'skipped').length;
     }
-    return undefined;
+  }
+
+  async #answerOf(
+    { id, distance }: Neighbour,
+    tags: readonly string[],
+  ): Promise<{ text: string; distance: number } | 'skipped' | 'removed'> {
+    const key = this.#keyOf(id);
+    // A search counts as no access, so the embedding of a popular answer would be evicted early.
+    const [[state, text]] = await Promise.all([this.#reader.read(key, tags), this.#index.touch(id)]);
+    if (state === 'fresh') return { text: text as string, distance };
+    // An answer that only lacks a tag still serves other callers.
+    if (state !== 'miss' || Number(await this.#guard.send(['EXISTS', key])) !== 0) return 'skipped';
+    // The user may have no right to write. The guard reports that.
+    return this.#index.remove(id).then(
+      () => 'removed',
+      () => 'skipped',
+    );
   }
 
   #tolerate(error: unknown, options: CachedOptions): undefined {
@@ -198,5 +225,5 @@ async function inPages(firstPage: () => Promise<string[]>, remove: (id: string) 
   do {
     ids = await firstPage();
     await Promise.all(ids.map(remove));
-  } while (ids.length === REMOVED_AT_ONCE);
+  } while (ids.length === PAGE_MAX);
 }

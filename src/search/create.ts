@@ -9,6 +9,7 @@ import {
   type Definition,
   type Field,
   foldCase,
+  type Graph,
   shown,
   type TagField,
   type TextField,
@@ -19,7 +20,7 @@ export const PREFIXES_MAX = 64;
 export const STOP_WORDS_MAX = 1024;
 /** All arguments together, each counted with one byte more than it has. */
 export const DEFINITION_BYTES_MAX = 32 * 1024;
-const EF_RUNTIME = 10;
+const GRAPH: Graph = { M: 16, ef_construction: 200, ef_runtime: 10 };
 const COUNT_MAX = 2 ** 31 - 1;
 
 const STOP_WORDS: readonly ByteString[] = (
@@ -29,10 +30,7 @@ const STOP_WORDS: readonly ByteString[] = (
 
 /** These only tune how Redis stores an index. */
 const IGNORED_FLAGS = ['MAXTEXTFIELDS', 'NOHL', 'NOFREQS', 'NOOFFSETS', 'ASYNC'];
-const IGNORED_OF_VECTORS = {
-  FLAT: ['INITIAL_CAP', 'BLOCK_SIZE'],
-  HNSW: ['INITIAL_CAP', 'BLOCK_SIZE', 'M', 'EF_CONSTRUCTION'],
-};
+const IGNORED_OF_VECTORS = ['INITIAL_CAP', 'BLOCK_SIZE'];
 /** These would change results. */
 const ABSENT_OPTIONS = [
   'FILTER',
@@ -133,7 +131,7 @@ export function parseDefinition(args: readonly ByteString[]): Definition {
 }
 
 /** Reads up to and including SCHEMA. */
-function readOptions(words: Words): Pick<Definition, 'on' | 'prefixes' | 'stopWords'> {
+function readOptions(words: Words): Pick<Definition, 'on' | 'prefixes' | 'stopWords' | 'hasOwnStopWords'> {
   let on: Definition['on'] = 'HASH';
   let prefixes: readonly ByteString[] = [];
   let stopWords = STOP_WORDS;
@@ -148,7 +146,12 @@ function readOptions(words: Words): Pick<Definition, 'on' | 'prefixes' | 'stopWo
   }
   if (prefixes.length > PREFIXES_MAX) throw tooMany(PREFIXES_MAX, 'prefixes');
   if (stopWords.length > STOP_WORDS_MAX) throw tooMany(STOP_WORDS_MAX, 'stop words');
-  return { on, prefixes: prefixes.length === 0 ? [''] : prefixes, stopWords: [...new Set(stopWords.map(foldCase))] };
+  return {
+    on,
+    prefixes: prefixes.length === 0 ? [''] : prefixes,
+    stopWords: [...new Set(stopWords.map(foldCase))],
+    hasOwnStopWords: stopWords !== STOP_WORDS,
+  };
 }
 
 /** Throws unless the option changes no result. */
@@ -244,19 +247,28 @@ function readVector(outer: Words): OfType<VectorField> {
   let type: string | undefined;
   let dimensions: number | undefined;
   let metric: VectorField['metric'] | undefined;
-  let efRuntime = EF_RUNTIME;
+  const graph = { ...GRAPH };
   while (!words.isAtEnd) {
     const word = words.next('VECTOR');
     const option = word.toUpperCase();
     if (option === 'TYPE') type = words.only(option, 'FLOAT32');
     else if (option === 'DIM') dimensions = words.integer(option, 1, DIMENSIONS_MAX);
     else if (option === 'DISTANCE_METRIC') metric = words.oneOf(option, ['COSINE', 'L2', 'IP'] as const);
-    else if (algorithm === 'HNSW' && option === 'EF_RUNTIME') efRuntime = words.integer(option, 1);
-    else if (algorithm === 'HNSW' && option === 'EPSILON') words.number(option);
-    else if (IGNORED_OF_VECTORS[algorithm].includes(option)) words.integer(option, 0);
-    else throw new Failure(`ERR Bad arguments for algorithm ${algorithm}: ${shown(word)}`);
+    else if (IGNORED_OF_VECTORS.includes(option)) words.integer(option, 0);
+    else if (algorithm === 'FLAT' || !readGraphOption(words, option, graph))
+      throw new Failure(`ERR Bad arguments for algorithm ${algorithm}: ${shown(word)}`);
   }
   if (type === undefined || dimensions === undefined || metric === undefined)
     throw badValue(`VECTOR ${algorithm}`, 'TYPE, DIM and DISTANCE_METRIC');
-  return { type: 'VECTOR', algorithm, dimensions, metric, efRuntime };
+  return { type: 'VECTOR', algorithm, dimensions, metric, graph };
+}
+
+/** Returns false if HNSW has no such option. */
+function readGraphOption(words: Words, option: string, graph: Graph): boolean {
+  if (option === 'EF_RUNTIME') graph.ef_runtime = words.integer(option, 1);
+  else if (option === 'EF_CONSTRUCTION') graph.ef_construction = words.integer(option, 0);
+  else if (option === 'M') graph.M = words.integer(option, 0);
+  else if (option === 'EPSILON') words.number(option);
+  else return false;
+  return true;
 }

@@ -33,13 +33,20 @@ export interface TextField extends CommonField {
   readonly isStemmed: boolean;
 }
 
+/** The options of HNSW, under their names in FT.INFO. Clients compare them with their schema. */
+export interface Graph {
+  M: number;
+  ef_construction: number;
+  /** The default of a query's EF_RUNTIME. The others have no effect. */
+  ef_runtime: number;
+}
+
 export interface VectorField extends CommonField {
   readonly type: 'VECTOR';
   readonly algorithm: 'FLAT' | 'HNSW';
   readonly dimensions: number;
   readonly metric: 'COSINE' | 'L2' | 'IP';
-  /** The default of a query's EF_RUNTIME. */
-  readonly efRuntime: number;
+  readonly graph: Readonly<Graph>;
 }
 
 interface PlainField extends CommonField {
@@ -55,6 +62,7 @@ export interface Definition {
   readonly prefixes: readonly ByteString[];
   /** In lower case (`foldCase`). */
   readonly stopWords: readonly ByteString[];
+  readonly hasOwnStopWords: boolean;
   readonly fields: readonly Field[];
   readonly source: Source;
 }
@@ -83,7 +91,7 @@ export function isSameSource(first: Source, second: Source): boolean {
 export function foldCase(text: ByteString): ByteString {
   return text.replace(/[A-Z]|[\xc2-\xdf][\x80-\xbf]|[\xe0-\xef][\x80-\xbf]{2}|[\xf0-\xf4][\x80-\xbf]{3}/g, (bytes) => {
     const letter = Buffer.from(bytes, 'latin1').toString();
-    const lower = Buffer.from(letter.toLowerCase()).toString('latin1');
+    const lower = Buffer.from(letter.toLowerCase().replace('ς', 'σ')).toString('latin1');
     return lower.length === bytes.length && !letter.includes('\ufffd') ? lower : bytes;
   });
 }

@@ -16,9 +16,9 @@ function settingsOf(field: Field): Entries {
   if (field.type === 'TEXT') return { WEIGHT: new Double(field.weight) };
   if (field.type === 'TAG') return { SEPARATOR: bytesOf(field.separator) };
   if (field.type !== 'VECTOR') return {};
-  const { algorithm, dimensions, metric, efRuntime } = field;
+  const { algorithm, dimensions, metric, graph } = field;
   const settings = { algorithm, data_type: 'FLOAT32', dim: dimensions, distance_metric: metric };
-  return algorithm === 'HNSW' ? { ...settings, ef_runtime: efRuntime } : settings;
+  return algorithm === 'HNSW' ? { ...settings, ...graph } : settings;
 }
 
 function attributeOf(field: Field, isResp3: boolean): Value {
@@ -59,7 +59,7 @@ export class Info implements Inquiry {
     if (!isRepeated) this.#counted = parts;
     if (!isRepeated && this.#sum('failures') !== 0) return false;
     const [failed] = parts.flatMap(({ found }) => found).sort((a, b) => a.key.compare(b.key));
-    const { name, on, prefixes, fields, stopWords } = this.#definition;
+    const { name, on, prefixes, fields, stopWords, hasOwnStopWords } = this.#definition;
     const attributes: Value[] = [];
     for (const field of fields) {
       attributes.push(attributeOf(field, writer.isResp3));
@@ -86,7 +86,8 @@ export class Info implements Inquiry {
       percent_indexed: new Double(1),
       gc_stats: mapOf(zeros('bytes_collected total_ms_run total_cycles', zero)),
       cursor_stats: mapOf(zeros('global_idle global_total index_capacity index_total', 0)),
-      stopwords_list: stopWords.map(bytesOf),
+      // RedisVL takes any list for one that its schema lacks, and then refuses the index.
+      ...(hasOwnStopWords ? { stopwords_list: stopWords.map(bytesOf) } : {}),
       total_index_memory_sz_mb: new Double(this.#sum('bytes') / MEGABYTE),
       'Index Errors': mapOf({
         'indexing failures': this.#sum('failures'),

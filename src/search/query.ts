@@ -158,7 +158,7 @@ class Parser {
     if (next === '{') return this.#tags(scope);
     if (next === '[') return this.#bracket(scope);
     if (next === '*' && !scanner.sees(SUFFIX)) return this.#all();
-    if (scanner.isModern && scanner.sees(/ismissing\s*\(\s*@/iy)) return this.#missing();
+    if (scanner.sees(scanner.isModern ? /ismissing\s*\(\s*@/iy : /ismissing\(@\w+\)/iy)) return this.#missing();
     if (!scanner.takeHere('(')) return this.#words(scope);
     const node = this.#expression(scope);
     scanner.expect(')');
@@ -222,6 +222,7 @@ class Parser {
 
   #missing(): Query {
     const scanner = this.#in;
+    scanner.needsModern();
     scanner.match(/[^@]*@/y);
     const start = scanner.at;
     const field = this.#fieldName();
@@ -402,7 +403,7 @@ class Parser {
     const probe = this.#probe(position);
     const named = this.#probes[probe] as NamedProbe;
     named.name = `__${field.name}_score`;
-    let { efRuntime } = field;
+    let efRuntime = field.graph.ef_runtime;
     const take = (name: string, value: ByteString): boolean | undefined => {
       if (name === 'AS' || name === 'YIELD_DISTANCE_AS') return this.#nameProbe(named, value);
       // These only choose among ways to the same result.

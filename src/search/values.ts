@@ -57,8 +57,10 @@ export function tag(scanner: Scanner): Word {
 export function range(scanner: Scanner): Range {
   const excludesMin = scanner.take('(');
   const min = scanner.number();
-  if (scanner.isModern && !excludesMin && scanner.sees(/\s*(?:\]|$)/y))
+  if (!excludesMin && scanner.sees(/\s*(?:\]|$)/y)) {
+    if (scanner.sees(/\s*\]/y)) scanner.needsModern();
     return { min, max: min, excludesMin, excludesMax: false };
+  }
   scanner.take(',');
   const excludesMax = scanner.take('(');
   return { min, max: scanner.number(), excludesMin, excludesMax };

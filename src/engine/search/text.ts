@@ -54,6 +54,10 @@ function closeTerm(start: usize, length: u32): usize {
   return start + 5 + length;
 }
 
+/** A capital sigma has both as its lower case. */
+const FINAL_SIGMA: u32 = 0x3c2;
+const SIGMA: u32 = 0x3c3;
+
 /** Lower case, in place. A letter whose length would change stays, as do bytes that are not UTF-8. */
 export function foldCase(bytes: Span): void {
   for (let at = spanData(bytes), end = endOfSpan(bytes); at < end; ) {
@@ -68,7 +72,7 @@ function foldSequence(at: usize, end: usize): u32 {
   if (length == 0) return 1;
   const code = codePointAt(at, length);
   // The table ends there, as do the letters with a case.
-  const lower = code < 0x20000 ? <u32>casemap(code, 0) : code;
+  const lower = code == FINAL_SIGMA ? SIGMA : code < 0x20000 ? <u32>casemap(code, 0) : code;
   if (lower != code && writeCodePoint(STEM, lower) == STEM + length) copyBytes(at, STEM, length);
   return length;
 }

@@ -20,6 +20,7 @@ import { SYNTAX_ERROR } from '../../request/arguments.js';
 import { checkSize, DEFINITION_BYTES_MAX, parseDefinition } from '../../search/create.js';
 import { bytesOf, type Definition, isSameSource } from '../../search/definition.js';
 import { INDEX_DIFFERS, INDEX_EXISTS, INDEXES_MAX, type SearchParts, UNKNOWN_INDEX } from '../../search/indexes.js';
+import { OTHER_DATABASE } from '../../search/reads.js';
 import type { ScriptParts } from '../../transactions/scripts/scripts.js';
 import { deleteScanned } from '../cache/delete-matching.js';
 import { waiting } from '../partition/everywhere/helpers.js';
@@ -125,6 +126,7 @@ async function drop(context: Context): Promise<Answer> {
   const remove = (): Promise<Answer> =>
     commit(context, () => (server.indexes.find(name) === undefined ? unknown : server.indexes.delete(name)));
   if (context.isLogged) return remove();
+  if (server.acceptor.records.database(context.connection) !== 0) return OTHER_DATABASE;
   const definition = (await currentDefinitions(context)).find((one) => one.name === name);
   if (definition === undefined) return unknown;
   checkRights(context, definition);

@@ -18,7 +18,7 @@ import type { MemoryViews } from '../../wasm/copy.js';
 import { Abort } from '../session/abort.js';
 import type { SessionHost } from '../session/contract.js';
 import { recoverShard, Session } from '../session/session.js';
-import { type Flush, widerFlush } from '../session/unit-shards.js';
+import { dropsIndexes, type Flush, widerFlush } from '../session/unit-shards.js';
 import type { LockedShards } from './locked-shards.js';
 import { batchesOf, type Notes } from './note-batches.js';
 
@@ -162,7 +162,7 @@ export class Execution implements SessionHost {
     if (flushed === undefined) return;
     this.#flushed = widerFlush(this.#flushed, flushed);
     // The log's next entry may create an index, and does not wait for `publish`.
-    if (flushed !== 'flushdb') void this.#server.indexes.flush();
+    if (dropsIndexes(flushed)) void this.#server.indexes.flush();
   }
 
   /** After an unexpected error or a thread's death: rolls back. Returns false if a shard had to be emptied. */

@@ -14,6 +14,7 @@ import { encodePlan } from '../../search/wire.js';
 import { TAIL_SIZE } from './call-reply.js';
 import type { Argument, Steps } from './contract.js';
 import type { OpenCall } from './open-call.js';
+import { dropsIndexes } from './unit-shards.js';
 import { lengthOf } from './write-frame.js';
 
 const SEARCH = commandById(commandId('_search')) as Command;
@@ -53,7 +54,8 @@ function* answer(call: OpenCall, command: Command, args: readonly Argument[], wr
   if (unit.database !== 0) throw OTHER_DATABASE;
   const { exports } = unit.use(0);
   if (exports.isPartitioned() !== 0 && binsOfDatabase(0).some((bin) => exports.ownsBin(bin) === 0)) throw OTHER_GROUPS;
-  if (index === undefined) throw noSuchIndex(command, words[0] as ByteString);
+  // A flush drops the indexes only when its unit ends, because it may be rolled back.
+  if (index === undefined || dropsIndexes(unit.flushed)) throw noSuchIndex(command, words[0] as ByteString);
   const inquiry = inquiryOf(command, index.definition, words);
   for (let isRepeated = false; ; isRepeated = true) {
     const plan = encodePlan(index.id, inquiry.plan(isRepeated, 1 / unit.engines.length)).toString('latin1');

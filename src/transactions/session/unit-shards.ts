@@ -6,9 +6,11 @@ import { Abort } from './abort.js';
 import type { SessionHost, UnitSettings } from './contract.js';
 import { UnitNotes } from './notes.js';
 
-/** In ascending width. `flushdb 0` also drops the search indexes. */
+/** In ascending width. */
 const FLUSHES = [undefined, 'flushdb', 'flushdb 0', 'flushall'] as const;
 export type Flush = (typeof FLUSHES)[number];
+
+export const dropsIndexes = (flush: Flush): boolean => flush === 'flushdb 0' || flush === 'flushall';
 
 export function widerFlush(first: Flush, second: Flush): Flush {
   return FLUSHES.indexOf(first) < FLUSHES.indexOf(second) ? second : first;

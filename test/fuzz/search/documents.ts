@@ -7,7 +7,7 @@ export const decoded = (text: ByteString): string => Buffer.from(text, 'latin1')
 
 export const WORDS: readonly ByteString[] = [
   ...'run runs running Runner ran cat cats Cart card caring cared care fly flies flying happy happiness'.split(' '),
-  ..."a_b x1 42 7 Über über ÜBEL Straße 日本語 éa e-mail co.uk it's".split(' '),
+  ..."a_b x1 42 7 Über über ÜBEL Straße ΟΔΟΣ οδος 日本語 éa e-mail co.uk it's".split(' '),
 ].map(utf8);
 export const TAGS: readonly ByteString[] = [
   ...['red', 'Red', 'green', 'reddish', 'dark red', 'a-b', 'x.y@z', '1', '1.5', 'true', 'the', 'Ära', 'ära'],

@@ -122,6 +122,15 @@ describe('a lookup', () => {
     expect([await at(0.5, 'tagged', { tags: ['t'] }), await at(0.1, '-')]).toEqual(['tagged', 'plain']);
   });
 
+  it('finds an answer behind any number that are gone or lack a tag', async () => {
+    const { cache, at } = open({ distance: 0 });
+    await Promise.all(Array.from({ length: 240 }, (_, x) => at(x, x, { tags: [x % 2 ? 'gone' : 'other'] })));
+    await at(240, 'live', { tags: ['t'] });
+    await cache.invalidate('gone');
+    expect(await cache.find([0, 0], { scope, tags: ['t'], distance: 1e9 })).toMatchObject({ value: 'live' });
+    expect(await keys('embedding')).toHaveLength(121);
+  });
+
   it('replaces an evicted embedding', async () => {
     const { at } = open();
     await at(0, 'a');
@@ -166,7 +175,17 @@ describe('a load', () => {
     const { cache, at } = open();
     const end = await begin((load) => cache.cached([0, 0], { scope }, load));
     await (method === 'clear' ? open().cache.clear(scope) : open().cache.forget([0, 0], { scope }));
-    expect([await end('old'), await at(0, 'new')]).toEqual(['old', 'new']);
+    expect([await end('old'), await keys(''), await at(0, 'new')]).toEqual(['old', [], 'new']);
+  });
+
+  it("that is late does not shorten the life of its successor's entry", async () => {
+    const { cache, at } = open();
+    const end = await begin((load) => cache.cached([0, 0], { scope, lease: '1m', ttl: '5m' }, load));
+    server().clock.advance('2m');
+    await open().at(0, 'good', { ttl: '1h' });
+    await end('late');
+    server().clock.advance('30m');
+    expect(await at(0.5, '-')).toBe('good');
   });
 });
 
@@ -207,7 +226,14 @@ describe('the index', () => {
 it('refuses wrong arguments without asking the server', async () => {
   const connect = vi.fn();
   const create = (options: object) => createSemanticCache(connect, { ...PLANE, metric: 'cosine', ...options });
-  for (const wrong of [{ name: 'a:b' }, { name: undefined }, { dimensions: 0 }, { metric: 'L1' }, { distance: -1 }])
+  for (const wrong of [
+    { name: 'a:b' },
+    { name: undefined },
+    { dimensions: 0 },
+    { metric: 'L1' },
+    { distance: -1 },
+    { ttl: '1h' },
+  ])
     expect(() => create(wrong)).toThrow(`${Object.keys(wrong)} must`);
   const ask = (embedding: unknown, options = {}) => create({}).cached(embedding as [], { scope, ...options }, connect);
   for (const embedding of [undefined, 'ab', [1], [[1, 2]], [1, '2'], [1, Number.NaN], [1, 1e39], [0, 1e-60]])
@@ -225,7 +251,7 @@ it('loads during an outage, and returns nothing that was cleared meanwhile', asy
   link.hold();
   expect([await at(0, 'a'), await at(0, 'b'), await cache.find([0, 0], { scope })]).toEqual(['a', 'b', undefined]);
   expect(cache.stats()).toMatchObject({ isAvailable: false, errors: 1, misses: 2 });
-  await expect(cache.forget([0, 0], { scope: 'other' })).rejects.toThrow('has not answered');
+  await expect(cache.forget([0, 0], { scope: 'other' })).rejects.toThrow(/has not answered.*not be repeated/);
   await expect(cache.clear(scope)).rejects.toThrow('will be repeated');
   link.clear();
   await waitFor(() => cache.stats().isAvailable);

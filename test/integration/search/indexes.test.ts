@@ -43,6 +43,8 @@ describe.each([false, true])('appendonly %s', (appendonly) => {
     await call('SELECT 1');
     expect(await call('FT.CREATE j SCHEMA t TAG')).toBe('-Cannot create index on db != 0');
     expect(await call('FT._DEFINITIONS')).toEqual([CREATE.split(' ').slice(1)]);
+    expect(await call('FT.DROPINDEX i DD')).toBe('-ERR search indexes exist only in database 0');
+    await call('SELECT 0');
     expect([await call('FT.DROPINDEX i'), await call('FT._LIST')]).toEqual(['OK', []]);
   });
 
@@ -106,6 +108,13 @@ describe.each([false, true])('appendonly %s', (appendonly) => {
   ])('after %s', async (_, flush, left) => {
     await flush();
     expect(await call('FT._LIST')).toHaveLength(left);
+  });
+
+  it('has no index in the rest of a transaction or script that has flushed', async () => {
+    await lines('MULTI; FT.SEARCH i *; FLUSHDB; HSET doc:1 t a; FT.SEARCH i *')();
+    expect(await call('EXEC')).toEqual([[0], 'OK', 1, '-i: no such index']);
+    await call(CREATE);
+    expect(await script("redis.call('FLUSHALL') return redis.pcall('FT.INFO', 'i')")()).toMatch('Unknown index name');
   });
 
   it("drops the indexes at memcached's flush_all", async () => {

@@ -42,7 +42,10 @@ it.each([
   ['NUMERIC SORTABLE INDEXMISSING', { isUnnormalized: true, indexesMissing: true }],
   ['GEO INDEXMISSING SORTABLE', { type: 'GEO', indexesMissing: true }],
   [`VECTOR FLAT 10 ${VECTOR} l2 INITIAL_CAP 5 BLOCK_SIZE 9`, { algorithm: 'FLAT', dimensions: 3, metric: 'L2' }],
-  [`VECTOR HNSW 12 ${VECTOR} IP M 4 EF_RUNTIME 77 EPSILON .1 INDEXMISSING`, { efRuntime: 77, indexesMissing: true }],
+  [
+    `VECTOR HNSW 12 ${VECTOR} IP M 4 EF_RUNTIME 77 EPSILON .1 INDEXMISSING`,
+    { graph: { M: 4, ef_runtime: 77 }, indexesMissing: true },
+  ],
 ])('reads f %s', (text, field) => {
   expect(parse(`SCHEMA f ${text}`).fields).toMatchObject([field]);
 });

@@ -45,6 +45,7 @@ describe('queries', () => {
     ['@nope:{x}', 'none', 'Unknown field at offset 1 near nope:{x}'],
     ['@n:x', 'none', 'Expected a TEXT field at offset 3 near x'],
     ['@n!=3', 'Syntax error: this needs DIALECT 2, at offset 4 near 3', '-[3,3]'],
+    ['@n:[3]', 'Syntax error: this needs DIALECT 2, at offset 5 near ]', '[3,3]'],
     ['@g:{$w}', 'Syntax error: this needs DIALECT 2, at offset 4 near $w}', 'exact<x y>:g'],
   ])('%s has a meaning in each dialect', (text, first, second) => {
     expect([parse(text, 1), parse(text, 2)]).toEqual([first, second]);

@@ -168,3 +168,18 @@ it('FT.INFO has its entries where node-redis 4 reads them, and names a document 
     ...['last indexing error key', 'h:bad'],
   ]);
 });
+
+it('FT.INFO shows what RedisVL compares with its schema: stop words only if given, and the options of a graph', async () => {
+  await ask('FT.CREATE own STOPWORDS 1 of SCHEMA v VECTOR HNSW 8 TYPE FLOAT32 DIM 1 DISTANCE_METRIC L2 M 32');
+  const own = (await ask('FT.INFO own')) as unknown[];
+  expect(own.slice(48, 50)).toEqual(['stopwords_list', ['of']]);
+  expect(String(own[7])).toContain('M,32,ef_construction,200,ef_runtime,10');
+  expect(await ask('FT.INFO h')).not.toContain('stopwords_list');
+  await ask('FT.DROPINDEX own');
+});
+
+it('takes both forms of a small sigma for the capital', async () => {
+  await ask(['HSET', 'h:greek', 't', Buffer.from('ΟΔΟΣ')]);
+  expect(await ask(['FT.SEARCH', 'h', Buffer.from('οδος'), 'NOCONTENT'])).toEqual([1, 'h:greek']);
+  await ask('DEL h:greek');
+});
