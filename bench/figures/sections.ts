@@ -180,14 +180,20 @@ function searchSection({ search }: Stored): string {
   const others = [
     ['HSET until searchable, against VADD: FLAT', againstCell(figureOf(search, 'load/flat/rate'))],
     ['the same for HNSW', againstCell(figureOf(search, 'load/hnsw/rate'))],
-    ['a TAG query with 10 matches, against a tenth of the documents', againstCell(figureOf(search, 'tag/time'))],
-    ["others' longest GET beside searches of a FLAT field", againstCell(figureOf(search, 'wait/flat/time'))],
+    [
+      'a TAG query with 10 matches, against a tenth of the documents',
+      againstCell(figureOf(search, 'tag/time', OURS, 'tenth')),
+    ],
+    [
+      "others' longest GET beside searches of a FLAT field, against VSIM on a thread",
+      againstCell(figureOf(search, 'wait/flat/time')),
+    ],
   ];
   return introduced(
     '## Search',
     introduced(
       `The 10 nearest vectors, against Redis's exact scan, \`VSIM ... TRUTH\`. The vectors are [synthetic](contribute/benchmarks.md#search).
-Clustered ones vary along few directions, as embeddings do. Noise is the worst case for a field declared HNSW.`,
+Clustered ones vary along few directions. Noise is the worst case for a field declared HNSW.`,
       tableOf(['', 'time', 'CPU time', 'recall'], scans),
     ),
     introduced(
