@@ -1,5 +1,4 @@
 /** Copies and replaces an embedded server's data through ordinary commands, so that it works alike in every mode. */
-
 import { type CacheEntry, lacksCommand, olderEntry } from '../clients/in-process/cache-entry.js';
 import type { InProcessClient } from '../clients/in-process/client.js';
 import type { Reply } from '../clients/in-process/reply-parser.js';

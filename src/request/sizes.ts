@@ -70,7 +70,8 @@ function frameBytes(words: Uint32Array, frame: number): number {
 /** An answer that is neither encoded nor a string counts as empty, unless `isExact`. */
 function bytesOfReply({ server, client }: Request, outcome: unknown, isExact: boolean): number {
   if (outcome instanceof Pieces) return outcome.pieces.reduce((sum, piece) => sum + piece.length, 0);
-  if (outcome instanceof Uint8Array || typeof outcome === 'string') return bulkBytes(outcome.length);
+  if (ArrayBuffer.isView(outcome)) return bulkBytes(outcome.byteLength);
+  if (typeof outcome === 'string') return bulkBytes(outcome.length);
   if (!isExact || outcome === NO_REPLY || outcome instanceof Error) return 0;
   return encodeReply(outcome as Value, server.acceptor.records.protocol(client.connection)).length;
 }

@@ -85,7 +85,7 @@ export class Measures {
     if (weight === 0 || !this.profile?.isActive) return;
     const args = measure.words().words.slice(command.name.split('|').length);
     // A key that is too long to be in the frame is described by a string.
-    const keys = Array.from(eachKey(command, args), ({ key }) => key).filter((key) => key instanceof Uint8Array);
+    const keys = Array.from(eachKey(command, args), ({ key }) => key).filter((key) => ArrayBuffer.isView(key));
     this.profile.add(keys, micros, requestBytes + replyBytes, weight);
   }
 

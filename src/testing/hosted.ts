@@ -1,5 +1,4 @@
 /** An embedded server that stands in for an address. Clients can use it before it has started. */
-
 import type { Embedded } from '../embed/create-server.js';
 import type { ByteString, Source } from '../search/definition.js';
 

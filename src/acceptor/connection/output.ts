@@ -153,7 +153,7 @@ export class Output {
   /** Sends chunks in order, combining short ones into one write. */
   writeAll(pieces: readonly (Buffer | Reference)[]): void {
     const only = pieces.length === 1 ? pieces[0] : undefined;
-    if (only instanceof Uint8Array) {
+    if (ArrayBuffer.isView(only)) {
       this.writeBuffer(only);
       return;
     }

@@ -73,7 +73,7 @@ export class RespWriter {
   #writeObject(value: Exclude<Value, null | string | number | bigint | boolean | readonly Value[]>): void {
     if (value instanceof Status) this.add(`+${value.text}\r\n`);
     else if (value instanceof Failure) this.add(`-${value.text.replace(NO_LINE_END, ' ')}\r\n`);
-    else if (value instanceof Uint8Array) this.#bulkBytes(value);
+    else if (ArrayBuffer.isView(value)) this.#bulkBytes(value);
     else if (value instanceof Raw) this.#addBytes(value.bytes);
     else if (value instanceof Double) this.#double(value.value);
     else if (value instanceof SetOf) this.#all(this.isResp3 ? '~' : '*', value.items);

@@ -38,7 +38,7 @@ export function takeBytes(piece: Buffer | Reference): Buffer {
 
 /** Whether a chunk counts towards its client's output limits. Stored values do not. */
 export function isBuffered(piece: Uint8Array | Reference): boolean {
-  return piece instanceof Uint8Array || piece.keeper.hasCopies === true;
+  return ArrayBuffer.isView(piece) || piece.keeper.hasCopies === true;
 }
 
 /** Releases all references among the chunks. */

@@ -159,7 +159,7 @@ export class UnitReplies {
     for (let first = connection.exchanges[0]; first instanceof ReplySlot; first = connection.exchanges[0]) {
       if (first.reply === undefined) return;
       const only = first.reply.length === 1 && !first.muted ? first.reply[0] : undefined;
-      if (only instanceof Uint8Array && only.length <= BUFFER_BYTES) this.#collect(connection, only, 0, only.length);
+      if (ArrayBuffer.isView(only) && only.length <= BUFFER_BYTES) this.#collect(connection, only, 0, only.length);
       else connection.reply(first.reply, first.muted);
       for (const follower of first.followers) this.#collect(connection, follower, 0, follower.length);
       first.onEnd?.();

@@ -48,7 +48,7 @@ function changesState({ name, flags }: Command, words: readonly Word[]): boolean
 
 /** The word in lower case; '' if it is too long for a keyword. */
 export function keywordOf(word: Word = ''): string {
-  const text = word instanceof Uint8Array ? word : String(word);
+  const text = ArrayBuffer.isView(word) ? word : String(word);
   if (text.length > KEYWORD_MAX) return '';
   return (typeof text === 'string' ? text : Buffer.from(text).toString()).toLowerCase();
 }

@@ -128,10 +128,10 @@ export class Encoder {
   /** Encodes the records between two offsets of `source`. Calls `check`, which may throw, within long values. */
   add(source: RecordSource, from: number, end: number, check = (): void => {}): void {
     const { exports, bytes, unsigned } = this.#engine;
-    const memory = source instanceof Uint8Array ? source : source.bytes;
+    const memory = ArrayBuffer.isView(source) ? source : source.bytes;
     copyBytes(bytes, INPUT, memory, from, end - from);
     const inputEnd = INPUT + end - from;
-    if (!(source instanceof Uint8Array)) source.exports.beginNodes(from, end, this.#ahead, this.#write !== undefined);
+    if (!ArrayBuffer.isView(source)) source.exports.beginNodes(from, end, this.#ahead, this.#write !== undefined);
     for (let at = INPUT; at < inputEnd; ) {
       if (this.#write === undefined) exports.digestRecords(at, inputEnd);
       else this.#out = exports.encodeRecords(at, inputEnd, this.#out) >>> 0;

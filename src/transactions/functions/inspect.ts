@@ -18,7 +18,7 @@ export type LogLine = (level: number, text: string) => void;
 /** `hasServer`: the libraries may use the global `server`. */
 export function inspect(input: Inspected, log: LogLine, hasServer = true): Inspection {
   try {
-    const sources = input instanceof Uint8Array ? readPayload(input) : input;
+    const sources = ArrayBuffer.isView(input) ? readPayload(input) : input;
     return { libraries: sources.map((source) => libraryOf(source, log, hasServer)) };
   } catch (error) {
     if (error instanceof LibraryError) return { error: error.message };

@@ -28,7 +28,7 @@ export class Inspector {
       this.#worker ??= this.#start();
       this.#worker.ref();
       // A view would be cloned with its whole buffer.
-      this.#worker.postMessage([input instanceof Uint8Array ? new Uint8Array(input) : input, hasServer]);
+      this.#worker.postMessage([ArrayBuffer.isView(input) ? new Uint8Array(input) : input, hasServer]);
       this.#waiters.push({ resolve, reject });
     });
   }

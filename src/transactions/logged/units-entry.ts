@@ -226,7 +226,7 @@ function isShort(fields: readonly Field[]): boolean {
 function* writeFields(cursor: Cursor, fields: readonly Field[]): Steps<void> {
   for (const field of fields) {
     cursor.writeNumber(typeof field === 'number' ? field : field.length);
-    if (typeof field === 'string' || field instanceof Uint8Array) {
+    if (typeof field === 'string' || ArrayBuffer.isView(field)) {
       const start = cursor.pass(field.length, typeof field === 'string');
       for (let done = 0; done < field.length; done += PIECE_BYTES) {
         if (done !== 0) yield;

@@ -39,8 +39,8 @@ export class SplitReplies {
   *index(): Steps<void> {
     for (const piece of this.#pieces) {
       const { length } = piece;
-      const { buffer } = piece instanceof Uint8Array ? piece : piece.keeper.engine.bytes;
-      const offset = piece instanceof Uint8Array ? piece.byteOffset : piece.address;
+      const { buffer } = ArrayBuffer.isView(piece) ? piece : piece.keeper.engine.bytes;
+      const offset = ArrayBuffer.isView(piece) ? piece.byteOffset : piece.address;
       const bytes = new Uint8Array(buffer, offset, length);
       const chunk = this.#views.push({ bytes, view: new DataView(buffer, offset, length) }) - 1;
       for (let at = 0; at < length; at += STEP_BYTES) {

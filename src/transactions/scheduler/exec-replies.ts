@@ -52,7 +52,7 @@ export class ExecReplies implements ReplySink {
   }
 
   append(chunk: Buffer | PinnedBytes): void {
-    if (chunk instanceof Uint8Array) {
+    if (ArrayBuffer.isView(chunk)) {
       this.add(chunk);
       return;
     }
@@ -62,7 +62,7 @@ export class ExecReplies implements ReplySink {
   }
 
   add(piece: Buffer | Reference): void {
-    if (piece instanceof Uint8Array && piece.length <= COPIED_MAX) {
+    if (ArrayBuffer.isView(piece) && piece.length <= COPIED_MAX) {
       const at = this.#extend(piece.length);
       this.#slab.bytes.set(piece, at);
       return;

@@ -48,7 +48,7 @@ export function discardingSink({ engines }: Session): ReplySink {
   return {
     write: () => {},
     append: (chunk) => {
-      if (!(chunk instanceof Uint8Array)) engines[chunk.shard]?.exports.unpinReply(chunk.blob);
+      if (!ArrayBuffer.isView(chunk)) engines[chunk.shard]?.exports.unpinReply(chunk.blob);
     },
   };
 }

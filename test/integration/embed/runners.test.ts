@@ -30,6 +30,10 @@ const EARLY = `
     await server.client().hset('h', { f: Buffer.from('v') });
     assert.deepEqual(await server.client().call('HGETALL', 'h'), new Map([['f', 'v']]));
     assert.equal(await early.eval("return redis.call('HGET', 'h', 'f')", 0), 'v');
+    // The acceptor writes these replies from buffers, which under jsdom are no instances of the global Uint8Array.
+    const long = 'x'.repeat(100000);
+    assert.deepEqual(await early.multi().set('k', long).get('k').exec(), [[null, 'OK'], [null, long]]);
+    assert((await early.callBuffer('FUNCTION', 'DUMP')).length > 0);
   });`;
 const INDEXES = `
   const create = (name) => server.client().call('FT.CREATE', name, 'SCHEMA', 't', 'TAG');
