@@ -4,7 +4,7 @@
  * answer. So an embedding that outlives its answer does no harm, and is deleted when a search finds it.
  */
 import { createHash } from 'node:crypto';
-import { Cache, type CachedOptions, type CacheStats, checkOptions } from '../embed/cache.js';
+import { Cache, type CachedOptions, type CacheStats, checkOptions, tellCaller } from '../embed/cache.js';
 import { messageOf } from '../embed/cache-errors.js';
 import { EntryReader, tagList } from '../embed/cache-reads.js';
 import type { ClientSource } from './client.js';
@@ -109,7 +109,7 @@ export class SemanticCache {
         await this.#index.add(question, this.#keyOf(question.id));
     } catch (error) {
       if (!this.#guard.isTolerable(error)) this.#guard.report(error);
-      this.#tellCaller(error, options);
+      tellCaller(this.#guard, error, options);
     }
     return value;
   }
@@ -210,12 +210,8 @@ export class SemanticCache {
     if (!this.#guard.isTolerable(error)) throw error;
     // The guard has reported all errors but that of a text that is not JSON.
     if (error instanceof SyntaxError && options.onError === undefined) this.#guard.report(error);
-    this.#tellCaller(error, options);
+    tellCaller(this.#guard, error, options);
     return undefined;
-  }
-
-  #tellCaller(error: unknown, { onError }: CachedOptions): void {
-    (async () => onError?.(error))().catch((failure) => this.#guard.report(failure));
   }
 }
 

@@ -4,7 +4,14 @@
  */
 
 import type { AclContext, AclLog } from '../acceptor/acl/acl-log.js';
-import { type Refusal, refusalInSteps, refusalOf, refusalText, sortDenied } from '../acceptor/acl/check.js';
+import {
+  type Refusal,
+  refusalInSteps,
+  refusalOf,
+  refusalOfPrefixes,
+  refusalText,
+  sortDenied,
+} from '../acceptor/acl/check.js';
 import { textOf } from '../acceptor/acl/latin1.js';
 import { encodeRights } from '../acceptor/acl/rights.js';
 import type { User } from '../acceptor/acl/user.js';
@@ -188,10 +195,11 @@ export class Access {
     context?: AclContext,
   ): Failure | undefined {
     const { user } = connection;
-    if (user === undefined || user.coversPrefixes(command, prefixes, access)) return undefined;
-    const prefix = prefixes.find((one) => !user.coversPrefixes(command, [one], access)) ?? prefixes[0];
+    if (user === undefined) return undefined;
+    const refusal = refusalOfPrefixes(user, command, prefixes, access);
+    if (refusal === undefined) return undefined;
     const client = (): string => (connection.closed ? '' : this.#describe(connection));
-    return this.#refuse(user, command, { reason: 'key', object: `${prefix}*` }, client, context);
+    return this.#refuse(user, command, refusal, client, context);
   }
 
   #refuse(user: User, command: Command, refusal: Refusal, client: () => string, context?: AclContext): Failure {

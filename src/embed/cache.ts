@@ -137,7 +137,7 @@ export class Cache {
       if (entry[0] !== 'fresh' && entry[0] !== 'refreshing') entry = await this.#leaseOrWait(key, options, entry);
     } catch (error) {
       if (!this.#backend.isTolerable(error)) throw error;
-      this.#tellCaller(error, options);
+      tellCaller(this.#backend, error, options);
       // A stale value that nobody can refresh is returned only if this is the last time.
       if (entry[0] !== 'stale' || !(await this.#drop(key))) entry = UNLEASED;
     }
@@ -245,7 +245,7 @@ export class Cache {
       ]);
       return true;
     } catch (error) {
-      if (this.#backend.isTolerable(error)) this.#tellCaller(error, options);
+      if (this.#backend.isTolerable(error)) tellCaller(this.#backend, error, options);
       else this.#report(error, options);
       return false;
     }
@@ -260,11 +260,11 @@ export class Cache {
 
   #report(error: unknown, options: CachedOptions): void {
     if (options.onError === undefined) this.#backend.report(error);
-    else this.#tellCaller(error, options);
+    else tellCaller(this.#backend, error, options);
   }
+}
 
-  /** A handler that fails must neither fail the read, nor end the process from a background refresh. */
-  #tellCaller(error: unknown, options: CachedOptions): void {
-    (async () => options.onError?.(error))().catch((failure) => this.#backend.report(failure));
-  }
+/** A handler that fails must neither fail the read, nor end the process from a background refresh. */
+export function tellCaller(backend: Backend, error: unknown, options: CachedOptions): void {
+  (async () => options.onError?.(error))().catch((failure) => backend.report(failure));
 }

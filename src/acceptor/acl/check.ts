@@ -141,3 +141,15 @@ function* optionWithPattern(args: readonly Word[]): Steps<'BY' | 'GET' | undefin
   }
   return undefined;
 }
+
+/** Like `refusalOf`, for a command that needs `access` to all keys under the prefixes of a search index. */
+export function refusalOfPrefixes(
+  user: User,
+  command: Command,
+  prefixes: readonly string[],
+  access: number,
+): Refusal | undefined {
+  if (user.coversPrefixes(command, prefixes, access)) return undefined;
+  const prefix = prefixes.find((one) => !user.coversPrefixes(command, [one], access)) ?? prefixes[0];
+  return { reason: 'key', object: `${prefix}*` };
+}

@@ -25,7 +25,7 @@ let magnitude: u64 = 0;
 let negative: bool = false;
 
 @inline
-function isSpace(c: u32): bool {
+export function isSpace(c: u32): bool {
   return c == 0x20 || c - 9 < 5;
 }
 

@@ -2,7 +2,7 @@
  * The best documents so far. Each has pinned its value, so a reply shows it as it was when it matched, whatever has
  * happened to its key since.
  */
-import { compareBytes, copyLong } from "../base/bytes";
+import { copyLong } from "../base/bytes";
 import { EMPTY_SPAN, Span, span, spanData, spanLength } from "../base/span";
 import { now } from "../command/context";
 import { pinDict } from "../dict/version";
@@ -13,6 +13,7 @@ import {
   PROBES_MAX, SORT_TEXT_MAX,
 } from "../layout/search";
 import { allocateWork, free } from "../memory/heap";
+import { compareTails } from "../tree/search";
 import { pinTrees } from "../tree/version";
 import { failure } from "../type/json/work";
 import { freeVersion } from "../value/any-version";
@@ -58,11 +59,6 @@ export function returnsContent(search: Search): bool {
   return hasPlanFlag(search, PLAN_RETURNS_ALL) || spanLength(search.plan.returned) != 0;
 }
 
-function compareTexts(a: Span, b: Span): i32 {
-  const order = compareBytes(spanData(a), spanData(b), min(spanLength(a), spanLength(b)));
-  return order != 0 ? order : <i32>(spanLength(a) - spanLength(b));
-}
-
 /** Whether `a` comes after `b` in the plan's order. */
 function isWorse(search: Search, a: Found, b: Found): bool {
   const byField = search.plan.order == ORDER_FIELD;
@@ -73,8 +69,8 @@ function isWorse(search: Search, a: Found, b: Found): bool {
   addEffort(20);
   if (lacksFirst != lacksSecond) return lacksFirst;
   const hasTexts = byField && a.text != EMPTY_SPAN;
-  const order = hasTexts ? compareTexts(a.text, b.text) : <i32>(first > second) - <i32>(first < second);
-  return order == 0 ? compareTexts(a.key, b.key) > 0 : order > 0 != hasPlanFlag(search, PLAN_DESCENDS);
+  const order = hasTexts ? compareTails(a.text, b.text) : <i32>(first > second) - <i32>(first < second);
+  return order == 0 ? compareTails(a.key, b.key) > 0 : order > 0 != hasPlanFlag(search, PLAN_DESCENDS);
 }
 
 /** Returns false if out of memory. */

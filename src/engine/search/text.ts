@@ -4,6 +4,7 @@
  */
 import { casemap } from "util/casemap";
 import { copyBytes, equalBytes, moveBytes } from "../base/bytes";
+import { isSpace } from "../base/c-number";
 import { equalSpans, Span, span, spanData, spanLength } from "../base/span";
 import { SCRATCH_TEXT } from "../layout/memory";
 import { FIELD_INDEXES_EMPTY, FIELD_KEEPS_CASE, FUZZY_BYTES_MAX } from "../layout/search";
@@ -54,7 +55,7 @@ function closeTerm(start: usize, length: u32): usize {
   return start + 5 + length;
 }
 
-/** A capital sigma has both as its lower case. */
+/** Greek has two small sigmas for one capital, so the final one is folded to the other. */
 const FINAL_SIGMA: u32 = 0x3c2;
 const SIGMA: u32 = 0x3c3;
 
@@ -111,11 +112,6 @@ export function writeBoundary(to: usize): usize {
 @inline
 export function isBoundary(at: usize): bool {
   return <u32>load<u8>(at) == LONG_TERM && load<u32>(at, 1) == 0;
-}
-
-@inline
-function isSpace(byte: u32): bool {
-  return byte == 0x20 || byte - 9 < 5;
 }
 
 export function trimSpaces(start: usize, end: usize): Span {

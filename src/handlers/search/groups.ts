@@ -94,7 +94,7 @@ export function askGroups(
   const request = { command: context.command, words, isRepeated, digest: digestOf(definition) };
   const open = new Set(binsOfDatabase(0));
   const replies: Buffer[] = [];
-  // Only the time as a whole is left out of the slow log.
+  // The groups are asked at the same time, so their own waits go to a copy, and the slow log deducts the wait once.
   const inner: Context = Object.create(context);
   const attempt = async (): Promise<Buffer[] | undefined> => {
     const { claims } = everywhere.map;

@@ -1,6 +1,6 @@
 /** ACL checks for the calls of scripts. A run carries its user's rules as text, to other threads and nodes. */
 
-import { type Refusal, refusalOf, refusalText, sortDenied } from '../../acceptor/acl/check.js';
+import { refusalOf, refusalOfPrefixes, refusalText, sortDenied } from '../../acceptor/acl/check.js';
 import { Selector } from '../../acceptor/acl/selector.js';
 import { User } from '../../acceptor/acl/user.js';
 import type { Command } from '../../commands/table.js';
@@ -30,17 +30,13 @@ export function scriptUserOf(user: User | undefined): ScriptUser | undefined {
 
 export function checkAccess(scriptUser: ScriptUser, command: Command, args: readonly string[]): Denial | undefined {
   const user = users.get(scriptUser) ?? restore(scriptUser);
-  const refusal = refusalOf(user, command, args) ?? refusalOfSearch(user, command, args);
+  const refusal =
+    refusalOf(user, command, args) ??
+    (readsIndex(command) ? refusalOfPrefixes(user, command, args, ACCESS_READ) : undefined);
   if (refusal === undefined) return undefined;
   const { reason, object, option } = refusal;
   if (option !== undefined) return { reason, object, error: sortDenied(option) };
   return { reason, object, error: `ERR ACL failure in script: ${refusalText(user, refusal, false)}` };
-}
-
-function refusalOfSearch(user: User, command: Command, prefixes: readonly string[]): Refusal | undefined {
-  if (!readsIndex(command) || user.coversPrefixes(command, prefixes, ACCESS_READ)) return undefined;
-  const prefix = prefixes.find((one) => !user.coversPrefixes(command, [one], ACCESS_READ)) ?? prefixes[0];
-  return { reason: 'key', object: `${prefix}*` };
 }
 
 function restore(scriptUser: ScriptUser): User {
