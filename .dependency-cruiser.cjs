@@ -25,7 +25,7 @@ module.exports = {
       name: 'raft-is-self-contained',
       comment: 'the same deterministic code runs in the simulation and in the server',
       from: { path: folder('raft') },
-      to: { pathNot: folder('raft') },
+      to: { pathNot: folder('raft|base') },
     },
     {
       name: 'chat-is-self-contained',

@@ -1,8 +1,8 @@
 /** Validates constraints that span several options. */
 
 import { humanBytes } from '../base/human-bytes.js';
+import { majorityOf } from '../base/majority.js';
 import { parseAddress } from '../message/peer-address.js';
-import { majorityOf } from '../raft/quorum.js';
 import { RUNTIME } from '../ring/runtime.js';
 import { ConfigError } from './error.js';
 import type { Machine } from './machine/machine.js';

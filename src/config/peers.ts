@@ -1,9 +1,9 @@
 /** Parses and validates the options `peers` (`a=host:port,b=host:port`) and `join` (`host:port,host:port`). */
 
+import { isNodeId, NODE_ID_EXPECTED } from '../base/node-id.js';
 import { type HostPort, hostPortOf } from '../message/client-address.js';
 import type { Peer } from '../message/peer-address.js';
 import { parseAddress } from '../message/peer-address.js';
-import { isNodeId, NODE_ID_EXPECTED } from '../raft/options.js';
 
 export function parsePeers(list: string): Peer[] {
   if (list === '') return [];

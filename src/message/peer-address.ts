@@ -1,5 +1,4 @@
 /** Peer addresses: host:port, where host is a name, an IPv4 address, or an IPv6 address in brackets. */
-import type { NodeId } from '../raft/entry.js';
 import { hostAddressOf } from './guest-address.js';
 
 export interface Address {
@@ -20,7 +19,7 @@ export function formatAddress({ host, port }: Address): string {
 }
 
 export interface Peer {
-  readonly id: NodeId;
+  readonly id: string;
   /** host:port */
   readonly address: string;
 }

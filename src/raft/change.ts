@@ -1,4 +1,6 @@
 /** The leader's side of membership changes (chapter 4). */
+
+import { isNodeId } from '../base/node-id.js';
 import {
   REFUSED_BAD_CHANGE,
   REFUSED_CHANGE_PENDING,
@@ -18,7 +20,6 @@ import {
   type MembershipChange,
 } from './membership.js';
 import { encodeMembership } from './membership-codec.js';
-import { isNodeId } from './options.js';
 import type { Progress } from './progress.js';
 import { appendOwn } from './propose.js';
 import { becomeFollower } from './role.js';

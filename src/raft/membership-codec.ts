@@ -1,6 +1,7 @@
 /** Encodes a membership as JSON, which keeps log dumps readable. Ids are ASCII, so each character is one byte. */
+
+import { isNodeId } from '../base/node-id.js';
 import type { Membership, NodeId } from './entry.js';
-import { isNodeId } from './options.js';
 
 export function encodeMembership(membership: Membership): Uint8Array {
   const { voters, outgoing, learners, learnersNext, autoLeave, nominees, addresses } = membership;

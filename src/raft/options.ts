@@ -1,4 +1,5 @@
 /** The options of a RaftNode, with defaults and validation. */
+import { isNodeId, NODE_ID_EXPECTED } from '../base/node-id.js';
 import type { HardState, NodeId } from './entry.js';
 import type { LogView } from './log-view.js';
 import type { Rules } from './rules.js';
@@ -60,10 +61,4 @@ export function checkOptions(options: RaftOptions): void {
   if (applied < log.firstIndex - 1 || applied > log.lastIndex) {
     throw new RangeError(`applied is ${applied}, the log has entries ${log.firstIndex} to ${log.lastIndex}`);
   }
-}
-
-export const NODE_ID_EXPECTED = '1 to 40 characters of A-Z a-z 0-9 . _ : -';
-
-export function isNodeId(id: string): boolean {
-  return /^[A-Za-z0-9._:-]{1,40}$/.test(id);
 }

@@ -2,16 +2,13 @@
  * Quorum arithmetic for simple and joint configurations (section 4.3). Every election quorum must share a node with
  * every write quorum and with every other election quorum. Two write quorums need not meet (Flexible Paxos).
  */
+import { majorityOf } from '../base/majority.js';
 import type { Membership, NodeId } from './entry.js';
 
 /** The size of a quorum among `voters` nodes. `chosen` is their Membership.writeQuorum. */
 export type QuorumSize = (voters: number, chosen: number | undefined) => number;
 
 export type Outcome = 'won' | 'lost' | 'open';
-
-export function majorityOf(voters: number): number {
-  return (voters >> 1) + 1;
-}
 
 /** Never more than a majority: elections could not do with fewer votes in return. */
 export const writeQuorum: QuorumSize = (voters, chosen) => Math.min(chosen || voters, majorityOf(voters));

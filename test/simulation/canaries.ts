@@ -1,5 +1,5 @@
 /** Deliberately injected bugs. Each loses data, serves stale reads or costs the group its leader, and some seed must detect it. */
-import { majorityOf } from '../../src/raft/quorum.js';
+import { majorityOf } from '../../src/base/majority.js';
 import { RULES, type Rules } from '../../src/raft/rules.js';
 import type { Plan } from './options.js';
 

@@ -2,13 +2,14 @@
  * Runs operators' requests (membership changes, leadership transfer) on the leader and answers them on completion.
  * Other nodes forward such requests to the leader (duties.ts).
  */
+
+import { isNodeId, NODE_ID_EXPECTED } from '../../base/node-id.js';
 import type { AdminAction, AdminOutcome } from '../../message/consensus.js';
 import { parseAddress } from '../../message/peer-address.js';
 import { REFUSALS, REFUSED_BAD_CHANGE, REFUSED_CHANGE_PENDING, REFUSED_NOT_LEADER } from '../../raft/codes.js';
 import type { NodeId } from '../../raft/entry.js';
 import { isJoint, isMember, isVoter, type MembershipChange, votersOf } from '../../raft/membership.js';
 import type { RaftNode } from '../../raft/node.js';
-import { isNodeId, NODE_ID_EXPECTED } from '../../raft/options.js';
 import type { RaftStatus } from '../../raft/status.js';
 import { problemWithLevel } from '../peers/hello.js';
 import type { Transport } from '../transport.js';

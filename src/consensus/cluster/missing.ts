@@ -2,9 +2,11 @@
  * Explains to operators why there is no leader, and decides whether `cluster recover` is allowed: only when the nodes
  * that have data no longer form an election quorum.
  */
+
+import { majorityOf } from '../../base/majority.js';
 import type { NodeId } from '../../raft/entry.js';
 import { isMember, votersOf } from '../../raft/membership.js';
-import { type Configuration, electionQuorum, majorityOf, unelectable } from '../../raft/quorum.js';
+import { type Configuration, electionQuorum, unelectable } from '../../raft/quorum.js';
 import type { RaftStatus } from '../../raft/status.js';
 import type { KnownLog } from './survey.js';
 

@@ -1,10 +1,12 @@
 /** When the write quorum may change, and the `write-quorum` option, which makes a cluster's first choice. */
+
+import { majorityOf } from '../../base/majority.js';
 import { GROUPS_LEVEL, levelRefusal } from '../../commands/levels.js';
 import type { LogLine } from '../../message/consensus.js';
 import type { NodeId } from '../../raft/entry.js';
 import type { RaftNode } from '../../raft/node.js';
 import { RAFT_DEFAULTS } from '../../raft/options.js';
-import { electionQuorum, majorityOf, unelectable, writeQuorum } from '../../raft/quorum.js';
+import { electionQuorum, unelectable, writeQuorum } from '../../raft/quorum.js';
 import type { RaftStatus } from '../../raft/status.js';
 
 /** Older releases would ignore the number, and elect a leader with too few votes. */

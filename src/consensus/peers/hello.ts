@@ -2,11 +2,12 @@
  * The content of the handshake. The dialling node sends its own id and the id it expects; the other node checks them and answers in
  * kind. So both sides detect, and can name, a wrong address, cluster or version.
  */
+
+import { isNodeId } from '../../base/node-id.js';
 import { type ClientAddress, hostPortOf, hostPortText } from '../../message/client-address.js';
 import { guestGroupOf } from '../../message/guest-address.js';
 import { parseAddress } from '../../message/peer-address.js';
 import type { NodeId } from '../../raft/entry.js';
-import { isNodeId } from '../../raft/options.js';
 import { Malformed } from './frame.js';
 
 export interface Hello {

@@ -1,8 +1,9 @@
 /** GROUP JOIN: a node without a place (server/place/search.ts) asks any other for one. Both sides are JSON. */
+
+import { isNodeId } from '../../base/node-id.js';
 import { prove, provenKey, secretsOf } from '../../config/cluster-secret.js';
 import type { Config } from '../../config/index.js';
 import { type HostPort, hostPortOf } from '../../message/client-address.js';
-import { isNodeId } from '../../raft/options.js';
 import type { LinkAddress } from '../links/dial.js';
 
 /** What RAFT STATUS answers on a node without a place. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
+import { majorityOf } from '../../../src/base/majority.js';
 import { NO_MEMBERS } from '../../../src/raft/membership.js';
-import { electionQuorum, majorityOf, reachedBy, tally, tallyJoint, writeQuorum } from '../../../src/raft/quorum.js';
+import { electionQuorum, reachedBy, tally, tallyJoint, writeQuorum } from '../../../src/raft/quorum.js';
 import { Random } from '../../support/random.js';
 
 it('makes every election quorum meet every write quorum and every other election quorum', () => {

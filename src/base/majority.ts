@@ -1,0 +1,3 @@
+export function majorityOf(voters: number): number {
+  return (voters >> 1) + 1;
+}
