@@ -4,13 +4,19 @@
  */
 const folder = (names) => `^dist/(${names})/`;
 
-const PURE = 'base|cluster/view|commands|message|partition/(plan|protocol)|paxos';
-/** The code that only the main thread runs. */
-const MAIN = [
-  'acceptor|blocking|clients|handlers|pubsub|replication|request|stats|leaderless/requests',
-  'transactions/(eval|functions|logged|multi|scheduler|scripts)',
+/** The files directly in base. Its folders use Node.js. */
+const HELPERS = '^dist/base/[^/]+$';
+const PURE = `${HELPERS}|${folder('cluster/(topology/view|partition/(plan|protocol))|consensus/paxos|definitions/commands|rings/messages')}`;
+/** The code that only the main thread runs, except HTTP. */
+const MAIN_THREAD = [
+  folder('acceptor|handlers/(blocking|commands|leaderless|request)'),
+  folder('handlers/transactions/(eval|functions|logged|multi|scheduler|scripts)'),
+  '^dist/cluster/(?!topology/view/|partition/(plan|protocol)/)',
 ].join('|');
-const MAIN_THREAD = `${folder(MAIN)}|^dist/cluster/(?!view/)|^dist/partition/(?!plan/|protocol/)`;
+/** The code that only a shard's thread runs. */
+const SHARD_THREAD = '^dist/shards/[^/]+$';
+const RINGS = '^dist/rings/[^/]+$';
+const SETTINGS = folder('definitions/config|base/logger');
 
 module.exports = {
   forbidden: [
@@ -18,20 +24,25 @@ module.exports = {
     {
       name: 'pure-folders-import-only-each-other',
       comment: 'no clock, randomness or Node API, so they can be tested and simulated unchanged',
-      from: { path: folder(PURE) },
-      to: { pathNot: folder(`${PURE}|engine`) },
+      from: { path: PURE },
+      to: { pathNot: `${PURE}|${folder('engine')}` },
     },
     {
       name: 'raft-is-self-contained',
       comment: 'the same deterministic code runs in the simulation and in the server',
-      from: { path: folder('raft') },
-      to: { pathNot: folder('raft|base') },
+      from: { path: folder('consensus/raft') },
+      to: { pathNot: `${folder('consensus/raft')}|${HELPERS}` },
     },
     {
       name: 'chat-is-self-contained',
       comment: 'it only issues commands, through any client',
-      from: { path: folder('chat') },
-      to: { pathNot: folder('chat') },
+      from: { path: folder('handlers/chat') },
+      to: { pathNot: folder('handlers/chat') },
+    },
+    {
+      name: 'lua-knows-no-server',
+      from: { path: folder('handlers/lua') },
+      to: { path: '^dist/', pathNot: `${folder('handlers/lua')}|${HELPERS}` },
     },
     {
       name: 'layout-imports-nothing',
@@ -39,77 +50,57 @@ module.exports = {
       to: { pathNot: folder('engine') },
     },
     {
-      name: 'threads-meet-only-in-rings-and-messages',
-      from: { path: folder('shard') },
-      to: { path: `${MAIN_THREAD}|${folder('cli|config|logger')}` },
+      name: 'shards-get-their-settings-in-messages',
+      from: { path: folder('shards') },
+      to: { path: SETTINGS },
     },
     {
-      name: 'threads-meet-only-in-rings-and-messages-2',
-      from: { path: MAIN_THREAD },
-      to: { path: folder('shard|cli') },
-    },
-    {
-      name: 'shards-import-only-their-part-of-snapshots',
-      from: { path: folder('shard') },
-      to: { path: folder('snapshot'), pathNot: '^dist/snapshot/save/shard-walker' },
-    },
-    {
-      name: 'the-shard-walker-follows-the-rules-of-shards',
-      from: { path: '^dist/snapshot/save/shard-walker' },
-      to: { pathNot: `${folder('engine|ring|wasm')}|^(node:)?perf_hooks$` },
+      name: 'shards-meet-other-threads-only-in-rings-and-messages',
+      from: { path: `${MAIN_THREAD}|${folder('consensus|shards/wasm')}` },
+      to: { path: SHARD_THREAD },
     },
     {
       name: 'snapshot-threads-import-no-server-code',
-      from: { path: folder('snapshot/(save|load|rdb)') },
-      to: { path: `${MAIN_THREAD}|${folder('consensus|config|logger')}` },
+      from: { path: folder('server/snapshot/(save|load|rdb)') },
+      to: { path: `${MAIN_THREAD}|${SETTINGS}|^dist/consensus/(?!leaderless/values/|apply/shared-state)` },
+    },
+    {
+      name: 'snapshots-do-not-know-who-starts-them',
+      from: { path: folder('server/snapshot') },
+      to: { path: '^dist/server/(?!snapshot/)' },
     },
     {
       name: 'http-is-a-client-of-the-acceptor',
-      from: { path: folder('http') },
-      to: { path: `${folder('shard|cli|embed|ring|wasm|load')}|^dist/(server|main|index)` },
+      from: { path: folder('handlers/http') },
+      to: { path: `${folder('shards')}|${RINGS}` },
     },
     {
       name: 'http-is-loaded-lazily',
       comment: 'only the composition root imports it, if a port is configured',
-      from: { pathNot: `${folder('http')}|^dist/server/server` },
-      to: { path: folder('http') },
+      from: { pathNot: `${folder('handlers/http')}|^dist/server/server` },
+      to: { path: folder('handlers/http') },
     },
     {
       name: 'wiring-starts-no-threads',
-      from: { path: '^dist/server/wiring' },
-      to: { path: folder('shard|consensus|http|cli|embed') },
-    },
-    {
-      name: 'leaves-import-no-server-code',
-      from: { path: folder('config|logger|ring|wasm') },
-      to: { path: `${MAIN_THREAD}|${folder('shard|cli|embed|http')}|^dist/(server|main|index)` },
-    },
-    {
-      name: 'files-import-only-base',
-      from: { path: folder('files') },
-      to: { path: '^dist/', pathNot: folder('files|base') },
+      from: { path: folder('server/wiring') },
+      to: { path: `${SHARD_THREAD}|${folder('consensus')}` },
     },
     {
       name: 'the-load-generator-knows-no-server',
       comment: 'it works against any server, and would hide our bugs if it shared our code',
-      from: { path: folder('load') },
-      to: { path: `${MAIN_THREAD}|${folder('commands|engine|message|ring|shard|wasm')}|^dist/(server)` },
-    },
-    {
-      name: 'no-server-knows-the-load-generator',
-      from: { pathNot: folder('load|cli') },
-      to: { path: folder('load') },
+      from: { path: folder('cli/load') },
+      to: { path: '^dist/', pathNot: folder('cli/load|base|definitions/config') },
     },
     {
       name: 'models-are-pure',
-      from: { path: folder('load/model') },
-      to: { pathNot: folder('load/model') },
+      from: { path: folder('cli/load/model') },
+      to: { pathNot: folder('cli/load/model') },
     },
     {
       name: 'sockets-only-in-network-folders',
       from: {
         pathNot: folder(
-          'socket|acceptor/(sockets|tls)|partition/links|cli/cluster|cli/transfer|consensus/peers|files/lock|http|load/worker|load/run',
+          'base/(socket|files/lock)|acceptor/(sockets|tls)|cluster/partition/links|consensus/peers|handlers/http|cli/(cluster|transfer|load/worker|load/run)',
         ),
       },
       to: { path: '^(node:)?(net|dgram|http|https|tls)$' },
@@ -117,22 +108,12 @@ module.exports = {
     {
       name: 'consensus-meets-other-threads-only-in-rings-and-messages',
       from: { path: folder('consensus') },
-      to: { path: `${MAIN_THREAD}|${folder('shard|http|cli|embed|load')}|^dist/(server|main|index)` },
-    },
-    {
-      name: 'consensus-meets-other-threads-only-in-rings-and-messages-2',
-      from: { path: `${MAIN_THREAD}|${folder('shard|http')}` },
-      to: { path: folder('consensus') },
+      to: { path: MAIN_THREAD },
     },
     {
       name: 'only-the-log-opens-files',
       comment: 'other code uses its Disk interface, which simulations replace',
-      from: { path: folder('shard|ring|raft|consensus'), pathNot: folder('consensus/log') },
-      to: { path: '^(node:)?fs(/promises)?$' },
-    },
-    {
-      name: 'within-the-log-only-the-disk-knows-the-file-system',
-      from: { path: folder('consensus/log'), pathNot: '^dist/consensus/log/node-disk' },
+      from: { path: `${SHARD_THREAD}|${folder('rings|consensus')}`, pathNot: '^dist/consensus/log/node-disk' },
       to: { path: '^(node:)?fs(/promises)?$' },
     },
     // The compiled copy has no such folders beside it, so these imports stay unresolved.

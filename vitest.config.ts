@@ -23,7 +23,7 @@ const PROCESSES = { ...COMMON, maxWorkers: 4 };
 const WITH_PEERS = { ...PROCESSES, globalSetup: ['test/support/print-peers.ts'] };
 
 /** These cause many full garbage collections, which are slow in a thread that has loaded all other modules. */
-const MUCH_GARBAGE = ['test/unit/load/engine/*.test.ts', 'test/simulation/**/*.test.ts'];
+const MUCH_GARBAGE = ['test/unit/cli/load/engine/*.test.ts', 'test/simulation/**/*.test.ts'];
 /** These redirect the connections of their process for good, so no other file may run in it afterwards. */
 const REDIRECTING = ['test/integration/embed/faults.test.ts'];
 const allIn = (folders: string) => `test/${folders}/**/*.test.ts`;

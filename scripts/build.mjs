@@ -77,7 +77,7 @@ async function buildEngines() {
 
 async function bundle() {
   const config = 'asconfig.load.json';
-  await update('load-engine', fingerprint(['src/load/engine', config]), 'release', () =>
+  await update('load-engine', fingerprint(['src/cli/load/engine', config]), 'release', () =>
     compile('the engine of the load generator', config, 'release'),
   );
   await run('scripts/bundle.mjs');

@@ -59,9 +59,9 @@ const { outputFiles, metafile } = await build({
   entryPoints: {
     index: join(DIST, 'index.js'),
     run: join(DIST, 'cli/run.js'),
-    cache: join(DIST, 'adapters/index.js'),
-    'next-wrapper': join(DIST, 'adapters/next/wrapper.js'),
-    testing: join(DIST, 'testing/index.js'),
+    cache: join(DIST, 'library/adapters/index.js'),
+    'next-wrapper': join(DIST, 'library/adapters/next/wrapper.js'),
+    testing: join(DIST, 'library/testing/index.js'),
     ...Object.fromEntries(UNSANDBOXED.map((path) => [basename(path, '.js'), join(DIST, path)])),
   },
   chunkNames: '[name]-[hash]',
@@ -92,7 +92,7 @@ for (const [name, module] of threads) {
 for (const [name, text] of Object.entries(ENTRIES)) writeFileSync(join(LIB, name), text);
 writeFileSync(join(LIB, 'package.json'), '{ "type": "commonjs" }\n');
 writeFileSync(join(LIB, 'third-party-licences.txt'), noticesOf(metafiles));
-for (const name of ['index.d.ts', 'adapters/index.d.ts', 'adapters/next/wrapper.d.ts'])
+for (const name of ['index.d.ts', 'library/adapters/index.d.ts', 'library/adapters/next/wrapper.d.ts'])
   copyTypes(DIST, join(LIB, 'types'), name);
 
 // Tests start many servers from dist. Their threads load a bundle in two thirds of the time of its modules.

@@ -1,6 +1,6 @@
 /**
  * Compiles `src`, which checks its types, and checks the import rules: .dependency-cruiser.cjs on the compiled modules,
- * cycles and layers on the sources. Also checks that only ring/ uses Atomics, and that the files that both compilers
+ * cycles and layers on the sources. Also checks that only rings/ uses Atomics, and that the files that both compilers
  * read contain only integer constants.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
@@ -15,6 +15,8 @@ const ROOT = fileURLToPath(new URL('../', import.meta.url));
 const COMPILED = join(ROOT, '.cache/lint');
 /** With fewer modules than this, the checker has missed the program. */
 const MODULES_MIN = 60;
+/** sleep.ts waits on a buffer that it shares with nobody. */
+const MAY_USE_ATOMICS = /^src\/(rings\/[^/]+$|engine\/|base\/system\/sleep\.ts$)/;
 
 const problems = [];
 
@@ -64,10 +66,10 @@ const graph = importGraph(texts);
 problems.push(...cycles(graph));
 for (const [folder, layers] of Object.entries(LAYERS)) problems.push(...layerViolations(graph, folder, layers));
 for (const [path, text] of texts) {
-  if (/\bAtomics\./.test(text) && !path.startsWith('src/ring/') && !path.startsWith('src/engine/')) {
+  if (/\bAtomics\./.test(text) && !MAY_USE_ATOMICS.test(path)) {
     problems.push(`atomics-only-in-rings: ${path}`);
   }
-  if (path.startsWith('src/engine/layout/') || path === 'src/load/engine/layout.ts') {
+  if (path.startsWith('src/engine/layout/') || path === 'src/cli/load/engine/layout.ts') {
     const code = text.replace(/\/\*[\s\S]*?\*\//g, '').trim();
     const strange = code
       .split(';')

@@ -9,7 +9,7 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 const ROOT = fileURLToPath(new URL('../', import.meta.url));
-const FOLDERS = ['src/engine', 'src/load/engine'];
+const FOLDERS = ['src/engine', 'src/cli/load/engine'];
 
 /** The rules that assume JavaScript. */
 const SKIPPED = [

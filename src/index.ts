@@ -1,14 +1,14 @@
 /** The public interface: run a server inside a program or a test. */
-export { type Reply, ReplyError } from './clients/in-process/reply-parser.js';
-export type { Word } from './clients/in-process/request-writer.js';
-export { ConfigError } from './config/error.js';
-export type { Config, ConfigOptions } from './config/index.js';
-export type { BloomInfo, BloomInsertOptions, BloomOptions } from './embed/bloom-methods.js';
-export type { CachedOptions, InvalidateOptions } from './embed/cache.js';
-export type { Client, ClientOptions, TransactionOptions } from './embed/client.js';
-export type { BlockingOptions } from './embed/connection.js';
-export type { Clock, FailOptions, Faults, Snapshot } from './embed/controls.js';
-export { type CreateServerOptions, createServer, type EmbeddedServer } from './embed/create-server.js';
+export { type Reply, ReplyError } from './acceptor/clients/in-process/reply-parser.js';
+export type { Word } from './acceptor/clients/in-process/request-writer.js';
+export { ConfigError } from './definitions/config/error.js';
+export type { Config, ConfigOptions } from './definitions/config/index.js';
+export type { BloomInfo, BloomInsertOptions, BloomOptions } from './library/embed/bloom-methods.js';
+export type { CachedOptions, InvalidateOptions } from './library/embed/cache.js';
+export type { Client, ClientOptions, TransactionOptions } from './library/embed/client.js';
+export type { BlockingOptions } from './library/embed/connection.js';
+export type { Clock, FailOptions, Faults, Snapshot } from './library/embed/controls.js';
+export { type CreateServerOptions, createServer, type EmbeddedServer } from './library/embed/create-server.js';
 export type {
   Claimed,
   ConsumerInfo,
@@ -16,15 +16,22 @@ export type {
   GroupReadOptions,
   PendingEntry,
   PendingOptions,
-} from './embed/group-methods.js';
-export type { FieldExpireOptions, HashGetOptions, HashSetOptions } from './embed/hash-methods.js';
-export type { Json, JsonSetOptions } from './embed/json-methods.js';
-export type { ScanOptions, SetOptions } from './embed/key-methods.js';
-export type { ListEnd, PositionOptions } from './embed/list-methods.js';
-export { LOCK_SCRIPTS, type Lock, type LockOptions } from './embed/lock.js';
-export { type Multi, WatchError } from './embed/multi.js';
-export type { Bound, CombineOptions, RangeOptions, Scored, ScoreOptions, Scores } from './embed/sorted-set-methods.js';
-export type { Span } from './embed/span.js';
+} from './library/embed/group-methods.js';
+export type { FieldExpireOptions, HashGetOptions, HashSetOptions } from './library/embed/hash-methods.js';
+export type { Json, JsonSetOptions } from './library/embed/json-methods.js';
+export type { ScanOptions, SetOptions } from './library/embed/key-methods.js';
+export type { ListEnd, PositionOptions } from './library/embed/list-methods.js';
+export { LOCK_SCRIPTS, type Lock, type LockOptions } from './library/embed/lock.js';
+export { type Multi, WatchError } from './library/embed/multi.js';
+export type {
+  Bound,
+  CombineOptions,
+  RangeOptions,
+  Scored,
+  ScoreOptions,
+  Scores,
+} from './library/embed/sorted-set-methods.js';
+export type { Span } from './library/embed/span.js';
 export type {
   AddOptions,
   EntryRange,
@@ -32,7 +39,7 @@ export type {
   ReadOptions,
   StreamEntry,
   TrimOptions,
-} from './embed/stream-methods.js';
-export type { Key, Keys, MatchOptions, Pairs, Value, WaitOptions } from './embed/words.js';
-export { allowRealServer, dropInServer } from './testing/drop-in-server.js';
+} from './library/embed/stream-methods.js';
+export type { Key, Keys, MatchOptions, Pairs, Value, WaitOptions } from './library/embed/words.js';
+export { allowRealServer, dropInServer } from './library/testing/drop-in-server.js';
 export { VERSION } from './version.js';

@@ -1,5 +1,5 @@
 /** The table of measured and calculated latencies of a stalling server. */
-import type { Latency } from '../../dist/load/result/result.js';
+import type { Latency } from '../../dist/cli/load/result/result.js';
 import { formatNumber } from '../support/format.js';
 import type { HeadedTable } from '../support/table.js';
 import { calculatedMs, type StallOutcome } from './stall.js';

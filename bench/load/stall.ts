@@ -4,7 +4,7 @@
  * few requests in flight see the stall.
  */
 import { fileURLToPath } from 'node:url';
-import type { Latency } from '../../dist/load/result/result.js';
+import type { Latency } from '../../dist/cli/load/result/result.js';
 import { lengthArgs, runLoad } from '../support/load.js';
 import { printProgress } from '../support/run.js';
 import { type ServerCommand, startServer } from '../support/servers.js';

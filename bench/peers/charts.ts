@@ -1,6 +1,6 @@
 /** The charts of the HTML report. */
-import type { Chart, Colour, Line } from '../../dist/load/report/page/chart.js';
-import { percentileCurve } from '../../dist/load/report/run-charts.js';
+import type { Chart, Colour, Line } from '../../dist/cli/load/report/page/chart.js';
+import { percentileCurve } from '../../dist/cli/load/report/run-charts.js';
 import { spreadOf } from '../support/statistics.js';
 import type { Contestant } from './contestants.js';
 import type { Context } from './context.js';

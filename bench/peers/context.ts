@@ -1,5 +1,5 @@
 /** State and helpers shared by the sections of bench:peers. */
-import { decodeHistogram, type Histogram, merged } from '../../dist/load/result/histogram.js';
+import { decodeHistogram, type Histogram, merged } from '../../dist/cli/load/result/histogram.js';
 import { type LoadResult, type LoadRun, runLoad } from '../support/load.js';
 import type { Metrics } from '../support/metrics.js';
 import { matchesFilter } from '../support/options.js';

@@ -1,9 +1,9 @@
 /** The HTML report: charts, then tables. Reuses the report components of `ringshard load`. */
 
-import type { Chart } from '../../dist/load/report/page/chart.js';
-import { html } from '../../dist/load/report/page/html.js';
-import { figures, pageText } from '../../dist/load/report/page/shell.js';
-import { notices, table } from '../../dist/load/report/tables.js';
+import type { Chart } from '../../dist/cli/load/report/page/chart.js';
+import { html } from '../../dist/cli/load/report/page/html.js';
+import { figures, pageText } from '../../dist/cli/load/report/page/shell.js';
+import { notices, table } from '../../dist/cli/load/report/tables.js';
 import type { Published } from '../support/report.js';
 
 export function peersPage({ head, notes, failures, tables }: Published, charts: readonly Chart[]): string {

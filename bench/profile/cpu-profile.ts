@@ -43,7 +43,7 @@ export interface ThreadProfile {
 const FILE = /^CPU\.\d+\.\d+\.\d+\.(\d+)\.\d+\.cpuprofile$/;
 /** V8's pseudo-function for idle time. */
 const IDLE = '(idle)';
-const DOORBELL = 'ring/doorbell.ts:';
+const DOORBELL = 'rings/doorbell.ts:';
 
 export function readProfiles(directory: string): ThreadProfile[] {
   const threads: ThreadProfile[] = [];

@@ -1,13 +1,13 @@
 /** Runs the built `ringshard load` in this process and measures the server's CPU time meanwhile. */
 
 import { availableParallelism } from 'node:os';
-import { parseLoad } from '../../dist/load/options/parse.js';
-import type { Plan } from '../../dist/load/plan/plan.js';
-import type { LoadResult } from '../../dist/load/result/result.js';
-import { runPlan } from '../../dist/load/run/run.js';
+import { parseLoad } from '../../dist/cli/load/options/parse.js';
+import type { Plan } from '../../dist/cli/load/plan/plan.js';
+import type { LoadResult } from '../../dist/cli/load/result/result.js';
+import { runPlan } from '../../dist/cli/load/run/run.js';
 import { totalCpuSeconds } from './process-stats.js';
 
-export type { LoadResult } from '../../dist/load/result/result.js';
+export type { LoadResult } from '../../dist/cli/load/result/result.js';
 
 /** Progress reports within this many seconds of the warm-up's end mark its end. The last one wins. */
 const NEAR = 0.05;

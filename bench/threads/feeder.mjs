@@ -13,8 +13,8 @@ import {
   Records,
   STOP,
 } from '../../dist/acceptor/sockets/threads/records.js';
-import { sleepThread } from '../../dist/ring/sleep.js';
-import { copyWords } from '../../dist/wasm/copy.js';
+import { sleepThread } from '../../dist/base/system/sleep.js';
+import { copyWords } from '../../dist/shards/wasm/copy.js';
 import SHAPE from './shape.json' with { type: 'json' };
 
 const HALF = SHAPE.connections / 2;

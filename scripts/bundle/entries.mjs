@@ -1,6 +1,6 @@
 /**
- * The package's further entry points and their types. Each joins a package of the user's to src/testing or
- * src/adapters, so it cannot be part of the bundle.
+ * The package's further entry points and their types. Each joins a package of the user's to src/library/testing or
+ * src/library/adapters, so it cannot be part of the bundle.
  */
 
 /**
@@ -98,7 +98,7 @@ exports.withRingshard = (config, options) => {
   return require('./next-wrapper.js').wrapConfig(files, config, options);
 };
 `,
-  'next.d.ts': `import type { RingshardOptions } from './types/adapters/next/wrapper.js';
+  'next.d.ts': `import type { RingshardOptions } from './types/library/adapters/next/wrapper.js';
 
 export type { RingshardOptions };
 /** Makes all processes of a Next.js application share their caches. */

@@ -1,20 +1,28 @@
 /**
- * Builds each page of src/browser into one self-contained file, dist/browser/NAME.html. The pages' policy allows no
- * external resource, and a load report is passed on as a single file, so styles and scripts go inline.
+ * Builds each web page into one self-contained file, dist/browser/NAME.html. The pages' policy allows no external
+ * resource, and a load report is passed on as a single file, so styles and scripts go inline.
  */
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build } from 'esbuild';
 
-const PAGES = ['dashboard', 'chat', 'docs', 'report'];
+/** Each page's folder in src. */
+const PAGES = {
+  dashboard: 'handlers/http/browser/dashboard',
+  chat: 'handlers/http/browser/chat',
+  docs: 'handlers/http/browser/docs',
+  report: 'cli/load/report/browser',
+};
 
 /** Resolves to esbuild's metafile. */
 export async function buildPages(root) {
-  const from = join(root, 'src/browser');
+  const from = join(root, 'src');
   const to = join(root, 'dist/browser');
   const { outputFiles, metafile } = await build({
     absWorkingDir: root,
-    entryPoints: PAGES.flatMap((page) => [join(from, page, 'main.ts'), join(from, page, 'style.css')]),
+    entryPoints: Object.values(PAGES).flatMap((folder) =>
+      ['main.ts', 'style.css'].map((name) => join(from, folder, name)),
+    ),
     outbase: from,
     outdir: to,
     bundle: true,
@@ -29,9 +37,9 @@ export async function buildPages(root) {
     logLevel: 'warning',
   });
   mkdirSync(to, { recursive: true });
-  for (const page of PAGES) {
-    const source = (file) => readFileSync(join(from, page, file), 'utf8');
-    const output = (file) => outputFiles.find(({ path }) => path === join(to, page, file)).text;
+  for (const [page, folder] of Object.entries(PAGES)) {
+    const source = (file) => readFileSync(join(from, folder, file), 'utf8');
+    const output = (file) => outputFiles.find(({ path }) => path === join(to, folder, file)).text;
     const html = source('index.html')
       .replace(/<!--#include file="(.+?)" -->/g, (_, file) => source(file))
       .replace(/<!--.*?-->\s*/gs, '')

@@ -7,7 +7,9 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 
 /** No instance of their classes reaches a program that embeds the server. */
-const FOLDERS = ['acceptor', 'base', 'consensus', 'files', 'raft', 'replication', 'ring', 'shard', 'socket', 'wasm'];
+const FOLDERS = ['acceptor', 'base', 'consensus', 'rings', 'shards'];
+/** These keep their private members: a program may get their instances, and none was measured to gain. */
+const EXCEPTED = /^(acceptor.(clients|pubsub|stats)|base.logger|consensus.(paxos|leaderless.values)|rings.messages)\W/;
 /** A use or a declaration. The bundler refuses a use that this has missed. */
 const PRIVATE = /(?<=[\w)\]?]\.|^ +(?:\.|(?:(?:static|async|get|set) )*\*?))#(?=[a-zA-Z_])/gm;
 /** Its names could collide with those of its base class. */
@@ -20,7 +22,7 @@ export function withPlainNames(source) {
 export function usePlainNames(dist) {
   for (const folder of FOLDERS) {
     const names = readdirSync(join(dist, folder), { recursive: true }).filter((name) => name.endsWith('.js'));
-    for (const path of names.map((name) => join(dist, folder, name)))
-      writeFileSync(path, withPlainNames(readFileSync(path, 'utf8')));
+    for (const path of names.map((name) => join(folder, name)).filter((path) => !EXCEPTED.test(path)))
+      writeFileSync(join(dist, path), withPlainNames(readFileSync(join(dist, path), 'utf8')));
   }
 }

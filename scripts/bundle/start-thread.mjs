@@ -32,7 +32,7 @@ function withoutPreloads() {
   return { execArgv: keptFlags(process.execArgv), env: { ...process.env, NODE_OPTIONS: keptFlags(words).join(' ') } };
 }
 
-/** For ring/clocks.ts. It is taken anew for each thread, because the wall clock may have jumped. */
+/** For system/clocks.ts. It is taken anew for each thread, because the wall clock may have jumped. */
 function passClockOffset() {
   // Date.now() rounds down, by half a millisecond on average.
   setEnvironmentData('ringshard:clock-offset', Date.now() + 0.5 - Number(process.hrtime.bigint()) / 1e6);

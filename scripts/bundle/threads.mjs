@@ -8,7 +8,7 @@ import { nodeModules } from './node-modules.mjs';
 const PISCINA_WORKER = join(dirname(createRequire(import.meta.url).resolve('piscina')), 'worker.js');
 
 /** These modules export a Piscina task. All others are plain workers. */
-const TASKS = /[\\/](shard|load[\\/]worker)[\\/]worker\.js$/;
+const TASKS = /[\\/](shards|load[\\/]worker)[\\/]worker\.js$/;
 
 /** Resolves to the worker's source and esbuild's metafile. */
 export async function threadText(module, options) {

@@ -5,7 +5,7 @@
 import { basename } from 'node:path';
 
 /** Their paths in dist. */
-export const UNSANDBOXED = ['embed/start-node.js', 'testing/redirect.js'];
+export const UNSANDBOXED = ['library/embed/start-node.js', 'library/testing/redirect.js'];
 
 const fileOf = (path) => `./${basename(path)}`;
 const FILES = new Set(UNSANDBOXED.map(fileOf));
@@ -14,7 +14,7 @@ export const unsandboxed = {
   name: 'unsandboxed',
   setup(build) {
     build.onResolve({ filter: /^\.\// }, ({ path, resolveDir }) =>
-      UNSANDBOXED.includes(basename(resolveDir) + path.slice(1)) ? { path, external: true } : undefined,
+      UNSANDBOXED.includes(`library/${basename(resolveDir)}${path.slice(1)}`) ? { path, external: true } : undefined,
     );
   },
 };

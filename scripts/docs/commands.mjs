@@ -1,6 +1,6 @@
 /** docs/reference/commands.md: every command, from the command table. */
-import { requestText } from '../../dist/commands/replies/command-docs.js';
-import { PUBLIC_COMMANDS } from '../../dist/commands/table.js';
+import { requestText } from '../../dist/definitions/commands/replies/command-docs.js';
+import { PUBLIC_COMMANDS } from '../../dist/definitions/commands/table.js';
 import { cell, code } from './table-cell.mjs';
 
 /** Section titles, in page order. */
@@ -53,7 +53,7 @@ function section([group, title]) {
 
 const INTRODUCTION = `# Commands
 
-<!-- Generated from src/commands by \`npm run docs\`: edit the table there. -->
+<!-- Generated from src/definitions/commands by \`npm run docs\`: edit the table there. -->
 
 Generated from the command table by \`npm run docs\`. "Since" is the version of Redis in which a command appeared.
 `;

@@ -4,11 +4,15 @@
  */
 export const LAYERS = {
   src: `
-    version.ts engine base lua raft paxos chat files message commands search ring socket wasm logger config load acceptor pubsub clients stats
-    replication partition cluster request blocking transactions leaderless consensus handlers snapshot shard http server embed
-    adapters testing cli index.ts main.ts browser`,
-  'src/acceptor':
-    'environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal sockets',
-  'src/transactions': 'session runner watches.ts scheduler scripts parts.ts functions logged eval multi',
-  'src/lua': 'number runtime syntax codegen compile.ts base lib index.ts',
+    version.ts engine base rings definitions shards acceptor cluster handlers consensus server library cli index.ts
+    main.ts`,
+  'src/definitions': 'commands search config',
+  'src/acceptor': `
+    environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal sockets pubsub clients
+    stats replication`,
+  'src/cluster': 'partition topology',
+  'src/handlers': 'lua chat request blocking transactions leaderless commands http',
+  'src/handlers/transactions': 'session runner watches.ts scheduler scripts parts.ts functions logged eval multi',
+  'src/handlers/lua': 'number runtime syntax codegen compile.ts base lib index.ts',
+  'src/library': 'embed adapters testing',
 };

@@ -7,7 +7,7 @@ import { Cluster } from '../../test/support/cluster/cluster.ts';
 import { ask, Groups } from '../../test/support/groups.ts';
 import { runProgram } from '../../test/support/server-process.ts';
 import { sleep } from '../../test/support/wait.ts';
-import { samplePages } from '../../test/unit/load/report/sample-pages.ts';
+import { samplePages } from '../../test/unit/cli/load/report/sample-pages.ts';
 import { addSamples, playAnHour, SAMPLES, underLoad } from './data.mjs';
 
 /** Long enough for the charts to have lines. */

@@ -1,6 +1,7 @@
 /** Configuration, server log and clocks: injected into every part of the main thread. */
-import type { LiveConfig } from '../config/index.js';
-import type { Logger } from '../logger/index.js';
+
+import type { Logger } from '../base/logger/index.js';
+import type { LiveConfig } from '../definitions/config/index.js';
 
 export interface Environment {
   readonly config: LiveConfig;

@@ -1,8 +1,8 @@
 /** The PID file, which exists while the server runs. It may be another server's until this one has started. */
 import { readFileSync, unlinkSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { type Config, resolveOutputPath, systemErrorText } from '../config/index.js';
-import type { Logger } from '../logger/index.js';
+import type { Logger } from '../base/logger/index.js';
+import { type Config, resolveOutputPath, systemErrorText } from '../definitions/config/index.js';
 
 const CONTENT = `${process.pid}\n`;
 

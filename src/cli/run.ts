@@ -3,7 +3,7 @@
  * success, 1 runtime error, 2 usage error; `run`, `load`, `cluster` and `script` have more.
  */
 import nodeModule from 'node:module';
-import { exactArguments } from '../config/text/exact-words.js';
+import { exactArguments } from '../definitions/config/text/exact-words.js';
 import { BUILD } from '../version.js';
 import { argumentsOf } from './command-arguments.js';
 import { EXIT_USAGE, fail } from './fail.js';
@@ -12,7 +12,7 @@ import { onNpmGone } from './npm-start.js';
 /** The subcommands other than `serve`. */
 const TOOLS: Readonly<Record<string, (args: readonly string[]) => Promise<number>>> = {
   run: async (args) => (await import('./run-with-server/main.js')).runWithServer(args),
-  load: async (args) => (await import('../load/main.js')).runLoad(args),
+  load: async (args) => (await import('./load/main.js')).runLoad(args),
   cluster: async (args) => (await import('./cluster/main.js')).runCluster(args),
   import: async (args) => (await import('./transfer/main.js')).runTransfer('import', args),
   export: async (args) => (await import('./transfer/main.js')).runTransfer('export', args),

@@ -2,9 +2,9 @@
 import { setEnvironmentData } from 'node:worker_threads';
 import { humanBytes } from '../base/human-bytes.js';
 import { isBug } from '../base/is-bug.js';
-import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../config/index.js';
-import { Logger } from '../logger/index.js';
-import { formatAddress } from '../message/peer-address.js';
+import { Logger } from '../base/logger/index.js';
+import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../definitions/config/index.js';
+import { formatAddress } from '../rings/messages/peer-address.js';
 import { describePersistence } from '../server/durability/stored-data.js';
 import { Node } from '../server/node.js';
 import type { Address, Server } from '../server/server.js';

@@ -2,8 +2,9 @@
  * Handles SIGTERM and SIGINT. The first signal starts a graceful shutdown (shutdown.ts). A second one exits without
  * waiting for clients, but only repeated SIGINTs interrupt a save.
  */
-import type { Config } from '../config/index.js';
-import type { Logger } from '../logger/index.js';
+
+import type { Logger } from '../base/logger/index.js';
+import type { Config } from '../definitions/config/index.js';
 import type { Server } from '../server/server.js';
 import { EXIT_RUNTIME } from './fail.js';
 

@@ -3,7 +3,7 @@
  * twenty commands. This decides when, and raft/replicate.ts for whom. If a needed follower stalls, the spare ones get
  * their entries after PATIENCE_MS, and the first to answer takes its place.
  */
-import type { RaftNode } from '../raft/node.js';
+import type { RaftNode } from './raft/node.js';
 
 /** A batch ends after this time or size. */
 export const BATCH_MS = 20;

@@ -1,9 +1,8 @@
 /** What the driver (driver.ts) is made from. */
 import type { SteadyClock } from '../base/steady-clock.js';
-import type { FromConsensus } from '../message/consensus.js';
-import type { RaftNode } from '../raft/node.js';
-import type { LaneMemory } from '../ring/lane-memory.js';
-import type { LogTail } from '../ring/log-tail.js';
+import type { LaneMemory } from '../rings/lane-memory.js';
+import type { LogTail } from '../rings/log-tail.js';
+import type { FromConsensus } from '../rings/messages/consensus.js';
 import type { ApplierOptions } from './apply/applier.js';
 import type { Checksum } from './compaction/incoming-file.js';
 import type { SnapshotSettings } from './compaction/parts.js';
@@ -11,6 +10,7 @@ import type { Disk } from './log/disk.js';
 import type { DiskLog } from './log/disk-log.js';
 import type { OwnWritesSettings } from './propose/own-writes.js';
 import type { ProposerSettings } from './propose/proposer.js';
+import type { RaftNode } from './raft/node.js';
 import type { Transport } from './transport.js';
 
 export interface DriverSettings extends OwnWritesSettings, ProposerSettings {
@@ -53,6 +53,6 @@ export interface DriverParts extends Pick<ApplierOptions, 'shards' | 'rerouter'>
   readonly wake: () => void;
   /** This node does not belong to the cluster any more: it must not campaign. */
   readonly isRemoved: () => boolean;
-  /** This node may have lost its log, so its core gets no ticks or messages (cluster/blank.ts). */
+  /** This node may have lost its log, so its core gets no ticks or messages (group/blank.ts). */
   readonly isBlank: () => boolean;
 }

@@ -7,12 +7,9 @@
  * replicate (peers/peers.ts), and again, once committed, for apply/applier.ts.
  */
 
-import { PIPELINE_LEVEL, WRITES_LEVEL } from '../commands/levels.js';
-import { NO_DISK_ROOM } from '../message/log-entry.js';
-import { overdueTicks, TROUBLES, type Trouble } from '../message/trouble.js';
-import type { NodeId, SnapshotMeta } from '../raft/entry.js';
-import type { Message } from '../raft/message.js';
-import type { Ready, StorageAppend } from '../raft/ready.js';
+import { PIPELINE_LEVEL, WRITES_LEVEL } from '../definitions/commands/levels.js';
+import { NO_DISK_ROOM } from '../rings/messages/log-entry.js';
+import { overdueTicks, TROUBLES, type Trouble } from '../rings/messages/trouble.js';
 import { Applier } from './apply/applier.js';
 import { Origins } from './apply/origins.js';
 import { Compaction } from './compaction/compaction.js';
@@ -30,6 +27,9 @@ import { OwnWrites } from './propose/own-writes.js';
 import type { Pending } from './propose/pending.js';
 import { Proposer } from './propose/proposer.js';
 import { Sequencer } from './propose/sequencer.js';
+import type { NodeId, SnapshotMeta } from './raft/entry.js';
+import type { Message } from './raft/message.js';
+import type { Ready, StorageAppend } from './raft/ready.js';
 import { Freshness } from './read/freshness.js';
 import { LeaseHolder } from './read/lease-holder.js';
 import { Nearness } from './read/nearness.js';

@@ -1,6 +1,6 @@
 /** A leader with disk trouble passes its role on, which saves the group an election timeout. */
-import type { NodeId } from '../raft/entry.js';
-import type { RaftNode } from '../raft/node.js';
+import type { NodeId } from './raft/entry.js';
+import type { RaftNode } from './raft/node.js';
 
 /** Starts a transfer to the voter with the longest log, if the node `own` leads and is not alone. */
 export function handOver(own: NodeId, raft: RaftNode): void {

@@ -7,8 +7,8 @@
  *
  * Next: replication/availability.ts, through the status report.
  */
-import type { Trouble } from '../message/trouble.js';
-import type { RaftNode } from '../raft/node.js';
+import type { Trouble } from '../rings/messages/trouble.js';
+import type { RaftNode } from './raft/node.js';
 
 /** After this many ticks without a read index, one is requested for no other reason, and again as often. */
 const PROBE_TICKS = 8;

@@ -1,7 +1,7 @@
 /** Keeps an entry of hundreds of megabytes from being mistaken for a fault, or from causing one. */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Entry } from '../raft/entry.js';
 import { ownBytes } from './own-bytes.js';
+import type { Entry } from './raft/entry.js';
 
 export const LARGE_ENTRY_BYTES: number = 8 * 1024 ** 2;
 const COPY_STEP_BYTES = 1024 ** 2;

@@ -4,9 +4,9 @@
  * of an old entry.
  */
 import type { SteadyClock } from '../base/steady-clock.js';
-import type { NodeId } from '../raft/entry.js';
-import type { RaftNode } from '../raft/node.js';
 import type { ControlValue } from './peers/control.js';
+import type { NodeId } from './raft/entry.js';
+import type { RaftNode } from './raft/node.js';
 import type { Transport } from './transport.js';
 
 /** Kind of the control frame. */

@@ -1,6 +1,6 @@
 /** Tracks the leader as this node sees it. Counts changes and writes them to the server log, rate-limited. */
-import type { FromConsensus } from '../message/consensus.js';
-import type { NodeId } from '../raft/entry.js';
+import type { FromConsensus } from '../rings/messages/consensus.js';
+import type { NodeId } from './raft/entry.js';
 
 /** Limit on server log lines per minute. */
 const LINES_MAX = 10;

@@ -1,13 +1,13 @@
 /**
- * Handles the main thread's messages (message/to-consensus.ts). A PUBLISH goes from here through peers/peers.ts to
+ * Handles the main thread's messages (messages/to-consensus.ts). A PUBLISH goes from here through peers/peers.ts to
  * peer-messages.ts on the other nodes.
  */
 import { type MessagePort, receiveMessageOnPort } from 'node:worker_threads';
-import type { FromConsensus, ToConsensus } from '../message/consensus.js';
+import type { FromConsensus, ToConsensus } from '../rings/messages/consensus.js';
 import type { ShardCommits } from './apply/shard-commits.js';
-import type { Duties } from './cluster/duties.js';
 import type { Driver } from './driver.js';
-import type { PaxosService } from './paxos/service.js';
+import type { Duties } from './group/duties.js';
+import type { PaxosService } from './leaderless/service.js';
 import { PUBLISHED, QUESTION, REPLY } from './peer-messages.js';
 import { Peers } from './peers/peers.js';
 import type { Succession } from './succession.js';

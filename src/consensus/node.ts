@@ -2,34 +2,35 @@
  * Wires up the node on the consensus thread, and runs rounds until it is stopped. Writes arrive in
  * propose/proposal-ring.ts and go on to driver.ts. Other input is handled in main-messages.ts and peer-messages.ts.
  */
+
+import { Crc64 } from '../base/files/crc64.js';
 import { SteadyClock } from '../base/steady-clock.js';
-import { Crc64 } from '../files/crc64.js';
-import type { ConsensusStatus, ToConsensus } from '../message/consensus.js';
-import { groupIdOf } from '../partition/protocol/map.js';
-import { RaftNode } from '../raft/node.js';
-import { RAFT_DEFAULTS } from '../raft/options.js';
-import { monotonicMs } from '../ring/clocks.js';
-import { Doorbell } from '../ring/doorbell.js';
-import { LaneMemory } from '../ring/lane-memory.js';
-import { DOORBELL } from '../ring/shard-rings.js';
-import { collectGarbage } from '../wasm/collect-garbage.js';
-import { Engine } from '../wasm/engine.js';
-import { writeTables } from '../wasm/tables.js';
+import { monotonicMs } from '../base/system/clocks.js';
+import { groupIdOf } from '../cluster/partition/protocol/map.js';
+import { Doorbell } from '../rings/doorbell.js';
+import { LaneMemory } from '../rings/lane-memory.js';
+import type { ConsensusStatus, ToConsensus } from '../rings/messages/consensus.js';
+import { DOORBELL } from '../rings/shard-rings.js';
+import { collectGarbage } from '../shards/wasm/collect-garbage.js';
+import { Engine } from '../shards/wasm/engine.js';
+import { writeTables } from '../shards/wasm/tables.js';
 import { Rerouter } from './apply/rerouter.js';
 import { ShardCommits } from './apply/shard-commits.js';
-import { Duties } from './cluster/duties.js';
 import { noteEnd } from './compaction/first-snapshot.js';
 import { Deferral } from './deferral.js';
 import { Driver } from './driver.js';
+import { Duties } from './group/duties.js';
+import { type Leaderless, problemWithDatabase } from './leaderless/open.js';
+import { PaxosService } from './leaderless/service.js';
 import type { Disk } from './log/disk.js';
 import type { DiskLog } from './log/disk-log.js';
 import type { LogError } from './log/log-error.js';
 import { MainMessages, type ThreadControl } from './main-messages.js';
-import { type Leaderless, problemWithDatabase } from './paxos/open.js';
-import { PaxosService } from './paxos/service.js';
 import { peerEvents } from './peer-messages.js';
 import { Peers } from './peers/peers.js';
 import { ProposalRing } from './propose/proposal-ring.js';
+import { RaftNode } from './raft/node.js';
+import { RAFT_DEFAULTS } from './raft/options.js';
 import { Rounds } from './rounds.js';
 import { lendsTail } from './settings.js';
 import { statusOf } from './status.js';

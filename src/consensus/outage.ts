@@ -6,12 +6,12 @@
  * The log periodically tries to roll back to its synced state (log/roll-back.ts). When that succeeds the core restarts
  * as after a crash, while the shards keep their data.
  */
-import type { FromConsensus } from '../message/consensus.js';
-import type { NodeId } from '../raft/entry.js';
-import type { RaftNode } from '../raft/node.js';
+import type { FromConsensus } from '../rings/messages/consensus.js';
 import { handOver } from './hand-over.js';
 import type { DiskLog } from './log/disk-log.js';
 import type { LogError } from './log/log-error.js';
+import type { NodeId } from './raft/entry.js';
+import type { RaftNode } from './raft/node.js';
 
 /** Minimum pause between attempts. */
 const PAUSE_MS = 500;

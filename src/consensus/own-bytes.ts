@@ -1,4 +1,4 @@
-import { addLitter } from '../wasm/litter.js';
+import { addLitter } from '../shards/wasm/litter.js';
 
 /**
  * Allocates uninitialised memory for entry data. It is not from the Buffer pool, because entries are long-lived, and it

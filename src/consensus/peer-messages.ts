@@ -1,22 +1,22 @@
 /**
  * Routes input from other nodes. Raft messages and forwarded writes go to driver.ts, published messages and questions to the main
- * thread (replication/replication.ts), and other control frames to paxos/service.ts, compaction or
- * cluster/duties.ts.
+ * thread (replication/replication.ts), and other control frames to leaderless/service.ts, compaction or
+ * group/duties.ts.
  */
-import type { FromConsensus, PublishedHead } from '../message/consensus.js';
-import type { RaftNode } from '../raft/node.js';
-import type { Duties } from './cluster/duties.js';
+import type { FromConsensus, PublishedHead } from '../rings/messages/consensus.js';
 import type { Driver } from './driver.js';
+import type { Duties } from './group/duties.js';
 import { LEADER_TIME } from './leader-time.js';
-import { AUDIT, PAXOS, type PaxosService } from './paxos/service.js';
+import { AUDIT, PAXOS, type PaxosService } from './leaderless/service.js';
 import type { ControlValue } from './peers/control.js';
 import { WINDOW } from './propose/dry-runs.js';
 import { RUN_LASTS } from './propose/long-runs.js';
+import type { RaftNode } from './raft/node.js';
 import type { TransportEvents } from './transport.js';
 
 /** Kind of the control frames that carry published messages. */
 export const PUBLISHED = 'published';
-/** Kinds of those for message/questions.ts. */
+/** Kinds of those for messages/questions.ts. */
 export const QUESTION = 'question';
 export const REPLY = 'reply';
 

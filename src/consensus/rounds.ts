@@ -2,7 +2,7 @@
  * Schedules the consensus thread's rounds: one after a peer's messages, one for all other input of an event loop
  * iteration, one when the doorbell rings, and one when a timer is due. Rounds never nest.
  */
-import type { Doorbell } from '../ring/doorbell.js';
+import type { Doorbell } from '../rings/doorbell.js';
 
 /** A running timer is replaced only if the new deadline is earlier, or later, by more than this. */
 const EARLY_MS = 0.5;

@@ -1,10 +1,10 @@
 /** The consensus thread's settings and worker data. */
 import type { MessagePort } from 'node:worker_threads';
-import type { ClientAddress } from '../message/client-address.js';
-import type { NodeTls } from '../message/consensus.js';
-import type { PeerSecrets } from '../message/peer-address.js';
-import { RUNTIME } from '../ring/runtime.js';
-import type { HashKey } from '../wasm/engine.js';
+import { RUNTIME } from '../base/system/runtime.js';
+import type { ClientAddress } from '../rings/messages/client-address.js';
+import type { NodeTls } from '../rings/messages/consensus.js';
+import type { PeerSecrets } from '../rings/messages/peer-address.js';
+import type { HashKey } from '../shards/wasm/engine.js';
 import type { SnapshotSettings } from './compaction/parts.js';
 
 export interface ConsensusSettings {

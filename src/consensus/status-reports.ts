@@ -1,5 +1,5 @@
 /** Decides when the main thread gets a status (status.ts). Reports go with rounds, so they cost this thread no wake-up. */
-import type { ConsensusStatus } from '../message/consensus.js';
+import type { ConsensusStatus } from '../rings/messages/consensus.js';
 
 /** How often the status is compared while it changes, and while nothing suggests a change. */
 const BUSY_MS = 190;

@@ -1,9 +1,9 @@
 /** Builds the status report on which INFO, CLUSTER, the dashboard and the readiness check are based. */
-import type { ConsensusStatus } from '../message/consensus.js';
-import { electionQuorum, writeQuorum } from '../raft/quorum.js';
-import type { RaftStatus } from '../raft/status.js';
+import type { ConsensusStatus } from '../rings/messages/consensus.js';
 import type { Driver } from './driver.js';
 import type { DiskLog } from './log/disk-log.js';
+import { electionQuorum, writeQuorum } from './raft/quorum.js';
+import type { RaftStatus } from './raft/status.js';
 import type { ConsensusSettings } from './settings.js';
 import type { Transport } from './transport.js';
 

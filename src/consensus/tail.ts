@@ -3,7 +3,7 @@
  * write and apply its own without waking this thread (log/tail-writer.ts). Whatever uses the core, the log or the commit
  * rings calls `recall` first, which adds those entries to this thread's state.
  */
-import type { RaftNode } from '../raft/node.js';
+
 import {
   type LogTail,
   TAIL_AHEAD,
@@ -20,10 +20,11 @@ import {
   TAIL_TERM,
   TAIL_TIME,
   TAIL_WAKE,
-} from '../ring/log-tail.js';
+} from '../rings/log-tail.js';
 import type { Applier } from './apply/applier.js';
 import type { ShardCommits } from './apply/shard-commits.js';
 import type { DiskLog } from './log/disk-log.js';
+import type { RaftNode } from './raft/node.js';
 
 export interface TailParts {
   readonly tail: LogTail;

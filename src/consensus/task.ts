@@ -1,7 +1,7 @@
 /** What the main thread has given the consensus thread, and the way back to it. Only that thread imports this. */
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
-import type { FromConsensus } from '../message/consensus.js';
-import { SharedClock } from '../ring/shared-clock.js';
+import type { FromConsensus } from '../rings/messages/consensus.js';
+import { SharedClock } from '../rings/shared-clock.js';
 import { copyInTurns, LARGE_ENTRY_BYTES } from './large-entry.js';
 import { genesisOf } from './propose/first-entry.js';
 import type { ConsensusData, ConsensusSettings } from './settings.js';

@@ -1,8 +1,8 @@
 /** The main thread's handle on the consensus thread (worker.ts). */
 
 import { MessageChannel, type MessagePort, Worker } from 'node:worker_threads';
-import type { FromConsensus, ToConsensus } from '../message/consensus.js';
-import type { LargeProposal } from '../message/to-consensus.js';
+import type { FromConsensus, ToConsensus } from '../rings/messages/consensus.js';
+import type { LargeProposal } from '../rings/messages/to-consensus.js';
 import type { ConsensusData, ConsensusTask } from './settings.js';
 
 /** A thread that has not stopped within this time is terminated. */

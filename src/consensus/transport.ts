@@ -1,9 +1,9 @@
 /** The driver's interface to other nodes, implemented by peers/peers.ts. Any message may be lost; no call blocks. */
 
-import { type ClientAddress, NOWHERE } from '../message/client-address.js';
-import type { NodeId } from '../raft/entry.js';
-import type { Message } from '../raft/message.js';
+import { type ClientAddress, NOWHERE } from '../rings/messages/client-address.js';
 import type { ControlValue } from './peers/control.js';
+import type { NodeId } from './raft/entry.js';
+import type { Message } from './raft/message.js';
 
 export interface TransportEvents {
   /** A Raft message has arrived. */

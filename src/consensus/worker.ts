@@ -1,17 +1,17 @@
 /** Entry point of the consensus thread: opens the log and the registers, and starts the node (node.ts). */
 
+import type { LockOptions } from '../base/files/lock/lock-directory.js';
 import { isBug } from '../base/is-bug.js';
-import type { LockOptions } from '../files/lock/lock-directory.js';
-import type { ToConsensus } from '../message/consensus.js';
-import { limitLitter } from '../wasm/litter.js';
+import type { ToConsensus } from '../rings/messages/consensus.js';
+import { limitLitter } from '../shards/wasm/litter.js';
 import { finishFirstSnapshot, forgetEnds } from './compaction/first-snapshot.js';
 import { takeSaved } from './compaction/take-saved.js';
+import { type Leaderless, openLeaderless } from './leaderless/open.js';
 import { openLog } from './log/disk-log.js';
 import type { LogError } from './log/log-error.js';
 import { NodeDisk } from './log/node-disk.js';
 import { finishSuccession, SuccessorDisk } from './log/successor.js';
 import { ConsensusNode } from './node.js';
-import { type Leaderless, openLeaderless } from './paxos/open.js';
 import { firstVoters } from './propose/first-entry.js';
 import { lendsTail } from './settings.js';
 import type { Successors } from './succession.js';

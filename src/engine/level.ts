@@ -1,6 +1,6 @@
 /**
- * The feature level (src/commands/levels.ts) in the engine. With a log, a shard's level changes between two entries, so
- * a command may depend on it: all replicas, and every replay, then get the same result.
+ * The feature level (src/definitions/commands/levels.ts) in the engine. With a log, a shard's level changes between two
+ * entries, so a command may depend on it: all replicas, and every replay, then get the same result.
  */
 import { state } from "./state";
 

@@ -3,9 +3,9 @@
  * is too low for the options, `maxclients` is lowered as in Redis, and so is the limit on HTTP connections.
  */
 
-import type { LiveConfig } from '../config/index.js';
-import { openFiles, openFilesLimit } from '../files/open-files.js';
-import type { Logger } from '../logger/index.js';
+import { openFiles, openFilesLimit } from '../base/files/open-files.js';
+import type { Logger } from '../base/logger/index.js';
+import type { LiveConfig } from '../definitions/config/index.js';
 
 /** Descriptors for files opened later (log, snapshots, configuration) and for clients being rejected. */
 const RESERVED = 32;

@@ -2,10 +2,11 @@
  * The main thread's side of the shared clock. It follows the wall clock but never goes back, and tests can control it.
  * With a log it follows the log's time, and the consensus thread sets it.
  */
+
+import type { Logger } from '../base/logger/index.js';
 import { SteadyClock } from '../base/steady-clock.js';
-import type { Logger } from '../logger/index.js';
-import { monotonic, systemMs } from '../ring/clocks.js';
-import { SharedClock } from '../ring/shared-clock.js';
+import { monotonic, systemMs } from '../base/system/clocks.js';
+import { SharedClock } from '../rings/shared-clock.js';
 
 /** Clock skew is reported only if it changes by at least SKEW_MS for SKEW_CHECKS checks in a row. */
 const SKEW_MS = 2000;

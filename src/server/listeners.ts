@@ -6,6 +6,7 @@
  */
 
 import { chmodSync } from 'node:fs';
+import type { ClientParts } from '../acceptor/clients/parts.js';
 import type { Connection } from '../acceptor/connection/connection.js';
 import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
@@ -18,13 +19,12 @@ import { IoThreads } from '../acceptor/sockets/threads/io-threads.js';
 import { UdpGuard } from '../acceptor/sockets/udp/guard.js';
 import { UdpListener } from '../acceptor/sockets/udp/listener.js';
 import { clearSocketPath } from '../acceptor/sockets/unix.js';
+import type { Traffic } from '../acceptor/stats/counters.js';
 import type { TlsParts } from '../acceptor/tls/parts.js';
-import type { ClientParts } from '../clients/parts.js';
-import type { ClusterParts } from '../cluster/parts.js';
-import { ANY, AUTO, type Config, resolveOutputPath } from '../config/index.js';
+import type { ClusterParts } from '../cluster/topology/parts.js';
+import { ANY, AUTO, type Config, resolveOutputPath } from '../definitions/config/index.js';
 import { CONN_MEMCACHED, CONN_UNDECIDED } from '../engine/layout/connection.js';
-import { connectionErrorText } from '../handlers/memcached/connection-error.js';
-import type { Traffic } from '../stats/counters.js';
+import { connectionErrorText } from '../handlers/commands/memcached/connection-error.js';
 
 type Parts = Environment & Lifecycle & RequestParts & ClientParts & ClusterParts & TlsParts;
 

@@ -1,11 +1,11 @@
 /** Creates a server's Wasm memories, and the engines of the acceptor and the shards. */
 import { randomBytes } from 'node:crypto';
 import { READ_BYTES } from '../acceptor/turn/framing.js';
-import type { Config, LiveConfig } from '../config/index.js';
-import { BudgetAccount } from '../ring/budget.js';
-import { RUNTIME } from '../ring/runtime.js';
-import { Engine, type HashKey, reserveMemory } from '../wasm/engine.js';
-import { writeTables } from '../wasm/tables.js';
+import { RUNTIME } from '../base/system/runtime.js';
+import type { Config, LiveConfig } from '../definitions/config/index.js';
+import { BudgetAccount } from '../rings/budget.js';
+import { Engine, type HashKey, reserveMemory } from '../shards/wasm/engine.js';
+import { writeTables } from '../shards/wasm/tables.js';
 import { applyToAcceptor, initShard } from './shard-settings.js';
 
 /** Memory limit for the incomplete requests of all clients together. */

@@ -8,16 +8,15 @@ import type { Server as Listener } from 'node:net';
 import { availableParallelism } from 'node:os';
 import { performance } from 'node:perf_hooks';
 import type { Address, Lifecycle, ShutdownOptions } from '../acceptor/lifecycle.js';
-import { hasLog, type LiveConfig } from '../config/index.js';
-import type { MemcachedCommands } from '../handlers/memcached/commands.js';
-import type { HttpService } from '../http/index.js';
-import type { Logger } from '../logger/index.js';
-import type { Replication } from '../replication/replication.js';
-import { watchBudget } from '../ring/budget.js';
-import { RUNTIME } from '../ring/runtime.js';
-import type { ShardPool } from '../shard/pool.js';
-import type { Snapshots } from '../snapshot/snapshots.js';
-import { compileEngine } from '../wasm/load.js';
+import type { Replication } from '../acceptor/replication/replication.js';
+import type { Logger } from '../base/logger/index.js';
+import { RUNTIME } from '../base/system/runtime.js';
+import { hasLog, type LiveConfig } from '../definitions/config/index.js';
+import type { MemcachedCommands } from '../handlers/commands/memcached/commands.js';
+import type { HttpService } from '../handlers/http/index.js';
+import { watchBudget } from '../rings/budget.js';
+import type { ShardPool } from '../shards/pool.js';
+import { compileEngine } from '../shards/wasm/load.js';
 import { limitClients } from './client-limits.js';
 import { ServerClock } from './clock.js';
 import { type Durability, guestOrigin, type LogOrigin } from './durability/durability.js';
@@ -30,6 +29,7 @@ import { withHeldClients } from './place/held-clients.js';
 import type { Placement } from './place/placement.js';
 import { startShardThreads } from './shard-threads.js';
 import { Shutdown } from './shutdown.js';
+import type { Snapshots } from './snapshot/snapshots.js';
 import { SpareMemory } from './spare-memory.js';
 import type { Supervisor } from './supervisor.js';
 import { type ServerParts, wire } from './wiring/index.js';
@@ -352,7 +352,7 @@ export class Server {
   async #startHttp(): Promise<void> {
     const { httpPort, httpTlsPort, upstashPort } = this.#options.config.current;
     if (httpPort === 0 && httpTlsPort === 0 && upstashPort === 0) return;
-    const { startHttp } = await import('../http/index.js');
+    const { startHttp } = await import('../handlers/http/index.js');
     this.#http = await startHttp(this.parts);
   }
 

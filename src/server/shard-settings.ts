@@ -1,6 +1,6 @@
 /** Passes options to the engines, at startup and after CONFIG SET. */
 import type { InternalRequests } from '../acceptor/internal/internal-requests.js';
-import { commandId } from '../commands/table.js';
+import { commandId } from '../definitions/commands/table.js';
 import {
   type Config,
   databasesWithRules,
@@ -12,8 +12,8 @@ import {
   memoryBudget,
   policyOf,
   SHARD_MIN_BYTES,
-} from '../config/index.js';
-import { propertyOf } from '../config/options/table.js';
+} from '../definitions/config/index.js';
+import { propertyOf } from '../definitions/config/options/table.js';
 import { LIMIT_SHARED, SHARD_MAX_PAGES } from '../engine/layout/budget.js';
 import {
   POLICY_BY_EXPIRY,
@@ -26,8 +26,8 @@ import {
   POLICY_VOLATILE_RANDOM,
   POLICY_VOLATILE_TTL,
 } from '../engine/layout/policy.js';
-import { setBudget } from '../ring/budget.js';
-import type { Engine, HashKey } from '../wasm/engine.js';
+import { setBudget } from '../rings/budget.js';
+import type { Engine, HashKey } from '../shards/wasm/engine.js';
 
 const ENCODINGS = commandId('_encodings');
 const U32_MAX = 2 ** 32 - 1;

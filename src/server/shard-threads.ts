@@ -1,6 +1,6 @@
-/** Starts a server's shard threads (shard/pool.ts), with the supervisor that restarts them. */
-import { ShardPool } from '../shard/pool.js';
-import type { Engine } from '../wasm/engine.js';
+/** Starts a server's shard threads (shards/pool.ts), with the supervisor that restarts them. */
+import { ShardPool } from '../shards/pool.js';
+import type { Engine } from '../shards/wasm/engine.js';
 import type { Memories } from './memories.js';
 import { initShard } from './shard-settings.js';
 import { Supervisor, type SupervisorOptions } from './supervisor.js';

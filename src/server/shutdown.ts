@@ -10,17 +10,17 @@
 
 import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
+import type { Client } from '../acceptor/clients/client.js';
+import type { ClientParts } from '../acceptor/clients/parts.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { ShutdownOptions } from '../acceptor/lifecycle.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { IoThreads } from '../acceptor/sockets/threads/io-threads.js';
 import type { UdpListener } from '../acceptor/sockets/udp/listener.js';
-import type { Client } from '../clients/client.js';
-import type { ClientParts } from '../clients/parts.js';
-import type { HttpService } from '../http/index.js';
-import type { Saves } from '../snapshot/save/saves.js';
+import type { HttpService } from '../handlers/http/index.js';
 import type { Durability } from './durability/durability.js';
 import { isInChange } from './durability/without-changes.js';
+import type { Saves } from './snapshot/save/saves.js';
 
 /** Deadlines for finishing and draining, as fractions of `shutdown-timeout`. The rest is for the process to exit. */
 const RECEIVED_PART = 0.2;

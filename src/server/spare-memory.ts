@@ -14,18 +14,18 @@ import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { Lifecycle } from '../acceptor/lifecycle.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
-import type { ClusterParts } from '../cluster/parts.js';
+import type { ClusterParts } from '../cluster/topology/parts.js';
 import { CONTROL, HEAP, PAGE, REQUESTS } from '../engine/layout/memory.js';
-import { isEmpty, type RingMemory } from '../ring/ring.js';
-import { commitRing, replyRing, requestRing } from '../ring/shard-rings.js';
-import type { ShardPool } from '../shard/pool.js';
-import type { Snapshots } from '../snapshot/snapshots.js';
-import type { UnitParts } from '../transactions/parts.js';
-import { collectGarbage } from '../wasm/collect-garbage.js';
-import { copyBytes } from '../wasm/copy.js';
-import { Engine, reserveMemory } from '../wasm/engine.js';
-import { heapRanges } from '../wasm/heap-ranges.js';
+import type { UnitParts } from '../handlers/transactions/parts.js';
+import { isEmpty, type RingMemory } from '../rings/ring.js';
+import { commitRing, replyRing, requestRing } from '../rings/shard-rings.js';
+import type { ShardPool } from '../shards/pool.js';
+import { collectGarbage } from '../shards/wasm/collect-garbage.js';
+import { copyBytes } from '../shards/wasm/copy.js';
+import { Engine, reserveMemory } from '../shards/wasm/engine.js';
+import { heapRanges } from '../shards/wasm/heap-ranges.js';
 import type { ServerClock } from './clock.js';
+import type { Snapshots } from './snapshot/snapshots.js';
 
 /** A move must free at least this much. */
 const MIN_FREED_PAGES = (64 * 1024 ** 2) / PAGE;

@@ -10,8 +10,8 @@ import type { DirectFailure } from '../acceptor/shards/direct-lane.js';
 import { INTERNAL } from '../acceptor/shards/internal-connection.js';
 import type { ShardPort } from '../acceptor/shards/shard-port.js';
 import type { Dispatcher } from '../acceptor/turn/dispatcher.js';
-import type { Logger } from '../logger/index.js';
-import { loseSnapshot } from '../ring/snapshot-queue.js';
+import type { Logger } from '../base/logger/index.js';
+import { loseSnapshot } from '../rings/snapshot-queue.js';
 
 export interface SupervisorOptions {
   readonly log: Logger;

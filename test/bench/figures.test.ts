@@ -1,4 +1,4 @@
-/** Smoke test of bench:figures. test/unit/figures.test.ts checks the documents. */
+/** Smoke test of bench:figures. test/unit/project/figures.test.ts checks the documents. */
 import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { documentsOf } from '../../bench/figures/documents.js';

@@ -1,9 +1,9 @@
 /** The load generator's HTML report in a browser. */
 import { expect, it } from 'vitest';
-import { runPage } from '../../src/load/report/index.js';
+import { runPage } from '../../src/cli/load/report/index.js';
 import { describeBrowser, takePicture, useBrowser } from '../support/browser.js';
 import { auditPage } from '../support/page-audit.js';
-import { sampleWithBaseline } from '../unit/load/report/sample-pages.js';
+import { sampleWithBaseline } from '../unit/cli/load/report/sample-pages.js';
 
 describeBrowser('the load report', () => {
   const browser = useBrowser();

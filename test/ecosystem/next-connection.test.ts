@@ -1,7 +1,7 @@
 /** The connection of `withRingshard` to a cluster. */
 import { Redis } from 'ioredis';
 import { expect, it, onTestFinished } from 'vitest';
-import { connect, type Ioredis } from '../../dist/adapters/next/connection.js';
+import { connect, type Ioredis } from '../../dist/library/adapters/next/connection.js';
 import { Cluster } from '../support/cluster/cluster.js';
 
 const PATIENCE = { timeout: 60_000 };

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { configOf, LiveConfig } from '../../dist/config/index.js';
-import { Logger } from '../../dist/logger/index.js';
+import { Logger } from '../../dist/base/logger/index.js';
+import { configOf, LiveConfig } from '../../dist/definitions/config/index.js';
 import { Server } from '../../dist/server/server.js';
-import { collectGarbage } from '../../dist/wasm/collect-garbage.js';
+import { collectGarbage } from '../../dist/shards/wasm/collect-garbage.js';
 import { RawClient } from '../support/raw-client.js';
 import { sleep, waitFor } from '../support/wait.js';
 

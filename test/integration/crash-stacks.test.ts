@@ -44,12 +44,15 @@ async function stackOf({ at, command, options, flags = '', node = process.execPa
 const SET = ['SET', 'key', 'other'];
 
 it.for<Crash>([
-  { at: 'thread-shard', command: SET, options: { dispatch: 'ring' } },
+  { at: 'thread-shards', command: SET, options: { dispatch: 'ring' } },
   { at: 'thread-consensus', command: SET, options: { appendonly: 'yes' } },
-  { at: 'thread-snapshot-save', command: ['SAVE'] },
-  { at: 'thread-snapshot-load', command: ['DEBUG', 'RELOAD'] },
-  { at: 'thread-transactions-functions', command: ['FUNCTION', 'LOAD', '#!lua name=a\nlocal a = ("abc"):sub(1, 2)'] },
-  { at: 'thread-transactions-scripts', command: ['EVAL', 'for i = 1, 1e9 do end', '0'] },
+  { at: 'thread-server-snapshot-save', command: ['SAVE'] },
+  { at: 'thread-server-snapshot-load', command: ['DEBUG', 'RELOAD'] },
+  {
+    at: 'thread-handlers-transactions-functions',
+    command: ['FUNCTION', 'LOAD', '#!lua name=a\nlocal a = ("abc"):sub(1, 2)'],
+  },
+  { at: 'thread-handlers-transactions-scripts', command: ['EVAL', 'for i = 1, 1e9 do end', '0'] },
   {
     at: 'thread-acceptor',
     command: SET,
@@ -72,7 +75,7 @@ it.for([
 ])('a trap of the engine (appendonly $appendonly $flags)', async ({ appendonly, flags }) => {
   const stack = await stackOf({ command: ['DEBUG', 'SHARD', '0', 'TRAP'], options: { appendonly }, flags });
   expect(stack).toMatch(/^RuntimeError: unreachable\n +at src\/engine\/[\w/-]+ \(wasm:/);
-  expect(stack).toMatch(/at DutyCycle\.\w+ \(ringshard\/thread-shard\.js:\d+:\d+\)/);
+  expect(stack).toMatch(/at DutyCycle\.\w+ \(ringshard\/thread-shards\.js:\d+:\d+\)/);
 });
 
 it('--version and INFO name the commit', async () => {

@@ -1,6 +1,6 @@
 /** Deliberately injected bugs. Each loses data, serves stale reads or costs the group its leader, and some seed must detect it. */
 import { majorityOf } from '../../src/base/majority.js';
-import { RULES, type Rules } from '../../src/raft/rules.js';
+import { RULES, type Rules } from '../../src/consensus/raft/rules.js';
 import type { Plan } from './options.js';
 
 export type CanaryName =

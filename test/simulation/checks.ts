@@ -1,7 +1,7 @@
 /** Checks Raft's five safety properties (figure 3.2) from outside, after each step of each node. */
-import { ENTRY_COMMANDS, type Entry, type NodeId } from '../../src/raft/entry.js';
-import type { StorageAppend } from '../../src/raft/ready.js';
-import type { RaftStatus } from '../../src/raft/status.js';
+import { ENTRY_COMMANDS, type Entry, type NodeId } from '../../src/consensus/raft/entry.js';
+import type { StorageAppend } from '../../src/consensus/raft/ready.js';
+import type { RaftStatus } from '../../src/consensus/raft/status.js';
 import { must } from './failure.js';
 import type { StoredLog } from './stored-log.js';
 

@@ -1,7 +1,7 @@
 /** All machines and the network between them. */
 
-import type { NodeId } from '../../src/raft/entry.js';
-import { isVoter, NO_MEMBERS } from '../../src/raft/membership.js';
+import type { NodeId } from '../../src/consensus/raft/entry.js';
+import { isVoter, NO_MEMBERS } from '../../src/consensus/raft/membership.js';
 import { Random } from '../support/random.js';
 import { CANARIES, HEALTHY } from './canaries.js';
 import { SafetyChecks } from './checks.js';

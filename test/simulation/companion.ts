@@ -1,6 +1,6 @@
 /** Something that runs beside Raft on a simulated machine, and suffers the same faults. */
-import type { NodeId } from '../../src/raft/entry.js';
-import type { RaftNode } from '../../src/raft/node.js';
+import type { NodeId } from '../../src/consensus/raft/entry.js';
+import type { RaftNode } from '../../src/consensus/raft/node.js';
 
 export interface CompanionPacket {
   readonly type: 'companion';

@@ -2,8 +2,8 @@
  * A disk that performs appends in order, with random latency. A crash keeps the synced data and a random prefix of the
  * unsynced records: in whatever order a real disk writes, recovery truncates the log at the first torn record.
  */
-import type { SnapshotMeta } from '../../src/raft/entry.js';
-import type { StorageAppend } from '../../src/raft/ready.js';
+import type { SnapshotMeta } from '../../src/consensus/raft/entry.js';
+import type { StorageAppend } from '../../src/consensus/raft/ready.js';
 import type { Random } from '../support/random.js';
 import { recordsOf, type StoredLog } from './stored-log.js';
 import type { Timeline } from './timeline.js';

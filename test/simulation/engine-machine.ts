@@ -5,12 +5,12 @@
  */
 
 import { crc32 } from 'node:zlib';
-import { commandId } from '../../src/commands/table.js';
 import { ShardCommits } from '../../src/consensus/apply/shard-commits.js';
+import type { Entry } from '../../src/consensus/raft/entry.js';
+import { commandId } from '../../src/definitions/commands/table.js';
 import { BATCH_LOGGED, PROTOCOL_RESP2 } from '../../src/engine/layout/batch.js';
-import { writeBatch } from '../../src/message/frames.js';
-import type { Entry } from '../../src/raft/entry.js';
-import type { Engine } from '../../src/wasm/engine.js';
+import { writeBatch } from '../../src/rings/messages/frames.js';
+import type { Engine } from '../../src/shards/wasm/engine.js';
 import { anyThresholds, dictWrite } from '../support/dict-writes.js';
 import { FakeClock } from '../support/fake-clock.js';
 import type { RegisterOutput } from '../support/linearizable/models.js';

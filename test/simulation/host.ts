@@ -1,11 +1,11 @@
 /**
  * One simulated machine: drives a RaftNode with a disk, clock, network and state machine, like the consensus thread.
  */
-import { ENTRY_COMMANDS, type Entry, type NodeId } from '../../src/raft/entry.js';
-import type { SnapshotChunk } from '../../src/raft/message.js';
-import { RaftNode } from '../../src/raft/node.js';
-import { RAFT_DEFAULTS } from '../../src/raft/options.js';
-import type { ChunkRequest, Ready, StorageAppend, StorageApply } from '../../src/raft/ready.js';
+import { ENTRY_COMMANDS, type Entry, type NodeId } from '../../src/consensus/raft/entry.js';
+import type { SnapshotChunk } from '../../src/consensus/raft/message.js';
+import { RaftNode } from '../../src/consensus/raft/node.js';
+import { RAFT_DEFAULTS } from '../../src/consensus/raft/options.js';
+import type { ChunkRequest, Ready, StorageAppend, StorageApply } from '../../src/consensus/raft/ready.js';
 import type { RegisterOutput } from '../support/linearizable/models.js';
 import type { Random } from '../support/random.js';
 import { type Breach, rulesOf } from './canaries.js';

@@ -1,5 +1,5 @@
 /** The replicated state machine: registers with compare-and-set. Commands and snapshots are JSON. */
-import { ENTRY_COMMANDS, type Entry } from '../../src/raft/entry.js';
+import { ENTRY_COMMANDS, type Entry } from '../../src/consensus/raft/entry.js';
 import type { RegisterInput, RegisterOutput } from '../support/linearizable/models.js';
 
 export interface Command {

@@ -1,6 +1,6 @@
 /** Injects faults at random times. Some of them heal by themselves. */
-import type { Membership, NodeId } from '../../src/raft/entry.js';
-import type { MembershipChange } from '../../src/raft/membership.js';
+import type { Membership, NodeId } from '../../src/consensus/raft/entry.js';
+import type { MembershipChange } from '../../src/consensus/raft/membership.js';
 import { DRIFT_MAX, TICK_MS } from './clock.js';
 import type { Cluster } from './cluster.js';
 import type { Host } from './host.js';

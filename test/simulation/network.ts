@@ -2,8 +2,8 @@
  * A network that drops, duplicates, delays and reorders messages. Links can be cut in one direction or both, and have a
  * limited bandwidth.
  */
-import type { NodeId } from '../../src/raft/entry.js';
-import type { Message } from '../../src/raft/message.js';
+import type { NodeId } from '../../src/consensus/raft/entry.js';
+import type { Message } from '../../src/consensus/raft/message.js';
 import type { Random } from '../support/random.js';
 import type { CompanionPacket } from './companion.js';
 import type { ControlPacket } from './newcomer.js';

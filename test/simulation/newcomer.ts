@@ -1,14 +1,14 @@
-/** The server's readmission of nodes with empty disks, wired as in src/consensus/cluster/duties.ts. */
+/** The server's readmission of nodes with empty disks, wired as in src/consensus/group/duties.ts. */
 
-import { AdminJobs, readAction } from '../../src/consensus/cluster/admin.js';
-import { Blank } from '../../src/consensus/cluster/blank.js';
-import { type CallBody, Calls } from '../../src/consensus/cluster/calls.js';
-import { Survey } from '../../src/consensus/cluster/survey.js';
+import { AdminJobs, readAction } from '../../src/consensus/group/admin.js';
+import { Blank } from '../../src/consensus/group/blank.js';
+import { type CallBody, Calls } from '../../src/consensus/group/calls.js';
+import { Survey } from '../../src/consensus/group/survey.js';
 import type { ControlValue } from '../../src/consensus/peers/control.js';
+import type { NodeId } from '../../src/consensus/raft/entry.js';
+import type { Message } from '../../src/consensus/raft/message.js';
+import type { RaftNode } from '../../src/consensus/raft/node.js';
 import { ALONE } from '../../src/consensus/transport.js';
-import type { NodeId } from '../../src/raft/entry.js';
-import type { Message } from '../../src/raft/message.js';
-import type { RaftNode } from '../../src/raft/node.js';
 
 /** Simulated ticks are this many times shorter than a server's, so timeouts are scaled too. */
 const TIME_SCALE = 5;

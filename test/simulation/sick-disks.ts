@@ -1,5 +1,8 @@
-/** Checks that a group stays available when disks hang or are slow (src/raft/slow-disk.ts). No other fault is at work. */
-import { electionQuorum } from '../../src/raft/quorum.js';
+/**
+ * Checks that a group stays available when disks hang or are slow (src/consensus/raft/slow-disk.ts). No other fault is
+ * at work.
+ */
+import { electionQuorum } from '../../src/consensus/raft/quorum.js';
 import { TICK_MS } from './clock.js';
 import type { Cluster } from './cluster.js';
 import { must } from './failure.js';

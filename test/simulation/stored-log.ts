@@ -1,8 +1,8 @@
 /** An in-memory model of a log's durable contents. Appends are applied record by record, so they can be torn. */
-import { assert } from '../../src/raft/assert.js';
-import type { Entry, HardState, SnapshotMeta } from '../../src/raft/entry.js';
-import type { LogView } from '../../src/raft/log-view.js';
-import type { StorageAppend } from '../../src/raft/ready.js';
+import { assert } from '../../src/consensus/raft/assert.js';
+import type { Entry, HardState, SnapshotMeta } from '../../src/consensus/raft/entry.js';
+import type { LogView } from '../../src/consensus/raft/log-view.js';
+import type { StorageAppend } from '../../src/consensus/raft/ready.js';
 
 export class StoredLog implements LogView {
   hardState: HardState = { term: 0, votedFor: '', commit: 0 };

@@ -1,8 +1,8 @@
 /** A server with a log in the test's process, whose memory the test can make scarce. */
 import { expect, onTestFinished, vi } from 'vitest';
+import type { Replication } from '../../dist/acceptor/replication/replication.js';
 import type { ShardPort } from '../../dist/acceptor/shards/shard-port.js';
-import type { Replication } from '../../dist/replication/replication.js';
-import type { Engine } from '../../dist/wasm/engine.js';
+import type { Engine } from '../../dist/shards/wasm/engine.js';
 import { MIB, PAGE } from '../../src/engine/layout/memory.js';
 import { plain, type RawClient, request } from './raw-client.js';
 import { UnitServer } from './unit-server.js';

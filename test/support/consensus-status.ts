@@ -1,5 +1,5 @@
 /** A sample ConsensusStatus for a node of a three-node cluster. */
-import type { ConsensusStatus, PeerStatus } from '../../src/message/consensus.js';
+import type { ConsensusStatus, PeerStatus } from '../../src/rings/messages/consensus.js';
 
 export function statusOf(id: string, leader: string, change: Partial<ConsensusStatus> = {}): ConsensusStatus {
   const peers = ['a', 'b', 'c'].map(

@@ -1,4 +1,4 @@
-import type { Clock } from '../../src/shard/duty-cycle.js';
+import type { Clock } from '../../src/shards/duty-cycle.js';
 
 /** Each reading of `elapsed` advances it by this much, so that time slices end. */
 const STEP_MS = 0.01;

@@ -1,6 +1,7 @@
 /**
  * Every kind of key. integration/snapshots/ways.test.ts sends them along every way that data travels, and torture writes
- * them under faults. unit/snapshot/key-kinds.test.ts fails while the engine has a type or attribute that no row covers.
+ * them under faults. server/snapshot/key-kinds.test.ts fails while the engine has a type or attribute that no row
+ * covers.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Word } from './raw-client.js';

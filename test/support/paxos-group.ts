@@ -1,9 +1,9 @@
 /** Paxos nodes in one thread. A step takes a millisecond: it delivers the last step's packets and syncs the stores. */
-import type { Failure } from '../../src/paxos/batch.js';
-import { type Configuration, NO_CONFIGURATION } from '../../src/paxos/configuration.js';
-import type { Message, Packet } from '../../src/paxos/message.js';
-import { PaxosNode } from '../../src/paxos/node.js';
-import type { Wanted } from '../../src/paxos/plan.js';
+import type { Failure } from '../../src/consensus/paxos/batch.js';
+import { type Configuration, NO_CONFIGURATION } from '../../src/consensus/paxos/configuration.js';
+import type { Message, Packet } from '../../src/consensus/paxos/message.js';
+import { PaxosNode } from '../../src/consensus/paxos/node.js';
+import type { Wanted } from '../../src/consensus/paxos/plan.js';
 import { type Command, type Reply, TextMachine } from '../simulation/paxos/machine.js';
 import { SimulatedStore } from '../simulation/paxos/store.js';
 import { Random } from './random.js';

@@ -1,6 +1,6 @@
 /** The leaderless database's Machine, with a manual clock. */
-import { ValueMachine } from '../../src/leaderless/machine.js';
-import type { Value } from '../../src/paxos/ports.js';
+import { ValueMachine } from '../../src/consensus/leaderless/values/machine.js';
+import type { Value } from '../../src/consensus/paxos/ports.js';
 import { compileEngine } from './engine.js';
 
 export class TestMachine {

@@ -1,6 +1,6 @@
 /** Takes a snapshot of a Stack and reads it chunk by chunk, in place of the snapshot thread. */
 
-import { commandId } from '../../src/commands/table.js';
+import { commandId } from '../../src/definitions/commands/table.js';
 import {
   SNAPSHOT_BLOB,
   SNAPSHOT_CAS,
@@ -18,9 +18,9 @@ import {
   SNAPSHOT_TYPE,
   SNAPSHOT_VALUE_BYTES,
 } from '../../src/engine/layout/snapshot.js';
-import { SnapshotReceiver } from '../../src/ring/snapshot-queue.js';
-import type { SnapshotKey } from '../../src/snapshot/rdb/snapshot-key.js';
-import type { Engine } from '../../src/wasm/engine.js';
+import { SnapshotReceiver } from '../../src/rings/snapshot-queue.js';
+import type { SnapshotKey } from '../../src/server/snapshot/rdb/snapshot-key.js';
+import type { Engine } from '../../src/shards/wasm/engine.js';
 import { codecEngine, decodeFile, encodeWith } from './snapshot.js';
 import type { Stack } from './stack.js';
 

@@ -2,10 +2,10 @@
 
 import { CODEC_OUTPUT } from '../../src/engine/layout/codec.js';
 import { SNAPSHOT_BLOB, SNAPSHOT_EXTENSION, SNAPSHOT_HEADER } from '../../src/engine/layout/snapshot.js';
-import { Decoder } from '../../src/snapshot/rdb/decoder.js';
-import { Encoder } from '../../src/snapshot/rdb/encoder.js';
-import { type SnapshotKey, writeRecordHead, writeRecords } from '../../src/snapshot/rdb/snapshot-key.js';
-import { Engine, reserveMemory } from '../../src/wasm/engine.js';
+import { Decoder } from '../../src/server/snapshot/rdb/decoder.js';
+import { Encoder } from '../../src/server/snapshot/rdb/encoder.js';
+import { type SnapshotKey, writeRecordHead, writeRecords } from '../../src/server/snapshot/rdb/snapshot-key.js';
+import { Engine, reserveMemory } from '../../src/shards/wasm/engine.js';
 import { compileEngine } from './engine.js';
 import type { Random } from './random.js';
 import { readRecords } from './snapshot-records.js';

@@ -1,5 +1,5 @@
 /** Clients that compete for locks on random nodes, and the check that fencing tokens never repeat or fall. */
-import { LOCK_SCRIPTS } from '../../src/embed/lock.js';
+import { LOCK_SCRIPTS } from '../../src/library/embed/lock.js';
 import type { Cluster } from '../support/cluster/cluster.js';
 import type { ClusterNode } from '../support/cluster/node.js';
 import { Session } from '../support/cluster/workload/session.js';

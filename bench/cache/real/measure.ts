@@ -1,8 +1,8 @@
 /** `npm run bench:cache -- --real`: full caches of equal resident memory take turns under an open loop of lookups. */
 import { readdirSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
-import { decodeHistogram, merged, microsAt } from '../../../dist/load/result/histogram.js';
-import type { Latency } from '../../../dist/load/result/result.js';
+import { decodeHistogram, merged, microsAt } from '../../../dist/cli/load/result/histogram.js';
+import type { Latency } from '../../../dist/cli/load/result/result.js';
 import { countText, formatNumber } from '../../support/format.js';
 import { type LoadResult, lengthArgs } from '../../support/load.js';
 import { type MetricInfo, Metrics } from '../../support/metrics.js';

@@ -1,6 +1,6 @@
 /** `npm run bench:cluster -- --partitioned`. Every node is a process on this machine. */
 
-import { leastSquares } from '../../../dist/load/model/linear.js';
+import { leastSquares } from '../../../dist/cli/load/model/linear.js';
 import { REDIS_COLUMNS } from '../../support/comparison.js';
 import { countText, formatNumber } from '../../support/format.js';
 import { lengthText } from '../../support/load.js';

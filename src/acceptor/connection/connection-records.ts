@@ -18,7 +18,7 @@ import {
   CONN_RIGHTS,
   CONN_SPELLING,
 } from '../../engine/layout/connection.js';
-import type { Engine } from '../../wasm/engine.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import type { Connection } from './connection.js';
 
 export class ConnectionRecords {

@@ -7,9 +7,9 @@
  */
 
 import { isAfter } from '../../base/serial-number.js';
-import type { Command } from '../../commands/table.js';
-import type { Failure } from '../../message/value.js';
-import type { ClientSocket } from '../../socket/client-socket.js';
+import type { ClientSocket } from '../../base/socket/client-socket.js';
+import type { Command } from '../../definitions/commands/table.js';
+import type { Failure } from '../../rings/messages/value.js';
 import type { User } from '../acl/user.js';
 import { type Reference, releaseReferences } from '../shards/reference.js';
 import type { CommandQueue } from './command-queue.js';

@@ -4,7 +4,7 @@
  */
 
 import { SHARDS_MAX } from '../../engine/layout/placement.js';
-import { copyOf } from '../../wasm/copy.js';
+import { copyOf } from '../../shards/wasm/copy.js';
 import type { PlacedReference, Reference } from '../shards/reference.js';
 
 const TIMER_MASK = 2 ** 30 - 1;

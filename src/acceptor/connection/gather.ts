@@ -4,8 +4,8 @@
  */
 import { JOIN_NONE, JOIN_SUM } from '../../engine/layout/batch.js';
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from '../../engine/layout/reply.js';
-import { copyBytes, copyOf } from '../../wasm/copy.js';
-import type { Engine } from '../../wasm/engine.js';
+import { copyBytes, copyOf } from '../../shards/wasm/copy.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import { type PlacedReference, type Reference, releaseReferences } from '../shards/reference.js';
 import type { Exchange, Part } from './exchange.js';
 import type { Output } from './output.js';

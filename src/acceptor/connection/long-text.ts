@@ -2,8 +2,8 @@
  * Accumulates a reply that arrives in many parts. It uses the acceptor's linear memory, because megabytes of
  * short-lived Buffers would cause garbage collection pauses.
  */
-import { copyBetween, copyBytes, copyOf, type MemoryViews } from '../../wasm/copy.js';
-import type { Engine } from '../../wasm/engine.js';
+import { copyBetween, copyBytes, copyOf, type MemoryViews } from '../../shards/wasm/copy.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import { type Keeper, type Reference, releaseReferences } from '../shards/reference.js';
 
 /** Up to this many bytes are kept in ordinary Buffers. */

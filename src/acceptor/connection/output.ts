@@ -5,9 +5,9 @@
  * Next: write-pool.ts.
  */
 
-import type { ClientSocket, OutputSocket } from '../../socket/client-socket.js';
-import { DelayedSocket } from '../../socket/delayed-socket.js';
-import { copyOf } from '../../wasm/copy.js';
+import type { ClientSocket, OutputSocket } from '../../base/socket/client-socket.js';
+import { DelayedSocket } from '../../base/socket/delayed-socket.js';
+import { copyOf } from '../../shards/wasm/copy.js';
 import {
   isBuffered,
   type Keeper,

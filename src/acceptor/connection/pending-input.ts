@@ -2,8 +2,8 @@
  * Buffers input that arrives while a connection is held. The bytes are copied out of the shared read buffer, and later
  * fed back through it in order, one chunk at a time.
  */
-import { copyBytes, copyOf } from '../../wasm/copy.js';
-import { addLitterIfLimited } from '../../wasm/litter.js';
+import { copyBytes, copyOf } from '../../shards/wasm/copy.js';
+import { addLitterIfLimited } from '../../shards/wasm/litter.js';
 import type { Connection } from './connection.js';
 
 export interface PendingInputOptions {

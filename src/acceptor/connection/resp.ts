@@ -1,7 +1,7 @@
 /** Writes values in RESP2 and RESP3, for the commands that the acceptor answers itself. */
-import { bytesOfText } from '../../config/index.js';
+import { bytesOfText } from '../../definitions/config/index.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
-import { Double, Failure, Raw, SetOf, Status, type Value, Verbatim } from '../../message/value.js';
+import { Double, Failure, Raw, SetOf, Status, type Value, Verbatim } from '../../rings/messages/value.js';
 
 const NO_LINE_END = /[\r\n]/g;
 /** Short strings are combined into chunks of this size. */

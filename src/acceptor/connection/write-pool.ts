@@ -6,8 +6,8 @@
  * Next: socket/plain-socket.ts, a TLS socket, or in-process/socket.ts.
  */
 
-import type { OutputSocket } from '../../socket/client-socket.js';
-import { copyBytes, copyWords, WORDS_MOST } from '../../wasm/copy.js';
+import type { OutputSocket } from '../../base/socket/client-socket.js';
+import { copyBytes, copyWords, WORDS_MOST } from '../../shards/wasm/copy.js';
 
 const SLAB_SIZE = 1024 * 1024;
 /** Longer replies are written in chunks of this size. */

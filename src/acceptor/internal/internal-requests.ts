@@ -1,8 +1,8 @@
 /** Requests that the acceptor itself sends to a shard. Each returns a promise of the reply. */
 
-import { firstKey } from '../../commands/find-keys.js';
-import type { Command } from '../../commands/table.js';
-import { COMMANDS, commandId } from '../../commands/table.js';
+import { firstKey } from '../../definitions/commands/find-keys.js';
+import type { Command } from '../../definitions/commands/table.js';
+import { COMMANDS, commandId } from '../../definitions/commands/table.js';
 import {
   BATCH_CONNECTION,
   BATCH_EXCHANGE,
@@ -21,12 +21,12 @@ import {
   writeBatch,
   writeFrame,
   writeRemoteBatch,
-} from '../../message/frames.js';
-import { writeLockRequest } from '../../message/lock-request.js';
-import { KEY_NOTES } from '../../message/notes.js';
-import { SLOW_NOTES } from '../../message/slow.js';
-import { copyOf } from '../../wasm/copy.js';
-import type { Engine } from '../../wasm/engine.js';
+} from '../../rings/messages/frames.js';
+import { writeLockRequest } from '../../rings/messages/lock-request.js';
+import { KEY_NOTES } from '../../rings/messages/notes.js';
+import { SLOW_NOTES } from '../../rings/messages/slow.js';
+import { copyOf } from '../../shards/wasm/copy.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import type { Part } from '../connection/exchange.js';
 import { BlockAllocator, LongText } from '../connection/long-text.js';
 import { INTERNAL } from '../shards/internal-connection.js';
@@ -73,7 +73,7 @@ export interface FramedPart {
 
 /** Larger requests than this don't travel in the ring. */
 const IN_RING_MAX = 128 * 1024;
-/** Exchange ids from here up are reserved for notes (message/notes.ts, message/slow.ts). */
+/** Exchange ids from here up are reserved for notes (messages/notes.ts, messages/slow.ts). */
 const FIRST_NOTES = Math.min(KEY_NOTES, SLOW_NOTES);
 export const NO_MEMORY = 'ERR no memory for a request of this size';
 /** Size of the scratch buffer for hashing keys. */

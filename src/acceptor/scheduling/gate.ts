@@ -3,10 +3,10 @@
  * blocked command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
  */
 
-import { onlyReads } from '../../commands/growth.js';
-import { lastCommandOf, levelOfCommand, levelRefusal, NEWEST_LEVEL } from '../../commands/levels.js';
-import type { Command } from '../../commands/table.js';
-import { TOO_SMALL } from '../../commands/texts/memory.js';
+import { onlyReads } from '../../definitions/commands/growth.js';
+import { lastCommandOf, levelOfCommand, levelRefusal, NEWEST_LEVEL } from '../../definitions/commands/levels.js';
+import type { Command } from '../../definitions/commands/table.js';
+import { TOO_SMALL } from '../../definitions/commands/texts/memory.js';
 import {
   COMMAND_DENY_OOM,
   COMMAND_NEWER,
@@ -17,8 +17,8 @@ import {
   COMMAND_SPLIT_SUM,
   COMMAND_WRITE,
 } from '../../engine/layout/command.js';
-import type { Request } from '../../message/frames.js';
-import type { Engine } from '../../wasm/engine.js';
+import type { Request } from '../../rings/messages/frames.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 
 export const LOADING = 'LOADING Redis is loading the dataset in memory';
 const LOG_FAILED =

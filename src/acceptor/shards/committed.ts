@@ -6,12 +6,12 @@
  */
 
 import { DIRECT_OUT, DIRECT_OUT_SIZE } from '../../engine/layout/memory.js';
-import { MARK_SIZE, type Mark, writeMark } from '../../message/commit.js';
-import type { Flag } from '../../ring/flag.js';
-import { headOf, isEmpty, RingConsumer, type RingMemory, RingProducer } from '../../ring/ring.js';
-import { commitRing, commitsDone } from '../../ring/shard-rings.js';
-import { copyBytes } from '../../wasm/copy.js';
-import type { Engine } from '../../wasm/engine.js';
+import type { Flag } from '../../rings/flag.js';
+import { MARK_SIZE, type Mark, writeMark } from '../../rings/messages/commit.js';
+import { headOf, isEmpty, RingConsumer, type RingMemory, RingProducer } from '../../rings/ring.js';
+import { commitRing, commitsDone } from '../../rings/shard-rings.js';
+import { copyBytes } from '../../shards/wasm/copy.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import type { Deliver, ShardView } from './shard-view.js';
 
 /** Polling interval while waiting for shards to catch up. */

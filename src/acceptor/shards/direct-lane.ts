@@ -11,7 +11,7 @@ import { BATCH_SIZE } from '../../engine/layout/batch.js';
 import { ORDER_NONE, ORDER_TRAP } from '../../engine/layout/control.js';
 import { DIRECT_IN, DIRECT_OUT, DIRECT_OUT_SIZE, STATS } from '../../engine/layout/memory.js';
 import { STAT_COMMANDS } from '../../engine/layout/stats.js';
-import type { Loader } from '../../wasm/loader.js';
+import type { Loader } from '../../shards/wasm/loader.js';
 import type { Deliver, LostBatch, ShardView } from './shard-view.js';
 
 export interface DirectFailure {

@@ -2,19 +2,19 @@
  * The acceptor's handle on one shard: its rings, its doorbell, and an engine instance for when it has locked the shard. In
  * the ring lane, `send` and `publish` pass batches to the shard's thread, and `drain` collects the reply records.
  *
- * Next: shard/duty-cycle.ts, or direct-lane.ts for a locked shard. Replies go to turn/reply-delivery.ts.
+ * Next: shards/duty-cycle.ts, or direct-lane.ts for a locked shard. Replies go to turn/reply-delivery.ts.
  */
 
 import { BATCH_CONNECTION, BATCH_EXCHANGE, BATCH_SIZE, FRAME_SIZE } from '../../engine/layout/batch.js';
 import { CONTROL } from '../../engine/layout/memory.js';
 import { REPLY_CONNECTION, REPLY_EXCHANGE, REPLY_SIZE } from '../../engine/layout/reply.js';
 import { RING_PAD } from '../../engine/layout/ring.js';
-import { KEY_MAX, KEY_NOTES, type KeyNote } from '../../message/notes.js';
-import { SLOW_FRAME_MAX, type SlowNote } from '../../message/slow.js';
-import { Doorbell } from '../../ring/doorbell.js';
-import type { Flag } from '../../ring/flag.js';
-import { discard, moveHead, moveTail, RingConsumer, RingProducer } from '../../ring/ring.js';
-import { ShardLock } from '../../ring/shard-lock.js';
+import { Doorbell } from '../../rings/doorbell.js';
+import type { Flag } from '../../rings/flag.js';
+import { KEY_MAX, KEY_NOTES, type KeyNote } from '../../rings/messages/notes.js';
+import { SLOW_FRAME_MAX, type SlowNote } from '../../rings/messages/slow.js';
+import { discard, moveHead, moveTail, RingConsumer, RingProducer } from '../../rings/ring.js';
+import { ShardLock } from '../../rings/shard-lock.js';
 import {
   DOORBELL,
   orderFlag,
@@ -23,12 +23,12 @@ import {
   ringCount,
   roomWantedFlag,
   slowThreshold,
-} from '../../ring/shard-rings.js';
-import { SharedClock } from '../../ring/shared-clock.js';
-import { copyBytes } from '../../wasm/copy.js';
-import type { Engine } from '../../wasm/engine.js';
-import { Meter } from '../../wasm/meter.js';
-import { NoteTaker } from '../../wasm/note-taker.js';
+} from '../../rings/shard-rings.js';
+import { SharedClock } from '../../rings/shared-clock.js';
+import { copyBytes } from '../../shards/wasm/copy.js';
+import type { Engine } from '../../shards/wasm/engine.js';
+import { Meter } from '../../shards/wasm/meter.js';
+import { NoteTaker } from '../../shards/wasm/note-taker.js';
 import { Committed } from './committed.js';
 import { DirectLane, type OnDirectFailure } from './direct-lane.js';
 import { INTERNAL } from './internal-connection.js';

@@ -1,6 +1,6 @@
 /** The part of a ShardPort that is needed to run a locked shard and to read its reply records. */
-import type { Engine } from '../../wasm/engine.js';
-import type { Meter } from '../../wasm/meter.js';
+import type { Engine } from '../../shards/wasm/engine.js';
+import type { Meter } from '../../shards/wasm/meter.js';
 import type { Keeper } from './reference.js';
 
 export interface ShardView extends Keeper {

@@ -3,7 +3,7 @@
  * never disconnect cannot exhaust the file descriptors.
  */
 import type { EventEmitter } from 'node:events';
-import type { ClientSocket } from '../../socket/client-socket.js';
+import type { ClientSocket } from '../../base/socket/client-socket.js';
 
 type Socket = EventEmitter & Pick<ClientSocket, 'write' | 'end' | 'resume' | 'destroy'>;
 

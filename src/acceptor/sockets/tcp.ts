@@ -9,10 +9,10 @@
 import type { EventEmitter } from 'node:events';
 import { type AddressInfo, createServer, type ListenOptions, type Server, type Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import { RUNTIME } from '../../ring/runtime.js';
-import type { ClientSocket } from '../../socket/client-socket.js';
-import { PlainSocket } from '../../socket/plain-socket.js';
-import { takeOver } from '../../socket/take-over.js';
+import type { ClientSocket } from '../../base/socket/client-socket.js';
+import { PlainSocket } from '../../base/socket/plain-socket.js';
+import { takeOver } from '../../base/socket/take-over.js';
+import { RUNTIME } from '../../base/system/runtime.js';
 import type { Connection } from '../connection/connection.js';
 import { MEASURE_ON_DEMAND_MAX } from '../connection/output-limit.js';
 import type { TlsHandshaker } from '../tls/handshaker.js';

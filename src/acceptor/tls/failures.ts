@@ -1,5 +1,5 @@
 /** Counts failed TLS handshakes by reason, and writes rate-limited lines to the server log. */
-import type { Logger } from '../../logger/index.js';
+import type { Logger } from '../../base/logger/index.js';
 
 /** The server log text for each reason. */
 const REASONS = {

@@ -3,12 +3,12 @@
  * requests of its connection have been answered, and later ones wait for it. Transactions and scripts on the fast
  * path may follow each other without waiting (unit-replies.ts), and so may all requests that the log keeps in order.
  *
- * Next: handlers/router.ts. Its `runQuickly` passes PUBLISH to pubsub/quick-publish.ts and EVAL to
- * transactions/eval/quick.ts, its `startQuickly` passes BLPOP to handlers/blocking.ts, and `run` takes the rest.
+ * Next: commands/router.ts. Its `runQuickly` passes PUBLISH to pubsub/quick-publish.ts and EVAL to
+ * transactions/eval/quick.ts, its `startQuickly` passes BLPOP to commands/blocking.ts, and `run` takes the rest.
  */
 
-import { feeds } from '../../commands/blocking.js';
-import { type Command, commandById, runsAsFrame } from '../../commands/table.js';
+import { feeds } from '../../definitions/commands/blocking.js';
+import { type Command, commandById, runsAsFrame } from '../../definitions/commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
 import {
   LOCAL_ARITY,
@@ -18,9 +18,9 @@ import {
   LOCAL_SPREAD,
   LOCAL_UNROUTED,
 } from '../../engine/layout/connection.js';
-import { type Request, readFrame } from '../../message/frames.js';
-import { copyBetween } from '../../wasm/copy.js';
-import type { Engine } from '../../wasm/engine.js';
+import { type Request, readFrame } from '../../rings/messages/frames.js';
+import { copyBetween } from '../../shards/wasm/copy.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { Reference } from '../shards/reference.js';
 import type { Dispatcher } from './dispatcher.js';

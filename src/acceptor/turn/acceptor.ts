@@ -4,10 +4,10 @@
  * Next: framing.ts.
  */
 
+import type { ClientSocket } from '../../base/socket/client-socket.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
 import { CONN_MEMCACHED } from '../../engine/layout/connection.js';
-import type { ClientSocket } from '../../socket/client-socket.js';
-import type { Engine } from '../../wasm/engine.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import { Connection } from '../connection/connection.js';
 import { ConnectionRecords } from '../connection/connection-records.js';
 import type { Exchange } from '../connection/exchange.js';

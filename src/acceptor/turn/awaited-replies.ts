@@ -2,9 +2,9 @@
  * Counts outstanding replies and wakes the acceptor for them. While any are expected, the acceptor's doorbell is armed.
  * Shards ring it for replies, and the consensus thread for committed batches that the acceptor may apply.
  */
-import { Doorbell } from '../../ring/doorbell.js';
-import { DOORBELL } from '../../ring/shard-rings.js';
-import type { Engine } from '../../wasm/engine.js';
+import { Doorbell } from '../../rings/doorbell.js';
+import { DOORBELL } from '../../rings/shard-rings.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 
 /** Events that arrive without a request. */
 type UnsolicitedEvent = 'key notes' | 'log' | 'waited keys' | 'watched keys';

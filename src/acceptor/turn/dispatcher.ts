@@ -10,9 +10,9 @@
  */
 
 import { DIRECT_IN } from '../../engine/layout/memory.js';
-import { copyBetween, copyBytes } from '../../wasm/copy.js';
-import type { Engine } from '../../wasm/engine.js';
-import { Loader } from '../../wasm/loader.js';
+import { copyBetween, copyBytes } from '../../shards/wasm/copy.js';
+import type { Engine } from '../../shards/wasm/engine.js';
+import { Loader } from '../../shards/wasm/loader.js';
 import type { Connection } from '../connection/connection.js';
 import type { Exchange, Part } from '../connection/exchange.js';
 import type { Gatherer } from '../connection/gather.js';

@@ -22,8 +22,8 @@ import {
 } from '../../engine/layout/connection.js';
 import { DIRECT_IN } from '../../engine/layout/memory.js';
 import { PUBLISH_COMMAND, PUBLISH_COUNT } from '../../engine/layout/publish.js';
-import { copyBytes } from '../../wasm/copy.js';
-import type { Engine } from '../../wasm/engine.js';
+import { copyBytes } from '../../shards/wasm/copy.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
 import { PendingInput } from '../connection/pending-input.js';

@@ -4,7 +4,7 @@
  * a log, a write is proposed instead (replication/log-lane.ts).
  */
 
-import { commandById } from '../../commands/table.js';
+import { commandById } from '../../definitions/commands/table.js';
 import {
   ARG_EXTERNAL,
   ARG_LENGTH,
@@ -15,8 +15,8 @@ import {
   FRAME_SIZE,
 } from '../../engine/layout/batch.js';
 import { CONN_TRACKED } from '../../engine/layout/connection.js';
-import { writeRemoteBatch } from '../../message/frames.js';
-import type { Engine } from '../../wasm/engine.js';
+import { writeRemoteBatch } from '../../rings/messages/frames.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
 import { Exchange } from '../connection/exchange.js';

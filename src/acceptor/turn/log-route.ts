@@ -1,5 +1,5 @@
 /** The calls that a turn makes when the server keeps a log. replication/log-lane.ts implements and explains them. */
-import type { BatchHeader } from '../../message/frames.js';
+import type { BatchHeader } from '../../rings/messages/frames.js';
 import type { Connection } from '../connection/connection.js';
 import type { Exchange } from '../connection/exchange.js';
 import type { StagedExchanges } from './staged-exchanges.js';

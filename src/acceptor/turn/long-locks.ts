@@ -4,7 +4,7 @@
  * (engine/wire/long-locks.ts). So their rings stay empty, and a waiting request can still be refused as a whole.
  */
 import { ShardSet } from '../../base/shard-set.js';
-import type { Engine } from '../../wasm/engine.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 
 /** A waiter that has been sent from one shard to another this often stops new long locks. */
 const DETOURS_MAX = 3;

@@ -2,7 +2,7 @@
  * Copies socket input into the engine's read buffer, for framing.ts to frame. The engine can read only its own memory,
  * which is shared. Node.js supports reads only into unshared memory, and Node.js 26 throws otherwise.
  */
-import { copyBytes, copyWords, WORDS_MOST } from '../../wasm/copy.js';
+import { copyBytes, copyWords, WORDS_MOST } from '../../shards/wasm/copy.js';
 
 /** Reads of more than one block and up to BLOCKS_MOST are copied in whole blocks, through views that are made once. */
 const BLOCK = 128;

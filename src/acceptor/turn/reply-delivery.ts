@@ -15,7 +15,7 @@ import {
   REPLY_PART,
   REPLY_READY,
 } from '../../engine/layout/reply.js';
-import { readReferences } from '../../message/reply-records.js';
+import { readReferences } from '../../rings/messages/reply-records.js';
 import type { Connection } from '../connection/connection.js';
 import type { Part } from '../connection/exchange.js';
 import type { Gatherer } from '../connection/gather.js';

@@ -5,8 +5,8 @@
  *
  * Next: transactions/eval/quick.ts for the scripts at the start, and `received` in framing.ts for the rest.
  */
-import { copyWords } from '../../wasm/copy.js';
-import type { Engine } from '../../wasm/engine.js';
+import { copyWords } from '../../shards/wasm/copy.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { ScriptInput } from './acceptor-requests.js';
 import type { Dispatcher } from './dispatcher.js';

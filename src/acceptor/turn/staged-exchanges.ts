@@ -4,7 +4,7 @@
  */
 
 import { COMMAND_SPLIT_ARRAY } from '../../engine/layout/command.js';
-import type { Engine } from '../../wasm/engine.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import { Exchange } from '../connection/exchange.js';
 import type { LostBatch } from '../shards/shard-view.js';

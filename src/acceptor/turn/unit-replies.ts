@@ -4,7 +4,7 @@
  * pipeline are then read too, and can share its log entry.
  */
 import { performance } from 'node:perf_hooks';
-import { copyOf } from '../../wasm/copy.js';
+import { copyOf } from '../../shards/wasm/copy.js';
 import type { Connection } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
 import { Exchange } from '../connection/exchange.js';

@@ -3,8 +3,8 @@
  */
 import { setTimeout as after } from 'node:timers/promises';
 import { humanBytes } from '../../base/human-bytes.js';
-import type { ClusterDocument, NodeDocument } from '../../cluster/document.js';
-import { hostPortOf } from '../../message/client-address.js';
+import type { ClusterDocument, NodeDocument } from '../../cluster/topology/document.js';
+import { hostPortOf } from '../../rings/messages/client-address.js';
 import { askStatus, type Target } from './ask.js';
 
 const POLL_MS = 500;

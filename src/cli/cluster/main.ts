@@ -4,10 +4,10 @@
  */
 
 import { Command, CommanderError } from 'commander';
-import { readDuration } from '../../load/plan/quantity.js';
-import { UsageError } from '../../load/plan/usage-error.js';
 import { commanderText } from '../commander-text.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';
+import { readDuration } from '../load/plan/quantity.js';
+import { UsageError } from '../load/plan/usage-error.js';
 import { addServerOptions } from '../server-options.js';
 import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
 import { addressOf, type Passwords } from '../transfer/address.js';

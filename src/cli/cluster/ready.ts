@@ -1,8 +1,8 @@
 /** Waits until a cluster is ready: it has a leader, and every node serves data commands. */
 import { setTimeout as after } from 'node:timers/promises';
-import type { ClusterDocument } from '../../cluster/document.js';
-import { hostPortOf } from '../../message/client-address.js';
-import type { GroupDocument, GroupsDocument } from '../../partition/document.js';
+import type { GroupDocument, GroupsDocument } from '../../cluster/partition/document.js';
+import type { ClusterDocument } from '../../cluster/topology/document.js';
+import { hostPortOf } from '../../rings/messages/client-address.js';
 import { TransientError } from '../transfer/link-errors.js';
 import { ask, askStatus, type Target } from './ask.js';
 import { askGroups, nodeNamesOf, targetsOf } from './groups.js';

@@ -4,8 +4,8 @@
  * error.
  */
 import { Command, CommanderError, InvalidArgumentError } from 'commander';
-import { readEntryHead } from '../../message/log-entry.js';
-import { ENTRY_COMMANDS, ENTRY_MEMBERSHIP, type Entry } from '../../raft/entry.js';
+import { ENTRY_COMMANDS, ENTRY_MEMBERSHIP, type Entry } from '../../consensus/raft/entry.js';
+import { readEntryHead } from '../../rings/messages/log-entry.js';
 import { commanderText } from '../commander-text.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';
 import { type EntryRequests, requestsOf } from './requests.js';

@@ -1,12 +1,12 @@
 /**
- * Lists the write requests in an entry's data (message/log-entry.ts), and takes some out. The entry keeps its length,
+ * Lists the write requests in an entry's data (messages/log-entry.ts), and takes some out. The entry keeps its length,
  * so that its segment keeps its offsets, and its header, so that its origin's later entries stay in sequence.
  */
 
 import { atOnce } from '../../acceptor/scheduling/slices.js';
-import { commandById, commandId } from '../../commands/table.js';
-import { textOfBytes } from '../../config/text/byte-text.js';
-import { quoteIfNeeded } from '../../config/text/words.js';
+import { commandById, commandId } from '../../definitions/commands/table.js';
+import { textOfBytes } from '../../definitions/config/text/byte-text.js';
+import { quoteIfNeeded } from '../../definitions/config/text/words.js';
 import {
   BATCH_CONNECTION,
   BATCH_DATABASE,
@@ -17,8 +17,10 @@ import {
   FRAME_INDEX,
   FRAME_SIZE,
 } from '../../engine/layout/batch.js';
-import { eachBatch, FrameArguments } from '../../message/frames.js';
-import { LOCAL_FRAME, readLocalChange, writeLocalChange } from '../../message/local-change.js';
+import { boundOf, readUnits, type UnitRecord, writeUnits } from '../../handlers/transactions/logged/units-entry.js';
+import { segmentAt } from '../../handlers/transactions/session/recording.js';
+import { eachBatch, FrameArguments } from '../../rings/messages/frames.js';
+import { LOCAL_FRAME, readLocalChange, writeLocalChange } from '../../rings/messages/local-change.js';
 import {
   ENTRY_HEADER,
   ENTRY_KIND,
@@ -27,11 +29,9 @@ import {
   LOG_UNITS,
   LOG_WRITES,
   readSections,
-} from '../../message/log-entry.js';
-import { BODY, FRAMES, FUNCTION, RESULT, SCRIPT, UNIT } from '../../message/unit-records.js';
-import { WRITES_BYTES, WRITES_SEGMENTS } from '../../message/writes-entry.js';
-import { boundOf, readUnits, type UnitRecord, writeUnits } from '../../transactions/logged/units-entry.js';
-import { segmentAt } from '../../transactions/session/recording.js';
+} from '../../rings/messages/log-entry.js';
+import { BODY, FRAMES, FUNCTION, RESULT, SCRIPT, UNIT } from '../../rings/messages/unit-records.js';
+import { WRITES_BYTES, WRITES_SEGMENTS } from '../../rings/messages/writes-entry.js';
 
 /** A command's line shows this many arguments, and this many bytes of each. */
 const WORDS_SHOWN = 12;

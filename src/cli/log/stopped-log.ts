@@ -11,6 +11,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { makeDirectory, syncDirectory } from '../../base/files/sync-directory.js';
 import { NodeDisk } from '../../consensus/log/node-disk.js';
 import { HEAD_BYTES, readHead, recordBytes, writeRecord } from '../../consensus/log/record.js';
 import { type Segment, SPARE_NAME } from '../../consensus/log/recover.js';
@@ -21,8 +22,7 @@ import {
   sequenceOf,
 } from '../../consensus/log/segment-header.js';
 import { Store } from '../../consensus/log/store.js';
-import { makeDirectory, syncDirectory } from '../../files/sync-directory.js';
-import type { Entry } from '../../raft/entry.js';
+import type { Entry } from '../../consensus/raft/entry.js';
 import { hasLogIn } from '../../server/durability/stored-data.js';
 
 /** Bytes of entries that are read at a time. */

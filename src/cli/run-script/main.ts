@@ -6,12 +6,12 @@
 import { isUtf8 } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { Command, CommanderError, Option } from 'commander';
-import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
-import type { Word } from '../../clients/in-process/request-writer.js';
-import { bytesOfText } from '../../config/text/byte-text.js';
-import { UsageError } from '../../load/plan/usage-error.js';
+import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
+import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
+import { bytesOfText } from '../../definitions/config/text/byte-text.js';
 import { commanderText } from '../commander-text.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';
+import { UsageError } from '../load/plan/usage-error.js';
 import { addServerOptions } from '../server-options.js';
 import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
 import { addressOf, type Passwords } from '../transfer/address.js';
@@ -154,7 +154,7 @@ async function askServer(requests: readonly Request[], options: Options): Promis
 }
 
 async function askEmbedded(requests: readonly Request[], output: Output): Promise<Reply> {
-  const { createServer } = await import('../../embed/create-server.js');
+  const { createServer } = await import('../../library/embed/create-server.js');
   const onLog = (line: string): void => {
     const { level, msg, script } = JSON.parse(line) as Record<string, string>;
     if (script !== undefined) output.error(`[${level}] ${msg}\n`);

@@ -4,9 +4,9 @@
  */
 import { mkdirSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { ConfigError } from '../../config/index.js';
-import { createServer, type EmbeddedServer } from '../../embed/create-server.js';
-import { variablesOf } from '../../embed/variables.js';
+import { ConfigError } from '../../definitions/config/index.js';
+import { createServer, type EmbeddedServer } from '../../library/embed/create-server.js';
+import { variablesOf } from '../../library/embed/variables.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';
 import { parseRunArguments, type RunArguments, SAVE_SECONDS } from './arguments.js';
 import { runChild } from './child.js';

@@ -3,8 +3,8 @@
  * part is refused, so that none is silently ignored.
  */
 
-import { percentDecoded } from '../../config/text/percent.js';
-import { UsageError } from '../../load/plan/usage-error.js';
+import { percentDecoded } from '../../definitions/config/text/percent.js';
+import { UsageError } from '../load/plan/usage-error.js';
 
 export interface Address {
   readonly host: string;

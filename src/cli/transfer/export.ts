@@ -1,14 +1,14 @@
 /** Writes a server's keys, function libraries and search indexes to an RDB file. */
 
 import { chmodSync, realpathSync, statSync } from 'node:fs';
-import { NewFile, temporaryName } from '../../files/new-file.js';
-import { auxOfIndexes } from '../../search/stored.js';
-import { type Element, readElements, writeElements } from '../../snapshot/rdb/elements.js';
-import { Encoder } from '../../snapshot/rdb/encoder.js';
-import { type ExactKey, writeRecords } from '../../snapshot/rdb/snapshot-key.js';
-import { countIndexes, describeCounts } from '../../snapshot/rdb/types.js';
+import { NewFile, temporaryName } from '../../base/files/new-file.js';
+import { auxOfIndexes } from '../../definitions/search/stored.js';
+import { type Element, readElements, writeElements } from '../../server/snapshot/rdb/elements.js';
+import { Encoder } from '../../server/snapshot/rdb/encoder.js';
+import { type ExactKey, writeRecords } from '../../server/snapshot/rdb/snapshot-key.js';
+import { countIndexes, describeCounts } from '../../server/snapshot/rdb/types.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import { VERSION } from '../../version.js';
-import type { Engine } from '../../wasm/engine.js';
 import { ownValueName } from './fit.js';
 import type { Omissions } from './omissions.js';
 import { SeenKeys } from './seen-keys.js';

@@ -1,12 +1,12 @@
 /** Fits records to what a destination can store, and counts the rest. */
-import { lacksCommand } from '../../clients/in-process/cache-entry.js';
-import { isRedisModuleValue, JSON_TYPE_NAME, moduleTypeOf } from '../../commands/module-types.js';
+import { lacksCommand } from '../../acceptor/clients/in-process/cache-entry.js';
+import { isRedisModuleValue, JSON_TYPE_NAME, moduleTypeOf } from '../../definitions/commands/module-types.js';
 import { RDB_MODULE } from '../../engine/layout/rdb.js';
 import * as Layout from '../../engine/layout/snapshot.js';
 import { ENCODED_HEADER, ENCODED_IS_VALUELESS, ENCODED_STALE_MS } from '../../engine/layout/tags.js';
-import { type FileRecords, filterRecords, recordKey } from '../../snapshot/rdb/file-records.js';
-import { STALE, TOKEN_SENT } from '../../snapshot/rdb/snapshot-key.js';
-import type { Engine } from '../../wasm/engine.js';
+import { type FileRecords, filterRecords, recordKey } from '../../server/snapshot/rdb/file-records.js';
+import { STALE, TOKEN_SENT } from '../../server/snapshot/rdb/snapshot-key.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import type { Link } from './link.js';
 import type { Omissions } from './omissions.js';
 

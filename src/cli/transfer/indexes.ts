@@ -2,8 +2,8 @@
  * Reads and writes the definitions of a server's search indexes. Only ringshard shows them in a form that can be
  * copied.
  */
-import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
-import { bytesOf, isSameSource, type Source, sourceOf } from '../../search/definition.js';
+import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
+import { bytesOf, isSameSource, type Source, sourceOf } from '../../definitions/search/definition.js';
 import { listIfAvailable } from './libraries.js';
 import type { Link } from './link.js';
 

@@ -1,7 +1,7 @@
 /** Finds a server's databases and keys. INFO keyspace is only one group's in a partitioned cluster. */
 
-import { ReplyError } from '../../clients/in-process/reply-parser.js';
-import type { Word } from '../../clients/in-process/request-writer.js';
+import { ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
+import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
 import { readIndexes } from './indexes.js';
 import { readLibraries } from './libraries.js';
 import type { Link } from './link.js';

@@ -1,5 +1,5 @@
 /** Reads and writes a server's function libraries. Their sources have one byte per character. */
-import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
+import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Link } from './link.js';
 
 /** A server may lack the command, and a user that was set up for copying keys may lack the permission. */

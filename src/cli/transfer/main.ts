@@ -6,11 +6,11 @@
 
 import { Command, CommanderError, Option } from 'commander';
 import { humanBytes } from '../../base/human-bytes.js';
-import { UsageError } from '../../load/plan/usage-error.js';
-import { DATABASES } from '../../snapshot/rdb/file-records.js';
-import { countIndexes, countLibraries, describeCounts } from '../../snapshot/rdb/types.js';
+import { DATABASES } from '../../server/snapshot/rdb/file-records.js';
+import { countIndexes, countLibraries, describeCounts } from '../../server/snapshot/rdb/types.js';
 import { commanderText } from '../commander-text.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';
+import { UsageError } from '../load/plan/usage-error.js';
 import { addPasswordOption, addServerOptions, type Environment, urlOf } from '../server-options.js';
 import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
 import { type Address, addressOf, isUrl, type Passwords, URL_FORM, wholeServerOf } from './address.js';

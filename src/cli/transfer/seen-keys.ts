@@ -4,7 +4,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { CODEC_KEY } from '../../engine/layout/codec.js';
-import type { Engine, HashKey } from '../../wasm/engine.js';
+import type { Engine, HashKey } from '../../shards/wasm/engine.js';
 
 /** Many small tables keep each rehash short and each array below the maximum length. */
 const PARTS = 256;

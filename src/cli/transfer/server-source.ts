@@ -1,13 +1,13 @@
 /** Reads keys from a running server with SCAN. Other clients may change them meanwhile. */
 
-import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
-import type { Word } from '../../clients/in-process/request-writer.js';
-import { isModuleType, JSON_TYPE_NAME } from '../../commands/module-types.js';
+import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
+import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
+import { isModuleType, JSON_TYPE_NAME } from '../../definitions/commands/module-types.js';
 import { CODEC_INPUT, CODEC_STRING_MAX, REFUSED_DOCUMENT, REFUSED_VALKEY_BLOOM } from '../../engine/layout/codec.js';
 import { RDB_FOOTER } from '../../engine/layout/rdb.js';
-import { Refusals } from '../../snapshot/rdb/refusals.js';
-import { type ExactKey, writeRecords } from '../../snapshot/rdb/snapshot-key.js';
-import type { Engine } from '../../wasm/engine.js';
+import { Refusals } from '../../server/snapshot/rdb/refusals.js';
+import { type ExactKey, writeRecords } from '../../server/snapshot/rdb/snapshot-key.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import { LEASE_KEY, type Target } from './fit.js';
 import { readIndexes } from './indexes.js';
 import { type Database, databasesOf, scanKeys } from './keyspace.js';

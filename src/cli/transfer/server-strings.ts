@@ -1,8 +1,8 @@
 /** Reads the strings of a running server with as many of their attributes as it shows. */
-import { type CacheEntry, lacksCommand, olderEntry } from '../../clients/in-process/cache-entry.js';
-import { type Reply, ReplyError } from '../../clients/in-process/reply-parser.js';
+import { type CacheEntry, lacksCommand, olderEntry } from '../../acceptor/clients/in-process/cache-entry.js';
+import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import { ENCODED_HEADER, ENCODED_STALE_MS } from '../../engine/layout/tags.js';
-import { type ExactKey, STALE } from '../../snapshot/rdb/snapshot-key.js';
+import { type ExactKey, STALE } from '../../server/snapshot/rdb/snapshot-key.js';
 import type { Link } from './link.js';
 import type { Omissions } from './omissions.js';
 

@@ -6,10 +6,10 @@
  * Next: shard-commits.ts for batches, and `take` in replication/replication.ts for the rest.
  */
 
-import { type Acceptors, applyAcceptors } from '../../message/acceptors.js';
-import type { Mark } from '../../message/commit.js';
-import type { Genesis, LevelNext, LocalNext, UnitsEntry, UnitsNext } from '../../message/consensus.js';
-import { readGenesis } from '../../message/genesis.js';
+import type { CommitLock } from '../../rings/commit-lock.js';
+import type { Mark } from '../../rings/messages/commit.js';
+import type { Genesis, LevelNext, LocalNext, UnitsEntry, UnitsNext } from '../../rings/messages/consensus.js';
+import { readGenesis } from '../../rings/messages/genesis.js';
 import {
   ENTRY_FORMAT,
   ENTRY_HEADER,
@@ -27,12 +27,12 @@ import {
   mayWrite,
   readEntryHead,
   readSections,
-} from '../../message/log-entry.js';
-import { stringMaxOf } from '../../message/string-max.js';
-import type { Entry } from '../../raft/entry.js';
-import { ENTRY_COMMANDS } from '../../raft/entry.js';
-import type { CommitLock } from '../../ring/commit-lock.js';
+} from '../../rings/messages/log-entry.js';
+import { stringMaxOf } from '../../rings/messages/string-max.js';
 import { ownBytes, STEP_BYTES } from '../own-bytes.js';
+import type { Entry } from '../raft/entry.js';
+import { ENTRY_COMMANDS } from '../raft/entry.js';
+import { type Acceptors, applyAcceptors } from './acceptors.js';
 import type { Origins } from './origins.js';
 import type { Rerouter, Rerouting } from './rerouter.js';
 import type { ShardCommits } from './shard-commits.js';

@@ -3,8 +3,8 @@
  * together keeps its parts on the same side of any local change, during which clients can read.
  */
 import { BATCH_CONNECTION, BATCH_EXCHANGE } from '../../engine/layout/batch.js';
-import { eachBatch } from '../../message/frames.js';
-import { readSections } from '../../message/log-entry.js';
+import { eachBatch } from '../../rings/messages/frames.js';
+import { readSections } from '../../rings/messages/log-entry.js';
 
 interface Batch {
   readonly at: number;

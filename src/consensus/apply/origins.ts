@@ -2,9 +2,9 @@
  * Makes each node's proposals take effect exactly once and in order, even if the log has duplicates (dissertation,
  * section 6.3, with nodes as sessions). Tracks each origin's latest boot and sequence, as part of the replicated state.
  */
-import { type EntryHead, LOG_WRITES } from '../../message/log-entry.js';
-import type { OriginState } from '../../message/shared-state.js';
-import { baseOf, isWrites } from '../../message/writes-entry.js';
+import { type EntryHead, LOG_WRITES } from '../../rings/messages/log-entry.js';
+import { baseOf, isWrites } from '../../rings/messages/writes-entry.js';
+import type { OriginState } from './shared-state.js';
 
 export class Origins {
   #last = new Map<string, OriginState>();
@@ -25,7 +25,7 @@ export class Origins {
   }
 
   /**
-   * Returns whether the entry is its origin's next proposal, or a further part of that (message/leader-run.ts), and
+   * Returns whether the entry is its origin's next proposal, or a further part of that (messages/leader-run.ts), and
    * records it if so.
    */
   accept({ origin, boot, sequence }: Pick<EntryHead, 'origin' | 'boot' | 'sequence'>): boolean {

@@ -2,7 +2,7 @@
  * Hands the shards an entry whose writer placed keys differently: it had another number of shards, or was an earlier
  * release. The per-frame work is in engine/wire/reroute.ts. No client of this node waits for such an entry.
  */
-import { type Command, commandById } from '../../commands/table.js';
+import { type Command, commandById } from '../../definitions/commands/table.js';
 import {
   BATCH_DATABASE,
   BATCH_PLACE,
@@ -23,17 +23,17 @@ import {
   REROUTE_DONE,
   REROUTE_NO_MEMORY,
 } from '../../engine/layout/reroute.js';
-import { type Mark, positionOf } from '../../message/commit.js';
-import { writeFramedChange } from '../../message/local-change.js';
-import { copyBytes } from '../../wasm/copy.js';
-import type { Engine, HashKey } from '../../wasm/engine.js';
+import { type Mark, positionOf } from '../../rings/messages/commit.js';
+import { writeFramedChange } from '../../rings/messages/local-change.js';
+import { copyBytes } from '../../shards/wasm/copy.js';
+import type { Engine, HashKey } from '../../shards/wasm/engine.js';
 import { exchangesOf } from './exchanges.js';
 import type { ShardCommits } from './shard-commits.js';
 
 /** Bytes of batches after which other work gets a turn. */
 const SLICE_BYTES = 192 * 1024;
 
-/** Yields a local change (message/local-change.ts) that must be done before it goes on, or nothing after a slice. */
+/** Yields a local change (messages/local-change.ts) that must be done before it goes on, or nothing after a slice. */
 export type Rerouting = Generator<Uint8Array | undefined, void>;
 
 type Shard = Pick<ShardCommits, 'mark' | 'push'>;

@@ -7,13 +7,13 @@
  */
 import { BATCH_FLAGS, BATCH_HEADER, BATCH_REMOTE, BATCH_SIZE, FRAME_HEADER } from '../../engine/layout/batch.js';
 import { USED_BYTES } from '../../engine/layout/memory.js';
-import { MARK_SIZE, type Mark, silence, writeMark } from '../../message/commit.js';
-import { Doorbell } from '../../ring/doorbell.js';
-import type { Flag } from '../../ring/flag.js';
-import { RingProducer } from '../../ring/ring.js';
-import { applyMicros, commitRing, commitsDone, DOORBELL, nextExpiry } from '../../ring/shard-rings.js';
-import { copyBytes } from '../../wasm/copy.js';
-import type { Engine } from '../../wasm/engine.js';
+import { Doorbell } from '../../rings/doorbell.js';
+import type { Flag } from '../../rings/flag.js';
+import { MARK_SIZE, type Mark, silence, writeMark } from '../../rings/messages/commit.js';
+import { RingProducer } from '../../rings/ring.js';
+import { applyMicros, commitRing, commitsDone, DOORBELL, nextExpiry } from '../../rings/shard-rings.js';
+import { copyBytes } from '../../shards/wasm/copy.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 import { STEP_BYTES } from '../own-bytes.js';
 
 /** Longer batches are fetched by the shard. */

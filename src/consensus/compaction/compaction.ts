@@ -3,12 +3,12 @@
  * taking.ts, loaded in restoring.ts and transferred in sender.ts, receiver.ts and rescue.ts. comparing.ts checks that
  * replicas agree. jobs.ts requests the main thread's part of all this.
  */
-import type { SnapshotProgress, SnapshotStatus } from '../../message/consensus.js';
-import type { NodeId, SnapshotMeta } from '../../raft/entry.js';
-import type { SnapshotChunk } from '../../raft/message.js';
-import type { ChunkRequest } from '../../raft/ready.js';
+import type { SnapshotProgress, SnapshotStatus } from '../../rings/messages/consensus.js';
 import type { ControlValue } from '../peers/control.js';
 import { isOnThisMachine } from '../peers/same-machine.js';
+import type { NodeId, SnapshotMeta } from '../raft/entry.js';
+import type { SnapshotChunk } from '../raft/message.js';
+import type { ChunkRequest } from '../raft/ready.js';
 import { CatchingUp } from './catching-up.js';
 import { Comparing } from './comparing.js';
 import { Jobs } from './jobs.js';

@@ -1,7 +1,7 @@
 /** The I/O of replica comparison (comparison.ts): proposes LOG_COMPARE entries and exchanges digests with peers. */
-import { COMPARE_MAKE, ENTRY_HEADER, LOG_COMPARE, writeEntryHead } from '../../message/log-entry.js';
-import type { NodeId } from '../../raft/entry.js';
+import { COMPARE_MAKE, ENTRY_HEADER, LOG_COMPARE, writeEntryHead } from '../../rings/messages/log-entry.js';
 import type { ControlValue } from '../peers/control.js';
+import type { NodeId } from '../raft/entry.js';
 import { Comparison } from './comparison.js';
 import type { Jobs } from './jobs.js';
 import { type CompactionParts, warn } from './parts.js';

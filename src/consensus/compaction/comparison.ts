@@ -2,8 +2,8 @@
  * Checks that all replicas have the same data. The leader appends an entry at which every node computes and broadcasts
  * a digest of its state. Different digests for the same index mean that a replica has diverged.
  */
-import { UNFOUND_KEYS } from '../../message/consensus.js';
-import type { NodeId } from '../../raft/entry.js';
+import { UNFOUND_KEYS } from '../../rings/messages/consensus.js';
+import type { NodeId } from '../raft/entry.js';
 
 /** How many digests are kept, for peers that report late. */
 const REMEMBERED = 8;

@@ -9,12 +9,12 @@
  * A crash before step 2 leaves the log unchanged, so the next start repeats all steps. After it, only step 3 remains.
  */
 
-import { readGenesis } from '../../message/genesis.js';
-import { ENTRY_KIND, LOG_ACCEPTORS, mayWrite, readEntryHead } from '../../message/log-entry.js';
-import { writeSharedState } from '../../message/shared-state.js';
-import { ENTRY_COMMANDS, ENTRY_EMPTY, type Membership } from '../../raft/entry.js';
+import { readGenesis } from '../../rings/messages/genesis.js';
+import { ENTRY_KIND, LOG_ACCEPTORS, mayWrite, readEntryHead } from '../../rings/messages/log-entry.js';
+import { writeSharedState } from '../apply/shared-state.js';
 import type { Disk } from '../log/disk.js';
 import type { DiskLog } from '../log/disk-log.js';
+import { ENTRY_COMMANDS, ENTRY_EMPTY, type Membership } from '../raft/entry.js';
 import { SnapshotStore } from './snapshot-store.js';
 
 export const FIRST = 'first.rdb';

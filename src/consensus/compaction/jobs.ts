@@ -4,9 +4,9 @@
  *   snapshot(), digest() ─► 'snapshot-wanted' ─► 'cut' ─► batches into commit rings ─► 'cut-made' ─► 'snapshot-done'
  *   load()               ─► 'load' ─► 'snapshot-loaded'
  */
-import type { CutWanted, LoadWanted, SnapshotDone, SnapshotLoaded } from '../../message/consensus.js';
-import { type SharedState, writeSharedState } from '../../message/shared-state.js';
-import type { SnapshotMeta } from '../../raft/entry.js';
+import type { CutWanted, LoadWanted, SnapshotDone, SnapshotLoaded } from '../../rings/messages/consensus.js';
+import { type SharedState, writeSharedState } from '../apply/shared-state.js';
+import type { SnapshotMeta } from '../raft/entry.js';
 import type { CompactionParts } from './parts.js';
 
 /** A prepared digest is cancelled if its 'make' entry does not arrive within this time. */

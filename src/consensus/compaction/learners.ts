@@ -3,7 +3,7 @@
  * speed up commits, and a message costs both sides as much as many entries. Entries that a learner's clients wait for
  * are still sent at once.
  */
-import type { RaftNode } from '../../raft/node.js';
+import type { RaftNode } from '../raft/node.js';
 
 const PAUSE_MS = 10;
 

@@ -1,12 +1,12 @@
 /** Settings and dependencies shared by the files of this folder. */
-import type { FromConsensus, LogLine } from '../../message/consensus.js';
-import type { SharedState } from '../../message/shared-state.js';
-import type { RaftNode } from '../../raft/node.js';
+import type { FromConsensus, LogLine } from '../../rings/messages/consensus.js';
 import type { Applier } from '../apply/applier.js';
 import type { Origins } from '../apply/origins.js';
 import type { ShardCommits } from '../apply/shard-commits.js';
+import type { SharedState } from '../apply/shared-state.js';
 import type { Disk } from '../log/disk.js';
 import type { DiskLog } from '../log/disk-log.js';
+import type { RaftNode } from '../raft/node.js';
 import type { Transport } from '../transport.js';
 import type { Checksum } from './incoming-file.js';
 

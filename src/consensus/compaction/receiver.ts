@@ -4,7 +4,7 @@
  * where it stopped.
  */
 import { WINDOW_CHUNKS_MAX } from '../../base/flow-window.js';
-import type { SnapshotChunk } from '../../raft/message.js';
+import type { SnapshotChunk } from '../raft/message.js';
 import { type Checksum, IncomingFile } from './incoming-file.js';
 import type { SnapshotStore } from './snapshot-store.js';
 

@@ -2,9 +2,9 @@
  * Follows the nodes that are sent a snapshot until they also have the log after it. A newer snapshot meanwhile would
  * make them start over.
  */
-import type { NodeId } from '../../raft/entry.js';
-import type { RaftNode } from '../../raft/node.js';
-import type { ChunkRequest } from '../../raft/ready.js';
+import type { NodeId } from '../raft/entry.js';
+import type { RaftNode } from '../raft/node.js';
+import type { ChunkRequest } from '../raft/ready.js';
 
 const REVIEW_MS = 1000;
 /** Nobody waits for a node that has not advanced for this long. */

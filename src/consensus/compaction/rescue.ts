@@ -2,9 +2,10 @@
  * Fetches a snapshot from a peer when all local snapshots are damaged. The node's log is intact, so it votes and
  * follows as usual, but it has no data until it gets a snapshot that its log continues from.
  */
-import type { NodeId } from '../../raft/entry.js';
-import type { SnapshotChunk } from '../../raft/message.js';
+
 import type { ControlValue } from '../peers/control.js';
+import type { NodeId } from '../raft/entry.js';
+import type { SnapshotChunk } from '../raft/message.js';
 import type { Transport } from '../transport.js';
 import type { Checksum } from './incoming-file.js';
 import { Receiver } from './receiver.js';

@@ -2,9 +2,9 @@
  * Loads a snapshot into the shards: at startup the newest intact one, later one that the leader has sent because this
  * node fell too far behind. Meanwhile the node applies no entries and does not campaign.
  */
-import type { SnapshotLoaded } from '../../message/consensus.js';
-import { readSharedState, type SharedState } from '../../message/shared-state.js';
-import type { NodeId } from '../../raft/entry.js';
+import type { SnapshotLoaded } from '../../rings/messages/consensus.js';
+import { readSharedState, type SharedState } from '../apply/shared-state.js';
+import type { NodeId } from '../raft/entry.js';
 import type { Jobs } from './jobs.js';
 import { type CompactionParts, note, warn } from './parts.js';
 import { Rescue } from './rescue.js';
@@ -62,7 +62,7 @@ export class Restoring {
     if (isLogGone && store.snapshots.length !== 0) {
       const problem = 'there are images of the data, but the log is gone: put it back, or move them away to begin anew';
       if (isAlone) this.#refuse(problem);
-      // Peers may have all the data (cluster/blank.ts). Keep the snapshots until that is certain.
+      // Peers may have all the data (group/blank.ts). Keep the snapshots until that is certain.
       else warn(parts, problem, { directory: parts.disk.path });
       return;
     }

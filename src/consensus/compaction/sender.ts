@@ -2,11 +2,11 @@
  * Sends snapshots to nodes that need compacted entries (raft/snapshot.ts, transfer.ts), rate-limited so that
  * the leader's clients are not slowed down.
  */
-import type { SnapshotProgress } from '../../message/consensus.js';
-import type { NodeId, SnapshotMeta } from '../../raft/entry.js';
-import type { SnapshotChunk } from '../../raft/message.js';
-import type { ChunkRequest } from '../../raft/ready.js';
+import type { SnapshotProgress } from '../../rings/messages/consensus.js';
 import type { DiskFile } from '../log/disk.js';
+import type { NodeId, SnapshotMeta } from '../raft/entry.js';
+import type { SnapshotChunk } from '../raft/message.js';
+import type { ChunkRequest } from '../raft/ready.js';
 import type { Pace } from './pace.js';
 import type { SnapshotStore } from './snapshot-store.js';
 import { Transfer } from './transfer.js';

@@ -1,6 +1,6 @@
 /** Runs first-snapshot.ts at startup, with the main thread converting the saved file. */
 import type { MessagePort } from 'node:worker_threads';
-import type { FromConsensus, ToConsensus } from '../../message/consensus.js';
+import type { FromConsensus, ToConsensus } from '../../rings/messages/consensus.js';
 import { beginWithSaved, type FirstSnapshotParts } from './first-snapshot.js';
 
 export interface TakeSavedParts extends Omit<FirstSnapshotParts, 'write' | 'now'> {

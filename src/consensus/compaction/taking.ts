@@ -1,6 +1,6 @@
 /** Decides when to take a snapshot, and compacts the log afterwards. */
-import type { SnapshotStatus } from '../../message/consensus.js';
-import type { SnapshotMeta } from '../../raft/entry.js';
+import type { SnapshotStatus } from '../../rings/messages/consensus.js';
+import type { SnapshotMeta } from '../raft/entry.js';
 import { DiskSpace } from './disk-space.js';
 import { Freeing, shorten, type TakerState } from './freeing.js';
 import type { Jobs } from './jobs.js';

@@ -3,8 +3,8 @@
  * does not change. Chunks go out ahead of them, and after a loss again from the first that is missing.
  */
 import { type Flight, FlowWindow } from '../../base/flow-window.js';
-import { assert } from '../../raft/assert.js';
-import type { ChunkRequest } from '../../raft/ready.js';
+import { assert } from '../raft/assert.js';
+import type { ChunkRequest } from '../raft/ready.js';
 
 const PATIENCE_MAX_MS = 15_000;
 

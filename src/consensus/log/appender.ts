@@ -7,8 +7,9 @@
  * most one write and one sync are in flight. A new segment is started only after the previous one has been synced
  * to its end.
  */
-import type { SnapshotMeta } from '../../raft/entry.js';
+
 import { ownBytes } from '../own-bytes.js';
+import type { SnapshotMeta } from '../raft/entry.js';
 import { BatchWriter, batchBytes, type LogAppend } from './batch.js';
 import type { Disk, Done } from './disk.js';
 import { isLackOfSpace, LogError, systemMessage } from './log-error.js';

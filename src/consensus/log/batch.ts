@@ -2,10 +2,11 @@
  * Encodes appends into one buffer, for a single write. Copying the entries costs about 100 us per MiB, which is small
  * next to the sync. The cache keeps the original entries, so the buffer can be reused.
  */
-import type { HardState, SnapshotMeta } from '../../raft/entry.js';
-import type { StorageAppend } from '../../raft/ready.js';
+
 import { KEPT_MAX, keepSum } from '../checksum.js';
 import { STEP_BYTES } from '../own-bytes.js';
+import type { HardState, SnapshotMeta } from '../raft/entry.js';
+import type { StorageAppend } from '../raft/ready.js';
 import { type BaseState, type Contents, membershipBytes, REPLACES_LOG } from './contents.js';
 import type { EntryCache } from './entry-cache.js';
 import { ENTRY, HARD_STATE, recordBytes, SNAPSHOT, TRUNCATION, writeRecord, writeRecordInSteps } from './record.js';

@@ -1,7 +1,7 @@
 /**
  * The log's logical state: entry index, hard state and snapshot. Appending and replaying records build the same state.
  */
-import type { Entry, HardState, Membership, SnapshotMeta } from '../../raft/entry.js';
+import type { Entry, HardState, Membership, SnapshotMeta } from '../raft/entry.js';
 import { EntryIndex, type Place } from './entry-index.js';
 import { dataOf, ENTRY, HARD_STATE, type RecordHead, SNAPSHOT, TRUNCATION } from './record.js';
 

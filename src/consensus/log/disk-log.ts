@@ -6,8 +6,8 @@
  * appends are rejected until tryResume() has rolled the log back to its synced state.
  */
 import { getSystemErrorMap } from 'node:util';
-import type { Entry, HardState, SnapshotMeta } from '../../raft/entry.js';
-import type { LogView } from '../../raft/log-view.js';
+import type { Entry, HardState, SnapshotMeta } from '../raft/entry.js';
+import type { LogView } from '../raft/log-view.js';
 import { type AppendDone, Appender, type AppenderSettings, type LogEnd } from './appender.js';
 import type { LogAppend } from './batch.js';
 import type { Disk, Done } from './disk.js';

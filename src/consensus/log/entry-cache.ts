@@ -2,7 +2,7 @@
  * Caches a contiguous run of entries at the end of the log, up to a byte limit. Entries are released as early as
  * possible, because the garbage collector traces long-lived objects again and again.
  */
-import type { Entry } from '../../raft/entry.js';
+import type { Entry } from '../raft/entry.js';
 
 export class EntryCache {
   readonly #bytesMax: number;

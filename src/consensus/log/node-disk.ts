@@ -14,11 +14,11 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { freeSpaceOf } from '../../files/free-space.js';
-import type { DirectoryLock } from '../../files/lock/hold.js';
-import { DirectoryInUse } from '../../files/lock/in-use.js';
-import { type LockOptions, lockDirectory } from '../../files/lock/lock-directory.js';
-import { makeDirectory, syncDirectory } from '../../files/sync-directory.js';
+import { freeSpaceOf } from '../../base/files/free-space.js';
+import type { DirectoryLock } from '../../base/files/lock/hold.js';
+import { DirectoryInUse } from '../../base/files/lock/in-use.js';
+import { type LockOptions, lockDirectory } from '../../base/files/lock/lock-directory.js';
+import { makeDirectory, syncDirectory } from '../../base/files/sync-directory.js';
 import type { Disk, DiskFile, Done } from './disk.js';
 import { LogError, systemMessage } from './log-error.js';
 

@@ -23,7 +23,7 @@
  *                                                     whole log
  */
 import { copyBytes } from '../../base/copy-bytes.js';
-import { writeUint32, writeUint48, writeZeroBytes } from '../../message/numbers.js';
+import { writeUint32, writeUint48, writeZeroBytes } from '../../rings/messages/numbers.js';
 import { sumAll, sumRange } from '../checksum.js';
 
 /** Each type has two bits set, so that a single bit flip yields neither another type nor 0. */

@@ -8,7 +8,7 @@
  *   been synced, or if it does not look like a torn write. Otherwise it is the torn tail of the last unsynced batches,
  *   which must be zeroed before anything is appended.
  */
-import type { SnapshotMeta } from '../../raft/entry.js';
+import type { SnapshotMeta } from '../raft/entry.js';
 import { Contents } from './contents.js';
 import type { Disk, DiskFile } from './disk.js';
 import { LogError } from './log-error.js';

@@ -1,6 +1,7 @@
 /** The log's open segments, index and cache. Reads recent entries from memory and older ones from disk. */
-import type { Entry } from '../../raft/entry.js';
-import { addLitter } from '../../wasm/litter.js';
+
+import { addLitter } from '../../shards/wasm/litter.js';
+import type { Entry } from '../raft/entry.js';
 import type { Contents } from './contents.js';
 import { readEntry } from './contents.js';
 import type { Disk } from './disk.js';

@@ -2,8 +2,7 @@
  * Appends entries on the main thread, while the consensus thread lends it the end of the log (../tail.ts). The records are
  * the same as that thread's. A reply leaves only after `append`, so a killed process loses nothing.
  */
-import { stampEntry } from '../../message/log-entry.js';
-import { ENTRY_COMMANDS } from '../../raft/entry.js';
+
 import {
   type LogTail,
   TAIL_AHEAD,
@@ -22,7 +21,9 @@ import {
   TAIL_TIME,
   TAIL_WAKE,
   type TailAppender,
-} from '../../ring/log-tail.js';
+} from '../../rings/log-tail.js';
+import { stampEntry } from '../../rings/messages/log-entry.js';
+import { ENTRY_COMMANDS } from '../raft/entry.js';
 import { ENTRY, recordBytes, writeRecord } from './record.js';
 
 /** A longer entry would delay other clients, so the consensus thread writes it. */

@@ -4,8 +4,8 @@
  */
 import { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { takeOver } from '../../socket/take-over.js';
-import { addLitter } from '../../wasm/litter.js';
+import { takeOver } from '../../base/socket/take-over.js';
+import { addLitter } from '../../shards/wasm/litter.js';
 import { ALIVE, Malformed, OtherVersion, preamble } from './frame.js';
 import { FrameBatch } from './frame-batch.js';
 import { FrameReader } from './frame-reader.js';

@@ -1,6 +1,6 @@
 /** Reads the fields of a frame body. Throws Malformed if the body is too short, too long or invalid. */
 
-import { readFloat64, readUint32 } from '../../message/numbers.js';
+import { readFloat64, readUint32 } from '../../rings/messages/numbers.js';
 import { Malformed } from './frame.js';
 
 export class Cursor {

@@ -1,5 +1,5 @@
 /** Frames in which a follower forwards proposals to the leader: u32 count, a u32 length for each, then their data. */
-import { ENTRY_HEADER } from '../../message/log-entry.js';
+import { ENTRY_HEADER } from '../../rings/messages/log-entry.js';
 import { Cursor } from './cursor.js';
 import { FORWARD, Malformed } from './frame.js';
 import type { FrameBatch } from './frame-batch.js';

@@ -2,7 +2,7 @@
  * Builds frames that are sent together. Numbers and short data are copied into a shared buffer. Long data is only
  * referenced, so it must not change until the socket has written it.
  */
-import { writeFloat64, writeUint32 } from '../../message/numbers.js';
+import { writeFloat64, writeUint32 } from '../../rings/messages/numbers.js';
 import { KEPT_ABOVE, sumAll, sumRange } from '../checksum.js';
 import { ownBytes } from '../own-bytes.js';
 import { FRAME_HEAD, FRAME_TYPE } from './frame.js';

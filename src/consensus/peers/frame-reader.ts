@@ -2,8 +2,8 @@
  * Reassembles frames from a socket's byte stream. A body is copied at most once, into memory that its entries then share
  * for as long as the log caches them.
  */
-import { readUint16, readUint32 } from '../../message/numbers.js';
-import { copyBytes } from '../../wasm/copy.js';
+import { readUint16, readUint32 } from '../../rings/messages/numbers.js';
+import { copyBytes } from '../../shards/wasm/copy.js';
 import { KEPT_ABOVE, sumRange } from '../checksum.js';
 import { entryBytes, ownBytes } from '../own-bytes.js';
 import {

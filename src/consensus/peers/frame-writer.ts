@@ -5,7 +5,7 @@
 import type { Socket } from 'node:net';
 import type { Writable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { PlainSocket } from '../../socket/plain-socket.js';
+import { PlainSocket } from '../../base/socket/plain-socket.js';
 import { type FrameBatch, piecesOf, STEP_BYTES } from './frame-batch.js';
 
 export class FrameWriter {

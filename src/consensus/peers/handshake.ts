@@ -11,8 +11,8 @@
  * nothing to test guesses against.
  */
 import { randomBytes } from 'node:crypto';
-import { OTHER_SECRET, prove, provenKey } from '../../config/cluster-secret.js';
-import { type Address, type PeerSecrets, parseAddress } from '../../message/peer-address.js';
+import { OTHER_SECRET, prove, provenKey } from '../../definitions/config/cluster-secret.js';
+import { type Address, type PeerSecrets, parseAddress } from '../../rings/messages/peer-address.js';
 import { type ConnectionEvents, PeerConnection } from './connection.js';
 import { CHALLENGE, HELLO, Malformed, PROOF, REFUSAL } from './frame.js';
 import { encodeHello, type Hello, readHello, readRefusal } from './hello.js';

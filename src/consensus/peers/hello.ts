@@ -4,10 +4,10 @@
  */
 
 import { isNodeId } from '../../base/node-id.js';
-import { type ClientAddress, hostPortOf, hostPortText } from '../../message/client-address.js';
-import { guestGroupOf } from '../../message/guest-address.js';
-import { parseAddress } from '../../message/peer-address.js';
-import type { NodeId } from '../../raft/entry.js';
+import { type ClientAddress, hostPortOf, hostPortText } from '../../rings/messages/client-address.js';
+import { guestGroupOf } from '../../rings/messages/guest-address.js';
+import { parseAddress } from '../../rings/messages/peer-address.js';
+import type { NodeId } from '../raft/entry.js';
 import { Malformed } from './frame.js';
 
 export interface Hello {
@@ -28,7 +28,7 @@ export interface Hello {
   readonly level: number;
   /** The highest level that the sender supports. */
   readonly maxLevel: number;
-  /** The sender answers questions (message/questions.ts). Earlier releases ignore them. */
+  /** The sender answers questions (messages/questions.ts). Earlier releases ignore them. */
   readonly answers?: true;
   /**
    * The id of the sender's log, if it knows it. A node keeps its name and address when it changes groups, and its former

@@ -1,6 +1,6 @@
 /** Incoming peer connections. Only the newest from each node is kept, with the urgent one that follows it. */
 import type { Duplex } from 'node:stream';
-import type { NodeId } from '../../raft/entry.js';
+import type { NodeId } from '../raft/entry.js';
 import { type ConnectionEvents, PeerConnection } from './connection.js';
 import { HELLO, Malformed, PROGRESS, PROOF, REFUSAL } from './frame.js';
 import { Greeting } from './handshake.js';

@@ -1,5 +1,5 @@
 /** The frame types of Raft messages. The numbers are fixed within a protocol version. */
-import type { Message } from '../../raft/message.js';
+import type { Message } from '../raft/message.js';
 import {
   ALIVE,
   CHALLENGE,

@@ -1,7 +1,7 @@
 /** Options, queue limits and counters of the peer transport. */
 
 import type { SecureContextOptions } from 'node:tls';
-import type { PeerSecrets } from '../../message/peer-address.js';
+import type { PeerSecrets } from '../../rings/messages/peer-address.js';
 import type { OwnHello } from './hello.js';
 
 export interface PeersOptions {

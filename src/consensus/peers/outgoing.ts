@@ -3,8 +3,8 @@
  * all that the kernel has taken. They end together, and reconnect with backoff. Messages sent meanwhile are dropped; the
  * core resends what matters.
  */
-import type { ClientAddress } from '../../message/client-address.js';
-import type { NodeId } from '../../raft/entry.js';
+import type { ClientAddress } from '../../rings/messages/client-address.js';
+import type { NodeId } from '../raft/entry.js';
 import type { Ending, PeerConnection } from './connection.js';
 import { Cursor } from './cursor.js';
 import { PROGRESS } from './frame.js';

@@ -1,6 +1,6 @@
 /** Asks a node for its highest feature level before it is added, with a handshake on a connection of its own. */
 
-import type { Peer } from '../../message/peer-address.js';
+import type { Peer } from '../../rings/messages/peer-address.js';
 import { dialPeer } from './handshake.js';
 import { helloTo } from './hello.js';
 import type { PeersOptions } from './options.js';

@@ -1,13 +1,13 @@
 /** Decodes Raft messages (format: write-message.ts). Throws Malformed on invalid input. */
 
 import { isNodeId } from '../../base/node-id.js';
-import { ENTRY_HEADER } from '../../message/log-entry.js';
-import { readUint32 } from '../../message/numbers.js';
-import type { Entry, EntryKind, Membership, NodeId } from '../../raft/entry.js';
-import { ENTRY_COMMANDS, ENTRY_EMPTY, ENTRY_MEMBERSHIP } from '../../raft/entry.js';
-import { decodeMembership } from '../../raft/membership-codec.js';
-import type { Message } from '../../raft/message.js';
+import { ENTRY_HEADER } from '../../rings/messages/log-entry.js';
+import { readUint32 } from '../../rings/messages/numbers.js';
 import { keepSum, sumAll, sumRange } from '../checksum.js';
+import type { Entry, EntryKind, Membership, NodeId } from '../raft/entry.js';
+import { ENTRY_COMMANDS, ENTRY_EMPTY, ENTRY_MEMBERSHIP } from '../raft/entry.js';
+import { decodeMembership } from '../raft/membership-codec.js';
+import type { Message } from '../raft/message.js';
 import { Cursor } from './cursor.js';
 import { Malformed, MESSAGE_BASE } from './frame.js';
 import { APPEND, MESSAGE_TYPES } from './message-types.js';

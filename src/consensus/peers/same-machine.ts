@@ -1,6 +1,6 @@
 /** Detects peers that run on this machine. */
 import { networkInterfaces } from 'node:os';
-import { parseAddress } from '../../message/peer-address.js';
+import { parseAddress } from '../../rings/messages/peer-address.js';
 
 /** `address` is host:port. Names are not resolved: only `localhost` is recognised. */
 export function isOnThisMachine(address: string): boolean {

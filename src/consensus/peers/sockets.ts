@@ -6,7 +6,7 @@ import {
   type Server as TlsServer,
   connect as tlsConnect,
 } from 'node:tls';
-import type { Address } from '../../message/peer-address.js';
+import type { Address } from '../../rings/messages/peer-address.js';
 
 const HANDSHAKE_MS = 5000;
 

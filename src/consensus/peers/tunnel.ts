@@ -4,7 +4,7 @@
  */
 import { Duplex } from 'node:stream';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { addLitter } from '../../wasm/litter.js';
+import { addLitter } from '../../shards/wasm/litter.js';
 
 /** A writer waits while the other end has not read this many bytes. */
 const WINDOW_BYTES = 4 * 1024 ** 2;

@@ -16,10 +16,10 @@
  *   lease-revoke       serial                         lease-release     serial
  */
 
-import { bytesOf } from '../../raft/log.js';
-import { encodeMembership } from '../../raft/membership-codec.js';
-import type { Append, Message, SnapshotChunk } from '../../raft/message.js';
 import { keepSum } from '../checksum.js';
+import { bytesOf } from '../raft/log.js';
+import { encodeMembership } from '../raft/membership-codec.js';
+import type { Append, Message, SnapshotChunk } from '../raft/message.js';
 import type { FrameBatch } from './frame-batch.js';
 import { frameTypeOf } from './message-types.js';
 

@@ -3,10 +3,10 @@
  *
  * Next: own-window.ts for the acceptor's messages, which arrive through consensus/main-messages.ts.
  */
-import type { FromConsensus, WindowAction } from '../../message/consensus.js';
-import { baseOf, isWrites } from '../../message/writes-entry.js';
-import type { NodeId } from '../../raft/entry.js';
+import type { FromConsensus, WindowAction } from '../../rings/messages/consensus.js';
+import { baseOf, isWrites } from '../../rings/messages/writes-entry.js';
 import type { ControlValue } from '../peers/control.js';
+import type { NodeId } from '../raft/entry.js';
 import type { Transport } from '../transport.js';
 import { OwnWindow } from './own-window.js';
 import { type WindowRequest, Windows, type WindowsParts } from './windows.js';

@@ -1,7 +1,7 @@
-/** The initial state of a new log: its voters and its genesis entry (message/genesis.ts). */
+/** The initial state of a new log: its voters and its genesis entry (messages/genesis.ts). */
 import { randomBytes } from 'node:crypto';
-import { writeGenesis } from '../../message/genesis.js';
-import { writeEntryHead } from '../../message/log-entry.js';
+import { writeGenesis } from '../../rings/messages/genesis.js';
+import { writeEntryHead } from '../../rings/messages/log-entry.js';
 import type { ConsensusSettings } from '../settings.js';
 
 /** The initial voters. A joining node is not among them, and stays passive until it is added. */

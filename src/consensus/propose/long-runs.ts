@@ -1,9 +1,9 @@
 /** Tells the node of a script's client that the leader is still running it, so that the request does not time out. */
-import type { FromConsensus } from '../../message/consensus.js';
-import type { RunLasts } from '../../message/leader-run.js';
-import type { NodeId } from '../../raft/entry.js';
-import type { RaftNode } from '../../raft/node.js';
+import type { FromConsensus } from '../../rings/messages/consensus.js';
+import type { RunLasts } from '../../rings/messages/leader-run.js';
 import type { ControlValue } from '../peers/control.js';
+import type { NodeId } from '../raft/entry.js';
+import type { RaftNode } from '../raft/node.js';
 import type { Transport } from '../transport.js';
 import type { OwnWrites } from './own-writes.js';
 import type { Sequencer } from './sequencer.js';

@@ -6,10 +6,10 @@
  * Next: `offer` in windows.ts on the leader, through dry-runs.ts. Reports go back to `take` in
  * transactions/logged/dry-runs/queue.ts.
  */
-import type { FromConsensus, WindowAction } from '../../message/consensus.js';
-import { UNCONFIRMED } from '../../message/log-entry.js';
-import { baseOf } from '../../message/writes-entry.js';
-import type { NodeId } from '../../raft/entry.js';
+import type { FromConsensus, WindowAction } from '../../rings/messages/consensus.js';
+import { UNCONFIRMED } from '../../rings/messages/log-entry.js';
+import { baseOf } from '../../rings/messages/writes-entry.js';
+import type { NodeId } from '../raft/entry.js';
 import type { WindowRequest } from './windows.js';
 
 /** An entry is sent again after this long, and after this much more for each MiB. */

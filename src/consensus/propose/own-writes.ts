@@ -2,9 +2,9 @@
  * Gets this node's writes into the log: passes them to the leader, retries those that may have been lost, and times out
  * waiting clients. Next: sequencer.ts, directly on the leader and through peers/forward.ts from a follower.
  */
-import type { FromConsensus } from '../../message/consensus.js';
-import { ENTRY_KIND, type Placement, UNCONFIRMED, writeEntryHead } from '../../message/log-entry.js';
-import type { NodeId } from '../../raft/entry.js';
+import type { FromConsensus } from '../../rings/messages/consensus.js';
+import { ENTRY_KIND, type Placement, UNCONFIRMED, writeEntryHead } from '../../rings/messages/log-entry.js';
+import type { NodeId } from '../raft/entry.js';
 import { Pending, type PendingEntry } from './pending.js';
 
 /** Limit on the data passed to the leader in one batch. */

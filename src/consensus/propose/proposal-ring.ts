@@ -3,9 +3,11 @@
  */
 
 import { BATCH_HEADER } from '../../engine/layout/batch.js';
-import { PLACES_MAX } from '../../message/commit.js';
-import { EntryWriter } from '../../message/entry-writer.js';
-import { ENTRY_KIND, LOG_BATCHES, readSections, type Section } from '../../message/log-entry.js';
+import type { Doorbell } from '../../rings/doorbell.js';
+import type { LaneMemory } from '../../rings/lane-memory.js';
+import { PLACES_MAX } from '../../rings/messages/commit.js';
+import { EntryWriter } from '../../rings/messages/entry-writer.js';
+import { ENTRY_KIND, LOG_BATCHES, readSections, type Section } from '../../rings/messages/log-entry.js';
 import {
   PROPOSAL_BYTES,
   PROPOSAL_ENTRY,
@@ -14,13 +16,11 @@ import {
   PROPOSAL_LARGE,
   PROPOSAL_NUMBER,
   PROPOSAL_SIZE,
-} from '../../message/proposal.js';
-import { setStringMax, stringMaxOf } from '../../message/string-max.js';
-import type { Doorbell } from '../../ring/doorbell.js';
-import type { LaneMemory } from '../../ring/lane-memory.js';
-import { RingConsumer } from '../../ring/ring.js';
-import { copyBytes } from '../../wasm/copy.js';
-import { addLitter } from '../../wasm/litter.js';
+} from '../../rings/messages/proposal.js';
+import { setStringMax, stringMaxOf } from '../../rings/messages/string-max.js';
+import { RingConsumer } from '../../rings/ring.js';
+import { copyBytes } from '../../shards/wasm/copy.js';
+import { addLitter } from '../../shards/wasm/litter.js';
 import { entryBytes } from '../own-bytes.js';
 
 /** An entry of this size cannot exceed PLACES_MAX batches. */

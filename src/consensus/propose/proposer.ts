@@ -3,7 +3,7 @@
  * proposes the genesis entry, a higher feature level, and tick entries when an idle log needs the time.
  */
 import type { SteadyClock } from '../../base/steady-clock.js';
-import { IDLE_LOG_LEVEL } from '../../commands/levels.js';
+import { IDLE_LOG_LEVEL } from '../../definitions/commands/levels.js';
 import {
   ENTRY_HEADER,
   LOG_LEVEL,
@@ -11,12 +11,12 @@ import {
   readEntryHead,
   stampEntry,
   writeEntryHead,
-} from '../../message/log-entry.js';
-import { REFUSALS } from '../../raft/codes.js';
-import { votersOf } from '../../raft/membership.js';
-import type { RaftNode } from '../../raft/node.js';
+} from '../../rings/messages/log-entry.js';
 import type { Applier } from '../apply/applier.js';
 import type { ShardCommits } from '../apply/shard-commits.js';
+import { REFUSALS } from '../raft/codes.js';
+import { votersOf } from '../raft/membership.js';
+import type { RaftNode } from '../raft/node.js';
 import type { Transport } from '../transport.js';
 
 /** A jump of the clock by more than this goes into the log, so that it outlasts a restart. */

@@ -5,8 +5,8 @@
  *
  * Next: transactions/logged/leader/leader-runs.ts for scripts, and proposer.ts.
  */
-import type { FromConsensus } from '../../message/consensus.js';
-import { RUN_BYTES, type RunDone, type RunEntry, UNITS_MAX } from '../../message/leader-run.js';
+import type { FromConsensus } from '../../rings/messages/consensus.js';
+import { RUN_BYTES, type RunDone, type RunEntry, UNITS_MAX } from '../../rings/messages/leader-run.js';
 import {
   ENTRY_KIND,
   LOG_LEVEL,
@@ -15,13 +15,13 @@ import {
   mayWrite,
   readEntryHead,
   stampEntry,
-} from '../../message/log-entry.js';
-import { stringMaxOf } from '../../message/string-max.js';
-import { ENTRY_COMMANDS, type Entry, type NodeId } from '../../raft/entry.js';
-import { bytesOf } from '../../raft/log.js';
-import type { RaftNode } from '../../raft/node.js';
+} from '../../rings/messages/log-entry.js';
+import { stringMaxOf } from '../../rings/messages/string-max.js';
 import type { Applier } from '../apply/applier.js';
 import { Origins } from '../apply/origins.js';
+import { ENTRY_COMMANDS, type Entry, type NodeId } from '../raft/entry.js';
+import { bytesOf } from '../raft/log.js';
+import type { RaftNode } from '../raft/node.js';
 import type { Proposer } from './proposer.js';
 
 /** A run gets at most this much of the log. It may exceed RUN_BYTES by the replies of scripts, which are not replayed. */

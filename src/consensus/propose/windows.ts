@@ -7,10 +7,10 @@
  *
  * Next: proposer.ts. The other side is own-window.ts.
  */
-import { readEntryHead } from '../../message/log-entry.js';
-import { baseOf } from '../../message/writes-entry.js';
-import type { NodeId } from '../../raft/entry.js';
-import type { RaftNode } from '../../raft/node.js';
+import { readEntryHead } from '../../rings/messages/log-entry.js';
+import { baseOf } from '../../rings/messages/writes-entry.js';
+import type { NodeId } from '../raft/entry.js';
+import type { RaftNode } from '../raft/node.js';
 import type { Proposer } from './proposer.js';
 
 /** A window ends this many ticks after its base is committed, or after its holder has last renewed it. */

@@ -5,7 +5,7 @@
  * After startup or a snapshot install, the node serves no clients until the first such request completes. Only then
  * does it have everything it ever acknowledged.
  */
-import type { ReadState } from '../../raft/ready.js';
+import type { ReadState } from '../raft/ready.js';
 
 const NONE = -1;
 /** More retries than are sent before the core gives a request up. */

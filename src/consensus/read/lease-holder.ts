@@ -3,10 +3,11 @@
  *
  * Next: replication/reads/leased-reads.ts.
  */
-import type { Entry } from '../../raft/entry.js';
-import type { LeaseGrant } from '../../raft/message.js';
-import type { RaftNode } from '../../raft/node.js';
-import type { LaneMemory } from '../../ring/lane-memory.js';
+
+import type { LaneMemory } from '../../rings/lane-memory.js';
+import type { Entry } from '../raft/entry.js';
+import type { LeaseGrant } from '../raft/message.js';
+import type { RaftNode } from '../raft/node.js';
 import type { TickClock } from '../tick-clock.js';
 import { WrittenKeys } from './written-keys.js';
 

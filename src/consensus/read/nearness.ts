@@ -2,9 +2,9 @@
  * Tells the leader which followers answer about as soon as its write quorum, so that waiting for them costs writes little.
  * Only these get read leases. Ticks are too coarse for that, so it times each heartbeat, and the first append after it.
  */
-import type { Membership, NodeId } from '../../raft/entry.js';
-import type { Message } from '../../raft/message.js';
-import { writeQuorum } from '../../raft/quorum.js';
+import type { Membership, NodeId } from '../raft/entry.js';
+import type { Message } from '../raft/message.js';
+import { writeQuorum } from '../raft/quorum.js';
 
 const SAMPLES = 7;
 /** A follower may take this many times as long as the quorum, plus the milliseconds that a busy machine adds. */

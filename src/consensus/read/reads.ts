@@ -2,9 +2,9 @@
  * Obtains a read index for the acceptor's parked reads, and reports back when they may run (next:
  * replication/reads/parked-reads.ts). All reads of a round share one request to the leader.
  */
-import type { FromConsensus } from '../../message/consensus.js';
-import type { ReadState } from '../../raft/ready.js';
+import type { FromConsensus } from '../../rings/messages/consensus.js';
 import type { ShardCommits } from '../apply/shard-commits.js';
+import type { ReadState } from '../raft/ready.js';
 
 interface PendingRequest {
   /** Covers all reads up to this number. */

@@ -1,6 +1,6 @@
 /** Enters the keys that an entry may change among a follower's pending writes. In doubt, an entry changes all keys. */
-import { ANY_KEY, writtenArguments } from '../../commands/reach.js';
-import { commandByName } from '../../commands/table.js';
+import { ANY_KEY, writtenArguments } from '../../definitions/commands/reach.js';
+import { commandByName } from '../../definitions/commands/table.js';
 import {
   BATCH_FRAMES,
   BATCH_HEADER,
@@ -10,7 +10,7 @@ import {
   FRAME_HEADER,
   FRAME_SIZE,
 } from '../../engine/layout/batch.js';
-import { LOCAL_FRAME } from '../../message/local-change.js';
+import { LOCAL_FRAME } from '../../rings/messages/local-change.js';
 import {
   ENTRY_HEADER,
   ENTRY_KIND,
@@ -21,11 +21,11 @@ import {
   LOG_UNITS,
   SECTION_BYTES,
   SECTION_HEADER,
-} from '../../message/log-entry.js';
-import { FIELDS, FRAMES, FUNCTION, SCRIPT } from '../../message/unit-records.js';
-import { SEGMENT_HEADER, SEGMENT_SIZE } from '../../message/writes-entry.js';
-import { ENTRY_COMMANDS, type Entry } from '../../raft/entry.js';
-import type { PendingWrites } from '../../ring/pending-writes.js';
+} from '../../rings/messages/log-entry.js';
+import { FIELDS, FRAMES, FUNCTION, SCRIPT } from '../../rings/messages/unit-records.js';
+import { SEGMENT_HEADER, SEGMENT_SIZE } from '../../rings/messages/writes-entry.js';
+import type { PendingWrites } from '../../rings/pending-writes.js';
+import { ENTRY_COMMANDS, type Entry } from '../raft/entry.js';
 
 /** Searching a larger entry of units would hold up the round. */
 const UNITS_BYTES_MAX = 4 * 1024 ** 2;

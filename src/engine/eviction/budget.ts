@@ -1,5 +1,5 @@
 /**
- * A shard's duties to the budget that it shares (ring/budget.ts): it returns unused pages, reports what more it could
+ * A shard's duties to the budget that it shares (rings/budget.ts): it returns unused pages, reports what more it could
  * free, and frees that when others have overdrawn. memory/grant.ts draws the pages.
  */
 import { expireFields } from "../expiry/fields";

@@ -30,7 +30,7 @@ export const BATCH_AHEAD: u32 = 20;
 export const BATCH_TIME: u32 = 24;
 export const BATCH_VERSION: u32 = 32;
 export const BATCH_HEADER: u32 = 40;
-/** In a mark: u32 the entry's limit on strings (message/string-max.ts). */
+/** In a mark: u32 the entry's limit on strings (messages/string-max.ts). */
 export const MARK_STRING_MAX: u32 = BATCH_EXCHANGE;
 
 /** Replies of this batch are put in order with those of other shards: each is preceded by its index and length. */

@@ -1,4 +1,4 @@
-/** Constants of the memory budget that the shards share (ring/budget.ts). Compiled by `tsc` and by `asc`. */
+/** Constants of the memory budget that the shards share (rings/budget.ts). Compiled by `tsc` and by `asc`. */
 
 /** The most that one shard holds, 4032 MiB. The rest of its 4 GiB is for the fixed areas and the reserve. */
 export const SHARD_MAX_PAGES: u32 = 4032 * 256;

@@ -54,7 +54,7 @@ export const CONN_SUBSCRIBED: u32 = 32;
 export const CONN_TRACKED: u32 = 64;
 /** The user is restricted; see CONN_RIGHTS. */
 export const CONN_RESTRICTED: u32 = 128;
-/** In the second byte. Requests with keys are redirected to the leader (cluster/redirects.ts). */
+/** In the second byte. Requests with keys are redirected to the leader (topology/redirects.ts). */
 export const CONN_REDIRECTED: u32 = 256;
 /** Reads are not redirected (READONLY). */
 export const CONN_READS_HERE: u32 = 512;

@@ -29,7 +29,7 @@ export const NEXT_EXPIRY: u32 = 576;
 /** Slow log threshold in microseconds, signed; negative disables it. */
 export const SLOW_THRESHOLD: u32 = 768;
 /**
- * The expiry clock (ring/shared-clock.ts), as f64 milliseconds: its offset from the monotonic clock, and how far it is
+ * The expiry clock (rings/shared-clock.ts), as f64 milliseconds: its offset from the monotonic clock, and how far it is
  * ahead of the wall clock.
  */
 export const CLOCK_OFFSET: u32 = 640;
@@ -39,8 +39,8 @@ export const CLOCK_CONTROLS: u32 = 656;
 /** How often the shard's thread has woken the acceptor. */
 export const RINGS: u32 = 704;
 /**
- * Snapshot handover (ring/snapshot-queue.ts). The shard's thread writes the snapshot's number, the address of its first
- * chunk, the chunk count and the outcome. The reader writes how many chunks it has read.
+ * Snapshot handover (rings/snapshot-queue.ts). The shard's thread writes the snapshot's number, the address of its
+ * first chunk, the chunk count and the outcome. The reader writes how many chunks it has read.
  */
 export const SNAPSHOT_NUMBER: u32 = 1024;
 export const SNAPSHOT_FIRST: u32 = 1088;
@@ -49,7 +49,7 @@ export const SNAPSHOT_ENDED: u32 = 1216;
 export const SNAPSHOT_READ: u32 = 1280;
 /** Microseconds spent on applying the log, modulo 2^32. A replay takes about as long. */
 export const APPLY_MICROS: u32 = 1344;
-/** From here to the end, in the acceptor's memory only: the ledger of the memory budget (ring/budget.ts). */
+/** From here to the end, in the acceptor's memory only: the ledger of the memory budget (rings/budget.ts). */
 export const LEDGER: u32 = 2048;
 
 export const OWNER_NONE: u32 = 0;

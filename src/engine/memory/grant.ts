@@ -1,5 +1,5 @@
 /**
- * Draws pages from the budget that the shards share (ring/budget.ts). `limitPages` is then what this shard has been
+ * Draws pages from the budget that the shards share (rings/budget.ts). `limitPages` is then what this shard has been
  * granted, plus its uncharged pages. Within a call of the engine it is never lowered for the budget, so space that
  * `makeSpace` has found stays available. Afterwards eviction/budget.ts returns what is unused.
  */

@@ -1,6 +1,7 @@
 /**
- * A shard's state during a unit, which is a transaction or a script run (src/transactions). Its commands run in one fixed
- * part (cross-shard/part.ts). A unit must not fail halfway or lose keys, so it overdraws the limit and evicts at its end.
+ * A shard's state during a unit, which is a transaction or a script run (src/handlers/transactions). Its commands run
+ * in one fixed part (cross-shard/part.ts). A unit must not fail halfway or lose keys, so it overdraws the limit and
+ * evicts at its end.
  */
 import { argData, argLength } from "../command/context";
 import { enterLogged, isLogged } from "../command/logged";

@@ -1,4 +1,6 @@
-/** The framer's part for the leaderless database, whose keys are not in the shards (src/leaderless). */
+/**
+ * The framer's part for the leaderless database, whose keys are not in the shards (src/consensus/leaderless/values).
+ */
 import { COPY, FLUSHALL, MOVE, SWAPDB } from "../generated/commands";
 import { Framer, framer } from "./staging";
 

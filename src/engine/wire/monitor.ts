@@ -1,4 +1,6 @@
-/** The framer's side of MONITOR (src/clients/monitor). The acceptor reports the requests that it runs itself. */
+/**
+ * The framer's side of MONITOR (src/acceptor/clients/monitor). The acceptor reports the requests that it runs itself.
+ */
 import { frameAt } from "./request";
 import { framer, Framer } from "./staging";
 

@@ -3,9 +3,9 @@
  * (consensus/compaction/taking.ts). And it names the entry at which a start hangs or fails.
  */
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
-import type { Logger } from '../../logger/index.js';
-import type { FromConsensus, ToConsensus } from '../../message/consensus.js';
-import { applyMicros } from '../../ring/shard-rings.js';
+import type { Logger } from '../../base/logger/index.js';
+import type { FromConsensus, ToConsensus } from '../../rings/messages/consensus.js';
+import { applyMicros } from '../../rings/shard-rings.js';
 
 /** A start that has been at one entry for this long says so. */
 const STUCK_MS = 5000;

@@ -4,7 +4,7 @@
  */
 
 import { DATABASES_MAX } from '../../engine/layout/placement.js';
-import type { Engine } from '../../wasm/engine.js';
+import type { Engine } from '../../shards/wasm/engine.js';
 
 /** Returns why the server must not serve what its shards have recovered, or undefined if it may. */
 export function misfitOf(shards: readonly Engine[], databases: number): string | undefined {

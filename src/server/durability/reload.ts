@@ -1,8 +1,8 @@
 /** DEBUG RELOAD on a server without a log. Writes wait during the save; data commands get -LOADING during the load. */
 import { existsSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
-import { temporaryName } from '../../files/new-file.js';
-import type { Snapshots } from '../../snapshot/snapshots.js';
+import { temporaryName } from '../../base/files/new-file.js';
+import type { Snapshots } from '../snapshot/snapshots.js';
 import type { DurabilityOptions } from './durability.js';
 import { withoutChanges } from './without-changes.js';
 

@@ -3,8 +3,8 @@
  * and its clients, and saves little. The source's keys are about to go, and the target's data grows with its log.
  */
 import type { Environment } from '../../acceptor/environment.js';
-import type { ToConsensus } from '../../message/consensus.js';
-import type { GroupReplica } from '../../partition/replica.js';
+import type { GroupReplica } from '../../cluster/partition/replica.js';
+import type { ToConsensus } from '../../rings/messages/consensus.js';
 
 const MOVING_TIMES = { minBytes: 8, percentage: 2 };
 /** Longer than the pause between two moves. */

@@ -4,12 +4,12 @@
  * itself at each start.
  */
 
+import type { ClientParts } from '../../acceptor/clients/parts.js';
+import type { TrackingParts } from '../../acceptor/clients/tracking/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { dataBytes, overshootOf, slackOf } from '../../acceptor/replication/memory/evictor.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import type { ClientParts } from '../../clients/parts.js';
-import type { TrackingParts } from '../../clients/tracking/parts.js';
-import { dataBytes, overshootOf, slackOf } from '../../replication/memory/evictor.js';
 
 const MORE_SHARDS = 'start with more --shards. The keys of one hash tag must fit in one shard';
 const CAUSES = {

@@ -1,10 +1,10 @@
 /** Runs an action while no write is in progress. Reads continue. */
 
 import { setTimeout as after } from 'node:timers/promises';
+import type { Client } from '../../acceptor/clients/client.js';
+import type { ClientParts } from '../../acceptor/clients/parts.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import type { Client } from '../../clients/client.js';
-import type { ClientParts } from '../../clients/parts.js';
 
 const POLL_MS = 1;
 

@@ -5,7 +5,7 @@
 import { once } from 'node:events';
 import { chmodSync, statSync } from 'node:fs';
 import type { AddressInfo, Server as Listener } from 'node:net';
-import type { Client } from '../../clients/client.js';
+import type { Client } from '../../acceptor/clients/client.js';
 import type { Server } from '../server.js';
 import { Refusals } from './refusals.js';
 

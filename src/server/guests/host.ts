@@ -4,14 +4,20 @@
  */
 import type { User } from '../../acceptor/acl/user.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
-import type { Config } from '../../config/index.js';
-import { isGuest } from '../../message/guest-address.js';
-import { GOSSIP_MS } from '../../partition/gossip.js';
-import type { GuestSummary, Guests } from '../../partition/guests.js';
-import { memoryLimitOf } from '../../partition/plan/memory.js';
-import type { View } from '../../partition/plan/view.js';
-import { type ClusterMap, findGroup, type Group, type GroupId, liveGroups } from '../../partition/protocol/map.js';
-import { collectGarbage } from '../../wasm/collect-garbage.js';
+import { GOSSIP_MS } from '../../cluster/partition/gossip.js';
+import type { GuestSummary, Guests } from '../../cluster/partition/guests.js';
+import { memoryLimitOf } from '../../cluster/partition/plan/memory.js';
+import type { View } from '../../cluster/partition/plan/view.js';
+import {
+  type ClusterMap,
+  findGroup,
+  type Group,
+  type GroupId,
+  liveGroups,
+} from '../../cluster/partition/protocol/map.js';
+import type { Config } from '../../definitions/config/index.js';
+import { isGuest } from '../../rings/messages/guest-address.js';
+import { collectGarbage } from '../../shards/wasm/collect-garbage.js';
 import { type Place, readPlace, writePlace } from '../place/place-file.js';
 import { peersOf, provesLeft } from '../place/watch.js';
 import type { Server, ServerOptions } from '../server.js';

@@ -1,9 +1,9 @@
 /** Connections of a node without a place to the addresses that it knows, and what their failures mean. */
 
-import type { Config } from '../../config/index.js';
-import { type HostPort, hostPortText } from '../../message/client-address.js';
-import { dial, isRefusal, type LinkAddress } from '../../partition/links/dial.js';
-import { Link } from '../../partition/links/link.js';
+import { dial, isRefusal, type LinkAddress } from '../../cluster/partition/links/dial.js';
+import { Link } from '../../cluster/partition/links/link.js';
+import type { Config } from '../../definitions/config/index.js';
+import { type HostPort, hostPortText } from '../../rings/messages/client-address.js';
 import { addressesOf } from './identity.js';
 
 const ABSENT = ['ECONNREFUSED', 'EHOSTUNREACH', 'ENETUNREACH', 'EADDRNOTAVAIL', 'ENOTFOUND'];

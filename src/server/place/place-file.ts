@@ -1,11 +1,11 @@
 /** What a node remembers about its place in a partitioned cluster: `cluster/place.json` in `dir`. */
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Config, systemErrorText } from '../../config/index.js';
-import { replaceFile } from '../../files/replace-file.js';
-import { makeDirectory, syncDirectory } from '../../files/sync-directory.js';
-import type { HostPort } from '../../message/client-address.js';
-import type { Seat } from '../../partition/membership/join-protocol.js';
+import { replaceFile } from '../../base/files/replace-file.js';
+import { makeDirectory, syncDirectory } from '../../base/files/sync-directory.js';
+import type { Seat } from '../../cluster/partition/membership/join-protocol.js';
+import { type Config, systemErrorText } from '../../definitions/config/index.js';
+import type { HostPort } from '../../rings/messages/client-address.js';
 
 const ORIGINS = ['found', 'begin', 'join', 'options'] as const;
 

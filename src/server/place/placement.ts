@@ -2,13 +2,13 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
-import type { Config } from '../../config/index.js';
-import { parsePeers, peerAddressOf } from '../../config/peers.js';
-import type { DirectoryLock } from '../../files/lock/hold.js';
-import { lockDirectory } from '../../files/lock/lock-directory.js';
-import { makeDirectory } from '../../files/sync-directory.js';
-import type { Logger } from '../../logger/index.js';
-import { hostPortOf } from '../../message/client-address.js';
+import type { DirectoryLock } from '../../base/files/lock/hold.js';
+import { lockDirectory } from '../../base/files/lock/lock-directory.js';
+import { makeDirectory } from '../../base/files/sync-directory.js';
+import type { Logger } from '../../base/logger/index.js';
+import type { Config } from '../../definitions/config/index.js';
+import { parsePeers, peerAddressOf } from '../../definitions/config/peers.js';
+import { hostPortOf } from '../../rings/messages/client-address.js';
 import { type LogOrigin, STANDALONE_ID } from '../durability/durability.js';
 import { hasLogIn } from '../durability/stored-data.js';
 import type { ServerParts } from '../wiring/index.js';
@@ -63,7 +63,7 @@ export class Placement {
     this.#stopped.signal.throwIfAborted();
     groups.membership.unplaced = undefined;
     config.settle({ nodeId, peers, replicas, ...(origin === 'options' ? {} : { clusterJoin: origin === 'join' }) });
-    // A founder may be a member that has lost its disk. It waits for peers that know it (consensus/cluster/blank.ts).
+    // A founder may be a member that has lost its disk. It waits for peers that know it (consensus/group/blank.ts).
     const isFounder = seat === undefined && origin === 'found';
     const isNew = seat === undefined && origin === 'begin';
     groups.membership.isBeginning = isFounder || isNew;

@@ -3,11 +3,9 @@
  * never say so: a removed node gets no more entries.
  */
 
-import { formatPeers, parseJoin } from '../../config/peers.js';
-import { isGuest } from '../../message/guest-address.js';
-import type { News } from '../../partition/gossip.js';
-import type { LinkAddress } from '../../partition/links/dial.js';
-import type { Seat } from '../../partition/membership/join-protocol.js';
+import type { News } from '../../cluster/partition/gossip.js';
+import type { LinkAddress } from '../../cluster/partition/links/dial.js';
+import type { Seat } from '../../cluster/partition/membership/join-protocol.js';
 import {
   binsOf,
   type ClusterMap,
@@ -16,8 +14,10 @@ import {
   groupIdOf,
   liveGroups,
   residentsOf,
-} from '../../partition/protocol/map.js';
-import { checkMap } from '../../partition/protocol/parse.js';
+} from '../../cluster/partition/protocol/map.js';
+import { checkMap } from '../../cluster/partition/protocol/parse.js';
+import { formatPeers, parseJoin } from '../../definitions/config/peers.js';
+import { isGuest } from '../../rings/messages/guest-address.js';
 import type { ServerParts } from '../wiring/index.js';
 import { type Place, writePlace } from './place-file.js';
 

@@ -2,16 +2,16 @@
 
 import { AclLog } from '../../acceptor/acl/acl-log.js';
 import { Users } from '../../acceptor/acl/users.js';
+import { Access } from '../../acceptor/clients/access.js';
+import { Blocked } from '../../acceptor/clients/blocked.js';
+import { Clients } from '../../acceptor/clients/clients.js';
+import { Monitors } from '../../acceptor/clients/monitor/monitors.js';
+import type { ClientParts } from '../../acceptor/clients/parts.js';
+import { Pause } from '../../acceptor/clients/pause.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import { Access } from '../../clients/access.js';
-import { Blocked } from '../../clients/blocked.js';
-import { Clients } from '../../clients/clients.js';
-import { Monitors } from '../../clients/monitor/monitors.js';
-import type { ClientParts } from '../../clients/parts.js';
-import { Pause } from '../../clients/pause.js';
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
 
 /** `describe` returns a connection's CLIENT LIST line, for ACL LOG. */

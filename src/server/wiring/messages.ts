@@ -1,19 +1,19 @@
 /** Builds everything that pushes messages to clients: pub/sub, keyspace notifications and tracking. */
 
+import type { ClientParts } from '../../acceptor/clients/parts.js';
+import type { TrackingParts } from '../../acceptor/clients/tracking/parts.js';
+import { Tracking } from '../../acceptor/clients/tracking/tracking.js';
 import { BlockAllocator } from '../../acceptor/connection/long-text.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { KeyNotes } from '../../acceptor/pubsub/key-events/key-notes.js';
+import { KeyspaceNotifications } from '../../acceptor/pubsub/key-events/notifications.js';
+import type { PubSubParts } from '../../acceptor/pubsub/parts.js';
+import { Posts } from '../../acceptor/pubsub/posts.js';
+import { Publisher } from '../../acceptor/pubsub/publisher.js';
+import { PubSubRegistry } from '../../acceptor/pubsub/registry.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import type { ClientParts } from '../../clients/parts.js';
-import type { TrackingParts } from '../../clients/tracking/parts.js';
-import { Tracking } from '../../clients/tracking/tracking.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
-import { KeyNotes } from '../../pubsub/key-events/key-notes.js';
-import { KeyspaceNotifications } from '../../pubsub/key-events/notifications.js';
-import type { PubSubParts } from '../../pubsub/parts.js';
-import { Posts } from '../../pubsub/posts.js';
-import { Publisher } from '../../pubsub/publisher.js';
-import { PubSubRegistry } from '../../pubsub/registry.js';
 
 /** `updateShards` is called when the shards must report other classes of key events. */
 export function makeMessageParts(

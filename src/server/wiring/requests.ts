@@ -10,13 +10,13 @@ import { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { AcceptorOptions } from '../../acceptor/turn/acceptor.js';
 import { Acceptor } from '../../acceptor/turn/acceptor.js';
 import { Dispatcher } from '../../acceptor/turn/dispatcher.js';
-import { hasLog, logBufferBytes } from '../../config/index.js';
-import type { KeyNote } from '../../message/notes.js';
-import { KEY_NOTES, readNotes } from '../../message/notes.js';
-import type { SlowNote } from '../../message/slow.js';
-import { readSlowNote, SLOW_NOTES } from '../../message/slow.js';
-import { limitLitter } from '../../wasm/litter.js';
-import { isSignal, type OnSignal } from '../../wasm/waiting.js';
+import { hasLog, logBufferBytes } from '../../definitions/config/index.js';
+import type { KeyNote } from '../../rings/messages/notes.js';
+import { KEY_NOTES, readNotes } from '../../rings/messages/notes.js';
+import type { SlowNote } from '../../rings/messages/slow.js';
+import { readSlowNote, SLOW_NOTES } from '../../rings/messages/slow.js';
+import { limitLitter } from '../../shards/wasm/litter.js';
+import { isSignal, type OnSignal } from '../../shards/wasm/waiting.js';
 import type { Memories } from '../memories.js';
 
 interface RequestOptions extends Pick<AcceptorOptions, 'commands' | 'onInput' | 'onBroken'> {

@@ -1,20 +1,20 @@
 /** Builds the collectors of statistics. */
 
+import type { ClientParts } from '../../acceptor/clients/parts.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
-import type { ClientParts } from '../../clients/parts.js';
-import { ClientMemory } from '../../stats/client-memory.js';
-import { CommandStats } from '../../stats/command-stats.js';
-import type { Traffic } from '../../stats/counters.js';
-import { Counters } from '../../stats/counters.js';
-import { LatencyMonitor } from '../../stats/latency-monitor.js';
-import { Measures } from '../../stats/measures.js';
-import type { StatsParts } from '../../stats/parts.js';
-import { Sampler } from '../../stats/sampler.js';
-import { watchThresholds } from '../../stats/slow-commands.js';
-import { SlowLog } from '../../stats/slow-log.js';
-import { BigKeys } from '../../stats/top-keys/big-keys.js';
+import { ClientMemory } from '../../acceptor/stats/client-memory.js';
+import { CommandStats } from '../../acceptor/stats/command-stats.js';
+import type { Traffic } from '../../acceptor/stats/counters.js';
+import { Counters } from '../../acceptor/stats/counters.js';
+import { LatencyMonitor } from '../../acceptor/stats/latency-monitor.js';
+import { Measures } from '../../acceptor/stats/measures.js';
+import type { StatsParts } from '../../acceptor/stats/parts.js';
+import { Sampler } from '../../acceptor/stats/sampler.js';
+import { watchThresholds } from '../../acceptor/stats/slow-commands.js';
+import { SlowLog } from '../../acceptor/stats/slow-log.js';
+import { BigKeys } from '../../acceptor/stats/top-keys/big-keys.js';
 
 export function makeStatsParts(
   parts: Environment & Lifecycle & RequestParts & ClientParts,

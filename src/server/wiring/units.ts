@@ -1,12 +1,12 @@
 /** Builds the parts that run transactions and scripts. */
 
+import type { TrackingParts } from '../../acceptor/clients/tracking/parts.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
-import type { TrackingParts } from '../../clients/tracking/parts.js';
-import type { ClusterParts } from '../../cluster/parts.js';
-import type { UnitParts } from '../../transactions/parts.js';
-import type { RunParts } from '../../transactions/scheduler/runs.js';
-import { Units } from '../../transactions/scheduler/units.js';
-import { ScriptExecutor } from '../../transactions/scripts/executor.js';
+import type { ClusterParts } from '../../cluster/topology/parts.js';
+import type { UnitParts } from '../../handlers/transactions/parts.js';
+import type { RunParts } from '../../handlers/transactions/scheduler/runs.js';
+import { Units } from '../../handlers/transactions/scheduler/units.js';
+import { ScriptExecutor } from '../../handlers/transactions/scripts/executor.js';
 
 type Parts = Omit<RunParts, 'onFlushed'> &
   Pick<TrackingParts & ClusterParts & PersistenceParts, 'tracking' | 'replication' | 'saves'>;

@@ -1,11 +1,11 @@
 /** A valid query must yield the tree that it was drawn from. A damaged one must yield a plan, or an error with a position. */
 import assert from 'node:assert/strict';
-import { Failure } from '../../../src/message/value.js';
-import { parseDefinition } from '../../../src/search/create.js';
-import type { ByteString } from '../../../src/search/definition.js';
-import { parseQuery } from '../../../src/search/query.js';
-import { Search } from '../../../src/search/search.js';
-import { encodePlan } from '../../../src/search/wire.js';
+import { parseDefinition } from '../../../src/definitions/search/create.js';
+import type { ByteString } from '../../../src/definitions/search/definition.js';
+import { parseQuery } from '../../../src/definitions/search/query.js';
+import { Search } from '../../../src/definitions/search/search.js';
+import { encodePlan } from '../../../src/definitions/search/wire.js';
+import { Failure } from '../../../src/rings/messages/value.js';
 import { Random } from '../../support/random.js';
 import { playRounds, type RoundsOptions } from '../rounds.js';
 import { drawSchema } from './documents.js';

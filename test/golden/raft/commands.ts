@@ -1,8 +1,8 @@
 /** The commands of golden scripts. */
-import { REFUSALS } from '../../../src/raft/codes.js';
-import type { NodeId } from '../../../src/raft/entry.js';
-import type { MembershipChange } from '../../../src/raft/membership.js';
-import { RULES } from '../../../src/raft/rules.js';
+import { REFUSALS } from '../../../src/consensus/raft/codes.js';
+import type { NodeId } from '../../../src/consensus/raft/entry.js';
+import type { MembershipChange } from '../../../src/consensus/raft/membership.js';
+import { RULES } from '../../../src/consensus/raft/rules.js';
 import { ELECTION_TICKS, type Group } from './group.js';
 import { entryText, membershipText, statusText } from './text.js';
 

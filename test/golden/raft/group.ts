@@ -1,11 +1,11 @@
 /** A Raft group in which a script controls message delivery, disk syncs and time. */
-import type { Entry, NodeId } from '../../../src/raft/entry.js';
-import { NO_MEMBERS } from '../../../src/raft/membership.js';
-import type { Message } from '../../../src/raft/message.js';
-import { RaftNode } from '../../../src/raft/node.js';
-import { RAFT_DEFAULTS } from '../../../src/raft/options.js';
-import type { Ready, StorageAppend } from '../../../src/raft/ready.js';
-import { RULES, type Rules } from '../../../src/raft/rules.js';
+import type { Entry, NodeId } from '../../../src/consensus/raft/entry.js';
+import { NO_MEMBERS } from '../../../src/consensus/raft/membership.js';
+import type { Message } from '../../../src/consensus/raft/message.js';
+import { RaftNode } from '../../../src/consensus/raft/node.js';
+import { RAFT_DEFAULTS } from '../../../src/consensus/raft/options.js';
+import type { Ready, StorageAppend } from '../../../src/consensus/raft/ready.js';
+import { RULES, type Rules } from '../../../src/consensus/raft/rules.js';
 import { StoredLog } from '../../simulation/stored-log.js';
 import { appendText, entryText, messageText } from './text.js';
 

@@ -1,9 +1,9 @@
 /** Formats messages, entries, appends and status for golden scripts. */
-import { ENTRY_COMMANDS, ENTRY_EMPTY, type Entry, type Membership } from '../../../src/raft/entry.js';
-import { decodeMembership } from '../../../src/raft/membership-codec.js';
-import type { Message } from '../../../src/raft/message.js';
-import type { StorageAppend } from '../../../src/raft/ready.js';
-import type { RaftStatus } from '../../../src/raft/status.js';
+import { ENTRY_COMMANDS, ENTRY_EMPTY, type Entry, type Membership } from '../../../src/consensus/raft/entry.js';
+import { decodeMembership } from '../../../src/consensus/raft/membership-codec.js';
+import type { Message } from '../../../src/consensus/raft/message.js';
+import type { StorageAppend } from '../../../src/consensus/raft/ready.js';
+import type { RaftStatus } from '../../../src/consensus/raft/status.js';
 
 export function membershipText({ voters, outgoing, learners, learnersNext, nominees, autoLeave }: Membership): string {
   const parts = [`voters=${voters}`];

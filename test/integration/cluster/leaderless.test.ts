@@ -4,7 +4,7 @@ import { Redis } from 'ioredis';
 import { createClient } from 'redis';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFailed, vi } from 'vitest';
 import { statusText } from '../../../src/cli/cluster/show.js';
-import { LOCK_SCRIPTS } from '../../../src/embed/lock.js';
+import { LOCK_SCRIPTS } from '../../../src/library/embed/lock.js';
 import { Cluster } from '../../support/cluster/cluster.js';
 import { LEADERLESS, servesLeaderless } from '../../support/cluster/leaderless.js';
 import { emptyDisk, statusOf } from '../../support/cluster/lost-disk.js';

@@ -1,8 +1,8 @@
 /** The registers of three nodes: commands on all keys, scripts under ACL, and the comparison. */
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { openRegisters, type Registers } from '../../../src/consensus/leaderless/files/registers.js';
 import { NodeDisk } from '../../../src/consensus/log/node-disk.js';
-import { openRegisters, type Registers } from '../../../src/consensus/paxos/files/registers.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { useCluster } from '../../support/cluster/use-cluster.js';
 import { compileEngine } from '../../support/engine.js';

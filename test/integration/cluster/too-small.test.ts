@@ -3,11 +3,11 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { InternalRequests } from '../../../dist/acceptor/internal/internal-requests.js';
 import { InternalResult } from '../../../dist/acceptor/internal/internal-result.js';
+import type { Replication } from '../../../dist/acceptor/replication/replication.js';
 import { runCluster } from '../../../dist/cli/cluster/main.js';
-import { LiveConfig } from '../../../dist/config/index.js';
-import { statusOf } from '../../../dist/http/health.js';
-import type { Replication } from '../../../dist/replication/replication.js';
-import { TEXTS } from '../../../src/commands/texts.js';
+import { LiveConfig } from '../../../dist/definitions/config/index.js';
+import { statusOf } from '../../../dist/handlers/http/health.js';
+import { TEXTS } from '../../../src/definitions/commands/texts.js';
 import { MIB } from '../../../src/engine/layout/memory.js';
 import { pipeline, shrink, start, times } from '../../support/admission.js';
 import { freePort } from '../../support/free-port.js';

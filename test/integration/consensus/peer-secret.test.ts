@@ -3,13 +3,13 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { MessageChannel } from 'node:worker_threads';
 import { afterEach, describe, expect, it } from 'vitest';
-import { prove } from '../../../src/config/cluster-secret.js';
 import { PeerConnection } from '../../../src/consensus/peers/connection.js';
 import { CHALLENGE, CONTROL, HELLO, PROOF, REFUSAL } from '../../../src/consensus/peers/frame.js';
 import { encodeHello, type Hello } from '../../../src/consensus/peers/hello.js';
-import { NOWHERE } from '../../../src/message/client-address.js';
-import { guestAddress } from '../../../src/message/guest-address.js';
-import { type Address, type PeerSecrets, parseAddress } from '../../../src/message/peer-address.js';
+import { prove } from '../../../src/definitions/config/cluster-secret.js';
+import { NOWHERE } from '../../../src/rings/messages/client-address.js';
+import { guestAddress } from '../../../src/rings/messages/guest-address.js';
+import { type Address, type PeerSecrets, parseAddress } from '../../../src/rings/messages/peer-address.js';
 import { TestNode, TestNodes } from '../../support/peers/nodes.js';
 import { waitFor } from '../../support/wait.js';
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
 import { preamble } from '../../../src/consensus/peers/frame.js';
-import { ENTRY_HEADER } from '../../../src/message/log-entry.js';
+import { ENTRY_HEADER } from '../../../src/rings/messages/log-entry.js';
 import { Link as NarrowLink } from '../../support/cluster/link.js';
 import { Link } from '../../support/peers/link.js';
 import { appendOf, heartbeat, type TestNode, TestNodes } from '../../support/peers/nodes.js';

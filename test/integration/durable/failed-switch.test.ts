@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { configOf, LiveConfig } from '../../../dist/config/index.js';
-import { Logger } from '../../../dist/logger/index.js';
+import { Logger } from '../../../dist/base/logger/index.js';
+import { configOf, LiveConfig } from '../../../dist/definitions/config/index.js';
 import { Server } from '../../../dist/server/server.js';
 import { useServers } from '../../support/servers.js';
 

@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { type Client, createServer, type EmbeddedServer, LOCK_SCRIPTS, type Lock } from 'ringshard';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { ReplyError } from '../../../src/clients/in-process/reply-parser.js';
-import { Lock as SourceLock } from '../../../src/embed/lock.js';
+import { ReplyError } from '../../../src/acceptor/clients/in-process/reply-parser.js';
+import { Lock as SourceLock } from '../../../src/library/embed/lock.js';
 
 let server: EmbeddedServer;
 let client: Client;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { createServer } from '../../../dist/embed/create-server.js';
+import { createServer } from '../../../dist/library/embed/create-server.js';
 // @ts-expect-error scripts are plain JavaScript
 import { programOf } from '../../../scripts/ci/node-versions.mjs';
 import { BUN } from '../../support/runtimes.js';

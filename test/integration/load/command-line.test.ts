@@ -3,7 +3,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { parseDocument } from '../../../src/load/result/document.js';
+import { parseDocument } from '../../../src/cli/load/result/document.js';
 import { RespServer } from '../../support/load/resp-server.js';
 import { useStarted } from '../../support/load/started.js';
 import { UdpServer } from '../../support/load/udp-server.js';

@@ -2,7 +2,7 @@
 import { createServer as createWebServer } from 'node:http';
 import { type AddressInfo, createServer as createTcpServer, type Server } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import { identify } from '../../../src/load/run/identify.js';
+import { identify } from '../../../src/cli/load/run/identify.js';
 import { VERSION } from '../../../src/version.js';
 import { freePort } from '../../support/free-port.js';
 import { startHttpServer } from '../../support/http-server.js';

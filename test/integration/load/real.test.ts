@@ -1,6 +1,6 @@
 /** Against Redis, Valkey and memcached where they are installed, and against the built ringshard itself. */
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { LoadResult } from '../../../src/load/result/result.js';
+import type { LoadResult } from '../../../src/cli/load/result/result.js';
 import { isInstalled, REDIS_PEERS } from '../../support/installed.js';
 import { joinCluster, memcached, redisServer } from '../../support/load/real-servers.js';
 import { errorsOf, inconsistenciesOf, load, loadWhile } from '../../support/load/runs.js';

@@ -1,6 +1,6 @@
 /** Lost, duplicate, late, unmatched and multi-datagram replies. */
 import { describe, expect, it } from 'vitest';
-import type { LoadResult } from '../../../src/load/result/result.js';
+import type { LoadResult } from '../../../src/cli/load/result/result.js';
 import { errorsOf, inconsistenciesOf, load } from '../../support/load/runs.js';
 import { useStarted } from '../../support/load/started.js';
 import { UdpServer } from '../../support/load/udp-server.js';

@@ -1,6 +1,6 @@
 /** With a log: writes whose sources grow between their admission and their place in the log. */
 import { expect, it, vi } from 'vitest';
-import type { GrowthImports } from '../../../dist/wasm/admission-exports.js';
+import type { GrowthImports } from '../../../dist/shards/wasm/admission-exports.js';
 import { SMALL_VALUE } from '../../../src/engine/layout/growth-kinds.js';
 import { MIB } from '../../../src/engine/layout/memory.js';
 import { pipeline, start, times } from '../../support/admission.js';

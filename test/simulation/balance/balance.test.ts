@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { binsOf, slotRanges } from '../../../src/cluster/partition/protocol/map.js';
 import { SLOT_BINS } from '../../../src/engine/layout/bins.js';
-import { binsOf, slotRanges } from '../../../src/partition/protocol/map.js';
 import { BYTES_PER_SECOND, type Load, MIB, World } from './world.js';
 
 /** One seed in CI; `BALANCE_SEEDS=100` for more. */

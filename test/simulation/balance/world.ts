@@ -2,11 +2,10 @@
  * A model of groups and their load, for the balancer alone. Each leader has its own `Balancer` and hears noisy reports up
  * to a second late. Moves take time, and the meter of a bin's new owner starts from zero, as the real one does.
  */
-import { BINS } from '../../../src/engine/layout/bins.js';
-import { NOWHERE } from '../../../src/message/client-address.js';
-import { Balancer } from '../../../src/partition/plan/balancer.js';
-import type { Move } from '../../../src/partition/plan/choose.js';
-import { coordinatorOf, viewOf } from '../../../src/partition/plan/view.js';
+
+import { Balancer } from '../../../src/cluster/partition/plan/balancer.js';
+import type { Move } from '../../../src/cluster/partition/plan/choose.js';
+import { coordinatorOf, viewOf } from '../../../src/cluster/partition/plan/view.js';
 import {
   binsOf,
   type ClusterMap,
@@ -14,8 +13,10 @@ import {
   liveGroups,
   newGroup,
   withGroup,
-} from '../../../src/partition/protocol/map.js';
-import type { GroupReport, MoveReport } from '../../../src/partition/protocol/report.js';
+} from '../../../src/cluster/partition/protocol/map.js';
+import type { GroupReport, MoveReport } from '../../../src/cluster/partition/protocol/report.js';
+import { BINS } from '../../../src/engine/layout/bins.js';
+import { NOWHERE } from '../../../src/rings/messages/client-address.js';
 import { Random } from '../../support/random.js';
 
 export const MIB = 1024 ** 2;

@@ -2,13 +2,14 @@
  * A group and its nodes. The log is what Raft promises, and ../host.ts checks: a proposal is committed at most once, at
  * any later time, and replicas apply the log with any delay. The nodes run the real Mover and Importer.
  */
+
+import type { Change } from '../../../src/cluster/partition/protocol/changes.js';
+import { Importer, isAbandoned } from '../../../src/cluster/partition/protocol/importer.js';
+import { type ClusterMap, mergeMaps } from '../../../src/cluster/partition/protocol/map.js';
+import { Mover } from '../../../src/cluster/partition/protocol/mover.js';
+import type { GroupLog, Target } from '../../../src/cluster/partition/protocol/ports.js';
+import { binRoutes, type GroupState } from '../../../src/cluster/partition/protocol/state.js';
 import { ROUTE_HERE } from '../../../src/engine/layout/bins.js';
-import type { Change } from '../../../src/partition/protocol/changes.js';
-import { Importer, isAbandoned } from '../../../src/partition/protocol/importer.js';
-import { type ClusterMap, mergeMaps } from '../../../src/partition/protocol/map.js';
-import { Mover } from '../../../src/partition/protocol/mover.js';
-import type { GroupLog, Target } from '../../../src/partition/protocol/ports.js';
-import { binRoutes, type GroupState } from '../../../src/partition/protocol/state.js';
 import { type Entry, Machine } from './machine.js';
 import { USED_BINS, type World } from './world.js';
 
@@ -144,7 +145,7 @@ export class Node implements GroupLog {
     );
   }
 
-  /** A leader's periodic work, as in src/partition. */
+  /** A leader's periodic work, as in src/cluster/partition. */
   review(): void {
     const { state, map } = this;
     this.mover.review();

@@ -1,6 +1,6 @@
 /** Deliberately injected bugs of Paxos, with the fault plan that exposes each soonest. Some seed must detect each. */
-import type { Message } from '../../../src/paxos/message.js';
-import { readContent, writeContent } from '../../../src/paxos/register.js';
+import type { Message } from '../../../src/consensus/paxos/message.js';
+import { readContent, writeContent } from '../../../src/consensus/paxos/register.js';
 import type { Plan } from '../options.js';
 
 export const PAXOS_CANARIES = {

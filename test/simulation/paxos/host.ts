@@ -1,11 +1,11 @@
 /** Paxos on one simulated machine. Its configuration is a key of the Raft state machine. */
-import type { Failure } from '../../../src/paxos/batch.js';
-import { type Configuration, NO_CONFIGURATION } from '../../../src/paxos/configuration.js';
-import type { PaxosCounters } from '../../../src/paxos/counters.js';
-import { PaxosNode } from '../../../src/paxos/node.js';
-import { hasValue, readRegister, writeRegister } from '../../../src/paxos/register.js';
-import { readPacket, writePacket } from '../../../src/paxos/wire.js';
-import type { RaftNode } from '../../../src/raft/node.js';
+import type { Failure } from '../../../src/consensus/paxos/batch.js';
+import { type Configuration, NO_CONFIGURATION } from '../../../src/consensus/paxos/configuration.js';
+import { PaxosNode } from '../../../src/consensus/paxos/node.js';
+import { hasValue, readRegister, writeRegister } from '../../../src/consensus/paxos/register.js';
+import { readPacket, writePacket } from '../../../src/consensus/paxos/wire.js';
+import type { RaftNode } from '../../../src/consensus/raft/node.js';
+import type { PaxosCounters } from '../../../src/rings/messages/paxos-counters.js';
 import type { Cluster } from '../cluster.js';
 import type { Companion, CompanionPacket } from '../companion.js';
 import type { Host } from '../host.js';

@@ -1,5 +1,5 @@
 /** The commands of the simulation, and their sequential model. A value is text, with the time at which it expires. */
-import type { Machine, Outcome, Value } from '../../../src/paxos/ports.js';
+import type { Machine, Outcome, Value } from '../../../src/consensus/paxos/ports.js';
 import type { Model } from '../../support/linearizable/model.js';
 
 export type Command =

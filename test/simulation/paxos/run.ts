@@ -1,7 +1,7 @@
 /** Paxos within a run of the Raft simulation, and what must hold at its end. */
-import { isJoint, nodesOf } from '../../../src/paxos/configuration.js';
-import type { PaxosCounters } from '../../../src/paxos/counters.js';
-import { hasValue, readRegister } from '../../../src/paxos/register.js';
+import { isJoint, nodesOf } from '../../../src/consensus/paxos/configuration.js';
+import { hasValue, readRegister } from '../../../src/consensus/paxos/register.js';
+import type { PaxosCounters } from '../../../src/rings/messages/paxos-counters.js';
 import { NEVER } from '../../support/linearizable/history.js';
 import type { Cluster } from '../cluster.js';
 import { must } from '../failure.js';

@@ -1,5 +1,5 @@
 /** A store whose syncs the caller decides. A crash keeps the synced changes and some of the next. */
-import type { Store, StoredPage } from '../../../src/paxos/ports.js';
+import type { Store, StoredPage } from '../../../src/consensus/paxos/ports.js';
 
 interface Contents {
   state: string;

@@ -3,10 +3,10 @@
  * for them arrives seconds later. With two keys, lost disks and ever new voters, this reaches the races of deletion and
  * membership, which are too rare beside Raft. An oracle stands in for the Raft log.
  */
-import { type Configuration, NO_CONFIGURATION } from '../../../src/paxos/configuration.js';
-import type { Packet } from '../../../src/paxos/message.js';
-import { PaxosNode } from '../../../src/paxos/node.js';
-import type { Wanted } from '../../../src/paxos/plan.js';
+import { type Configuration, NO_CONFIGURATION } from '../../../src/consensus/paxos/configuration.js';
+import type { Packet } from '../../../src/consensus/paxos/message.js';
+import { PaxosNode } from '../../../src/consensus/paxos/node.js';
+import type { Wanted } from '../../../src/consensus/paxos/plan.js';
 import { NEVER, type Operation } from '../../support/linearizable/history.js';
 import { Random } from '../../support/random.js';
 import { checkHistory } from './history.js';

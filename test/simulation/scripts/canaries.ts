@@ -1,6 +1,7 @@
 /** Bugs that the simulation must find. Each replaces a method, and returns the function that puts it back. */
 
-import { commandId } from '../../../src/commands/table.js';
+import { ParkedReads } from '../../../src/acceptor/replication/reads/parked-reads.js';
+import { Replication } from '../../../src/acceptor/replication/replication.js';
 import { Applier } from '../../../src/consensus/apply/applier.js';
 import { Health } from '../../../src/consensus/health.js';
 import { Appender } from '../../../src/consensus/log/appender.js';
@@ -10,18 +11,17 @@ import { Proposer } from '../../../src/consensus/propose/proposer.js';
 import { Sequencer } from '../../../src/consensus/propose/sequencer.js';
 import { Windows } from '../../../src/consensus/propose/windows.js';
 import { LeaseHolder } from '../../../src/consensus/read/lease-holder.js';
-import { ENTRY_KIND, LOG_BATCHES, readEntryHead } from '../../../src/message/log-entry.js';
-import { UNIT } from '../../../src/message/unit-records.js';
-import { baseOf, WRITES_BASE } from '../../../src/message/writes-entry.js';
-import { ParkedReads } from '../../../src/replication/reads/parked-reads.js';
-import { Replication } from '../../../src/replication/replication.js';
-import { PendingWrites } from '../../../src/ring/pending-writes.js';
-import { DryRunQueue } from '../../../src/transactions/logged/dry-runs/queue.js';
-import { LeaderRuns } from '../../../src/transactions/logged/leader/leader-runs.js';
-import { Unapplied } from '../../../src/transactions/logged/leader/unapplied.js';
-import { LoggedUnits } from '../../../src/transactions/logged/logged-units.js';
-import { ScriptWeights } from '../../../src/transactions/logged/script-weights.js';
-import { Recording } from '../../../src/transactions/session/recording.js';
+import { commandId } from '../../../src/definitions/commands/table.js';
+import { DryRunQueue } from '../../../src/handlers/transactions/logged/dry-runs/queue.js';
+import { LeaderRuns } from '../../../src/handlers/transactions/logged/leader/leader-runs.js';
+import { Unapplied } from '../../../src/handlers/transactions/logged/leader/unapplied.js';
+import { LoggedUnits } from '../../../src/handlers/transactions/logged/logged-units.js';
+import { ScriptWeights } from '../../../src/handlers/transactions/logged/script-weights.js';
+import { Recording } from '../../../src/handlers/transactions/session/recording.js';
+import { ENTRY_KIND, LOG_BATCHES, readEntryHead } from '../../../src/rings/messages/log-entry.js';
+import { UNIT } from '../../../src/rings/messages/unit-records.js';
+import { baseOf, WRITES_BASE } from '../../../src/rings/messages/writes-entry.js';
+import { PendingWrites } from '../../../src/rings/pending-writes.js';
 
 function replace(target, name, make) {
   const original = Object.getOwnPropertyDescriptor(target, name) as PropertyDescriptor;

@@ -1,7 +1,7 @@
 /** When a node calls itself down, in virtual time. */
 import { expect, it } from 'vitest';
-import { PIPELINE_LEVEL } from '../../../src/commands/levels.js';
-import { monotonicMs } from '../../../src/ring/clocks.js';
+import { monotonicMs } from '../../../src/base/system/clocks.js';
+import { PIPELINE_LEVEL } from '../../../src/definitions/commands/levels.js';
 import { request } from '../../support/resp.js';
 import { DOWN_CANARIES } from './canaries.js';
 import type { SimulatedNode } from './node.js';

@@ -3,30 +3,30 @@
  * its threads take random, virtual time. It has no snapshots and no script threads.
  */
 
+import { Replication } from '../../../src/acceptor/replication/replication.js';
+import { Crc64 } from '../../../src/base/files/crc64.js';
 import { SteadyClock } from '../../../src/base/steady-clock.js';
+import { monotonicMs } from '../../../src/base/system/clocks.js';
 import { Rerouter } from '../../../src/consensus/apply/rerouter.js';
 import { ShardCommits } from '../../../src/consensus/apply/shard-commits.js';
 import { Driver } from '../../../src/consensus/driver.js';
 import { type DiskLog, openLog } from '../../../src/consensus/log/disk-log.js';
 import { TailWriter } from '../../../src/consensus/log/tail-writer.js';
 import { ProposalRing } from '../../../src/consensus/propose/proposal-ring.js';
+import { RaftNode } from '../../../src/consensus/raft/node.js';
+import { RAFT_DEFAULTS } from '../../../src/consensus/raft/options.js';
 import type { Transport } from '../../../src/consensus/transport.js';
-import { Crc64 } from '../../../src/files/crc64.js';
-import { spread } from '../../../src/handlers/multi-shard/spread.js';
-import type { FromConsensus, ToConsensus } from '../../../src/message/consensus.js';
-import { writeGenesis } from '../../../src/message/genesis.js';
-import { writeEntryHead } from '../../../src/message/log-entry.js';
-import { RaftNode } from '../../../src/raft/node.js';
-import { RAFT_DEFAULTS } from '../../../src/raft/options.js';
-import { Replication } from '../../../src/replication/replication.js';
-import { monotonicMs } from '../../../src/ring/clocks.js';
-import { Doorbell } from '../../../src/ring/doorbell.js';
-import { LaneMemory, reserveLane } from '../../../src/ring/lane-memory.js';
-import { DOORBELL } from '../../../src/ring/shard-rings.js';
+import { spread } from '../../../src/handlers/commands/multi-shard/spread.js';
+import { Inline } from '../../../src/handlers/transactions/scripts/inline.js';
+import { Doorbell } from '../../../src/rings/doorbell.js';
+import { LaneMemory, reserveLane } from '../../../src/rings/lane-memory.js';
+import type { FromConsensus, ToConsensus } from '../../../src/rings/messages/consensus.js';
+import { writeGenesis } from '../../../src/rings/messages/genesis.js';
+import { writeEntryHead } from '../../../src/rings/messages/log-entry.js';
+import { DOORBELL } from '../../../src/rings/shard-rings.js';
 import { useLevel } from '../../../src/server/feature-level.js';
-import { Inline } from '../../../src/transactions/scripts/inline.js';
-import { Engine } from '../../../src/wasm/engine.js';
-import { writeTables } from '../../../src/wasm/tables.js';
+import { Engine } from '../../../src/shards/wasm/engine.js';
+import { writeTables } from '../../../src/shards/wasm/tables.js';
 import { compileEngine } from '../../support/engine.js';
 import { FakeClock } from '../../support/fake-clock.js';
 import type { Random } from '../../support/random.js';

@@ -4,11 +4,11 @@
  * The feature level rises from 7 to 8 and 9 on the way.
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { PIPELINE_LEVEL, WRITES_LEVEL } from '../../../src/commands/levels.js';
+import { monotonicMs } from '../../../src/base/system/clocks.js';
 import { LEADER_TIME } from '../../../src/consensus/leader-time.js';
 import { WINDOW } from '../../../src/consensus/propose/dry-runs.js';
 import { ALONE, type Transport } from '../../../src/consensus/transport.js';
-import { monotonicMs } from '../../../src/ring/clocks.js';
+import { PIPELINE_LEVEL, WRITES_LEVEL } from '../../../src/definitions/commands/levels.js';
 import { Random } from '../../support/random.js';
 import { type Arg, bulkBytes, elementsOf, request } from '../../support/resp.js';
 import type { TestClient } from '../../support/test-client.js';

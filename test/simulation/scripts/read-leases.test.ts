@@ -1,8 +1,8 @@
 /** Reads at a follower with a read lease: what they cost, and that they miss no kind of write. In virtual time. */
 import { expect, it } from 'vitest';
-import { PIPELINE_LEVEL } from '../../../src/commands/levels.js';
+import { monotonicMs } from '../../../src/base/system/clocks.js';
+import { PIPELINE_LEVEL } from '../../../src/definitions/commands/levels.js';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../src/engine/layout/connection.js';
-import { monotonicMs } from '../../../src/ring/clocks.js';
 import { KEY_KINDS } from '../../support/key-kinds.js';
 import { request } from '../../support/resp.js';
 import type { TestClient } from '../../support/test-client.js';

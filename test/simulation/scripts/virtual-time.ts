@@ -1,7 +1,7 @@
 /** The acceptor uses the process's clock, timers and random numbers. This replaces them until `end`. */
 import { syncBuiltinESMExports } from 'node:module';
 import timers from 'node:timers/promises';
-import { monotonic } from '../../../src/ring/clocks.js';
+import { monotonic } from '../../../src/base/system/clocks.js';
 import type { Random } from '../../support/random.js';
 
 export class VirtualTime {

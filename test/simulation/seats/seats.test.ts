@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { isGuest } from '../../../src/message/guest-address.js';
-import { drainRefusal } from '../../../src/partition/plan/drain.js';
-import { binsOf, liveGroups, residentsOf } from '../../../src/partition/protocol/map.js';
+import { drainRefusal } from '../../../src/cluster/partition/plan/drain.js';
+import { binsOf, liveGroups, residentsOf } from '../../../src/cluster/partition/protocol/map.js';
+import { isGuest } from '../../../src/rings/messages/guest-address.js';
 import { Random } from '../../support/random.js';
 import { MAXMEMORY, World } from './world.js';
 

@@ -2,14 +2,12 @@
  * A model of nodes that come and go, for the plans about seats (partition/plan). Each leader acts on its own view, in
  * which the other groups are up to a second and a half old. Raft, the copying of data and the balancer are models.
  */
-import { BINS, SLOT_BINS } from '../../../src/engine/layout/bins.js';
-import { NOWHERE } from '../../../src/message/client-address.js';
-import { isGuest } from '../../../src/message/guest-address.js';
-import { evacuationOf } from '../../../src/partition/plan/drain.js';
-import { groupToJoin, isSeating } from '../../../src/partition/plan/seats.js';
-import { nextStep, type Step } from '../../../src/partition/plan/steps.js';
-import { Transits } from '../../../src/partition/plan/transits.js';
-import { type GroupView, isComplete, isOrphan, type View, viewOf } from '../../../src/partition/plan/view.js';
+
+import { evacuationOf } from '../../../src/cluster/partition/plan/drain.js';
+import { groupToJoin, isSeating } from '../../../src/cluster/partition/plan/seats.js';
+import { nextStep, type Step } from '../../../src/cluster/partition/plan/steps.js';
+import { Transits } from '../../../src/cluster/partition/plan/transits.js';
+import { type GroupView, isComplete, isOrphan, type View, viewOf } from '../../../src/cluster/partition/plan/view.js';
 import {
   binsOf,
   type ClusterMap,
@@ -21,8 +19,11 @@ import {
   liveGroups,
   newGroup,
   withGroup,
-} from '../../../src/partition/protocol/map.js';
-import type { GroupReport } from '../../../src/partition/protocol/report.js';
+} from '../../../src/cluster/partition/protocol/map.js';
+import type { GroupReport } from '../../../src/cluster/partition/protocol/report.js';
+import { BINS, SLOT_BINS } from '../../../src/engine/layout/bins.js';
+import { NOWHERE } from '../../../src/rings/messages/client-address.js';
+import { isGuest } from '../../../src/rings/messages/guest-address.js';
 import type { Random } from '../../support/random.js';
 
 export const MAXMEMORY = 3000;

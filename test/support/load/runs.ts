@@ -1,10 +1,10 @@
 /** Runs the load generator in this process. It is imported from dist/, because its worker threads load from there. */
 import { readFileSync } from 'node:fs';
-import { parseLoad } from '../../../src/load/options/parse.js';
-import type { Plan } from '../../../src/load/plan/plan.js';
-import { medianOf } from '../../../src/load/result/cells.js';
-import type { ErrorCount, LoadResult } from '../../../src/load/result/result.js';
-import type { Outcome, RunObserver } from '../../../src/load/run/observer.js';
+import { parseLoad } from '../../../src/cli/load/options/parse.js';
+import type { Plan } from '../../../src/cli/load/plan/plan.js';
+import { medianOf } from '../../../src/cli/load/result/cells.js';
+import type { ErrorCount, LoadResult } from '../../../src/cli/load/result/result.js';
+import type { Outcome, RunObserver } from '../../../src/cli/load/run/observer.js';
 import { soon } from '../wait.js';
 
 /** The plan of a command line. */
@@ -19,14 +19,14 @@ export function planOf(...args: readonly (string | number)[]): Plan {
   return request.plan;
 }
 
-const RUN = new URL('../../../dist/load/run/run.js', import.meta.url).href;
+const RUN = new URL('../../../dist/cli/load/run/run.js', import.meta.url).href;
 /** Only a run that hangs takes longer. */
 const DEADLINE_MS = 110_000;
 /** A long default timeout, so that a busy machine does not make requests fail. */
 const LONG_TIMEOUT = ['--timeout', '100s'];
 
 export async function runPlan(plan: Plan, observer: Partial<RunObserver> = {}): Promise<Outcome> {
-  const { runPlan: run } = (await import(RUN)) as typeof import('../../../src/load/run/run.js');
+  const { runPlan: run } = (await import(RUN)) as typeof import('../../../src/cli/load/run/run.js');
   return soon(run(plan, { signal: new AbortController().signal, ...observer }), DEADLINE_MS);
 }
 

@@ -1,9 +1,9 @@
 /** A child process that locks a directory and holds the lock until it is killed. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import type { Owner } from '../../../src/files/lock/owner.js';
+import type { Owner } from '../../../src/base/files/lock/owner.js';
 
-const BUILT = new URL('../../../dist/files/lock/lock-directory.js', import.meta.url);
+const BUILT = new URL('../../../dist/base/files/lock/lock-directory.js', import.meta.url);
 
 export class LockProcess {
   readonly #child: ChildProcess;

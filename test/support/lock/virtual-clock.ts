@@ -1,5 +1,5 @@
 import { setImmediate as turn } from 'node:timers/promises';
-import type { LockClock } from '../../../src/files/lock/clock.js';
+import type { LockClock } from '../../../src/base/files/lock/clock.js';
 
 /** A clock that `pause` advances instead of waiting. */
 export class VirtualClock implements LockClock {

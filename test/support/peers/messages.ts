@@ -1,9 +1,9 @@
 /** fast-check arbitraries for every Raft message type. */
 import fc from 'fast-check';
-import { ENTRY_HEADER } from '../../../src/message/log-entry.js';
-import type { Entry, Membership } from '../../../src/raft/entry.js';
-import { encodeMembership } from '../../../src/raft/membership-codec.js';
-import type { Message } from '../../../src/raft/message.js';
+import type { Entry, Membership } from '../../../src/consensus/raft/entry.js';
+import { encodeMembership } from '../../../src/consensus/raft/membership-codec.js';
+import type { Message } from '../../../src/consensus/raft/message.js';
+import { ENTRY_HEADER } from '../../../src/rings/messages/log-entry.js';
 
 /** Plain objects, like the decoder's, so that strict equality holds. */
 const ORDINARY = { noNullPrototype: true } as const;

@@ -1,14 +1,14 @@
 /** A node without shards or disk: the Raft core on an in-memory log, real sockets, and cluster administration. */
-import { Duties } from '../../../src/consensus/cluster/duties.js';
+import { Duties } from '../../../src/consensus/group/duties.js';
 import { Peers } from '../../../src/consensus/peers/peers.js';
 import { Pending } from '../../../src/consensus/propose/pending.js';
-import type { AdminAction, FromConsensus } from '../../../src/message/consensus.js';
-import { ENTRY_HEADER } from '../../../src/message/log-entry.js';
-import type { Entry, SnapshotMeta } from '../../../src/raft/entry.js';
-import type { LogView } from '../../../src/raft/log-view.js';
-import { RaftNode } from '../../../src/raft/node.js';
-import { RAFT_DEFAULTS } from '../../../src/raft/options.js';
-import type { RaftStatus } from '../../../src/raft/status.js';
+import type { Entry, SnapshotMeta } from '../../../src/consensus/raft/entry.js';
+import type { LogView } from '../../../src/consensus/raft/log-view.js';
+import { RaftNode } from '../../../src/consensus/raft/node.js';
+import { RAFT_DEFAULTS } from '../../../src/consensus/raft/options.js';
+import type { RaftStatus } from '../../../src/consensus/raft/status.js';
+import type { AdminAction, FromConsensus } from '../../../src/rings/messages/consensus.js';
+import { ENTRY_HEADER } from '../../../src/rings/messages/log-entry.js';
 import { Random } from '../random.js';
 
 const TICK_MS = 10;

@@ -2,8 +2,8 @@
 import type { ControlValue } from '../../../src/consensus/peers/control.js';
 import type { PeersOptions } from '../../../src/consensus/peers/options.js';
 import { Peers } from '../../../src/consensus/peers/peers.js';
-import { ENTRY_HEADER } from '../../../src/message/log-entry.js';
-import type { Append, Heartbeat, Message } from '../../../src/raft/message.js';
+import type { Append, Heartbeat, Message } from '../../../src/consensus/raft/message.js';
+import { ENTRY_HEADER } from '../../../src/rings/messages/log-entry.js';
 import { freePort } from '../free-port.js';
 import { Random } from '../random.js';
 import { waitFor } from '../wait.js';

@@ -2,7 +2,7 @@
 
 import type { LogAppend } from '../../../src/consensus/log/batch.js';
 import { DiskLog, type LogSettings, openLog } from '../../../src/consensus/log/disk-log.js';
-import { ENTRY_COMMANDS, type Entry, type SnapshotMeta } from '../../../src/raft/entry.js';
+import { ENTRY_COMMANDS, type Entry, type SnapshotMeta } from '../../../src/consensus/raft/entry.js';
 import { Random } from '../random.js';
 import { SimulatedDisk } from './simulated-disk.js';
 

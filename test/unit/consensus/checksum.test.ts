@@ -9,8 +9,8 @@ import { hasBody, type RecordHead, readHead } from '../../../src/consensus/log/r
 import { FRAME_TYPE, Malformed } from '../../../src/consensus/peers/frame.js';
 import { readMessage } from '../../../src/consensus/peers/read-message.js';
 import { writeMessage } from '../../../src/consensus/peers/write-message.js';
-import { ENTRY_COMMANDS, type Entry, type SnapshotMeta } from '../../../src/raft/entry.js';
-import type { Append } from '../../../src/raft/message.js';
+import { ENTRY_COMMANDS, type Entry, type SnapshotMeta } from '../../../src/consensus/raft/entry.js';
+import type { Append } from '../../../src/consensus/raft/message.js';
 import { type Frame, framesOf, readFrames } from '../../support/peers/wire.js';
 import { Random } from '../../support/random.js';
 

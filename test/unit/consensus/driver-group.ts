@@ -3,22 +3,23 @@
  * partitioned, killed and restarted. A node's state is the list of proposal numbers it has applied, and the lists are
  * compared after each step. Frequent snapshots keep logs short, so returning nodes need a snapshot transfer.
  */
+
+import { Crc64 } from '../../../src/base/files/crc64.js';
 import { SteadyClock } from '../../../src/base/steady-clock.js';
-import { Duties } from '../../../src/consensus/cluster/duties.js';
 import { Driver } from '../../../src/consensus/driver.js';
+import { Duties } from '../../../src/consensus/group/duties.js';
 import { type DiskLog, openLog } from '../../../src/consensus/log/disk-log.js';
 import type { LogError } from '../../../src/consensus/log/log-error.js';
+import type { Message } from '../../../src/consensus/raft/message.js';
+import { RaftNode } from '../../../src/consensus/raft/node.js';
+import { RAFT_DEFAULTS } from '../../../src/consensus/raft/options.js';
 import { ALONE, type Transport } from '../../../src/consensus/transport.js';
-import { Crc64 } from '../../../src/files/crc64.js';
-import type { FromConsensus, ToConsensus } from '../../../src/message/consensus.js';
-import { writeGenesis } from '../../../src/message/genesis.js';
-import { ENTRY_HEADER, LOG_LOCAL, readEntryHead, writeEntryHead } from '../../../src/message/log-entry.js';
-import type { Message } from '../../../src/raft/message.js';
-import { RaftNode } from '../../../src/raft/node.js';
-import { RAFT_DEFAULTS } from '../../../src/raft/options.js';
-import { LaneMemory } from '../../../src/ring/lane-memory.js';
-import { TAIL_BYTES } from '../../../src/ring/log-tail.js';
-import { PENDING_WRITES_BYTES } from '../../../src/ring/pending-writes.js';
+import { LaneMemory } from '../../../src/rings/lane-memory.js';
+import { TAIL_BYTES } from '../../../src/rings/log-tail.js';
+import type { FromConsensus, ToConsensus } from '../../../src/rings/messages/consensus.js';
+import { writeGenesis } from '../../../src/rings/messages/genesis.js';
+import { ENTRY_HEADER, LOG_LOCAL, readEntryHead, writeEntryHead } from '../../../src/rings/messages/log-entry.js';
+import { PENDING_WRITES_BYTES } from '../../../src/rings/pending-writes.js';
 import { Random } from '../../support/random.js';
 import { SimulatedDisk } from '../../support/simulated-disk/simulated-disk.js';
 import { FakeSnapshots } from './fake-snapshots.js';

@@ -1,7 +1,7 @@
 /** Randomised runs of driver groups: proposals apply once and in order on all nodes, and acknowledged ones survive. */
 import { describe, expect, it } from 'vitest';
 import type { Driver } from '../../../src/consensus/driver.js';
-import { RAFT_DEFAULTS } from '../../../src/raft/options.js';
+import { RAFT_DEFAULTS } from '../../../src/consensus/raft/options.js';
 import { DriverGroup, type GroupOptions } from './driver-group.js';
 
 const SEEDS = 8;

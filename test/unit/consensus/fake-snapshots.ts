@@ -3,9 +3,9 @@
  * The simulation decides when, and whether, each disk call completes.
  */
 
+import { Crc64 } from '../../../src/base/files/crc64.js';
 import type { Disk } from '../../../src/consensus/log/disk.js';
-import { Crc64 } from '../../../src/files/crc64.js';
-import type { FromConsensus, ToConsensus } from '../../../src/message/consensus.js';
+import type { FromConsensus, ToConsensus } from '../../../src/rings/messages/consensus.js';
 
 /** The file's name until it is complete. */
 const UNFINISHED = 'taken.tmp';

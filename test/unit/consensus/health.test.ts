@@ -1,6 +1,6 @@
 import { beforeEach, expect, it } from 'vitest';
 import { Health } from '../../../src/consensus/health.js';
-import { overdueTicks } from '../../../src/message/trouble.js';
+import { overdueTicks } from '../../../src/rings/messages/trouble.js';
 
 let raft: { leader: string; commit: number; lastIndex: number; stalledTicks: number };
 let node: { isRecovered: boolean; hasLogFailed: boolean; readIndex: number };

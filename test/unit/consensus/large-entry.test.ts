@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { copyInTurns, LargeEntryGrace } from '../../../src/consensus/large-entry.js';
-import type { Entry } from '../../../src/raft/entry.js';
+import type { Entry } from '../../../src/consensus/raft/entry.js';
 
 it('gives only a large entry time, by its size and until it is applied', () => {
   const grace = new LargeEntryGrace();

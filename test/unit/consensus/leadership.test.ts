@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Leadership } from '../../../src/consensus/leadership.js';
-import type { FromConsensus } from '../../../src/message/consensus.js';
+import type { FromConsensus } from '../../../src/rings/messages/consensus.js';
 
 let now = 0;
 

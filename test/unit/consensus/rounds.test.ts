@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { Rounds } from '../../../src/consensus/rounds.js';
-import { Doorbell } from '../../../src/ring/doorbell.js';
+import { Doorbell } from '../../../src/rings/doorbell.js';
 import { sleep, waitFor } from '../../support/wait.js';
 
 const NEVER_MS = 1_000_000;

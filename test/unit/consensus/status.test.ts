@@ -1,8 +1,8 @@
 /** The members in the consensus thread's status, from which a group describes itself. */
 import { expect, it } from 'vitest';
+import { changeMembership, NO_MEMBERS } from '../../../src/consensus/raft/membership.js';
 import { statusOf } from '../../../src/consensus/status.js';
 import { ALONE } from '../../../src/consensus/transport.js';
-import { changeMembership, NO_MEMBERS } from '../../../src/raft/membership.js';
 
 type Parts = Parameters<typeof statusOf>;
 

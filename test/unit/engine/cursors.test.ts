@@ -1,6 +1,6 @@
 /** Lua prints 14 digits of a number, so no cursor may have more. */
 import { expect, it } from 'vitest';
-import { longCursor } from '../../../src/message/scan-cursor.js';
+import { longCursor } from '../../../src/rings/messages/scan-cursor.js';
 import { Stack } from '../../support/stack.js';
 import { names } from '../../support/values.js';
 

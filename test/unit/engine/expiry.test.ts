@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { STATS } from '../../../src/engine/layout/memory.js';
 import { STAT_ACTIVE_EXPIRED } from '../../../src/engine/layout/stats.js';
-import { SharedClock } from '../../../src/ring/shared-clock.js';
-import type { Engine } from '../../../src/wasm/engine.js';
+import { SharedClock } from '../../../src/rings/shared-clock.js';
+import type { Engine } from '../../../src/shards/wasm/engine.js';
 import { Random } from '../../support/random.js';
 import { Stack } from '../../support/stack.js';
 import { play } from './script.js';

@@ -3,14 +3,14 @@
  * specification of BITCOUNT, which takes any number of arguments.
  */
 import { describe, expect, it, vi } from 'vitest';
-import { encodeKeys } from '../../../src/commands/encode-keys.js';
-import { eachKey } from '../../../src/commands/find-keys.js';
-import { countedKeys, type KeySpec, keyAt, keysFrom } from '../../../src/commands/key-spec.js';
-import { type Command, commandByName } from '../../../src/commands/table.js';
+import { encodeKeys } from '../../../src/definitions/commands/encode-keys.js';
+import { eachKey } from '../../../src/definitions/commands/find-keys.js';
+import { countedKeys, type KeySpec, keyAt, keysFrom } from '../../../src/definitions/commands/key-spec.js';
+import { type Command, commandByName } from '../../../src/definitions/commands/table.js';
 import { COMMAND_ENTRY } from '../../../src/engine/layout/command.js';
 import { NOTE_READ } from '../../../src/engine/layout/note.js';
-import { Failure } from '../../../src/message/value.js';
-import type { Engine } from '../../../src/wasm/engine.js';
+import { Failure } from '../../../src/rings/messages/value.js';
+import type { Engine } from '../../../src/shards/wasm/engine.js';
 import { Random } from '../../support/random.js';
 import { request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Engine } from '../../../src/wasm/engine.js';
+import type { Engine } from '../../../src/shards/wasm/engine.js';
 import { Random } from '../../support/random.js';
 import { Stack } from '../../support/stack.js';
 

@@ -1,7 +1,7 @@
 /** The command table in an engine's memory. */
 import { expect, it } from 'vitest';
 import { COMMANDS, COMMANDS_SIZE } from '../../../src/engine/layout/memory.js';
-import { writeTables } from '../../../src/wasm/tables.js';
+import { writeTables } from '../../../src/shards/wasm/tables.js';
 import { Stack } from '../../support/stack.js';
 
 it('does not fill up when it is written again, as it is each time the log is turned on', () => {

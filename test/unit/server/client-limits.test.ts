@@ -1,7 +1,7 @@
 /** How open files are divided among clients. */
 import { expect, it } from 'vitest';
-import { limitIn } from '../../../src/files/open-files.js';
-import { checkOpenFiles } from '../../../src/load/run/run.js';
+import { limitIn } from '../../../src/base/files/open-files.js';
+import { checkOpenFiles } from '../../../src/cli/load/run/run.js';
 import { divide } from '../../../src/server/client-limits.js';
 
 it('reads the soft limit', () => {

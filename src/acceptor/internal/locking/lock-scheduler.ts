@@ -11,10 +11,11 @@
  *
  * Next: shard-locks.ts, then cross-shard-command.ts.
  */
+
+import type { Logger } from '../../../base/logger/index.js';
 import { EMPTY_DATABASE } from '../../../engine/layout/wait.js';
-import type { Logger } from '../../../logger/index.js';
-import type { KeyNote } from '../../../message/notes.js';
-import type { Engine } from '../../../wasm/engine.js';
+import type { KeyNote } from '../../../rings/messages/notes.js';
+import type { Engine } from '../../../shards/wasm/engine.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 import type { Dispatcher } from '../../turn/dispatcher.js';
 import type { Pause } from '../../turn/log-route.js';

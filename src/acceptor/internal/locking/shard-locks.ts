@@ -1,6 +1,6 @@
 /**
  * Locks several shards at one point in the order of requests. An idle shard is taken at once. A busy one gets a lock
- * request in its ring, at which its thread hands the memory over (shard/duty-cycle.ts). So every other command has run
+ * request in its ring, at which its thread hands the memory over (shards/duty-cycle.ts). So every other command has run
  * on all these shards or on none, unless it waits for a held key.
  */
 

@@ -7,7 +7,7 @@
 import type { Socket } from 'node:net';
 import { MessageChannel, type MessagePort, type TransferListItem, Worker } from 'node:worker_threads';
 import { TIMER_MAX_MS } from '../../../base/timer.js';
-import { copyBytes, copyWords } from '../../../wasm/copy.js';
+import { copyBytes, copyWords } from '../../../shards/wasm/copy.js';
 import type { Handshake } from '../../tls/handshakes.js';
 import type { TlsSettings } from '../../tls/settings.js';
 import type { Pace } from './pace.js';

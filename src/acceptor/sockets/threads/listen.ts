@@ -1,5 +1,5 @@
 /** The loop in which the acceptor and the I/O threads wait for each other's records. */
-import type { Doorbell } from '../../../ring/doorbell.js';
+import type { Doorbell } from '../../../rings/doorbell.js';
 
 export interface Reader {
   hasMore(): boolean;

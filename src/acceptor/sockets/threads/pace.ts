@@ -6,7 +6,7 @@
  * That sleep blocks the event loop on purpose: the acceptor's own sockets are then read once per round, too. Time spent
  * on other work counts as part of the round, so a busy acceptor never sleeps.
  */
-import type { Countdown } from '../../../ring/countdown.js';
+import type { Countdown } from '../../../rings/countdown.js';
 
 /** A crowd is at least this many different clients that send within one period. With fewer, waiting would gain little. */
 const CROWD_MIN = 24;

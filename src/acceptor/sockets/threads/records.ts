@@ -6,10 +6,10 @@
  * a window of unconfirmed bytes. So a ring is always emptied promptly, and a slow client delays no other.
  */
 import type { Socket } from 'node:net';
-import { Countdown } from '../../../ring/countdown.js';
-import { Doorbell } from '../../../ring/doorbell.js';
-import { RingConsumer, type RingMemory, RingProducer, recordSize } from '../../../ring/ring.js';
-import type { MemoryViews } from '../../../wasm/copy.js';
+import { Countdown } from '../../../rings/countdown.js';
+import { Doorbell } from '../../../rings/doorbell.js';
+import { RingConsumer, type RingMemory, RingProducer, recordSize } from '../../../rings/ring.js';
+import type { MemoryViews } from '../../../shards/wasm/copy.js';
 import type { TlsSettings } from '../../tls/settings.js';
 
 // Both directions.

@@ -1,9 +1,9 @@
 /** An I/O thread's side of one socket: sends what it reads to the acceptor, and writes what the acceptor sends. */
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
-import type { ClientSocket } from '../../../socket/client-socket.js';
-import { PlainSocket } from '../../../socket/plain-socket.js';
-import { takeOver } from '../../../socket/take-over.js';
+import type { ClientSocket } from '../../../base/socket/client-socket.js';
+import { PlainSocket } from '../../../base/socket/plain-socket.js';
+import { takeOver } from '../../../base/socket/take-over.js';
 import type { ByteRange, WritePool } from '../../connection/write-pool.js';
 import type { HandshakeResult } from '../../tls/handshakes.js';
 import { CLOSE, CONFIRM, CONFIRM_OUTPUT_BYTES, DATA, END, FAILED, OPENED, PAYLOAD_MAX, RESUMED } from './records.js';

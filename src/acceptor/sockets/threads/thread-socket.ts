@@ -6,8 +6,8 @@
  */
 import { EventEmitter } from 'node:events';
 import type { Socket } from 'node:net';
-import type { ClientSocket } from '../../../socket/client-socket.js';
-import { copyOf } from '../../../wasm/copy.js';
+import type { ClientSocket } from '../../../base/socket/client-socket.js';
+import { copyOf } from '../../../shards/wasm/copy.js';
 import type { HandshakeFailure, HandshakeResult } from '../../tls/handshakes.js';
 import {
   CLOSE,

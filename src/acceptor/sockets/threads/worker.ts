@@ -3,8 +3,8 @@
  * The input of one iteration of the event loop is published together.
  */
 import { type MessagePort, parentPort, receiveMessageOnPort, workerData } from 'node:worker_threads';
-import { sleepThread } from '../../../ring/sleep.js';
-import { copyBytes, copyWords, WORDS_MOST } from '../../../wasm/copy.js';
+import { sleepThread } from '../../../base/system/sleep.js';
+import { copyBytes, copyWords, WORDS_MOST } from '../../../shards/wasm/copy.js';
 import { type ByteRange, WRITE_MAX, WritePool } from '../../connection/write-pool.js';
 import { Handshakes } from '../../tls/handshakes.js';
 import type { TlsSettings } from '../../tls/settings.js';

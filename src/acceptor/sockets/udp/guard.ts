@@ -8,7 +8,7 @@
  * An address is verified while it has a TCP connection to this server, which cannot be spoofed. Loopback addresses
  * cannot be spoofed from outside either; `udp-trust-loopback` decides whether they count as verified.
  */
-import { isLoopback } from '../../../message/client-address.js';
+import { isLoopback } from '../../../rings/messages/client-address.js';
 
 export interface GuardOptions {
   /** Maximum ratio of reply size to request size. `rate`: datagrams per second and address, 0 for no limit. */

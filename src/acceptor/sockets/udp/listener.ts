@@ -2,7 +2,7 @@
 
 import { createSocket, type RemoteInfo, type Socket } from 'node:dgram';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../engine/layout/connection.js';
-import { isLoopback } from '../../../message/client-address.js';
+import { isLoopback } from '../../../rings/messages/client-address.js';
 import type { Connection } from '../../connection/connection.js';
 import type { Acceptor } from '../../turn/acceptor.js';
 import { READ_BYTES } from '../../turn/framing.js';

@@ -2,7 +2,7 @@
  * A reusable pseudo-socket that serves one datagram at a time, so that the acceptor sees an ordinary connection. It
  * buffers its output until the reply is complete.
  */
-import type { ClientSocket } from '../../../socket/client-socket.js';
+import type { ClientSocket } from '../../../base/socket/client-socket.js';
 import type { Connection } from '../../connection/connection.js';
 import { HEADER_BYTES } from './datagram.js';
 

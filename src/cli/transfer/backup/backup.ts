@@ -5,12 +5,12 @@
 import { readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { makeDirectory, syncDirectory } from '../../../base/files/sync-directory.js';
 import { BINS } from '../../../engine/layout/bins.js';
-import { makeDirectory, syncDirectory } from '../../../files/sync-directory.js';
-import type { Dialer } from '../../../load/worker/dialer.js';
-import { COVERAGE_FIELD } from '../../../snapshot/file.js';
-import { readHead } from '../../../snapshot/load/head.js';
-import { compileEngine } from '../../../wasm/load.js';
+import { COVERAGE_FIELD } from '../../../server/snapshot/file.js';
+import { readHead } from '../../../server/snapshot/load/head.js';
+import { compileEngine } from '../../../shards/wasm/load.js';
+import type { Dialer } from '../../load/worker/dialer.js';
 import type { Address } from '../address.js';
 import { FileSource } from '../file-source.js';
 import { Link } from '../link.js';

@@ -1,8 +1,8 @@
 /** Finds the groups of a server or cluster, and the nodes that have their keys. */
 
-import type { Dialer } from '../../../load/worker/dialer.js';
-import { hostPortOf } from '../../../message/client-address.js';
-import type { GroupsDocument } from '../../../partition/document.js';
+import type { GroupsDocument } from '../../../cluster/partition/document.js';
+import { hostPortOf } from '../../../rings/messages/client-address.js';
+import type { Dialer } from '../../load/worker/dialer.js';
 import type { Address } from '../address.js';
 import { Link } from '../link.js';
 

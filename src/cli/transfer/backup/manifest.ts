@@ -4,10 +4,10 @@
  */
 import { closeSync, existsSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs';
 import { basename, join } from 'node:path';
+import { NewFile } from '../../../base/files/new-file.js';
 import { slotOf } from '../../../base/slots.js';
+import { binOf } from '../../../cluster/partition/protocol/map.js';
 import { BINS } from '../../../engine/layout/bins.js';
-import { NewFile } from '../../../files/new-file.js';
-import { binOf } from '../../../partition/protocol/map.js';
 import { VERSION } from '../../../version.js';
 
 const MANIFEST = 'backup.json';

@@ -1,8 +1,8 @@
 /** `ringshard restore` imports the files of a backup into an empty server or cluster, which places the keys itself. */
 
 import { join } from 'node:path';
-import type { Dialer } from '../../../load/worker/dialer.js';
-import { describeCounts } from '../../../snapshot/rdb/types.js';
+import { describeCounts } from '../../../server/snapshot/rdb/types.js';
+import type { Dialer } from '../../load/worker/dialer.js';
 import type { Address } from '../address.js';
 import { FileSource, type FileSurvey } from '../file-source.js';
 import { abilitiesOf, type Target } from '../fit.js';

@@ -1,5 +1,5 @@
 /** A primary sends its replicas some forms of commands that a server takes from no client. */
-import type { Word } from '../../../clients/in-process/request-writer.js';
+import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import { type Request, requestOf } from './stream.js';
 
 const RECORD_ID = 'XIDMPRECORD';

@@ -2,12 +2,12 @@
  * Compares every key of a quiet source with the destination, and copies those again that differ. The same command does
  * not always have the same effect on both, such as a trim that depends on how a stream is stored.
  */
-import { type Reply, ReplyError } from '../../../clients/in-process/reply-parser.js';
-import type { Word } from '../../../clients/in-process/request-writer.js';
-import { isRedisModuleValue } from '../../../commands/module-types.js';
+import { type Reply, ReplyError } from '../../../acceptor/clients/in-process/reply-parser.js';
+import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
+import { isRedisModuleValue } from '../../../definitions/commands/module-types.js';
 import { RDB_FOOTER } from '../../../engine/layout/rdb.js';
-import { RdbError } from '../../../snapshot/rdb/decoder.js';
-import type { Engine } from '../../../wasm/engine.js';
+import { RdbError } from '../../../server/snapshot/rdb/decoder.js';
+import type { Engine } from '../../../shards/wasm/engine.js';
 import { databasesOf, scanKeys } from '../keyspace.js';
 import { readLibraries } from '../libraries.js';
 import type { Link } from '../link.js';

@@ -1,7 +1,7 @@
 /** Writes the source's snapshot and commands to the destination. Whatever makes the two differ is an error. */
 
-import { ReplyError } from '../../../clients/in-process/reply-parser.js';
-import type { Word } from '../../../clients/in-process/request-writer.js';
+import { ReplyError } from '../../../acceptor/clients/in-process/reply-parser.js';
+import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import { assertEmpty, databasesOf, isPartitioned } from '../keyspace.js';
 import { flushLibraries, writeLibraries } from '../libraries.js';
 import type { Link } from '../link.js';

@@ -2,8 +2,8 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { humanBytes } from '../../../base/human-bytes.js';
-import type { Dialer } from '../../../load/worker/dialer.js';
-import { countLibraries, describeCounts, MODULE_FIELD } from '../../../snapshot/rdb/types.js';
+import { countLibraries, describeCounts, MODULE_FIELD } from '../../../server/snapshot/rdb/types.js';
+import type { Dialer } from '../../load/worker/dialer.js';
 import type { Address } from '../address.js';
 import { FOREIGN_ADVICE } from '../indexes.js';
 import { Link } from '../link.js';

@@ -1,7 +1,7 @@
 /** Decodes the payloads of DUMP, as the keys of an RDB file. */
 import { RDB_EOF, RDB_FOOTER, RDB_LENGTH_32, RDB_VERSION_VALKEY } from '../../../engine/layout/rdb.js';
-import { eachRecord, fileRecords, recordKey } from '../../../snapshot/rdb/file-records.js';
-import type { Engine } from '../../../wasm/engine.js';
+import { eachRecord, fileRecords, recordKey } from '../../../server/snapshot/rdb/file-records.js';
+import type { Engine } from '../../../shards/wasm/engine.js';
 import { POSTPONED_MS } from './postpone.js';
 
 /** The end of a file without a checksum. */

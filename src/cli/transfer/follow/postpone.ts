@@ -3,7 +3,7 @@
  * its way. So every expiry time is postponed by a constant, and the source's DEL or HDEL removes what has expired.
  * That needs no state here, and survives RENAME, COPY and KEEPTTL. restore-expiry.ts subtracts the constant at the end.
  */
-import type { Word } from '../../../clients/in-process/request-writer.js';
+import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import type { Request } from './stream.js';
 
 /** About 1115 years. Postponed times stay below 2^46, the limit for hash fields. */

@@ -2,8 +2,8 @@
  * Gives keys and hash fields their true expiry times back (postpone.ts), which deletes those that are due. It changes
  * only postponed times, so it can be repeated, and clients may already use the server.
  */
-import { type Reply, ReplyError } from '../../../clients/in-process/reply-parser.js';
-import type { Word } from '../../../clients/in-process/request-writer.js';
+import { type Reply, ReplyError } from '../../../acceptor/clients/in-process/reply-parser.js';
+import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import { databasesOf, scanKeys } from '../keyspace.js';
 import type { Link } from '../link.js';
 import { isPostponed, POSTPONED_MS } from './postpone.js';

@@ -1,5 +1,5 @@
 /** Parses a primary's stream into the commands to apply, and counts its offset. */
-import { ReplyParser } from '../../../clients/in-process/reply-parser.js';
+import { ReplyParser } from '../../../acceptor/clients/in-process/reply-parser.js';
 
 export interface Request {
   /** In upper case. */

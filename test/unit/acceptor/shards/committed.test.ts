@@ -1,12 +1,12 @@
 /** Committed batches are applied in order by the shard's thread or the acceptor, whichever comes first. */
 import { beforeEach, describe, expect, it, vi } from 'vitest';
+import type { LogLane } from '../../../../src/acceptor/replication/log-lane.js';
 import type { ShardPort } from '../../../../src/acceptor/shards/shard-port.js';
-import { commandId } from '../../../../src/commands/table.js';
 import { ShardCommits } from '../../../../src/consensus/apply/shard-commits.js';
-import type { LogLane } from '../../../../src/replication/log-lane.js';
-import { Doorbell } from '../../../../src/ring/doorbell.js';
-import { DOORBELL } from '../../../../src/ring/shard-rings.js';
-import { Engine, reserveMemory } from '../../../../src/wasm/engine.js';
+import { commandId } from '../../../../src/definitions/commands/table.js';
+import { Doorbell } from '../../../../src/rings/doorbell.js';
+import { DOORBELL } from '../../../../src/rings/shard-rings.js';
+import { Engine, reserveMemory } from '../../../../src/shards/wasm/engine.js';
 import { compileEngine } from '../../../support/engine.js';
 import { Random } from '../../../support/random.js';
 import { Stack } from '../../../support/stack.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { reasonOf, TlsFailures } from '../../../../src/acceptor/tls/failures.js';
-import { Logger } from '../../../../src/logger/index.js';
+import { Logger } from '../../../../src/base/logger/index.js';
 
 function started() {
   const lines: string[] = [];

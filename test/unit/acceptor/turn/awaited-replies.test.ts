@@ -1,8 +1,8 @@
 import { beforeEach, expect, it } from 'vitest';
 import { AwaitedReplies } from '../../../../src/acceptor/turn/awaited-replies.js';
-import { Doorbell } from '../../../../src/ring/doorbell.js';
-import { DOORBELL } from '../../../../src/ring/shard-rings.js';
-import type { Engine } from '../../../../src/wasm/engine.js';
+import { Doorbell } from '../../../../src/rings/doorbell.js';
+import { DOORBELL } from '../../../../src/rings/shard-rings.js';
+import type { Engine } from '../../../../src/shards/wasm/engine.js';
 import { waitFor } from '../../../support/wait.js';
 
 let reported: string[];

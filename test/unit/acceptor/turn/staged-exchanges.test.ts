@@ -4,7 +4,7 @@ import { Connection } from '../../../../src/acceptor/connection/connection.js';
 import { WritePool } from '../../../../src/acceptor/connection/write-pool.js';
 import type { AwaitedReplies } from '../../../../src/acceptor/turn/awaited-replies.js';
 import { StagedExchanges } from '../../../../src/acceptor/turn/staged-exchanges.js';
-import type { Engine } from '../../../../src/wasm/engine.js';
+import type { Engine } from '../../../../src/shards/wasm/engine.js';
 import { FakeSocket } from '../../../support/fake-socket.js';
 
 const SHARDS = 40;

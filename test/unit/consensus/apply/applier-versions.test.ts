@@ -3,9 +3,15 @@
 import { describe, expect, it } from 'vitest';
 import { Applier } from '../../../../src/consensus/apply/applier.js';
 import { Origins } from '../../../../src/consensus/apply/origins.js';
-import { ENTRY_FORMAT, ENTRY_HEADER, LOG_LEVEL, LOG_LOCAL, writeEntryHead } from '../../../../src/message/log-entry.js';
-import { ENTRY_COMMANDS, type Entry } from '../../../../src/raft/entry.js';
-import { CommitLock } from '../../../../src/ring/commit-lock.js';
+import { ENTRY_COMMANDS, type Entry } from '../../../../src/consensus/raft/entry.js';
+import { CommitLock } from '../../../../src/rings/commit-lock.js';
+import {
+  ENTRY_FORMAT,
+  ENTRY_HEADER,
+  LOG_LEVEL,
+  LOG_LOCAL,
+  writeEntryHead,
+} from '../../../../src/rings/messages/log-entry.js';
 
 function applier(made: number[]): Applier {
   return new Applier({

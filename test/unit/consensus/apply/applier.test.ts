@@ -2,8 +2,10 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { Applier } from '../../../../src/consensus/apply/applier.js';
 import { Origins } from '../../../../src/consensus/apply/origins.js';
 import type { ShardCommits } from '../../../../src/consensus/apply/shard-commits.js';
-import type { Mark } from '../../../../src/message/commit.js';
-import { writeGenesis } from '../../../../src/message/genesis.js';
+import { ENTRY_COMMANDS, ENTRY_EMPTY, type Entry } from '../../../../src/consensus/raft/entry.js';
+import { CommitLock } from '../../../../src/rings/commit-lock.js';
+import type { Mark } from '../../../../src/rings/messages/commit.js';
+import { writeGenesis } from '../../../../src/rings/messages/genesis.js';
 import {
   ENTRY_HEADER,
   LOG_BATCHES,
@@ -14,9 +16,7 @@ import {
   SECTION_HEADER,
   SECTION_SHARD,
   writeEntryHead,
-} from '../../../../src/message/log-entry.js';
-import { ENTRY_COMMANDS, ENTRY_EMPTY, type Entry } from '../../../../src/raft/entry.js';
-import { CommitLock } from '../../../../src/ring/commit-lock.js';
+} from '../../../../src/rings/messages/log-entry.js';
 
 const BYTES = 16;
 

@@ -1,8 +1,8 @@
 /** What the shards get, and in which order, of an entry that was written for other shards. */
 import { expect, it } from 'vitest';
 import { shardOfSlot, slotOf } from '../../../../src/base/slots.js';
-import { commandById, commandId } from '../../../../src/commands/table.js';
 import { Rerouter } from '../../../../src/consensus/apply/rerouter.js';
+import { commandById, commandId } from '../../../../src/definitions/commands/table.js';
 import {
   BATCH_FRAMES,
   BATCH_HEADER,
@@ -10,11 +10,11 @@ import {
   FRAME_INDEX,
   FRAME_SIZE,
 } from '../../../../src/engine/layout/batch.js';
-import { EntryWriter } from '../../../../src/message/entry-writer.js';
-import { eachBatch, readFrame, writeBatch } from '../../../../src/message/frames.js';
-import { readLocalChange } from '../../../../src/message/local-change.js';
-import { Engine, reserveMemory } from '../../../../src/wasm/engine.js';
-import { writeTables } from '../../../../src/wasm/tables.js';
+import { EntryWriter } from '../../../../src/rings/messages/entry-writer.js';
+import { eachBatch, readFrame, writeBatch } from '../../../../src/rings/messages/frames.js';
+import { readLocalChange } from '../../../../src/rings/messages/local-change.js';
+import { Engine, reserveMemory } from '../../../../src/shards/wasm/engine.js';
+import { writeTables } from '../../../../src/shards/wasm/tables.js';
 import { compileEngine } from '../../../support/engine.js';
 
 /** A batch of a connection. `requests` are by the index of their reply. */

@@ -9,12 +9,12 @@ import {
   BATCH_SILENT,
   BATCH_SIZE,
 } from '../../../../src/engine/layout/batch.js';
-import { MARK_SIZE } from '../../../../src/message/commit.js';
-import { writeBatch } from '../../../../src/message/frames.js';
-import { Doorbell } from '../../../../src/ring/doorbell.js';
-import { RingConsumer } from '../../../../src/ring/ring.js';
-import { commitRing, commitsDone, DOORBELL } from '../../../../src/ring/shard-rings.js';
-import { Engine, reserveMemory } from '../../../../src/wasm/engine.js';
+import { Doorbell } from '../../../../src/rings/doorbell.js';
+import { MARK_SIZE } from '../../../../src/rings/messages/commit.js';
+import { writeBatch } from '../../../../src/rings/messages/frames.js';
+import { RingConsumer } from '../../../../src/rings/ring.js';
+import { commitRing, commitsDone, DOORBELL } from '../../../../src/rings/shard-rings.js';
+import { Engine, reserveMemory } from '../../../../src/shards/wasm/engine.js';
 
 const PAGES = 64 * 1024;
 const MEMORY_NUMBER = 2;

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { Comparison } from '../../../../src/consensus/compaction/comparison.js';
-import { UNFOUND_KEYS } from '../../../../src/message/consensus.js';
+import { UNFOUND_KEYS } from '../../../../src/rings/messages/consensus.js';
 
 function compared(own: string, other?: string): { alarms: number; comparison: Comparison } {
   const found = { alarms: 0 };

@@ -1,5 +1,6 @@
 /** Starting a log from a file that was saved without one, including crashes midway. */
 import { expect, it } from 'vitest';
+import { readSharedState } from '../../../../src/consensus/apply/shared-state.js';
 import {
   beginWithSaved,
   FIRST,
@@ -7,10 +8,9 @@ import {
   forgetEnds,
   noteEnd,
 } from '../../../../src/consensus/compaction/first-snapshot.js';
-import { writeGenesis } from '../../../../src/message/genesis.js';
-import { ENTRY_HEADER, LOG_BATCHES, LOG_TICK, writeEntryHead } from '../../../../src/message/log-entry.js';
-import { readSharedState } from '../../../../src/message/shared-state.js';
-import { ENTRY_COMMANDS, ENTRY_MEMBERSHIP, type Entry } from '../../../../src/raft/entry.js';
+import { ENTRY_COMMANDS, ENTRY_MEMBERSHIP, type Entry } from '../../../../src/consensus/raft/entry.js';
+import { writeGenesis } from '../../../../src/rings/messages/genesis.js';
+import { ENTRY_HEADER, LOG_BATCHES, LOG_TICK, writeEntryHead } from '../../../../src/rings/messages/log-entry.js';
 import { appended, diskAtOnce, INITIAL, opened } from '../../../support/simulated-disk/at-once.js';
 
 type Disk = ReturnType<typeof diskAtOnce>;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { Receiver } from '../../../../src/consensus/compaction/receiver.js';
 import { INCOMING, SnapshotStore } from '../../../../src/consensus/compaction/snapshot-store.js';
-import { NO_MEMBERS } from '../../../../src/raft/membership.js';
+import { NO_MEMBERS } from '../../../../src/consensus/raft/membership.js';
 import { Random } from '../../../support/random.js';
 import { SimulatedDisk } from '../../../support/simulated-disk/simulated-disk.js';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Recipients } from '../../../../src/consensus/compaction/recipients.js';
-import type { RaftNode } from '../../../../src/raft/node.js';
-import type { ChunkRequest } from '../../../../src/raft/ready.js';
+import type { RaftNode } from '../../../../src/consensus/raft/node.js';
+import type { ChunkRequest } from '../../../../src/consensus/raft/ready.js';
 
 it('awaits a node while its snapshot or its log advances, until it has caught up', () => {
   const peer = { id: 'b', match: 0 };

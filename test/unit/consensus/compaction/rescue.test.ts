@@ -1,10 +1,10 @@
 /** A node without a usable snapshot fetches one from a peer, for as long as it needs one. */
 import { beforeEach, expect, it } from 'vitest';
+import { Crc64 } from '../../../../src/base/files/crc64.js';
 import { Rescue } from '../../../../src/consensus/compaction/rescue.js';
 import { SnapshotStore } from '../../../../src/consensus/compaction/snapshot-store.js';
 import type { ControlValue } from '../../../../src/consensus/peers/control.js';
 import { ALONE } from '../../../../src/consensus/transport.js';
-import { Crc64 } from '../../../../src/files/crc64.js';
 import { diskAtOnce } from '../../../support/simulated-disk/at-once.js';
 
 const TIMEOUT_MS = 1000;

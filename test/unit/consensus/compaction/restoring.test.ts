@@ -1,10 +1,10 @@
 /** Choosing a snapshot at startup. If none is usable, no file that an operator may need is removed. */
 import { beforeEach, expect, it } from 'vitest';
+import { writeSharedState } from '../../../../src/consensus/apply/shared-state.js';
 import type { Jobs } from '../../../../src/consensus/compaction/jobs.js';
 import { Restoring, type RestoringParts } from '../../../../src/consensus/compaction/restoring.js';
 import { SnapshotStore } from '../../../../src/consensus/compaction/snapshot-store.js';
-import type { FromConsensus } from '../../../../src/message/consensus.js';
-import { writeSharedState } from '../../../../src/message/shared-state.js';
+import type { FromConsensus } from '../../../../src/rings/messages/consensus.js';
 import { diskAtOnce } from '../../../support/simulated-disk/at-once.js';
 
 const OLDER = '0000000000000100-2.rdb';
@@ -98,7 +98,7 @@ it('keeps the snapshots of a single node if none matches its log', () => {
   expect(files()).toEqual([OLDER, NEWER]);
 });
 
-// In a cluster, the node can get its data from the others (cluster/blank.ts).
+// In a cluster, the node can get its data from the others (group/blank.ts).
 it.each([['a'], ['a', 'b', 'c']])('keeps the snapshots if the log is gone: %s', (...voters) => {
   const restoring = start(voters, { firstIndex: 1, lastIndex: 0, term: 0 });
   expect(events).toEqual([expect.stringContaining('there are images of the data, but the log is gone')]);

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { Pace } from '../../../../src/consensus/compaction/pace.js';
 import { Sender } from '../../../../src/consensus/compaction/sender.js';
 import type { SnapshotStore } from '../../../../src/consensus/compaction/snapshot-store.js';
-import { NO_MEMBERS } from '../../../../src/raft/membership.js';
+import { NO_MEMBERS } from '../../../../src/consensus/raft/membership.js';
 
 const CHUNK = 100;
 const META = { index: 5, term: 1, membership: NO_MEMBERS };

@@ -2,7 +2,7 @@
 
 import type { LogAppend } from '../../../../src/consensus/log/batch.js';
 import { type DiskLog, type LogSettings, openLog } from '../../../../src/consensus/log/disk-log.js';
-import { ENTRY_COMMANDS, type Entry, type SnapshotMeta } from '../../../../src/raft/entry.js';
+import { ENTRY_COMMANDS, type Entry, type SnapshotMeta } from '../../../../src/consensus/raft/entry.js';
 import { Random } from '../../../support/random.js';
 import { SimulatedDisk } from '../../../support/simulated-disk/simulated-disk.js';
 import { LogModel } from './log-model.js';

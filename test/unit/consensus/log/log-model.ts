@@ -1,7 +1,7 @@
 /** A reference model of the log: the list of its states, one for each record written. */
 import type { LogAppend } from '../../../../src/consensus/log/batch.js';
 import type { DiskLog } from '../../../../src/consensus/log/disk-log.js';
-import type { Entry, HardState, SnapshotMeta } from '../../../../src/raft/entry.js';
+import type { Entry, HardState, SnapshotMeta } from '../../../../src/consensus/raft/entry.js';
 
 interface ModelState {
   readonly hardState: HardState;

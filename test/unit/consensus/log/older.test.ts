@@ -1,7 +1,7 @@
 /** Logs of earlier versions, whose memberships lack the newer fields, are still readable. */
 import { expect, it } from 'vitest';
-import { RaftNode } from '../../../../src/raft/node.js';
-import { RAFT_DEFAULTS } from '../../../../src/raft/options.js';
+import { RaftNode } from '../../../../src/consensus/raft/node.js';
+import { RAFT_DEFAULTS } from '../../../../src/consensus/raft/options.js';
 import { diskAtOnce, opened } from '../../../support/simulated-disk/at-once.js';
 
 /** A segment from before nominees existed: node b is added (entry 1), a snapshot is marked (2), b is promoted (3). */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { Backoff } from '../../../../src/consensus/peers/outgoing.js';
-import { formatAddress, parseAddress } from '../../../../src/message/peer-address.js';
+import { formatAddress, parseAddress } from '../../../../src/rings/messages/peer-address.js';
 
 describe('back-off', () => {
   it('waits twice as long each time, up to a second', () => {

@@ -7,8 +7,8 @@ import { COPY_MAX, FrameBatch } from '../../../../src/consensus/peers/frame-batc
 import { frameTypeOf, MESSAGE_TYPES } from '../../../../src/consensus/peers/message-types.js';
 import { readMessage } from '../../../../src/consensus/peers/read-message.js';
 import { sizeOf, writeMessage } from '../../../../src/consensus/peers/write-message.js';
-import { ENTRY_HEADER } from '../../../../src/message/log-entry.js';
-import type { Append, Message } from '../../../../src/raft/message.js';
+import type { Append, Message } from '../../../../src/consensus/raft/message.js';
+import { ENTRY_HEADER } from '../../../../src/rings/messages/log-entry.js';
 import { anyMessage, messageArbitraries } from '../../../support/peers/messages.js';
 import { framesOf, readFrames } from '../../../support/peers/wire.js';
 

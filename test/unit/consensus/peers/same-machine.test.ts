@@ -1,7 +1,7 @@
 import { networkInterfaces } from 'node:os';
 import { expect, it } from 'vitest';
 import { isOnThisMachine } from '../../../../src/consensus/peers/same-machine.js';
-import { formatAddress } from '../../../../src/message/peer-address.js';
+import { formatAddress } from '../../../../src/rings/messages/peer-address.js';
 
 it('knows the addresses of this machine', () => {
   const own = Object.values(networkInterfaces()).flatMap((all) => all ?? []);

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { OwnWrites } from '../../../../src/consensus/propose/own-writes.js';
-import type { FromConsensus } from '../../../../src/message/consensus.js';
-import { ENTRY_HEADER, readEntryHead } from '../../../../src/message/log-entry.js';
+import type { FromConsensus } from '../../../../src/rings/messages/consensus.js';
+import { ENTRY_HEADER, readEntryHead } from '../../../../src/rings/messages/log-entry.js';
 
 /** Node a's writes, with a leader that can be made to refuse them. */
 class Node {

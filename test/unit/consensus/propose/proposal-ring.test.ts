@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import { Proposals } from '../../../../src/acceptor/replication/proposals.js';
 import { ProposalRing } from '../../../../src/consensus/propose/proposal-ring.js';
 import { BATCH_FLAGS, BATCH_LOGGED, BATCH_PLACE, BATCH_SIZE } from '../../../../src/engine/layout/batch.js';
-import { EntryWriter } from '../../../../src/message/entry-writer.js';
-import { writeBatch } from '../../../../src/message/frames.js';
-import { ENTRY_HEADER, ENTRY_KIND, LOG_LOCAL, readSections } from '../../../../src/message/log-entry.js';
-import { Proposals } from '../../../../src/replication/proposals.js';
-import { Doorbell } from '../../../../src/ring/doorbell.js';
-import { LaneMemory, reserveLane } from '../../../../src/ring/lane-memory.js';
+import { Doorbell } from '../../../../src/rings/doorbell.js';
+import { LaneMemory, reserveLane } from '../../../../src/rings/lane-memory.js';
+import { EntryWriter } from '../../../../src/rings/messages/entry-writer.js';
+import { writeBatch } from '../../../../src/rings/messages/frames.js';
+import { ENTRY_HEADER, ENTRY_KIND, LOG_LOCAL, readSections } from '../../../../src/rings/messages/log-entry.js';
 import { Random } from '../../../support/random.js';
 
 const SHARDS = 3;

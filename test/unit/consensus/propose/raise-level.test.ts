@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { SteadyClock } from '../../../../src/base/steady-clock.js';
 import type { Applier } from '../../../../src/consensus/apply/applier.js';
 import { Proposer } from '../../../../src/consensus/propose/proposer.js';
-import { ENTRY_HEADER } from '../../../../src/message/log-entry.js';
-import type { RaftNode } from '../../../../src/raft/node.js';
+import type { RaftNode } from '../../../../src/consensus/raft/node.js';
+import { ENTRY_HEADER } from '../../../../src/rings/messages/log-entry.js';
 
 function leader(maxLevels: Readonly<Record<string, number>>) {
   const proposed: unknown[] = [];

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { ShardCommits } from '../../../../src/consensus/apply/shard-commits.js';
 import { Reads } from '../../../../src/consensus/read/reads.js';
-import type { FromConsensus } from '../../../../src/message/consensus.js';
+import type { FromConsensus } from '../../../../src/rings/messages/consensus.js';
 
 const TIMEOUT_MS = 1000;
 const FIRST = 500;

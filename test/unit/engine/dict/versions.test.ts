@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { SCRATCH } from '../../../../src/engine/layout/memory.js';
-import type { Engine } from '../../../../src/wasm/engine.js';
+import type { Engine } from '../../../../src/shards/wasm/engine.js';
 import { request } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';
 import { askStrings, checkValues, expectNoLeak, housekeep, names, stringsOf } from '../../../support/values.js';

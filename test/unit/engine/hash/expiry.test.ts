@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { Engine } from '../../../../src/wasm/engine.js';
+import type { Engine } from '../../../../src/shards/wasm/engine.js';
 import { bulkBytes, request } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';
 import { askStrings, checkValues, expectNoLeak, housekeep, names, stringsOf } from '../../../support/values.js';

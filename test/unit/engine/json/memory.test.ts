@@ -1,7 +1,7 @@
 /** The memory that JSON commands borrow and leave behind, and appends to long strings. */
 import { describe, expect, it } from 'vitest';
 import { HEAP, MIB, PAGE } from '../../../../src/engine/layout/memory.js';
-import type { Engine } from '../../../../src/wasm/engine.js';
+import type { Engine } from '../../../../src/shards/wasm/engine.js';
 import { Random } from '../../../support/random.js';
 import { type Arg, bulkBytes } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';

@@ -2,8 +2,8 @@
 
 import { expect, it } from 'vitest';
 import type { ShardPort } from '../../../../src/acceptor/shards/shard-port.js';
-import { commandId } from '../../../../src/commands/table.js';
-import { MARK_SIZE, writeMark } from '../../../../src/message/commit.js';
+import { commandId } from '../../../../src/definitions/commands/table.js';
+import { MARK_SIZE, writeMark } from '../../../../src/rings/messages/commit.js';
 import { bytesOf } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';
 import { askStrings, names, stringsOf } from '../../../support/values.js';

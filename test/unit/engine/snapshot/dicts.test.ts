@@ -1,7 +1,7 @@
 /** Snapshots of hashes and sets that change meanwhile, and the memory that they keep. */
 import { expect, it } from 'vitest';
 import { SNAPSHOT_COMPLETE, SNAPSHOT_TOO_LARGE } from '../../../../src/engine/layout/snapshot.js';
-import type { Engine } from '../../../../src/wasm/engine.js';
+import type { Engine } from '../../../../src/shards/wasm/engine.js';
 import { dict, linesOf } from '../../../support/dicts.js';
 import { Random } from '../../../support/random.js';
 import type { Arg } from '../../../support/resp.js';

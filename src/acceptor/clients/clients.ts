@@ -1,0 +1,260 @@
+/** The client registry: admission, lookup, idle timeouts and output buffer limits. */
+
+import type { Logger } from '../../base/logger/index.js';
+import type { ClientSocket } from '../../base/socket/client-socket.js';
+import type { LiveConfig } from '../../definitions/config/index.js';
+import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
+import type { Users } from '../acl/users.js';
+import type { Connection } from '../connection/connection.js';
+import { exceedsOutputLimit } from '../connection/output-limit.js';
+import type { Steps } from '../scheduling/slices.js';
+import { Client, isLocal } from './client.js';
+import { idleSince, takenBy } from './idle.js';
+
+const PROTECTED =
+  'DENIED ringshard is running in protected mode because no password is set for the default user. In this mode ' +
+  'connections are only accepted from the loopback interface. To connect from elsewhere, set a password ' +
+  '(requirepass), or disable protected mode (protected-mode no), or bind to the loopback interface only.';
+
+export const TOO_MANY_CLIENTS = 'ERR max number of clients reached';
+/** Output buffer limit for unauthenticated clients, in bytes, as in Redis. */
+const UNAUTHENTICATED_OUTPUT_MAX = 1024;
+const FAILED_EVERY_MS = 10_000;
+
+export class Clients {
+  readonly #config: LiveConfig;
+  readonly #users: Users;
+  readonly #log: Logger;
+  readonly #now: () => number;
+  readonly #clients = new Map<Connection, Client>();
+  /** The server's own connections, which do not count towards `maxclients`. */
+  readonly #own = new Set<Connection>();
+  readonly #byId = new Map<number, Client>();
+  /** Clients with input, output or work in progress since the last check. The others cost the checks nothing. */
+  #active = new Set<Client>();
+  #checked: ReadonlySet<Client> = new Set();
+  /** No client has been idle since before this time. */
+  #idleSinceLeast = Number.NEGATIVE_INFINITY;
+  #nextId = 1;
+  #failedAt = Number.NEGATIVE_INFINITY;
+  /** Connections accepted and rejected since startup. */
+  accepted = 0;
+  rejected = 0;
+  /** Clients closed because they did not read their replies. */
+  outputLimitClosed = 0;
+  /** Clients that were closed for exceeding `client-query-buffer-limit`. */
+  inputLimitClosed = 0;
+  /** Clients closed because they were idle. */
+  idleClosed = 0;
+
+  constructor(config: LiveConfig, users: Users, log: Logger, now: () => number) {
+    this.#config = config;
+    this.#users = users;
+    this.#log = log;
+    this.#now = now;
+  }
+
+  get size(): number {
+    return this.#clients.size;
+  }
+
+  [Symbol.iterator](): IterableIterator<Client> {
+    return this.#clients.values();
+  }
+
+  get hasHadAny(): boolean {
+    return this.#nextId !== 1;
+  }
+
+  get #counted(): number {
+    return this.#clients.size - this.#own.size;
+  }
+
+  /** Returns the error to reject a new connection with, or undefined to accept it. */
+  refuse(socket: ClientSocket): string | undefined {
+    const { maxclients, protectedMode } = this.#config.current;
+    if (this.#counted >= maxclients) {
+      this.rejected++;
+      return TOO_MANY_CLIENTS;
+    }
+    if (protectedMode && this.#users.default.noPassword && !isLocal(socket)) {
+      this.rejected++;
+      return PROTECTED;
+    }
+    return undefined;
+  }
+
+  /** Whether `maxclients` is reached, including `comingIn` pending connections. If so, counts a rejection. */
+  isFull(comingIn: number): boolean {
+    const isFull = this.#counted + comingIn >= this.#config.current.maxclients;
+    if (isFull) this.rejected++;
+    return isFull;
+  }
+
+  /** Counts a failed accept on any protocol. The warning is rate-limited, because there may be many per second. */
+  failed(error: Error): void {
+    this.rejected++;
+    const now = this.#now();
+    if (now - this.#failedAt < FAILED_EVERY_MS) return;
+    this.#failedAt = now;
+    this.#log.warning(`Accepting a client connection: ${error.message}`, {
+      action: "if files have run out, raise 'ulimit -n' or LimitNOFILE",
+    });
+  }
+
+  /** The initial CONN_... flags of a connection record. */
+  flags(): number {
+    return this.#users.default.isOpen ? CONN_AUTHENTICATED : 0;
+  }
+
+  opened(connection: Connection, isOwn = false): void {
+    this.accepted++;
+    if (isOwn) this.#own.add(connection);
+    const client = new Client(this.#nextId++, connection, this.#now());
+    // Many users share the server's own connections.
+    client.mayBlock = !isOwn;
+    this.#clients.set(connection, client);
+    this.#byId.set(client.id, client);
+    this.#activate(connection);
+    if (connection.socket.inProcess !== true) this.markExternal(client);
+  }
+
+  markExternal(client: Client): void {
+    client.isExternal = true;
+    this.onExternal?.(client);
+  }
+
+  onExternal: ((client: Client) => void) | undefined;
+
+  readonly #activate = (connection: Connection): void => {
+    const client = this.#clients.get(connection);
+    if (client === undefined) return;
+    this.#active.add(client);
+    // No check has seen that it was blocked until now.
+    if (connection.isInCommand) client.idle.servedAt = this.#now();
+  };
+
+  /** The clients that the last `enforceLimits` found active. Some may have closed since. */
+  get checked(): Iterable<Client> {
+    return this.#checked;
+  }
+
+  /** Whether a connection is authenticated. */
+  isAuthenticated: (connection: Connection) => boolean = () => true;
+
+  /** Unregisters a closed connection. Idempotent. */
+  closed(connection: Connection): void {
+    const client = this.#clients.get(connection);
+    if (client === undefined) return;
+    client.isGone = true;
+    this.#clients.delete(connection);
+    this.#own.delete(connection);
+    this.#active.delete(client);
+    this.#byId.delete(client.id);
+    this.onClosed?.(client);
+  }
+
+  /** Called after a client is unregistered. */
+  onClosed: ((client: Client) => void) | undefined;
+
+  /** Closes and unregisters a client immediately. */
+  close(client: Client): void {
+    const { connection } = client;
+    client.isKilled = true;
+    // The socket reports its close later. No input may be framed meanwhile, because it would have no client.
+    connection.hold();
+    connection.beforeSend?.();
+    connection.socket.destroy();
+    this.closed(connection);
+  }
+
+  of(connection: Connection): Client {
+    return this.#clients.get(connection) as Client;
+  }
+
+  /** Like `of`, for a connection that may already be closed. */
+  find(connection: Connection | undefined): Client | undefined {
+    return connection === undefined ? undefined : this.#clients.get(connection);
+  }
+
+  byId(id: number): Client | undefined {
+    return this.#byId.get(id);
+  }
+
+  /** Closes clients that exceed the idle timeout or an output buffer limit. Called periodically. */
+  *enforceLimits(): Steps<void> {
+    const now = this.#now();
+    const active = this.#active;
+    this.#checked = active;
+    this.#active = new Set();
+    for (const client of active) {
+      const { connection, isGone } = client;
+      if (isGone) continue;
+      connection.onActive = this.#activate;
+      if (this.#exceedsOutputLimit(client, now)) this.#closeForOutputLimit(client);
+      else if (isWorking(connection)) connection.noteActivity();
+      this.#closeIfIdle(client, now);
+      yield;
+    }
+    yield* this.#closeIdle(now);
+  }
+
+  /** Visits all clients, but only once the longest idle one may have reached the timeout. */
+  *#closeIdle(now: number): Steps<void> {
+    const { timeout } = this.#config.current;
+    if (timeout === 0 || now - this.#idleSinceLeast <= timeout * 1000) return;
+    let least = now;
+    for (const client of this.#clients.values()) {
+      least = Math.min(least, this.#closeIfIdle(client, now));
+      yield;
+    }
+    this.#idleSinceLeast = least;
+  }
+
+  /** Returns since when the client is idle, or `now` if it cannot time out or is closed. */
+  #closeIfIdle(client: Client, now: number): number {
+    const { connection, isListening, isLink, isGone, idle } = client;
+    const { timeout } = this.#config.current;
+    if (timeout === 0 || connection.socket.inProcess || isListening || isLink || isGone) return now;
+    const since = idleSince(idle, connection, now);
+    if (now - since <= timeout * 1000) return since;
+    this.idleClosed++;
+    this.#disconnect(client, 'it was idle');
+    return now;
+  }
+
+  #disconnect(client: Client, reason: string): void {
+    this.#log.verbose('closing a client', { id: client.id, address: client.address, reason });
+    this.close(client);
+  }
+
+  /** Closes a subscriber or monitor that exceeds the hard pub/sub output limit. Called after sending it messages. */
+  checkPubSubLimit(connection: Connection): void {
+    const { hardBytes } = this.#config.current.clientOutputBufferLimit.pubsub;
+    if (hardBytes === 0 || connection.output.buffered <= hardBytes) return;
+    const client = this.#clients.get(connection);
+    if (client?.isListening) this.#closeForOutputLimit(client);
+  }
+
+  #closeForOutputLimit(client: Client): void {
+    this.outputLimitClosed++;
+    this.#disconnect(client, 'it does not read its replies');
+  }
+
+  #exceedsOutputLimit({ connection, isListening, replyBytes }: Client, now: number): boolean {
+    const { pubsub, normal } = this.#config.current.clientOutputBufferLimit;
+    const { output } = connection;
+    const { pending, buffered } = output;
+    // Querying the socket is the most expensive step here, so skip it when possible.
+    const taken = pending === 0 ? 0 : takenBy(connection);
+    if (buffered > UNAUTHENTICATED_OUTPUT_MAX && !this.isAuthenticated(connection)) return true;
+    const limit = isListening ? pubsub : normal;
+    if (limit.hardBytes > 0 && buffered + connection.heldBytes + replyBytes > limit.hardBytes) return true;
+    return exceedsOutputLimit(output, { pending, buffered, taken }, limit, now);
+  }
+}
+
+/** Whether its replies may grow or drain without further input or output. */
+function isWorking({ isBusy, isInCommand, isAsleep }: Connection): boolean {
+  return isBusy || (isInCommand && !isAsleep);
+}

@@ -1,0 +1,51 @@
+/**
+ * One client's invalidations that wait for replies. A single DEL may cause a million, so they are encoded on arrival and
+ * joined into chunks: releasing them then takes no work per key.
+ */
+
+import type { Answering, Connection } from '../../connection/connection.js';
+import { type BlockAllocator, LongText } from '../../connection/long-text.js';
+
+const CHUNK_BYTES = 8 * 1024;
+
+/** Consecutive messages that wait for the same reply. */
+interface Run {
+  readonly after: Answering;
+  /** The taker must send or drop them. */
+  chunks: LongText | undefined;
+  /** The messages that follow the chunks, as latin1. Never empty. */
+  recent: string;
+}
+
+export class InvalidationQueue {
+  readonly #runs: Run[] = [];
+  readonly #allocator: BlockAllocator;
+
+  constructor(allocator: BlockAllocator) {
+    this.#allocator = allocator;
+  }
+
+  add(message: string, after: Answering): void {
+    const run = this.#runs.at(-1);
+    if (run?.after !== after) {
+      this.#runs.push({ after, chunks: undefined, recent: message });
+      return;
+    }
+    if (run.recent.length >= CHUNK_BYTES) {
+      run.chunks ??= new LongText(this.#allocator);
+      run.chunks.add(Buffer.from(run.recent, 'latin1'));
+      run.recent = '';
+    }
+    run.recent += message;
+  }
+
+  /** Removes and returns the oldest run, if its reply has been sent. */
+  takeDue(connection: Connection): Run | undefined {
+    const [first] = this.#runs;
+    return first !== undefined && connection.hasAnswered(first.after) ? this.#runs.shift() : undefined;
+  }
+
+  drop(): void {
+    for (const { chunks } of this.#runs.splice(0)) chunks?.drop();
+  }
+}

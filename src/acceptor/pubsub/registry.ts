@@ -1,0 +1,141 @@
+/**
+ * The subscription registry, which fans a message out to its subscribers. A topic is a channel, a pattern or a shard
+ * channel. Each subscriber also lists its own topics, so that it can be removed from them on disconnect.
+ *
+ * Next: topics.ts, then resp-subscriber.ts, or http/channels for HTTP subscribers.
+ */
+
+import { matchesGlob } from '../../base/glob.js';
+import { atOnce, type Steps } from '../scheduling/slices.js';
+import { Delivery, type Name } from './delivery.js';
+import type { MessageRun } from './message-run.js';
+import type { Posts } from './posts.js';
+import { OwnTopics, type Receiver, Topics } from './topics.js';
+
+export type TopicKind = 'channel' | 'pattern' | 'shard';
+
+/** One subscriber's topics, in subscription order. */
+export class Subscriptions {
+  readonly channel = new OwnTopics();
+  readonly pattern = new OwnTopics();
+  readonly shard = new OwnTopics();
+
+  get size(): number {
+    return this.channel.size + this.pattern.size + this.shard.size;
+  }
+}
+
+/** A receiver of messages, usually a connection. */
+export interface Subscriber extends Receiver {
+  readonly subscriptions: Subscriptions;
+}
+
+/** The registry's interface for commands and other protocols. */
+export interface PubSub {
+  /** Returns false if already subscribed. */
+  subscribe(subscriber: Subscriber, kind: TopicKind, name: Name): boolean;
+  /** Returns false if not subscribed. */
+  unsubscribe(subscriber: Subscriber, kind: TopicKind, name: Name): boolean;
+  unsubscribeAll(subscriber: Subscriber): void;
+  /** Like `unsubscribeAll`, in slices. */
+  endAll(subscriber: Subscriber): Steps<void>;
+  /** Sends a byte range to a channel's subscribers. Returns the number of receivers. */
+  publish(channel: Name, from: Uint8Array, start: number, end: number): number;
+  /** Publishes a run of encoded messages. Returns undefined, sending nothing, if they must go one at a time. */
+  publishRun(channel: Name, run: MessageRun): number | undefined;
+  /** Like `publish`, for a shard channel. */
+  publishToShard(channel: Name, from: Uint8Array, start: number, end: number): number;
+  names(kind: TopicKind): IterableIterator<Name>;
+  count(kind: TopicKind): number;
+  subscribersOf(kind: TopicKind, name: Name): number;
+  /** What `publish` would return. */
+  receiversOf(channel: Name): number;
+}
+
+/** What can be asked about subscriptions. */
+export type Counts = Pick<PubSub, 'names' | 'count' | 'subscribersOf' | 'receiversOf'>;
+
+export class PubSubRegistry implements PubSub {
+  readonly #topics = { channel: new Topics(), pattern: new Topics(), shard: new Topics() } as const;
+  readonly #delivery: Delivery;
+
+  constructor(posts: Posts) {
+    this.#delivery = new Delivery(posts);
+  }
+
+  subscribe(subscriber: Subscriber, kind: TopicKind, name: Name): boolean {
+    const own = subscriber.subscriptions[kind];
+    if (own.has(name)) return false;
+    this.#topics[kind].add(subscriber, own, name);
+    return true;
+  }
+
+  unsubscribe(subscriber: Subscriber, kind: TopicKind, name: Name): boolean {
+    const own = subscriber.subscriptions[kind];
+    const link = this.#topics[kind].linkOf(own, name);
+    if (link !== 0) this.#topics[kind].remove(own, link);
+    return link !== 0;
+  }
+
+  unsubscribeAll(subscriber: Subscriber): void {
+    atOnce(this.endAll(subscriber));
+  }
+
+  *endAll(subscriber: Subscriber): Steps<void> {
+    for (const kind of ['channel', 'pattern', 'shard'] as const) {
+      const own = subscriber.subscriptions[kind];
+      while (own.size !== 0) {
+        this.#topics[kind].remove(own, own.firstLink);
+        yield;
+      }
+    }
+  }
+
+  publish(channel: Name, from: Uint8Array, start: number, end: number): number {
+    const { channel: channels, pattern: patterns } = this.#topics;
+    this.#delivery.setPayload(from, start, end);
+    const topic = channels.find(channel);
+    const direct = topic === 0 ? 0 : channels.deliver(topic, this.#delivery.as('message', channel));
+    return patterns.size === 0 ? direct : direct + patterns.sum(this.#deliverIfMatching, channel);
+  }
+
+  readonly #deliverIfMatching = (topic: number, pattern: Name, channel: Name): number => {
+    if (!matchesGlob(pattern, channel)) return 0;
+    return this.#topics.pattern.deliver(topic, this.#delivery.as('pmessage', channel, pattern));
+  };
+
+  publishRun(channel: Name, run: MessageRun): number | undefined {
+    const { channel: channels, pattern: patterns } = this.#topics;
+    if (patterns.size !== 0) return undefined;
+    const topic = channels.find(channel);
+    if (topic === 0) return 0;
+    return channels.takesSeveral(topic) ? channels.deliver(topic, this.#delivery.ofRun(run)) : undefined;
+  }
+
+  publishToShard(channel: Name, from: Uint8Array, start: number, end: number): number {
+    const topic = this.#topics.shard.find(channel);
+    if (topic === 0) return 0;
+    this.#delivery.setPayload(from, start, end);
+    return this.#topics.shard.deliver(topic, this.#delivery.as('smessage', channel));
+  }
+
+  names(kind: TopicKind): IterableIterator<Name> {
+    return this.#topics[kind].names();
+  }
+
+  count(kind: TopicKind): number {
+    return this.#topics[kind].size;
+  }
+
+  receiversOf(channel: Name): number {
+    const patterns = this.#topics.pattern;
+    const matching = (topic: number, pattern: Name) =>
+      matchesGlob(pattern, channel) ? patterns.subscribers(topic) : 0;
+    return this.subscribersOf('channel', channel) + patterns.sum(matching, channel);
+  }
+
+  subscribersOf(kind: TopicKind, name: Name): number {
+    const topics = this.#topics[kind];
+    return topics.subscribers(topics.find(name));
+  }
+}

@@ -1,0 +1,427 @@
+/**
+ * The acceptor's interface to the consensus thread. It wires up the log lane, local changes, eviction and broadcast,
+ * and handles control messages. To follow a replicated write, start at log-lane.ts. Committed transactions and the
+ * writes of scripts go from `take` to transactions/logged/logged-units.ts.
+ */
+
+import { type Command, commandByName } from '../../definitions/commands/table.js';
+import { TOO_SMALL } from '../../definitions/commands/texts/memory.js';
+import { longestString } from '../../definitions/config/index.js';
+import type { LaneMemory } from '../../rings/lane-memory.js';
+import type { TailAppender } from '../../rings/log-tail.js';
+import type {
+  AdminAction,
+  AdminOutcome,
+  ConsensusStatus,
+  FromConsensus,
+  Genesis,
+  LevelNext,
+  LogLine,
+  ToConsensus,
+  UnitsNext,
+  WaitResult,
+  WindowAction,
+  WindowNews,
+} from '../../rings/messages/consensus.js';
+import type { RunDone, RunLasts, RunWanted } from '../../rings/messages/leader-run.js';
+import { ENTRY_KIND, LOG_BATCHES, LOG_LOCAL } from '../../rings/messages/log-entry.js';
+import { ONLY_APPLIED } from '../../rings/messages/to-consensus.js';
+import { Failure } from '../../rings/messages/value.js';
+import type { Answer, CommandContext } from '../clients/handler.js';
+import type { RequestParts } from '../internal/parts.js';
+import type { Cut } from '../persistence.js';
+import type { PubSubParts } from '../pubsub/parts.js';
+import type { LimitParts } from '../shards/database-limits.js';
+import type { StatsParts } from '../stats/parts.js';
+import { Availability, type AvailabilityParts } from './availability.js';
+import { batchFailer } from './fail-batch.js';
+import type { LocalChangesOptions } from './local-changes.js';
+import { type ChangeOptions, LocalChanges } from './local-changes.js';
+import { LogEnd } from './log-end.js';
+import { LogLane } from './log-lane.js';
+import { Admission } from './memory/admission.js';
+import { Evictor } from './memory/evictor.js';
+import { Broadcast } from './peers/broadcast.js';
+import { answerCensus } from './peers/census.js';
+import { PeerQuestions } from './peers/peer-questions.js';
+import { noteRefused } from './refused-requests.js';
+
+type Parts = AvailabilityParts & RequestParts & LimitParts & PubSubParts & StatsParts;
+
+export interface ReplicationOptions {
+  readonly server: Parts;
+  readonly lane: LaneMemory;
+  /** Set if the consensus thread lends the end of the log. */
+  readonly tail: TailAppender | undefined;
+  readonly post: (message: ToConsensus) => void;
+  /** Runs local changes. */
+  readonly handler: LocalChangesOptions['handler'];
+  /** Runs transactions and scripts (transactions/logged). */
+  readonly units: {
+    readonly isIdle: boolean;
+    apply(next: UnitsNext, done: () => void): Promise<void>;
+    refuse(data: Uint8Array, error: string): void;
+    flush(): void;
+    takeWindow(news: WindowNews): void;
+    noteRunning(lasts: RunLasts): void;
+    readonly leader: { start(wanted: RunWanted): Promise<void>; cancel(): void };
+  };
+  /** Adopts the cluster's genesis. */
+  readonly genesis: (genesis: Genesis) => void;
+  /** Adopts a feature level. Returns false if this node cannot, in which case the server stops. */
+  readonly level: (level: number) => boolean;
+  readonly log: (line: LogLine) => void;
+  readonly cut: (args: readonly Uint8Array[]) => Promise<Cut>;
+  /** Stops the server after an unrecoverable error. */
+  readonly fatal: (reason: string) => void;
+}
+
+export class Replication {
+  readonly lane: LogLane;
+  readonly evictor: Evictor;
+  readonly admission: Admission;
+  readonly peers: PeerQuestions;
+  readonly availability: Availability;
+  readonly #broadcast: Broadcast;
+  readonly #changes: LocalChanges;
+  readonly #options: ReplicationOptions;
+  readonly #results = new Map<number, (result: unknown) => void>();
+  #nextNumber = 1;
+  /** The consensus thread's latest status report. */
+  status: ConsensusStatus | undefined;
+  /** 40 hexadecimal digits; '' before it is known. */
+  clusterId = '';
+  /** All entries that were committed at startup have been applied. */
+  isRecovered = false;
+  isHalted = false;
+  #onRecovered: (() => void)[] = [];
+  #onHeld: () => void = () => {};
+  /** Starts a snapshot on all shards at the same log index (snapshot/log-snapshots.ts). */
+  readonly cut: ReplicationOptions['cut'];
+
+  constructor(options: ReplicationOptions) {
+    const { server, lane, post } = options;
+    const { acceptor, dispatcher } = server;
+    this.#options = options;
+    this.cut = options.cut;
+    this.peers = new PeerQuestions(post);
+    this.lane = new LogLane({
+      engine: acceptor.engine,
+      ports: server.ports,
+      lane,
+      end: new LogEnd({ server, ports: server.ports, lane, tail: options.tail }),
+      commitsBatches: options.tail !== undefined && dispatcher.dispatch !== 'ring',
+      slices: server.slices,
+      now: server.now,
+      level: () => server.gate.level,
+      // In a partitioned cluster, an earlier request of the same read may have written here through another node.
+      arrivalOf: (connection) =>
+        connection === undefined || dispatcher.forwarding !== undefined ? ++acceptor.reads : connection.lastRead,
+      post,
+      admit: (bytes, count) => this.admission.admitArguments(bytes, count),
+      release: (bytes) => this.admission.release(bytes),
+      stringMax: () => longestString(server.config.current),
+      connection: (id) => acceptor.connections[id],
+      fail: batchFailer(dispatcher),
+      refused: (batches, error) => noteRefused(server.stats, batches, error),
+      holdUntilRoom: (connection) => dispatcher.holdUntilRoom(connection),
+      send: (port, batches) => dispatcher.sendShort(port, batches, true),
+      turn: dispatcher.turn,
+      runCommitted: dispatcher.runCommitted,
+      failInternal: (exchange, error) => server.internal.failExchange(exchange, error),
+    });
+    this.availability = new Availability(server, this.lane.reads, lane.pulse);
+    this.lane.proposals.flushUnits = () => options.units.flush();
+    this.evictor = new Evictor({
+      config: server.config,
+      ports: server.ports,
+      internal: server.internal,
+      gate: server.gate,
+      limits: server.databaseLimits,
+      intake: acceptor.intake,
+      lane: this.lane,
+      leads: () => this.isRecovered && this.status?.role === 'leader',
+      elapsed: server.elapsed,
+      budget: () => this.admission.budget,
+      onChecked: (usedBytes, lags) => this.admission.review(usedBytes, lags),
+    });
+    this.admission = new Admission({
+      server,
+      lane: this.lane,
+      peers: this.peers,
+      nodes: () => this.status?.peers.length || 1,
+      confirmed: () => this.confirmed(),
+      applied: async () => {
+        await this.#ask((number) => ({ type: 'wait', number, replicas: ONLY_APPLIED, timeoutMs: 0 }));
+        await this.lane.caughtUp();
+      },
+      checkMemory: () => this.evictor.check(),
+      // A local change runs once all earlier entries have been applied, so one that does nothing serves as a barrier.
+      barrier: () => {
+        dispatcher.turn();
+        return this.run(commandByName('ping') as Command, [], { database: 0, protocol: 2 });
+      },
+    });
+    this.#changes = new LocalChanges({
+      server,
+      admission: this.admission,
+      handler: options.handler,
+      propose: (data) => {
+        this.lane.proposals.sendEntry(data);
+        this.lane.proposals.publish();
+      },
+      caughtUp: () => this.lane.caughtUp(),
+      done: (index) => post({ type: 'local-done', index }),
+    });
+    this.#broadcast = new Broadcast((message) => {
+      // Messages would pile up for a thread that is stuck.
+      if (this.availability.stuckError === undefined) post(message);
+    });
+    if (server.config.current.clusterEnabled) {
+      server.publisher.forward = this.#broadcast.forward;
+      answerCensus(this.peers, server);
+    }
+  }
+
+  /** Routes writes through the log from now on. No write may be in flight. */
+  attach(): void {
+    const { dispatcher } = this.#options.server;
+    dispatcher.log = this.lane;
+    dispatcher.awaited.listen('log');
+    this.admission.review(0, false);
+  }
+
+  /** Undoes `attach`. No request may be waiting for the log. */
+  detach(): void {
+    const { dispatcher, gate } = this.#options.server;
+    this.evictor.stop();
+    this.admission.stop();
+    dispatcher.log = undefined;
+    dispatcher.awaited.listen('log', false);
+    gate.set({ isFull: false, isBroken: false, downError: undefined });
+  }
+
+  /** No further entry will be applied, so no client may wait for an eviction or a read index. */
+  halt(): void {
+    this.isHalted = true;
+    this.isRecovered = false;
+    this.evictor.stop();
+    this.admission.stop();
+    this.lane.reads.close(TOO_SMALL);
+  }
+
+  /** Whether nothing waits for the log and the shards have applied all of it. */
+  get isQuiet(): boolean {
+    const { lane, evictor } = this;
+    if (!this.#options.units.isIdle || !this.admission.isIdle) return false;
+    return lane.reads.isEmpty && lane.pause.isIdle && !evictor.isBusy && !lane.proposals.hasBacklog && lane.catchUp();
+  }
+
+  /** Replaces the previous log in the directory with this one. Resolves to an error text, or undefined. */
+  async succeed(): Promise<string | undefined> {
+    const { error } = await this.#ask<AdminOutcome>((number) => ({ type: 'succeed', number }));
+    return error;
+  }
+
+  /** Whether reads may start now, without a read index. */
+  get hasLease(): boolean {
+    return this.lane.hasLease();
+  }
+
+  /** Proposes a client's command as a local change. */
+  change(context: CommandContext, onProposed?: () => void): Promise<Answer> {
+    const { records } = this.#options.server.acceptor;
+    const { command, client, connection, frame } = context;
+    return this.run(command, frame ?? context.args, {
+      client,
+      bound: context.bound,
+      onProposed,
+      database: records.database(connection),
+      protocol: records.protocol(connection),
+    });
+  }
+
+  /** Like `change`, without a command context. `args` may be the address of a frame. */
+  run(command: Command, args: readonly Uint8Array[] | number, options: ChangeOptions): Promise<Answer> {
+    const { downError, writeRefusal } = this.#options.server.gate;
+    if (downError !== undefined) return Promise.resolve(new Failure(writeRefusal as string));
+    return this.#changes.propose(command, args, options);
+  }
+
+  /** A read barrier: resolves once reads are up to date. Rejects with an error for the client. */
+  confirmed(): Promise<void> {
+    return this.#barrier(true);
+  }
+
+  /** Like `confirmed`, for a client's read, which `cluster-allow-reads-when-down` lets pass on a node that is down. */
+  readable(): Promise<void> {
+    return this.#barrier(false);
+  }
+
+  async #barrier(isStrict: boolean): Promise<void> {
+    if ((this.hasLease || (!isStrict && this.lane.leased.coversAll())) && this.lane.reads.isEmpty) return;
+    const confirmed = this.lane.reads.wait(isStrict);
+    this.lane.proposals.publish();
+    await confirmed;
+  }
+
+  /** Resolves once `isRecovered` is true. */
+  recovered(): Promise<void> {
+    if (this.isRecovered) return Promise.resolve();
+    return new Promise((resolve) => this.#onRecovered.push(resolve));
+  }
+
+  /** Tells the consensus thread about a dry run. */
+  tell(news: WindowAction | RunDone | RunLasts): void {
+    this.#options.post(news);
+  }
+
+  /** Sends an administrative action to the consensus thread. */
+  administer(action: AdminAction): Promise<AdminOutcome> {
+    const error = this.availability.stuckError;
+    if (error !== undefined) return Promise.resolve({ error });
+    return this.#ask((number) => ({ ...action, type: 'admin', number }));
+  }
+
+  /** Takes a snapshot to compact the log. Resolves to an error text, or undefined. */
+  async snapshot(): Promise<string | undefined> {
+    const { error } = await this.#ask<AdminOutcome>((number) => ({ type: 'snapshot', number }));
+    return error;
+  }
+
+  /** Resolves once the consensus thread has stopped writing to a shard's memory. `shardMoved` resumes it. */
+  holdShard(shard: number): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onHeld = resolve;
+      this.#options.post({ type: 'hold-shard', shard });
+    });
+  }
+
+  shardMoved(shard: number, memory: WebAssembly.Memory): void {
+    this.#options.post({ type: 'shard-moved', shard, memory });
+  }
+
+  /** Waits for other nodes to replicate this node's writes so far, and reports how many have. */
+  wait(replicas: number, timeoutMs: number): Promise<WaitResult> {
+    return this.#ask((number) => ({ type: 'wait', number, replicas, timeoutMs }));
+  }
+
+  #ask<T>(request: (number: number) => ToConsensus): Promise<T> {
+    const number = this.#nextNumber++;
+    return new Promise((resolve) => {
+      this.#results.set(number, resolve as (result: unknown) => void);
+      this.#options.post(request(number));
+    });
+  }
+
+  #answer(number: number, result: unknown): void {
+    this.#results.get(number)?.(result);
+    this.#results.delete(number);
+  }
+
+  #noteLog(isBroken: boolean): void {
+    const { gate } = this.#options.server;
+    if (gate.isBroken !== isBroken) gate.set({ isBroken });
+  }
+
+  /** Adopts the cluster's genesis. Returns false if this node cannot. */
+  begin(genesis: Genesis): boolean {
+    this.clusterId = genesis.clusterId;
+    if (!this.#options.level(genesis.level)) return false;
+    this.#options.genesis(genesis);
+    return true;
+  }
+
+  /** Raises the feature level once the shards have run all earlier entries at the old one. */
+  async #raiseLevel({ index, level }: LevelNext): Promise<void> {
+    const { server, post, level: adopt } = this.#options;
+    await this.lane.caughtUp();
+    if (!adopt(level)) return;
+    server.log.notice('the feature level was raised', { to: level, index });
+    post({ type: 'local-done', index });
+  }
+
+  #failedToApply(error: Error): void {
+    this.#options.server.log.bug('an entry of the log could not be applied', error);
+    this.#options.fatal(error.message);
+  }
+
+  /** Handles a message from the consensus thread. */
+  take(message: FromConsensus): void {
+    const { post, fatal, log, units } = this.#options;
+    switch (message.type) {
+      case 'refused':
+        if (message.data[ENTRY_KIND] === LOG_LOCAL) this.#changes.refuse(message.data, message.error);
+        else if (message.data[ENTRY_KIND] === LOG_BATCHES) this.lane.refuse(message);
+        else units.refuse(message.data, message.error);
+        break;
+      case 'window':
+        units.takeWindow(message);
+        break;
+      case 'run':
+        units.leader.start(message).catch((error: Error) => this.#failedToApply(error));
+        break;
+      case 'run-cancelled':
+        units.leader.cancel();
+        break;
+      case 'run-lasts':
+        units.noteRunning(message);
+        break;
+      case 'local':
+        this.#changes.apply(message).catch((error: Error) => this.#failedToApply(error));
+        break;
+      case 'units':
+        this.lane
+          .caughtUp()
+          .then(() => units.apply(message, () => post({ type: 'local-done', index: message.index })))
+          .catch((error: Error) => this.#failedToApply(error));
+        break;
+      case 'reads':
+        this.lane.reads.allow(message);
+        break;
+      case 'paused':
+        this.#options.server.dispatcher.turn();
+        break;
+      case 'reads-refused':
+        this.lane.reads.refuse(message.number, message.error);
+        break;
+      case 'admin-result':
+      case 'wait-result':
+        this.#answer(message.number, message);
+        break;
+      case 'genesis':
+        if (this.begin(message.genesis)) post({ type: 'local-done', index: message.index });
+        break;
+      case 'level':
+        void this.#raiseLevel(message);
+        break;
+      case 'status':
+        this.status = message;
+        this.#noteLog(message.logError !== '');
+        this.availability.take(message);
+        this.admission.noteMembers(message);
+        break;
+      case 'recovered':
+        this.isRecovered = true;
+        for (const go of this.#onRecovered.splice(0)) go();
+        break;
+      case 'shard-held':
+        this.#onHeld();
+        break;
+      case 'published':
+        this.#broadcast.deliver(this.#options.server.pubsub, message);
+        break;
+      case 'peer-asks':
+      case 'peers-asked':
+      case 'peer-answers':
+        this.peers.take(message);
+        break;
+      case 'fatal':
+        fatal(message.reason);
+        break;
+      case 'log':
+        log(message);
+        break;
+    }
+  }
+}

@@ -1,0 +1,142 @@
+/** The status document of a partitioned cluster, as one node sees it. Used by GROUP STATUS, HTTP and the command line. */
+
+import { BINS } from '../../engine/layout/bins.js';
+import { hostPortText } from '../../rings/messages/client-address.js';
+import { hostAddressOf, isGuest } from '../../rings/messages/guest-address.js';
+import { DOWN_MS, type Gossip, type Heard, type Reach } from './gossip.js';
+import { gatheringOf } from './plan/drain.js';
+import { isSeating } from './plan/seats.js';
+import { nextStep } from './plan/steps.js';
+import { upGroups, type View } from './plan/view.js';
+import {
+  binsOf,
+  type ClusterMap,
+  databaseOfBin,
+  type Group,
+  type GroupId,
+  isDraining,
+  liveGroups,
+  memoryShareOf,
+  slotRanges,
+} from './protocol/map.js';
+import type { MoveReport } from './protocol/report.js';
+
+export interface GroupNodeDocument {
+  readonly name: string;
+  readonly clientAddress: string;
+  /** Absent without TLS. */
+  readonly tlsPort?: number;
+  readonly peerAddress: string;
+  readonly role: 'leader' | 'follower' | 'learner';
+  /** The node is at home in another group. */
+  readonly isGuest: boolean;
+  readonly isConnected: boolean;
+  /** It answers, but stores no entries. */
+  readonly isStalled: boolean;
+  readonly isDraining: boolean;
+  /** In log entries; null if it is not known. */
+  readonly lag: number | null;
+}
+
+export interface GroupDocument {
+  readonly id: GroupId;
+  readonly isUp: boolean;
+  readonly reach: Reach;
+  /** Whether this node has a report with the sizes below. They are 0 otherwise. */
+  readonly isMeasured: boolean;
+  /** It is the source or the target of a move that has not ended. */
+  readonly isMoving: boolean;
+  readonly nodes: readonly GroupNodeDocument[];
+  readonly bins: readonly number[];
+  /** Inclusive ranges of database 0. */
+  readonly slots: readonly (readonly [first: number, last: number])[];
+  /** The other databases that it has. */
+  readonly databases: readonly number[];
+  /** From the leader's last report. Each node of the group has all keys and bytes. */
+  readonly keys: number;
+  readonly bytes: number;
+  /** Its share of its leader's `maxmemory`: all of it, if it has all bins. */
+  readonly maxBytes: number;
+  readonly requestsPerSecond: number;
+}
+
+export interface GroupsDocument {
+  readonly cluster: string;
+  readonly replicas: number;
+  /** The reporting node's group. */
+  readonly group: GroupId;
+  readonly groups: readonly GroupDocument[];
+  /** Groups are getting or exchanging nodes. */
+  readonly isSeating: boolean;
+  /** Bins are on their way to one group, because there are no more nodes than copies. */
+  readonly isGathering: boolean;
+  /** Why this node's picture may be an old one, or ''. */
+  readonly doubt: string;
+  /** Running and recent moves, oldest first. */
+  readonly moves: readonly MoveReport[];
+}
+
+export interface GroupsPicture {
+  readonly map: ClusterMap;
+  readonly own: GroupId;
+  readonly gossip: Gossip;
+  readonly view: View;
+  readonly doubt: string;
+}
+
+export function groupsDocument({ map, own, gossip, view, doubt }: GroupsPicture, now: number): GroupsDocument {
+  const groups = liveGroups(map);
+  const reachOf = (id: GroupId): Reach => {
+    const reach = gossip.reachOf(id);
+    return doubt === '' || reach === 'up' ? reach : 'unknown';
+  };
+  return {
+    cluster: map.cluster,
+    replicas: map.replicas,
+    group: own,
+    groups: groups.map((group) => groupDocument(map, group, gossip.heardOf(group.id), reachOf(group.id), now)),
+    isSeating: isSeating(view) || upGroups(view).some((group) => nextStep(view, group) !== undefined),
+    isGathering: gatheringOf(view) !== undefined,
+    doubt,
+    moves: groups.flatMap(({ id }) => gossip.heardOf(id).report?.moves ?? []).sort((a, b) => a.startMs - b.startMs),
+  };
+}
+
+function groupDocument(map: ClusterMap, group: Group, { report, at }: Heard, reach: Reach, now: number): GroupDocument {
+  const bins = binsOf(map, group.id);
+  const maxmemory = report?.maxBytes ?? 0;
+  const isUp = now - at < DOWN_MS;
+  const sum = (field: 'keys' | 'bytes' | 'requests'): number =>
+    (report?.bins ?? []).reduce((total, load) => total + (bins.includes(load.bin) ? load[field] : 0), 0);
+  const nodes = group.nodes.map((node): GroupNodeDocument => {
+    const { name, address, peerAddress, isVoter } = node;
+    const seen = report?.nodes.find((one) => one.name === name);
+    return {
+      name,
+      clientAddress: hostPortText({ host: address.host, port: address.port || address.tlsPort }),
+      ...(address.tlsPort === 0 ? {} : { tlsPort: address.tlsPort }),
+      peerAddress: hostAddressOf(peerAddress),
+      role: name === group.leader ? 'leader' : isVoter ? 'follower' : 'learner',
+      isGuest: isGuest(node),
+      isConnected: isUp && (seen?.silentMs ?? 0) === 0,
+      isStalled: isUp && seen?.isStalled === true,
+      isDraining: isDraining(map, group, node),
+      lag: seen?.lag ?? null,
+    };
+  });
+  return {
+    id: group.id,
+    isUp,
+    reach,
+    isMeasured: report !== undefined && (report.bins.length !== 0 || bins.length === 0),
+    isMoving: report !== undefined && (report.isExporting || report.isImporting),
+    nodes,
+    bins,
+    slots: slotRanges(bins),
+    databases: bins.map(databaseOfBin).filter((database) => database !== 0),
+    keys: sum('keys'),
+    bytes: sum('bytes'),
+    maxBytes: bins.length === BINS ? maxmemory : memoryShareOf(map, group, maxmemory),
+    requestsPerSecond: sum('requests'),
+  };
+}

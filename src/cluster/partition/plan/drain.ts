@@ -1,0 +1,93 @@
+/** Where bins go when the cluster shrinks, and whether it can do without a node. */
+import { humanBytes } from '../../../base/human-bytes.js';
+import { residentsOf } from '../protocol/map.js';
+import { FILL_LIMIT } from './choose.js';
+import { allowsGuests, hasRoom, hostsOf } from './hosts.js';
+import {
+  type GroupView,
+  hasData,
+  isComplete,
+  isOrphan,
+  lists,
+  nodeCount,
+  staying,
+  stayingResidents,
+  upGroups,
+  type View,
+} from './view.js';
+
+/** Keys are gathered only up to this part of `maxmemory`, because the nodes have the keys of a move twice. */
+const GATHER_FILL = 0.75;
+
+export interface Evacuation {
+  readonly sources: readonly GroupView[];
+  readonly targets: readonly GroupView[];
+}
+
+/** A target may still list a node that leaves: its replacement may need the memory that the orphan gives up. */
+export function evacuationOf(view: View): Evacuation {
+  const groups = nodeCount(view) < view.replicas ? [] : upGroups(view);
+  const isFit = ({ nodes }: GroupView): boolean =>
+    nodes.filter(({ isVoter, isWorking, isLeaving }) => isVoter && (isWorking || isLeaving)).length >= view.replicas;
+  return {
+    sources: groups.filter((group) => isOrphan(group) && hasData(group)),
+    targets: groups.filter((group) => !isOrphan(group) && isFit(group)),
+  };
+}
+
+/**
+ * With no more nodes than copies, every node has all keys anyway. They then go to the group that has the most bins, so
+ * that clients may mix them again. Undefined if there is nothing to gather, or no memory for it.
+ */
+export function gatheringOf(view: View): Evacuation | undefined {
+  const [target, ...sources] = view.groups.filter(hasData).sort((a, b) => b.bins.length - a.bins.length);
+  if (target === undefined || sources.length === 0 || !view.isAutomatic || nodeCount(view) > view.replicas)
+    return undefined;
+  const bytes = sources.reduce((sum, group) => sum + group.bytes, target.bytes);
+  const fits = bytes <= GATHER_FILL * (target.report?.maxBytes || Number.POSITIVE_INFINITY);
+  return fits && [target, ...sources].every((group) => isComplete(view, group))
+    ? { sources, targets: [target] }
+    : undefined;
+}
+
+/** Returns why the node can't be drained now, if so. `isReplaced`: a new node will come, so others need no room. */
+export function drainRefusal(view: View, name: string, isReplaced = false): string | undefined {
+  const position = view.groups.findIndex((group) => residentsOf(group).some((node) => node.name === name));
+  if (position < 0) return `there is no node ${name}`;
+  const leaderless = view.groups.find((group) => lists(group, name) && group.report === undefined);
+  if (leaderless !== undefined) return `group ${leaderless.id} of node ${name} has no leader`;
+  if (isReplaced) return undefined;
+  const groups = view.groups.map((group) => ({
+    ...group,
+    nodes: group.nodes.map((node) => (node.name === name ? { ...node, isLeaving: true } : node)),
+  }));
+  const after = { ...view, groups };
+  if (groups.flatMap(stayingResidents).filter(({ isWorking }) => isWorking).length < view.replicas)
+    return `too few nodes would be left: each key needs ${view.replicas === 1 ? 'a node' : `${view.replicas} nodes`} in working order. To wait for a new node that takes its place, add --replace`;
+  const isShort = (group: GroupView): boolean => hasData(group) && staying(group).length < view.replicas;
+  const home = groups[position] as GroupView;
+  if (!groups.some(isShort) && !(isOrphan(home) && hasData(home))) return undefined;
+  if (view.replicas > 1 && !allowsGuests(view))
+    return 'no other node can take its place until all groups answer and have the newest feature level';
+  return isOrphan(home) ? whyNoEvacuation(after) : whyNoGuest(after, home);
+}
+
+function whyNoEvacuation(view: View): string | undefined {
+  const groups = upGroups(view);
+  const bytes = groups.filter(isOrphan).reduce((sum, group) => sum + group.bytes, 0);
+  const room = groups.filter((group) => !isOrphan(group)).reduce((sum, group) => sum + roomOf(group), 0);
+  return bytes <= room
+    ? undefined
+    : `too little memory would be left: ${humanBytes(bytes)} must move, and the other groups have room for ${humanBytes(room)}`;
+}
+
+function whyNoGuest(view: View, home: GroupView): string | undefined {
+  const isHelped = hostsOf(view).some((host) => !lists(home, host.name) && hasRoom(host, home));
+  return isHelped || staying(home).length >= view.replicas
+    ? undefined
+    : `too little memory would be left: no other node has room for the ${humanBytes(home.bytes)} of group ${home.id}`;
+}
+
+function roomOf({ bytes, maxBytes }: GroupView): number {
+  return Math.max(0, Math.floor(FILL_LIMIT * (maxBytes || Number.POSITIVE_INFINITY)) - bytes);
+}

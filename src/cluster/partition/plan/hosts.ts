@@ -1,0 +1,52 @@
+/** The nodes that could take a guest, and what each of them holds. */
+import { isGuest } from '../../../rings/messages/guest-address.js';
+import { type GroupView, isOrphan, lists, staying, stayingResidents, upGroups, type View } from './view.js';
+
+/** Sizes are estimates, and the groups of a full cache take all of a node's memory between them. */
+const OVERFILL = 1.1;
+
+export interface Host {
+  readonly name: string;
+  readonly peerAddress: string;
+  /** Its `maxmemory`. */
+  readonly maxBytes: number;
+  /** The number of its groups, without orphans. The aim is `replicas` for every node. */
+  seats: number;
+  /** Of all its groups. */
+  bytes: number;
+  /** The members that its own group lacks. */
+  readonly lacking: number;
+}
+
+/** Whether the cluster may have guests. A node of an earlier release would take a guest for a node of its own. */
+export function allowsGuests(view: View): boolean {
+  const hasGuests = view.groups.some(({ nodes }) => nodes.some(isGuest));
+  return hasGuests || view.groups.every(({ report }) => report?.knowsGuests === true);
+}
+
+export function hostsOf(view: View): Host[] {
+  const homes = allowsGuests(view) ? upGroups(view).filter(({ report }) => report?.knowsGuests === true) : [];
+  return homes.flatMap((home) =>
+    stayingResidents(home).flatMap(({ name, peerAddress, isWorking }) => {
+      const groups = view.groups.filter((group) => lists(group, name));
+      const seats = groups.filter((group) => !isOrphan(group)).length;
+      const bytes = groups.reduce((sum, group) => sum + group.bytes, 0);
+      const lacking = view.replicas - staying(home).length;
+      return isWorking ? [{ name, peerAddress, maxBytes: home.report?.maxBytes ?? 0, seats, bytes, lacking }] : [];
+    }),
+  );
+}
+
+export function hasRoom({ bytes, maxBytes }: Host, group: GroupView): boolean {
+  return group.bins.length === 0 || bytes + group.bytes <= OVERFILL * (maxBytes || Number.POSITIVE_INFINITY);
+}
+
+/**
+ * The hosts that could join a group now, those with the fewest seats first. Among these come first the ones whose own
+ * group has yet to choose: otherwise that group may be left with only its own node free.
+ */
+export function freeHosts({ replicas }: View, hosts: readonly Host[], group: GroupView): Host[] {
+  return hosts
+    .filter((host) => host.seats < replicas && !lists(group, host.name) && hasRoom(host, group))
+    .sort((a, b) => a.seats - b.seats || b.lacking - a.lacking || a.bytes - b.bytes);
+}

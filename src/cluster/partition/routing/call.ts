@@ -1,0 +1,108 @@
+/** A forwarded request that the acceptor awaits: one request, or several of which only the last reply matters. */
+
+import { RequestWriter, type Word } from '../../../acceptor/clients/in-process/request-writer.js';
+import type { Connection } from '../../../acceptor/connection/connection.js';
+import type { Steps } from '../../../acceptor/scheduling/slices.js';
+import { Failure } from '../../../rings/messages/value.js';
+import { copyOf } from '../../../shards/wasm/copy.js';
+import { type Forwarded, GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
+
+const WORDS_PER_STEP = 128;
+
+/** A reply as it was received, or why there is none. */
+export type Received = readonly Buffer[] | Failure;
+
+export interface CallOptions {
+  readonly writes: boolean;
+  readonly isPatient?: boolean;
+  /** The number of requests. */
+  readonly count?: number;
+}
+
+export class Call implements Forwarded {
+  readonly sender: Connection;
+  readonly writes: boolean;
+  readonly isPatient: boolean;
+  /** The last reply. */
+  readonly reply: Promise<Received>;
+  tries = 0;
+  readonly #requests: readonly Uint8Array[];
+  readonly #count: number;
+  #left: number;
+  #pieces: Buffer[] = [];
+  #resolve: (reply: Received) => void = () => {};
+
+  constructor(
+    sender: Connection,
+    requests: readonly Uint8Array[],
+    { writes, isPatient = false, count = 1 }: CallOptions,
+  ) {
+    this.sender = sender;
+    this.writes = writes;
+    this.isPatient = isPatient;
+    this.#requests = requests;
+    this.#count = count;
+    this.#left = count;
+    this.reply = new Promise((resolve) => {
+      this.#resolve = resolve;
+    });
+  }
+
+  get isDone(): boolean {
+    return this.#left === 0;
+  }
+
+  rewind(): readonly Uint8Array[] {
+    this.#left = this.#count;
+    this.#pieces = [];
+    return this.#requests;
+  }
+
+  take(piece: Buffer): void {
+    if (this.#left === 1) this.#pieces.push(copyOf(piece, 0, piece.length));
+  }
+
+  answer(bytes: Buffer, start: number, end: number): void {
+    if (--this.#left === 0) this.#resolve([...this.#pieces, copyOf(bytes, start, end)]);
+  }
+
+  flush(): void {}
+
+  fail(): void {
+    this.#left = 0;
+    this.#resolve(new Failure(this.writes && this.tries !== 0 ? UNKNOWN_OUTCOME : GROUP_DOWN));
+  }
+}
+
+/** A command's full name, such as `xgroup|create`, and its arguments. */
+export type Words = readonly [name: string, args: readonly Word[]];
+
+/**
+ * The chunks of the request that is being encoded. All calls share them, because a writer per request would cost more
+ * than the rest of a short one. They are empty at every yield.
+ */
+const written: Uint8Array[] = [];
+const writer = new RequestWriter((chunk) => written.push(chunk));
+
+function takeWritten(): Uint8Array[] {
+  writer.flush();
+  return written.splice(0);
+}
+
+export function* encodeRequests(requests: Iterable<Words>): Steps<Uint8Array[]> {
+  const chunks: Uint8Array[] = [];
+  let words = 0;
+  for (const [name, args] of requests) {
+    const names = name.split('|');
+    writer.begin(names.length + args.length);
+    for (const word of names) writer.word(word);
+    for (const arg of args) {
+      writer.word(arg);
+      if (++words % WORDS_PER_STEP !== 0) continue;
+      chunks.push(...takeWritten());
+      yield;
+    }
+    chunks.push(...takeWritten());
+  }
+  return chunks;
+}

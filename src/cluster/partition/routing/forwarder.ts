@@ -1,0 +1,146 @@
+/**
+ * Sends the requests that the framer has set aside for other groups (engine/wire/forward.ts) over the shared relays, and
+ * passes their replies to their exchanges.
+ *
+ * Forwarded replies are copies, which occupy memory until the client reads them. So a client has a window of requests
+ * in flight, which follows the size of its replies.
+ *
+ * Next: relays.ts chooses the relay.ts that sends each bundle. Replies return to `deliver`, and go through
+ * `deliverRemote` in acceptor/turn/dispatcher.ts to the connection.
+ */
+
+import { type Connection, memcachedError } from '../../../acceptor/connection/connection.js';
+import type { Exchange, Part } from '../../../acceptor/connection/exchange.js';
+import type { RequestParts } from '../../../acceptor/internal/parts.js';
+import type { Forwarding } from '../../../acceptor/turn/forwarding.js';
+import { SHARDS_MAX } from '../../../engine/layout/placement.js';
+import { BUNDLE_COUNT, BUNDLE_ROUTE, ROUTES_BUNDLE, ROUTES_WINDOW } from '../../../engine/layout/routes.js';
+import { bufferOver } from '../../../shards/wasm/buffer-over.js';
+import { copyOf } from '../../../shards/wasm/copy.js';
+import { Bundle, type BundleHost } from './bundle.js';
+import { GROUP_DOWN, UNKNOWN_OUTCOME } from './forwarded.js';
+import { encodeBundle, errorAmidValues, MARK_CONTINUES, trimReply } from './memcached-requests.js';
+import type { Relays } from './relays.js';
+import type { RouteTable } from './route-table.js';
+import { WholeBundle } from './whole-bundle.js';
+
+const NOTHING = Buffer.alloc(0);
+
+/** A bundle of memcached requests (memcached-requests.ts). */
+export class MemcachedBundle extends Bundle {
+  protocol = 0;
+  /** Ends the client's connection: an error amid the values of a `get` or quiet requests could not be told apart. */
+  failure: string | undefined;
+  #pieces: Buffer[] = [];
+
+  override rewind(): string {
+    this.#pieces = [];
+    return super.rewind();
+  }
+
+  override take(piece: Buffer): void {
+    this.#pieces.push(copyOf(piece, 0, piece.length));
+  }
+
+  override answer(bytes: Buffer, start: number, end: number): void {
+    const last = bytes.subarray(start, end);
+    const whole = this.#pieces.length === 0 ? last : Buffer.concat([...this.#pieces.splice(0), last]);
+    const isContinued = (this.markOf(this.answered) & MARK_CONTINUES) !== 0;
+    const reply = trimReply(whole, this.protocol, isContinued);
+    if (isContinued) this.failure ??= errorAmidValues(reply);
+    super.answer(reply, 0, reply.length);
+  }
+
+  override fail(): void {
+    this.failure = this.tries !== 0 && this.writes ? UNKNOWN_OUTCOME : GROUP_DOWN;
+    while (!this.isDone) super.answer(NOTHING, 0, 0);
+    this.flush();
+  }
+}
+
+const WINDOW_MAX = 2048;
+/** Roughly the bytes of replies that a window should bring. */
+const WINDOW_BYTES = 4 * 1024 ** 2;
+/** A client is closed if its replies are so much larger than expected that this many bytes wait for it. */
+const BUFFERED_MAX = 1024 ** 3;
+
+export class Forwarder implements Forwarding, BundleHost {
+  readonly #server: RequestParts;
+  readonly #table: RouteTable;
+  readonly #relays: Relays;
+  /** The acceptor's memory. */
+  readonly #memory: Buffer;
+
+  constructor(server: RequestParts, table: RouteTable, relays: Relays) {
+    this.#server = server;
+    this.#table = table;
+    this.#relays = relays;
+    const { bytes } = server.acceptor.engine;
+    this.#memory = bufferOver(bytes);
+  }
+
+  prepare({ forwardWindow, forwarded }: Connection): void {
+    const at = (this.#table.address + ROUTES_WINDOW) >>> 2;
+    this.#server.acceptor.engine.unsigned[at] = Math.max(forwardWindow - forwarded, 1);
+  }
+
+  take(connection: Connection): number {
+    const { exports, unsigned } = this.#server.acceptor.engine;
+    const start = this.#table.address + ROUTES_BUNDLE;
+    let bundles = 0;
+    for (let size = exports.takeForwarded(); size !== 0; size = exports.takeForwarded()) {
+      const bundle = this.#bundle(connection, SHARDS_MAX + bundles++, start, start + size);
+      const group = this.#table.ownerOf(unsigned[(start + BUNDLE_ROUTE) >>> 2] as number);
+      connection.forwarded += bundle.count;
+      this.#relays.shared(group, connection).send(bundle);
+    }
+    if (bundles !== 0 && connection.forwarded >= connection.forwardWindow) {
+      connection.forwardWindow = Math.min(2 * connection.forwardWindow, WINDOW_MAX);
+      holdForReplies(connection);
+    }
+    return bundles;
+  }
+
+  #bundle(connection: Connection, source: number, start: number, end: number): Bundle {
+    const { engine, records } = this.#server.acceptor;
+    const exchange = engine.exports.exchangeOpened() >>> 0;
+    if (!connection.isMemcached) {
+      const isWhole = engine.unsigned[(start + BUNDLE_COUNT) >>> 2] === engine.exports.replyCount();
+      const text = this.#memory.toString('latin1', start, end);
+      return new (isWhole ? WholeBundle : Bundle)(this, connection, exchange, source, text);
+    }
+    const text = encodeBundle(this.#memory.subarray(start, end)).toString('latin1');
+    const bundle = new MemcachedBundle(this, connection, exchange, source, text);
+    bundle.protocol = records.protocol(connection);
+    return bundle;
+  }
+
+  deliver(bundle: Bundle, part: Part, count: number): void {
+    const { dispatcher } = this.#server;
+    const { sender } = bundle;
+    // A bundle can fail before the turn that opens its exchange.
+    if (sender.staged !== 0 && sender.find(bundle.exchange) === undefined) dispatcher.turn();
+    const exchange = sender.find(bundle.exchange) as Exchange;
+    const isLast = bundle.isDone && count !== 0;
+    if (bundle instanceof MemcachedBundle && bundle.failure !== undefined)
+      exchange.failure = memcachedError(Buffer.from(`-${bundle.failure}\r\n`));
+    if (isLast && bundle.replyBytes * sender.forwardWindow > WINDOW_BYTES * bundle.count)
+      sender.forwardWindow = Math.ceil((WINDOW_BYTES * bundle.count) / bundle.replyBytes);
+    if (part.isOwn === true && sender.heldBytes + sender.output.buffered > BUFFERED_MAX) sender.socket.destroy();
+    sender.forwarded -= count;
+    if (sender.forwarded === 0) this.#relays.noteAnswered(sender);
+    dispatcher.deliverRemote(sender, exchange, part, count, isLast);
+  }
+
+  /** Call when requests may take another way than before: no client's next request must overtake its earlier ones. */
+  fence(): void {
+    for (const connection of this.#server.acceptor.connections) {
+      if (connection !== undefined && connection.forwarded !== 0) holdForReplies(connection);
+    }
+  }
+}
+
+function holdForReplies(connection: Connection): void {
+  if (!connection.awaitsForwarded) connection.hold();
+  connection.awaitsForwarded = true;
+}

@@ -1,0 +1,239 @@
+/**
+ * This node's relays (relay.ts): its connections that carry clients' requests to other groups. Clients with the same
+ * database, protocol and hop count share one for each group. A request that may take long gets one for itself.
+ * While a client's script or transaction is in flight, all its requests take such relays, which keeps them in order.
+ */
+import type { Socket } from 'node:net';
+import type { User } from '../../../acceptor/acl/user.js';
+import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
+import type { Connection } from '../../../acceptor/connection/connection.js';
+import type { ConnectionRecords } from '../../../acceptor/connection/connection-records.js';
+import type { Environment } from '../../../acceptor/environment.js';
+import type { Links } from '../links/links.js';
+import { type ClusterMap, findGroup, type GroupId, type GroupNode } from '../protocol/map.js';
+import { Relay } from './relay.js';
+
+/** A spare relay is closed after this long. */
+const SPARE_MS = 10_000;
+
+export interface RelaysOptions extends Pick<Environment, 'config' | 'elapsed'> {
+  readonly links: Links;
+  readonly records: ConnectionRecords;
+  /** Shared relays were replaced. What a client sends next could overtake what it has sent before. */
+  readonly onReplaced: () => void;
+}
+
+export interface ExclusiveRelay {
+  readonly relay: Relay;
+  /** Keeps the relay for other requests, unless it is pinned or closed. */
+  readonly end: () => void;
+  /** Whether the client still has the protocol, database and rights that the relay was opened with. */
+  readonly fits: () => boolean;
+}
+
+/** What this node has open to one group. */
+interface Destination {
+  readonly shared: Map<number, Relay>;
+  /** By the settings of the link, newest last. */
+  spare: Map<string, { readonly relay: Relay; readonly since: number }[]>;
+  /** The group's leader and nodes as text, to notice a change. */
+  nodes: string;
+  /** No node could be reached. Requests fail at once, until a probe succeeds. */
+  isDown: boolean;
+  isProbing: boolean;
+}
+
+export class Relays {
+  readonly #options: RelaysOptions;
+  readonly #destinations = new Map<GroupId, Destination>();
+  readonly #all = new Set<Relay>();
+  readonly #nodes = new WeakMap<Socket, GroupNode>();
+  /** The clients that have relays of their own, until all their forwarded requests are answered. */
+  readonly #own = new Map<Connection, Map<GroupId, ExclusiveRelay>>();
+  #map: ClusterMap | undefined;
+
+  constructor(options: RelaysOptions) {
+    this.#options = options;
+  }
+
+  /** Whether a request on `own` would follow the client's requests in flight, and have its present rights. */
+  mayOwn(sender: Connection): boolean {
+    const own = this.#own.get(sender);
+    return own === undefined ? sender.forwarded === 0 : [...own.values()].every(({ fits }) => fits());
+  }
+
+  /** The caller must count its request in `Connection.forwarded`. */
+  own(group: GroupId, sender: Connection): Relay {
+    const own = this.#own.get(sender) ?? new Map<GroupId, ExclusiveRelay>();
+    const exclusive = own.get(group) ?? this.exclusive(group, sender, sender.user);
+    this.#own.set(sender, own.set(group, exclusive));
+    return exclusive.relay;
+  }
+
+  /** Call when the client has no forwarded request left. */
+  noteAnswered(sender: Connection): void {
+    if (this.#own.size !== 0) {
+      for (const { end } of this.#own.get(sender)?.values() ?? []) end();
+      this.#own.delete(sender);
+    }
+    if (!sender.awaitsForwarded) return;
+    sender.awaitsForwarded = false;
+    sender.release();
+  }
+
+  shared(group: GroupId, sender: Connection): Relay {
+    if (this.#own.size !== 0 && this.#own.has(sender)) return this.own(group, sender);
+    const { records } = this.#options;
+    const { shared } = this.#destination(group);
+    const key = (records.database(sender) << 16) | (records.protocol(sender) << 8) | sender.hops;
+    const known = shared.get(key);
+    if (known !== undefined) return known;
+    const relay: Relay = this.#open(group, this.#settings(sender), () => {
+      if (shared.get(key) !== relay) return;
+      shared.delete(key);
+      relay.retire();
+      this.#options.onReplaced();
+    });
+    shared.set(key, relay);
+    return relay;
+  }
+
+  /** With `user`, the other node applies that user's rules, also to what a script does. */
+  exclusive(group: GroupId, sender: Connection, user?: User): ExclusiveRelay {
+    const settings = [...this.#settings(sender), ...rulesOf(user)];
+    const key = settings.join(' ');
+    const { spare } = this.#destination(group);
+    const relay = spare.get(key)?.pop()?.relay ?? this.#open(group, settings);
+    const end = (): void => {
+      if (!relay.isReusable || this.#destination(group).spare !== spare) relay.retire();
+      else
+        spare
+          .set(key, spare.get(key) ?? [])
+          .get(key)
+          ?.push({ relay, since: this.#options.elapsed() });
+    };
+    return { relay, end, fits: () => [...this.#settings(sender), ...rulesOf(sender.user)].join(' ') === key };
+  }
+
+  /** The arguments of GROUP LINK after the cluster. */
+  #settings(sender: Connection): Word[] {
+    const { records } = this.#options;
+    return [records.protocol(sender), records.database(sender), sender.hops + 1];
+  }
+
+  #destination(group: GroupId): Destination {
+    const known = this.#destinations.get(group);
+    if (known !== undefined) return known;
+    const added = {
+      shared: new Map(),
+      spare: new Map(),
+      nodes: this.#nodesText(group),
+      isDown: false,
+      isProbing: false,
+    };
+    this.#destinations.set(group, added);
+    return added;
+  }
+
+  #nodesText(id: GroupId): string {
+    const group = this.#map && findGroup(this.#map, id);
+    return JSON.stringify([group?.leader, group?.nodes.map(({ address }) => address)]);
+  }
+
+  #open(group: GroupId, settings: readonly Word[], onLongReply?: () => void): Relay {
+    const relay = new Relay({
+      elapsed: this.#options.elapsed,
+      protocol: settings[0] as number,
+      connect: async () => (this.#destination(group).isDown ? undefined : this.#connect(group, settings)),
+      ...(onLongReply && { onLongReply }),
+    });
+    this.#all.add(relay);
+    return relay;
+  }
+
+  async #connect(group: GroupId, settings: readonly Word[]): Promise<Socket | undefined> {
+    const { links } = this.#options;
+    let isUp = false;
+    for (const node of links.nodesOf(group)) {
+      try {
+        const socket = await links.dial(links.addressOf(node), settings, true);
+        this.#nodes.set(socket, node);
+        this.#destination(group).isDown = false;
+        return socket;
+      } catch (error) {
+        // A node that refuses these settings, such as the database, still serves other clients.
+        if ((error as Error).message.includes(': ERR ')) isUp = true;
+        else links.noteFailure(node);
+      }
+    }
+    this.#destination(group).isDown = !isUp;
+    return undefined;
+  }
+
+  /** Replaces the relays to groups whose leader or nodes have changed. */
+  follow(map: ClusterMap): void {
+    this.#map = map;
+    for (const [group, destination] of this.#destinations) {
+      const nodes = this.#nodesText(group);
+      if (nodes === destination.nodes) continue;
+      const spare = [...destination.spare.values()].flat().map(({ relay }) => relay);
+      for (const relay of [...destination.shared.values(), ...spare]) relay.retire();
+      destination.shared.clear();
+      Object.assign(destination, { nodes, spare: new Map(), isDown: false });
+      this.#options.onReplaced();
+      this.#checkWaiting();
+    }
+  }
+
+  /** A node that hangs would keep its waiting clients for ever, though its group has gone on without it. */
+  #checkWaiting(): void {
+    const { links } = this.#options;
+    const probes = new Map<string, Promise<unknown>>();
+    for (const { waitingSocket: socket } of this.#all) {
+      const node = socket && this.#nodes.get(socket);
+      if (node === undefined) continue;
+      const probe = probes.get(node.peerAddress) ?? links.dial(links.addressOf(node)).then((other) => other.destroy());
+      probes.set(node.peerAddress, probe);
+      probe.catch(() => socket?.destroy());
+    }
+  }
+
+  /** Called periodically. */
+  review(): void {
+    const { config, elapsed, links } = this.#options;
+    const now = elapsed();
+    for (const relay of this.#all) {
+      if (relay.isClosed && relay.isIdle) this.#all.delete(relay);
+      // The other node may wait once for a bin and once for its log before it gives up.
+      const socket = relay.silentSocket(now, 2 * config.current.clusterWriteTimeout + 500);
+      if (socket === undefined) continue;
+      links.noteFailure(this.#nodes.get(socket) as GroupNode);
+      socket.destroy();
+    }
+    for (const [group, destination] of this.#destinations) {
+      for (const [key, list] of destination.spare) {
+        while (list[0] !== undefined && now - list[0].since > SPARE_MS) list.shift()?.relay.close();
+        if (list.length === 0) destination.spare.delete(key);
+      }
+      const isNeeded = destination.isDown && this.#map?.claims.some(({ owner }) => owner === group) === true;
+      if (isNeeded && !destination.isProbing) void this.#probe(group, destination);
+    }
+  }
+
+  async #probe(group: GroupId, destination: Destination): Promise<void> {
+    destination.isProbing = true;
+    (await this.#connect(group, [2, 0, 1]))?.destroy();
+    destination.isProbing = false;
+  }
+
+  close(): void {
+    for (const relay of this.#all) relay.close();
+  }
+}
+
+function rulesOf(user: User | undefined): Word[] {
+  if (user === undefined || user.isUnrestricted) return [];
+  const [root, ...more] = user.selectors;
+  const rules = [...root.describe().split(' '), ...more.map((selector) => `(${selector.describe()})`)];
+  return [user.name, ...rules].map((word) => Buffer.from(word, 'latin1'));
+}

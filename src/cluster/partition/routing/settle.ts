@@ -1,0 +1,63 @@
+/** Waits for the requests with keys that this node has begun to serve itself. Later requests are not waited for. */
+import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
+import type { ClientParts } from '../../../acceptor/clients/parts.js';
+import type { Connection } from '../../../acceptor/connection/connection.js';
+import type { RequestParts } from '../../../acceptor/internal/parts.js';
+import { hasKeys } from './route-table.js';
+
+/** Most requests end within a few turns. A timer takes a millisecond. */
+const QUICK_POLLS = 8;
+/** Polling ends after this many polls. By then the move has long gone on without these requests. */
+const POLLS_MAX = 3000;
+
+type Parts = RequestParts & Pick<ClientParts, 'clients' | 'blocked'>;
+type IsSettled = () => boolean;
+
+export async function settleRequests(server: Parts): Promise<void> {
+  server.dispatcher.turn();
+  let open = server.acceptor.connections.flatMap((connection) => (connection && watch(server, connection)) ?? []);
+  for (let polls = 0; open.length !== 0 && polls < POLLS_MAX; polls++) {
+    await (polls < QUICK_POLLS ? nextTurn() : after(1, undefined, { ref: false }));
+    open = open.filter((isSettled) => !isSettled());
+  }
+}
+
+/** Undefined if the connection has nothing to wait for. */
+function watch(server: Parts, connection: Connection): IsSettled | undefined {
+  const { waitingFrame, commands } = connection;
+  if (waitingFrame !== 0 && connection.forwarded === 0) {
+    // A large request was routed when it arrived, and gets its exchange once the earlier ones have ended.
+    let next: IsSettled | undefined;
+    return () => {
+      if (next === undefined && connection.waitingFrame === waitingFrame && !connection.closed) return false;
+      next ??= watchBegun(server, connection, connection.commands) ?? (() => true);
+      return next();
+    };
+  }
+  return watchBegun(server, connection, commands);
+}
+
+function watchBegun(server: Parts, connection: Connection, commands: number): IsSettled | undefined {
+  if (connection.exchanges.length === 0 && !connection.isInCommand) return undefined;
+  let exchanges = [...connection.exchanges];
+  let isInCommand = runsOnKeys(server, connection);
+  const isSettled: IsSettled = () => {
+    if (isInCommand && connection.commands !== commands) {
+      // It may only have been proposed, and have a slot now.
+      exchanges = [...connection.exchanges];
+      isInCommand = false;
+    }
+    if (connection.commands === commands && runsOnKeys(server, connection)) return false;
+    return exchanges.every((exchange) => exchange.isDoneHere || connection.hasDelivered(exchange.id));
+  };
+  return isSettled() ? undefined : isSettled;
+}
+
+/** A command that sleeps, is paused or waits for a route is routed again before it goes on. */
+function runsOnKeys({ clients, blocked }: Parts, connection: Connection): boolean {
+  if (!connection.isInCommand || connection.isDiverted) return false;
+  const client = clients.find(connection);
+  if (client !== undefined && blocked.isIdle(client)) return false;
+  const command = client?.lastLocal;
+  return command === undefined || connection.isMemcached || hasKeys(command) || command.name === 'exec';
+}

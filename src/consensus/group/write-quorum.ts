@@ -1,0 +1,88 @@
+/** When the write quorum may change, and the `write-quorum` option, which makes a cluster's first choice. */
+
+import { majorityOf } from '../../base/majority.js';
+import { GROUPS_LEVEL, levelRefusal } from '../../definitions/commands/levels.js';
+import type { LogLine } from '../../rings/messages/consensus.js';
+import type { NodeId } from '../raft/entry.js';
+import type { RaftNode } from '../raft/node.js';
+import { RAFT_DEFAULTS } from '../raft/options.js';
+import { electionQuorum, unelectable, writeQuorum } from '../raft/quorum.js';
+import type { RaftStatus } from '../raft/status.js';
+
+/** Older releases would ignore the number, and elect a leader with too few votes. */
+export function problemWithQuorumLevel(size: number, level: number): string | undefined {
+  return size === 0 || level >= GROUPS_LEVEL ? undefined : levelRefusal('a write quorum', GROUPS_LEVEL, level);
+}
+
+/** On the leader: returns an error if an operator may not choose `size` now. 0 means a majority. */
+export function problemWithQuorum(size: number, status: RaftStatus): string | undefined {
+  const { voters } = status.membership;
+  const most = majorityOf(voters.length);
+  if (size > most) {
+    return `ERR the write quorum is at most a majority, ${most} of ${voters.length} voters: WAIT waits for more copies`;
+  }
+  // The change could not commit, and the leader would step down without a successor.
+  const needed = writeQuorum(voters.length, size);
+  const silent = voters.filter((voter) => !answers(status, voter));
+  if (voters.length - silent.length >= needed) return undefined;
+  return `ERR ${needed} of ${voters.length} voters would be needed for a write; can't be reached: ${silent.join(', ')}`;
+}
+
+/** A leader that needs less than a majority may lead although no successor could be elected. */
+export function problemWithTransfer(status: RaftStatus): string | undefined {
+  if (!status.membership.writeQuorum) return undefined;
+  const lacking = unelectable(status.membership, (voter) => answers(status, voter));
+  if (lacking === undefined) return undefined;
+  const { voters, chosen } = lacking;
+  const silent = voters.filter((voter) => !answers(status, voter));
+  const needed = electionQuorum(voters.length, chosen);
+  return `ERR ${needed} of ${voters.length} voters are needed for an election; can't be reached: ${silent.join(', ')}`;
+}
+
+function answers({ peers }: RaftStatus, node: NodeId): boolean {
+  const silentTicks = peers.find(({ id }) => id === node)?.silentTicks;
+  return silentTicks !== undefined && silentTicks < RAFT_DEFAULTS.electionTicks;
+}
+
+export interface ConfiguredQuorumParts {
+  /** The option; 0 if it is not set. */
+  readonly size: number;
+  readonly raft: RaftNode;
+  readonly level: () => number;
+  readonly log: (line: Omit<LogLine, 'type'>) => void;
+}
+
+/**
+ * The option is not part of the initial membership, since nodes that disagreed on it could lose writes. A leader
+ * proposes it as a change, unless the membership has a choice already.
+ */
+export class ConfiguredQuorum {
+  readonly #parts: ConfiguredQuorumParts;
+  #logged = '';
+
+  constructor(parts: ConfiguredQuorumParts) {
+    this.#parts = parts;
+  }
+
+  /** Call periodically. */
+  work({ role, leader, membership, applied, commit }: RaftStatus): void {
+    const { size, raft, level } = this.#parts;
+    const chosen = membership.writeQuorum;
+    if (size === 0 || chosen === size || leader === '') return;
+    // The level is known only once the log has been applied. Entry 1 precedes the genesis entry.
+    const isLevelKnown = applied === commit && applied > 1;
+    if (chosen !== undefined) {
+      this.#warn(`the cluster has chosen ${chosen || 'a majority'}; 'ringshard cluster quorum' changes that`);
+    } else if (role === 'leader') {
+      if (level() >= GROUPS_LEVEL) raft.changeWriteQuorum(size);
+      else if (isLevelKnown)
+        this.#warn(`it needs feature level ${GROUPS_LEVEL}: upgrade all nodes (docs/operate/upgrades.md)`);
+    }
+  }
+
+  #warn(reason: string): void {
+    if (reason === this.#logged) return;
+    this.#logged = reason;
+    this.#parts.log({ level: 'warning', message: 'the option write-quorum has no effect', fields: { reason } });
+  }
+}

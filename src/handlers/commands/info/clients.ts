@@ -1,0 +1,37 @@
+/** INFO clients. */
+
+import type { ClientParts } from '../../../acceptor/clients/parts.js';
+import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
+import type { Environment } from '../../../acceptor/environment.js';
+import type { StatsParts } from '../../../acceptor/stats/parts.js';
+import type { BlockingParts } from '../../blocking/blocking.js';
+import type { WatchParts } from '../../transactions/watches.js';
+import type { Fields, Section } from './section.js';
+
+type Parts = Environment & ClientParts & TrackingParts & StatsParts & BlockingParts & WatchParts;
+
+function fields(server: Parts): Fields {
+  const { clients, clientMemory, config, blocked, blocking, tracking } = server;
+  const { mostInput, mostOutput } = clientMemory.current;
+  let [subscribed, watching] = [0, 0];
+  for (const { isSubscribed, watcher } of clients) {
+    if (isSubscribed) subscribed++;
+    if (watcher !== undefined && watcher.keys.length !== 0) watching++;
+  }
+  return {
+    connected_clients: clients.size,
+    cluster_connections: 0,
+    maxclients: config.current.maxclients,
+    client_recent_max_input_buffer: mostInput,
+    client_recent_max_output_buffer: mostOutput,
+    blocked_clients: blocked.size,
+    tracking_clients: tracking.clients,
+    pubsub_clients: subscribed,
+    watching_clients: watching,
+    total_watched_keys: server.watches.size,
+    total_blocking_keys: blocking.keys.total,
+    total_blocking_keys_on_nokey: blocking.keys.withGroupReaders,
+  };
+}
+
+export const CLIENTS: Section<Parts> = { names: ['clients'], title: 'Clients', isDefault: true, fields };

@@ -1,0 +1,170 @@
+/**
+ * Keeps the pipelined units of a client in order. Units that take the same way to the log (requests.ts) follow each
+ * other without waiting. A unit that takes another way, or runs as a read, starts when the earlier ones are answered. A
+ * read also holds back the later ones until it has ended.
+ */
+
+import type { Client } from '../../../acceptor/clients/client.js';
+import type { Connection } from '../../../acceptor/connection/connection.js';
+import { Fifo } from '../../../base/fifo.js';
+import { WEIGHT_MAX } from './script-weights.js';
+
+export type Way = 'read' | 'dry run' | 'entry';
+
+export interface Ordered {
+  /** Whether it may follow scripts that push to waited keys (waking-scripts.ts). */
+  mayFollowPushes?(): boolean;
+  /** Asked only when the unit is next: its script may have turned out to write while it waited. */
+  way(): Way;
+  /** Must call `place.pass` once the unit is on its way or answered, and `place.end` to answer it. */
+  start(place: Place, way: Way): void;
+}
+
+/** A unit's place among those of its client. */
+export class Place {
+  readonly unit: Ordered;
+  readonly #pipeline: Pipeline;
+  /** Whether it counts in `Connection.unproposed`, and in `passed`. */
+  #holdsRequests = true;
+  #isPassed = false;
+  #mayWake = false;
+  #weight = 0;
+
+  constructor(pipeline: Pipeline, unit: Ordered) {
+    this.#pipeline = pipeline;
+    this.unit = unit;
+    pipeline.connection.unproposed++;
+  }
+
+  /** Lets the next unit start. */
+  pass(way: Way): void {
+    this.#pipeline.pass(way);
+  }
+
+  /** Lets requests of other kinds follow: whatever is proposed from now on comes after this unit. */
+  release(isInLog = true): void {
+    const { connection } = this.#pipeline;
+    if (!this.#holdsRequests) return;
+    this.#holdsRequests = false;
+    this.#isPassed = isInLog;
+    if (isInLog) connection.passed++;
+    if (--connection.unproposed === 0) connection.onProposed?.(!isInLog);
+  }
+
+  /** Makes later units wait for its end, so that they do not overtake the waiters that it wakes. */
+  noteWaking(onlyPushes: boolean): void {
+    this.#mayWake = true;
+    this.#pipeline.waking++;
+    this.#pipeline.onlyPushes = onlyPushes;
+  }
+
+  /** Adds the weight of one of its scripts (script-weights.ts). */
+  weigh(weight: number): void {
+    this.#weight += weight;
+    this.#pipeline.weight += weight;
+  }
+
+  /** Calls `answer` once `served` has resolved and the earlier units have been answered. */
+  end(answer: () => void, served?: Promise<unknown>): void {
+    const pipeline = this.#pipeline;
+    if (served === undefined && pipeline.answering === undefined) {
+      this.#end(answer);
+      return;
+    }
+    const answering = Promise.all([pipeline.answering, served]).then(() => {
+      if (pipeline.answering === answering) pipeline.answering = undefined;
+      this.#end(answer);
+    });
+    pipeline.answering = answering;
+  }
+
+  #end(answer: () => void): void {
+    if (this.#isPassed) this.#pipeline.connection.passed--;
+    if (this.#mayWake) this.#pipeline.waking--;
+    this.#pipeline.weight -= this.#weight;
+    if (this.#holdsRequests) this.#pipeline.connection.unproposed--;
+    this.#holdsRequests = false;
+    answer();
+    this.#pipeline.end();
+  }
+}
+
+/** The units of one client. */
+class Pipeline {
+  readonly connection: Connection;
+  readonly #waiting = new Fifo<Place>();
+  readonly #onAnswered: () => void;
+  /** Units that have started and not ended, and how many of them may wake waiters. */
+  #unanswered = 0;
+  waking = 0;
+  /** Whether the last of those only pushes. The earlier ones then do too. */
+  onlyPushes = false;
+  /** The total weight of the scripts in the unanswered units. */
+  weight = 0;
+  /** Resolves when the units that have run have been answered. Undefined if they have. */
+  answering: Promise<void> | undefined;
+  /** The unit that started last has yet to call `pass`, so the next must not start. */
+  #isTaken = false;
+  /** The way of the unanswered units. */
+  #way: Way = 'read';
+  /** Guards against recursion, because `start` may call `pass` and `end` at once. */
+  #isAdvancing = false;
+
+  constructor(connection: Connection, onAnswered: () => void) {
+    this.connection = connection;
+    this.#onAnswered = onAnswered;
+  }
+
+  add(unit: Ordered): void {
+    this.#waiting.push(new Place(this, unit));
+    this.#advance();
+  }
+
+  pass(way: Way): void {
+    this.#way = way;
+    this.#isTaken = false;
+    this.#advance();
+  }
+
+  end(): void {
+    this.#unanswered--;
+    this.#onAnswered();
+    this.#advance();
+  }
+
+  #advance(): void {
+    if (this.#isAdvancing) return;
+    this.#isAdvancing = true;
+    for (let next = this.#waiting.first; next !== undefined && !this.#isTaken; next = this.#waiting.first) {
+      if (this.weight >= WEIGHT_MAX) break;
+      if (this.waking !== 0 && !(this.onlyPushes && next.unit.mayFollowPushes?.() === true)) break;
+      const way = next.unit.way();
+      if (this.#unanswered !== 0 && (way === 'read' || way !== this.#way)) break;
+      this.#waiting.shift();
+      this.#isTaken = true;
+      this.#unanswered++;
+      next.unit.start(next, way);
+    }
+    this.#isAdvancing = false;
+  }
+}
+
+export class ClientOrder {
+  readonly #pipelines = new WeakMap<Client, Pipeline>();
+  /** Units that have been added and not answered. */
+  #open = 0;
+
+  get isIdle(): boolean {
+    return this.#open === 0;
+  }
+
+  add(client: Client, unit: Ordered): void {
+    let pipeline = this.#pipelines.get(client);
+    if (pipeline === undefined) {
+      pipeline = new Pipeline(client.connection, () => this.#open--);
+      this.#pipelines.set(client, pipeline);
+    }
+    this.#open++;
+    pipeline.add(unit);
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * MULTI, EXEC, DISCARD, WATCH and UNWATCH. Between MULTI and EXEC the framer copies the requests to the connection's
+ * queue (acceptor/connection/command-queue.ts); queueing.ts answers those that it cannot. A transaction then has one of
+ * three entrances. Each leaves to the next what it does not take:
+ *
+ *   exec-burst.ts    whole transactions in one read, with one key per command: many run as one unit
+ *   quick-exec.ts    a short transaction of engine commands that nothing can refuse or delay
+ *   this file        any transaction. Its connection is held until it is answered
+ *
+ * Here EXEC finds the group that has the keys (divert.ts), waits until it may run, and becomes a unit (mixed.ts). All
+ * entrances then go the same way:
+ *
+ *   without a log, or only reads    scheduler/units.ts > transaction.ts > session/frame-runner.ts > the engine
+ *   with a log                      logged/requests.ts; logged.ts turns a queue into the parts for it
+ *
+ * The replies are collected in scheduler/exec-replies.ts.
+ */
+
+import {
+  type Answer,
+  type CommandContext,
+  type Handlers,
+  NO_REPLY,
+  Pieces,
+} from '../../../acceptor/clients/handler.js';
+import type { CommandQueue } from '../../../acceptor/connection/command-queue.js';
+import { NO_MEMORY } from '../../../acceptor/internal/internal-requests.js';
+import { runWork, settled, type Work } from '../../../acceptor/scheduling/work.js';
+import { COMMAND_NOT_LOADING, COMMAND_UNIT, COMMAND_WRITE } from '../../../engine/layout/command.js';
+import { Failure, OK } from '../../../rings/messages/value.js';
+import { encodeAnswer } from '../../request/measure.js';
+import { gateRefusal } from './conditions.js';
+import { divertExec } from './divert.js';
+import { logMixed } from './logged.js';
+import { MixedTransaction } from './mixed.js';
+import type { TransactionParts } from './parts.js';
+import { mayWrite } from './queued-command.js';
+import { beginQueue, discardTransaction, endWatching, execAbort } from './state.js';
+import { readBarrier, watch } from './watch.js';
+
+type Context = CommandContext<TransactionParts>;
+
+function multi({ server, connection }: Context): Answer {
+  if (connection.queue !== undefined) return new Failure('ERR MULTI calls can not be nested');
+  return beginQueue(server, connection) ? OK : new Failure(NO_MEMORY);
+}
+
+function discard({ server, client, connection }: Context): Answer {
+  if (connection.queue === undefined) return new Failure('ERR DISCARD without MULTI');
+  discardTransaction(server, client);
+  return OK;
+}
+
+function unwatch({ server, client }: Context): Answer {
+  endWatching(server, client);
+  return OK;
+}
+
+function* exec<Parts extends TransactionParts>(
+  context: CommandContext<Parts>,
+  handlers: Handlers<Parts>,
+): Work<Answer> {
+  const { server, client, connection } = context;
+  const { queue } = connection;
+  if (queue === undefined) return new Failure('ERR EXEC without MULTI');
+  const refusal = yield* routeAndAdmit(context, queue);
+  if (refusal !== undefined) {
+    // After a transaction that was forwarded, the client may have begun the next.
+    if (connection.queue === queue) discardTransaction(server, client);
+    return refusal;
+  }
+  const writes = queue.has(COMMAND_WRITE | COMMAND_UNIT);
+  const transaction = new MixedTransaction(context, queue, handlers);
+  const answer = yield* needsLog(server, queue) ? logMixed(transaction) : transaction.submit();
+  if (writes) yield* settled(server.blocking.afterServing(undefined));
+  if (client.isEnding) connection.endAfterReply();
+  const messages = client.subscriber?.resume() ?? [];
+  return messages.length === 0 ? answer : new Pieces(encodeAnswer(server, connection, answer).concat(messages));
+}
+
+function needsLog(server: TransactionParts, queue: CommandQueue): boolean {
+  return server.replication() !== undefined && queue.has(COMMAND_WRITE | COMMAND_UNIT);
+}
+
+/**
+ * Like `admit`, but if another group has the keys, runs the transaction there and returns its reply. The keys may move
+ * while it waits, so they are located again afterwards.
+ */
+function* routeAndAdmit(context: Context, queue: CommandQueue): Work<Answer | undefined> {
+  for (let isAdmitted = false; ; ) {
+    const diverted = divertExec(context.server, context.client, queue);
+    if (diverted === undefined && isAdmitted) return undefined;
+    isAdmitted = diverted === undefined;
+    const answer = yield* diverted === undefined ? admit(context, queue) : settled<Answer | undefined>(diverted);
+    if (answer !== undefined) return answer;
+  }
+}
+
+/** Waits until the transaction may run. Returns EXEC's reply if it may not. */
+function* admit({ server, client, connection }: Context, queue: CommandQueue): Work<Answer | undefined> {
+  const { longLocks } = server.dispatcher;
+  if (longLocks.busy.overlaps(queue.shards())) return execAbort(longLocks.busyError);
+  if (queue.hasFailed) return new Failure('EXECABORT Transaction discarded because of previous errors.');
+  const waits =
+    server.pause.mode !== undefined && ((yield* mayWrite(server, client, queue)) || needsLog(server, queue));
+  while (waits && server.pause.mode !== undefined) {
+    if (client.isGone || !(yield* settled(server.pause.waitForEnd(client)))) return NO_REPLY;
+  }
+  let error = gateRefusal(server, connection, queue) ?? (needsLog(server, queue) ? server.gate.downError : undefined);
+  const reads = queue.has(COMMAND_NOT_LOADING) || client.watcher !== undefined;
+  if (reads && !needsLog(server, queue)) error ??= (yield* settled(readBarrier(server, connection)))?.text;
+  // A disconnect has ended the client's watches, so the transaction would run unguarded.
+  if (client.isGone) return NO_REPLY;
+  return error === undefined ? undefined : execAbort(error);
+}
+
+/** Adds these commands to the handlers, which EXEC needs for queued commands. */
+export function withTransactions<Parts extends TransactionParts>(others: Handlers<Parts>): Handlers<Parts> {
+  const all: Handlers<Parts> = {
+    ...others,
+    multi,
+    discard,
+    watch,
+    unwatch,
+    exec: (context) => runWork(exec(context, all)),
+  };
+  return all;
+}

@@ -1,0 +1,74 @@
+/** WATCH. It locks the keys' shards like a transaction, and so has its place in the order of requests. */
+
+import type { Answer, CommandContext } from '../../../acceptor/clients/handler.js';
+import { Watcher } from '../../../acceptor/clients/watcher.js';
+import type { Connection } from '../../../acceptor/connection/connection.js';
+import { outcomeOf, runWork, settled, type Work } from '../../../acceptor/scheduling/work.js';
+import { ShardSet } from '../../../base/shard-set.js';
+import { Failure, OK } from '../../../rings/messages/value.js';
+import type { Execution } from '../scheduler/execution.js';
+import { AGAIN, DONE, type Progress } from '../scheduler/unit.js';
+import { WATCHES_PER_STEP } from '../watches.js';
+import type { TransactionParts } from './parts.js';
+
+type Context = CommandContext<TransactionParts>;
+
+/**
+ * The most memory for one client's watches. They are objects on the JavaScript heap, which may be smaller than
+ * `client-query-buffer-limit`.
+ */
+const BYTES_MAX = 128 * 1024 * 1024;
+
+export function watch(context: Context): Answer | Promise<Answer> {
+  if (context.connection.queue !== undefined) return new Failure('ERR WATCH inside MULTI is not allowed');
+  context.client.watcher ??= new Watcher();
+  return runWork(watchAll(context, context.client.watcher));
+}
+
+/** With a log, waits until this node has all acknowledged writes. Undefined if there is no need. */
+export function readBarrier(
+  server: TransactionParts,
+  connection: Connection,
+): Promise<Failure | undefined> | undefined {
+  const log = server.replication();
+  if (log === undefined || (connection.readsStale && log.lane.isFresh()) || log.lane.mayRead(connection))
+    return undefined;
+  return log.readable().then(
+    () => undefined,
+    (error: Error) => new Failure(error.message),
+  );
+}
+
+function* watchAll(context: Context, watcher: Watcher): Work<Answer> {
+  const { server, connection, args } = context;
+  // Loading may yet write any key, and changes the hashes by which watches know their keys.
+  if (server.gate.isLoading) watcher.isWritten = true;
+  let error = watcher.isWritten ? undefined : yield* settled(readBarrier(server, connection));
+  for (let at = 0; at < args.length && error === undefined && !watcher.isWritten; at += WATCHES_PER_STEP) {
+    if (at !== 0) yield;
+    if (watcher.bytes > Math.min(server.config.current.clientQueryBufferLimit, BYTES_MAX)) {
+      error = new Failure('ERR too many watched keys');
+    } else {
+      error = yield* settled(watchSome(context, watcher, [...args.slice(at, at + WATCHES_PER_STEP)]));
+    }
+  }
+  // A pipelined EXEC must not run unguarded.
+  if (error !== undefined) watcher.isWritten = true;
+  return error ?? OK;
+}
+
+function watchSome(
+  { server, client, connection }: Context,
+  watcher: Watcher,
+  keys: readonly Uint8Array[],
+): Failure | undefined | Promise<Failure | undefined> {
+  const { watches, internal, units, acceptor } = server;
+  const database = acceptor.records.database(connection);
+  const shards = new ShardSet();
+  for (const key of keys) shards.add(internal.shardOf(key));
+  const run = ({ session }: Execution): Progress =>
+    client.isGone || keys.every((key) => watches.add(watcher, database, key, session.nowMs)) ? DONE : AGAIN;
+  return outcomeOf((done) => {
+    units.submit({ client, shards, run, end: (error) => done(error === undefined ? error : new Failure(error)) });
+  });
+}

@@ -1,0 +1,51 @@
+/** The unfinished units of one client, or of the log. Only the first may run. */
+
+import { type LongLock, ShardWaiter } from '../../../acceptor/turn/long-locks.js';
+import { Fifo } from '../../../base/fifo.js';
+import type { Unit } from './unit.js';
+
+const LOG = {};
+
+/** Units with the same owner share a line. */
+export function ownerOf(unit: Unit): object {
+  return unit.logged === undefined ? (unit.client ?? unit) : LOG;
+}
+
+export class Line extends ShardWaiter {
+  readonly owner: object;
+  readonly #units = new Fifo<Unit>();
+  /** For each unit: `LockScheduler.rounds` when it was submitted. */
+  readonly #arrivals = new Fifo<number>();
+  /** `LockScheduler.rounds` when the line last became ready. */
+  readyAfter = 0;
+  /** When the first unit first met a held key. */
+  heldSince: number | undefined;
+  /** The long lock that has been asked for on behalf of the first unit, before it runs. */
+  longLock: LongLock | undefined;
+
+  constructor(owner: object, wake: (line: Line) => void) {
+    super(() => wake(this));
+    this.owner = owner;
+  }
+
+  get first(): Unit | undefined {
+    return this.#units.first;
+  }
+
+  /** For `LockScheduler.admits`: the first unit needs a round that is requested after it came and its line was ready. */
+  get arrival(): number {
+    return Math.max(this.readyAfter, this.#arrivals.first as number);
+  }
+
+  push(unit: Unit, arrival: number): void {
+    this.#units.push(unit);
+    this.#arrivals.push(arrival);
+  }
+
+  shift(): void {
+    this.#units.shift();
+    this.#arrivals.shift();
+    this.heldSince = undefined;
+    this.detours = 0;
+  }
+}

@@ -1,0 +1,47 @@
+/** What callers give to the script executor (executor.ts), and what they get back. */
+
+import type { Client } from '../../../acceptor/clients/client.js';
+import type { Failure } from '../../../rings/messages/value.js';
+import type { History, Stop } from '../runner/debug/messages.js';
+import type { ScriptHost, ScriptResult, ScriptRun } from '../runner/run.js';
+import type { Logged } from '../scheduler/unit.js';
+import type { RecordingLimits } from '../session/recording.js';
+import type { TransactionPart } from './transaction-parts.js';
+
+/** The outcome of a probe (see `isProbe`) that was stopped before its first write. */
+export const WANTS_WRITE = Symbol('wants to write');
+
+/** Without a result, the script has left no trace. A Failure is BUSY, a kill or a limit. */
+export type ScriptOutcome = ScriptResult | Failure | typeof WANTS_WRITE;
+
+/** Makes a script run under the debugger, on a script thread. */
+export interface DebugTask {
+  readonly history: History;
+  /** Resolves to the next command, or to undefined to abort the run. */
+  pause(stop: Stop, isKilled: () => boolean): Promise<readonly string[] | undefined>;
+}
+
+export interface ScriptTask {
+  readonly client: Client | undefined;
+  readonly run: ScriptRun;
+  /** Set for a script from an entry of feature levels 4 to 7. */
+  readonly logged?: Logged | undefined;
+  /** Deterministic limits, in place of `script-max-memory`: `bytes` counts garbage too. */
+  readonly limits?: { readonly steps: number; readonly bytes: number } | undefined;
+  /** With a log, a script is first tried as a read. Such a *probe* is aborted at its first write. */
+  readonly isProbe?: boolean;
+  /** Makes a script thread record these parts in place of `run`, and roll them back. An undefined one is left out. */
+  readonly dryRun?: { readonly parts: readonly (TransactionPart | undefined)[]; readonly limits: RecordingLimits };
+  readonly debug?: DebugTask;
+  /**
+   * Answers the script's calls of acceptor commands. It is called on the main thread, wherever the script runs, and
+   * again in each rerun.
+   */
+  readonly ask: ScriptHost['ask'];
+}
+
+/** A script that is a unit of its own. */
+export interface ScriptRequest extends ScriptTask {
+  /** Called once, perhaps before `submit` returns. */
+  done(outcome: ScriptOutcome, micros: number): void;
+}

@@ -1,0 +1,99 @@
+/**
+ * Starts the server behind `createServer`. In a sandbox such as Jest's, this module and its imports are loaded outside,
+ * once for all test files (scripts/bundle/unsandboxed.mjs). What the program gets is made inside, by create-server.ts.
+ */
+
+import { randomUUID } from 'node:crypto';
+import { Logger } from '../../base/logger/index.js';
+import { type Command, commandByName } from '../../definitions/commands/table.js';
+import {
+  ANY,
+  type Config,
+  type ConfigOptions,
+  configOf,
+  LiveConfig,
+  resolveOutputPath,
+  thisMachine,
+} from '../../definitions/config/index.js';
+import { describePersistence } from '../../server/durability/stored-data.js';
+import { ServerFaults } from '../../server/faults/faults.js';
+import { Node, type NodeOptions } from '../../server/node.js';
+import type { Server } from '../../server/server.js';
+import { despiteFakeTicks } from './fake-ticks.js';
+import { ownListeners } from './own-listeners.js';
+
+export interface StartOptions extends Required<Pick<NodeOptions, 'hasNoPort' | 'onEnd'>> {
+  readonly onLog: ((line: string) => void) | undefined;
+}
+
+export interface StartedNode {
+  readonly server: Server;
+  readonly faults: ServerFaults;
+  /** Whether other processes can know its address in advance. */
+  readonly hasFixedAddress: boolean;
+  /** MULTI in the server's own command table. */
+  readonly multi: Command;
+  /** Resolves to the reason if the data could not be saved. */
+  stop(): Promise<string | undefined>;
+}
+
+const DEFAULTS = {
+  port: 0,
+  bind: ['127.0.0.1'],
+  httpPort: 0,
+  memcachedPort: 0,
+  httpBind: ['127.0.0.1'],
+  shards: 1,
+  ioThreads: 1,
+} satisfies Partial<Config>;
+
+export async function startNode(given: ConfigOptions, { hasNoPort, onLog, onEnd }: StartOptions): Promise<StartedNode> {
+  const { config } = configOf(given, thisMachine(), { ...DEFAULTS, upstashToken: randomUUID() });
+  const isLogged = onLog !== undefined || given.loglevel !== undefined || given.logfile !== undefined;
+  const log = new Logger({
+    level: isLogged ? config.loglevel : 'nothing',
+    format: config.logFormat,
+    ...(onLog === undefined ? { file: resolveOutputPath(config, config.logfile) } : { write: onLog }),
+  });
+  try {
+    // Do not load a dump file that merely happens to be in the host program's working directory.
+    const isFresh = given.dir === undefined && given.dbfilename === undefined && given.save === undefined;
+    const node = await despiteFakeTicks(
+      Node.start({ config: new LiveConfig(config), log, isFresh, hasNoPort, defersThreads: true, onEnd }),
+    );
+    const { server } = node;
+    const { current } = server.parts.config;
+    server.unref();
+    noteListeners(new WeakRef(server));
+    log.notice(`Ready: ${describePersistence(current)}`);
+    const faults = new ServerFaults(server);
+    return {
+      server,
+      faults,
+      hasFixedAddress: hasFixedAddress(current),
+      multi: commandByName('multi') as Command,
+      stop: () => {
+        // Shutdown answers the requests that it has received.
+        faults.delay(0);
+        return despiteFakeTicks(node.stop()).finally(() => log.close());
+      },
+    };
+  } catch (error) {
+    log.close();
+    throw error;
+  }
+}
+
+function noteListeners(server: WeakRef<Server>): void {
+  const { listeners, upstashAddresses } = server.deref() as Server;
+  const isOpen = (): boolean => server.deref()?.isStopping === false;
+  for (const { port } of [...listeners.addresses, ...listeners.tlsAddresses, ...upstashAddresses])
+    ownListeners.set(port, isOpen);
+  if (listeners.socketPath !== undefined) ownListeners.set(listeners.socketPath, isOpen);
+}
+
+function hasFixedAddress(config: Config): boolean {
+  const { port, tlsPort, httpPort, httpTlsPort, memcachedPort, memcachedTlsPort, clusterEnabled } = config;
+  const ports = [port, tlsPort, httpPort, httpTlsPort, memcachedPort, memcachedTlsPort, config.upstashPort];
+  return clusterEnabled || config.unixsocket !== '' || ports.some((one) => one !== 0 && one !== ANY);
+}

@@ -1,0 +1,58 @@
+/** An embedded server that stands in for an address. Clients can use it before it has started. */
+
+import type { ByteString, Source } from '../../definitions/search/definition.js';
+import type { Embedded } from '../embed/create-server.js';
+
+export class Hosted {
+  /** Set once it has started. */
+  server: Embedded | undefined;
+  readonly started: Promise<Embedded>;
+  /** Each stores the data of a client that was made outside any test, again after each reset. */
+  readonly seeds: ((server: Embedded) => Promise<unknown>)[] = [];
+  /** The search indexes that were created outside any test. An application creates them once, when it starts. */
+  readonly indexes = new Map<ByteString, Source>();
+  /** The test has got hold of the server itself, with its clock and faults. */
+  isHandedOut = false;
+  #followsDate = false;
+
+  constructor(starting: Promise<Embedded>, isInTest: () => boolean) {
+    this.started = starting.then((server) => {
+      server.parts.indexes.onChange = (name, source) => {
+        if (isInTest()) return;
+        if (source === undefined) this.indexes.delete(name);
+        else this.indexes.set(name, source);
+      };
+      this.server = server;
+      return server;
+    });
+  }
+
+  get isUnused(): boolean {
+    return !this.isHandedOut && !this.#followsDate && this.server?.hasHadClients === false;
+  }
+
+  /** Calls `use` at once if the server has started. Calls keep their order. */
+  whenStarted(use: (server: Embedded) => void, failed: (error: Error) => void): void {
+    if (this.server === undefined) this.started.then(use, failed);
+    else use(this.server);
+  }
+
+  /** As `clock.follow()`, and again after each reset. */
+  followDate(): void {
+    if (this.#followsDate) return;
+    this.#followsDate = true;
+    // Clients report a failed start.
+    this.whenStarted(
+      ({ clock }) => clock.follow(),
+      () => {},
+    );
+  }
+
+  async reset(): Promise<void> {
+    const server = await this.started;
+    if (server.isClosed || this.isUnused) return;
+    await server.resetWith([...this.indexes.values()]);
+    if (this.#followsDate) server.clock.follow();
+    for (const seed of this.seeds) await seed(server);
+  }
+}

@@ -1,0 +1,240 @@
+/**
+ * A streaming encoder from snapshot records (engine/layout/snapshot.ts) to an RDB file. It keeps neither input nor
+ * output. Without an output callback it only computes the digest.
+ */
+
+import { BINS } from '../../../engine/layout/bins.js';
+import { CODEC_INPUT as INPUT, CODEC_OUTPUT as OUTPUT, CODEC_VALUE as VALUE } from '../../../engine/layout/codec.js';
+import { RDB_OUTPUT } from '../../../engine/layout/memory.js';
+import {
+  RDB_EOF,
+  RDB_FUNCTION2,
+  RDB_LENGTH_32,
+  RDB_VERSION_FUNCTIONS,
+  RDB_VERSION_WRITTEN,
+} from '../../../engine/layout/rdb.js';
+import {
+  SNAPSHOT_FLAGS,
+  SNAPSHOT_KEY_BYTES,
+  SNAPSHOT_NODES,
+  SNAPSHOT_SIZE,
+  SNAPSHOT_VALUE_BYTES,
+} from '../../../engine/layout/snapshot.js';
+import { copyBytes } from '../../../shards/wasm/copy.js';
+import type { Engine } from '../../../shards/wasm/engine.js';
+import { COVERAGE_FIELD, KEYS_FIELD } from '../file.js';
+import { digestOf } from './digest.js';
+
+/** Receives a chunk of the file, which is valid only during the call. With `position`, it replaces earlier bytes. */
+export type WriteChunk = (chunk: Uint8Array, position?: number) => void;
+
+/** A database's number of keys and of keys with an expiry, so that readers can reserve capacity. */
+export interface DatabaseSize {
+  readonly database: number;
+  readonly keys: number;
+  readonly volatile: number;
+}
+
+/**
+ * Longer values are written uncompressed in chunks of this size, to bound memory use. The digest needs a multiple of 8.
+ */
+const LONG_BYTES = 1024 ** 2;
+/** Offset of a blob's data (engine/keyspace/blob.ts). */
+const BLOB_HEADER = 8;
+const CHECKSUM_BYTES = 8;
+/** Output is collected up to this size, to save system calls. */
+const FLUSH_BYTES = 64 * 1024;
+
+/** The memory that holds records and their blobs. Records with nodes need an engine over it. */
+type RecordSource = Engine | Uint8Array;
+
+function signatureOf(version: number): Buffer {
+  return Buffer.from(`REDIS${String(version).padStart(4, '0')}`);
+}
+
+export class Encoder {
+  readonly #engine: Engine;
+  readonly #write: WriteChunk | undefined;
+  #bytes = 0;
+  #ahead = 0;
+  #countsBins = false;
+  #libraries: readonly string[] = [];
+  #fields: Readonly<Record<string, string | Uint8Array>> = {};
+  /** End of the collected output. It is flushed before a public method returns. */
+  #out = OUTPUT;
+
+  /** `engine` must have a memory that only the codec uses. Without `write`, only the digest is computed. */
+  constructor(engine: Engine, write?: WriteChunk) {
+    this.#engine = engine;
+    this.#write = write;
+  }
+
+  /** Bytes of the file so far. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  get keys(): number {
+    return this.#engine.exports.codecKeys();
+  }
+
+  /** 16 hexadecimal digits, the same for the same data. */
+  get digest(): string {
+    return digestOf(this.#engine, this.#libraries, this.#fields);
+  }
+
+  /** Writes the signature and the aux fields. `ahead` milliseconds will be subtracted from expiry times. */
+  begin(aux: Readonly<Record<string, string | Uint8Array>>, sizes: Iterable<DatabaseSize> = [], ahead = 0): void {
+    const { exports, bytes } = this.#engine;
+    exports.initCodec();
+    exports.setCodecAhead(ahead);
+    this.#ahead = ahead;
+    this.#fields = aux;
+    this.#countsBins = COVERAGE_FIELD in aux;
+    if (this.#countsBins) exports.countCodecBins();
+    for (const { database, keys, volatile } of sizes) exports.setDatabaseSize(database, keys, volatile);
+    if (this.#write === undefined) return;
+    const signature = signatureOf(RDB_VERSION_WRITTEN);
+    bytes.set(signature, OUTPUT);
+    exports.addToCrc(OUTPUT, signature.length);
+    this.#emit(OUTPUT, OUTPUT + signature.length);
+    for (const [name, value] of Object.entries(aux)) this.#aux(Buffer.from(name), Buffer.from(value));
+  }
+
+  #aux(name: Uint8Array, value: Uint8Array): void {
+    const { exports, bytes } = this.#engine;
+    bytes.set(name, INPUT);
+    bytes.set(value, VALUE);
+    this.#emit(OUTPUT, exports.encodeAux(INPUT, name.length, VALUE, value.length, OUTPUT) >>> 0);
+  }
+
+  /** Writes the sources of the function libraries. Call at most once, before the first key. */
+  addLibraries(sources: readonly string[]): void {
+    const { exports, bytes } = this.#engine;
+    this.#libraries = sources;
+    if (this.#write === undefined) return;
+    for (const source of sources) {
+      const record = Buffer.concat([
+        Buffer.of(RDB_FUNCTION2, RDB_LENGTH_32, 0, 0, 0, 0),
+        Buffer.from(source, 'latin1'),
+      ]);
+      record.writeUInt32BE(source.length, 2);
+      bytes.set(record, OUTPUT);
+      exports.addToCrc(OUTPUT, record.length);
+      this.#emit(OUTPUT, OUTPUT + record.length);
+    }
+  }
+
+  /** Encodes the records between two offsets of `source`. Calls `check`, which may throw, within long values. */
+  add(source: RecordSource, from: number, end: number, check = (): void => {}): void {
+    const { exports, bytes, unsigned } = this.#engine;
+    const memory = ArrayBuffer.isView(source) ? source : source.bytes;
+    copyBytes(bytes, INPUT, memory, from, end - from);
+    const inputEnd = INPUT + end - from;
+    if (!ArrayBuffer.isView(source)) source.exports.beginNodes(from, end, this.#ahead, this.#write !== undefined);
+    for (let at = INPUT; at < inputEnd; ) {
+      if (this.#write === undefined) exports.digestRecords(at, inputEnd);
+      else this.#out = exports.encodeRecords(at, inputEnd, this.#out) >>> 0;
+      at = exports.codecConsumed() >>> 0;
+      if (at >= inputEnd) break;
+      if (((bytes[at + SNAPSHOT_FLAGS] as number) & SNAPSHOT_NODES) === 0) {
+        this.#addBlob(memory, at);
+        at += unsigned[(at + SNAPSHOT_SIZE) >> 2] as number;
+      } else {
+        check();
+        this.#fetchFragments(source as Engine);
+      }
+    }
+    this.#flush();
+  }
+
+  /** Encodes a key from all its parts, a record each. Not for streams. */
+  addParts(parts: readonly Uint8Array[]): void {
+    const { exports, bytes } = this.#engine;
+    for (const part of parts) {
+      bytes.set(part, INPUT);
+      exports.countPart(INPUT);
+    }
+    for (const part of parts) {
+      bytes.set(part, INPUT);
+      this.#emit(OUTPUT, exports.encodePart(INPUT, OUTPUT) >>> 0);
+    }
+  }
+
+  #fetchFragments(shard: Engine): void {
+    if (this.#out - OUTPUT >= FLUSH_BYTES) this.#flush();
+    const end = shard.exports.encodeNodes();
+    this.#engine.bytes.set(shard.bytes.subarray(RDB_OUTPUT, end), RDB_OUTPUT);
+    this.#engine.exports.setFragments(end);
+  }
+
+  #flush(): void {
+    this.#emit(OUTPUT, this.#out);
+    this.#out = OUTPUT;
+  }
+
+  #addBlob(source: Uint8Array, record: number): void {
+    const { exports, bytes, unsigned } = this.#engine;
+    this.#flush();
+    const keyEnd = (exports.recordKey(record) >>> 0) + (unsigned[(record + SNAPSHOT_KEY_BYTES) >> 2] as number);
+    const value = new DataView(bytes.buffer).getUint32(keyEnd, true) + BLOB_HEADER;
+    const length = unsigned[(record + SNAPSHOT_VALUE_BYTES) >> 2] as number;
+    if (this.#write !== undefined && length <= LONG_BYTES) {
+      copyBytes(bytes, VALUE, source, value, length);
+      this.#emit(OUTPUT, exports.encodeWith(record, VALUE, OUTPUT) >>> 0);
+    } else {
+      this.#addLong(record, source.subarray(value, value + length));
+    }
+  }
+
+  #addLong(record: number, value: Uint8Array): void {
+    const { exports, bytes } = this.#engine;
+    if (this.#write !== undefined) this.#emit(OUTPUT, exports.encodeLong(record, OUTPUT) >>> 0);
+    exports.digestLong(record);
+    // An empty value also needs one chunk, because the last chunk is what counts the key.
+    for (let at = 0; at === 0 || at < value.length; at += LONG_BYTES) {
+      const chunk = value.subarray(at, at + LONG_BYTES);
+      copyBytes(bytes, VALUE, chunk, 0, chunk.length);
+      exports.digestPiece(VALUE, chunk.length, at + chunk.length === value.length ? 1 : 0);
+      if (this.#write === undefined) continue;
+      exports.addToCrc(VALUE, chunk.length);
+      this.#emit(VALUE, VALUE + chunk.length);
+    }
+  }
+
+  /** Writes the number of keys, against which a backup is checked. Call after the last key. */
+  addKeyCount(): void {
+    if (this.#write === undefined) return;
+    const { exports } = this.#engine;
+    const count = this.#countsBins ? Array.from({ length: BINS }, (_, bin) => exports.codecKeysInBin(bin)) : this.keys;
+    this.#aux(Buffer.from(KEYS_FIELD), Buffer.from(JSON.stringify(count)));
+  }
+
+  /** Writes the EOF marker and the checksum. */
+  end(): void {
+    if (this.#write === undefined) return;
+    const { exports, bytes } = this.#engine;
+    const version = Math.max(exports.codecVersion(), this.#libraries.length === 0 ? 0 : RDB_VERSION_FUNCTIONS);
+    if (version !== RDB_VERSION_WRITTEN) this.#raiseVersion(version);
+    bytes[OUTPUT] = RDB_EOF;
+    exports.addToCrc(OUTPUT, 1);
+    new DataView(bytes.buffer).setBigUint64(OUTPUT + 1, exports.codecCrc(), true);
+    this.#emit(OUTPUT, OUTPUT + 1 + CHECKSUM_BYTES);
+  }
+
+  /** Rewrites the signature: which version the keys need is known only after the last. */
+  #raiseVersion(version: number): void {
+    const { exports, bytes } = this.#engine;
+    const signature = signatureOf(version);
+    const difference = signatureOf(RDB_VERSION_WRITTEN).map((byte, i) => byte ^ (signature[i] as number));
+    bytes.set(difference, OUTPUT);
+    exports.amendCrc(OUTPUT, signature.length, this.#bytes - signature.length);
+    this.#write?.(signature, 0);
+  }
+
+  #emit(from: number, end: number): void {
+    if (from === end) return;
+    this.#bytes += end - from;
+    this.#write?.(this.#engine.bytes.subarray(from, end));
+  }
+}

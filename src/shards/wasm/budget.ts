@@ -1,0 +1,30 @@
+/** The engine's exports and imports for the memory budget (rings/budget.ts). */
+import type { BudgetAccount } from '../../rings/budget.js';
+
+export interface BudgetExports {
+  /** Heap pages that were ever allocated in this memory. */
+  residentPages(): number;
+  /** A counter that rises with them, except during a JSON command. */
+  pagesTouchedOutsideLoans(): number;
+  /** Counts pages that the host has filled as resident. */
+  touchPages(page: number, count: number): void;
+  /** Average time since the shard's recent victims were last used. */
+  victimIdleSeconds(): number;
+  /** Without ownership: 1 if the shard has keys that a policy may evict, or garbage. */
+  canFree(): number;
+}
+
+interface BudgetImports {
+  readonly claimPages: BudgetAccount['claim'];
+  readonly reportPages: BudgetAccount['report'];
+}
+
+/** Only an engine that is configured with LIMIT_SHARED calls these, and needs an account. */
+export function budgetImports(account: BudgetAccount | undefined): BudgetImports {
+  if (account === undefined) return { claimPages: noAccount, reportPages: noAccount };
+  return { claimPages: account.claim.bind(account), reportPages: account.report.bind(account) };
+}
+
+function noAccount(): never {
+  throw new Error('this engine has no account in the memory budget');
+}

@@ -1,0 +1,30 @@
+/** Entry point of a shard's thread: a Piscina task that runs duty-cycle.ts until it is told to stop. */
+
+import { performance } from 'node:perf_hooks';
+import { BudgetAccount } from '../rings/budget.js';
+import { SharedClock } from '../rings/shared-clock.js';
+import type { Clock } from './duty-cycle.js';
+import { DutyCycle } from './duty-cycle.js';
+import { collectGarbage } from './wasm/collect-garbage.js';
+import { Engine } from './wasm/engine.js';
+
+export interface ShardTask {
+  readonly shard: number;
+  readonly module: WebAssembly.Module;
+  /** Only three entries are set: the acceptor's (0), this shard's (`shard + 1`) and the consensus thread's (last). */
+  readonly memories: readonly (WebAssembly.Memory | undefined)[];
+  /** The shard's memory has been replaced, so the old one should be garbage-collected. */
+  readonly hasMoved: boolean;
+}
+
+export default function runShard({ shard, module, memories, hasMoved }: ShardTask): void {
+  if (hasMoved) collectGarbage();
+  const memory = memories[shard + 1] as WebAssembly.Memory;
+  const account = new BudgetAccount(memories[0] as WebAssembly.Memory, shard);
+  new DutyCycle(new Engine(module, memory, account), memories, serverClock(memory)).run();
+}
+
+/** The clock of a shard's thread. It reads the server's time from a memory's control words. */
+export function serverClock(memory: WebAssembly.Memory): Clock {
+  return { now: new SharedClock([memory]).now, elapsed: () => performance.now() };
+}

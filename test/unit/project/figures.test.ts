@@ -1,0 +1,64 @@
+/** The published figures are those that bench:figures has stored. */
+import { readFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { documentsOf } from '../../../bench/figures/documents.js';
+import { loadStored } from '../../../bench/figures/files.js';
+import type { Measured } from '../../../bench/figures/measured.js';
+import type { Metric } from '../../../bench/support/metrics.js';
+
+const read = (path: string): string => readFileSync(new URL(`../../../${path}`, import.meta.url), 'utf8');
+const stored = loadStored();
+const measured = stored.requests as Measured;
+
+it.each(Object.entries(documentsOf(stored, read('README.md'))))(
+  '%s is what `npm run bench:figures -- --stored` writes',
+  (path, text) => expect(read(path)).toBe(text),
+);
+
+const metric = (id: string, unit: Metric['unit'], samples: Metric['samples']): Metric => {
+  return { id, unit, samples, group: '', label: '', bounded: [] };
+};
+
+it('shows the median of the ratios to the peer that is better at each figure', () => {
+  const metrics = [
+    metric('log/SET-p1/per-second', 'per second', {
+      redis: [90, 90, 90],
+      valkey: [100, 200, 400],
+      ringshard: [50, 150, 100],
+    }),
+    metric('log/SET-p1/cpu', 'us', { redis: [2, 2, 2], valkey: [3, 3, 3], ringshard: [5, 6, 9] }),
+  ];
+  const readme = 'Before.\n<!-- figures -->\nold\n<!-- /figures -->\nAfter.\n';
+  const documents = documentsOf({ requests: { ...measured, metrics } }, readme);
+  expect(documents['docs/performance.md']).toContain(
+    '| SET, 50 clients |  |  | **0.50x** (100/s) | **3.00x** (6 us) |',
+  );
+  expect(documents['docs/performance.svg']).toContain('>0.50x<');
+  expect(documents['README.md']).toContain('| SET, 50 clients |  |  | 0.50x | 3.00x |');
+  expect(documents['README.md']).toMatch(/^Before\.\n<!-- figures -->\nRatios .*\.\n<!-- \/figures -->\nAfter\.\n$/s);
+});
+
+it('compares three nodes with Redis and the floor, and a far follower with its leader', () => {
+  const metrics = [
+    metric('replicated/SET-p1/per-second', 'per second', { redis: [100], floor: [90], ringshard: [60] }),
+    metric('replicated/SET-p1/cpu', 'us', { redis: [10], floor: [20], ringshard: [30] }),
+    metric('far-reads', 'per second', { leader: [500], follower: [400] }),
+  ];
+  const documents = documentsOf({ replicated: { ...measured, metrics } }, read('README.md'));
+  expect(documents['README.md']).toContain('| SET, 50 clients | 0.60x | 3.00x |\n');
+  expect(documents['docs/performance.md']).toContain('| **0.90x** (90/s) | **2.00x** (20 us) | 1.50x |');
+  expect(documents['docs/performance.md']).toContain('**0.80x** (400/s) of the GETs');
+});
+
+it('leads with the real cache, shows its caveats, and leaves out what is not stored', () => {
+  const metrics: Metric[] = [
+    { ...metric('hits', 'percent', { redis: [70], valkey: [80], memcached: [90], ringshard: [60] }), better: 'more' },
+    metric('p99', 'us', { redis: [200], valkey: [400], memcached: [100], ringshard: [300] }),
+  ];
+  const real = { ...measured, metrics, caveats: ['The generator was late.'] };
+  const documents = documentsOf({ real, requests: measured }, read('README.md'));
+  const page = documents['docs/performance.md'];
+  expect(page?.match(/(?<=^## ).*/gm)).toEqual(['A real cache', 'One node', 'The floor', 'Method']);
+  expect(page).toContain('| 300 us | 200 us | 400 us | 100 us |\n\nThe generator was late.');
+  expect(documents['README.md']).toContain('| without a log | 0.75x |  | 1.50x |  |\n\n');
+});
