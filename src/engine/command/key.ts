@@ -1,5 +1,7 @@
 /** Looks up the current frame's first key (keyspace/keys.ts). Each lookup returns the item, or 0. */
-import { find, findToInspect, findToPeek, findToRead, noteChange, removeHiddenLease } from "../keyspace/keys";
+import {
+  find, findToInspect, findToPeek, findToRead, lastSlot, noteChange, removeHiddenLease, removeItem,
+} from "../keyspace/keys";
 import { NOTE_DEL } from "../layout/note";
 import { argData, argLength, firstArg, hash, root } from "./context";
 
@@ -25,6 +27,14 @@ export function findKey(): usize {
  */
 export function endLease(): void {
   if (removeHiddenLease(root, keyData(), keyBytes(), hash)) noteChange(NOTE_DEL);
+}
+
+/** Removes the key, or else ends its lease. */
+export function deleteKey(): void {
+  const item = findKey();
+  if (item == 0) return endLease();
+  removeItem(root, lastSlot(), hash, item);
+  noteChange(NOTE_DEL);
 }
 
 /** For introspection: counts a hit or a miss. */

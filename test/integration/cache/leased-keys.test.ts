@@ -184,6 +184,7 @@ describe.each([
   it.each([
     ['OK', 'GET k | GETEX k EX 1 | EXPIRE k 1 | PERSIST k | LPOP k | COPY k new | DELIFEQ k v | gat 1 k | mg k T1'],
     [null, 'GETDEL k | DELEX k | SET k v XX | SET k v PXAT 1 | EXPIRE k 0 | SETNX k v | SADD k v'],
+    [null, 'CACHE.SET k v PXAT 1'],
     [null, "EVAL redis.call('GETDEL','k') 0 | EVAL redis.call('SET','k',1,'XX') 0"],
     [null, 'delete k | md k I | md k x | replace k 0 0 1;v | append k 0 0 1;v | incr k 1 | set k 0 -1 1;v'],
   ])('the loader gets %s after %s', async (expected, lines) => {

@@ -1,15 +1,15 @@
 /** CACHE.SET: stores a string with tags and a stale period, and only under its lease if it names one. */
 import { LEASE, MCFLAGS, OUTDATED, STALE_WORD, TAGS, wordOf } from "../../base/words";
-import { argc, argLength, database, firstArg, hash, nextArg, now, root } from "../../command/context";
+import { argc, argLength, database, firstArg, nextArg, now } from "../../command/context";
 import { error, outOfMemory, syntaxError } from "../../command/errors";
 import { expiryUnit, INVALID_TIME, readExpiry } from "../../command/expiry-option";
-import { findKey } from "../../command/key";
+import { deleteKey, findKey } from "../../command/key";
 import { INVALID_EXPIRE_CACHE_SET, STALE_WITHOUT_EXPIRY, TAG_NOT_LEASED, TOO_MANY_TAGS } from "../../generated/texts";
 import { newCas, STALE } from "../../keyspace/extension";
 import { TYPE_STRING } from "../../keyspace/item";
-import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
+import { noteChange } from "../../keyspace/keys";
 import { SCRATCH_TAGS } from "../../layout/memory";
-import { NOTE_DEL, NOTE_EXPIRE, NOTE_SET } from "../../layout/note";
+import { NOTE_EXPIRE, NOTE_SET } from "../../layout/note";
 import { ENCODED_HEADER, TAGS_MAX } from "../../layout/tags";
 import { hasLevel, LEVEL_9 } from "../../level";
 import { noteKey, noteOverwrite, replacedType } from "../../notify";
@@ -118,7 +118,8 @@ export function cacheSet(): void {
   const end = encodeTags(options);
   if (end == 0) return;
   if (options.expiry != NO_EXPIRY && options.expiry <= now) {
-    removeKey();
+    deleteKey();
+    ok();
     return;
   }
   encodeHeader(SCRATCH_TAGS, 0, options.staleMs, false);
@@ -131,15 +132,6 @@ export function cacheSet(): void {
     return;
   }
   if (set != null) attachTagSet(item, set);
-  ok();
-}
-
-function removeKey(): void {
-  const item = findKey();
-  if (item != 0) {
-    removeItem(root, lastSlot(), hash, item);
-    noteChange(NOTE_DEL);
-  }
   ok();
 }
 

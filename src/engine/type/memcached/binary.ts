@@ -1,7 +1,7 @@
 /** Commands of memcached's binary protocol, and its replies (layout/memcached-binary.ts). */
 import { copyBytes } from "../../base/bytes";
 import { command, firstArg, hash, root } from "../../command/context";
-import { findKey, keyBytes, keyData } from "../../command/key";
+import { deleteKey, findKey, keyBytes, keyData } from "../../command/key";
 import { MC_BINARY_GAT, MC_BINARY_STATUS } from "../../generated/commands";
 import { casOf } from "../../keyspace/cas";
 import { clientFlagsOf } from "../../keyspace/extension";
@@ -25,7 +25,7 @@ import { changeNumber, Counter, makeNumber } from "./delta";
 import { expiryOfTime } from "./exptime";
 import { expectedCas, has, mode, options, third, time } from "./options";
 import { EXISTS, NO_MEMORY, NOT_FOUND, NOT_NUMERIC, NOT_STORED, STORED } from "./outcome";
-import { drop, StoreResult, storeValue } from "./store";
+import { StoreResult, storeValue } from "./store";
 import * as Text from "../../generated/texts";
 import * as B from "../../layout/memcached-binary";
 
@@ -165,7 +165,7 @@ function statusOf(outcome: u32): u32 {
 
 export function binaryRefused(): void {
   count(STAT_MC_TOO_LARGE);
-  if (mode() == MODE_SET) drop();
+  if (mode() == MODE_SET) deleteKey();
   fail(B.STATUS_TOO_LARGE);
 }
 

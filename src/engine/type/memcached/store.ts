@@ -1,15 +1,15 @@
 /** Storing a value: set, add, replace, append, prepend and cas, whichever protocol asks for it. */
-import { argData, argLength, firstArg, hash, now, root } from "../../command/context";
-import { endLease, findKey } from "../../command/key";
+import { argData, argLength, firstArg, now } from "../../command/context";
+import { deleteKey, endLease, findKey } from "../../command/key";
 import { casOf } from "../../keyspace/cas";
 import { BINARY_KEY, clientFlagsOf, STALE, TOKEN_SENT } from "../../keyspace/extension";
 import { TYPE_STRING } from "../../keyspace/item";
-import { lastSlot, noteChange, removeItem, touch } from "../../keyspace/keys";
+import { noteChange, touch } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
 import {
   MC_BASE64, MC_INVALIDATE, MODE_ADD, MODE_APPEND, MODE_CAS, MODE_PREPEND, MODE_SET,
 } from "../../layout/memcached";
-import { NOTE_APPEND, NOTE_DEL, NOTE_SET } from "../../layout/note";
+import { NOTE_APPEND, NOTE_SET } from "../../layout/note";
 import {
   STAT_MC_CAS_BADVAL, STAT_MC_CAS_HITS, STAT_MC_CAS_MISSES, STAT_MC_NO_MEMORY, STAT_MC_SETS,
 } from "../../layout/stats";
@@ -75,7 +75,7 @@ function nothingToChange(): u32 {
 function put(result: StoreResult, item: usize, value: usize, expiry: i64, marks: u32): u32 {
   result.cas = casToAssign();
   if (expiry > NO_EXPIRY && expiry <= now) {
-    drop();
+    deleteKey();
     return STORED;
   }
   const oldType = replacedType(item);
@@ -90,16 +90,8 @@ function put(result: StoreResult, item: usize, value: usize, expiry: i64, marks:
 /** A failed `set` deletes the old value, so that outdated data is not served. */
 function noMemory(mode: u32): u32 {
   count(STAT_MC_NO_MEMORY);
-  if (mode == MODE_SET) drop();
+  if (mode == MODE_SET) deleteKey();
   return NO_MEMORY;
-}
-
-/** Removes the current key, if it is there. */
-export function drop(): void {
-  const item = findKey();
-  if (item == 0) return endLease();
-  removeItem(root, lastSlot(), hash, item);
-  noteChange(NOTE_DEL);
 }
 
 function joinValue(result: StoreResult, found: usize, value: usize, mode: u32): u32 {

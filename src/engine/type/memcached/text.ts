@@ -1,6 +1,6 @@
 /** Commands of memcached's text protocol. */
 import { command, firstArg, hash, root } from "../../command/context";
-import { findKey } from "../../command/key";
+import { deleteKey, findKey } from "../../command/key";
 import { MC_GAT } from "../../generated/commands";
 import { casOf } from "../../keyspace/cas";
 import { clientFlagsOf, hasExtension } from "../../keyspace/extension";
@@ -18,7 +18,7 @@ import { extended, makeSpaceForExpiry, markFetched, NO_SPACE, readItem, setTime 
 import { changeNumber, Counter } from "./delta";
 import { has, mode, third, time } from "./options";
 import { EXISTS, NO_MEMORY, NOT_FOUND, NOT_NUMERIC, NOT_STORED, STORED } from "./outcome";
-import { drop, StoreResult, storeValue } from "./store";
+import { StoreResult, storeValue } from "./store";
 import * as Text from "../../generated/texts";
 
 /** One key of get, gets, gat or gats. A non-string counts as missing, as in MGET. */
@@ -56,7 +56,7 @@ function textOf(outcome: u32): u32 {
 
 export function memcachedRefused(): void {
   count(STAT_MC_TOO_LARGE);
-  if (mode() == MODE_SET) drop();
+  if (mode() == MODE_SET) deleteKey();
   if (!has(MC_QUIET)) line(Text.MC_TOO_LARGE);
 }
 

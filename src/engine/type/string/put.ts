@@ -5,15 +5,15 @@ import {
 } from "../../command/context";
 import { outOfMemory } from "../../command/errors";
 import { INVALID_TIME, readExpiry, SECONDS } from "../../command/expiry-option";
-import { endLease, findKey, keyBytes, readKey } from "../../command/key";
+import { deleteKey, endLease, findKey, keyBytes, readKey } from "../../command/key";
 import { INVALID_EXPIRE_PSETEX, INVALID_EXPIRE_SETEX } from "../../generated/texts";
 import { dropBlob } from "../../keyspace/blob";
 import { expire, NO_MEMORY } from "../../keyspace/expire";
 import { hasTagSet } from "../../keyspace/extension";
 import { TYPE_STRING } from "../../keyspace/item";
-import { clearExpiry, find, lastSlot, noteChange, noteChangeOf, removeItem } from "../../keyspace/keys";
+import { clearExpiry, find, lastSlot, noteChange, noteChangeOf } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
-import { NOTE_DEL, NOTE_EXPIRE, NOTE_SET } from "../../layout/note";
+import { NOTE_EXPIRE, NOTE_SET } from "../../layout/note";
 import { hasLevel, LEVEL_8 } from "../../level";
 import { noteArgument, noteKey, noteOverwrite, replacedType } from "../../notify";
 import { failReply } from "../../wire/reply";
@@ -119,13 +119,6 @@ function setWithOptions(verdict: u32): void {
     if (expiry > NO_EXPIRY) noteKey(NOTE_EXPIRE);
   }
   if (!wantsOld) ok();
-}
-
-function deleteKey(): void {
-  const item = findKey();
-  if (item == 0) return endLease();
-  removeItem(root, lastSlot(), hash, item);
-  noteChange(NOTE_DEL);
 }
 
 export function setnx(): void {
