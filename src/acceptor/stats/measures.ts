@@ -14,7 +14,7 @@ import {
 import type { KeyNote } from '../../rings/messages/notes.js';
 import type { Client } from '../clients/client.js';
 import type { Environment } from '../environment.js';
-import { SlowLog, type SlowWords, wordsOfNote } from './slow-log.js';
+import { SlowLog, type SlowWords, startOf, wordsOfNote } from './slow-log.js';
 import { KeyProfile, type ProfileOptions } from './top-keys/key-profile.js';
 
 export interface Measure {
@@ -83,7 +83,7 @@ export class Measures {
     this.#log(this.largeRequests, current.commandlogRequestLargerThan, requestBytes, measure);
     this.#log(this.largeReplies, current.commandlogReplyLargerThan, replyBytes, measure);
     if (weight === 0 || !this.profile?.isActive) return;
-    const args = measure.words().words.slice(command.name.split('|').length);
+    const args = measure.words().words.slice(command.name.split('|').length).map(startOf);
     // A key that is too long to be in the frame is described by a string.
     const keys = Array.from(eachKey(command, args), ({ key }) => key).filter((key) => ArrayBuffer.isView(key));
     this.profile.add(keys, micros, requestBytes + replyBytes, weight);

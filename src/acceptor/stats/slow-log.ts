@@ -9,9 +9,17 @@ import type { SlowNote } from '../../rings/messages/slow.js';
 export const ARGUMENTS_MAX = 32;
 const ARGUMENT_MAX = 128;
 
+/** The beginning of an argument of `length` bytes, where the copy of a frame ends. */
+interface CutWord {
+  readonly start: Uint8Array;
+  readonly length: number;
+}
+
+type SlowWord = string | Uint8Array | CutWord;
+
 /** A command and its arguments. `missing` counts omitted arguments. */
 export interface SlowWords {
-  readonly words: readonly (string | Uint8Array)[];
+  readonly words: readonly SlowWord[];
   readonly missing?: number;
 }
 
@@ -40,7 +48,7 @@ export class SlowLog {
     return this.#entries.length;
   }
 
-  add(entry: Omit<SlowEntry, 'id' | 'words'>, words: readonly (string | Uint8Array)[], more = 0): void {
+  add(entry: Omit<SlowEntry, 'id' | 'words'>, words: readonly SlowWord[], more = 0): void {
     this.#entries.unshift({ ...entry, id: this.#nextId++, words: shorten(words, more) });
     this.trim();
   }
@@ -59,14 +67,11 @@ export class SlowLog {
 }
 
 /** Decodes the words of a possibly truncated frame. `missing` counts the arguments left out. */
-export function wordsOfNote({ frame }: Pick<SlowNote, 'frame'>): {
-  readonly words: (string | Uint8Array)[];
-  readonly missing: number;
-} {
+export function wordsOfNote({ frame }: Pick<SlowNote, 'frame'>): Required<SlowWords> {
   const view = new DataView(frame.buffer, frame.byteOffset, frame.byteLength);
   const argc = view.getUint32(FRAME_ARGC, true);
   const command = commandById(view.getUint16(FRAME_COMMAND, true));
-  const words = command === undefined ? ['?'] : spelledNames(command, { spelling: spellingOf(frame, 0) });
+  const words: SlowWord[] = command === undefined ? ['?'] : spelledNames(command, { spelling: spellingOf(frame, 0) });
   let at = FRAME_HEADER;
   let read = 0;
   for (; read < argc && read < ARGUMENTS_MAX && at + 4 <= frame.byteLength; read++) {
@@ -76,24 +81,31 @@ export function wordsOfNote({ frame }: Pick<SlowNote, 'frame'>): {
       words.push(`... (${length} bytes)`);
       at += 8;
     } else {
-      words.push(frame.subarray(at + 4, at + 4 + length));
+      const start = frame.subarray(at + 4, at + 4 + length);
+      words.push(start.length < length ? { start, length } : start);
       at += 4 + ((length + 3) & ~3);
     }
   }
   return { words, missing: argc - read };
 }
 
-function shorten(words: readonly (string | Uint8Array)[], missing: number): (string | Uint8Array)[] {
+/** As much of a word as is known. */
+export function startOf(word: SlowWord): string | Uint8Array {
+  return typeof word === 'object' && 'start' in word ? word.start : word;
+}
+
+function shorten(words: readonly SlowWord[], missing: number): (string | Uint8Array)[] {
   const total = words.length + missing;
   const kept = words.slice(0, total > ARGUMENTS_MAX ? ARGUMENTS_MAX - 1 : ARGUMENTS_MAX).map(shortenWord);
   if (total > kept.length) kept.push(`... (${total - kept.length} more arguments)`);
   return kept;
 }
 
-function shortenWord(word: string | Uint8Array): string | Uint8Array {
-  // An entry outlives the buffer of its request.
-  if (word.length <= ARGUMENT_MAX) return typeof word === 'string' ? word : Buffer.from(word);
-  const rest = `... (${word.length - ARGUMENT_MAX} more bytes)`;
-  if (typeof word === 'string') return word.slice(0, ARGUMENT_MAX) + rest;
-  return Buffer.concat([word.subarray(0, ARGUMENT_MAX), Buffer.from(rest)]);
+function shortenWord(word: SlowWord): string | Uint8Array {
+  const rest = (kept: number): string => (word.length > kept ? `... (${word.length - kept} more bytes)` : '');
+  const start = startOf(word);
+  if (typeof start === 'string') return start.slice(0, ARGUMENT_MAX) + rest(ARGUMENT_MAX);
+  const kept = start.subarray(0, ARGUMENT_MAX);
+  // This is a copy, because an entry outlives the buffer of its request.
+  return Buffer.concat([kept, Buffer.from(rest(kept.length))]);
 }

@@ -15,3 +15,10 @@ it('does not report an earlier command for a request that has to wait', async ()
   expect(entries).not.toEqual([]);
   expect(entries.filter((entry) => entry.includes('waiter'))).toEqual([]);
 });
+
+it.each([129, 8000, 9000, 15_000, 40_000])('tells the true length of an argument of %i bytes', async (length) => {
+  const stack = new Stack({ slowFrom: 0, slowlogLogSlowerThan: 0 });
+  stack.connect().send(request('SET', 'k', 'x'.repeat(length)));
+  await stack.settle();
+  expect(await stack.line('SLOWLOG GET 100')).toContain(`\n${'x'.repeat(128)}... (${length - 128} more bytes)\r\n`);
+});
