@@ -132,8 +132,8 @@ export async function torture(options: TortureOptions): Promise<TortureResult> {
     const alarms = output.split('\n').filter((line) => ALARMS.test(line));
     if (alarms.length !== 0) throw new Error(`nodes have logged:\n${alarms.join('\n')}`);
     if (!output.includes('The engine has assertions')) throw new Error('the nodes have run without assertions');
-    total.snapshots = output.split('an image was taken').length - 1;
-    total.loaded = output.split('data was loaded from an image').length - 1;
+    total.snapshots = output.split('a snapshot was taken').length - 1;
+    total.loaded = output.split('data was loaded from a snapshot').length - 1;
     total.moves = output.split('bins were moved').length - 1;
     total.failedMoves = output.split('a move of bins has failed').length - 1;
     return total;

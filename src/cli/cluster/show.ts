@@ -92,11 +92,11 @@ function snapshotLines({
   mismatch,
 }: ClusterDocument['snapshots']): string[] {
   const taken =
-    last === 0 ? 'no image of the data yet' : `images of ${humanBytes(bytes)}, the newest up to entry ${last}`;
+    last === 0 ? 'no snapshot of the data yet' : `snapshots of ${humanBytes(bytes)}, the newest up to entry ${last}`;
   return [
     taken + (isTaking ? ', the next one is being taken' : ''),
-    ...(isLoading ? ['loading the data of an image'] : []),
-    ...(received === 0 ? [] : [`receiving an image, ${humanBytes(received)} so far`]),
+    ...(isLoading ? ['loading the data of a snapshot'] : []),
+    ...(received === 0 ? [] : [`receiving a snapshot, ${humanBytes(received)} so far`]),
     ...(mismatch === '' ? [] : [`WARNING: nodes have different data: ${mismatch}`]),
   ];
 }

@@ -59,7 +59,7 @@ export class Compaction {
       takesAhead: (to) => transport.takesChunksAhead(to),
       send: (chunk) => (chunk.term === NO_TERM ? sendChunk(transport, chunk) : transport.send([chunk])),
       missing: ({ index }, error) => {
-        warn(parts, 'the image that another node needs can not be read: a new one is taken', {
+        warn(parts, 'the snapshot that another node needs can not be read: a new one is taken', {
           index,
           error,
           action: "check this node's disk",
@@ -76,7 +76,7 @@ export class Compaction {
       },
       failed: (chunk, error) => {
         const { from, meta, isLast } = chunk;
-        warn(parts, 'an image from another node can not be used', {
+        warn(parts, 'a snapshot from another node can not be used', {
           node: from,
           index: meta.index,
           error,

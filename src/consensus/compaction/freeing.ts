@@ -86,7 +86,7 @@ export class Freeing implements LogSpace {
 
   #removeFallback(): void {
     if (!this.#hasWarned) {
-      warn(this.#parts, 'disk space is short: only one image is kept, and the log is compacted early', {
+      warn(this.#parts, 'disk space is short: only one snapshot is kept, and the log is compacted early', {
         action: "free space in 'dir', or use a larger disk",
       });
     }
@@ -101,7 +101,7 @@ export class Freeing implements LogSpace {
       note(this.#parts, 'commands that add data are no longer refused for lack of disk space', {});
       return;
     }
-    warn(this.#parts, 'the disk has no room for an image of more data: commands that add data are refused', {
+    warn(this.#parts, 'the disk has no room for a snapshot of more data: commands that add data are refused', {
       action: "delete keys, free space in 'dir', or use a larger disk",
     });
     // Only now, and not for as long as it lasts: the other nodes' disks may be as full.
@@ -114,7 +114,7 @@ export function shorten(parts: CompactionParts, store: SnapshotStore, index: num
   try {
     store.retain((snapshot) => snapshot.index >= index);
   } catch (error) {
-    warn(parts, 'an old image can not be removed', {
+    warn(parts, 'an old snapshot can not be removed', {
       error: (error as Error).message,
       action: "check the permissions of 'snapshotdir'",
     });

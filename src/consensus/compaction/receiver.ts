@@ -66,7 +66,7 @@ export class Receiver {
     try {
       incoming ??= this.#begin(chunk);
     } catch (error) {
-      this.#fail(chunk, `${(error as Error).message} (image of entry ${meta.index} from ${from})`);
+      this.#fail(chunk, `${(error as Error).message} (snapshot of entry ${meta.index} from ${from})`);
       return;
     }
     incoming.chunk = chunk;

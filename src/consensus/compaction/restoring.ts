@@ -46,7 +46,7 @@ export class Restoring {
       least: () => log.firstIndex - 1,
       isWanted: () => this.#candidates?.length === 0,
       failed: (node, error) =>
-        warn(parts, 'an image from another node can not be used', {
+        warn(parts, 'a snapshot from another node can not be used', {
           node,
           error,
           action: 'if this repeats, check the disks of both nodes',
@@ -60,7 +60,8 @@ export class Restoring {
     // A node killed while it received its first snapshot also has an empty log, but it has a term.
     const isLogGone = log.lastIndex === 0 && (isAlone || log.hardState.term === 0);
     if (isLogGone && store.snapshots.length !== 0) {
-      const problem = 'there are images of the data, but the log is gone: put it back, or move them away to begin anew';
+      const problem =
+        'there are snapshots of the data, but the log is gone: put it back, or move them away to begin anew';
       if (isAlone) this.#refuse(problem);
       // Peers may have all the data (group/blank.ts). Keep the snapshots until that is certain.
       else warn(parts, problem, { directory: parts.disk.path });
@@ -139,15 +140,15 @@ export class Restoring {
       if (state?.index !== snapshot?.index) throw new Error(`it says that it is of entry ${state?.index ?? 0}`);
       this.#restored(state);
       if (snapshot !== undefined)
-        note(this.#parts, 'data was loaded from an image', { index: snapshot.index, bytes: snapshot.bytes });
+        note(this.#parts, 'data was loaded from a snapshot', { index: snapshot.index, bytes: snapshot.bytes });
       else if (this.#doubtful.length !== 0)
         note(this.#parts, 'the data is made anew from the log, which goes back to the beginning', {});
     } catch (failure) {
       if (snapshot !== undefined) (isDoubtful ? this.#doubtful : this.#useless).push(snapshot);
       const file = snapshot === undefined ? 'none' : store.pathOf(snapshot.name);
       const message = isDoubtful
-        ? 'an image may be wrong: what was there before it is tried'
-        : 'an image can not be used';
+        ? 'a snapshot may be wrong: what was there before it is tried'
+        : 'a snapshot can not be used';
       const action = isDoubtful ? {} : { action: "check this node's disk" };
       warn(this.#parts, message, { file, error: (failure as Error).message, ...action });
       damaged();
@@ -181,11 +182,11 @@ export class Restoring {
   /** The log has been compacted and there is no usable snapshot. */
   #needRescue(now: number): void {
     if (this.#others().length === 0) {
-      this.#refuse('there is no image of the data that could be used, and the log begins behind it');
+      this.#refuse('there is no snapshot of the data that could be used, and the log begins behind it');
       return;
     }
     if (!this.#isLost) {
-      const message = 'there is no image of the data that could be used: other nodes are asked for one';
+      const message = 'there is no snapshot of the data that could be used: other nodes are asked for one';
       warn(this.#parts, message, { directory: this.#parts.disk.path });
     }
     this.#isLost = true;

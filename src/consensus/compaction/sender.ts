@@ -121,7 +121,7 @@ export class Sender {
     if (this.#open?.index === index) return this.#open;
     this.#close();
     const snapshot = this.#options.store.at(index);
-    if (snapshot === undefined) throw new Error(`there is no image of entry ${index}`);
+    if (snapshot === undefined) throw new Error(`there is no snapshot of entry ${index}`);
     const file = this.#options.store.open(snapshot.name);
     this.#open = { index, file, size: file.size() };
     return this.#open;

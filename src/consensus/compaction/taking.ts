@@ -205,11 +205,11 @@ export class Taking {
       this.takenMs = this.#parts.now();
       const [newest] = this.#store.snapshots;
       const fields = { index: newest?.index ?? 0, bytes: newest?.bytes ?? 0, log: this.#parts.log.sizeBytes };
-      note(this.#parts, 'an image was taken', fields);
+      note(this.#parts, 'a snapshot was taken', fields);
     } else {
       this.#retryAt = now + Math.max(RETRY_MS, this.#lastMs * RETRY_TIMES);
       this.#spaceRetryAt = lacksSpace ? now + SPACE_RETRY_MS + this.#lastMs : this.#retryAt;
-      warn(this.#parts, 'no image could be taken: the log stays as it is', {
+      warn(this.#parts, 'no snapshot could be taken: the log stays as it is', {
         error,
         action: "check free space and permissions in 'snapshotdir', and free memory; the server tries again",
       });

@@ -61,7 +61,7 @@ export const TEXTS = {
   INVALID_SECOND_DATABASE: '-ERR invalid second DB index\r\n',
   LFU_SELECTED: `-ERR An LFU maxmemory policy is selected, idle time not tracked. ${SWITCHED}`,
   LFU_NOT_SELECTED: `-ERR An LFU maxmemory policy is not selected, access frequency not tracked. ${SWITCHED}`,
-  SNAPSHOT_UNFINISHED: '-ERR the shard has not finished with its last image\r\n',
+  SNAPSHOT_UNFINISHED: '-ERR the shard has not finished with its last snapshot\r\n',
 
   // Success replies.
   OK: '+OK\r\n',

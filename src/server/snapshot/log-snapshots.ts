@@ -165,7 +165,7 @@ export class LogSnapshots {
     server.dispatcher.awaited.arm();
     const [state, libraries, indexes, group] = await made;
     if (state === '') {
-      const error = Buffer.from('-ERR the image is not wanted any more\r\n');
+      const error = Buffer.from('-ERR the snapshot is not wanted any more\r\n');
       for (const batch of batches) {
         eachSender(batch, 0, batch.byteLength, (_, exchange) => server.internal.failExchange(exchange, error));
       }

@@ -102,7 +102,7 @@ describe('a cluster of one node', () => {
     expect(JSON.parse((await run('status', '--json')).text)).toMatchObject({ node: 'a', leader: 'a', isReady: true });
     expect(await run('add', 'b', 'nowhere')).toMatchObject({ code: 1, text: expect.stringContaining('host:port') });
     expect(await run('snapshot')).toEqual({ code: 0, text: 'done\n' });
-    expect((await run('status')).text).toMatch(/images of .*, the newest up to entry \d+/);
+    expect((await run('status')).text).toMatch(/snapshots of .*, the newest up to entry \d+/);
     expect(await run('promote', 'd')).toMatchObject({ code: 1, text: expect.stringContaining('there is no node d') });
     expect(await runCluster([], {}, { out: () => {}, error: () => {} })).toBe(2);
     expect(await run('status', 'more')).toMatchObject({ code: 2 });
@@ -226,7 +226,7 @@ describe('acknowledged data', () => {
 
   it('is recovered from the previous snapshot and the log if the newest snapshot is corrupt', async () => {
     const options: Options = { appendonly: 'yes', appendfsync: 'always', dir: directory(), shards: 2 };
-    const images = join(String(options.dir), 'snapshotdir');
+    const snapshots = join(String(options.dir), 'snapshotdir');
     const server = await servers.start(options);
     const client = await servers.open(server);
     expect(await client.call('BGREWRITEAOF')).toBe('Background append only file rewriting started');
@@ -237,10 +237,10 @@ describe('acknowledged data', () => {
     }
     const digest = await client.call('DEBUG', 'DIGEST');
     await server.kill();
-    const files = () => readdirSync(images).filter((name) => /^\d/.test(name));
+    const files = () => readdirSync(snapshots).filter((name) => /^\d/.test(name));
     expect(files()).toHaveLength(2);
 
-    const newest = join(images, files().sort().at(-1) as string);
+    const newest = join(snapshots, files().sort().at(-1) as string);
     const bytes = readFileSync(newest);
     bytes[bytes.length >> 1] = (bytes[bytes.length >> 1] as number) ^ 1;
     writeFileSync(newest, bytes);
@@ -255,7 +255,7 @@ describe('acknowledged data', () => {
     const given = Object.entries({ port: 0, bind: '127.0.0.1', 'http-port': 0, 'memcached-port': 0, ...options });
     const { code, output, errors } = await runProgram(given.flatMap(([name, value]) => [`--${name}`, String(value)]));
     expect(code).toBe(1);
-    expect(`${output}${errors}`).toContain(`${images}: there are images of the data, but the log is gone`);
+    expect(`${output}${errors}`).toContain(`${snapshots}: there are snapshots of the data, but the log is gone`);
     expect(files()).toEqual(before);
   });
 

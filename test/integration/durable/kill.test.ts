@@ -50,7 +50,7 @@ it('keeps every acknowledged write across kill -9', { timeout: LIMIT_MS }, async
     for (let round = 0; round <= ROUNDS; round++) {
       server = await startServer(options);
       await check(server, expected);
-      if (server.output.includes('data was loaded from an image')) restored++;
+      if (server.output.includes('data was loaded from a snapshot')) restored++;
       if (round === ROUNDS) break;
       const setters = await openSetters(server, memcached, http);
       const writers = setters.map(async ([name, set]) => {

@@ -37,9 +37,9 @@ function record(key: string, value: string, cas?: bigint): SnapshotKey {
 
 /** Rewrites the snapshots as if the server that took them had failed to find a key and stored it twice. */
 function damageSnapshots(dir: string): void {
-  const images = join(dir, 'snapshotdir');
-  for (const name of readdirSync(images)) {
-    const path = join(images, name);
+  const snapshots = join(dir, 'snapshotdir');
+  for (const name of readdirSync(snapshots)) {
+    const path = join(snapshots, name);
     const engine = codecEngine();
     const { keys, decoder } = decodeFile(engine, readFileSync(path));
     const { [SURE_FIELD]: sure, ...aux } = decoder.aux;
@@ -76,7 +76,7 @@ it('rebuilds the data from the log if the log is complete', async () => {
   // The next start has a snapshot that it can trust.
   expect(await again.client.call('RAFT', 'SNAPSHOT')).toBe('OK');
   await again.server.close();
-  expect((await start(options)).log.join('')).toContain('data was loaded from an image');
+  expect((await start(options)).log.join('')).toContain('data was loaded from a snapshot');
 });
 
 it('deduplicates keys and logs their count if the log was compacted', async () => {

@@ -86,7 +86,7 @@ it('keeps all snapshots if none can be loaded', () => {
   expect(events).toEqual([
     `load ${NEWER}`,
     `load ${OLDER}`,
-    '/simulated: there is no image of the data that could be used, and the log begins behind it',
+    '/simulated: there is no snapshot of the data that could be used, and the log begins behind it',
   ]);
   expect(files()).toEqual([OLDER, NEWER]);
 });
@@ -101,7 +101,7 @@ it('keeps the snapshots of a single node if none matches its log', () => {
 // In a cluster, the node can get its data from the others (group/blank.ts).
 it.each([['a'], ['a', 'b', 'c']])('keeps the snapshots if the log is gone: %s', (...voters) => {
   const restoring = start(voters, { firstIndex: 1, lastIndex: 0, term: 0 });
-  expect(events).toEqual([expect.stringContaining('there are images of the data, but the log is gone')]);
+  expect(events).toEqual([expect.stringContaining('there are snapshots of the data, but the log is gone')]);
   expect([restoring.isOn, files()]).toEqual([voters.length === 1, [OLDER, NEWER]]);
 });
 
