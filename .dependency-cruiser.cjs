@@ -89,7 +89,7 @@ module.exports = {
       name: 'the-load-generator-knows-no-server',
       comment: 'it works against any server, and would hide our bugs if it shared our code',
       from: { path: folder('cli/load') },
-      to: { path: '^dist/', pathNot: folder('cli/load|base|definitions/config') },
+      to: { path: '^dist/', pathNot: folder('cli/(load|shared)|base|definitions/config') },
     },
     {
       name: 'models-are-pure',
@@ -100,7 +100,7 @@ module.exports = {
       name: 'sockets-only-in-network-folders',
       from: {
         pathNot: folder(
-          'base/(socket|files/lock)|acceptor/(sockets|tls)|cluster/partition/links|consensus/peers|handlers/http|cli/(cluster|transfer|load/worker|load/run)',
+          'base/(socket|files/lock)|acceptor/(sockets|tls)|cluster/partition/links|consensus/peers|handlers/http|cli/(cluster|shared|transfer|load/worker|load/run)',
         ),
       },
       to: { path: '^(node:)?(net|dgram|http|https|tls)$' },

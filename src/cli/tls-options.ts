@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
 import { textOfBytes } from '../definitions/config/index.js';
 import { tlsOf } from './load/options/tls-of.js';
-import { Dialer } from './load/worker/dialer.js';
+import { Dialer } from './shared/dialer.js';
 
 export interface TlsFlags {
   readonly cacert?: string;

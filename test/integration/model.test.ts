@@ -1,20 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { Random } from '../support/random.js';
 import { plain, type RawClient, request, type Word } from '../support/raw-client.js';
 import { useServer } from '../support/servers.js';
 
 const CLIENTS = 6;
 const ROUNDS = 12;
-
-/** A seeded PRNG (mulberry32). */
-function randomNumbers(seed: number): (below: number) => number {
-  let state = seed;
-  return (below) => {
-    state = (state + 0x6d2b79f5) | 0;
-    let t = Math.imul(state ^ (state >>> 15), 1 | state);
-    t = (t + Math.imul(t ^ (t >>> 7), 61 | t)) ^ t;
-    return ((((t ^ (t >>> 14)) >>> 0) / 2 ** 32) * below) | 0;
-  };
-}
 
 /** SMALL values fit in a ring. The shard fetches larger ones itself, and loses them if its thread dies meanwhile. */
 const SMALL = [0, 1, 20, 500, 5000, 9000, 12_000, 15_000];
@@ -24,24 +14,24 @@ const SIZES = [0, 1, 20, 500, 5000, 17_000, 40_000, 300_000];
 class Model {
   readonly #values = new Map<string, string>();
   readonly #prefix: string;
-  readonly #below: (below: number) => number;
+  readonly #random: Random;
 
   readonly #sizes: readonly number[];
 
   constructor(prefix: string, seed: number, sizes: readonly number[]) {
     this.#prefix = prefix;
     this.#sizes = sizes;
-    this.#below = randomNumbers(seed);
+    this.#random = new Random(seed);
   }
 
   #key(): string {
-    return `${this.#prefix}:${this.#below(12)}`;
+    return `${this.#prefix}:${this.#random.below(12)}`;
   }
 
   #value(): string {
     const sizes = this.#sizes;
-    const size = sizes[Math.min(this.#below(sizes.length), this.#below(sizes.length))] as number;
-    return String.fromCharCode(97 + this.#below(26)).repeat(size);
+    const size = sizes[Math.min(this.#random.below(sizes.length), this.#random.below(sizes.length))] as number;
+    return String.fromCharCode(97 + this.#random.below(26)).repeat(size);
   }
 
   #set(key: string, value: string): string {
@@ -59,7 +49,7 @@ class Model {
 
   next(): { readonly words: Word[]; readonly reply: unknown } {
     const [a, b, c, value] = [this.#key(), this.#key(), this.#key(), this.#value()];
-    switch (this.#below(10)) {
+    switch (this.#random.below(10)) {
       case 0:
       case 1:
         return { words: ['SET', a, value], reply: this.#set(a, value) };
@@ -95,7 +85,7 @@ class Model {
 
   /** Sends many requests at once and compares the replies. */
   async check(client: RawClient): Promise<void> {
-    const steps = Array.from({ length: 1 + this.#below(150) }, () => this.next());
+    const steps = Array.from({ length: 1 + this.#random.below(150) }, () => this.next());
     client.send(Buffer.concat(steps.map(({ words }) => request(...words))));
     const replies = (await client.replies(steps.length)).map(plain);
     for (const [i, { words, reply }] of steps.entries()) {

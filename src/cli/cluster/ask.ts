@@ -2,7 +2,7 @@
 import type { Reply } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { ClusterDocument } from '../../cluster/topology/document.js';
 import { bytesOfText } from '../../definitions/config/index.js';
-import type { Dialer } from '../load/worker/dialer.js';
+import type { Dialer } from '../shared/dialer.js';
 import type { Address } from '../transfer/address.js';
 import { Link } from '../transfer/link.js';
 import { unexpectedReply } from '../transfer/link-errors.js';

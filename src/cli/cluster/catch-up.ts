@@ -62,7 +62,7 @@ export function progressText({ isConnected, image, lag }: NodeDocument): string 
   if (!isConnected) return "can't be reached";
   if (image !== null && image.size !== 0) {
     const share = Math.floor((image.sent / image.size) * 100);
-    return `gets an image of the data: ${humanBytes(image.sent)} of ${humanBytes(image.size)} (${share} %)`;
+    return `gets a snapshot of the data: ${humanBytes(image.sent)} of ${humanBytes(image.size)} (${share} %)`;
   }
   if (lag === null || lag === 0) return 'is catching up';
   return `lacks ${lag.toLocaleString('en')} entries of the log`;

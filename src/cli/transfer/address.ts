@@ -4,7 +4,7 @@
  */
 
 import { percentDecoded } from '../../definitions/config/text/percent.js';
-import { UsageError } from '../load/plan/usage-error.js';
+import { UsageError } from '../shared/usage-error.js';
 
 export interface Address {
   readonly host: string;

@@ -1,6 +1,6 @@
 /** The ways in which a tool's request fails. Each message is one line. */
 import type { Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
-import { connectionFailure } from '../load/worker/connection-failure.js';
+import { connectionFailure } from '../shared/connection-failure.js';
 
 /** A retry may succeed. */
 export class TransientError extends Error {}

@@ -3,7 +3,7 @@ import { open } from 'node:fs/promises';
 import type { Socket } from 'node:net';
 import { RequestWriter, type Word } from '../../acceptor/clients/in-process/request-writer.js';
 import { VALKEY_VERSION } from '../../version.js';
-import type { Dialer } from '../load/worker/dialer.js';
+import type { Dialer } from '../shared/dialer.js';
 import { type Address, hasLogin } from './address.js';
 import { dial, loginOf } from './link.js';
 import { foreignProtocol, socketFailure, unexpectedReply } from './link-errors.js';

@@ -1,5 +1,6 @@
 /** Rejects option combinations that cannot work or would mislead the user. */
 
+import { UsageError } from '../../shared/usage-error.js';
 import {
   MAX_DATAGRAM_REQUEST,
   MAX_IN_FLIGHT,
@@ -13,7 +14,6 @@ import type { Plan } from '../plan/plan.js';
 import { KEYS_PATH } from '../plan/target-url.js';
 import { MAX_VALUE_BYTES } from '../plan/template.js';
 import { leastConnections, TYPED_WORKLOADS } from '../plan/typed-workloads.js';
-import { UsageError } from '../plan/usage-error.js';
 import { sizeRange } from '../plan/value-sizes.js';
 import { READING, type Workload, WRITING } from '../plan/workload.js';
 import { MAX_KEY_BYTES } from './table/workload.js';

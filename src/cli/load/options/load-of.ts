@@ -1,9 +1,10 @@
 /** Derives the load from the options: closed or open loop, schedule, pipeline depth and pacing. */
+
+import { UsageError } from '../../shared/usage-error.js';
 import { openLoopPipeline } from '../plan/limits.js';
 import type { Load, Plan } from '../plan/plan.js';
 import { steadyFor, steadyUntil, totalSeconds } from '../plan/schedule.js';
 import type { Protocol } from '../plan/target.js';
-import { UsageError } from '../plan/usage-error.js';
 import type { LoadEnvironment } from './environment.js';
 import type { CommonValues, RunValues } from './table.js';
 import { refuseTogether } from './values.js';

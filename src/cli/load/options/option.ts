@@ -1,5 +1,5 @@
 /** The type and constructors of entries in the option tables of `ringshard load`. */
-import { UsageError } from '../plan/usage-error.js';
+import { UsageError } from '../../shared/usage-error.js';
 
 export interface LoadOption<T = unknown> {
   /** Long names without dashes. The first is the primary name. */

@@ -1,7 +1,8 @@
 /** Parses the arguments of `ringshard load` into a LoadRequest. Reads files only through the environment. */
+
+import { UsageError } from '../../shared/usage-error.js';
 import type { Plan } from '../plan/plan.js';
 import { leastConnections } from '../plan/typed-workloads.js';
-import { UsageError } from '../plan/usage-error.js';
 import { checkPlan } from './check.js';
 import { type GivenOption, readCommandLine } from './command-line.js';
 import type { LoadEnvironment } from './environment.js';

@@ -1,9 +1,9 @@
 /** Builds the Target from the URL (or -h and -p) and the connection options. */
 
 import { secretText } from '../../../definitions/config/text/text-file.js';
+import { UsageError } from '../../shared/usage-error.js';
 import type { Target } from '../plan/target.js';
 import { parseTarget, redisUrl, type UrlTarget } from '../plan/target-url.js';
-import { UsageError } from '../plan/usage-error.js';
 import { type LoadEnvironment, PASSWORD_VARIABLE } from './environment.js';
 import type { CommonValues } from './table.js';
 import { tlsOf } from './tls-of.js';

@@ -1,7 +1,8 @@
 /** Builds the TLS settings. Certificate and key files are read and validated here, before any connection is made. */
+
 import { createPrivateKey, X509Certificate } from 'node:crypto';
-import type { TlsSettings } from '../plan/target.js';
-import { UsageError } from '../plan/usage-error.js';
+import type { TlsSettings } from '../../shared/dialer.js';
+import { UsageError } from '../../shared/usage-error.js';
 import type { LoadEnvironment } from './environment.js';
 import type { CommonValues } from './table.js';
 import { readFileOf, refuseTogether } from './values.js';

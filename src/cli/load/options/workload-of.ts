@@ -1,5 +1,6 @@
 /** Builds the Workload (operations, keys, values) from the options. */
 
+import { UsageError } from '../../shared/usage-error.js';
 import { readCommand, uniqueNames } from '../plan/command.js';
 import { readMixFile } from '../plan/mix-file.js';
 import { mixOf, PRESETS, type Preset, testNames, testOf } from '../plan/presets.js';
@@ -12,7 +13,6 @@ import {
   leaderboardPreset,
   queuePreset,
 } from '../plan/typed-workloads.js';
-import { UsageError } from '../plan/usage-error.js';
 import type { Operation, Workload } from '../plan/workload.js';
 import type { GivenOption } from './command-line.js';
 import type { LoadEnvironment } from './environment.js';

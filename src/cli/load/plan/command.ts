@@ -8,9 +8,9 @@
 import { isUtf8 } from 'node:buffer';
 import { bytesOfText } from '../../../definitions/config/text/byte-text.js';
 import { splitWords } from '../../../definitions/config/text/words.js';
+import { UsageError } from '../../shared/usage-error.js';
 import type { Protocol } from './target.js';
 import { hasValue, parseWord, textOf } from './template.js';
-import { UsageError } from './usage-error.js';
 import type { Operation, Word } from './workload.js';
 
 /** Commands after which one reply per request is no longer guaranteed. */

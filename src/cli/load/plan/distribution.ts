@@ -1,6 +1,7 @@
 /** Parses key distributions: `zipf:0.99`, `hotspot:0.2:0.8`, or memtier's `Z:Z`. */
+
+import { UsageError } from '../../shared/usage-error.js';
 import { readDecimal, readShare } from './quantity.js';
-import { UsageError } from './usage-error.js';
 import type { KeyDistribution } from './workload.js';
 
 /** As in YCSB. */

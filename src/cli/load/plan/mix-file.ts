@@ -7,10 +7,10 @@
  */
 import { systemErrorText } from '../../../definitions/config/error.js';
 import { plainText } from '../../../definitions/config/text/text-file.js';
+import { UsageError } from '../../shared/usage-error.js';
 import { readCommand, uniqueNames } from './command.js';
 import { readWeight } from './quantity.js';
 import type { Protocol } from './target.js';
-import { UsageError } from './usage-error.js';
 import type { Operation } from './workload.js';
 
 export function readMixFile(

@@ -1,7 +1,8 @@
 /** Parses the comma-separated objectives of `--slo`: `p99<2ms`, `errors<0.1%`, `throughput>50k`. */
+
+import { UsageError } from '../../shared/usage-error.js';
 import type { Metric, Objective } from './plan.js';
 import { microseconds, readDecimal, scaled } from './quantity.js';
-import { UsageError } from './usage-error.js';
 
 const EXPECTED = "expected such as 'p99<2ms', 'errors<0.1%' or 'throughput>50k', in quotes because of the shell";
 

@@ -1,7 +1,8 @@
 /** Builds open-loop schedules from `--rate 50k`, `--ramp 1k:50k:30s` and `--steps 1k,2k,4k:10s`. */
+
+import { UsageError } from '../../shared/usage-error.js';
 import type { Phase } from './plan.js';
 import { readDuration, readRate } from './quantity.js';
-import { UsageError } from './usage-error.js';
 
 export const MIN_SECONDS = 0.1;
 export const MAX_SECONDS = 7 * 24 * 3600;

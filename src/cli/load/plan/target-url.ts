@@ -1,7 +1,7 @@
 /** Parses target URLs: `redis://user:pass@host:6379/2`, `memcached://host`, `http://host:8080/v1/keys/{key}`. */
 import { percentDecoded } from '../../../definitions/config/text/percent.js';
+import { UsageError } from '../../shared/usage-error.js';
 import type { Protocol, Target } from './target.js';
-import { UsageError } from './usage-error.js';
 
 /** The part of a `Target` that a URL can express. Options supply the rest. */
 export type UrlTarget = Omit<Target, 'resp' | 'tls'> & { readonly isSecure: boolean };

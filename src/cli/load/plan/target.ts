@@ -1,18 +1,7 @@
 /** The server under test and how to connect to it. */
+import type { TlsSettings } from '../../shared/dialer.js';
 
 export type Protocol = 'redis' | 'memcached' | 'memcached-udp' | 'http';
-
-/** Server verification and client certificate. Certificates and keys are PEM text. */
-export interface TlsSettings {
-  /** Skip verification of the server's certificate. */
-  readonly insecure: boolean;
-  /** Trusted CA certificates; Node's defaults if undefined. */
-  readonly ca?: string;
-  readonly cert?: string;
-  readonly key?: string;
-  /** Overrides the host name for SNI and certificate verification. */
-  readonly name?: string;
-}
 
 export interface Target {
   readonly protocol: Protocol;

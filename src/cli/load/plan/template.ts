@@ -11,8 +11,8 @@
  * Any other `{...}` is an error, because it is most likely a typo.
  */
 import { nearest } from '../../../definitions/config/text/nearest.js';
+import { UsageError } from '../../shared/usage-error.js';
 import { readBytes } from './quantity.js';
-import { UsageError } from './usage-error.js';
 import type { Segment, Word } from './workload.js';
 
 export const MAX_VALUE_BYTES = 16 * 1024 ** 2;

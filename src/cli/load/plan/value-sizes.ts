@@ -1,7 +1,8 @@
 /** Parses value sizes: `64`, `1kb`, `64-1024`, `log:100-100kb`, `64:90,1kb:9,16kb:1`. */
+
+import { UsageError } from '../../shared/usage-error.js';
 import { readBytes, readWeight } from './quantity.js';
 import { MAX_VALUE_BYTES } from './template.js';
-import { UsageError } from './usage-error.js';
 import type { ValueSizes } from './workload.js';
 
 export function readValueSizes(text: string): ValueSizes {

@@ -2,8 +2,8 @@
 import { createSocket } from 'node:dgram';
 import { isIPv6 } from 'node:net';
 import { bytesOfText } from '../../../definitions/config/text/byte-text.js';
+import { Dialer } from '../../shared/dialer.js';
 import type { Target } from '../plan/target.js';
-import { Dialer } from '../worker/dialer.js';
 import { commandText, handshakeOf } from '../worker/handshake.js';
 import { headerLines } from '../worker/wire-http.js';
 

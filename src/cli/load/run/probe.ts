@@ -1,9 +1,10 @@
 /** Resolves the server's address and checks that it is reachable, before the run. */
+
 import { lookup } from 'node:dns/promises';
+import { connectionFailure } from '../../shared/connection-failure.js';
+import type { Address } from '../../shared/dialer.js';
+import { Dialer } from '../../shared/dialer.js';
 import type { Target } from '../plan/target.js';
-import { connectionFailure } from '../worker/connection-failure.js';
-import { Dialer } from '../worker/dialer.js';
-import type { Address } from '../worker/messages.js';
 
 /** How long to wait after the TLS handshake for the server to reject the connection. */
 const TLS_REJECTION_WAIT_MS = 100;

@@ -1,8 +1,9 @@
 /** Reads a Redis Cluster's nodes and slot assignment with CLUSTER NODES. */
+import type { Address } from '../../shared/dialer.js';
+import { Dialer } from '../../shared/dialer.js';
 import type { Target } from '../plan/target.js';
-import { Dialer } from '../worker/dialer.js';
 import { commandText, handshakeOf } from '../worker/handshake.js';
-import type { Address, Topology } from '../worker/messages.js';
+import type { Topology } from '../worker/messages.js';
 import { CannotRun, type WaitLimit } from './probe.js';
 
 const SLOTS = 16384;

@@ -1,12 +1,14 @@
 /** The connections of one thread: assigns them to nodes and tracks which are open. */
+
 import { performance } from 'node:perf_hooks';
+import type { Address } from '../../shared/dialer.js';
+import { Dialer } from '../../shared/dialer.js';
 import type { Plan } from '../plan/plan.js';
-import { Dialer } from './dialer.js';
 import type { Failures } from './failures.js';
 import { handshakeOf } from './handshake.js';
 import type { Link, LinkOwner } from './link.js';
 import type { LoadEngine } from './load-engine.js';
-import type { Address, Topology, WorkerTask } from './messages.js';
+import type { Topology, WorkerTask } from './messages.js';
 import { SlotMap } from './slot-map.js';
 import { TcpLink } from './tcp-link.js';
 import { UdpLink } from './udp-link.js';

@@ -1,5 +1,7 @@
 /** Messages between the load generator's main thread and its worker threads. */
+
 import type { MessagePort } from 'node:worker_threads';
+import type { Address } from '../../shared/dialer.js';
 import type { Plan } from '../plan/plan.js';
 import type { ErrorKind } from '../result/result.js';
 
@@ -8,13 +10,6 @@ export interface Topology {
   readonly nodes: readonly Address[];
   /** The node of each slot; empty without a cluster. */
   readonly slots: Uint16Array;
-}
-
-export interface Address {
-  readonly host: string;
-  readonly port: number;
-  /** The host name to check the certificate against, when `host` is an already resolved address. */
-  readonly name?: string;
 }
 
 export interface WorkerTask {

@@ -1,6 +1,6 @@
 /** The cluster's slot-to-node table, stored in the engine's memory. */
+import type { Address } from '../../shared/dialer.js';
 import type { LoadEngine } from './load-engine.js';
-import type { Address } from './messages.js';
 
 const SLOTS = 16384;
 

@@ -2,13 +2,13 @@
  * A TCP or TLS connection. All links of a thread read into one buffer in the engine's memory, and write directly from
  * that memory. A broken connection reconnects with exponential backoff.
  */
+
 import type { Socket } from 'node:net';
+import type { Address, Dialer } from '../../shared/dialer.js';
 import { EVENT_BROKEN, EVENT_CLOSING, FAIL_PROTOCOL, FAIL_RESET } from '../engine/layout.js';
-import type { Dialer } from './dialer.js';
 import type { Handshake } from './handshake.js';
 import type { Link, LinkOwner } from './link.js';
 import type { LoadEngine } from './load-engine.js';
-import type { Address } from './messages.js';
 import type { WritePool } from './write-pool.js';
 
 /** Only Node.js is known to read into the buffer of a socket's `onread` option. */

@@ -1,8 +1,9 @@
 /** A UDP socket. Reassembles multi-datagram replies before the engine parses them. */
+
 import { createSocket, type Socket } from 'node:dgram';
+import type { Address } from '../../shared/dialer.js';
 import type { Link, LinkOwner } from './link.js';
 import type { LoadEngine } from './load-engine.js';
-import type { Address } from './messages.js';
 import type { WritePool } from './write-pool.js';
 
 const HEADER = 8;

@@ -10,7 +10,7 @@ import { BINS } from '../../../engine/layout/bins.js';
 import { COVERAGE_FIELD } from '../../../server/snapshot/file.js';
 import { readHead } from '../../../server/snapshot/load/head.js';
 import { compileEngine } from '../../../shards/wasm/load.js';
-import type { Dialer } from '../../load/worker/dialer.js';
+import type { Dialer } from '../../shared/dialer.js';
 import type { Address } from '../address.js';
 import { FileSource } from '../file-source.js';
 import { Link } from '../link.js';

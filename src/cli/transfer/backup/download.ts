@@ -1,6 +1,6 @@
 /** Downloads a snapshot of one group. It has every write that was acknowledged before the call. */
 import { open } from 'node:fs/promises';
-import type { Dialer } from '../../load/worker/dialer.js';
+import type { Dialer } from '../../shared/dialer.js';
 import type { Address } from '../address.js';
 import type { Link } from '../link.js';
 import { PrimaryLink } from '../primary-link.js';

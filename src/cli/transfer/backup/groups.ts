@@ -2,7 +2,7 @@
 
 import type { GroupsDocument } from '../../../cluster/partition/document.js';
 import { hostPortOf } from '../../../rings/messages/client-address.js';
-import type { Dialer } from '../../load/worker/dialer.js';
+import type { Dialer } from '../../shared/dialer.js';
 import type { Address } from '../address.js';
 import { Link } from '../link.js';
 

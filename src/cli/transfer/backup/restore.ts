@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { describeCounts } from '../../../server/snapshot/rdb/types.js';
-import type { Dialer } from '../../load/worker/dialer.js';
+import type { Dialer } from '../../shared/dialer.js';
 import type { Address } from '../address.js';
 import { FileSource, type FileSurvey } from '../file-source.js';
 import { abilitiesOf, type Target } from '../fit.js';

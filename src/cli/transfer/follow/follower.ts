@@ -3,7 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { humanBytes } from '../../../base/human-bytes.js';
 import { countLibraries, describeCounts, MODULE_FIELD } from '../../../server/snapshot/rdb/types.js';
-import type { Dialer } from '../../load/worker/dialer.js';
+import type { Dialer } from '../../shared/dialer.js';
 import type { Address } from '../address.js';
 import { FOREIGN_ADVICE } from '../indexes.js';
 import { Link } from '../link.js';

@@ -1,5 +1,5 @@
 /** Reads the source's position from INFO. */
-import type { Dialer } from '../../load/worker/dialer.js';
+import type { Dialer } from '../../shared/dialer.js';
 import type { Address } from '../address.js';
 import { Link } from '../link.js';
 import { LinkLost, type Position } from '../primary-link.js';

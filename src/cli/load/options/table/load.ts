@@ -1,7 +1,8 @@
 /** Options that control how much is sent, and when. */
+
+import { UsageError } from '../../../shared/usage-error.js';
 import { readCount, readDuration, readRate } from '../../plan/quantity.js';
 import { MAX_SECONDS, MIN_SECONDS, readRamp, readSteps } from '../../plan/schedule.js';
-import { UsageError } from '../../plan/usage-error.js';
 import { oneOf, single } from '../option.js';
 
 const MAX_CONNECTIONS = 60_000;

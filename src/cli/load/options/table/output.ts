@@ -1,6 +1,7 @@
 /** Options for objectives and output. */
+
+import { UsageError } from '../../../shared/usage-error.js';
 import { readObjectives } from '../../plan/objective.js';
-import { UsageError } from '../../plan/usage-error.js';
 import { flag, repeatable, single } from '../option.js';
 
 export const OBJECTIVES = {

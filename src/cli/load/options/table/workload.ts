@@ -1,10 +1,10 @@
 /** Workload options: operations, keys, values. */
 
+import { UsageError } from '../../../shared/usage-error.js';
 import { readDistribution } from '../../plan/distribution.js';
 import { PRESETS } from '../../plan/presets.js';
 import { readCount, readDuration, readWeight } from '../../plan/quantity.js';
 import { DEFAULT_FIELDS, DEFAULT_MEMBERS, MAX_ELEMENTS, TYPED_WORKLOADS } from '../../plan/typed-workloads.js';
-import { UsageError } from '../../plan/usage-error.js';
 import { readValueSizes } from '../../plan/value-sizes.js';
 import type { Expiry } from '../../plan/workload.js';
 import { flag, listOf, repeatable, single } from '../option.js';

@@ -1,5 +1,5 @@
 /** The message of the UsageError that a call throws. */
-import { UsageError } from '../../../../../src/cli/load/plan/usage-error.js';
+import { UsageError } from '../../../../../src/cli/shared/usage-error.js';
 
 export function messageOf(call: () => unknown): string {
   try {

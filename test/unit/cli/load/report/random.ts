@@ -1,12 +1,9 @@
-/** Seeded random numbers (Mulberry32). */
+import { Random } from '../../../../support/random.js';
+
+/** Seeded numbers from 0 to below 1. */
 export function random(seed: number): () => number {
-  let state = seed;
-  return () => {
-    state = (state + 0x6d2b79f5) | 0;
-    let t = Math.imul(state ^ (state >>> 15), 1 | state);
-    t = (t + Math.imul(t ^ (t >>> 7), 61 | t)) ^ t;
-    return ((t ^ (t >>> 14)) >>> 0) / 2 ** 32;
-  };
+  const source = new Random(seed);
+  return () => source.word() / 2 ** 32;
 }
 
 /** A standard normal sample. */

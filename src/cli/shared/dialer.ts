@@ -7,8 +7,25 @@ import {
   type TcpSocketConnectOpts,
 } from 'node:net';
 import { checkServerIdentity, connect as connectSecure, createSecureContext, type SecureContext } from 'node:tls';
-import type { TlsSettings } from '../plan/target.js';
-import type { Address } from './messages.js';
+
+/** Server verification and client certificate. Certificates and keys are PEM text. */
+export interface TlsSettings {
+  /** Skip verification of the server's certificate. */
+  readonly insecure: boolean;
+  /** Trusted CA certificates; Node's defaults if undefined. */
+  readonly ca?: string;
+  readonly cert?: string;
+  readonly key?: string;
+  /** Overrides the host name for SNI and certificate verification. */
+  readonly name?: string;
+}
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+  /** The host name to check the certificate against, when `host` is an already resolved address. */
+  readonly name?: string;
+}
 
 type DialOptions = Pick<SocketConstructorOpts & TcpSocketConnectOpts, 'noDelay' | 'onread'>;
 
