@@ -1,4 +1,4 @@
-/** `npm run bench:cache -- --hits`: hits of `cached()`, against ioredis's GET and JSON.parse on Redis and Valkey. */
+/** `npm run bench -- cache --hits`: hits of `cached()`, against ioredis's GET and JSON.parse on Redis and Valkey. */
 import { Redis } from 'ioredis';
 import { createCache } from 'ringshard/cache';
 import { HIT_CALLERS, HIT_PLACES } from '../figures/rows.js';

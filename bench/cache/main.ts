@@ -1,4 +1,7 @@
-/** `npm run bench:cache`: hit ratios under eviction, on generated traces; a real cache; tags; hits of `cached()`. See `--help`. */
+/**
+ * `npm run bench -- cache`: hit ratios under eviction, on generated traces; a real cache; tags; hits of `cached()`. See
+ * `--help`.
+ */
 import type { RedisPeer } from '../../test/support/installed.js';
 import { UsageError } from '../support/options.js';
 import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';

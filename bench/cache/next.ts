@@ -1,4 +1,6 @@
-/** `npm run bench:cache -- --next`: a page's latency in each state of the server, against rendering it without a cache. */
+/**
+ * `npm run bench -- cache --next`: a page's latency in each state of the server, against rendering it without a cache.
+ */
 import { setTimeout as after } from 'node:timers/promises';
 import { HAS_FRAMEWORKS, NextApp, type NextProcess } from '../../test/support/frameworks.js';
 import { countText } from '../support/format.js';

@@ -1,4 +1,4 @@
-/** `npm run bench:cache -- --tags`: what tags cost, and how an invalidation treats other clients. */
+/** `npm run bench -- cache --tags`: what tags cost, and how an invalidation treats other clients. */
 import { setTimeout as after } from 'node:timers/promises';
 import { REDIS_COLUMNS } from '../support/comparison.js';
 import { countText, type Unit } from '../support/format.js';

@@ -1,4 +1,4 @@
-/** `npm run bench:cluster`: replicated and synced writes, leader reads and failover. See `--help`. */
+/** `npm run bench -- cluster`: replicated and synced writes, leader reads and failover. See `--help`. */
 
 import { REDIS_COLUMNS } from '../support/comparison.js';
 import { countText } from '../support/format.js';

@@ -1,4 +1,4 @@
-/** `npm run bench:embed`: an embedded server compared with a spawned Redis or Valkey. See `--help`. */
+/** `npm run bench -- embed`: an embedded server compared with a spawned Redis or Valkey. See `--help`. */
 
 import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

@@ -9,7 +9,7 @@ export const README_TABLE = /(?<=<!-- figures -->\n)[\s\S]*?(?=<!-- \/figures --
 
 const PAGE_HEAD = `# Performance
 
-<!-- Written by \`npm run bench:figures\` from bench/figures/*.json. Change bench/figures, not this file. -->
+<!-- Written by \`npm run bench -- figures\` from bench/figures/*.json. Change bench/figures, not this file. -->
 
 Each ratio is ringshard's figure divided by that of Redis or Valkey, whichever is better at that figure in the same run.
 Above 1x is better for throughput and hit ratio. Below 1x is better for CPU time, latency and memory. ringshard's own

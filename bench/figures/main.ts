@@ -1,4 +1,6 @@
-/** `npm run bench:figures`: measures the published figures, and writes the documents that show them. See `--help`. */
+/**
+ * `npm run bench -- figures`: measures the published figures, and writes the documents that show them. See `--help`.
+ */
 import { Metrics } from '../support/metrics.js';
 import { needProgram, REDIS_AND_VALKEY } from '../support/peers.js';
 import { publish } from '../support/report.js';

@@ -47,7 +47,7 @@ function realSection({ real, 'real-log': log }: Stored): string {
 The cache is full and evicts. Keys follow Zipf's law, with values of 100 B to 100 KiB and TTLs of 10 s to 10 min. A
 *lookup* is a GET, and a SET after a miss. Lookups arrive in an open loop, and latency counts from when they were due.
 Each server has the memory limit that gives all processes the same resident memory
-([method](contribute/benchmarks.md#a-real-cache)). This is Node.js ${(real ?? log)?.machine.node}.`,
+([method](methods.md#a-real-cache)). This is Node.js ${(real ?? log)?.machine.node}.`,
     realTable(real, log, fullCell),
     serversTable('without a log', real),
     serversTable('with a log', log),
@@ -192,7 +192,7 @@ function searchSection({ search }: Stored): string {
   return introduced(
     '## Search',
     introduced(
-      `The 10 nearest vectors, against Redis's exact scan, \`VSIM ... TRUTH\`. The vectors are [synthetic](contribute/benchmarks.md#search).
+      `The 10 nearest vectors, against Redis's exact scan, \`VSIM ... TRUTH\`. The vectors are [synthetic](methods.md#search).
 Clustered ones vary along few directions. Noise is the worst case for a field declared HNSW.`,
       tableOf(['', 'time', 'CPU time', 'recall'], scans),
     ),
@@ -219,7 +219,7 @@ function replicatedSection({ replicated: run }: Stored): string {
 The peer is a ${peersText(run)} primary with two replicas, and all servers have \`appendfsync everysec\`. CPU time is that of
 all three processes, which share the machine's cores and disk. Writes go to the leader, which answers when two nodes have
 them. Redis waits for a replica only in the row with \`WAIT 1\`, and its replicas may answer with stale data
-([method](contribute/benchmarks.md#three-nodes-against-replicas)).
+([method](methods.md#three-nodes-against-replicas)).
 
 ${requestTable(run, REPLICATED_ROWS, ['replicated'], fullCell)}
 
@@ -259,7 +259,7 @@ function networkSection({ network }: Stored): string {
 
 Here the ratios are to plain SETs at the same place in the same run. Each caller has one request or job at a time.
 *Mixed* is GET, SET and a rate limiter script on one shared connection, and *BullMQ* counts completed jobs. The
-microseconds are the CPU time of all three nodes per request ([method](contribute/benchmarks.md#links-with-delay)).`,
+microseconds are the CPU time of all three nodes per request ([method](methods.md#links-with-delay)).`,
     tableOf(['round trip and load', 'clients at the leader', 'at a follower', 'at all nodes'], rows),
   );
 }
@@ -319,7 +319,7 @@ names of those keys, and ZPOPMIN always finds a member. A full cache has ${FULL_
 Without a pipeline the client is often the limit, and CPU time then says more than throughput. It counts all threads of
 a server. The process that a peer forks to rewrite its log counts only in the real cache.
 
-\`npm run bench:figures -- --only <part>\` repeats a part in a checkout. To measure your own workload, use
+\`npm run bench -- figures --only <part>\` repeats a part in a checkout. To measure your own workload, use
 [the load generator](guide/load.md).
 
 | part | date, commit | machine and versions | run |

@@ -1,4 +1,4 @@
-/** `npm run bench:growth`: the latency of each SET while the index grows. See `--help`. */
+/** `npm run bench -- growth`: the latency of each SET while the index grows. See `--help`. */
 import { createHistogram } from 'node:perf_hooks';
 import { EnginePair } from '../support/engine-pair.js';
 import { countText, type Unit } from '../support/format.js';

@@ -1,4 +1,4 @@
-/** `npm run bench:http`: GET over HTTP, compared with a minimal `node:http` server. See `--help`. */
+/** `npm run bench -- http`: GET over HTTP, compared with a minimal `node:http` server. See `--help`. */
 import { fileURLToPath } from 'node:url';
 import { Redis } from '@upstash/redis';
 import { countText } from '../support/format.js';

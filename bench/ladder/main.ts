@@ -1,5 +1,5 @@
 /**
- * `npm run bench:ladder`: the same GETs and SETs at each layer. Each rung is bounded by the one below it, so a bad
+ * `npm run bench -- ladder`: the same GETs and SETs at each layer. Each rung is bounded by the one below it, so a bad
  * number shows where it comes from. See `--help`.
  *
  *   engine    frame, execute and reply, in one thread, in process

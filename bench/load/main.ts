@@ -1,4 +1,4 @@
-/** `npm run bench:load`: the speed and accuracy of the load generator. See `--help`. */
+/** `npm run bench -- load`: the speed and accuracy of the load generator. See `--help`. */
 
 import { countText } from '../support/format.js';
 import { lengthText } from '../support/load.js';

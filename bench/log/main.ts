@@ -1,4 +1,4 @@
-/** `npm run bench:log`: synced appends to the durable log, compared with plain writes. See `--help`. */
+/** `npm run bench -- log`: synced appends to the durable log, compared with plain writes. See `--help`. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { countText, type Unit } from '../support/format.js';

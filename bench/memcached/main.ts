@@ -1,4 +1,4 @@
-/** `npm run bench:memcached`: the memcached protocol, compared with memcached. See `--help`. */
+/** `npm run bench -- memcached`: the memcached protocol, compared with memcached. See `--help`. */
 
 import { countText } from '../support/format.js';
 import { lengthArgs, lengthText, runLoad } from '../support/load.js';

@@ -1,4 +1,4 @@
-/** `npm run bench:micro`: individual components, compared with common alternatives. See `--help`. */
+/** `npm run bench -- micro`: individual components, compared with common alternatives. See `--help`. */
 import { publish } from '../support/report.js';
 import { printProgress, runBenchmark } from '../support/run.js';
 import { COMMAND_LINE, type GROUPS } from './options.js';

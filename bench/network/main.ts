@@ -1,4 +1,4 @@
-/** `npm run bench:network`: three nodes with delay on the links between them. See `--help`. */
+/** `npm run bench -- network`: three nodes with delay on the links between them. See `--help`. */
 import { resolve } from 'node:path';
 import type { Cluster } from '../../test/support/cluster/cluster.js';
 import type { ClusterNode } from '../../test/support/cluster/node.js';

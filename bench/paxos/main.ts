@@ -1,4 +1,4 @@
-/** `npm run bench:paxos`: the leaderless database against the Raft database of the same cluster. See `--help`. */
+/** `npm run bench -- paxos`: the leaderless database against the Raft database of the same cluster. See `--help`. */
 
 import { Cluster } from '../../test/support/cluster/cluster.js';
 import { LEADERLESS, servesLeaderless } from '../../test/support/cluster/leaderless.js';

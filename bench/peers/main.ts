@@ -1,4 +1,4 @@
-/** `npm run bench:peers`: compares ringshard with Redis, Valkey, memcached and etcd in one run. See `--help`. */
+/** `npm run bench -- peers`: compares ringshard with Redis, Valkey, memcached and etcd in one run. See `--help`. */
 import { writeFileSync } from 'node:fs';
 import { countText } from '../support/format.js';
 import { lengthText } from '../support/load.js';

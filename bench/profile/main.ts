@@ -1,4 +1,4 @@
-/** `npm run bench:profile`: where the server's threads spend their time. See `--help`. */
+/** `npm run bench -- profile`: where the server's threads spend their time. See `--help`. */
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';

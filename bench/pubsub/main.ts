@@ -1,4 +1,4 @@
-/** `npm run bench:pubsub`: publish/subscribe throughput, compared with Redis and Valkey. See `--help`. */
+/** `npm run bench -- pubsub`: publish/subscribe throughput, compared with Redis and Valkey. See `--help`. */
 
 import { fileURLToPath } from 'node:url';
 import { REDIS_COLUMNS } from '../support/comparison.js';

@@ -1,4 +1,4 @@
-/** `npm run bench:requests`: the published rows of single commands and of memory. See `--help`. */
+/** `npm run bench -- requests`: the published rows of single commands and of memory. See `--help`. */
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
 import { findPeers, REDIS_AND_VALKEY } from '../support/peers.js';

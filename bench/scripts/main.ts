@@ -1,4 +1,4 @@
-/** `npm run bench:scripts`: scripts and transactions against Redis, Valkey and their targets. See `--help`. */
+/** `npm run bench -- scripts`: scripts and transactions against Redis, Valkey and their targets. See `--help`. */
 
 import { ratioOf } from '../support/comparison.js';
 import { countText } from '../support/format.js';

@@ -1,4 +1,4 @@
-/** `npm run bench:search`: FT.SEARCH, compared with the vector sets of Redis. See `--help`. */
+/** `npm run bench -- search`: FT.SEARCH, compared with the vector sets of Redis. See `--help`. */
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
 import { matchesFilter } from '../support/options.js';

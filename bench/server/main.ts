@@ -1,4 +1,4 @@
-/** `npm run bench:server`: compares ringshard with Redis and Valkey in one run. See `--help`. */
+/** `npm run bench -- server`: compares ringshard with Redis and Valkey in one run. See `--help`. */
 
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';

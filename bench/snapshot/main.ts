@@ -1,4 +1,4 @@
-/** `npm run bench:snapshot`: saving, loading, and adding a node. See `--help`. */
+/** `npm run bench -- snapshot`: saving, loading, and adding a node. See `--help`. */
 
 import { REDIS_COLUMNS } from '../support/comparison.js';
 import { countText } from '../support/format.js';

@@ -1,4 +1,4 @@
-/** `npm run bench:steps`: the longest step of commands with many keys, measured by probe.mjs. See `--help`. */
+/** `npm run bench -- steps`: the longest step of commands with many keys, measured by probe.mjs. See `--help`. */
 import { countText } from '../support/format.js';
 import { Metrics } from '../support/metrics.js';
 import type { OptionsOf } from '../support/options.js';

@@ -4,7 +4,7 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { usePorts } from './ports.js';
 
-const HELP_COLUMNS = 110;
+export const HELP_COLUMNS = 110;
 
 /** An invalid command line, with a one-line message. */
 export { InvalidArgumentError as UsageError } from 'commander';
@@ -60,7 +60,7 @@ const COMMON = {
 export type CommonOptions = ValuesOf<typeof COMMON>;
 
 export interface Purpose {
-  /** The npm script name, such as `bench:http`. */
+  /** The name in messages and reports: `bench:` and the benchmark's folder. */
   readonly name: string;
   /** Describes what is measured and the baselines. */
   readonly about: string;
@@ -78,11 +78,12 @@ export function commandLine<const T extends OptionTable>(
   own: T,
 ): CommandLine<ValuesOf<T> & CommonOptions> {
   const table: OptionTable = { ...own, ...COMMON };
+  const invocation = `npm run ${name.replace(':', ' -- ')}`;
   const read = (args: readonly string[]) => {
-    const command = new Command(`npm run ${name}`)
-      .usage('-- [options]')
+    const command = new Command(invocation)
+      .usage('[options]')
       .description(about)
-      .addHelpText('after', `\nExample:\n  npm run ${name} -- ${example}`)
+      .addHelpText('after', `\nExample:\n  ${invocation} ${example}`)
       .configureHelp({ helpWidth: HELP_COLUMNS })
       .configureOutput({ writeErr: () => {} })
       .allowExcessArguments(false)

@@ -1,4 +1,6 @@
-/** `npm run bench:threads`: what an I/O thread takes off the main thread, and a projection from that. See `--help`. */
+/**
+ * `npm run bench -- threads`: what an I/O thread takes off the main thread, and a projection from that. See `--help`.
+ */
 import { writeFileSync } from 'node:fs';
 // @ts-expect-error scripts are plain JavaScript
 import { MAJORS, programOf } from '../../scripts/ci/node-versions.mjs';
@@ -100,6 +102,6 @@ await runBenchmark(COMMAND_LINE, async (options) => {
     ({ title, alone, main, io }) =>
       `${title}: ${alone.toFixed(1)} us without I/O threads; with them ${main.toFixed(1)} us on the main thread and ${io.toFixed(1)} us on the others.`,
   );
-  const origin = `Measured by npm run bench:threads at commit ${commitText()}, on Node.js ${NODE}.`;
+  const origin = `Measured by npm run bench -- threads at commit ${commitText()}, on Node.js ${NODE}.`;
   writeFileSync(chart, projectionChart(costs, [...MODEL, ...inputs, origin]));
 });

@@ -1,4 +1,4 @@
-/** `npm run bench:tls`: GET and SET over TLS from redis-benchmark, compared with Redis and Valkey. See `--help`. */
+/** `npm run bench -- tls`: GET and SET over TLS from redis-benchmark, compared with Redis and Valkey. See `--help`. */
 
 import { runRedisBenchmark } from '../server/redis-benchmark.js';
 import { makeCertificates } from '../support/certificates.js';

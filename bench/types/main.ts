@@ -1,4 +1,4 @@
-/** `npm run bench:types`: the data types against Redis and Valkey, and against their targets. See `--help`. */
+/** `npm run bench -- types`: the data types against Redis and Valkey, and against their targets. See `--help`. */
 import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { countText } from '../support/format.js';

@@ -8,14 +8,13 @@ const ROWS = ['follower-SET-c1', 'follower-EVALSHA-c1'];
 it('bench:cluster measures writes, reads and a fail-over', { timeout: LIMIT_MS }, async () => {
   const { stdout, json } = await runBench('cluster', ['--smoke', '--no-etcd', '--no-redis', '--rows', ROWS.join()]);
   expect(json.failures).toEqual([]);
-  // A busy machine may complete no request in such a short run.
   for (const id of ['set-p16', 'set-p1', 'get-p16', 'get-p1']) {
-    expect(sampled(json, `${id}/per-second`).nodes, id).toBeGreaterThanOrEqual(0);
+    expect(sampled(json, `${id}/per-second`).nodes, id).toBeGreaterThan(0);
   }
   for (const id of ROWS) {
     expect(sampled(json, `${id}/per-second`).nodes, id).toBeGreaterThan(0);
   }
-  expect(sampled(json, 'single-p16/per-second').single).toBeGreaterThanOrEqual(0);
+  expect(sampled(json, 'single-p16/per-second').single).toBeGreaterThan(0);
   expect(sampled(json, 'fail-over').nodes).toBeGreaterThan(0);
   expect(stdout).toContain('A smoke run');
 });
@@ -45,5 +44,5 @@ it('bench:cluster --replicated measures writes, their floor, and reads at a foll
   expect(measured('replicated/SET-p1/per-second').sort()).toEqual(['floor', ...servers]);
   for (const name of ['WAIT-p1', 'GET-c1']) expect(measured(`replicated/${name}/per-second`).sort()).toEqual(servers);
   expect(measured('far-reads')).toEqual(['leader', 'follower']);
-  expect(sampled(json, 'idle-1').ringshard).toBeGreaterThanOrEqual(0);
+  expect(sampled(json, 'idle-1').ringshard).toBeGreaterThan(0);
 });

@@ -1,5 +1,6 @@
 /** The command line of every benchmark, without running one. */
-import { readFileSync } from 'node:fs';
+import { spawnSync } from 'node:child_process';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { type CommandLine, type CommonOptions, commandLine, matchesFilter } from '../../bench/support/options.js';
 import { runBenchmark } from '../../bench/support/run.js';
@@ -7,7 +8,8 @@ import { runBenchmark } from '../../bench/support/run.js';
 const { scripts } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
   readonly scripts: Readonly<Record<string, string>>;
 };
-const NAMES = Object.keys(scripts).filter((name) => name.startsWith('bench:'));
+const FOLDERS = readdirSync('bench').filter((name) => existsSync(`bench/${name}/options.ts`) && name !== 'support');
+const NAMES = FOLDERS.map((folder) => `bench:${folder}`);
 
 async function commandLineOf(name: string): Promise<CommandLine<CommonOptions>> {
   const module = await import(`../../bench/${name.slice('bench:'.length)}/options.ts`);
@@ -37,15 +39,40 @@ async function run(line: CommandLine<CommonOptions>, ...args: string[]) {
 
 afterEach(() => vi.restoreAllMocks());
 
+describe('npm run bench', () => {
+  const bench = (...args: string[]) =>
+    spawnSync(process.execPath, ['--import', 'tsx', 'bench/main.ts', ...args], { encoding: 'utf8' });
+
+  it('lists every benchmark', () => {
+    const { stdout, status } = bench();
+    expect([stdout.match(/(?<=^ {2})\w+/gm), status]).toEqual([FOLDERS, 0]);
+  });
+
+  it('passes the options on, and refuses an unknown name', () => {
+    expect(bench('log', '--nonsense')).toMatchObject({ status: 2, stderr: expect.stringMatching(/^bench:log: /) });
+    expect(bench('support')).toMatchObject({ status: 2, stderr: expect.stringContaining("there is no 'support'") });
+  });
+
+  it('is what the scripts bench:NAME run', () => {
+    const aliases = Object.entries(scripts).filter(([name]) => name.startsWith('bench:'));
+    expect(aliases.length).toBeGreaterThan(20);
+    for (const [name, script] of aliases) {
+      expect(NAMES).toContain(name);
+      expect(script).toBe(`npm run bench -- ${name.slice('bench:'.length)}`);
+    }
+  });
+});
+
 describe.each(NAMES)('%s', (name) => {
   it('prints help with a valid example', async () => {
     const line = await commandLineOf(name);
     expect(line.name).toBe(name);
     const { stdout, stderr, exitCode } = await run(line, '--help');
     expect([stderr, exitCode]).toEqual(['', 0]);
-    expect(stdout).toContain(`Usage: npm run ${name} -- [options]\n\n`);
+    const invocation = `npm run bench -- ${name.slice('bench:'.length)}`;
+    expect(stdout).toContain(`Usage: ${invocation} [options]\n\n`);
     expect(stdout).toMatch(/--smoke +a tiny run/);
-    const [, example = ''] = new RegExp(`Example:\n  npm run ${name} -- (.+)\n`).exec(stdout) ?? [];
+    const [, example = ''] = new RegExp(`Example:\n  ${invocation} (.+)\n`).exec(stdout) ?? [];
     expect(() => line.read(example.split(' ')), example).not.toThrow();
   });
 

@@ -1,4 +1,4 @@
-/** Runs a benchmark as `npm run bench:<name>` does, and returns its output. */
+/** Runs a benchmark as `npm run bench -- NAME` does, and returns its output. */
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -32,7 +32,8 @@ export async function runBench<T extends object = object>(name: string, args: re
     const all = [
       '--import',
       'tsx',
-      `bench/${name}/main.ts`,
+      'bench/main.ts',
+      name,
       ...args,
       '--ports',
       (await portRange()).join('-'),

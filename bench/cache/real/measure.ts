@@ -1,4 +1,4 @@
-/** `npm run bench:cache -- --real`: full caches of equal resident memory take turns under an open loop of lookups. */
+/** `npm run bench -- cache --real`: full caches of equal resident memory take turns under an open loop of lookups. */
 import { readdirSync } from 'node:fs';
 import { constants, setPriority } from 'node:os';
 import { decodeHistogram, merged, microsAt } from '../../../dist/cli/load/result/histogram.js';

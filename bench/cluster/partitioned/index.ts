@@ -1,4 +1,4 @@
-/** `npm run bench:cluster -- --partitioned`. Every node is a process on this machine. */
+/** `npm run bench -- cluster --partitioned`. Every node is a process on this machine. */
 
 import { leastSquares } from '../../../dist/cli/load/model/linear.js';
 import { REDIS_COLUMNS } from '../../support/comparison.js';

@@ -1,4 +1,4 @@
-/** `npm run bench:cluster -- --replicated`: three nodes against a Redis primary with two replicas. */
+/** `npm run bench -- cluster --replicated`: three nodes against a Redis primary with two replicas. */
 import type { RedisPeer } from '../../../test/support/installed.js';
 import { sleep } from '../../../test/support/wait.js';
 import { IDLE_ROWS, REPLICATED_RUNS, workloadsOf } from '../../figures/rows.js';

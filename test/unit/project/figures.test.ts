@@ -11,7 +11,7 @@ const stored = loadStored();
 const measured = stored.requests as Measured;
 
 it.each(Object.entries(documentsOf(stored, read('README.md'))))(
-  '%s is what `npm run bench:figures -- --stored` writes',
+  '%s is what `npm run bench -- figures --stored` writes',
   (path, text) => expect(read(path)).toBe(text),
 );
 

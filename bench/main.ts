@@ -1,0 +1,29 @@
+/** `npm run bench -- NAME [options]` runs the benchmark in the folder NAME. Without a name, it lists them. */
+import { existsSync, readdirSync } from 'node:fs';
+import { Help } from 'commander';
+import { HELP_COLUMNS, type Purpose } from './support/options.js';
+
+const NAMES = readdirSync(new URL('.', import.meta.url))
+  .filter((name) => existsSync(new URL(`${name}/main.ts`, import.meta.url)))
+  .sort();
+
+/** The name, and the first sentence of the benchmark's own help. */
+async function entryOf(name: string): Promise<string> {
+  const { about }: Purpose = (await import(`./${name}/options.js`)).COMMAND_LINE;
+  const help = Object.assign(new Help(), { helpWidth: HELP_COLUMNS });
+  return help.formatItem(name, Math.max(...NAMES.map(({ length }) => length)), about.replace(/(?<=\.) .*/, ''), help);
+}
+
+// The benchmark reads the remaining arguments itself.
+const [name = '--help'] = process.argv.splice(2, 1);
+if (NAMES.includes(name)) {
+  await import(`./${name}/main.js`);
+} else if (name === '--help' || name === '-h') {
+  const entries = await Promise.all(NAMES.map(entryOf));
+  console.log(
+    ['Usage: npm run bench -- NAME [options]', '', ...entries, '', 'NAME --help lists its options.'].join('\n'),
+  );
+} else {
+  console.error(`bench: there is no '${name}'; choose from ${NAMES.join(', ')}`);
+  process.exitCode = 2;
+}
