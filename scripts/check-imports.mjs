@@ -15,8 +15,8 @@ const ROOT = fileURLToPath(new URL('../', import.meta.url));
 const COMPILED = join(ROOT, '.cache/lint');
 /** With fewer modules than this, the checker has missed the program. */
 const MODULES_MIN = 60;
-/** sleep.ts waits on a buffer that it shares with nobody. */
-const MAY_USE_ATOMICS = /^src\/(rings\/[^/]+$|engine\/|base\/system\/sleep\.ts$)/;
+/** sleep.ts waits on a buffer that it shares with nobody, and parking-thread.ts stands in for the runtime. */
+const MAY_USE_ATOMICS = /^src\/(rings\/[^/]+$|engine\/|base\/system\/sleep\.ts$|library\/bundle\/parking-thread\.ts$)/;
 
 const problems = [];
 

@@ -1,9 +1,9 @@
-/** An esbuild plugin that gives the bundle's imports of Node's timers and clocks those of own-time.mjs. */
+/** An esbuild plugin that gives the bundle's imports of Node's timers and clocks those of bundle/own-time.ts. */
 import { fileURLToPath } from 'node:url';
 
 const MODULES = {
-  'node:perf_hooks': `export { performance } from './own-time.mjs';`,
-  'node:timers/promises': `export { ownDelay as setTimeout, ownNextTurn as setImmediate } from './own-time.mjs';`,
+  'node:perf_hooks': `export { performance } from './own-time.js';`,
+  'node:timers/promises': `export { ownDelay as setTimeout, ownNextTurn as setImmediate } from './own-time.js';`,
 };
 
 export const timeModules = {
@@ -14,7 +14,7 @@ export const timeModules = {
     );
     build.onLoad({ filter: /.*/, namespace: 'time' }, ({ path }) => ({
       contents: MODULES[path],
-      resolveDir: fileURLToPath(new URL('.', import.meta.url)),
+      resolveDir: fileURLToPath(new URL('../../dist/library/bundle', import.meta.url)),
     }));
   },
 };

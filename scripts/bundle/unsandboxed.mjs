@@ -3,6 +3,7 @@
  * `require` with the file. Each of these is an entry of the bundle, which other modules load by its file name.
  */
 import { basename } from 'node:path';
+import { requireOutside } from '../../dist/library/bundle/require-outside.js';
 
 /** Their paths in dist. */
 export const UNSANDBOXED = ['library/embed/start-node.js', 'library/testing/redirect.js'];
@@ -18,14 +19,6 @@ export const unsandboxed = {
     );
   },
 };
-
-/** Returns undefined without a sandbox, and within a program's own bundle. Jest replaces `process` and node:module. */
-function requireOutside(folder, file) {
-  const vm = process.getBuiltinModule('node:vm');
-  if (vm.runInThisContext instanceof Function || !/dist[\\/]lib$/.test(folder)) return undefined;
-  const { createRequire } = vm.runInThisContext('process').getBuiltinModule('node:module');
-  return createRequire(`${folder}/`)(file);
-}
 
 /** An expression that loads a file of the bundle. It keeps a plain `require` for bundlers. */
 export function requireOf(file) {

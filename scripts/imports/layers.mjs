@@ -14,5 +14,5 @@ export const LAYERS = {
   'src/handlers': 'lua chat request blocking transactions leaderless commands http',
   'src/handlers/transactions': 'session runner watches.ts scheduler scripts parts.ts functions logged eval multi',
   'src/handlers/lua': 'number runtime syntax codegen compile.ts base lib index.ts',
-  'src/library': 'embed adapters testing',
+  'src/library': 'bundle embed adapters testing entries',
 };

@@ -16,7 +16,7 @@ import { shrinkHeapWhenIdle } from './shrink-heap.js';
 import { StopSignals } from './stop-signals.js';
 
 export async function serve(config: Config, file: string | undefined, warnings: readonly string[]): Promise<void> {
-  // There is no host program, so the threads run the process's preloads too (scripts/bundle/start-thread.mjs).
+  // There is no host program, so the threads run the process's preloads too (bundle/start-thread.ts).
   setEnvironmentData('ringshard:standalone', true);
   let log: Logger;
   try {

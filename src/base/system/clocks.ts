@@ -8,7 +8,7 @@ const CLOCKS_DIFFER = 2;
 
 /**
  * The process-wide clock, while this thread starts. In Bun and Deno `hrtime` begins at 0 in each thread, so the parent
- * passes on how far the wall clock is ahead of its own (scripts/bundle/start-thread.mjs).
+ * passes on how far the wall clock is ahead of its own (bundle/start-thread.ts).
  */
 function processClock(): number {
   const offset = getEnvironmentData('ringshard:clock-offset') as number | undefined;

@@ -1,4 +1,4 @@
-/** `ringshard/next`: the wrapper of `next.config` and its handlers. scripts/bundle/entries.mjs has their files. */
+/** `ringshard/next`: the wrapper of `next.config` and its handlers. src/library/entries has their files. */
 import { msOf, positiveMs } from '../../embed/span.js';
 import { builtInUseCacheHandler, isBuilding } from './built-in.js';
 import { BuiltInHandler, cacheHandlerOf } from './cache-handler.js';

@@ -2,7 +2,7 @@
  * Threads for Bun, where `terminate` does not stop a thread that waits in a loop, and some builds crash when any thread
  * ends. So a thread parks instead: it blocks for ever, and its Worker emits 'exit'. Its memory is not freed.
  */
-import { setEnvironmentData, Worker } from 'node:worker_threads';
+import { setEnvironmentData, Worker, type WorkerOptions } from 'node:worker_threads';
 
 /** The shared buffer has four words, and then the text of an uncaught error. */
 const [IS_ASKED, IS_PARKED, EXIT_CODE, ERROR_BYTES] = [0, 1, 2, 3];
@@ -38,7 +38,7 @@ const PRELUDE = `{
   setInterval(() => {}, 2 ** 30);
 }`;
 
-export function startParkingThread(text, options) {
+export function startParkingThread(text: string, options: WorkerOptions): Worker {
   const buffer = new SharedArrayBuffer(BUFFER_BYTES);
   const words = new Int32Array(buffer);
   setEnvironmentData(BUFFER_KEY, buffer);
@@ -51,8 +51,9 @@ export function startParkingThread(text, options) {
     worker.ref = () => {};
     const error = Buffer.from(buffer, ERROR_AT, words[ERROR_BYTES]).toString();
     if (error !== '' && words[IS_ASKED] === 0) worker.emit('error', new Error(error));
-    worker.emit('exit', words[EXIT_CODE]);
-    return words[EXIT_CODE];
+    const code = words[EXIT_CODE] as number;
+    worker.emit('exit', code);
+    return code;
   });
   worker.terminate = () => {
     worker.removeAllListeners('message').ref();

@@ -1,9 +1,10 @@
 /**
  * Starts a Worker from a source string. Every thread of the bundle starts this way. This file must import nothing from
- * dist: esbuild would initialize that lazily, and common-js.mjs would export its constants before they are set.
+ * other folders: esbuild would initialize that lazily, and scripts/bundle/common-js.mjs would export its constants
+ * before they are set.
  */
-import { getEnvironmentData, isMainThread, setEnvironmentData, Worker } from 'node:worker_threads';
-import { startParkingThread } from './parking-thread.mjs';
+import { getEnvironmentData, isMainThread, setEnvironmentData, Worker, type WorkerOptions } from 'node:worker_threads';
+import { startParkingThread } from './parking-thread.js';
 
 const { bun, deno } = process.versions;
 /** Node ignores `--import` in `eval` workers. It honours it in data: URL workers, which start slightly slower. */
@@ -14,7 +15,7 @@ const KEPT_FLAG =
   /^--((experimental-)?permission|allow-|tls-(min|max|keylog)|dns-result-order|no-(warnings|deprecation)|disable-warning|(cpu|heap)-prof)/;
 
 /** A flag's value may be the next word. */
-function keptFlags(words) {
+function keptFlags(words: readonly string[]): string[] {
   let isKept = false;
   return words.filter((word) => {
     const bare = word.replace(/^"/, '');
@@ -27,18 +28,18 @@ function keptFlags(words) {
  * A Worker runs the process's preloads unless it has flags of its own. Those cannot be all the others, because it
  * refuses any that concern the whole process.
  */
-function withoutPreloads() {
+function withoutPreloads(): WorkerOptions {
   const words = process.env.NODE_OPTIONS?.match(/(?:"(?:\\.|[^"\\])*"|[^\s"])+/g) ?? [];
   return { execArgv: keptFlags(process.execArgv), env: { ...process.env, NODE_OPTIONS: keptFlags(words).join(' ') } };
 }
 
 /** For system/clocks.ts. It is taken anew for each thread, because the wall clock may have jumped. */
-function passClockOffset() {
+function passClockOffset(): void {
   // Date.now() rounds down, by half a millisecond on average.
   setEnvironmentData('ringshard:clock-offset', Date.now() + 0.5 - Number(process.hrtime.bigint()) / 1e6);
 }
 
-export function startThread(text, options) {
+export function startThread(text: string, options: WorkerOptions): Worker {
   if (bun !== undefined || deno !== undefined) passClockOffset();
   if (bun !== undefined) return startParkingThread(text, options);
   // The preloads of `ringshard serve` are meant for the server (cli/serve.ts). Any others are the host program's.

@@ -1,0 +1,10 @@
+/** `ringshard/ioredis`: the drop-in for ioredis. */
+const { wrapIoredis }: Testing = require('./testing.js');
+const actual: Actual = require('./actual.js');
+
+module.exports = wrapIoredis(() => actual('ioredis/built/index.js', () => require('ioredis/built/index.js')));
+// This never runs. Node.js and type checkers read it to find the names that can be imported.
+if (false) {
+  module.exports = { ...require('ioredis/built/index.js') };
+  module.exports.default = module.exports;
+}

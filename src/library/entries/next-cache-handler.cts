@@ -1,0 +1,2 @@
+/** Next.js wants a file for each handler. */
+module.exports = require('./next-handlers.js').cacheHandler;

@@ -1,0 +1,1 @@
+export { server } from './test-server.js';
