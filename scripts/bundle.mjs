@@ -9,11 +9,12 @@ import { fileURLToPath } from 'node:url';
 import { build, transform } from 'esbuild';
 import { requireLater, toCommonJs } from './bundle/common-js.mjs';
 import { ENGINE_FILE, takeEngine } from './bundle/engine-file.mjs';
-import { ENTRIES } from './bundle/entries.mjs';
+import { writeEntries } from './bundle/entries.mjs';
 import { inlineFiles } from './bundle/inline-files.mjs';
 import { libraries } from './bundle/libraries.mjs';
 import { nodeModules } from './bundle/node-modules.mjs';
 import { noticesOf } from './bundle/notices.mjs';
+import { describeOptions } from './bundle/option-types.mjs';
 import { buildPages } from './bundle/pages.mjs';
 import { usePlainNames } from './bundle/private-names.mjs';
 import { threadText } from './bundle/threads.mjs';
@@ -62,12 +63,14 @@ const { outputFiles, metafile } = await build({
     cache: join(DIST, 'library/adapters/index.js'),
     'next-wrapper': join(DIST, 'library/adapters/next/wrapper.js'),
     testing: join(DIST, 'library/testing/index.js'),
+    // For examples/chat.
+    chat: join(DIST, 'handlers/chat/index.js'),
     ...Object.fromEntries(UNSANDBOXED.map((path) => [basename(path, '.js'), join(DIST, path)])),
   },
   chunkNames: '[name]-[hash]',
   outdir: LIB,
   splitting: true,
-  inject: ['own-time', 'start-thread'].map((name) => join(ROOT, `scripts/bundle/${name}.mjs`)),
+  inject: ['own-time', 'start-thread'].map((name) => join(DIST, `library/bundle/${name}.js`)),
   define: { 'process.nextTick': 'ownNextTick', 'process.hrtime': 'ownHrtime', 'Date.now': 'ownDateNow' },
   format: 'esm',
   write: false,
@@ -89,11 +92,12 @@ for (const [name, module] of threads) {
   const text = `${thread.text}//# sourceURL=ringshard/${name}\n`;
   writeFileSync(join(LIB, name), `module.exports = ${JSON.stringify(text)};\n`);
 }
-for (const [name, text] of Object.entries(ENTRIES)) writeFileSync(join(LIB, name), text);
+await writeEntries(join(ROOT, 'src/library/entries'), LIB);
 writeFileSync(join(LIB, 'package.json'), '{ "type": "commonjs" }\n');
 writeFileSync(join(LIB, 'third-party-licences.txt'), noticesOf(metafiles));
 for (const name of ['index.d.ts', 'library/adapters/index.d.ts', 'library/adapters/next/wrapper.d.ts'])
   copyTypes(DIST, join(LIB, 'types'), name);
+describeOptions(join(LIB, 'types'));
 
 // Tests start many servers from dist. Their threads load a bundle in two thirds of the time of its modules.
 await build({

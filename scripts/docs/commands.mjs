@@ -27,11 +27,14 @@ const GROUPS = new Map([
   ['scripting', 'Functions'],
 ]);
 
+/** Redis has none of these. COMMAND DOCS gives them a version of Redis all the same, because clients expect one. */
+const OWN = /^(cache\..*|delmatch|bigkeys|hotkeys(\|count)?|ft\._definitions|(raft|group)(\|.*)?)$/;
+
 function row(command) {
   const { spec } = command;
   const summary = spec.deprecated ? `${spec.summary} Deprecated: ${spec.deprecated.replacedBy}.` : spec.summary;
   const cells = [code(command.name.replace('|', ' ').toUpperCase()), code(requestText(command.name, command))];
-  return `| ${[...cells, cell(summary), spec.since].join(' | ')} |`;
+  return `| ${[...cells, cell(summary), OWN.test(command.name) ? 'ringshard' : spec.since].join(' | ')} |`;
 }
 
 /** A container gets a row of its own only if it works without a subcommand, as COMMAND does. */
@@ -55,7 +58,8 @@ const INTRODUCTION = `# Commands
 
 <!-- Generated from src/definitions/commands by \`npm run docs\`: edit the table there. -->
 
-Generated from the command table by \`npm run docs\`. "Since" is the version of Redis in which a command appeared.
+The column "since" gives the version of Redis in which a command appeared, or says "ringshard" if Redis does not have it.
+[The differences](differences.md) list the commands that come from Valkey.
 `;
 
 export function commandsPage() {

@@ -1,5 +1,5 @@
 /** docs/reference/options.md: every option, from the option table. */
-import { defaultText } from '../../dist/cli/program.js';
+import { defaultText, placeholderOf } from '../../dist/cli/program.js';
 import { OPTION_GROUPS, OPTION_LIST } from '../../dist/definitions/config/index.js';
 import { cell, code } from './table-cell.mjs';
 
@@ -16,7 +16,8 @@ Every option can be set in three ways, listed from highest to lowest precedence:
 | configuration file, in redis.conf syntax | \`maxmemory 2gb\` |
 
 - A variable with the suffix \`_FILE\` names a file that contains the value, such as \`RINGSHARD_PASSWORD_FILE\`.
-- Sizes: \`1k\` is 1000 bytes and \`1kb\` is 1024; likewise for m and g.
+- The column "value" gives the unit of a number. A \`<size>\` is in bytes, or has a suffix: \`1k\` is 1000 bytes and
+  \`1kb\` is 1024, and likewise for m and g.
 - CONFIG SET can change the options marked "live" while the server runs.
 - Relative paths, including those of password files, resolve against \`dir\`, as in Redis. A file that exists only in the
   working directory is used from there. \`pidfile\` is written in both places. An existing one is replaced
@@ -46,8 +47,8 @@ redis-server command lines work too, so a container needs only a new image:
 `;
 
 function row(option) {
-  const { name, type, live, summary } = option;
-  return `| ${[code(name), code(type.placeholder), cell(summary), cell(defaultText(option)), live ? 'yes' : ''].join(' | ')} |`;
+  const { name, live, summary } = option;
+  return `| ${[code(name), code(placeholderOf(option)), cell(summary), cell(defaultText(option)), live ? 'yes' : ''].join(' | ')} |`;
 }
 
 function section(group) {

@@ -14,10 +14,9 @@ import { commanderText } from './commander-text.js';
 /** Cached: detection reads cgroup files, and there are hundreds of options. */
 const MACHINE = thisMachine();
 
-/** An option as `--help` shows it: `--port <port>`. */
-function flagsOf({ name, type, unit }: NamedOption): string {
-  const plainNumber = type.kind === 'integer' && unit !== undefined;
-  return `--${name} ${plainNumber ? `<${unit}>` : type.placeholder}`;
+/** What stands for an option's value in `--help` and the manual: `<seconds>`. */
+export function placeholderOf({ type, unit }: NamedOption): string {
+  return type.kind === 'integer' && unit !== undefined && unit !== 'n' ? `<${unit}>` : type.placeholder;
 }
 
 /** `TCP port to listen on (default: 6379)` */
@@ -127,7 +126,7 @@ function optionFlags(): Option[] {
   const hidden = OPTION_LIST.filter((option) => option.group === undefined);
   return [...shown, ...hidden].flatMap((option) =>
     namesOf(option).map((name, i) => {
-      const flag = new Option(flagsOf({ ...option, name: name as typeof option.name }), descriptionOf(option));
+      const flag = new Option(`--${name} ${placeholderOf(option)}`, descriptionOf(option));
       if (option.group !== undefined) flag.helpGroup(`${option.group}:`);
       return flag.hideHelp(option.group === undefined || i > 0);
     }),

@@ -45,7 +45,7 @@ export const DURABILITY = {
   'auto-aof-rewrite-percentage': effective(integer(0, INT_MAX), {
     default: 100,
     summary: "compact the log when it has grown by this percentage of the last snapshot's size; 0: never",
-    unit: '%',
+    unit: 'percent',
     live: true,
   }),
   'auto-aof-rewrite-min-size': effective(memory(0), {
@@ -56,7 +56,7 @@ export const DURABILITY = {
   'log-replay-time': effective(integer(0, INT_MAX), {
     default: 3000,
     summary: 'compact the log when applying it has taken this long, and twice as long as a snapshot; 0: no limit',
-    unit: 'ms',
+    unit: 'milliseconds',
     live: true,
   }),
   'log-keep-size': effective(memory(0), {
@@ -83,7 +83,7 @@ export const CONSENSUS = {
   'replace-after': effective(integer(0, INT_MAX), {
     default: 300,
     summary: 'time after which a partitioned cluster replaces a silent node; 0: never',
-    unit: 's',
+    unit: 'seconds',
     live: true,
   }),
   'cluster-port': effective(integer(0, 65535), {
@@ -121,12 +121,12 @@ export const CONSENSUS = {
   'cluster-tick': effective(integer(5, 10_000), {
     default: 50,
     summary: 'Raft tick, the same on all nodes: a heartbeat every 2 ticks, an election after 10 to 20 without one',
-    unit: 'ms',
+    unit: 'milliseconds',
   }),
   'cluster-write-timeout': effective(integer(10, INT_MAX), {
     default: 5000,
     summary: 'time after which an unconfirmed write or read returns an error',
-    unit: 'ms',
+    unit: 'milliseconds',
   }),
   'cluster-allow-reads-when-down': effective(boolean(), {
     default: false,
@@ -145,7 +145,7 @@ export const CONSENSUS = {
   'replica-max-staleness': effective(integer(0, INT_MAX), {
     default: 1000,
     summary: 'maximum staleness of follower reads after READONLY',
-    unit: 'ms',
+    unit: 'milliseconds',
   }),
   'snapshot-send-rate': effective(memory(64 * 1024), {
     default: 16 * MIB,
@@ -165,7 +165,7 @@ export const CONSENSUS = {
   'cluster-compare-interval': effective(integer(0, INT_MAX), {
     default: 3600,
     summary: 'interval between data consistency checks across nodes; 0: never',
-    unit: 's',
+    unit: 'seconds',
   }),
   'cluster-redirect': effective(oneOf('auto', 'always', 'never'), {
     default: 'auto',

@@ -88,7 +88,7 @@ export const HTTP = {
   }),
   'http-max-connections': effective(integer(1, INT_MAX), {
     default: 1000,
-    summary: 'maximum concurrent HTTP connections; further ones are closed',
+    summary: 'maximum concurrent HTTP connections; further ones get status 503',
     unit: 'n',
   }),
 };

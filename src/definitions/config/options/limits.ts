@@ -34,7 +34,7 @@ export const LIMITS = {
   }),
   'tracking-table-max-keys': effective(integer(0, LONG_MAX), {
     default: 1_000_000,
-    summary: 'maximum keys remembered for CLIENT TRACKING; 0: no limit',
+    summary: 'maximum keys remembered for CLIENT TRACKING; 0: the largest, 16 million',
     unit: 'n',
     live: true,
   }),

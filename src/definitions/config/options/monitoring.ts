@@ -55,7 +55,7 @@ export const MONITORING = {
     default: '',
     summary:
       'keyspace notifications to publish: K and E select the channels for keys, S T I V those for the fields of ' +
-      'hashes; g $ l s h z t x e m n o c or A select the events',
+      'hashes; g $ l s h z t x e d m n o c or A select the events',
     live: true,
   }),
   'latency-tracking': effective(boolean(), {

@@ -46,7 +46,7 @@ export const NETWORK = {
     default: 200,
     summary:
       'how long the main thread may wait for more requests while many clients of I/O threads are sending; 0: never',
-    unit: 'us',
+    unit: 'microseconds',
     live: true,
   }),
   'tcp-backlog': effective(integer(0, INT_MAX), {

@@ -9,7 +9,8 @@ export const SCRIPTS = {
   'busy-reply-threshold': effective(integer(0, LONG_MAX), {
     default: 5000,
     alias: 'lua-time-limit',
-    summary: "milliseconds after which requests for a running script's shards get BUSY; 0: never",
+    summary: "time after which requests for a running script's shards get BUSY; 0: never",
+    unit: 'milliseconds',
     live: true,
   }),
   'script-debug-timeout': effective(integer(1, INT_MAX), {

@@ -28,6 +28,17 @@ const OURS: Readonly<Record<string, string>> = {
 };
 
 describe('the table', () => {
+  it('gives each number that is a time its unit', () => {
+    const times = OPTION_LIST.filter(
+      ({ group, type, name, summary }) =>
+        group && type.kind === 'integer' && /time|interval|duration|how long|tick|staleness/.test(`${name} ${summary}`),
+    );
+    expect(times.length).toBeGreaterThan(20);
+    const others = times.filter(({ unit }) => !unit?.endsWith('seconds')).map(({ name }) => name);
+    // This one counts the entries that are removed "at a time".
+    expect(others).toEqual(['stream-node-max-entries']);
+  });
+
   it('has every name once', () => {
     const names = OPTION_LIST.flatMap(namesOf);
     expect(new Set(names).size).toBe(names.length);
