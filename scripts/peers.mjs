@@ -1,7 +1,7 @@
 /**
- * `npm run peers`: installs Redis, Valkey, Bun and Deno from conda-forge with micromamba, and links their programs into
- * one folder for the PATH. Each gets an environment of its own, because Valkey's package also has programs with Redis's
- * names.
+ * `npm run peers`: installs Redis, Valkey, Bun, Deno and actionlint from conda-forge with micromamba, and links their
+ * programs into one folder for the PATH. Each gets an environment of its own, because Valkey's package also has
+ * programs with Redis's names.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, symlinkSync } from 'node:fs';
@@ -13,6 +13,7 @@ const PACKAGES = {
   'valkey-server=9.1': ['valkey-server'],
   'bun=1.3': ['bun'],
   'deno=2.8': ['deno'],
+  'actionlint=1.7': ['actionlint'],
 };
 
 function install(spec, prefix) {
@@ -33,4 +34,4 @@ for (const [spec, programs] of Object.entries(PACKAGES)) {
     symlinkSync(join(prefix, 'bin', name), join(PEERS_BIN, name));
   }
 }
-console.log(`Redis, Valkey, Bun and Deno are installed. To use them:\n  export PATH="${PEERS_BIN}:$PATH"`);
+console.log(`Redis, Valkey, Bun, Deno and actionlint are installed. To use them:\n  export PATH="${PEERS_BIN}:$PATH"`);

@@ -14,7 +14,7 @@ import {
   roomOf,
   roomsInUse,
   Seat,
-} from '../../dist/handlers/chat/index.js';
+} from '../../dist/lib/chat.js';
 
 /** How often the member list is polled, in addition to a refresh on every join or leave event. */
 const POLL_MS = 5000;

@@ -11,7 +11,8 @@ const LICENCE = /^(licen[cs]e|copying|notice)/i;
 
 /** `metafiles` are esbuild's metafiles for all bundles. */
 export function noticesOf(metafiles) {
-  const folders = new Set();
+  // The engines contain parts of AssemblyScript's standard library.
+  const folders = new Set(['node_modules/assemblyscript']);
   for (const { outputs } of metafiles) {
     for (const { inputs } of Object.values(outputs)) {
       for (const [path, { bytesInOutput }] of Object.entries(inputs)) {

@@ -1,6 +1,6 @@
 /** `--url` and `--password` of the commands that connect to a server. */
 import { type Command, Option } from 'commander';
-import { UsageError } from './load/plan/usage-error.js';
+import { UsageError } from './shared/usage-error.js';
 
 const DEFAULT_URL = 'redis://127.0.0.1:6379';
 const TWO_SERVERS = 'two URLs are given for one server';

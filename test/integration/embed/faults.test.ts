@@ -212,7 +212,7 @@ describe.each(Object.entries(MODES))('with %s', (_, open) => {
   });
 });
 
-it.each(['ioredis5', 'redis', 'redis5', 'redis4', 'bee-queue/node_modules/redis'])(
+it.each(['ioredis4', 'ioredis5', 'redis', 'redis5', 'redis4', 'bee-queue/node_modules/redis'])(
   '%s reconnects when it is redirected',
   async (name) => {
     const url = 'redis://clients.invalid:6379/1';
@@ -224,7 +224,7 @@ it.each(['ioredis5', 'redis', 'redis5', 'redis4', 'bee-queue/node_modules/redis'
     const retries = hasCallbacks
       ? { retry_strategy: ({ error }: { error?: object }) => note(error) }
       : { socket: { reconnectStrategy: () => 5 } };
-    const client = name === 'ioredis5' ? new library(url) : library.createClient({ url, ...retries });
+    const client = name.startsWith('ioredis') ? new library(url) : library.createClient({ url, ...retries });
     onTestFinished(() => (hasCallbacks ? client.end(true) : client.disconnect()));
     let readies = 0;
     client.on('error', note).on('ready', () => readies++);

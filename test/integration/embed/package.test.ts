@@ -1,13 +1,16 @@
 /** The output of `npm pack`, installed in another project. */
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, posix, resolve } from 'node:path';
 import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
+import { OPTION_LIST } from '../../../src/definitions/config/index.js';
 import { usePackedProject } from '../../support/packed-project.js';
 
 const project = usePackedProject();
 const { folder, installed, run, write } = project;
+const read = (path: string) => readFileSync(join(installed, path), 'utf8');
+const tool = (name: string, ...args: string[]) => run(resolve('node_modules/.bin', name), ...args);
 
 const PROGRAM = `
   const server = await createServer({ port: 0 });
@@ -30,7 +33,7 @@ describe('the package', () => {
     expect(
       project.packed.files.map(({ path }) => path).filter((path) => /^(src|test|bench)|\.map$/.test(path)),
     ).toEqual([]);
-    expect(project.packed.files.length).toBeLessThan(310);
+    expect(project.packed.files.length).toBeLessThan(330);
     expect(project.packed.size).toBeLessThan(2_500_000);
   });
 
@@ -39,6 +42,53 @@ describe('the package', () => {
     for (const name of ['piscina', 'hono', 'zod', 'ws', 'commander', 'uplot']) {
       expect(text).toMatch(new RegExp(`^${name} \\d.*\\(MIT\\)\\n\\n[^-]*Copyright`, 'm'));
     }
+  });
+
+  it('names AssemblyScript, whose library is in the engines', () => {
+    expect(read('dist/lib/third-party-licences.txt')).toMatch(/^assemblyscript \d.*\(Apache-2\.0\)$/m);
+  });
+
+  it('passes publint', () => {
+    expect(tool('publint', 'run', project.packed.filename, '--strict')).toContain('All good!');
+  });
+
+  it('passes Are the Types Wrong', () => {
+    // These wait for the server at their top level, which only an ES module can do. Their types are declared for `require`
+    // too, on purpose: TypeScript takes a test file without "type": "module" for CommonJS, and its runner does not.
+    const onlyEsm = ['./vitest', './bun'];
+    const check = (...args: string[]) => tool('attw', project.packed.filename, '--no-definitely-typed', ...args);
+    expect(check('--exclude-entrypoints', ...onlyEsm)).toContain('No problems found');
+    const output = check('--profile', 'esm-only', '--ignore-rules', 'false-cjs', '--entrypoints', ...onlyEsm);
+    expect(output.match(/🟢 \(ESM\)/g)?.length).toBeGreaterThanOrEqual(onlyEsm.length);
+  });
+
+  it('has every file that its pages link to, and every example that they name', () => {
+    const pages = project.packed.files.map(({ path }) => path).filter((path) => path.endsWith('.md'));
+    const wanted = pages.flatMap((page) => [
+      ...[...read(page).matchAll(/\]\(([\w./-]+)[#)]/g)].map(([, path]) =>
+        posix.join(posix.dirname(page), path as string),
+      ),
+      ...(read(page).match(/\bexamples\/[\w./-]*\w/g) ?? []),
+    ]);
+    expect(wanted.length).toBeGreaterThan(300);
+    expect(wanted.filter((path) => !existsSync(join(installed, path)))).toEqual([]);
+  });
+
+  it('has what its chat example imports', () => {
+    project.link('redis');
+    expect(() => run(process.execPath, join(installed, 'examples/chat/chat.mjs'))).toThrow('usage: ');
+  });
+
+  it('is in the table of releases, and in the example for Kubernetes', () => {
+    const { version } = JSON.parse(read('package.json'));
+    expect(read('docs/operate/upgrades.md')).toContain(`\n| ${version}, the present release |`);
+    expect(read('examples/kubernetes/kustomization.yaml')).toContain(`newTag: ${version}\n`);
+  });
+
+  it('describes each option in its types', () => {
+    const types = read('dist/lib/types/definitions/config/resolve.d.ts');
+    expect(types.match(/\*\/\n {4}readonly "\w+"\?: /g)).toHaveLength(OPTION_LIST.length);
+    expect(types).toMatch(/\. In milliseconds\. .* \*\/\n +readonly "clusterWriteTimeout"/);
   });
 
   it('has a command line', () => {

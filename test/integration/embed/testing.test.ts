@@ -113,3 +113,9 @@ it('ringshard/redis works with node-redis 3, which redis-mock imitates', () => {
     'null 1\n',
   );
 });
+
+it('ringshard/ioredis works with ioredis 4, whose own timer keeps a process alive until it disconnects', () => {
+  link('ioredis=ioredis4');
+  const client = "const redis = new (require('ringshard/ioredis'))(6379, 'cache.invalid');";
+  expect(node('-e', `${client} redis.incr('n').then(console.log).then(() => redis.disconnect())`)).toBe('1\n');
+});
