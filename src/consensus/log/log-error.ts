@@ -23,7 +23,7 @@ export function systemMessage(error: unknown): string {
   return error instanceof Error ? error.message : String(error);
 }
 
-/** Node.js has no code for an exceeded quota. */
+/** EFBIG is the limit of `ulimit -f`. Node.js has no code for an exceeded quota. */
 export function isLackOfSpace({ code, errno }: NodeJS.ErrnoException): boolean {
-  return code === 'ENOSPC' || errno === -constants.errno.EDQUOT;
+  return code === 'ENOSPC' || code === 'EFBIG' || errno === -constants.errno.EDQUOT;
 }

@@ -301,14 +301,18 @@ it.each([100, 9000])('begins one segment when an answer appends what does not fi
   expect(textsOf(await opened(diskAtOnce(bench.disk.files)))).toEqual(['one', first, second]);
 });
 
-it.each([false, true])('keeps answered appends when a write finds the disk full; during a sync: %s', (isSyncing) => {
+it.each([
+  ['ENOSPC', false],
+  ['ENOSPC', true],
+  ['EFBIG', false],
+])('keeps answered appends when a write finds no room (%s); during a sync: %s', (code, isSyncing) => {
   const bench = new Bench({ sync: 'later' });
   bench.append('a', { entries: [entry(2, 'a')] });
   bench.run('write');
   if (isSyncing) bench.log.flush(() => {});
   bench.append('b', { entries: [entry(3, 'b')] });
   bench.run('write');
-  bench.disk.writeFault = 'ENOSPC';
+  bench.disk.writeFault = code;
   bench.append('c', { entries: [entry(4, 'c')] });
   bench.run('write');
   bench.append('d', { entries: [entry(5, 'd')] });
