@@ -70,12 +70,6 @@ export function sizeOf(block: usize): u32 {
   return (word & KIND_MASK) == KIND_RUN ? (word >> 4) << PAGE_SHIFT : blockSize(block);
 }
 
-/** Size that a request of `size` bytes is rounded to. */
-export function roundedSize(size: u32): u32 {
-  if (size <= SLAB_BLOCK_MAX) return sizeClass(classOf(size)).size;
-  return pagesFor(size) << PAGE_SHIFT;
-}
-
 /** Grows a block in place; false if it is part of a slab or the following pages are taken. */
 export function extend(block: usize, size: u32): bool {
   if (kindOf(pageOf(block)) != KIND_RUN) return false;

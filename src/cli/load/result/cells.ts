@@ -41,19 +41,6 @@ export function medianOf(index: number): number {
   return lowestOf(index) + Math.floor(2 ** bucketOfIndex(index) / 2);
 }
 
-/** Pairs of index and count for the non-zero cells. */
-export function sparseOf(counts: Uint32Array): Uint32Array {
-  const filled = counts.reduce((sum, count) => (count === 0 ? sum : sum + 1), 0);
-  const pairs = new Uint32Array(2 * filled);
-  let at = 0;
-  counts.forEach((count, index) => {
-    if (count === 0) return;
-    pairs[at++] = index;
-    pairs[at++] = count;
-  });
-  return pairs;
-}
-
 function bucketOf(value: number): number {
   return value < 2 * HALF ? 0 : 31 - Math.clz32(value) - HALF_BITS;
 }

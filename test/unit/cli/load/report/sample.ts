@@ -1,5 +1,6 @@
 /** Realistic, seeded run results for testing and previewing reports. */
-import { CELLS, indexOf, sparseOf } from '../../../../../src/cli/load/result/cells.js';
+
+import { CELLS, indexOf } from '../../../../../src/cli/load/result/cells.js';
 import {
   addCells,
   type Histogram,
@@ -16,6 +17,7 @@ import type {
   Settings,
 } from '../../../../../src/cli/load/result/result.js';
 import type { Outcome } from '../../../../../src/cli/load/run/observer.js';
+import { sparseOf } from '../result/sparse.js';
 import { normal, random } from './random.js';
 
 export interface SampleOptions {

@@ -1,6 +1,6 @@
 import { JsHistogram } from 'hdr-histogram-js';
 import { describe, expect, it } from 'vitest';
-import { CELLS, highestOf, indexOf, lowestOf, medianOf, sparseOf } from '../../../../../src/cli/load/result/cells.js';
+import { CELLS, highestOf, indexOf, lowestOf, medianOf } from '../../../../../src/cli/load/result/cells.js';
 import { newHistogram } from '../../../../../src/cli/load/result/histogram.js';
 import { random } from '../report/random.js';
 
@@ -47,13 +47,5 @@ describe('cells', () => {
   it('clamp out-of-range values', () => {
     expect(indexOf(10 * HOUR)).toBe(indexOf(HOUR));
     expect(indexOf(-1)).toBe(0);
-  });
-
-  it('are listed when they are not zero', () => {
-    const counts = new Uint32Array(CELLS);
-    counts[0] = 3;
-    counts[5000] = 4_000_000_000;
-    expect([...sparseOf(counts)]).toEqual([0, 3, 5000, 4_000_000_000]);
-    expect(sparseOf(new Uint32Array(CELLS))).toHaveLength(0);
   });
 });

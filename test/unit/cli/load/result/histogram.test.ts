@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CELLS, indexOf, sparseOf } from '../../../../../src/cli/load/result/cells.js';
+import { CELLS, indexOf } from '../../../../../src/cli/load/result/cells.js';
 import {
   addCells,
   decodeHistogram,
@@ -11,6 +11,7 @@ import {
   newHistogram,
 } from '../../../../../src/cli/load/result/histogram.js';
 import { random } from '../report/random.js';
+import { sparseOf } from './sparse.js';
 
 function cellsOf(values: readonly number[]): Uint32Array {
   const counts = new Uint32Array(CELLS);
