@@ -4,7 +4,8 @@
  *
  * `--force` rebuilds everything. `--to-run` skips outputs that only tests need. `--dev` compiles a changed engine once,
  * with assertions and without optimization; the next build without it replaces that engine. `--if-possible` exits
- * successfully if the build tools are not installed.
+ * successfully if the build tools are not installed. npm's `prepare` passes it, and skips this file in an unpacked
+ * package, which lacks it.
  */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';

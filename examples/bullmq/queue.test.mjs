@@ -1,7 +1,7 @@
 /**
  * A BullMQ queue, its worker and their server in one process.
  *
- *   npm install ringshard bullmq ioredis
+ *   npm install path/to/ringshard-*.tgz bullmq ioredis
  *   node --test queue.test.mjs
  */
 import assert from 'node:assert/strict';

@@ -1,6 +1,7 @@
 /**
  * The chat room in a terminal, over plain TCP: the same rooms as at /chat. With a server running:
  *
+ *   npm install redis
  *   node examples/chat/chat.mjs Ada
  *   node examples/chat/chat.mjs --room tea --url redis://:password@127.0.0.1:6379 Ada
  */

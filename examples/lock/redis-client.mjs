@@ -1,6 +1,7 @@
 /**
  * Like embedded.mjs, with an ordinary Redis client and any node of a cluster that has `--leaderless-database 15`.
  *
+ *   npm install redis
  *   node examples/lock/redis-client.mjs [redis://127.0.0.1:6379/15]
  */
 import { randomUUID } from 'node:crypto';

@@ -6,17 +6,20 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defaultText } from '../../dist/cli/program.js';
 import { OPTION_LIST, propertyOf } from '../../dist/definitions/config/options/table.js';
+import { DEFAULTS } from '../../dist/library/embed/start-node.js';
 
+/** The defaults of `createServer` that are not those of the table. */
+const OWN_DEFAULTS = { ...DEFAULTS, loglevel: 'nothing, unless onLog or logfile is set', upstashToken: 'a random one' };
 const DERIVED = /(?<=export type ConfigOptions = )\{[^}]*\}/;
 const UNITS = new Set(['seconds', 'milliseconds', 'microseconds', 'bytes', 'percent']);
 
 function descriptionOf(option) {
   const { summary, type, unit } = option;
-  if (option.group === undefined) return 'An option of Redis that is accepted, and has no effect.';
+  if (option.group === undefined) return 'No effect. It is accepted because Redis has it.';
   const sentences = [`\`${option.name}\`: ${summary}.`];
   if (type.kind === 'memory') sentences.push("In bytes, or a string such as '64mb'.");
   else if (UNITS.has(unit)) sentences.push(`In ${unit}.`);
-  return [...sentences, `On the command line, the default is ${defaultText(option)}.`].join(' ');
+  return [...sentences, `Default: ${OWN_DEFAULTS[propertyOf(option.name)] ?? defaultText(option)}.`].join(' ');
 }
 
 function memberOf(option) {

@@ -237,7 +237,7 @@ function restoreCommand({ environment, progress, report }: Parts): Command {
     .description('Put a backup into a running server or cluster of any size.')
     .argument('<directory>', "made by 'ringshard backup'")
     .argument('[target]', `any node: ${URL_FORM}; defaults to --url`)
-    .option('--replace', 'delete all keys and functions that the destination has')
+    .option('--replace', 'delete all keys, functions and search indexes that the destination has')
     .action((directory: string, to: string | undefined, options: Options, command: Command) =>
       report(async () => {
         assertPath(directory, 'directory');

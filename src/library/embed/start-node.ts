@@ -37,7 +37,8 @@ export interface StartedNode {
   stop(): Promise<string | undefined>;
 }
 
-const DEFAULTS = {
+/** Where an embedded server differs from the command line. The published types show these too. */
+export const DEFAULTS = {
   port: 0,
   bind: ['127.0.0.1'],
   httpPort: 0,

@@ -21,10 +21,20 @@ function loadInBun<T>(path: string): T {
 }
 
 /** `load` has a plain `require` of the same path, for bundlers. */
-const actual: Actual = <T,>(path: string, load: () => T = () => unbundled(path)): T => {
+function loadActual<T>(path: string, load: () => T): T {
   if (process.versions.bun && process.env.NODE_ENV === 'test') return loadInBun(path);
   const isInJest = process.env.JEST_WORKER_ID && !(process.getBuiltinModule('node:vm').Script instanceof Function);
   return isInJest ? unbundled<typeof import('@jest/globals')>('@jest/globals').jest.requireActual<T>(path) : load();
+}
+
+const actual: Actual = <T,>(path: string, load: () => T = () => unbundled(path)): T => {
+  try {
+    return loadActual(path, load);
+  } catch (error) {
+    if (!(error as Error).message?.startsWith(`Cannot find module '${path}'`)) throw error;
+    const [name] = path.split('/');
+    throw new Error(`ringshard's drop-in for ${name} needs that package: npm install ${name}`, { cause: error });
+  }
 };
 
 module.exports = actual;

@@ -74,6 +74,14 @@ describe('the package', () => {
     expect(wanted.filter((path) => !existsSync(join(installed, path)))).toEqual([]);
   });
 
+  it.each(['ioredis', 'redis'])('names the package that the drop-in for %s lacks', (name) => {
+    expect(() => run(process.execPath, '-e', `require('ringshard/${name}')`)).toThrow(`: npm install ${name}\n`);
+  });
+
+  it('can be installed from its unpacked folder, for which npm runs `prepare`', () => {
+    expect(run('npm', 'run', '--silent', '--prefix', installed, 'prepare')).toBe('');
+  });
+
   it('has what its chat example imports', () => {
     project.link('redis');
     expect(() => run(process.execPath, join(installed, 'examples/chat/chat.mjs'))).toThrow('usage: ');
@@ -81,7 +89,7 @@ describe('the package', () => {
 
   it('is in the table of releases, and in the example for Kubernetes', () => {
     const { version } = JSON.parse(read('package.json'));
-    expect(read('docs/operate/upgrades.md')).toContain(`\n| ${version}, the present release |`);
+    expect(read('docs/operate/upgrades.md')).toContain(`\n| ${version}, this version |`);
     expect(read('examples/kubernetes/kustomization.yaml')).toContain(`newTag: ${version}\n`);
   });
 
@@ -89,6 +97,7 @@ describe('the package', () => {
     const types = read('dist/lib/types/definitions/config/resolve.d.ts');
     expect(types.match(/\*\/\n {4}readonly "\w+"\?: /g)).toHaveLength(OPTION_LIST.length);
     expect(types).toMatch(/\. In milliseconds\. .* \*\/\n +readonly "clusterWriteTimeout"/);
+    expect(types).toMatch(/Default: 1\. \*\/\n +readonly "shards"/);
   });
 
   it('has a command line', () => {

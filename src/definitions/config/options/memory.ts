@@ -22,7 +22,8 @@ const POLICY = oneOf(
 export const MEMORY = {
   maxmemory: effective(memory(0), {
     default: automaticMaxmemory,
-    defaultText: '0: half of the memory, within what the shards can hold; less with a log and under 736 MB',
+    defaultText:
+      '0, which means half of the memory, or what the shards can hold; less than half with a log on a machine of under 736 MB',
     summary: 'memory limit for keys and values, across all shards',
     live: true,
     auto: 0,
