@@ -61,13 +61,13 @@ module.exports = {
     },
     {
       name: 'snapshot-threads-import-no-server-code',
-      from: { path: folder('server/snapshot/(save|load|rdb)') },
+      from: { path: folder('lifecycle/snapshot/(save|load|rdb)') },
       to: { path: `${MAIN_THREAD}|${SETTINGS}|^dist/consensus/(?!leaderless/values/|apply/shared-state)` },
     },
     {
       name: 'snapshots-do-not-know-who-starts-them',
-      from: { path: folder('server/snapshot') },
-      to: { path: '^dist/server/(?!snapshot/)' },
+      from: { path: folder('lifecycle/snapshot') },
+      to: { path: '^dist/lifecycle/(?!snapshot/)' },
     },
     {
       name: 'http-is-a-client-of-the-acceptor',
@@ -77,12 +77,12 @@ module.exports = {
     {
       name: 'http-is-loaded-lazily',
       comment: 'only the composition root imports it, if a port is configured',
-      from: { pathNot: `${folder('handlers/http')}|^dist/server/server` },
+      from: { pathNot: `${folder('handlers/http')}|^dist/lifecycle/server` },
       to: { path: folder('handlers/http') },
     },
     {
       name: 'wiring-starts-no-threads',
-      from: { path: folder('server/wiring') },
+      from: { path: folder('lifecycle/wiring') },
       to: { path: `${SHARD_THREAD}|${folder('consensus')}` },
     },
     {

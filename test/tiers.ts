@@ -40,7 +40,7 @@ export const SLOW_UNITS: string[] = [
   ...filesIn('unit/handlers/lua', 'language'),
   ...filesIn('unit/handlers/lua/lib', 'answers'),
   ...filesIn('unit/handlers/transactions/runner', 'burst effects replicated-calls'),
-  ...filesIn('unit/server/snapshot/rdb', 'dicts trees'),
+  ...filesIn('unit/lifecycle/snapshot/rdb', 'dicts trees'),
 ];
 
 /** Of the tests with real servers it runs these: the cheapest for each feature. They need no program but Node.js. */

@@ -4,7 +4,7 @@
  */
 export const LAYERS = {
   src: `
-    version.ts engine base rings definitions shards acceptor cluster handlers consensus server library cli index.ts
+    version.ts engine base rings definitions shards acceptor cluster handlers consensus lifecycle library cli index.ts
     main.ts`,
   'src/definitions': 'commands search config',
   'src/acceptor': `

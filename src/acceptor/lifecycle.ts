@@ -1,4 +1,4 @@
-/** The running server as a whole: its identity, addresses and shutdown. server/server.ts provides it. */
+/** The running server as a whole: its identity, addresses and shutdown. lifecycle/server.ts provides it. */
 
 export interface Lifecycle {
   /** `elapsed()` at the start. */

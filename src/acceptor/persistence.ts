@@ -1,4 +1,4 @@
-/** Saving, loading and the log as commands see them. snapshot/ and server/durability/ implement this. */
+/** Saving, loading and the log as commands see them. snapshot/ and lifecycle/durability/ implement this. */
 import type { FileHandle } from 'node:fs/promises';
 
 export interface PersistenceParts {

@@ -5,7 +5,7 @@
 
 import type { Logger } from '../base/logger/index.js';
 import type { Config } from '../definitions/config/index.js';
-import type { Server } from '../server/server.js';
+import type { Server } from '../lifecycle/server.js';
 import { EXIT_RUNTIME } from './fail.js';
 
 export interface StopSignalsOptions {

@@ -11,7 +11,7 @@ export interface StatusReportsParts {
   readonly isOutdated: (reported: ConsensusStatus) => boolean;
   /** A cheap check for the usual changes. */
   readonly hasAdvanced: (reported: ConsensusStatus) => boolean;
-  /** During a start, the main thread looks for a stuck entry at each report (server/durability/apply-watch.ts). */
+  /** During a start, the main thread looks for a stuck entry at each report (lifecycle/durability/apply-watch.ts). */
   readonly isStarting: () => boolean;
   readonly post: (status: ConsensusStatus) => void;
 }

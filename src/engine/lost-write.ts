@@ -1,6 +1,6 @@
 /**
  * A shard that has found no memory for a write of the log differs from its replicas. From then on it refuses all
- * commands on data (command/dispatch.ts), and its node stops serving (src/server/durability/too-small.ts).
+ * commands on data (command/dispatch.ts), and its node stops serving (src/lifecycle/durability/too-small.ts).
  */
 import { state } from "./state";
 

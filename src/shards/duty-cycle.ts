@@ -175,7 +175,7 @@ export class DutyCycle {
 
   /**
    * How long the thread may sleep. Call after `rest`: a request for pages that came before it has not rung the doorbell.
-   * The acceptor rings if it has used the shard meanwhile, or the clock has jumped (server/maintenance.ts).
+   * The acceptor rings if it has used the shard meanwhile, or the clock has jumped (lifecycle/maintenance.ts).
    */
   pauseMs(worked: boolean): number {
     const { account } = this.#engine;

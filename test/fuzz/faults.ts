@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
 import { commandByName } from '../../src/definitions/commands/table.js';
-import type { Supervisor } from '../../src/server/supervisor.js';
+import type { Supervisor } from '../../src/lifecycle/supervisor.js';
 import { Random } from '../support/random.js';
 import { request } from '../support/resp.js';
 import { Stack } from '../support/stack.js';

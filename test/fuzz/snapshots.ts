@@ -4,7 +4,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { SNAPSHOT_COMPLETE } from '../../src/engine/layout/snapshot.js';
-import { readElements } from '../../src/server/snapshot/rdb/elements.js';
+import { readElements } from '../../src/lifecycle/snapshot/rdb/elements.js';
 import type { Random } from '../support/random.js';
 import { nameIn, SnapshotReader } from '../support/snapshot-reader.js';
 import type { Stack } from '../support/stack.js';

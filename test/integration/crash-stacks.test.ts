@@ -46,8 +46,8 @@ const SET = ['SET', 'key', 'other'];
 it.for<Crash>([
   { at: 'thread-shards', command: SET, options: { dispatch: 'ring' } },
   { at: 'thread-consensus', command: SET, options: { appendonly: 'yes' } },
-  { at: 'thread-server-snapshot-save', command: ['SAVE'] },
-  { at: 'thread-server-snapshot-load', command: ['DEBUG', 'RELOAD'] },
+  { at: 'thread-lifecycle-snapshot-save', command: ['SAVE'] },
+  { at: 'thread-lifecycle-snapshot-load', command: ['DEBUG', 'RELOAD'] },
   {
     at: 'thread-handlers-transactions-functions',
     command: ['FUNCTION', 'LOAD', '#!lua name=a\nlocal a = ("abc"):sub(1, 2)'],

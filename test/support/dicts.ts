@@ -1,7 +1,7 @@
 /** Sample hashes and sets for tests of saving and loading, and a text form in which to compare them. */
 import { createHash } from 'node:crypto';
-import { type Element, readElements, writeElements } from '../../src/server/snapshot/rdb/elements.js';
-import type { SnapshotKey } from '../../src/server/snapshot/rdb/snapshot-key.js';
+import { type Element, readElements, writeElements } from '../../src/lifecycle/snapshot/rdb/elements.js';
+import type { SnapshotKey } from '../../src/lifecycle/snapshot/rdb/snapshot-key.js';
 import { Random } from './random.js';
 import type { RawClient, Word } from './raw-client.js';
 import { names } from './values.js';

@@ -1,6 +1,6 @@
 /**
  * Every kind of key. integration/snapshots/ways.test.ts sends them along every way that data travels, and torture writes
- * them under faults. server/snapshot/key-kinds.test.ts fails while the engine has a type or attribute that no row
+ * them under faults. lifecycle/snapshot/key-kinds.test.ts fails while the engine has a type or attribute that no row
  * covers.
  */
 import { isDeepStrictEqual } from 'node:util';

@@ -1,7 +1,7 @@
 /** Helpers for tests that take one encoded value through RESTORE and through the decoder of files. */
 import { expect } from 'vitest';
 import { RDB_FOOTER, RDB_VERSION_VALKEY } from '../../src/engine/layout/rdb.js';
-import { RdbError } from '../../src/server/snapshot/rdb/decoder.js';
+import { RdbError } from '../../src/lifecycle/snapshot/rdb/decoder.js';
 import type { Engine } from '../../src/shards/wasm/engine.js';
 import { bulkBytes } from './resp.js';
 import { decodeFile } from './snapshot.js';

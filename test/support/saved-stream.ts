@@ -1,5 +1,5 @@
 /** Converts the elements of a decoded stream (engine/snapshot/rdb/stream/fact.ts) to objects. IDs are `ms-seq`. */
-import { readElements } from '../../src/server/snapshot/rdb/elements.js';
+import { readElements } from '../../src/lifecycle/snapshot/rdb/elements.js';
 
 interface SavedGroup {
   readonly name: Buffer;

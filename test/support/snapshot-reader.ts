@@ -18,8 +18,8 @@ import {
   SNAPSHOT_TYPE,
   SNAPSHOT_VALUE_BYTES,
 } from '../../src/engine/layout/snapshot.js';
+import type { SnapshotKey } from '../../src/lifecycle/snapshot/rdb/snapshot-key.js';
 import { SnapshotReceiver } from '../../src/rings/snapshot-queue.js';
-import type { SnapshotKey } from '../../src/server/snapshot/rdb/snapshot-key.js';
 import type { Engine } from '../../src/shards/wasm/engine.js';
 import { codecEngine, decodeFile, encodeWith } from './snapshot.js';
 import type { Stack } from './stack.js';

@@ -16,7 +16,7 @@ import {
   SNAPSHOT_TYPE,
   SNAPSHOT_VALUE_BYTES,
 } from '../../src/engine/layout/snapshot.js';
-import { type SnapshotKey, TYPES } from '../../src/server/snapshot/rdb/snapshot-key.js';
+import { type SnapshotKey, TYPES } from '../../src/lifecycle/snapshot/rdb/snapshot-key.js';
 
 /** Yields copies of the records between two offsets. Pass `value` for a single record with a separate value. */
 export function* readRecords(memory: Buffer, from: number, end: number, value?: Buffer): Generator<SnapshotKey> {

@@ -2,9 +2,9 @@
 
 import { CODEC_OUTPUT } from '../../src/engine/layout/codec.js';
 import { SNAPSHOT_BLOB, SNAPSHOT_EXTENSION, SNAPSHOT_HEADER } from '../../src/engine/layout/snapshot.js';
-import { Decoder } from '../../src/server/snapshot/rdb/decoder.js';
-import { Encoder } from '../../src/server/snapshot/rdb/encoder.js';
-import { type SnapshotKey, writeRecordHead, writeRecords } from '../../src/server/snapshot/rdb/snapshot-key.js';
+import { Decoder } from '../../src/lifecycle/snapshot/rdb/decoder.js';
+import { Encoder } from '../../src/lifecycle/snapshot/rdb/encoder.js';
+import { type SnapshotKey, writeRecordHead, writeRecords } from '../../src/lifecycle/snapshot/rdb/snapshot-key.js';
 import { Engine, reserveMemory } from '../../src/shards/wasm/engine.js';
 import { compileEngine } from './engine.js';
 import type { Random } from './random.js';

@@ -1,8 +1,8 @@
 /** Gives a Stack the server's recovery from shard failures. A new duty cycle stands in for a new thread. */
 import assert from 'node:assert/strict';
 import { Logger } from '../../src/base/logger/index.js';
-import { initShard } from '../../src/server/shard-settings.js';
-import { Supervisor } from '../../src/server/supervisor.js';
+import { initShard } from '../../src/lifecycle/shard-settings.js';
+import { Supervisor } from '../../src/lifecycle/supervisor.js';
 import { DutyCycle } from '../../src/shards/duty-cycle.js';
 import type { Engine } from '../../src/shards/wasm/engine.js';
 import type { Stack } from './stack.js';

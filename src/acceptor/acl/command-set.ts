@@ -1,6 +1,6 @@
 /**
  * A bit set of command ids. Setting a command also sets its subcommands and the memcached commands that require
- * permission for it (definitions/memcached.ts).
+ * permission for it (specs/memcached.ts).
  */
 import { COMMANDS, type Command } from '../../definitions/commands/table.js';
 import { COMMAND_MAX } from '../../engine/layout/command.js';

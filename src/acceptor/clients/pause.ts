@@ -4,7 +4,7 @@
  *   all     nothing is read from clients: their connections are held (acceptor.ts)
  *   write   the framer passes writes to the router (engine/wire/route.ts), which makes them wait here
  *
- * Shutdown pauses writes in the same way, and CLIENT UNPAUSE cannot lift that (server/shutdown.ts).
+ * Shutdown pauses writes in the same way, and CLIENT UNPAUSE cannot lift that (lifecycle/shutdown.ts).
  */
 import { TIMER_MAX_MS } from '../../base/timer.js';
 import type { Blocked } from './blocked.js';

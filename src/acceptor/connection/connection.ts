@@ -23,7 +23,7 @@ import type { WritePool } from './write-pool.js';
 const COMMAND = 'command';
 export type Answering = number | typeof COMMAND;
 
-/** Sees each request of a connection before it runs or is queued (server/faults/refusals.ts). */
+/** Sees each request of a connection before it runs or is queued (lifecycle/faults/refusals.ts). */
 export interface Screen {
   /** Whether the calls of scripts must keep to slots, as in Redis Cluster. */
   readonly hasSlotRules: boolean;

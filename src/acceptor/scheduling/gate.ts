@@ -38,7 +38,7 @@ export interface GateState {
   readonly isLoading: boolean;
   /** The data may be outdated (partition/membership/log-check.ts). That counts as loading. */
   readonly isUnchecked: boolean;
-  /** The node cannot hold its data (server/durability/too-small.ts). That counts as loading too, and never ends. */
+  /** The node cannot hold its data (lifecycle/durability/too-small.ts). That counts as loading too, and never ends. */
   readonly isTooSmall: boolean;
   /** Commands that need more memory are refused. */
   readonly isFull: boolean;

@@ -23,7 +23,7 @@ import {
 } from '../../consensus/log/segment-header.js';
 import { Store } from '../../consensus/log/store.js';
 import type { Entry } from '../../consensus/raft/entry.js';
-import { hasLogIn } from '../../server/durability/stored-data.js';
+import { hasLogIn } from '../../lifecycle/durability/stored-data.js';
 
 /** Bytes of entries that are read at a time. */
 const READ_BYTES = 1024 ** 2;

@@ -10,8 +10,8 @@ import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
 import { bytesOfText } from '../../definitions/config/text/byte-text.js';
 import { commanderText } from '../commander-text.js';
+import { addServerOptions } from '../connection-options.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';
-import { addServerOptions } from '../server-options.js';
 import { UsageError } from '../shared/usage-error.js';
 import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
 import { addressOf, type Passwords } from '../transfer/address.js';

@@ -3,10 +3,10 @@
 import { chmodSync, realpathSync, statSync } from 'node:fs';
 import { NewFile, temporaryName } from '../../base/files/new-file.js';
 import { auxOfIndexes } from '../../definitions/search/stored.js';
-import { type Element, readElements, writeElements } from '../../server/snapshot/rdb/elements.js';
-import { Encoder } from '../../server/snapshot/rdb/encoder.js';
-import { type ExactKey, writeRecords } from '../../server/snapshot/rdb/snapshot-key.js';
-import { countIndexes, describeCounts } from '../../server/snapshot/rdb/types.js';
+import { type Element, readElements, writeElements } from '../../lifecycle/snapshot/rdb/elements.js';
+import { Encoder } from '../../lifecycle/snapshot/rdb/encoder.js';
+import { type ExactKey, writeRecords } from '../../lifecycle/snapshot/rdb/snapshot-key.js';
+import { countIndexes, describeCounts } from '../../lifecycle/snapshot/rdb/types.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import { VERSION } from '../../version.js';
 import { ownValueName } from './fit.js';

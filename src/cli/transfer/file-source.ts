@@ -3,9 +3,9 @@
 import { statSync } from 'node:fs';
 import { indexesOfAux } from '../../definitions/search/stored.js';
 import { SNAPSHOT_DATABASE, SNAPSHOT_FLAGS, SNAPSHOT_NOT_LAST } from '../../engine/layout/snapshot.js';
-import { type Decoder, RdbError } from '../../server/snapshot/rdb/decoder.js';
-import { eachRecord, fileRecords, filterRecords, recordKey } from '../../server/snapshot/rdb/file-records.js';
-import { MODULE_FIELD } from '../../server/snapshot/rdb/types.js';
+import { type Decoder, RdbError } from '../../lifecycle/snapshot/rdb/decoder.js';
+import { eachRecord, fileRecords, filterRecords, recordKey } from '../../lifecycle/snapshot/rdb/file-records.js';
+import { MODULE_FIELD } from '../../lifecycle/snapshot/rdb/types.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import type { Target } from './fit.js';
 import { type Requests, requestsOf, type Source, type Survey } from './source.js';

@@ -4,8 +4,8 @@ import { isRedisModuleValue, JSON_TYPE_NAME, moduleTypeOf } from '../../definiti
 import { RDB_MODULE } from '../../engine/layout/rdb.js';
 import * as Layout from '../../engine/layout/snapshot.js';
 import { ENCODED_HEADER, ENCODED_IS_VALUELESS, ENCODED_STALE_MS } from '../../engine/layout/tags.js';
-import { type FileRecords, filterRecords, recordKey } from '../../server/snapshot/rdb/file-records.js';
-import { STALE, TOKEN_SENT } from '../../server/snapshot/rdb/snapshot-key.js';
+import { type FileRecords, filterRecords, recordKey } from '../../lifecycle/snapshot/rdb/file-records.js';
+import { STALE, TOKEN_SENT } from '../../lifecycle/snapshot/rdb/snapshot-key.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import type { Link } from './link.js';
 import type { Omissions } from './omissions.js';

@@ -6,11 +6,11 @@
 
 import { Command, CommanderError, Option } from 'commander';
 import { humanBytes } from '../../base/human-bytes.js';
-import { DATABASES } from '../../server/snapshot/rdb/file-records.js';
-import { countIndexes, countLibraries, describeCounts } from '../../server/snapshot/rdb/types.js';
+import { DATABASES } from '../../lifecycle/snapshot/rdb/file-records.js';
+import { countIndexes, countLibraries, describeCounts } from '../../lifecycle/snapshot/rdb/types.js';
 import { commanderText } from '../commander-text.js';
+import { addPasswordOption, addServerOptions, type Environment, urlOf } from '../connection-options.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';
-import { addPasswordOption, addServerOptions, type Environment, urlOf } from '../server-options.js';
 import { UsageError } from '../shared/usage-error.js';
 import { addTlsOptions, dialerOf, type TlsFlags } from '../tls-options.js';
 import { type Address, addressOf, isUrl, type Passwords, URL_FORM, wholeServerOf } from './address.js';

@@ -1,5 +1,5 @@
 /** What a tool has left out, for its summary. */
-import { describeCounts } from '../../server/snapshot/rdb/types.js';
+import { describeCounts } from '../../lifecycle/snapshot/rdb/types.js';
 
 export class Omissions {
   readonly #counts: Record<string, number> = {};

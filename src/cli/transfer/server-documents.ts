@@ -1,8 +1,8 @@
 /** JSON documents on their way between a running ringshard and a server with Redis's JSON type. */
 import { MODULE_FIELD_END, MODULE_FIELD_STRING } from '../../engine/layout/modules.js';
 import { RDB_FOOTER, RDB_LENGTH_32, RDB_LENGTH_64, RDB_MODULE } from '../../engine/layout/rdb.js';
-import { fileRecords } from '../../server/snapshot/rdb/file-records.js';
-import type { ExactKey } from '../../server/snapshot/rdb/snapshot-key.js';
+import { fileRecords } from '../../lifecycle/snapshot/rdb/file-records.js';
+import type { ExactKey } from '../../lifecycle/snapshot/rdb/snapshot-key.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import { fileOfPayloads } from './follow/payloads.js';
 

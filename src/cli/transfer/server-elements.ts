@@ -1,8 +1,8 @@
 /** Reads the hashes, sets and sorted sets of a running server page by page, so that no request blocks it for long. */
 
 import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
-import { type Element, scoredElement, writeElements } from '../../server/snapshot/rdb/elements.js';
-import type { ExactKey } from '../../server/snapshot/rdb/snapshot-key.js';
+import { type Element, scoredElement, writeElements } from '../../lifecycle/snapshot/rdb/elements.js';
+import type { ExactKey } from '../../lifecycle/snapshot/rdb/snapshot-key.js';
 import type { Link } from './link.js';
 
 const SCANS = { hash: 'HSCAN', set: 'SSCAN', zset: 'ZSCAN' } as const;

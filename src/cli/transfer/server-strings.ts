@@ -2,7 +2,7 @@
 import { type CacheEntry, lacksCommand, olderEntry } from '../../acceptor/clients/in-process/cache-entry.js';
 import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import { ENCODED_HEADER, ENCODED_STALE_MS } from '../../engine/layout/tags.js';
-import { type ExactKey, STALE } from '../../server/snapshot/rdb/snapshot-key.js';
+import { type ExactKey, STALE } from '../../lifecycle/snapshot/rdb/snapshot-key.js';
 import type { Link } from './link.js';
 import type { Omissions } from './omissions.js';
 

@@ -1,7 +1,7 @@
 /** A source of keys: an RDB file or a running server. */
 
 import { CODEC_REQUESTS } from '../../engine/layout/codec.js';
-import type { FileRecords } from '../../server/snapshot/rdb/file-records.js';
+import type { FileRecords } from '../../lifecycle/snapshot/rdb/file-records.js';
 import { Engine, reserveMemory } from '../../shards/wasm/engine.js';
 import { compileEngine } from '../../shards/wasm/load.js';
 import { fitRecords, type Target } from './fit.js';

@@ -1,4 +1,4 @@
-/** A server's view of the guests in its process (docs/internals/partitioning.md). server/guests provides it. */
+/** A server's view of the guests in its process (docs/internals/partitioning.md). lifecycle/guests provides it. */
 
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { GroupId } from './protocol/map.js';

@@ -6,39 +6,39 @@
  *   then    acceptor commands and their subcommands: ids are stable only within one build
  */
 import { COMMAND_MAX } from '../../engine/layout/command.js';
-import { BITS } from './definitions/bits.js';
-import { BLOOM } from './definitions/bloom.js';
-import { CACHE } from './definitions/cache.js';
-import { CLIENT } from './definitions/client.js';
-import { CLUSTER } from './definitions/cluster.js';
-import { CONNECTION } from './definitions/connection.js';
-import { DIAGNOSTICS } from './definitions/diagnostics.js';
-import { GEO } from './definitions/geo.js';
-import { GROUP } from './definitions/group.js';
-import { HASH_EXPIRY } from './definitions/hash-expiry.js';
-import { HASHES } from './definitions/hashes.js';
-import { HYPERLOGLOG } from './definitions/hyperloglog.js';
-import { INTERNAL } from './definitions/internal.js';
-import { INTROSPECTION } from './definitions/introspection.js';
-import { JSON_COMMANDS } from './definitions/json.js';
-import { KEY_COMMANDS } from './definitions/keys.js';
-import { LISTS } from './definitions/lists.js';
-import { PUBSUB } from './definitions/pubsub.js';
-import { SCRIPTING } from './definitions/scripting.js';
-import { SEARCH } from './definitions/search.js';
-import { SENTINEL } from './definitions/sentinel.js';
-import { SERVER } from './definitions/server.js';
-import { SETS } from './definitions/sets.js';
-import { SORT } from './definitions/sort.js';
-import { SORTED_SET_ALGEBRA } from './definitions/sorted-set-algebra.js';
-import { SORTED_SETS } from './definitions/sorted-sets.js';
-import { STREAMS } from './definitions/streams.js';
-import { STRINGS } from './definitions/strings.js';
-import { TRANSACTIONS } from './definitions/transactions.js';
 import { type KeySpec, keyAt } from './key-spec.js';
 import { NUMBERED } from './numbers.js';
 import type { Category, CommandFlag, CommandSpec, Group, InternalSpec, Place, SubcommandSpec } from './spec.js';
 import { CATEGORIES } from './spec.js';
+import { BITS } from './specs/bits.js';
+import { BLOOM } from './specs/bloom.js';
+import { CACHE } from './specs/cache.js';
+import { CLIENT } from './specs/client.js';
+import { CLUSTER } from './specs/cluster.js';
+import { CONNECTION } from './specs/connection.js';
+import { DIAGNOSTICS } from './specs/diagnostics.js';
+import { GEO } from './specs/geo.js';
+import { GROUP } from './specs/group.js';
+import { HASH_EXPIRY } from './specs/hash-expiry.js';
+import { HASHES } from './specs/hashes.js';
+import { HYPERLOGLOG } from './specs/hyperloglog.js';
+import { INTERNAL } from './specs/internal.js';
+import { INTROSPECTION } from './specs/introspection.js';
+import { JSON_COMMANDS } from './specs/json.js';
+import { KEY_COMMANDS } from './specs/keys.js';
+import { LISTS } from './specs/lists.js';
+import { PUBSUB } from './specs/pubsub.js';
+import { SCRIPTING } from './specs/scripting.js';
+import { SEARCH } from './specs/search.js';
+import { SENTINEL } from './specs/sentinel.js';
+import { SERVER } from './specs/server.js';
+import { SETS } from './specs/sets.js';
+import { SORT } from './specs/sort.js';
+import { SORTED_SET_ALGEBRA } from './specs/sorted-set-algebra.js';
+import { SORTED_SETS } from './specs/sorted-sets.js';
+import { STREAMS } from './specs/streams.js';
+import { STRINGS } from './specs/strings.js';
+import { TRANSACTIONS } from './specs/transactions.js';
 
 /** A table entry with its derived fields. */
 export interface Command {

@@ -62,7 +62,7 @@ export class LiveConfig {
   /** The values that `settle` has replaced. */
   readonly #given: Record<string, unknown> = {};
 
-  /** The part of `maxmemory` that other servers of this process leave to this one (server/guests). */
+  /** The part of `maxmemory` that other servers of this process leave to this one (lifecycle/guests). */
   #memoryShare = Number.POSITIVE_INFINITY;
   /** The limit when the listeners of `maxmemory` were last called for a share. */
   #announcedLimit = 0;

@@ -1,6 +1,6 @@
 /**
  * Counts the heap pages that were ever allocated in this memory, and so are resident. The count belongs to the memory,
- * not to the shard: it survives a reset, and starts anew when the shard moves (server/spare-memory.ts).
+ * not to the shard: it survives a reset, and starts anew when the shard moves (lifecycle/spare-memory.ts).
  */
 import { TOUCHED, TOUCHED_COUNT } from "../layout/memory";
 import { state } from "../state";

@@ -157,7 +157,7 @@ export class CommandRouter<Parts extends RouterParts>
     );
   }
 
-  /** Gives an acceptor command a fast path, which is tried before its handler. server/wiring/index.ts sets them. */
+  /** Gives an acceptor command a fast path, which is tried before its handler. lifecycle/wiring/index.ts sets them. */
   setQuick(name: string, take: QuickHandler): void {
     this.#quickHandlers[commandId(name)] = take;
   }

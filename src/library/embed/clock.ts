@@ -1,5 +1,5 @@
 /** The embedded server's clock, as a test controls it. The time itself is in rings/shared-clock.ts. */
-import type { Server } from '../../server/server.js';
+import type { Server } from '../../lifecycle/server.js';
 import type { Clock } from './controls.js';
 import { msOf, type Span } from './span.js';
 import { hasTestFileEnded } from './test-runner.js';

@@ -7,7 +7,7 @@ import { InProcessClient } from '../../acceptor/clients/in-process/client.js';
 import { ConfigError } from '../../definitions/config/error.js';
 import type { ConfigOptions } from '../../definitions/config/index.js';
 import type { Source } from '../../definitions/search/definition.js';
-import type { Address, Server } from '../../server/server.js';
+import type { Address, Server } from '../../lifecycle/server.js';
 import { Client, type ClientOptions } from './client.js';
 import { ServerTime } from './clock.js';
 import type { Clock, Faults, Snapshot } from './controls.js';

@@ -1,4 +1,4 @@
-/** `server.faults`: checks the arguments, within the program's sandbox. Next: server/faults/faults.ts. */
+/** `server.faults`: checks the arguments, within the program's sandbox. Next: lifecycle/faults/faults.ts. */
 import type { Faults } from './controls.js';
 import { despiteFakeTicks } from './fake-ticks.js';
 import { msOf } from './span.js';

@@ -15,10 +15,10 @@ import {
   resolveOutputPath,
   thisMachine,
 } from '../../definitions/config/index.js';
-import { describePersistence } from '../../server/durability/stored-data.js';
-import { ServerFaults } from '../../server/faults/faults.js';
-import { Node, type NodeOptions } from '../../server/node.js';
-import type { Server } from '../../server/server.js';
+import { describePersistence } from '../../lifecycle/durability/stored-data.js';
+import { ServerFaults } from '../../lifecycle/faults/faults.js';
+import { Node, type NodeOptions } from '../../lifecycle/node.js';
+import type { Server } from '../../lifecycle/server.js';
 import { despiteFakeTicks } from './fake-ticks.js';
 import { ownListeners } from './own-listeners.js';
 

@@ -154,7 +154,7 @@ export interface EngineExports
   /** Length of the current argument. */
   loadLength(entry: number): number;
 
-  // Shard: recovery after a failure (server/supervisor.ts).
+  // Shard: recovery after a failure (lifecycle/supervisor.ts).
   /** Whether a write was in progress, in which case the data cannot be trusted. */
   isChanging(): number;
   /** Address of the batch that was running, or 0. */

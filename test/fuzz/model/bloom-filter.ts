@@ -1,5 +1,5 @@
 /** A Bloom filter as plain bitmaps. */
-import { readElements } from '../../../src/server/snapshot/rdb/elements.js';
+import { readElements } from '../../../src/lifecycle/snapshot/rdb/elements.js';
 import { murmur } from './sketch.js';
 import type { Tree } from './state.js';
 

@@ -1,5 +1,5 @@
 /** JSON values as plain data: integers are bigints, doubles are numbers, and objects are maps, which keep their order. */
-import { readElements } from '../../../src/server/snapshot/rdb/elements.js';
+import { readElements } from '../../../src/lifecycle/snapshot/rdb/elements.js';
 import type { Tree } from './state.js';
 
 export type Json = null | boolean | bigint | number | string | Json[] | JsonObject;

@@ -1,6 +1,6 @@
 /** The model's list value. */
 import { isDeepStrictEqual } from 'node:util';
-import { readElements } from '../../../src/server/snapshot/rdb/elements.js';
+import { readElements } from '../../../src/lifecycle/snapshot/rdb/elements.js';
 import type { Model, Tree } from './state.js';
 
 class List implements Tree {

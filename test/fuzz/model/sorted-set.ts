@@ -1,6 +1,6 @@
 /** A sorted set of the model, and the replies that list members. */
 import { isDeepStrictEqual } from 'node:util';
-import { readElements } from '../../../src/server/snapshot/rdb/elements.js';
+import { readElements } from '../../../src/lifecycle/snapshot/rdb/elements.js';
 import { doubleText } from '../../support/double-text.js';
 import { array, bulk } from './reply.js';
 import type { Model, Tree } from './state.js';

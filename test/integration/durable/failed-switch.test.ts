@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { Logger } from '../../../dist/base/logger/index.js';
 import { configOf, LiveConfig } from '../../../dist/definitions/config/index.js';
-import { Server } from '../../../dist/server/server.js';
+import { Server } from '../../../dist/lifecycle/server.js';
 import { useServers } from '../../support/servers.js';
 
 const servers = useServers();

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { type Client, type CreateServerOptions, createServer, type EmbeddedServer } from 'ringshard';
 import { expect, it } from 'vitest';
 import { SURE_FIELD } from '../../../src/consensus/apply/shared-state.js';
-import type { SnapshotKey } from '../../../src/server/snapshot/rdb/snapshot-key.js';
+import type { SnapshotKey } from '../../../src/lifecycle/snapshot/rdb/snapshot-key.js';
 import { useServers } from '../../support/servers.js';
 import { codecEngine, decodeFile, encodeFile } from '../../support/snapshot.js';
 

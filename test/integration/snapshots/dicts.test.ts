@@ -2,7 +2,7 @@
 import { copyFileSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import type { SnapshotKey } from '../../../src/server/snapshot/rdb/snapshot-key.js';
+import type { SnapshotKey } from '../../../src/lifecycle/snapshot/rdb/snapshot-key.js';
 import { dict, fetchDicts, largeDicts, linesOf, requestsFor, smallDicts } from '../../support/dicts.js';
 import { isInstalled, REDIS_PEERS } from '../../support/installed.js';
 import type { RawClient } from '../../support/raw-client.js';

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterEach, expect, it } from 'vitest';
 import { runTransfer } from '../../../dist/cli/transfer/main.js';
-import type { SnapshotKey } from '../../../src/server/snapshot/rdb/snapshot-key.js';
+import type { SnapshotKey } from '../../../src/lifecycle/snapshot/rdb/snapshot-key.js';
 import { Random } from '../../support/random.js';
 import { SEED } from '../../support/seed.js';
 import { anyKeys, codecEngine, encodeFile } from '../../support/snapshot.js';

@@ -1,6 +1,6 @@
 /** Units of clients that leave, are killed or paused, or do not read. */
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import { withoutChanges } from '../../../dist/server/durability/without-changes.js';
+import { withoutChanges } from '../../../dist/lifecycle/durability/without-changes.js';
 import { plain, type RawClient, request, type Word } from '../../support/raw-client.js';
 import { LONG, UnitServer } from '../../support/unit-server.js';
 import { waitFor } from '../../support/wait.js';

@@ -1,4 +1,4 @@
-/** A shard moves to a new memory (server/spare-memory.ts) while scripts run. */
+/** A shard moves to a new memory (lifecycle/spare-memory.ts) while scripts run. */
 import { expect, it, onTestFinished } from 'vitest';
 import { MIB } from '../../../src/engine/layout/memory.js';
 import { LONG, UnitServer } from '../../support/unit-server.js';

@@ -1,5 +1,5 @@
 /** Checks what the tools read in a file against what its server counted while writing it. */
-import { KEYS_FIELD } from '../../../server/snapshot/file.js';
+import { KEYS_FIELD } from '../../../lifecycle/snapshot/file.js';
 import type { FileSurvey } from '../file-source.js';
 import type { BackupFile } from './manifest.js';
 

@@ -1,7 +1,7 @@
 /** `ringshard restore` imports the files of a backup into an empty server or cluster, which places the keys itself. */
 
 import { join } from 'node:path';
-import { describeCounts } from '../../../server/snapshot/rdb/types.js';
+import { describeCounts } from '../../../lifecycle/snapshot/rdb/types.js';
 import type { Dialer } from '../../shared/dialer.js';
 import type { Address } from '../address.js';
 import { FileSource, type FileSurvey } from '../file-source.js';

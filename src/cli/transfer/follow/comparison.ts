@@ -6,7 +6,7 @@ import { type Reply, ReplyError } from '../../../acceptor/clients/in-process/rep
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
 import { isRedisModuleValue } from '../../../definitions/commands/module-types.js';
 import { RDB_FOOTER } from '../../../engine/layout/rdb.js';
-import { RdbError } from '../../../server/snapshot/rdb/decoder.js';
+import { RdbError } from '../../../lifecycle/snapshot/rdb/decoder.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import { databasesOf, scanKeys } from '../keyspace.js';
 import { readLibraries } from '../libraries.js';

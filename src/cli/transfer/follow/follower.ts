@@ -2,7 +2,7 @@
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { humanBytes } from '../../../base/human-bytes.js';
-import { countLibraries, describeCounts, MODULE_FIELD } from '../../../server/snapshot/rdb/types.js';
+import { countLibraries, describeCounts, MODULE_FIELD } from '../../../lifecycle/snapshot/rdb/types.js';
 import type { Dialer } from '../../shared/dialer.js';
 import type { Address } from '../address.js';
 import { FOREIGN_ADVICE } from '../indexes.js';

@@ -1,6 +1,6 @@
 /** Decodes the payloads of DUMP, as the keys of an RDB file. */
 import { RDB_EOF, RDB_FOOTER, RDB_LENGTH_32, RDB_VERSION_VALKEY } from '../../../engine/layout/rdb.js';
-import { eachRecord, fileRecords, recordKey } from '../../../server/snapshot/rdb/file-records.js';
+import { eachRecord, fileRecords, recordKey } from '../../../lifecycle/snapshot/rdb/file-records.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import { POSTPONED_MS } from './postpone.js';
 

@@ -1,4 +1,4 @@
-/** GROUP JOIN: a node without a place (server/place/search.ts) asks any other for one. Both sides are JSON. */
+/** GROUP JOIN: a node without a place (lifecycle/place/search.ts) asks any other for one. Both sides are JSON. */
 
 import { isNodeId } from '../../../base/node-id.js';
 import { prove, provenKey, secretsOf } from '../../../definitions/config/cluster-secret.js';

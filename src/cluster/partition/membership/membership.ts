@@ -9,7 +9,7 @@ import { currentView, type MembershipParts, type OwnGroup } from './own-group.js
 import { Upkeep } from './upkeep.js';
 
 const REVIEW_MS = 500;
-/** The time in which a node notices that it is being drained (server/place/watch.ts). */
+/** The time in which a node notices that it is being drained (lifecycle/place/watch.ts). */
 const DISMISS_MS = 600;
 
 export class Membership {

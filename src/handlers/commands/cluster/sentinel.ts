@@ -15,7 +15,7 @@ import {
   type Watch,
 } from '../../../cluster/topology/view/sentinel.js';
 import { replicasOf } from '../../../cluster/topology/view/shards.js';
-import { REFUSED_SENTINEL_COMMANDS } from '../../../definitions/commands/definitions/sentinel.js';
+import { REFUSED_SENTINEL_COMMANDS } from '../../../definitions/commands/specs/sentinel.js';
 import { Failure, OK, Status } from '../../../rings/messages/value.js';
 import { inCluster, topologyFor } from './helpers.js';
 

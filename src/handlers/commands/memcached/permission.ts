@@ -1,6 +1,6 @@
 /**
  * ACL checks for memcached requests, by equivalent Redis command. Engine commands name theirs in the command table
- * (definitions/memcached.ts). Acceptor commands use the constants below.
+ * (specs/memcached.ts). Acceptor commands use the constants below.
  */
 
 import type { Connection } from '../../../acceptor/connection/connection.js';

@@ -25,7 +25,7 @@ function time({ server }: CommandContext<Parts>): Answer {
 const SHUTDOWN_OPTIONS = new Set(['save', 'nosave', 'now', 'force', 'abort']);
 
 /**
- * Stops the server (src/server/shutdown.ts). It saves first if save points are configured; SAVE and NOSAVE override
+ * Stops the server (src/lifecycle/shutdown.ts). It saves first if save points are configured; SAVE and NOSAVE override
  * that. NOW does not wait for clients, FORCE exits even if saving fails, and ABORT cancels a shutdown that is still
  * saving.
  */

@@ -15,10 +15,10 @@ import {
   withGroup,
 } from '../../../../src/cluster/partition/protocol/map.js';
 import type { GroupReport } from '../../../../src/cluster/partition/protocol/report.js';
+import { defaultName, reachableHost } from '../../../../src/lifecycle/place/identity.js';
+import { provesLeft } from '../../../../src/lifecycle/place/watch.js';
 import { NOWHERE } from '../../../../src/rings/messages/client-address.js';
 import { guestAddress } from '../../../../src/rings/messages/guest-address.js';
-import { defaultName, reachableHost } from '../../../../src/server/place/identity.js';
-import { provesLeft } from '../../../../src/server/place/watch.js';
 
 const REPLACE_MS = 60_000;
 const SILENT_MS = { '?': 1000, '!': REPLACE_MS + 1 };

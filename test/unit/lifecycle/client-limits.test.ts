@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { limitIn } from '../../../src/base/files/open-files.js';
 import { checkOpenFiles } from '../../../src/cli/load/run/run.js';
-import { divide } from '../../../src/server/client-limits.js';
+import { divide } from '../../../src/lifecycle/client-limits.js';
 
 it('reads the soft limit', () => {
   const text = (soft: string) =>

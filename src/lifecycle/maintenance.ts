@@ -9,7 +9,7 @@ import type { HttpService } from '../handlers/http/index.js';
 import type { ServerClock } from './clock.js';
 import type { TooSmall } from './durability/too-small.js';
 import type { Listeners } from './listeners.js';
-import { Rest } from './rest.js';
+import { Rest } from './resting.js';
 import type { Snapshots } from './snapshot/snapshots.js';
 import type { SpareMemory } from './spare-memory.js';
 import type { ServerParts } from './wiring/index.js';

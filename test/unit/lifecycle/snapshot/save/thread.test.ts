@@ -1,7 +1,7 @@
 /** The handle to the snapshot thread. */
 import { expect, it } from 'vitest';
-import type { SaveTask } from '../../../../../dist/server/snapshot/save/messages.js';
-import { SnapshotThread } from '../../../../../dist/server/snapshot/save/thread.js';
+import type { SaveTask } from '../../../../../dist/lifecycle/snapshot/save/messages.js';
+import { SnapshotThread } from '../../../../../dist/lifecycle/snapshot/save/thread.js';
 import { Logger } from '../../../../../src/base/logger/index.js';
 import { compileEngine } from '../../../../support/engine.js';
 

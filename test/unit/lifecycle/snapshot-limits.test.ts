@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { followSnapshotLimits } from '../../../src/server/durability/snapshot-limits.js';
+import { followSnapshotLimits } from '../../../src/lifecycle/durability/snapshot-limits.js';
 
 it('puts snapshots off from the first move until 5 s after the last, also when the options change', async () => {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });

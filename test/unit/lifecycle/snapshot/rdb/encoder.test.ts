@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { Encoder } from '../../../../../src/server/snapshot/rdb/encoder.js';
-import type { SnapshotKey } from '../../../../../src/server/snapshot/rdb/snapshot-key.js';
+import { Encoder } from '../../../../../src/lifecycle/snapshot/rdb/encoder.js';
+import type { SnapshotKey } from '../../../../../src/lifecycle/snapshot/rdb/snapshot-key.js';
 import { Random } from '../../../../support/random.js';
 import { SEED } from '../../../../support/seed.js';
 import { anyKeys, codecEngine, encodeFile, writeSnapshot } from '../../../../support/snapshot.js';

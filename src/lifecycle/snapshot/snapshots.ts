@@ -4,7 +4,7 @@
  *
  *              thread      file
  *   Triggers   main        save/saves.ts            SAVE, BGSAVE, save points, shutdown
- *              main        server/server.ts         loads the saved file at startup
+ *              main        lifecycle/server.ts         loads the saved file at startup
  *              consensus   consensus/compaction/    schedules, stores, sends and restores the log's snapshots
  *              main        log-snapshots.ts         takes and loads them on its behalf
  *

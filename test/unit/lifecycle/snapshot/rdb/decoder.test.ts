@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { RdbError } from '../../../../../src/server/snapshot/rdb/decoder.js';
-import type { SnapshotKey } from '../../../../../src/server/snapshot/rdb/snapshot-key.js';
+import { RdbError } from '../../../../../src/lifecycle/snapshot/rdb/decoder.js';
+import type { SnapshotKey } from '../../../../../src/lifecycle/snapshot/rdb/snapshot-key.js';
 import { Random } from '../../../../support/random.js';
 import { SEED } from '../../../../support/seed.js';
 import { anyKeys, codecEngine, decodeFile, encodeFile } from '../../../../support/snapshot.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { type ConfigOptions, configOf } from '../../../../src/definitions/config/index.js';
-import { describePersistence } from '../../../../src/server/durability/stored-data.js';
+import { describePersistence } from '../../../../src/lifecycle/durability/stored-data.js';
 
 const machine = { cores: 3, memoryBytes: 8 * 1024 ** 3, directory: '/data' };
 const PEERS = 'a=h:1,b=h:2,c=h:3';

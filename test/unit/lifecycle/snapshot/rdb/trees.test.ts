@@ -1,8 +1,8 @@
 /** Lists, sorted sets and streams in every RDB encoding, intact and damaged, in files and in DUMP payloads. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { readElements } from '../../../../../src/server/snapshot/rdb/elements.js';
-import type { SnapshotKey } from '../../../../../src/server/snapshot/rdb/snapshot-key.js';
+import { readElements } from '../../../../../src/lifecycle/snapshot/rdb/elements.js';
+import type { SnapshotKey } from '../../../../../src/lifecycle/snapshot/rdb/snapshot-key.js';
 import { payload } from '../../../../support/dicts.js';
 import { BAD_FORMAT, dump, expectDamageHandled, fileOf } from '../../../../support/payloads.js';
 import { savedStream } from '../../../../support/saved-stream.js';

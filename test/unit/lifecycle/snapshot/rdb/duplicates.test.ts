@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { Duplicates } from '../../../../../src/server/snapshot/rdb/duplicates.js';
+import { Duplicates } from '../../../../../src/lifecycle/snapshot/rdb/duplicates.js';
 import { Random } from '../../../../support/random.js';
 
 const SHARDS = 2;

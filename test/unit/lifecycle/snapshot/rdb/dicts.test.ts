@@ -1,7 +1,7 @@
 /** Hashes and sets in every RDB encoding, intact and damaged, in files and in DUMP payloads. */
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { RdbError } from '../../../../../src/server/snapshot/rdb/decoder.js';
+import { RdbError } from '../../../../../src/lifecycle/snapshot/rdb/decoder.js';
 import { dict, LATER, largeDicts, linesOf, payload, smallDicts } from '../../../../support/dicts.js';
 import { expectDamageHandled, fileOf } from '../../../../support/payloads.js';
 import { codecEngine, decodeFile, encodeFile } from '../../../../support/snapshot.js';

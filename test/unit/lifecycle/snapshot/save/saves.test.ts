@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { SnapshotError, type SnapshotFile } from '../../../../../src/server/snapshot/file.js';
-import { Saves } from '../../../../../src/server/snapshot/save/saves.js';
+import { SnapshotError, type SnapshotFile } from '../../../../../src/lifecycle/snapshot/file.js';
+import { Saves } from '../../../../../src/lifecycle/snapshot/save/saves.js';
 
 const FILE: SnapshotFile = { path: 'dump.rdb', bytes: 100, keys: 10, digest: '0'.repeat(16), ms: 1 };
 

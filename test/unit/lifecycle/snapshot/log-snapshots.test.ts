@@ -1,7 +1,7 @@
 /** A node that has left its group ends its log while snapshots, digests, loads and reads may be under way. */
 import { expect, it } from 'vitest';
 import { ParkedReads } from '../../../../src/acceptor/replication/reads/parked-reads.js';
-import { LogSnapshots } from '../../../../src/server/snapshot/log-snapshots.js';
+import { LogSnapshots } from '../../../../src/lifecycle/snapshot/log-snapshots.js';
 import { sleep } from '../../../support/wait.js';
 
 function setUp() {

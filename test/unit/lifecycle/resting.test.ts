@@ -1,6 +1,6 @@
 /** Which of the main thread's reviews, one every 100 ms, take place. */
 import { expect, it } from 'vitest';
-import { Rest } from '../../../src/server/rest.js';
+import { Rest } from '../../../src/lifecycle/resting.js';
 
 function reviews(rest: Rest, status: object, from: number, to: number): number[] {
   const times: number[] = [];

@@ -229,7 +229,7 @@ export class LogSnapshots {
     while (hasNewKey && server.ports.some(({ engine }) => engine.exports.garbageKeys() !== 0)) await after(POLL_MS);
     // Adopt the cluster's hash key before any key is inserted.
     if (server.replication()?.begin(genesis) === false) throw new UnsupportedSnapshot();
-    // Later entries may empty the databases that this server lacks (server/durability/data-fit.ts).
+    // Later entries may empty the databases that this server lacks (lifecycle/durability/data-fit.ts).
     const { signal } = this.#end;
     const snapshot = await snapshots.load(
       { path, unknownTypes: 'refuse', now: 0, bytesPerSecond, signal },
