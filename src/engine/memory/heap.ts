@@ -9,7 +9,7 @@ import {
   allocatePages, entryOf, extendPages, freePages, hasPages, KIND_MASK, KIND_RUN, kindOf, numberOf, pageOf,
 } from "./pages";
 import {
-  allocateBlock, available, blockSize, classOf, freeBlock, ITEMS, sizeClass, SLAB_BLOCK_MAX, WORK,
+  allocateBlock, available, blockSize, classOf, freeBlock, ITEMS, SLAB_BLOCK_MAX, WORK,
 } from "./slab";
 
 @inline
