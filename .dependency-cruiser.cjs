@@ -6,17 +6,17 @@ const folder = (names) => `^dist/(${names})/`;
 
 /** The files directly in base. Its folders use Node.js. */
 const HELPERS = '^dist/base/[^/]+$';
-const PURE = `${HELPERS}|${folder('cluster/(topology/view|partition/(plan|protocol))|consensus/paxos|definitions/commands|rings/messages')}`;
+const PURE = `${HELPERS}|${folder('coordinator/(topology/view|partition/(plan|protocol))|consensus/paxos|config/commands|rings/messages')}`;
 /** The code that only the main thread runs, except HTTP. */
 const MAIN_THREAD = [
-  folder('acceptor|handlers/(blocking|commands|leaderless|request)'),
-  folder('handlers/transactions/(eval|functions|logged|multi|scheduler|scripts)'),
-  '^dist/cluster/(?!topology/view/|partition/(plan|protocol)/)',
+  folder('acceptor|coordinator/(blocking|handlers|leaderless|request)'),
+  folder('coordinator/transactions/(eval|functions|logged|multi|scheduler|scripts)'),
+  '^dist/coordinator/(topology/(?!view/)|partition/(?!plan/|protocol/))',
 ].join('|');
 /** The code that only a shard's thread runs. */
 const SHARD_THREAD = '^dist/shards/[^/]+$';
 const RINGS = '^dist/rings/[^/]+$';
-const SETTINGS = folder('definitions/config|base/logger');
+const SETTINGS = `^dist/config/(?!commands/)|${folder('base/logger')}`;
 
 module.exports = {
   forbidden: [
@@ -36,13 +36,13 @@ module.exports = {
     {
       name: 'chat-is-self-contained',
       comment: 'it only issues commands, through any client',
-      from: { path: folder('handlers/chat') },
-      to: { pathNot: folder('handlers/chat') },
+      from: { path: folder('http/chat/room') },
+      to: { pathNot: folder('http/chat/room') },
     },
     {
       name: 'lua-knows-no-server',
-      from: { path: folder('handlers/lua') },
-      to: { path: '^dist/', pathNot: `${folder('handlers/lua')}|${HELPERS}` },
+      from: { path: folder('coordinator/lua') },
+      to: { path: '^dist/', pathNot: `${folder('coordinator/lua')}|${HELPERS}` },
     },
     {
       name: 'layout-imports-nothing',
@@ -71,14 +71,14 @@ module.exports = {
     },
     {
       name: 'http-is-a-client-of-the-acceptor',
-      from: { path: folder('handlers/http') },
+      from: { path: folder('http') },
       to: { path: `${folder('shards')}|${RINGS}` },
     },
     {
       name: 'http-is-loaded-lazily',
       comment: 'only the composition root imports it, if a port is configured',
-      from: { pathNot: `${folder('handlers/http')}|^dist/lifecycle/server` },
-      to: { path: folder('handlers/http') },
+      from: { pathNot: `${folder('http')}|^dist/lifecycle/server` },
+      to: { path: folder('http') },
     },
     {
       name: 'wiring-starts-no-threads',
@@ -89,7 +89,7 @@ module.exports = {
       name: 'the-load-generator-knows-no-server',
       comment: 'it works against any server, and would hide our bugs if it shared our code',
       from: { path: folder('cli/load') },
-      to: { path: '^dist/', pathNot: folder('cli/(load|shared)|base|definitions/config') },
+      to: { path: '^dist/', pathNot: `${folder('cli/(load|shared)|base')}|${SETTINGS}` },
     },
     {
       name: 'models-are-pure',
@@ -100,7 +100,7 @@ module.exports = {
       name: 'sockets-only-in-network-folders',
       from: {
         pathNot: folder(
-          'base/(socket|files/lock)|acceptor/(sockets|tls)|cluster/partition/links|consensus/peers|handlers/http|cli/(cluster|shared|transfer|load/worker|load/run)',
+          'base/(socket|files/lock)|acceptor/(sockets|tls)|coordinator/partition/links|consensus/peers|http|cli/(cluster|shared|transfer|load/worker|load/run)',
         ),
       },
       to: { path: '^(node:)?(net|dgram|http|https|tls)$' },

@@ -64,7 +64,7 @@ const { outputFiles, metafile } = await build({
     'next-wrapper': join(DIST, 'library/adapters/next/wrapper.js'),
     testing: join(DIST, 'library/testing/index.js'),
     // For examples/chat.
-    chat: join(DIST, 'handlers/chat/index.js'),
+    chat: join(DIST, 'http/chat/room/index.js'),
     ...Object.fromEntries(UNSANDBOXED.map((path) => [basename(path, '.js'), join(DIST, path)])),
   },
   chunkNames: '[name]-[hash]',

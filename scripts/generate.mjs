@@ -3,14 +3,14 @@
  * (ids of constant replies). Runs on tsc's output, before asc. Unchanged files are not rewritten, to keep their mtime.
  */
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { COMMANDS } from '../dist/definitions/commands/table.js';
-import { TEXTS } from '../dist/definitions/commands/texts.js';
+import { COMMANDS } from '../dist/config/commands/table.js';
+import { TEXTS } from '../dist/config/commands/texts.js';
 
 const FOLDER = new URL('../src/engine/generated/', import.meta.url);
 
 function constants(source, entries) {
   const lines = entries.map(([name, value]) => `export const ${name}: u32 = ${value};`);
-  return `/** Generated from src/definitions/commands/${source} by scripts/generate.mjs: edit that. */\n${lines.join('\n')}\n`;
+  return `/** Generated from src/config/commands/${source} by scripts/generate.mjs: edit that. */\n${lines.join('\n')}\n`;
 }
 
 async function write(name, content) {

@@ -1,8 +1,8 @@
 /** The public interface: run a server inside a program or a test. */
 export { type Reply, ReplyError } from './acceptor/clients/in-process/reply-parser.js';
 export type { Word } from './acceptor/clients/in-process/request-writer.js';
-export { ConfigError } from './definitions/config/error.js';
-export type { Config, ConfigOptions } from './definitions/config/index.js';
+export { ConfigError } from './config/error.js';
+export type { Config, ConfigOptions } from './config/index.js';
 export type { BloomInfo, BloomInsertOptions, BloomOptions } from './library/embed/bloom-methods.js';
 export type { CachedOptions, InvalidateOptions } from './library/embed/cache.js';
 export type { Client, ClientOptions, TransactionOptions } from './library/embed/client.js';

@@ -13,12 +13,12 @@ function filesIn(folder: string, names: string): string[] {
 /** It runs the unit and golden tests except these, which take more than about two seconds of CPU time each. */
 export const SLOW_UNITS: string[] = [
   ...filesIn('golden/lua', 'libraries'),
-  ...filesIn('unit/handlers/commands', 'many-arguments'),
-  ...filesIn('unit/handlers/commands/multi-shard', 'cross-shard-jobs'),
-  ...filesIn('unit/handlers/commands/memcached', 'binary fuzz text'),
+  ...filesIn('unit/coordinator/handlers', 'many-arguments'),
+  ...filesIn('unit/coordinator/handlers/multi-shard', 'cross-shard-jobs'),
+  ...filesIn('unit/coordinator/handlers/memcached', 'binary fuzz text'),
   ...filesIn('unit/acceptor/turn', 'many-keys'),
-  ...filesIn('unit/handlers/transactions/session', 'memory session'),
-  ...filesIn('unit/definitions/config', 'byte-text rewritten'),
+  ...filesIn('unit/coordinator/transactions/session', 'memory session'),
+  ...filesIn('unit/config', 'byte-text rewritten'),
   ...filesIn('unit/consensus', 'driver'),
   ...filesIn(
     'unit/engine',
@@ -35,11 +35,11 @@ export const SLOW_UNITS: string[] = [
   ...filesIn('unit/engine/stream', 'jobs model'),
   ...filesIn('unit/engine/tree', 'deep ends full-memory'),
   ...filesIn('unit/engine/zset', 'algebra cut index model'),
-  ...filesIn('unit/handlers/http', 'json'),
+  ...filesIn('unit/http', 'json'),
   ...filesIn('unit/acceptor/replication', 'evictor'),
-  ...filesIn('unit/handlers/lua', 'language'),
-  ...filesIn('unit/handlers/lua/lib', 'answers'),
-  ...filesIn('unit/handlers/transactions/runner', 'burst effects replicated-calls'),
+  ...filesIn('unit/coordinator/lua', 'language'),
+  ...filesIn('unit/coordinator/lua/lib', 'answers'),
+  ...filesIn('unit/coordinator/transactions/runner', 'burst effects replicated-calls'),
   ...filesIn('unit/lifecycle/snapshot/rdb', 'dicts trees'),
 ];
 

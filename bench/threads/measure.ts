@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { ioThreadsForCores } from '../../dist/definitions/config/machine/cores.js';
+import { ioThreadsForCores } from '../../dist/config/machine/cores.js';
 import { runRedisBenchmark } from '../server/redis-benchmark.js';
 import { RespClient, withClient } from '../support/resp-client.js';
 import { type RunningServer, ringshardCommand, type ServerCommand, withServers } from '../support/servers.js';

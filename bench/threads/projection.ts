@@ -1,5 +1,5 @@
 /** Projects a server's rate on more cores from its CPU time per request, and draws that. */
-import { ioThreadsForCores } from '../../dist/definitions/config/machine/cores.js';
+import { ioThreadsForCores } from '../../dist/config/machine/cores.js';
 
 export const CORES = [1, 2, 4, 6, 8, 12, 16] as const;
 

@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { defaultText } from '../../dist/cli/program.js';
-import { OPTION_LIST, propertyOf } from '../../dist/definitions/config/options/table.js';
+import { OPTION_LIST, propertyOf } from '../../dist/config/options/table.js';
 import { DEFAULTS } from '../../dist/library/embed/start-node.js';
 
 /** The defaults of `createServer` that are not those of the table. */
@@ -29,7 +29,7 @@ function memberOf(option) {
 
 /** `types` is the folder of the published declarations. */
 export function describeOptions(types) {
-  const file = join(types, 'definitions/config/resolve.d.ts');
+  const file = join(types, 'config/resolve.d.ts');
   const text = readFileSync(file, 'utf8');
   if (!DERIVED.test(text)) throw new Error(`${file} does not declare ConfigOptions`);
   writeFileSync(

@@ -8,9 +8,9 @@ import { build } from 'esbuild';
 
 /** Each page's folder in src. */
 const PAGES = {
-  dashboard: 'handlers/http/browser/dashboard',
-  chat: 'handlers/http/browser/chat',
-  docs: 'handlers/http/browser/docs',
+  dashboard: 'http/browser/dashboard',
+  chat: 'http/browser/chat',
+  docs: 'http/browser/docs',
   report: 'cli/load/report/browser',
 };
 

@@ -1,6 +1,6 @@
 /** docs/reference/commands.md: every command, from the command table. */
-import { requestText } from '../../dist/definitions/commands/replies/command-docs.js';
-import { PUBLIC_COMMANDS } from '../../dist/definitions/commands/table.js';
+import { requestText } from '../../dist/config/commands/replies/command-docs.js';
+import { PUBLIC_COMMANDS } from '../../dist/config/commands/table.js';
 import { cell, code } from './table-cell.mjs';
 
 /** Section titles, in page order. */
@@ -56,7 +56,7 @@ function section([group, title]) {
 
 const INTRODUCTION = `# Commands
 
-<!-- Generated from src/definitions/commands by \`npm run docs\`: edit the table there. -->
+<!-- Generated from src/config/commands by \`npm run docs\`: edit the table there. -->
 
 The column "since" gives the version of Redis in which a command appeared, or says "ringshard" if Redis does not have it.
 [The differences](differences.md) list the commands that come from Valkey.

@@ -1,11 +1,11 @@
 /** docs/reference/options.md: every option, from the option table. */
 import { defaultText, placeholderOf } from '../../dist/cli/program.js';
-import { OPTION_GROUPS, OPTION_LIST } from '../../dist/definitions/config/index.js';
+import { OPTION_GROUPS, OPTION_LIST } from '../../dist/config/index.js';
 import { cell, code } from './table-cell.mjs';
 
 const INTRODUCTION = `# Options
 
-<!-- Generated from src/definitions/config by \`npm run docs\`: edit the table there. -->
+<!-- Generated from src/config by \`npm run docs\`: edit the table there. -->
 
 Every option can be set in three ways, listed from highest to lowest precedence:
 

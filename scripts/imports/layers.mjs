@@ -4,15 +4,13 @@
  */
 export const LAYERS = {
   src: `
-    version.ts engine base rings definitions shards acceptor cluster handlers consensus lifecycle library cli index.ts
+    version.ts engine base rings config shards acceptor coordinator http consensus lifecycle library cli index.ts
     main.ts`,
-  'src/definitions': 'commands search config',
   'src/acceptor': `
     environment.ts lifecycle.ts persistence.ts scheduling acl tls shards connection turn internal sockets pubsub clients
     stats replication`,
-  'src/cluster': 'partition topology',
-  'src/handlers': 'lua chat request blocking transactions leaderless commands http',
-  'src/handlers/transactions': 'session runner watches.ts scheduler scripts parts.ts functions logged eval multi',
-  'src/handlers/lua': 'number runtime syntax codegen compile.ts base lib index.ts',
+  'src/coordinator': 'lua search partition topology request blocking transactions leaderless handlers',
+  'src/coordinator/transactions': 'session runner watches.ts scheduler scripts parts.ts functions logged eval multi',
+  'src/coordinator/lua': 'number runtime syntax codegen compile.ts base lib index.ts',
   'src/library': 'bundle embed adapters testing entries',
 };

@@ -1,7 +1,7 @@
 /** Configuration, server log and clocks: injected into every part of the main thread. */
 
 import type { Logger } from '../base/logger/index.js';
-import type { LiveConfig } from '../definitions/config/index.js';
+import type { LiveConfig } from '../config/index.js';
 
 export interface Environment {
   readonly config: LiveConfig;

@@ -17,7 +17,7 @@ import {
   resolveOptionPath,
   textOfBytes,
   thisMachine,
-} from '../definitions/config/index.js';
+} from '../config/index.js';
 import { COMMANDS } from './command-arguments.js';
 import { type GivenOption, splitServeArguments } from './serve-arguments.js';
 import { suggestCommand, suggestFlag } from './suggestions.js';

@@ -2,7 +2,7 @@
 import { readFileSync, unlinkSync, writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import type { Logger } from '../base/logger/index.js';
-import { type Config, resolveOutputPath, systemErrorText } from '../definitions/config/index.js';
+import { type Config, resolveOutputPath, systemErrorText } from '../config/index.js';
 
 const CONTENT = `${process.pid}\n`;
 

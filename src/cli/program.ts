@@ -8,7 +8,7 @@ import {
   OPTION_GROUPS,
   OPTION_LIST,
   thisMachine,
-} from '../definitions/config/index.js';
+} from '../config/index.js';
 import { commanderText } from './commander-text.js';
 
 /** Cached: detection reads cgroup files, and there are hundreds of options. */

@@ -3,7 +3,7 @@
  * success, 1 runtime error, 2 usage error; `run`, `load`, `cluster` and `script` have more.
  */
 import nodeModule from 'node:module';
-import { exactArguments } from '../definitions/config/text/exact-words.js';
+import { exactArguments } from '../config/text/exact-words.js';
 import { BUILD } from '../version.js';
 import { argumentsOf } from './command-arguments.js';
 import { EXIT_USAGE, fail } from './fail.js';

@@ -3,7 +3,7 @@
  * a value even if it begins with `--`; further values end at the next `--`. Also accepts `--name=word`, and a name and
  * its words in one argument (`"--maxmemory 700mb"`).
  */
-import { findOption, splitWords } from '../definitions/config/index.js';
+import { findOption, splitWords } from '../config/index.js';
 
 export interface ServeArguments {
   /** Positional arguments, normally just the config file. */

@@ -3,7 +3,7 @@ import { setEnvironmentData } from 'node:worker_threads';
 import { humanBytes } from '../base/human-bytes.js';
 import { isBug } from '../base/is-bug.js';
 import { Logger } from '../base/logger/index.js';
-import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../definitions/config/index.js';
+import { type Config, formatMemory, LiveConfig, resolveOutputPath } from '../config/index.js';
 import { describePersistence } from '../lifecycle/durability/stored-data.js';
 import { Node } from '../lifecycle/node.js';
 import type { Address, Server } from '../lifecycle/server.js';

@@ -4,7 +4,7 @@
  */
 
 import type { Logger } from '../base/logger/index.js';
-import type { Config } from '../definitions/config/index.js';
+import type { Config } from '../config/index.js';
 import type { Server } from '../lifecycle/server.js';
 import { EXIT_RUNTIME } from './fail.js';
 

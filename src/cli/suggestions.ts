@@ -1,7 +1,7 @@
 /** "Did you mean" hints for unknown flags and commands, which may be typos or come from another program. */
 import { ownValue } from '../base/own.js';
-import { findOption, suggestion } from '../definitions/config/index.js';
-import { nearest } from '../definitions/config/text/nearest.js';
+import { findOption, suggestion } from '../config/index.js';
+import { nearest } from '../config/text/nearest.js';
 import { COMMANDS } from './command-arguments.js';
 
 /** Flags of redis-server, redis-cli, memcached and others, mapped to their equivalents here. */

@@ -1,7 +1,7 @@
 /** The TLS flags of the commands that connect to a server. They match those of `load`. */
 import { readFileSync } from 'node:fs';
 import type { Command } from 'commander';
-import { textOfBytes } from '../definitions/config/index.js';
+import { textOfBytes } from '../config/index.js';
 import { tlsOf } from './load/options/tls-of.js';
 import { Dialer } from './shared/dialer.js';
 

@@ -7,7 +7,7 @@
  * replicate (peers/peers.ts), and again, once committed, for apply/applier.ts.
  */
 
-import { PIPELINE_LEVEL, WRITES_LEVEL } from '../definitions/commands/levels.js';
+import { PIPELINE_LEVEL, WRITES_LEVEL } from '../config/commands/levels.js';
 import { NO_DISK_ROOM } from '../rings/messages/log-entry.js';
 import { overdueTicks, TROUBLES, type Trouble } from '../rings/messages/trouble.js';
 import { Applier } from './apply/applier.js';

@@ -6,7 +6,7 @@
 import { Crc64 } from '../base/files/crc64.js';
 import { SteadyClock } from '../base/steady-clock.js';
 import { monotonicMs } from '../base/system/clocks.js';
-import { groupIdOf } from '../cluster/partition/protocol/map.js';
+import { groupIdOf } from '../coordinator/partition/protocol/map.js';
 import { Doorbell } from '../rings/doorbell.js';
 import { LaneMemory } from '../rings/lane-memory.js';
 import type { ConsensusStatus, ToConsensus } from '../rings/messages/consensus.js';

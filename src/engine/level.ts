@@ -1,5 +1,5 @@
 /**
- * The feature level (src/definitions/commands/levels.ts) in the engine. With a log, a shard's level changes between two
+ * The feature level (src/config/commands/levels.ts) in the engine. With a log, a shard's level changes between two
  * entries, so a command may depend on it: all replicas, and every replay, then get the same result.
  */
 import { state } from "./state";

@@ -5,7 +5,7 @@
 
 import { openFiles, openFilesLimit } from '../base/files/open-files.js';
 import type { Logger } from '../base/logger/index.js';
-import type { LiveConfig } from '../definitions/config/index.js';
+import type { LiveConfig } from '../config/index.js';
 
 /** Descriptors for files opened later (log, snapshots, configuration) and for clients being rejected. */
 const RESERVED = 32;

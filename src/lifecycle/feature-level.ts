@@ -1,8 +1,8 @@
 /** Puts a feature level (commands/levels.ts) into effect on this node. */
 import type { RequestParts } from '../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
-import { NEWEST_LEVEL, supportedLevel } from '../definitions/commands/levels.js';
-import type { Config } from '../definitions/config/index.js';
+import { NEWEST_LEVEL, supportedLevel } from '../config/commands/levels.js';
+import type { Config } from '../config/index.js';
 
 /** No log entry may be running on the shards. */
 export function useLevel({ gate, ports }: RequestParts & SchedulingParts, level: number): void {

@@ -21,10 +21,10 @@ import { UdpListener } from '../acceptor/sockets/udp/listener.js';
 import { clearSocketPath } from '../acceptor/sockets/unix.js';
 import type { Traffic } from '../acceptor/stats/counters.js';
 import type { TlsParts } from '../acceptor/tls/parts.js';
-import type { ClusterParts } from '../cluster/topology/parts.js';
-import { ANY, AUTO, type Config, resolveOutputPath } from '../definitions/config/index.js';
+import { ANY, AUTO, type Config, resolveOutputPath } from '../config/index.js';
+import { connectionErrorText } from '../coordinator/handlers/memcached/connection-error.js';
+import type { ClusterParts } from '../coordinator/topology/parts.js';
 import { CONN_MEMCACHED, CONN_UNDECIDED } from '../engine/layout/connection.js';
-import { connectionErrorText } from '../handlers/commands/memcached/connection-error.js';
 
 type Parts = Environment & Lifecycle & RequestParts & ClientParts & ClusterParts & TlsParts;
 

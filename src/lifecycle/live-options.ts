@@ -4,7 +4,7 @@ import type { ClientParts } from '../acceptor/clients/parts.js';
 import type { Environment } from '../acceptor/environment.js';
 import { atOnce } from '../acceptor/scheduling/slices.js';
 import type { StatsParts } from '../acceptor/stats/parts.js';
-import { formatMemory, SHARD_MAX_BYTES } from '../definitions/config/index.js';
+import { formatMemory, SHARD_MAX_BYTES } from '../config/index.js';
 import { clientCapacity } from './memories.js';
 
 /** Registers CONFIG SET hooks. Options that are read on every use need none. */

@@ -3,9 +3,9 @@
 import { performance } from 'node:perf_hooks';
 import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
-import { formatMemory, shardCapacity } from '../definitions/config/index.js';
+import { formatMemory, shardCapacity } from '../config/index.js';
 import { PAGE } from '../engine/layout/memory.js';
-import type { HttpService } from '../handlers/http/index.js';
+import type { HttpService } from '../http/index.js';
 import type { ServerClock } from './clock.js';
 import type { TooSmall } from './durability/too-small.js';
 import type { Listeners } from './listeners.js';

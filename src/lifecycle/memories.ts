@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto';
 import { READ_BYTES } from '../acceptor/turn/framing.js';
 import { RUNTIME } from '../base/system/runtime.js';
-import type { Config, LiveConfig } from '../definitions/config/index.js';
+import type { Config, LiveConfig } from '../config/index.js';
 import { BudgetAccount } from '../rings/budget.js';
 import { Engine, type HashKey, reserveMemory } from '../shards/wasm/engine.js';
 import { writeTables } from '../shards/wasm/tables.js';

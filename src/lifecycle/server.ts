@@ -11,9 +11,9 @@ import type { Address, Lifecycle, ShutdownOptions } from '../acceptor/lifecycle.
 import type { Replication } from '../acceptor/replication/replication.js';
 import type { Logger } from '../base/logger/index.js';
 import { RUNTIME } from '../base/system/runtime.js';
-import { hasLog, type LiveConfig } from '../definitions/config/index.js';
-import type { MemcachedCommands } from '../handlers/commands/memcached/commands.js';
-import type { HttpService } from '../handlers/http/index.js';
+import { hasLog, type LiveConfig } from '../config/index.js';
+import type { MemcachedCommands } from '../coordinator/handlers/memcached/commands.js';
+import type { HttpService } from '../http/index.js';
 import { watchBudget } from '../rings/budget.js';
 import type { ShardPool } from '../shards/pool.js';
 import { compileEngine } from '../shards/wasm/load.js';
@@ -352,7 +352,7 @@ export class Server {
   async #startHttp(): Promise<void> {
     const { httpPort, httpTlsPort, upstashPort } = this.#options.config.current;
     if (httpPort === 0 && httpTlsPort === 0 && upstashPort === 0) return;
-    const { startHttp } = await import('../handlers/http/index.js');
+    const { startHttp } = await import('../http/index.js');
     this.#http = await startHttp(this.parts);
   }
 

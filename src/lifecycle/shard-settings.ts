@@ -1,6 +1,6 @@
 /** Passes options to the engines, at startup and after CONFIG SET. */
 import type { InternalRequests } from '../acceptor/internal/internal-requests.js';
-import { commandId } from '../definitions/commands/table.js';
+import { commandId } from '../config/commands/table.js';
 import {
   type Config,
   databasesWithRules,
@@ -12,8 +12,8 @@ import {
   memoryBudget,
   policyOf,
   SHARD_MIN_BYTES,
-} from '../definitions/config/index.js';
-import { propertyOf } from '../definitions/config/options/table.js';
+} from '../config/index.js';
+import { propertyOf } from '../config/options/table.js';
 import { LIMIT_SHARED, SHARD_MAX_PAGES } from '../engine/layout/budget.js';
 import {
   POLICY_BY_EXPIRY,

@@ -17,7 +17,7 @@ import type { ShutdownOptions } from '../acceptor/lifecycle.js';
 import type { SchedulingParts } from '../acceptor/scheduling/parts.js';
 import type { IoThreads } from '../acceptor/sockets/threads/io-threads.js';
 import type { UdpListener } from '../acceptor/sockets/udp/listener.js';
-import type { HttpService } from '../handlers/http/index.js';
+import type { HttpService } from '../http/index.js';
 import type { Durability } from './durability/durability.js';
 import { isInChange } from './durability/without-changes.js';
 import type { Saves } from './snapshot/save/saves.js';

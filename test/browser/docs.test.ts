@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import type { Page } from 'playwright-core';
 import { expect, it } from 'vitest';
-import { EXAMPLES } from '../../src/handlers/http/browser/docs/examples.js';
+import { EXAMPLES } from '../../src/http/browser/docs/examples.js';
 import { describeBrowser, takePicture, useBrowser } from '../support/browser.js';
 import { useHttpServer } from '../support/http-server.js';
 import { auditPage } from '../support/page-audit.js';

@@ -1,8 +1,8 @@
 /** How the dashboard draws a cluster. The figures are made up, so that every state appears. */
 import { expect, it, onTestFinished } from 'vitest';
-import type { GroupDocument, GroupsDocument } from '../../src/cluster/partition/document.js';
-import { slotRanges } from '../../src/cluster/partition/protocol/map.js';
-import type { MoveReport } from '../../src/cluster/partition/protocol/report.js';
+import type { GroupDocument, GroupsDocument } from '../../src/coordinator/partition/document.js';
+import { slotRanges } from '../../src/coordinator/partition/protocol/map.js';
+import type { MoveReport } from '../../src/coordinator/partition/protocol/report.js';
 import { describeBrowser, useBrowser } from '../support/browser.js';
 import { startHttpServer } from '../support/http-server.js';
 import { auditPage } from '../support/page-audit.js';

@@ -6,7 +6,7 @@
 
 import assert from 'node:assert/strict';
 import { setImmediate as turn } from 'node:timers/promises';
-import { commandByName } from '../../src/definitions/commands/table.js';
+import { commandByName } from '../../src/config/commands/table.js';
 import type { Supervisor } from '../../src/lifecycle/supervisor.js';
 import { Random } from '../support/random.js';
 import { request } from '../support/resp.js';

@@ -1,7 +1,7 @@
 /** Random commands on registers' values must get the replies that the model expects of an ordinary database. */
 import { expect, it } from 'vitest';
-import { eachKey } from '../../src/definitions/commands/find-keys.js';
-import { findCallable } from '../../src/handlers/transactions/runner/callable.js';
+import { eachKey } from '../../src/config/commands/find-keys.js';
+import { findCallable } from '../../src/coordinator/transactions/runner/callable.js';
 import { Random } from '../support/random.js';
 import { TestMachine } from '../support/registers.js';
 import { predict } from './focused.js';

@@ -6,7 +6,7 @@
 
 import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
-import { runsAsFrame } from '../../src/definitions/commands/table.js';
+import { runsAsFrame } from '../../src/config/commands/table.js';
 import { FakeClock } from '../support/fake-clock.js';
 import { Random } from '../support/random.js';
 import { request, splitReplies } from '../support/resp.js';

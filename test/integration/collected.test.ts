@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { Logger } from '../../dist/base/logger/index.js';
-import { configOf, LiveConfig } from '../../dist/definitions/config/index.js';
+import { configOf, LiveConfig } from '../../dist/config/index.js';
 import { Server } from '../../dist/lifecycle/server.js';
 import { collectGarbage } from '../../dist/shards/wasm/collect-garbage.js';
 import { RawClient } from '../support/raw-client.js';

@@ -49,10 +49,10 @@ it.for<Crash>([
   { at: 'thread-lifecycle-snapshot-save', command: ['SAVE'] },
   { at: 'thread-lifecycle-snapshot-load', command: ['DEBUG', 'RELOAD'] },
   {
-    at: 'thread-handlers-transactions-functions',
+    at: 'thread-coordinator-transactions-functions',
     command: ['FUNCTION', 'LOAD', '#!lua name=a\nlocal a = ("abc"):sub(1, 2)'],
   },
-  { at: 'thread-handlers-transactions-scripts', command: ['EVAL', 'for i = 1, 1e9 do end', '0'] },
+  { at: 'thread-coordinator-transactions-scripts', command: ['EVAL', 'for i = 1, 1e9 do end', '0'] },
   {
     at: 'thread-acceptor',
     command: SET,

@@ -1,7 +1,7 @@
 /** The server works at the minimum and maximum of every numeric option, set at startup or at runtime. */
 import type { CreateServerOptions, EmbeddedServer } from 'ringshard';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import { type NamedOption, OPTION_LIST } from '../../src/definitions/config/index.js';
+import { type NamedOption, OPTION_LIST } from '../../src/config/index.js';
 import { useTls } from '../support/tls.js';
 
 /** Excluded: ports, maxclients (would lock out the test's clients), options of clusters and machine-dependent sizes. */

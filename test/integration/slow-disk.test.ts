@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
 import { Logger } from '../../dist/base/logger/index.js';
-import { configOf, LiveConfig } from '../../dist/definitions/config/index.js';
+import { configOf, LiveConfig } from '../../dist/config/index.js';
 import { Server } from '../../dist/lifecycle/server.js';
 import { RawClient } from '../support/raw-client.js';
 import { useServers } from '../support/servers.js';

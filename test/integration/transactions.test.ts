@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { shardOfSlot, slotOf } from '../../src/base/slots.js';
-import { COMMANDS } from '../../src/definitions/commands/table.js';
+import { COMMANDS } from '../../src/config/commands/table.js';
 import { plain, type RawClient, request, type Word } from '../support/raw-client.js';
 import { useServer } from '../support/servers.js';
 import { waitFor } from '../support/wait.js';

@@ -5,9 +5,9 @@
  */
 
 import { crc32 } from 'node:zlib';
+import { commandId } from '../../src/config/commands/table.js';
 import { ShardCommits } from '../../src/consensus/apply/shard-commits.js';
 import type { Entry } from '../../src/consensus/raft/entry.js';
-import { commandId } from '../../src/definitions/commands/table.js';
 import { BATCH_LOGGED, PROTOCOL_RESP2 } from '../../src/engine/layout/batch.js';
 import { writeBatch } from '../../src/rings/messages/frames.js';
 import type { Engine } from '../../src/shards/wasm/engine.js';

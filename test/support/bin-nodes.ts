@@ -1,6 +1,6 @@
 /** A group whose nodes run in the test's process. The test sets its bin states itself, so requests are never routed. */
-import type { BinData, BinExport } from '../../dist/cluster/partition/bin-data.js';
-import { GROUPS_LEVEL } from '../../src/definitions/commands/levels.js';
+import type { BinData, BinExport } from '../../dist/coordinator/partition/bin-data.js';
+import { GROUPS_LEVEL } from '../../src/config/commands/levels.js';
 import { BIN_OWNED, BINS } from '../../src/engine/layout/bins.js';
 import { freePort } from './free-port.js';
 import { plain, type RawClient, request, type Word } from './raw-client.js';

@@ -1,8 +1,8 @@
 /** A partitioned cluster of real processes, put together with GROUP SPREAD and GROUP MEET. The caller must `end` it. */
 
 import { slotOfText } from '../../src/base/slots.js';
-import type { GroupsDocument } from '../../src/cluster/partition/document.js';
-import { binOf } from '../../src/cluster/partition/protocol/map.js';
+import type { GroupsDocument } from '../../src/coordinator/partition/document.js';
+import { binOf } from '../../src/coordinator/partition/protocol/map.js';
 import { BINS } from '../../src/engine/layout/bins.js';
 import { Cluster } from './cluster/cluster.js';
 import type { ClusterNode } from './cluster/node.js';

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { runCluster } from '../../src/cli/cluster/main.js';
-import type { GroupsDocument } from '../../src/cluster/partition/document.js';
+import type { GroupsDocument } from '../../src/coordinator/partition/document.js';
 import { ClusterNode } from './cluster/node.js';
 import { statusOf } from './groups.js';
 import type { Options } from './server-process.js';

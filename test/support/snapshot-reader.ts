@@ -1,6 +1,6 @@
 /** Takes a snapshot of a Stack and reads it chunk by chunk, in place of the snapshot thread. */
 
-import { commandId } from '../../src/definitions/commands/table.js';
+import { commandId } from '../../src/config/commands/table.js';
 import {
   SNAPSHOT_BLOB,
   SNAPSHOT_CAS,

@@ -1,10 +1,10 @@
 /** A Session on a Stack's shards. No thread runs them, so it needs no lock round. */
 
-import { type Command, commandByName, subcommandByName } from '../../src/definitions/commands/table.js';
+import { type Command, commandByName, subcommandByName } from '../../src/config/commands/table.js';
+import type { ReplySink, UnitSettings } from '../../src/coordinator/transactions/session/contract.js';
+import { Session } from '../../src/coordinator/transactions/session/session.js';
 import { ARG_EXTERNAL, EXTERNAL_MIN, FRAME_EXTERNALS, FRAME_HEADER } from '../../src/engine/layout/batch.js';
 import { CHUNK_HEADER } from '../../src/engine/layout/chunk.js';
-import type { ReplySink, UnitSettings } from '../../src/handlers/transactions/session/contract.js';
-import { Session } from '../../src/handlers/transactions/session/session.js';
 import type { MemoryViews } from '../../src/shards/wasm/copy.js';
 import { type Arg, bytesOf } from './resp.js';
 import type { Stack } from './stack.js';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Logger } from '../../dist/base/logger/index.js';
-import { configOf, LiveConfig } from '../../dist/definitions/config/index.js';
+import { configOf, LiveConfig } from '../../dist/config/index.js';
 import { Server } from '../../dist/lifecycle/server.js';
 import { IO_THREAD_OPTIONS } from './io-threads.js';
 import { RawClient } from './raw-client.js';

@@ -1,5 +1,5 @@
 /** A partitioned cluster under torture whose nodes come by `--join`, and are drained or replaced. */
-import type { GroupsDocument } from '../../src/cluster/partition/document.js';
+import type { GroupsDocument } from '../../src/coordinator/partition/document.js';
 import type { Link } from '../support/cluster/link.js';
 import type { ClusterNode } from '../support/cluster/node.js';
 import { settleMoves, statusOf } from '../support/groups.js';

@@ -1,6 +1,6 @@
 /** An operator who drains nodes, starts them again and replaces dead ones, one at a time. */
 import { rmSync } from 'node:fs';
-import type { GroupNodeDocument, GroupsDocument } from '../../src/cluster/partition/document.js';
+import type { GroupNodeDocument, GroupsDocument } from '../../src/coordinator/partition/document.js';
 import type { ClusterNode } from '../support/cluster/node.js';
 import { ask, statusOf } from '../support/groups.js';
 import type { Random } from '../support/random.js';

@@ -1,5 +1,5 @@
 /** A partitioned cluster, started as an operator would: a founder, and nodes that join it. */
-import type { GroupDocument, GroupsDocument } from '../../../src/cluster/partition/document.js';
+import type { GroupDocument, GroupsDocument } from '../../../src/coordinator/partition/document.js';
 import { waitFor } from '../../../test/support/wait.js';
 import { withClient } from '../../support/resp-client.js';
 import { type RunningServer, ringshardCommand, startServer } from '../../support/servers.js';

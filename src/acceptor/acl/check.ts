@@ -1,9 +1,9 @@
 /** The complete ACL check of a request. The engine has a fast check for a subset of the rules (rights.ts). */
-import { latin1 } from '../../definitions/commands/ascii.js';
-import type { Word } from '../../definitions/commands/find-keys.js';
-import { eachKey, isWord } from '../../definitions/commands/find-keys.js';
-import { keyAccess } from '../../definitions/commands/key-spec.js';
-import type { Command } from '../../definitions/commands/table.js';
+import { latin1 } from '../../config/commands/ascii.js';
+import type { Word } from '../../config/commands/find-keys.js';
+import { eachKey, isWord } from '../../config/commands/find-keys.js';
+import { keyAccess } from '../../config/commands/key-spec.js';
+import type { Command } from '../../config/commands/table.js';
 import { ACCESS_READ } from '../../engine/layout/rights.js';
 import { atOnce, type Steps } from '../scheduling/slices.js';
 import type { Selector } from './selector.js';

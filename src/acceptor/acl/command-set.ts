@@ -2,7 +2,7 @@
  * A bit set of command ids. Setting a command also sets its subcommands and the memcached commands that require
  * permission for it (specs/memcached.ts).
  */
-import { COMMANDS, type Command } from '../../definitions/commands/table.js';
+import { COMMANDS, type Command } from '../../config/commands/table.js';
 import { COMMAND_MAX } from '../../engine/layout/command.js';
 
 const WORD_BITS = 32;

@@ -1,5 +1,5 @@
 /** Encodes a restricted user's permissions for the engine's fast ACL check (engine/layout/rights.ts). */
-import { COMMANDS } from '../../definitions/commands/table.js';
+import { COMMANDS } from '../../config/commands/table.js';
 import {
   PATTERN_HEADER,
   PATTERN_LENGTH,

@@ -3,9 +3,9 @@
  * of the user allows all of it. Strings are latin1, because patterns need not be UTF-8.
  */
 import { matchesGlob } from '../../base/glob.js';
-import { absentTopic, isAbsentCategory } from '../../definitions/commands/absent.js';
-import { CATEGORIES, type Category } from '../../definitions/commands/spec.js';
-import { type Command, commandByFullName, PUBLIC_COMMANDS } from '../../definitions/commands/table.js';
+import { absentTopic, isAbsentCategory } from '../../config/commands/absent.js';
+import { CATEGORIES, type Category } from '../../config/commands/spec.js';
+import { type Command, commandByFullName, PUBLIC_COMMANDS } from '../../config/commands/table.js';
 import { ACCESS_READ as READ, ACCESS_WRITE as WRITE } from '../../engine/layout/rights.js';
 import { CommandSet } from './command-set.js';
 import {

@@ -1,6 +1,6 @@
 /** An ACL user: login settings and selectors. The first selector holds the rules outside parentheses. */
 import { createHash, timingSafeEqual } from 'node:crypto';
-import type { Command } from '../../definitions/commands/table.js';
+import type { Command } from '../../config/commands/table.js';
 import { BAD_HASH, NO_SUCH_PASSWORD, type Problem } from './problems.js';
 import { Selector } from './selector.js';
 

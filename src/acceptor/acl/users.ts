@@ -4,15 +4,9 @@
  */
 import { readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
-import { absentTopic } from '../../definitions/commands/absent.js';
-import { type Command, commandByFullName } from '../../definitions/commands/table.js';
-import {
-  type LiveConfig,
-  plainBytes,
-  quoteIfNeeded,
-  resolveOptionPath,
-  systemErrorText,
-} from '../../definitions/config/index.js';
+import { absentTopic } from '../../config/commands/absent.js';
+import { type Command, commandByFullName } from '../../config/commands/table.js';
+import { type LiveConfig, plainBytes, quoteIfNeeded, resolveOptionPath, systemErrorText } from '../../config/index.js';
 import { atOnce, type Slices, type Steps, type Waiting } from '../scheduling/slices.js';
 import { parseAclFile } from './acl-file.js';
 import { latin1Of, textOf } from './latin1.js';

@@ -3,8 +3,8 @@
  * in ACL LOG. A connection without a user belongs to the server or the embedding program and is unrestricted.
  */
 
-import type { Word } from '../../definitions/commands/find-keys.js';
-import type { Command } from '../../definitions/commands/table.js';
+import type { Word } from '../../config/commands/find-keys.js';
+import type { Command } from '../../config/commands/table.js';
 import { CONN_AUTHENTICATED, CONN_RESTRICTED } from '../../engine/layout/connection.js';
 import { Failure } from '../../rings/messages/value.js';
 import type { AclContext, AclLog } from '../acl/acl-log.js';

@@ -1,7 +1,7 @@
 /** Per-client state that is not part of the connection: identity, settings, subscriptions and tracking. */
 
 import type { ClientSocket } from '../../base/socket/client-socket.js';
-import type { Command } from '../../definitions/commands/table.js';
+import type { Command } from '../../config/commands/table.js';
 import { isLoopback } from '../../rings/messages/client-address.js';
 import { textOf } from '../acl/latin1.js';
 import { DEFAULT_USER } from '../acl/user.js';

@@ -2,7 +2,7 @@
 
 import type { Logger } from '../../base/logger/index.js';
 import type { ClientSocket } from '../../base/socket/client-socket.js';
-import type { LiveConfig } from '../../definitions/config/index.js';
+import type { LiveConfig } from '../../config/index.js';
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
 import type { Users } from '../acl/users.js';
 import type { Connection } from '../connection/connection.js';

@@ -3,8 +3,8 @@
  * uses, for example `ClientParts & Environment`.
  */
 
-import type { Spelled } from '../../definitions/commands/spelling.js';
-import type { Command } from '../../definitions/commands/table.js';
+import type { Spelled } from '../../config/commands/spelling.js';
+import type { Command } from '../../config/commands/table.js';
 import { Failure, type Value } from '../../rings/messages/value.js';
 import type { Connection } from '../connection/connection.js';
 import type { Reference } from '../shards/reference.js';

@@ -1,7 +1,7 @@
 /** The memcached replies that are written outside the engine. */
 
-import type { Command } from '../../definitions/commands/table.js';
-import { TEXTS } from '../../definitions/commands/texts.js';
+import type { Command } from '../../config/commands/table.js';
+import { TEXTS } from '../../config/commands/texts.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
 import { MC_BITS, MC_END, MC_MODE, MC_OPAQUE, MC_OPCODE, MC_QUIET, MC_TIME } from '../../engine/layout/memcached.js';
 import {

@@ -1,8 +1,8 @@
 /** The commands that a connection has queued since MULTI. The framer fills the queue (engine/wire/queue.ts). */
 
 import { ShardSet } from '../../base/shard-set.js';
-import { isPausable } from '../../definitions/commands/pausable.js';
-import { type Command, commandById } from '../../definitions/commands/table.js';
+import { isPausable } from '../../config/commands/pausable.js';
+import { type Command, commandById } from '../../config/commands/table.js';
 import { FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
 import { COMMAND_DENY_OOM, COMMAND_NOT_LOADING, COMMAND_PAUSABLE, COMMAND_WRITE } from '../../engine/layout/command.js';
 import {

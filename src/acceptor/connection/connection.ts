@@ -8,7 +8,7 @@
 
 import { isAfter } from '../../base/serial-number.js';
 import type { ClientSocket } from '../../base/socket/client-socket.js';
-import type { Command } from '../../definitions/commands/table.js';
+import type { Command } from '../../config/commands/table.js';
 import type { Failure } from '../../rings/messages/value.js';
 import type { User } from '../acl/user.js';
 import { type Reference, releaseReferences } from '../shards/reference.js';

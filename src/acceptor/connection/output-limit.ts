@@ -1,5 +1,5 @@
 /** Checks a client's unread output against client-output-buffer-limit. */
-import type { Config } from '../../definitions/config/index.js';
+import type { Config } from '../../config/index.js';
 
 /** State kept between checks. Times are in milliseconds, and 0 while the condition does not hold. */
 export interface UnreadWatch {

@@ -1,5 +1,5 @@
 /** Writes values in RESP2 and RESP3, for the commands that the acceptor answers itself. */
-import { bytesOfText } from '../../definitions/config/index.js';
+import { bytesOfText } from '../../config/index.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { Double, Failure, Raw, SetOf, Status, type Value, Verbatim } from '../../rings/messages/value.js';
 

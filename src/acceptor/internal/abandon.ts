@@ -1,5 +1,5 @@
 /** Tells the shards that still work for a closed connection to end its long reads (engine/job/abandon.ts). */
-import { commandId } from '../../definitions/commands/table.js';
+import { commandId } from '../../config/commands/table.js';
 import type { Connection } from '../connection/connection.js';
 import type { InternalRequests } from './internal-requests.js';
 

@@ -1,8 +1,8 @@
 /** Requests that the acceptor itself sends to a shard. Each returns a promise of the reply. */
 
-import { firstKey } from '../../definitions/commands/find-keys.js';
-import type { Command } from '../../definitions/commands/table.js';
-import { COMMANDS, commandId } from '../../definitions/commands/table.js';
+import { firstKey } from '../../config/commands/find-keys.js';
+import type { Command } from '../../config/commands/table.js';
+import { COMMANDS, commandId } from '../../config/commands/table.js';
 import {
   BATCH_CONNECTION,
   BATCH_EXCHANGE,

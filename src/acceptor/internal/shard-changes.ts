@@ -1,6 +1,6 @@
 /** Polls the shards until no multi-key change is partly applied, for scheduling/long-changes.ts. */
 import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
-import { commandId } from '../../definitions/commands/table.js';
+import { commandId } from '../../config/commands/table.js';
 import type { Gate } from '../scheduling/gate.js';
 import type { ShardChanges } from '../scheduling/long-changes.js';
 import type { InternalRequests } from './internal-requests.js';

@@ -1,12 +1,12 @@
 /**
  * The fast path of PUBLISH and SPUBLISH, tried before the router's usual steps. The payload is copied straight from the
  * framer's memory into the encoded message. The reply comes from quick-publish.ts and is coalesced like the messages.
- * Special cases fall back to commands/pubsub.ts.
+ * Special cases fall back to handlers/pubsub.ts.
  *
  * Next: publisher.ts.
  */
 import { performance } from 'node:perf_hooks';
-import { type Command, commandById, commandId } from '../../definitions/commands/table.js';
+import { type Command, commandById, commandId } from '../../config/commands/table.js';
 import { ARG_EXTERNAL, FRAME_COMMAND, FRAME_HEADER } from '../../engine/layout/batch.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import type { Connection } from '../connection/connection.js';

@@ -1,6 +1,6 @@
 /** Answers a batch that never reaches its shard. In memcached's protocols, each reply depends on its request. */
 
-import { type Command, commandById } from '../../definitions/commands/table.js';
+import { type Command, commandById } from '../../config/commands/table.js';
 import { BATCH_HEADER, BATCH_PROTOCOL, FRAME_INDEX, FRAME_SIZE, JOIN_NONE } from '../../engine/layout/batch.js';
 import { GATHER_BYTES, GATHER_HEADER, GATHER_INDEX, GATHER_JOIN } from '../../engine/layout/reply.js';
 import { readFrame } from '../../rings/messages/frames.js';

@@ -4,8 +4,8 @@
  * it as it would without a log. Later entries wait until it is done.
  */
 
-import { COMMANDS, type Command, runsAsFrame } from '../../definitions/commands/table.js';
-import { textOfBytes } from '../../definitions/config/index.js';
+import { COMMANDS, type Command, runsAsFrame } from '../../config/commands/table.js';
+import { textOfBytes } from '../../config/index.js';
 import { FRAME_ARGC, FRAME_BOUND, FRAME_COMMAND, FRAME_HEADER, FRAME_SIZE } from '../../engine/layout/batch.js';
 import type { LocalNext } from '../../rings/messages/consensus.js';
 import {

@@ -10,8 +10,8 @@
  */
 
 import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
-import { PIPELINE_LEVEL } from '../../definitions/commands/levels.js';
-import { commandById } from '../../definitions/commands/table.js';
+import { PIPELINE_LEVEL } from '../../config/commands/levels.js';
+import { commandById } from '../../config/commands/table.js';
 import {
   BATCH_HEADER,
   FRAME_ARGC,

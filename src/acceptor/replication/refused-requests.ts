@@ -3,7 +3,7 @@
  * The commands are recovered from their batches.
  */
 
-import { type Command, commandByFullName, commandById, commandId } from '../../definitions/commands/table.js';
+import { type Command, commandByFullName, commandById, commandId } from '../../config/commands/table.js';
 import {
   BATCH_CONNECTION,
   BATCH_EXCHANGE,

@@ -4,9 +4,9 @@
  * writes of scripts go from `take` to transactions/logged/logged-units.ts.
  */
 
-import { type Command, commandByName } from '../../definitions/commands/table.js';
-import { TOO_SMALL } from '../../definitions/commands/texts/memory.js';
-import { longestString } from '../../definitions/config/index.js';
+import { type Command, commandByName } from '../../config/commands/table.js';
+import { TOO_SMALL } from '../../config/commands/texts/memory.js';
+import { longestString } from '../../config/index.js';
 import type { LaneMemory } from '../../rings/lane-memory.js';
 import type { TailAppender } from '../../rings/log-tail.js';
 import type {

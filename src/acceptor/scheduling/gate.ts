@@ -3,10 +3,10 @@
  * blocked command as LOCAL_PAUSED, at no cost to other commands. This file also chooses the error reply.
  */
 
-import { onlyReads } from '../../definitions/commands/growth.js';
-import { lastCommandOf, levelOfCommand, levelRefusal, NEWEST_LEVEL } from '../../definitions/commands/levels.js';
-import type { Command } from '../../definitions/commands/table.js';
-import { TOO_SMALL } from '../../definitions/commands/texts/memory.js';
+import { onlyReads } from '../../config/commands/growth.js';
+import { lastCommandOf, levelOfCommand, levelRefusal, NEWEST_LEVEL } from '../../config/commands/levels.js';
+import type { Command } from '../../config/commands/table.js';
+import { TOO_SMALL } from '../../config/commands/texts/memory.js';
 import {
   COMMAND_DENY_OOM,
   COMMAND_NEWER,

@@ -2,7 +2,7 @@
  * A barrier for multi-key changes that take several steps. A snapshot of all shards must start when none of them is
  * partly applied. Changes that arrive while a barrier is pending wait until it is lifted.
  *
- *   run by the acceptor   counted here (handlers/commands/multi-shard)
+ *   run by the acceptor   counted here (coordinator/handlers/multi-shard)
  *   run by shards         MSET, DEL ..., split by the framer or run in slices. They are not counted, so the shards
  *                         are polled. While a barrier is pending, new ones are diverted to the acceptor.
  */

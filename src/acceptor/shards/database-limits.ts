@@ -5,7 +5,7 @@
  *
  * Sizes and quotas are single words in the shards' memories, so no lock is needed.
  */
-import { databasesWithRules, type LiveConfig, limitOf, policyOf } from '../../definitions/config/index.js';
+import { databasesWithRules, type LiveConfig, limitOf, policyOf } from '../../config/index.js';
 import type { Gate } from '../scheduling/gate.js';
 import type { ShardPort } from './shard-port.js';
 

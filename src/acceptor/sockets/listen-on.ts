@@ -1,6 +1,6 @@
 /** Binds any kind of listener to the addresses of a `bind` option. */
 
-import { type Config, listenAddresses } from '../../definitions/config/index.js';
+import { type Config, listenAddresses } from '../../config/index.js';
 import type { Address } from '../lifecycle.js';
 
 /** Listens on one address; resolves to the port. With port 0 the system chooses one. */

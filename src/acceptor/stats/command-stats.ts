@@ -3,8 +3,8 @@
  * them. The acceptor counts the commands that it answers itself. CONFIG RESETSTAT stores a baseline to subtract.
  */
 
-import { COMMANDS, type Command, commandId } from '../../definitions/commands/table.js';
-import { TEXTS } from '../../definitions/commands/texts.js';
+import { COMMANDS, type Command, commandId } from '../../config/commands/table.js';
+import { TEXTS } from '../../config/commands/texts.js';
 import { COMMAND_MAX } from '../../engine/layout/command.js';
 import { STATS } from '../../engine/layout/memory.js';
 import {

@@ -6,7 +6,7 @@
  * Redis has more event types. Expiry and eviction are not events here: shards do that work in slices of 0.25 ms,
  * and no request waits for it to finish.
  */
-import type { Command } from '../../definitions/commands/table.js';
+import type { Command } from '../../config/commands/table.js';
 
 /** As many as Redis keeps. */
 const SAMPLES_MAX = 160;

@@ -1,7 +1,7 @@
 /** Passes the size and time of single commands to COMMANDLOG's logs of large commands, and to HOTKEYS' session. */
 
-import { eachKey } from '../../definitions/commands/find-keys.js';
-import { type Command, commandById } from '../../definitions/commands/table.js';
+import { eachKey } from '../../config/commands/find-keys.js';
+import { type Command, commandById } from '../../config/commands/table.js';
 import { FRAME_COMMAND } from '../../engine/layout/batch.js';
 import {
   MEASURED_FRAME,

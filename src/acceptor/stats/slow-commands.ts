@@ -1,7 +1,7 @@
 /** Passes slow commands reported by shards to the slow log and the latency monitor. Each has its own threshold. */
 
-import { commandById } from '../../definitions/commands/table.js';
-import type { Config, LiveConfig } from '../../definitions/config/index.js';
+import { commandById } from '../../config/commands/table.js';
+import type { Config, LiveConfig } from '../../config/index.js';
 import { FRAME_COMMAND } from '../../engine/layout/batch.js';
 import type { SlowNote } from '../../rings/messages/slow.js';
 import type { Client } from '../clients/client.js';
@@ -27,7 +27,7 @@ const NO_CLIENT = { address: '', name: '' };
 export function slowCommands(options: SlowCommandsOptions): (note: SlowNote) => void {
   const { config, slowLog, latency, client, toWallClock } = options;
   return (note) => {
-    // Internal requests are parts of a command that is timed as a whole (commands/router.ts).
+    // Internal requests are parts of a command that is timed as a whole (handlers/router.ts).
     if (note.connection === INTERNAL) return;
     const { micros } = note;
     const at = toWallClock(note.at);

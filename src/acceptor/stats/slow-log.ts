@@ -1,6 +1,6 @@
 /** The slow log, or another of COMMANDLOG's logs: the commands that reached a threshold, newest first. */
-import { spelledNames } from '../../definitions/commands/spelling.js';
-import { commandById } from '../../definitions/commands/table.js';
+import { spelledNames } from '../../config/commands/spelling.js';
+import { commandById } from '../../config/commands/table.js';
 import { ARG_EXTERNAL, ARG_LENGTH, FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER } from '../../engine/layout/batch.js';
 import { spellingOf } from '../../rings/messages/frames.js';
 import type { SlowNote } from '../../rings/messages/slow.js';

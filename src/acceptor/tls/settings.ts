@@ -3,8 +3,8 @@ import { constants, createPrivateKey, randomBytes, X509Certificate } from 'node:
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createSecureContext, DEFAULT_CIPHERS, type SecureContextOptions, type TlsOptions } from 'node:tls';
-import { systemErrorText } from '../../definitions/config/error.js';
-import { type Config, plainBytes, resolveOptionPath } from '../../definitions/config/index.js';
+import { systemErrorText } from '../../config/error.js';
+import { type Config, plainBytes, resolveOptionPath } from '../../config/index.js';
 import { protocolsOf } from './protocols.js';
 
 type AuthClients = Config['tlsAuthClients'];

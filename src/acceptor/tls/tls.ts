@@ -2,7 +2,7 @@
 import type { TLSSocket } from 'node:tls';
 import type { Logger } from '../../base/logger/index.js';
 import { timerMs } from '../../base/timer.js';
-import type { LiveConfig, OptionName } from '../../definitions/config/index.js';
+import type { LiveConfig, OptionName } from '../../config/index.js';
 import { TlsFailures } from './failures.js';
 import { TlsHandshaker } from './handshaker.js';
 import { readTlsSettings, type TlsSettings } from './settings.js';

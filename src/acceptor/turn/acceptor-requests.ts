@@ -3,12 +3,12 @@
  * requests of its connection have been answered, and later ones wait for it. Transactions and scripts on the fast
  * path may follow each other without waiting (unit-replies.ts), and so may all requests that the log keeps in order.
  *
- * Next: commands/router.ts. Its `runQuickly` passes PUBLISH to pubsub/quick-publish.ts and EVAL to
- * transactions/eval/quick.ts, its `startQuickly` passes BLPOP to commands/blocking.ts, and `run` takes the rest.
+ * Next: handlers/router.ts. Its `runQuickly` passes PUBLISH to pubsub/quick-publish.ts and EVAL to
+ * transactions/eval/quick.ts, its `startQuickly` passes BLPOP to handlers/blocking.ts, and `run` takes the rest.
  */
 
-import { feeds } from '../../definitions/commands/blocking.js';
-import { type Command, commandById, runsAsFrame } from '../../definitions/commands/table.js';
+import { feeds } from '../../config/commands/blocking.js';
+import { type Command, commandById, runsAsFrame } from '../../config/commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
 import {
   LOCAL_ARITY,

@@ -4,7 +4,7 @@
  * a log, a write is proposed instead (replication/log-lane.ts).
  */
 
-import { commandById } from '../../definitions/commands/table.js';
+import { commandById } from '../../config/commands/table.js';
 import {
   ARG_EXTERNAL,
   ARG_LENGTH,

@@ -1,7 +1,7 @@
 /** Sends one command to a node on a new connection, and checks that the reply is of the expected kind. */
 import type { Reply } from '../../acceptor/clients/in-process/reply-parser.js';
-import type { ClusterDocument } from '../../cluster/topology/document.js';
-import { bytesOfText } from '../../definitions/config/index.js';
+import { bytesOfText } from '../../config/index.js';
+import type { ClusterDocument } from '../../coordinator/topology/document.js';
 import type { Dialer } from '../shared/dialer.js';
 import type { Address } from '../transfer/address.js';
 import { Link } from '../transfer/link.js';

@@ -3,7 +3,7 @@
  */
 import { setTimeout as after } from 'node:timers/promises';
 import { humanBytes } from '../../base/human-bytes.js';
-import type { ClusterDocument, NodeDocument } from '../../cluster/topology/document.js';
+import type { ClusterDocument, NodeDocument } from '../../coordinator/topology/document.js';
 import { hostPortOf } from '../../rings/messages/client-address.js';
 import { askStatus, type Target } from './ask.js';
 

@@ -1,6 +1,6 @@
 /** Waits until the cluster does without a node, and shows progress. Draining does not depend on this wait. */
 import { setTimeout as after } from 'node:timers/promises';
-import type { GroupDocument, GroupsDocument } from '../../cluster/partition/document.js';
+import type { GroupDocument, GroupsDocument } from '../../coordinator/partition/document.js';
 import { TransientError } from '../transfer/link-errors.js';
 import type { Target } from './ask.js';
 import { askGroups, isDissolving, targetsOf } from './groups.js';

@@ -1,6 +1,6 @@
 /** Reads the status of a partitioned cluster. */
 
-import type { GroupDocument, GroupsDocument } from '../../cluster/partition/document.js';
+import type { GroupDocument, GroupsDocument } from '../../coordinator/partition/document.js';
 import { hostPortOf } from '../../rings/messages/client-address.js';
 import { Refusal } from '../transfer/link-errors.js';
 import { ask, documentIn, type Target } from './ask.js';

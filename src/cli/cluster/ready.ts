@@ -1,7 +1,7 @@
 /** Waits until a cluster is ready: it has a leader, and every node serves data commands. */
 import { setTimeout as after } from 'node:timers/promises';
-import type { GroupDocument, GroupsDocument } from '../../cluster/partition/document.js';
-import type { ClusterDocument } from '../../cluster/topology/document.js';
+import type { GroupDocument, GroupsDocument } from '../../coordinator/partition/document.js';
+import type { ClusterDocument } from '../../coordinator/topology/document.js';
 import { hostPortOf } from '../../rings/messages/client-address.js';
 import { TransientError } from '../transfer/link-errors.js';
 import { ask, askStatus, type Target } from './ask.js';

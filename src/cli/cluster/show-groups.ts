@@ -1,8 +1,8 @@
 /** Formats the status of a partitioned cluster for the terminal. */
 
 import { humanBytes } from '../../base/human-bytes.js';
-import type { GroupDocument, GroupNodeDocument, GroupsDocument } from '../../cluster/partition/document.js';
-import type { MoveReport } from '../../cluster/partition/protocol/report.js';
+import type { GroupDocument, GroupNodeDocument, GroupsDocument } from '../../coordinator/partition/document.js';
+import type { MoveReport } from '../../coordinator/partition/protocol/report.js';
 import { isDissolving, nodeNamesOf, workingNodes } from './groups.js';
 import { count, tableLines } from './show.js';
 

@@ -1,7 +1,7 @@
 /** Formats a cluster's status for the terminal. */
 import Table from 'cli-table3';
 import { humanBytes } from '../../base/human-bytes.js';
-import type { ClusterDocument, NodeDocument } from '../../cluster/topology/document.js';
+import type { ClusterDocument, NodeDocument } from '../../coordinator/topology/document.js';
 import { progressText } from './catch-up.js';
 import { tooSmallText } from './too-small.js';
 

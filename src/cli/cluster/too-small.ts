@@ -1,7 +1,7 @@
 /** Finds the nodes that are too small for their data. Only they know: to their peers they are ordinary followers. */
 
-import type { GroupsDocument } from '../../cluster/partition/document.js';
-import type { ClusterDocument } from '../../cluster/topology/document.js';
+import type { GroupsDocument } from '../../coordinator/partition/document.js';
+import type { ClusterDocument } from '../../coordinator/topology/document.js';
 import { hostPortOf } from '../../rings/messages/client-address.js';
 import { askStatus, type Target } from './ask.js';
 import { targetsOf } from './groups.js';

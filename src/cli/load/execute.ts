@@ -1,7 +1,7 @@
 /** Executes a parsed run, sweep or compare command, writes its reports and returns the exit code. */
 import { readFileSync } from 'node:fs';
-import { systemErrorText } from '../../definitions/config/error.js';
-import { plainBytes } from '../../definitions/config/text/text-file.js';
+import { systemErrorText } from '../../config/error.js';
+import { plainBytes } from '../../config/text/text-file.js';
 import type { LoadRequest, Output } from './options/request.js';
 import {
   checkWritable,

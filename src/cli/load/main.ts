@@ -5,8 +5,8 @@
 import { randomInt } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { textOfBytes } from '../../definitions/config/text/byte-text.js';
-import { exactEnvironment } from '../../definitions/config/text/exact-words.js';
+import { textOfBytes } from '../../config/text/byte-text.js';
+import { exactEnvironment } from '../../config/text/exact-words.js';
 import { execute } from './execute.js';
 import type { LoadEnvironment } from './options/environment.js';
 import { parseLoad } from './options/parse.js';

@@ -4,9 +4,11 @@
  */
 
 import { atOnce } from '../../acceptor/scheduling/slices.js';
-import { commandById, commandId } from '../../definitions/commands/table.js';
-import { textOfBytes } from '../../definitions/config/text/byte-text.js';
-import { quoteIfNeeded } from '../../definitions/config/text/words.js';
+import { commandById, commandId } from '../../config/commands/table.js';
+import { textOfBytes } from '../../config/text/byte-text.js';
+import { quoteIfNeeded } from '../../config/text/words.js';
+import { boundOf, readUnits, type UnitRecord, writeUnits } from '../../coordinator/transactions/logged/units-entry.js';
+import { segmentAt } from '../../coordinator/transactions/session/recording.js';
 import {
   BATCH_CONNECTION,
   BATCH_DATABASE,
@@ -17,8 +19,6 @@ import {
   FRAME_INDEX,
   FRAME_SIZE,
 } from '../../engine/layout/batch.js';
-import { boundOf, readUnits, type UnitRecord, writeUnits } from '../../handlers/transactions/logged/units-entry.js';
-import { segmentAt } from '../../handlers/transactions/session/recording.js';
 import { eachBatch, FrameArguments } from '../../rings/messages/frames.js';
 import { LOCAL_FRAME, readLocalChange, writeLocalChange } from '../../rings/messages/local-change.js';
 import {

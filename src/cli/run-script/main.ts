@@ -8,7 +8,7 @@ import { readFileSync } from 'node:fs';
 import { Command, CommanderError, Option } from 'commander';
 import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
-import { bytesOfText } from '../../definitions/config/text/byte-text.js';
+import { bytesOfText } from '../../config/text/byte-text.js';
 import { commanderText } from '../commander-text.js';
 import { addServerOptions } from '../connection-options.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';

@@ -1,6 +1,6 @@
 /** Parses the arguments of `ringshard run`: the server's options, and after `--` the command. */
-import { ConfigError, type ConfigOptions, findOption, quoteWord } from '../../definitions/config/index.js';
-import { propertyOf } from '../../definitions/config/options/table.js';
+import { ConfigError, type ConfigOptions, findOption, quoteWord } from '../../config/index.js';
+import { propertyOf } from '../../config/options/table.js';
 import { splitServeArguments } from '../serve-arguments.js';
 import { suggestFlag } from '../suggestions.js';
 

@@ -4,7 +4,7 @@
  */
 import { mkdirSync } from 'node:fs';
 import { setImmediate } from 'node:timers/promises';
-import { ConfigError } from '../../definitions/config/index.js';
+import { ConfigError } from '../../config/index.js';
 import { createServer, type EmbeddedServer } from '../../library/embed/create-server.js';
 import { variablesOf } from '../../library/embed/variables.js';
 import { EXIT_RUNTIME, EXIT_USAGE } from '../fail.js';

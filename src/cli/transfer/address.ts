@@ -3,7 +3,7 @@
  * part is refused, so that none is silently ignored.
  */
 
-import { percentDecoded } from '../../definitions/config/text/percent.js';
+import { percentDecoded } from '../../config/text/percent.js';
 import { UsageError } from '../shared/usage-error.js';
 
 export interface Address {

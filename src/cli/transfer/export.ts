@@ -2,7 +2,7 @@
 
 import { chmodSync, realpathSync, statSync } from 'node:fs';
 import { NewFile, temporaryName } from '../../base/files/new-file.js';
-import { auxOfIndexes } from '../../definitions/search/stored.js';
+import { auxOfIndexes } from '../../coordinator/search/stored.js';
 import { type Element, readElements, writeElements } from '../../lifecycle/snapshot/rdb/elements.js';
 import { Encoder } from '../../lifecycle/snapshot/rdb/encoder.js';
 import { type ExactKey, writeRecords } from '../../lifecycle/snapshot/rdb/snapshot-key.js';

@@ -1,7 +1,7 @@
 /** Reads keys from an RDB file. */
 
 import { statSync } from 'node:fs';
-import { indexesOfAux } from '../../definitions/search/stored.js';
+import { indexesOfAux } from '../../coordinator/search/stored.js';
 import { SNAPSHOT_DATABASE, SNAPSHOT_FLAGS, SNAPSHOT_NOT_LAST } from '../../engine/layout/snapshot.js';
 import { type Decoder, RdbError } from '../../lifecycle/snapshot/rdb/decoder.js';
 import { eachRecord, fileRecords, filterRecords, recordKey } from '../../lifecycle/snapshot/rdb/file-records.js';

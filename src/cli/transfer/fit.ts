@@ -1,6 +1,6 @@
 /** Fits records to what a destination can store, and counts the rest. */
 import { lacksCommand } from '../../acceptor/clients/in-process/cache-entry.js';
-import { isRedisModuleValue, JSON_TYPE_NAME, moduleTypeOf } from '../../definitions/commands/module-types.js';
+import { isRedisModuleValue, JSON_TYPE_NAME, moduleTypeOf } from '../../config/commands/module-types.js';
 import { RDB_MODULE } from '../../engine/layout/rdb.js';
 import * as Layout from '../../engine/layout/snapshot.js';
 import { ENCODED_HEADER, ENCODED_IS_VALUELESS, ENCODED_STALE_MS } from '../../engine/layout/tags.js';

@@ -1,7 +1,7 @@
 /** Writes a source's keys to a server. An interrupted import can be rerun: existing keys are overwritten. */
 import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
-import type { GroupsDocument } from '../../cluster/partition/document.js';
-import { groupIdOf } from '../../cluster/partition/protocol/map.js';
+import type { GroupsDocument } from '../../coordinator/partition/document.js';
+import { groupIdOf } from '../../coordinator/partition/protocol/map.js';
 import type { Link } from './link.js';
 import { unexpectedReply } from './link-errors.js';
 import type { Requests } from './source.js';

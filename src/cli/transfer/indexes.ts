@@ -3,7 +3,7 @@
  * copied.
  */
 import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
-import { bytesOf, isSameSource, type Source, sourceOf } from '../../definitions/search/definition.js';
+import { bytesOf, isSameSource, type Source, sourceOf } from '../../coordinator/search/definition.js';
 import { listIfAvailable } from './libraries.js';
 import type { Link } from './link.js';
 

@@ -5,7 +5,7 @@
 import { connect, type Socket } from 'node:net';
 import { type Reply, ReplyError, ReplyParser } from '../../acceptor/clients/in-process/reply-parser.js';
 import { RequestWriter, type Word } from '../../acceptor/clients/in-process/request-writer.js';
-import { bytesOfText } from '../../definitions/config/text/byte-text.js';
+import { bytesOfText } from '../../config/text/byte-text.js';
 import type { Dialer } from '../shared/dialer.js';
 import { type Address, hasLogin } from './address.js';
 import { foreignProtocol, refusal, socketFailure, TransientError, unexpectedReply } from './link-errors.js';

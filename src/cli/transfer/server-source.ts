@@ -2,7 +2,7 @@
 
 import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
-import { isModuleType, JSON_TYPE_NAME } from '../../definitions/commands/module-types.js';
+import { isModuleType, JSON_TYPE_NAME } from '../../config/commands/module-types.js';
 import { CODEC_INPUT, CODEC_STRING_MAX, REFUSED_DOCUMENT, REFUSED_VALKEY_BLOOM } from '../../engine/layout/codec.js';
 import { RDB_FOOTER } from '../../engine/layout/rdb.js';
 import { Refusals } from '../../lifecycle/snapshot/rdb/refusals.js';

@@ -2,7 +2,7 @@
  * Hands the shards an entry whose writer placed keys differently: it had another number of shards, or was an earlier
  * release. The per-frame work is in engine/wire/reroute.ts. No client of this node waits for such an entry.
  */
-import { type Command, commandById } from '../../definitions/commands/table.js';
+import { type Command, commandById } from '../../config/commands/table.js';
 import {
   BATCH_DATABASE,
   BATCH_PLACE,

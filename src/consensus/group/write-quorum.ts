@@ -1,7 +1,7 @@
 /** When the write quorum may change, and the `write-quorum` option, which makes a cluster's first choice. */
 
 import { majorityOf } from '../../base/majority.js';
-import { GROUPS_LEVEL, levelRefusal } from '../../definitions/commands/levels.js';
+import { GROUPS_LEVEL, levelRefusal } from '../../config/commands/levels.js';
 import type { LogLine } from '../../rings/messages/consensus.js';
 import type { NodeId } from '../raft/entry.js';
 import type { RaftNode } from '../raft/node.js';

@@ -1,5 +1,5 @@
 /** Keeps the acceptors in step with the Raft group: applies what the log has agreed on, and proposes the next step. */
-import { LEADERLESS_LEVEL } from '../../definitions/commands/levels.js';
+import { LEADERLESS_LEVEL } from '../../config/commands/levels.js';
 import type { RegisterCommand } from '../../rings/messages/registers.js';
 import { type Acceptors, writeAcceptors } from '../apply/acceptors.js';
 import { isMajority, type Member } from '../paxos/configuration.js';

@@ -11,7 +11,7 @@
  * nothing to test guesses against.
  */
 import { randomBytes } from 'node:crypto';
-import { OTHER_SECRET, prove, provenKey } from '../../definitions/config/cluster-secret.js';
+import { OTHER_SECRET, prove, provenKey } from '../../config/cluster-secret.js';
 import { type Address, type PeerSecrets, parseAddress } from '../../rings/messages/peer-address.js';
 import { type ConnectionEvents, PeerConnection } from './connection.js';
 import { CHALLENGE, HELLO, Malformed, PROOF, REFUSAL } from './frame.js';

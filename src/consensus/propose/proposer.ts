@@ -3,7 +3,7 @@
  * proposes the genesis entry, a higher feature level, and tick entries when an idle log needs the time.
  */
 import type { SteadyClock } from '../../base/steady-clock.js';
-import { IDLE_LOG_LEVEL } from '../../definitions/commands/levels.js';
+import { IDLE_LOG_LEVEL } from '../../config/commands/levels.js';
 import {
   ENTRY_HEADER,
   LOG_LEVEL,

@@ -1,6 +1,6 @@
 /** Enters the keys that an entry may change among a follower's pending writes. In doubt, an entry changes all keys. */
-import { ANY_KEY, writtenArguments } from '../../definitions/commands/reach.js';
-import { commandByName } from '../../definitions/commands/table.js';
+import { ANY_KEY, writtenArguments } from '../../config/commands/reach.js';
+import { commandByName } from '../../config/commands/table.js';
 import {
   BATCH_FRAMES,
   BATCH_HEADER,

@@ -1,5 +1,5 @@
 /**
- * Layout of a command table entry. The host fills the table from src/definitions/commands.
+ * Layout of a command table entry. The host fills the table from src/config/commands.
  *
  *   24 bytes name, every byte or-ed with 0x20, padded with 0
  *   u16 id | i16 arity, Redis's way | u16 flags | i8 first | i8 last | i8 step | u8 length of the name

@@ -1,5 +1,5 @@
 /**
- * Constants of units: transactions and script runs (engine/unit, src/handlers/transactions).
+ * Constants of units: transactions and script runs (engine/unit, src/coordinator/transactions).
  *
  * Compiled by `tsc` and by `asc`.
  */

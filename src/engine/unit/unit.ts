@@ -1,6 +1,6 @@
 /**
- * A shard's state during a unit, which is a transaction or a script run (src/handlers/transactions). Its commands run
- * in one fixed part (cross-shard/part.ts). A unit must not fail halfway or lose keys, so it overdraws the limit and
+ * A shard's state during a unit, which is a transaction or a script run (src/coordinator/transactions). Its commands
+ * run in one fixed part (cross-shard/part.ts). A unit must not fail halfway or lose keys, so it overdraws the limit and
  * evicts at its end.
  */
 import { argData, argLength } from "../command/context";

@@ -1,6 +1,6 @@
 /**
  * What the handler of a blocking command calls. It is an *attempt*: it takes what is there, or else replies null and
- * calls `waitFor`. The acceptor (src/handlers/blocking) then drops that reply, and repeats the attempt when a key
+ * calls `waitFor`. The acceptor (src/coordinator/blocking) then drops that reply, and repeats the attempt when a key
  * changes.
  *
  * Only an attempt on locked shards can wait. In an ordinary batch, from the log for example, the null is the reply.

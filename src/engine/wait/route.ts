@@ -1,4 +1,6 @@
-/** In the acceptor's memory: which requests go to src/handlers/blocking instead of a staging area, and their keys. */
+/**
+ * In the acceptor's memory: which requests go to src/coordinator/blocking instead of a staging area, and their keys.
+ */
 import { BLOCK, GROUP, STREAMS, wordOf } from "../base/words";
 import { nextArg } from "../command/context";
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER } from "../layout/batch";

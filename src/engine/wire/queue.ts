@@ -1,7 +1,7 @@
 /**
  * Keeps a connection's requests between MULTI and EXEC (layout/queue.ts).
  *
- * Next: src/handlers/transactions/multi.
+ * Next: src/coordinator/transactions/multi.
  */
 import { moveBytes } from "../base/bytes";
 import { FRAME_ARGC, FRAME_HEADER, FRAME_INDEX } from "../layout/batch";

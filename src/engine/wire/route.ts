@@ -2,7 +2,7 @@
  * Routes a complete request. Most are staged for the shard that owns the key (staging.ts), or split over several
  * (split.ts). The rest return to acceptor/turn/acceptor-requests.ts. So does a PUBLISH, unless it repeats the
  * connection's last channel and can be batched (publish.ts). After MULTI, requests are queued (queue.ts). In a
- * partitioned cluster, the keys' owner comes first (owners.ts). commands/router.ts lists all ways to run a command.
+ * partitioned cluster, the keys' owner comes first (owners.ts). handlers/router.ts lists all ways to run a command.
  */
 import { parsedInteger, readCursor } from "../base/decimal";
 import { argData, argLength, isExternal } from "../command/context";

@@ -1,5 +1,5 @@
 /**
- * The keys whose values a write stores again. `sourcesSize` in src/definitions/commands/growth.ts has the same rules.
+ * The keys whose values a write stores again. `sourcesSize` in src/config/commands/growth.ts has the same rules.
  */
 import { BITOP, SINTERSTORE, SUNIONSTORE, ZINTERSTORE, ZUNIONSTORE } from "../generated/commands";
 import { FRAME_COMMAND } from "../layout/batch";

@@ -4,9 +4,9 @@
  */
 
 import { InProcessClient } from '../../acceptor/clients/in-process/client.js';
-import { ConfigError } from '../../definitions/config/error.js';
-import type { ConfigOptions } from '../../definitions/config/index.js';
-import type { Source } from '../../definitions/search/definition.js';
+import { ConfigError } from '../../config/error.js';
+import type { ConfigOptions } from '../../config/index.js';
+import type { Source } from '../../coordinator/search/definition.js';
 import type { Address, Server } from '../../lifecycle/server.js';
 import { Client, type ClientOptions } from './client.js';
 import { ServerTime } from './clock.js';

@@ -3,7 +3,7 @@ import { type CacheEntry, lacksCommand, olderEntry } from '../../acceptor/client
 import type { InProcessClient } from '../../acceptor/clients/in-process/client.js';
 import type { Reply } from '../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
-import type { Source } from '../../definitions/search/definition.js';
+import type { Source } from '../../coordinator/search/definition.js';
 import type { Snapshot } from './controls.js';
 
 type Request = readonly Word[];

@@ -5,7 +5,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { Logger } from '../../base/logger/index.js';
-import { type Command, commandByName } from '../../definitions/commands/table.js';
+import { type Command, commandByName } from '../../config/commands/table.js';
 import {
   ANY,
   type Config,
@@ -14,7 +14,7 @@ import {
   LiveConfig,
   resolveOutputPath,
   thisMachine,
-} from '../../definitions/config/index.js';
+} from '../../config/index.js';
 import { describePersistence } from '../../lifecycle/durability/stored-data.js';
 import { ServerFaults } from '../../lifecycle/faults/faults.js';
 import { Node, type NodeOptions } from '../../lifecycle/node.js';

@@ -9,7 +9,7 @@ import { type Reply, ReplyError } from '../../acceptor/clients/in-process/reply-
 import type { Word } from '../../acceptor/clients/in-process/request-writer.js';
 import { transactionOutcome } from '../../acceptor/clients/in-process/transaction.js';
 import type { ClientParts } from '../../acceptor/clients/parts.js';
-import type { Command } from '../../definitions/commands/table.js';
+import type { Command } from '../../config/commands/table.js';
 
 type Parts = InProcessParts & ClientParts & { readonly isStopping: () => boolean };
 

@@ -1,6 +1,6 @@
 /** An embedded server that stands in for an address. Clients can use it before it has started. */
 
-import type { ByteString, Source } from '../../definitions/search/definition.js';
+import type { ByteString, Source } from '../../coordinator/search/definition.js';
 import type { Embedded } from '../embed/create-server.js';
 
 export class Hosted {

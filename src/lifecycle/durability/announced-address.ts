@@ -1,5 +1,5 @@
 /** Computes the client address that this node announces to the cluster. */
-import type { Config } from '../../definitions/config/index.js';
+import type { Config } from '../../config/index.js';
 import { type ClientAddress, type HostPort, hostPortOf } from '../../rings/messages/client-address.js';
 
 /** The addresses that the node listens on. Empty until it does. */

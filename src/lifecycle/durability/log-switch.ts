@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import type { LogControl } from '../../acceptor/persistence.js';
-import { refusal } from '../../definitions/config/index.js';
+import { refusal } from '../../config/index.js';
 import type { ServerClock } from '../clock.js';
 import type { Snapshots } from '../snapshot/snapshots.js';
 import { Durability, type DurabilityOptions, type LogOrigin } from './durability.js';

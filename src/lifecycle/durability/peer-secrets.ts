@@ -1,7 +1,7 @@
 /** Passes changes of the cluster's secret to the consensus thread, and warns of a peer port that lets anybody in. */
 import type { Environment } from '../../acceptor/environment.js';
-import { SECRET_OPTIONS, secretsOf } from '../../definitions/config/cluster-secret.js';
-import { peerAddressOf } from '../../definitions/config/peers.js';
+import { SECRET_OPTIONS, secretsOf } from '../../config/cluster-secret.js';
+import { peerAddressOf } from '../../config/peers.js';
 import type { ToConsensus } from '../../rings/messages/consensus.js';
 import { guestGroupOf } from '../../rings/messages/guest-address.js';
 

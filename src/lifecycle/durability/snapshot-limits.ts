@@ -3,7 +3,7 @@
  * and its clients, and saves little. The source's keys are about to go, and the target's data grows with its log.
  */
 import type { Environment } from '../../acceptor/environment.js';
-import type { GroupReplica } from '../../cluster/partition/replica.js';
+import type { GroupReplica } from '../../coordinator/partition/replica.js';
 import type { ToConsensus } from '../../rings/messages/consensus.js';
 
 const MOVING_TIMES = { minBytes: 8, percentage: 2 };

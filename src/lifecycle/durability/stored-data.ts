@@ -1,8 +1,8 @@
 /** Inspects the data directory at startup, and words the server log lines on persistence and on unread files. */
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Config, hasLog } from '../../definitions/config/index.js';
-import { parsePeers } from '../../definitions/config/peers.js';
+import { type Config, hasLog } from '../../config/index.js';
+import { parsePeers } from '../../config/peers.js';
 
 const SEGMENT = /^\d+\.log$/;
 

@@ -1,9 +1,9 @@
 /** The commands that a test wants refused: the next few, and those whose keys Redis Cluster would not take together. */
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import type { Connection, Screen } from '../../acceptor/connection/connection.js';
-import { CROSS_SLOT, reachRefusal } from '../../cluster/partition/routing/refusals.js';
-import { commonSlot, NO_SLOT, SEVERAL_SLOTS, slotOfRequest } from '../../definitions/commands/request-slot.js';
-import { type Command, commandByFullName } from '../../definitions/commands/table.js';
+import { commonSlot, NO_SLOT, SEVERAL_SLOTS, slotOfRequest } from '../../config/commands/request-slot.js';
+import { type Command, commandByFullName } from '../../config/commands/table.js';
+import { CROSS_SLOT, reachRefusal } from '../../coordinator/partition/routing/refusals.js';
 import { Failure } from '../../rings/messages/value.js';
 
 /** These fail only if they are named. */

@@ -3,8 +3,8 @@ import { existsSync, readdirSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncDirectory } from '../../base/files/sync-directory.js';
-import type { GroupId } from '../../cluster/partition/protocol/map.js';
-import type { Config } from '../../definitions/config/index.js';
+import type { Config } from '../../config/index.js';
+import type { GroupId } from '../../coordinator/partition/protocol/map.js';
 import { placeDirectory } from '../place/place-file.js';
 
 /** A directory gets this suffix before it is deleted, so that a crash leaves no partial log. */

@@ -1,8 +1,8 @@
 /** One guest: a server without ports, which has this node's copy of another node's group. */
 import { randomBytes } from 'node:crypto';
 import type { Connection } from '../../acceptor/connection/connection.js';
-import type { ClusterMap, GroupId } from '../../cluster/partition/protocol/map.js';
-import { type Config, LiveConfig } from '../../definitions/config/index.js';
+import { type Config, LiveConfig } from '../../config/index.js';
+import type { ClusterMap, GroupId } from '../../coordinator/partition/protocol/map.js';
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
 import type { Durability } from '../durability/durability.js';
 import type { Place } from '../place/place-file.js';

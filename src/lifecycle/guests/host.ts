@@ -4,18 +4,18 @@
  */
 import type { User } from '../../acceptor/acl/user.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
-import { GOSSIP_MS } from '../../cluster/partition/gossip.js';
-import type { GuestSummary, Guests } from '../../cluster/partition/guests.js';
-import { memoryLimitOf } from '../../cluster/partition/plan/memory.js';
-import type { View } from '../../cluster/partition/plan/view.js';
+import type { Config } from '../../config/index.js';
+import { GOSSIP_MS } from '../../coordinator/partition/gossip.js';
+import type { GuestSummary, Guests } from '../../coordinator/partition/guests.js';
+import { memoryLimitOf } from '../../coordinator/partition/plan/memory.js';
+import type { View } from '../../coordinator/partition/plan/view.js';
 import {
   type ClusterMap,
   findGroup,
   type Group,
   type GroupId,
   liveGroups,
-} from '../../cluster/partition/protocol/map.js';
-import type { Config } from '../../definitions/config/index.js';
+} from '../../coordinator/partition/protocol/map.js';
 import { isGuest } from '../../rings/messages/guest-address.js';
 import { collectGarbage } from '../../shards/wasm/collect-garbage.js';
 import { type Place, readPlace, writePlace } from '../place/place-file.js';

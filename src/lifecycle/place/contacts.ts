@@ -1,8 +1,8 @@
 /** Connections of a node without a place to the addresses that it knows, and what their failures mean. */
 
-import { dial, isRefusal, type LinkAddress } from '../../cluster/partition/links/dial.js';
-import { Link } from '../../cluster/partition/links/link.js';
-import type { Config } from '../../definitions/config/index.js';
+import type { Config } from '../../config/index.js';
+import { dial, isRefusal, type LinkAddress } from '../../coordinator/partition/links/dial.js';
+import { Link } from '../../coordinator/partition/links/link.js';
 import { type HostPort, hostPortText } from '../../rings/messages/client-address.js';
 import { addressesOf } from './identity.js';
 

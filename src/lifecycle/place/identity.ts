@@ -3,7 +3,7 @@ import { lookup } from 'node:dns/promises';
 import { hostname, networkInterfaces } from 'node:os';
 import type { Address } from '../../acceptor/lifecycle.js';
 import { freePort } from '../../acceptor/sockets/free-port.js';
-import type { Config } from '../../definitions/config/index.js';
+import type { Config } from '../../config/index.js';
 import { isLoopback } from '../../rings/messages/client-address.js';
 
 /** As for Redis Cluster's bus. */

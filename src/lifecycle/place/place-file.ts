@@ -3,8 +3,8 @@ import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFile } from '../../base/files/replace-file.js';
 import { makeDirectory, syncDirectory } from '../../base/files/sync-directory.js';
-import type { Seat } from '../../cluster/partition/membership/join-protocol.js';
-import { type Config, systemErrorText } from '../../definitions/config/index.js';
+import { type Config, systemErrorText } from '../../config/index.js';
+import type { Seat } from '../../coordinator/partition/membership/join-protocol.js';
 import type { HostPort } from '../../rings/messages/client-address.js';
 
 const ORIGINS = ['found', 'begin', 'join', 'options'] as const;

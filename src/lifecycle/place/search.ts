@@ -2,8 +2,12 @@
 import { setTimeout as after } from 'node:timers/promises';
 import type { Environment } from '../../acceptor/environment.js';
 import type { Lifecycle } from '../../acceptor/lifecycle.js';
-import { describeSecrets, type JoinReply, type JoinRequest } from '../../cluster/partition/membership/join-protocol.js';
-import { formatPeers, parseJoin, peerAddressOf } from '../../definitions/config/peers.js';
+import { formatPeers, parseJoin, peerAddressOf } from '../../config/peers.js';
+import {
+  describeSecrets,
+  type JoinReply,
+  type JoinRequest,
+} from '../../coordinator/partition/membership/join-protocol.js';
 import { hostPortOf, hostPortText } from '../../rings/messages/client-address.js';
 import { type Contact, contact, contactAll, type Setback, setback, setbackOf } from './contacts.js';
 import { defaultName, isOwnHost, peerPortOf, reachableHost } from './identity.js';

@@ -3,9 +3,10 @@
  * never say so: a removed node gets no more entries.
  */
 
-import type { News } from '../../cluster/partition/gossip.js';
-import type { LinkAddress } from '../../cluster/partition/links/dial.js';
-import type { Seat } from '../../cluster/partition/membership/join-protocol.js';
+import { formatPeers, parseJoin } from '../../config/peers.js';
+import type { News } from '../../coordinator/partition/gossip.js';
+import type { LinkAddress } from '../../coordinator/partition/links/dial.js';
+import type { Seat } from '../../coordinator/partition/membership/join-protocol.js';
 import {
   binsOf,
   type ClusterMap,
@@ -14,9 +15,8 @@ import {
   groupIdOf,
   liveGroups,
   residentsOf,
-} from '../../cluster/partition/protocol/map.js';
-import { checkMap } from '../../cluster/partition/protocol/parse.js';
-import { formatPeers, parseJoin } from '../../definitions/config/peers.js';
+} from '../../coordinator/partition/protocol/map.js';
+import { checkMap } from '../../coordinator/partition/protocol/parse.js';
 import { isGuest } from '../../rings/messages/guest-address.js';
 import type { ServerParts } from '../wiring/index.js';
 import { type Place, writePlace } from './place-file.js';

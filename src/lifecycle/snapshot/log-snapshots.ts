@@ -10,20 +10,20 @@ import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { Cut } from '../../acceptor/persistence.js';
 import { eachSender } from '../../acceptor/replication/batches.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import { loadFlushedImport, saveFlushedImport } from '../../cluster/partition/data/flushed-import.js';
-import { coverageOf } from '../../cluster/partition/everywhere/part.js';
-import type { GroupState } from '../../cluster/partition/protocol/state.js';
-import type { ClusterParts } from '../../cluster/topology/parts.js';
+import { commandId } from '../../config/commands/table.js';
 import { readSharedState, STATE_FIELD, SURE_FIELD } from '../../consensus/apply/shared-state.js';
-import { commandId } from '../../definitions/commands/table.js';
-import type { Source } from '../../definitions/search/definition.js';
-import type { SearchParts } from '../../definitions/search/indexes.js';
-import { auxOfIndexes } from '../../definitions/search/stored.js';
+import { loadFlushedImport, saveFlushedImport } from '../../coordinator/partition/data/flushed-import.js';
+import { coverageOf } from '../../coordinator/partition/everywhere/part.js';
+import type { GroupState } from '../../coordinator/partition/protocol/state.js';
+import type { Source } from '../../coordinator/search/definition.js';
+import type { SearchParts } from '../../coordinator/search/indexes.js';
+import { auxOfIndexes } from '../../coordinator/search/stored.js';
+import type { ClusterParts } from '../../coordinator/topology/parts.js';
+import type { FunctionParts } from '../../coordinator/transactions/functions/libraries.js';
+import type { LoggedUnitParts } from '../../coordinator/transactions/logged/logged-units.js';
+import type { UnitParts } from '../../coordinator/transactions/parts.js';
 import { BATCH_FLAGS, BATCH_LOGGED } from '../../engine/layout/batch.js';
 import { DATABASES_MAX } from '../../engine/layout/placement.js';
-import type { FunctionParts } from '../../handlers/transactions/functions/libraries.js';
-import type { LoggedUnitParts } from '../../handlers/transactions/logged/logged-units.js';
-import type { UnitParts } from '../../handlers/transactions/parts.js';
 import {
   type CutMade,
   type FirstSnapshotWanted,

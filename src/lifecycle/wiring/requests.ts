@@ -10,7 +10,7 @@ import { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { AcceptorOptions } from '../../acceptor/turn/acceptor.js';
 import { Acceptor } from '../../acceptor/turn/acceptor.js';
 import { Dispatcher } from '../../acceptor/turn/dispatcher.js';
-import { hasLog, logBufferBytes } from '../../definitions/config/index.js';
+import { hasLog, logBufferBytes } from '../../config/index.js';
 import type { KeyNote } from '../../rings/messages/notes.js';
 import { KEY_NOTES, readNotes } from '../../rings/messages/notes.js';
 import type { SlowNote } from '../../rings/messages/slow.js';

@@ -2,11 +2,11 @@
 
 import type { TrackingParts } from '../../acceptor/clients/tracking/parts.js';
 import type { PersistenceParts } from '../../acceptor/persistence.js';
-import type { ClusterParts } from '../../cluster/topology/parts.js';
-import type { UnitParts } from '../../handlers/transactions/parts.js';
-import type { RunParts } from '../../handlers/transactions/scheduler/runs.js';
-import { Units } from '../../handlers/transactions/scheduler/units.js';
-import { ScriptExecutor } from '../../handlers/transactions/scripts/executor.js';
+import type { ClusterParts } from '../../coordinator/topology/parts.js';
+import type { UnitParts } from '../../coordinator/transactions/parts.js';
+import type { RunParts } from '../../coordinator/transactions/scheduler/runs.js';
+import { Units } from '../../coordinator/transactions/scheduler/units.js';
+import { ScriptExecutor } from '../../coordinator/transactions/scripts/executor.js';
 
 type Parts = Omit<RunParts, 'onFlushed'> &
   Pick<TrackingParts & ClusterParts & PersistenceParts, 'tracking' | 'replication' | 'saves'>;

@@ -4,7 +4,7 @@
  *
  *   batch   header | u32 memory | u32 address of the frame | u32 bytes of the frame | spare, so that a frame fits
  */
-import { engineCommandId } from '../../definitions/commands/numbers.js';
+import { engineCommandId } from '../../config/commands/numbers.js';
 import {
   BATCH_FLAGS,
   BATCH_HEADER,

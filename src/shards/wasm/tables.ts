@@ -2,8 +2,8 @@
  * Writes the command table and the reply texts into an engine's memory. Separate from engine.ts, so that threads that
  * only run an engine do not load the command definitions.
  */
-import { type EncodedCommand, encodeTable } from '../../definitions/commands/encode.js';
-import { encodeTexts } from '../../definitions/commands/texts.js';
+import { type EncodedCommand, encodeTable } from '../../config/commands/encode.js';
+import { encodeTexts } from '../../config/commands/texts.js';
 import { TEXTS } from '../../engine/layout/memory.js';
 import type { Engine } from './engine.js';
 

@@ -1,6 +1,6 @@
 /** Compares our Lua with the reference implementation on random programs, damaged source, and table operations. */
 import { inspect, isDeepStrictEqual } from 'node:util';
-import { stack } from '../../../src/handlers/lua/runtime/frames.js';
+import { stack } from '../../../src/coordinator/lua/runtime/frames.js';
 import { evaluate, OverBudget } from '../../support/lua/language/evaluate.js';
 import { type Outcome, runOracle } from '../../support/lua/oracle.js';
 import { Random } from '../../support/random.js';

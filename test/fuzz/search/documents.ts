@@ -1,8 +1,8 @@
 /**
  * Random schemas, and documents for them with good and bad values. Texts are byte strings, as in
- * src/definitions/search.
+ * src/coordinator/search.
  */
-import type { ByteString, Definition, Field } from '../../../src/definitions/search/definition.js';
+import type { ByteString, Definition, Field } from '../../../src/coordinator/search/definition.js';
 import type { Random } from '../../support/random.js';
 
 export const utf8 = (text: string): ByteString => Buffer.from(text).toString('latin1');

@@ -7,8 +7,8 @@ import {
   type Field,
   foldCase,
   type VectorField,
-} from '../../../src/definitions/search/definition.js';
-import type { Probe, Query } from '../../../src/definitions/search/plan.js';
+} from '../../../src/coordinator/search/definition.js';
+import type { Probe, Query } from '../../../src/coordinator/search/plan.js';
 import { scoreOf as geohashOf, metresBetween, positionOf } from '../model/geo.js';
 import { decoded, memberOf, utf8 } from './documents.js';
 

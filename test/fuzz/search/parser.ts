@@ -1,10 +1,10 @@
 /** A valid query must yield the tree that it was drawn from. A damaged one must yield a plan, or an error with a position. */
 import assert from 'node:assert/strict';
-import { parseDefinition } from '../../../src/definitions/search/create.js';
-import type { ByteString } from '../../../src/definitions/search/definition.js';
-import { parseQuery } from '../../../src/definitions/search/query.js';
-import { Search } from '../../../src/definitions/search/search.js';
-import { encodePlan } from '../../../src/definitions/search/wire.js';
+import { parseDefinition } from '../../../src/coordinator/search/create.js';
+import type { ByteString } from '../../../src/coordinator/search/definition.js';
+import { parseQuery } from '../../../src/coordinator/search/query.js';
+import { Search } from '../../../src/coordinator/search/search.js';
+import { encodePlan } from '../../../src/coordinator/search/wire.js';
 import { Failure } from '../../../src/rings/messages/value.js';
 import { Random } from '../../support/random.js';
 import { playRounds, type RoundsOptions } from '../rounds.js';

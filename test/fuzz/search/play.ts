@@ -3,8 +3,8 @@
  * the writes need no model, and may fail. The seed chooses the mode.
  */
 import assert from 'node:assert/strict';
-import { parseDefinition } from '../../../src/definitions/search/create.js';
-import { type ByteString, bytesOf, type Definition, type Field } from '../../../src/definitions/search/definition.js';
+import { parseDefinition } from '../../../src/coordinator/search/create.js';
+import { type ByteString, bytesOf, type Definition, type Field } from '../../../src/coordinator/search/definition.js';
 import { Groups } from '../../support/groups.js';
 import { Random } from '../../support/random.js';
 import { RawClient, request } from '../../support/raw-client.js';

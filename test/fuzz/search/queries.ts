@@ -1,8 +1,8 @@
 /** Random queries: each as text, and as the tree that the text means. */
-import type { ByteString, Definition, Field } from '../../../src/definitions/search/definition.js';
-import { foldCase } from '../../../src/definitions/search/definition.js';
-import type { Query } from '../../../src/definitions/search/plan.js';
-import type { NamedProbe } from '../../../src/definitions/search/query.js';
+import type { ByteString, Definition, Field } from '../../../src/coordinator/search/definition.js';
+import { foldCase } from '../../../src/coordinator/search/definition.js';
+import type { Query } from '../../../src/coordinator/search/plan.js';
+import type { NamedProbe } from '../../../src/coordinator/search/query.js';
 import type { Random } from '../../support/random.js';
 import { METRES } from '../model/geo.js';
 import { decoded, drawPlace, drawVector, escaped, NUMBERS, packed, several, TAGS, utf8, WORDS } from './documents.js';

@@ -1,5 +1,5 @@
 /** Random requests of FT.SEARCH, with the replies that they must get. */
-import type { ByteString, Definition, Field } from '../../../src/definitions/search/definition.js';
+import type { ByteString, Definition, Field } from '../../../src/coordinator/search/definition.js';
 import type { Random } from '../../support/random.js';
 import { utf8 } from './documents.js';
 import { Candidate, type Document, matchesOf } from './model.js';

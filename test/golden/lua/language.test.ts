@@ -3,7 +3,7 @@
  * stored format. A change to these records needs a new feature level.
  */
 import { expect, it } from 'vitest';
-import { bytesUsed, compile, stepsUsed } from '../../../src/handlers/lua/index.js';
+import { bytesUsed, compile, stepsUsed } from '../../../src/coordinator/lua/index.js';
 import { execute } from '../../support/lua/language/evaluate.js';
 
 const KEYS = "local s = '' for k in pairs(t) do s = s .. tostring(k) .. ' ' end return s, #t";

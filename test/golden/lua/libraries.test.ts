@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { bytesUsed, stepsUsed } from '../../../src/handlers/lua/index.js';
+import { bytesUsed, stepsUsed } from '../../../src/coordinator/lua/index.js';
 import { generate, numeral, programOf } from '../../support/lua/library/program.js';
 import { REDIS_CASES } from '../../support/lua/library/redis-cases.js';
 import { run } from '../../support/lua/library/run.js';

@@ -1,8 +1,8 @@
 /** Chat rooms stored in keys: history under concurrent writers, and presence. */
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { type Call, Room, roomsInUse } from '../../../src/handlers/chat/room.js';
-import { Seat } from '../../../src/handlers/chat/seat.js';
+import { type Call, Room, roomsInUse } from '../../../src/http/chat/room/room.js';
+import { Seat } from '../../../src/http/chat/room/seat.js';
 
 let server: EmbeddedServer;
 beforeEach(async () => {

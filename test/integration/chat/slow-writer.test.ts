@@ -1,6 +1,6 @@
 import { createServer } from 'ringshard';
 import { expect, it, onTestFinished } from 'vitest';
-import { type Call, Room } from '../../../src/handlers/chat/room.js';
+import { type Call, Room } from '../../../src/http/chat/room/room.js';
 
 it('removes a message that fifty others overtake before it is stored', async () => {
   const server = await createServer();

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it, onTestFailed } from 'vitest';
 import { runCluster } from '../../../src/cli/cluster/main.js';
-import type { ClusterDocument } from '../../../src/cluster/topology/document.js';
+import type { ClusterDocument } from '../../../src/coordinator/topology/document.js';
 import { Cluster } from '../../support/cluster/cluster.js';
 import { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';

@@ -1,7 +1,7 @@
 /** Nodes with different numbers of shards and databases, and different encoding thresholds, hold the same data. */
 import { expect, it } from 'vitest';
 import { slotOf } from '../../../src/base/slots.js';
-import type { ClusterDocument } from '../../../src/cluster/topology/document.js';
+import type { ClusterDocument } from '../../../src/coordinator/topology/document.js';
 import { Cluster } from '../../support/cluster/cluster.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';

@@ -1,7 +1,7 @@
 /** A node that has fallen behind the start of the leader's log catches up from a snapshot. */
 
 import { expect, it } from 'vitest';
-import type { ClusterDocument } from '../../../src/cluster/topology/document.js';
+import type { ClusterDocument } from '../../../src/coordinator/topology/document.js';
 import { compareContents } from '../../support/cluster/contents.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';

@@ -5,9 +5,9 @@ import { InternalRequests } from '../../../dist/acceptor/internal/internal-reque
 import { InternalResult } from '../../../dist/acceptor/internal/internal-result.js';
 import type { Replication } from '../../../dist/acceptor/replication/replication.js';
 import { runCluster } from '../../../dist/cli/cluster/main.js';
-import { LiveConfig } from '../../../dist/definitions/config/index.js';
-import { statusOf } from '../../../dist/handlers/http/health.js';
-import { TEXTS } from '../../../src/definitions/commands/texts.js';
+import { LiveConfig } from '../../../dist/config/index.js';
+import { statusOf } from '../../../dist/http/health.js';
+import { TEXTS } from '../../../src/config/commands/texts.js';
 import { MIB } from '../../../src/engine/layout/memory.js';
 import { pipeline, shrink, start, times } from '../../support/admission.js';
 import { freePort } from '../../support/free-port.js';

@@ -1,6 +1,6 @@
 /** Transactions and scripts in a cluster whose nodes differ in shards, dispatch, encodings and limits. */
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
-import type { ClusterDocument } from '../../../src/cluster/topology/document.js';
+import type { ClusterDocument } from '../../../src/coordinator/topology/document.js';
 import { Cluster } from '../../support/cluster/cluster.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';

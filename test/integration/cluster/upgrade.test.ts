@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFailed } from 'vitest';
 import { statusText } from '../../../src/cli/cluster/show.js';
-import { NEWEST_LEVEL } from '../../../src/definitions/commands/levels.js';
+import { NEWEST_LEVEL } from '../../../src/config/commands/levels.js';
 import { Cluster } from '../../support/cluster/cluster.js';
 import { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';

@@ -4,7 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
 import { build } from 'esbuild';
 import { describe, expect, it } from 'vitest';
-import { OPTION_LIST } from '../../../src/definitions/config/index.js';
+import { OPTION_LIST } from '../../../src/config/index.js';
 import { usePackedProject } from '../../support/packed-project.js';
 
 const project = usePackedProject();
@@ -94,7 +94,7 @@ describe('the package', () => {
   });
 
   it('describes each option in its types', () => {
-    const types = read('dist/lib/types/definitions/config/resolve.d.ts');
+    const types = read('dist/lib/types/config/resolve.d.ts');
     expect(types.match(/\*\/\n {4}readonly "\w+"\?: /g)).toHaveLength(OPTION_LIST.length);
     expect(types).toMatch(/\. In milliseconds\. .* \*\/\n +readonly "clusterWriteTimeout"/);
     expect(types).toMatch(/Default: 1\. \*\/\n +readonly "shards"/);

@@ -3,9 +3,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
-import { loadFlushedImport, saveFlushedImport } from '../../../dist/cluster/partition/data/flushed-import.js';
+import { loadFlushedImport, saveFlushedImport } from '../../../dist/coordinator/partition/data/flushed-import.js';
 import { slotOfText } from '../../../src/base/slots.js';
-import { commandId } from '../../../src/definitions/commands/table.js';
+import { commandId } from '../../../src/config/commands/table.js';
 import { BIN_ABSENT, BIN_IMPORTING, BIN_OWNED, BIN_SEALED } from '../../../src/engine/layout/bins.js';
 import { ALL_BINS, BinNodes, chunksOf } from '../../support/bin-nodes.js';
 import { dictWrite } from '../../support/dict-writes.js';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type CreateServerOptions, createServer, type EmbeddedServer } from 'ringshard';
 import { afterAll, expect, it, onTestFailed } from 'vitest';
-import type { GroupsDocument } from '../../../src/cluster/partition/document.js';
+import type { GroupsDocument } from '../../../src/coordinator/partition/document.js';
 import { makeAuthority, writeFiles } from '../../support/certificates.js';
 import { freePort } from '../../support/free-port.js';
 import { tagIn } from '../../support/groups.js';

@@ -3,9 +3,9 @@
  * restart, both nodes must answer as a standalone server does.
  */
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import type { GroupsDocument } from '../../../src/cluster/partition/document.js';
-import { blocks } from '../../../src/definitions/commands/blocking.js';
-import { COMMANDS } from '../../../src/definitions/commands/table.js';
+import { blocks } from '../../../src/config/commands/blocking.js';
+import { COMMANDS } from '../../../src/config/commands/table.js';
+import type { GroupsDocument } from '../../../src/coordinator/partition/document.js';
 import { ALL_BINS } from '../../support/bin-nodes.js';
 import { freePort } from '../../support/free-port.js';
 import { tagIn } from '../../support/groups.js';

@@ -1,6 +1,6 @@
 import { rmSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it, onTestFailed } from 'vitest';
-import type { GroupsDocument } from '../../../src/cluster/partition/document.js';
+import type { GroupsDocument } from '../../../src/coordinator/partition/document.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask, statusOf } from '../../support/groups.js';
 import { addressOf, clusterCommand, Growing, untilStatus } from '../../support/growing.js';

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Cluster as IoCluster, Redis } from 'ioredis';
 import { createCluster } from 'redis';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFailed, onTestFinished } from 'vitest';
-import type { GroupDocument, GroupsDocument } from '../../../src/cluster/partition/document.js';
+import type { GroupDocument, GroupsDocument } from '../../../src/coordinator/partition/document.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask, statusOf, tagIn } from '../../support/groups.js';
 import { addressOf, clusterCommand, Growing, untilStatus } from '../../support/growing.js';

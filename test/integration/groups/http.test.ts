@@ -1,6 +1,6 @@
 /** What `/v1/cluster`, the dashboard's figures and `/metrics` say about groups and moves. */
 import { expect, onTestFinished, test } from 'vitest';
-import { Partitioning } from '../../../src/handlers/http/api/partitioning.js';
+import { Partitioning } from '../../../src/http/api/partitioning.js';
 import type { ClusterNode } from '../../support/cluster/node.js';
 import { ask, Groups, tagIn } from '../../support/groups.js';
 

@@ -2,8 +2,8 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { ShardSet } from '../../../dist/base/shard-set.js';
-import { withHeld } from '../../../dist/handlers/commands/compare-and-set/hold-key.js';
-import { AGAIN, DONE } from '../../../dist/handlers/transactions/scheduler/unit.js';
+import { withHeld } from '../../../dist/coordinator/handlers/compare-and-set/hold-key.js';
+import { AGAIN, DONE } from '../../../dist/coordinator/transactions/scheduler/unit.js';
 import { plain, request, type Word } from '../../support/raw-client.js';
 import { LONG, UnitServer } from '../../support/unit-server.js';
 import { waitFor } from '../../support/wait.js';

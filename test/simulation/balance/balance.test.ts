@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { binsOf, slotRanges } from '../../../src/cluster/partition/protocol/map.js';
+import { binsOf, slotRanges } from '../../../src/coordinator/partition/protocol/map.js';
 import { SLOT_BINS } from '../../../src/engine/layout/bins.js';
 import { BYTES_PER_SECOND, type Load, MIB, World } from './world.js';
 

@@ -3,9 +3,9 @@
  * to a second late. Moves take time, and the meter of a bin's new owner starts from zero, as the real one does.
  */
 
-import { Balancer } from '../../../src/cluster/partition/plan/balancer.js';
-import type { Move } from '../../../src/cluster/partition/plan/choose.js';
-import { coordinatorOf, viewOf } from '../../../src/cluster/partition/plan/view.js';
+import { Balancer } from '../../../src/coordinator/partition/plan/balancer.js';
+import type { Move } from '../../../src/coordinator/partition/plan/choose.js';
+import { coordinatorOf, viewOf } from '../../../src/coordinator/partition/plan/view.js';
 import {
   binsOf,
   type ClusterMap,
@@ -13,8 +13,8 @@ import {
   liveGroups,
   newGroup,
   withGroup,
-} from '../../../src/cluster/partition/protocol/map.js';
-import type { GroupReport, MoveReport } from '../../../src/cluster/partition/protocol/report.js';
+} from '../../../src/coordinator/partition/protocol/map.js';
+import type { GroupReport, MoveReport } from '../../../src/coordinator/partition/protocol/report.js';
 import { BINS } from '../../../src/engine/layout/bins.js';
 import { NOWHERE } from '../../../src/rings/messages/client-address.js';
 import { Random } from '../../support/random.js';

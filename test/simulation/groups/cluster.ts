@@ -1,6 +1,6 @@
 /** The simulated cluster, and the properties that must hold after every commit and at the end. */
-import { firstMap } from '../../../src/cluster/partition/protocol/map.js';
-import type { GroupState } from '../../../src/cluster/partition/protocol/state.js';
+import { firstMap } from '../../../src/coordinator/partition/protocol/map.js';
+import type { GroupState } from '../../../src/coordinator/partition/protocol/state.js';
 import { must } from '../failure.js';
 import { Group, type Surroundings } from './group.js';
 import type { Entry } from './machine.js';

@@ -3,12 +3,12 @@
  * any later time, and replicas apply the log with any delay. The nodes run the real Mover and Importer.
  */
 
-import type { Change } from '../../../src/cluster/partition/protocol/changes.js';
-import { Importer, isAbandoned } from '../../../src/cluster/partition/protocol/importer.js';
-import { type ClusterMap, mergeMaps } from '../../../src/cluster/partition/protocol/map.js';
-import { Mover } from '../../../src/cluster/partition/protocol/mover.js';
-import type { GroupLog, Target } from '../../../src/cluster/partition/protocol/ports.js';
-import { binRoutes, type GroupState } from '../../../src/cluster/partition/protocol/state.js';
+import type { Change } from '../../../src/coordinator/partition/protocol/changes.js';
+import { Importer, isAbandoned } from '../../../src/coordinator/partition/protocol/importer.js';
+import { type ClusterMap, mergeMaps } from '../../../src/coordinator/partition/protocol/map.js';
+import { Mover } from '../../../src/coordinator/partition/protocol/mover.js';
+import type { GroupLog, Target } from '../../../src/coordinator/partition/protocol/ports.js';
+import { binRoutes, type GroupState } from '../../../src/coordinator/partition/protocol/state.js';
 import { ROUTE_HERE } from '../../../src/engine/layout/bins.js';
 import { type Entry, Machine } from './machine.js';
 import { USED_BINS, type World } from './world.js';
@@ -145,7 +145,7 @@ export class Node implements GroupLog {
     );
   }
 
-  /** A leader's periodic work, as in src/cluster/partition. */
+  /** A leader's periodic work, as in src/coordinator/partition. */
   review(): void {
     const { state, map } = this;
     this.mover.review();

@@ -1,8 +1,8 @@
 /** A replica's state machine: the real group state, and a model of the engine with keys that hold numbers. */
 
-import { applyChange, type Change } from '../../../src/cluster/partition/protocol/changes.js';
-import type { BinExport } from '../../../src/cluster/partition/protocol/ports.js';
-import { binStates, type GroupState } from '../../../src/cluster/partition/protocol/state.js';
+import { applyChange, type Change } from '../../../src/coordinator/partition/protocol/changes.js';
+import type { BinExport } from '../../../src/coordinator/partition/protocol/ports.js';
+import { binStates, type GroupState } from '../../../src/coordinator/partition/protocol/state.js';
 import { BIN_ABSENT, BIN_OWNED, BIN_SEALED } from '../../../src/engine/layout/bins.js';
 import { USED_BINS, type World } from './world.js';
 

@@ -1,6 +1,6 @@
 /** One run of a partitioned cluster: writes, moves, joins, retirements and faults, all from one seed. */
 import { setImmediate as drained } from 'node:timers/promises';
-import { binsOf, findGroup } from '../../../src/cluster/partition/protocol/map.js';
+import { binsOf, findGroup } from '../../../src/coordinator/partition/protocol/map.js';
 import { SimulatedCluster } from './cluster.js';
 import type { Group } from './group.js';
 import { type GroupCanary, KEYS, USED_BINS, World } from './world.js';

@@ -2,6 +2,7 @@
 
 import { ParkedReads } from '../../../src/acceptor/replication/reads/parked-reads.js';
 import { Replication } from '../../../src/acceptor/replication/replication.js';
+import { commandId } from '../../../src/config/commands/table.js';
 import { Applier } from '../../../src/consensus/apply/applier.js';
 import { Health } from '../../../src/consensus/health.js';
 import { Appender } from '../../../src/consensus/log/appender.js';
@@ -11,13 +12,12 @@ import { Proposer } from '../../../src/consensus/propose/proposer.js';
 import { Sequencer } from '../../../src/consensus/propose/sequencer.js';
 import { Windows } from '../../../src/consensus/propose/windows.js';
 import { LeaseHolder } from '../../../src/consensus/read/lease-holder.js';
-import { commandId } from '../../../src/definitions/commands/table.js';
-import { DryRunQueue } from '../../../src/handlers/transactions/logged/dry-runs/queue.js';
-import { LeaderRuns } from '../../../src/handlers/transactions/logged/leader/leader-runs.js';
-import { Unapplied } from '../../../src/handlers/transactions/logged/leader/unapplied.js';
-import { LoggedUnits } from '../../../src/handlers/transactions/logged/logged-units.js';
-import { ScriptWeights } from '../../../src/handlers/transactions/logged/script-weights.js';
-import { Recording } from '../../../src/handlers/transactions/session/recording.js';
+import { DryRunQueue } from '../../../src/coordinator/transactions/logged/dry-runs/queue.js';
+import { LeaderRuns } from '../../../src/coordinator/transactions/logged/leader/leader-runs.js';
+import { Unapplied } from '../../../src/coordinator/transactions/logged/leader/unapplied.js';
+import { LoggedUnits } from '../../../src/coordinator/transactions/logged/logged-units.js';
+import { ScriptWeights } from '../../../src/coordinator/transactions/logged/script-weights.js';
+import { Recording } from '../../../src/coordinator/transactions/session/recording.js';
 import { ENTRY_KIND, LOG_BATCHES, readEntryHead } from '../../../src/rings/messages/log-entry.js';
 import { UNIT } from '../../../src/rings/messages/unit-records.js';
 import { baseOf, WRITES_BASE } from '../../../src/rings/messages/writes-entry.js';

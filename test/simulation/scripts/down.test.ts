@@ -1,7 +1,7 @@
 /** When a node calls itself down, in virtual time. */
 import { expect, it } from 'vitest';
 import { monotonicMs } from '../../../src/base/system/clocks.js';
-import { PIPELINE_LEVEL } from '../../../src/definitions/commands/levels.js';
+import { PIPELINE_LEVEL } from '../../../src/config/commands/levels.js';
 import { request } from '../../support/resp.js';
 import { DOWN_CANARIES } from './canaries.js';
 import type { SimulatedNode } from './node.js';

@@ -5,10 +5,10 @@
  */
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { monotonicMs } from '../../../src/base/system/clocks.js';
+import { PIPELINE_LEVEL, WRITES_LEVEL } from '../../../src/config/commands/levels.js';
 import { LEADER_TIME } from '../../../src/consensus/leader-time.js';
 import { WINDOW } from '../../../src/consensus/propose/dry-runs.js';
 import { ALONE, type Transport } from '../../../src/consensus/transport.js';
-import { PIPELINE_LEVEL, WRITES_LEVEL } from '../../../src/definitions/commands/levels.js';
 import { Random } from '../../support/random.js';
 import { type Arg, bulkBytes, elementsOf, request } from '../../support/resp.js';
 import type { TestClient } from '../../support/test-client.js';

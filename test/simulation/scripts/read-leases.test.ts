@@ -1,7 +1,7 @@
 /** Reads at a follower with a read lease: what they cost, and that they miss no kind of write. In virtual time. */
 import { expect, it } from 'vitest';
 import { monotonicMs } from '../../../src/base/system/clocks.js';
-import { PIPELINE_LEVEL } from '../../../src/definitions/commands/levels.js';
+import { PIPELINE_LEVEL } from '../../../src/config/commands/levels.js';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../src/engine/layout/connection.js';
 import { KEY_KINDS } from '../../support/key-kinds.js';
 import { request } from '../../support/resp.js';

@@ -1,9 +1,9 @@
 /** What an idle group does, in virtual time. */
 import { expect, it, vi } from 'vitest';
 import { monotonicMs } from '../../../src/base/system/clocks.js';
+import { PIPELINE_LEVEL } from '../../../src/config/commands/levels.js';
 import type { Driver } from '../../../src/consensus/driver.js';
 import type { RaftNode } from '../../../src/consensus/raft/node.js';
-import { PIPELINE_LEVEL } from '../../../src/definitions/commands/levels.js';
 import type { SimulatedNode } from './node.js';
 import { inWorld } from './play.js';
 

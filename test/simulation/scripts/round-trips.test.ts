@@ -1,7 +1,7 @@
 /** How many round trips between the nodes a pipeline costs. The nodes' own work takes almost none of the virtual time. */
 import { expect, it } from 'vitest';
 import { monotonicMs } from '../../../src/base/system/clocks.js';
-import { PIPELINE_LEVEL } from '../../../src/definitions/commands/levels.js';
+import { PIPELINE_LEVEL } from '../../../src/config/commands/levels.js';
 import { request } from '../../support/resp.js';
 import { FAIRNESS_CANARIES } from './canaries.js';
 import type { SimulatedNode } from './node.js';

@@ -1,7 +1,7 @@
 /** A script that the leader runs before earlier writes are committed sees what those writes then really leave. */
 import { expect, it } from 'vitest';
-import { PIPELINE_LEVEL } from '../../../src/definitions/commands/levels.js';
-import { commandId } from '../../../src/definitions/commands/table.js';
+import { PIPELINE_LEVEL } from '../../../src/config/commands/levels.js';
+import { commandId } from '../../../src/config/commands/table.js';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED } from '../../../src/engine/layout/connection.js';
 import { KEY_KINDS } from '../../support/key-kinds.js';
 import { request } from '../../support/resp.js';

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { drainRefusal } from '../../../src/cluster/partition/plan/drain.js';
-import { binsOf, liveGroups, residentsOf } from '../../../src/cluster/partition/protocol/map.js';
+import { drainRefusal } from '../../../src/coordinator/partition/plan/drain.js';
+import { binsOf, liveGroups, residentsOf } from '../../../src/coordinator/partition/protocol/map.js';
 import { isGuest } from '../../../src/rings/messages/guest-address.js';
 import { Random } from '../../support/random.js';
 import { MAXMEMORY, World } from './world.js';

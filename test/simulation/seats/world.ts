@@ -3,11 +3,17 @@
  * which the other groups are up to a second and a half old. Raft, the copying of data and the balancer are models.
  */
 
-import { evacuationOf } from '../../../src/cluster/partition/plan/drain.js';
-import { groupToJoin, isSeating } from '../../../src/cluster/partition/plan/seats.js';
-import { nextStep, type Step } from '../../../src/cluster/partition/plan/steps.js';
-import { Transits } from '../../../src/cluster/partition/plan/transits.js';
-import { type GroupView, isComplete, isOrphan, type View, viewOf } from '../../../src/cluster/partition/plan/view.js';
+import { evacuationOf } from '../../../src/coordinator/partition/plan/drain.js';
+import { groupToJoin, isSeating } from '../../../src/coordinator/partition/plan/seats.js';
+import { nextStep, type Step } from '../../../src/coordinator/partition/plan/steps.js';
+import { Transits } from '../../../src/coordinator/partition/plan/transits.js';
+import {
+  type GroupView,
+  isComplete,
+  isOrphan,
+  type View,
+  viewOf,
+} from '../../../src/coordinator/partition/plan/view.js';
 import {
   binsOf,
   type ClusterMap,
@@ -19,8 +25,8 @@ import {
   liveGroups,
   newGroup,
   withGroup,
-} from '../../../src/cluster/partition/protocol/map.js';
-import type { GroupReport } from '../../../src/cluster/partition/protocol/report.js';
+} from '../../../src/coordinator/partition/protocol/map.js';
+import type { GroupReport } from '../../../src/coordinator/partition/protocol/report.js';
 import { BINS, SLOT_BINS } from '../../../src/engine/layout/bins.js';
 import { NOWHERE } from '../../../src/rings/messages/client-address.js';
 import { isGuest } from '../../../src/rings/messages/guest-address.js';

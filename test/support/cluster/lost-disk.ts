@@ -1,7 +1,7 @@
 /** Helpers to wipe a node's disk and to check that all nodes are voters again. */
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ClusterDocument } from '../../../src/cluster/topology/document.js';
+import type { ClusterDocument } from '../../../src/coordinator/topology/document.js';
 import type { Cluster } from './cluster.js';
 import type { ClusterNode } from './node.js';
 import { ask } from './retry.js';

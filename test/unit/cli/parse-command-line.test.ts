@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { COMMANDS } from '../../../src/cli/command-arguments.js';
 import { type CommandLine, parseCommandLine } from '../../../src/cli/parse-command-line.js';
 import { type Explanation, explain } from '../../../src/cli/program.js';
-import type { Config } from '../../../src/definitions/config/index.js';
-import { REDIS_CONF_DIRECTIVES, REDIS_DEFAULTS } from '../definitions/config/redis-config.js';
+import type { Config } from '../../../src/config/index.js';
+import { REDIS_CONF_DIRECTIVES, REDIS_DEFAULTS } from '../config/redis-config.js';
 
 const machine = { cores: 5, memoryBytes: 8 * 1024 ** 3, directory: '/data' };
 const FILES: Readonly<Record<string, string>> = {

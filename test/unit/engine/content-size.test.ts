@@ -1,6 +1,6 @@
 /** Whether a logged write applies depends on these sizes, so they are a stored format. */
 import { expect, it } from 'vitest';
-import { commandId } from '../../../src/definitions/commands/table.js';
+import { commandId } from '../../../src/config/commands/table.js';
 import { Stack } from '../../support/stack.js';
 
 const LONG = 'x'.repeat(5000);

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { commandId } from '../../../src/definitions/commands/table.js';
+import { commandId } from '../../../src/config/commands/table.js';
 import { request } from '../../support/resp.js';
 import { Stack } from '../../support/stack.js';
 import { names } from '../../support/values.js';

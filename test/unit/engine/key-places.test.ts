@@ -3,10 +3,10 @@
  * specification of BITCOUNT, which takes any number of arguments.
  */
 import { describe, expect, it, vi } from 'vitest';
-import { encodeKeys } from '../../../src/definitions/commands/encode-keys.js';
-import { eachKey } from '../../../src/definitions/commands/find-keys.js';
-import { countedKeys, type KeySpec, keyAt, keysFrom } from '../../../src/definitions/commands/key-spec.js';
-import { type Command, commandByName } from '../../../src/definitions/commands/table.js';
+import { encodeKeys } from '../../../src/config/commands/encode-keys.js';
+import { eachKey } from '../../../src/config/commands/find-keys.js';
+import { countedKeys, type KeySpec, keyAt, keysFrom } from '../../../src/config/commands/key-spec.js';
+import { type Command, commandByName } from '../../../src/config/commands/table.js';
 import { COMMAND_ENTRY } from '../../../src/engine/layout/command.js';
 import { NOTE_READ } from '../../../src/engine/layout/note.js';
 import { Failure } from '../../../src/rings/messages/value.js';

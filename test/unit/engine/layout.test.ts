@@ -1,6 +1,6 @@
 /** The tables that have an entry for each command or text must not run into each other. */
 import { expect, it } from 'vitest';
-import { TEXTS } from '../../../src/definitions/commands/texts.js';
+import { TEXTS } from '../../../src/config/commands/texts.js';
 import { COMMAND_ENTRY, COMMAND_MAX } from '../../../src/engine/layout/command.js';
 import { COMMANDS_SIZE, STATS_SIZE } from '../../../src/engine/layout/memory.js';
 import { RIGHTS_BITS } from '../../../src/engine/layout/rights.js';

@@ -1,6 +1,6 @@
 /** A replay gets no housekeeping, and its entries lie in the past. Dead data must not pile up all the same. */
 import { expect, it } from 'vitest';
-import { commandId } from '../../../src/definitions/commands/table.js';
+import { commandId } from '../../../src/config/commands/table.js';
 import { BATCH_LOGGED, BATCH_SILENT, PROTOCOL_RESP2 } from '../../../src/engine/layout/batch.js';
 import { DIRECT_IN, DIRECT_OUT, DIRECT_OUT_SIZE, MIB, PAGE } from '../../../src/engine/layout/memory.js';
 import { MARK_SIZE, writeMark } from '../../../src/rings/messages/commit.js';

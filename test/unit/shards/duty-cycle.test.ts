@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { commandId } from '../../../src/definitions/commands/table.js';
+import { commandId } from '../../../src/config/commands/table.js';
 import { BATCH_LOGGED, PROTOCOL_RESP2 } from '../../../src/engine/layout/batch.js';
 import { MARK_SIZE, writeMark } from '../../../src/rings/messages/commit.js';
 import { writeBatch } from '../../../src/rings/messages/frames.js';

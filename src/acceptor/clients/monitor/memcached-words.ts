@@ -1,5 +1,5 @@
 /** Names a memcached request (engine/layout/memcached.ts) as the text protocol does, also if it came in binary. */
-import type { Command } from '../../../definitions/commands/table.js';
+import type { Command } from '../../../config/commands/table.js';
 import { MC_BITS, MC_DELTA, MC_DOWN, MC_MODE, MC_TIME } from '../../../engine/layout/memcached.js';
 
 /** By MODE_... */

@@ -3,8 +3,8 @@
  * (engine/wire/monitor.ts), and the routers report the rest. A line is encoded once, and a turn's lines leave together.
  */
 
-import { spelledNames } from '../../../definitions/commands/spelling.js';
-import { type Command, commandById } from '../../../definitions/commands/table.js';
+import { spelledNames } from '../../../config/commands/spelling.js';
+import { type Command, commandById } from '../../../config/commands/table.js';
 import { ARG_EXTERNAL, ARG_LENGTH, FRAME_ARGC, FRAME_COMMAND, FRAME_HEADER } from '../../../engine/layout/batch.js';
 import { CHUNK_HEADER, CHUNK_USED } from '../../../engine/layout/chunk.js';
 import { CONN_MONITOR } from '../../../engine/layout/connection.js';

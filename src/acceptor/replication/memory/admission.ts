@@ -19,9 +19,9 @@
  * The free memory of the smallest machine is shared likewise. For more than its share, a node makes a claim (claims.ts).
  */
 
-import { growthOf, movesElements } from '../../../definitions/commands/growth.js';
-import { type Command, commandId } from '../../../definitions/commands/table.js';
-import { SHARD_MAX_BYTES, shardCapacity } from '../../../definitions/config/index.js';
+import { growthOf, movesElements } from '../../../config/commands/growth.js';
+import { type Command, commandId } from '../../../config/commands/table.js';
+import { SHARD_MAX_BYTES, shardCapacity } from '../../../config/index.js';
 import { COMPUTED_FACTOR, GROWTH_ELEMENT, GROWTH_PATH, SMALL_VALUE } from '../../../engine/layout/growth-kinds.js';
 import { MIB, PAGE } from '../../../engine/layout/memory.js';
 import type { ConsensusStatus } from '../../../rings/messages/consensus.js';
@@ -311,7 +311,7 @@ export class Admission {
 
   /**
    * Admits a local change with `count` arguments of `bytes` in all. Only its arguments and moved elements count here:
-   * the router has admitted any other growth (commands/admitted.ts).
+   * the router has admitted any other growth (handlers/admitted.ts).
    */
   admitChange(command: Command, bytes: number, count: number): Admitted | Promise<Admitted> {
     const kind = growthOf(command.id);

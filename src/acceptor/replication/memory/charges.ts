@@ -1,7 +1,7 @@
 /** Releases the framer's charges (engine/wire/account.ts) when their writes have been applied. No writer waits for that. */
 
 import { setTimeout as after } from 'node:timers/promises';
-import { growthOf } from '../../../definitions/commands/growth.js';
+import { growthOf } from '../../../config/commands/growth.js';
 import { BATCH_HEADER, FRAME_COMMAND } from '../../../engine/layout/batch.js';
 import { Failure } from '../../../rings/messages/value.js';
 import type { Connection } from '../../connection/connection.js';

@@ -1,7 +1,7 @@
 /** Estimates the memory that a command or a transaction will take beyond its request (commands/growth.ts). */
 
 import { createHash } from 'node:crypto';
-import { eachKey } from '../../../definitions/commands/find-keys.js';
+import { eachKey } from '../../../config/commands/find-keys.js';
 import {
   editedOffset,
   growthOf,
@@ -13,8 +13,8 @@ import {
   resultSize,
   sourcesSize,
   TOO_MUCH,
-} from '../../../definitions/commands/growth.js';
-import { type Command, commandById } from '../../../definitions/commands/table.js';
+} from '../../../config/commands/growth.js';
+import { type Command, commandById } from '../../../config/commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../../engine/layout/batch.js';
 import {
   BLOOM_ITEM_BYTES,

@@ -14,14 +14,8 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { evictionRank, RANK_TOLERANCE } from '../../../base/eviction-rank.js';
-import { commandId } from '../../../definitions/commands/table.js';
-import {
-  evictsAnywhere,
-  type LiveConfig,
-  logBufferBytes,
-  policyOf,
-  shardCapacity,
-} from '../../../definitions/config/index.js';
+import { commandId } from '../../../config/commands/table.js';
+import { evictsAnywhere, type LiveConfig, logBufferBytes, policyOf, shardCapacity } from '../../../config/index.js';
 import { SHARDS_MAX } from '../../../engine/layout/placement.js';
 import { INDEX_EXCESS_BYTES } from '../../../engine/layout/search.js';
 import type { InternalRequests } from '../../internal/internal-requests.js';

@@ -1,6 +1,6 @@
 /** Estimates the value in a DUMP payload, with engine/serial/gauge.ts. */
 
-import { TOO_MUCH } from '../../../definitions/commands/growth.js';
+import { TOO_MUCH } from '../../../config/commands/growth.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import type { Steps } from '../../scheduling/slices.js';
 import { copyInSteps } from '../frame-copy.js';

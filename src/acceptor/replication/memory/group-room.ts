@@ -3,7 +3,7 @@
  * memory, fewer shards, or long reads under way is full sooner than this node.
  */
 
-import { type LiveConfig, SHARD_MAX_BYTES } from '../../../definitions/config/index.js';
+import { type LiveConfig, SHARD_MAX_BYTES } from '../../../config/index.js';
 import { MIB, PAGE } from '../../../engine/layout/memory.js';
 import type { Gate } from '../../scheduling/gate.js';
 import type { ShardPort } from '../../shards/shard-port.js';

@@ -4,7 +4,7 @@
  * within the slack of a limit, and are refused beyond it.
  */
 
-import type { LiveConfig } from '../../../definitions/config/index.js';
+import type { LiveConfig } from '../../../config/index.js';
 
 /** Within the slack, writers wait for eviction or a snapshot only if memory use has fallen within this time. */
 const PATIENCE_MS = 2000;

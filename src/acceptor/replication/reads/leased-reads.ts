@@ -4,7 +4,7 @@
  * the key must not be about to expire either.
  */
 
-import { ANY_KEY, reachedArguments } from '../../../definitions/commands/reach.js';
+import { ANY_KEY, reachedArguments } from '../../../config/commands/reach.js';
 import {
   ARG_EXTERNAL,
   BATCH_CONNECTION,

@@ -12,7 +12,7 @@
  * do the later reads of its connection, but no others.
  */
 
-import { COMMANDS, commandId } from '../../../definitions/commands/table.js';
+import { COMMANDS, commandId } from '../../../config/commands/table.js';
 import {
   BATCH_FLAGS,
   BATCH_FRAMES,

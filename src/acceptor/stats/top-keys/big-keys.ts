@@ -5,7 +5,7 @@
  */
 import { performance } from 'node:perf_hooks';
 import { setTimeout as delay } from 'node:timers/promises';
-import { commandId } from '../../../definitions/commands/table.js';
+import { commandId } from '../../../config/commands/table.js';
 import { shardOfCursor } from '../../../rings/messages/scan-cursor.js';
 import type { InternalRequests } from '../../internal/internal-requests.js';
 import { parseReply } from '../../internal/parse-reply.js';

@@ -1,6 +1,6 @@
 /** Reports the most accessed keys by merging the shards' tables (engine/hot). */
 
-import { commandId } from '../../../definitions/commands/table.js';
+import { commandId } from '../../../config/commands/table.js';
 import { parseReply } from '../../internal/parse-reply.js';
 import type { RequestParts } from '../../internal/parts.js';
 

@@ -1,6 +1,6 @@
 /** Splits a command line into operands and options according to an option table. values.ts parses the values. */
 import { Command, CommanderError, Option } from 'commander';
-import { nearest } from '../../../definitions/config/text/nearest.js';
+import { nearest } from '../../../config/text/nearest.js';
 import { UsageError } from '../../shared/usage-error.js';
 import type { CommandText } from './help.js';
 import type { LoadOption } from './option.js';

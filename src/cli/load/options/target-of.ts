@@ -1,6 +1,6 @@
 /** Builds the Target from the URL (or -h and -p) and the connection options. */
 
-import { secretText } from '../../../definitions/config/text/text-file.js';
+import { secretText } from '../../../config/text/text-file.js';
 import { UsageError } from '../../shared/usage-error.js';
 import type { Target } from '../plan/target.js';
 import { parseTarget, redisUrl, type UrlTarget } from '../plan/target-url.js';

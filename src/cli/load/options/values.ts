@@ -1,6 +1,6 @@
 /** Parses the values of the options on the command line. */
-import { systemErrorText } from '../../../definitions/config/error.js';
-import { plainText } from '../../../definitions/config/text/text-file.js';
+import { systemErrorText } from '../../../config/error.js';
+import { plainText } from '../../../config/text/text-file.js';
 import { UsageError } from '../../shared/usage-error.js';
 import type { GivenOption } from './command-line.js';
 import type { LoadEnvironment } from './environment.js';

@@ -6,8 +6,8 @@
  *                      in single quotes is unquoted
  */
 import { isUtf8 } from 'node:buffer';
-import { bytesOfText } from '../../../definitions/config/text/byte-text.js';
-import { splitWords } from '../../../definitions/config/text/words.js';
+import { bytesOfText } from '../../../config/text/byte-text.js';
+import { splitWords } from '../../../config/text/words.js';
 import { UsageError } from '../../shared/usage-error.js';
 import type { Protocol } from './target.js';
 import { hasValue, parseWord, textOf } from './template.js';

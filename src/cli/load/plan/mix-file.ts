@@ -5,8 +5,8 @@
  *   75 GET {key}
  *   25 SET {key} {value}
  */
-import { systemErrorText } from '../../../definitions/config/error.js';
-import { plainText } from '../../../definitions/config/text/text-file.js';
+import { systemErrorText } from '../../../config/error.js';
+import { plainText } from '../../../config/text/text-file.js';
 import { UsageError } from '../../shared/usage-error.js';
 import { readCommand, uniqueNames } from './command.js';
 import { readWeight } from './quantity.js';

@@ -1,5 +1,5 @@
 /** Parses quantities with units: counts and rates (`50k`), durations (`500ms`), sizes (`1kb`). */
-import { formatMemory, parseMemory } from '../../../definitions/config/text/memory-text.js';
+import { formatMemory, parseMemory } from '../../../config/text/memory-text.js';
 import { UsageError } from '../../shared/usage-error.js';
 
 const MULTIPLES: ReadonlyMap<string, number> = new Map([

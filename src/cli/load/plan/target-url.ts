@@ -1,5 +1,5 @@
 /** Parses target URLs: `redis://user:pass@host:6379/2`, `memcached://host`, `http://host:8080/v1/keys/{key}`. */
-import { percentDecoded } from '../../../definitions/config/text/percent.js';
+import { percentDecoded } from '../../../config/text/percent.js';
 import { UsageError } from '../../shared/usage-error.js';
 import type { Protocol, Target } from './target.js';
 

@@ -10,7 +10,7 @@
  * An unmatched `}` is literal, and so is a `{` before a quote, white space, `}` or the end, so JSON needs no escapes.
  * Any other `{...}` is an error, because it is most likely a typo.
  */
-import { nearest } from '../../../definitions/config/text/nearest.js';
+import { nearest } from '../../../config/text/nearest.js';
 import { UsageError } from '../../shared/usage-error.js';
 import { readBytes } from './quantity.js';
 import type { Segment, Word } from './workload.js';

@@ -1,7 +1,7 @@
 /** Asks the server for its name and version, so that a report says what it measured. A server need not answer. */
 import { createSocket } from 'node:dgram';
 import { isIPv6 } from 'node:net';
-import { bytesOfText } from '../../../definitions/config/text/byte-text.js';
+import { bytesOfText } from '../../../config/text/byte-text.js';
 import { Dialer } from '../../shared/dialer.js';
 import type { Target } from '../plan/target.js';
 import { commandText, handshakeOf } from '../worker/handshake.js';

@@ -1,5 +1,5 @@
 /** The commands that set up a new Redis connection. */
-import { bytesOfText } from '../../../definitions/config/text/byte-text.js';
+import { bytesOfText } from '../../../config/text/byte-text.js';
 import type { Target } from '../plan/target.js';
 
 export interface Handshake {

@@ -1,5 +1,5 @@
 /** Request programs for HTTP/1.1: GET and PUT of a key's path, and custom commands. */
-import { bytesOfText } from '../../../definitions/config/text/byte-text.js';
+import { bytesOfText } from '../../../config/text/byte-text.js';
 import { WRITE_END_BODY } from '../engine/layout.js';
 import type { Target } from '../plan/target.js';
 import { parseWord } from '../plan/template.js';

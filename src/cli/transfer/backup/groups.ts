@@ -1,6 +1,6 @@
 /** Finds the groups of a server or cluster, and the nodes that have their keys. */
 
-import type { GroupsDocument } from '../../../cluster/partition/document.js';
+import type { GroupsDocument } from '../../../coordinator/partition/document.js';
 import { hostPortOf } from '../../../rings/messages/client-address.js';
 import type { Dialer } from '../../shared/dialer.js';
 import type { Address } from '../address.js';

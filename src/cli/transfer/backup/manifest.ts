@@ -6,7 +6,7 @@ import { closeSync, existsSync, fstatSync, openSync, readFileSync, readSync } fr
 import { basename, join } from 'node:path';
 import { NewFile } from '../../../base/files/new-file.js';
 import { slotOf } from '../../../base/slots.js';
-import { binOf } from '../../../cluster/partition/protocol/map.js';
+import { binOf } from '../../../coordinator/partition/protocol/map.js';
 import { BINS } from '../../../engine/layout/bins.js';
 import { VERSION } from '../../../version.js';
 

@@ -4,7 +4,7 @@
  */
 import { type Reply, ReplyError } from '../../../acceptor/clients/in-process/reply-parser.js';
 import type { Word } from '../../../acceptor/clients/in-process/request-writer.js';
-import { isRedisModuleValue } from '../../../definitions/commands/module-types.js';
+import { isRedisModuleValue } from '../../../config/commands/module-types.js';
 import { RDB_FOOTER } from '../../../engine/layout/rdb.js';
 import { RdbError } from '../../../lifecycle/snapshot/rdb/decoder.js';
 import type { Engine } from '../../../shards/wasm/engine.js';

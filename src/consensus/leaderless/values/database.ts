@@ -4,10 +4,10 @@
  */
 import { Fifo } from '../../../base/fifo.js';
 import { matchesGlob } from '../../../base/glob.js';
-import { WRONG_ARITY } from '../../../definitions/commands/texts/templates.js';
-import { TEXTS } from '../../../definitions/commands/texts.js';
-import { findCallable, matchesArity } from '../../../handlers/transactions/runner/callable.js';
-import { bulk } from '../../../handlers/transactions/runner/ordered/replies.js';
+import { WRONG_ARITY } from '../../../config/commands/texts/templates.js';
+import { TEXTS } from '../../../config/commands/texts.js';
+import { findCallable, matchesArity } from '../../../coordinator/transactions/runner/callable.js';
+import { bulk } from '../../../coordinator/transactions/runner/ordered/replies.js';
 import type { RegisterCommand } from '../../../rings/messages/registers.js';
 import type { Machine, Value } from '../../paxos/ports.js';
 import { SAVED_PAGE, writeSavedPage } from './saved-page.js';

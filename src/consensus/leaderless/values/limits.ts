@@ -1,5 +1,5 @@
 /** What one command may cost. It runs on the consensus thread, which sends no heartbeats meanwhile. */
-import { Abort } from '../../../handlers/transactions/session/abort.js';
+import { Abort } from '../../../coordinator/transactions/session/abort.js';
 
 export const LENGTH_MAX: number = 512 * 1024;
 /** The MEMORY USAGE of a value that is no string. It is built anew for every command. */

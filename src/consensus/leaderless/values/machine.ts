@@ -1,10 +1,10 @@
 /** Runs commands on a register's value: loads it into a scratch database, calls the engine, and reads it back. */
 
-import { type Command, commandById, commandId } from '../../../definitions/commands/table.js';
-import { WRONG_ARITY } from '../../../definitions/commands/texts/templates.js';
-import { TEXTS } from '../../../definitions/commands/texts.js';
-import { type Callable, findCallable, matchesArity } from '../../../handlers/transactions/runner/callable.js';
-import { Abort } from '../../../handlers/transactions/session/abort.js';
+import { type Command, commandById, commandId } from '../../../config/commands/table.js';
+import { WRONG_ARITY } from '../../../config/commands/texts/templates.js';
+import { TEXTS } from '../../../config/commands/texts.js';
+import { type Callable, findCallable, matchesArity } from '../../../coordinator/transactions/runner/callable.js';
+import { Abort } from '../../../coordinator/transactions/session/abort.js';
 import type { RegisterCommand } from '../../../rings/messages/registers.js';
 import type { Machine, Outcome, Value } from '../../paxos/ports.js';
 import { Budget, ENCODED_MAX, READ_ALLOWANCE, ROUND_MS, TOO_LARGE, TOO_LONG, TOO_MANY } from './limits.js';

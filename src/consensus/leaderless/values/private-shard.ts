@@ -1,9 +1,9 @@
 /** A shard that belongs to one thread and serves no clients. It has one database, and evicts nothing. */
 
-import { type Command, commandByFullName } from '../../../definitions/commands/table.js';
+import { type Command, commandByFullName } from '../../../config/commands/table.js';
+import type { Argument, Reply, SessionHost } from '../../../coordinator/transactions/session/contract.js';
 import { PAGE } from '../../../engine/layout/memory.js';
 import { POLICY_NONE } from '../../../engine/layout/policy.js';
-import type { Argument, Reply, SessionHost } from '../../../handlers/transactions/session/contract.js';
 import { Engine, type HashKey, reserveMemory } from '../../../shards/wasm/engine.js';
 import { writeTables } from '../../../shards/wasm/tables.js';
 

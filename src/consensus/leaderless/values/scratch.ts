@@ -1,14 +1,14 @@
 /** The database in which commands meet a register's value. It holds one key at a time, and refuses all others. */
 
-import { eachKey } from '../../../definitions/commands/find-keys.js';
-import { hasOneKey, readsByPattern } from '../../../definitions/commands/leaderless.js';
-import type { Command } from '../../../definitions/commands/table.js';
+import { eachKey } from '../../../config/commands/find-keys.js';
+import { hasOneKey, readsByPattern } from '../../../config/commands/leaderless.js';
+import type { Command } from '../../../config/commands/table.js';
+import { replyOf } from '../../../coordinator/transactions/runner/convert/from-resp.js';
+import type { Argument, Reply } from '../../../coordinator/transactions/session/contract.js';
+import { routeOf } from '../../../coordinator/transactions/session/routes.js';
+import { Session } from '../../../coordinator/transactions/session/session.js';
 import { CLOCK_AHEAD } from '../../../engine/layout/control.js';
 import { CONTROL, PAGE } from '../../../engine/layout/memory.js';
-import { replyOf } from '../../../handlers/transactions/runner/convert/from-resp.js';
-import type { Argument, Reply } from '../../../handlers/transactions/session/contract.js';
-import { routeOf } from '../../../handlers/transactions/session/routes.js';
-import { Session } from '../../../handlers/transactions/session/session.js';
 import { copyBytes } from '../../../shards/wasm/copy.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import type { Value } from '../../paxos/ports.js';

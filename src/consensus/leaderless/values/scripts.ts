@@ -1,14 +1,14 @@
 /** EVAL and EVAL_RO on a register's value. */
 import { createHash } from 'node:crypto';
-import { eachKey } from '../../../definitions/commands/find-keys.js';
-import { keyAccess } from '../../../definitions/commands/key-spec.js';
-import type { Command } from '../../../definitions/commands/table.js';
-import { TEXTS } from '../../../definitions/commands/texts.js';
-import { fail } from '../../../handlers/transactions/runner/convert/errors.js';
-import { ALLOW_OOM, NO_WRITES, UNDECLARED } from '../../../handlers/transactions/runner/flags.js';
-import { bulk } from '../../../handlers/transactions/runner/ordered/replies.js';
-import type { Denial, ScriptHost, ScriptResult, ScriptRun } from '../../../handlers/transactions/runner/run.js';
-import { runScript } from '../../../handlers/transactions/runner/runner.js';
+import { eachKey } from '../../../config/commands/find-keys.js';
+import { keyAccess } from '../../../config/commands/key-spec.js';
+import type { Command } from '../../../config/commands/table.js';
+import { TEXTS } from '../../../config/commands/texts.js';
+import { fail } from '../../../coordinator/transactions/runner/convert/errors.js';
+import { ALLOW_OOM, NO_WRITES, UNDECLARED } from '../../../coordinator/transactions/runner/flags.js';
+import { bulk } from '../../../coordinator/transactions/runner/ordered/replies.js';
+import type { Denial, ScriptHost, ScriptResult, ScriptRun } from '../../../coordinator/transactions/runner/run.js';
+import { runScript } from '../../../coordinator/transactions/runner/runner.js';
 import type { KeyRules, RegisterCommand } from '../../../rings/messages/registers.js';
 import type { Budget } from './limits.js';
 import type { Scratch } from './scratch.js';

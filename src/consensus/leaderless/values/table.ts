@@ -1,8 +1,8 @@
 /** An acceptor's registers in memory: plain strings in a private shard. */
 
+import { Session } from '../../../coordinator/transactions/session/session.js';
 import { SHARD_MAX_PAGES } from '../../../engine/layout/budget.js';
 import { REQUESTS } from '../../../engine/layout/memory.js';
-import { Session } from '../../../handlers/transactions/session/session.js';
 import { cursorAtHash, hashReached } from '../../../rings/messages/scan-cursor.js';
 import { copyOf } from '../../../shards/wasm/copy.js';
 import type { Engine } from '../../../shards/wasm/engine.js';

@@ -3,7 +3,7 @@
  *
  *   u8 tag | the key's expiry in ms: nothing, u48 or i64 | a string's bytes, or a DUMP payload without its checksum
  */
-import { moduleTypeOf } from '../../../definitions/commands/module-types.js';
+import { moduleTypeOf } from '../../../config/commands/module-types.js';
 import { RDB_HASH, RDB_HASH_EXPIRING, RDB_LIST, RDB_MODULE, RDB_SET, RDB_ZSET } from '../../../engine/layout/rdb.js';
 
 const EXPIRES = 1;

@@ -1,4 +1,4 @@
-/** CACHE.GET, LEASE, RELEASE, TAGS and ENTRY. handlers/commands/cache adds the form of CACHE.LEASE that waits. */
+/** CACHE.GET, LEASE, RELEASE, TAGS and ENTRY. coordinator/handlers/cache adds the form of CACHE.LEASE that waits. */
 import { writeUnsigned } from "../../base/decimal";
 import { spanData, spanLength } from "../../base/span";
 import { STRICT, wordOf } from "../../base/words";

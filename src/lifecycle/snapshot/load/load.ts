@@ -7,12 +7,12 @@
 import { performance } from 'node:perf_hooks';
 import { Worker } from 'node:worker_threads';
 import type { Logger } from '../../../base/logger/index.js';
-import { SEARCH_LEVEL, UNITS_LEVEL } from '../../../definitions/commands/levels.js';
-import { commandId } from '../../../definitions/commands/table.js';
-import { parseDefinition } from '../../../definitions/search/create.js';
-import type { Source } from '../../../definitions/search/definition.js';
-import { INDEXES_MAX, type Indexes } from '../../../definitions/search/indexes.js';
-import { indexesOfAux } from '../../../definitions/search/stored.js';
+import { SEARCH_LEVEL, UNITS_LEVEL } from '../../../config/commands/levels.js';
+import { commandId } from '../../../config/commands/table.js';
+import { parseDefinition } from '../../../coordinator/search/create.js';
+import type { Source } from '../../../coordinator/search/definition.js';
+import { INDEXES_MAX, type Indexes } from '../../../coordinator/search/indexes.js';
+import { indexesOfAux } from '../../../coordinator/search/stored.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { type HashKey, reserveMemory } from '../../../shards/wasm/engine.js';
 import type { SnapshotFile } from '../file.js';

@@ -1,7 +1,7 @@
 /** The digest of a snapshot: that of its keys, which the codec computes, plus those of its libraries and indexes. */
 
 import { createHash } from 'node:crypto';
-import { INDEXES_FIELD } from '../../../definitions/search/stored.js';
+import { INDEXES_FIELD } from '../../../coordinator/search/stored.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 
 /** 16 hexadecimal digits. The order of the libraries does not matter. */

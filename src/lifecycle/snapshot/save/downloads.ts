@@ -3,7 +3,7 @@ import { type FileHandle, open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { PersistenceParts } from '../../../acceptor/persistence.js';
 import { temporaryName } from '../../../base/files/new-file.js';
-import type { LiveConfig } from '../../../definitions/config/index.js';
+import type { LiveConfig } from '../../../config/index.js';
 
 /** Each download takes disk space for all data. */
 const DOWNLOADS_MAX = 4;

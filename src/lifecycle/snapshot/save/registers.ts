@@ -2,7 +2,7 @@
 
 import type { Logger } from '../../../base/logger/index.js';
 import { headOfPage, SAVED_PAGE } from '../../../consensus/leaderless/values/saved-page.js';
-import type { Leaderless } from '../../../handlers/leaderless/leaderless.js';
+import type { Leaderless } from '../../../coordinator/leaderless/leaderless.js';
 import type { RegisterPages } from './messages.js';
 
 /** For one save. Undefined if the server has no registers. */

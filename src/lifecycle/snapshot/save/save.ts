@@ -5,7 +5,7 @@ import { performance } from 'node:perf_hooks';
 import { setTimeout as after } from 'node:timers/promises';
 import type { Cut } from '../../../acceptor/persistence.js';
 import { temporaryName } from '../../../base/files/new-file.js';
-import { commandId } from '../../../definitions/commands/table.js';
+import { commandId } from '../../../config/commands/table.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import type { TakenSnapshot } from '../file.js';
 import type { DatabaseSize } from '../rdb/encoder.js';

@@ -1,5 +1,5 @@
 /** Runs Lua source on our compiler, with outcomes in the oracle's form. */
-import type { CompileOptions } from '../../../../src/handlers/lua/compile.js';
+import type { CompileOptions } from '../../../../src/coordinator/lua/compile.js';
 import {
   baseLibrary,
   beginRun,
@@ -14,8 +14,8 @@ import {
   type Supervisor,
   tableOf,
   typeName,
-} from '../../../../src/handlers/lua/index.js';
-import { openLibraries } from '../../../../src/handlers/lua/lib/index.js';
+} from '../../../../src/coordinator/lua/index.js';
+import { openLibraries } from '../../../../src/coordinator/lua/lib/index.js';
 import type { Outcome, Plain } from '../oracle.js';
 
 interface Options extends CompileOptions {

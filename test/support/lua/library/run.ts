@@ -10,8 +10,8 @@ import {
   type LuaResults,
   type Supervisor,
   tableOf,
-} from '../../../../src/handlers/lua/index.js';
-import { openLibraries } from '../../../../src/handlers/lua/lib/index.js';
+} from '../../../../src/coordinator/lua/index.js';
+import { openLibraries } from '../../../../src/coordinator/lua/lib/index.js';
 import { programOf } from './program.js';
 
 const libraries = openLibraries();

@@ -1,7 +1,7 @@
 /** ACL checks of commands, keys and channels. */
 import { describe, expect, it } from 'vitest';
 import { mayListen, refusalOf, refusalText } from '../../../../src/acceptor/acl/check.js';
-import { type Command, commandByFullName } from '../../../../src/definitions/commands/table.js';
+import { type Command, commandByFullName } from '../../../../src/config/commands/table.js';
 import { userOf } from './user-of.js';
 
 /** Returns `reason object` if a user with these rules may not make the request. */

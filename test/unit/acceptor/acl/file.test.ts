@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { formatAclFile, parseAclFile } from '../../../../src/acceptor/acl/acl-file.js';
 import { Users } from '../../../../src/acceptor/acl/users.js';
 import { atOnce } from '../../../../src/acceptor/scheduling/slices.js';
-import { configOf, LiveConfig } from '../../../../src/definitions/config/index.js';
+import { configOf, LiveConfig } from '../../../../src/config/index.js';
 
 const DEFAULTS = { allChannels: false };
 

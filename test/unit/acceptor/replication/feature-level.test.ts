@@ -1,7 +1,7 @@
 /** What a node refuses at feature level 1. Gate and shards are tested apart, so that neither covers for the other. */
 import { describe, expect, it } from 'vitest';
-import { levelOfCommand } from '../../../../src/definitions/commands/levels.js';
-import { PUBLIC_COMMANDS } from '../../../../src/definitions/commands/table.js';
+import { levelOfCommand } from '../../../../src/config/commands/levels.js';
+import { PUBLIC_COMMANDS } from '../../../../src/config/commands/table.js';
 import { Stack } from '../../../support/stack.js';
 
 /** A DUMP payload without a checksum. */

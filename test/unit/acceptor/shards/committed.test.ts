@@ -2,8 +2,8 @@
 import { beforeEach, describe, expect, it, vi } from 'vitest';
 import type { LogLane } from '../../../../src/acceptor/replication/log-lane.js';
 import type { ShardPort } from '../../../../src/acceptor/shards/shard-port.js';
+import { commandId } from '../../../../src/config/commands/table.js';
 import { ShardCommits } from '../../../../src/consensus/apply/shard-commits.js';
-import { commandId } from '../../../../src/definitions/commands/table.js';
 import { Doorbell } from '../../../../src/rings/doorbell.js';
 import { DOORBELL } from '../../../../src/rings/shard-rings.js';
 import { Engine, reserveMemory } from '../../../../src/shards/wasm/engine.js';

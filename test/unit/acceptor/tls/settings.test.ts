@@ -3,7 +3,7 @@ import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readTlsSettings } from '../../../../src/acceptor/tls/settings.js';
-import { type ConfigOptions, configOf } from '../../../../src/definitions/config/index.js';
+import { type ConfigOptions, configOf } from '../../../../src/config/index.js';
 import { makeAuthority, writeFiles } from '../../../support/certificates.js';
 
 let files: ReturnType<typeof writeFiles>;

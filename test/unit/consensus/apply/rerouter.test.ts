@@ -1,8 +1,8 @@
 /** What the shards get, and in which order, of an entry that was written for other shards. */
 import { expect, it } from 'vitest';
 import { shardOfSlot, slotOf } from '../../../../src/base/slots.js';
+import { commandById, commandId } from '../../../../src/config/commands/table.js';
 import { Rerouter } from '../../../../src/consensus/apply/rerouter.js';
-import { commandById, commandId } from '../../../../src/definitions/commands/table.js';
 import {
   BATCH_FRAMES,
   BATCH_HEADER,

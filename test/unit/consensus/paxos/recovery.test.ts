@@ -1,8 +1,8 @@
 /** `cluster recover` for the leaderless database, with a stand-in for the Raft log. */
 import { expect, it } from 'vitest';
+import { LEADERLESS_LEVEL } from '../../../../src/config/commands/levels.js';
 import { applyAcceptors } from '../../../../src/consensus/apply/acceptors.js';
 import { Membership, type MembershipParts } from '../../../../src/consensus/leaderless/membership.js';
-import { LEADERLESS_LEVEL } from '../../../../src/definitions/commands/levels.js';
 import { PaxosGroup } from '../../../support/paxos-group.js';
 
 const WANTED = { voters: ['a', 'b', 'c'], learners: [] };

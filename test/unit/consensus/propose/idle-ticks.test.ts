@@ -1,8 +1,8 @@
 /** The entries of an idle leader. */
 import { expect, it } from 'vitest';
 import { SteadyClock } from '../../../../src/base/steady-clock.js';
+import { IDLE_LOG_LEVEL } from '../../../../src/config/commands/levels.js';
 import { Proposer, type ProposerParts } from '../../../../src/consensus/propose/proposer.js';
-import { IDLE_LOG_LEVEL } from '../../../../src/definitions/commands/levels.js';
 
 function leader(level = IDLE_LOG_LEVEL) {
   const time = { monotonic: 0, wallOffset: 1e12 };

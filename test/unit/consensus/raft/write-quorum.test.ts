@@ -1,5 +1,6 @@
 /** The write quorum as part of the membership, and the decisions that surround a change of it. */
 import { expect, it } from 'vitest';
+import { GROUPS_LEVEL } from '../../../../src/config/commands/levels.js';
 import { AdminJobs } from '../../../../src/consensus/group/admin.js';
 import { ConfiguredQuorum } from '../../../../src/consensus/group/write-quorum.js';
 import { ENTRY_EMPTY, type Membership } from '../../../../src/consensus/raft/entry.js';
@@ -14,7 +15,6 @@ import type { Message } from '../../../../src/consensus/raft/message.js';
 import { RaftNode } from '../../../../src/consensus/raft/node.js';
 import { RAFT_DEFAULTS } from '../../../../src/consensus/raft/options.js';
 import { ALONE } from '../../../../src/consensus/transport.js';
-import { GROUPS_LEVEL } from '../../../../src/definitions/commands/levels.js';
 import type { AdminOutcome } from '../../../../src/rings/messages/consensus.js';
 import { StoredLog } from '../../../simulation/stored-log.js';
 

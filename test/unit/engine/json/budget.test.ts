@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { NEWEST_LEVEL } from '../../../../src/definitions/commands/levels.js';
+import { NEWEST_LEVEL } from '../../../../src/config/commands/levels.js';
 import * as layout from '../../../../src/engine/layout/json.js';
 import { inTinySteps } from '../../../support/json-slices.js';
 import { bulkBytes } from '../../../support/resp.js';

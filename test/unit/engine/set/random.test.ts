@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import type { ShardPort } from '../../../../src/acceptor/shards/shard-port.js';
-import { commandId } from '../../../../src/definitions/commands/table.js';
+import { commandId } from '../../../../src/config/commands/table.js';
 import { MARK_SIZE, writeMark } from '../../../../src/rings/messages/commit.js';
 import { bytesOf } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { commandId } from '../../../../src/definitions/commands/table.js';
+import { commandId } from '../../../../src/config/commands/table.js';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../../src/engine/layout/connection.js';
 import { writeSnapshot } from '../../../support/snapshot.js';
 import { Stack } from '../../../support/stack.js';

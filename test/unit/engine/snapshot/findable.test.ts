@@ -1,6 +1,6 @@
 /** A snapshot detects keys that lookups miss because they were indexed under another hash key. */
 import { beforeEach, expect, it } from 'vitest';
-import { commandId } from '../../../../src/definitions/commands/table.js';
+import { commandId } from '../../../../src/config/commands/table.js';
 import type { HashKey } from '../../../../src/shards/wasm/engine.js';
 import { nameIn, SnapshotReader } from '../../../support/snapshot-reader.js';
 import { Stack } from '../../../support/stack.js';

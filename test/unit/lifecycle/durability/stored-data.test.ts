@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { type ConfigOptions, configOf } from '../../../../src/definitions/config/index.js';
+import { type ConfigOptions, configOf } from '../../../../src/config/index.js';
 import { describePersistence } from '../../../../src/lifecycle/durability/stored-data.js';
 
 const machine = { cores: 3, memoryBytes: 8 * 1024 ** 3, directory: '/data' };

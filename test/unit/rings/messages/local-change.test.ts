@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { commandId } from '../../../../src/definitions/commands/table.js';
+import { commandId } from '../../../../src/config/commands/table.js';
 import { FRAME_HEADER } from '../../../../src/engine/layout/batch.js';
 import { frameSize, writeFrame } from '../../../../src/rings/messages/frames.js';
 import {

@@ -1,6 +1,6 @@
 /** The axes of a report's charts: number formats, ticks and ranges. */
 import type uPlot from 'uplot';
-import { cssColor } from '../../../../handlers/http/browser/dom.js';
+import { cssColor } from '../../../../http/browser/dom.js';
 import type { Axis, Drawing, Unit } from '../page/chart.js';
 
 export const FONT = '12px system-ui, -apple-system, "Segoe UI", Roboto, Arial, sans-serif';

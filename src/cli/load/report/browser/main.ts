@@ -1,6 +1,6 @@
 /** Draws a load report's charts from the JSON in the page, and again when the width or the colour scheme changes. */
 import uPlot from 'uplot';
-import { $, cssColor } from '../../../../handlers/http/browser/dom.js';
+import { $, cssColor } from '../../../../http/browser/dom.js';
 import type { Drawing, LineStyle, Mark, Unit } from '../page/chart.js';
 import { axisOf, FONT, rangeOfX, rangeOfY, WRITE } from './axes.js';
 

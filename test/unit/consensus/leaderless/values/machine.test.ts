@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { TEXTS } from '../../../../../src/config/commands/texts.js';
 import { LENGTH_MAX, TOO_LARGE, TOO_LONG, TOO_MANY } from '../../../../../src/consensus/leaderless/values/limits.js';
-import { TEXTS } from '../../../../../src/definitions/commands/texts.js';
-import { ALLOW_OOM } from '../../../../../src/handlers/transactions/runner/flags.js';
+import { ALLOW_OOM } from '../../../../../src/coordinator/transactions/runner/flags.js';
 import { TestMachine } from '../../../../support/registers.js';
 
 const test = new TestMachine();

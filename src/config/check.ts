@@ -1,0 +1,174 @@
+/** Validates constraints that span several options. */
+
+import { humanBytes } from '../base/human-bytes.js';
+import { majorityOf } from '../base/majority.js';
+import { RUNTIME } from '../base/system/runtime.js';
+import { parseAddress } from '../rings/messages/peer-address.js';
+import { ConfigError } from './error.js';
+import type { Machine } from './machine/machine.js';
+import { memoryWhenFull, SHARD_MAX_BYTES, SHARD_MIN_BYTES } from './machine/shard-memory.js';
+import { NO_DATABASE } from './options/leaderless.js';
+import { type Config, type OptionName, propertyOf } from './options/table.js';
+import { parsePeers, problemWithPeers } from './peers.js';
+import { type Assignment, labelOf, locationPrefix } from './sources/assignment.js';
+import { formatMemory } from './text/memory-text.js';
+
+/** Throws a `ConfigError` if individually valid values conflict. Returns warnings for the conflicts it tolerates. */
+export function checkConstraints(
+  config: Config,
+  assignments: readonly Assignment[],
+  { memoryBytes }: Machine,
+): readonly string[] {
+  checkRuntime(config, assignments);
+  checkUsers(config, assignments);
+  checkCluster(config, assignments);
+  checkSockets(config, assignments);
+  checkLeaderless(config, assignments);
+  checkUpstash(config, assignments);
+  const { maxmemory, shards } = config;
+  const [least, most] = [shards * SHARD_MIN_BYTES, shards * SHARD_MAX_BYTES];
+  const given = `${sourceLabel('maxmemory', assignments)} ${formatMemory(maxmemory)}`;
+  const warnings = idleDatabaseRules(config, assignments);
+  if (maxmemory < least) {
+    const problem = `${given} is too little for ${count(shards)}: at least ${formatMemory(least)}${shards === 1 ? '' : ', or fewer shards'}`;
+    // Only a warning in a file: CONFIG SET accepts such a value, as in Redis, and CONFIG REWRITE saves it.
+    if (lastOf('maxmemory', assignments)?.origin.kind !== 'file') throw new ConfigError('INVALID_VALUE', problem);
+    warnings.push(problem);
+  }
+  if (maxmemory > most) {
+    throw new ConfigError(
+      'INVALID_VALUE',
+      `${given} is more than ${count(shards)} can hold: at most ${formatMemory(most)}, or more shards`,
+    );
+  }
+  // The defaults are sized to the machine, so warn only about explicit values.
+  const isChosen = ['maxmemory', 'shards', 'io-threads'].some(
+    (name) => lastOf(name as OptionName, assignments) !== undefined,
+  );
+  const whole = memoryWhenFull(config, config.ioThreads);
+  if (isChosen && whole > memoryBytes) {
+    warnings.push(
+      `maxmemory ${humanBytes(maxmemory)} with ${count(shards)}: the server takes about ${humanBytes(whole)} when it is full, ` +
+        `and there are ${humanBytes(memoryBytes)} of memory: lower ${config.ioThreads > 1 ? 'io-threads, ' : ''}maxmemory or shards`,
+    );
+  }
+  return warnings;
+}
+
+/** Only warnings, because CONFIG SET accepts these entries and CONFIG REWRITE saves them. */
+function idleDatabaseRules(config: Config, assignments: readonly Assignment[]): string[] {
+  return (['database-maxmemory', 'database-maxmemory-policy'] as const).flatMap((name) =>
+    Object.keys(config[propertyOf(name)]).flatMap((number) => {
+      const problem = `${sourceLabel(name, assignments)} has no effect on database ${number}`;
+      if (Number(number) >= config.databases) return [`${problem}: the last database is ${config.databases - 1}`];
+      return Number(number) === config.leaderlessDatabase ? [`${problem}: it is the leaderless database`] : [];
+    }),
+  );
+}
+
+/** Bun cannot begin TLS on a socket that it has already accepted. */
+function checkRuntime(config: Config, assignments: readonly Assignment[]): void {
+  if (RUNTIME !== 'Bun') return;
+  const name = (['tls-port', 'http-tls-port', 'memcached-tls-port', 'tls-cluster'] as const).find(
+    (one) => config[propertyOf(one)],
+  );
+  if (name === undefined) return;
+  throw new ConfigError(
+    'NOT_SUPPORTED',
+    `${sourceLabel(name, assignments)}: serving TLS needs Node.js or Deno, and this is Bun`,
+  );
+}
+
+function checkUsers({ user, aclfile }: Config, assignments: readonly Assignment[]): void {
+  const names = user.map(([name]) => name);
+  const twice = names.find((name, i) => names.indexOf(name) !== i);
+  if (twice !== undefined) {
+    throw new ConfigError(
+      'INVALID_VALUE',
+      `${sourceLabel('user', assignments)} ${twice}: Duplicate user found. A user can only be defined once in config files`,
+    );
+  }
+  if (names.length === 0 || aclfile === '') return;
+  throw new ConfigError(
+    'INVALID_VALUE',
+    `${sourceLabel('aclfile', assignments)} ${aclfile}: users are either in an ACL file or in the configuration, not in both`,
+  );
+}
+
+/** `unixsocket` with `port 0` means no TCP, but a cluster's nodes reach each other through their client ports. */
+function checkSockets({ unixsocket, port, tlsPort, clusterEnabled }: Config, assignments: readonly Assignment[]): void {
+  if (unixsocket === '' || port !== 0 || tlsPort !== 0 || !clusterEnabled) return;
+  throw new ConfigError(
+    'INVALID_VALUE',
+    `${sourceLabel('unixsocket', assignments)} ${unixsocket}: a node of a cluster needs a port or a tls-port as well`,
+  );
+}
+
+/** Rejects settings that would leave a node isolated or waiting forever. */
+function checkCluster(config: Config, assignments: readonly Assignment[]): void {
+  const { clusterEnabled, clusterJoin, nodeId } = config;
+  const peers = parsePeers(config.peers);
+  const refuse = (name: OptionName, problem: string) => {
+    throw new ConfigError('INVALID_VALUE', `${sourceLabel(name, assignments)} ${problem}`);
+  };
+  const stray = config.join.split(',').find((address) => address !== '' && parseAddress(address) === undefined);
+  if (stray !== undefined) refuse('join', `${config.join}: '${stray}' is no address: host:port`);
+  if (peers.length > 0 && config.join !== '') refuse('join', 'finds the peers itself: leave out peers');
+  if (peers.length > 0 && config.replicas !== 0)
+    refuse('replicas', "is for a new cluster; one with peers is partitioned by 'ringshard cluster spread'");
+  if (!clusterEnabled && peers.length > 0) refuse('peers', 'needs cluster-enabled yes');
+  if (!clusterEnabled && clusterJoin) refuse('cluster-join', 'needs cluster-enabled yes');
+  const problem = peers.length === 0 ? undefined : problemWithPeers(peers, nodeId);
+  if (problem !== undefined) refuse('peers', `${config.peers}: ${problem}`);
+  if (clusterJoin && peers.length < 2) refuse('cluster-join', 'yes: peers names no node of the cluster to join');
+  const { writeQuorum } = config;
+  if (!clusterEnabled && writeQuorum > 0) refuse('write-quorum', 'needs cluster-enabled yes');
+  // A single or joining node does not know how many voters there will be.
+  const voters = peers.length > 1 && !clusterJoin ? peers.length : config.replicas;
+  const most = majorityOf(voters);
+  if (voters !== 0 && writeQuorum > most) {
+    refuse('write-quorum', `${writeQuorum}: it is at most a majority, ${most} of ${voters} nodes`);
+  }
+}
+
+function checkLeaderless(config: Config, assignments: readonly Assignment[]): void {
+  const { leaderlessDatabase: database, leaderlessDirname, databases } = config;
+  if (database === NO_DATABASE) return;
+  const refuse = (problem: string) => {
+    throw new ConfigError(
+      'INVALID_VALUE',
+      `${sourceLabel('leaderless-database', assignments)} ${database}: ${problem}`,
+    );
+  };
+  if (database === 0) refuse('every connection begins in database 0, so choose another');
+  if (database >= databases) refuse(`the last database is ${databases - 1}`);
+  if (config.replicas !== 0 || config.join !== '')
+    refuse('a partitioned cluster (replicas, join) has no leaderless database; list the nodes in peers instead');
+  if (leaderlessDirname === config.appenddirname || leaderlessDirname === config.snapshotDirname)
+    refuse('leaderless-dirname must differ from appenddirname and snapshot-dirname');
+}
+
+function checkUpstash(config: Config, assignments: readonly Assignment[]): void {
+  const { upstashPort, upstashToken, upstashReadonlyToken } = config;
+  if (upstashPort === 0 || upstashToken !== upstashReadonlyToken) return;
+  throw new ConfigError(
+    'INVALID_VALUE',
+    upstashToken === ''
+      ? `${sourceLabel('upstash-port', assignments)} ${upstashPort}: needs an upstash-token`
+      : `${sourceLabel('upstash-readonly-token', assignments)} must differ from upstash-token`,
+  );
+}
+
+/** Names an option in a message the way it was last set: as a flag, a variable or a line of a file. */
+function sourceLabel(name: OptionName, assignments: readonly Assignment[]): string {
+  const last = lastOf(name, assignments);
+  return last === undefined ? name : locationPrefix(last.origin) + labelOf(last.name, last.origin);
+}
+
+function lastOf(name: OptionName, assignments: readonly Assignment[]): Assignment | undefined {
+  return assignments.findLast(({ option }) => option.name === name);
+}
+
+function count(shards: number): string {
+  return shards === 1 ? '1 shard' : `${shards} shards`;
+}

@@ -1,0 +1,36 @@
+/** Options for shards and request dispatch. */
+
+import { DATABASES_MAX, SHARDS_MAX } from '../../engine/layout/placement.js';
+import { automaticShards } from '../machine/shard-memory.js';
+import { clamped, INT_MAX, integer } from '../types/number.js';
+import { oneOf, text } from '../types/text.js';
+import { effective } from './option.js';
+
+export const SHARDING = {
+  shards: effective(integer(1, SHARDS_MAX), {
+    default: (machine, sizes): number => automaticShards(machine, SHARDS_MAX, sizes),
+    defaultText: 'cores / 4; more for much memory, fewer for little',
+    summary: 'worker threads, each of which owns a part of the keys',
+    unit: 'n',
+  }),
+  databases: effective(clamped(1, DATABASES_MAX, integer(1, INT_MAX)), {
+    default: 16,
+    summary: `databases that SELECT can choose from, at most ${DATABASES_MAX}`,
+    unit: 'n',
+  }),
+  dispatch: effective(oneOf('auto', 'direct', 'ring'), {
+    default: 'auto',
+    summary:
+      'where cheap commands run; direct: on the main thread if the shard is idle; ring: always on the shard; auto: adaptive',
+  }),
+  'hash-seed': effective(text(/^([0-9a-f]{32})?$/i, '32 hexadecimal digits', '<hex>'), {
+    default: '',
+    defaultText: 'random',
+    summary: 'seed of the key hash, for reproducible runs',
+  }),
+  'restart-limit': effective(integer(0, 1000), {
+    default: 10,
+    summary: 'maximum restarts of a crashed shard per minute before the server gives up',
+    unit: 'n',
+  }),
+};

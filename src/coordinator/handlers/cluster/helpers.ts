@@ -1,0 +1,60 @@
+/** Helpers shared by the cluster commands. */
+
+import { type CommandContext, type Handlers, wrapHandlers } from '../../../acceptor/clients/handler.js';
+import { SLOTS } from '../../../base/slots.js';
+import { Failure } from '../../../rings/messages/value.js';
+import { integerOf } from '../../request/arguments.js';
+import type { ClusterParts } from '../../topology/parts.js';
+import { type ClusterShard, loneShard } from '../../topology/view/shards.js';
+import type { Topology } from '../../topology/view/topology.js';
+
+const DISABLED = new Failure('ERR This instance has cluster support disabled');
+const NO_TOPOLOGY = new Failure('CLUSTERDOWN the node has not found out about the cluster yet');
+const BAD_SLOT = new Failure('ERR Invalid or out of range slot');
+
+type Guard = <Parts extends ClusterParts>(handlers: Handlers<Parts>) => Handlers<Parts>;
+
+/** Returns a wrapper of handlers that makes them return an error unless `isAllowed`. */
+function onlyIf(isAllowed: (context: CommandContext<ClusterParts>) => boolean): Guard {
+  return (handlers) =>
+    wrapHandlers(handlers, (handler) => (context) => (isAllowed(context) ? handler(context) : DISABLED));
+}
+
+/** Requires cluster mode. */
+export const inCluster: Guard = onlyIf(({ server }) => server.cluster.isEnabled);
+
+/** Requires cluster mode or a drop-in client, which sees a cluster of one node. */
+export const inAnyCluster: Guard = onlyIf(
+  ({ server, client }) => server.cluster.isEnabled || client.dropInFor !== undefined,
+);
+
+/** Returns the topology with the addresses that suit this client. Throws a Failure if it is not known yet. */
+export function topologyFor({ server, connection }: CommandContext<ClusterParts>): Topology {
+  const topology = server.cluster.topology(connection.socket);
+  if (topology === undefined) throw NO_TOPOLOGY;
+  return topology;
+}
+
+/** Like `topologyFor`, for all groups. */
+export function shardsFor({ server, connection, client }: CommandContext<ClusterParts>): ClusterShard[] {
+  if (client.dropInFor !== undefined) return [loneShard(client.dropInFor, server.cluster.ownId)];
+  const shards = server.cluster.shards(connection.socket);
+  if (shards === undefined) throw NO_TOPOLOGY;
+  return shards;
+}
+
+/** Parses an inclusive range. Throws a Failure if it is invalid. */
+export function slotRangeOf(start: string | undefined, end: string | undefined): [first: number, last: number] {
+  const [first, last] = [integerOf(start, BAD_SLOT, 0), integerOf(end, BAD_SLOT, 0)];
+  if (first >= SLOTS || last >= SLOTS) throw BAD_SLOT;
+  if (first > last) throw new Failure(`ERR start slot number ${first} is greater than end slot number ${last}`);
+  return [first, last];
+}
+
+/** Marks the client as cluster-aware, which allows redirecting it to another node. */
+export function markClusterAware({ server, client }: CommandContext<ClusterParts>): void {
+  // One request's CLUSTER SLOTS must not limit the others' KEYS and FLUSHALL to one group.
+  if (client.isShared) return;
+  client.isClusterAware = true;
+  server.redirects.apply(client);
+}

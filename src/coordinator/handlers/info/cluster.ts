@@ -1,0 +1,33 @@
+/** INFO cluster. */
+
+import type { Environment } from '../../../acceptor/environment.js';
+import { binsOf, liveGroups } from '../../partition/protocol/map.js';
+import type { ClusterParts } from '../../topology/parts.js';
+import type { Fields, Section } from './section.js';
+
+function groupFields({ groups: { map, state, guests }, config }: ClusterParts & Environment): Fields {
+  if (map === undefined || state === undefined) return {};
+  const lines = guests
+    .list()
+    .map(({ group, role, usedBytes }, i) => [
+      `cluster_guest${i}`,
+      `group=${group},role=${role},used_memory=${usedBytes}`,
+    ]);
+  return {
+    cluster_groups: liveGroups(map).length,
+    cluster_replicas: map.replicas,
+    cluster_group: state.id,
+    cluster_group_bins: binsOf(map, state.id).length,
+    cluster_group_maxmemory: config.memoryLimit,
+    cluster_redirect: config.current.clusterRedirect,
+    cluster_guests: lines.length,
+    ...Object.fromEntries(lines),
+  };
+}
+
+export const CLUSTER: Section<ClusterParts & Environment> = {
+  names: ['cluster'],
+  title: 'Cluster',
+  isDefault: true,
+  fields: (parts) => ({ cluster_enabled: parts.cluster.isEnabled ? 1 : 0, ...groupFields(parts) }),
+};

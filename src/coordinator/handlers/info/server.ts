@@ -1,0 +1,82 @@
+/** INFO server: versions, process, addresses and uptime. Omits fields that do not apply to a Node program. */
+
+import { machine, release, type } from 'node:os';
+import { resolve } from 'node:path';
+import type { Environment } from '../../../acceptor/environment.js';
+import type { Lifecycle } from '../../../acceptor/lifecycle.js';
+import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
+import { supportedLevel } from '../../../config/commands/levels.js';
+import { COMMIT, REDIS_VERSION, VERSION } from '../../../version.js';
+import type { AnnouncedRole } from '../../topology/announced-role.js';
+import type { Asker } from '../../topology/cluster.js';
+import type { ClusterParts } from '../../topology/parts.js';
+import type { Fields, Section } from './section.js';
+
+const DAY_SECONDS = 86400;
+/** Redis's LRU clock counts seconds in 24 bits. */
+const LRU_CLOCK_MASK = 2 ** 24 - 1;
+
+function fields(
+  {
+    config,
+    cluster,
+    gate,
+    runId,
+    since,
+    now,
+    toWallClock,
+    elapsed,
+    addresses,
+    tlsAddresses,
+    socketPath,
+    ioThreads,
+  }: Environment & Lifecycle & ClusterParts & SchedulingParts,
+  _asker?: Asker,
+  role?: AnnouncedRole,
+): Fields {
+  const time = now();
+  const uptime = Math.max(0, Math.floor((elapsed() - since) / 1000));
+  const listening = [
+    ...addresses().map((address) => ({ name: 'tcp', ...address })),
+    ...tlsAddresses().map((address) => ({ name: 'tls', ...address })),
+  ];
+  const listeners = listening.map(({ name, host, port }) => `name=${name},bind=${host},port=${port}`);
+  if (socketPath() !== undefined) listeners.push(`name=unix,bind=${socketPath()}`);
+  const { hz, port } = config.current;
+  return {
+    redis_version: REDIS_VERSION,
+    redis_git_sha1: COMMIT.replace('-dirty', ''),
+    redis_git_dirty: Number(COMMIT.endsWith('-dirty')),
+    redis_build_id: VERSION,
+    ringshard_version: VERSION,
+    feature_level: gate.level,
+    max_feature_level: supportedLevel(config.current),
+    node_version: process.versions.node,
+    redis_mode: role === 'sentinel' ? role : cluster.isEnabled ? 'cluster' : 'standalone',
+    os: `${type()} ${release()} ${machine()}`,
+    arch_bits: 64,
+    multiplexing_api: 'libuv',
+    process_id: process.pid,
+    process_supervised: 'no',
+    run_id: runId,
+    tcp_port: listening[0]?.port ?? port,
+    server_time_usec: toWallClock(time) * 1000,
+    uptime_in_seconds: uptime,
+    uptime_in_days: Math.floor(uptime / DAY_SECONDS),
+    hz,
+    configured_hz: hz,
+    lru_clock: Math.floor(time / 1000) & LRU_CLOCK_MASK,
+    executable: resolve(process.argv[1] ?? process.execPath),
+    config_file: config.file === undefined ? '' : resolve(config.file),
+    io_threads_active: ioThreads().length === 0 ? 0 : 1,
+    ...Object.fromEntries(ioThreads().map((clients, i) => [`io_thread_${i + 1}`, `clients=${clients}`])),
+    ...Object.fromEntries(listeners.map((text, i) => [`listener${i}`, text])),
+  };
+}
+
+export const SERVER: Section<Environment & Lifecycle & ClusterParts & SchedulingParts> = {
+  names: ['server'],
+  title: 'Server',
+  isDefault: true,
+  fields,
+};

@@ -1,0 +1,192 @@
+/**
+ * Runs engine commands that involve several shards and that the framer did not split. Requests that a handler sends
+ * without awaiting in between are adjacent in every shard's queue, which makes the command atomic for other clients.
+ */
+
+import {
+  type Answer,
+  type CommandContext,
+  type Handler,
+  type Handlers,
+  Pieces,
+} from '../../../acceptor/clients/handler.js';
+import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
+import type { Environment } from '../../../acceptor/environment.js';
+import { NO_MEMORY } from '../../../acceptor/internal/internal-requests.js';
+import type { InternalResult } from '../../../acceptor/internal/internal-result.js';
+import type { RequestParts } from '../../../acceptor/internal/parts.js';
+import type { PersistenceParts } from '../../../acceptor/persistence.js';
+import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
+import { firstKey } from '../../../config/commands/find-keys.js';
+import { shardOfCursor } from '../../../rings/messages/scan-cursor.js';
+import { Failure } from '../../../rings/messages/value.js';
+import { errorAmong, optionsOf, piecesOf } from '../../request/replies.js';
+import type { SearchParts } from '../../search/indexes.js';
+import type { ClusterParts } from '../../topology/parts.js';
+import { runCrossShard } from './cross-shard.js';
+import { Division } from './division.js';
+import { mergeArrays } from './merge-arrays.js';
+
+type Parts = Environment &
+  RequestParts &
+  SchedulingParts &
+  TrackingParts &
+  ClusterParts &
+  PersistenceParts &
+  SearchParts;
+
+/** Sends the command to every shard. `onWritten` is part of a write that has succeeded, so no snapshot comes between. */
+function askAll(context: CommandContext<Parts>, onWritten?: () => Promise<void>): Promise<InternalResult[]> {
+  const { server, command, args } = context;
+  const options = optionsOf(context);
+  const send = () =>
+    Promise.all(server.ports.map((port) => server.internal.call(port.shard, command.id, args, options)));
+  if (!command.flags.has('write')) {
+    const pause = server.ports.length === 1 ? undefined : server.dispatcher.log?.pause;
+    return pause === undefined ? send() : pause.during(send);
+  }
+  const write = async (): Promise<InternalResult[]> => {
+    const results = await server.locks.betweenWrites(send);
+    if (results.every(({ error }) => error === undefined)) await onWritten?.();
+    return results;
+  };
+  // It may have to wait on some shards only, and a snapshot must not start then.
+  return context.isLogged === true ? write() : server.longChanges.make(write);
+}
+
+/** Returns the reply common to all shards, or the first error. */
+async function allOk(context: CommandContext<Parts>): Promise<Answer> {
+  return okOf(await askAll(context));
+}
+
+/** FLUSHALL and FLUSHDB. As in Redis, tracking clients must drop their cached keys of all databases. */
+async function flush(context: CommandContext<Parts>): Promise<Answer> {
+  const { server, command } = context;
+  const dropsIndexes = command.name === 'flushall' || optionsOf(context).database === 0;
+  const results = await askAll(context, async () => {
+    server.tracking.invalidateAll();
+    if (dropsIndexes) await server.indexes.flush();
+  });
+  // With a log, the log entry already makes the flush durable.
+  if (command.name === 'flushall' && server.replication() === undefined) await server.saves.emptied();
+  return okOf(results);
+}
+
+function okOf(results: readonly InternalResult[]): Answer {
+  return errorAmong(results) ?? piecesOf(results[0] as InternalResult);
+}
+
+function sumOf(results: readonly InternalResult[]): Answer {
+  const integerOf = ({ payload }: InternalResult) => Number(payload.toString('latin1', 1, payload.length - 2));
+  return errorAmong(results) ?? results.reduce((total, result) => total + integerOf(result), 0);
+}
+
+async function dbsize(context: CommandContext<Parts>): Promise<Answer> {
+  return sumOf(await askAll(context));
+}
+
+/** Each shard returns its keys without an array header. */
+async function keys(context: CommandContext<Parts>): Promise<Answer> {
+  const results = await askAll(context);
+  const error = errorAmong(results);
+  if (error !== undefined) return error;
+  const count = results.reduce((total, result) => total + result.count, 0);
+  const header = Buffer.from(`*${count}\r\n`);
+  return new Pieces([header, ...results.flatMap((result) => piecesOf(result).pieces)]);
+}
+
+/** Picks a shard at random, weighted by key count, and asks it for a random key. */
+async function randomkey(context: CommandContext<Parts>): Promise<Answer> {
+  const { server } = context;
+  const { database } = optionsOf(context);
+  const counts = server.ports.map((port) => port.engine.exports.keysIn(database) >>> 0);
+  let at = Math.random() * counts.reduce((total, count) => total + count, 0);
+  const drawn = counts.findIndex((count) => {
+    at -= count;
+    return at < 0;
+  });
+  // All keys of that shard may have expired, so fall back to the others.
+  const order = server.ports.map((_, i) => (Math.max(drawn, 0) + i) % server.ports.length);
+  let result: InternalResult | undefined;
+  for (const shard of order) {
+    result = await server.internal.call(shard, context.command.id, [], optionsOf(context));
+    if (!isNull(result.payload)) break;
+  }
+  return piecesOf(result as InternalResult);
+}
+
+function isNull(payload: Buffer): boolean {
+  return payload[0] === 0x5f || payload.toString('latin1', 0, 3) === '$-1';
+}
+
+/** DEL, UNLINK, EXISTS, TOUCH, MSET and MGET with too many keys for the framer to split. Divides them by shard. */
+async function byShard(context: CommandContext<Parts>): Promise<Answer> {
+  const { server, command } = context;
+  const { engine } = server.acceptor;
+  const frame = context.frame ?? server.internal.writeFrame(command.id, context.args);
+  if (frame === 0) return new Failure(NO_MEMORY);
+  const division = await server.slices.run(Division.of(engine, frame, server.ports.length), context);
+  try {
+    return division === undefined ? new Failure(NO_MEMORY) : await runDivided(context, division);
+  } finally {
+    division?.end();
+    if (context.frame === undefined) engine.exports.giveRoom(frame);
+  }
+}
+
+async function runDivided(context: CommandContext<Parts>, { shares, keyShards }: Division): Promise<Answer> {
+  const { server, command, isLogged } = context;
+  const { split } = command.spec;
+  const options = optionsOf(context);
+  const run = () => server.internal.callTogether(shares, command.id, options);
+  // The command takes effect at one instant, but the shards process its keys gradually.
+  const results = await (split !== 'array' && isLogged !== true ? server.longChanges.make(run) : run());
+  if (split === 'ok') return okOf(results);
+  if (split === 'sum') return sumOf(results);
+  const ofShards: InternalResult[] = [];
+  for (const [i, { shard }] of shares.entries()) ofShards[shard] = results[i] as InternalResult;
+  return (
+    errorAmong(results) ?? server.slices.run(mergeArrays(ofShards, keyShards, server.internal.longText()), context)
+  );
+}
+
+/** In a partitioned cluster, the framer leaves SCAN to the acceptor. The shard refuses an invalid cursor. */
+async function scan(context: CommandContext<Parts>): Promise<Answer> {
+  const { server, command, args, words } = context;
+  const named = /^\d{1,20}$/.test(words[0] as string) ? shardOfCursor(BigInt(words[0] as string)) : 0;
+  const shard = named < server.ports.length ? named : 0;
+  const error = context.isLogged === true ? undefined : await server.dispatcher.longLocks.admit(shard);
+  if (error !== undefined) return new Failure(error);
+  return piecesOf(await server.internal.call(shard, command.id, args, optionsOf(context)));
+}
+
+const SPREAD: Handlers<Parts> = {
+  dbsize,
+  flushall: flush,
+  flushdb: flush,
+  swapdb: allOk,
+  'cache.invalidate': allOk,
+  'cache.stale': allOk,
+  keys,
+  randomkey,
+  scan,
+};
+
+/** Runs any engine command on the shards that it involves. */
+export const spread: Handler<Parts> = (context) => {
+  const { server, command } = context;
+  if (command.isCrossShard) return runCrossShard(context);
+  if (command.spec.split !== undefined) return byShard(context);
+  const handler = SPREAD[command.name];
+  if (handler !== undefined) return handler(context);
+  const { args } = context;
+  const key = firstKey(command, args);
+  if (key === undefined && command.place !== 'anywhere') {
+    return new Failure(`ERR ${command.name} can't be run on several shards`);
+  }
+  const shard = key === undefined ? 0 : server.internal.shardOf(key);
+  const send = () => server.internal.call(shard, command.id, args, optionsOf(context)).then(piecesOf);
+  const { longLocks } = server.dispatcher;
+  if (context.isLogged === true || !longLocks.shards.has(shard)) return send();
+  return longLocks.admit(shard).then<Answer>((error) => (error === undefined ? send() : new Failure(error)));
+};

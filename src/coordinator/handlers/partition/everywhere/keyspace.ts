@@ -1,0 +1,114 @@
+/**
+ * Commands on whole databases in a partitioned cluster. Clients that know the cluster ask each node themselves, so they
+ * get its answer for the groups that it leads. All others get that of the whole cluster (partition/everywhere).
+ */
+
+import type { Answer, CommandContext } from '../../../../acceptor/clients/handler.js';
+import type { Environment } from '../../../../acceptor/environment.js';
+import type { RequestParts } from '../../../../acceptor/internal/parts.js';
+import type { SchedulingParts } from '../../../../acceptor/scheduling/parts.js';
+import type { Steps } from '../../../../acceptor/scheduling/slices.js';
+import { BINS } from '../../../../engine/layout/bins.js';
+import { INVALIDATED_MAX } from '../../../../engine/layout/tags.js';
+import { Failure, OK } from '../../../../rings/messages/value.js';
+import { FIRST_CURSOR } from '../../../partition/everywhere/cursor.js';
+import {
+  countKeys,
+  cover,
+  flushKeys,
+  isIn,
+  listKeys,
+  randomKey,
+  type Scope,
+  type Share,
+} from '../../../partition/everywhere/keyspace.js';
+import { scanPage } from '../../../partition/everywhere/scan.js';
+import { binsOfDatabase, type Claim } from '../../../partition/protocol/map.js';
+import { limitOptions } from '../../../request/arguments.js';
+import { LongArray } from '../../../request/long-reply.js';
+import type { ClusterParts } from '../../../topology/parts.js';
+import { speaksToAll, waiting } from './helpers.js';
+
+type Parts = Environment & ClusterParts & RequestParts & SchedulingParts;
+type Context = CommandContext<Parts>;
+type Run = (context: Context, scope: Scope) => Promise<Answer>;
+
+const CURSOR_END = 2n ** 64n;
+const ALL_BINS = Array.from({ length: BINS }, (_, bin) => bin);
+
+function* keysOf(context: Context, database: number, shares: readonly Share[]): Steps<Answer> {
+  const keys = new LongArray(context);
+  for (const { part, bins } of shares) {
+    for (const key of part.reply as Buffer[]) {
+      if (isIn(bins, database, key)) keys.add(key);
+      yield;
+    }
+  }
+  return keys.end();
+}
+
+async function keys(context: Context, scope: Scope): Promise<Answer> {
+  const { everywhere, slices } = context.server;
+  return slices.run(keysOf(context, scope.database, await listKeys(everywhere, scope, context.args[0] as Uint8Array)));
+}
+
+function cursorOf({ words: [word = ''] }: Context): bigint | undefined {
+  return /^\d{1,20}$/.test(word) && BigInt(word) < CURSOR_END ? BigInt(word) : undefined;
+}
+
+async function scan(context: Context, scope: Scope): Promise<Answer> {
+  const cursor = cursorOf(context);
+  if (cursor === undefined) return new Failure('ERR invalid cursor');
+  const [next, found] = await scanPage(context.server.everywhere, scope, cursor, context.args.slice(1));
+  return [String(next), found];
+}
+
+async function flush({ server, command, args }: Context, scope: Scope): Promise<Answer> {
+  await flushKeys(server.everywhere, scope, [command.name, ...args]);
+  return OK;
+}
+
+async function invalidate({ server, command, args }: Context, scope: Scope): Promise<Answer> {
+  await cover(server.everywhere, scope, [command.name, ...args.slice(0, INVALIDATED_MAX + 1)]);
+  return OK;
+}
+
+const COMMANDS: Readonly<Record<string, Run>> = {
+  dbsize: ({ server }, scope) => countKeys(server.everywhere, scope),
+  randomkey: ({ server }, scope) => randomKey(server.everywhere, scope, Math.random()),
+  keys,
+  scan,
+  flushdb: flush,
+  flushall: flush,
+  'cache.invalidate': invalidate,
+  'cache.stale': invalidate,
+};
+
+/** The commands that GROUP PART runs. */
+export function concernsAllKeys(name: string): boolean {
+  return Object.hasOwn(COMMANDS, name);
+}
+
+/** Undefined unless the command concerns other groups than this node's own. */
+export function scopeOf(context: Context): Scope | undefined {
+  const { server, client, connection, command } = context;
+  const { groups } = server;
+  if (!groups.isPartitioned || !concernsAllKeys(command.name) || client.isLink) return undefined;
+  const database = server.acceptor.records.database(connection);
+  const bins = command.name === 'flushall' ? ALL_BINS : binsOfDatabase(database);
+  // No cluster client knows that it would have to send an invalidation to every node.
+  if (speaksToAll(context) || command.group === 'cache') return { database, bins };
+  const ownerOf = (bin: number): string => (server.everywhere.map.claims[bin] as Claim).owner;
+  const { ledByGuests } = groups;
+  if (bins.some((bin) => ledByGuests.includes(ownerOf(bin)))) {
+    const led = server.cluster.isFollower ? ledByGuests : [...ledByGuests, groups.state?.id];
+    return { database, bins: bins.filter((bin) => led.includes(ownerOf(bin))) };
+  }
+  // A pool may go on with a scan on another connection, which has once asked for the slots.
+  return command.name === 'scan' && (cursorOf(context) ?? 0n) >= FIRST_CURSOR ? { database, bins } : undefined;
+}
+
+export function runOnGroups(context: Context, scope: Scope): Promise<Answer> {
+  if (context.command.group !== 'cache') limitOptions(context.args);
+  return waiting(context, (COMMANDS[context.command.name] as Run)(context, scope));
+}

@@ -1,0 +1,83 @@
+/** The GROUP command. Its handlers report a problem by throwing. */
+
+import {
+  type Answer,
+  type CommandContext,
+  type Handler,
+  type Handlers,
+  wrapHandlers,
+} from '../../../acceptor/clients/handler.js';
+import type { ClientParts } from '../../../acceptor/clients/parts.js';
+import type { Environment } from '../../../acceptor/environment.js';
+import type { PubSubParts } from '../../../acceptor/pubsub/parts.js';
+import { Failure, OK, Verbatim } from '../../../rings/messages/value.js';
+import type { LeaderlessParts } from '../../leaderless/leaderless.js';
+import { parseJoinRequest } from '../../partition/membership/join-protocol.js';
+import { parseGroupId } from '../../partition/protocol/parse.js';
+import { SYNTAX_ERROR } from '../../request/arguments.js';
+import type { ClusterParts } from '../../topology/parts.js';
+import { inCluster } from '../cluster/helpers.js';
+import { KEY_HANDLERS } from '../compare-and-set/for-other-groups.js';
+import { GROUP_SEARCH_HANDLERS } from '../search/groups.js';
+import type { ShardParts } from '../search/shards.js';
+import { waiting } from './everywhere/helpers.js';
+import { EVERYWHERE_HANDLERS } from './everywhere/parts-of-groups.js';
+import { LINK_HANDLERS } from './link.js';
+import { MAP_HANDLERS } from './map.js';
+import { MOVE_HANDLERS } from './moves.js';
+
+type Context = CommandContext<ClusterParts>;
+
+/** The one of `flags` that follows the first argument, if any. Throws if anything else does. */
+function flagOf<Flag extends string>([, ...rest]: readonly string[], ...flags: Flag[]): Flag | undefined {
+  const flag = flags.find((one) => one === rest[0]?.toUpperCase());
+  if (rest.length > (flag === undefined ? 0 : 1)) throw SYNTAX_ERROR;
+  return flag;
+}
+
+async function join({ server, words }: Context): Promise<Answer> {
+  return new Verbatim(JSON.stringify(await server.groups.membership.join(parseJoinRequest(words[0] as string))));
+}
+
+async function drain({ server, words }: Context): Promise<Answer> {
+  await server.groups.membership.drain(words[0] as string, flagOf(words, 'UNDO', 'REPLACE'));
+  return OK;
+}
+
+async function forget({ server, words }: Context): Promise<Answer> {
+  await server.groups.membership.forget(parseGroupId(words[0] as string), flagOf(words, 'HERE', 'CHECK'));
+  return OK;
+}
+
+/** GROUP JOIN, DRAIN and FORGET. */
+const MEMBER_HANDLERS: Handlers<ClusterParts> = {
+  'group|drain': drain,
+  'group|forget': forget,
+  'group|join': join,
+};
+
+type Parts = Environment & ShardParts & ClientParts & PubSubParts & LeaderlessParts;
+
+function reporting(handlers: Handlers<Parts>): Handlers<Parts> {
+  return wrapHandlers(handlers, (handler) => (context) => waiting(context, answerOrFailure(handler, context)));
+}
+
+async function answerOrFailure(handler: Handler<Parts>, context: CommandContext<Parts>): Promise<Answer> {
+  try {
+    return await handler(context);
+  } catch (error) {
+    return error instanceof Failure ? error : new Failure(`ERR ${(error as Error).message}`);
+  }
+}
+
+export const GROUP_HANDLERS = inCluster(
+  reporting({
+    ...KEY_HANDLERS,
+    ...LINK_HANDLERS,
+    ...MAP_HANDLERS,
+    ...MEMBER_HANDLERS,
+    ...MOVE_HANDLERS,
+    ...EVERYWHERE_HANDLERS,
+    ...GROUP_SEARCH_HANDLERS,
+  }),
+);

@@ -1,0 +1,69 @@
+/** GROUP ENTER group, and GROUP LINK cluster [protocol database hops [user rule...]]: the receiving end of links. */
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../../acceptor/clients/handler.js';
+import type { ClientParts } from '../../../acceptor/clients/parts.js';
+import { nameOf } from '../../../acceptor/clients/tracking/tracking.js';
+import type { Environment } from '../../../acceptor/environment.js';
+import type { RequestParts } from '../../../acceptor/internal/parts.js';
+import { LOADING } from '../../../acceptor/scheduling/gate.js';
+import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
+import { PROTOCOL_MEMCACHED, PROTOCOL_MEMCACHED_BINARY, PROTOCOL_RESP2 } from '../../../engine/layout/batch.js';
+import { CONN_MEMCACHED, CONN_RESTRICTED } from '../../../engine/layout/connection.js';
+import { Failure, OK } from '../../../rings/messages/value.js';
+import { parseCount, parseGroupId } from '../../partition/protocol/parse.js';
+import { HOPS_MAX } from '../../partition/routing/routing.js';
+import { whyLoading } from '../../topology/document.js';
+import type { ClusterParts } from '../../topology/parts.js';
+
+type Parts = Environment & RequestParts & SchedulingParts & ClientParts & ClusterParts;
+type Context = CommandContext<Parts>;
+
+async function link(context: Context): Promise<Answer> {
+  const { server, client, words } = context;
+  const own = server.groups.map?.cluster;
+  if (words[0] !== '' && own === undefined && server.gate.isLoading) throw new Failure(whyLoading(server));
+  if (words[0] !== '' && words[0] !== own)
+    throw new Error(own === undefined ? 'this node is in no partitioned cluster' : 'this node is in another cluster');
+  if (words.length > 1) await beginRelay(context);
+  client.isLink = true;
+  server.redirects.apply(client);
+  return OK;
+}
+
+/** From now on the connection has the requests of another node's clients, in their protocol. */
+async function beginRelay({ server, connection, words, args, isQueued }: Context): Promise<void> {
+  const { acceptor, access, config, gate, slices } = server;
+  const [protocol = 0, database = 0, hops = 0] = words.slice(1, 4).map(parseCount);
+  const isKnown = protocol >= PROTOCOL_RESP2 && protocol <= PROTOCOL_MEMCACHED_BINARY;
+  if (!isKnown || hops < 1 || hops > HOPS_MAX || isQueued) throw new Error('syntax error');
+  if (database >= config.current.databases || database === config.current.leaderlessDatabase)
+    throw new Error('DB index is out of range');
+  if (gate.isLoading) throw new Failure(LOADING);
+  const [name, ...rules] = args.slice(4).map(nameOf);
+  if (name !== undefined) {
+    const user = await slices.run(access.users.draft(name, ['reset', 'on', ...rules]));
+    if (typeof user === 'string') throw new Error(user);
+    // This user exists only here, so it gets no block of rights: the acceptor checks each request.
+    connection.user = user;
+    acceptor.records.setFlag(connection, CONN_RESTRICTED, true);
+    acceptor.records.setRights(connection, 0);
+  }
+  connection.hops = hops;
+  connection.isMemcached = protocol >= PROTOCOL_MEMCACHED;
+  acceptor.records.setFlag(connection, CONN_MEMCACHED, connection.isMemcached);
+  acceptor.records.setProtocol(connection, protocol);
+  acceptor.records.setDatabase(connection, database);
+}
+
+async function enter({ server: { groups }, connection, words, isQueued }: Context): Promise<Answer> {
+  const group = parseGroupId(words[0] as string);
+  if (group === groups.state?.id) return OK;
+  // The replies to earlier requests leave first.
+  await nextTurn();
+  if (isQueued || connection.isBusy || connection.closed || connection.socket.inProcess)
+    throw new Error('GROUP ENTER needs a network connection, and no other request until its reply');
+  if (groups.guests.admit(group, connection)) return NO_REPLY;
+  return new Failure(`NOGUEST this node has no guest of group ${group}`);
+}
+
+export const LINK_HANDLERS: Handlers<Parts> = { 'group|enter': enter, 'group|link': link };

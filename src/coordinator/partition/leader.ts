@@ -1,0 +1,102 @@
+/** What a group's leader does besides moves: it keeps the group's log up to date with the map, and reports its load. */
+
+import type { Environment } from '../../acceptor/environment.js';
+import { GUESTS_LEVEL } from '../../config/commands/levels.js';
+import type { ConsensusStatus } from '../../rings/messages/consensus.js';
+import type { BinSizes } from './bin-data.js';
+import { MemberWatch } from './member-watch.js';
+import { type Change, ownGroup } from './protocol/changes.js';
+import { binsOf, type ClusterMap, type GroupNode, mergeMaps } from './protocol/map.js';
+import type { Mover } from './protocol/mover.js';
+import type { BinLoad, GroupReport } from './protocol/report.js';
+import type { GroupState } from './protocol/state.js';
+import type { GroupReplica, ReplicaParts } from './replica.js';
+
+/** The time constant of the smoothed request rates. */
+const SMOOTHING_MS = 5000;
+
+/** Turns a node's counters into the load of each bin. */
+class LoadMeter {
+  #sizes: BinSizes = { keys: [], bytes: [], requests: [] };
+  #rates: readonly number[] = [];
+  #at: number | undefined;
+
+  note(sizes: BinSizes, at: number): void {
+    const ms = at - (this.#at ?? at);
+    const weight = 1 - Math.exp(-ms / SMOOTHING_MS);
+    this.#rates = sizes.requests.map((requests, bin) => {
+      const rate = ms > 0 ? (1000 * Math.max(0, requests - (this.#sizes.requests[bin] ?? 0))) / ms : 0;
+      const before = this.#rates[bin] ?? 0;
+      return before + weight * (rate - before);
+    });
+    this.#sizes = sizes;
+    this.#at = at;
+  }
+
+  get hasMeasured(): boolean {
+    return this.#at !== undefined;
+  }
+
+  loadOf(bin: number): BinLoad {
+    const { keys, bytes } = this.#sizes;
+    return { bin, keys: keys[bin] ?? 0, bytes: bytes[bin] ?? 0, requests: Math.round(this.#rates[bin] ?? 0) };
+  }
+}
+
+export class Leader {
+  readonly meter = new LoadMeter();
+  readonly members = new MemberWatch();
+  readonly #parts: Environment & ReplicaParts;
+  readonly #replica: GroupReplica;
+  #isProposing = false;
+
+  constructor(parts: Environment & ReplicaParts, replica: GroupReplica) {
+    this.#parts = parts;
+    this.#replica = replica;
+  }
+
+  async measure(): Promise<void> {
+    const { data, elapsed } = this.#parts;
+    this.meter.note(await data.sizes(), elapsed());
+  }
+
+  review(state: GroupState, status: ConsensusStatus): void {
+    const change = this.#isProposing ? undefined : this.#nextChange(state, status);
+    if (change === undefined) return;
+    this.#isProposing = true;
+    void Promise.allSettled([this.#replica.propose(change)]).then(() => {
+      this.#isProposing = false;
+    });
+  }
+
+  #nextChange(state: GroupState, { id: leader, peers }: ConsensusStatus): Change | undefined {
+    const known = ownGroup(state);
+    const nodes = peers.map(({ id: name, peerAddress, clientAddress, isVoter }): GroupNode => {
+      // A member that this leader has never met keeps its last address.
+      const last = known.nodes.find((node) => node.name === name)?.address;
+      const isKnown = clientAddress.port !== 0 || clientAddress.tlsPort !== 0;
+      return { name, peerAddress, address: isKnown ? clientAddress : (last ?? clientAddress), isVoter };
+    });
+    if (leader !== known.leader || JSON.stringify(nodes) !== JSON.stringify(known.nodes))
+      return { type: 'describe', nodes, leader };
+    const map = this.#replica.map as ClusterMap;
+    return mergeMaps(state.map, map) === state.map ? undefined : { type: 'learn', map };
+  }
+
+  report(state: GroupState, status: ConsensusStatus, mover: Mover): GroupReport {
+    const { config, elapsed } = this.#parts;
+    return {
+      group: state.id,
+      leader: status.id,
+      exports: state.exports,
+      isExporting: state.outgoing !== undefined,
+      isImporting: state.incoming !== undefined,
+      maxBytes: config.current.maxmemory,
+      knowsGuests: status.level >= GUESTS_LEVEL,
+      commit: status.commitIndex,
+      bins: this.meter.hasMeasured ? binsOf(state.map, state.id).map((bin) => this.meter.loadOf(bin)) : [],
+      nodes: this.members.reports(status, elapsed()),
+      moves: mover.reports.filter(({ from }) => from === state.id),
+    };
+  }
+}

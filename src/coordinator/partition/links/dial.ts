@@ -1,0 +1,120 @@
+/** Opens a connection to another node's client port and logs in. */
+import { once } from 'node:events';
+import { connect, type OnReadOpts, type Socket } from 'node:net';
+import { ReplyError, ReplyParser } from '../../../acceptor/clients/in-process/reply-parser.js';
+import { RequestWriter, type Word } from '../../../acceptor/clients/in-process/request-writer.js';
+import { readNodeTls } from '../../../acceptor/tls/settings.js';
+import { HAS_ONREAD } from '../../../base/system/runtime.js';
+import type { Config } from '../../../config/index.js';
+import { bytesOfText } from '../../../config/text/byte-text.js';
+import type { HostPort } from '../../../rings/messages/client-address.js';
+
+/** A node's client port, and the group of the guest that is wanted there, if one is. */
+export interface LinkAddress extends HostPort {
+  readonly guest?: string | undefined;
+}
+
+const HANDSHAKE_MS = 2000;
+const KEEP_ALIVE_MS = 5000;
+const READ_BYTES = 64 * 1024;
+/** For all sockets that lend their data. A new buffer for each read causes full garbage collections under load. */
+let readBuffer: Buffer | undefined;
+
+export class NoAnswer extends Error {
+  /** The connection was accepted, so a process has the port. */
+  readonly isConnected: boolean;
+
+  constructor(isConnected: boolean) {
+    super('no answer');
+    this.isConnected = isConnected;
+  }
+}
+
+/**
+ * Resolves once the other node has accepted the login. `cluster` is the id that it must have, or '' for any.
+ * `settings` are further arguments of GROUP LINK. The caller listens for data and errors at once.
+ * With `lendsData`, the bytes of a `data` event are valid only during the event.
+ */
+export async function dial(
+  config: Config,
+  { host, port, guest }: LinkAddress,
+  cluster: string,
+  settings: readonly Word[],
+  lendsData = false,
+): Promise<Socket> {
+  const target = {
+    host,
+    port,
+    ...(lendsData && HAS_ONREAD && { onread: lentReads((bytes) => socket.emit('data', bytes)) }),
+  };
+  const socket: Socket = config.tlsCluster ? await connectSecurely(config, target) : connect(target);
+  const timer = setTimeout(() => socket.destroy(new NoAnswer(!socket.connecting)), HANDSHAKE_MS);
+  socket.on('error', () => {});
+  try {
+    await once(socket, config.tlsCluster ? 'secureConnect' : 'connect');
+    socket.setNoDelay(true).setKeepAlive(true, KEEP_ALIVE_MS);
+    const [login, link] = [loginOf(config), ['GROUP', 'LINK', cluster, ...settings]];
+    if (guest !== undefined) await greet(socket, [...login, ['GROUP', 'ENTER', guest]]);
+    await greet(socket, guest === undefined ? [...login, link] : [link]);
+    return socket;
+  } catch (error) {
+    socket.destroy();
+    throw error;
+  } finally {
+    clearTimeout(timer);
+  }
+}
+
+/** Whether `dial` has failed because of the two nodes' options, so that another attempt would fail too. */
+export function isRefusal({ message }: Error): boolean {
+  return /^(DENIED|NOAUTH|WRONGPASS|NOPERM|ERR(?! max number)) /.test(message);
+}
+
+function lentReads(onData: (bytes: Buffer) => void): OnReadOpts {
+  readBuffer ??= Buffer.allocUnsafeSlow(READ_BYTES);
+  const buffer = readBuffer;
+  const callback = (length: number): boolean => {
+    onData(buffer.subarray(0, length));
+    return true;
+  };
+  return { buffer, callback };
+}
+
+/** As between peers, the certificate must be from the configured CA, and its names are not checked. */
+async function connectSecurely(config: Config, target: HostPort): Promise<Socket> {
+  const tls = await import('node:tls');
+  return tls.connect({ ...readNodeTls(config), ...target, checkServerIdentity: () => undefined });
+}
+
+function loginOf({ masteruser, masterauth, requirepass }: Config): Word[][] {
+  const password = masterauth || requirepass;
+  return password === '' ? [] : [['AUTH', bytesOfText(masteruser || 'default'), bytesOfText(password)]];
+}
+
+function greet(socket: Socket, requests: readonly (readonly Word[])[]): Promise<void> {
+  return new Promise((resolve, reject) => {
+    let left = requests.length;
+    const closed = (): void => reject(socket.errored ?? new Error('the connection was closed'));
+    const parser = new ReplyParser({
+      wantsBytes: () => false,
+      push: () => {},
+      reply: (reply) => {
+        if (reply instanceof ReplyError) reject(new Error(reply.message));
+        if (--left !== 0) return;
+        socket.off('data', feed).off('close', closed);
+        resolve();
+      },
+    });
+    const feed = (bytes: Buffer): void => {
+      try {
+        parser.feed(bytes);
+      } catch {
+        reject(new Error('it does not speak the Redis protocol'));
+      }
+    };
+    socket.on('data', feed).on('close', closed);
+    const writer = new RequestWriter((bytes) => socket.write(bytes));
+    for (const words of requests) writer.add(words);
+    writer.flush();
+  });
+}

@@ -1,0 +1,148 @@
+/** The framer's table of routes (engine/layout/routes.ts), and where the keys of a request are. */
+
+import { type AcceptorRequest, ARGS_AT_ONCE } from '../../../acceptor/turn/acceptor-requests.js';
+import { slotOf } from '../../../base/slots.js';
+import { eachKey } from '../../../config/commands/find-keys.js';
+import { runsScript } from '../../../config/commands/queueing.js';
+import type { Command } from '../../../config/commands/table.js';
+import { FRAME_ARGC } from '../../../engine/layout/batch.js';
+import { ROUTE_ELSEWHERE, ROUTE_HERE } from '../../../engine/layout/bins.js';
+import {
+  PLACE_AWAY,
+  PLACE_CROSS,
+  PLACE_KEYED,
+  PLACE_REACHING,
+  PLACE_ROUTE_SHIFT,
+  PLACE_SCATTERED,
+  PLACE_SLOT,
+  ROUTES_BINS,
+  ROUTES_DIVIDED,
+  ROUTES_NEAR,
+  ROUTES_RECORDS,
+  ROUTES_SIZE,
+} from '../../../engine/layout/routes.js';
+import type { Engine } from '../../../shards/wasm/engine.js';
+import { binOf, type ClusterMap, type GroupId, soleOwnerOf } from '../protocol/map.js';
+import type { GroupState } from '../protocol/state.js';
+
+export type Request = Pick<AcceptorRequest, 'args' | 'frame'>;
+
+const MAY_REACH: readonly string[] = ['move', 'copy', 'sort', 'sort_ro'];
+
+export const routeOf = (place: number): number => place >>> PLACE_ROUTE_SHIFT;
+
+/** Whether a command is routed by its keys. Shard channels have slots too, but belong to no group. */
+export const hasKeys = ({ keys }: Command): boolean => keys.length !== 0 && keys[0]?.access !== 'not_key';
+
+export class RouteTable {
+  readonly #engine: Engine;
+  /** The block in the acceptor's memory; 0 until the cluster is partitioned. */
+  address = 0;
+  /** Some keys are not served here, or are about to leave. */
+  isDivided = false;
+  /** The keys are in several groups, or are about to be. Otherwise requests may mix them freely. */
+  hasSlotRules = false;
+  #routes = Buffer.alloc(0);
+  /** The group that each route number stands for. */
+  #owners: GroupId[] = [];
+
+  constructor(engine: Engine) {
+    this.#engine = engine;
+  }
+
+  /** Returns false if no route has changed. `near` are the groups that this node's guests lead. */
+  update({ id: own, outgoing }: GroupState, map: ClusterMap, routes: Uint8Array, near: readonly GroupId[]): boolean {
+    const { exports } = this.#engine;
+    this.address ||= exports.takeRoom(ROUTES_SIZE) >>> 0;
+    if (this.address === 0) throw new Error('no memory for the routes');
+    const owners = [own, own, ...new Set(map.claims.map(({ owner }) => owner))];
+    const numbered = Buffer.from(
+      map.claims.map(({ owner }, bin) =>
+        routes[bin] === ROUTE_ELSEWHERE ? owners.indexOf(owner, ROUTE_ELSEWHERE) : (routes[bin] as number),
+      ),
+    );
+    const hasSlotRules = outgoing !== undefined || soleOwnerOf(map) === undefined;
+    const hasChanged =
+      !numbered.equals(this.#routes) || owners.join() !== this.#owners.join() || hasSlotRules !== this.hasSlotRules;
+    this.#routes = numbered;
+    this.#owners = owners;
+    this.hasSlotRules = hasSlotRules;
+    this.isDivided = hasSlotRules || numbered.some((route) => route !== ROUTE_HERE);
+    this.#engine.bytes.set(numbered, this.address + ROUTES_BINS);
+    this.#engine.bytes[this.address + ROUTES_DIVIDED] = Number(this.isDivided);
+    this.#markNear(near.map((group) => owners.indexOf(group)));
+    exports.setRoutes(this.address);
+    return hasChanged;
+  }
+
+  #markNear(routes: readonly number[]): void {
+    const bits = this.#engine.bytes.subarray(this.address + ROUTES_NEAR, this.address + ROUTES_RECORDS).fill(0);
+    for (const route of routes) bits[route >> 3] = (bits[route >> 3] as number) | (1 << (route & 7));
+  }
+
+  /** For a node that is no longer in a partitioned cluster. */
+  clear(): void {
+    this.isDivided = false;
+    this.hasSlotRules = false;
+    this.#engine.exports.setRoutes(0);
+  }
+
+  ownerOf(route: number): GroupId {
+    return this.#owners[route] as GroupId;
+  }
+
+  /** ROUTE_HERE, ROUTE_WAIT, or a higher number that stands for another group until the next update. */
+  routeOfSlot(database: number, slot: number): number {
+    return this.isDivided ? (this.#routes[binOf(database, slot)] as number) : ROUTE_HERE;
+  }
+
+  routeOfKey(database: number, key: Uint8Array): number {
+    return this.routeOfSlot(database, database === 0 ? slotOf(key) : 0);
+  }
+
+  /** Whether a request is so long that it must be decoded in slices, and may have to be sent on. */
+  isLongAndAway({ frame }: Request, database: number): boolean {
+    const { unsigned, exports } = this.#engine;
+    if (frame === undefined || (unsigned[(frame + FRAME_ARGC) >>> 2] as number) <= ARGS_AT_ONCE) return false;
+    return (exports.locateFrame(frame, database) & PLACE_AWAY) !== 0;
+  }
+
+  /** Whether a place has several slots, and that is not allowed. */
+  isCross(place: number): boolean {
+    return this.hasSlotRules && (place & PLACE_CROSS) !== 0;
+  }
+
+  /** PLACE_..., as from `locateFrame` in engine/wire/owners.ts. */
+  locate(command: Command, request: Request, database: number): number {
+    if (!this.isDivided || !hasKeys(command)) return 0;
+    const { frame } = request;
+    const place =
+      frame === undefined
+        ? this.#locateArguments(command, request, database)
+        : this.#engine.exports.locateFrame(frame, database);
+    // While one group has all keys, a script need not declare them.
+    return place === 0 && !this.hasSlotRules && runsScript(command) ? this.#placeOf(database, 0) : place;
+  }
+
+  #placeOf(database: number, slot: number): number {
+    const route = this.routeOfSlot(database, slot);
+    return slot | PLACE_KEYED | (route << PLACE_ROUTE_SHIFT) | (route === ROUTE_HERE ? 0 : PLACE_AWAY);
+  }
+
+  #locateArguments(command: Command, { args }: Request, database: number): number {
+    let place = 0;
+    for (const { key } of eachKey(command, args)) {
+      place = joinPlaces(place, this.#placeOf(database, database === 0 ? slotOf(key) : 0));
+      if ((place & PLACE_SCATTERED) !== 0) break;
+    }
+    return MAY_REACH.includes(command.name) ? place | PLACE_REACHING : place;
+  }
+}
+
+/** The place of the keys of both. */
+export function joinPlaces(first: number, second: number): number {
+  if (first === 0 || second === 0) return first | second;
+  const flags = second & (PLACE_CROSS | PLACE_AWAY | PLACE_SCATTERED | PLACE_REACHING);
+  const isCross = ((first ^ second) & PLACE_SLOT) !== 0;
+  return first | flags | (isCross ? PLACE_CROSS : 0) | (routeOf(first) === routeOf(second) ? 0 : PLACE_SCATTERED);
+}

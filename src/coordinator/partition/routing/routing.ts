@@ -1,0 +1,244 @@
+/**
+ * Takes each request with keys to the group that owns them (docs/reference/clusters.md). The framer stages or forwards
+ * most requests by itself (route-table.ts, forwarder.ts). For the others, the acceptor asks here before it runs them.
+ */
+
+import type { Client } from '../../../acceptor/clients/client.js';
+import type { Answer } from '../../../acceptor/clients/handler.js';
+import type { Watch } from '../../../acceptor/clients/watcher.js';
+import type { Connection } from '../../../acceptor/connection/connection.js';
+import type { Environment } from '../../../acceptor/environment.js';
+import type { Replication } from '../../../acceptor/replication/replication.js';
+import { slotOf } from '../../../base/slots.js';
+import { blocks } from '../../../config/commands/blocking.js';
+import type { Command } from '../../../config/commands/table.js';
+import { ROUTE_ELSEWHERE, ROUTE_HERE, ROUTE_WAIT } from '../../../engine/layout/bins.js';
+import { CONN_CLUSTERED } from '../../../engine/layout/connection.js';
+import { PLACE_AWAY, PLACE_REACHING, PLACE_SCATTERED, PLACE_SLOT } from '../../../engine/layout/routes.js';
+import { endpointOf } from '../../../rings/messages/endpoint.js';
+import { Failure } from '../../../rings/messages/value.js';
+import type { Groups } from '../groups.js';
+import { binOf, type Claim, type ClusterMap, findGroup, type GroupId } from '../protocol/map.js';
+import { Forwarder } from './forwarder.js';
+import { CROSS_SLOT, reachRefusal } from './refusals.js';
+import { Relays } from './relays.js';
+import { type Request, RouteTable, routeOf } from './route-table.js';
+import { settleRequests } from './settle.js';
+import { type ForwardingParts, SingleForwarder } from './single-forwarder.js';
+import { splitOf } from './split.js';
+
+/** A request that has been passed on this often is passed on again only by a node that is up to date with its log. */
+export const CAREFUL_HOPS = 3;
+export const HOPS_MAX = 8;
+
+const WAIT = Symbol('wait');
+/** What to do with a request now. Undefined: run it here. A function takes it elsewhere. */
+export type Plan = undefined | typeof WAIT | Failure | (() => Promise<Answer>);
+/** Undefined: run the request here. A promise of undefined: route it again. */
+export type Diversion = undefined | Failure | Promise<Answer | undefined>;
+
+/** A longer request is assumed to have a key in any bin that is changing hands. */
+const SEARCHED_MAX = 2048;
+
+const STILL_MOVING = new Failure("CLUSTERDOWN the key's slot is moving to another group, and the move has stalled");
+const NO_OWNER = new Failure('CLUSTERDOWN the groups disagree about who owns the key');
+
+type Parts = Environment &
+  ForwardingParts & {
+    readonly replication: () => Replication | undefined;
+    readonly watches: { spoil(isLost: (watch: Watch) => boolean, ofGuards?: boolean): void };
+  };
+
+export class Routing {
+  readonly table: RouteTable;
+  readonly singles: SingleForwarder;
+  readonly #server: Parts;
+  readonly #groups: Groups;
+  readonly #forwarder: Forwarder;
+  /** The requests that wait for a change of the routes. */
+  readonly #waiting = new Set<() => void>();
+  #routes: Uint8Array | undefined;
+
+  constructor(server: Parts, groups: Groups) {
+    const { engine, records } = server.acceptor;
+    const relays = new Relays({ ...server, records, links: groups.links, onReplaced: () => this.#forwarder.fence() });
+    this.#server = server;
+    this.#groups = groups;
+    this.table = new RouteTable(engine);
+    this.singles = new SingleForwarder(server, relays);
+    this.#forwarder = new Forwarder(server, this.table, relays);
+    groups.onChange((change) => {
+      if (change?.type === 'close') this.#breakGuards();
+      this.#follow();
+    });
+    groups.moves.settleRequests = () => settleRequests(server);
+  }
+
+  get isDivided(): boolean {
+    return this.table.isDivided;
+  }
+
+  /**
+   * Breaks the logged watches on the bins that a move closes. They follow the log's change and not the routes, because
+   * routes also depend on gossip, which differs between replicas.
+   */
+  #breakGuards(): void {
+    const { bins = [] } = this.#groups.state?.outgoing ?? {};
+    this.#server.watches.spoil(({ database, key }) => bins.includes(binOf(database, slotOf(key))), true);
+  }
+
+  #follow(): void {
+    const { dispatcher, blocked, watches, tracking } = this.#server;
+    const { state, map, routes } = this.#groups;
+    const before = this.#routes;
+    this.#routes = routes;
+    dispatcher.forwarding = routes && this.#forwarder;
+    if (state === undefined || map === undefined || routes === undefined) this.table.clear();
+    else {
+      this.singles.relays.follow(map);
+      const hadSlotRules = this.table.hasSlotRules;
+      const hasChanged = this.table.update(state, map, routes, this.#groups.ledByGuests);
+      // Earlier watches were not held to one slot, so their transaction could run in another group, unguarded.
+      if (this.table.hasSlotRules && !hadSlotRules) watches.spoil(() => true);
+      if (!hasChanged) return;
+    }
+    this.#forwarder.fence();
+    for (const wake of this.#waiting) wake();
+    blocked.review();
+    watches.spoil(({ database, key }) => this.table.routeOfKey(database, key) !== ROUTE_HERE);
+    if (routes?.some((route, bin) => route === ROUTE_ELSEWHERE && before?.[bin] !== route)) tracking.invalidateAll();
+  }
+
+  /**
+   * Decides where a request with keys runs, and takes it there unless that is here. It must have passed the ACL check.
+   */
+  divert(client: Client, command: Command, request: Request): Diversion {
+    return this.carryOut(client.connection, () => this.plan(client, command, request));
+  }
+
+  plan(client: Client, command: Command, request: Request): Plan {
+    const { connection } = client;
+    const database = this.#server.acceptor.records.database(connection);
+    const place = this.table.locate(command, request, database);
+    const maySplit = splitOf(command) !== undefined && !this.isRedirected(connection);
+    const refusal = this.#refusal(place, maySplit, command, request, database);
+    if (refusal !== undefined) return refusal;
+    if ((place & PLACE_SCATTERED) === 0) {
+      // Plain commands share a relay, as in the framer. Otherwise the end of a move would open a link for every client
+      // that it has held.
+      const mayShare = command.place === 'shard' && !blocks(command) && (place & PLACE_REACHING) === 0;
+      return this.planFor(connection, place, (group) =>
+        this.singles[mayShare ? 'forwardShared' : 'forward'](group, client, command, request.args),
+      );
+    }
+    const { claims } = this.#groups.map as ClusterMap;
+    const ownerOf = (key: Uint8Array): GroupId => (claims[binOf(0, slotOf(key))] as Claim).owner;
+    const step = command.keys[0]?.step ?? 1;
+    const isMoving = (key: Uint8Array, i: number): boolean =>
+      i % step === 0 && this.table.routeOfKey(0, key) === ROUTE_WAIT;
+    if (this.#routes?.includes(ROUTE_WAIT) && (request.args.length > SEARCHED_MAX || request.args.some(isMoving)))
+      return WAIT;
+    return () => this.singles.split(ownerOf, client, command, request.args);
+  }
+
+  /** The error for a command that may not join a transaction. */
+  queueRefusal({ connection }: Client, command: Command, request: Request): Failure | undefined {
+    const database = this.#server.acceptor.records.database(connection);
+    const place = this.table.locate(command, request, database);
+    return this.#refusal(place, false, command, request, database) ?? this.#moved(connection, place);
+  }
+
+  #refusal(
+    place: number,
+    maySplit: boolean,
+    command: Command,
+    request: Request,
+    database: number,
+  ): Failure | undefined {
+    if (this.table.isCross(place) && !maySplit) return CROSS_SLOT;
+    const mayReach = this.table.hasSlotRules && (place & PLACE_REACHING) !== 0;
+    return mayReach ? reachRefusal(command, request.args, database) : undefined;
+  }
+
+  /** The plan for keys that have one route. */
+  planFor(connection: Connection, place: number, forward: (group: GroupId) => Promise<Answer>): Plan {
+    if ((place & PLACE_AWAY) === 0) return undefined;
+    if (routeOf(place) === ROUTE_WAIT) return WAIT;
+    const group = this.table.ownerOf(routeOf(place));
+    return this.#moved(connection, place) ?? (() => forward(group));
+  }
+
+  /** Whether the client gets MOVED in place of forwarding. MOVED names a slot, which only database 0 has. */
+  isRedirected(connection: Connection): boolean {
+    const { records } = this.#server.acceptor;
+    return (records.flags(connection) & CONN_CLUSTERED) !== 0 && records.database(connection) === 0;
+  }
+
+  /**
+   * The MOVED error for keys of another group. Undefined if the request is to be forwarded: also if the owner's leader
+   * is a guest of this node, or has no port for this client.
+   */
+  #moved(connection: Connection, place: number): Failure | undefined {
+    if (routeOf(place) < ROUTE_ELSEWHERE || !this.isRedirected(connection)) return undefined;
+    const group = findGroup(this.#groups.map as ClusterMap, this.table.ownerOf(routeOf(place)));
+    const address = group?.nodes.find(({ name }) => name === group.leader)?.address;
+    const port = connection.socket.encrypted ? address?.tlsPort : address?.port;
+    if (address === undefined || port === 0 || group?.leader === this.#server.config.current.nodeId) return undefined;
+    const endpoint = endpointOf(
+      { host: address.host, address },
+      this.#server.config.current.clusterPreferredEndpointType,
+    );
+    return new Failure(`MOVED ${place & PLACE_SLOT} ${endpoint}:${port}`);
+  }
+
+  /** Follows a request's plan, which is made anew after every wait. */
+  carryOut(connection: Connection, plan: () => Plan): Diversion {
+    const first = plan();
+    return first === undefined || first instanceof Failure ? first : this.#takeAway(connection, plan, first);
+  }
+
+  async #takeAway(connection: Connection, plan: () => Plan, first: Plan): Promise<Answer | undefined> {
+    const { config, elapsed, replication } = this.#server;
+    const deadline = elapsed() + config.current.clusterWriteTimeout;
+    const { commands } = connection;
+    let step = first;
+    connection.isDiverted = true;
+    try {
+      if (connection.hops >= CAREFUL_HOPS) {
+        const error = await replication()
+          ?.confirmed()
+          .catch((failed: Error) => failed);
+        step = error === undefined ? plan() : new Failure(error.message);
+      }
+      while (step === WAIT) step = (await this.#change(deadline - elapsed())) ? plan() : STILL_MOVING;
+      if (typeof step !== 'function') return step;
+      return connection.hops < HOPS_MAX ? await step() : NO_OWNER;
+    } finally {
+      // A command that has let later ones pass is no longer the connection's current one.
+      if (connection.commands === commands) connection.isDiverted = false;
+    }
+  }
+
+  /** Resolves to whether a route has changed within `ms`. */
+  #change(ms: number): Promise<boolean> {
+    return new Promise((resolve) => {
+      const end = (hasChanged: boolean): void => {
+        clearTimeout(timer);
+        this.#waiting.delete(wake);
+        resolve(hasChanged);
+      };
+      const wake = (): void => end(true);
+      const timer = setTimeout(end, Math.max(ms, 0), false).unref();
+      this.#waiting.add(wake);
+    });
+  }
+
+  /** Called periodically. */
+  review(): void {
+    this.singles.relays.review();
+  }
+
+  close(): void {
+    this.singles.relays.close();
+  }
+}

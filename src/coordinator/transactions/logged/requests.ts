@@ -1,0 +1,313 @@
+/**
+ * Chooses the way of a client's unit through the log. client-order.ts keeps the units of one client in order.
+ *
+ *   'read'       A script that is not known to write runs on this node, without an entry. At its first write it is
+ *                aborted, and takes the next way.
+ *   'entry'      The unit is proposed as it is (unit-proposer.ts). The leader replaces its scripts by their results,
+ *                and below feature level 8 every node runs them. With watches, a guard goes first (guards.ts).
+ *   'dry run'    The unit runs here and is rolled back, and its write commands are logged (dry-runs/queue.ts). For
+ *                a single node that commits on its acceptor, and at feature level 8 for units with scripts.
+ *
+ * Next: scripts/executor.ts for a read, otherwise the file named above.
+ * A committed entry comes back through logged-units.ts to unit-applier.ts, which settles the unit.
+ */
+
+import { randomUUID } from 'node:crypto';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Client } from '../../../acceptor/clients/client.js';
+import type { Watcher } from '../../../acceptor/clients/watcher.js';
+import type { Replication } from '../../../acceptor/replication/replication.js';
+import { levelRefusal, UNITS_LEVEL, WRITES_LEVEL } from '../../../config/commands/levels.js';
+import { type Command, commandByName } from '../../../config/commands/table.js';
+import { Failure } from '../../../rings/messages/value.js';
+import type { ScriptResult, ScriptRun } from '../runner/run.js';
+import { CLIENT_KILLED } from '../scheduler/unit.js';
+import type { BurstOutcome } from '../scripts/executor.js';
+import { currentRun } from '../scripts/scripts.js';
+import { type ScriptOutcome, type ScriptRequest, WANTS_WRITE } from '../scripts/task.js';
+import type { UpcomingKeys } from '../scripts/upcoming-keys.js';
+import { admitTransaction, isPlain } from './admit.js';
+import { ClientOrder, type Place, type Way } from './client-order.js';
+import type { DryRunQueue } from './dry-runs/queue.js';
+import { describeWatches } from './guards.js';
+import { hasResults, type LoggedTransaction, type Outcome, type PartResult, WATCH_CHANGED } from './outcome.js';
+import type { Parts } from './parts.js';
+import { ScriptWeights } from './script-weights.js';
+import type { UnitProposer } from './unit-proposer.js';
+import { NO_GUARD } from './units-entry.js';
+import { WakingScripts } from './waking-scripts.js';
+import type { WritingScripts } from './writing-scripts.js';
+
+const A_READ = commandByName('get') as Command;
+const KILLED = new Failure(CLIENT_KILLED);
+const NOT_GUARDED = new Failure('CLUSTERDOWN the watched keys could not be checked in time: the write was not done');
+
+/** The outcome of a transaction that is not to be proposed. Undefined if nothing stops it. */
+type Stop = Failure | typeof WATCH_CHANGED | undefined;
+
+export class Requests {
+  readonly #server: Parts;
+  readonly #proposer: UnitProposer;
+  readonly #dryRuns: DryRunQueue;
+  readonly #writers: WritingScripts;
+  readonly #order = new ClientOrder();
+  readonly #weights = new ScriptWeights();
+  readonly #wakers: WakingScripts;
+
+  constructor(server: Parts, proposer: UnitProposer, dryRuns: DryRunQueue) {
+    this.#server = server;
+    this.#proposer = proposer;
+    this.#dryRuns = dryRuns;
+    this.#writers = dryRuns.writers;
+    this.#wakers = new WakingScripts(server.blocking);
+  }
+
+  get isIdle(): boolean {
+    return this.#order.isIdle;
+  }
+
+  get #log(): Replication {
+    return this.#server.replication() as Replication;
+  }
+
+  /** The way of a unit with a script that writes. */
+  get #writingWay(): Way {
+    return this.#server.gate.level >= WRITES_LEVEL && !this.#log.lane.isPipelined ? 'dry run' : 'entry';
+  }
+
+  /**
+   * Whether this is a single node whose acceptor can append to the log itself, and so commit an entry within a lock
+   * round.
+   */
+  get commitsAlone(): boolean {
+    return this.#writingWay === 'dry run' && this.#log.lane.end.tail !== undefined;
+  }
+
+  /** Like `ScriptExecutor.runBurst`, if `commitsAlone`. The clients must have nothing in flight. */
+  burst(requests: readonly (ScriptRequest & { isProbe: boolean })[], keys: UpcomingKeys): BurstOutcome | undefined {
+    for (const request of requests) request.isProbe = !this.#writers.has(request.run);
+    return this.#dryRuns.runBurst(requests, keys);
+  }
+
+  /** Runs a client's script, and calls `request.done` once its writes, if any, are committed and applied. */
+  script(request: ScriptRequest): void {
+    const { run } = request;
+    const client = request.client as Client;
+    const { connection } = client;
+    const arrival = this.#log.lane.reads.arrivalOf(connection);
+    this.#order.add(client, {
+      mayFollowPushes: () => this.#wakers.forecast(run, arrival)?.kind !== 'may wake',
+      way: () => {
+        if (this.#writers.has(run)) return this.#writingWay;
+        // A short read keeps its place behind its client's writes by going along with them.
+        const goesAlong = this.#log.lane.takesReads(connection) && connection.isInLog && !this.#weights.isHeavy(run);
+        return goesAlong && this.#server.executor.needs.find(run)?.wasLong !== true ? 'entry' : 'read';
+      },
+      start: (place, way) => {
+        const read = (): void => this.#tryAsRead(request, arrival, place);
+        if (way !== 'read') this.#logScript(request, arrival, place);
+        else if (connection.isInLog) this.#proposer.unit([], NO_GUARD, { client, settle: read });
+        else read();
+      },
+    });
+  }
+
+  /**
+   * Calls `run` after the client's earlier requests have taken effect, and before its later units are answered. In the
+   * log, an empty unit marks the place.
+   */
+  runInPlace(client: Client, run: () => void): void {
+    const { acceptor, scripts } = this.#server;
+    const { connection } = client;
+    const forwarded = connection.forwarded === 0 ? undefined : acceptor.units.afterReplies(connection);
+    this.#order.add(client, {
+      way: () => 'entry',
+      start: (place) => {
+        const settle = (): void =>
+          place.end(run, forwarded?.then(() => scripts.effects.performed) ?? scripts.effects.performed);
+        if (connection.isInLog) {
+          this.#proposer.unit([], NO_GUARD, { client, settle });
+          this.#release(place, client, false);
+        } else {
+          place.release(false);
+          settle();
+        }
+        place.pass('entry');
+      },
+    });
+  }
+
+  #release(place: Place, { connection }: Client, writes: boolean): void {
+    if (this.#log.lane.mayGoOn(connection, writes) && this.#proposer.isInOrder) place.release();
+  }
+
+  /** Runs the script as a probe, once this node has all writes that were acknowledged before `arrival`. */
+  #tryAsRead(request: ScriptRequest, arrival: number, place: Place): void {
+    const { executor, gate, scripts } = this.#server;
+    const { client, run, ask } = request;
+    const done = (outcome: ScriptOutcome, micros: number): void => {
+      if (outcome === WANTS_WRITE) {
+        if (gate.level >= UNITS_LEVEL) this.#writers.note(run, true);
+        this.#logScript(request, arrival, place);
+        return;
+      }
+      if (!(outcome instanceof Failure)) this.#weights.note(run, outcome, micros);
+      place.pass('read');
+      place.end(() => request.done(outcome, micros));
+    };
+    const start = (): void => {
+      const current = currentRun(scripts, run);
+      if (gate.isLoading) done(new Failure(gate.refusal(A_READ) as string), 0);
+      else if (current instanceof Failure) done(current, 0);
+      else executor.submit({ client, run: current, ask, isProbe: true, done });
+    };
+    const log = this.#log;
+    if (arrival <= log.lane.reads.confirmed || log.lane.mayRead((client as Client).connection)) {
+      start();
+      return;
+    }
+    log.readable().then(start, (error: Error) => done(new Failure(error.message), 0));
+  }
+
+  #logScript(request: ScriptRequest, arrival: number, place: Place): void {
+    const { run } = request;
+    const client = request.client as Client;
+    const way = this.#writingWay;
+    let pops: Promise<unknown> | undefined;
+    let isSettled = false;
+    const forecast = this.#log.lane.isPipelined ? this.#wakers.forecast(run, arrival) : undefined;
+    const settle = (outcome: Outcome, micros: number): void => {
+      const result = (hasResults(outcome) ? outcome[0] : outcome) as ScriptResult | Failure;
+      const ran = result instanceof Failure ? undefined : result;
+      isSettled = true;
+      if (forecast !== undefined && ran !== undefined) this.#wakers.note(run, forecast, ran);
+      if (ran !== undefined) this.#weights.note(run, ran, ran.micros ?? micros);
+      this.#writers.note(run, ran?.hasWritten === true);
+      place.end(
+        () => request.done(result, ran?.micros ?? micros),
+        ran?.hasWoken === true ? this.#served(pops) : undefined,
+      );
+    };
+    if (this.#log.lane.isPipelined) place.weigh(this.#weights.take(run));
+    const refusal = client.isKilled ? KILLED : this.#levelRefusal('a script that writes');
+    if (refusal !== undefined) settle(refusal, 0);
+    else if (way === 'entry')
+      this.#proposer.unit([{ run }], NO_GUARD, { client, isMonitored: run.isMonitored, settle });
+    else
+      this.#dryRuns.add({
+        client,
+        parts: [{ run }],
+        script: run,
+        isTransaction: false,
+        isLong: this.#isLong(run),
+        settle,
+      });
+    if (isSettled || forecast === undefined || forecast.kind === 'wakes nobody') {
+      if (way === 'entry') this.#release(place, client, this.#writers.has(run));
+    } else {
+      const onlyPushes = forecast.kind === 'only pushes' && this.#proposer.isInOrder;
+      place.noteWaking(onlyPushes);
+      if (onlyPushes) pops = this.#server.blocking.popAhead(forecast.waited.values(), run.database);
+    }
+    place.pass(way);
+  }
+
+  /** Resolves when the waiters that a script has just woken are served. */
+  async #served(pops: Promise<unknown> | undefined): Promise<void> {
+    // The shards' signals are passed on only after the unit's end, so they are not known yet.
+    await Promise.all([pops, nextTurn()]);
+    await this.#server.blocking.afterServing(undefined);
+  }
+
+  #isLong(run: ScriptRun | undefined): boolean {
+    return run !== undefined && this.#server.executor.needs.find(run)?.takeLong() === true;
+  }
+
+  #levelRefusal(what: string): Failure | undefined {
+    const { level } = this.#server.gate;
+    return level < UNITS_LEVEL ? new Failure(levelRefusal(what, UNITS_LEVEL, level)) : undefined;
+  }
+
+  /**
+   * Runs a transaction that may write, after the earlier units of its client. Resolves when it has been applied on this
+   * node, or is known not to run. Never rejects. After a Failure that begins with UNKNOWNOUTCOME, it may still take
+   * effect.
+   */
+  transact(transaction: LoggedTransaction): Promise<Outcome> {
+    const { client, parts, watcher, inPlace } = transaction;
+    const refusal = this.#levelRefusal('a transaction that writes');
+    if (refusal !== undefined || watcher?.isWritten === true) return Promise.resolve(refusal ?? WATCH_CHANGED);
+    const script = parts.find((part) => 'run' in part)?.run;
+    // A single node commits a dry run's entry at once, so there a plain transaction loses nothing by queueing with the
+    // scripts.
+    const isQueued = (): boolean => script !== undefined || (this.commitsAlone && parts.every(isPlain));
+    return new Promise((resolve) => {
+      const start = (place: Place, way: Way): void => {
+        const settle = (outcome: Outcome): void => place.end(() => resolve(outcome));
+        if (way === 'entry') {
+          void this.#propose(transaction, place, settle);
+          return;
+        }
+        this.#dryRuns.add({
+          client,
+          parts: [...parts],
+          script,
+          watcher,
+          inPlace,
+          isTransaction: inPlace !== undefined,
+          isLong: this.#isLong(script),
+          settle,
+        });
+        place.pass(way);
+      };
+      this.#order.add(client, { way: () => (isQueued() ? this.#writingWay : 'entry'), start });
+    });
+  }
+
+  async #propose(
+    { client, parts, watcher, inPlace, isRead, holdsClient }: LoggedTransaction,
+    place: Place,
+    end: (outcome: Outcome) => void,
+  ): Promise<void> {
+    const { admission } = this.#log;
+    const { gate, acceptor } = this.#server;
+    const admitting = admitTransaction(admission, gate, acceptor.records.database(client.connection), parts);
+    const admitted = admitting instanceof Promise ? await admitting : admitting;
+    const settle = (outcome: Outcome): void => {
+      if (!(admitted instanceof Failure)) admission.release(admitted.bytes);
+      if (hasResults(outcome)) this.#noteWeights(parts, outcome);
+      end(outcome);
+    };
+    for (const part of parts)
+      if ('run' in part && this.#log.lane.isPipelined) place.weigh(this.#weights.take(part.run));
+    const guard = watcher === undefined ? NO_GUARD : randomUUID();
+    let stop: Stop = admitted instanceof Failure ? admitted : undefined;
+    if (client.isKilled) stop = KILLED;
+    if (stop === undefined && watcher !== undefined) stop = await this.#openGuard(guard, client, watcher);
+    const isMonitored = parts.some((part) => 'run' in part && part.run.isMonitored);
+    const checked = admitted instanceof Failure ? parts : admitted.parts;
+    if (stop === undefined) this.#proposer.unit(checked, guard, { client, isMonitored, inPlace, settle });
+    else settle(stop);
+    const mayWake = this.#server.blocking.hasWaiters && parts.some((part) => 'run' in part);
+    if (holdsClient !== true && !mayWake) this.#release(place, client, isRead !== true);
+    place.pass('entry');
+  }
+
+  #noteWeights(parts: LoggedTransaction['parts'], results: readonly PartResult[]): void {
+    for (const [i, part] of parts.entries()) {
+      const result = results[i] as ScriptResult | Failure;
+      if ('run' in part && !(result instanceof Failure)) this.#weights.note(part.run, result, result.micros ?? 0);
+    }
+  }
+
+  /** Logs a guard with this id for the watcher's keys (guards.ts), and resolves when it has been applied. */
+  async #openGuard(id: string, client: Client, watcher: Watcher): Promise<Stop> {
+    const guard = { id, ...(await this.#server.slices.run(describeWatches(watcher))) };
+    const outcome = await new Promise<Outcome>((settle) => this.#proposer.guard(guard, { client, watcher, settle }));
+    if (outcome instanceof Failure) return outcome.text.startsWith('UNKNOWNOUTCOME') ? NOT_GUARDED : outcome;
+    if (outcome !== WATCH_CHANGED) return undefined;
+    // An empty transaction closes the guard.
+    this.#proposer.unit([], id, { client, settle: () => {} });
+    return WATCH_CHANGED;
+  }
+}

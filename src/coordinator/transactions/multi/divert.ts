@@ -1,0 +1,222 @@
+/**
+ * WATCH and EXEC in a cluster of several groups. A transaction is queued here and runs where its keys are. A client
+ * that watches another group's keys has a relay of its own until its EXEC, and that group keeps the watches.
+ */
+
+import type { Client } from '../../../acceptor/clients/client.js';
+import type { Answer } from '../../../acceptor/clients/handler.js';
+import { Watcher } from '../../../acceptor/clients/watcher.js';
+import type { CommandQueue } from '../../../acceptor/connection/command-queue.js';
+import type { RequestParts } from '../../../acceptor/internal/parts.js';
+import { runsScript } from '../../../config/commands/queueing.js';
+import { type Command, subcommandByName } from '../../../config/commands/table.js';
+import { ROUTE_HERE } from '../../../engine/layout/bins.js';
+import { COMMAND_LOCAL } from '../../../engine/layout/command.js';
+import { PLACE_AWAY, PLACE_CROSS, PLACE_SLOT } from '../../../engine/layout/routes.js';
+import { readFrame } from '../../../rings/messages/frames.js';
+import { Failure, Raw } from '../../../rings/messages/value.js';
+import type { GroupId } from '../../partition/protocol/map.js';
+import type { Words } from '../../partition/routing/call.js';
+import { CROSS_SLOT } from '../../partition/routing/refusals.js';
+import type { ExclusiveRelay } from '../../partition/routing/relays.js';
+import { hasKeys, joinPlaces, type Request, routeOf } from '../../partition/routing/route-table.js';
+import type { Diversion, Plan } from '../../partition/routing/routing.js';
+import { answerOf, begins, mayWrite } from '../../partition/routing/single-forwarder.js';
+import type { ClusterParts } from '../../topology/parts.js';
+import { detachQueue, execAbort, nullReply } from './state.js';
+
+type Parts = RequestParts & ClusterParts;
+
+interface Queued {
+  readonly command: Command;
+  readonly args: readonly Uint8Array[];
+}
+
+/** Commands without keys whose result does not depend on the node or the connection that runs them. */
+const PORTABLE: readonly string[] = ['publish', 'spublish', 'unwatch', 'time'];
+
+/** The slot, or else the database, of a plain client's watched keys. */
+const HOMES = new WeakMap<Watcher, { readonly database: number; readonly slot: number }>();
+/** The relay to the group that has the watches, if that is another group. */
+const REMOTE = new WeakMap<Watcher, ExclusiveRelay & { readonly group: GroupId }>();
+
+export function divertWatch(server: Parts, client: Client, command: Command, request: Request): Diversion {
+  const { routing, acceptor } = server;
+  const { connection } = client;
+  if (connection.queue !== undefined) return undefined;
+  const database = acceptor.records.database(connection);
+  const diverted = routing.carryOut(connection, () => {
+    const place = routing.table.locate(command, request, database);
+    if (routing.table.isCross(place)) return CROSS_SLOT;
+    if (routing.isDivided && !routing.isRedirected(connection)) {
+      client.watcher ??= new Watcher();
+      if (!isAtHome(server, client.watcher, database, place)) return CROSS_SLOT;
+      HOMES.set(client.watcher, { database, slot: place & PLACE_SLOT });
+    }
+    return routing.planFor(connection, place, (group) => watchElsewhere(server, client, group, request.args));
+  });
+  // A pipelined EXEC must not run unguarded. A client that gets MOVED starts over at the other node.
+  const guard = <T>(answer: T): T => {
+    if (!(answer instanceof Failure) || answer.text.startsWith('MOVED')) return answer;
+    client.watcher ??= new Watcher();
+    client.watcher.isWritten = true;
+    return answer;
+  };
+  return diverted instanceof Promise ? diverted.then(guard) : guard(diverted);
+}
+
+function isAtHome({ routing }: Parts, watcher: Watcher | undefined, database: number, place: number): boolean {
+  const home = watcher && routing.table.hasSlotRules ? HOMES.get(watcher) : undefined;
+  return home === undefined || (home.database === database && home.slot === (place & PLACE_SLOT));
+}
+
+async function watchElsewhere(
+  { routing }: Parts,
+  client: Client,
+  group: GroupId,
+  keys: Queued['args'],
+): Promise<Answer> {
+  const { connection } = client;
+  const watcher = client.watcher ?? new Watcher();
+  const remote = REMOTE.get(watcher) ?? {
+    ...routing.singles.relays.exclusive(group, connection, connection.user),
+    group,
+  };
+  client.watcher = watcher;
+  REMOTE.set(watcher, remote);
+  remote.relay.isPinned = true;
+  watcher.onClear = remote.end;
+  const reply = await routing.singles.ask(remote.relay, connection, [['watch', keys]], { writes: false });
+  if (!begins(reply, '+')) watcher.isWritten = true;
+  if (client.isGone) remote.end();
+  return answerOf(reply);
+}
+
+/** Whether the transaction certainly may run here. */
+export function staysHere({ routing, acceptor }: Parts, { connection, watcher }: Client, queue: CommandQueue): boolean {
+  if (!routing.isDivided) return true;
+  if (watcher !== undefined || queue.has(COMMAND_LOCAL)) return false;
+  const database = acceptor.records.database(connection);
+  let place = 0;
+  for (const frame of queue.frames()) {
+    const own = acceptor.engine.exports.locateFrame(frame, database);
+    if (own === 0) return false;
+    place = joinPlaces(place, own);
+  }
+  return (place & (PLACE_CROSS | PLACE_AWAY)) === 0;
+}
+
+/**
+ * Undefined if the transaction runs in this group. Otherwise EXEC's reply: that of the group which has the keys, a
+ * redirect or an error.
+ */
+export function divertExec(server: Parts, client: Client, queue: CommandQueue): Diversion {
+  if (queue.hasFailed || staysHere(server, client, queue)) return undefined;
+  return server.routing.carryOut(client.connection, () => planExec(server, client, queue));
+}
+
+function planExec(server: Parts, client: Client, queue: CommandQueue): Plan {
+  const { routing, acceptor } = server;
+  const { connection, watcher } = client;
+  const database = acceptor.records.database(connection);
+  let place = 0;
+  const keyless = new Set<Command>();
+  for (const frame of queue.frames()) {
+    const outer = queue.commandOf(frame);
+    const inner = outer.subcommands.size === 0 ? undefined : readQueued(server, queue, frame);
+    const command = inner?.command ?? outer;
+    place = joinPlaces(place, routing.table.locate(command, inner ?? { args: [], frame }, database));
+    if (!hasKeys(command)) keyless.add(command);
+  }
+  const isRedirected = routing.isRedirected(connection);
+  const remote = watcher && REMOTE.get(watcher);
+  const hasHome = place !== 0 || (watcher !== undefined && HOMES.has(watcher));
+  const odd = [...keyless].find((command) => !isAllowed(command, hasHome, isRedirected));
+  if (odd !== undefined) return execAbort(`'${odd.name}' is not allowed in this transaction in a partitioned cluster`);
+  if (routing.table.isCross(place) || (place !== 0 && !isAtHome(server, watcher, database, place))) return CROSS_SLOT;
+  if (watcher !== undefined && isSpoiled(server, watcher, place))
+    return async () => new Raw(Buffer.from(nullReply(server, client)));
+  if (remote !== undefined) return () => execElsewhere(server, client, queue, remote);
+  return routing.planFor(connection, place, (group) =>
+    watcher === undefined && routing.singles.mayPipeline(connection)
+      ? execPipelined(server, client, queue, group)
+      : execElsewhere(server, client, queue, routing.singles.relays.exclusive(group, connection, connection.user)),
+  );
+}
+
+/**
+ * Whether a command without keys may be in the transaction. The rule must not depend on where the keys are now, or a
+ * program would begin to fail when they move.
+ */
+function isAllowed(command: Command, hasKeys: boolean, isRedirected: boolean): boolean {
+  const { name, place, container } = command;
+  if (place === 'anywhere' || PORTABLE.includes(name) || runsScript(command)) return true;
+  if (name === 'select') return !hasKeys;
+  // DBSIZE and its like would see one group only, which is what a cluster client expects.
+  return isRedirected || (!hasKeys && (place === 'acceptor' || container !== undefined));
+}
+
+/** Whether a watched key has changed, or has changed its group. */
+function isSpoiled({ routing: { table } }: Parts, watcher: Watcher, place: number): boolean {
+  if (watcher.isWritten) return true;
+  const remote = REMOTE.get(watcher);
+  if (remote === undefined) {
+    const isSplit = watcher.keys.length !== 0 && (place & PLACE_AWAY) !== 0 && HOMES.has(watcher);
+    return isSplit || watcher.keys.some(({ database, key }) => table.routeOfKey(database, key) !== ROUTE_HERE);
+  }
+  return (
+    remote.relay.isClosed ||
+    !remote.fits() ||
+    watcher.keys.length !== 0 ||
+    (place !== 0 && table.ownerOf(routeOf(place)) !== remote.group)
+  );
+}
+
+function readQueued({ acceptor }: Parts, queue: CommandQueue, frame: number): Queued {
+  const command = queue.commandOf(frame);
+  const { args } = readFrame(acceptor.engine.bytes, frame);
+  const inner = args[0] && command.subcommands.size !== 0 && subcommandByName(command, Buffer.from(args[0]).toString());
+  return inner ? { command: inner, args: args.slice(1) } : { command, args };
+}
+
+function execPipelined(server: Parts, client: Client, queue: CommandQueue, group: GroupId): Promise<Answer> {
+  const { singles } = server.routing;
+  const { connection } = client;
+  const how = { writes: false, count: queue.length + 2 };
+  return singles.pipelined(group, connection, (relay, pass) =>
+    singles.ask(relay, connection, requestsOf(server, client, queue, how), how, () => {
+      queue.free();
+      detachQueue(server, connection);
+      pass();
+    }),
+  );
+}
+
+async function execElsewhere(
+  server: Parts,
+  client: Client,
+  queue: CommandQueue,
+  { relay, end }: ExclusiveRelay,
+): Promise<Answer> {
+  const { singles } = server.routing;
+  const how = { writes: false, count: queue.length + 2 };
+  const reply = await singles.ask(relay, client.connection, requestsOf(server, client, queue, how), how);
+  // EXEC has ended the watches at the other node too.
+  relay.isPinned = false;
+  if (client.watcher !== undefined) client.watcher.onClear = undefined;
+  end();
+  return answerOf(reply);
+}
+
+/** Sets `how.writes` when it meets a write. */
+function* requestsOf(server: Parts, client: Client, queue: CommandQueue, how: { writes: boolean }): Generator<Words> {
+  const { singles } = server.routing;
+  yield ['multi', []];
+  for (const frame of queue.frames()) {
+    const { command, args } = readQueued(server, queue, frame);
+    how.writes ||= mayWrite(command) || command.group === 'pubsub';
+    singles.forbidCaching(client, command, args);
+    yield singles.withSource(command, args);
+  }
+  yield ['exec', []];
+}

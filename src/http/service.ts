@@ -1,0 +1,275 @@
+/**
+ * The HTTP server: listening, connection limits, pipelining order and graceful shutdown. Next: router.ts, or upgrade.ts
+ * for a WebSocket, or upstash/router.ts on Upstash's port.
+ */
+
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import { performance } from 'node:perf_hooks';
+import { setTimeout as after } from 'node:timers/promises';
+import type { Connection } from '../acceptor/connection/connection.js';
+import type { Address } from '../acceptor/lifecycle.js';
+import { isTaken, listenOn } from '../acceptor/sockets/listen-on.js';
+import { RejectedSockets } from '../acceptor/sockets/rejected-sockets.js';
+import type { TlsHandshaker } from '../acceptor/tls/handshaker.js';
+import { TIMER_MAX_MS, timerMs } from '../base/timer.js';
+import { expectBody } from './body.js';
+import type { HttpParts } from './context.js';
+import { HttpContext } from './context.js';
+import { PROBLEM_JSON, Problem, type ProblemFormat, problemOf, sendProblem } from './problem.js';
+import { Router } from './router.js';
+import { Upgrades } from './upgrade.js';
+
+/** The port for `http-port auto`. */
+const DEFAULT_PORT = 8080;
+/** How often Node checks for header and request timeouts. */
+const CHECK_MS = 1000;
+const MAX_HEADERS = 100;
+/** How often shutdown checks for unfinished responses. */
+const DRAIN_POLL_MS = 5;
+const TOO_MANY = 'HTTP/1.1 503 Service Unavailable\r\nConnection: close\r\nRetry-After: 1\r\nContent-Length: 0\r\n\r\n';
+const ENDING = 'the server is ending';
+
+/** What a port serves. */
+interface Protocol {
+  /** Sends the response. On rejection, the service sends the error. */
+  serve(req: IncomingMessage, res: ServerResponse): Promise<void>;
+  readonly errors: ProblemFormat;
+  /** Whether a URL may contain a token, and must stay out of the server log. */
+  readonly hasSecretUrls: boolean;
+}
+
+export class HttpService {
+  readonly #server: HttpParts;
+  readonly #context: HttpContext;
+  readonly #own: Protocol;
+  readonly #upgrades: Upgrades;
+  readonly #listeners: Server[] = [];
+  readonly #tlsEndpoints: TlsHandshaker[] = [];
+  readonly #rejected = new RejectedSockets();
+  /** Connection count and limit over all listeners. `http-max-connections` also limits each listener. */
+  #connections = 0;
+  maxConnections = Number.POSITIVE_INFINITY;
+  #isUnref = false;
+  #addresses: readonly Address[] = [];
+  #secureAddresses: readonly Address[] = [];
+  #upstashAddresses: readonly Address[] = [];
+  /** The response to each connection's latest request. */
+  readonly #last = new WeakMap<Socket, ServerResponse>();
+  /** Responses in progress. Excludes pipelined requests that are still queued. */
+  readonly #open = new Map<ServerResponse, Protocol>();
+
+  constructor(server: HttpParts) {
+    this.#server = server;
+    this.#context = new HttpContext(server);
+    const router = new Router(this.#context);
+    this.#own = { serve: (req, res) => router.serve(req, res), errors: PROBLEM_JSON, hasSecretUrls: false };
+    this.#upgrades = new Upgrades(this.#context, (req, res) => this.#serve(req, res, this.#own));
+  }
+
+  get addresses(): readonly Address[] {
+    return this.#addresses;
+  }
+
+  get secureAddresses(): readonly Address[] {
+    return this.#secureAddresses;
+  }
+
+  get upstashAddresses(): readonly Address[] {
+    return this.#upstashAddresses;
+  }
+
+  /** Rejects if an address cannot be bound. */
+  async listen(): Promise<void> {
+    const { httpPort, httpTlsPort, upstashPort, httpBind } = this.#server.config.current;
+    if (upstashPort !== 0) {
+      const upstash = new (await import('./upstash/router.js')).UpstashRouter(this.#context);
+      const listen = (host: string, at: number) => this.#listen(this.#newListener(upstash), host, at);
+      this.#upstashAddresses = await listenOn(listen, httpBind, upstashPort === 'any' ? 0 : upstashPort);
+    }
+    if (httpTlsPort !== 0) {
+      const port = httpTlsPort === 'any' ? 0 : httpTlsPort;
+      this.#secureAddresses = await listenOn((host, at) => this.#listenSecurely(host, at), httpBind, port);
+    }
+    if (httpPort === 0) return;
+    const port = httpPort === 'auto' ? DEFAULT_PORT : httpPort === 'any' ? 0 : httpPort;
+    try {
+      this.#addresses = await listenOn((host, at) => this.#listenPlainly(host, at), httpBind, port);
+    } catch (error) {
+      if (httpPort !== 'auto' || !isTaken(error)) throw error;
+      const why = (error as NodeJS.ErrnoException).code === 'EACCES' ? 'not allowed' : 'taken';
+      const hint = 'option http-port names another one, or 0 for none';
+      this.#server.log.warning(`No HTTP: port ${port} is ${why} (${hint})`);
+    }
+  }
+
+  #listenPlainly(host: string, port: number): Promise<number> {
+    return this.#listen(this.#newListener(this.#own), host, port);
+  }
+
+  /** Runs the listener's connection handlers after the TLS handshake, on the decrypted socket. */
+  #listenSecurely(host: string, port: number): Promise<number> {
+    const listener = this.#newListener(this.#own);
+    const serve = listener.listeners('connection');
+    listener.removeAllListeners('connection');
+    const endpoint = this.#server.tls.handshaker(
+      () => false,
+      (socket) => {
+        for (const each of serve) each.call(listener, socket);
+      },
+    );
+    this.#tlsEndpoints.push(endpoint);
+    listener.on('connection', (socket: Socket) => endpoint.admit(socket));
+    return this.#listen(listener, host, port);
+  }
+
+  #listen(listener: Server, host: string, port: number): Promise<number> {
+    return new Promise((resolve, reject) => {
+      listener.once('error', reject);
+      listener.listen({ host, port, ipv6Only: true, backlog: this.#server.config.current.tcpBacklog }, () => {
+        listener.off('error', reject);
+        listener.on('error', (error) => this.#server.clients.failed(error));
+        this.#listeners.push(listener);
+        const address = listener.address();
+        resolve(typeof address === 'object' && address !== null ? address.port : port);
+      });
+    });
+  }
+
+  #newListener(protocol: Protocol): Server {
+    const { current } = this.#server.config;
+    const options = {
+      maxHeaderSize: current.httpHeaderLimit,
+      // Node refuses a header timeout above the request timeout.
+      headersTimeout: timerMs(Math.min(current.httpHeaderTimeout, current.httpRequestTimeout)),
+      requestTimeout: timerMs(current.httpRequestTimeout),
+      // Node adds a second to the timeout that it advertises.
+      keepAliveTimeout: Math.min(timerMs(current.httpKeepAlive), TIMER_MAX_MS - 1000),
+      connectionsCheckingInterval: CHECK_MS,
+      noDelay: true,
+    };
+    const listener = createServer(options, (req, res) => this.#serve(req, res, protocol));
+    listener.maxHeadersCount = MAX_HEADERS;
+    this.#limit(listener);
+    listener.on('checkContinue', (req: IncomingMessage, res: ServerResponse) => {
+      expectBody(req, res);
+      this.#serve(req, res, protocol);
+    });
+    listener.on('checkExpectation', (_req, res: ServerResponse) =>
+      sendProblem(res, new Problem(417, 'unknown expectation'), protocol.errors),
+    );
+    // Without a handler, Node treats a request to upgrade like any other.
+    if (protocol !== this.#own) return listener;
+    listener.on('upgrade', (req: IncomingMessage, socket: Socket, head: Buffer) => {
+      void this.#upgrades.serve(req, socket, head);
+    });
+    return listener;
+  }
+
+  /** Answers connections over the limit with 503. */
+  #limit(listener: Server): void {
+    const serve = listener.listeners('connection');
+    listener.removeAllListeners('connection');
+    let count = 0;
+    listener.on('connection', (socket: Socket) => {
+      const { httpMaxConnections } = this.#server.config.current;
+      if (count >= httpMaxConnections || this.#connections >= this.maxConnections) {
+        this.#rejected.add(socket, TOO_MANY);
+        return;
+      }
+      if (this.#isUnref) socket.unref();
+      count++;
+      this.#connections++;
+      socket.once('close', () => {
+        count--;
+        this.#connections--;
+      });
+      for (const each of serve) each.call(listener, socket);
+    });
+  }
+
+  #serve(req: IncomingMessage, res: ServerResponse, protocol: Protocol): void {
+    // Pipelined requests run one at a time, so that each sees the effects of the earlier ones.
+    const before = this.#last.get(req.socket);
+    this.#last.set(req.socket, res);
+    if (before === undefined || before.writableEnded) this.#route(req, res, protocol);
+    else before.once('close', () => this.#route(req, res, protocol));
+  }
+
+  #route(req: IncomingMessage, res: ServerResponse, protocol: Protocol): void {
+    this.#open.set(res, protocol);
+    res.once('close', () => this.#open.delete(res));
+    protocol.serve(req, res).catch((error: unknown) => this.#fail(error, req, res, protocol));
+  }
+
+  #fail(error: unknown, { method, url }: IncomingMessage, res: ServerResponse, protocol: Protocol): void {
+    const problem = problemOf(error);
+    if (problem === undefined && !this.#server.isStopping()) {
+      this.#server.log.bug('an HTTP request failed unexpectedly', error, {
+        method,
+        ...(protocol.hasSecretUrls ? {} : { url }),
+      });
+    }
+    if (this.#server.isStopping()) sendProblem(res, problem ?? new Problem(503, ENDING), protocol.errors);
+    else sendProblem(res, problem ?? new Problem(500, 'internal error'), protocol.errors);
+  }
+
+  /** See `History.review`. */
+  review(lateMs: number): void {
+    this.#context.history.review(lateMs);
+  }
+
+  /** The in-process connections that carry requests to the acceptor. */
+  get internalConnections(): ReadonlySet<Connection> {
+    return this.#context.connections;
+  }
+
+  /** Whether a fully received request is still waiting for its response. */
+  get isAnswering(): boolean {
+    for (const { req, headersSent } of this.#open.keys()) if (req.complete && !headersSent) return true;
+    return false;
+  }
+
+  /** Stops the sockets from keeping the process alive: `fetch` leaves its idle ones open for a minute. */
+  unref(): void {
+    this.#isUnref = true;
+    for (const listener of this.#listeners) listener.unref();
+  }
+
+  get ports(): readonly Server[] {
+    return this.#listeners;
+  }
+
+  dropConnections(): void {
+    for (const endpoint of this.#tlsEndpoints) endpoint.close();
+    for (const listener of this.#listeners) listener.closeAllConnections();
+    this.#context.listeners.destroy();
+  }
+
+  /** Stops accepting connections. */
+  stopAccepting(): void {
+    for (const endpoint of this.#tlsEndpoints) endpoint.close();
+    for (const listener of this.#listeners) listener.close();
+  }
+
+  /**
+   * Stops accepting connections, and lets fully received requests finish by `until` (monotonic clock, ms). Incomplete
+   * uploads get 503 at once.
+   */
+  async stop(until: number): Promise<void> {
+    this.stopAccepting();
+    this.#context.listeners.end();
+    for (const [res, { errors }] of this.#open) {
+      if (!res.req.complete && !res.headersSent) sendProblem(res, new Problem(503, ENDING), errors);
+    }
+    for (;;) {
+      for (const listener of this.#listeners) listener.closeIdleConnections();
+      if ((this.#open.size === 0 && this.#context.listeners.isEmpty) || performance.now() >= until) break;
+      await after(DRAIN_POLL_MS);
+    }
+    this.dropConnections();
+    await this.#context.close();
+    // Bun never frees a listener, whose handlers would keep the whole server and its memories.
+    for (const listener of this.#listeners) listener.removeAllListeners();
+  }
+}

@@ -1,0 +1,111 @@
+/** WebSocket upgrades. They pass the usual checks (request-checks.ts), and unlisted origins are refused outright. */
+
+import { type IncomingMessage, ServerResponse } from 'node:http';
+import type { Socket } from 'node:net';
+import type { WebSocket, WebSocketServer } from 'ws';
+import type { User } from '../acceptor/acl/user.js';
+import { CHANNELS_PATH, nameOfPath } from './channels/names.js';
+import { checkChannel } from './channels/permission.js';
+import { SOCKET_PATH } from './channels/resource.js';
+import type { Chat } from './chat/chat.js';
+import type { HttpContext } from './context.js';
+import { Problem, problemOf, sendProblem } from './problem.js';
+import { admit, hostOf, isForbiddenOrigin } from './request-checks.js';
+import { checkParameters, type Target, targetOf } from './target.js';
+
+const CHAT_SOCKET_PATH = '/chat/socket';
+
+/** Takes over the WebSocket after the handshake. */
+type Serve = (web: WebSocket) => void;
+
+/** Node does not read the body of an upgrade request. */
+function hasBody({ headers }: IncomingMessage): boolean {
+  return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) !== 0;
+}
+
+export class Upgrades {
+  readonly #context: HttpContext;
+  readonly #serveOrdinary: (req: IncomingMessage, res: ServerResponse) => void;
+  #library: Promise<WebSocketServer> | undefined;
+  #chat: Promise<Chat> | undefined;
+
+  /** `serveOrdinary` handles requests to upgrade to any other protocol; their Upgrade header is ignored. */
+  constructor(context: HttpContext, serveOrdinary: (req: IncomingMessage, res: ServerResponse) => void) {
+    this.#context = context;
+    this.#serveOrdinary = serveOrdinary;
+  }
+
+  async serve(req: IncomingMessage, socket: Socket, head: Buffer): Promise<void> {
+    const { server } = this.#context;
+    // An error closes the socket, and nothing else needs doing.
+    socket.on('error', () => {});
+    const res = new ServerResponse(req);
+    res.assignSocket(socket);
+    res.shouldKeepAlive = false;
+    res.once('finish', () => socket.end());
+    if (req.headers.upgrade?.toLowerCase() !== 'websocket' && !hasBody(req)) {
+      this.#serveOrdinary(req, res);
+      return;
+    }
+    try {
+      const serve = await this.#handlerOf(req, res);
+      if (server.isStopping()) throw new Problem(503, 'the server is ending');
+      const library = await this.#load();
+      library.options.maxPayload = server.config.current.httpJsonLimit;
+      res.detachSocket(socket);
+      library.handleUpgrade(req, socket, head, serve);
+    } catch (error) {
+      const problem = problemOf(error);
+      if (problem === undefined) server.log.bug('an upgrade failed unexpectedly', error);
+      sendProblem(res, problem ?? new Problem(500, 'internal error'));
+    }
+  }
+
+  /** Throws a Problem to refuse the upgrade. */
+  async #handlerOf(req: IncomingMessage, res: ServerResponse): Promise<Serve> {
+    const { server, tickets } = this.#context;
+    const { method, headers } = req;
+    const target = targetOf(req.url ?? '/');
+    if (headers.upgrade?.toLowerCase() !== 'websocket') {
+      throw new Problem(400, `'${headers.upgrade}' can't be upgraded to, least of all with a body`);
+    }
+    const user = admit(server, req, res, target, tickets.userOf(target.query, server.elapsed()));
+    if (user === undefined) throw new Problem(405, 'not here');
+    const { origin } = headers;
+    if (
+      origin !== undefined &&
+      isForbiddenOrigin(origin, hostOf(req, target) ?? '', server.config.current.httpCorsOrigins)
+    ) {
+      throw new Problem(403, `pages of ${origin} may not use this server; option http-cors-origins takes origins`);
+    }
+    if (method !== 'GET') throw new Problem(405, 'a WebSocket begins with GET', { Allow: 'GET' });
+    return this.#route(req, target, user);
+  }
+
+  async #route(req: IncomingMessage, { path, query }: Target, user: User): Promise<Serve> {
+    const context = this.#context;
+    checkParameters(query, 'ticket');
+    if (path === CHAT_SOCKET_PATH && context.server.config.current.httpChat) {
+      this.#chat ??= import('./chat/chat.js').then(({ Chat }) => new Chat(context));
+      const chat = await this.#chat;
+      return (web) => chat.serve(web, req, user);
+    }
+    if (path !== SOCKET_PATH && !path.startsWith(CHANNELS_PATH))
+      throw new Problem(404, `there is no WebSocket at ${path}`);
+    const name = path === SOCKET_PATH ? undefined : nameOfPath(path);
+    if (name !== undefined) checkChannel(context, 'subscribe', 'channel', name, user);
+    else if (context.server.config.current.httpApi === 'off') throw new Problem(404, 'the API is off (http-api)');
+    const { serveSocket } = await import('./channels/socket.js');
+    return (web) => serveSocket(context, web, req, user, name);
+  }
+
+  /** Loads `ws` on first use, to speed up startup. */
+  #load(): Promise<WebSocketServer> {
+    this.#library ??= import('ws').then(
+      ({ WebSocketServer: Library }) =>
+        // Messages are short, and compression would cost memory per connection.
+        new Library({ noServer: true, clientTracking: false, perMessageDeflate: false }),
+    );
+    return this.#library;
+  }
+}
