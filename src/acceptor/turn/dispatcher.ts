@@ -32,7 +32,7 @@ export type Dispatch = 'auto' | 'direct' | 'ring';
 /**
  * In auto mode, a shard with this many bytes of short requests gets them by ring, if there are spare cores. Turns grow
  * that large only when the acceptor is busy. With two cores, one of them the client's, the direct lane is faster at every
- * size (see native-free-notes.md).
+ * size (see docs/internals/acceptor.md).
  */
 const AUTO_RING_BYTES = 64 * 1024;
 const AUTO_RING_CORES = 3;
