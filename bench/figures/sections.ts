@@ -47,7 +47,10 @@ function realSection({ real, 'real-log': log }: Stored): string {
 The cache is full and evicts. Keys follow Zipf's law, with values of 100 B to 100 KiB and TTLs of 10 s to 10 min. A
 *lookup* is a GET, and a SET after a miss. Lookups arrive in an open loop, and latency counts from when they were due.
 Each server has the memory limit that gives all processes the same resident memory
-([method](methods.md#a-real-cache)). This is Node.js ${(real ?? log)?.machine.node}.`,
+([method](methods.md#a-real-cache)). This is Node.js ${(real ?? log)?.machine.node}.
+
+With a log, a few stalls of each server decide its p99 and p99.9, so those ratios vary severalfold from run to run. The
+row *p99 of the median second* is steadier.`,
     realTable(real, log, fullCell),
     serversTable('without a log', real),
     serversTable('with a log', log),
