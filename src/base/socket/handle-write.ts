@@ -42,10 +42,15 @@ export function learnFrom(handle: Handle): void {
   // Shadow the prototype's method for one call.
   handle.writeBuffer = (request, bytes) => {
     delete handle.writeBuffer;
-    if (request === null) learnt = (to, piece) => (to as WritingHandle).writeBuffer(null, piece);
+    if (request === null) learnt = withoutRequests;
     else if (request.getAsyncId?.() === -1) learnt = withRequests(request.constructor as new () => Request);
     return (handle as WritingHandle).writeBuffer(request, bytes);
   };
+}
+
+/** It must not be a closure in `learnFrom`, which would keep the first socket alive, and its whole server with it. */
+function withoutRequests(handle: Handle, bytes: Uint8Array): number | WriteRequest {
+  return (handle as WritingHandle).writeBuffer(null, bytes);
 }
 
 type Request = Required<WriteRequest>;
