@@ -52,7 +52,10 @@ async function countFound(server: EmbeddedServer, keys: readonly SnapshotKey[]):
 }
 
 it('moves keys from a file into a server, on to another one, and into a file again', async () => {
-  const keys = anyKeys(new Random(SEED), 1500, Date.now(), 50_000);
+  // With some marks, an empty value stands for a lease, which an import leaves out.
+  const keys = anyKeys(new Random(SEED), 1500, Date.now(), 50_000).map(({ extension, ...key }) =>
+    extension === undefined || key.value.length === 0 ? key : { ...key, extension },
+  );
   const path = newFile();
   writeFileSync(path, encodeFile(codecEngine(), keys).file);
   const first = await start({ shards: 2 });

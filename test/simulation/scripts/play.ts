@@ -63,7 +63,7 @@ export class World {
     this.nodes = ids.map((id, i) => {
       const skew = random.between(-300, 300);
       const wall = () => 1_700_000_000_000 + monotonicMs() - origin + skew;
-      const shards = 1 + (((seed >> 2) + i) % 3);
+      const shards = 1 + (((seed >>> 2) + i) % 3);
       return new SimulatedNode({
         id,
         ids,
