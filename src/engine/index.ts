@@ -91,7 +91,7 @@ export { continuesUnits } from "./wire/units";
 export { frameMemcached } from "./wire/memcached/framer";
 export { areaNext, areaStart, cutArea, emptyArea } from "./wire/staging";
 export { closeConnection, openConnection, recordOf, releaseRequest } from "./wire/connections";
-export { listHashes, mayBlock } from "./wait/route";
+export { hasDollar, listHashes, mayBlock } from "./wait/route";
 export { gather } from "./wire/gather";
 export { frameKeyCount } from "./wire/keys";
 export {

@@ -62,8 +62,21 @@ export class Blocking implements LockUser {
     this.#order = new CallOrder(server, this.keys, this.#schedule);
     server.acceptor.engine.mayWake = (id, command, low, high) => {
       const { lastRead } = server.acceptor.connections[id] as Connection;
-      return wakes(commandById(command) as Command) && this.keys.find(low, high)?.hasWaiterSince(lastRead) === true;
+      return wakes(commandById(command) as Command) && this.#isAwaited(this.keys.find(low, high), lastRead);
     };
+  }
+
+  /** With a log: whether a write to the key must keep its order with calls. `read` is its `Connection.lastRead`. */
+  #isAwaited(key: WaitedKey | undefined, read: number): boolean {
+    return key !== undefined && (!this.#order.newReaders.isEmpty || key.hasWaiterSince(read));
+  }
+
+  /**
+   * Whether a client's unit must let a new reader go first. `arrival` is `LockScheduler.rounds` when the unit came.
+   * With a pipelined log, only the log's own units write.
+   */
+  hasReaderBefore(arrival: number): boolean {
+    return this.#order.newReaders.hasAnyBefore(arrival) && this.#server.replication()?.lane.isPipelined !== true;
   }
 
   /** Whether a client of this node waits for any key, or is about to. */
@@ -127,7 +140,7 @@ export class Blocking implements LockUser {
     for (const frame of queue.frames()) {
       const command = queue.commandOf(frame);
       if (command.name === 'swapdb') return true;
-      if (wakes(command) && this.keys.of(frame).some((key) => key.hasWaiterSince(lastRead))) return true;
+      if (wakes(command) && this.keys.of(frame).some((key) => this.#isAwaited(key, lastRead))) return true;
     }
     return false;
   }
@@ -200,10 +213,20 @@ export class Blocking implements LockUser {
     const { replication, dispatcher, locks } = this.#server;
     this.#count(call, 1);
     const rest = call.mayWait ? this.keys.join(call) : undefined;
+    const { newReaders } = this.#order;
+    if (call.readsFromEnd) {
+      newReaders.add(call, locks.rounds);
+      this.#updateFramer();
+    }
     // Unless it goes straight to the log, the first attempt reads this node's data.
     const log = call.writes && (call.readsGroup || !call.mayWait) ? undefined : replication();
     if (rest !== undefined || (log !== undefined && !(log.hasLease && log.lane.reads.isEmpty))) {
-      void this.#startLater(call, rest);
+      const queued = this.#startLater(call, rest);
+      if (call.readsFromEnd) newReaders.noteDelayed(queued);
+      return;
+    }
+    if (call.writes && newReaders.queued !== undefined) {
+      void newReaders.queued.then(() => this.#queue(call));
       return;
     }
     this.#order.add(call);
@@ -223,6 +246,10 @@ export class Blocking implements LockUser {
       this.#order.end(call, new Failure((error as Error).message));
       return;
     }
+    this.#queue(call);
+  }
+
+  #queue(call: Call): void {
     this.#order.add(call);
     this.#schedule();
   }
@@ -298,9 +325,9 @@ export class Blocking implements LockUser {
   }
 
   /**
-   * Tells the framer which writes must become calls. This is not done when a call arrives: writes that are staged
-   * before its lock round run before its first attempt anyway. So the producers of a queue that is never empty keep the
-   * ordinary way.
+   * Tells the framer which writes must become calls. This is not done when a call arrives, unless it `readsFromEnd`:
+   * writes that are staged before its lock round run before its first attempt, which finds what they have added. So the
+   * producers of a queue that is never empty keep the ordinary way.
    */
   #updateFramer(): void {
     const { acceptor, replication } = this.#server;

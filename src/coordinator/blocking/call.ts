@@ -41,6 +41,8 @@ export class Call implements CrossShardRequest {
   readonly isMuted: boolean;
   readonly writes: boolean;
   readonly mayWait: boolean;
+  /** XREAD with BLOCK and `$`. See new-readers.ts. */
+  readonly readsFromEnd: boolean;
   /** WAITS_FOR_... */
   readonly type: number;
   readonly onEnd: (call: Call) => void;
@@ -102,6 +104,7 @@ export class Call implements CrossShardRequest {
     this.isMuted = connection.muted;
     this.writes = feeds(command);
     this.mayWait = client.mayBlock && engine.exports.mayBlock(frame) !== 0;
+    this.readsFromEnd = this.mayWait && !this.writes && engine.exports.hasDollar(frame) !== 0;
     this.type = group === 'list' ? WAITS_FOR_LIST : group === 'sorted-set' ? WAITS_FOR_ZSET : WAITS_FOR_STREAM;
     this.onEnd = onEnd;
   }

@@ -7,11 +7,15 @@ import { FRAME_ARGC, FRAME_COMMAND, FRAME_HASH, FRAME_HEADER } from "../layout/b
 import { COMMAND_BLOCKING, COMMAND_FLAGS, COMMAND_KEYS, KEYS_AFTER_KEYWORD } from "../layout/command";
 import { SCRATCH_LIST, WAITS } from "../layout/memory";
 import { DIVERTED_WRITES, DIVERTS_ALL, DIVERTS_NONE, HASHES_PER_STEP, LISTED_HASH_SIZE } from "../layout/wait";
+import { DOLLAR, symbolOf } from "../type/stream/task/parse";
 import { commandEntry } from "../wire/commands";
 import { firstKey, keyArgument, KeyCursor, keysLeft, nextKey, writtenKeys } from "../wire/keys";
 import { hashOfArgument, shardOfArgument } from "../wire/sharding";
 import { framer } from "../wire/staging";
 import { hasWaitedKeys, mayBeWaited } from "./signal";
+
+/** The arguments of an XREAD with all options, and as many streams as can begin to wait in one step. */
+const SEARCHED_MAX: u32 = 9 + 2 * HASHES_PER_STEP;
 
 /** The host's callback, with the halves of a written key's hash. */
 @external("env", "mayWake")
@@ -49,6 +53,16 @@ export function mayBlock(frame: usize): bool {
     if (names != 0) names--;
     else if (word == GROUP) names = 2;
     else if (word == BLOCK || word == STREAMS) return word == BLOCK;
+  }
+  return false;
+}
+
+/** Whether an XREAD has the argument `$`. A longer request than SEARCHED_MAX is not searched. */
+export function hasDollar(frame: usize): bool {
+  let left = load<u32>(frame, FRAME_ARGC);
+  if (left > SEARCHED_MAX) return false;
+  for (let arg = frame + FRAME_HEADER; left != 0; left--, arg = nextArg(arg)) {
+    if (symbolOf(arg) == DOLLAR) return true;
   }
   return false;
 }

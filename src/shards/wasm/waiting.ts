@@ -5,6 +5,8 @@ import { ATTEMPT_FIXES, ATTEMPT_RETRY, ATTEMPT_TIMEOUT, NOTE_ALL_READY, NOTE_REA
 export interface WaitingExports {
   /** Acceptor: whether the request may block. */
   mayBlock(frame: number): number;
+  /** Acceptor: whether a short XREAD has the argument `$`. */
+  hasDollar(frame: number): number;
   /** Acceptor: lists some keys of a frame at SCRATCH_LIST, then the `low` and `high` for the next. Returns how many. */
   listHashes(frame: number, low: number, high: number): number;
   /** On a locked shard: the type and size of the key with this hash (DESCRIBED_TYPE_BITS). */

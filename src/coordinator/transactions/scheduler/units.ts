@@ -117,12 +117,13 @@ export class Units implements LockUser {
   }
 
   /**
-   * Whether a unit may skip the lock round. It must not overtake staged requests, nor waiters that have been woken. It
-   * may overtake the lines of other clients, or a busy server would never return to this path.
+   * Whether a unit may skip the lock round. It must not overtake staged requests, waiters that have been woken, or an
+   * XREAD with `$`. It may overtake the lines of other clients, or a busy server would never return to this path.
    */
   #mayRunNow(client: Client | undefined): boolean {
-    const { dispatcher, blocking } = this.#server;
+    const { dispatcher, blocking, locks } = this.#server;
     if (this.#isRunning || dispatcher.hasStaged || blocking.hasReadyKeys) return false;
+    if (blocking.hasReaderBefore(locks.rounds)) return false;
     const sender = client?.connection.id;
     if (sender !== this.#lastSender) this.#runs.spentMs = 0;
     this.#lastSender = sender;
@@ -192,13 +193,22 @@ export class Units implements LockUser {
       // Each line has a slice of its own, because splitting a pipeline costs a further write.
       this.#runs.spentMs = 0;
       const line = ready.shift() as Line;
-      if (this.#server.locks.admits(line.arrival)) this.#advance(line);
+      if (this.#isAdmitted(line)) this.#advance(line);
       else ready.push(line);
       if (performance.now() >= until) break;
     }
     this.#locked.unlock();
     this.#runs.spentMs = 0;
     this.#isRunning = false;
+  }
+
+  /**
+   * Whether the line's first unit may run in this lock round. One from the log waits for no reader, which may wait for
+   * it.
+   */
+  #isAdmitted({ arrival, first }: Line): boolean {
+    const { locks, blocking } = this.#server;
+    return locks.admits(arrival) && (first?.logged !== undefined || !blocking.hasReaderBefore(arrival));
   }
 
   afterRound(): void {
@@ -222,7 +232,7 @@ export class Units implements LockUser {
         blocking.holdWhileServing(line.first?.client?.connection);
       }
       if (!this.#moveOn(line)) return;
-    } while (this.#runs.spentMs < this.#clientSliceMs && locks.admits(line.arrival));
+    } while (this.#runs.spentMs < this.#clientSliceMs && this.#isAdmitted(line));
     this.#wake(line);
   }
 
