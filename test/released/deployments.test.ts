@@ -7,7 +7,8 @@ it.each([
   { release: '261ea48', named: [], cases: 10 },
   // That release could not restore this backup itself, so its check runs the case only by name.
   { release: '261ea48', named: ['backup-groups-tags'], cases: 1 },
+  { release: '94c1aa7', named: [], cases: 15 },
 ])('$release $named', { timeout: CHECK_MS }, async ({ release, named, cases }) => {
   const { code, said } = await runCheck(new URL(`./stored/${release}/check.mjs`, import.meta.url), ...named);
-  expect({ code, whole: said.match(/: whole \(/g)?.length }, said).toEqual({ code: 0, whole: cases });
+  expect({ code, whole: said.match(/: whole\b/g)?.length }, said).toEqual({ code: 0, whole: cases });
 });

@@ -7,7 +7,7 @@ import { NUMBERED } from './numbers.js';
 
 /**
  * Stored format. Each level allows the engine's commands up to its `lastCommand`, in the order of numbers.ts. A released
- * row never changes. The last row is the open one, and has all further commands.
+ * row never changes. A new row ends with `NUMBERED.at(-1)` until it is released.
  */
 const LEVELS = [
   { level: 1, adds: 'strings, key commands and memcached', lastCommand: '_go' },
@@ -25,7 +25,7 @@ const LEVELS = [
   {
     level: 9,
     adds: 'scripts that the leader runs, bounds on the sources of writes, stale marks and flags beside tags in a restore, strict leases, leased keys as missing ones, and search indexes',
-    lastCommand: NUMBERED.at(-1),
+    lastCommand: 'ft.info',
   },
 ] as const;
 

@@ -27,6 +27,15 @@ it('a released level keeps its commands: open a new level for new ones (docs/con
   expect(levels).toEqual(LEVELS);
 });
 
+it('level 9 is released, and ends with command number 326', () => {
+  expect([lastCommandOf(9), commandId('ft.info')]).toEqual([326, 326]);
+});
+
+// A command behind the newest level would pass for an acceptor's, which runs at every level.
+it('every numbered command has a level: open a new level for new ones (docs/contribute/adding-a-command.md)', () => {
+  expect(NUMBERED.slice(lastCommandOf(NEWEST_LEVEL))).toEqual([]);
+});
+
 it('a level ends with its last command, and acceptor commands need none', () => {
   const ids = [1, commandId('_go'), commandId('_go') + 1, commandId('xadd'), commandId('info')];
   expect(ids.map(levelOfCommand)).toEqual([1, 1, 2, 3, 1]);
