@@ -1,18 +1,28 @@
 /** The test projects, in the order in which they run. `npm test` runs those named quick-*, `npm run test:all` all. */
+import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { QUICK_SERVERS, SLOW_UNITS } from './test/tiers.js';
 
 // Node.js 20 parses these certificates whenever it starts, which triples its start time. No test needs them.
 delete process.env.NODE_EXTRA_CA_CERTS;
 
+/**
+ * Tests name modules in `src`, for their types, and get the build's copy in `dist`, which Node loads itself. Vite would
+ * transform each source in every run, and make every use of an import a getter call. Pages are not compiled one by one.
+ */
+const COMPILED = {
+  find: /^(?:\.\.\/)+src\/(?!.*\bbrowser\/)(.+\.js)$/,
+  replacement: `${fileURLToPath(new URL('dist', import.meta.url))}/$1`,
+};
+
 const COMMON = {
+  alias: [COMPILED],
   // Generous, because the machine may be busy. They only catch hangs.
   testTimeout: 120_000,
   hookTimeout: 120_000,
   expect: { poll: { timeout: 60_000 } },
   // A worker runs many files and loads each module once. Most files run faster than their modules load.
   isolate: false,
-  // Node loads compiled code itself. Vite would transform it again, and make every use of an import a getter call.
   server: { deps: { external: [/\/dist\/.*\.js$/] } },
   setupFiles: ['test/support/cpu-time.ts', 'test/support/setup.ts'],
 };
