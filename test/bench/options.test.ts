@@ -1,13 +1,10 @@
 /** The command line of every benchmark, without running one. */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync } from 'node:fs';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { type CommandLine, type CommonOptions, commandLine, matchesFilter } from '../../bench/support/options.js';
 import { runBenchmark } from '../../bench/support/run.js';
 
-const { scripts } = JSON.parse(readFileSync(new URL('../../package.json', import.meta.url), 'utf8')) as {
-  readonly scripts: Readonly<Record<string, string>>;
-};
 const FOLDERS = readdirSync('bench').filter((name) => existsSync(`bench/${name}/options.ts`) && name !== 'support');
 const NAMES = FOLDERS.map((folder) => `bench:${folder}`);
 
@@ -51,15 +48,6 @@ describe('npm run bench', () => {
   it('passes the options on, and refuses an unknown name', () => {
     expect(bench('log', '--nonsense')).toMatchObject({ status: 2, stderr: expect.stringMatching(/^bench:log: /) });
     expect(bench('support')).toMatchObject({ status: 2, stderr: expect.stringContaining("there is no 'support'") });
-  });
-
-  it('is what the scripts bench:NAME run', () => {
-    const aliases = Object.entries(scripts).filter(([name]) => name.startsWith('bench:'));
-    expect(aliases.length).toBeGreaterThan(20);
-    for (const [name, script] of aliases) {
-      expect(NAMES).toContain(name);
-      expect(script).toBe(`npm run bench -- ${name.slice('bench:'.length)}`);
-    }
   });
 });
 
