@@ -26,7 +26,7 @@ describe.each([
 
   it('connects only with the right password', async () => {
     expect(await connect().ping()).toBe('PONG');
-    await expect(connect('wrong').get('a')).rejects.toThrow();
+    await expect(connect('wrong').get('a')).rejects.toThrow(/^WRONGPASS /);
   });
 
   it('keeps binary keys and values, and large ones', async () => {
