@@ -70,6 +70,17 @@ async function conclude(script, files, first) {
   return judge(files, first, again);
 }
 
+/** User and system time of all the commands that have ended, with their descendants. */
+function cpuSeconds() {
+  const stat = readFileSync('/proc/self/stat', 'latin1');
+  // These are cutime and cstime, in hundredths of a second. The name before them may contain spaces.
+  const [user, system] = stat
+    .slice(stat.lastIndexOf(')') + 2)
+    .split(' ')
+    .slice(13, 15);
+  return (Number(user) + Number(system)) / 100;
+}
+
 async function main() {
   const installing = [
     runSteps(['npm', 'ci'], ['npm', 'run', 'nodes'], ['npm', 'run', 'peers'], ['npm', 'run', 'frameworks']),
@@ -106,6 +117,7 @@ const {
   flaky = [],
   skipped = [],
 } = await main().catch((error) => ({ failed: [String(error)] }));
+console.log(`CPU time: ${Math.round(cpuSeconds())} s`);
 for (const name of skipped) console.log(`skipped: ${name}`);
 // The whole errors are far above, and often only the end of the output is kept.
 for (const text of causes) console.log(`error: ${text.slice(0, CAUSE_LENGTH)}`);
