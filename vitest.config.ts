@@ -29,8 +29,8 @@ const COMMON = {
 /** Some of these tests need the larger stack of a thread. */
 const THREADS = { ...COMMON, pool: 'threads', maxWorkers: 2 } as const;
 /** These often wait for the servers, browsers and load generators that they spawn. */
-const PROCESSES = { ...COMMON, maxWorkers: 4 };
-const WITH_PEERS = { ...PROCESSES, globalSetup: ['test/support/print-peers.ts'] };
+const PROCESSES = { ...COMMON, maxWorkers: 4, globalSetup: ['test/support/code-cache/index.ts'] };
+const WITH_PEERS = { ...PROCESSES, globalSetup: [...PROCESSES.globalSetup, 'test/support/print-peers.ts'] };
 
 /** These cause many full garbage collections, which are slow in a thread that has loaded all other modules. */
 const MUCH_GARBAGE = ['test/unit/cli/load/engine/*.test.ts', 'test/simulation/**/*.test.ts'];

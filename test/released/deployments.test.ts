@@ -1,5 +1,6 @@
 /** The data directories and backups of releases must open whole: all types, scripts, tags, clusters and registers. */
 import { expect, it } from 'vitest';
+import { CODE_CACHE } from '../support/code-cache/index.js';
 import { CHECK_MS, runCheck } from './run-check.js';
 
 it.each([
@@ -9,6 +10,6 @@ it.each([
   { release: '261ea48', named: ['backup-groups-tags'], cases: 1 },
   { release: '94c1aa7', named: [], cases: 15 },
 ])('$release $named', { timeout: CHECK_MS }, async ({ release, named, cases }) => {
-  const { code, said } = await runCheck(new URL(`./stored/${release}/check.mjs`, import.meta.url), ...named);
+  const { code, said } = await runCheck(new URL(`./stored/${release}/check.mjs`, import.meta.url), named, CODE_CACHE);
   expect({ code, whole: said.match(/: whole\b/g)?.length }, said).toEqual({ code: 0, whole: cases });
 });

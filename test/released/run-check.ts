@@ -11,12 +11,16 @@ const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 /** These programs start several clusters at once. The limit only catches hangs. */
 export const CHECK_MS = 900_000;
 
-export async function runCheck(file: URL, ...args: string[]): Promise<{ code: number | null; said: string }> {
+export async function runCheck(
+  file: URL,
+  args: readonly string[] = [],
+  env: NodeJS.ProcessEnv = {},
+): Promise<{ code: number | null; said: string }> {
   const folder = mkdtempSync(join(tmpdir(), 'ringshard-released-'));
   // Its own process group lets the test kill any processes that the program leaves behind.
   const program = spawn(process.execPath, [fileURLToPath(file), ROOT, ...args], {
     cwd: folder,
-    env: { ...process.env, TMPDIR: folder },
+    env: { ...process.env, ...env, TMPDIR: folder },
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe'],
   });

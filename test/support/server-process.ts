@@ -3,6 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
+import { CODE_CACHE } from './code-cache/index.js';
 import { keepOutput } from './evidence.js';
 import { IO_THREAD_VARIABLES } from './io-threads.js';
 import { waitFor } from './wait.js';
@@ -46,8 +47,13 @@ export class ServerProcess {
     main = MAIN,
   ) {
     const own = main === MAIN || main === CHECKED_MAIN ? IO_THREAD_VARIABLES : {};
+    // A test that names a runtime, or sets NODE_OPTIONS, is about the start itself, and gets the one that users get.
+    const cache = node === process.execPath ? CODE_CACHE : {};
     const [program, ...words] = [node, main, args].flat();
-    this.child = spawn(program as string, words, { env: { ...cleanEnvironment(), ...own, ...env }, stdio: 'pipe' });
+    this.child = spawn(program as string, words, {
+      env: { ...cleanEnvironment(), ...own, ...cache, ...env },
+      stdio: 'pipe',
+    });
     running.add(this.child);
     this.child.stdin?.end();
     this.child.stdout?.on('data', (text: Buffer) => {
