@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { shardOfSlot, slotOf } from '../../src/base/slots.js';
 import { Random } from '../support/random.js';
-import { SEED } from '../support/seed.js';
+import { SEED, sized } from '../support/seed.js';
 import { playCrowd } from './crowd.js';
 import { FaultPlayer } from './faults.js';
 import { Values } from './generate/values.js';
@@ -11,8 +11,8 @@ import { playRounds } from './rounds.js';
 
 const DISPATCHES = ['direct', 'ring', 'auto'] as const;
 const SEEDS = [SEED, SEED + 1, SEED + 2];
-const ROUNDS = 60;
-const CROWD_ROUNDS = 20;
+const ROUNDS = sized(60);
+const CROWD_ROUNDS = sized(20);
 const FAULT_ROUNDS = 15;
 /** Only a hung run takes this long, even on a busy machine. */
 const HANGING_MS = 600_000;

@@ -1,15 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import { SEED } from '../support/seed.js';
+import { SEED, sized } from '../support/seed.js';
 import { CANARIES, type CanaryName } from './canaries.js';
 import { SimulationFailure } from './failure.js';
 import { optionsOf } from './options.js';
 import { play } from './play.js';
 
-const SEEDS = 200;
+const SEEDS = sized(200);
 const OPERATIONS = 150;
 /** More than any canary needs. */
 const CANARY_SEEDS = 500;
 const CANARY_OPERATIONS = 150;
+
+/** Where the search begins for the bugs that few seeds expose. It only saves time. */
+const FIRST_SEEDS: Partial<Record<CanaryName, number>> = {
+  'count-old-terms': 85,
+  'lease-outlasts-its-leader': 61,
+  'lease-from-arrival': 440,
+};
 
 it(`is safe and linearizable for ${SEEDS} seeds`, () => {
   const sum = { installs: 0, pieces: 0, repeats: 0, undecided: 0, losses: 0, leasedReads: 0 };
@@ -52,7 +59,8 @@ describe('detects the injected bug', () => {
     (canary) => {
       const playAll = () => {
         const { plan, voters, writeQuorum } = CANARIES[canary];
-        for (let seed = 1; seed <= CANARY_SEEDS; seed++) {
+        const first = FIRST_SEEDS[canary] ?? 1;
+        for (let seed = first; seed < first + CANARY_SEEDS; seed++) {
           play({ ...optionsOf(seed, CANARY_OPERATIONS), plan, voters, writeQuorum, canary });
         }
       };

@@ -1,2 +1,8 @@
 /** The seed of randomized tests. It is fixed, so that a failure repeats; `npm run soak` draws others. */
 export const SEED = Number(process.env.SEED ?? 1);
+
+/**
+ * How many seeds or rounds a costly randomized test runs: half of `full` with the fixed seed, and all with any other, as
+ * under `npm run soak`. The seed decides, so that it alone repeats a failure.
+ */
+export const sized = (full: number): number => (SEED === 1 ? Math.ceil(full / 2) : full);

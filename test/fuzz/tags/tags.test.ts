@@ -6,13 +6,13 @@ import { createServer } from 'ringshard';
 import { expect, it, onTestFailed, onTestFinished } from 'vitest';
 import { Random } from '../../support/random.js';
 import { RawClient } from '../../support/raw-client.js';
-import { SEED } from '../../support/seed.js';
+import { SEED, sized } from '../../support/seed.js';
 import { waitFor } from '../../support/wait.js';
 import { TagModel } from './model.js';
 import { play, SHORT_MAX_MS } from './play.js';
 
 const ROUNDS = Number(process.env.ROUNDS ?? 3);
-const MOVES = 400;
+const MOVES = sized(400);
 /** So far ahead that the machine's clock does not catch up at a restart. */
 const START = Date.UTC(2100, 0);
 

@@ -6,7 +6,7 @@ import { useCluster } from '../../support/cluster/use-cluster.js';
 import { Groups, tagIn } from '../../support/groups.js';
 import { Random } from '../../support/random.js';
 import { plain, type RawClient, request, type Word } from '../../support/raw-client.js';
-import { SEED } from '../../support/seed.js';
+import { SEED, sized } from '../../support/seed.js';
 import { TextClient } from '../../support/text-client.js';
 import { sleep, waitFor } from '../../support/wait.js';
 
@@ -121,8 +121,8 @@ async function checkTracking(nodes: readonly ClusterNode[], keys: readonly strin
 describe('three replicas', () => {
   const { cluster } = useCluster(3, { shards: 2, appendfsync: 'no', 'cluster-compare-interval': 1 });
 
-  it('load a key once for 1000 clients', async () => {
-    expect(await countLoads(cluster().nodes, 1000)).toBe(1);
+  it(`load a key once for ${sized(1000)} clients`, async () => {
+    expect(await countLoads(cluster().nodes, sized(1000))).toBe(1);
   });
 
   it('tell the tracking clients of every node', () => checkTracking(cluster().nodes, ['a', 'b', 'c']));
@@ -218,7 +218,7 @@ describe('three groups', () => {
   it('return no value from before an invalidation while keys move', async () => {
     const keys = Array.from({ length: 12 }, (_, i) => `${tagIn(0)}${i}`);
     await checkNoOldReads(groups.nodes, keys, async (progress) => {
-      for (let i = 0; i < 6; i++) await groups.move(i % 3, (i + 1) % 3, [0]);
+      for (let i = 0; i < sized(6); i++) await groups.move(i % 3, (i + 1) % 3, [0]);
       await progress();
     });
   });

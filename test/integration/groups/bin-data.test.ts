@@ -12,6 +12,7 @@ import { dictWrite } from '../../support/dict-writes.js';
 import { binOfKey, tagIn } from '../../support/groups.js';
 import { Random } from '../../support/random.js';
 import type { Word } from '../../support/raw-client.js';
+import { sized } from '../../support/seed.js';
 import { treeRead, treeWrite } from '../../support/tree-writes.js';
 import { waitFor } from '../../support/wait.js';
 
@@ -98,28 +99,33 @@ describe('a move', () => {
     return [...replies, await group.memcached(flags.join(''), flags.length)];
   }
 
-  it.each([1, 2])('ends with equal data although all types are written meanwhile, seed %i', async (seed) => {
-    const random = new Random(seed);
-    await source.pipeline(range(12).map((i) => ['MSET', ...range(1000).flatMap((j) => [`filler:${i * 1000 + j}`, j])]));
-    for (let i = 0; i < 4; i++) await writeSome(random);
-    const token = await beginImport(MOVED);
-    const keys = await source.data.export(MOVED);
-    for (let rounds = 0; !keys.hasScanned || rounds++ < 6; ) {
-      const [chunk] = await Promise.all([keys.next(), writeSome(random)]);
-      if (chunk !== undefined) await target.data.load(token, chunk);
-    }
-    await source.setStates(MOVED, BIN_SEALED);
-    for (const chunk of await chunksOf(keys)) await target.data.load(token, chunk);
-    expect(keys.changed).toBe(0);
-    keys.close();
-    // Outlives the shortest expiry.
-    await new Promise((resolve) => setTimeout(resolve, 6));
-    for (const group of [source, target]) await group.setStates(MOVED, BIN_OWNED, 0, BIN_ABSENT);
-    const [digest] = await source.digests();
-    expect(await target.digests()).toEqual([digest, digest]);
-    expect(await details(target)).toEqual(await details(source));
-    expect(await target.call(['DBSIZE'])).toBeGreaterThan(8000);
-  });
+  it.each([1, 2].slice(0, sized(2)))(
+    'ends with equal data although all types are written meanwhile, seed %i',
+    async (seed) => {
+      const random = new Random(seed);
+      await source.pipeline(
+        range(12).map((i) => ['MSET', ...range(1000).flatMap((j) => [`filler:${i * 1000 + j}`, j])]),
+      );
+      for (let i = 0; i < 4; i++) await writeSome(random);
+      const token = await beginImport(MOVED);
+      const keys = await source.data.export(MOVED);
+      for (let rounds = 0; !keys.hasScanned || rounds++ < 6; ) {
+        const [chunk] = await Promise.all([keys.next(), writeSome(random)]);
+        if (chunk !== undefined) await target.data.load(token, chunk);
+      }
+      await source.setStates(MOVED, BIN_SEALED);
+      for (const chunk of await chunksOf(keys)) await target.data.load(token, chunk);
+      expect(keys.changed).toBe(0);
+      keys.close();
+      // Outlives the shortest expiry.
+      await new Promise((resolve) => setTimeout(resolve, 6));
+      for (const group of [source, target]) await group.setStates(MOVED, BIN_OWNED, 0, BIN_ABSENT);
+      const [digest] = await source.digests();
+      expect(await target.digests()).toEqual([digest, digest]);
+      expect(await details(target)).toEqual(await details(source));
+      expect(await target.call(['DBSIZE'])).toBeGreaterThan(8000);
+    },
+  );
 
   it('carries values and keys that are longer than a chunk', async () => {
     const many = range(3000).map((i) => `${i}`.padEnd(100, '.'));

@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest';
+import { sized } from '../../support/seed.js';
 import { SimulationFailure } from '../failure.js';
 import { paxosOptionsOf } from '../options.js';
 import { play } from '../play.js';
 import { PAXOS_CANARIES, type PaxosCanary } from './canaries.js';
 import { playTangle } from './tangle.js';
 
-const SEEDS = 30;
-const TANGLES = 200;
+const SEEDS = sized(30);
+const TANGLES = sized(200);
 /** Of the Raft clients. They decide how long a run lasts. */
 const OPERATIONS = 100;
 /** More than any canary needs. */

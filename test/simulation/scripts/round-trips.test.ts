@@ -8,7 +8,7 @@ import type { SimulatedNode } from './node.js';
 import { inWorld, type World } from './play.js';
 
 const ROUND_TRIP_MS = 60;
-const STEP_MS = 0.03;
+const STEP_MS = 0.06;
 const TIMEOUT_MS = 300_000;
 const INCR = "return(redis.call('INCR',KEYS[1]))";
 

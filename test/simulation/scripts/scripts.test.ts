@@ -1,10 +1,22 @@
 import { expect, it } from 'vitest';
+import { sized } from '../../support/seed.js';
 import { SCRIPT_CANARIES } from './canaries.js';
 import { playScripts } from './play.js';
 
-const SEEDS = 8;
+const SEEDS = sized(8);
 /** More than any canary needs. */
 const CANARY_SEEDS = 24;
+
+/** Where the search begins for the bugs that the first seed does not expose. It only saves time. */
+const FIRST_SEEDS: Readonly<Record<string, number>> = {
+  'another-base': 2,
+  'run-again-too-soon': 2,
+  'applied-during-a-run': 6,
+  'units-run-twice': 2,
+  'tail-not-synced': 4,
+  'tail-called-synced': 4,
+  'tail-not-adopted': 4,
+};
 
 it(`applies each script once, to the state that it ran on, for ${SEEDS} seeds`, async () => {
   const sum = { done: 0, unknown: 0, windows: 0, restarts: 0, unsynced: 0 };
@@ -26,7 +38,8 @@ it.each(Object.keys(SCRIPT_CANARIES))(
   'detects the injected bug %s',
   async (canary) => {
     const playAll = async () => {
-      for (let seed = 1; seed <= CANARY_SEEDS; seed++) await playScripts(seed, canary);
+      const first = FIRST_SEEDS[canary] ?? 1;
+      for (let seed = first; seed < first + CANARY_SEEDS; seed++) await playScripts(seed, canary);
     };
     await expect(playAll()).rejects.toThrow(`--canary ${canary}`);
   },

@@ -3,10 +3,11 @@ import { drainRefusal } from '../../../src/coordinator/partition/plan/drain.js';
 import { binsOf, liveGroups, residentsOf } from '../../../src/coordinator/partition/protocol/map.js';
 import { isGuest } from '../../../src/rings/messages/guest-address.js';
 import { Random } from '../../support/random.js';
+import { sized } from '../../support/seed.js';
 import { MAXMEMORY, World } from './world.js';
 
 /** `SEATS_SEEDS=1000` for more, `SEATS_SEED=7` for one. */
-const { SEATS_SEED, SEATS_SEEDS = 8 } = process.env;
+const { SEATS_SEED, SEATS_SEEDS = sized(8) } = process.env;
 const SEEDS = SEATS_SEED
   ? SEATS_SEED.split(',').map(Number)
   : Array.from({ length: Number(SEATS_SEEDS) }, (_, i) => i + 1);

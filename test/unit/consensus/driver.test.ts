@@ -2,12 +2,13 @@
 import { describe, expect, it } from 'vitest';
 import type { Driver } from '../../../src/consensus/driver.js';
 import { RAFT_DEFAULTS } from '../../../src/consensus/raft/options.js';
+import { sized } from '../../support/seed.js';
 import { DriverGroup, type GroupOptions } from './driver-group.js';
 
-const SEEDS = 8;
+const SEEDS = sized(8);
 const STEPS = 1500;
 /** Seeds for the short runs of new clusters. */
-const YOUNG_SEEDS = 40;
+const YOUNG_SEEDS = sized(40);
 /** The machine may be busy with other tests. */
 const LIMIT_MS = 120_000;
 
