@@ -59,6 +59,8 @@ export class Connection {
   first: u32;
   status: u32;
   found: u32;
+  /** Size of the value in the current reply. */
+  foundBytes: u32;
   flags: u32;
   line: usize;
   lineLength: u32;

@@ -37,7 +37,7 @@ export { initProgram, keyBytes } from "./program";
 export { cellCount, countersOf, drainHistogram, initRecorder, record } from "./recorder";
 export { initRun, measure, stop } from "./run";
 export { advanceSchedule, dueUntil, endSchedule, initSchedule, startSchedule } from "./schedule";
-export { drawValueSize, initValues, setValueList, setValueLogRange, setValueRange } from "./values";
+export { drawValueSize, initValues, setValueFiles, setValueList, setValueLogRange, setValueRange } from "./values";
 export { initVerify } from "./verify";
 
 /** Allocates the connections, each with a queue for the deepest pipeline. Call after `initRun`. */
@@ -102,6 +102,7 @@ export function dropped(number: u32, why: u32, time: f64): u32 {
   c.elements = 0;
   c.lineLength = 0;
   c.found = 0;
+  c.foundBytes = 0;
   c.bytes = 0;
   c.events = 0;
   c.isChecked = false;

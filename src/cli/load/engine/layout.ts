@@ -73,7 +73,9 @@ export const COUNT_HITS: u32 = 3;
 export const COUNT_MISSES: u32 = 4;
 export const COUNT_BYTES_SENT: u32 = 5;
 export const COUNT_BYTES_RECEIVED: u32 = 6;
-export const COUNTS: u32 = 7;
+export const COUNT_HIT_BYTES: u32 = 7;
+export const COUNT_MISSED_BYTES: u32 = 8;
+export const COUNTS: u32 = 9;
 
 /** Histograms of an operation. Lateness covers the whole generator and is recorded under operation 0. */
 export const HISTOGRAM_LATENCY: u32 = 0;

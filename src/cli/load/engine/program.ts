@@ -111,7 +111,7 @@ export function runProgram(program: usize, length: u32, to: usize, key: u64, ver
 @inline
 function writeValue(to: usize, bytes: u32, key: u64, version: u32): void {
   if (verified) writeVerified(to, bytes, key, version);
-  else writeFiller(to, bytes, key, version);
+  else writeFiller(to, bytes, <u32>key);
 }
 
 function writeInt(to: usize, least: f64, most: f64): usize {

@@ -1,14 +1,15 @@
 /** Settles a request once it is answered or lost: counts it, records its latency, verifies or retries it. */
 import { Connection, Entry, MEASURED, PRELOAD, push, SECOND, SETUP } from "./connection";
 import {
-  COUNT_BYTES_RECEIVED, COUNT_FAILED, COUNT_HITS, COUNT_MISSES, COUNT_SUCCEEDED, FAIL_MISSING, FAIL_MOVED,
-  FAIL_PRELOAD, FAIL_REPLY, FAIL_SETUP, FAIL_STALE, FAIL_TIMEOUT, FAIL_WRONG, HISTOGRAM_LATENCY, HISTOGRAM_SERVICE,
-  KIND_INSERT, KIND_LOOKUP, KIND_MODIFY, KIND_READ, KIND_WRITE,
+  COUNT_BYTES_RECEIVED, COUNT_FAILED, COUNT_HIT_BYTES, COUNT_HITS, COUNT_MISSED_BYTES, COUNT_MISSES, COUNT_SUCCEEDED,
+  FAIL_MISSING, FAIL_MOVED, FAIL_PRELOAD, FAIL_REPLY, FAIL_SETUP, FAIL_STALE, FAIL_TIMEOUT, FAIL_WRONG,
+  HISTOGRAM_LATENCY, HISTOGRAM_SERVICE, KIND_INSERT, KIND_LOOKUP, KIND_MODIFY, KIND_READ, KIND_WRITE,
 } from "./layout";
 import { kindOf } from "./operation";
 import { keyBytes, keyLength } from "./program";
 import { add, record } from "./recorder";
 import { allowsMisses, isClustered, isOpenLoop, isVerified, now, reportFailure } from "./run";
+import { sizeOfKey } from "./values";
 import { countChecked, issuedOf, settleWrite } from "./verify";
 import { requeue } from "./waiting";
 
@@ -56,7 +57,7 @@ export function settle(c: Connection, e: Entry, outcome: u32, text: usize, lengt
   const operation: u32 = e.operation;
   // Fast path.
   if (e.flags == MEASURED && outcome != ERROR && !isVerified && !isFollowedByWrite(e, outcome)) {
-    succeed(e, outcome, bytes);
+    succeed(c, e, outcome, bytes);
     return;
   }
   if ((e.flags & SETUP) != 0) {
@@ -90,26 +91,30 @@ export function settle(c: Connection, e: Entry, outcome: u32, text: usize, lengt
     return;
   }
   if (isFollowedByWrite(e, outcome)) {
-    if ((e.flags & MEASURED) != 0) count(operation, true, outcome, bytes);
+    if ((e.flags & MEASURED) != 0) count(c, e, true, outcome, bytes);
     queueWrite(c, e);
     return;
   }
-  if ((e.flags & MEASURED) != 0) succeed(e, outcome, bytes);
+  if ((e.flags & MEASURED) != 0) succeed(c, e, outcome, bytes);
 }
 
 @inline
-function succeed(e: Entry, outcome: u32, bytes: u32): void {
+function succeed(c: Connection, e: Entry, outcome: u32, bytes: u32): void {
   const operation: u32 = e.operation;
-  count(operation, isReading(e), outcome, bytes);
+  count(c, e, isReading(e), outcome, bytes);
   add(operation, COUNT_SUCCEEDED, 1);
   record(operation, HISTOGRAM_LATENCY, now - e.intended);
   if (isOpenLoop) record(operation, HISTOGRAM_SERVICE, now - e.sent);
 }
 
 @inline
-function count(operation: u32, isRead: bool, outcome: u32, bytes: u32): void {
+function count(c: Connection, e: Entry, isRead: bool, outcome: u32, bytes: u32): void {
+  const operation: u32 = e.operation;
   add(operation, COUNT_BYTES_RECEIVED, bytes);
-  if (isRead) add(operation, outcome == MISS ? COUNT_MISSES : COUNT_HITS, 1);
+  if (!isRead) return;
+  add(operation, outcome == MISS ? COUNT_MISSES : COUNT_HITS, 1);
+  if (outcome == MISS) add(operation, COUNT_MISSED_BYTES, sizeOfKey(e.key));
+  else add(operation, COUNT_HIT_BYTES, c.foundBytes);
 }
 
 /** Queues the write of a read-modify-write, or of a lookup that missed. */

@@ -14,7 +14,7 @@ import type { Plan } from '../plan/plan.js';
 import { KEYS_PATH } from '../plan/target-url.js';
 import { MAX_VALUE_BYTES } from '../plan/template.js';
 import { leastConnections, TYPED_WORKLOADS } from '../plan/typed-workloads.js';
-import { sizeRange } from '../plan/value-sizes.js';
+import { largestValue, sizeRange } from '../plan/value-sizes.js';
 import { READING, type Workload, WRITING } from '../plan/workload.js';
 import { MAX_KEY_BYTES } from './table/workload.js';
 import type { CommonValues } from './table.js';
@@ -43,6 +43,7 @@ export function checkPlan(plan: Plan, values: CommonValues): void {
   checkKeys(plan);
   checkVerify(plan);
   checkValues(plan);
+  checkFiles(plan.workload);
   if (plan.target.protocol === 'http') checkHttp(plan, values);
   if (plan.target.cluster) checkCluster(plan);
 }
@@ -139,6 +140,16 @@ function checkValues({ target, workload, preload }: Plan): void {
       throw new UsageError(`a request must fit into one datagram: ${name} may have ${bytes} bytes, which is too much`);
     }
   }
+}
+
+/** Repeating the files to fill a value would make it compress better than real data. */
+function checkFiles(workload: Workload): void {
+  const { files } = workload;
+  const largest = largestValue(workload);
+  if (files === undefined || largest <= files.contents.length) return;
+  throw new UsageError(
+    `the ${files.contents.length} bytes in '${files.folder}' are too few for a value of ${largest}: add files, or give a smaller --value-size or --value-size files`,
+  );
 }
 
 function checkHttp({ target, workload, preload }: Plan, values: CommonValues): void {

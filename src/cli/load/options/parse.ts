@@ -1,4 +1,4 @@
-/** Parses the arguments of `ringshard load` into a LoadRequest. Reads files only through the environment. */
+/** Parses the arguments of `ringshard load` into a LoadRequest. Reads text files through the environment. */
 
 import { UsageError } from '../../shared/usage-error.js';
 import type { Plan } from '../plan/plan.js';

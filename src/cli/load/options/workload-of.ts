@@ -18,6 +18,7 @@ import type { GivenOption } from './command-line.js';
 import type { LoadEnvironment } from './environment.js';
 import { listOf } from './option.js';
 import type { CommonValues } from './table.js';
+import { readValueFiles, wholeFiles } from './value-files.js';
 import { refuseTogether } from './values.js';
 
 const DEFAULT_KEYS = 100_000;
@@ -46,7 +47,7 @@ export function workloadOf(
     keyPrefix: values.keyPrefix ?? preset.keyPrefix ?? 'key:',
     keyDigits: values.keyDigits ?? DEFAULT_DIGITS,
     distribution: values.distribution ?? preset.distribution ?? { kind: 'uniform' },
-    values: values.values ?? preset.values ?? { kind: 'fixed', bytes: DEFAULT_BYTES },
+    ...contentsOf(values, preset),
     ...(preset.fields === undefined ? {} : { fields: preset.fields }),
     ...(preset.members === undefined ? {} : { members: preset.members }),
     ...(preset.isQueue ? { isQueue: true } : {}),
@@ -57,6 +58,19 @@ export function workloadOf(
   };
   const usual = preset.preload === true || (verify && !fillsItself);
   return { workload, preload: values.preload === true || (usual && values.noPreload !== true) };
+}
+
+function contentsOf(
+  { values, valueFolder }: CommonValues,
+  preset: Preset,
+): Pick<Workload, 'values' | 'files' | 'isSizeByKey'> {
+  const sizes = values ?? preset.values;
+  if (valueFolder === undefined) {
+    if (sizes === 'files') throw new UsageError('--value-size files is for --values: give both');
+    return { values: sizes ?? { kind: 'fixed', bytes: DEFAULT_BYTES } };
+  }
+  const files = readValueFiles(valueFolder);
+  return { values: sizes === undefined || sizes === 'files' ? wholeFiles(files) : sizes, files, isSizeByKey: true };
 }
 
 function operationsOf(

@@ -19,9 +19,7 @@ export function settingsOf(plan: Plan): Settings {
     operations: describeOperations(workload.operations),
     keys: workload.keys,
     distribution: usesKeys(plan) ? describeKeys(workload) : 'no keys',
-    values: usesValues(plan)
-      ? `${describeValues(workload.values)}${workload.isSizeByKey ? ', fixed per key' : ''}`
-      : 'no values',
+    values: usesValues(plan) ? describeValues(workload) : 'no values',
     ...(workload.ttl === undefined ? {} : { ttl: workload.ttl }),
     ...(workload.maxTtl === undefined ? {} : { maxTtl: workload.maxTtl }),
     warmup: plan.warmup,
@@ -87,8 +85,20 @@ function distributionText(distribution: KeyDistribution): string {
   return `hot spot (${percentText(distribution.keys)} of the keys, ${percentText(distribution.operations)} of the requests)`;
 }
 
+function describeValues(workload: Workload): string {
+  return `${describeSizes(workload.values)}${workload.isSizeByKey ? ', fixed per key' : ''}${describeFiles(workload)}`;
+}
+
+/** `, cut from 12 files of 34,567 bytes in samples` */
+function describeFiles({ values, files }: Workload): string {
+  if (files === undefined) return '';
+  const count = files.starts.length - 1;
+  const amount = `${numberText(count)} ${count === 1 ? 'file' : 'files'} of ${numberText(files.contents.length)} bytes`;
+  return `, ${values.kind === 'files' ? 'each one of' : 'cut from'} ${amount} in ${files.folder}`;
+}
+
 /** `64 bytes`; `64 to 1,024 bytes`; `64 bytes 90 %, 1,024 bytes 10 %` */
-function describeValues(sizes: ValueSizes): string {
+function describeSizes(sizes: ValueSizes): string {
   if (sizes.kind === 'fixed') return `${numberText(sizes.bytes)} ${sizes.bytes === 1 ? 'byte' : 'bytes'}`;
   if (sizes.kind !== 'list') {
     return `${numberText(sizes.least)} to ${numberText(sizes.most)} bytes${sizes.kind === 'log' ? ', log-uniform' : ''}`;

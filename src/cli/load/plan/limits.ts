@@ -45,6 +45,9 @@ export const MAX_IN_FLIGHT = 8_000_000;
 /** Per thread. Tracking a key's versions takes 16 bytes of the load engine's memory. */
 export const MAX_VERIFIED_KEYS = 100_000_000;
 
+/** Of the files of `--values`. Each thread has a copy. */
+export const MAX_FILES_BYTES = 256 * 1024 ** 2;
+
 /** Size of a verified value's header. */
 export const MIN_VERIFIED_BYTES = 16;
 

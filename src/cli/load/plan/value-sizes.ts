@@ -3,7 +3,7 @@
 import { UsageError } from '../../shared/usage-error.js';
 import { readBytes, readWeight } from './quantity.js';
 import { MAX_VALUE_BYTES } from './template.js';
-import type { ValueSizes } from './workload.js';
+import type { ValueSizes, Workload } from './workload.js';
 
 export function readValueSizes(text: string): ValueSizes {
   if (text.startsWith('log:')) return logRangeOf(text.slice('log:'.length));
@@ -24,6 +24,14 @@ export function sizeRange(sizes: ValueSizes): { readonly least: number; readonly
   if (sizes.kind !== 'list') return sizes;
   const all = sizes.entries.map(({ bytes }) => bytes);
   return { least: Math.min(...all), most: Math.max(...all) };
+}
+
+/** Size of the largest value, including those to which a template gives a size of their own. */
+export function largestValue({ values, operations }: Workload): number {
+  const given = operations
+    .flatMap(({ words = [] }) => words.flat())
+    .map((s) => (s.kind === 'value' ? (s.bytes ?? 0) : 0));
+  return Math.max(sizeRange(values).most, ...given);
 }
 
 function logRangeOf(text: string): ValueSizes {

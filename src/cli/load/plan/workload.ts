@@ -17,7 +17,18 @@ export type ValueSizes =
   | { readonly kind: 'fixed'; readonly bytes: number }
   /** A `range` is uniform. In a `log` range, each doubling of the size is as likely as any other. */
   | { readonly kind: 'range' | 'log'; readonly least: number; readonly most: number }
+  /** Each value is one of the workload's `files`, whole. */
+  | { readonly kind: 'files'; readonly least: number; readonly most: number }
   | { readonly kind: 'list'; readonly entries: readonly { readonly bytes: number; readonly weight: number }[] };
+
+/** The files of `--values`. */
+export interface ValueFiles {
+  readonly folder: string;
+  /** One file after the other. */
+  readonly contents: Uint8Array;
+  /** The offset of each file, and of the end of the last. */
+  readonly starts: Uint32Array;
+}
 
 /** A part of an argument, a path or a body. */
 export type Segment =
@@ -86,6 +97,8 @@ export interface Workload extends Expiry {
   readonly keyDigits: number;
   readonly distribution: KeyDistribution;
   readonly values: ValueSizes;
+  /** The source of the values' contents. Without it they are random. */
+  readonly files?: ValueFiles;
   /** A key has the same size in every write and every run. */
   readonly isSizeByKey?: boolean;
   /** Fields per key, if the keys are hashes. */

@@ -1,6 +1,7 @@
 /** The HTML report of a run. */
 import { errorShare } from '../result/objectives.js';
 import type { ErrorCount, Latency, LoadResult, OperationResult } from '../result/result.js';
+import { missFigures } from '../show/misses.js';
 import { bytesText, countText, durationText, latencyText, NONE, plural, rateText, shareText } from '../show/numbers.js';
 import { measuredText } from '../show/objective.js';
 import { generatorPairs, latencyMeaning, machinePairs, serverText, settingsPairs } from '../show/settings.js';
@@ -54,6 +55,7 @@ function summaryTiles(result: LoadResult): Tile[] {
     latency('p99', totals.latency.p99),
     latency('p99.9', totals.latency.p999),
     latency('max', totals.latency.max),
+    ...missFigures(totals).map((tile) => ({ ...tile, name: capital(tile.name) })),
     {
       name: 'Errors',
       figure: countText(totals.failed),

@@ -1,4 +1,5 @@
 /** Compares two runs: their metrics, whether each change exceeds the noise, and caveats. */
+import { missedBytesShare, missShare } from './misses.js';
 import { changeOf, SECONDS_MIN } from './noise.js';
 import { errorShare } from './objectives.js';
 import type { Latency, LoadResult, SeriesPoint, Settings } from './result.js';
@@ -34,6 +35,8 @@ interface ComparedMetric {
   readonly of: (result: LoadResult) => number | undefined;
   /** The per-second value for the noise test. Undefined if the series does not record this metric. */
   readonly second?: (point: SeriesPoint) => number | undefined;
+  /** It is left out unless it is above 0 in one of the runs. */
+  readonly isOptional?: boolean;
 }
 
 const METRICS: readonly ComparedMetric[] = [
@@ -50,6 +53,14 @@ const METRICS: readonly ComparedMetric[] = [
     better: 'less',
     of: ({ totals }) => errorShare(totals),
     second: (point) => (point.succeeded + point.failed === 0 ? undefined : errorShare(point)),
+  },
+  { name: 'misses', unit: 'share', better: 'less', of: ({ totals }) => missShare(totals), isOptional: true },
+  {
+    name: 'missed bytes',
+    unit: 'share',
+    better: 'less',
+    of: ({ totals }) => missedBytesShare(totals),
+    isOptional: true,
   },
   latencyMetric('mean', (latency) => latency.mean),
   latencyMetric(
@@ -74,7 +85,8 @@ const METRICS: readonly ComparedMetric[] = [
 
 export function compareResults(before: LoadResult, after: LoadResult): Comparison {
   const judgeable = [before, after].every(({ end, generator }) => end !== 'failed' && generator.valid);
-  const differences = METRICS.map((metric) => difference(metric, before, after, judgeable));
+  const shown = METRICS.filter(({ isOptional, of }) => !isOptional || of(before) || of(after));
+  const differences = shown.map((metric) => difference(metric, before, after, judgeable));
   return { differences, remarks: remarksOn(before, after) };
 }
 

@@ -44,6 +44,8 @@ const operation = z.object({
   failed: count,
   misses: count,
   hits: count,
+  hitBytes: amount.exactOptional(),
+  missedBytes: amount.exactOptional(),
   throughput: amount,
   bytesSent: amount,
   bytesReceived: amount,

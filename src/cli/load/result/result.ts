@@ -72,6 +72,9 @@ export interface OperationResult {
   /** Reads that found no value. */
   readonly misses: number;
   readonly hits: number;
+  /** Bytes of the values that reads found, and of those that they missed. Older documents have neither. */
+  readonly hitBytes?: number;
+  readonly missedBytes?: number;
   /** Successful replies per second. */
   readonly throughput: number;
   readonly bytesSent: number;

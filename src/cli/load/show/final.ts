@@ -2,6 +2,7 @@
 import { errorShare } from '../result/objectives.js';
 import type { ErrorCount, Latency, LoadResult, OperationResult } from '../result/result.js';
 import { unsteadiness } from '../result/steadiness.js';
+import { missFigures } from './misses.js';
 import { countText, durationText, latencyText, NONE, plural, rateText, shareText } from './numbers.js';
 import { measuredText } from './objective.js';
 import { generatorPairs, latencyMeaning, type Pair, settingsPairs } from './settings.js';
@@ -17,6 +18,7 @@ export function finalText(result: LoadResult, options: TextOptions): string {
     headline(result, colors),
     settings(result, colors),
     counts(result, colors),
+    misses(result, colors),
     latencies(result, colors),
     errors(result, colors),
     datagrams(result, colors),
@@ -84,6 +86,11 @@ function counts({ totals, operations }: LoadResult, colors: Colors): string {
   };
   const head = ['requests', 'sent', 'rate', ...(reads ? ['hits', 'misses'] : []), 'errors', ''];
   return columns([head.map((name) => colors.bold(name)), ...rowsOf(totals, operations).map(row)]);
+}
+
+function misses({ totals }: LoadResult, colors: Colors): string {
+  const rows = missFigures(totals).map(({ name, figure, note }): Pair => [name, `${figure} (${note})`]);
+  return rows.length === 0 ? '' : section(colors, 'reads', pairs(rows));
 }
 
 function latencies({ totals, operations, settings: given }: LoadResult, colors: Colors): string {

@@ -32,6 +32,7 @@ export interface LoadEngineExports {
   setValueRange(least: number, most: number): void;
   setValueLogRange(least: number, most: number): void;
   setValueList(entries: number): number;
+  setValueFiles(at: number, bytes: number, starts: number, wholeFiles: number): void;
   initVerify(places: number): void;
   initSchedule(phases: number, poisson: number, first: number): number;
   startSchedule(): void;

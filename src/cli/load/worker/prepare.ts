@@ -39,7 +39,7 @@ import {
 import type { Phase, Plan } from '../plan/plan.js';
 import type { Target } from '../plan/target.js';
 import { preloadCommand } from '../plan/typed-workloads.js';
-import { sizeRange } from '../plan/value-sizes.js';
+import { largestValue, sizeRange } from '../plan/value-sizes.js';
 import {
   type KeyDistribution,
   type Operation,
@@ -111,7 +111,8 @@ export function prepare(
   exports.initKeys(kind, keys, a, b, thread, threads, Number(verify));
   setValues(engine, workload, seed);
   const prefix = Buffer.from(keyPrefix);
-  const at = exports.initProgram(prefix.length, keyDigits, Number(verify), largestOf(workload), thread, threads) >>> 0;
+  const at =
+    exports.initProgram(prefix.length, keyDigits, Number(verify), largestValue(workload), thread, threads) >>> 0;
   engine.bytes.set(prefix, at);
   if (verify) exports.initVerify(Math.ceil(keys / threads) + (hasInserts(workload) ? INSERTS_MAX : 0));
   const maxRequestBytes = setOperations(engine, plan, { prefix, digits: keyDigits }, nowSeconds);
@@ -154,8 +155,15 @@ function codesOf(distribution: KeyDistribution): { kind: number; a: number; b: n
   }
 }
 
-function setValues({ exports, words }: LoadEngine, { values, isSizeByKey = false }: Workload, seed: number): void {
+function setValues(engine: LoadEngine, { values, files, isSizeByKey = false }: Workload, seed: number): void {
+  const { exports, words } = engine;
   exports.initValues(BigInt(seed), Number(isSizeByKey));
+  if (files !== undefined) {
+    const { contents, starts } = files;
+    const startsAt = engine.keep(new Uint8Array(starts.buffer));
+    const wholeFiles = values.kind === 'files' ? starts.length - 1 : 0;
+    exports.setValueFiles(engine.keep(contents), contents.length, startsAt, wholeFiles);
+  }
   if (values.kind === 'fixed') {
     exports.setValueRange(values.bytes, values.bytes);
     return;
@@ -180,14 +188,6 @@ function thresholdsOf(weighted: readonly { readonly weight: number }[]): number[
     sum += weight;
     return Math.min(WORD - 1, Math.round((sum / total) * WORD));
   });
-}
-
-/** Size of the largest value. It sizes the scratch buffer for base64 encoding. */
-function largestOf({ values, operations }: Workload): number {
-  const given = operations
-    .flatMap(({ words = [] }) => words.flat())
-    .map((s) => (s.kind === 'value' ? (s.bytes ?? 0) : 0));
-  return Math.max(sizeRange(values).most, ...given);
 }
 
 function wireOf({ target, workload }: Plan, nowSeconds: number): Wire {

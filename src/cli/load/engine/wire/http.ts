@@ -50,6 +50,7 @@ export function endHttp(c: Connection): void {
 function consumeBody(c: Connection, at: usize, end: usize): usize {
   if (c.mode == UNTIL_END) {
     if (c.isChecked) feedValue(c, at, <u32>(end - at));
+    c.foundBytes += <u32>(end - at);
     c.bytes += <u32>(end - c.replyStart);
     c.replyStart = end;
     return end;
@@ -174,6 +175,7 @@ function onChunkSize(c: Connection, line: usize, length: u32): void {
     return;
   }
   c.left = size;
+  c.foundBytes += <u32>size;
   c.mode = size == 0 ? TRAILER : CHUNK;
 }
 

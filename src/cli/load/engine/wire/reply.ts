@@ -18,6 +18,7 @@ export function endReply(c: Connection, outcome: u32, text: usize, length: u32, 
   c.head++;
   settle(c, e, outcome, text, length, bytes);
   c.isChecked = false;
+  c.foundBytes = 0;
 }
 
 /** Reports a protocol error and flags the connection as broken. */

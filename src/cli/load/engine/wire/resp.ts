@@ -28,7 +28,7 @@ export function readResp(c: Connection, at: usize, end: usize): void {
       continue;
     }
     if (c.elements == 0 && c.lineLength == 0 && !isVerified) {
-      const next = endOfSimpleReply(at, end);
+      const next = endOfSimpleReply(c, at, end);
       if (next != 0) {
         endReply(c, DONE, 0, 0, next);
         at = next;
@@ -50,7 +50,7 @@ const OK_MASK: u64 = 0xffffffffff;
  * parsed line by line. It may read past `end` (into SLACK), but those bytes never affect the result.
  */
 @inline
-function endOfSimpleReply(at: usize, end: usize): usize {
+function endOfSimpleReply(c: Connection, at: usize, end: usize): usize {
   if ((load<u64>(at) & OK_MASK) == OK_LINE) return at + 5 <= end ? at + 5 : 0;
   if (load<u8>(at) != 0x24) return 0;
   let digit: u32 = <u32>load<u8>(at, 1) - 0x30;
@@ -65,7 +65,9 @@ function endOfSimpleReply(at: usize, end: usize): usize {
   }
   if (load<u16>(at) != 0x0a0d) return 0;
   const next = at + bytes + 4;
-  return next <= end && load<u16>(next - 2) == 0x0a0d ? next : 0;
+  if (next > end || load<u16>(next - 2) != 0x0a0d) return 0;
+  c.foundBytes = bytes;
+  return next;
 }
 
 function consumeBytes(c: Connection, at: usize, end: usize): usize {

@@ -1,15 +1,16 @@
-/** Checks a value against its own header while its chunks arrive (--verify). */
+/** Notes the size of a value, and checks it against its own header while its chunks arrive (--verify). */
 import { Connection, entryAt } from "../connection";
 import { VALUE_HEADER_SIZE } from "../layout";
 import { isVerified } from "../run";
 import { isReading } from "../settle";
-import { matchesPool, tagOf } from "../values";
+import { matchesValue, tagOf } from "../values";
 
 /** The protocol gives no length in advance, so the length in the value's header is used. */
 export const LENGTH_UNKNOWN: u64 = 0xffffffff;
 
 /** Call before a value's first byte. `bytes` is its length. */
 export function beginValue(c: Connection, bytes: u64): void {
+  if (bytes != LENGTH_UNKNOWN) c.foundBytes = <u32>bytes;
   if (!isVerified || c.head == c.sent || !isReading(entryAt(c, c.head))) return;
   c.isChecked = true;
   c.isIntact = bytes >= VALUE_HEADER_SIZE && bytes <= LENGTH_UNKNOWN;
@@ -25,7 +26,7 @@ export function feedValue(c: Connection, at: usize, bytes: u32): void {
     if (++c.valueBytes == VALUE_HEADER_SIZE) endHeader(c);
   }
   if (bytes == 0 || !c.isIntact) return;
-  if (!matchesPool(at, bytes, c.valueBytes, c.valueTag)) c.isIntact = false;
+  if (!matchesValue(at, bytes, c.valueBytes, c.valueKey, c.valueLength, c.valueTag)) c.isIntact = false;
   c.valueBytes += bytes;
 }
 

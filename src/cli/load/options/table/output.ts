@@ -49,7 +49,7 @@ export const QUIET = {
   quiet: flag({ names: ['quiet'], short: 'q', summary: 'print only the summary line' }),
 };
 
-function readPath(text: string): string {
+export function readPath(text: string): string {
   if (text === '') throw new UsageError('expected the name of a file');
   return text;
 }

@@ -8,6 +8,7 @@ import { DEFAULT_FIELDS, DEFAULT_MEMBERS, MAX_ELEMENTS, TYPED_WORKLOADS } from '
 import { readValueSizes } from '../../plan/value-sizes.js';
 import type { Expiry } from '../../plan/workload.js';
 import { flag, listOf, repeatable, single } from '../option.js';
+import { readPath } from './output.js';
 
 const MAX_KEYS = 1e9;
 const MAX_DIGITS = 20;
@@ -138,10 +139,19 @@ export const VALUES = {
       short: 'd',
       argument: '<bytes>',
       summary:
-        'size of values: 64, 1kb, a range 64-1024, a log-uniform range log:100-100kb, or weighted sizes 64:90,1kb:9,16kb:1',
-      default: '64',
+        'size of values: 64, 1kb, a range 64-1024, a log-uniform range log:100-100kb, weighted sizes 64:90,1kb:9,16kb:1, or files for the whole files of --values',
+      default: '64; files with --values',
     },
-    readValueSizes,
+    (text) => (text === 'files' ? text : readValueSizes(text)),
+  ),
+  valueFolder: single(
+    {
+      names: ['values'],
+      argument: '<dir>',
+      summary: 'take the values from the files in a folder, the same for a key every time: whole, or cut to their size',
+      default: 'random bytes',
+    },
+    readPath,
   ),
   ttl: single(
     {

@@ -44,6 +44,28 @@ describe('a lookup', () => {
   });
 });
 
+describe('the bytes of reads', () => {
+  it('count a miss with the size of the value that is written after it', () => {
+    const harness = cache(URL);
+    const sizes = writesOf(harness).map((write) => Number(/key:\d+\r\n\$(\d+)/.exec(write)?.[1]));
+    expect(harness.readBytes()).toEqual({ hit: 0, missed: sizes.reduce((a, b) => a + b) });
+  });
+
+  it.each([
+    [URL, '$5\r\nhello\r\n'],
+    ['memcached://h', 'VALUE k 0 5\r\nhello\r\nEND\r\n'],
+    ['http://h', 'HTTP/1.1 200 OK\r\nContent-Length: 5\r\n\r\nhello'],
+    ['http://h', 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n2\r\nhe\r\n3\r\nllo\r\n0\r\n\r\n'],
+  ])('count a hit on %s with the size of the value in %j, whole or in pieces', (url, reply) => {
+    const harness = cache(url);
+    for (const pieces of [[reply], [...reply]]) {
+      harness.fill();
+      for (const piece of pieces) harness.receive(piece);
+    }
+    expect(harness.readBytes()).toEqual({ hit: 10, missed: 0 });
+  });
+});
+
 describe('the sizes', () => {
   it.each(['log:100-100kb', '1-1000', '10:1,20:1,30:1'])('%s are fixed per key, whatever the seed', (sizes) => {
     const writes = ['1', '2'].flatMap((seed) => writesOf(cache(URL, '-r', '5', '-d', sizes, '--seed', seed)));

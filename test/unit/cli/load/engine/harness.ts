@@ -4,7 +4,9 @@ import {
   COUNT_BYTES_RECEIVED,
   COUNT_BYTES_SENT,
   COUNT_FAILED,
+  COUNT_HIT_BYTES,
   COUNT_HITS,
+  COUNT_MISSED_BYTES,
   COUNT_MISSES,
   COUNT_SENT,
   COUNT_SUCCEEDED,
@@ -177,6 +179,12 @@ export class Harness {
       bytesSent: count(COUNT_BYTES_SENT),
       bytesReceived: count(COUNT_BYTES_RECEIVED),
     };
+  }
+
+  /** The bytes of the values that reads have found and missed. */
+  readBytes(operation = 0): { readonly hit: number | undefined; readonly missed: number | undefined } {
+    const counters = this.engine.doubles.subarray((this.exports.countersOf(operation) >>> 0) / 8);
+    return { hit: counters[COUNT_HIT_BYTES], missed: counters[COUNT_MISSED_BYTES] };
   }
 
   /** Returns a histogram's pairs of cell and count, and clears it. */
