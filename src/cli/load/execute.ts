@@ -2,7 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { systemErrorText } from '../../config/error.js';
 import { plainBytes } from '../../config/text/text-file.js';
+import { UsageError } from '../shared/usage-error.js';
 import type { LoadRequest, Output } from './options/request.js';
+import type { TraceOption } from './options/trace-of.js';
 import {
   checkWritable,
   comparePage,
@@ -19,8 +21,11 @@ import { runPlan } from './run/run.js';
 import { compareText, finalText, hasColors, headline, LiveView } from './show/index.js';
 import { runSweep } from './sweep/sweep.js';
 import { stepLine, sweepText } from './sweep/text.js';
+import { TraceFile } from './trace/file.js';
+import { TraceError } from './trace/request.js';
 
 const EXIT_FAILED = 1;
+export const EXIT_USAGE = 2;
 const EXIT_OBJECTIVE = 99;
 const EXIT_INTERRUPTED = 130;
 
@@ -30,12 +35,12 @@ export async function execute(request: Request<'run' | 'sweep' | 'compare'>): Pr
   try {
     const { json, hlog, html } = request.output;
     for (const path of [json, hlog, html]) if (path !== undefined) checkWritable(path);
-    if (request.kind === 'run') return await run(request);
+    if (request.kind === 'run') return await (request.trace ? replay(request, request.trace) : run(request));
     return request.kind === 'sweep' ? await sweep(request) : compare(request);
   } catch (error) {
-    if (!(error instanceof ReportError) && !(error instanceof DocumentError)) throw error;
-    process.stderr.write(`ringshard load: ${error.message}\n`);
-    return EXIT_FAILED;
+    if (![ReportError, DocumentError, TraceError, UsageError].some((type) => error instanceof type)) throw error;
+    process.stderr.write(`ringshard load: ${(error as Error).message}\n`);
+    return error instanceof UsageError ? EXIT_USAGE : EXIT_FAILED;
   }
 }
 
@@ -61,7 +66,16 @@ async function subjectOf({ plan, command }: Request<'run' | 'sweep'>, signal: Ab
   return server === undefined ? { command } : { server, command };
 }
 
-async function run(request: Request<'run'>): Promise<number> {
+async function replay(request: Request<'run'>, trace: TraceOption): Promise<number> {
+  const file = new TraceFile(trace.file);
+  try {
+    return await run({ ...request, plan: trace.planFor(await file.readFormat()) }, file);
+  } finally {
+    file.close();
+  }
+}
+
+async function run(request: Request<'run'>, file?: TraceFile): Promise<number> {
   const { plan, output } = request;
   // Read first: a bad file should not cost a run, and --json may replace this one.
   const baseline = request.baseline === undefined ? undefined : readResult(request.baseline);
@@ -69,7 +83,7 @@ async function run(request: Request<'run'>): Promise<number> {
   const { result, intervals } = await interruptible(async (signal) => {
     try {
       const subject = await subjectOf(request, signal);
-      const outcome = await runPlan(plan, { signal, ...(view === undefined ? {} : { onProgress: view.show }) });
+      const outcome = await runPlan(plan, { signal, ...(view === undefined ? {} : { onProgress: view.show }) }, file);
       return { ...outcome, result: { ...outcome.result, ...subject } };
     } finally {
       view?.stop();

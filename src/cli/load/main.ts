@@ -7,11 +7,9 @@ import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { textOfBytes } from '../../config/text/byte-text.js';
 import { exactEnvironment } from '../../config/text/exact-words.js';
-import { execute } from './execute.js';
+import { EXIT_USAGE, execute } from './execute.js';
 import type { LoadEnvironment } from './options/environment.js';
 import { parseLoad } from './options/parse.js';
-
-const EXIT_USAGE = 2;
 
 /** `args` are the arguments after `load`. */
 export async function runLoad(args: readonly string[]): Promise<number> {

@@ -40,6 +40,8 @@ export class Connection {
   number: u32;
   /** Index of the cluster node that it connects to. */
   node: u32;
+  /** In a replay: the recorded database that it has selected. */
+  database: u32;
   isOpen: bool;
   /** Backpressure: the socket has unsent data. */
   isBlocked: bool;

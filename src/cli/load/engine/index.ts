@@ -27,17 +27,20 @@ import { readResp } from "./wire/resp";
 
 export { allocate, seedRandom } from "./base";
 export { assignWaiting, endPreload, startPreload } from "./flow";
+export { give, switchDatabase, useGivenRequests } from "./given";
 export { useJobs } from "./jobs";
 export { drawKey, initKeys } from "./keys/draw";
 export { scramble } from "./keys/scramble";
-export { slotOf, slotTable } from "./keys/slot";
+export { nodeOfKey, slotOf, slotTable } from "./keys/slot";
 export { initZipf, zipfRank } from "./keys/zipf";
 export { drawOperation, initOperations } from "./operation";
 export { initProgram, keyBytes } from "./program";
 export { cellCount, countersOf, drainHistogram, initRecorder, record } from "./recorder";
-export { initRun, measure, stop } from "./run";
+export { initRun, measure, setNow, stop } from "./run";
 export { advanceSchedule, dueUntil, endSchedule, initSchedule, startSchedule } from "./schedule";
-export { drawValueSize, initValues, setValueFiles, setValueList, setValueLogRange, setValueRange } from "./values";
+export {
+  drawValueSize, initValues, setValueFiles, setValueList, setValueLogRange, setValueRange, writeFiller,
+} from "./values";
 export { initVerify } from "./verify";
 
 /** Allocates the connections, each with a queue for the deepest pipeline. Call after `initRun`. */
@@ -57,6 +60,7 @@ export function opened(number: u32, node: u32, setup: u32, time: f64): void {
   c.isOpen = setup == 0;
   c.isBlocked = false;
   c.node = node;
+  c.database = 0;
   for (let i: u32 = 0; i < setup; i++) {
     const e = push(c);
     e.flags = SETUP;
@@ -71,6 +75,11 @@ export function opened(number: u32, node: u32, setup: u32, time: f64): void {
 /** Whether the connection is open and its handshake complete. */
 export function isReady(number: u32): bool {
   return connectionAt(number).isOpen;
+}
+
+/** Number of the connection's unanswered requests. */
+export function pending(number: u32): u32 {
+  return inFlight(connectionAt(number));
 }
 
 /** Updates the connection's node index after a topology change. */

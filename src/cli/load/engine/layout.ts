@@ -83,6 +83,12 @@ export const HISTOGRAM_SERVICE: u32 = 1;
 export const HISTOGRAM_LATENESS: u32 = 2;
 export const HISTOGRAMS: u32 = 3;
 
+/** Outcomes of a request. An error includes a lost reply. A returned request has had no effect. */
+export const OUTCOME_DONE: u32 = 0;
+export const OUTCOME_MISS: u32 = 1;
+export const OUTCOME_ERROR: u32 = 2;
+export const OUTCOME_RETURNED: u32 = 3;
+
 /** Failure reasons. */
 export const FAIL_REPLY: u32 = 0;
 export const FAIL_RESET: u32 = 1;

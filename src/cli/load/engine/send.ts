@@ -1,5 +1,6 @@
 /** Serialises the requests that are queued on a connection, and counts them as sent. */
-import { COUNTED, Connection, Entry, entryAt, MEASURED, SECOND } from "./connection";
+import { COUNTED, Connection, Entry, entryAt, MEASURED, SECOND, SETUP } from "./connection";
+import { isReplaying, writeGiven } from "./given";
 import { hasJobs, POP, queuePush } from "./jobs";
 import { COUNT_BYTES_SENT, COUNT_SENT } from "./layout";
 import { lengthOf, maxBytesOf, programOf } from "./operation";
@@ -13,7 +14,7 @@ import { beginWrite, floorOf } from "./verify";
 export function build(c: Connection, out: usize, end: usize): usize {
   while (c.sent != c.tail) {
     const e = entryAt(c, c.sent);
-    if (out + maxBytesOf(e.operation) > end) break;
+    if (out + (isReplaying ? e.version : maxBytesOf(e.operation)) > end) break;
     out = write(e, out);
     c.sent++;
   }
@@ -30,6 +31,8 @@ export function write(e: Entry, out: usize): usize {
   const second = (e.flags & SECOND) != 0;
   const operation: u32 = e.operation;
   e.sent = now;
+  // The SELECT of a replay is written with the request after it.
+  if ((e.flags & SETUP) != 0) return out;
   if (hasJobs && operation == POP && (e.flags & COUNTED) == 0) queuePush(e);
   if (isVerified) {
     if (isReading(e)) {
@@ -38,7 +41,9 @@ export function write(e: Entry, out: usize): usize {
       beginWrite(e);
     }
   }
-  const after = runProgram(programOf(operation, second), lengthOf(operation, second), out, e.key, e.version, e.scan);
+  const after = isReplaying
+    ? writeGiven(e.key, out)
+    : runProgram(programOf(operation, second), lengthOf(operation, second), out, e.key, e.version, e.scan);
   countSent(e);
   if ((e.flags & MEASURED) != 0) add(operation, COUNT_BYTES_SENT, <f64>(after - out));
   return after;

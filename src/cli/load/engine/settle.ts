@@ -1,22 +1,24 @@
 /** Settles a request once it is answered or lost: counts it, records its latency, verifies or retries it. */
 import { Connection, Entry, MEASURED, PRELOAD, push, SECOND, SETUP } from "./connection";
+import { isReplaying, reportOutcome } from "./given";
 import {
   COUNT_BYTES_RECEIVED, COUNT_FAILED, COUNT_HIT_BYTES, COUNT_HITS, COUNT_MISSED_BYTES, COUNT_MISSES, COUNT_SUCCEEDED,
   FAIL_MISSING, FAIL_MOVED, FAIL_PRELOAD, FAIL_REPLY, FAIL_SETUP, FAIL_STALE, FAIL_TIMEOUT, FAIL_WRONG,
   HISTOGRAM_LATENCY, HISTOGRAM_SERVICE, KIND_INSERT, KIND_LOOKUP, KIND_MODIFY, KIND_READ, KIND_WRITE,
+  OUTCOME_DONE, OUTCOME_ERROR, OUTCOME_MISS,
 } from "./layout";
 import { kindOf } from "./operation";
 import { keyBytes, keyLength } from "./program";
 import { add, record } from "./recorder";
-import { allowsMisses, isClustered, isOpenLoop, isVerified, now, reportFailure } from "./run";
+import { allowsMisses, isClustered, isOpenLoop, isVerified, now, reportFailure, timeout } from "./run";
 import { sizeOfKey } from "./values";
 import { countChecked, issuedOf, settleWrite } from "./verify";
 import { requeue } from "./waiting";
 
 /** Outcomes of a reply. */
-export const DONE: u32 = 0;
-export const MISS: u32 = 1;
-export const ERROR: u32 = 2;
+export const DONE: u32 = OUTCOME_DONE;
+export const MISS: u32 = OUTCOME_MISS;
+export const ERROR: u32 = OUTCOME_ERROR;
 
 /** Number of answered preload writes, including failed ones. */
 export let preloaded: f64 = 0;
@@ -56,7 +58,7 @@ export function settle(c: Connection, e: Entry, outcome: u32, text: usize, lengt
   setHasCapacity();
   const operation: u32 = e.operation;
   // Fast path.
-  if (e.flags == MEASURED && outcome != ERROR && !isVerified && !isFollowedByWrite(e, outcome)) {
+  if (e.flags == MEASURED && outcome != ERROR && !isVerified && !isReplaying && !isFollowedByWrite(e, outcome)) {
     succeed(c, e, outcome, bytes);
     return;
   }
@@ -65,10 +67,16 @@ export function settle(c: Connection, e: Entry, outcome: u32, text: usize, lengt
     if (c.head == c.tail) c.isOpen = true;
     return;
   }
-  if (outcome == ERROR && isClustered && isRedirection(text, length)) {
+  // A replay has no end in time, so a request that is redirected for ever has to fail.
+  const mayRetry = !isReplaying || now < e.intended + timeout;
+  if (outcome == ERROR && isClustered && mayRetry && isRedirection(text, length)) {
     if (isVerified && isWriting(e)) settleWrite(e.key, e.baseVersion, false);
     reportFailure(c.number, FAIL_MOVED, operation, text, length);
     requeue(e);
+    return;
+  }
+  if (isReplaying) {
+    settleGiven(c, e, outcome, text, length, bytes);
     return;
   }
   let failure: i32 = outcome == ERROR ? <i32>FAIL_REPLY : -1;
@@ -98,6 +106,15 @@ export function settle(c: Connection, e: Entry, outcome: u32, text: usize, lengt
   if ((e.flags & MEASURED) != 0) succeed(c, e, outcome, bytes);
 }
 
+function settleGiven(c: Connection, e: Entry, outcome: u32, text: usize, length: u32, bytes: u32): void {
+  if (outcome == ERROR) reportFailure(c.number, FAIL_REPLY, e.operation, text, length);
+  const hasEnded = reportOutcome(e.key, outcome, c.foundBytes);
+  if ((e.flags & MEASURED) == 0) return;
+  if (outcome == ERROR) add(e.operation, COUNT_FAILED, 1);
+  if (hasEnded && outcome != ERROR) succeed(c, e, outcome, bytes);
+  else add(e.operation, COUNT_BYTES_RECEIVED, bytes);
+}
+
 @inline
 function succeed(c: Connection, e: Entry, outcome: u32, bytes: u32): void {
   const operation: u32 = e.operation;
@@ -111,7 +128,8 @@ function succeed(c: Connection, e: Entry, outcome: u32, bytes: u32): void {
 function count(c: Connection, e: Entry, isRead: bool, outcome: u32, bytes: u32): void {
   const operation: u32 = e.operation;
   add(operation, COUNT_BYTES_RECEIVED, bytes);
-  if (!isRead) return;
+  // The host counts the hits and misses of a replay.
+  if (!isRead || isReplaying) return;
   add(operation, outcome == MISS ? COUNT_MISSES : COUNT_HITS, 1);
   if (outcome == MISS) add(operation, COUNT_MISSED_BYTES, sizeOfKey(e.key));
   else add(operation, COUNT_HIT_BYTES, c.foundBytes);
@@ -146,6 +164,7 @@ export function lose(c: Connection, e: Entry, why: u32): bool {
     requeue(e);
     return false;
   }
+  if (isReplaying) reportOutcome(e.key, ERROR, 0);
   if (why == FAIL_TIMEOUT) reportFailure(c.number, why, e.operation, 0, 0);
   if ((e.flags & MEASURED) == 0) return true;
   add(e.operation, COUNT_FAILED, 1);

@@ -4,6 +4,8 @@
  */
 import { allocate } from "./base";
 import { ENTRY_SIZE, Entry } from "./connection";
+import { isReplaying, reportOutcome } from "./given";
+import { OUTCOME_RETURNED } from "./layout";
 
 const CAPACITY_MIN: u32 = 65536;
 /** A power of two. */
@@ -34,6 +36,11 @@ export function isWaitingHalfFull(): bool {
 }
 
 export function requeue(e: Entry): void {
+  // Only the host knows which requests must stay behind this one.
+  if (isReplaying) {
+    reportOutcome(e.key, OUTCOME_RETURNED, 0);
+    return;
+  }
   if (isWaitingFull()) {
     countUnsent(1);
     return;

@@ -46,6 +46,7 @@ Examples:
   ringshard load redis://127.0.0.1 --command 'ZADD board {int:0:1000} {key}' -P 16 -n 1m
   ringshard load memcached+udp://127.0.0.1 --workload get --preload --ramp 1k:50k:30s
   ringshard load http://127.0.0.1:8080/v1/keys/{key} --ratio 1:10 --verify
+  ringshard load redis://127.0.0.1 --trace monitor.txt.gz --speed 10
   ringshard load -h 127.0.0.1 -p 6379 -c 50 -n 100000 -t get,set -q
 
 Exit codes: 0 success, 1 run failed, 2 usage error, 99 objective missed, 130 interrupted by Ctrl-C.

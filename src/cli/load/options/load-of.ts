@@ -45,7 +45,7 @@ function loadOf(values: RunValues): Load {
     ['arrivals', '--arrivals'],
     ['pacing', '--pacing'],
   ] as const) {
-    if (values[key] !== undefined)
+    if (values[key] !== undefined && values.trace === undefined)
       throw new UsageError(`${name} is for an open loop: give --rate, --ramp or --steps too`);
   }
   return { kind: 'closed' };

@@ -19,6 +19,7 @@ import {
   type SweepValues,
 } from './table.js';
 import { targetOf } from './target-of.js';
+import { checkTraceOptions, traceOf } from './trace-of.js';
 import { valuesOf } from './values.js';
 import { workloadOf } from './workload-of.js';
 
@@ -47,6 +48,7 @@ function parseRun(args: readonly string[], environment: LoadEnvironment): LoadRe
   const line = readCommandLine(RUN_TEXT, RUN_GROUPS, args);
   if (line.kind === 'help') return line;
   const values = valuesOf<RunValues>(line.options);
+  checkTraceOptions(values, line.options);
   const common = commonOf(line.operands[0], values, line.options, environment);
   const extent = extentOf(values);
   const connections = values.connections ?? DEFAULT_CONNECTIONS;
@@ -56,10 +58,18 @@ function parseRun(args: readonly string[], environment: LoadEnvironment): LoadRe
     connections,
     pipeline: pipelineOf(values, extent.load.kind, common.target.protocol, connections),
   };
-  checkPlan(plan, values);
   const { baseline } = values;
+  const trace = values.trace === undefined ? {} : { trace: traceOf(values.trace, plan, values) };
+  checkPlan(plan, values);
   const command = typedCommand(args, line.options);
-  return { kind: 'run', plan, output: outputOf(values), command, ...(baseline === undefined ? {} : { baseline }) };
+  return {
+    kind: 'run',
+    plan,
+    output: outputOf(values),
+    command,
+    ...trace,
+    ...(baseline === undefined ? {} : { baseline }),
+  };
 }
 
 /**

@@ -1,5 +1,6 @@
 /** The parsed command line of `ringshard load`. */
 import type { Plan } from '../plan/plan.js';
+import type { TraceOption } from './trace-of.js';
 
 export interface Output {
   /** Paths of the requested output files. */
@@ -26,7 +27,8 @@ interface Measurement {
 }
 
 export type LoadRequest =
-  | (Measurement & { readonly kind: 'run'; readonly baseline?: string })
+  /** With `trace`, the plan to run is the one that it gives. */
+  | (Measurement & { readonly kind: 'run'; readonly baseline?: string; readonly trace?: TraceOption })
   | (Measurement & { readonly kind: 'sweep'; readonly sweep: SweepSettings })
   | { readonly kind: 'compare'; readonly before: string; readonly after: string; readonly output: Output }
   | { readonly kind: 'help'; readonly text: string }

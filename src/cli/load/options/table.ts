@@ -3,6 +3,7 @@ import type { LoadOption } from './option.js';
 import { COMMON_LOAD, RUN_LOAD, SWEEP_LOAD } from './table/load.js';
 import { BASELINE, HLOG_FILE, HTML_FILE, JSON_FILE, OBJECTIVES, QUIET } from './table/output.js';
 import { TARGET } from './table/target.js';
+import { TRACE } from './table/trace.js';
 import { KEYS, OPERATIONS, VALUES } from './table/workload.js';
 
 type Group = Readonly<Record<string, LoadOption>>;
@@ -13,6 +14,7 @@ export const RUN_GROUPS = {
   Target: TARGET,
   Load: { ...RUN_LOAD, ...COMMON_LOAD },
   ...WORKLOAD_GROUPS,
+  Traces: TRACE,
   Results: { ...OBJECTIVES, ...JSON_FILE, ...HLOG_FILE, ...HTML_FILE, ...BASELINE, ...QUIET },
 } satisfies Readonly<Record<string, Group>>;
 
@@ -31,7 +33,7 @@ export const COMPARE_GROUPS = {
 export type CommonValues = ValuesOf<
   typeof TARGET & typeof COMMON_LOAD & typeof OPERATIONS & typeof KEYS & typeof VALUES & typeof OBJECTIVES
 >;
-export type RunValues = CommonValues & OutputValues & ValuesOf<typeof RUN_LOAD & typeof BASELINE>;
+export type RunValues = CommonValues & OutputValues & ValuesOf<typeof RUN_LOAD & typeof TRACE & typeof BASELINE>;
 export type SweepValues = CommonValues & OutputValues & ValuesOf<typeof SWEEP_LOAD>;
 export type OutputValues = ValuesOf<typeof JSON_FILE & typeof HLOG_FILE & typeof HTML_FILE & typeof QUIET>;
 

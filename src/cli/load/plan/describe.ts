@@ -5,7 +5,15 @@ import { formatDuration } from './quantity.js';
 import { meanRate } from './schedule.js';
 import type { Target } from './target.js';
 import { hasKey, hasValue } from './template.js';
-import { type KeyDistribution, type Operation, type ValueSizes, type Workload, WRITING } from './workload.js';
+import { type Trace, type TraceFormat, traceName } from './trace.js';
+import {
+  type KeyDistribution,
+  type Operation,
+  type ValueFiles,
+  type ValueSizes,
+  type Workload,
+  WRITING,
+} from './workload.js';
 
 export function settingsOf(plan: Plan): Settings {
   const { target, workload, load } = plan;
@@ -26,7 +34,40 @@ export function settingsOf(plan: Plan): Settings {
     timeout: plan.timeout,
     seed: plan.seed,
     verify: workload.verify,
+    ...(plan.trace && traceSettings(plan.trace, workload)),
   };
+}
+
+function traceSettings(
+  { file, format, speed, warmupRequests, fillsUnknown }: Trace,
+  workload: Workload,
+): Partial<Settings> {
+  const warmup = warmupRequests === 0 ? '' : `, after ${numberText(warmupRequests)} requests of warm-up`;
+  const pace = speed === 1 ? 'the recorded pace' : `${speed} times the recorded pace`;
+  const hasSizes = format.kind === 'monitor' || format.columns.size >= 0;
+  const recorded = fillsUnknown
+    ? `as recorded, or else ${describeValues(workload)}`
+    : `as recorded${describeFiles(workload.files, false)}`;
+  return {
+    trace: `${traceName(file)} (${describeFormat(format)})${warmup}`,
+    ...(speed === undefined ? {} : { arrivals: pace }),
+    operations: 'as recorded',
+    keys: 0,
+    distribution: 'as recorded',
+    values: hasSizes ? recorded : describeValues(workload),
+  };
+}
+
+/** `CSV with time, key; not used: client` */
+function describeFormat(format: TraceFormat): string {
+  if (format.kind === 'monitor') return 'MONITOR';
+  const used = Object.values(format.columns);
+  const names = (isUsed: boolean): string =>
+    Buffer.from(
+      format.names.filter((name, at) => name !== '' && used.includes(at) === isUsed).join(', '),
+      'latin1',
+    ).toString();
+  return `CSV with ${names(true)}${names(false) === '' ? '' : `; not used: ${names(false)}`}`;
 }
 
 /** A sweep's plan has no phases (each step has its own), and so no schedule. */
@@ -86,15 +127,15 @@ function distributionText(distribution: KeyDistribution): string {
 }
 
 function describeValues(workload: Workload): string {
-  return `${describeSizes(workload.values)}${workload.isSizeByKey ? ', fixed per key' : ''}${describeFiles(workload)}`;
+  return `${describeSizes(workload.values)}${workload.isSizeByKey ? ', fixed per key' : ''}${describeFiles(workload.files, workload.values.kind === 'files')}`;
 }
 
 /** `, cut from 12 files of 34,567 bytes in samples` */
-function describeFiles({ values, files }: Workload): string {
+function describeFiles(files: ValueFiles | undefined, areWhole: boolean): string {
   if (files === undefined) return '';
   const count = files.starts.length - 1;
   const amount = `${numberText(count)} ${count === 1 ? 'file' : 'files'} of ${numberText(files.contents.length)} bytes`;
-  return `, ${values.kind === 'files' ? 'each one of' : 'cut from'} ${amount} in ${files.folder}`;
+  return `, ${areWhole ? 'each one of' : 'cut from'} ${amount} in ${files.folder}`;
 }
 
 /** `64 bytes`; `64 to 1,024 bytes`; `64 bytes 90 %, 1,024 bytes 10 %` */

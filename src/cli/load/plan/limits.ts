@@ -48,6 +48,12 @@ export const MAX_VERIFIED_KEYS = 100_000_000;
 /** Of the files of `--values`. Each thread has a copy. */
 export const MAX_FILES_BYTES = 256 * 1024 ** 2;
 
+/** Of a trace's line, and of the request that it becomes: the largest value, with room for its key. */
+export const MAX_LINE_BYTES = 17 * 1024 ** 2;
+
+/** A blocked connection keeps a buffer for the largest request, in the load engine's 4 GiB. */
+export const MAX_TRACE_CONNECTIONS = 200;
+
 /** Size of a verified value's header. */
 export const MIN_VERIFIED_BYTES = 16;
 

@@ -1,5 +1,6 @@
 /** The complete description of a run. It is plain data, so that it can be sent to worker threads. */
 import type { Target } from './target.js';
+import type { Trace } from './trace.js';
 import type { Workload } from './workload.js';
 
 /** Part of an open loop's schedule. The rate changes linearly from `from` to `to`, in requests per second. */
@@ -21,6 +22,8 @@ export type Load =
 export interface Plan {
   readonly target: Target;
   readonly workload: Workload;
+  /** If given, the requests come from it, and `workload` only supplies what it does not tell of the values. */
+  readonly trace?: Trace;
   readonly load: Load;
   /** Total over all threads. */
   readonly connections: number;
@@ -29,7 +32,7 @@ export interface Plan {
   readonly threads: number;
   /** Measured time in seconds, after the warm-up; undefined with `requests`. */
   readonly duration?: number;
-  /** Total number of measured requests; undefined with `duration`. */
+  /** Total number of measured requests; undefined with `duration`. A trace may have neither. */
   readonly requests?: number;
   /** Seconds at the beginning that are not measured. */
   readonly warmup: number;

@@ -4,7 +4,14 @@ import type { ErrorCount, Latency, LoadResult, OperationResult } from '../result
 import { missFigures } from '../show/misses.js';
 import { bytesText, countText, durationText, latencyText, NONE, plural, rateText, shareText } from '../show/numbers.js';
 import { measuredText } from '../show/objective.js';
-import { generatorPairs, latencyMeaning, machinePairs, serverText, settingsPairs } from '../show/settings.js';
+import {
+  generatorPairs,
+  latencyMeaning,
+  machinePairs,
+  serverText,
+  settingsPairs,
+  tracePairs,
+} from '../show/settings.js';
 import { baselineSection, compareCharts } from './compare-page.js';
 import { type Html, html } from './page/html.js';
 import { figures, pageText } from './page/shell.js';
@@ -29,7 +36,7 @@ ${commandBox(result)}${notices(runNotices(result))}${tiles(summaryTiles(result))
 <h2>Charts</h2>${figures(charts)}
 <h2>Latency</h2>${latencyTable(result)}
 <h2>Operations</h2>${countsTable(result)}
-${errorsSection(result)}${datagramsSection(result)}${verificationSection(result)}
+${result.trace && html`<h2>Trace</h2>${pairsTable('Trace', tracePairs(result.trace))}`}${errorsSection(result)}${datagramsSection(result)}${verificationSection(result)}
 <div class="columns"><section><h2>Settings</h2>${pairsTable('Settings', settingsPairs(settings))}</section>
 <section><h2>Machine of the generator</h2>${pairsTable('Machine', machinePairs(machine))}
 <h2>Generator</h2>${pairsTable('Generator', [...generatorPairs(result), ['trusted', generator.valid ? 'yes' : 'no']])}</section></div>`,

@@ -157,6 +157,7 @@ function remarksOn(before: LoadResult, after: LoadResult): string[] {
 const SETTINGS = [
   'target',
   'protocol',
+  'trace',
   'load',
   'arrivals',
   'schedule',

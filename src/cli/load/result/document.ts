@@ -56,6 +56,7 @@ const operation = z.object({
 const settings = z.object({
   target: z.string(),
   protocol: z.string(),
+  trace: z.string().exactOptional(),
   load: z.enum(['closed loop', 'open loop']),
   arrivals: z.string().exactOptional(),
   schedule: z.string().exactOptional(),
@@ -142,6 +143,7 @@ const document = z.object({
     .object({ checked: count, wrong: count, stale: count, missing: count, lost: count, passed: z.boolean() })
     .exactOptional(),
   datagrams: z.object({ sent: count, lost: count, duplicates: count, late: count, strange: count }).exactOptional(),
+  trace: z.object({ lines: count, skipped: z.record(z.string(), count), unsizedMisses: count }).exactOptional(),
   objectives: z.array(z.object({ text: z.string(), measured: z.number(), met: z.boolean() })),
 });
 

@@ -33,6 +33,7 @@ export interface LoadResult extends Subject {
   readonly generator: Generator;
   readonly verification?: Verification;
   readonly datagrams?: Datagrams;
+  readonly trace?: TraceResult;
   readonly objectives: readonly ObjectiveResult[];
 }
 
@@ -40,6 +41,8 @@ export interface LoadResult extends Subject {
 export interface Settings {
   readonly target: string;
   readonly protocol: string;
+  /** The replayed file and its format. `keys` is then 0. */
+  readonly trace?: string;
   readonly load: 'closed loop' | 'open loop';
   readonly arrivals?: string;
   /** Open loop: the schedule as text and, in `offered`, its mean rate in requests per second. */
@@ -165,6 +168,16 @@ export interface Verification {
   /** Requests that were never answered. */
   readonly lost: number;
   readonly passed: boolean;
+}
+
+/** A replay, including its warm-up. */
+export interface TraceResult {
+  /** Lines that were read. */
+  readonly lines: number;
+  /** Requests that were not sent, by command or reason. */
+  readonly skipped: Readonly<Record<string, number>>;
+  /** Measured misses that are not in `missedBytes`, because the trace does not tell their size. */
+  readonly unsizedMisses: number;
 }
 
 /** UDP. */

@@ -1,5 +1,6 @@
 /** Turns the threads' failure counts and summaries into the result's errors, verification and datagram sections. */
 import type { Plan } from '../plan/plan.js';
+import { traceName } from '../plan/trace.js';
 import type { Datagrams, ErrorCount, LoadResult, Verification } from '../result/result.js';
 import type { FailureCount, Summary } from '../worker/messages.js';
 
@@ -17,13 +18,25 @@ export class Findings {
   /** The reason in one line, or undefined if the run has not failed. */
   whyFailed({ sent, succeeded, failed }: LoadResult['totals']): string | undefined {
     const [first] = this.#failures;
+    const { trace, requests } = this.#plan;
+    const replay = this.#summaries[0]?.replay;
+    if (trace !== undefined && replay?.failure !== undefined) return `${traceName(trace.file)}: ${replay.failure}`;
     if (this.#summaries.some(({ gaveUp }) => gaveUp)) {
       const why = first?.example ?? 'no answer';
-      return `the server went away after ${sent} of ${this.#plan.requests} requests: ${why}`;
+      return `the server went away after ${sent}${requests === undefined ? '' : ` of ${requests}`} requests: ${why}`;
     }
     if (succeeded > 0) return undefined;
     if (failed > 0 || first !== undefined) return `no request succeeded: ${first?.example || first?.kind}`;
-    return 'no request was answered';
+    if (trace === undefined || sent > 0) return 'no request was answered';
+    const isWarmed = trace.warmupRequests > 0 || this.#plan.warmup > 0;
+    return `${traceName(trace.file)} has no request to replay${isWarmed ? ' after the warm-up' : ''}`;
+  }
+
+  trace(): Pick<LoadResult, 'trace'> {
+    const replay = this.#summaries[0]?.replay;
+    if (replay === undefined) return {};
+    const { lines, skipped, unsizedMisses } = replay;
+    return { trace: { lines, skipped, unsizedMisses } };
   }
 
   /** `seconds`: length of the measured period. */
@@ -64,7 +77,7 @@ export class Findings {
     };
   }
 
-  #sum(field: Exclude<keyof Summary, 'gaveUp'>): number {
+  #sum(field: Exclude<keyof Summary, 'gaveUp' | 'replay'>): number {
     return this.#summaries.reduce((sum, summary) => sum + summary[field], 0);
   }
 

@@ -16,16 +16,19 @@ export interface RunMeasurements {
   readonly seconds: number;
   readonly isOpenLoop: boolean;
   readonly cpuMicros: number;
+  /** Whether more threads could share the work. */
+  readonly canAddThreads: boolean;
 }
 
-export function checkGenerator({ collector, totals, seconds, isOpenLoop, cpuMicros }: RunMeasurements): Generator {
+export function checkGenerator(measurements: RunMeasurements): Generator {
+  const { collector, totals, seconds, isOpenLoop, cpuMicros, canAddThreads } = measurements;
   const requests = totals.succeeded + totals.failed;
   const utilization = seconds > 0 ? Math.min(1, Math.max(...collector.busy) / (seconds * 1e6)) : 0;
   const lateness = latencyOf(collector.lateness);
   const warnings: string[] = [];
   if (utilization > BUSY_SHARE) {
     warnings.push(
-      `a thread of the generator was at work ${Math.round(utilization * 100)} % of the time: the server may be faster than this; try more --threads`,
+      `a thread of the generator was at work ${Math.round(utilization * 100)} % of the time: the server may be faster than this${canAddThreads ? '; try more --threads' : ''}`,
     );
   }
   const late = isOpenLoop && lateness.p99 > LATE_US && lateness.p99 > LATE_SHARE * totals.latency.p99;

@@ -5,10 +5,10 @@ import type { LoadResult, SeriesPoint } from '../result/result.js';
 
 export interface Progress {
   readonly phase: 'connect' | 'preload' | 'warm-up' | 'run' | 'drain';
-  /** Progress within the phase, in `unit`. */
+  /** Progress within the phase, in `unit`. The total is 0 if it is not known. */
   readonly done: number;
   readonly total: number;
-  readonly unit: 'seconds' | 'requests' | 'connections';
+  readonly unit: 'seconds' | 'requests' | 'connections' | 'bytes';
   /** The second that has just ended. */
   readonly point?: SeriesPoint;
   /** Total errors so far. */

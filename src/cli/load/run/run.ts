@@ -7,6 +7,7 @@ import { leastConnections } from '../plan/typed-workloads.js';
 import { describeMachine } from '../result/machine.js';
 import { evaluate } from '../result/objectives.js';
 import type { LoadResult } from '../result/result.js';
+import type { TraceFile } from '../trace/file.js';
 import type { FailureCount, Report, Summary, Topology } from '../worker/messages.js';
 import { Collector } from './collector.js';
 import { Findings } from './findings.js';
@@ -38,14 +39,18 @@ export function checkOpenFiles({ connections, threads }: Plan, limit = openFiles
   );
 }
 
-export async function runPlan(plan: Plan, observer: RunObserver): Promise<Outcome> {
-  const run = new Run(plan, observer);
+/** `file` has the text of the plan's trace. */
+export async function runPlan(plan: Plan, observer: RunObserver, file?: TraceFile): Promise<Outcome> {
+  const run = new Run(plan, observer, file);
   return run.execute();
 }
 
 class Run {
   readonly #plan: Plan;
   readonly #observer: RunObserver;
+  readonly #file: TraceFile | undefined;
+  /** Keeps the parts of the trace in order. */
+  #reading: Promise<void> = Promise.resolve();
   readonly #collector: Collector;
   readonly #summaries: Summary[] = [];
   readonly #startedAt = new Date();
@@ -60,7 +65,8 @@ class Run {
   #lastProgress = 0;
   #isInterrupted = false;
 
-  constructor(plan: Plan, observer: RunObserver) {
+  constructor(plan: Plan, observer: RunObserver, file: TraceFile | undefined) {
+    this.#file = file;
     this.#plan = plan;
     this.#observer = observer;
     const { load } = plan;
@@ -68,7 +74,10 @@ class Run {
       operations: plan.workload.operations.map(({ name }) => name),
       threads: plan.threads,
       isOpenLoop: load.kind === 'open',
-      offered: load.kind === 'open' ? (from, to) => offeredBetween(load.phases, from, to) : undefined,
+      offered:
+        load.kind === 'open' && plan.trace === undefined
+          ? (from, to) => offeredBetween(load.phases, from, to)
+          : undefined,
       onPoint: (point, isWarmup) => this.#onPoint(point, isWarmup),
     });
   }
@@ -151,13 +160,16 @@ class Run {
   }
 
   async #preload(): Promise<void> {
-    const total = this.#plan.workload.keys;
-    this.#progress({ phase: 'preload', done: 0, total, unit: 'requests' });
+    const total = this.#preloadProgress(0);
     this.#lastProgress = performance.now();
     const waitLimit = Math.max(PRELOAD_STALL_MS, 2 * this.#plan.timeout * 1000);
     const watchdog = setInterval(() => {
       if (performance.now() - this.#lastProgress > waitLimit) {
-        this.#onStep?.(new CannotRun(`storing the keys got stuck at ${this.#storedKeys()} of ${total}`));
+        this.#onStep?.(
+          new CannotRun(
+            `${this.#plan.trace ? 'the warm-up' : 'storing the keys'} got stuck at ${this.#storedKeys()} of ${total}`,
+          ),
+        );
       }
     }, 100);
     try {
@@ -168,10 +180,18 @@ class Run {
       if (count > 0) {
         throw new CannotRun(`${count} of ${total} keys could not be stored before the run: ${refused[0]?.example}`);
       }
-      this.#progress({ phase: 'preload', done: total, total, unit: 'requests' });
+      this.#preloadProgress(total);
     } finally {
       clearInterval(watchdog);
     }
+  }
+
+  /** Returns the total. */
+  #preloadProgress(done: number): number {
+    const { trace, workload } = this.#plan;
+    const total = trace?.warmupRequests ?? workload.keys;
+    this.#progress({ phase: trace === undefined ? 'preload' : 'warm-up', done, total, unit: 'requests' });
+    return total;
   }
 
   #storedKeys(): number {
@@ -199,16 +219,20 @@ class Run {
   #extent(isWarmup: boolean): Pick<Progress, 'total' | 'unit'> {
     const { warmup, duration, requests } = this.#plan;
     if (isWarmup) return { total: warmup, unit: 'seconds' };
-    return duration === undefined ? { total: requests ?? 0, unit: 'requests' } : { total: duration, unit: 'seconds' };
+    if (duration !== undefined) return { total: duration, unit: 'seconds' };
+    return requests === undefined
+      ? { total: this.#file?.bytes ?? 0, unit: 'bytes' }
+      : { total: requests, unit: 'requests' };
   }
 
   #onPoint(point: LoadResult['series'][number], isWarmup: boolean): void {
     const { warmup } = this.#plan;
     const extent = this.#extent(isWarmup);
     const answered = this.#collector.series.reduce((sum, { succeeded, failed }) => sum + succeeded + failed, 0);
-    const done = isWarmup ? Math.min(warmup, point.at + warmup) : extent.unit === 'seconds' ? point.at : answered;
+    const soFar = extent.unit === 'seconds' ? point.at + (isWarmup ? warmup : 0) : answered;
+    const done = extent.unit === 'bytes' ? (this.#file?.bytesRead ?? 0) : Math.min(soFar, extent.total);
     const shown = isWarmup ? {} : { point };
-    this.#progress({ phase: isWarmup ? 'warm-up' : 'run', done: Math.min(done, extent.total), ...extent, ...shown });
+    this.#progress({ phase: isWarmup ? 'warm-up' : 'run', done, ...extent, ...shown });
   }
 
   /** Starts a step and waits until every thread has reported its end. */
@@ -238,11 +262,12 @@ class Run {
       case 'preloading':
         this.#preloaded.set(thread, report.keys);
         this.#lastProgress = performance.now();
-        this.#progress({
-          phase: 'preload',
-          done: this.#storedKeys(),
-          total: this.#plan.workload.keys,
-          unit: 'requests',
+        this.#preloadProgress(this.#storedKeys());
+        return;
+      case 'read':
+        this.#reading = this.#reading.then(async () => {
+          const part = (await this.#file?.read()) ?? {};
+          this.#workers?.broadcast({ type: 'part', part });
         });
         return;
       case 'moved':
@@ -281,7 +306,14 @@ class Run {
     const seconds = this.#seconds();
     const { totals, operations } = collector.results(seconds);
     const isOpenLoop = load.kind === 'open';
-    const generator = checkGenerator({ collector, totals, seconds, isOpenLoop, cpuMicros: this.#cpuMicros });
+    const generator = checkGenerator({
+      collector,
+      totals,
+      seconds,
+      isOpenLoop,
+      cpuMicros: this.#cpuMicros,
+      canAddThreads: this.#plan.trace === undefined,
+    });
     const findings = new Findings(this.#plan, collector.failures, this.#summaries);
     const why = failure ?? findings.whyFailed(totals);
     const ended = why !== undefined && !(this.#isInterrupted && failure === undefined) ? 'failed' : 'complete';
@@ -295,12 +327,14 @@ class Run {
       machine: describeMachine(),
       seconds,
       totals,
-      operations,
+      // A trace need not have every kind of request.
+      operations: this.#plan.trace === undefined ? operations : operations.filter(({ sent }) => sent > 0),
       series: collector.series,
       errors: findings.errors(seconds),
       generator,
       ...(workload.verify ? { verification: findings.verification() } : {}),
       ...(target.protocol === 'memcached-udp' ? { datagrams: findings.datagrams() } : {}),
+      ...findings.trace(),
       objectives: evaluate(objectives, { totals }),
     };
     return { result, intervals: collector.intervals };

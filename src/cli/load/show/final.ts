@@ -5,7 +5,7 @@ import { unsteadiness } from '../result/steadiness.js';
 import { missFigures } from './misses.js';
 import { countText, durationText, latencyText, NONE, plural, rateText, shareText } from './numbers.js';
 import { measuredText } from './objective.js';
-import { generatorPairs, latencyMeaning, type Pair, settingsPairs } from './settings.js';
+import { generatorPairs, latencyMeaning, type Pair, settingsPairs, tracePairs } from './settings.js';
 import { type Colors, colorsOf, columns, printable } from './table.js';
 
 export interface TextOptions {
@@ -19,6 +19,7 @@ export function finalText(result: LoadResult, options: TextOptions): string {
     settings(result, colors),
     counts(result, colors),
     misses(result, colors),
+    result.trace === undefined ? '' : section(colors, 'trace', pairs(tracePairs(result.trace))),
     latencies(result, colors),
     errors(result, colors),
     datagrams(result, colors),
@@ -41,7 +42,8 @@ export function headline(result: LoadResult, colors: Colors = colorsOf(false)): 
   if (totals.succeeded === 0) {
     return `${bad('NO SUCCESSFUL REPLY')} from ${target}: ${plural(totals.failed, 'request')} failed`;
   }
-  const isCache = result.operations.some(({ name }) => name === 'lookup');
+  const hasTraceReads = result.trace !== undefined && totals.hits + totals.misses > 0;
+  const isCache = hasTraceReads || result.operations.some(({ name }) => name === 'lookup');
   const figures = [
     `${rateText(totals.throughput)}`,
     ...(isCache ? [`${shareText(totals.hits / (totals.hits + totals.misses))} hits`] : []),

@@ -1,7 +1,7 @@
 /** Formats one second of progress, as a table row for a terminal or as a plain line. */
 import type { SeriesPoint } from '../result/result.js';
 import type { Progress } from '../run/observer.js';
-import { countText, durationText, latencyText, NONE, plural, rateText } from './numbers.js';
+import { bytesText, countText, durationText, latencyText, NONE, plural, rateText } from './numbers.js';
 import type { Colors } from './table.js';
 
 /** Generator stalls above this many microseconds are shown. */
@@ -51,6 +51,7 @@ export function secondLine(point: SeriesPoint, { phase, done, total, unit }: Pro
 
 /** `12 of 50 connections` */
 export function amount(done: number, total: number, unit: Progress['unit']): string {
+  if (unit === 'bytes') return total === 0 ? bytesText(done) : `${bytesText(done)} of ${bytesText(total)}`;
   return unit === 'seconds'
     ? `${durationText(done)} of ${durationText(total)}`
     : `${countText(done)} of ${countText(total)} ${unit}`;

@@ -1,6 +1,6 @@
 /** A run's settings, machine and generator as pairs of name and text: for the terminal and for pages. */
 import type { Machine } from '../result/machine.js';
-import type { Generator, LoadResult, Settings } from '../result/result.js';
+import type { Generator, LoadResult, Settings, TraceResult } from '../result/result.js';
 import { bytesText, countText, durationText, latencyText, plural, rateText, shareText } from './numbers.js';
 
 export type Pair = readonly [name: string, text: string];
@@ -15,13 +15,29 @@ export function settingsPairs(settings: Settings): Pair[] {
     ['target', `${settings.target} (${settings.protocol})`],
     ['load', loadText(settings)],
     ['connections', connectionsText(settings)],
-    ['operations', settings.operations],
-    ['keys', `${countText(settings.keys)}, ${settings.distribution}`],
+    ...requestPairs(settings),
     ['values', `${settings.values}${expiryText(settings)}`],
     ['warm-up', durationText(settings.warmup)],
     ['timeout', durationText(settings.timeout)],
     ['verified', settings.verify ? 'yes' : 'no'],
     ['seed', String(settings.seed)],
+  ];
+}
+
+function requestPairs({ trace, operations, keys, distribution }: Settings): Pair[] {
+  if (trace !== undefined) return [['trace', trace]];
+  return [
+    ['operations', operations],
+    ['keys', `${countText(keys)}, ${distribution}`],
+  ];
+}
+
+export function tracePairs({ lines, skipped, unsizedMisses }: TraceResult): Pair[] {
+  const reasons = Object.entries(skipped).map(([reason, count]) => `${countText(count)} ${reason}`);
+  return [
+    ['lines read', countText(lines)],
+    ['skipped', reasons.join(', ') || 'nothing'],
+    ['misses of unknown size', countText(unsizedMisses)],
   ];
 }
 

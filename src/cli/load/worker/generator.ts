@@ -3,8 +3,10 @@
  * worker.ts connects it to the main thread.
  */
 import { performance } from 'node:perf_hooks';
-import { FAIL_MOVED, FAIL_TIMEOUT } from '../engine/layout.js';
+import { FAIL_MOVED, FAIL_SETUP, FAIL_TIMEOUT } from '../engine/layout.js';
 import type { Plan } from '../plan/plan.js';
+import { Replay } from '../replay/replay.js';
+import type { TracePart } from '../trace/file.js';
 import { Failures } from './failures.js';
 import type { Link } from './link.js';
 import { connectionsOf, LinkPool, type LinkPoolOwner } from './link-pool.js';
@@ -20,7 +22,7 @@ const SECOND = 1e6;
 const POLL_MS = 10;
 /** How long a stopped run waits for outstanding replies. */
 const STOP_US = 0.5 * SECOND;
-/** A run with --requests aborts once the server is unresponsive for this long, or for two timeouts if longer. */
+/** A run without a duration aborts once the server is unresponsive for this long, or for two timeouts if longer. */
 const UNRESPONSIVE_US = 5 * SECOND;
 
 type Phase = 'connect' | 'preload' | 'idle' | 'run' | 'drain' | 'ended';
@@ -34,6 +36,8 @@ export class Generator implements LinkPoolOwner {
   readonly #stalls: StallMeter;
   readonly #pacer: Pacer;
   readonly #measurements: Measurements;
+  /** The source of the requests, if the engine does not draw them. */
+  readonly #replay: Replay | undefined;
   #phase: Phase = 'connect';
   /** Zero of the engine's clock, in milliseconds since 1970. */
   #zeroMs = performance.timeOrigin + performance.now();
@@ -67,6 +71,12 @@ export class Generator implements LinkPoolOwner {
     const spins = plan.load.kind === 'open' && plan.pacing === 'spin';
     this.#stalls = new StallMeter(spins);
     this.#pacer = new Pacer(spins, () => this.#turn());
+    this.#replay = plan.trace && new Replay(engine, this.#pool, plan, plan.trace, () => report({ type: 'read' }));
+  }
+
+  receive(part: TracePart): void {
+    this.#replay?.receive(part);
+    this.#advanceReplay();
   }
 
   /** Opens all connections; reports when each has been tried once. */
@@ -79,9 +89,15 @@ export class Generator implements LinkPoolOwner {
     this.#pool.setTopology(topology);
   }
 
-  /** Stores every key once. */
+  /** Stores every key once, or replays the first requests of a trace. */
   preload(): void {
     this.#phase = 'preload';
+    if (this.#replay !== undefined) {
+      const requests = this.#task.plan.trace?.warmupRequests ?? 0;
+      this.#replay.begin({ from: 0, to: Number.POSITIVE_INFINITY, requests, isWarmup: true });
+      this.#advanceReplay();
+      return;
+    }
     beginRun(this.#engine, this.#task.plan, true);
     this.#engine.exports.measure(Number.POSITIVE_INFINITY, 0, Number.POSITIVE_INFINITY);
     this.#engine.exports.startPreload();
@@ -104,11 +120,14 @@ export class Generator implements LinkPoolOwner {
         exports.endPreload();
         beginRun(this.#engine, plan, false);
         setSchedule(this.#engine, plan, thread);
-        exports.measure(this.#measureFrom, this.#measureTo, requestsOf(plan, thread));
+        const requests = requestsOf(plan, thread);
+        exports.measure(this.#measureFrom, this.#measureTo, requests);
+        this.#replay?.begin({ from: this.#measureFrom, to: this.#measureTo, requests, isWarmup: false });
         this.#isOpenLoop = plan.load.kind === 'open';
         this.#phase = 'run';
         this.#measurements.begin();
         this.#aliveAt = 0;
+        this.#lastReply = 0;
         this.#failures.take();
         this.#stalls.start();
         this.#lastTurn = this.time();
@@ -136,7 +155,20 @@ export class Generator implements LinkPoolOwner {
   }
 
   #fillAll(): void {
-    for (const link of this.#pool.links) this.#fill(link);
+    if (this.#replay !== undefined) this.#advanceReplay();
+    else for (const link of this.#pool.links) this.#fill(link);
+  }
+
+  /** Call whenever a request of a trace may have become free to start. */
+  #advanceReplay(): void {
+    if (this.#replay === undefined || this.#phase === 'ended') return;
+    if (this.#phase === 'run' && this.#isOpenLoop) this.#turn();
+    else this.#replay.advance(this.time());
+  }
+
+  /** Number of requests that have started and not ended. */
+  #outstanding(): number {
+    return this.#replay?.outstanding ?? this.#engine.exports.outstanding();
   }
 
   #fill(link: Link, now = this.time()): void {
@@ -154,14 +186,21 @@ export class Generator implements LinkPoolOwner {
     if (this.#phase === 'run' && !this.#isOpenLoop && this.#lastReply >= this.#measureTo) {
       this.#beginDrain(this.#lastReply);
     }
-    if (this.#phase === 'preload' || (this.#phase === 'run' && !this.#isOpenLoop)) this.#fill(link, this.#lastReply);
+    if (this.#replay !== undefined) this.#advanceReplay();
+    else if (this.#isFilling()) this.#fill(link, this.#lastReply);
     else if (this.#task.plan.workload.isQueue) this.#pool.sendPushes();
     // The second half of a read-modify-write or a lookup.
     else if (this.#engine.exports.hasUnbuilt(link.number) !== 0) link.flush();
   }
 
   onOpen(link: Link): void {
-    if (this.#phase === 'preload' || (this.#phase === 'run' && !this.#isOpenLoop)) this.#fill(link);
+    if (this.#replay !== undefined) this.#advanceReplay();
+    else if (this.#isFilling()) this.#fill(link);
+  }
+
+  /** Whether a connection gets new requests as soon as it is idle. */
+  #isFilling(): boolean {
+    return this.#phase === 'preload' || (this.#phase === 'run' && !this.#isOpenLoop);
   }
 
   onTried(): void {
@@ -178,6 +217,8 @@ export class Generator implements LinkPoolOwner {
   #onFailed(kind: number, text: string): void {
     this.#failures.addCode(kind, text, this.sinceMeasured());
     if (kind === FAIL_MOVED) this.#pool.follow(text);
+    // Otherwise the commands of one database would go to another.
+    if (kind === FAIL_SETUP) this.#replay?.abort(`the server has refused a database or the login: ${text}`);
   }
 
   /** Open loop: sends the requests that are due and schedules the next turn. */
@@ -186,20 +227,23 @@ export class Generator implements LinkPoolOwner {
     const { exports } = this.#engine;
     const now = this.time();
     const count = exports.begin(now);
+    const started = this.#replay?.started;
+    this.#replay?.advance(now);
     this.#pool.flushDirty(count);
     this.#pool.sendPushes();
-    if (count > 0 || !this.#wasIdle) this.#stalls.addBusy(now - this.#lastTurn);
+    if (count > 0 || started !== this.#replay?.started || !this.#wasIdle) this.#stalls.addBusy(now - this.#lastTurn);
     this.#wasIdle = true;
     this.#lastTurn = now;
     if (now >= this.#boundary) this.#onBoundary(now);
     // Negative if all connections are full, because the next request is then overdue.
-    const wait = Math.min(exports.nextDue(), this.#boundary) - now;
+    const wait = Math.min(this.#replay?.nextDue ?? exports.nextDue(), this.#boundary) - now;
     this.#pacer.after(Math.max(0, wait));
   }
 
   #poll(): void {
     const now = this.time();
     this.#expireRequests(now);
+    this.#advanceReplay();
     if (this.#phase === 'preload') this.#pollPreload();
     else if (this.#phase === 'run') this.#pollRun(now);
     else if (this.#phase === 'drain') this.#pollDrain(now);
@@ -212,13 +256,14 @@ export class Generator implements LinkPoolOwner {
       this.#pool.links[i]?.abandon(FAIL_TIMEOUT);
     }
     if (this.#task.plan.target.protocol !== 'memcached-udp') return;
-    if (this.#phase === 'preload' || (this.#phase === 'run' && !this.#isOpenLoop)) this.#fillAll();
+    if (this.#isFilling()) this.#fillAll();
   }
 
   #pollPreload(): void {
     const { exports } = this.#engine;
-    const keys = exports.preloadedKeys();
-    if (keys === this.#partitionSize()) {
+    const replay = this.#replay;
+    const keys = replay?.started ?? exports.preloadedKeys();
+    if (replay === undefined ? keys === this.#partitionSize() : replay.isOver && replay.outstanding === 0) {
       this.#phase = 'idle';
       this.#report({ type: 'preloaded', failures: this.#failures.take() });
     } else if (keys !== this.#preloadReported) {
@@ -247,7 +292,7 @@ export class Generator implements LinkPoolOwner {
     if (this.#phase !== 'run') return;
     const isSent = exports.remainingRequests() <= 0;
     const isOver = this.#isOpenLoop && this.#measureTo === Number.POSITIVE_INFINITY && exports.nextDue() > 1e300;
-    if ((isSent || isOver) && exports.outstanding() === 0) {
+    if ((this.#replay?.isOver ?? (isSent || isOver)) && this.#outstanding() === 0) {
       this.#reportInterval(Math.max(this.#intervalFrom, this.#lastReply), false);
       this.#end();
     } else if (this.#isUnresponsive(now)) {
@@ -256,11 +301,11 @@ export class Generator implements LinkPoolOwner {
     }
   }
 
-  /** Without this check, a run with --requests against a dead server would never end. */
+  /** Without this check, a run without a duration against a dead server would never end. */
   #isUnresponsive(now: number): boolean {
-    const { requests, timeout } = this.#task.plan;
-    if (requests === undefined) return false;
-    if (this.#pool.openCount > 0 && this.#engine.exports.outstanding() === 0) this.#aliveAt = now;
+    const { duration, timeout } = this.#task.plan;
+    if (duration !== undefined) return false;
+    if (this.#pool.openCount > 0 && this.#outstanding() === 0) this.#aliveAt = now;
     return now - this.#aliveAt > Math.max(UNRESPONSIVE_US, 2 * timeout * SECOND);
   }
 
@@ -282,6 +327,7 @@ export class Generator implements LinkPoolOwner {
     this.#pacer.stop();
     this.#unsent = this.#countUnsent(now);
     this.#engine.exports.endRun();
+    this.#replay?.stop();
     this.#reportInterval(now, false);
     this.#phase = 'drain';
     this.#drainUntil = now + this.#task.plan.timeout * SECOND + 2 * POLL_MS * 1000;
@@ -300,7 +346,7 @@ export class Generator implements LinkPoolOwner {
   #pollDrain(now: number): void {
     const { exports } = this.#engine;
     this.#pool.flushDirty(exports.drain(now));
-    if (exports.outstanding() !== 0 && now < this.#drainUntil) return;
+    if (this.#outstanding() !== 0 && now < this.#drainUntil) return;
     this.#reportInterval(now, true);
     this.#end();
   }
@@ -338,6 +384,7 @@ export class Generator implements LinkPoolOwner {
         unsent: this.#unsent + exports.unsentRequests(),
         checked: exports.checkedValues(),
         gaveUp: this.#gaveUp,
+        ...(this.#replay && { replay: this.#replay.summary() }),
       },
     });
   }

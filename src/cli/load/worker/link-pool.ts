@@ -63,6 +63,10 @@ export class LinkPool implements LinkOwner {
     return this.#open.size;
   }
 
+  get nodeCount(): number {
+    return this.#topology.nodes.length;
+  }
+
   get links(): readonly Link[] {
     return this.#links;
   }

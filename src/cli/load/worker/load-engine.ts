@@ -65,6 +65,25 @@ export interface LoadEngineExports {
   hasUnbuilt(connection: number): number;
   findTimedOut(from: number, time: number): number;
 
+  useGivenRequests(): void;
+  setNow(time: number): void;
+  give(
+    connection: number,
+    id: number,
+    operation: number,
+    bytes: number,
+    intended: number,
+    measured: number,
+    counted: number,
+    fill: number,
+  ): void;
+  switchDatabase(connection: number, database: number): number;
+  pending(connection: number): number;
+  nodeOfKey(key: number, length: number): number;
+  writeFiller(to: number, bytes: number, key: number): void;
+  drawValueSize(key: number): number;
+  record(operation: number, which: number, micros: number): void;
+
   outstanding(): number;
   preloadedKeys(): number;
   nextDue(): number;
@@ -79,16 +98,20 @@ export interface LoadEngineExports {
   // Exported for unit tests.
   drawKey(): bigint;
   drawOperation(): number;
-  drawValueSize(key: number): number;
   initZipf(exponent: number): void;
   zipfRank(n: bigint): bigint;
   scramble(rank: bigint, n: bigint): bigint;
   slotOf(key: number, length: number): number;
-  record(operation: number, which: number, micros: number): void;
 }
 
 /** Called for a failed request. `kind` is a FAIL_... code; `text` is the server's reply or the key. */
 export type OnFailed = (connection: number, kind: number, operation: number, text: string) => void;
+
+/** The host's side of engine/given.ts. */
+export interface RequestSource {
+  write(id: number, at: number): number;
+  onOutcome(id: number, outcome: number, valueBytes: number): boolean;
+}
 
 /**
  * 4 GiB of address space; only written pages become resident. The memory is not shared, because sockets read and write
@@ -109,6 +132,7 @@ export class LoadEngine {
   readonly bytes: Buffer;
   readonly words: Uint32Array;
   readonly doubles: Float64Array;
+  #source: RequestSource | undefined;
 
   constructor(module: WebAssembly.Module, onFailed: OnFailed) {
     const memory = new WebAssembly.Memory({ initial: PAGES, maximum: PAGES });
@@ -120,8 +144,16 @@ export class LoadEngine {
     const abort = () => {
       throw new Error('the load engine has failed');
     };
-    const instance = new WebAssembly.Instance(module, { env: { memory, abort, failed } });
+    const write = (id: number, at: number) => this.#source?.write(id, at >>> 0);
+    const outcome = (id: number, code: number, bytes: number) => this.#source?.onOutcome(id, code, bytes >>> 0);
+    const instance = new WebAssembly.Instance(module, { env: { memory, abort, failed, write, outcome } });
     this.exports = instance.exports as unknown as LoadEngineExports;
+  }
+
+  /** From now on the engine draws no requests itself. */
+  takeRequestsFrom(source: RequestSource): void {
+    this.#source = source;
+    this.exports.useGivenRequests();
   }
 
   #text(at: number, length: number): string {

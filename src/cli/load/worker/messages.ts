@@ -3,7 +3,8 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { Address } from '../../shared/dialer.js';
 import type { Plan } from '../plan/plan.js';
-import type { ErrorKind } from '../result/result.js';
+import type { ErrorKind, TraceResult } from '../result/result.js';
+import type { TracePart } from '../trace/file.js';
 
 /** The servers to connect to: one node, or the nodes of a cluster that serve slots. */
 export interface Topology {
@@ -25,6 +26,8 @@ export type WorkerCommand =
   /** `at`: milliseconds since 1970 when the warm-up begins. */
   | { readonly type: 'run'; readonly at: number }
   | { readonly type: 'stop' }
+  /** The answer to `read`. */
+  | { readonly type: 'part'; readonly part: TracePart }
   | { readonly type: 'topology'; readonly topology: Topology };
 
 export type Report =
@@ -35,6 +38,8 @@ export type Report =
   | ({ readonly type: 'interval' } & Interval)
   /** A redirection or a lost connection suggests that the topology has changed. */
   | { readonly type: 'moved' }
+  /** Asks for the next part of the trace. */
+  | { readonly type: 'read' }
   | { readonly type: 'ended'; readonly summary: Summary };
 
 /** Measurements since the previous interval. */
@@ -82,4 +87,10 @@ export interface Summary {
   readonly strange: number;
   /** The run was aborted because the server was unresponsive for too long. */
   readonly gaveUp: boolean;
+  readonly replay?: ReplaySummary;
+}
+
+export interface ReplaySummary extends TraceResult {
+  /** Why the trace could not be replayed to its end. */
+  readonly failure: string | undefined;
 }

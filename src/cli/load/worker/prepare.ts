@@ -36,6 +36,7 @@ import {
   PROTOCOL_MEMCACHED,
   PROTOCOL_RESP,
 } from '../engine/layout.js';
+import { MAX_LINE_BYTES } from '../plan/limits.js';
 import type { Phase, Plan } from '../plan/plan.js';
 import type { Target } from '../plan/target.js';
 import { preloadCommand } from '../plan/typed-workloads.js';
@@ -71,6 +72,9 @@ const KINDS: Readonly<Record<OperationKind, number>> = {
   lookup: KIND_LOOKUP,
   command: KIND_COMMAND,
 };
+
+/** Room for the SELECT that may precede a request of a trace. */
+const SELECT_BYTES = 64;
 
 const WORD = 2 ** 32;
 /** Extra entries in the version table for keys that a verified run inserts. */
@@ -118,7 +122,7 @@ export function prepare(
   const maxRequestBytes = setOperations(engine, plan, { prefix, digits: keyDigits }, nowSeconds);
   const operations = workload.operations.length + 1;
   exports.initRecorder(Math.max(operations, HISTOGRAMS));
-  return { maxRequestBytes, operations };
+  return { maxRequestBytes: plan.trace === undefined ? maxRequestBytes : MAX_LINE_BYTES + SELECT_BYTES, operations };
 }
 
 /** Configures the engine for the planned run, or for the preload. */
@@ -245,7 +249,7 @@ function setOperations(engine: LoadEngine, plan: Plan, key: KeyFormat, nowSecond
 
 /** Writes this thread's share of the open loop's schedule. The warm-up runs at the first phase's initial rate. */
 export function setSchedule(engine: LoadEngine, plan: Plan, thread: number): void {
-  if (plan.load.kind !== 'open') return;
+  if (plan.load.kind !== 'open' || plan.trace !== undefined) return;
   const { exports, doubles } = engine;
   const { threads, warmup, load } = plan;
   const firstRate = load.phases[0]?.from ?? 0;

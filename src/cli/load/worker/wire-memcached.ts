@@ -6,7 +6,7 @@ import type { ProgramWriter } from './program-writer.js';
 import { ttlSegment, type Wire } from './wire.js';
 
 /** memcached reads a larger exptime as a Unix time (doc/protocol.txt, "Expiration times"). */
-const RELATIVE_MAX = 30 * 24 * 3600;
+export const RELATIVE_MAX = 30 * 24 * 3600;
 
 export function memcachedWire(expiry: Expiry, nowSeconds: number): Wire {
   const isAbsolute = (expiry.maxTtl ?? expiry.ttl ?? 0) > RELATIVE_MAX;

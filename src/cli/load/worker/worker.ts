@@ -16,6 +16,7 @@ export default function runWorker(task: WorkerTask): Promise<void> {
         if (command.type === 'preload') generator.preload();
         else if (command.type === 'run') generator.run(command.at);
         else if (command.type === 'stop') generator.stop();
+        else if (command.type === 'part') generator.receive(command.part);
         else generator.setTopology(command.topology);
       } catch (error) {
         reject(error);

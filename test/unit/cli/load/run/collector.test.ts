@@ -200,7 +200,7 @@ describe("the generator's self-check", () => {
     collector.add(0, interval({ from: 0, to: 10, succeeded: 1000, latency: 500, ...spec }));
     for (let thread = 0; thread < threads; thread++) collector.end(thread);
     const { totals } = collector.results(10);
-    return checkGenerator({ collector, totals, seconds: 10, isOpenLoop, cpuMicros: 4000 });
+    return checkGenerator({ collector, totals, seconds: 10, isOpenLoop, cpuMicros: 4000, canAddThreads: true });
   }
 
   it('passes a healthy run', () => {

@@ -1,0 +1,49 @@
+/** The part of a plan that describes the replay of a recorded trace. */
+import type { Operation } from './workload.js';
+
+export type Column = 'time' | 'key' | 'size' | 'operation' | 'ttl';
+
+export interface CsvFormat {
+  readonly kind: 'csv';
+  /** A space stands for any run of blanks. */
+  readonly separator: string;
+  /** The name of each column. */
+  readonly names: readonly string[];
+  /** The index of each column that is used; -1 if there is none. */
+  readonly columns: Readonly<Record<Column, number>>;
+  /** The line with the names, if there is one. */
+  readonly header?: string;
+  /** Units per second. */
+  readonly timeUnit: number;
+  readonly ttlUnit: number;
+}
+
+export type TraceFormat = (CsvFormat | { readonly kind: 'monitor' }) & {
+  readonly newline: string;
+  /** Number of lines before the first request. */
+  readonly preamble: number;
+};
+
+export interface Trace {
+  /** `-` for standard input. */
+  readonly file: string;
+  readonly format: TraceFormat;
+  /** The multiple of the recorded pace; undefined for as fast as possible. */
+  readonly speed: number | undefined;
+  /** Requests at the start that are replayed as fast as possible, and not measured. */
+  readonly warmupRequests: number;
+  /** Whether a miss is filled even if the trace does not tell the value's size. */
+  readonly fillsUnknown: boolean;
+}
+
+/** The rows of a report. A delete counts as a read, so that HTTP's 404 is no error for it. */
+export const TRACE_OPERATIONS: readonly Operation[] = [
+  { name: 'get', kind: 'lookup', weight: 1 },
+  { name: 'set', kind: 'write', weight: 1 },
+  { name: 'delete', kind: 'read', weight: 1 },
+  { name: 'other', kind: 'write', weight: 1 },
+];
+
+export function traceName(file: string): string {
+  return file === '-' ? 'standard input' : file;
+}

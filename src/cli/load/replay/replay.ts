@@ -1,0 +1,154 @@
+/** Starts the requests of a trace when they are due, or as fast as earlier ones end. Times are microseconds. */
+import { HISTOGRAM_LATENESS } from '../engine/layout.js';
+import type { Plan } from '../plan/plan.js';
+import type { Trace } from '../plan/trace.js';
+import type { TracePart } from '../trace/file.js';
+import { TraceReader } from '../trace/reader.js';
+import type { LoadEngine } from '../worker/load-engine.js';
+import type { ReplaySummary } from '../worker/messages.js';
+import type { Links } from './routes.js';
+import { Sender } from './sender.js';
+
+/** Limits of the requests that have started and not ended. */
+const WINDOW_REQUESTS = 16_384;
+const WINDOW_BYTES = 64 * 1024 ** 2;
+/** A warm-up by requests is not paced, so it would fill the deep pipelines of an open loop. */
+const WARMUP_WINDOW = 256;
+
+/** A part of the trace: the warm-up by requests, or the run. */
+export interface Stage {
+  /** The requests that are due in this period are measured, and none starts after it. */
+  readonly from: number;
+  readonly to: number;
+  /** How many requests may start in the period. */
+  readonly requests: number;
+  readonly isWarmup: boolean;
+}
+
+export class Replay {
+  /** Requests that have started. */
+  started = 0;
+  readonly #engine: LoadEngine;
+  readonly #plan: Plan;
+  readonly #trace: Trace;
+  readonly #reader: TraceReader;
+  readonly #sender: Sender;
+  #stage: Stage = { from: 0, to: 0, requests: 0, isWarmup: true };
+  #left = 0;
+  #window = 0;
+  /** The recorded time of the last request that has started, and when it was due. */
+  #lastTime: number | undefined;
+  #lastDue = 0;
+  #nextDue = Number.POSITIVE_INFINITY;
+  #isFull = false;
+  /** When the window last ceased to be full. Waiting for that is the server's doing, and no lateness. */
+  #roomSince = 0;
+  #isAborted = false;
+
+  constructor(engine: LoadEngine, pool: Links, plan: Plan, trace: Trace, askForPart: () => void) {
+    this.#engine = engine;
+    this.#plan = plan;
+    this.#trace = trace;
+    this.#reader = new TraceReader(trace, askForPart);
+    this.#sender = new Sender(engine, pool, plan, trace, this);
+  }
+
+  receive(part: TracePart): void {
+    this.#reader.receive(part);
+  }
+
+  begin(stage: Stage): void {
+    const { connections, pipeline } = this.#plan;
+    this.#stage = stage;
+    this.#left = stage.requests;
+    this.#window = Math.min(connections * pipeline, stage.isWarmup ? WARMUP_WINDOW : WINDOW_REQUESTS);
+    this.#isFull = false;
+    this.#roomSince = 0;
+  }
+
+  get outstanding(): number {
+    return this.#sender.outstanding;
+  }
+
+  /** No more requests will start in this stage. */
+  get isOver(): boolean {
+    return this.#left === 0 || this.#reader.isDone;
+  }
+
+  /** When to call `advance` again. Infinite if only a reply or more text can help. */
+  get nextDue(): number {
+    return this.#nextDue;
+  }
+
+  advance(now: number): void {
+    this.#engine.exports.setNow(now);
+    if (this.#isFull) this.#roomSince = now;
+    this.#nextDue = Number.POSITIVE_INFINITY;
+    do {
+      while (this.#startNext(now));
+      this.#sender.send(now);
+      // A request that is skipped makes room without a reply.
+    } while (this.#isFull && this.#hasRoom());
+  }
+
+  #hasRoom(): boolean {
+    return this.#sender.outstanding < this.#window && this.#sender.weight < WINDOW_BYTES;
+  }
+
+  #startNext(now: number): boolean {
+    this.#isFull = !this.#hasRoom();
+    const request = this.#isFull || this.#left === 0 ? undefined : this.#reader.peek();
+    if (request === undefined) return false;
+    const { from, to, isWarmup } = this.#stage;
+    const isPaced = !isWarmup && this.#trace.speed !== undefined;
+    const due = isPaced ? this.#dueAt(request.time, now) : now;
+    if (due >= to) return false;
+    if (due > now) {
+      this.#nextDue = due;
+      return false;
+    }
+    const isMeasured = !isWarmup && due >= from;
+    if (isPaced) {
+      this.#lastTime = Math.max(request.time, this.#lastTime ?? request.time);
+      this.#lastDue = due;
+      if (isMeasured) this.#engine.exports.record(0, HISTOGRAM_LATENESS, now - Math.max(due, this.#roomSince));
+    }
+    if (due >= from) this.#left--;
+    this.started++;
+    this.#reader.take();
+    this.#sender.add(request, isPaced ? due : undefined, isMeasured);
+    return true;
+  }
+
+  /** A request whose time goes backwards is due with the one before it. */
+  #dueAt(time: number, now: number): number {
+    if (this.#lastTime === undefined) return now;
+    return this.#lastDue + (Math.max(0, time - this.#lastTime) * 1e6) / (this.#trace.speed ?? 1);
+  }
+
+  /** Starts no more requests. */
+  stop(): void {
+    this.#stage = { ...this.#stage, to: Number.NEGATIVE_INFINITY };
+  }
+
+  skip(reason: string): void {
+    this.#reader.skip(reason);
+  }
+
+  /** Starts no more requests, and fails the run. The first reason counts. */
+  abort(failure: string): void {
+    if (!this.#isAborted) this.#reader.abort(failure);
+    this.#isAborted = true;
+  }
+
+  summary(): ReplaySummary {
+    const { lines, skipped, failure, isDone } = this.#reader;
+    return {
+      lines,
+      skipped: Object.fromEntries([...skipped].sort(([, a], [, b]) => b - a)),
+      unsizedMisses: this.#sender.unsizedMisses,
+      // A line that was only read ahead does not fail a run that ends before it.
+      failure: isDone && (this.#isAborted || this.#left > 0) ? failure : undefined,
+    };
+  }
+}

@@ -1,0 +1,239 @@
+/** Takes each request of a replay to its end: in its key's order, with a fill after a miss, and again if need be. */
+import {
+  COUNT_HIT_BYTES,
+  COUNT_HITS,
+  COUNT_MISSED_BYTES,
+  COUNT_MISSES,
+  OUTCOME_DONE,
+  OUTCOME_MISS,
+  OUTCOME_RETURNED,
+} from '../engine/layout.js';
+import { MAX_LINE_BYTES } from '../plan/limits.js';
+import type { Plan } from '../plan/plan.js';
+import type { Trace } from '../plan/trace.js';
+import { type Action, TraceError, type TraceRequest } from '../trace/request.js';
+import type { LoadEngine, RequestSource } from '../worker/load-engine.js';
+import { type Encoded, type Encoder, encodeCommand, encoderOf } from './encode.js';
+import { KeyOrder, type Lane, NO_LINK, type Ordered } from './key-order.js';
+import { LookAside, type Value } from './look-aside.js';
+import { type Links, Routes } from './routes.js';
+
+/** Indexes into TRACE_OPERATIONS. */
+const [GET, SET, DELETE, OTHER] = [0, 1, 2, 3];
+const ROWS: { readonly [A in Action]?: number } = { get: GET, set: SET, add: SET, replace: SET, delete: DELETE };
+
+const NO_VALUE: Value = { size: 0, ttl: 0, hash: 0 };
+
+interface Job extends Ordered<Job> {
+  readonly request: TraceRequest;
+  readonly isMeasured: boolean;
+  /** When its latency starts. Without a schedule, that is when it is first sent. */
+  due: number | undefined;
+  /** Set when it first starts. A read's is replaced by its fill. */
+  encoded: Encoded | undefined;
+  hash: number;
+  isFilling: boolean;
+  /** It has been written before. */
+  isCounted: boolean;
+  /** A SELECT that has to precede it on its connection. */
+  prefix: string;
+}
+
+export interface SenderOwner {
+  /** A request is not sent. */
+  skip(reason: string): void;
+  /** The replay cannot go on. */
+  abort(failure: string): void;
+}
+
+export class Sender implements RequestSource {
+  /** Number and weight of the requests that have not ended. */
+  outstanding = 0;
+  weight = 0;
+  readonly #engine: LoadEngine;
+  readonly #plan: Plan;
+  readonly #owner: SenderOwner;
+  readonly #order = new KeyOrder<Job>();
+  readonly #routes: Routes<Job>;
+  readonly #lookAside: LookAside;
+  readonly #encode: Encoder;
+  /** The requests that the engine has, by their id. */
+  readonly #given: (Job | undefined)[] = [];
+  readonly #freeIds: number[] = [];
+  /** The index of GET's counters in the engine's doubles. */
+  readonly #counters: number;
+  #sequence = 0;
+
+  constructor(engine: LoadEngine, pool: Links, plan: Plan, { speed = 1, fillsUnknown }: Trace, owner: SenderOwner) {
+    this.#engine = engine;
+    this.#plan = plan;
+    this.#owner = owner;
+    this.#routes = new Routes(engine, pool, plan);
+    this.#encode = encoderOf(plan.target, speed);
+    this.#counters = (engine.exports.countersOf(GET) >>> 0) >>> 3;
+    this.#lookAside = new LookAside({
+      expiry: plan.workload,
+      fillsUnknown,
+      sizeOf: (hash) => engine.exports.drawValueSize(hash >>> 0),
+      onMissedBytes: (bytes) => this.#count(COUNT_MISSED_BYTES, bytes),
+    });
+    engine.takeRequestsFrom(this);
+  }
+
+  get unsizedMisses(): number {
+    return this.#lookAside.unsizedMisses;
+  }
+
+  add(request: TraceRequest, due: number | undefined, isMeasured: boolean): void {
+    this.outstanding++;
+    this.weight += request.weight;
+    this.#order.add({
+      sequence: this.#sequence++,
+      request,
+      lanes: [],
+      blockers: 0,
+      isMeasured,
+      due,
+      encoded: undefined,
+      hash: 0,
+      isFilling: false,
+      isCounted: false,
+      prefix: '',
+    });
+  }
+
+  /** Sends what may start. The engine's callbacks only note what that is, since they run in the middle of a reply. */
+  send(now: number): void {
+    const { ready } = this.#order;
+    for (let job = ready.shift(); job !== undefined; job = ready.shift()) {
+      if (job.encoded === undefined && !this.#prepare(job)) {
+        this.#finish(job);
+        continue;
+      }
+      const lane = job.lanes[0] as Lane<Job>;
+      if (lane.link === NO_LINK || runsAlone(job)) lane.link = this.#routes.choose(lane.key);
+      this.#routes.add(lane.link, job);
+    }
+    this.#routes.send(
+      (link, job) => this.#give(link, job, now),
+      (job) => this.#retry(job),
+    );
+  }
+
+  /** Returns false if the request is not to be sent. */
+  #prepare(job: Job): boolean {
+    const { request } = job;
+    const value = request.action === 'get' ? NO_VALUE : this.#lookAside.onOther(request);
+    if (value !== undefined) return this.#setEncoded(job, request.action, value, request.words);
+    this.#owner.skip('fills after a read that hit');
+    return false;
+  }
+
+  #setEncoded(job: Job, action: Action, value: Value, words?: readonly string[]): boolean {
+    const { keys, line } = job.request;
+    try {
+      job.encoded = words === undefined ? this.#encode(action, keys[0] as string, value) : encodeCommand(words);
+      job.hash = value.hash;
+      if (job.encoded === undefined) this.#owner.skip(action);
+      else this.#checkSize(job.encoded);
+      return job.encoded !== undefined;
+    } catch (error) {
+      if (!(error instanceof TraceError)) throw error;
+      this.#owner.abort(`line ${line}: ${error.message}`);
+      return false;
+    }
+  }
+
+  #checkSize(encoded: Encoded): void {
+    if (lengthOf(encoded) > MAX_LINE_BYTES) throw new TraceError(`the request has over ${MAX_LINE_BYTES} bytes`);
+    const available = this.#plan.workload.files?.contents.length;
+    if (available !== undefined && encoded.size > available) {
+      throw new TraceError(`the ${available} bytes of --values are too few for a value of ${encoded.size}`);
+    }
+  }
+
+  #give(link: number, job: Job, now: number): void {
+    if (!runsAlone(job) && job.lanes[0]?.isHeld) {
+      this.#order.putBack(job);
+      return;
+    }
+    const { exports } = this.#engine;
+    const { action, database } = job.request;
+    const switches = exports.switchDatabase(link, database) !== 0;
+    job.prefix = switches ? encodeCommand(['SELECT', String(this.#plan.target.database + database)]).head : '';
+    job.due ??= now;
+    const id = this.#freeIds.pop() ?? this.#given.length;
+    this.#given[id] = job;
+    const bytes = job.prefix.length + lengthOf(job.encoded as Encoded);
+    const row = ROWS[action] ?? OTHER;
+    exports.give(link, id, row, bytes, job.due, Number(job.isMeasured), Number(job.isCounted), Number(job.isFilling));
+  }
+
+  write(id: number, at: number): number {
+    const { bytes, exports } = this.#engine;
+    const job = this.#given[id] as Job;
+    const { head, size, tail } = job.encoded as Encoded;
+    job.isCounted = true;
+    const valueAt = at + bytes.write(job.prefix + head, at, job.prefix.length + head.length, 'latin1');
+    if (size > 0) exports.writeFiller(valueAt, size, job.hash >>> 0);
+    return valueAt + size + (tail === '' ? 0 : bytes.write(tail, valueAt + size, tail.length, 'latin1'));
+  }
+
+  onOutcome(id: number, outcome: number, valueBytes: number): boolean {
+    const job = this.#given[id] as Job;
+    this.#given[id] = undefined;
+    this.#freeIds.push(id);
+    const isRead = job.request.action === 'get' && !job.isFilling;
+    if (outcome === OUTCOME_RETURNED || (isRead && outcome === OUTCOME_MISS && job.lanes[0]?.isHeld)) {
+      this.#retry(job);
+      return false;
+    }
+    if (isRead && outcome === OUTCOME_MISS && this.#onMiss(job)) return false;
+    if (isRead && outcome === OUTCOME_DONE) {
+      this.#lookAside.onHit(job.request);
+      if (job.isMeasured) this.#countRead(COUNT_HITS, COUNT_HIT_BYTES, valueBytes);
+    }
+    this.#finish(job);
+    return true;
+  }
+
+  /** Returns whether a fill follows. */
+  #onMiss(job: Job): boolean {
+    const value = this.#lookAside.onMiss(job.request, job.isMeasured);
+    if (job.isMeasured) this.#countRead(COUNT_MISSES, COUNT_MISSED_BYTES, value?.size ?? 0);
+    if (value === undefined || !this.#setEncoded(job, 'set', value)) return false;
+    job.isFilling = true;
+    this.#order.fill(job);
+    return true;
+  }
+
+  #retry(job: Job): void {
+    if (runsAlone(job)) this.#order.ready.push(job);
+    else this.#order.putBack(job);
+  }
+
+  #finish(job: Job): void {
+    this.outstanding--;
+    this.weight -= job.request.weight;
+    this.#order.finish(job);
+  }
+
+  #countRead(reads: number, bytes: number, size: number): void {
+    this.#count(reads, 1);
+    this.#count(bytes, size);
+  }
+
+  #count(counter: number, amount: number): void {
+    const { doubles } = this.#engine;
+    doubles[this.#counters + counter] = (doubles[this.#counters + counter] as number) + amount;
+  }
+}
+
+/** Nothing can overtake it, so it may take any connection. */
+function runsAlone({ isFilling, lanes }: Job): boolean {
+  return isFilling || lanes.length > 1;
+}
+
+function lengthOf({ head, size, tail }: Encoded): number {
+  return head.length + size + tail.length;
+}

@@ -1,0 +1,34 @@
+/** Reads a trace from memory as a replay would from a file. */
+import { Readable } from 'node:stream';
+import type { Trace } from '../../../src/cli/load/plan/trace.js';
+import { formatOf } from '../../../src/cli/load/trace/format.js';
+import { TraceReader } from '../../../src/cli/load/trace/reader.js';
+import type { TraceRequest } from '../../../src/cli/load/trace/request.js';
+import { textOf } from '../../../src/cli/load/trace/text.js';
+
+export interface ReadTrace {
+  readonly requests: readonly TraceRequest[];
+  readonly skipped: Readonly<Record<string, number>>;
+  readonly failure: string | undefined;
+}
+
+export function traceOf(head: string, speed?: number): Trace {
+  return { file: 'trace', format: formatOf(head), speed, warmupRequests: 0, fillsUnknown: false };
+}
+
+/** The bytes arrive three at a time, so that characters and line ends are split. */
+export async function readTrace(contents: string | Buffer, speed?: number): Promise<ReadTrace> {
+  const bytes = Buffer.from(contents);
+  const chunks = Array.from({ length: Math.ceil(bytes.length / 3) }, (_, i) => bytes.subarray(3 * i, 3 * i + 3));
+  const texts: string[] = [];
+  for await (const text of textOf(Readable.from(chunks))) texts.push(text);
+  const reader = new TraceReader(traceOf(texts.join(''), speed), () => {});
+  for (const text of texts) reader.receive({ text });
+  reader.receive({});
+  const requests: TraceRequest[] = [];
+  for (let request = reader.peek(); request !== undefined; request = reader.peek()) {
+    requests.push(request);
+    reader.take();
+  }
+  return { requests, skipped: Object.fromEntries(reader.skipped), failure: reader.failure };
+}

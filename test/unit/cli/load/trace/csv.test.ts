@@ -1,0 +1,114 @@
+/** Traces in CSV: their many spellings, malformed lines, and how much is kept in memory. */
+import { gzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import { TraceReader } from '../../../../../src/cli/load/trace/reader.js';
+import { ANY_SIZE, UNKNOWN_SIZE } from '../../../../../src/cli/load/trace/request.js';
+import { readTrace, traceOf } from '../../../../support/load/traces.js';
+
+const NAMED = 'time,key,size,op,ttl\n1900000000,é,100,set,60\n1900000001.5,b,0,get,0\n';
+const TWITTER = '1900000000,é,2,100,7,set,60\n1900000001.5,b,1,0,7,gets,0\n';
+const utf16 = (text: string): Buffer => Buffer.from(text, 'utf16le');
+
+describe('the same two requests', () => {
+  it.each<[string, string | Buffer]>([
+    ['named columns', NAMED],
+    ["Twitter's columns", TWITTER],
+    ["Twitter's header", `timestamp,anonymized key,key size,value size,client id,operation,TTL\n${TWITTER}`],
+    ['five columns without a header', NAMED.slice(NAMED.indexOf('\n') + 1)],
+    ['tabs', TWITTER.replaceAll(',', '\t')],
+    ['pipes with blanks', NAMED.replaceAll(',', ' | ')],
+    ['runs of spaces', TWITTER.replaceAll(',', '   ')],
+    ['semicolons and a decimal comma', `sep=;\n${NAMED.replaceAll(',', ';').replace('.', ',')}`],
+    ['quotes', NAMED.replace(/[^,\n]+/g, '"$&"')],
+    ['a byte-order mark and CRLF', `\ufeff${TWITTER.replaceAll('\n', '\r\n')}`],
+    ['CR', NAMED.replaceAll('\n', '\r')],
+    [
+      'a title, comments, blank rows, no last newline',
+      `Traffic by key\n\n${NAMED.replace('60\n', '60\n,,,,\n# x\n').trim()}`,
+    ],
+    ['UTF-16', utf16(`\ufeff${NAMED}`)],
+    ['big-endian UTF-16 without a mark', utf16(NAMED).swap16()],
+    ['gzip in two members', Buffer.concat([gzipSync(NAMED.slice(0, 30)), gzipSync(NAMED.slice(30))])],
+    [
+      'synonyms and units',
+      'TTL (ms),Command,cache_key,Bytes,ts\n60000,SET,é,100,1900000000000\n,Read,b,,1900000001500',
+    ],
+    [
+      'ISO times',
+      NAMED.replace('1900000000', '2030-03-17 17:46:40').replace('1900000001.5', '2030-03-17T18:46:41.5+01:00'),
+    ],
+  ])('with %s', async (_, contents) => {
+    expect(await readTrace(contents)).toMatchObject({
+      failure: undefined,
+      requests: [
+        { time: 1_900_000_000, keys: ['\xc3\xa9'], size: 100, action: 'set', ttl: 60 },
+        { time: 1_900_000_001.5, keys: ['b'], size: UNKNOWN_SIZE, action: 'get', ttl: 0 },
+      ],
+    });
+  });
+});
+
+it.each(['a\nb\n', 'key\na\nb\n', 'client,key\n1,a\n2,b\n'])('only the key is needed: %j', async (text) => {
+  const read = { action: 'get', size: ANY_SIZE };
+  expect((await readTrace(text)).requests).toMatchObject([
+    { ...read, keys: ['a'] },
+    { ...read, keys: ['b'] },
+  ]);
+});
+
+it('a quoted key may hold separators and quotes', async () => {
+  expect((await readTrace('key,size\n" a,""b""",1')).requests).toMatchObject([{ keys: [' a,"b"'] }]);
+});
+
+it('requests of one whole second are spread over it', async () => {
+  const { requests } = await readTrace('time,key\n5,a\n5,b\n5,c\n5,d\n9,e\n9,f\n', 1);
+  expect(requests.map(({ time }) => time)).toEqual([5, 5.25, 5.5, 5.75, 9, 9.5]);
+});
+
+it.each([
+  ['3,c,1', 'expected 5 columns, not 3'],
+  ['3,c,d,1,get,5', 'expected 5 columns, not 6'],
+  ['3,,1,get,0', 'the key is empty'],
+  ['3,"c,1,get,0', 'a quote is not closed'],
+  ['soon,c,1,get,0', "'soon' is no time"],
+  ['3,c,"1,000",get,0', "'1,000' is no size"],
+  ['3,c,-1,get,0', "'-1' is no size"],
+  ['3,c,1,fetch,0', "'fetch' is no operation"],
+  ['3,c,1,set,1h', "'1h' is no TTL"],
+])('the malformed line %j ends the trace, and is named by its number', async (line, message) => {
+  const { requests, failure } = await readTrace(`${NAMED}\n${line}\n4,d,1,get,0\n`);
+  expect(failure).toContain(`line 5: ${message}`);
+  expect(requests).toHaveLength(2);
+});
+
+it.each<[string | Buffer, string]>([
+  [gzipSync(NAMED).subarray(0, -12), 'the gzip data is cut off'],
+  [Buffer.from('28b52ffd00', 'hex'), "pipe it through 'zstd -dc'"],
+  ['\n\n', 'it has no requests'],
+  ['when,what\n1,a\n', "line 1: 'when,what' is neither"],
+])('the unreadable file %# is refused with its reason', async (contents, message) => {
+  await expect(readTrace(contents)).rejects.toThrow(message);
+});
+
+describe('memory', () => {
+  it('text is asked for only as requests are taken', () => {
+    let asked = 0;
+    const reader = new TraceReader(traceOf('a\n'), () => asked++);
+    for (let i = 0; i < asked && i < 1000; i++) {
+      reader.receive({ text: 'a\n' });
+      reader.peek();
+    }
+    expect(asked).toBeLessThan(20);
+  });
+
+  it('a line without an end is given up', () => {
+    const reader = new TraceReader(traceOf('a\n'), () => {});
+    const text = 'x'.repeat(1024 ** 2);
+    reader.receive({ text: 'a\n' });
+    for (let i = 0; i < 18; i++) reader.receive({ text });
+    reader.peek();
+    reader.take();
+    expect(reader.peek()).toBeUndefined();
+    expect(reader.failure).toMatch(/^line 2: it has over \d+ bytes$/);
+  });
+});

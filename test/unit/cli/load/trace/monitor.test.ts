@@ -1,0 +1,74 @@
+/** Traces that MONITOR has written. */
+import { expect, it } from 'vitest';
+import { readTrace } from '../../../../support/load/traces.js';
+
+const lineOf = (command: string): string => `1000.500000 [0 127.0.0.1:5] "${command.replaceAll(' ', '" "')}"\n`;
+
+it('reads every kind of client, databases and escapes', async () => {
+  const lines = [
+    '+OK',
+    String.raw`+1.25 [0 [::1]:5] "SET" "a] \"b" "\x00\xfF\\\r\n\t\a\b" "NX"`,
+    '2.5 [3 lua] "get" ""',
+    '3.5 [0 unix:/run/a b.sock] "DEL" "a" "b" "a"',
+  ];
+  expect((await readTrace(lines.join('\r\n'))).requests).toMatchObject([
+    { line: 2, time: 1.25, action: 'set', size: 8, words: ['SET', 'a] "b', '\0\xff\\\r\n\t\x07\b', 'NX'] },
+    { database: 3, action: 'get', keys: [''] },
+    { action: 'delete', keys: ['a', 'b'] },
+  ]);
+});
+
+it('skips and counts what does not work on keys, or might block', async () => {
+  const commands = [
+    'AUTH (redacted)',
+    'flushall',
+    'FLUSHALL',
+    'shutdown',
+    'multi',
+    'blpop q 0',
+    'evalsha f 1 k',
+    'get',
+  ];
+  const { requests, skipped } = await readTrace(commands.map(lineOf).join(''));
+  expect(requests).toEqual([]);
+  expect(skipped).toEqual({ AUTH: 1, FLUSHALL: 2, SHUTDOWN: 1, MULTI: 1, BLPOP: 1, EVALSHA: 1, GET: 1 });
+});
+
+it.each([
+  ['mget a b', [['a'], ['b']]],
+  ['mset a 1 b 2', [['a', 'b']]],
+  ['lmove a b left right', [['a', 'b']]],
+  ['zunionstore d 2 a b weights 1 2', [['d', 'a', 'b']]],
+])('finds the keys of %s', async (command, keys) => {
+  expect((await readTrace(lineOf(command))).requests.map((request) => request.keys)).toEqual(keys);
+});
+
+it.each([
+  ['set k v nx ex 60', 1, 'set k v nx ex 60'],
+  ['set ex ex nx ex 60', 10, 'set ex ex nx PX 6000'],
+  ['setex k 1 v', 4, 'PSETEX k 250 v'],
+  ['set k v pxat 1003000', 1, 'set k v PX 2500'],
+  ['expireat k 1010 gt', 2, 'PEXPIRE k 4750 gt'],
+  ['expireat k 5', 2, 'PEXPIRE k 1'],
+  ['expire k -1', 2, 'expire k -1'],
+  ['hgetex k fields 2 ex 60', 2, 'hgetex k fields 2 ex 60'],
+])('sends %j at speed %d as %j', async (command, speed, sent) => {
+  expect((await readTrace(lineOf(command), speed)).requests[0]?.words?.join(' ')).toBe(sent);
+});
+
+it('gives a value that ringshard has shortened its length back', async () => {
+  const text = '1.5 [0 c] "set" "k" "abc... (5000 more bytes)"\n1.5 [0 c] "del" "a" "... (7 more arguments)"\n';
+  expect(await readTrace(text)).toMatchObject({
+    requests: [{ size: 5003 }],
+    skipped: { 'commands that MONITOR has cut off': 1 },
+  });
+});
+
+it.each([
+  ['1.5 [0 c] "set" "k', 'a quote is not closed'],
+  ['1.5 [0 c] "set" "k\\"', 'a quote is not closed'],
+  ['1.5 [0 c] "get" "\\xg0"', "'\\xg0' is no escape"],
+  ['get k', "'get k' is no line of MONITOR"],
+])('names the malformed line %j', async (line, message) => {
+  expect((await readTrace(`OK\n${lineOf('get a')}${line}`)).failure).toBe(`line 3: ${message}`);
+});
