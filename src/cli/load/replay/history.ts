@@ -18,7 +18,7 @@ const FIELDS = 6;
 const WAYS = 4;
 const KEYS_MAX = 2 ** 20;
 
-export const ABSENT = -1;
+const ABSENT = -1;
 
 /** A hash of 52 bits, above 0: two variants of FNV-1a. */
 export function hashOf(key: string, database: number): number {

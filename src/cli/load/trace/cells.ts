@@ -1,21 +1,20 @@
 /** Splits a line of CSV into its cells. */
 import { TraceError } from './request.js';
 
-const QUOTE = 0x22;
+const [TAB, SPACE, QUOTE] = [0x09, 0x20, 0x22];
 
 /** Blanks around a cell are dropped. A cell in double quotes may hold separators, blanks and doubled quotes. */
 export function cellsOf(line: string, separator: string): string[] {
   const cells: string[] = [];
-  const isBlank = (at: number): boolean => line[at] === ' ' || (line[at] === '\t' && separator !== '\t');
   let at = 0;
   while (at <= line.length) {
-    while (isBlank(at)) at++;
+    while (isBlank(line, at, separator)) at++;
     if (separator === ' ' && at === line.length) break;
-    const close = line.charCodeAt(at) === QUOTE ? closingQuote(line, at) : at;
+    const close = at < line.length && line.charCodeAt(at) === QUOTE ? closingQuote(line, at) : at;
     const found = line.indexOf(separator, close);
     const next = found < 0 ? line.length : found;
     let end = next;
-    while (end > close && isBlank(end - 1)) end--;
+    while (end > close && isBlank(line, end - 1, separator)) end--;
     if (close > at && end > close + 1) throw new TraceError('there is text after a closing quote');
     cells.push(close > at ? line.slice(at + 1, close).replaceAll('""', '"') : line.slice(at, end));
     at = next + 1;
@@ -23,8 +22,18 @@ export function cellsOf(line: string, separator: string): string[] {
   return cells;
 }
 
+/** A key may start with `#` too, so a blank has to follow. */
+export function isComment(line: string): boolean {
+  return line[0] === '#' && /^#+(\s|$)/.test(line);
+}
+
 export function isEmptyRow(cells: readonly string[]): boolean {
   return cells.every((cell) => cell === '');
+}
+
+function isBlank(line: string, at: number, separator: string): boolean {
+  const code = at < line.length ? line.charCodeAt(at) : 0;
+  return code === SPACE || (code === TAB && separator !== '\t');
 }
 
 function closingQuote(line: string, open: number): number {

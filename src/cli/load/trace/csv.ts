@@ -1,7 +1,7 @@
 /** Parses the rows of a trace in CSV. */
 import { MAX_VALUE_BYTES } from '../plan/template.js';
 import type { CsvFormat } from '../plan/trace.js';
-import { cellsOf, isEmptyRow } from './cells.js';
+import { cellsOf, isComment, isEmptyRow } from './cells.js';
 import { type Action, ANY_SIZE, type LineParser, quoted, TraceError, UNKNOWN_SIZE } from './request.js';
 
 const OPERATIONS: readonly (readonly [Action, string])[] = [
@@ -42,10 +42,9 @@ export function csvParser(format: CsvFormat): LineParser {
 /** Undefined for a line that is no request. */
 function rowOf(text: string, { separator, names, columns, header }: CsvFormat): string[] | undefined {
   // Files that were joined repeat their header.
-  if (text === header) return undefined;
+  if (text === header || isComment(text)) return undefined;
   const cells = cellsOf(text, separator);
   if (isEmptyRow(cells)) return undefined;
-  if (text.startsWith('#') && (cells.length !== names.length || columns.key !== 0 || text[1] === ' ')) return undefined;
   if (cells.length === names.length) return cells;
   // Programs leave out an empty TTL at the end, and add empty cells. Any other short row was probably cut off.
   const lacksTtl = cells.length === columns.ttl && columns.ttl === names.length - 1;
@@ -60,14 +59,25 @@ export function actionOf(text: string): Action | undefined {
 
 /** In seconds, or NaN. A time without a zone is taken as UTC, since only differences matter. */
 export function timeOf(text: string, unit: number): number {
-  if (DECIMAL.test(text)) return decimalOf(text) / unit;
+  const number = decimalOf(text);
+  if (!Number.isNaN(number)) return number / unit;
   const [, day, clock, fraction = '0', zone = 'Z'] = ISO_TIME.exec(text) ?? [];
   const offset = /\d/.test(zone) ? zone.replace(':', '').padEnd(5, '0') : 'Z';
   return Date.parse(`${day}T${clock}${offset}`) / 1000 + Number(`0.${fraction}`);
 }
 
+/** A number that is not negative, or NaN. */
 function decimalOf(text: string): number {
-  const number = Number(text.includes(',') ? text.replace(',', '.') : text);
+  // Fast path: nearly every number is short and whole.
+  let whole = 0;
+  let at = 0;
+  for (; at < text.length && at < 15; at++) {
+    const digit = text.charCodeAt(at) - 0x30;
+    if (digit < 0 || digit > 9) break;
+    whole = 10 * whole + digit;
+  }
+  if (at === text.length && at > 0) return whole;
+  const number = DECIMAL.test(text) ? Number(text.replace(',', '.')) : Number.NaN;
   return Number.isFinite(number) ? number : Number.NaN;
 }
 
@@ -87,7 +97,7 @@ function readTime(text: string, unit: number): number {
 }
 
 function readSize(text: string, action: Action): number {
-  const size = wholeOf(text);
+  const size = mayHaveThousands(text, '.') || mayHaveThousands(text, ',') ? Number.NaN : decimalOf(text);
   if (Number.isInteger(size)) return size === 0 && action === 'get' ? UNKNOWN_SIZE : size;
   if (NOTHING.test(text)) return action === 'get' ? UNKNOWN_SIZE : ANY_SIZE;
   throw new TraceError(`${quoted(text)} is no size: expected a whole number of bytes, such as 1024`);
@@ -95,13 +105,13 @@ function readSize(text: string, action: Action): number {
 
 /** Redis gives -1 and -2 for no TTL. */
 function readTtl(text: string): number {
-  const ttl = DECIMAL.test(text) && !/,\d{3}$/.test(text) ? decimalOf(text) : Number.NaN;
+  const ttl = mayHaveThousands(text, ',') ? Number.NaN : decimalOf(text);
   if (ttl >= 0) return ttl;
   if (NOTHING.test(text) || /^-[12](\.0+)?$/.test(text)) return 0;
   throw new TraceError(`${quoted(text)} is no TTL: expected a number, such as 3600`);
 }
 
-/** Accepts `12.0`, but not `12.000` or `12,000`, which may be thousands. */
-function wholeOf(text: string): number {
-  return DECIMAL.test(text) && !/[.,]\d{3}$/.test(text) ? decimalOf(text) : Number.NaN;
+/** `12,000` may be twelve or twelve thousand. */
+function mayHaveThousands(text: string, mark: string): boolean {
+  return text.length > 4 && text[text.length - 4] === mark;
 }

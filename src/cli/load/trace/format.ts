@@ -1,7 +1,7 @@
 /** Recognises the format of a trace by its first lines: MONITOR's output, or CSV with its separator and columns. */
 import { MAX_LINE_BYTES } from '../plan/limits.js';
 import type { Column, CsvFormat, TraceFormat } from '../plan/trace.js';
-import { cellsOf, isEmptyRow } from './cells.js';
+import { cellsOf, isComment, isEmptyRow } from './cells.js';
 import { actionOf, timeOf } from './csv.js';
 import { isMonitorLine } from './monitor.js';
 import { quoted, TraceError } from './request.js';
@@ -40,13 +40,15 @@ export function formatOf(head: string): TraceFormat {
   const lines = head.split(newline, HEAD_LINES).map((line) => line.replace(/\r{1,2}$/, ''));
   const monitor = lines.findIndex(isMonitorLine);
   if (monitor >= 0) return { kind: 'monitor', newline, preamble: lines.slice(0, monitor).findLastIndex(isOk) + 1 };
-  const first = lines.findIndex((line) => !/^(#|"?sep=|[\s,;|]*$)/.test(line) && !isOk(line));
+  const first = lines.findIndex((line) => !/^("?sep=|[\s,;|]*$)/.test(line) && !isComment(line) && !isOk(line));
   const named = withHeader(lines, first);
   if (named !== undefined) return { ...named, newline };
   const line = lines[first];
   if (line === undefined) throw new TraceError('it has no requests');
   if (line.length > MAX_LINE_BYTES) throw new TraceError(`line ${first + 1}: it has over ${MAX_LINE_BYTES} bytes`);
-  const format = withoutHeader(line);
+  // One word above rows of several columns is no list of keys.
+  const areKeys = !/[\s,;|\0]/.test(line.trim()) && !lines.some(withoutHeader);
+  const format = areKeys ? csvFormat('\t', ['key']) : withoutHeader(line);
   if (format !== undefined) return { ...format, newline, preamble: first };
   throw new TraceError(
     `line ${first + 1}: ${quoted(line)} is neither MONITOR's output nor a row of Twitter's columns. Other CSV needs a header that names a key column, such as time,key,size,operation,ttl`,
@@ -71,7 +73,7 @@ function withHeader(lines: readonly string[], first: number): (CsvFormat & { pre
     // Words in a title or a comment are no header, and neither is a row whose key is called `key`.
     const fits =
       rows.length === 0 || best.separator !== ' ' || tryCells(rows[0] ?? '', ' ').length === best.names.length;
-    if (fits && withoutHeader(header)?.names.length !== 7 && (at === first || known(best) > 1)) return best;
+    if (fits && withoutHeader(header) === undefined && (at === first || known(best) > 1)) return best;
   }
   return undefined;
 }
@@ -85,7 +87,7 @@ function withoutHeader(line: string): CsvFormat | undefined {
     const { time, operation } = format.columns;
     if (!Number.isNaN(timeOf(cells[time] ?? '', 1)) && actionOf(cells[operation] ?? '') !== undefined) return format;
   }
-  return /[\s,;|\0]/.test(line.trim()) ? undefined : csvFormat('\t', ['key'], line);
+  return undefined;
 }
 
 /** `row` is the first one, whose time may show the unit. */

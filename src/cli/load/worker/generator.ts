@@ -38,6 +38,7 @@ export class Generator implements LinkPoolOwner {
   readonly #measurements: Measurements;
   /** The source of the requests, if the engine does not draw them. */
   readonly #replay: Replay | undefined;
+  #replayTurn: NodeJS.Immediate | undefined;
   #phase: Phase = 'connect';
   /** Zero of the engine's clock, in milliseconds since 1970. */
   #zeroMs = performance.timeOrigin + performance.now();
@@ -162,8 +163,12 @@ export class Generator implements LinkPoolOwner {
   /** Call whenever a request of a trace may have become free to start. */
   #advanceReplay(): void {
     if (this.#replay === undefined || this.#phase === 'ended') return;
-    if (this.#phase === 'run' && this.#isOpenLoop) this.#turn();
-    else this.#replay.advance(this.time());
+    // After the reads of all connections, so that their replies lead to one write each.
+    this.#replayTurn ??= setImmediate(() => {
+      this.#replayTurn = undefined;
+      if (this.#phase === 'run' && this.#isOpenLoop) this.#turn();
+      else this.#replay?.advance(this.time());
+    });
   }
 
   /** Number of requests that have started and not ended. */
@@ -373,6 +378,7 @@ export class Generator implements LinkPoolOwner {
     this.#phase = 'ended';
     clearInterval(this.#pollTimer);
     clearTimeout(this.#startTimer);
+    clearImmediate(this.#replayTurn);
     this.#stalls.stop();
     this.#pacer.stop();
     this.#pool.close();

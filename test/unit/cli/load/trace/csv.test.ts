@@ -72,6 +72,7 @@ it.each([
   ['3,"c,1,get,0', 'a quote is not closed'],
   ['soon,c,1,get,0', "'soon' is no time"],
   ['3,c,"1,000",get,0', "'1,000' is no size"],
+  ['#N/A,c,1,get,0', "'#N/A' is no time"],
   ['3,c,-1,get,0', "'-1' is no size"],
   ['3,c,1,fetch,0', "'fetch' is no operation"],
   ['3,c,1,set,1h', "'1h' is no TTL"],
@@ -85,6 +86,7 @@ it.each<[string | Buffer, string]>([
   [gzipSync(NAMED).subarray(0, -12), 'the gzip data is cut off'],
   [Buffer.from('28b52ffd00', 'hex'), "pipe it through 'zstd -dc'"],
   ['\n\n', 'it has no requests'],
+  [`Traffic\n${TWITTER}`, "line 1: 'Traffic' is neither"],
   ['when,what\n1,a\n', "line 1: 'when,what' is neither"],
 ])('the unreadable file %# is refused with its reason', async (contents, message) => {
   await expect(readTrace(contents)).rejects.toThrow(message);
