@@ -15,10 +15,16 @@ const SIZE_CLASSES = 1.2;
 
 /**
  * Uses one shard, because shards split the limit and evict independently. `allkeys-lfu` would give the same result:
- * both names select S3-FIFO.
+ * both names select S3-FIFO. The values repeat one byte, so compression would hide what the policy does.
  */
 export function ringshardWith(limit: number): ServerCommand {
-  return ringshardCommand(RINGSHARD, ['--shards', '1', ...limited(limit, 'allkeys-lru')]);
+  return ringshardCommand(RINGSHARD, [
+    '--shards',
+    '1',
+    '--maxmemory-compression',
+    'no',
+    ...limited(limit, 'allkeys-lru'),
+  ]);
 }
 
 export function peerWith(peer: RedisPeer, policy: PeerPolicy, limit: number): ServerCommand {

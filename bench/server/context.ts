@@ -35,5 +35,7 @@ export function commandOf(server: string, limit: string, evict = false): ServerC
   const peer = REDIS_PEERS.find(({ name }) => name === server);
   if (peer !== undefined) return redisCommand(peer, evict ? ['--maxmemory', limit, ...policy] : []);
   const { options } = VARIANTS[server as keyof typeof VARIANTS];
-  return ringshardCommand(server, [...options, '--maxmemory', limit, ...(evict ? policy : [])]);
+  // The values repeat one byte, so a cache that compressed them would hardly evict.
+  const evicting = evict ? [...policy, '--maxmemory-compression', 'no'] : [];
+  return ringshardCommand(server, [...options, '--maxmemory', limit, ...evicting]);
 }

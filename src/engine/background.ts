@@ -1,4 +1,5 @@
 /** A shard's idle-time housekeeping, in steps of tens of microseconds. */
+import { compressInBackground, compressInstead } from "./compression/schedule";
 import { givePages, reviewBudget } from "./eviction/budget";
 import { enforceLimits } from "./eviction/limits";
 import { adoptSome, evict, pickVictim } from "./eviction/policy";
@@ -22,7 +23,8 @@ export function housekeep(): bool {
   // Keep flushed and invalidated keys during a snapshot: freeing them would force copies.
   const busy = freeNodes(BLOCKS_PER_STEP) || (state().snapshotPhase != SAVING && freeDeadKeys()) || adoptSome()
     || enforceLimits() || givePages() || indexSome()
-    || (overTarget() ? compactNodes(0) || shrink() : compactNodes(SPARE_SLABS) || closeGaps());
+    || (overTarget() ? compactNodes(0) || shrink() : compactNodes(SPARE_SLABS) || closeGaps())
+    || compressInBackground();
   reviewBudget();
   state().excessPages = min(state().excessPages, pagesOverLimit());
   state().changing = 0;
@@ -32,6 +34,10 @@ export function housekeep(): bool {
 /** Evicts and compacts towards the memory target. A replicated shard only compacts; it evicts through the log. */
 function shrink(): bool {
   if (expireFields()) return true;
+  if (compressInstead() != 0) {
+    compactOne();
+    return true;
+  }
   let victims: u32 = 0;
   while (victims < VICTIMS_PER_STEP && overTarget() && state().garbageNodes == 0) {
     const victim = state().replicated != 0 ? 0 : pickVictim();

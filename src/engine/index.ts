@@ -41,6 +41,8 @@ export { housekeep } from "./background";
 export { setJsonSlices, setJsonWorkMax } from "./type/json/budgets";
 export { checkValues } from "./value/check";
 export { bytesIn, setQuota, unsharedBytes } from "./eviction/limits";
+export { plainCopyBytes } from "./compression/copies";
+export { compressedValues, savedBytes } from "./compression/value";
 export { victimIdleSeconds } from "./eviction/victim-age";
 export { canFree } from "./eviction/victims";
 export { pagesTouchedOutsideLoans, residentPages, touchPages } from "./memory/resident";
@@ -108,8 +110,8 @@ export {
   countCodecBins,
 } from "./snapshot/rdb/state";
 export {
-  addToCrc, amendCrc, countPart, digestLong, digestPiece, digestRecords, encodeAux, encodeLong, encodePart,
-  encodeRecords, encodeWith, setDatabaseSize, setFragments,
+  addToCrc, amendCrc, countPart, digestLong, digestPiece, digestRecords, encodeAux, encodeCompressed, encodeLong,
+  encodePart, encodeRecords, encodeWith, setDatabaseSize, setFragments,
 } from "./snapshot/rdb/encode";
 export { beginNodes, encodeNodes } from "./snapshot/rdb/encode-nodes";
 export { fingerprintRecord } from "./snapshot/rdb/fingerprint";
@@ -139,6 +141,8 @@ export function initShard(
 ): void {
   // CAS ids are never reused: an id from before the reset must not match a new item.
   const lastCas = state().lastCas;
+  // Neither are those of compressed strings, which other shards may still have.
+  const lastCompressedId = state().lastCompressedId;
   clearPageTable();
   initMemory(limitPages, reservePages, key0, key1);
   initDatabases(databases);
@@ -149,6 +153,7 @@ export function initShard(
   forgetNames();
   const s = state();
   initCas(lastCas, <u64>nowMs);
+  s.lastCompressedId = lastCompressedId;
   s.shard = shard;
   s.shards = shards;
   s.randomState = (key0 ^ rotl<u64>(key1, 32) ^ (<u64>shard << 17)) | 1;

@@ -41,6 +41,8 @@ export class State {
 
   /** Milliseconds since 1970, of the command being executed. */
   nowMs: i64;
+  /** The clock at the last housekeeping. With a log, `nowMs` is then that of the last entry, which may be long ago. */
+  tickMs: i64;
   /** This shard's number and how many there are. */
   shard: u32;
   shards: u32;
@@ -307,6 +309,41 @@ export class State {
   hasDeadRows: bool;
   /** With a log: the server is over `maxmemory`, and nothing can be evicted. */
   stopsIndexing: bool;
+
+  /** compression/value.ts: the indexed compressed strings, how much shorter they are, and the last id. */
+  compressedValues: u32;
+  savedBytes: i64;
+  lastCompressedId: u64;
+  /** compression/copies.ts: the table or 0, the hand of its CLOCK, the newest copy, and all with their pages. */
+  copyTable: usize;
+  copyHand: u32;
+  newestCopy: u32;
+  copies: u32;
+  copyPages: u32;
+  /** compression/schedule.ts: some pool allows compression; it is under way; it includes pools that do not evict. */
+  mayCompress: bool;
+  isCompressing: bool;
+  compressesEveryPool: bool;
+  /** The part of `snapshotPages` that lets writes go on until the strings that wait are compressed. */
+  backlogPages: u32;
+  /** `plainBytes` at its start; `usedBytes` after the last run, and when nothing was last left to compress. */
+  plainBytesAtStart: u64;
+  bytesAfterRun: u64;
+  bytesWhenDone: u64;
+  /**
+   * compression/candidates.ts: bytes written since the last run, the sweep's place, and the next look at deferred keys.
+   */
+  writtenBytes: u32;
+  sweepDatabase: u32;
+  sweepPrefix: u32;
+  deferredLeft: u32;
+  deferredDueMs: i64;
+  /** compression/task.ts: the item or 0, its pinned blob or 0, the output and its most bytes, and the input done. */
+  taskItem: usize;
+  taskSource: usize;
+  taskOutput: usize;
+  taskLimit: u32;
+  taskDone: u32;
 }
 
 /** An export, until it fails; and search indexes. */
@@ -334,8 +371,8 @@ export const RUN_BITMAP: u32 = RUN_BINS + RUN_BIN_COUNT * 4;
 
 /** Size classes of the slabs, for each of the three heaps. */
 export const CLASSES: u32 = RUN_BITMAP + 24 + 8;
-export const CLASS_COUNT: u32 = 80;
-export const CLASS_ENTRY: u32 = 20;
+export const CLASS_COUNT: u32 = 83;
+export const CLASS_ENTRY: u32 = 24;
 
 /** Physical databases: 256 roots; and the map from a logical number to a physical one. */
 export const DATABASES: u32 = CLASSES + 3 * CLASS_COUNT * CLASS_ENTRY;
@@ -353,10 +390,14 @@ export const WHEEL_SIZE: u32 = WHEEL_HEADER + WHEEL_SLOTS * WHEEL_LEVELS * 4;
 /** The pools of eviction (eviction/pools.ts): the shared one, and one for each logical database. */
 export const POOLS: u32 = WHEELS + 2 * WHEEL_SIZE;
 export const POOL_COUNT: u32 = 1 + DATABASES_MAX;
-export const POOL_ENTRY: u32 = 72;
+export const POOL_ENTRY: u32 = 424;
+
+/** The two queues of strings that wait to be compressed (compression/candidates.ts). */
+export const CANDIDATES: u32 = POOLS + POOL_COUNT * POOL_ENTRY;
+export const CANDIDATES_SIZE: u32 = 48;
 
 /** The framer's fields, in the acceptor's memory (wire/staging.ts). */
-export const FRAMER: u32 = POOLS + POOL_COUNT * POOL_ENTRY;
+export const FRAMER: u32 = CANDIDATES + CANDIDATES_SIZE;
 export const FRAMER_SIZE: u32 = 2048;
 
 /** The table of hot keys (hot/table.ts). */

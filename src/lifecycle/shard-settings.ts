@@ -19,6 +19,9 @@ import {
   POLICY_BY_EXPIRY,
   POLICY_BY_FREQUENCY,
   POLICY_BY_MODIFICATION,
+  POLICY_BY_SIZE,
+  POLICY_COMPRESSES,
+  POLICY_COMPRESSES_ALL,
   POLICY_FIFO,
   POLICY_NONE,
   POLICY_RANDOM,
@@ -89,11 +92,19 @@ const POLICIES_AMONG_OTHERS: typeof POLICIES = {
 
 const frequencyFlag = (policy: EvictionPolicy): number => (policy.endsWith('lfu') ? POLICY_BY_FREQUENCY : 0);
 
+/** Adds the flags that the options give to an engine's policy. LRM and `volatile-ttl` promise an order, so no sizes. */
+function withOptions(config: Config, policy: EvictionPolicy, number: number): number {
+  if (config.maxmemoryWeighSizes && /l[rf]u$/.test(policy)) number |= POLICY_BY_SIZE;
+  if (config.maxmemoryCompression) number |= POLICY_COMPRESSES;
+  return config.debugCompressAll ? number | POLICY_COMPRESSES | POLICY_COMPRESSES_ALL : number;
+}
+
 /** The arguments of each call of the engine's `addDatabaseRule`. */
 function databaseRules(config: Config): [number, number, number][] {
   return databasesWithRules(config).map((database) => {
     const policy = policyOf(config, database);
-    return [database, POLICIES_AMONG_OTHERS[policy] | frequencyFlag(policy), limitOf(config, database)];
+    const number = withOptions(config, policy, POLICIES_AMONG_OTHERS[policy]);
+    return [database, number | frequencyFlag(policy), limitOf(config, database)];
   });
 }
 
@@ -144,8 +155,10 @@ function largeSizes(current: Config): [number, number] {
 /** The arguments of the engine's `configure`. */
 function settingsOf(current: Config, notify: number): [number, number, number, number, number, number, number] {
   const { pages, target, reserve } = limits(current);
-  const policy = (databasesWithRules(current).length === 0 ? POLICIES : POLICIES_AMONG_OTHERS)[current.maxmemoryPolicy];
-  return [pages, target, reserve, policy, frequencyFlag(current.maxmemoryPolicy), longestString(current), notify];
+  const name = current.maxmemoryPolicy;
+  const policies = databasesWithRules(current).length === 0 ? POLICIES : POLICIES_AMONG_OTHERS;
+  const policy = withOptions(current, name, policies[name]);
+  return [pages, target, reserve, policy, frequencyFlag(name), longestString(current), notify];
 }
 
 export function applyToAcceptor({ current }: LiveConfig, { exports, memory }: Engine): void {
@@ -190,6 +203,9 @@ export function watchSettings(
     });
   config.on('maxmemory', apply);
   config.on('maxmemory-policy', apply);
+  config.on('maxmemory-weigh-sizes', apply);
+  config.on('maxmemory-compression', apply);
+  config.on('debug-compress-all', apply);
   config.on('database-maxmemory', apply);
   config.on('database-maxmemory-policy', apply);
   config.on('proto-max-bulk-len', apply);

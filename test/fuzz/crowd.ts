@@ -11,7 +11,7 @@ import { expectNoLeak } from '../support/values.js';
 import { cutUp } from './delivery.js';
 import { Requests, type Sizes } from './generate/index.js';
 import { Model } from './model/index.js';
-import type { FuzzOptions } from './options.js';
+import { compressesAll, type FuzzOptions } from './options.js';
 import { isPrivate } from './privacy.js';
 import { playRounds, type RoundsOptions } from './rounds.js';
 import { Speaker } from './speaker.js';
@@ -42,7 +42,13 @@ class Crowd {
     };
     this.#generator = new Requests(random, sizes);
     this.#burst = random.pick([1, 5, 30]);
-    this.#stack = new Stack({ shards, dispatch, databases: CLIENTS_MAX, maxmemory: shards * 1024 ** 3 });
+    this.#stack = new Stack({
+      shards,
+      dispatch,
+      databases: CLIENTS_MAX,
+      maxmemory: shards * 1024 ** 3,
+      debugCompressAll: compressesAll(options),
+    });
   }
 
   async begin(): Promise<void> {

@@ -16,7 +16,7 @@ import { askStrings, checkValues, expectNoLeak } from '../support/values.js';
 import { deliver } from './delivery.js';
 import { Requests } from './generate/index.js';
 import { Model } from './model/index.js';
-import type { FuzzOptions } from './options.js';
+import { compressesAll, type FuzzOptions } from './options.js';
 import { isPrivate } from './privacy.js';
 import { playRounds, type RoundsOptions } from './rounds.js';
 import { SnapshotChecker } from './snapshots.js';
@@ -57,7 +57,13 @@ export class FaultPlayer {
     const { seed, shards, dispatch } = options;
     this.#options = options;
     this.#random = new Random(seed);
-    this.#stack = new Stack({ shards, dispatch, maxmemory: AMPLE_MEMORY });
+    this.#stack = new Stack({
+      shards,
+      dispatch,
+      maxmemory: AMPLE_MEMORY,
+      maxmemoryCompression: seed % 2 === 0,
+      debugCompressAll: compressesAll(options),
+    });
     this.#supervisor = supervise(this.#stack);
     this.#requests = new Requests(this.#random, { keys: 30, valueMax: 300_000, elements: 1000 });
     this.#speaker = new Speaker({ client: this.#stack.connect(), model: new Model(1), requests: this.#requests });

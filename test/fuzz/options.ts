@@ -26,6 +26,11 @@ export interface FuzzOptions {
   readonly rounds: number;
 }
 
+/** Every third seed compresses each string as soon as it is written, which no client may notice. */
+export function compressesAll({ seed }: Pick<FuzzOptions, 'seed'>): boolean {
+  return seed % 3 === 0;
+}
+
 /** The command line that reproduces a run. */
 export function replayCommand({ what, scripts, seed, shards, dispatch, rounds }: FuzzOptions): string {
   return `npm run fuzz -- ${what === undefined ? '' : `--what ${what} `}--seed ${seed} --shards ${shards} --dispatch ${dispatch} --rounds ${rounds}${scripts ? ' --scripts' : ''}`;

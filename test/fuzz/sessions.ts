@@ -24,7 +24,7 @@ import { Aborted, commandOf, TestSession } from '../support/test-session.js';
 import { checkValues, expectNoLeak, housekeep, stringsOf } from '../support/values.js';
 import { Requests } from './generate/index.js';
 import { Model } from './model/index.js';
-import { replayCommand } from './options.js';
+import { compressesAll, replayCommand } from './options.js';
 import { playRounds, type RoundsOptions } from './rounds.js';
 import { SnapshotChecker } from './snapshots.js';
 import { Speaker } from './speaker.js';
@@ -57,6 +57,7 @@ class SessionPlayer {
       databases: DATABASES.length,
       maxmemory: shards * 1024 ** 3,
       maxmemoryPolicy,
+      debugCompressAll: compressesAll(options),
     });
     this.#session = new TestSession(this.#stack);
     this.#requests = new Requests(random, {

@@ -16,6 +16,7 @@ import { commandOf } from '../support/test-session.js';
 import { deliver } from './delivery.js';
 import { Requests } from './generate/index.js';
 import { Model } from './model/index.js';
+import { compressesAll } from './options.js';
 import { playRounds, type RoundsOptions } from './rounds.js';
 import { SnapshotChecker } from './snapshots.js';
 import { Speaker } from './speaker.js';
@@ -57,7 +58,14 @@ class TransactionPlayer {
     const clock = new FakeClock(undefined, 0.1);
     this.#options = options;
     this.#random = random;
-    this.#stack = new Stack({ clock, shards, dispatch, databases: DATABASES, maxmemory: shards * 1024 ** 3 });
+    this.#stack = new Stack({
+      clock,
+      shards,
+      dispatch,
+      databases: DATABASES,
+      maxmemory: shards * 1024 ** 3,
+      debugCompressAll: compressesAll(options),
+    });
     this.#requests = new Requests(random, {
       keys: random.pick([10, 100]),
       valueMax: random.pick([1000, 100_000, 1_000_000]),

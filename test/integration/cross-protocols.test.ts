@@ -173,7 +173,11 @@ describe.each([
 });
 
 it('all protocols see the same evictions', async () => {
-  const babel = await startAllProtocols({ maxmemory: '8mb', maxmemoryPolicy: 'allkeys-lru' });
+  const babel = await startAllProtocols({
+    maxmemory: '8mb',
+    maxmemoryPolicy: 'allkeys-lru',
+    maxmemoryCompression: false,
+  });
   const speakers = Object.values(babel.speakers);
   const keys = Array.from({ length: speakers.length * 300 }, (_, i) => `key:${i}`);
   const value = 'v'.repeat(8_000);

@@ -37,6 +37,7 @@ describe.each([{ shards: 1 }, { shards: 3 }, { shards: 2, appendonly: 'yes', app
       'http-port': 'any',
       maxmemory: '16mb',
       'maxmemory-policy': 'allkeys-lru',
+      'maxmemory-compression': 'no',
       'database-maxmemory-policy': '1 noeviction 3 noeviction',
       'database-maxmemory': '2 2mb 3 1mb',
     });

@@ -128,7 +128,7 @@ describe.each([
 
   beforeAll(async () => {
     const dir = mkdtempSync(join(tmpdir(), 'ringshard-full-'));
-    const server = await createServer({ ...options, dir, maxmemory: '48mb' });
+    const server = await createServer({ maxmemoryCompression: false, ...options, dir, maxmemory: '48mb' });
     redis = new Redis(server.url);
     stop = async () => {
       redis.disconnect();

@@ -37,7 +37,7 @@ const MODES = LIMITS.flatMap((limit) =>
 );
 
 it.each(MODES)('%j', { timeout: 120_000 }, async (options) => {
-  const server = await createServer({ ...options, dir: newDirectory() });
+  const server = await createServer({ ...options, maxmemoryCompression: false, dir: newDirectory() });
   const redis = new Redis(server.url);
   onTestFinished(async () => {
     redis.disconnect();

@@ -177,6 +177,7 @@ describe('many events', () => {
       shards: 2,
       maxmemory: '16mb',
       'maxmemory-policy': 'allkeys-lru',
+      'maxmemory-compression': 'no',
       'notify-keyspace-events': 'E$e',
     });
     const [subscriber, actor] = [await servers.open(server), await servers.open(server)];

@@ -75,7 +75,7 @@ describe.each([
   });
 
   it(`evicts through the log under ${policy}`, async () => {
-    const options = withLog({ shards, 'maxmemory-policy': policy });
+    const options = withLog({ shards, 'maxmemory-policy': policy, 'maxmemory-compression': 'no' });
     const server = await servers.start(options);
     const client = await servers.open(server);
     expect(new Set(await fill(client, 'k', 10_000))).toEqual(new Set(['OK']));
@@ -94,7 +94,9 @@ describe.each([
   });
 
   it(`under ${volatilePolicy} evicts only keys with a TTL, then refuses`, async () => {
-    const server = await servers.start(withLog({ shards, 'maxmemory-policy': volatilePolicy }));
+    const server = await servers.start(
+      withLog({ shards, 'maxmemory-policy': volatilePolicy, 'maxmemory-compression': 'no' }),
+    );
     const client = await servers.open(server);
     await fill(client, 'stays', 500);
     expect(new Set(await fill(client, 'goes', 5000, 'EX', '1000'))).toEqual(new Set(['OK']));
@@ -135,7 +137,9 @@ describe('CONFIG SET maxmemory with a log', () => {
     expect(await fill(client, 'k', 7500)).not.toContain(OOM);
     expect(await client.call('CONFIG', 'SET', 'maxmemory', LIMIT)).toBe('OK');
     expect(await client.call('SET', 'more', VALUE)).toBe(OOM);
-    expect(await client.call('CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru')).toBe('OK');
+    expect(await client.call('CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru', 'maxmemory-compression', 'no')).toBe(
+      'OK',
+    );
     await waitFor(async () => (await infoOf(client, 'memory', 'used_memory')) <= LIMIT * 1.05);
     expect(new Set(await fill(client, 'n', 1000))).toEqual(new Set(['OK']));
   });
@@ -146,7 +150,9 @@ describe('a cache with a log whose writers are faster than eviction', () => {
     ['long values', (key: string) => request('SET', key, Buffer.alloc(200_000)), 40],
     ['SETBITs', (key: string) => request('SETBIT', key, 4_000_000, 1), 20],
   ])('makes %s wait, and neither refuses them nor grows far beyond maxmemory', async (_, write, count) => {
-    const server = await servers.start(withLog({ maxmemory: 2 * LIMIT, 'maxmemory-policy': 'allkeys-lru' }));
+    const server = await servers.start(
+      withLog({ maxmemory: 2 * LIMIT, 'maxmemory-policy': 'allkeys-lru', 'maxmemory-compression': 'no' }),
+    );
     const clients = await Promise.all(Array.from({ length: 16 }, () => servers.open(server)));
     const replies = clients.map((client, i) => {
       client.send(Buffer.concat(Array.from({ length: count }, (_, k) => write(`${i}:${k}`))));

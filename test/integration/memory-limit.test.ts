@@ -42,7 +42,12 @@ describe.each([1, 4])('memory limit (%i shards)', (shards) => {
   });
 
   it.each(['allkeys-lru', 'allkeys-lfu', 'allkeys-random'])('evicts keys under %s', async (policy) => {
-    const server = await servers.start({ shards, maxmemory: LIMIT, 'maxmemory-policy': policy });
+    const server = await servers.start({
+      shards,
+      maxmemory: LIMIT,
+      'maxmemory-policy': policy,
+      'maxmemory-compression': 'no',
+    });
     const client = await servers.open(server);
     expect(new Set(await fill(client, 'k', 7500))).toEqual(new Set(['OK']));
     const evicted = await infoOf(client, 'stats', 'evicted_keys');
@@ -53,7 +58,12 @@ describe.each([1, 4])('memory limit (%i shards)', (shards) => {
   });
 
   it('under volatile-ttl evicts only keys with a TTL', async () => {
-    const server = await servers.start({ shards, maxmemory: LIMIT, 'maxmemory-policy': 'volatile-ttl' });
+    const server = await servers.start({
+      shards,
+      maxmemory: LIMIT,
+      'maxmemory-policy': 'volatile-ttl',
+      'maxmemory-compression': 'no',
+    });
     const client = await servers.open(server);
     await fill(client, 'stays', 500);
     client.send(
@@ -75,7 +85,9 @@ describe('CONFIG SET maxmemory', () => {
     expect(await client.call('DBSIZE')).toBe(7500);
     expect(await client.call('CONFIG', 'SET', 'maxmemory', LIMIT)).toBe('OK');
     expect(await client.call('SET', 'more', VALUE)).toBe(OOM);
-    expect(await client.call('CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru')).toBe('OK');
+    expect(await client.call('CONFIG', 'SET', 'maxmemory-policy', 'allkeys-lru', 'maxmemory-compression', 'no')).toBe(
+      'OK',
+    );
     expect(new Set(await fill(client, 'n', 1000))).toEqual(new Set(['OK']));
   });
 });

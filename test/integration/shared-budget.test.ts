@@ -43,7 +43,12 @@ async function info(client: RawClient, name: string): Promise<number> {
 it.each(['no', 'yes'])(
   'one tag fills the memory, is loaded again and gives way (appendonly %s)',
   async (appendonly) => {
-    const options = optionsWith({ appendonly, save: '3600 1', 'maxmemory-policy': 'allkeys-lru' });
+    const options = optionsWith({
+      appendonly,
+      save: '3600 1',
+      'maxmemory-policy': 'allkeys-lru',
+      'maxmemory-compression': 'no',
+    });
     const server = await servers.start(options);
     const first = await servers.open(server);
     expect(await fill(first, keys('{app}:', 3900))).toEqual(['OK']);

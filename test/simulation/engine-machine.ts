@@ -49,7 +49,11 @@ class Replica {
   readonly #commits: ShardCommits;
 
   constructor(random: Random) {
-    this.#stack = new Stack({ ...anyThresholds(random), clock: new FakeClock(timeOf(0)) });
+    this.#stack = new Stack({
+      ...anyThresholds(random),
+      debugCompressAll: random.chance(0.5),
+      clock: new FakeClock(timeOf(0)),
+    });
     this.#client = this.#stack.connect();
     this.#commits = new ShardCommits(0, (this.#stack.shards[0] as Engine).memory, this.#stack.engine, 0);
   }

@@ -24,6 +24,8 @@ const LATER = 4_102_444_800_000;
 const SHORT = '{"a":1}';
 const MANY = Array.from({ length: 1500 }, (_, i) => `${i}`);
 const LONG = JSON.stringify({ a: MANY.map((n) => n.repeat(15)) });
+/** Compressed, LONG fits into its item, and this still needs a blob. */
+const VARIED = JSON.stringify({ a: Array.from({ length: 6000 }, (_, i) => `item-number-${(i * 7919) % 99991}`) });
 const PAIRS = MANY.flatMap((n) => [n, n]);
 
 function kind(name: string, covers: string, writes: string, reads: KeyKind['reads']): KeyKind {
@@ -48,6 +50,7 @@ function string({
 const LASTING: readonly KeyKind[] = [
   kind('string', 'TYPE_STRING', `SET @ ${SHORT}`, string({})),
   kind('long-string', 'TYPE_STRING', `SET @ ${LONG}`, string({ value: LONG })),
+  kind('varied-string', 'TYPE_STRING SNAPSHOT_COMPRESSED', `SET @ ${VARIED}`, string({ value: VARIED })),
   kind('flagged', 'TYPE_STRING SNAPSHOT_CLIENT_FLAGS', `CACHE.SET @ ${SHORT} MCFLAGS 4294967295`, string({ flags: 2 ** 32 - 1 })),
   kind('tagged', 'TYPE_STRING SNAPSHOT_TAGS', `CACHE.SET @ ${SHORT} TAGS @ all`, string({ tags: ['@', 'all'] })),
   kind('stale-by-tag', 'TYPE_STRING STALE', `CACHE.SET @ ${SHORT} TAGS @; CACHE.STALE @`, string({ tags: ['@'], mark: 1 })),

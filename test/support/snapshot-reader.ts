@@ -5,6 +5,7 @@ import {
   SNAPSHOT_BLOB,
   SNAPSHOT_CAS,
   SNAPSHOT_CLIENT_FLAGS,
+  SNAPSHOT_COMPRESSED,
   SNAPSHOT_DATABASE,
   SNAPSHOT_EXPIRY,
   SNAPSHOT_EXTENDED,
@@ -81,14 +82,15 @@ export class SnapshotReader {
     for (let at = chunk.from; at < chunk.end; ) {
       const record = new DataView(buffer, at);
       const end = at + record.getUint32(SNAPSHOT_SIZE, true);
-      if (record.getUint8(SNAPSHOT_TYPE) === TYPE_STRING) this.#takeString(record, buffer);
+      const isCompressed = (record.getUint8(SNAPSHOT_FLAGS) & SNAPSHOT_COMPRESSED) !== 0;
+      if (record.getUint8(SNAPSHOT_TYPE) === TYPE_STRING && !isCompressed) this.#takeString(record, buffer);
       else this.#takeElements(engine, at, end);
       at = end;
     }
     return true;
   }
 
-  /** Only the codec can read elements, so they take the way through a file. */
+  /** Only the codec can read elements and compressed strings, so they take the way through a file. */
   #takeElements(engine: Engine, from: number, end: number): void {
     codec ??= codecEngine();
     const { file } = encodeWith(codec, {}, (encoder) => encoder.add(engine, from, end));

@@ -85,7 +85,9 @@ export class Stack {
     ...options
   }: StackOptions = {}) {
     const { now } = clock;
-    const config = new LiveConfig(configOf({ shards: 1, dispatch: 'direct', maxmemory: '256mb', ...options }).config);
+    // Most tests fill memory with one repeated byte, which would shrink to nothing.
+    const defaults = { shards: 1, dispatch: 'direct', maxmemory: '256mb', maxmemoryCompression: false } as const;
+    const config = new LiveConfig(configOf({ ...defaults, ...options }).config);
     const module = compileEngine();
     const memories = makeMemories(module, config, hashKey, now(), { ...CAPACITY, connections });
     const log = new Logger({ level: 'nothing', write: () => {} });

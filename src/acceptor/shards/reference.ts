@@ -18,6 +18,8 @@ export interface Reference {
   readonly blob: number;
   /** The keeper's epoch when the reference was made. */
   readonly epoch: number;
+  /** The bytes are the plain copy of a compressed string. */
+  readonly isCopy?: boolean;
 }
 
 export interface PlacedReference extends Reference {
@@ -36,9 +38,9 @@ export function takeBytes(piece: Buffer | Reference): Buffer {
   return copy;
 }
 
-/** Whether a chunk counts towards its client's output limits. Stored values do not. */
+/** Whether a chunk counts towards its client's output limits. Stored values do not, unless they had to be expanded. */
 export function isBuffered(piece: Uint8Array | Reference): boolean {
-  return ArrayBuffer.isView(piece) || piece.keeper.hasCopies === true;
+  return ArrayBuffer.isView(piece) || piece.keeper.hasCopies === true || piece.isCopy === true;
 }
 
 /** Releases all references among the chunks. */

@@ -6,8 +6,10 @@
 import { STATS } from '../../engine/layout/memory.js';
 import {
   STAT_COMMANDS,
+  STAT_COMPRESSIONS,
   STAT_DIRTY,
   STAT_EVICTED,
+  STAT_EXPANSIONS,
   STAT_EXPIRED,
   STAT_EXPIRED_FIELDS,
   STAT_HITS,
@@ -34,6 +36,8 @@ const SHARD_COUNTERS = {
   misses: STAT_MISSES,
   expired: STAT_EXPIRED,
   expiredFields: STAT_EXPIRED_FIELDS,
+  compressions: STAT_COMPRESSIONS,
+  expansions: STAT_EXPANSIONS,
   evicted: STAT_EVICTED,
   /** Requests that ran in slices. */
   jobs: STAT_JOBS,

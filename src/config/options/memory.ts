@@ -3,7 +3,7 @@
 import { automaticMaxmemory } from '../machine/shard-memory.js';
 import { byDatabase } from '../types/by-database.js';
 import { memory } from '../types/number.js';
-import { oneOf } from '../types/text.js';
+import { boolean, oneOf } from '../types/text.js';
 import { effective } from './option.js';
 
 const POLICY = oneOf(
@@ -34,6 +34,22 @@ export const MEMORY = {
       'eviction policy: noeviction, allkeys-lru, allkeys-lfu, allkeys-lrm, allkeys-random, volatile-lru, ' +
       'volatile-lfu, volatile-lrm, volatile-random, volatile-ttl',
     live: true,
+  }),
+  'maxmemory-weigh-sizes': effective(boolean(), {
+    default: true,
+    summary: 'LRU and LFU policies evict large values sooner than small ones that are read as often',
+    live: true,
+  }),
+  'maxmemory-compression': effective(boolean(), {
+    default: true,
+    summary: 'a full cache compresses strings of 1 KiB to 1 MiB before it evicts keys',
+    live: true,
+  }),
+  'debug-compress-all': effective(boolean(), {
+    default: false,
+    summary: 'for tests of the server: compress every string at once, under any policy',
+    live: true,
+    hidden: true,
   }),
   'database-maxmemory': effective(byDatabase(memory(0)), {
     default: {},

@@ -1,9 +1,10 @@
 /** Appends the parts of a long string (TRANSFER_PARTIAL) to its key, for import.ts. */
 import { Span, spanData, spanLength } from "../base/span";
 import { findKey, keyData } from "../command/key";
+import { noteWritten } from "../compression/candidates";
 import { makeSpace } from "../eviction/reclaim";
 import { BLOB_HEADER, blobCapacity, blobData, formatBlob, isShared, setBlobLength } from "../keyspace/blob";
-import { blobOfItem, flagsOf, SEPARATE } from "../keyspace/item";
+import { blobOfItem, COMPRESSED, flagsOf, SEPARATE } from "../keyspace/item";
 import { TOTAL_BYTES, TRANSFER_ADDS } from "../layout/transfer";
 import { allocateRun } from "../memory/heap";
 import { RESTORE_CORRUPT, RESTORE_DONE, RESTORE_NO_MEMORY } from "../serial/unpack";
@@ -24,13 +25,14 @@ export function importStringPart(head: usize, expiry: i64, value: Span): u32 {
   if (!isString(item) || stringLength(item) + bytes > total) return RESTORE_CORRUPT;
   const length = stringLength(item);
   preserve(item);
-  const blob: usize = (flagsOf(item) & SEPARATE) != 0 ? blobOfItem(item) : 0;
+  const blob: usize = (flagsOf(item) & (SEPARATE | COMPRESSED)) == SEPARATE ? blobOfItem(item) : 0;
   if (blob == 0 || isShared(blob) || blobCapacity(blob) < length + bytes) {
     // A snapshot has the blob, or it was loaded from one. Only the first part's total has passed admission.
     return storeInNewBlob(head, expiry, min(total, 2 * (length + bytes)), length, part, bytes);
   }
   memory.copy(blobData(blob) + length, part, bytes);
   setBlobLength(blob, length + bytes);
+  if (length + bytes == total) noteWritten(item);
   return RESTORE_DONE;
 }
 

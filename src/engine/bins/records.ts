@@ -7,9 +7,7 @@ import { ahead, now } from "../command/context";
 import { Dict } from "../dict/header";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, shareBlob } from "../keyspace/blob";
 import { hasExtension } from "../keyspace/extension";
-import {
-  blobOfItem, flagsOf, inlineLength, RAW, SEPARATE, TYPE_STREAM, TYPE_STRING, typeOf, valueField,
-} from "../keyspace/item";
+import { flagsOf, RAW, TYPE_STREAM, TYPE_STRING, typeOf, valueField } from "../keyspace/item";
 import { expiryOrNone, NO_EXPIRY } from "../keyspace/link";
 import { RDB_WRITER_SIZE } from "../layout/memory";
 import { RDB_HASH, RDB_STREAM_ACTIVITY } from "../layout/rdb";
@@ -29,6 +27,7 @@ import { ValueWriter, WRITER_STEP_BYTES } from "../snapshot/rdb/writer";
 import { state } from "../state";
 import { encodedBytes, shiftLease } from "../tags/encoded";
 import { marksWithTags } from "../tags/tag-set";
+import { isBlobString, stringBlob, stringData, stringLength } from "../type/string/value";
 import { cloneVersion, releaseVersion, versionSize } from "../value/any-version";
 import { bulkOfBlob } from "../wire/resp";
 
@@ -125,12 +124,12 @@ function endRecord(end: usize): void {
 /** Writes a key, or begins a long value. `item` is 0 if the key is gone. Returns false if out of memory. */
 export function writeKey(logical: u32, key: usize, keyBytes: u32, item: usize): bool {
   weight++;
-  if (item != 0 && (typeOf(item) != TYPE_STRING || (flagsOf(item) & SEPARATE) != 0)) {
+  if (item != 0 && (typeOf(item) != TYPE_STRING || isBlobString(item))) {
     return beginLongValue(logical, key, keyBytes, item);
   }
   writeHead(at, logical, key, keyBytes, item);
-  const length = item == 0 ? 0 : inlineLength(item);
-  if (item != 0) copyBytes(recordValue(at), valueField(item), length);
+  const length = item == 0 ? 0 : stringLength(item);
+  if (item != 0) copyBytes(recordValue(at), stringData(item), length);
   endRecord(recordValue(at) + length);
   return true;
 }
@@ -157,6 +156,8 @@ function longWriter(): ValueWriter {
 function beginLongValue(logical: u32, key: usize, keyBytes: u32, item: usize): bool {
   const isString = typeOf(item) == TYPE_STRING;
   const version = (HEAD + SNAPSHOT_HEADER + SNAPSHOT_EXTENSION + encodedBytes(item) + keyBytes + 7) & ~7;
+  const blob: usize = isString ? stringBlob(item) : 0;
+  if (isString && blob == 0) return false;
   const block = allocateWork(version + (isString ? 0 : versionSize(valueField(item))));
   if (block == 0) return false;
   state().exportedValue = block;
@@ -164,8 +165,8 @@ function beginLongValue(logical: u32, key: usize, keyBytes: u32, item: usize): b
   writeHead(block + HEAD, logical, key, keyBytes, item);
   longValue().headBytes = <u32>(recordValue(block + HEAD) - block) - HEAD;
   if (isString) {
-    longValue().blob = blobOfItem(item);
-    shareBlob(blobOfItem(item));
+    longValue().blob = blob;
+    shareBlob(blob);
   } else {
     cloneVersion(block + version, valueField(item));
     beginWriter(longWriter(), typeOf(item), block + version, now, ahead);

@@ -5,6 +5,7 @@
  */
 import { parsedInteger, readSigned } from "../base/decimal";
 import { sizeOfCode } from "../base/size-code";
+import { expandedWeight } from "../compression/value";
 import { onShard, ownerOf } from "../cross-shard/remote";
 import { SOURCE_GREW } from "../generated/texts";
 import { hashOf } from "../index/hash";
@@ -14,7 +15,7 @@ import { COMMAND_GROWTH } from "../layout/command";
 import { GROWTH_PATH } from "../layout/growth-kinds";
 import { hasLevel, LEVEL_9 } from "../level";
 import { contentSize } from "../value/content-size";
-import { hasExpired, weightOfItem } from "../value/value";
+import { hasExpired } from "../value/value";
 import { commandEntry } from "../wire/commands";
 import { frameKeyCount } from "../wire/keys";
 import { integer } from "../wire/resp";
@@ -36,7 +37,7 @@ export function frameBound(): f64 {
 export function checkSources(): bool {
   assert(hasLevel(LEVEL_9));
   if (<u32>load<u8>(commandEntry(command), COMMAND_GROWTH) == GROWTH_PATH || frameKeyCount(frame) < 2) return true;
-  // Memory differs between replicas, but is never less than the content. So it only saves the walk.
+  // Memory in plain form differs between replicas, but is never less than the content. So it only saves the walk.
   if (sourcesSize(frame, memoryOf) <= frameBound()) return true;
   if (sourcesSize(frame, (key: usize): f64 => contentOf(key, frameBound())) <= frameBound()) return true;
   error(SOURCE_GREW);
@@ -65,5 +66,5 @@ function measure(offset: usize, walks: usize, limit: usize): i64 {
   const length = argLength(frame + offset);
   const item = findEvenIfExpired(root, name, length, hashOf(name, length));
   if (item == 0 || hasExpired(item, now)) return 0;
-  return <i64>(walks ? contentSize(item, now, <u32>limit) : weightOfItem(item));
+  return <i64>(walks ? contentSize(item, now, <u32>limit) : expandedWeight(item));
 }

@@ -42,7 +42,7 @@ export function copyKey(targetDatabase: u32, replace: bool): void {
     replyMissing();
     return;
   }
-  const inlineBytes = (source.flags & SEPARATE) != 0 ? 4 : source.length;
+  const inlineBytes = (source.flags & SEPARATE) != 0 ? 4 : source.storedLength;
   // COPY is refused when memory is full. RENAME is not, because it frees as much as it allocates.
   if (!makeSpace(overhead(argLength(target), source.expiry != 0) + inlineBytes) && command == COPY) {
     outOfMemory();

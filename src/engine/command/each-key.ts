@@ -5,6 +5,7 @@
  */
 import { copyBytes } from "../base/bytes";
 import { admitKey, notOwned } from "../bins/guard";
+import { isCompressed } from "../compression/value";
 import { DEL, EXISTS, MGET, MSET, TOUCH, UNLINK } from "../generated/commands";
 import { hashOf } from "../index/hash";
 import { flagBusyKeys, isKeyBusy } from "../job/busy-keys";
@@ -20,7 +21,6 @@ import {
 import { mustYield } from "../job/precedence";
 import { entryOfBatch } from "../job/suspended";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, shareBlob } from "../keyspace/blob";
-import { blobOfItem, flagsOf, SEPARATE } from "../keyspace/item";
 import { find, findToPeek, findToRead, lastSlot, noteChangeOf, removeItem, touch } from "../keyspace/keys";
 import { BATCH_FLAGS, BATCH_FORCE, BATCH_TOGETHER } from "../layout/batch";
 import { NOTE_DEL, NOTE_READ } from "../layout/note";
@@ -29,7 +29,7 @@ import { noteArgument } from "../notify";
 import { state } from "../state";
 import { mgetOne } from "../type/string/get";
 import { msetOne } from "../type/string/put";
-import { isString, stringData, stringLength } from "../type/string/value";
+import { isBlobString, isString, stringBlob, stringData, stringLength } from "../type/string/value";
 import { failed, failReply, out, references, rewind } from "../wire/reply";
 import { array, bulkOfBlob, integer, nil, ok } from "../wire/resp";
 import {
@@ -287,8 +287,9 @@ function keepValue(keyTable: usize, key: usize, length: u32, keyHash: u64): bool
   const item = findToRead(root, key, length, keyHash);
   let blob: usize = 0;
   if (item != 0 && isString(item)) {
-    if ((flagsOf(item) & SEPARATE) != 0) {
-      blob = blobOfItem(item);
+    if (isCompressed(item) || isBlobString(item)) {
+      blob = stringBlob(item);
+      if (blob == 0) return false;
       shareBlob(blob);
     } else {
       blob = allocateWork(BLOB_HEADER + stringLength(item));

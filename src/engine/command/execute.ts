@@ -2,6 +2,7 @@
  * The inner loop of a shard. Runs each frame of each batch through dispatch.ts, and writes one reply record per batch
  * (layout/reply.ts) into an area that the caller provides.
  */
+import { compressAfterRun } from "../compression/schedule";
 import { forgetNames } from "../dict/hashed-names";
 import { reviewBudget } from "../eviction/budget";
 import { enforceLimits } from "../eviction/limits";
@@ -109,6 +110,7 @@ export function execute(batches: usize, end: usize, area: usize, areaEnd: usize,
   s.currentBatch = 0;
   forgetNames();
   payIndexDebt();
+  compressAfterRun();
   enforceLimits();
   reviewBudget();
   return <u32>(record - area);

@@ -7,7 +7,7 @@ import { Job, JOB_HOLD, startJob } from "../job/job";
 import { release, Suspended } from "../job/suspended";
 import { dropBlob } from "../keyspace/blob";
 import { BINARY_KEY, clientFlagsOf, hasExtension, marksOf, newCas, STALE } from "../keyspace/extension";
-import { blobOfItem, flagsOf, SEPARATE, TYPE_STRING, typeOf } from "../keyspace/item";
+import { TYPE_STRING, typeOf } from "../keyspace/item";
 import { find, findToRead, noteChange } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
 import { EDIT_TYPE_JSON } from "../layout/edits";
@@ -17,11 +17,12 @@ import { moduleFormat } from "../module/value";
 import { noteKey } from "../notify";
 import { state } from "../state";
 import { makeSpaceForValue, putJoined } from "../type/memcached/value";
+import { replyRange } from "../type/string/get";
 import { putArgument } from "../type/string/put";
 import { makeSpaceForArgument } from "../type/string/space";
-import { stringData, stringLength } from "../type/string/value";
+import { stringLength } from "../type/string/value";
 import { hasFormat } from "../value/value";
-import { array, bulk, bulkOfBlob, integer, nil, ok } from "../wire/resp";
+import { array, integer, nil, ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
 import { argc, argData, argLength, firstArg, hash, nextArg, root, suppressNotes } from "./context";
 import { outOfMemory } from "./errors";
@@ -75,8 +76,7 @@ function describe(key: usize, fetch: bool): void {
   integer(hasFormat(item, moduleFormat(MODULE_JSON)) ? EDIT_TYPE_JSON : typeOf(item));
   integer(expiryOrNone(item));
   if (typeOf(item) != TYPE_STRING) nil();
-  else if ((flagsOf(item) & SEPARATE) != 0) bulkOfBlob(blobOfItem(item), 0, stringLength(item));
-  else bulk(stringData(item), stringLength(item));
+  else replyRange(item, 0, stringLength(item));
 }
 
 /** `_release token`. */

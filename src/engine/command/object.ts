@@ -1,5 +1,6 @@
 /** The shard's side of OBJECT, MEMORY USAGE and DEBUG OBJECT. The acceptor parses the subcommands. */
 import { SAMPLES, wordOf } from "../base/words";
+import { expandedWeight } from "../compression/value";
 import { poolOf } from "../eviction/pools";
 import { LFU_NOT_SELECTED, LFU_SELECTED } from "../generated/texts";
 import { accessClock, clockDistance, COUNT_MASK, COUNT_ONE, flagsOf } from "../keyspace/item";
@@ -73,17 +74,21 @@ function readSamples(): bool {
   return lastInteger() >= 0;
 }
 
-/** `debug|object key`: address, encoding, bytes, clock of the last access, seconds since then; nil without the key. */
+/**
+ * `debug|object key`: address, encoding, bytes, clock of the last access, seconds since then, and the memory that it
+ * would take uncompressed; nil without the key.
+ */
 export function debugObject(): void {
   const item = inspectKey();
   if (item == 0) {
     nil();
     return;
   }
-  array(5);
+  array(6);
   integer(<u32>item);
   text(encodingOf(item));
   integer(isDict(item) ? dictOf(item).bytes : hasTrees(item) ? outsideBytes(item) : stringLength(item));
   integer(accessClock(item));
   integer(clockDistance(accessClock(item), clock));
+  integer(expandedWeight(item) + INDEX_SHARE);
 }

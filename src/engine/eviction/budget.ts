@@ -2,6 +2,7 @@
  * A shard's duties to the budget that it shares (rings/budget.ts): it returns unused pages, reports what more it could
  * free, and frees that when others have overdrawn. memory/grant.ts draws the pages.
  */
+import { compressInstead } from "../compression/schedule";
 import { expireFields } from "../expiry/fields";
 import { keyWheel } from "../expiry/wheel";
 import { unfilledSegments } from "../index/table";
@@ -93,12 +94,12 @@ function liveKeys(): u32 {
 }
 
 function compactablePages(heap: u32): u32 {
-  let slabs: u32 = 0;
+  let pages: u32 = 0;
   for (let i: u32 = 1; i < CLASS_COUNT; i++) {
     const k = sizeClass(heap + i);
-    if (k.free > k.capacity) slabs += (k.free - 1) / k.capacity;
+    if (k.free > k.capacity) pages += (k.free - 1) / k.capacity * k.pages;
   }
-  return slabs * SLAB_PAGES;
+  return pages;
 }
 
 function unfilledIndexPages(): u32 {
@@ -121,8 +122,9 @@ export function givePages(): bool {
   return settleBudget() == BUDGET_GIVE && evictSome();
 }
 
-/** Evicts up to a slab's worth of keys. Returns false if there is no victim. */
+/** Compresses a string, or else evicts up to a slab's worth of keys. Returns false if there is no victim. */
 export function evictSome(): bool {
+  if (compressInstead() != 0) return true;
   const s = state();
   const before = s.usedBytes;
   for (let i: u32 = 0; i < VICTIMS_PER_STEP && s.usedBytes + SLAB_SIZE > before; i++) {

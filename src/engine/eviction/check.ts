@@ -1,19 +1,22 @@
 /** For tests: checks the recorded bytes against the items. Compiled out of builds without assertions. */
-import { slotAt, usedSlots } from "../index/bucket";
+import { expandedWeight, isCompressed } from "../compression/value";
 import { hashOf } from "../index/hash";
-import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
-import { entryOfPrefix, localDepth, nextPrefix, Root, segmentOf } from "../index/table";
-import { rootOf, USE_FREE } from "../keyspace/databases";
+import { Root } from "../index/table";
+import { visitSegment } from "../index/visit";
+import { rootOf } from "../keyspace/databases";
 import { keyLength, keyOf } from "../keyspace/item";
 import { largestAt } from "../memory/largest";
-import { DATABASE_COUNT, POOL_COUNT } from "../state";
+import { DATABASE_COUNT, POOL_COUNT, state } from "../state";
 import { contentSize } from "../value/content-size";
 import { weightOfItem } from "../value/value";
-import { hasQueues, poolAt, queueIn } from "./pools";
+import { BANDS, queueIn } from "./bands";
+import { Fifo } from "./fifo";
+import { hasQueues, poolAt } from "./pools";
 import { isPlaced, weightIn } from "./queues";
 
 let misplaced: u32 = 0;
-let queuedWeight: u64 = 0;
+let compressed: u32 = 0;
+let checkedQueue: Fifo = changetype<Fifo>(0);
 let weight: i64 = 0;
 
 /**
@@ -25,10 +28,14 @@ export function queueError(isMain: bool): f64 {
   let error: f64 = 0;
   misplaced = 0;
   for (let pool: u32 = 0; pool < POOL_COUNT; pool++) {
-    if (!hasQueues(poolAt(pool))) continue;
-    queuedWeight = 0;
-    for (let i: u32 = 0; i < DATABASE_COUNT; i++) if (rootOf(i).pool == pool) weighDatabase(rootOf(i), isMain);
-    error += abs(<f64>queueIn(poolAt(pool), isMain).bytes - <f64>queuedWeight);
+    for (let band: u32 = 0; band < BANDS && hasQueues(poolAt(pool)); band++) {
+      checkedQueue = queueIn(poolAt(pool), isMain, band);
+      // An item that is missing from an empty queue shows as a surplus in another.
+      if (band != 0 && checkedQueue.bytes == 0) continue;
+      weight = 0;
+      for (let i: u32 = 0; i < DATABASE_COUNT; i++) if (rootOf(i).pool == pool) visitAll(rootOf(i), weighInQueue);
+      error += abs(<f64>checkedQueue.bytes - <f64>weight);
+    }
   }
   return misplaced != 0 ? NaN : error;
 }
@@ -37,35 +44,32 @@ export function queueError(isMain: bool): f64 {
 export function databaseBytesError(): f64 {
   if (ASC_NO_ASSERT) return 0;
   let error: f64 = 0;
+  compressed = 0;
   for (let i: u32 = 0; i < DATABASE_COUNT; i++) {
     weight = 0;
-    weighDatabase(rootOf(i), false);
+    visitAll(rootOf(i), weighInDatabase);
     error += abs(<f64>(rootOf(i).bytes - weight));
   }
+  assert(compressed == state().compressedValues && (compressed != 0 || state().savedBytes == 0));
   return error;
 }
 
-function weighDatabase(root: Root, isMain: bool): void {
-  if (root.use == USE_FREE || root.keys == 0) return;
+function visitAll(root: Root, visit: (item: usize) => void): void {
+  if (root.keys == 0) return;
   let prefix: u32 = 0;
-  do {
-    const entry = entryOfPrefix(root, prefix);
-    weighSegment(segmentOf(entry), isMain);
-    prefix = nextPrefix(prefix, localDepth(entry));
-  } while (prefix != 0);
+  do prefix = visitSegment(root, prefix, visit);
+  while (prefix != 0);
 }
 
-function weighSegment(segment: usize, isMain: bool): void {
-  for (let i: u32 = 0; i < SEGMENT_BUCKETS; i++) {
-    const bucket = bucketAt(segment, i);
-    for (let bits = usedSlots(bucket); bits != 0; bits &= bits - 1) {
-      const item = load<u32>(slotAt(bucket, ctz<u32>(bits)));
-      if (!isPlaced(item)) misplaced++;
-      queuedWeight += weightIn(item, isMain);
-      weight += weightOfItem(item);
-      // Admission relies on both.
-      const content = contentSize(item, 0, u32.MAX_VALUE);
-      assert(content <= weightOfItem(item) && <f64>content <= largestAt(<u32>hashOf(keyOf(item), keyLength(item))));
-    }
-  }
+function weighInQueue(item: usize): void {
+  if (!isPlaced(item)) misplaced++;
+  weight += weightIn(item, checkedQueue);
+}
+
+function weighInDatabase(item: usize): void {
+  weight += weightOfItem(item);
+  if (isCompressed(item)) compressed++;
+  // Admission relies on both.
+  const content = contentSize(item, 0, u32.MAX_VALUE);
+  assert(content <= expandedWeight(item) && <f64>content <= largestAt(<u32>hashOf(keyOf(item), keyLength(item))));
 }

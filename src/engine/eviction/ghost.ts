@@ -1,7 +1,7 @@
 /**
  * Ghosts: fingerprints of keys recently evicted from the small queue. A key that returns while it has a ghost goes
  * straight to the main queue. A bucket has 8 entries, each 16 bits of hash and a 16-bit timestamp that counts ghosts. A
- * ghost expires once the newer ghosts outnumber the live items.
+ * ghost expires once the newer ghosts outnumber the live items, and that of a large key sooner (bands.ts).
  */
 import { PAGE } from "../layout/memory";
 import { allocateRun, free } from "../memory/heap";
@@ -11,6 +11,7 @@ const BUCKET: u32 = 32;
 const WAYS: u32 = 8;
 /** log2 of the number of ghosts per timestamp tick. */
 const CLOCK_SHIFT: u32 = 6;
+export const NO_GHOST: u32 = u32.MAX_VALUE;
 
 /** Makes the table fit `items`; called when the queues have grown. Ghosts in the old table are forgotten. */
 export function resizeGhosts(items: u32): void {
@@ -72,10 +73,10 @@ export function addGhost(hash: u64): void {
   store<u32>(oldest, printOf(hash) | (now << 16));
 }
 
-/** Removes the key's ghost. Returns whether it had one that had not expired. */
-export function takeGhost(hash: u64, lifetime: u32): bool {
+/** Removes the key's ghost. Returns how many ghosts are newer than that, or NO_GHOST. */
+export function takeGhost(hash: u64): u32 {
   const s = state();
-  if (s.ghostTable == 0) return false;
+  if (s.ghostTable == 0) return NO_GHOST;
   const now = dateNow(s);
   const bucket = bucketOf(s, hash);
   const print = printOf(hash);
@@ -84,8 +85,8 @@ export function takeGhost(hash: u64, lifetime: u32): bool {
     const entry = load<u32>(at);
     if ((entry & 0xffff) == print) {
       store<u32>(at, 0);
-      return (((now - (entry >> 16)) & 0xffff) << CLOCK_SHIFT) <= lifetime;
+      return ((now - (entry >> 16)) & 0xffff) << CLOCK_SHIFT;
     }
   }
-  return false;
+  return NO_GHOST;
 }

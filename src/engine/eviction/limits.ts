@@ -2,6 +2,8 @@
  * Keeps databases within their own memory limits, without a log. The acceptor divides each limit into a quota for
  * every shard, and refuses writes where nothing can be evicted (acceptor/shards/database-limits.ts).
  */
+import { allowsCompression } from "../compression/candidates";
+import { compressInstead } from "../compression/schedule";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { PAGE } from "../layout/memory";
 import { sweepIndexes } from "../search/sweep";
@@ -60,6 +62,7 @@ function enforce(logical: u32): bool {
   let hasEvicted = false;
   while (bytesIn(logical) > target) {
     if (logical == 0 && sweepIndexes()) continue;
+    if (allowsCompression(pool) && compressInstead() != 0) continue;
     const victim = pickVictimIn(ownPool(logical));
     if (victim == 0) break;
     evict(victim);

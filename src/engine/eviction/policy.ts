@@ -3,8 +3,9 @@ import { random32 } from "../base/random";
 import { anyVolatile, keyWheel, soonest } from "../expiry/wheel";
 import { slotAt, usedSlots } from "../index/bucket";
 import { bucketAt, SEGMENT_BUCKETS } from "../index/segment";
-import { entryOfPrefix, localDepth, Root, segmentOf } from "../index/table";
-import { physicalOf, rootOf, USE_FREE, USE_LIVE } from "../keyspace/databases";
+import { entryOfPrefix, Root, segmentOf } from "../index/table";
+import { visitSegment } from "../index/visit";
+import { physicalOf, rootOf, USE_LIVE } from "../keyspace/databases";
 import { databaseOf, expiryOf, flagsOf, VOLATILE } from "../keyspace/item";
 import { removeByAddress } from "../keyspace/keys";
 import { NOTE_EVICTED } from "../layout/note";
@@ -115,29 +116,10 @@ function soonerThan(victim: usize): usize {
 export function adoptSome(): bool {
   const s = state();
   if (s.adopting == 0) return false;
-  const root = rootOf(s.adoptDatabase);
   // Flushed databases too: the next change of era would make the flags of their items valid again.
-  const entry = root.use != USE_FREE ? entryOfPrefix(root, s.adoptPrefix) : 0;
-  let next: u32 = 0;
-  if (entry != 0) {
-    adoptSegment(segmentOf(entry));
-    const depth = localDepth(entry);
-    next = depth == 0 ? 0 : (s.adoptPrefix & ~((<u32>1 << (32 - depth)) - 1)) + (<u32>1 << (32 - depth));
-  }
-  s.adoptPrefix = next;
-  if (next == 0 && ++s.adoptDatabase == DATABASE_COUNT) s.adopting = 0;
+  s.adoptPrefix = visitSegment(rootOf(s.adoptDatabase), s.adoptPrefix, adopt);
+  if (s.adoptPrefix == 0 && ++s.adoptDatabase == DATABASE_COUNT) s.adopting = 0;
   return true;
-}
-
-function adoptSegment(segment: usize): void {
-  for (let i: u32 = 0; i < SEGMENT_BUCKETS; i++) {
-    const bucket = bucketAt(segment, i);
-    let bits = usedSlots(bucket);
-    while (bits != 0) {
-      adopt(load<u32>(slotAt(bucket, ctz<u32>(bits))));
-      bits &= bits - 1;
-    }
-  }
 }
 
 /** A random item of a database, 0 when it is empty. */

@@ -1,14 +1,13 @@
 /**
- * A pool is a set of databases with one eviction policy and one pair of queues. A database with a policy or a limit of
- * its own has its own pool, and all others share pool 0. Pools belong to logical databases. Each physical one records
- * the pool that its items are queued in (`Root.pool`).
+ * A pool is a set of databases with one eviction policy and its queues. A database with a policy or a limit of its own
+ * has its own pool, and all others share pool 0. Pools belong to logical databases. Each physical one records the pool
+ * that its items are queued in (`Root.pool`).
  */
 import { databaseRoot } from "../keyspace/databases";
 import { POLICY_FIFO, POLICY_KIND, POLICY_VOLATILE_FIFO } from "../layout/policy";
 import { POOL_ENTRY, POOLS, state } from "../state";
-import { Fifo } from "./fifo";
 
-/** Its two queues follow. */
+/** Its queues follow (bands.ts). */
 @unmanaged
 export class Pool {
   /** POLICY_... with its flags, and the one that the next `setPolicy` puts in force. */
@@ -17,6 +16,11 @@ export class Pool {
   /** limits.ts: the bytes that the database may have in this shard, and those that it had after the last check. */
   quota: f64;
   checkedBytes: f64;
+  /** The database's limit in all shards together, or 0. */
+  limit: f64;
+  /** bands.ts: the last draws among the small queues and among the main ones. */
+  smallDraw: u32;
+  mainDraw: u32;
 }
 
 export const SHARED_POOL: u32 = 0;
@@ -50,10 +54,4 @@ export function kindOf(pool: Pool): u32 {
 @inline
 export function hasQueues(pool: Pool): bool {
   return kindOf(pool) == POLICY_FIFO || kindOf(pool) == POLICY_VOLATILE_FIFO;
-}
-
-@inline
-export function queueIn(pool: Pool, isMain: bool): Fifo {
-  if (offsetof<Pool>() + 2 * offsetof<Fifo>() > POOL_ENTRY) ERROR("A pool exceeds POOL_ENTRY.");
-  return changetype<Fifo>(changetype<usize>(pool) + offsetof<Pool>() + (isMain ? offsetof<Fifo>() : 0));
 }

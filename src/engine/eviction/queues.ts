@@ -6,10 +6,12 @@
  * The LRM policies use the main queue alone, which makes it a CLOCK: a replaced item goes to the tail, and one that is
  * changed in place gets one more round.
  *
- * Each pool (pools.ts) has its own queues, and all share the ghosts. Every change of an item's weight is reported here,
- * so this file also counts the bytes of each database.
+ * Each pool (pools.ts) has its own queues, by size (bands.ts), and all share the ghosts. Every change of an item's
+ * weight is reported here, so this file also counts the bytes of each database, and tells compression.
  */
 import { sizeCode } from "../base/size-code";
+import { noteWritten } from "../compression/candidates";
+import { countCompressed, isCompressed, uncountCompressed } from "../compression/value";
 import { hashOf } from "../index/hash";
 import { databaseRoot } from "../keyspace/databases";
 import {
@@ -23,18 +25,20 @@ import { noteSizeAt, noteValueSize } from "../memory/largest";
 import { countUnowned } from "../snapshot/allowance";
 import { POOL_COUNT, state } from "../state";
 import { weightOfItem } from "../value/value";
+import { bandOf, BANDS, bytesInQueues, drawQueue, ghostLifetime, meanWeight, queueIn, weighsSizes } from "./bands";
 import { clearFifo, Fifo, pop, push } from "./fifo";
-import { addGhost, dropGhosts, resizeGhosts, takeGhost } from "./ghost";
-import { kindOf, Pool, poolAt, poolOf, queueIn } from "./pools";
+import { addGhost, dropGhosts, NO_GHOST, resizeGhosts, takeGhost } from "./ghost";
+import { hasQueues, kindOf, Pool, poolAt, poolOf } from "./pools";
 
 /** The small queue gets 1/SMALL_SHARE of all bytes, but at least SMALL_FLOOR, so that it holds more than a few keys. */
 const SMALL_SHARE: u64 = 10;
 const SMALL_FLOOR: u64 = 65536;
-const STALE_MIN: u32 = 4096;
+const STALE_MIN: u32 = 1024;
 
 @inline
-function queueOf(item: usize): Fifo {
-  return queueIn(poolOf(item), (flagsOf(item) & MAIN) != 0);
+function queueOf(item: usize, weight: u32): Fifo {
+  const pool = poolOf(item);
+  return queueIn(pool, (flagsOf(item) & MAIN) != 0, bandOf(pool, weight));
 }
 
 @inline
@@ -60,6 +64,7 @@ export function noteNewItem(item: usize, hash: u64): void {
   const weight = weightOfItem(item);
   databaseRoot(item).bytes += weight;
   if (weight > SMALL_VALUE) noteSizeAt(<u32>hash, weight);
+  noteForm(item);
   if (state().evicts) admit(item, hash, weight);
 }
 
@@ -71,7 +76,8 @@ export function noteVolatile(item: usize, hash: u64): void {
 
 function admit(item: usize, hash: u64, weight: u32): void {
   if (!isKept(item)) return;
-  const back = takeGhost(hash, state().queuedItems);
+  const age = takeGhost(hash);
+  const back = age != NO_GHOST && age <= ghostLifetime(poolOf(item), weight);
   setFlags(item, flagsOf(item) & ~QUEUE_BITS);
   enqueue(item, back ? MAIN : 0, 0, weight);
 }
@@ -91,7 +97,14 @@ export function noteReplacement(item: usize, oldFlags: u32): void {
   const weight = weightOfItem(item);
   databaseRoot(item).bytes += weight;
   if (weight > SMALL_VALUE) noteLarge(item, weight);
+  noteForm(item);
   if (state().evicts && isKept(item)) enqueue(item, oldFlags & MAIN, carriedAccesses(item, oldFlags), weight);
+}
+
+@inline
+function noteForm(item: usize): void {
+  if (isCompressed(item)) countCompressed(item);
+  else noteWritten(item);
 }
 
 function noteLarge(item: usize, bytes: u32): void {
@@ -108,7 +121,7 @@ function enqueue(item: usize, queueBit: u32, accesses: u32, weight: u32): void {
   const pool = poolOf(item);
   const isClock = (pool.policy & POLICY_BY_MODIFICATION) != 0;
   if (isClock) queueBit = MAIN;
-  const queue = queueIn(pool, queueBit != 0);
+  const queue = queueIn(pool, queueBit != 0, bandOf(pool, weight));
   trim(queue);
   if (!push(queue, <u32>item | tag)) return;
   setFlags(item, (flagsOf(item) & ~QUEUE_BITS) | QUEUED | s.era | queueBit | accesses | (tag << TAG_SHIFT));
@@ -125,6 +138,7 @@ function enqueue(item: usize, queueBit: u32, accesses: u32, weight: u32): void {
 export function noteLeaving(item: usize): void {
   const weight = weightOfItem(item);
   databaseRoot(item).bytes -= weight;
+  if (isCompressed(item)) uncountCompressed(item);
   if (isQueued(flagsOf(item))) dequeue(item, weight);
 }
 
@@ -143,23 +157,37 @@ export function notePersisted(item: usize): void {
   if (isQueued(flagsOf(item)) && !isKept(item)) dequeue(item, weightOfItem(item));
 }
 
-/** Call when the memory that a value uses outside its item has changed. */
+/** Call after the memory that a value uses outside its item has changed. */
 export function reweigh(item: usize, before: u32, after: u32): void {
   const growth = <i64>after - <i64>before;
   noteValueSize(after);
   if (growth > 0 && after > SMALL_VALUE && sizeCode(after) != sizeCode(before)) noteLarge(item, after);
   if (typeOf(item) != TYPE_STRING) countUnowned(-growth);
   databaseRoot(item).bytes += growth;
-  if (isQueued(flagsOf(item))) queueOf(item).bytes += <u64>growth;
+  const flags = flagsOf(item);
+  if (!isQueued(flags)) return;
+  const weight = weightOfItem(item);
+  const oldWeight = weight - after + before;
+  const queue = queueOf(item, oldWeight);
+  if (queue == queueOf(item, weight)) {
+    queue.bytes += <u64>growth;
+  } else {
+    dequeue(item, oldWeight);
+    enqueue(item, flags & MAIN, flags & COUNT_MASK, weight);
+  }
 }
 
 function dequeue(item: usize, weight: u32): void {
-  const queue = queueOf(item);
-  queue.bytes = <u64>weight < queue.bytes ? queue.bytes - weight : 0;
+  const queue = queueOf(item, weight);
+  // When the last pool with queues has lost them, items keep their flags until the next era.
+  assert(!hasQueues(poolOf(item)) || (queue.live != 0 && queue.bytes >= <u64>weight));
   if (queue.live != 0) {
     queue.live--;
     state().queuedItems--;
   }
+  queue.bytes = queue.live != 0 && <u64>weight < queue.bytes ? queue.bytes - weight : 0;
+  // No draw would reach the stale entries of a band that has no keys left.
+  if (queue.live == 0 && queue.length > STALE_MIN) clearFifo(queue);
   setFlags(item, flagsOf(item) & ~QUEUED);
 }
 
@@ -186,47 +214,52 @@ function isValid(queue: Fifo, entry: u32): bool {
   const item: usize = entry & ~7;
   if (!isLiveItem(item)) return false;
   const flags = flagsOf(item);
-  return isQueued(flags) && queueOf(item) == queue && ((flags & TAG_MASK) >> TAG_SHIFT) == (entry & 7);
+  if (!isQueued(flags) || ((flags & TAG_MASK) >> TAG_SHIFT) != (entry & 7)) return false;
+  return queueOf(item, weightOfItem(item)) == queue;
 }
 
 /** Dequeues the next item to evict; 0 if the queues are empty. */
 export function nextVictim(pool: Pool): usize {
-  const s = queueIn(pool, false);
-  const m = queueIn(pool, true);
+  const mean = meanWeight(pool);
   while (true) {
-    const target = max<u64>((s.bytes + m.bytes) / SMALL_SHARE, SMALL_FLOOR);
-    const fromSmall = s.length != 0 && (s.bytes > target || m.length == 0);
-    if (!fromSmall && m.length == 0) return 0;
-    const item = fromSmall ? fromSmallQueue(s) : fromMainQueue(m);
-    if (item != 0) return item;
+    const small = bytesInQueues(pool, false);
+    const main = bytesInQueues(pool, true);
+    if (small + main == 0) return 0;
+    const isMain = main != 0 && small <= max<u64>((small + main) / SMALL_SHARE, SMALL_FLOOR);
+    const item = popValid(drawQueue(pool, isMain, mean));
+    if (item == 0) continue;
+    const accesses = flagsOf(item) & COUNT_MASK;
+    const weight = weightOfItem(item);
+    dequeue(item, weight);
+    if (isMain) {
+      if (accesses == 0) return item;
+      enqueue(item, MAIN, accesses - COUNT_ONE, weight);
+    } else if (accesses >= accessesToPromote(pool, weight, mean)) {
+      enqueue(item, MAIN, 0, weight);
+    } else {
+      addGhost(hashOf(keyOf(item), keyLength(item)));
+      return item;
+    }
   }
 }
 
-/** Pops one entry. Returns the victim, or 0 if the entry was stale or promoted. */
-function fromSmallQueue(queue: Fifo): usize {
-  const entry = pop(queue);
-  if (!isValid(queue, entry)) return 0;
-  const item: usize = entry & ~7;
-  const accesses = flagsOf(item) & COUNT_MASK;
-  const weight = weightOfItem(item);
-  dequeue(item, weight);
-  if (accesses > COUNT_ONE) {
-    enqueue(item, MAIN, 0, weight);
-    return 0;
-  }
-  addGhost(hashOf(keyOf(item), keyLength(item)));
-  return item;
+/** A key that is clearly smaller than the average costs little if its one read was the last. */
+@inline
+function accessesToPromote(pool: Pool, weight: u32, mean: u64): u32 {
+  return weighsSizes(pool) && <u64>weight < mean - mean / 8 ? COUNT_ONE : 2 * COUNT_ONE;
 }
 
-function fromMainQueue(queue: Fifo): usize {
-  const entry = pop(queue);
-  if (!isValid(queue, entry)) return 0;
-  const item: usize = entry & ~7;
-  const accesses = flagsOf(item) & COUNT_MASK;
-  const weight = weightOfItem(item);
-  dequeue(item, weight);
-  if (accesses == 0) return item;
-  enqueue(item, MAIN, accesses - COUNT_ONE, weight);
+/** Pops stale entries and one valid one, whose item it returns. Returns 0 if there is none. */
+function popValid(queue: Fifo): usize {
+  while (queue.length != 0) {
+    const entry = pop(queue);
+    if (isValid(queue, entry)) return entry & ~7;
+  }
+  // Every queued item has a valid entry. Should that ever fail, eviction must still not draw this queue for ever.
+  assert(queue.live == 0);
+  state().queuedItems -= queue.live;
+  queue.live = 0;
+  queue.bytes = 0;
   return 0;
 }
 
@@ -239,8 +272,10 @@ export function takeAsVictim(item: usize): bool {
 
 export function clearQueues(): void {
   for (let i: u32 = 0; i < POOL_COUNT; i++) {
-    clearFifo(queueIn(poolAt(i), false));
-    clearFifo(queueIn(poolAt(i), true));
+    for (let band: u32 = 0; band < BANDS; band++) {
+      clearFifo(queueIn(poolAt(i), false, band));
+      clearFifo(queueIn(poolAt(i), true, band));
+    }
   }
   state().queuedItems = 0;
   dropGhosts();
@@ -257,7 +292,7 @@ export function isPlaced(item: usize): bool {
 }
 
 /** For tests: bytes of an item in that queue, 0 if it is not in it. */
-export function weightIn(item: usize, isMain: bool): u64 {
-  const flags = flagsOf(item);
-  return isQueued(flags) && ((flags & MAIN) != 0) == isMain ? weightOfItem(item) : 0;
+export function weightIn(item: usize, queue: Fifo): u64 {
+  const weight = weightOfItem(item);
+  return isQueued(flagsOf(item)) && queueOf(item, weight) == queue ? weight : 0;
 }

@@ -1,9 +1,13 @@
-/** Reclaims memory for data: first garbage, then expired fields and keys, then the eviction policy's victims. */
+/** Reclaims memory for data: first garbage and expired fields, then by compression, then expired keys and victims. */
 import { firstOf } from "../base/pair";
+import { command } from "../command/context";
+import { compressInstead, overdrawForBacklog } from "../compression/schedule";
 import { expireFields } from "../expiry/fields";
 import { fieldWheel, keyWheel, nextDue } from "../expiry/wheel";
+import { IMPORT, LOAD } from "../generated/commands";
 import { freeDeadKeys } from "../keyspace/flush";
 import { removeByAddress } from "../keyspace/keys";
+import { COMPRESS_MAX } from "../layout/compression";
 import { PAGE } from "../layout/memory";
 import { NOTE_EXPIRED } from "../layout/note";
 import { STAT_EXPIRED } from "../layout/stats";
@@ -27,6 +31,8 @@ const COMPACT_EVERY: u32 = 64;
 const VICTIMS_MAX: u32 = 1 << 20;
 /** Most rounds of freeing expired fields for one command: scattered fields may never yield a page. */
 const FIELD_ROUNDS_MAX: u32 = 32;
+/** Bytes that a write compresses before it evicts, besides twice its own size. They free a few slabs. */
+const COMPRESSED_PER_WRITE: u32 = 4 * SLAB_SIZE;
 /** The part of a replicated shard's pages that may be gaps. */
 const GAPS_SHARE: u32 = 16;
 
@@ -63,7 +69,7 @@ function evictInUnit(size: u32): bool {
 }
 
 function evictFor(size: u32): bool {
-  if (expireFieldsFor(size)) return true;
+  if (expireFieldsFor(size) || compressFor(size)) return true;
   // A replicated shard evicts only through the log (victims.ts).
   if (state().replicated != 0) return releaseIdle() && canAllocate(size) || compactFor(size);
   let victims: u32 = 0;
@@ -95,6 +101,20 @@ function evictFor(size: u32): bool {
   if (state().sharesBudget) reportBudget();
   releaseIdle();
   return canAllocate(size) || compactFor(size);
+}
+
+function compressFor(size: u32): bool {
+  // Clients wait for a write, but a load must lose no key that fits.
+  const isLoading = command == LOAD || command == IMPORT;
+  let left = isLoading ? i64.MAX_VALUE : <i64>(COMPRESSED_PER_WRITE + 2 * min(size, COMPRESS_MAX));
+  while (left > 0) {
+    const work = compressInstead(true, isLoading);
+    if (work == 0) return false;
+    if (canAllocate(size) || compactOne() && canAllocate(size)) return true;
+    left -= work;
+  }
+  overdrawForBacklog(size);
+  return canAllocate(size);
 }
 
 function expireFieldsFor(size: u32): bool {
@@ -130,7 +150,7 @@ function compactFor(size: u32): bool {
 export function closeGaps(): bool {
   const s = state();
   if (s.replicated == 0 || s.usedPages <= evenPages()) return false;
-  return s.usedBytes / PAGE < s.usedPages - s.usedPages / GAPS_SHARE && compactOne();
+  return s.usedBytes / PAGE + s.lentPages < s.usedPages - s.usedPages / GAPS_SHARE && compactOne();
 }
 
 /** Whether usage exceeds the target: the limit was lowered, or the shard is replicated and its hard limit is higher. */

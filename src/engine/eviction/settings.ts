@@ -1,12 +1,18 @@
 /** Puts the policies and limits in force, and assigns the databases to their pools (pools.ts). */
+import { reviewCompression } from "../compression/schedule";
 import { physicalOf, rootOf } from "../keyspace/databases";
 import { DATABASES_MAX } from "../layout/placement";
-import { POLICY_BY_FREQUENCY, POLICY_BY_MODIFICATION, POLICY_NONE } from "../layout/policy";
+import {
+  POLICY_BY_FREQUENCY, POLICY_BY_MODIFICATION, POLICY_COMPRESSES, POLICY_COMPRESSES_ALL, POLICY_NONE,
+} from "../layout/policy";
 import { POOL_COUNT, state } from "../state";
 import { restartLimit, setQuota } from "./limits";
 import { adoptSome } from "./policy";
 import { hasQueues, kindOf, ownPool, poolAt, poolOfDatabase, SHARED_POOL } from "./pools";
 import { beginEra, clearQueues } from "./queues";
+
+/** The flags of a policy that can change without a change to the queues. */
+const NOT_FOR_QUEUES: u32 = POLICY_BY_FREQUENCY | POLICY_COMPRESSES | POLICY_COMPRESSES_ALL;
 
 /** Gives a database its own policy, and a limit unless that is 0, from the next `setPolicy` to the one after it. */
 export function addDatabaseRule(logical: u32, policy: u32, limit: f64): void {
@@ -14,6 +20,7 @@ export function addDatabaseRule(logical: u32, policy: u32, limit: f64): void {
   s.nextOwnPools |= <u64>1 << logical;
   if (limit != 0) s.nextLimitedDatabases |= <u64>1 << logical;
   poolAt(ownPool(logical)).nextPolicy = policy;
+  poolAt(ownPool(logical)).limit = limit;
   // With several shards the acceptor soon lowers it.
   setQuota(logical, limit);
 }
@@ -24,7 +31,7 @@ export function setPolicy(policy: u32): void {
   poolAt(SHARED_POOL).nextPolicy = policy;
   let differs = s.ownPools != s.nextOwnPools;
   for (let i: u32 = 0; i < POOL_COUNT; i++) {
-    if (((poolAt(i).policy ^ poolAt(i).nextPolicy) & ~POLICY_BY_FREQUENCY) != 0) differs = true;
+    if (((poolAt(i).policy ^ poolAt(i).nextPolicy) & ~NOT_FOR_QUEUES) != 0) differs = true;
   }
   if (differs) endQueues();
   for (let i: u32 = 0; i < POOL_COUNT; i++) {
@@ -37,6 +44,7 @@ export function setPolicy(policy: u32): void {
   s.nextLimitedDatabases = 0;
   if (differs) beginQueues();
   for (let logical: u32 = 0; logical < DATABASES_MAX; logical++) restartLimit(logical);
+  reviewCompression(differs);
 }
 
 /** Call after SWAPDB or a rollback has changed the map of databases. Policy and limit stay with the logical number. */
@@ -51,6 +59,7 @@ export function followDatabaseMap(): void {
   if (!differs) return;
   endQueues();
   beginQueues();
+  reviewCompression(true);
 }
 
 function endQueues(): void {

@@ -4,6 +4,7 @@
  */
 import { lastInteger, readInteger } from "../command/arguments";
 import { argc, argData, argLength, firstArg, nextArg, root } from "../command/context";
+import { compressInstead, startCompression } from "../compression/schedule";
 import { expireFields } from "../expiry/fields";
 import { listSoonest } from "../expiry/wheel";
 import { hashOf } from "../index/hash";
@@ -45,7 +46,7 @@ export function canFree(): bool {
 /**
  * `_victims bytes most database`: lists up to `most` keys whose eviction would free `bytes`, as a flat array of database
  * and key. `database` has a limit of its own, or is -1 for any. The keys are not removed, but requeued at the tail.
- * Replies 0 while garbage or expired fields can be freed.
+ * Replies 0 while garbage or expired fields can be freed, or strings compressed.
  */
 export function victimsCommand(): void {
   if (!readInteger(firstArg)) return;
@@ -60,7 +61,7 @@ export function victimsCommand(): void {
   while (steps < DEAD_KEY_STEPS && freeDeadKeys()) steps++;
   // Earlier victims still count as used memory until their nodes are freed.
   freeNodes(GARBAGE_BLOCKS);
-  if (areFieldsDue || steps != 0 || state().garbageNodes != 0) {
+  if (areFieldsDue || steps != 0 || state().garbageNodes != 0 || compressInstead() != 0) {
     integer(0);
     return;
   }
@@ -113,6 +114,8 @@ function listPicked(wanted: i64, most: u32, logical: i32): u32 {
  */
 export function evictCommand(): void {
   if (!readInteger(firstArg)) return;
+  // The leader has compressed what it could, and this replica must fit the same keys.
+  startCompression();
   const onlyVolatile = lastInteger() != 0;
   let gone: u32 = 0;
   let key = nextArg(firstArg);

@@ -17,6 +17,7 @@ export function nextExpiry(): f64 {
 export function expireDue(nowMs: f64, budget: i32): bool {
   const s = state();
   s.nowMs = <i64>nowMs;
+  s.tickMs = max(s.tickMs, s.nowMs);
   const now = reclaimTime();
   if (now == 0) return false;
   s.nowMs = now;

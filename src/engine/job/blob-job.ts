@@ -5,6 +5,7 @@
 import { dropBlob, shareBlob } from "../keyspace/blob";
 import { FRAME_HASH } from "../layout/batch";
 import { state } from "../state";
+import { stringBlob } from "../type/string/value";
 import { JOB_STEPS, startSteps, SteppedJob } from "./job";
 import { Suspended } from "./suspended";
 
@@ -13,8 +14,10 @@ export class BlobJob extends SteppedJob {
   blob: usize;
 }
 
-/** Starts a job that has a reference to `blob` until it ends. Returns null if out of memory. */
-export function startBlobJob<T extends BlobJob>(blob: usize, step: (job: T) => bool): T | null {
+/** Starts a job that has a reference to the blob of a long string until it ends. Returns null if out of memory. */
+export function startBlobJob<T extends BlobJob>(item: usize, step: (job: T) => bool): T | null {
+  const blob = stringBlob(item);
+  if (blob == 0) return null;
   const job = startSteps<T>(step, changetype<(job: T) => void>(unpinBlob));
   if (job == null) return null;
   shareBlob(blob);

@@ -11,6 +11,7 @@ import {
   stopCause, stopFrame,
 } from "../command/execute";
 import { isWrite } from "../command/logged";
+import { compressAfterRun } from "../compression/schedule";
 import { reviewBudget } from "../eviction/budget";
 import { enforceLimits } from "../eviction/limits";
 import { beginStepSample, measureStep } from "../hot/measure";
@@ -83,6 +84,7 @@ export function runJobs(area: usize, areaEnd: usize, nowMs: f64): u32 {
     s.rescan = 0;
   }
   payIndexDebt();
+  compressAfterRun();
   enforceLimits();
   reviewBudget();
   return <u32>(record - area);

@@ -6,7 +6,7 @@
  *   u32 length | u32 references | bytes
  */
 import { free, sizeOf } from "../memory/heap";
-import { repayIfLent } from "../memory/lent";
+import { allocateLent, repayIfLent } from "../memory/lent";
 
 export const BLOB_HEADER: u32 = 8;
 /** The undo journal's reference counts this much, so that it can be told from others (unit/journal.ts). */
@@ -52,6 +52,13 @@ export function isShared(blob: usize): bool {
 export function formatBlob(blob: usize, length: u32): void {
   store<u32>(blob, length);
   store<u32>(blob, 1, 4);
+}
+
+/** A blob that does not count as used memory (memory/lent.ts), or 0. The caller writes its bytes. */
+export function newLentBlob(length: u32): usize {
+  const blob = allocateLent(BLOB_HEADER + length);
+  if (blob != 0) formatBlob(blob, length);
+  return blob;
 }
 
 @inline

@@ -2,9 +2,9 @@
 import { hashOf, unkeyedHashOf } from "../index/hash";
 import { state } from "../state";
 import { marksWithTags } from "../tags/tag-set";
-import { blobData, blobLength } from "./blob";
+import { stringData, stringLength } from "../type/string/value";
 import { hasExtension, hasTagSet, OF_VALUE, STALE, storedCasOf, TOKEN_SENT } from "./extension";
-import { blobOfItem, flagsOf, inlineLength, SEPARATE, TYPE_STRING, typeOf, valueField } from "./item";
+import { TYPE_STRING, typeOf } from "./item";
 
 /**
  * An item's CAS id. Without an extension it is 0, which never matches, or on a replicated shard a hash of the string.
@@ -23,8 +23,7 @@ function isRevoked(item: usize): bool {
 
 /** The same on all replicas, because they share the hash key. Groups do not, and the id must survive a move. */
 function casOfValue(item: usize): u64 {
-  const isSeparate = (flagsOf(item) & SEPARATE) != 0;
-  const data = isSeparate ? blobData(blobOfItem(item)) : valueField(item);
-  const length = isSeparate ? blobLength(blobOfItem(item)) : inlineLength(item);
+  const data = stringData(item);
+  const length = stringLength(item);
   return (state().isPartitioned ? unkeyedHashOf(data, length) : hashOf(data, length)) | OF_VALUE;
 }

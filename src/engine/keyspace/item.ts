@@ -13,7 +13,8 @@
  *            bit  11     MAIN: in the main queue   |  eviction/
  *            bits 12-14  tag of its queue entry    |
  *            bit  15     QUEUED                   /
- *            bits 16-23  length of the key; 255 = the length is stored before the key
+ *            bits 16-22  length of the key; 127 = the length is stored before the key
+ *            bit  23     COMPRESSED: the value's bytes are a compressed string (layout/compression.ts)
  *            bits 24-31  physical database
  *   word 1   bits 0-13   length of a value that is not separate
  *            bit  14     mark: whether the current snapshot has saved it (engine/snapshot/copy-on-write.ts)
@@ -21,12 +22,13 @@
  *   [ i64 expiry in ms | u32 previous | u32 next in its wheel slot ]       if HAS_EXPIRY_FIELDS
  *     bit 0 of `previous`: ANNOUNCED, its expiry has been reported already (expiry/announce.ts)
  *   [ u64 CAS id | u32 client's flags | u32 marks and tag set ]            if HAS_EXTENSION
- *   [ u32 length of the key ]                                              if 255
+ *   [ u32 length of the key ]                                              if 127
  *   key bytes
  *   value bytes, or u32 address of the value's block                       if SEPARATE
  */
 import { moveBytes } from "../base/bytes";
 import { state } from "../state";
+import { blobData, blobLength } from "./blob";
 
 export const HEADER: u32 = 8;
 export const EXPIRY_FIELDS: u32 = 16;
@@ -56,9 +58,10 @@ export const TAG_SHIFT: u32 = 12;
 export const TAG_MASK: u32 = 7 << TAG_SHIFT;
 export const QUEUED: u32 = 1 << 15;
 export const QUEUE_BITS: u32 = COUNT_MASK | MAIN | TAG_MASK | QUEUED | ERA;
+export const COMPRESSED: u32 = 1 << 23;
 
 export const ANNOUNCED: u32 = 1;
-const LONG_KEY: u32 = 255;
+const LONG_KEY: u32 = 127;
 const INLINE_MASK: u32 = 0x3fff;
 /** Its meaning flips at each cut: an item whose bit equals `state().snapshotMark` needs no saving. */
 export const MARK: u32 = 1 << 14;
@@ -104,7 +107,7 @@ function prefixSize(flags: u32): u32 {
 
 @inline
 export function keyLength(item: usize): u32 {
-  const length: u32 = load<u8>(item, 2);
+  const length = <u32>load<u8>(item, 2) & LONG_KEY;
   if (length != LONG_KEY) return length;
   return load<u32>(item + prefixSize(load<u32>(item)));
 }
@@ -112,7 +115,7 @@ export function keyLength(item: usize): u32 {
 @inline
 export function keyOf(item: usize): usize {
   const at = item + prefixSize(load<u32>(item));
-  return load<u8>(item, 2) == LONG_KEY ? at + 4 : at;
+  return (<u32>load<u8>(item, 2) & LONG_KEY) == LONG_KEY ? at + 4 : at;
 }
 
 /** Where the value (or the address of its block) begins. */
@@ -135,6 +138,17 @@ export function inlineLength(item: usize): u32 {
 @inline
 export function setInlineLength(item: usize, length: u32): void {
   store<u32>(item, (load<u32>(item, 4) & ~INLINE_MASK) | length, 4);
+}
+
+/** The bytes of a string as they are stored, which may be compressed; or another type's inline value. */
+@inline
+export function storedData(item: usize): usize {
+  return (flagsOf(item) & SEPARATE) != 0 ? blobData(blobOfItem(item)) : valueField(item);
+}
+
+@inline
+export function storedLength(item: usize): u32 {
+  return (flagsOf(item) & SEPARATE) != 0 ? blobLength(blobOfItem(item)) : inlineLength(item);
 }
 
 /** Bytes of the item that are in use; its block may be larger. */

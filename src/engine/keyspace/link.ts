@@ -15,8 +15,8 @@ import { hasWaitedKeys, signalStore } from "../wait/signal";
 import { disposeItem } from "./dispose";
 import { setExtension } from "./extension";
 import {
-  databaseOf, expiryOf, EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, inlineLength,
-  keyLength, keyOf, overhead, RAW, SEPARATE, TYPE_MASK, TYPE_STRING, typeOf, VOLATILE,
+  COMPRESSED, databaseOf, expiryOf, EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION,
+  inlineLength, keyLength, keyOf, overhead, RAW, SEPARATE, TYPE_MASK, TYPE_STRING, typeOf, VOLATILE,
 } from "./item";
 import { initExpiry, lastSlot, removeHiddenLease, setLastSlot } from "./keys";
 
@@ -69,7 +69,7 @@ export function copyItem(item: usize, database: u32, key: usize, keyBytes: u32, 
   const valueBytes = (flags & SEPARATE) != 0 ? 4 : inlineLength(item);
   const fresh = allocateItemWithReserve(overhead(keyBytes, expires) + (isExtended ? EXTENSION_FIELDS : 0) + valueBytes);
   if (fresh == 0) return 0;
-  const kept = (flags & (TYPE_MASK | RAW | SEPARATE)) | (isExtended ? HAS_EXTENSION : 0);
+  const kept = (flags & (TYPE_MASK | RAW | SEPARATE | COMPRESSED)) | (isExtended ? HAS_EXTENSION : 0);
   formatItem(fresh, kept | (expires ? HAS_EXPIRY_FIELDS : 0), database, key, keyBytes, clock);
   if (isExtended) setExtension(fresh, 0, 0, 0);
   shareValue(fresh, item);

@@ -8,15 +8,14 @@ import { MC_MAKE, MODE_CAS } from "../layout/memcached";
 import { hasLevel, LEVEL_9 } from "../level";
 import { tagsOf } from "../tags/tag-set";
 import { expectedCas, has, mode } from "../type/memcached/options";
-import { blobLength } from "./blob";
 import { casOf } from "./cas";
 import { hasExtension, hasTagSet, marksOf, STALE, TOKEN_SENT } from "./extension";
-import { blobOfItem, flagsOf, inlineLength, SEPARATE } from "./item";
+import { storedLength } from "./item";
 
 export function isValueless(item: usize): bool {
   if (!hasExtension(item)) return false;
   const isMarked = hasTagSet(item) ? tagsOf(item).isValueless : (marksOf(item) & (STALE | TOKEN_SENT)) == TOKEN_SENT;
-  return isMarked && ((flagsOf(item) & SEPARATE) != 0 ? blobLength(blobOfItem(item)) : inlineLength(item)) == 0;
+  return isMarked && storedLength(item) == 0;
 }
 
 /** Below level 9, such a key is an empty string to most commands. */

@@ -25,6 +25,7 @@
  *            COMMITS    ring consensus -> shard
  *            DIRECT_IN  batches that the acceptor executes itself while it locks the shard
  *            DIRECT_OUT their replies
+ *            EXPANDED   one compressed string in plain form, where it has no copy in the heap (compression/copies.ts)
  *            PAGES      one 16-byte entry for every 4 KiB page of the memory
  *            TOUCHED    one bit for every page: whether it is resident
  *            HEAP       everything else, to the end of the memory
@@ -41,7 +42,7 @@ export const CONTROL: u32 = 64 * KIB;
 export const CONTROL_SIZE: u32 = 4 * KIB;
 
 export const STATE: u32 = CONTROL + CONTROL_SIZE;
-export const STATE_SIZE: u32 = 68 * KIB;
+export const STATE_SIZE: u32 = 92 * KIB;
 
 /** u64 `usedBytes` of the state, for threads that have no engine over this memory. */
 export const USED_BYTES: u32 = STATE + 24;
@@ -141,13 +142,17 @@ export const DIRECT_SIZE: u32 = MIB;
 export const DIRECT_OUT: u32 = DIRECT_IN + DIRECT_SIZE;
 export const DIRECT_OUT_SIZE: u32 = MIB;
 
+/** A page for the string's id, and then COMPRESS_MAX bytes. */
+export const EXPANDED: u32 = DIRECT_OUT + DIRECT_OUT_SIZE;
+export const EXPANDED_SIZE: u32 = 4 * KIB + MIB;
+
 /** A page of the heap, in bytes. */
 export const PAGE: u32 = 4096;
 export const PAGE_SHIFT: u32 = 12;
 export const PAGE_ENTRY: u32 = 16;
 
 /** The page table. */
-export const PAGES: u32 = DIRECT_OUT + DIRECT_OUT_SIZE;
+export const PAGES: u32 = EXPANDED + EXPANDED_SIZE;
 export const PAGES_SIZE: u32 = 16 * MIB;
 
 /** The bitmap of resident pages, and their count in a page of its own. */

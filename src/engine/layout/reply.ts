@@ -41,6 +41,9 @@ export const REFERENCE_AT: u32 = 0;
 export const REFERENCE_ADDRESS: u32 = 4;
 export const REFERENCE_LENGTH: u32 = 8;
 export const REFERENCE_BLOB: u32 = 12;
-/** Bit of REFERENCE_BLOB. */
+/** Bits of REFERENCE_BLOB. */
 export const REFERENCE_TEXT: u32 = 1;
+/** The blob is the plain copy of a compressed string, so it takes memory for as long as the reply is unsent. */
+export const REFERENCE_COPY: u32 = 2;
+export const REFERENCE_KINDS: u32 = REFERENCE_TEXT | REFERENCE_COPY;
 export const REFERENCE_SIZE: u32 = 16;

@@ -66,6 +66,8 @@ export const SNAPSHOT_NOT_FIRST: u32 = 16;
 export const SNAPSHOT_NOT_LAST: u32 = 32;
 /** For import and export: the record looks like a string's, but its value is a DUMP payload without the footer. */
 export const SNAPSHOT_PAYLOAD: u32 = 64;
+/** Only from a shard to the encoder: the value, or its blob, is a compressed string (compression.ts) of that length. */
+export const SNAPSHOT_COMPRESSED: u32 = 128;
 
 /** Offset of the version in a value from a shard. */
 export const SNAPSHOT_VERSION: u32 = 8;

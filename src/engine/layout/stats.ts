@@ -47,6 +47,9 @@ export const STAT_MC_TOO_LARGE: u32 = 216;
 export const STAT_MC_NO_MEMORY: u32 = 224;
 /** Hash fields that have expired. */
 export const STAT_EXPIRED_FIELDS: u32 = 232;
+/** How often a string was compressed, and how often one was expanded. */
+export const STAT_COMPRESSIONS: u32 = 240;
+export const STAT_EXPANSIONS: u32 = 248;
 
 export const STAT_ERRORS_BY_TEXT: u32 = 256;
 export const STAT_TEXTS_MAX: u32 = 992;

@@ -16,7 +16,7 @@
  *
  * Compiled by `tsc` and by `asc`.
  */
-/** Flags of a record. No chunk has SNAPSHOT_BLOB, whose bit the first one takes. */
+/** Flags of a record. No chunk has SNAPSHOT_BLOB or SNAPSHOT_COMPRESSED, whose bits these take. */
 export const TRANSFER_PARTIAL: u32 = 2;
 export const TRANSFER_ADDS: u32 = 128;
 export const TOTAL_BYTES: u32 = 4;

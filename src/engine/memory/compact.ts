@@ -3,6 +3,7 @@
  * can be reused. Without it, memory would stay stuck in unused size classes when value sizes change.
  */
 import { moveBytes } from "../base/bytes";
+import { noteMoved } from "../compression/candidates";
 import { moveEntry } from "../eviction/queues";
 import { keyWheel, relink } from "../expiry/wheel";
 import { hashOf } from "../index/hash";
@@ -108,4 +109,5 @@ function itemMoved(from: usize, to: usize): void {
   if ((flagsOf(to) & VOLATILE) != 0) relink(keyWheel(), to);
   valueMoved(to);
   moveEntry(to);
+  noteMoved(to);
 }

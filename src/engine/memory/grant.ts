@@ -54,6 +54,12 @@ export function evenPages(): u32 {
   return state().targetPages / state().shards;
 }
 
+/** The same without the pages that are lent or raised for a snapshot. */
+export function sharePages(): u32 {
+  const s = state();
+  return (s.targetPages - s.snapshotPages) / s.shards;
+}
+
 export function nowSeconds(): u32 {
   return <u32>(state().nowMs / 1000);
 }

@@ -7,6 +7,12 @@ import { SMALL_VALUE } from "../layout/growth-kinds";
 import { SIZES, SIZES_SIZE } from "../layout/memory";
 import { state } from "../state";
 
+/** The memory that the shard would use without compression. */
+@inline
+export function plainBytes(): u64 {
+  return state().usedBytes + <u64>max<i64>(0, state().savedBytes);
+}
+
 /** Call when a key gets a value of over SMALL_VALUE bytes, in any database. */
 export function noteSizeAt(keyHash: u32, bytes: u32): void {
   const slot = SIZES + (keyHash & (SIZES_SIZE - 1));
@@ -15,7 +21,7 @@ export function noteSizeAt(keyHash: u32, bytes: u32): void {
 
 /** An upper bound on the value of any key with this hash. */
 export function largestAt(keyHash: u32): f64 {
-  return max(min(sizeOfCode(load<u8>(SIZES + (keyHash & (SIZES_SIZE - 1)))), <f64>state().usedBytes), <f64>SMALL_VALUE);
+  return max(min(sizeOfCode(load<u8>(SIZES + (keyHash & (SIZES_SIZE - 1)))), <f64>plainBytes()), <f64>SMALL_VALUE);
 }
 
 /** Call with the size of a blob, or of a value's nodes, when it may have grown. */
@@ -32,19 +38,19 @@ export function noteRunSize(bytes: u32): void {
 }
 
 export function largestRun(): f64 {
-  return <f64>min<u64>(state().largestRunBytes, state().usedBytes);
+  return <f64>min<u64>(state().largestRunBytes, plainBytes());
 }
 
 /** It leaves out the item itself. */
 export function largestValue(): f64 {
-  return <f64>min<u64>(state().largestBytes, state().usedBytes);
+  return <f64>min<u64>(state().largestBytes, plainBytes());
 }
 
-/** Call when COPY shares a blob. The next edit of either key copies it. */
+/** Call when COPY shares a blob, or a string is compressed. The next edit then needs a block for all of it. */
 export function noteSharedSize(bytes: u32): void {
   if (bytes > state().largestSharedBytes) state().largestSharedBytes = bytes;
 }
 
 export function largestShared(): f64 {
-  return <f64>min<u64>(state().largestSharedBytes, state().usedBytes);
+  return <f64>min<u64>(state().largestSharedBytes, plainBytes());
 }

@@ -17,7 +17,7 @@ import { HEAP, PAGE_ENTRY, PAGE_SHIFT, PAGES } from "../layout/memory";
 import { KIND_FREE, KIND_FREE_END, KIND_MASK, KIND_NONE, KIND_RUN, KIND_SLAB } from "../layout/page";
 import { JOURNAL_SPARE_PAGES } from "../layout/unit";
 import { RUN_BIN_COUNT, RUN_BINS, RUN_BITMAP, state } from "../state";
-import { ALL_PAGES, isGranted, mostPages, UNIT_MAX_PAGES } from "./grant";
+import { ALL_PAGES, isGranted, mostPages, pagesOverLimit, UNIT_MAX_PAGES } from "./grant";
 import { marginPages, pagesOfAllowance } from "./margin";
 import { touchPages } from "./resident";
 
@@ -106,6 +106,12 @@ function mayGrow(top: u32, count: u32, extra: u32): bool {
   if (extra != 0) return heap <= mostPages() + s.excessPages + margin + min(extra, least + margin);
   const gaps = count <= SHORT_RUN_MAX || margin == 0 ? 0 : min(margin, margin / s.shards + count);
   return isGranted(heap - min(heap, gaps), count);
+}
+
+/** By how much the pages in use, or the heap's length, exceed what they may be. */
+export function pagesBeyondLimits(): u32 {
+  const heap = state().topPage - FIRST_PAGE;
+  return max(pagesOverLimit(), heap - min(heap, mostPages()));
 }
 
 /** Where a run begins for which the heap grows: at the free run that ends the heap, if there is one. */

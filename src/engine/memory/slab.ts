@@ -1,8 +1,8 @@
 /**
- * Blocks of up to 16 KiB, in slabs: eight pages that hold blocks of one size class. Three heaps share the pages:
+ * Blocks of up to 16 KiB, in slabs: up to eight pages that hold blocks of one size class. Three heaps share the pages:
  * ITEMS and NODES (memory/node.ts), whose blocks can be moved (memory/compact.ts), and WORK for everything else.
  *
- *   size classes   to 256 bytes in steps of 8; to 512 in steps of 16; 8 a doubling to 4 KiB; 32 KiB / 7, 6, ... 2
+ *   size classes   to 256 bytes in steps of 8; to 512 in steps of 16; 8 a doubling to 4 KiB; then DIVISIONS
  *
  *   page entry of a slab (memory/pages.ts)
  *     word 0   bits 0-3 KIND_SLAB, 4-11 class, 12-15 index of the page in its slab, 16-31 blocks in use (first page)
@@ -24,6 +24,11 @@ const STEP_MAX: u32 = 4096;
 const LAST_FINE: u32 = FINE_MAX / 8;
 const FIRST_STEPPED: u32 = LAST_FINE + (MEDIUM_MAX - FINE_MAX) / 16 + 1;
 const FIRST_DIVIDED: u32 = FIRST_STEPPED + 24;
+/**
+ * The classes above STEP_MAX, each as two hexadecimal digits: the pages of a slab, and its blocks. Eight pages alone
+ * would leave steps of up to a half. No slab is longer, because compaction yields runs of only that length.
+ */
+const DIVISIONS: usize = memory.data<u8>([0x87, 0x86, 0x85, 0x74, 0x84, 0x73, 0x83, 0x62, 0x72, 0x82]);
 
 /** In place of a list link: the slab is being emptied (memory/compact.ts). */
 const ASIDE: u32 = 0xffffffff;
@@ -43,6 +48,8 @@ export class SizeClass {
   partial: u32;
   /** Free blocks in all slabs of the class. */
   free: u32;
+  /** Pages of a slab. */
+  pages: u32;
 }
 
 @inline
@@ -51,16 +58,26 @@ export function sizeClass(index: u32): SizeClass {
 }
 
 export function initSlabs(): void {
+  assert(sizeOfClass(CLASS_COUNT - 1) == SLAB_BLOCK_MAX);
   for (let heap: u32 = 0; heap <= NODES; heap += CLASS_COUNT) {
-    for (let i: u32 = 1; i < FIRST_DIVIDED + 6; i++) {
+    for (let i: u32 = 1; i < CLASS_COUNT; i++) {
       const c = sizeClass(heap + i);
+      c.pages = pagesOfClass(i);
       c.size = sizeOfClass(i);
-      c.capacity = SLAB_SIZE / c.size;
+      c.capacity = (c.pages << PAGE_SHIFT) / c.size;
       c.current = 0;
       c.partial = 0;
       c.free = 0;
     }
   }
+}
+
+function divisionOf(index: u32): u32 {
+  return load<u8>(DIVISIONS + index - FIRST_DIVIDED);
+}
+
+function pagesOfClass(index: u32): u32 {
+  return index < FIRST_DIVIDED ? SLAB_PAGES : divisionOf(index) >> 4;
 }
 
 function sizeOfClass(index: u32): u32 {
@@ -71,7 +88,7 @@ function sizeOfClass(index: u32): u32 {
     const base = MEDIUM_MAX << (step >> 3);
     return base + (base >> 3) * ((step & 7) + 1);
   }
-  return (SLAB_SIZE / (7 - (index - FIRST_DIVIDED))) & ~7;
+  return ((pagesOfClass(index) << PAGE_SHIFT) / (divisionOf(index) & 15)) & ~7;
 }
 
 /** Class of a block of `size` bytes, 0 < size <= SLAB_BLOCK_MAX. */
@@ -96,7 +113,7 @@ function largeClassOf(size: u32): u32 {
 @inline
 export function available(c: u32): bool {
   const s = state();
-  return (sizeClass(c).free != 0 && s.usedPages <= s.limitPages) || hasPages(SLAB_PAGES);
+  return (sizeClass(c).free != 0 && s.usedPages <= s.limitPages) || hasPages(sizeClass(c).pages);
 }
 
 export function allocateBlock(c: u32, extra: u32): usize {
@@ -110,7 +127,7 @@ export function allocateBlock(c: u32, extra: u32): usize {
       return taken(k, entry, head);
     }
     const fresh = load<u32>(entry, PAGE_ENTRY_NEXT + 4);
-    if (fresh + k.size <= addressOf(page) + SLAB_SIZE) {
+    if (fresh + k.size <= addressOf(page + k.pages)) {
       store<u32>(entry, fresh + k.size, PAGE_ENTRY_NEXT + 4);
       return taken(k, entry, fresh);
     }
@@ -186,22 +203,23 @@ export function blockSize(block: usize): u32 {
 function newSlab(c: u32, extra: u32): u32 {
   // A job allocates its item some steps after `makeSpace`. By then the space may have gone to another shard.
   if (state().sharesBudget) extra = max(extra, state().reservePages / 2);
-  const start = allocatePages(SLAB_PAGES, extra);
+  const k = sizeClass(c);
+  const start = allocatePages(k.pages, extra);
   if (start == 0) return 0;
   const page = pageOf(start);
-  for (let i: u32 = 0; i < SLAB_PAGES; i++) store<u32>(entryOf(page + i), KIND_SLAB | (c << 4) | (i << 12));
+  for (let i: u32 = 0; i < k.pages; i++) store<u32>(entryOf(page + i), KIND_SLAB | (c << 4) | (i << 12));
   const entry = entryOf(page);
   store<u32>(entry, 0, 4);
   store<u32>(entry, 0, 8);
   store<u32>(entry, start, PAGE_ENTRY_NEXT + 4);
-  sizeClass(c).free += sizeClass(c).capacity;
+  k.free += k.capacity;
   return page;
 }
 
 function release(k: SizeClass, page: u32): void {
   k.free -= k.capacity;
-  for (let i: u32 = 1; i < SLAB_PAGES; i++) store<u32>(entryOf(page + i), 0);
-  store<u32>(entryOf(page), KIND_RUN | (SLAB_PAGES << 4));
+  for (let i: u32 = 1; i < k.pages; i++) store<u32>(entryOf(page + i), 0);
+  store<u32>(entryOf(page), KIND_RUN | (k.pages << 4));
   freePages(addressOf(page));
 }
 
@@ -215,7 +233,7 @@ function releaseCurrent(k: SizeClass): void {
 export function releaseIdle(): bool {
   let released = false;
   for (let heap: u32 = 0; heap <= NODES; heap += CLASS_COUNT) {
-    for (let i: u32 = 1; i < FIRST_DIVIDED + 6; i++) {
+    for (let i: u32 = 1; i < CLASS_COUNT; i++) {
       const k = sizeClass(heap + i);
       if (k.current == 0 || load<u32>(entryOf(k.current)) >> 16 != 0) continue;
       releaseCurrent(k);

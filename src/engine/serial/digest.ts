@@ -5,11 +5,12 @@
  */
 import { findKey } from "../command/key";
 import { tryAtOnce } from "../job/at-once";
-import { blobOfItem, flagsOf, SEPARATE, TYPE_STRING, typeOf } from "../keyspace/item";
+import { TYPE_STRING, typeOf } from "../keyspace/item";
 import { expiryOrNone, NO_EXPIRY } from "../keyspace/link";
 import { SCRATCH_TEXT } from "../layout/memory";
-import { stringData, stringLength } from "../type/string/value";
-import { array, boolean, bulk, bulkOfBlob, integer, nil } from "../wire/resp";
+import { replyRange } from "../type/string/get";
+import { stringLength } from "../type/string/value";
+import { array, boolean, bulk, integer, nil } from "../wire/resp";
 import { measureSome, startWriterJob, WriterJob } from "./writer-job";
 
 export function digestCommand(): void {
@@ -21,8 +22,7 @@ export function digestCommand(): void {
   const expires = expiryOrNone(item) != NO_EXPIRY;
   if (typeOf(item) == TYPE_STRING) {
     beginDigest(typeOf(item), expires);
-    if ((flagsOf(item) & SEPARATE) != 0) bulkOfBlob(blobOfItem(item), 0, stringLength(item));
-    else bulk(stringData(item), stringLength(item));
+    replyRange(item, 0, stringLength(item));
     return;
   }
   const job = startWriterJob(item, stepDigest);

@@ -9,7 +9,7 @@ import { DUMP_TOO_LARGE } from "../generated/texts";
 import { tryAtOnce } from "../job/at-once";
 import { BlobJob, startBlobJob } from "../job/blob-job";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob } from "../keyspace/blob";
-import { blobOfItem, TYPE_STRING, typeOf } from "../keyspace/item";
+import { TYPE_STRING, typeOf } from "../keyspace/item";
 import { SCRATCH_TEXT } from "../layout/memory";
 import { RDB_FOOTER, RDB_STRING, RDB_STRING_HEAD, RDB_VERSION_WRITTEN } from "../layout/rdb";
 import { allocateWork } from "../memory/heap";
@@ -37,7 +37,7 @@ export function dump(): void {
   if (item == 0) nil();
   else if (typeOf(item) != TYPE_STRING) dumpElements(item);
   else if (stringLength(item) <= COMPRESSED_MAX) dumpShortString(stringData(item), stringLength(item));
-  else if (startBlobJob<StringDumpJob>(blobOfItem(item), stepString) == null) outOfMemory();
+  else if (startBlobJob<StringDumpJob>(item, stepString) == null) outOfMemory();
 }
 
 function dumpShortString(data: usize, length: u32): void {

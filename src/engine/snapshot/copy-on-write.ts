@@ -7,6 +7,8 @@
  *
  * After an abort the walk continues but only flips marks, so that all items have the same mark at the next cut.
  */
+import { isCompressed } from "../compression/value";
+import { stringLength } from "../type/string/value";
 import { journalItem } from "../unit/journal";
 import { isJournaling } from "../unit/records";
 import { copyBytes } from "../base/bytes";
@@ -14,7 +16,6 @@ import { followChange } from "../bins/follow";
 import { binOfItem, isHiddenState } from "../bins/table";
 import { clock } from "../command/context";
 import { countsOnlyChanges } from "../eviction/queues";
-import { blobLength } from "../keyspace/blob";
 import { physicalOf } from "../keyspace/databases";
 import { FETCHED, hasTagSet, STALE, TOKEN_SENT } from "../keyspace/extension";
 import {
@@ -25,9 +26,9 @@ import { BINS } from "../layout/bins";
 import { PAGE } from "../layout/memory";
 import { DATABASES_MAX } from "../layout/placement";
 import {
-  SNAPSHOT_BLOB, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION, SNAPSHOT_FLAGS,
-  SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_NODES, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TOO_LARGE, SNAPSHOT_TYPE,
-  SNAPSHOT_VALUE_BYTES, SNAPSHOT_VERSION,
+  SNAPSHOT_BLOB, SNAPSHOT_COMPRESSED, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENDED, SNAPSHOT_EXTENSION,
+  SNAPSHOT_FLAGS, SNAPSHOT_HEADER, SNAPSHOT_KEY_BYTES, SNAPSHOT_NODES, SNAPSHOT_RAW, SNAPSHOT_SIZE, SNAPSHOT_TOO_LARGE,
+  SNAPSHOT_TYPE, SNAPSHOT_VALUE_BYTES, SNAPSHOT_VERSION,
 } from "../layout/snapshot";
 import { hasLevel, LEVEL_8 } from "../level";
 import { noteForIndexes } from "../search/follow";
@@ -156,9 +157,10 @@ function writeRecord(item: usize, flags: u32, logical: u32, changes: bool): bool
   store<u8>(record, flags & TYPE_MASK, SNAPSHOT_TYPE);
   store<u8>(record, logical, SNAPSHOT_DATABASE);
   const raw = (flags & RAW) != 0 ? SNAPSHOT_RAW : 0;
-  store<u16>(record, (isExtended ? SNAPSHOT_EXTENDED : 0) | (isSeparate ? SNAPSHOT_BLOB : 0) | raw, SNAPSHOT_FLAGS);
+  const form = (isSeparate ? SNAPSHOT_BLOB : 0) | (isCompressed(item) ? SNAPSHOT_COMPRESSED : 0);
+  store<u16>(record, (isExtended ? SNAPSHOT_EXTENDED : 0) | form | raw, SNAPSHOT_FLAGS);
   store<u32>(record, keyBytes, SNAPSHOT_KEY_BYTES);
-  store<u32>(record, isSeparate ? blobLength(blob) : stored, SNAPSHOT_VALUE_BYTES);
+  store<u32>(record, isString ? stringLength(item) : stored, SNAPSHOT_VALUE_BYTES);
   store<i64>(record, (flags & VOLATILE) != 0 ? expiryOf(item) : 0, SNAPSHOT_EXPIRY);
   if (isExtended) describeExtension(record, item, sharedMarks(item));
   copyBytes(record + head, keyOf(item), keyBytes);

@@ -6,6 +6,7 @@
 import { argData, argLength } from "../command/context";
 import { enterLogged, isLogged } from "../command/logged";
 import { settle } from "../command/settle";
+import { compressAfterRun } from "../compression/schedule";
 import { evictSome, reviewBudget } from "../eviction/budget";
 import { enforceLimits } from "../eviction/limits";
 import { canEvict } from "../eviction/policy";
@@ -70,6 +71,7 @@ export function leaveUnit(mayEvict: bool): void {
   assert(!isJournaling() && !s.hasCall);
   s.unitPages = 0;
   if (mayEvict) payIndexDebt();
+  compressAfterRun();
   if (mayEvict) enforceLimits();
   if (mayEvict && mustEvict()) makeSpaceAside(HEADER);
   reviewBudget();

@@ -7,7 +7,7 @@ import { HEAP } from "../layout/memory";
 import { KIND_SLAB } from "../layout/page";
 import { freshOf } from "../memory/blocks";
 import { addressOf, entryOf, kindOf, pageOf } from "../memory/pages";
-import { NODES, sizeClass, SLAB_PAGES, WORK } from "../memory/slab";
+import { NODES, sizeClass, WORK } from "../memory/slab";
 import { state } from "../state";
 import { checkTrees } from "../tree/check";
 import { isEmptyValue } from "../tree/header";
@@ -32,7 +32,7 @@ export function checkValues(): u32 {
       assert(itemBytes(item) <= sizeClass(c).size && hasFieldTimer(item) == (dictOf(item).expiring != 0));
       checkDict(dictOf(item));
     }
-    page += SLAB_PAGES - 1;
+    page += sizeClass(c).pages - 1;
   }
   return nodes;
 }

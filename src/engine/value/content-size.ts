@@ -2,8 +2,8 @@
  * A size of a value that all replicas agree on, whatever its encoding and history: the bytes of its live elements, and
  * ELEMENT_BYTES for each. Whether a logged write applies depends on it, so it changes only with a feature level.
  *
- * It never exceeds the value's memory. That is why it leaves out the field names of a stream, which may be stored once.
- * It leaves out scores too, so that no union is larger than its sources together.
+ * It never exceeds the value's memory in plain form. That is why it leaves out the field names of a stream, which may
+ * be stored once. It leaves out scores too, so that no union is larger than its sources together.
  */
 import { spanLength } from "../base/span";
 import { advance, cursorEntry, END, seek } from "../dict/cursor";

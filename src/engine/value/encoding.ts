@@ -27,6 +27,6 @@ export function encodingOf(item: usize): u32 {
   }
   if ((flagsOf(item) & RAW) != 0) return ENCODING_RAW;
   const length = stringLength(item);
-  if (readSigned(stringData(item), length)) return ENCODING_INT;
-  return length <= EMBSTR_MAX ? ENCODING_EMBSTR : ENCODING_RAW;
+  if (length > EMBSTR_MAX) return ENCODING_RAW;
+  return readSigned(stringData(item), length) ? ENCODING_INT : ENCODING_EMBSTR;
 }

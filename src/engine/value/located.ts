@@ -1,13 +1,13 @@
 /** Looks up any key of a multi-key command, on whichever shard it is (cross-shard/remote.ts). */
 import { argData, argLength, frame, root } from "../command/context";
 import { hashOf } from "../index/hash";
-import { blobData, blobLength } from "../keyspace/blob";
 import { hasTagSet } from "../keyspace/extension";
-import { blobOfItem, flagsOf, inlineLength, SEPARATE, TYPE_MASK, valueField } from "../keyspace/item";
+import { COMPRESSED, flagsOf, storedData, storedLength, TYPE_MASK } from "../keyspace/item";
 import { find, findToRead } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
 import { copyFrom, onShard, ownerOf, thisShard } from "../cross-shard/remote";
 import { outStructure } from "../state";
+import { stringData, stringLength } from "../type/string/value";
 import { outsideBytes } from "./value";
 
 /** Its addresses are in the memory of `shard`, and valid until that shard changes or makes space. */
@@ -18,8 +18,10 @@ export class Located {
   /** All further fields are 0 if the key is missing. */
   item: usize;
   flags: u32;
-  /** A string's bytes, or another type's inline value. */
+  /** Another type's inline value, or a string as it is stored (see `locatedString`). */
   data: usize;
+  storedLength: u32;
+  /** The same, but of a compressed string in plain form. */
   length: u32;
   /** The value has a blob or nodes. */
   hasOutside: bool;
@@ -45,15 +47,21 @@ function describeKey(offset: usize, isRead: usize, _: usize): i64 {
   memory.fill(changetype<usize>(located), 0, offsetof<Located>());
   located.shard = thisShard();
   if (item == 0) return 0;
-  const isSeparate = (flagsOf(item) & SEPARATE) != 0;
   located.item = item;
   located.flags = flagsOf(item);
   located.expiry = expiryOrNone(item);
-  located.data = isSeparate ? blobData(blobOfItem(item)) : valueField(item);
-  located.length = isSeparate ? blobLength(blobOfItem(item)) : inlineLength(item);
+  located.data = storedData(item);
+  located.storedLength = storedLength(item);
+  located.length = stringLength(item);
   located.hasOutside = outsideBytes(item) != 0;
   located.hasTagSet = hasTagSet(item);
   return 0;
+}
+
+/** The address of a string's plain bytes in the memory of its shard, valid like `stringData`. */
+export function locatedString(located: Located): usize {
+  if ((located.flags & COMPRESSED) == 0) return located.data;
+  return <usize>onShard(located.shard, (item: usize, _: usize, __: usize): i64 => <i64>stringData(item), located.item);
 }
 
 /** Whether the key exists with another type. */

@@ -8,8 +8,8 @@ import { freeDict, newDraft } from "../dict/version";
 import { COPY_SLICE } from "../job/job";
 import { BLOB_HEADER, blobData, dropBlob, shareBlob } from "../keyspace/blob";
 import {
-  formatItem, HAS_EXPIRY_FIELDS, RAW, SEPARATE, setExpiryField, setInlineLength, TYPE_MASK, TYPE_STRING, valueField,
-  VOLATILE,
+  COMPRESSED, formatItem, HAS_EXPIRY_FIELDS, RAW, SEPARATE, setExpiryField, setInlineLength, TYPE_MASK, TYPE_STRING,
+  valueField, VOLATILE,
 } from "../keyspace/item";
 import { SCRATCH_LIST } from "../layout/memory";
 import { keepUntilEnd } from "../cross-shard/part";
@@ -55,12 +55,12 @@ export function needsTransfer(value: Located): bool {
 /** The item or a stand-in, for a value that needs no job. */
 export function itemHere(value: Located): usize {
   if (value.shard == thisShard()) return value.item;
-  return standIn(value.flags, value.expiry, value.shard, value.data, value.length);
+  return standIn(value.flags, value.expiry, value.shard, value.data, value.storedLength);
 }
 
 function standIn(flags: u32, expiry: i64, shard: u32, data: usize, length: u32): usize {
   const item: usize = SCRATCH_LIST;
-  const kept = TYPE_MASK | VOLATILE | ((flags & TYPE_MASK) == TYPE_STRING ? RAW | SEPARATE : 0);
+  const kept = TYPE_MASK | VOLATILE | ((flags & TYPE_MASK) == TYPE_STRING ? RAW | SEPARATE | COMPRESSED : 0);
   formatItem(item, (flags & kept) | HAS_EXPIRY_FIELDS, 0, 0, 0, 0);
   setExpiryField(item, expiry);
   setInlineLength(item, length);
@@ -75,7 +75,7 @@ export function beginTransfer(job: TransferJob, value: Located): bool {
   job.flags = value.flags;
   job.shard = value.shard;
   job.data = value.data;
-  job.length = value.length;
+  job.length = value.storedLength;
   if (isTreeType(job.flags & TYPE_MASK)) return beginTrees(job);
   if ((job.flags & TYPE_MASK) != TYPE_STRING) return beginTrie(job);
   job.blob = newBlobForCopy(job.length);

@@ -3,6 +3,8 @@
  * more memory: a string to its blob, a hash or set to the nodes of its trie, any other type to those of its trees.
  */
 import { moveBytes } from "../base/bytes";
+import { forgetCopy } from "../compression/copies";
+import { isCompressed } from "../compression/value";
 import { earliestExpiry, hasLiveEntry } from "../dict/expiry";
 import { asTrie, Dict, dictSize, isTrie } from "../dict/header";
 import { cloneDict } from "../dict/version";
@@ -68,7 +70,7 @@ export function weightOfItem(item: usize): u32 {
   return sizeOf(item) + outsideBytes(item) + (hasTagSet(item) ? sizeOf(tagSetOf(item)) : 0);
 }
 
-/** Gives the new item `to` the value of `from`, in constant time. Both have the same type and SEPARATE flag. */
+/** Gives the new item `to` the value of `from`, in constant time. Both have the same type and form. */
 export function shareValue(to: usize, from: usize): void {
   if ((flagsOf(from) & SEPARATE) != 0) {
     shareBlob(blobOfItem(from));
@@ -94,6 +96,7 @@ export function giveTrees(item: usize, value: TreeValue): void {
 /** Releases the value of an item that is about to be freed, in constant time. */
 @inline
 export function dropValue(item: usize): void {
+  if (isCompressed(item)) forgetCopy(item);
   if ((flagsOf(item) & SEPARATE) != 0) dropBlob(blobOfItem(item));
   else if (typeOf(item) != TYPE_STRING) dropElements(item);
 }

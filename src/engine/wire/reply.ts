@@ -9,7 +9,7 @@
 import { copyBytes } from "../base/bytes";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, setBlobLength, shareBlob } from "../keyspace/blob";
 import {
-  REFERENCE_ADDRESS, REFERENCE_AT, REFERENCE_BLOB, REFERENCE_LENGTH, REFERENCE_SIZE, REFERENCE_TEXT,
+  REFERENCE_ADDRESS, REFERENCE_AT, REFERENCE_BLOB, REFERENCE_KINDS, REFERENCE_LENGTH, REFERENCE_SIZE, REFERENCE_TEXT,
 } from "../layout/reply";
 import { allocateWork, sizeOf } from "../memory/heap";
 
@@ -122,13 +122,13 @@ function closeSpill(): void {
 }
 
 /** Adds bytes of a blob to the reply without copying. The record holds a reference until `_unpin`. */
-export function refer(address: usize, length: u32, blob: usize): void {
+export function refer(address: usize, length: u32, blob: usize, kind: u32 = 0): void {
   endSpill();
   if (references == REFERENCES_MAX) {
     failed = true;
     return;
   }
-  addReference(address, length, blob, 0);
+  addReference(address, length, blob, kind);
 }
 
 function addReference(address: usize, length: u32, blob: usize, kind: u32): void {
@@ -142,7 +142,7 @@ function addReference(address: usize, length: u32, blob: usize, kind: u32): void
 }
 
 export function referredBlob(index: u32): usize {
-  return load<u32>(areaEnd - (index + 1) * REFERENCE_SIZE, REFERENCE_BLOB) & ~REFERENCE_TEXT;
+  return load<u32>(areaEnd - (index + 1) * REFERENCE_SIZE, REFERENCE_BLOB) & ~REFERENCE_KINDS;
 }
 
 /** Forgets everything that was written since `out` and `references` had these values. */
@@ -217,7 +217,7 @@ export function appendArea(parked: ParkedArea): void {
   for (let i: u32 = 1; i <= parked.references; i++) {
     const r = parked.end - i * REFERENCE_SIZE;
     const blob = load<u32>(r, REFERENCE_BLOB);
-    const kind = blob & REFERENCE_TEXT;
+    const kind = blob & REFERENCE_KINDS;
     out = start + load<u32>(r, REFERENCE_AT);
     addReference(load<u32>(r, REFERENCE_ADDRESS), load<u32>(r, REFERENCE_LENGTH), blob - kind, kind);
   }

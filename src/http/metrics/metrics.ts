@@ -20,7 +20,7 @@ import { STATS } from '../../coordinator/handlers/info/stats.js';
 import type { ClusterParts } from '../../coordinator/topology/parts.js';
 import type { Listeners } from '../channels/listeners.js';
 import type { CommandTimes } from './command-times.js';
-import { COUNTERS, GAUGES } from './names.js';
+import { COUNTERS, GAUGES, OWN_FIELDS } from './names.js';
 import { addRaft } from './raft.js';
 import type { Labels } from './text.js';
 import { type Histogram, MetricsText } from './text.js';
@@ -61,6 +61,9 @@ export function* metricsText(server: InfoParts, listeners: Listeners, times: Com
     text.add('gauge', `redis_${field}`, `Whether INFO's ${field} is ok`, info[field] === 'ok' ? 1 : 0);
   }
   for (const [field, name] of Object.entries(COUNTERS)) addField(text, 'counter', name, field, info);
+  for (const [kind, name, field] of OWN_FIELDS) {
+    text.add(kind, `ringshard_${name}`, `INFO's ${field}`, Number(info[field]));
+  }
   yield;
   yield* addCommands(text, server, times);
   for (const add of [addKeyspace, addDatabaseMemory, addRingshard, addTls, addRaft, addPaxos, addGroups]) {

@@ -46,6 +46,15 @@ export const GAUGES: Readonly<Record<string, string>> = {
   master_repl_offset: 'master_repl_offset',
 };
 
+/** The INFO fields that Redis lacks, by their names after `ringshard_`. */
+export const OWN_FIELDS: readonly (readonly [kind: 'gauge' | 'counter', name: string, field: string])[] = [
+  ['gauge', 'compressed_values', 'compressed_values'],
+  ['gauge', 'compression_saved_bytes', 'compression_saved_bytes'],
+  ['gauge', 'plain_copies_bytes', 'mem_plain_copies'],
+  ['counter', 'compressions_total', 'total_compressions'],
+  ['counter', 'expansions_total', 'total_expansions'],
+];
+
 export const COUNTERS: Readonly<Record<string, string>> = {
   total_connections_received: 'connections_received_total',
   total_commands_processed: 'commands_processed_total',

@@ -7,6 +7,8 @@ import {
   REFERENCE_ADDRESS,
   REFERENCE_AT,
   REFERENCE_BLOB,
+  REFERENCE_COPY,
+  REFERENCE_KINDS,
   REFERENCE_LENGTH,
   REFERENCE_SIZE,
   REFERENCE_TEXT,
@@ -37,6 +39,8 @@ interface RecordReference<K> {
   readonly blob: number;
   /** The bytes are part of the reply's protocol text, not a whole value. */
   readonly isText: boolean;
+  /** The bytes are the plain copy of a compressed string. */
+  readonly isCopy: boolean;
   readonly epoch: number;
 }
 
@@ -72,8 +76,9 @@ export function readReferences<K extends Keeper>(keeper: K, record: number): rea
       at: unsigned[(at + REFERENCE_AT) >> 2] as number,
       address: unsigned[(at + REFERENCE_ADDRESS) >> 2] as number,
       length: unsigned[(at + REFERENCE_LENGTH) >> 2] as number,
-      blob: (blob & ~REFERENCE_TEXT) >>> 0,
+      blob: (blob & ~REFERENCE_KINDS) >>> 0,
       isText: (blob & REFERENCE_TEXT) !== 0,
+      isCopy: (blob & REFERENCE_COPY) !== 0,
       epoch: keeper.epoch,
     });
   }

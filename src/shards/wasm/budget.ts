@@ -12,6 +12,10 @@ export interface BudgetExports {
   victimIdleSeconds(): number;
   /** Without ownership: 1 if the shard has keys that a policy may evict, or garbage. */
   canFree(): number;
+  /** Without ownership: the compressed strings, how much shorter they are, and the memory of their plain copies. */
+  compressedValues(): number;
+  savedBytes(): number;
+  plainCopyBytes(): number;
 }
 
 interface BudgetImports {

@@ -33,6 +33,8 @@ export interface CodecExports {
   encodeRecords(from: number, end: number, to: number): number;
   /** Encodes one record whose value the host has copied to `value`. */
   encodeWith(record: number, value: number, to: number): number;
+  /** The same for a compressed string. Without `writes`, it computes only the digest. */
+  encodeCompressed(record: number, value: number, to: number, writes: boolean): number;
   /** Encodes a record up to its value, which the host then writes uncompressed. */
   encodeLong(record: number, to: number): number;
   /** In a shard's memory: sets the records for `encodeNodes`. */

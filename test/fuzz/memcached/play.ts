@@ -2,11 +2,13 @@
  * Fuzzes the memcached framers, with engine assertions on. The same bytes, split in two ways, must get the same
  * replies, leak no memory and leave the server responsive.
  */
+
 import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../src/engine/layout/connection.js';
 import { checkQueues } from '../../support/queues.js';
 import { Random } from '../../support/random.js';
 import { Stack } from '../../support/stack.js';
 import { feed } from '../../unit/engine/feed.js';
+import { compressesAll } from '../options.js';
 import { KINDS } from './bytes.js';
 
 const KNOWN = CONN_AUTHENTICATED | CONN_MEMCACHED | CONN_UNDECIDED;
@@ -55,7 +57,11 @@ class Player {
 
   constructor({ seed, shards }: FramerOptions) {
     this.#random = new Random(seed);
-    this.#stack = new Stack({ shards, maxmemoryPolicy: seed % 2 === 0 ? 'allkeys-lru' : 'volatile-lru' });
+    this.#stack = new Stack({
+      shards,
+      maxmemoryPolicy: seed % 2 === 0 ? 'allkeys-lru' : 'volatile-lru',
+      debugCompressAll: compressesAll({ seed }),
+    });
     this.#usedBytes = this.#stack.engine.exports.usedBytes();
   }
 

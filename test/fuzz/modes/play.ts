@@ -2,12 +2,14 @@
  * Gives the same pipelines and waiters to a server without a log, one with a log, and Redis if it is installed. Their
  * replies, wake-ups, messages and key events must be equal.
  */
+
 import { inspect, isDeepStrictEqual } from 'node:util';
 import { isInstalled, REDIS_PEERS, type RedisPeer, versionOf } from '../../support/installed.js';
 import { redisServer } from '../../support/load/real-servers.js';
 import { Random } from '../../support/random.js';
 import type { Options } from '../../support/server-process.js';
 import { sleep } from '../../support/wait.js';
+import { compressesAll } from '../options.js';
 import { OneServer, type Servers, ThreeNodes } from '../restarts/servers.js';
 import { type Player, playRounds, type RoundsOptions } from '../rounds.js';
 import { EXPIRY_DATABASE, Pipelines, type Words } from './pipelines.js';
@@ -28,7 +30,13 @@ export async function playModes(options: ModesOptions): Promise<number> {
   const { seed, shards, dispatch, unlike } = options;
   const common = { shards, dispatch, 'enable-debug-command': 'yes' };
   // With `always`, a single node proposes its requests like a leader.
-  const logged = { ...common, appendonly: 'yes', appendfsync: seed % 2 === 0 ? 'no' : 'always', ...unlike };
+  const logged = {
+    ...common,
+    appendonly: 'yes',
+    appendfsync: seed % 2 === 0 ? 'no' : 'always',
+    'debug-compress-all': compressesAll(options) ? 'yes' : 'no',
+    ...unlike,
+  };
   const ends: (() => unknown)[] = [];
   const start = async (servers: Servers): Promise<number> => {
     ends.push(() => servers.end());

@@ -191,7 +191,13 @@ describe('one node', () => {
   it.each(['no', 'yes'])('with eviction, broken links and a restart, appendonly %s', async (appendonly) => {
     const [dir, port] = [mkdtempSync(join(tmpdir(), 'ringshard-')), await freePort()];
     onTestFinished(() => rmSync(dir, { recursive: true }));
-    const memory = { shards: 2, maxmemory: '16mb', 'maxmemory-policy': 'allkeys-lru', 'tracking-table-max-keys': 14 };
+    const memory = {
+      shards: 2,
+      maxmemory: '16mb',
+      'maxmemory-policy': 'allkeys-lru',
+      'maxmemory-compression': 'no',
+      'tracking-table-max-keys': 14,
+    };
     const start = () => servers.start({ port, dir, appendonly, appendfsync: 'always', ...memory });
     const [server, link, direct] = [await start(), await proxyTo(port), ioredisAt(port)];
     const proxied = [ioredisAt(link.port), ioredisAt(link.port, { enableOfflineQueue: false })];

@@ -103,7 +103,12 @@ it('serializes concurrent switches', async () => {
 });
 
 it('keeps enforcing TTLs and maxmemory', { timeout: LIMIT_MS }, async () => {
-  const options = { ...optionsIn(newDirectory()), maxmemory: '16mb', 'maxmemory-policy': 'allkeys-lru' };
+  const options = {
+    ...optionsIn(newDirectory()),
+    maxmemory: '16mb',
+    'maxmemory-policy': 'allkeys-lru',
+    'maxmemory-compression': 'no',
+  };
   const server = await servers.start(options);
   const client = await servers.open(server);
   const fillUp = async (prefix: string) => {

@@ -56,7 +56,11 @@ it(`keeps values, expiry times and CAS ids through changes of both (SEED=${SEED}
 
 it('evicts the same keys in a replay', async () => {
   const restart = restarter();
-  const { client, ports } = await restart({ shards: 1, 'maxmemory-policy': 'allkeys-lru' });
+  const { client, ports } = await restart({
+    shards: 1,
+    'maxmemory-policy': 'allkeys-lru',
+    'maxmemory-compression': 'no',
+  });
   client.send(Buffer.concat(Array.from({ length: 1000 }, (_, i) => request('SET', i, 'v'.repeat(6000)))));
   await client.replies(1000);
   await client.call('CONFIG', 'SET', 'maxmemory', '4mb');

@@ -188,7 +188,7 @@ describe('a single server', () => {
   });
 
   it('fails if it evicts what is restored', async () => {
-    const small = { maxmemory: '16mb', maxmemoryPolicy: 'allkeys-lru' } as const;
+    const small = { maxmemory: '16mb', maxmemoryPolicy: 'allkeys-lru', maxmemoryCompression: false } as const;
     const [source, target] = await Promise.all([start({ dir: newDirectory() }), start(small)]);
     source.client.send(Buffer.concat(Array.from({ length: 300 }, (_, i) => request('SETRANGE', i, 100_000, 'x'))));
     await source.client.replies(300);

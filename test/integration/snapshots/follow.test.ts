@@ -136,7 +136,11 @@ it.each([
 });
 
 it('stops when the destination evicts', async () => {
-  const { primary, follow } = await setUp({ maxmemory: '16mb', maxmemoryPolicy: 'allkeys-lru' });
+  const { primary, follow } = await setUp({
+    maxmemory: '16mb',
+    maxmemoryPolicy: 'allkeys-lru',
+    maxmemoryCompression: false,
+  });
   const run = follow();
   await primary.fullSync(snapshot({}));
   for (let i = 0; i < 400; i++) primary.send(commands(`SETRANGE ${i} 100000 x`));

@@ -100,7 +100,12 @@ it('does not start with a damaged file, or one that is too large', async () => {
   const keys = Array.from({ length: 8000 }, (_, i) => ({ database: 0, key: Buffer.from(`${i}`), value, expiry: 0 }));
   writeFileSync(file, encodeFile(codecEngine(), keys).file);
   await expect(begin({ dir, maxmemory: '4mb' })).rejects.toThrow("there is not enough memory for it: see 'maxmemory'");
-  const { client } = await begin({ dir, maxmemory: '4mb', maxmemoryPolicy: 'allkeys-lru' });
+  const { client } = await begin({
+    dir,
+    maxmemory: '4mb',
+    maxmemoryPolicy: 'allkeys-lru',
+    maxmemoryCompression: false,
+  });
   expect(await client.call('DBSIZE')).toBeGreaterThan(1000);
 });
 

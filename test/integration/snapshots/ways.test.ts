@@ -66,8 +66,12 @@ async function rewriteLog(client: RawClient): Promise<void> {
   await expect.poll(() => client.call('INFO', 'persistence')).toMatch(/aof_rewrite_in_progress:0/);
 }
 
-describe.each([false, true])('appendonly %s', (appendonly) => {
-  const mode = () => ({ appendonly, dir: newDirectory() });
+describe.each([
+  { appendonly: false, debugCompressAll: false },
+  { appendonly: true, debugCompressAll: false },
+  { appendonly: true, debugCompressAll: true },
+])('appendonly $appendonly, strings compressed $debugCompressAll', ({ appendonly, debugCompressAll }) => {
+  const mode = () => ({ appendonly, debugCompressAll, dir: newDirectory() });
 
   it('a restart, also from a snapshot', async () => {
     const options = mode();
@@ -132,7 +136,7 @@ describe.each([false, true])('appendonly %s', (appendonly) => {
       to,
       KEY_KINDS.filter((kind) => !STRINGS.includes(kind) || kind.name.includes('string')),
     );
-    for (const { name } of STRINGS) {
+    for (const { name } of STRINGS.filter((kind) => !kind.name.startsWith('varied'))) {
       from.client.send(
         Buffer.concat([request('DUMP', name), request('DUMP', name.startsWith('long') ? 'long-string' : 'string')]),
       );
@@ -172,7 +176,7 @@ it('a joining node', async () => {
     dir: newDirectory(),
     clusterPort: await freePort(),
   });
-  const first = await filled({ ...(await member('a')), replicas: 2, logKeepSize: 0 });
+  const first = await filled({ ...(await member('a')), replicas: 2, logKeepSize: 0, debugCompressAll: true });
   await rewriteLog(first.client);
   const second = await start({ ...(await member('b')), join: new URL(first.url).host });
   // INFO counts the node's own keys, whereas a read could be passed on.
@@ -187,6 +191,8 @@ it('a move, PATCH through another group, and backups between one group and two',
   const node = await groups.leader(0);
   const cluster = { client: await node.open(), url: `redis://127.0.0.1:${node.ports.client}` };
   onTestFinished(() => cluster.client.close());
+  // The keys leave this group compressed, and come back from the other in plain form.
+  expect(await cluster.client.call('CONFIG', 'SET', 'debug-compress-all', 'yes')).toBe('OK');
   await fill(cluster.client);
   const bins = [...new Set(ALL.map(({ name }) => binOfKey(name)))];
   await groups.move(0, 1, bins);

@@ -20,13 +20,13 @@ it.each(['SET', 'SETNX', 'MSET', 'GETSET', 'APPEND'])(
 
 it('GETEX and touch fail like EXPIRE when there is no memory for a TTL', async () => {
   const stack = new Stack({ maxmemory: '64mb', maxmemoryPolicy: 'noeviction' });
-  // Every other item stays, so that no slab becomes free when the rest move to larger blocks.
+  // A TTL moves each item to a larger block, and together they outgrow the margin.
   const value = 'v'.repeat(8192 - 24);
   const keyOf = (i: number) => String(i).padStart(8, '0');
   let count = 0;
   while ((await stack.ask('SET', keyOf(count), value)) === '+OK\r\n') count++;
   let i = 0;
-  while (i < count && (await stack.ask('EXPIRE', keyOf(i), 100)) === ':1\r\n') i += 2;
+  while (i < count && (await stack.ask('EXPIRE', keyOf(i), 100)) === ':1\r\n') i++;
   expect(await stack.ask('EXPIRE', keyOf(i), 100)).toMatch(/^-OOM/);
   expect(await stack.ask('GETEX', keyOf(i), 'EX', 100)).toMatch(/^-OOM/);
   const memcached = stack.connect(CONN_AUTHENTICATED | CONN_MEMCACHED);

@@ -43,7 +43,7 @@ describe('noeviction', () => {
     const stack = new Stack({ maxmemory: LIMIT });
     await fill(stack, 10_000, 1000);
     expect(await stack.ask('APPEND', 'key:1', 'x'.repeat(100_000))).toBe(OOM);
-    expect(await stack.ask('APPEND', 'key:2', 'x'.repeat(10_000))).toBe(OOM);
+    expect(await stack.ask('APPEND', 'key:2', 'x'.repeat(14_000))).toBe(OOM);
     expect(await stack.ask('DEL', 'key:3', 'key:4')).toBe(':2\r\n');
     expect(await stack.ask('SET', 'key:3', 'x'.repeat(1000))).toBe('+OK\r\n');
     expect(used(stack)).toBeLessThanOrEqual(LIMIT);

@@ -42,7 +42,7 @@ import { overshootOf } from './evictor.js';
 import { gaugePayload } from './gauge.js';
 import { GroupRoom } from './group-room.js';
 
-const USAGE = commandId('memory|usage');
+const DESCRIBE = commandId('debug|object');
 /** Unmeasured writes may take the room divided by this. The nodes of a cluster divide that among them. */
 const ROOM_SHARE = { single: 2, cluster: 4 };
 /** The same for the free memory of a cluster's smallest machine. Tolerances get as much again. */
@@ -503,12 +503,12 @@ export class Admission {
   }
 
   *#estimate(describe: Describe, measures: boolean): Work<Estimate> {
-    const { config, internal, acceptor, slices } = this.#options.server;
+    const { config, internal, acceptor, slices, ports } = this.#options.server;
     const growth = new Growth({
       stringMax: config.current.protoMaxBulkLen,
       databases: config.current.databases,
       boundOf: (key) => this.#boundOf(key),
-      total: this.#used,
+      total: ports.reduce((sum, { engine }) => sum + engine.exports.savedBytes(), this.#used),
       largest: this.#largest,
       element: this.#element,
       shared: this.#shared,
@@ -530,7 +530,9 @@ export class Admission {
     const { acceptor, internal } = this.#options.server;
     // Charged writes that were too small to wait for may still add to it.
     const coming = Math.min(acceptor.engine.exports.worstGrowth(), NEGLIGIBLE, this.#boundOf(key) - SMALL_VALUE);
-    const { payload, error } = yield* settled(internal.call(internal.shardOf(key), USAGE, [key], { database }));
-    return error === undefined ? Number(parseReply(payload)) + coming : this.#largest;
+    const { payload, error } = yield* settled(internal.call(internal.shardOf(key), DESCRIBE, [key], { database }));
+    if (error !== undefined) return this.#largest;
+    // The last field is the memory in plain form, which a copy or an edit may need.
+    return ((parseReply(payload) as number[] | null)?.at(-1) ?? 0) + coming;
   }
 }

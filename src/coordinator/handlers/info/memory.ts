@@ -24,6 +24,7 @@ function fields(server: Parts, _asker?: unknown, _role?: unknown, database?: num
   const memory = memoryStats(server);
   const { used, peak, resident, clients } = memory;
   const sources = scripts.cache.bytes + libraries.bytes;
+  const saved = sumOfShards(server, (exports) => exports.savedBytes());
   const system = totalmem();
   const { maxmemory, maxmemoryPolicy } = config.current;
   return {
@@ -68,6 +69,10 @@ function fields(server: Parts, _asker?: unknown, _role?: unknown, database?: num
     mem_aof_buffer: 0,
     mem_tags: sumOfShards(server, (exports) => exports.tagBytes()),
     mem_search_indexes: sumOfShards(server, (exports) => exports.indexBytes()),
+    mem_plain_copies: sumOfShards(server, (exports) => exports.plainCopyBytes()),
+    compressed_values: sumOfShards(server, (exports) => exports.compressedValues()),
+    compression_saved_bytes: saved,
+    compression_saved_human: humanBytes(saved),
     mem_allocator: 'ringshard',
     active_defrag_running: 0,
     lazyfree_pending_objects: sumOfShards(server, (exports) => exports.garbageKeys()),

@@ -34,6 +34,8 @@ function fields({ access, counters, sampler, stats, pubsub, tracking, scripts }:
     expired_stale_perc: '0.00',
     expired_time_cap_reached_count: 0,
     evicted_keys: totals.evicted,
+    total_compressions: totals.compressions,
+    total_expansions: totals.expansions,
     evicted_clients: 0,
     evicted_scripts: scripts.cache.evictions,
     total_eviction_exceeded_time: 0,

@@ -6,13 +6,16 @@
  */
 import { moveBytes } from "../../base/bytes";
 import { spanData, spanLength } from "../../base/span";
+import { expand } from "../../compression/value";
 import { TYPE_SET, TYPE_STRING, TYPE_ZSET } from "../../keyspace/item";
 import { CODEC_OUTPUT } from "../../layout/codec";
-import { RDB_OUTPUT } from "../../layout/memory";
-import { RDB_AUX, RDB_EXPIRETIME_MS, RDB_RESIZEDB, RDB_SELECTDB, RDB_STRING } from "../../layout/rdb";
+import { COMPRESSED_BYTES, COMPRESSED_HEADER, COMPRESSED_LENGTH } from "../../layout/compression";
+import { EXPANDED, PAGE, RDB_OUTPUT } from "../../layout/memory";
+import { RDB_AUX, RDB_EXPIRETIME_MS, RDB_RESIZEDB, RDB_SELECTDB, RDB_STRING, RDB_STRING_HEAD } from "../../layout/rdb";
 import {
-  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENSION, SNAPSHOT_KEY_BYTES,
-  SNAPSHOT_NODES, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_PAYLOAD, SNAPSHOT_SIZE, SNAPSHOT_VALUE_BYTES,
+  SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_COMPRESSED, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENSION,
+  SNAPSHOT_KEY_BYTES, SNAPSHOT_NODES, SNAPSHOT_NOT_FIRST, SNAPSHOT_NOT_LAST, SNAPSHOT_PAYLOAD, SNAPSHOT_SIZE,
+  SNAPSHOT_VALUE_BYTES,
 } from "../../layout/snapshot";
 import { readPayloadType } from "../../serial/payload";
 import { shiftLease } from "../../tags/encoded";
@@ -30,7 +33,7 @@ import {
 import { codec, SIZES } from "./state";
 import { versionOfRdbType } from "./types";
 import { beginWriter, writeSome, writeValueHead } from "./value-writer";
-import { writeInt64, writeLength, writeString } from "./write";
+import { writeInt64, writeLength, writeLzf, writeString } from "./write";
 
 /** Sets a database's key counts for RESIZEDB, which lets readers presize their tables. */
 export function setDatabaseSize(database: u32, keys: u32, volatile: u32): void {
@@ -128,6 +131,8 @@ function convertRecords(record: usize, end: usize, to: usize, writes: bool): usi
       if (!fragment.isLast) continue;
     } else if (recordType(record) != TYPE_STRING) {
       to = writePacked(to, record, writes);
+    } else if (hasFlag(record, SNAPSHOT_COMPRESSED)) {
+      to = convertCompressed(record, recordValue(record), to, writes);
     } else {
       const value = recordValue(record);
       const valueBytes = load<u32>(record, SNAPSHOT_VALUE_BYTES);
@@ -139,6 +144,28 @@ function convertRecords(record: usize, end: usize, to: usize, writes: bool): usi
   }
   c.consumed = <u32>record;
   return to;
+}
+
+/** The file gets the string's LZF as it is. Only the digest needs the plain bytes. */
+function convertCompressed(record: usize, value: usize, to: usize, writes: bool): usize {
+  const length = load<u32>(value, COMPRESSED_LENGTH);
+  const bytes = load<u32>(value, COMPRESSED_BYTES);
+  const plain = EXPANDED + PAGE;
+  expand(value, plain);
+  if (writes) {
+    to = writeHead(to, record);
+    if (bytes + RDB_STRING_HEAD < length) to = writeLzf(to, value + COMPRESSED_HEADER, bytes, length);
+    else to = writeString(to, plain, length);
+  }
+  countRecord(mixBytes(hashHead(record), plain, length));
+  return to;
+}
+
+/** Encodes one record whose compressed string the host has copied to `value`. Without `writes`, only for the digest. */
+export function encodeCompressed(record: usize, value: usize, to: usize, writes: bool): usize {
+  const end = convertCompressed(record, value, to, writes);
+  addToCrc(to, <u32>(end - to));
+  return end;
 }
 
 function copyFragment(to: usize, record: usize, fragment: Fragment): usize {

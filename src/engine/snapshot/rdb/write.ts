@@ -68,10 +68,14 @@ function writeCompressed(to: usize, data: usize, length: u32): usize {
   const sizes = lengthSize(length);
   const head = 1 + lengthSize(most) + sizes;
   const bytes = compress(data, length, to + head, most);
-  if (bytes == 0) return 0;
+  return bytes == 0 ? 0 : writeLzf(to, to + head, bytes, length);
+}
+
+/** Writes a string of `length` bytes that is compressed already. */
+export function writeLzf(to: usize, data: usize, bytes: u32, length: u32): usize {
   store<u8>(to, RDB_LZF);
   const body = writeLength(writeLength(to + 1, bytes), length);
-  if (body != to + head) memory.copy(body, to + head, bytes);
+  if (body != data) memory.copy(body, data, bytes);
   return body + bytes;
 }
 

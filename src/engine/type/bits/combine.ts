@@ -15,7 +15,7 @@ import { copyFrom, thisShard } from "../../cross-shard/remote";
 import { hasLevel } from "../../level";
 import { allocateRun, allocateWork, free } from "../../memory/heap";
 import { noteOverwrite, replacedType } from "../../notify";
-import { isOtherType, locate, Located } from "../../value/located";
+import { isOtherType, locate, Located, locatedString } from "../../value/located";
 import { skipArguments } from "../../wire/key-run";
 import { integer } from "../../wire/resp";
 import { makeSpaceForString, makeSpaceWithBlob } from "../string/space";
@@ -221,7 +221,7 @@ function mergeSome(job: BitopJob, source: Located): u32 {
   const bytes = min(end - offset, WINDOW);
   const have = source.length > offset ? min(source.length - offset, bytes) : 0;
   const to = blobData(job.result) + offset;
-  const from = have == 0 ? 0 : source.data + offset;
+  const from = have == 0 ? 0 : locatedString(source) + offset;
   if (job.source == 0) {
     copyFrom(to, source.shard, from, have);
     if (operation == NOT) invertBytes(to, have);

@@ -7,7 +7,6 @@ import { readKey } from "../../command/key";
 import { BlobJob, startBlobJob } from "../../job/blob-job";
 import { SLICE } from "../../job/job";
 import { blobData } from "../../keyspace/blob";
-import { blobOfItem } from "../../keyspace/item";
 import { outStructure } from "../../state";
 import { integer } from "../../wire/resp";
 import { isString, stringData, stringLength } from "../string/value";
@@ -46,7 +45,7 @@ export function bitcount(): void {
     integer(countBits(stringData(item), range.first, range.last));
     return;
   }
-  const job = startBlobJob<BitcountJob>(blobOfItem(item), stepBitcount);
+  const job = startBlobJob<BitcountJob>(item, stepBitcount);
   if (job == null) {
     outOfMemory();
     return;

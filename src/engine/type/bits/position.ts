@@ -9,7 +9,6 @@ import { BITPOS_BIT } from "../../generated/texts";
 import { BlobJob, startBlobJob } from "../../job/blob-job";
 import { SLICE } from "../../job/job";
 import { blobData } from "../../keyspace/blob";
-import { blobOfItem } from "../../keyspace/item";
 import { outStructure } from "../../state";
 import { integer } from "../../wire/resp";
 import { isString, stringData, stringLength } from "../string/value";
@@ -51,7 +50,7 @@ export function bitpos(): void {
     integer(result(findBit(stringData(item), range.first, range.last, bit), bit, open, range.first, range.last));
     return;
   }
-  const job = startBlobJob<BitposJob>(blobOfItem(item), stepBitpos);
+  const job = startBlobJob<BitposJob>(item, stepBitpos);
   if (job == null) {
     outOfMemory();
     return;

@@ -4,6 +4,7 @@
  *   "HYLL" | u8 encoding | 3 unused | i64 cached count, negative if it is stale
  */
 import { error, wrongType } from "../../command/errors";
+import { isCompressed } from "../../compression/value";
 import { HLL_CORRUPT, HLL_INVALID } from "../../generated/texts";
 import { isShared } from "../../keyspace/blob";
 import { renewCas } from "../../keyspace/extension";
@@ -59,10 +60,12 @@ export function hllOf(item: usize): Hll | null {
   return null;
 }
 
-/** Prepares a string for a change in place. Returns false if its bytes are shared, and so must not change. */
+/**
+ * Prepares a string for a change in place. Returns false if its bytes are shared or compressed, and so must not change.
+ */
 export function beginInPlace(item: usize): bool {
   preserve(item);
-  if ((flagsOf(item) & SEPARATE) != 0 && isShared(blobOfItem(item))) return false;
+  if (isCompressed(item) || ((flagsOf(item) & SEPARATE) != 0 && isShared(blobOfItem(item)))) return false;
   renewCas(item);
   return true;
 }

@@ -2,18 +2,20 @@
 import { argc, argLength, firstArg, isFrozen } from "../../command/context";
 import { error, wrongType } from "../../command/errors";
 import { findKey, readKey } from "../../command/key";
+import { storeExpanded } from "../../compression/form";
+import { isCompressed } from "../../compression/value";
 import { HLL_CORRUPT } from "../../generated/texts";
 import { tryAtOnce } from "../../job/at-once";
-import { TYPE_STRING } from "../../keyspace/item";
+import { storedData, TYPE_STRING } from "../../keyspace/item";
 import { noteChange } from "../../keyspace/keys";
 import { SCRATCH_LIST } from "../../layout/memory";
 import { NOTE_RECODED } from "../../layout/note";
 import { copyFrom, thisShard } from "../../cross-shard/remote";
-import { isOtherType, locate, Located } from "../../value/located";
+import { isOtherType, locate, Located, locatedString } from "../../value/located";
 import { integer, ok } from "../../wire/resp";
 import { stringLength } from "../string/value";
 import { estimateCount, uniteRegisters, unpackRegisters } from "./estimate";
-import { beginInPlace, checkHll, HLL_SPARSE, hllOf, REGISTERS, SPARSE_SIZE_MAX } from "./format";
+import { beginInPlace, checkHll, Hll, HLL_SPARSE, hllOf, REGISTERS, SPARSE_SIZE_MAX } from "./format";
 import { beginWithSketch, commitSketch, HLL_STEP, HllJob, mustStartAgain, passArgument, startHllJob } from "./job";
 import { assignDense, raiseRegister, Sketch, sketchHll, skipRunsBelow } from "./sketch";
 
@@ -55,8 +57,9 @@ function countKey(item: usize): void {
   }
   const estimate = estimateCount(unpacked);
   // With a log, a read runs on one replica only, so it must leave the bytes alone.
-  if (!isFrozen && beginInPlace(item)) {
-    hll.cachedCount = estimate;
+  if (!isFrozen && isCompressed(item)) item = storeExpanded(item);
+  if (!isFrozen && item != 0 && beginInPlace(item)) {
+    changetype<Hll>(storedData(item)).cachedCount = estimate;
     noteChange(NOTE_RECODED);
   }
   integer(estimate);
@@ -98,9 +101,10 @@ function uniteSource(job: UnionJob, source: Located): i32 {
     return -1;
   }
   const isLocal = source.shard == thisShard();
+  const from = locatedString(source);
   // Copies between shared memories are fast only if both addresses are aligned alike.
-  const data = isLocal ? source.data : SCRATCH_LIST + (source.data & 7);
-  if (!isLocal) copyFrom(data, source.shard, source.data, min(source.length, SPARSE_SIZE_MAX));
+  const data = isLocal ? from : SCRATCH_LIST + (from & 7);
+  if (!isLocal) copyFrom(data, source.shard, from, min(source.length, SPARSE_SIZE_MAX));
   const hll = checkHll(data, source.length);
   if (hll == null) return -1;
   if (!uniteRegisters(job.unpacked, hll, source.length)) {

@@ -17,8 +17,8 @@ import {
 } from "../../layout/stats";
 import { outStructure } from "../../state";
 import { count } from "../../stats";
-import { referValue } from "../../wire/memcached/reply";
 import { COPY_MAX, ensureSpace, moveOut, out } from "../../wire/reply";
+import { referToRange } from "../string/get";
 import { isString, NO_EXPIRY, stringData, stringLength } from "../string/value";
 import { extended, isPast, makeSpaceForExpiry, markFetched, NO_SPACE, readItem, setTime } from "./access";
 import { changeNumber, Counter, makeNumber } from "./delta";
@@ -143,7 +143,7 @@ function found(item: usize): void {
     copyBytes(out, stringData(item), length);
     moveOut(out + length);
   } else {
-    referValue(item, length);
+    referToRange(item, 0, length);
   }
 }
 

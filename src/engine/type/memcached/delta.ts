@@ -2,9 +2,11 @@
 import { parsedUnsigned, readCUnsigned } from "../../base/c-number";
 import { writeUnsigned } from "../../base/decimal";
 import { endLease, findKey } from "../../command/key";
+import { storeExpanded } from "../../compression/form";
+import { isCompressed } from "../../compression/value";
 import { casOf } from "../../keyspace/cas";
 import { clientFlagsOf, hasExtension, marksOf, setCas } from "../../keyspace/extension";
-import { flagsOf, RAW, SEPARATE, setFlags } from "../../keyspace/item";
+import { flagsOf, RAW, setFlags, storedData } from "../../keyspace/item";
 import { noteChange, touch } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
 import { MC_DOWN } from "../../layout/memcached";
@@ -13,7 +15,7 @@ import { NOTE_INCRBY, NOTE_SET } from "../../layout/note";
 import { STAT_MC_DECR_HITS, STAT_MC_DECR_MISSES, STAT_MC_INCR_HITS, STAT_MC_INCR_MISSES } from "../../layout/stats";
 import { preserve } from "../../snapshot/copy-on-write";
 import { count } from "../../stats";
-import { isString, NO_EXPIRY, stringData, stringLength } from "../string/value";
+import { isBlobString, isString, NO_EXPIRY, stringData, stringLength } from "../string/value";
 import { casToAssign, delta, expectedCas, has } from "./options";
 import { EXISTS, NO_MEMORY, NOT_FOUND, NOT_NUMERIC, STORED, WRONG_TYPE } from "./outcome";
 import { makeSpaceForValue, putJoined } from "./value";
@@ -38,7 +40,7 @@ export function changeNumber(counter: Counter): u32 {
   }
   if (!isString(item)) return WRONG_TYPE;
   const oldBytes = stringLength(item);
-  if (oldBytes == 0 || (flagsOf(item) & SEPARATE) != 0) return NOT_NUMERIC;
+  if (oldBytes == 0 || isBlobString(item)) return NOT_NUMERIC;
   const expected = expectedCas();
   if (expected != 0 && expected != casOf(item)) return EXISTS;
   if (!readCUnsigned(stringData(item), oldBytes)) return NOT_NUMERIC;
@@ -47,9 +49,11 @@ export function changeNumber(counter: Counter): u32 {
   counter.value = !down ? parsedUnsigned() + by : by > parsedUnsigned() ? 0 : parsedUnsigned() - by;
   const bytes = <u32>(writeUnsigned(SCRATCH_TEXT, counter.value) - SCRATCH_TEXT);
   if (bytes <= oldBytes) {
+    if (isCompressed(item)) item = storeExpanded(item);
+    if (item == 0) return NO_MEMORY;
     // The value never shrinks: a shorter number is padded with spaces.
     preserve(item);
-    const at = stringData(item);
+    const at = storedData(item);
     memory.copy(at, SCRATCH_TEXT, bytes);
     memory.fill(at + bytes, 0x20, oldBytes - bytes);
     if (hasExtension(item)) setCas(item, casToAssign());

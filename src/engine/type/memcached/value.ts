@@ -2,12 +2,13 @@
 import { copyLong } from "../../base/bytes";
 import { adoptBlob, argData, argLength, clock, database, hash, isExternal, root } from "../../command/context";
 import { keyBytes, keyData } from "../../command/key";
+import { noteWritten } from "../../compression/candidates";
 import { makeSpace } from "../../eviction/reclaim";
 import { BLOB_HEADER, dropBlob, formatBlob } from "../../keyspace/blob";
 import { hasTagSet, setExtension } from "../../keyspace/extension";
 import {
-  EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX, inlineLength, overhead,
-  SEPARATE, setInlineLength, TYPE_MASK, TYPE_STRING, valueField,
+  COMPRESSED, EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX, inlineLength,
+  overhead, SEPARATE, setInlineLength, storedData, TYPE_MASK, TYPE_STRING, valueField,
 } from "../../keyspace/item";
 import { clearExpiry, setExpiry, touch } from "../../keyspace/keys";
 import { expiryOrNone, linkItem } from "../../keyspace/link";
@@ -15,7 +16,7 @@ import { allocateItem, allocateRun } from "../../memory/heap";
 import { classOf } from "../../memory/slab";
 import { preserve } from "../../snapshot/copy-on-write";
 import { inheritTags } from "../../tags/tag-set";
-import { KEEP_EXPIRY, NO_EXPIRY, stringData } from "../string/value";
+import { KEEP_EXPIRY, NO_EXPIRY } from "../string/value";
 import { makeSpaceWithBlob } from "../string/space";
 
 @inline
@@ -42,13 +43,14 @@ export function putValue(item: usize, value: usize, expiry: i64, flags: u32, mar
     }
     setExtension(item, cas, flags, marks);
     touch(item);
+    noteWritten(item);
     return item;
   }
   if (expiry == KEEP_EXPIRY) expiry = item == 0 ? NO_EXPIRY : expiryOrNone(item);
   const blob = isExternal(value) ? adoptBlob(value) : 0;
   const fresh = newItem(length, blob, expiry != NO_EXPIRY);
   if (fresh == 0) return 0;
-  if (blob == 0) copyLong(stringData(fresh), argData(value), length);
+  if (blob == 0) copyLong(storedData(fresh), argData(value), length);
   setExtension(fresh, cas, flags, marks);
   return install(item, fresh, expiry);
 }
@@ -60,8 +62,8 @@ export function putJoined(
 ): usize {
   const fresh = newItem(firstBytes + secondBytes, 0, expiry != NO_EXPIRY);
   if (fresh == 0) return 0;
-  memory.copy(stringData(fresh), first, firstBytes);
-  memory.copy(stringData(fresh) + firstBytes, second, secondBytes);
+  memory.copy(storedData(fresh), first, firstBytes);
+  memory.copy(storedData(fresh) + firstBytes, second, secondBytes);
   setExtension(fresh, cas, flags, marks);
   if (keepsTags && item != 0 && hasTagSet(item)) inheritTags(fresh, item);
   return install(item, fresh, expiry);
@@ -103,7 +105,7 @@ function install(item: usize, fresh: usize, expiry: i64): usize {
 @inline
 function fitsInPlace(item: usize, length: u32, expiry: i64): bool {
   const flags = flagsOf(item);
-  if ((flags & (TYPE_MASK | SEPARATE | HAS_EXTENSION)) != (TYPE_STRING | HAS_EXTENSION)) return false;
+  if ((flags & (TYPE_MASK | SEPARATE | HAS_EXTENSION | COMPRESSED)) != (TYPE_STRING | HAS_EXTENSION)) return false;
   if (hasTagSet(item)) return false;
   const fields = (flags & HAS_EXPIRY_FIELDS) != 0;
   if (expiry > NO_EXPIRY && !fields) return false;

@@ -12,9 +12,9 @@ import { findLiveEntry } from "../../dict/expiry";
 import { hashOf } from "../../index/hash";
 import { shardAmong } from "../../index/placement";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, shareBlob } from "../../keyspace/blob";
-import { flagsOf, SEPARATE, TYPE_HASH, TYPE_STRING, typeOf } from "../../keyspace/item";
+import { COMPRESSED, flagsOf, SEPARATE, TYPE_HASH, TYPE_STRING, typeOf } from "../../keyspace/item";
 import { findToRead } from "../../keyspace/keys";
-import { SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../../layout/memory";
+import { HEAP, SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../../layout/memory";
 import { keepUntilEnd } from "../../cross-shard/part";
 import { copyFrom, currentPart, onShard, thisShard } from "../../cross-shard/remote";
 import { allocateWork, free } from "../../memory/heap";
@@ -120,7 +120,9 @@ function answer(query: usize, size: u32): Span {
     return entry == 0 ? 0 : entryValue(entry);
   }
   const data = stringData(item);
-  return (flagsOf(item) & SEPARATE) != 0 ? blobSpan(data, stringLength(item)) : span(data, stringLength(item));
+  // A plain copy does not count as used memory, so SORT must not store it.
+  const isShareable = (flagsOf(item) & (SEPARATE | COMPRESSED)) == SEPARATE;
+  return isShareable ? blobSpan(data, stringLength(item)) : span(data, stringLength(item));
 }
 
 /** Returns a Span whose length stops at LONG_VALUE, or NO_MEMORY. */
@@ -131,6 +133,8 @@ function answerRemotely(home: usize, from: usize, size: usize): i64 {
   const value = answer(query, <u32>size);
   freeQuery(query);
   if (spanLength(value) >= LONG_VALUE) {
+    // There was no memory for a plain copy.
+    if (spanData(value) < HEAP) return NO_MEMORY;
     shareBlob(spanData(value) - BLOB_HEADER);
     if (!keepUntilEnd(spanData(value) - BLOB_HEADER, dropBlob)) return NO_MEMORY;
   }

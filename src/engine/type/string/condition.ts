@@ -7,6 +7,7 @@ import { wordOf } from "../../base/words";
 import { argc, argData, argLength, command, firstArg, frame, hash, nextArg, root } from "../../command/context";
 import { error, outOfMemory } from "../../command/errors";
 import { endLease, findKey } from "../../command/key";
+import { isCompressed } from "../../compression/value";
 import { DELEX, DELIFEQ } from "../../generated/commands";
 import { DELEX_CONDITION, DELEX_NOT_STRING, DIGEST_LENGTH, WRONG_ARITY_DELEX, WRONG_TYPE } from "../../generated/texts";
 import { startBlobJob } from "../../job/blob-job";
@@ -67,7 +68,7 @@ export function testCondition(item: usize, condition: usize, rerun: Rerun): u32 
     error(DIGEST_LENGTH);
   } else if (!isByDigest(word) && argLength(operand) != stringLength(item)) {
     return verdictOf(word, false);
-  } else if (stringLength(item) > SLICE) {
+  } else if (stringLength(item) > SLICE && !isCompressed(item)) {
     startComparing(item, condition, rerun);
   } else if (isByDigest(word)) {
     return verdictOf(word, isSameDigest(digestAtOnce(item), operand));
@@ -96,7 +97,7 @@ function isSameDigest(digits: usize, operand: usize): bool {
 }
 
 function startComparing(item: usize, condition: usize, rerun: Rerun): void {
-  const job = startBlobJob<ConditionJob>(blobOfItem(item), stepCondition);
+  const job = startBlobJob<ConditionJob>(item, stepCondition);
   if (job == null) {
     outOfMemory();
     return;

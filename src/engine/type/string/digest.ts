@@ -5,7 +5,6 @@ import { readKey } from "../../command/key";
 import { BlobJob, startBlobJob } from "../../job/blob-job";
 import { JOB_SIZE, SLICE } from "../../job/job";
 import { blobData, blobLength } from "../../keyspace/blob";
-import { blobOfItem } from "../../keyspace/item";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { bulk, nil } from "../../wire/resp";
 import { isString, stringData, stringLength } from "./value";
@@ -23,7 +22,7 @@ export function digestString(): void {
   if (item == 0) nil();
   else if (!isString(item)) wrongType();
   else if (stringLength(item) <= SLICE) bulk(digestAtOnce(item), DIGEST_DIGITS);
-  else if (startBlobJob<HashingJob>(blobOfItem(item), stepDigest) == null) outOfMemory();
+  else if (startBlobJob<HashingJob>(item, stepDigest) == null) outOfMemory();
 }
 
 function stepDigest(job: HashingJob): bool {

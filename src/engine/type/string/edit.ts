@@ -2,6 +2,10 @@
  * Edits part of a string. The value grows in place if possible, or else moves to a block with spare capacity. Copying
  * or zeroing more than a slice runs as a job.
  */
+import { noteWritten } from "../../compression/candidates";
+import { storeExpanded } from "../../compression/form";
+import { isCompressed } from "../../compression/value";
+import { COMPRESS_MIN } from "../../layout/compression";
 import { journalEdit, mayEditBlob } from "../../unit/journal";
 import { argData, argLength, command, frame, hash } from "../../command/context";
 import { outOfMemory } from "../../command/errors";
@@ -58,6 +62,10 @@ function slack(length: u32): u32 {
  * had no side effects yet.
  */
 export function lengthen(item: usize, length: u32): usize {
+  if (item != 0 && isCompressed(item)) {
+    item = expandForEdit(item);
+    if (item == 0) return 0;
+  }
   const old: u32 = item == 0 ? 0 : stringLength(item);
   if (length <= old) length = old;
   if (item != 0) {
@@ -83,6 +91,16 @@ export function lengthen(item: usize, length: u32): usize {
   return grown(item, old, length);
 }
 
+/** Returns the item in plain form, or 0 if the command became a job or ran out of memory. */
+function expandForEdit(item: usize): usize {
+  const hasSpace = makeSpaceForString(keyBytes(), stringLength(item), true);
+  item = findKey();
+  if (item == 0) return rerunAfterEviction();
+  item = hasSpace ? storeExpanded(item) : 0;
+  if (item == 0) outOfMemory();
+  return item;
+}
+
 /** Whether the copying or zeroing needs a job. */
 function takesLong(item: usize, old: u32, length: u32): bool {
   return length > SLICE && !(item != 0 && canGrowInPlace(item, length) && length - old <= SLICE);
@@ -104,6 +122,7 @@ function canGrowInPlace(item: usize, length: u32): bool {
 function grown(item: usize, old: u32, length: u32): usize {
   if (length > old) memory.fill(stringData(item) + old, 0, length - old);
   setStringLength(item, length);
+  if (old < COMPRESS_MIN && length >= COMPRESS_MIN) noteWritten(item);
   setFlags(item, flagsOf(item) | RAW);
   return item;
 }
@@ -135,9 +154,11 @@ function toNewBlob(item: usize, old: u32, length: u32, more: u32): usize {
 function install(item: usize, blob: usize): usize {
   if (item != 0 && (flagsOf(item) & SEPARATE) != 0) {
     preserve(item);
-    reweigh(item, blobCapacity(blobOfItem(item)), blobCapacity(blob));
+    const before = blobCapacity(blobOfItem(item));
     dropBlob(blobOfItem(item));
     store<u32>(valueField(item), <u32>blob);
+    reweigh(item, before, blobCapacity(blob));
+    noteWritten(item);
   } else {
     item = putBlob(item, keyData(), keyBytes(), hash, blob, KEEP_EXPIRY);
     if (item == 0) {
@@ -152,6 +173,10 @@ function install(item: usize, blob: usize): usize {
 
 /** Writes an argument into the string at `offset`, lengthening it if need be, and replies with its length. */
 export function writeAt(item: usize, offset: u32, arg: usize): void {
+  if (item != 0 && isCompressed(item)) {
+    item = expandForEdit(item);
+    if (item == 0) return;
+  }
   const bytes = argLength(arg);
   const old: u32 = item == 0 ? 0 : stringLength(item);
   // Preserve first: if the snapshot shares the blob, it cannot grow in place.

@@ -4,23 +4,48 @@ import { argc, argData, argLength, firstArg, hash, nextArg, root } from "../../c
 import { syntaxError, wrongType } from "../../command/errors";
 import { expiryUnit, INVALID_TIME, readExpiry } from "../../command/expiry-option";
 import { endLease, findKey, readKey } from "../../command/key";
+import { isCompressed } from "../../compression/value";
 import { makeSpace } from "../../eviction/reclaim";
 import { INVALID_EXPIRE_GETEX } from "../../generated/texts";
+import { blobData } from "../../keyspace/blob";
 import { expire, EXPIRED_NOW, NO_MEMORY } from "../../keyspace/expire";
 import { hasTagSet } from "../../keyspace/extension";
-import { failReply } from "../../wire/reply";
-import { blobOfItem, EXPIRY_FIELDS, flagsOf, itemBytes, SEPARATE } from "../../keyspace/item";
+import { REFERENCE_COPY } from "../../layout/reply";
+import { COPY_MAX, ensureSpace, failReply, moveOut, out, refer } from "../../wire/reply";
+import { COMPRESSED, EXPIRY_FIELDS, flagsOf, inlineLength, itemBytes, SEPARATE, valueField } from "../../keyspace/item";
 import { clearExpiry, findToRead, lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { isValueless } from "../../keyspace/valueless";
 import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../../layout/note";
-import { bulk, bulkOfBlob, integer, nil } from "../../wire/resp";
-import { isString, NO_EXPIRY, stringData, stringLength } from "./value";
+import { bulk, bulkHeader, integer, nil } from "../../wire/resp";
+import { isString, NO_EXPIRY, stringBlob, stringData, stringLength } from "./value";
+
+const CRLF: u16 = 0x0a0d;
 
 /** Replies with the value of a string item, or with nil for a leased key, which is found below level 9. */
 export function replyString(item: usize): void {
-  if ((flagsOf(item) & SEPARATE) != 0) bulkOfBlob(blobOfItem(item), 0, stringLength(item));
+  if ((flagsOf(item) & (SEPARATE | COMPRESSED)) != 0) replyRange(item, 0, stringLength(item));
   else if (hasTagSet(item) && isValueless(item)) nil();
-  else bulk(stringData(item), stringLength(item));
+  else bulk(valueField(item), inlineLength(item));
+}
+
+/** Replies with bytes of a string in any form. */
+export function replyRange(item: usize, offset: u32, length: u32): void {
+  if (length <= COPY_MAX) {
+    bulk(stringData(item) + offset, length);
+    return;
+  }
+  bulkHeader(length);
+  referToRange(item, offset, length);
+  if (!ensureSpace(2)) return;
+  store<u16>(out, CRLF);
+  moveOut(out + 2);
+}
+
+/** Adds over COPY_MAX bytes of a string to the reply, without copying them. */
+export function referToRange(item: usize, offset: u32, length: u32): void {
+  const blob = stringBlob(item);
+  if (blob == 0) failReply();
+  else refer(blobData(blob) + offset, length, blob, isCompressed(item) ? REFERENCE_COPY : 0);
 }
 
 /** Replies with an item's value, or nil if `item` is 0. Returns false after a WRONGTYPE reply. */

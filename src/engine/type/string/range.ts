@@ -5,13 +5,13 @@ import { error, outOfMemory, wrongType } from "../../command/errors";
 import { findKey, keyBytes, readKey } from "../../command/key";
 import { stringLimit } from "../../command/logged";
 import { OFFSET_OUT_OF_RANGE, STRING_TOO_LONG } from "../../generated/texts";
-import { blobOfItem, flagsOf, SEPARATE } from "../../keyspace/item";
 import { noteChange } from "../../keyspace/keys";
 import { NOTE_APPEND } from "../../layout/note";
-import { bulk, bulkOfBlob, integer } from "../../wire/resp";
+import { bulk, integer } from "../../wire/resp";
 import { writeAt } from "./edit";
+import { replyRange } from "./get";
 import { putArgument } from "./put";
-import { isString, NO_EXPIRY, stringData, stringLength } from "./value";
+import { isString, NO_EXPIRY, stringLength } from "./value";
 import { makeSpaceForArgument } from "./space";
 
 export function getrange(): void {
@@ -38,9 +38,7 @@ export function getrange(): void {
     bulk(0, 0);
     return;
   }
-  const bytes = <u32>(end - start + 1);
-  if ((flagsOf(item) & SEPARATE) != 0) bulkOfBlob(blobOfItem(item), <u32>start, bytes);
-  else bulk(stringData(item) + <u32>start, bytes);
+  replyRange(item, <u32>start, <u32>(end - start + 1));
 }
 
 /** Whether a string may be that long; replies with an error when not. */

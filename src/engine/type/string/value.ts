@@ -4,11 +4,15 @@
  */
 import { copyLong } from "../../base/bytes";
 import { clock, database, root } from "../../command/context";
-import { BLOB_HEADER, blobData, blobLength, formatBlob } from "../../keyspace/blob";
+import { noteWritten } from "../../compression/candidates";
+import { plainCopy, plainData } from "../../compression/copies";
+import { expandedLength, isCompressed } from "../../compression/value";
+import { BLOB_HEADER, blobData, formatBlob } from "../../keyspace/blob";
 import { hasTagSet, newCas, setExtension } from "../../keyspace/extension";
 import {
-  blobOfItem, expiryOf, EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX,
-  inlineLength, overhead, RAW, SEPARATE, setFlags, setInlineLength, TYPE_MASK, TYPE_STRING, valueField, VOLATILE,
+  blobOfItem, COMPRESSED, expiryOf, EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION,
+  INLINE_ITEM_MAX, inlineLength, overhead, RAW, SEPARATE, setFlags, setInlineLength, storedData, storedLength,
+  TYPE_MASK, TYPE_STRING, valueField, VOLATILE,
 } from "../../keyspace/item";
 import { clearExpiry, setExpiry, touch } from "../../keyspace/keys";
 import { linkItem } from "../../keyspace/link";
@@ -28,12 +32,30 @@ export function isString(item: usize): bool {
 
 @inline
 export function stringLength(item: usize): u32 {
-  return (flagsOf(item) & SEPARATE) != 0 ? blobLength(blobOfItem(item)) : inlineLength(item);
+  return isCompressed(item) ? expandedLength(item) : storedLength(item);
 }
 
+/**
+ * If the string is compressed, these are the bytes of a copy: they must not be changed, and are valid only until those
+ * of another string are asked for.
+ */
 @inline
 export function stringData(item: usize): usize {
-  return (flagsOf(item) & SEPARATE) != 0 ? blobData(blobOfItem(item)) : valueField(item);
+  return isCompressed(item) ? plainData(item) : storedData(item);
+}
+
+/** Whether the string in plain form is a blob. */
+export function isBlobString(item: usize): bool {
+  if (!isCompressed(item)) return (flagsOf(item) & SEPARATE) != 0;
+  return <u32>(valueField(item) - item) + expandedLength(item) > INLINE_ITEM_MAX;
+}
+
+/**
+ * The blob with the bytes of such a string, or of a compressed one. It is valid like `stringData`; 0 if out of memory.
+ */
+export function stringBlob(item: usize): usize {
+  assert((flagsOf(item) & (SEPARATE | COMPRESSED)) != 0);
+  return isCompressed(item) ? plainCopy(item) : blobOfItem(item);
 }
 
 /**
@@ -53,6 +75,7 @@ export function putString(
       else clearExpiry(root, item);
     }
     touch(item);
+    noteWritten(item);
     return item;
   }
   const time = expiry == KEEP_EXPIRY ? expiryOrNone(item) : expiry;
@@ -117,7 +140,7 @@ function expiryOrNone(item: usize): i64 {
 function fitsInPlace(item: usize, keyBytes: u32, length: u32, expiry: i64): bool {
   const flags = flagsOf(item);
   // A RESP write drops memcached's extension, so such an item cannot be reused.
-  if ((flags & (TYPE_MASK | SEPARATE | HAS_EXTENSION)) != TYPE_STRING) return false;
+  if ((flags & (TYPE_MASK | SEPARATE | HAS_EXTENSION | COMPRESSED)) != TYPE_STRING) return false;
   const fields = (flags & HAS_EXPIRY_FIELDS) != 0;
   if (expiry > NO_EXPIRY && !fields) return false;
   const base = overhead(keyBytes, fields);

@@ -1,10 +1,11 @@
 /** Replies of memcached's text protocol. */
 import { copyBytes } from "../../base/bytes";
 import { writeUnsigned } from "../../base/decimal";
-import { blobOfItem, flagsOf, keyLength, keyOf, SEPARATE } from "../../keyspace/item";
+import { keyLength, keyOf } from "../../keyspace/item";
 import { TEXTS } from "../../layout/memory";
+import { referToRange } from "../../type/string/get";
 import { stringData, stringLength } from "../../type/string/value";
-import { COPY_MAX, ensureSpace, moveOut, out, refer } from "../reply";
+import { COPY_MAX, ensureSpace, moveOut, out } from "../reply";
 
 const CRLF: u16 = 0x0a0d;
 /** Maximum length of the first line, excluding the key. */
@@ -61,15 +62,9 @@ export function writeData(item: usize, length: u32): void {
     copyBytes(out, stringData(item), length);
     moveOut(out + length);
   } else {
-    referValue(item, length);
+    referToRange(item, 0, length);
     if (!ensureSpace(2)) return;
   }
   store<u16>(out, CRLF);
   moveOut(out + 2);
-}
-
-/** Adds a long value by reference. */
-export function referValue(item: usize, length: u32): void {
-  assert((flagsOf(item) & SEPARATE) != 0);
-  refer(stringData(item), length, blobOfItem(item));
 }

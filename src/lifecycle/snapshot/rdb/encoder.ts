@@ -14,6 +14,7 @@ import {
   RDB_VERSION_WRITTEN,
 } from '../../../engine/layout/rdb.js';
 import {
+  SNAPSHOT_COMPRESSED,
   SNAPSHOT_FLAGS,
   SNAPSHOT_KEY_BYTES,
   SNAPSHOT_NODES,
@@ -179,7 +180,11 @@ export class Encoder {
     const keyEnd = (exports.recordKey(record) >>> 0) + (unsigned[(record + SNAPSHOT_KEY_BYTES) >> 2] as number);
     const value = new DataView(bytes.buffer).getUint32(keyEnd, true) + BLOB_HEADER;
     const length = unsigned[(record + SNAPSHOT_VALUE_BYTES) >> 2] as number;
-    if (this.#write !== undefined && length <= LONG_BYTES) {
+    if (((bytes[record + SNAPSHOT_FLAGS] as number) & SNAPSHOT_COMPRESSED) !== 0) {
+      const stored = new DataView(source.buffer, source.byteOffset).getUint32(value - BLOB_HEADER, true);
+      copyBytes(bytes, VALUE, source, value, stored);
+      this.#emit(OUTPUT, exports.encodeCompressed(record, VALUE, OUTPUT, this.#write !== undefined) >>> 0);
+    } else if (this.#write !== undefined && length <= LONG_BYTES) {
       copyBytes(bytes, VALUE, source, value, length);
       this.#emit(OUTPUT, exports.encodeWith(record, VALUE, OUTPUT) >>> 0);
     } else {

@@ -1,0 +1,82 @@
+/**
+ * Gives a key's string the other form. That is no change of the key: its new item has the old one's header, with the
+ * CAS id and the snapshot's mark, and nobody is told. A string that is expanded is stored as a snapshot would load it.
+ */
+import { copyLong, moveBytes } from "../base/bytes";
+import { noteLeaving, noteReplacement } from "../eviction/queues";
+import { keyWheel, relink } from "../expiry/wheel";
+import { hashOf } from "../index/hash";
+import { slotOf } from "../index/table";
+import { BLOB_HEADER, formatBlob } from "../keyspace/blob";
+import { databaseRoot } from "../keyspace/databases";
+import {
+  COMPRESSED, flagsOf, INLINE_ITEM_MAX, keyLength, keyOf, QUEUED, RAW, SEPARATE, setFlags, setInlineLength, storedData,
+  valueField, VOLATILE,
+} from "../keyspace/item";
+import { COMPRESS_MIN } from "../layout/compression";
+import { STAT_COMPRESSIONS } from "../layout/stats";
+import { allocateItemWithReserve, allocateRun, free } from "../memory/heap";
+import { FOR_WORK } from "../memory/margin";
+import { count } from "../stats";
+import { dropValue, valueMoved, weightOfItem } from "../value/value";
+import { expand, expandedLength, isRecent } from "./value";
+
+/** Replaces a plain item. Returns false if that would gain nothing, or if out of memory. */
+export function storeCompressed(item: usize, value: usize, bytes: u32, mustGain: bool): bool {
+  const fresh = newForm(item, bytes);
+  if (fresh == 0) return false;
+  if (mustGain && weightOfItem(fresh) >= weightOfItem(item)) {
+    dropValue(fresh);
+    free(fresh);
+    return false;
+  }
+  copyLong(storedData(fresh), value, bytes);
+  setFlags(fresh, flagsOf(fresh) | COMPRESSED);
+  replaceItem(item, fresh);
+  count(STAT_COMPRESSIONS);
+  return true;
+}
+
+/**
+ * Replaces a compressed item before an edit in place. It evicts nothing, but may use the margin.
+ * Returns the new item, or 0 if out of memory.
+ */
+export function storeExpanded(item: usize): usize {
+  const fresh = newForm(item, expandedLength(item));
+  if (fresh == 0) return 0;
+  expand(storedData(item), storedData(fresh));
+  // RAW now says that the last edit was recent, and the string then stays plain for a while (candidates.ts).
+  if (expandedLength(item) >= COMPRESS_MIN && !isRecent(item)) setFlags(fresh, flagsOf(fresh) & ~RAW);
+  replaceItem(item, fresh);
+  return fresh;
+}
+
+/** An item that is like `item` up to its value, for which it has `bytes`; or 0. */
+function newForm(item: usize, bytes: u32): usize {
+  const head = <u32>(valueField(item) - item);
+  const isInline = head + bytes <= INLINE_ITEM_MAX;
+  const blob: usize = isInline ? 0 : allocateRun(BLOB_HEADER + bytes, FOR_WORK);
+  const fresh: usize = isInline || blob != 0 ? allocateItemWithReserve(head + (isInline ? bytes : 4)) : 0;
+  if (fresh == 0) {
+    if (blob != 0) free(blob);
+    return 0;
+  }
+  moveBytes(fresh, item, head);
+  setFlags(fresh, (flagsOf(item) & ~(COMPRESSED | SEPARATE | QUEUED)) | (isInline ? 0 : SEPARATE));
+  setInlineLength(fresh, isInline ? bytes : 0);
+  if (!isInline) {
+    formatBlob(blob, bytes);
+    store<u32>(valueField(fresh), <u32>blob);
+  }
+  return fresh;
+}
+
+function replaceItem(item: usize, fresh: usize): void {
+  noteLeaving(item);
+  store<u32>(slotOf(databaseRoot(item), item, hashOf(keyOf(item), keyLength(item))), <u32>fresh);
+  if ((flagsOf(fresh) & VOLATILE) != 0) relink(keyWheel(), fresh);
+  valueMoved(fresh);
+  dropValue(item);
+  free(item);
+  noteReplacement(fresh, flagsOf(fresh));
+}

@@ -1,0 +1,165 @@
+/**
+ * Decides when a shard compresses its strings: from when they would no longer fit in plain form, and then as they are
+ * written. That depends only on the data and the limits, so followers, restarted nodes and the targets of moves arrive
+ * at the same memory use as the leader, and nothing about it is in the log.
+ */
+import { bytesIn } from "../eviction/limits";
+import { ownPool, poolAt } from "../eviction/pools";
+import { COMPRESS_MAX } from "../layout/compression";
+import { MIB, PAGE } from "../layout/memory";
+import { compactOne } from "../memory/compact";
+import { sharePages } from "../memory/grant";
+import { plainBytes } from "../memory/largest";
+import { pagesBeyondLimits } from "../memory/pages";
+import { SLAB_PAGES, SLAB_SIZE } from "../memory/slab";
+import { raiseLimits } from "../snapshot/allowance";
+import { POOL_COUNT, state } from "../state";
+import {
+  allowsCompression, beginSweep, compressesAll, compressStep, forgetCandidates, hasWork, retryDeferred,
+} from "./candidates";
+import { hasTask, STEP_BYTES } from "./task";
+import { savedBytes } from "./value";
+
+/** Compression starts when 1/HEADROOM_SHARE of a limit is left, so that it can free memory before a key must go. */
+const HEADROOM_SHARE: u32 = 16;
+/** Strings that wait may take 1/BACKLOG_SHARE of the shard's memory. Beyond that, writers work them off. */
+const BACKLOG_SHARE: u32 = 64;
+/** No key is evicted while compaction can close gaps of over 1/GAPS_SHARE of the pages. */
+const GAPS_SHARE: u32 = 8;
+/** The work that follows a run of commands, in bytes of input: for its own strings, and at most for a backlog. */
+const RUN_WORK: u32 = 2 * STEP_BYTES;
+const BACKLOG_WORK: u64 = 2 * MIB;
+
+/** Call when policies or limits have changed. With `hasOtherKeys`, databases that were left alone may no longer be. */
+export function reviewCompression(hasOtherKeys: bool): void {
+  const s = state();
+  s.mayCompress = false;
+  for (let i: u32 = 0; i < POOL_COUNT; i++) if (allowsCompression(poolAt(i))) s.mayCompress = true;
+  if (s.isCompressing && (hasOtherKeys || !s.mayCompress || !isNearLimit())) stop();
+}
+
+function isNearLimit(): bool {
+  const s = state();
+  const pages = <u64>(s.usedPages - min(s.usedPages, s.snapshotPages + s.presizedPages)) + <u64>(savedBytes() / PAGE);
+  if (pages >= <u64>(sharePages() - sharePages() / HEADROOM_SHARE) || compressesAll()) return true;
+  for (let left = s.limitedDatabases; left != 0; left &= left - 1) {
+    const pool = poolAt(ownPool(<u32>ctz(left)));
+    const share = pool.limit / s.shards;
+    if (allowsCompression(pool) && bytesIn(<u32>ctz(left)) >= share - share / HEADROOM_SHARE) return true;
+  }
+  return false;
+}
+
+export function startCompression(): void {
+  const s = state();
+  if (s.isCompressing || !s.mayCompress) return;
+  s.isCompressing = true;
+  s.plainBytesAtStart = plainBytes();
+  s.bytesAfterRun = s.bytesWhenDone = s.usedBytes;
+  beginSweep();
+}
+
+function stop(): void {
+  state().isCompressing = false;
+  forgetCandidates();
+  repayBacklog();
+}
+
+/**
+ * Lets a write of `size` bytes exceed the limit, because it has compressed its share and more strings can shrink. That
+ * lasts until all are done, so a limit that was lowered costs neither keys that fit nor one long pause.
+ */
+export function overdrawForBacklog(size: u32): void {
+  const pages = pagesBeyondLimits() + size / PAGE + SLAB_PAGES;
+  state().backlogPages += pages;
+  raiseLimits(pages);
+}
+
+function repayBacklog(): void {
+  raiseLimits(-state().backlogPages);
+  state().backlogPages = 0;
+}
+
+/** Call when no string is waiting. */
+function noteDone(): void {
+  const s = state();
+  s.bytesWhenDone = s.usedBytes;
+  if (s.backlogPages != 0) repayBacklog();
+}
+
+/** Starts or stops compression. Returns whether it may run now. */
+function isDue(): bool {
+  const s = state();
+  // A unit may be rolled back, and its journal refers to blobs.
+  if (!s.mayCompress || s.unitPages != 0 || s.journaling != 0) return false;
+  // Each start costs a sweep, so it stops only when much has gone.
+  if (s.isCompressing && plainBytes() < s.plainBytesAtStart / 2) stop();
+  if (!s.isCompressing && isNearLimit()) startCompression();
+  return s.isCompressing;
+}
+
+/** Call after a run of commands, so that compression keeps pace with writes, however fast a log is replayed. */
+@inline
+export function compressAfterRun(): void {
+  if (state().mayCompress) keepPace();
+}
+
+function keepPace(): void {
+  if (!isDue()) return;
+  const s = state();
+  const changing = s.changing;
+  s.changing = 1;
+  const growth = s.usedBytes - min(s.usedBytes, s.bytesAfterRun);
+  let left = compressesAll() ? i64.MAX_VALUE : <i64>min(s.writtenBytes, RUN_WORK);
+  while (left > 0 && hasWork()) left -= max<u32>(compressStep(false), 1);
+  // At this rate, a sweep of all data ends before writes have taken the headroom.
+  left = <i64>min(growth * HEADROOM_SHARE, BACKLOG_WORK);
+  const allowed = s.bytesWhenDone + <u64>(sharePages() / BACKLOG_SHARE) * PAGE;
+  while (left > 0 && s.usedBytes > allowed && hasWork()) left -= max<u32>(compressStep(false), 1);
+  s.writtenBytes = 0;
+  s.bytesAfterRun = s.usedBytes;
+  if (!hasWork()) noteDone();
+  s.changing = changing;
+}
+
+/** One step of housekeeping. Returns false if there is nothing to do. */
+export function compressInBackground(): bool {
+  if (!isDue()) return false;
+  if (compressStep(false) != 0) return true;
+  const wasOverdrawn = state().backlogPages != 0;
+  state().bytesAfterRun = state().usedBytes;
+  noteDone();
+  return retryDeferred() || wasOverdrawn;
+}
+
+/**
+ * Call instead of evicting. Works until a string has shrunk, and returns the work. Unless it `insists`, it gives up
+ * after RUN_WORK, so that a sweep which finds nothing cannot hold up eviction. Returns 0 if it has got nowhere.
+ */
+export function compressInstead(isInCommand: bool = false, insists: bool = false): u32 {
+  const s = state();
+  if (!s.mayCompress || s.unitPages != 0 || s.journaling != 0) return 0;
+  // Its own part of the data may be small, if other shards have more.
+  startCompression();
+  const before = s.compressedValues;
+  let work: u32 = 0;
+  while ((insists || work < RUN_WORK) && s.compressedValues == before && hasWork()) {
+    work = min(work + compressStep(isInCommand), COMPRESS_MAX);
+  }
+  if (s.compressedValues != before || hasTask()) return work;
+  // Strings that have shrunk leave gaps in many slabs.
+  const hasGaps = s.usedBytes / PAGE + s.lentPages < s.usedPages - s.usedPages / GAPS_SHARE;
+  return s.compressedValues != 0 && s.replicated == 0 && hasGaps && compactOne() ? SLAB_SIZE / 4 : 0;
+}
+
+/**
+ * For a load that has run out of memory: the file may be of a cache, though this server was not told to evict. Returns
+ * false if that changes nothing.
+ */
+export function setCompressesEveryPool(on: bool): bool {
+  const s = state();
+  if (s.compressesEveryPool == on) return false;
+  s.compressesEveryPool = on;
+  reviewCompression(on);
+  return s.mayCompress;
+}

@@ -1,0 +1,98 @@
+/**
+ * Compressed strings (layout/compression.ts). One never changes: an edit stores the string in plain form first
+ * (form.ts). Its id tells it from all others of the server, so whatever is remembered under an id stays right.
+ */
+import { hashOf } from "../index/hash";
+import { COMPRESSED, flagsOf, keyLength, keyOf, storedData, storedLength } from "../keyspace/item";
+import {
+  COMPRESSED_BYTES, COMPRESSED_HEADER, COMPRESSED_ID, COMPRESSED_LENGTH, COMPRESSED_SLOT_BITS,
+} from "../layout/compression";
+import { SMALL_VALUE } from "../layout/growth-kinds";
+import { EXPANDED, PAGE } from "../layout/memory";
+import { STAT_EXPANSIONS } from "../layout/stats";
+import { noteSharedSize, noteSizeAt, noteValueSize } from "../memory/largest";
+import { decompress } from "../snapshot/rdb/lzf";
+import { state } from "../state";
+import { count } from "../stats";
+import { weightOfItem } from "../value/value";
+
+const SLOT_BITS: u64 = COMPRESSED_SLOT_BITS;
+const SHARD_BITS: u64 = 6;
+const RECENT: u64 = 256;
+
+@inline
+export function isCompressed(item: usize): bool {
+  return (flagsOf(item) & COMPRESSED) != 0;
+}
+
+/** The length of an item's compressed string in plain form. */
+export function expandedLength(item: usize): u32 {
+  return load<u32>(storedData(item), COMPRESSED_LENGTH);
+}
+
+/** Writes the header before `bytes` of LZF. */
+export function formatCompressed(value: usize, length: u32, bytes: u32): void {
+  const s = state();
+  assert(<u64>s.shard >> SHARD_BITS == 0);
+  store<u32>(value, length, COMPRESSED_LENGTH);
+  store<u32>(value, bytes, COMPRESSED_BYTES);
+  // RENAME and COPY bring the bytes to other shards as they are.
+  store<u64>(value, ((++s.lastCompressedId << SHARD_BITS) | s.shard) << SLOT_BITS, COMPRESSED_ID);
+}
+
+/** Whether it is among the last strings that this shard has compressed. */
+export function isRecent(item: usize): bool {
+  return state().lastCompressedId - (load<u64>(storedData(item), COMPRESSED_ID) >> (SLOT_BITS + SHARD_BITS)) < RECENT;
+}
+
+export function expand(value: usize, to: usize): void {
+  const length = load<u32>(value, COMPRESSED_LENGTH);
+  // A wrong value must never reach a client.
+  if (!decompress(value + COMPRESSED_HEADER, load<u32>(value, COMPRESSED_BYTES), to, length)) unreachable();
+  count(STAT_EXPANSIONS);
+}
+
+/** Expands a value into the memory's one fixed area, unless it is there already. Returns the address. */
+export function expandInArea(value: usize): usize {
+  const id = load<u64>(value, COMPRESSED_ID) >> SLOT_BITS;
+  if (load<u64>(EXPANDED) != id) {
+    store<u64>(EXPANDED, 0);
+    expand(value, EXPANDED + PAGE);
+    store<u64>(EXPANDED, id);
+  }
+  return EXPANDED + PAGE;
+}
+
+/** At least an item's weight, and at least the length of its string. Admission to the log estimates with it. */
+export function expandedWeight(item: usize): u32 {
+  return weightOfItem(item) + (isCompressed(item) ? <u32>max<i64>(0, bytesSavedBy(item)) : 0);
+}
+
+function bytesSavedBy(item: usize): i64 {
+  return <i64>expandedLength(item) - <i64>storedLength(item);
+}
+
+/** Call when an item with COMPRESSED enters the index. */
+export function countCompressed(item: usize): void {
+  state().compressedValues++;
+  state().savedBytes += bytesSavedBy(item);
+  // A copy of the key may take this much, and so may an edit.
+  const weight = expandedWeight(item);
+  if (weight > SMALL_VALUE) noteSizeAt(<u32>hashOf(keyOf(item), keyLength(item)), weight);
+  noteValueSize(weight);
+  noteSharedSize(weight);
+}
+
+export function uncountCompressed(item: usize): void {
+  state().compressedValues--;
+  state().savedBytes -= bytesSavedBy(item);
+}
+
+/** This and the next may be read without the shard's lock. */
+export function compressedValues(): u32 {
+  return state().compressedValues;
+}
+
+export function savedBytes(): f64 {
+  return <f64>max<i64>(0, state().savedBytes);
+}

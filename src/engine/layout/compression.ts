@@ -1,0 +1,17 @@
+/**
+ * Layout of a compressed string (compression/), which stands where the item's bytes would:
+ *
+ *   u32 length of the string | u32 bytes of LZF | u64 id, and in its low bits the slot of its last plain copy | LZF
+ *
+ * It exists only in memory. Compiled by `tsc` and by `asc`.
+ */
+export const COMPRESSED_LENGTH: u32 = 0;
+export const COMPRESSED_BYTES: u32 = 4;
+export const COMPRESSED_ID: u32 = 8;
+export const COMPRESSED_HEADER: u32 = 16;
+export const COMPRESSED_SLOT_BITS: u32 = 11;
+
+/** Shorter strings gain too little without a dictionary. */
+export const COMPRESS_MIN: u32 = 1024;
+/** A read expands a string in one step, which takes about a millisecond at this length. */
+export const COMPRESS_MAX: u32 = 1048576;
