@@ -36,9 +36,14 @@ export const COMMAND_LINE = commandLine(
     only: { kind: 'parts', help: 'traces, or parts of their names', of: traceNames() },
     real: {
       kind: 'flag',
-      help: 'measure a real cache instead: hit ratio, CPU time and latency at equal resident memory',
+      help: 'measure a real cache instead: misses, CPU time and latency at equal resident memory',
     },
     log: { kind: 'flag', help: 'with --real: all servers keep a log, which leaves out memcached' },
+    values: {
+      kind: 'text',
+      value: '<directory>',
+      help: 'with --real: files from which the values are cut, or "packages" for the JSON and HTML in node_modules',
+    },
     resident: {
       kind: 'whole',
       value: '<MiB>',

@@ -12,7 +12,7 @@ const PAGE_HEAD = `# Performance
 <!-- Written by \`npm run bench -- figures\` from bench/figures/*.json. Change bench/figures, not this file. -->
 
 Each ratio is ringshard's figure divided by that of Redis or Valkey, whichever is better at that figure in the same run.
-Above 1x is better for throughput and hit ratio. Below 1x is better for CPU time, latency and memory. ringshard's own
+Above 1x is better for throughput. Below 1x is better for misses, CPU time, latency and memory. ringshard's own
 figures are in brackets. With a log, all servers run with \`appendonly yes\` and \`appendfsync everysec\`.`;
 
 /** The text of each generated file, by its path from the project's root. Of the README, only the tables change. */
@@ -24,16 +24,17 @@ export function documentsOf(stored: Stored, readme: string): Record<string, stri
   };
 }
 
-function readmeTablesOf({ real, 'real-log': realLog, requests, replicated, memory }: Stored): string {
+function readmeTablesOf(stored: Stored): string {
+  const { real, 'real-log': realLog, 'real-text': realText, requests, replicated, memory } = stored;
   const shown = (rows: readonly Row[]) => rows.filter(({ isInReadme }) => isInReadme);
   const origin = requests && [
     `Ratios to the better of ${peersText(requests)}, on Node.js ${requests.machine.node} and ${requests.machine.cores} cores shared with the client.`,
-    'More throughput and hits are better, and less CPU time and latency.',
+    'More throughput is better, and fewer misses, less CPU time and less latency.',
     ...requests.caveats,
   ];
   return paragraphs(
     origin?.join('\n') ?? '',
-    realTable(real, realLog, ratioCell),
+    realTable(ratioCell, real, realLog, realText),
     requestTable(requests, shown(ONE_NODE_ROWS), ONE_NODE_MODES, ratioCell),
     requestTable(
       replicated,

@@ -23,6 +23,7 @@ const REAL_LOG = { command: 'cache --real --log', size: '--rate 10000 --slices 3
 
 const OF_ONE_NODE = {
   real: REAL,
+  'real-text': { ...REAL, command: `${REAL.command} --values packages` },
   'real-log': REAL_LOG,
   requests: { command: 'requests --rows plain,log', size: '--requests 64000' },
   'lts-real': { ...REAL, command: `${REAL.command} --servers redis,valkey,ringshard`, isOnLts: true },

@@ -35,12 +35,12 @@ import {
 function serversTable(corner: string, run: Measured | undefined): string {
   if (run === undefined) return '';
   const all = [{ name: OURS, title: OURS }, ...REDIS_COLUMNS, { name: 'memcached', title: 'memcached' }];
-  const servers = all.filter(({ name }) => medianOf(run, 'hits', name) !== undefined);
+  const servers = all.filter(({ name }) => medianOf(run, 'p99', name) !== undefined);
   const rows = run.metrics.map(({ id, label }) => [label, ...servers.map(({ name }) => valueCell(run, id, name))]);
   return paragraphs(tableOf([corner, ...servers.map(({ title }) => title)], rows), run.caveats.join('\n'));
 }
 
-function realSection({ real, 'real-log': log }: Stored): string {
+function realSection({ real, 'real-log': log, 'real-text': text }: Stored): string {
   return introduced(
     `## A real cache
 
@@ -49,11 +49,16 @@ The cache is full and evicts. Keys follow Zipf's law, with values of 100 B to 10
 Each server has the memory limit that gives all processes the same resident memory
 ([method](methods.md#a-real-cache)). This is Node.js ${(real ?? log)?.machine.node}.
 
+Random values show what [weighing sizes](operate/memory.md#large-values-go-sooner) gains, and what it costs in missed
+bytes. The JSON and HTML are cut from the files of npm packages, and ringshard also
+[compresses](operate/memory.md#compression) them.
+
 With a log, a few stalls of each server decide its p99 and p99.9, so those ratios vary severalfold from run to run. The
 row *p99 of the median second* is steadier.`,
-    realTable(real, log, fullCell),
-    serversTable('without a log', real),
-    serversTable('with a log', log),
+    realTable(fullCell, real, log, text),
+    serversTable('JSON and HTML', text),
+    serversTable('random values', real),
+    serversTable('random values, with a log', log),
   );
 }
 
@@ -73,7 +78,7 @@ The script of EVALSHA has a GET and a SET, and the transaction five of each. Eit
 function ltsSection({ 'lts-real': real, 'lts-real-log': log, 'lts-requests': requests }: Stored): string {
   return introduced(
     `## On the current LTS\n\nThe headline rows on Node.js ${(real ?? log ?? requests)?.machine.node}.`,
-    realTable(real, log, fullCell),
+    realTable(fullCell, real, log),
     requestTable(requests, ONE_NODE_ROWS, ONE_NODE_MODES, fullCell),
   );
 }

@@ -47,13 +47,15 @@ export function requestTable(
   );
 }
 
-export function realTable(plain: Samples, log: Samples, cell: Cell): string {
-  const cells = (run: Samples): string[] => ['hits', 'cpu', 'p99', 'p999'].map((id) => cell(figureOf(run, id)));
+export function realTable(cell: Cell, plain: Samples, log: Samples, text?: Samples): string {
+  const cells = (run: Samples): string[] =>
+    ['misses', 'missed-bytes', 'cpu', 'p99', 'p999'].map((id) => cell(figureOf(run, id)));
   return tableOf(
-    ['a real cache, at equal resident memory', 'hit ratio', 'CPU time', 'p99', 'p99.9'],
+    ['a real cache, at equal resident memory', 'misses', 'missed bytes', 'CPU time', 'p99', 'p99.9'],
     [
-      ['without a log', ...cells(plain)],
-      ['with a log', ...cells(log)],
+      ['JSON and HTML', ...cells(text)],
+      ['random values', ...cells(plain)],
+      ['random values, with a log', ...cells(log)],
     ],
   );
 }

@@ -133,17 +133,21 @@ describe('bench:cache', () => {
     expect(json.figures.map(({ id }) => id)).toEqual(['hits/1', 'hits/50']);
   });
 
-  it.each([[[]], [['--log']]])('measures a real cache that evicts %j', { timeout: LIMIT_MS }, async (args) => {
-    const { json } = await runBench('cache', ['--smoke', '--real', ...args]);
-    const peers = Object.keys(json.machine.peers).map((program) => program.replace('-server', ''));
-    expect(Object.keys(sampled(json, 'cpu'))).toEqual(['ringshard', ...peers]);
-    for (const server of [...peers, 'ringshard']) {
-      for (const id of ['hits', 'p99', 'p999', 'resident', 'limit']) {
-        expect(sampled(json, id)[server], `${id} of ${server}`).toBeGreaterThan(0);
+  it.each([[['--values', 'packages']], [['--log']]])(
+    'measures a real cache that evicts %j',
+    { timeout: LIMIT_MS },
+    async (args) => {
+      const { json } = await runBench('cache', ['--smoke', '--real', ...args]);
+      const peers = Object.keys(json.machine.peers).map((program) => program.replace('-server', ''));
+      expect(Object.keys(sampled(json, 'cpu'))).toEqual(['ringshard', ...peers]);
+      for (const server of [...peers, 'ringshard']) {
+        for (const id of ['misses', 'missed-bytes', 'p99', 'p999', 'resident', 'limit']) {
+          expect(sampled(json, id)[server], `${id} of ${server}`).toBeGreaterThan(0);
+        }
+        expect(sampled(json, 'misses')[server]).toBeLessThan(100);
       }
-      expect(sampled(json, 'hits')[server]).toBeLessThan(100);
-    }
-  });
+    },
+  );
 
   it('compares all policies on the traces asked for', { timeout: LIMIT_MS }, async () => {
     const { stdout, json } = await runBench<JsonReport>('cache', ['--smoke', '--only', 'Zipf 0.8,loop of 1.1']);

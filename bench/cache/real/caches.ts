@@ -26,13 +26,13 @@ const REWRITE_LIMIT_MS = 120_000;
 export const keysOf = ({ resident }: Options): number => 200 * resident;
 
 export function commandsOf(options: Options, peers: Peers): ServerCommand[] {
-  const { resident, log, servers } = options;
-  // Under Zipf's law LFU is the peers' best policy. The values are random, so they would compress them in vain.
+  const { resident, log, servers, values } = options;
+  // Under Zipf's law LFU is the peers' best policy. They would compress random values in vain.
   const limit = ['--maxmemory', `${resident}mb`, '--maxmemory-policy', 'allkeys-lfu'];
   const builds = buildCommands({ baseline: options.baseline && resolve(options.baseline, 'dist/main.js') }, 1);
   return [
     ...builds.map((build) => ({ ...build, args: [...build.args, ...limit] })),
-    ...peers.redisPeers.map((peer) => redisCommand(peer, [...limit, '--rdbcompression', 'no'])),
+    ...peers.redisPeers.map((peer) => redisCommand(peer, [...limit, '--rdbcompression', values ? 'yes' : 'no'])),
     ...(MEMCACHED in peers.versions ? [memcachedCommand(resident)] : []),
   ]
     .filter(({ name }) => name === BASELINE || servers.includes(name))
@@ -48,6 +48,7 @@ export async function lookUp(
 ): Promise<LoadResult> {
   const url = `${server.name === MEMCACHED ? 'memcached' : 'redis'}://127.0.0.1:${server.port}`;
   const workload = ['--workload', 'cache', '--keys', `${keysOf(options)}`, '--seed', `${1000 * options.seed + seed}`];
+  if (options.values !== undefined) workload.push('--values', options.values);
   return (await runLoad([url, ...workload, '--timeout', '60s', ...args], server.pid)).result;
 }
 

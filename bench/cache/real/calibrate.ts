@@ -6,9 +6,11 @@ import { evictionsOf, keysOf, lookUp, MIB, setLimit } from './caches.js';
 
 /** The limit starts at this share of the resident memory and only rises, since allocators keep what they once had. */
 const FIRST_SHARE = 0.6;
-/** Every server gets at least this many steps, of as many lookups as there are keys. */
-const LEAST_STEPS = 3;
-const MOST_STEPS = 10;
+/**
+ * Every server gets this many steps, of as many lookups as there are keys. After fewer, most misses of a good cache would
+ * be of keys that nobody has asked for yet.
+ */
+const STEPS = 12;
 const CLOSE = 0.02;
 /** Resident memory grows a little faster than the limit. */
 const DAMPING = 0.85;
@@ -18,16 +20,15 @@ export const residentMebibytes = ({ pid }: RunningServer): number => (residentBy
 /** Returns the limit. That and `resident` are MiB. */
 export async function calibrate(server: RunningServer, options: Options, resident: number): Promise<number> {
   let limit = Math.ceil(FIRST_SHARE * options.resident);
-  for (let step = 1; step <= MOST_STEPS; step++) {
+  for (let step = 1; step <= STEPS; step++) {
     await setLimit(server, limit);
     const evictions = await evictionsOf(server);
     // A deeper pipeline would grow buffers that the measured load does not need.
     await lookUp(server, options, -step, ['-c', '2', '-P', '16', '-n', `${keysOf(options)}`]);
     if ((await evictionsOf(server)) === evictions) continue;
     const missing = resident - residentMebibytes(server);
-    if (options.smoke || step === MOST_STEPS) return limit;
+    if (options.smoke || step === STEPS) break;
     if (missing > CLOSE * resident) limit += Math.ceil(DAMPING * missing);
-    else if (step >= LEAST_STEPS) return limit;
   }
-  throw new Error(`${server.name} does not evict with a limit of ${limit} MiB`);
+  return limit;
 }

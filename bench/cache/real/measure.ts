@@ -18,6 +18,7 @@ import { COLUMNS, OURS } from '../../types/context.js';
 import type { Options } from '../options.js';
 import { commandsOf, evictionsOf, keysOf, lookUp, MEMCACHED, MIB, settleLog } from './caches.js';
 import { calibrate, residentMebibytes } from './calibrate.js';
+import { PACKAGES, writePackageTexts } from './package-texts.js';
 
 /** Seconds at the start of a slice, in which the generator's new thread compiles its code. */
 const WARMUP = 1.5;
@@ -25,7 +26,8 @@ const WARMUP = 1.5;
 const UNEQUAL = 0.05;
 
 const ROWS = {
-  hits: { label: 'hit ratio', unit: 'percent', better: 'more' },
+  misses: { label: 'misses', unit: 'percent' },
+  'missed-bytes': { label: 'missed bytes', unit: 'percent' },
   cpu: { label: 'CPU time per lookup', unit: 'us' },
   p50: { label: 'p50', unit: 'us' },
   p99: { label: 'p99', unit: 'us' },
@@ -76,9 +78,11 @@ function figuresOf({ limit, slices }: Cache, { rate }: Options): Figures {
   const latency = pooled(({ totals }) => totals.latency);
   const lateness = pooled(({ generator }) => generator.lateness);
   const lookups = sum(({ result }) => result.totals.succeeded);
+  const missedBytes = sum(({ result }) => result.totals.missedBytes ?? 0);
   const warming = rate * sum(({ result }) => result.settings.warmup);
   return {
-    hits: (100 * sum(({ result }) => result.totals.hits)) / lookups,
+    misses: 100 - (100 * sum(({ result }) => result.totals.hits)) / lookups,
+    'missed-bytes': (100 * missedBytes) / (missedBytes + sum(({ result }) => result.totals.hitBytes ?? 0)),
     cpu: (1e6 * sum(({ cpuSeconds }) => cpuSeconds)) / (lookups + warming),
     p50: microsAt(latency, 50),
     p99: microsAt(latency, 99),
@@ -134,7 +138,8 @@ async function takeTurns(servers: readonly RunningServer[], options: Options): P
   return caches;
 }
 
-export async function measureReal(options: Options): Promise<Report> {
+export async function measureReal(given: Options): Promise<Report> {
+  const options = given.values === PACKAGES ? { ...given, values: writePackageTexts() } : given;
   const { log, rate, slices, seconds, resident, pacing } = options;
   const peers = findPeers(log ? REDIS_AND_VALKEY : [...REDIS_AND_VALKEY, MEMCACHED]);
   lowerHelperThreads();
@@ -154,7 +159,7 @@ export async function measureReal(options: Options): Promise<Report> {
   const gap = Math.max(...residents) / Math.min(...residents) - 1;
   if (gap > UNEQUAL) caveats.push(`The servers' resident memory differs by ${Math.round(100 * gap)} %.`);
   return {
-    setup: `${countText(rate, 'lookup')} a second on 50 connections, with --pacing ${pacing}; ${countText(keysOf(options), 'key')}; about ${resident} MiB resident; ${countText(slices, 'slice')} of ${seconds} s for each server, pooled`,
+    setup: `${countText(rate, 'lookup')} a second on 50 connections, with --pacing ${pacing}; ${countText(keysOf(options), 'key')} with ${given.values === undefined ? 'random values' : `values from ${given.values}`}; about ${resident} MiB resident; ${countText(slices, 'slice')} of ${seconds} s for each server, pooled`,
     peers,
     metrics,
     columns: [{ name: MEMCACHED, title: MEMCACHED, role: 'peer' }, ...COLUMNS],

@@ -52,7 +52,7 @@ it('compares three nodes with Redis and the floor, and a far follower with its l
 
 it('leads with the real cache, shows its caveats, and leaves out what is not stored', () => {
   const metrics: Metric[] = [
-    { ...metric('hits', 'percent', { redis: [70], valkey: [80], memcached: [90], ringshard: [60] }), better: 'more' },
+    metric('misses', 'percent', { redis: [30], valkey: [20], memcached: [10], ringshard: [15] }),
     metric('p99', 'us', { redis: [200], valkey: [400], memcached: [100], ringshard: [300] }),
   ];
   const real = { ...measured, metrics, caveats: ['The generator was late.'] };
@@ -60,5 +60,5 @@ it('leads with the real cache, shows its caveats, and leaves out what is not sto
   const page = documents['docs/performance.md'];
   expect(page?.match(/(?<=^## ).*/gm)).toEqual(['A real cache', 'One node', 'The floor', 'Method']);
   expect(page).toContain('| 300 us | 200 us | 400 us | 100 us |\n\nThe generator was late.');
-  expect(documents['README.md']).toContain('| without a log | 0.75x |  | 1.50x |  |\n\n');
+  expect(documents['README.md']).toContain('| random values | 0.75x |  |  | 1.50x |  |\n\n');
 });
