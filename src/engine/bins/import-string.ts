@@ -5,13 +5,14 @@ import { noteWritten } from "../compression/candidates";
 import { makeSpace } from "../eviction/reclaim";
 import { BLOB_HEADER, blobCapacity, blobData, formatBlob, isShared, setBlobLength } from "../keyspace/blob";
 import { blobOfItem, COMPRESSED, flagsOf, SEPARATE } from "../keyspace/item";
+import { stringData, stringLength } from "../keyspace/string-bytes";
 import { TOTAL_BYTES, TRANSFER_ADDS } from "../layout/transfer";
 import { allocateRun } from "../memory/heap";
 import { RESTORE_CORRUPT, RESTORE_DONE, RESTORE_NO_MEMORY } from "../serial/unpack";
 import { preserve } from "../snapshot/copy-on-write";
 import { loadRecord } from "../snapshot/fill";
 import { hasFlag } from "../snapshot/rdb/record";
-import { isString, stringData, stringLength } from "../type/string/value";
+import { isString } from "../type/string/value";
 
 /** Returns RESTORE_... */
 export function importStringPart(head: usize, expiry: i64, value: Span): u32 {

@@ -9,6 +9,7 @@ import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, shareBlob } fr
 import { hasExtension } from "../keyspace/extension";
 import { flagsOf, RAW, TYPE_STREAM, TYPE_STRING, typeOf, valueField } from "../keyspace/item";
 import { expiryOrNone, NO_EXPIRY } from "../keyspace/link";
+import { isBlobString, stringBlob, stringData, stringLength } from "../keyspace/string-bytes";
 import { RDB_WRITER_SIZE } from "../layout/memory";
 import { RDB_HASH, RDB_STREAM_ACTIVITY } from "../layout/rdb";
 import {
@@ -27,7 +28,6 @@ import { ValueWriter, WRITER_STEP_BYTES } from "../snapshot/rdb/writer";
 import { state } from "../state";
 import { encodedBytes, shiftLease } from "../tags/encoded";
 import { marksWithTags } from "../tags/tag-set";
-import { isBlobString, stringBlob, stringData, stringLength } from "../type/string/value";
 import { cloneVersion, releaseVersion, versionSize } from "../value/any-version";
 import { bulkOfBlob } from "../wire/resp";
 

@@ -5,7 +5,6 @@
  */
 import { parsedInteger, readSigned } from "../base/decimal";
 import { sizeOfCode } from "../base/size-code";
-import { expandedWeight } from "../compression/value";
 import { onShard, ownerOf } from "../cross-shard/remote";
 import { SOURCE_GREW } from "../generated/texts";
 import { hashOf } from "../index/hash";
@@ -15,7 +14,7 @@ import { COMMAND_GROWTH } from "../layout/command";
 import { GROWTH_PATH } from "../layout/growth-kinds";
 import { hasLevel, LEVEL_9 } from "../level";
 import { contentSize } from "../value/content-size";
-import { hasExpired } from "../value/value";
+import { expandedWeight, hasExpired } from "../value/value";
 import { commandEntry } from "../wire/commands";
 import { frameKeyCount } from "../wire/keys";
 import { integer } from "../wire/resp";

@@ -22,6 +22,7 @@ import { mustYield } from "../job/precedence";
 import { entryOfBatch } from "../job/suspended";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob, shareBlob } from "../keyspace/blob";
 import { find, findToPeek, findToRead, lastSlot, noteChangeOf, removeItem, touch } from "../keyspace/keys";
+import { isBlobString, stringBlob, stringData, stringLength } from "../keyspace/string-bytes";
 import { BATCH_FLAGS, BATCH_FORCE, BATCH_TOGETHER } from "../layout/batch";
 import { NOTE_DEL, NOTE_READ } from "../layout/note";
 import { allocateWork } from "../memory/heap";
@@ -29,7 +30,7 @@ import { noteArgument } from "../notify";
 import { state } from "../state";
 import { mgetOne } from "../type/string/get";
 import { msetOne } from "../type/string/put";
-import { isBlobString, isString, stringBlob, stringData, stringLength } from "../type/string/value";
+import { isString } from "../type/string/value";
 import { failed, failReply, out, references, rewind } from "../wire/reply";
 import { array, bulkOfBlob, integer, nil, ok } from "../wire/resp";
 import {

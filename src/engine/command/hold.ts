@@ -10,6 +10,7 @@ import { BINARY_KEY, clientFlagsOf, hasExtension, marksOf, newCas, STALE } from 
 import { TYPE_STRING, typeOf } from "../keyspace/item";
 import { find, findToRead, noteChange } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
+import { stringLength } from "../keyspace/string-bytes";
 import { EDIT_TYPE_JSON } from "../layout/edits";
 import { MODULE_JSON } from "../layout/modules";
 import { NOTE_EXPIRE, NOTE_SET } from "../layout/note";
@@ -20,7 +21,6 @@ import { makeSpaceForValue, putJoined } from "../type/memcached/value";
 import { replyRange } from "../type/string/get";
 import { putArgument } from "../type/string/put";
 import { makeSpaceForArgument } from "../type/string/space";
-import { stringLength } from "../type/string/value";
 import { hasFormat } from "../value/value";
 import { array, integer, nil, ok } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";

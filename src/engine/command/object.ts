@@ -1,13 +1,12 @@
 /** The shard's side of OBJECT, MEMORY USAGE and DEBUG OBJECT. The acceptor parses the subcommands. */
 import { SAMPLES, wordOf } from "../base/words";
-import { expandedWeight } from "../compression/value";
 import { poolOf } from "../eviction/pools";
 import { LFU_NOT_SELECTED, LFU_SELECTED } from "../generated/texts";
 import { accessClock, clockDistance, COUNT_MASK, COUNT_ONE, flagsOf } from "../keyspace/item";
+import { stringLength } from "../keyspace/string-bytes";
 import { POLICY_BY_FREQUENCY } from "../layout/policy";
-import { stringLength } from "../type/string/value";
 import { encodingOf } from "../value/encoding";
-import { dictOf, hasTrees, isDict, outsideBytes, weightOfItem } from "../value/value";
+import { dictOf, expandedWeight, hasTrees, isDict, outsideBytes, weightOfItem } from "../value/value";
 import { array, integer, nil, text } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
 import { argc, clock, firstArg, nextArg } from "./context";

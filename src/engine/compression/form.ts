@@ -45,7 +45,7 @@ export function storeExpanded(item: usize): usize {
   const fresh = newForm(item, expandedLength(item));
   if (fresh == 0) return 0;
   expand(storedData(item), storedData(fresh));
-  // RAW now says that the last edit was recent, and the string then stays plain for a while (candidates.ts).
+  // RAW now says that the last edit was recent, and the string then stays plain for a while (step.ts).
   if (expandedLength(item) >= COMPRESS_MIN && !isRecent(item)) setFlags(fresh, flagsOf(fresh) & ~RAW);
   replaceItem(item, fresh);
   return fresh;

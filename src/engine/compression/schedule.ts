@@ -3,8 +3,7 @@
  * written. That depends only on the data and the limits, so followers, restarted nodes and the targets of moves arrive
  * at the same memory use as the leader, and nothing about it is in the log.
  */
-import { bytesIn } from "../eviction/limits";
-import { ownPool, poolAt } from "../eviction/pools";
+import { bytesIn, ownPool, poolAt } from "../eviction/pools";
 import { COMPRESS_MAX } from "../layout/compression";
 import { MIB, PAGE } from "../layout/memory";
 import { compactOne } from "../memory/compact";
@@ -14,10 +13,9 @@ import { pagesBeyondLimits } from "../memory/pages";
 import { SLAB_PAGES, SLAB_SIZE } from "../memory/slab";
 import { raiseLimits } from "../snapshot/allowance";
 import { POOL_COUNT, state } from "../state";
-import {
-  allowsCompression, beginSweep, compressesAll, compressStep, forgetCandidates, hasWork, retryDeferred,
-} from "./candidates";
-import { hasTask, STEP_BYTES } from "./task";
+import { allowsCompression, beginSweep, compressesAll, hasTask, hasWork } from "./candidates";
+import { compressStep, forgetCandidates, retryDeferred } from "./step";
+import { STEP_BYTES } from "./task";
 import { savedBytes } from "./value";
 
 /** Compression starts when 1/HEADROOM_SHARE of a limit is left, so that it can free memory before a key must go. */

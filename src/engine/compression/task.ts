@@ -8,7 +8,7 @@ import { COMPRESSED_HEADER } from "../layout/compression";
 import { isLiveItem } from "../memory/blocks";
 import { compressPart, TRIAL_BYTES } from "../snapshot/rdb/lzf";
 import { state } from "../state";
-import { compressesAll } from "./candidates";
+import { compressesAll, hasTask } from "./candidates";
 import { storeCompressed } from "./form";
 import { formatCompressed } from "./value";
 
@@ -16,11 +16,6 @@ import { formatCompressed } from "./value";
 export const STEP_BYTES: u32 = 32 * 1024;
 /** A string must lose 1/GAIN_SHARE of its length, or it is not worth expanding at every read. */
 const GAIN_SHARE: u32 = 8;
-
-@inline
-export function hasTask(): bool {
-  return state().taskItem != 0;
-}
 
 /** Begins to compress a plain string. Returns the work of the first step, in bytes of input. */
 export function beginTask(item: usize): u32 {

@@ -14,7 +14,6 @@ import { noteSharedSize, noteSizeAt, noteValueSize } from "../memory/largest";
 import { decompress } from "../snapshot/rdb/lzf";
 import { state } from "../state";
 import { count } from "../stats";
-import { weightOfItem } from "../value/value";
 
 const SLOT_BITS: u64 = COMPRESSED_SLOT_BITS;
 const SHARD_BITS: u64 = 6;
@@ -63,21 +62,15 @@ export function expandInArea(value: usize): usize {
   return EXPANDED + PAGE;
 }
 
-/** At least an item's weight, and at least the length of its string. Admission to the log estimates with it. */
-export function expandedWeight(item: usize): u32 {
-  return weightOfItem(item) + (isCompressed(item) ? <u32>max<i64>(0, bytesSavedBy(item)) : 0);
-}
-
-function bytesSavedBy(item: usize): i64 {
+export function bytesSavedBy(item: usize): i64 {
   return <i64>expandedLength(item) - <i64>storedLength(item);
 }
 
-/** Call when an item with COMPRESSED enters the index. */
-export function countCompressed(item: usize): void {
+/** Call when an item with COMPRESSED enters the index, with its `expandedWeight`. */
+export function countCompressed(item: usize, weight: u32): void {
   state().compressedValues++;
   state().savedBytes += bytesSavedBy(item);
   // A copy of the key may take this much, and so may an edit.
-  const weight = expandedWeight(item);
   if (weight > SMALL_VALUE) noteSizeAt(<u32>hashOf(keyOf(item), keyLength(item)), weight);
   noteValueSize(weight);
   noteSharedSize(weight);

@@ -1,5 +1,5 @@
 /** For tests: checks the recorded bytes against the items. Compiled out of builds without assertions. */
-import { expandedWeight, isCompressed } from "../compression/value";
+import { isCompressed } from "../compression/value";
 import { hashOf } from "../index/hash";
 import { Root } from "../index/table";
 import { visitSegment } from "../index/visit";
@@ -8,7 +8,7 @@ import { keyLength, keyOf } from "../keyspace/item";
 import { largestAt } from "../memory/largest";
 import { DATABASE_COUNT, POOL_COUNT, state } from "../state";
 import { contentSize } from "../value/content-size";
-import { weightOfItem } from "../value/value";
+import { expandedWeight, weightOfItem } from "../value/value";
 import { BANDS, queueIn } from "./bands";
 import { Fifo } from "./fifo";
 import { hasQueues, poolAt } from "./pools";

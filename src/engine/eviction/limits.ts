@@ -4,22 +4,13 @@
  */
 import { allowsCompression } from "../compression/candidates";
 import { compressInstead } from "../compression/schedule";
-import { physicalOf, rootOf } from "../keyspace/databases";
-import { PAGE } from "../layout/memory";
 import { sweepIndexes } from "../search/sweep";
 import { state } from "../state";
 import { evict, pickVictimIn } from "./policy";
-import { ownPool, poolAt } from "./pools";
+import { bytesIn, ownPool, poolAt } from "./pools";
 
 /** One check evicts what has been added since the last, and at most this many bytes more. */
 const BYTES_PER_STEP: f64 = 16384;
-
-/** The memory of a logical database's keys, values, tags and indexes. It may be read without the shard's lock. */
-export function bytesIn(logical: u32): f64 {
-  const root = rootOf(physicalOf(logical));
-  const searchBytes = logical == 0 ? <f64>state().indexBytes : 0;
-  return root.keys == 0 ? 0 : <f64>root.bytes + <f64>root.tagBytes + <f64>root.segments * <f64>PAGE + searchBytes;
-}
 
 /** The bytes of all databases, in which a shared value counts for each of its keys. It needs no lock. */
 export function unsharedBytes(): f64 {

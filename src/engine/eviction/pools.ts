@@ -3,7 +3,8 @@
  * has its own pool, and all others share pool 0. Pools belong to logical databases. Each physical one records the pool
  * that its items are queued in (`Root.pool`).
  */
-import { databaseRoot } from "../keyspace/databases";
+import { databaseRoot, physicalOf, rootOf } from "../keyspace/databases";
+import { PAGE } from "../layout/memory";
 import { POLICY_FIFO, POLICY_KIND, POLICY_VOLATILE_FIFO } from "../layout/policy";
 import { POOL_ENTRY, POOLS, state } from "../state";
 
@@ -54,4 +55,11 @@ export function kindOf(pool: Pool): u32 {
 @inline
 export function hasQueues(pool: Pool): bool {
   return kindOf(pool) == POLICY_FIFO || kindOf(pool) == POLICY_VOLATILE_FIFO;
+}
+
+/** The memory of a logical database's keys, values, tags and indexes. It may be read without the shard's lock. */
+export function bytesIn(logical: u32): f64 {
+  const root = rootOf(physicalOf(logical));
+  const searchBytes = logical == 0 ? <f64>state().indexBytes : 0;
+  return root.keys == 0 ? 0 : <f64>root.bytes + <f64>root.tagBytes + <f64>root.segments * <f64>PAGE + searchBytes;
 }

@@ -24,7 +24,7 @@ import { isLiveItem } from "../memory/blocks";
 import { noteSizeAt, noteValueSize } from "../memory/largest";
 import { countUnowned } from "../snapshot/allowance";
 import { POOL_COUNT, state } from "../state";
-import { weightOfItem } from "../value/value";
+import { expandedWeight, weightOfItem } from "../value/value";
 import { bandOf, BANDS, bytesInQueues, drawQueue, ghostLifetime, meanWeight, queueIn, weighsSizes } from "./bands";
 import { clearFifo, Fifo, pop, push } from "./fifo";
 import { addGhost, dropGhosts, NO_GHOST, resizeGhosts, takeGhost } from "./ghost";
@@ -103,7 +103,7 @@ export function noteReplacement(item: usize, oldFlags: u32): void {
 
 @inline
 function noteForm(item: usize): void {
-  if (isCompressed(item)) countCompressed(item);
+  if (isCompressed(item)) countCompressed(item, expandedWeight(item));
   else noteWritten(item);
 }
 

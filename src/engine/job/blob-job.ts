@@ -3,9 +3,9 @@
  * the key meanwhile. Only edits in place wait (type/string/edit.ts).
  */
 import { dropBlob, shareBlob } from "../keyspace/blob";
+import { stringBlob } from "../keyspace/string-bytes";
 import { FRAME_HASH } from "../layout/batch";
 import { state } from "../state";
-import { stringBlob } from "../type/string/value";
 import { JOB_STEPS, startSteps, SteppedJob } from "./job";
 import { Suspended } from "./suspended";
 

@@ -2,9 +2,9 @@
 import { hashOf, unkeyedHashOf } from "../index/hash";
 import { state } from "../state";
 import { marksWithTags } from "../tags/tag-set";
-import { stringData, stringLength } from "../type/string/value";
 import { hasExtension, hasTagSet, OF_VALUE, STALE, storedCasOf, TOKEN_SENT } from "./extension";
 import { TYPE_STRING, typeOf } from "./item";
+import { stringData, stringLength } from "./string-bytes";
 
 /**
  * An item's CAS id. Without an extension it is 0, which never matches, or on a replicated shard a hash of the string.

@@ -45,5 +45,5 @@ export const REFERENCE_BLOB: u32 = 12;
 export const REFERENCE_TEXT: u32 = 1;
 /** The blob is the plain copy of a compressed string, so it takes memory for as long as the reply is unsent. */
 export const REFERENCE_COPY: u32 = 2;
-export const REFERENCE_KINDS: u32 = REFERENCE_TEXT | REFERENCE_COPY;
+export const REFERENCE_KINDS: u32 = REFERENCE_TEXT + REFERENCE_COPY;
 export const REFERENCE_SIZE: u32 = 16;

@@ -7,9 +7,9 @@ import { findKey } from "../command/key";
 import { tryAtOnce } from "../job/at-once";
 import { TYPE_STRING, typeOf } from "../keyspace/item";
 import { expiryOrNone, NO_EXPIRY } from "../keyspace/link";
+import { stringLength } from "../keyspace/string-bytes";
 import { SCRATCH_TEXT } from "../layout/memory";
 import { replyRange } from "../type/string/get";
-import { stringLength } from "../type/string/value";
 import { array, boolean, bulk, integer, nil } from "../wire/resp";
 import { measureSome, startWriterJob, WriterJob } from "./writer-job";
 

@@ -8,7 +8,7 @@
  * After an abort the walk continues but only flips marks, so that all items have the same mark at the next cut.
  */
 import { isCompressed } from "../compression/value";
-import { stringLength } from "../type/string/value";
+import { stringLength } from "../keyspace/string-bytes";
 import { journalItem } from "../unit/journal";
 import { isJournaling } from "../unit/records";
 import { copyBytes } from "../base/bytes";

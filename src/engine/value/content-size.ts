@@ -10,12 +10,13 @@ import { advance, cursorEntry, END, seek } from "../dict/cursor";
 import { entryExpiry, entryName, entryValue } from "../dict/entry";
 import { Dict } from "../dict/header";
 import { TYPE_STREAM, TYPE_ZSET, typeOf } from "../keyspace/item";
+import { stringLength } from "../keyspace/string-bytes";
 import { placeOfRank, stepPlace } from "../tree/cursor";
 import { Tree, treeOf } from "../tree/header";
 import { inlineAt, textAt } from "../tree/record";
 import { nextString, openEntry, scratchReader } from "../type/stream/store/entries";
 import { pendingTree, Stream, streamLength } from "../type/stream/store/stream";
-import { isString, stringLength } from "../type/string/value";
+import { isString } from "../type/string/value";
 import { SCORE_BYTES } from "../type/zset/record";
 import { dictOf, isDict, treesOf } from "./value";
 

@@ -6,8 +6,8 @@ import {
   ENCODING_QUICKLIST, ENCODING_RAW, ENCODING_SKIPLIST, ENCODING_STREAM,
 } from "../generated/texts";
 import { flagsOf, RAW, TYPE_LIST, TYPE_MODULE, TYPE_STREAM, typeOf } from "../keyspace/item";
+import { stringData, stringLength } from "../keyspace/string-bytes";
 import { fitsListpack } from "../type/list/encoding";
-import { stringData, stringLength } from "../type/string/value";
 import { dictOf, hasTrees, isDict, treesOf } from "./value";
 
 /** Longest string that Redis embeds in its object. */

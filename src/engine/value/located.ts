@@ -6,8 +6,8 @@ import { COMPRESSED, flagsOf, storedData, storedLength, TYPE_MASK } from "../key
 import { find, findToRead } from "../keyspace/keys";
 import { expiryOrNone } from "../keyspace/link";
 import { copyFrom, onShard, ownerOf, thisShard } from "../cross-shard/remote";
+import { stringData, stringLength } from "../keyspace/string-bytes";
 import { outStructure } from "../state";
-import { stringData, stringLength } from "../type/string/value";
 import { outsideBytes } from "./value";
 
 /** Its addresses are in the memory of `shard`, and valid until that shard changes or makes space. */

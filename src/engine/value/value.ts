@@ -4,7 +4,7 @@
  */
 import { moveBytes } from "../base/bytes";
 import { forgetCopy } from "../compression/copies";
-import { isCompressed } from "../compression/value";
+import { bytesSavedBy, isCompressed } from "../compression/value";
 import { earliestExpiry, hasLiveEntry } from "../dict/expiry";
 import { asTrie, Dict, dictSize, isTrie } from "../dict/header";
 import { cloneDict } from "../dict/version";
@@ -68,6 +68,11 @@ export function outsideBytes(item: usize): u32 {
 /** Memory of an item, its value and its tag set. */
 export function weightOfItem(item: usize): u32 {
   return sizeOf(item) + outsideBytes(item) + (hasTagSet(item) ? sizeOf(tagSetOf(item)) : 0);
+}
+
+/** At least an item's weight, and at least the length of its string. Admission to the log estimates with it. */
+export function expandedWeight(item: usize): u32 {
+  return weightOfItem(item) + (isCompressed(item) ? <u32>max<i64>(0, bytesSavedBy(item)) : 0);
 }
 
 /** Gives the new item `to` the value of `from`, in constant time. Both have the same type and form. */

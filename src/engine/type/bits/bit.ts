@@ -1,4 +1,5 @@
 /** SETBIT and GETBIT. */
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import { journalEdit } from "../../unit/journal";
 import { parsedInteger, readSigned } from "../../base/decimal";
 import { isInteger, lastInteger } from "../../command/arguments";
@@ -11,7 +12,7 @@ import { noteChange } from "../../keyspace/keys";
 import { NOTE_SETBIT } from "../../layout/note";
 import { integer } from "../../wire/resp";
 import { lengthen } from "../string/edit";
-import { isString, stringData, stringLength } from "../string/value";
+import { isString } from "../string/value";
 
 /** Parses a bit offset; with a `width`, also `#n` for the n-th field. Returns -1 after an error reply. */
 export function readBitOffset(arg: usize, width: u32): i64 {

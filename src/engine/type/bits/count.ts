@@ -7,9 +7,10 @@ import { readKey } from "../../command/key";
 import { BlobJob, startBlobJob } from "../../job/blob-job";
 import { SLICE } from "../../job/job";
 import { blobData } from "../../keyspace/blob";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import { outStructure } from "../../state";
 import { integer } from "../../wire/resp";
-import { isString, stringData, stringLength } from "../string/value";
+import { isString } from "../string/value";
 import { BitRange, clampRange, readRange } from "./range";
 
 @unmanaged

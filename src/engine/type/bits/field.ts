@@ -1,4 +1,5 @@
 /** BITFIELD and BITFIELD_RO: integers of 1 to 64 bits anywhere in a string. */
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import { journalEdit } from "../../unit/journal";
 import { parsedInteger, readSigned } from "../../base/decimal";
 import { FAIL, GET, INCRBY, OVERFLOW, SAT, SET, wordOf, WRAP } from "../../base/words";
@@ -14,7 +15,7 @@ import { noteKey } from "../../notify";
 import { outStructure } from "../../state";
 import { array, integer, nil } from "../../wire/resp";
 import { lengthen } from "../string/edit";
-import { isString, stringData, stringLength } from "../string/value";
+import { isString } from "../string/value";
 import { readBitOffset } from "./bit";
 
 @unmanaged

@@ -10,12 +10,12 @@ import {
 } from "../../generated/texts";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, formatBlob } from "../../keyspace/blob";
 import { find, noteChangeOf } from "../../keyspace/keys";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { NOTE_RECODED } from "../../layout/note";
 import { allocateWork } from "../../memory/heap";
 import { moveOut, out } from "../../wire/reply";
 import { array, boolean, bulkOfBlob, integer, ok, text } from "../../wire/resp";
-import { stringData, stringLength } from "../string/value";
 import { denseRegister } from "./dense";
 import { murmur, registerIndex, registerValue } from "./element";
 import { estimateCount, unpackRegisters } from "./estimate";

@@ -9,8 +9,10 @@ import { HLL_CORRUPT, HLL_INVALID } from "../../generated/texts";
 import { isShared } from "../../keyspace/blob";
 import { renewCas } from "../../keyspace/extension";
 import { blobOfItem, flagsOf, SEPARATE } from "../../keyspace/item";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
+import { HLL_MAGIC } from "../../layout/hyperloglog";
 import { preserve } from "../../snapshot/copy-on-write";
-import { isString, stringData, stringLength } from "../string/value";
+import { isString } from "../string/value";
 
 export const REGISTER_BITS: u32 = 14;
 export const REGISTERS: u32 = 1 << REGISTER_BITS;
@@ -22,7 +24,6 @@ export const DENSE_SIZE: u32 = HLL_HEADER + REGISTERS * 6 / 8;
 /** A longer sparse string is corrupt, because a run has at least one register and at most two bytes. */
 export const SPARSE_SIZE_MAX: u32 = HLL_HEADER + 2 * REGISTERS;
 
-export const HLL_MAGIC: u32 = 0x4c4c5948;
 export const HLL_DENSE: u8 = 0;
 export const HLL_SPARSE: u8 = 1;
 

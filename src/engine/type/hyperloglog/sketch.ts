@@ -7,17 +7,17 @@ import { frameVersion } from "../../command/context";
 import { outOfMemory } from "../../command/errors";
 import { flagsOf, RAW, setFlags } from "../../keyspace/item";
 import { expiryOrNone } from "../../keyspace/link";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import { HLL_SPARSE_BYTES } from "../../layout/encoding";
+import { HLL_MAGIC } from "../../layout/hyperloglog";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { allocateWork, free } from "../../memory/heap";
 import { state } from "../../state";
 import { replaceString } from "../string/put";
-import { NO_EXPIRY, stringData, stringLength } from "../string/value";
+import { NO_EXPIRY } from "../string/value";
 import { packDense, raiseDense } from "./dense";
 import { unpackRegisters } from "./estimate";
-import {
-  DENSE_SIZE, Hll, HLL_DENSE, HLL_HEADER, HLL_MAGIC, HLL_SPARSE, hllBody, REGISTERS, SPARSE_SIZE_MAX,
-} from "./format";
+import { DENSE_SIZE, Hll, HLL_DENSE, HLL_HEADER, HLL_SPARSE, hllBody, REGISTERS, SPARSE_SIZE_MAX } from "./format";
 import {
   hasRun, registersOf16, runRegisters, runSize, runValue, SPARSE_VALUE_MAX, VALUE_RUN_MAX, writeRun,
 } from "./sparse";

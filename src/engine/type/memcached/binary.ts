@@ -6,6 +6,7 @@ import { MC_BINARY_GAT, MC_BINARY_STATUS } from "../../generated/commands";
 import { casOf } from "../../keyspace/cas";
 import { clientFlagsOf } from "../../keyspace/extension";
 import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import {
   MC_INITIAL, MC_MAKE, MC_MODE, MC_OPAQUE, MC_OPCODE, MC_QUIET, MC_WITH_KEY, MC_WITH_VALUE, MODE_ADD, MODE_REPLACE,
   MODE_SET,
@@ -18,8 +19,8 @@ import {
 import { outStructure } from "../../state";
 import { count } from "../../stats";
 import { COPY_MAX, ensureSpace, moveOut, out } from "../../wire/reply";
-import { referToRange } from "../string/get";
-import { isString, NO_EXPIRY, stringData, stringLength } from "../string/value";
+import { referToRange } from "../../wire/string-range";
+import { isString, NO_EXPIRY } from "../string/value";
 import { extended, isPast, makeSpaceForExpiry, markFetched, NO_SPACE, readItem, setTime } from "./access";
 import { changeNumber, Counter, makeNumber } from "./delta";
 import { expiryOfTime } from "./exptime";

@@ -9,13 +9,14 @@ import { clientFlagsOf, hasExtension, marksOf, setCas } from "../../keyspace/ext
 import { flagsOf, RAW, setFlags, storedData } from "../../keyspace/item";
 import { noteChange, touch } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
+import { isBlobString, stringData, stringLength } from "../../keyspace/string-bytes";
 import { MC_DOWN } from "../../layout/memcached";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { NOTE_INCRBY, NOTE_SET } from "../../layout/note";
 import { STAT_MC_DECR_HITS, STAT_MC_DECR_MISSES, STAT_MC_INCR_HITS, STAT_MC_INCR_MISSES } from "../../layout/stats";
 import { preserve } from "../../snapshot/copy-on-write";
 import { count } from "../../stats";
-import { isBlobString, isString, NO_EXPIRY, stringData, stringLength } from "../string/value";
+import { isString, NO_EXPIRY } from "../string/value";
 import { casToAssign, delta, expectedCas, has } from "./options";
 import { EXISTS, NO_MEMORY, NOT_FOUND, NOT_NUMERIC, STORED, WRONG_TYPE } from "./outcome";
 import { makeSpaceForValue, putJoined } from "./value";

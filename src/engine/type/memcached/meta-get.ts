@@ -9,6 +9,7 @@ import {
 import { accessClock, clockDistance } from "../../keyspace/item";
 import { touch } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
+import { stringLength } from "../../keyspace/string-bytes";
 import {
   MC_BASE64, MC_MAKE, MC_MAKE_TIME, MC_NEEDS_EXTENSION, MC_PEEK, MC_QUIET, MC_RECACHE, MC_RECACHE_TIME, MC_TOUCH,
   MC_WITH_VALUE,
@@ -19,7 +20,7 @@ import { count } from "../../stats";
 import { line, writeData } from "../../wire/memcached/reply";
 import { COPY_MAX, ensureSpace, moveOut, out } from "../../wire/reply";
 import { encodeTagsOf, grantLease, isLeased, marksNow, needsLoad } from "../cache/lease";
-import { isString, NO_EXPIRY, stringLength } from "../string/value";
+import { isString, NO_EXPIRY } from "../string/value";
 import { extended, isPast, makeSpaceForExpiry, NO_SPACE, readItem, setTime } from "./access";
 import { expiryOfTime, secondsLeft } from "./exptime";
 import { casToAssign, has, options, time } from "./options";

@@ -6,6 +6,7 @@ import { BINARY_KEY, clientFlagsOf, STALE, TOKEN_SENT } from "../../keyspace/ext
 import { TYPE_STRING } from "../../keyspace/item";
 import { noteChange, touch } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import {
   MC_BASE64, MC_INVALIDATE, MODE_ADD, MODE_APPEND, MODE_CAS, MODE_PREPEND, MODE_SET,
 } from "../../layout/memcached";
@@ -16,7 +17,7 @@ import {
 import { noteOverwrite, replacedType } from "../../notify";
 import { count } from "../../stats";
 import { marksNow } from "../cache/lease";
-import { isString, KEEP_EXPIRY, NO_EXPIRY, stringData, stringLength } from "../string/value";
+import { isString, KEEP_EXPIRY, NO_EXPIRY } from "../string/value";
 import { expiryOfTime } from "./exptime";
 import { casToAssign, clientFlags, expectedCas, has, mode as modeGiven, time } from "./options";
 import { EXISTS, NO_MEMORY, NOT_FOUND, NOT_STORED, STORED, WRONG_TYPE } from "./outcome";

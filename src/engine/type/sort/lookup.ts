@@ -14,6 +14,7 @@ import { shardAmong } from "../../index/placement";
 import { BLOB_HEADER, blobData, blobLength, dropBlob, shareBlob } from "../../keyspace/blob";
 import { COMPRESSED, flagsOf, SEPARATE, TYPE_HASH, TYPE_STRING, typeOf } from "../../keyspace/item";
 import { findToRead } from "../../keyspace/keys";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import { HEAP, SCRATCH_LIST, SCRATCH_LIST_SIZE } from "../../layout/memory";
 import { keepUntilEnd } from "../../cross-shard/part";
 import { copyFrom, currentPart, onShard, thisShard } from "../../cross-shard/remote";
@@ -24,7 +25,6 @@ import {
 } from "../../value/remote-text";
 import { dictOf } from "../../value/value";
 import { starIn } from "../../wire/key-patterns";
-import { stringData, stringLength } from "../string/value";
 
 const HASH_MARK: u8 = 0x23;
 /** `->` */

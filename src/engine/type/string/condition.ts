@@ -15,11 +15,12 @@ import { SLICE } from "../../job/job";
 import { blobData } from "../../keyspace/blob";
 import { blobOfItem, flagsOf, SEPARATE } from "../../keyspace/item";
 import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import { NOTE_DEL, NOTE_MISS } from "../../layout/note";
 import { noteKey } from "../../notify";
 import { boolean } from "../../wire/resp";
 import { DIGEST_DIGITS, digestAtOnce, digestSome, HashingJob } from "./digest";
-import { isString, stringData, stringLength } from "./value";
+import { isString } from "./value";
 
 const IFEQ: u64 = 0x71656669;
 const IFNE: u64 = 0x656e6669;

@@ -8,11 +8,12 @@ import {
   DECREMENT_OVERFLOW, INCREMENT_NOT_FINITE, INCREMENT_OVERFLOW, NOT_A_FLOAT, NOT_AN_INTEGER,
 } from "../../generated/texts";
 import { noteChange } from "../../keyspace/keys";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { NOTE_INCRBY, NOTE_INCRBYFLOAT } from "../../layout/note";
 import { failReply } from "../../wire/reply";
 import { bulk, integer } from "../../wire/resp";
-import { isString, KEEP_EXPIRY, putString, stringData, stringLength } from "./value";
+import { isString, KEEP_EXPIRY, putString } from "./value";
 import * as LongDouble from "../../base/long-double";
 import { makeSpaceForString } from "./space";
 

@@ -5,9 +5,10 @@ import { readKey } from "../../command/key";
 import { BlobJob, startBlobJob } from "../../job/blob-job";
 import { JOB_SIZE, SLICE } from "../../job/job";
 import { blobData, blobLength } from "../../keyspace/blob";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import { SCRATCH_TEXT } from "../../layout/memory";
 import { bulk, nil } from "../../wire/resp";
-import { isString, stringData, stringLength } from "./value";
+import { isString } from "./value";
 
 export const DIGEST_DIGITS: u32 = 16;
 

@@ -5,6 +5,7 @@
 import { noteWritten } from "../../compression/candidates";
 import { storeExpanded } from "../../compression/form";
 import { isCompressed } from "../../compression/value";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import { COMPRESS_MIN } from "../../layout/compression";
 import { journalEdit, mayEditBlob } from "../../unit/journal";
 import { argData, argLength, command, frame, hash } from "../../command/context";
@@ -29,7 +30,7 @@ import { state } from "../../state";
 import { failReply } from "../../wire/reply";
 import { integer } from "../../wire/resp";
 import { makeSpaceForString } from "./space";
-import { KEEP_EXPIRY, NO_EXPIRY, putBlob, putString, stringData, stringLength } from "./value";
+import { KEEP_EXPIRY, NO_EXPIRY, putBlob, putString } from "./value";
 
 const LARGE: u32 = 4 * 1024 * 1024;
 

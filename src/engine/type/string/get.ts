@@ -4,20 +4,19 @@ import { argc, argData, argLength, firstArg, hash, nextArg, root } from "../../c
 import { syntaxError, wrongType } from "../../command/errors";
 import { expiryUnit, INVALID_TIME, readExpiry } from "../../command/expiry-option";
 import { endLease, findKey, readKey } from "../../command/key";
-import { isCompressed } from "../../compression/value";
 import { makeSpace } from "../../eviction/reclaim";
 import { INVALID_EXPIRE_GETEX } from "../../generated/texts";
-import { blobData } from "../../keyspace/blob";
 import { expire, EXPIRED_NOW, NO_MEMORY } from "../../keyspace/expire";
 import { hasTagSet } from "../../keyspace/extension";
-import { REFERENCE_COPY } from "../../layout/reply";
-import { COPY_MAX, ensureSpace, failReply, moveOut, out, refer } from "../../wire/reply";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
+import { COPY_MAX, ensureSpace, failReply, moveOut, out } from "../../wire/reply";
 import { COMPRESSED, EXPIRY_FIELDS, flagsOf, inlineLength, itemBytes, SEPARATE, valueField } from "../../keyspace/item";
 import { clearExpiry, findToRead, lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { isValueless } from "../../keyspace/valueless";
 import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../../layout/note";
 import { bulk, bulkHeader, integer, nil } from "../../wire/resp";
-import { isString, NO_EXPIRY, stringBlob, stringData, stringLength } from "./value";
+import { referToRange } from "../../wire/string-range";
+import { isString, NO_EXPIRY } from "./value";
 
 const CRLF: u16 = 0x0a0d;
 
@@ -39,13 +38,6 @@ export function replyRange(item: usize, offset: u32, length: u32): void {
   if (!ensureSpace(2)) return;
   store<u16>(out, CRLF);
   moveOut(out + 2);
-}
-
-/** Adds over COPY_MAX bytes of a string to the reply, without copying them. */
-export function referToRange(item: usize, offset: u32, length: u32): void {
-  const blob = stringBlob(item);
-  if (blob == 0) failReply();
-  else refer(blobData(blob) + offset, length, blob, isCompressed(item) ? REFERENCE_COPY : 0);
 }
 
 /** Replies with an item's value, or nil if `item` is 0. Returns false after a WRONGTYPE reply. */

@@ -13,6 +13,7 @@ import {
 } from "../../generated/texts";
 import { lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { expiryOrNone } from "../../keyspace/link";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import { PROTOCOL_RESP3 } from "../../layout/batch";
 import { SCRATCH_ENTRY, SCRATCH_TEXT } from "../../layout/memory";
 import { NOTE_DEL, NOTE_EXPIRE, NOTE_INCRBY, NOTE_INCRBYFLOAT, NOTE_PERSIST } from "../../layout/note";
@@ -21,7 +22,7 @@ import { ensureSpace, moveOut, out } from "../../wire/reply";
 import { array, bulk, integer } from "../../wire/resp";
 import { IncrexOptions, readIncrexOptions, refuseIncrex, resolveExpiry } from "./increx-options";
 import { replaceString } from "./put";
-import { isString, KEEP_EXPIRY, NO_EXPIRY, stringData, stringLength } from "./value";
+import { isString, KEEP_EXPIRY, NO_EXPIRY } from "./value";
 import * as LongDouble from "../../base/long-double";
 
 export function increx(): void {

@@ -6,12 +6,13 @@ import { findKey, keyBytes, readKey } from "../../command/key";
 import { stringLimit } from "../../command/logged";
 import { OFFSET_OUT_OF_RANGE, STRING_TOO_LONG } from "../../generated/texts";
 import { noteChange } from "../../keyspace/keys";
+import { stringLength } from "../../keyspace/string-bytes";
 import { NOTE_APPEND } from "../../layout/note";
 import { bulk, integer } from "../../wire/resp";
 import { writeAt } from "./edit";
 import { replyRange } from "./get";
 import { putArgument } from "./put";
-import { isString, NO_EXPIRY, stringLength } from "./value";
+import { isString, NO_EXPIRY } from "./value";
 import { makeSpaceForArgument } from "./space";
 
 export function getrange(): void {

@@ -5,14 +5,11 @@
 import { copyLong } from "../../base/bytes";
 import { clock, database, root } from "../../command/context";
 import { noteWritten } from "../../compression/candidates";
-import { plainCopy, plainData } from "../../compression/copies";
-import { expandedLength, isCompressed } from "../../compression/value";
 import { BLOB_HEADER, blobData, formatBlob } from "../../keyspace/blob";
 import { hasTagSet, newCas, setExtension } from "../../keyspace/extension";
 import {
-  blobOfItem, COMPRESSED, expiryOf, EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION,
-  INLINE_ITEM_MAX, inlineLength, overhead, RAW, SEPARATE, setFlags, setInlineLength, storedData, storedLength,
-  TYPE_MASK, TYPE_STRING, valueField, VOLATILE,
+  COMPRESSED, expiryOf, EXTENSION_FIELDS, flagsOf, formatItem, HAS_EXPIRY_FIELDS, HAS_EXTENSION, INLINE_ITEM_MAX,
+  inlineLength, overhead, RAW, SEPARATE, setFlags, setInlineLength, TYPE_MASK, TYPE_STRING, valueField, VOLATILE,
 } from "../../keyspace/item";
 import { clearExpiry, setExpiry, touch } from "../../keyspace/keys";
 import { linkItem } from "../../keyspace/link";
@@ -28,34 +25,6 @@ export const KEEP_EXPIRY: i64 = i64.MIN_VALUE;
 @inline
 export function isString(item: usize): bool {
   return (flagsOf(item) & TYPE_MASK) == TYPE_STRING;
-}
-
-@inline
-export function stringLength(item: usize): u32 {
-  return isCompressed(item) ? expandedLength(item) : storedLength(item);
-}
-
-/**
- * If the string is compressed, these are the bytes of a copy: they must not be changed, and are valid only until those
- * of another string are asked for.
- */
-@inline
-export function stringData(item: usize): usize {
-  return isCompressed(item) ? plainData(item) : storedData(item);
-}
-
-/** Whether the string in plain form is a blob. */
-export function isBlobString(item: usize): bool {
-  if (!isCompressed(item)) return (flagsOf(item) & SEPARATE) != 0;
-  return <u32>(valueField(item) - item) + expandedLength(item) > INLINE_ITEM_MAX;
-}
-
-/**
- * The blob with the bytes of such a string, or of a compressed one. It is valid like `stringData`; 0 if out of memory.
- */
-export function stringBlob(item: usize): usize {
-  assert((flagsOf(item) & (SEPARATE | COMPRESSED)) != 0);
-  return isCompressed(item) ? plainCopy(item) : blobOfItem(item);
 }
 
 /**

@@ -2,10 +2,10 @@
 import { copyBytes } from "../../base/bytes";
 import { writeUnsigned } from "../../base/decimal";
 import { keyLength, keyOf } from "../../keyspace/item";
+import { stringData, stringLength } from "../../keyspace/string-bytes";
 import { TEXTS } from "../../layout/memory";
-import { referToRange } from "../../type/string/get";
-import { stringData, stringLength } from "../../type/string/value";
 import { COPY_MAX, ensureSpace, moveOut, out } from "../reply";
+import { referToRange } from "../string-range";
 
 const CRLF: u16 = 0x0a0d;
 /** Maximum length of the first line, excluding the key. */
