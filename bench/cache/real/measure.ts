@@ -26,8 +26,8 @@ const WARMUP = 1.5;
 const UNEQUAL = 0.05;
 
 const ROWS = {
-  misses: { label: 'misses', unit: 'percent' },
-  'missed-bytes': { label: 'missed bytes', unit: 'percent' },
+  misses: { label: 'misses', unit: 'percent', better: 'less' },
+  'missed-bytes': { label: 'missed bytes', unit: 'percent', better: 'less' },
   cpu: { label: 'CPU time per lookup', unit: 'us' },
   p50: { label: 'p50', unit: 'us' },
   p99: { label: 'p99', unit: 'us' },

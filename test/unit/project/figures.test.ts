@@ -52,7 +52,7 @@ it('compares three nodes with Redis and the floor, and a far follower with its l
 
 it('leads with the real cache, shows its caveats, and leaves out what is not stored', () => {
   const metrics: Metric[] = [
-    metric('misses', 'percent', { redis: [30], valkey: [20], memcached: [10], ringshard: [15] }),
+    { ...metric('misses', 'percent', { redis: [30], valkey: [20], memcached: [10], ringshard: [15] }), better: 'less' },
     metric('p99', 'us', { redis: [200], valkey: [400], memcached: [100], ringshard: [300] }),
   ];
   const real = { ...measured, metrics, caveats: ['The generator was late.'] };
