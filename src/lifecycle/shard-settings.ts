@@ -95,7 +95,8 @@ const frequencyFlag = (policy: EvictionPolicy): number => (policy.endsWith('lfu'
 /** Adds the flags that the options give to an engine's policy. LRM and `volatile-ttl` promise an order, so no sizes. */
 function withOptions(config: Config, policy: EvictionPolicy, number: number): number {
   if (config.maxmemoryWeighSizes && /l[rf]u$/.test(policy)) number |= POLICY_BY_SIZE;
-  if (config.maxmemoryCompression) number |= POLICY_COMPRESSES;
+  // A compressed string joins the tail of its queue, which LRM would take for a change.
+  if (config.maxmemoryCompression && !policy.endsWith('lrm')) number |= POLICY_COMPRESSES;
   return config.debugCompressAll ? number | POLICY_COMPRESSES | POLICY_COMPRESSES_ALL : number;
 }
 

@@ -148,6 +148,7 @@ describe('nothing is compressed', () => {
     ['while memory is free', {}, 12 * MIB, 3000],
     ['with the switch off', { maxmemoryCompression: false }, 20 * MIB, 30_000],
     ['without eviction', { maxmemoryPolicy: 'noeviction' }, 15.2 * MIB, 65_000],
+    ['under LRM', { maxmemory: '4mb', maxmemoryPolicy: 'allkeys-lrm' }, 5 * MIB, 30_000],
     ['below 1 KiB', { maxmemory: '4mb' }, 5 * MIB, 1023],
     ['above 1 MiB', {}, 20 * MIB, MIB + 1],
     ['of random bytes', { maxmemory: '4mb' }, 5 * MIB, 40_000, (_, size) => random.bytes(size)],
