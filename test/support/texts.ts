@@ -1,4 +1,4 @@
-/** Values that compress like an API's JSON, to about a quarter. */
+/** Values that compress like an API's JSON, to about a seventh. */
 import { Random } from './random.js';
 
 const LENGTH = 2 * 1024 ** 2;

@@ -45,7 +45,7 @@ describe('a full cache', () => {
   });
 
   it('evicts once compression is not enough, and has nothing left after a flush', async () => {
-    const stack = cache({ maxmemory: '8mb' });
+    const stack = cache({ maxmemory: '4mb' });
     const count = await fill(stack, 48 * MIB, 20_000);
     expect(await info(stack, 'evicted_keys')).toBeGreaterThan(0);
     expect(await stack.ask('GET', `k${count - 1}`)).toBe(bulk(textOf(count - 1, 20_000)));
