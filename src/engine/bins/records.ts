@@ -81,7 +81,7 @@ export function hasRoomFor(keyBytes: u32): bool {
 /** Replies with the buffer, and frees it. */
 export function replyBuffer(): void {
   formatBlob(buffer, <u32>(at - blobData(buffer)));
-  bulkOfBlob(buffer, 0, blobLength(buffer));
+  bulkOfBlob(buffer, blobLength(buffer));
   dropBlob(buffer);
 }
 

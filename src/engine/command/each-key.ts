@@ -315,6 +315,6 @@ function replyKept(blob: usize): void {
     nil();
     return;
   }
-  bulkOfBlob(blob, 0, blobLength(blob));
+  bulkOfBlob(blob, blobLength(blob));
   dropBlob(blob);
 }

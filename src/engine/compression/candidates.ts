@@ -2,6 +2,10 @@
  * Finds the strings to compress. One that is written joins the *pending* queue, and a sweep of the index adds those
  * that are older than the start of compression. One that is in use, or is edited again and again, goes to the
  * *deferred* queue. An entry is only an address: if another item has got it meanwhile, that one is considered instead.
+ *
+ * Every edit in place sets an item's flag RAW, which only matters to the encoding of short strings. For a string long
+ * enough to be compressed, it therefore serves as "edited lately": housekeeping clears it, and compresses a deferred
+ * string if it is still clear at the next look.
  */
 import { Fifo, push } from "../eviction/fifo";
 import { kindOf, Pool, poolAt, poolOf, SHARED_POOL } from "../eviction/pools";
@@ -57,7 +61,7 @@ export function noteWritten(item: usize): void {
 
 function addWritten(item: usize): void {
   if (!isCandidate(item)) return;
-  // An edit sets RAW only after this call, so this is a further one.
+  // The running edit sets RAW only after this call, so an earlier one has set it.
   if ((flagsOf(item) & RAW) != 0 && !compressesAll()) {
     push(deferred(), <u32>item);
     return;

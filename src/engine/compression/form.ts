@@ -3,38 +3,37 @@
  * CAS id and the snapshot's mark, and nobody is told. A string that is expanded is stored as a snapshot would load it.
  */
 import { copyLong, moveBytes } from "../base/bytes";
-import { noteLeaving, noteReplacement } from "../eviction/queues";
-import { keyWheel, relink } from "../expiry/wheel";
+import { noteLeaving } from "../eviction/queues";
 import { hashOf } from "../index/hash";
 import { slotOf } from "../index/table";
 import { BLOB_HEADER, formatBlob } from "../keyspace/blob";
 import { databaseRoot } from "../keyspace/databases";
 import {
   COMPRESSED, flagsOf, INLINE_ITEM_MAX, keyLength, keyOf, QUEUED, RAW, SEPARATE, setFlags, setInlineLength, storedData,
-  valueField, VOLATILE,
+  valueField,
 } from "../keyspace/item";
+import { replaceItem } from "../keyspace/move";
 import { COMPRESS_MIN } from "../layout/compression";
 import { STAT_COMPRESSIONS } from "../layout/stats";
 import { allocateItemWithReserve, allocateRun, free } from "../memory/heap";
 import { FOR_WORK } from "../memory/margin";
 import { count } from "../stats";
-import { dropValue, valueMoved, weightOfItem } from "../value/value";
+import { dropValue, weightOfItem } from "../value/value";
 import { expand, expandedLength, isRecent } from "./value";
 
-/** Replaces a plain item. Returns false if that would gain nothing, or if out of memory. */
-export function storeCompressed(item: usize, value: usize, bytes: u32, mustGain: bool): bool {
+/** Replaces a plain item, unless that would gain nothing or memory has run out. */
+export function storeCompressed(item: usize, value: usize, bytes: u32, mustGain: bool): void {
   const fresh = newForm(item, bytes);
-  if (fresh == 0) return false;
+  if (fresh == 0) return;
   if (mustGain && weightOfItem(fresh) >= weightOfItem(item)) {
     dropValue(fresh);
     free(fresh);
-    return false;
+    return;
   }
   copyLong(storedData(fresh), value, bytes);
   setFlags(fresh, flagsOf(fresh) | COMPRESSED);
-  replaceItem(item, fresh);
+  replaceForm(item, fresh);
   count(STAT_COMPRESSIONS);
-  return true;
 }
 
 /**
@@ -45,9 +44,9 @@ export function storeExpanded(item: usize): usize {
   const fresh = newForm(item, expandedLength(item));
   if (fresh == 0) return 0;
   expand(storedData(item), storedData(fresh));
-  // RAW now says that the last edit was recent, and the string then stays plain for a while (step.ts).
+  // An edit long after the last compression counts as the first, so the string is compressed again at once.
   if (expandedLength(item) >= COMPRESS_MIN && !isRecent(item)) setFlags(fresh, flagsOf(fresh) & ~RAW);
-  replaceItem(item, fresh);
+  replaceForm(item, fresh);
   return fresh;
 }
 
@@ -71,12 +70,8 @@ function newForm(item: usize, bytes: u32): usize {
   return fresh;
 }
 
-function replaceItem(item: usize, fresh: usize): void {
+function replaceForm(item: usize, fresh: usize): void {
   noteLeaving(item);
-  store<u32>(slotOf(databaseRoot(item), item, hashOf(keyOf(item), keyLength(item))), <u32>fresh);
-  if ((flagsOf(fresh) & VOLATILE) != 0) relink(keyWheel(), fresh);
-  valueMoved(fresh);
   dropValue(item);
-  free(item);
-  noteReplacement(fresh, flagsOf(fresh));
+  replaceItem(item, slotOf(databaseRoot(item), item, hashOf(keyOf(item), keyLength(item))), fresh);
 }

@@ -6,7 +6,7 @@
 import { bytesIn, ownPool, poolAt } from "../eviction/pools";
 import { COMPRESS_MAX } from "../layout/compression";
 import { MIB, PAGE } from "../layout/memory";
-import { compactOne } from "../memory/compact";
+import { compactOne, hasGaps } from "../memory/compact";
 import { sharePages } from "../memory/grant";
 import { plainBytes } from "../memory/largest";
 import { pagesBeyondLimits } from "../memory/pages";
@@ -146,8 +146,7 @@ export function compressInstead(isInCommand: bool = false, insists: bool = false
   }
   if (s.compressedValues != before || hasTask()) return work;
   // Strings that have shrunk leave gaps in many slabs.
-  const hasGaps = s.usedBytes / PAGE + s.lentPages < s.usedPages - s.usedPages / GAPS_SHARE;
-  return s.compressedValues != 0 && s.replicated == 0 && hasGaps && compactOne() ? SLAB_SIZE / 4 : 0;
+  return s.compressedValues != 0 && s.replicated == 0 && hasGaps(GAPS_SHARE) && compactOne() ? SLAB_SIZE / 4 : 0;
 }
 
 /**

@@ -105,7 +105,7 @@ export function retryDeferred(): bool {
   if (isHeldItem(item)) {
     push(deferred(), <u32>item);
   } else if ((flagsOf(item) & RAW) != 0 && !compressesAll()) {
-    // RAW means nothing to a string this long, so it can show whether another edit comes.
+    // It was edited since the last look (see candidates.ts).
     setFlags(item, flagsOf(item) & ~RAW);
     push(deferred(), <u32>item);
   } else if ((flagsOf(item) & SEPARATE) == 0 || !isSharedByKeys(blobOfItem(item))) {

@@ -8,7 +8,7 @@ import {
   COMPRESSED_BYTES, COMPRESSED_HEADER, COMPRESSED_ID, COMPRESSED_LENGTH, COMPRESSED_SLOT_BITS,
 } from "../layout/compression";
 import { SMALL_VALUE } from "../layout/growth-kinds";
-import { EXPANDED, PAGE } from "../layout/memory";
+import { EXPANDED } from "../layout/memory";
 import { STAT_EXPANSIONS } from "../layout/stats";
 import { noteSharedSize, noteSizeAt, noteValueSize } from "../memory/largest";
 import { decompress } from "../snapshot/rdb/lzf";
@@ -51,15 +51,10 @@ export function expand(value: usize, to: usize): void {
   count(STAT_EXPANSIONS);
 }
 
-/** Expands a value into the memory's one fixed area, unless it is there already. Returns the address. */
+/** Expands a value into the memory's one fixed area. Returns the address. */
 export function expandInArea(value: usize): usize {
-  const id = load<u64>(value, COMPRESSED_ID) >> SLOT_BITS;
-  if (load<u64>(EXPANDED) != id) {
-    store<u64>(EXPANDED, 0);
-    expand(value, EXPANDED + PAGE);
-    store<u64>(EXPANDED, id);
-  }
-  return EXPANDED + PAGE;
+  expand(value, EXPANDED);
+  return EXPANDED;
 }
 
 export function bytesSavedBy(item: usize): i64 {

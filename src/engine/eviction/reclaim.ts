@@ -11,7 +11,7 @@ import { COMPRESS_MAX } from "../layout/compression";
 import { PAGE } from "../layout/memory";
 import { NOTE_EXPIRED } from "../layout/note";
 import { STAT_EXPIRED } from "../layout/stats";
-import { compactNodes, compactOne } from "../memory/compact";
+import { compactNodes, compactOne, hasGaps } from "../memory/compact";
 import { evenPages, pagesOverLimit } from "../memory/grant";
 import { allocateWork, canAllocate, canEverAllocate } from "../memory/heap";
 import { releaseIdle, SLAB_PAGES, SLAB_SIZE } from "../memory/slab";
@@ -149,8 +149,7 @@ function compactFor(size: u32): bool {
 /** A replicated shard has no page limit that would make it compact, so it does when its slabs have many gaps. */
 export function closeGaps(): bool {
   const s = state();
-  if (s.replicated == 0 || s.usedPages <= evenPages()) return false;
-  return s.usedBytes / PAGE + s.lentPages < s.usedPages - s.usedPages / GAPS_SHARE && compactOne();
+  return s.replicated != 0 && s.usedPages > evenPages() && hasGaps(GAPS_SHARE) && compactOne();
 }
 
 /** Whether usage exceeds the target: the limit was lowered, or the shard is replicated and its hard limit is higher. */

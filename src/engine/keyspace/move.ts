@@ -14,11 +14,7 @@ export function moveItem(item: usize, slot: usize, size: u32): usize {
   if (to == 0) return 0;
   noteLeaving(item);
   moveBytes(to, item, itemBytes(item));
-  store<u32>(slot, <u32>to);
-  if ((flagsOf(to) & VOLATILE) != 0) relink(keyWheel(), to);
-  valueMoved(to);
-  free(item);
-  noteReplacement(to, flagsOf(to));
+  replaceItem(item, slot, to);
   return to;
 }
 
@@ -35,10 +31,15 @@ export function addExtension(item: usize, slot: usize): usize {
   moveBytes(fresh + before + EXTENSION_FIELDS, item + before, size - before);
   setFlags(fresh, flags | HAS_EXTENSION);
   setExtension(fresh, newCas(), 0, 0);
-  store<u32>(slot, <u32>fresh);
-  if ((flags & VOLATILE) != 0) relink(keyWheel(), fresh);
-  valueMoved(fresh);
-  free(item);
-  noteReplacement(fresh, flags);
+  replaceItem(item, slot, fresh);
   return fresh;
+}
+
+/** Puts a copy of an item in its place in the index, the timers and the queues, and frees it. Call `noteLeaving` first. */
+export function replaceItem(item: usize, slot: usize, copy: usize): void {
+  store<u32>(slot, <u32>copy);
+  if ((flagsOf(copy) & VOLATILE) != 0) relink(keyWheel(), copy);
+  valueMoved(copy);
+  free(item);
+  noteReplacement(copy, flagsOf(copy));
 }

@@ -142,9 +142,9 @@ export const DIRECT_SIZE: u32 = MIB;
 export const DIRECT_OUT: u32 = DIRECT_IN + DIRECT_SIZE;
 export const DIRECT_OUT_SIZE: u32 = MIB;
 
-/** A page for the string's id, and then COMPRESS_MAX bytes. */
+/** Holds COMPRESS_MAX bytes. */
 export const EXPANDED: u32 = DIRECT_OUT + DIRECT_OUT_SIZE;
-export const EXPANDED_SIZE: u32 = 4 * KIB + MIB;
+export const EXPANDED_SIZE: u32 = MIB;
 
 /** A page of the heap, in bytes. */
 export const PAGE: u32 = 4096;

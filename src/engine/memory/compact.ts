@@ -10,8 +10,9 @@ import { hashOf } from "../index/hash";
 import { slotOf } from "../index/table";
 import { databaseRoot } from "../keyspace/databases";
 import { flagsOf, keyLength, keyOf, VOLATILE } from "../keyspace/item";
+import { PAGE } from "../layout/memory";
 import { STAT_MOVED } from "../layout/stats";
-import { CLASS_COUNT } from "../state";
+import { CLASS_COUNT, state } from "../state";
 import { count } from "../stats";
 import { nodeMoved } from "../value/nodes";
 import { valueMoved } from "../value/value";
@@ -22,6 +23,12 @@ import { allocateBlock, freeBlock, ITEMS, NODES, setAside, sizeClass, SizeClass 
 
 /** Slabs examined to find a sparse one. */
 const SLABS_EXAMINED: u32 = 32;
+
+/** Whether over 1/`share` of the pages in use are free blocks. */
+export function hasGaps(share: u32): bool {
+  const s = state();
+  return s.usedBytes / PAGE + s.lentPages < s.usedPages - s.usedPages / share;
+}
 
 /** Frees one slab. Returns false if no class has enough free blocks to absorb a slab's items. */
 export function compactOne(): bool {

@@ -49,7 +49,7 @@ function dumpShortString(data: usize, length: u32): void {
   const start = blobData(answer);
   store<u8>(start, RDB_STRING);
   formatBlob(answer, <u32>(writeFooter(start, writeString(start + 1, data, length), RDB_VERSION_WRITTEN, 0) - start));
-  bulkOfBlob(answer, 0, blobLength(answer));
+  bulkOfBlob(answer, blobLength(answer));
   dropBlob(answer);
 }
 

@@ -39,7 +39,7 @@ export function readDict(type: u32): Dict | null {
 @inline
 export function replySpan(bytes: Span): u32 {
   const length = spanLength(bytes);
-  if (length > COPY_MAX) bulkOfBlob(spanData(bytes) - BLOB_HEADER, 0, length);
+  if (length > COPY_MAX) bulkOfBlob(spanData(bytes) - BLOB_HEADER, length);
   else bulk(spanData(bytes), length);
   return min(length, COPY_MAX);
 }

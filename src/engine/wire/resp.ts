@@ -109,15 +109,19 @@ export function bulkHeader(length: u32): void {
   header(0x24, length);
 }
 
-/** A part of a blob, by reference when it is long. */
-export function bulkOfBlob(blob: usize, offset: u32, length: u32): void {
+export function bulkEnd(): void {
+  if (ensureSpace(2)) moveOut(crlf(out));
+}
+
+/** The first bytes of a blob, by reference when they are many. */
+export function bulkOfBlob(blob: usize, length: u32): void {
   if (length <= COPY_MAX) {
-    bulk(blobData(blob) + offset, length);
+    bulk(blobData(blob), length);
     return;
   }
-  header(0x24, length);
-  refer(blobData(blob) + offset, length, blob);
-  if (ensureSpace(2)) moveOut(crlf(out));
+  bulkHeader(length);
+  refer(blobData(blob), length, blob);
+  bulkEnd();
 }
 
 export function bulkInteger(n: i64): void {

@@ -6,11 +6,11 @@
  */
 import { moveBytes } from "../../base/bytes";
 import { spanData, spanLength } from "../../base/span";
-import { expand } from "../../compression/value";
+import { expandInArea } from "../../compression/value";
 import { TYPE_SET, TYPE_STRING, TYPE_ZSET } from "../../keyspace/item";
 import { CODEC_OUTPUT } from "../../layout/codec";
 import { COMPRESSED_BYTES, COMPRESSED_HEADER, COMPRESSED_LENGTH } from "../../layout/compression";
-import { EXPANDED, PAGE, RDB_OUTPUT } from "../../layout/memory";
+import { RDB_OUTPUT } from "../../layout/memory";
 import { RDB_AUX, RDB_EXPIRETIME_MS, RDB_RESIZEDB, RDB_SELECTDB, RDB_STRING, RDB_STRING_HEAD } from "../../layout/rdb";
 import {
   SNAPSHOT_BLOB, SNAPSHOT_CAS, SNAPSHOT_COMPRESSED, SNAPSHOT_DATABASE, SNAPSHOT_EXPIRY, SNAPSHOT_EXTENSION,
@@ -150,8 +150,7 @@ function convertRecords(record: usize, end: usize, to: usize, writes: bool): usi
 function convertCompressed(record: usize, value: usize, to: usize, writes: bool): usize {
   const length = load<u32>(value, COMPRESSED_LENGTH);
   const bytes = load<u32>(value, COMPRESSED_BYTES);
-  const plain = EXPANDED + PAGE;
-  expand(value, plain);
+  const plain = expandInArea(value);
   if (writes) {
     to = writeHead(to, record);
     if (bytes + RDB_STRING_HEAD < length) to = writeLzf(to, value + COMPRESSED_HEADER, bytes, length);

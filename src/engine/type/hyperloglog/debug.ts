@@ -92,7 +92,7 @@ function replyRuns(hll: Hll, length: u32): void {
     to = writeUnsigned(to, runRegisters(run));
   }
   formatBlob(blob, <u32>(to - blobData(blob)));
-  bulkOfBlob(blob, 0, blobLength(blob));
+  bulkOfBlob(blob, blobLength(blob));
   dropBlob(blob);
 }
 

@@ -9,16 +9,14 @@ import { INVALID_EXPIRE_GETEX } from "../../generated/texts";
 import { expire, EXPIRED_NOW, NO_MEMORY } from "../../keyspace/expire";
 import { hasTagSet } from "../../keyspace/extension";
 import { stringData, stringLength } from "../../keyspace/string-bytes";
-import { COPY_MAX, ensureSpace, failReply, moveOut, out } from "../../wire/reply";
+import { COPY_MAX, failReply } from "../../wire/reply";
 import { COMPRESSED, EXPIRY_FIELDS, flagsOf, inlineLength, itemBytes, SEPARATE, valueField } from "../../keyspace/item";
 import { clearExpiry, findToRead, lastSlot, noteChange, removeItem } from "../../keyspace/keys";
 import { isValueless } from "../../keyspace/valueless";
 import { NOTE_DEL, NOTE_EXPIRE, NOTE_PERSIST } from "../../layout/note";
-import { bulk, bulkHeader, integer, nil } from "../../wire/resp";
+import { bulk, bulkEnd, bulkHeader, integer, nil } from "../../wire/resp";
 import { referToRange } from "../../wire/string-range";
 import { isString, NO_EXPIRY } from "./value";
-
-const CRLF: u16 = 0x0a0d;
 
 /** Replies with the value of a string item, or with nil for a leased key, which is found below level 9. */
 export function replyString(item: usize): void {
@@ -35,9 +33,7 @@ export function replyRange(item: usize, offset: u32, length: u32): void {
   }
   bulkHeader(length);
   referToRange(item, offset, length);
-  if (!ensureSpace(2)) return;
-  store<u16>(out, CRLF);
-  moveOut(out + 2);
+  bulkEnd();
 }
 
 /** Replies with an item's value, or nil if `item` is 0. Returns false after a WRONGTYPE reply. */

@@ -371,7 +371,7 @@ function finish(space: Space): bool {
   } else if (wantsLength) {
     integer(space.length);
   } else if (space.result != 0) {
-    bulkOfBlob(space.result, 0, load<u32>(space.result));
+    bulkOfBlob(space.result, load<u32>(space.result));
   }
   return true;
 }

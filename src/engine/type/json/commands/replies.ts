@@ -46,7 +46,7 @@ export function replyOutput(): void {
     replyCopy(output().data, output().length);
     output().length = 0;
   } else {
-    bulkOfBlob(output().blob, 0, output().length);
+    bulkOfBlob(output().blob, output().length);
     release(output());
   }
 }
