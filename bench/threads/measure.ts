@@ -9,7 +9,7 @@ import { type RunningServer, ringshardCommand, type ServerCommand, withServers }
 import SHAPE from './shape.json' with { type: 'json' };
 
 const FEEDER = fileURLToPath(new URL('./feeder.mjs', import.meta.url));
-/** The default of a machine with four cores. */
+/** `io-threads auto` on a machine with four cores. */
 export const IO_THREADS = 1 + ioThreadsForCores({ cores: 4, memoryBytes: 0, directory: '' });
 /** A saturated run has this many times the requests, so that it takes about as long. */
 const SATURATED_FACTOR = 10;
@@ -74,7 +74,7 @@ export function commandOn(node: string, name: string, flags: readonly string[], 
 }
 
 export interface CeilingRound {
-  /** Through sockets: without I/O threads, and with the defaults of four cores. */
+  /** Through sockets: without I/O threads, and with those of four cores. */
   readonly without: Times;
   readonly defaults: Times;
   /** The main thread's microseconds per GET when it never has to wait. */

@@ -15,7 +15,7 @@ export interface Costs {
 
 export const MODEL = [
   "Model: the rate is the lesser of 1 / the main thread's time and I/O threads / their time, per request.",
-  "Both servers get ringshard's default number of I/O threads; the clients are on other machines.",
+  "Both servers get the I/O threads of ringshard's io-threads auto; the clients are on other machines.",
   "Valkey's threads spin, so its time without them is split instead: the kernel's share moves to I/O threads.",
 ];
 

@@ -13,6 +13,13 @@ export class Fifo<T> {
     this.#items[(this.#head + this.size++) & (this.#items.length - 1)] = item;
   }
 
+  unshift(item: T): void {
+    if (this.size === this.#items.length) this.#grow();
+    this.#head = (this.#head - 1) & (this.#items.length - 1);
+    this.#items[this.#head] = item;
+    this.size++;
+  }
+
   shift(): T | undefined {
     if (this.size === 0) return undefined;
     const item = this.first;

@@ -12,6 +12,7 @@ export { LiveConfig, refusal } from './live.js';
 export { logBufferBytes } from './machine/buffers.js';
 export { type Machine, thisMachine } from './machine/machine.js';
 export {
+  automaticIoThreads,
   hasLog,
   longestString,
   memoryBudget,

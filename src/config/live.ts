@@ -259,13 +259,13 @@ export class LiveConfig {
   }
 
   #entry(option: NamedOption, force: boolean): Entry {
-    const { name, type, auto } = option;
+    const { name, type, auto, automatic } = option;
     const described = this.#described.get(name)?.();
     if (described !== undefined) return { name, lines: described, force: true };
     const value = this.#given[propertyOf(name)] ?? this.#value(option);
     const isDefault = same(option, value, this.#defaultOf(option));
     // A computed default is written as its `auto` value, because it would differ on another machine.
-    const lines = type.lines(isDefault && auto !== undefined ? auto : value);
+    const lines = type.lines(isDefault && auto !== undefined && automatic === undefined ? auto : value);
     return { name, lines, force: (force && !option.unlisted) || !isDefault };
   }
 

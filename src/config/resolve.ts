@@ -42,7 +42,7 @@ export function resolveConfig(
     const option = findOption(name) as NamedOption;
     const initial = defaultOf(option, machine, sizes);
     const value = valueGiven(option, assignments, defaults[propertyOf(name)] ?? initial);
-    return value === option.auto ? initial : value;
+    return value === option.auto ? (option.automatic?.(machine, sizes) ?? initial) : value;
   };
   const unsized = { shards: 0, maxmemory: 0 };
   const isPartitioned = settle('replicas', unsized) !== 0 || settle('join', unsized) !== '';

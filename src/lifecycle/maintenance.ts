@@ -3,7 +3,9 @@
 import { performance } from 'node:perf_hooks';
 import type { Environment } from '../acceptor/environment.js';
 import type { RequestParts } from '../acceptor/internal/parts.js';
-import { formatMemory, shardCapacity } from '../config/index.js';
+import { adviseIoThreads } from '../acceptor/sockets/threads/advice.js';
+import { canTransferSockets } from '../acceptor/sockets/threads/io-threads.js';
+import { automaticIoThreads, formatMemory, shardCapacity, thisMachine } from '../config/index.js';
 import { PAGE } from '../engine/layout/memory.js';
 import type { HttpService } from '../http/index.js';
 import type { ServerClock } from './clock.js';
@@ -38,6 +40,7 @@ export class Maintenance {
   readonly #rest: Rest;
   #timer: NodeJS.Timeout;
   readonly #reviewFullShards: () => void;
+  readonly #adviseIoThreads: () => void;
   #isReviewingClients = false;
   /** By the machine's clock, so that advancing the server's is no stall. */
   #dueAt = 0;
@@ -48,6 +51,7 @@ export class Maintenance {
     this.#parts = parts;
     this.#rest = new Rest(parts.host === undefined ? undefined : parts.host.#rest);
     this.#reviewFullShards = watchFullShards(parts.server);
+    this.#adviseIoThreads = parts.host === undefined && canTransferSockets() ? watchLoad(parts.server) : () => {};
     this.#timer = this.#schedule();
   }
 
@@ -78,6 +82,7 @@ export class Maintenance {
     clock.review();
     server.acceptor.time = server.elapsed();
     server.databaseLimits.review();
+    server.dispatcher.order.review();
     this.#wakeShards();
     server.replication()?.availability.review(performance.now());
     const isDue = this.#isClusterDue() || dueAt === Number.POSITIVE_INFINITY;
@@ -118,6 +123,7 @@ export class Maintenance {
     snapshots.saves.review();
     spareMemory.review();
     this.#reviewFullShards();
+    this.#adviseIoThreads();
   }
 
   /** A shard's thread sleeps until its next expiry, which the main thread's commands or a clock jump may bring forward. */
@@ -145,6 +151,16 @@ export class Maintenance {
       this.#isReviewingClients = false;
     }
   }
+}
+
+function watchLoad({ config, log, clients }: ServerParts): () => void {
+  return adviseIoThreads({
+    config,
+    log,
+    threads: () => automaticIoThreads(thisMachine(), config.current),
+    clients: () => clients.size,
+    loopTimes: () => performance.eventLoopUtilization(),
+  });
 }
 
 /** Parts of a shard's capacity: the warning comes above the first, and again only after a fall below the second. */

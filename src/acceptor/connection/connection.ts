@@ -23,6 +23,9 @@ import type { WritePool } from './write-pool.js';
 const COMMAND = 'command';
 export type Answering = number | typeof COMMAND;
 
+/** The first `unitWindow`. */
+export const UNIT_WINDOW = 32;
+
 /** Sees each request of a connection before it runs or is queued (lifecycle/faults/refusals.ts). */
 export interface Screen {
   /** Whether the calls of scripts must keep to slots, as in Redis Cluster. */
@@ -66,6 +69,8 @@ export class Connection {
   ended = false;
   /** Bytes received but not yet framed (pending-input.ts). Later bytes must queue behind them. */
   input: Buffer | undefined;
+  /** Set while `input` is in the queue of turn/arrival-order.ts. It says whether the connection is held for that. */
+  queued: 'held' | 'reading' | undefined;
   /** When the client last sent data, in monotonic milliseconds. */
   lastActive = 0;
   /** The same moment, as the acceptor's count of reads. */
@@ -123,7 +128,7 @@ export class Connection {
   /** With a log: the units that a request of another kind could overtake. */
   unproposed = 0;
   /** At this many `units`, framing waits for their replies. Long replies lower it, and short ones raise it. */
-  unitWindow = 32;
+  unitWindow: number = UNIT_WINDOW;
 
   // Hints, each set by its fast path. A wrong one costs time, and changes no result.
 
@@ -183,6 +188,8 @@ export class Connection {
   beforeSend: (() => void) | undefined;
   /** clients/clients.ts: there is input or output. Called once. */
   onActive: ((connection: Connection) => void) | undefined;
+  /** Client tracking: there is input, or output is about to be sent. */
+  onTraffic: (() => void) | undefined;
   /** Client tracking: an acceptor command or an exchange has been answered. */
   onAnswered: (() => void) | undefined;
   /** CLIENT CACHING: a request has been framed, or an acceptor command has ended. Requires CONN_SINGLE. */
@@ -196,6 +203,7 @@ export class Connection {
   }
 
   noteActivity(): void {
+    this.onTraffic?.();
     const { onActive } = this;
     if (onActive === undefined) return;
     this.onActive = undefined;
@@ -393,6 +401,7 @@ export class Connection {
     if (this.#isSilent()) {
       gatherer.drop(exchange);
     } else if (exchange.parts !== undefined) {
+      this.noteActivity();
       this.beforeSend?.();
       const pieces = gatherer.finish(exchange, exchange.muted ? undefined : this.output);
       if (pieces !== undefined) this.#sendAll(pieces, exchange.muted);

@@ -8,8 +8,13 @@ import type { Connection } from './connection.js';
 
 export interface PendingInputOptions {
   readonly readBuffer: Uint8Array;
-  /** Frames `length` bytes of the read buffer. Passes any bytes that must wait back to `keep`. */
-  readonly frame: (connection: Connection, length: number) => void;
+  /** The queue of turn/arrival-order.ts. */
+  readonly order: Record<'wait' | 'waitFirst', (waiter: () => boolean) => void>;
+  /**
+   * Frames `length` bytes of the read buffer. Passes any bytes that must wait back to `keep`, and returns false if they
+   * wait for earlier requests of any client.
+   */
+  readonly frame: (connection: Connection, length: number) => boolean;
   /** Called after each attempt to frame a connection's pending input. */
   readonly tried: (connection: Connection) => void;
 }
@@ -17,10 +22,11 @@ export interface PendingInputOptions {
 /** A shorter rest is copied, so that it does not keep a large buffer alive. */
 const VIEW_MIN = 4096;
 
+/** The input of a connection whose last request has been framed, but not routed. */
+export const NO_INPUT: Buffer = Buffer.alloc(0);
+
 export class PendingInput {
   readonly #options: PendingInputOptions;
-  /** Connections scheduled to resume. */
-  #resuming: Connection[] = [];
   /** The pending input whose start is in the read buffer, while that is framed. */
   #replayed: Buffer | undefined;
 
@@ -36,41 +42,65 @@ export class PendingInput {
     const view = end - start < VIEW_MIN ? undefined : this.#replayed?.subarray(start, end);
     if (view === undefined) addLitterIfLimited(end - start);
     append(connection, view ?? copyOf(readBuffer, start, end));
+    if (connection.queued === 'reading' && this.#replayed === undefined) holdInQueue(connection);
     // A watched connection is read even while held, so its input needs a bound.
     if (connection.isHeld && (connection.input as Buffer).length >= readBuffer.length) connection.socket.pause();
   }
 
-  /**
-   * Resumes framing in a microtask. The caller may be inside a turn or framing another client's input, when the rings
-   * and the read buffer are in use.
-   */
+  /** Frames the input of a connection that is no longer held, after all input that is waiting already. */
   resume(connection: Connection): void {
-    if (this.#resuming.push(connection) === 1) queueMicrotask(() => this.#resumeAll());
+    if (connection.queued === undefined) this.#options.order.wait(this.#waiterOf(connection));
   }
 
-  #resumeAll(): void {
-    const connections = this.#resuming;
-    this.#resuming = [];
-    for (const connection of connections) this.#take(connection);
+  /** Like `resume`, for new input. The connection is held meanwhile, so that no later read joins it. */
+  queue(connection: Connection): void {
+    this.#options.order.wait(this.#waiterOf(connection));
+    holdInQueue(connection);
   }
 
-  #take(connection: Connection): void {
+  /** Like `queue`, for input that `frame` has put back. */
+  queueFirst(connection: Connection): void {
+    this.#options.order.waitFirst(this.#waiterOf(connection));
+    holdInQueue(connection);
+  }
+
+  #waiterOf(connection: Connection): () => boolean {
+    connection.queued = 'reading';
+    return () => {
+      if (connection.queued === 'held') connection.release();
+      connection.queued = 'reading';
+      const isDone = this.#take(connection);
+      if (isDone) connection.queued = undefined;
+      else holdInQueue(connection);
+      return isDone;
+    };
+  }
+
+  /** Returns false if `frame` does. */
+  #take(connection: Connection): boolean {
     const { readBuffer, frame, tried } = this.#options;
-    while (connection.input !== undefined && !connection.isHeld && !connection.closed) {
+    let isInTurn = true;
+    while (isInTurn && connection.input !== undefined && !connection.isHeld && !connection.closed) {
       const { input } = connection;
       const length = Math.min(input.length, readBuffer.length);
       connection.input = undefined;
       copyBytes(readBuffer, 0, input, 0, length);
       this.#replayed = input;
       try {
-        frame(connection, length);
+        isInTurn = frame(connection, length);
       } finally {
         this.#replayed = undefined;
       }
       if (length < input.length) append(connection, input.subarray(length));
     }
     tried(connection);
+    return isInTurn;
   }
+}
+
+function holdInQueue(connection: Connection): void {
+  connection.queued = 'held';
+  connection.hold();
 }
 
 function append(connection: Connection, bytes: Buffer): void {

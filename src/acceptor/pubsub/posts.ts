@@ -53,10 +53,10 @@ export class Posts {
     this.#bytes = this.#used;
     const mayWait = !this.#isHurried && this.#bytes !== before && this.#bytes < GATHER_BYTES;
     if (mayWait && performance.now() - this.#since < GATHER_MS) setImmediate(this.#endTurn);
-    else this.#flush();
+    else this.flush();
   };
 
-  #flush(): void {
+  flush(): void {
     this.#isHurried = false;
     const connections = this.#waiting;
     this.#waiting = [];

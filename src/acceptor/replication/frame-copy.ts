@@ -72,3 +72,10 @@ function* findExternals(unsigned: Uint32Array, frame: number): Steps<number[]> {
   }
   return externals;
 }
+
+const SHORT_MAX = 8192;
+
+/** Whether the frame is copied to the log in one step. A later request may overtake a larger one. */
+export function isShortFrame({ bytes, unsigned }: Engine, frame: number): boolean {
+  return (unsigned[(frame + FRAME_SIZE) >> 2] as number) <= SHORT_MAX && isWhole(bytes, frame);
+}

@@ -26,9 +26,9 @@ import type { ClientParts } from '../clients/parts.js';
 import type { Connection } from '../connection/connection.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { SchedulingParts } from '../scheduling/parts.js';
-import type { Steps } from '../scheduling/slices.js';
+import { atOnce, type Steps } from '../scheduling/slices.js';
 import { releaseReferences } from '../shards/reference.js';
-import { copyArguments, copyInSteps } from './frame-copy.js';
+import { copyArguments, copyInSteps, isShortFrame } from './frame-copy.js';
 import type { Admission } from './memory/admission.js';
 
 /** The database, reply protocol and client of a change. */
@@ -87,10 +87,10 @@ export class LocalChanges {
     const number = this.#next++ >>> 0;
     const { database, protocol, client } = options;
     const change = { number, database, protocol, command: command.name };
-    const data =
-      typeof args === 'number'
-        ? await this.#options.server.slices.run(this.#entryOf(change, args))
-        : writeLocalChange({ ...change, args, bound: options.bound });
+    // A short change is proposed before this returns, so that no later request overtakes it.
+    const writing =
+      typeof args === 'number' ? this.#copy(change, args) : writeLocalChange({ ...change, args, bound: options.bound });
+    const data = writing instanceof Promise ? await writing : writing;
     const { admission } = this.#options;
     const admitting = admission.admitChange(command, data.length, framedArguments(data).count);
     const admitted = admitting instanceof Promise ? await admitting : admitting;
@@ -104,6 +104,12 @@ export class LocalChanges {
       this.#options.propose(data);
       options.onProposed?.();
     });
+  }
+
+  #copy(change: Omit<LocalChange, 'args'>, frame: number): Uint8Array | Promise<Uint8Array> {
+    const { acceptor, slices } = this.#options.server;
+    const steps = this.#entryOf(change, frame);
+    return isShortFrame(acceptor.engine, frame) ? atOnce(steps) : slices.run(steps);
   }
 
   *#entryOf(change: Omit<LocalChange, 'args'>, frame: number): Steps<Uint8Array> {

@@ -32,6 +32,11 @@ export class LogEnd {
     this.tail = options.tail;
   }
 
+  /** Whether the consensus thread has yet to take some proposals, which an entry of the acceptor must not overtake. */
+  get hasProposals(): boolean {
+    return !isEmpty(this.#options.lane.proposals);
+  }
+
   noteApplied({ index, timeMs }: Mark): void {
     this.#index = index;
     this.#timeMs = timeMs;
@@ -62,8 +67,7 @@ export class LogEnd {
   commitBatches(data: Uint8Array): boolean {
     const { tail } = this;
     if (data[ENTRY_KIND] !== LOG_BATCHES || tail?.tryTake() !== true) return false;
-    // Earlier proposals go first.
-    const isCommitted = isEmpty(this.#options.lane.proposals) && this.#commitBatches(data);
+    const isCommitted = !this.hasProposals && this.#commitBatches(data);
     tail.giveBack();
     return isCommitted;
   }

@@ -7,9 +7,12 @@ export type Work<T> = Generator<void | Promise<unknown>, T, void>;
 
 const SLICE_MS = 0.2;
 
-/** Runs the first slice now. Returns the result itself if the work ends within that, and else a promise. */
-export function runWork<T>(work: Work<T>): T | Promise<T> {
-  const result = runSlice(work);
+/**
+ * Runs the first slice now, which has at least `leastSteps` unless the work waits. Returns the result itself if the
+ * work ends within that, and else a promise.
+ */
+export function runWork<T>(work: Work<T>, leastSteps = 0): T | Promise<T> {
+  const result = runSlice(work, leastSteps);
   return result.done === true ? result.value : runRest(work, result);
 }
 
@@ -26,13 +29,13 @@ export function* settled<T>(value: T | Promise<T>): Work<T> {
 
 type Step<T> = ReturnType<Work<T>['next']>;
 
-function runSlice<T>(work: Work<T>): Step<T> {
-  for (let until = 0; ; ) {
+function runSlice<T>(work: Work<T>, leastSteps = 0): Step<T> {
+  for (let until = 0, steps = 1; ; steps++) {
     const step = work.next();
     if (step.done === true || step.value !== undefined) return step;
     const now = performance.now();
     if (until === 0) until = now + SLICE_MS;
-    else if (now >= until) return step;
+    else if (now >= until && steps >= leastSteps) return step;
   }
 }
 

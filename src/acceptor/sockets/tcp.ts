@@ -319,20 +319,24 @@ export class TcpListener {
       this.#options.ended(connection);
     };
     const close = (): void => {
+      if (!this.#opened.has(connection)) return;
       this.count(connection);
       this.#opened.delete(connection);
       if (client instanceof PlainSocket) this.#options.threads.kept--;
       this.#acceptor.close(connection);
       this.#options.closed(connection, address);
     };
+    // 'close' comes only after the other sockets have been read, whose requests must find this client gone.
+    const failed = (): void => {
+      socket.destroy();
+      if (!this.#opened.has(connection)) return;
+      this.#acceptor.shortReads.run();
+      close();
+    };
     const opened: Opened = { socket, connection, mayBeginTls: client.encrypted !== true, counted: 0, data, end, close };
     this.#opened.set(connection, opened);
     if (client instanceof PlainSocket) this.#options.threads.kept++;
-    (socket as EventEmitter)
-      .on('error', () => socket.destroy())
-      .on('data', data)
-      .on('end', end)
-      .on('close', close);
+    (socket as EventEmitter).on('error', failed).on('data', data).on('end', end).on('close', close);
     if (connection.isHeld && !connection.isWatched) socket.pause();
     else socket.resume();
     return opened;

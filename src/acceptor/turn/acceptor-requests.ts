@@ -8,6 +8,7 @@
  */
 
 import { feeds } from '../../config/commands/blocking.js';
+import { runsScript } from '../../config/commands/queueing.js';
 import { type Command, commandById, runsAsFrame } from '../../config/commands/table.js';
 import { FRAME_ARGC, FRAME_COMMAND, FRAME_SIZE } from '../../engine/layout/batch.js';
 import {
@@ -62,8 +63,11 @@ export interface AcceptorCommands {
   startQuickly(connection: Connection, frame: number, hasMore: boolean): boolean;
   /** Takes whole transactions from the start of the input. Returns where the rest begins. As for `runQuickly`. */
   takeBursts(connection: Connection, start: number, end: number): number;
-  /** Runs scripts from the first `count` inputs in their order, and advances those. Nothing of theirs may be in flight. */
-  takeScripts(inputs: readonly ScriptInput[], count: number): AfterBurst;
+  /**
+   * Runs scripts from the first `count` inputs in their order, and advances those. Nothing of theirs may be in flight.
+   * Without `mayYield`, a client that has used up its slice gets a new one.
+   */
+  takeScripts(inputs: readonly ScriptInput[], count: number, mayYield: boolean): AfterBurst;
   /** Id of the command whose requests the framer may gather into a run (engine/layout/publish.ts), or 0. */
   gathered(connection: Connection): number;
   /** Answers a gathered run. `isLast`: no further input of the client is waiting. */
@@ -142,13 +146,16 @@ export class AcceptorRequests {
     const { exports } = this.#engine;
     const frame = exports.stoppedFrame() >>> 0;
     const isInHeap = exports.stoppedInHeap() !== 0;
-    const followsStaged = connection.staged !== 0 && this.#isPipelined(connection, reason);
+    const followsStaged =
+      connection.staged === 0
+        ? this.#dispatcher.hasStaged && this.#startsUnit(frame)
+        : this.#isPipelined(connection, reason);
     const kept = followsStaged && !isInHeap ? copyToHeap(this.#engine, frame) : frame;
     if (!followsStaged || kept === 0) {
       this.#take(connection, frame, isInHeap, hasMore, reason);
       return;
     }
-    // Once the staged requests have been proposed, a fast path may follow them.
+    // Once the staged requests have been dispatched, a fast path may follow them.
     connection.waitingFrame = kept;
     this.#dispatcher.turn();
     if (connection.closed) return;
@@ -183,6 +190,11 @@ export class AcceptorRequests {
       if (this.#arePaused) this.#afterPause.push(() => !connection.closed && run());
       else run();
     };
+  }
+
+  #startsUnit(frame: number): boolean {
+    const command = commandById(this.#engine.halves[(frame + FRAME_COMMAND) >> 1] as number);
+    return command !== undefined && (command.name === 'exec' || runsScript(command));
   }
 
   #isPipelined({ isMemcached, isLeaderless }: Connection, reason: number): boolean {

@@ -18,6 +18,7 @@ import type { Exchange, Part } from '../connection/exchange.js';
 import type { Gatherer } from '../connection/gather.js';
 import type { DirectFailure, OnDirectFailure } from '../shards/direct-lane.js';
 import type { ShardPort } from '../shards/shard-port.js';
+import { ArrivalOrder } from './arrival-order.js';
 import { AwaitedReplies } from './awaited-replies.js';
 import type { Forwarding } from './forwarding.js';
 import type { LogRoute } from './log-route.js';
@@ -64,6 +65,7 @@ export class Dispatcher {
   forwarding: Forwarding | undefined;
   readonly awaited: AwaitedReplies;
   readonly longLocks: LongLocks;
+  readonly order = new ArrivalOrder();
   readonly #staged: StagedExchanges;
   readonly #volume = new TurnVolume();
   readonly #deliver: ReplyDelivery['deliver'];

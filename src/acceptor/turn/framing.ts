@@ -26,8 +26,9 @@ import { copyBytes } from '../../shards/wasm/copy.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import type { Connection } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
-import { PendingInput } from '../connection/pending-input.js';
+import { NO_INPUT, PendingInput } from '../connection/pending-input.js';
 import { type AcceptorCommands, AcceptorRequests } from './acceptor-requests.js';
+import type { ArrivalOrder } from './arrival-order.js';
 import type { Dispatcher } from './dispatcher.js';
 import type { Intake } from './intake.js';
 import { LargeRequests } from './large-requests.js';
@@ -67,6 +68,10 @@ const CHECK_EVERY = 16;
 const CORK_FROM = 2;
 /** Maximum request bytes in flight per client. */
 const UNANSWERED_MAX = 128 * 1024;
+/** No later request comes between those of a read up to this size, however long they take. */
+const UNBROKEN_BYTES = 1024;
+/** In place of an address in the read buffer. */
+const STOPPED = 0;
 
 export class Framing {
   readonly units: UnitReplies;
@@ -78,6 +83,7 @@ export class Framing {
   readonly #engine: Engine;
   readonly #owner: Owner;
   readonly #dispatcher: Dispatcher;
+  readonly #order: ArrivalOrder;
   readonly #commands: AcceptorCommands;
   readonly #requests: AcceptorRequests;
   readonly #large: LargeRequests;
@@ -94,6 +100,10 @@ export class Framing {
   #stops = 0;
   #firstStop = 0;
   #isCorked = false;
+  /** The rest of the current read must wait for earlier requests to be placed. */
+  #awaitsOrder = false;
+  /** The connection whose requests were framed last. */
+  #latest: Connection | undefined;
 
   constructor({ engine, dispatcher, commands, outputPause, onInput, onBroken }: FramingOptions, owner: Owner) {
     this.#engine = engine;
@@ -102,18 +112,21 @@ export class Framing {
     this.#readStart = engine.exports.readBuffer() >>> 0;
     this.readBuffer = new Uint8Array(engine.memory.buffer, this.#readStart, READ_BYTES);
     this.#dispatcher = dispatcher;
+    this.#order = dispatcher.order;
     this.#commands = commands;
     this.#requests = new AcceptorRequests(engine, dispatcher, commands, this.units);
     this.#large = new LargeRequests(engine, owner.records, dispatcher);
     this.#parked = new ParkedRequests(dispatcher.longLocks);
     this.#pendingInput = new PendingInput({
       readBuffer: this.readBuffer,
+      order: dispatcher.order,
       frame: (connection, length) => this.#frame(connection, length),
       tried: (connection) => connection.ended && owner.end(connection),
     });
     this.#scripts = new ScriptIntake({
       commands,
       units: this.units,
+      placeEarlier: () => this.#placeEarlier(),
       mustWait: (connection) => this.#parked.has(connection) || this.#mustPause(connection),
       noteRead: (connection) => this.#noteRead(connection),
     });
@@ -124,7 +137,7 @@ export class Framing {
       readBuffer: this.readBuffer,
       burst: (inputs, count) => {
         onInput();
-        return !owner.intake.holdsAnyWriters && this.#scripts.takeFromMany(inputs, count);
+        if (!owner.intake.holdsAnyWriters && !this.#order.hasWaiting) this.#scripts.takeFromMany(inputs, count);
       },
       received: (connection, length) => this.received(connection, length),
     });
@@ -136,8 +149,14 @@ export class Framing {
   /** Handles `length` bytes that a client's socket has put in the read buffer. */
   received(connection: Connection, length: number): void {
     this.#noteRead(connection);
-    if (this.#mustWait(connection, length)) this.#pendingInput.keep(connection, 0, length);
-    else this.#frame(connection, length);
+    if (this.#mustWait(connection, length)) {
+      this.#pendingInput.keep(connection, 0, length);
+    } else if (this.#order.hasWaiting) {
+      this.#pendingInput.keep(connection, 0, length);
+      this.#pendingInput.queue(connection);
+    } else if (!this.#frame(connection, length)) {
+      this.#pendingInput.queueFirst(connection);
+    }
   }
 
   /**
@@ -176,8 +195,10 @@ export class Framing {
     connection.noteActivity();
   }
 
-  #frame(connection: Connection, length: number): void {
+  /** Returns false if some of the input must wait for earlier requests to be placed. */
+  #frame(connection: Connection, length: number): boolean {
     this.#onInput();
+    this.#awaitsOrder = false;
     this.#framed = connection;
     this.#framedBytes = length;
     this.units.isFraming = true;
@@ -192,6 +213,7 @@ export class Framing {
     this.#owner.intake.noteFramed(connection, length);
     this.#dispatcher.endLongTurn(length);
     if (connection.unanswered >= UNANSWERED_MAX) this.#awaitAnswers(connection);
+    return !this.#awaitsOrder;
   }
 
   /** Holds a client until its requests are answered, because short requests may have long replies. */
@@ -215,15 +237,12 @@ export class Framing {
     const start = this.#readStart;
     const end = start + length;
     this.#stops = 0;
-    let at = this.#scripts.take(connection, start, end);
+    let at = this.#scripts.take(connection, start, end, this.#mayYield);
     const hasBegun = at !== start || connection.isHeld;
     if (hasBegun && (at === end || this.#stopsAt(connection, at - start, length))) return;
     for (;;) {
-      at = this.#takeBursts(connection, at, end);
-      if (connection.units !== 0 && this.#awaitsUnits(connection, record, at, end)) {
-        this.#pendingInput.keep(connection, at - start, length);
-        return;
-      }
+      at = this.#nextToFrame(connection, record, at, end);
+      if (at === STOPPED) return;
       if (connection.skips !== 0) connection.muted = true;
       const result = this.#stageSome(connection, record, at, end);
       this.units.confirmQueued(connection);
@@ -235,9 +254,53 @@ export class Framing {
       }
       if (result === FRAMED_PARKED) this.#parked.park(connection, exports.stoppedReason());
       else this.#handleStop(connection, result, at < end);
-      at = this.#scripts.take(connection, at, end);
+      at = this.#scripts.take(connection, at, end, this.#mayYield);
       if (this.#stopsAt(connection, at - start, length)) return;
     }
+  }
+
+  /** Takes the bursts at `at`. Returns where the framer goes on, or STOPPED if the rest of the read has been saved. */
+  #nextToFrame(connection: Connection, record: number, at: number, end: number): number {
+    if (this.#stopsForOrder(connection, record, at, end)) return STOPPED;
+    this.#latest = connection;
+    const rest = this.#takeBursts(connection, record, at, end);
+    if (connection.closed || (rest !== at && this.#stopsForOrder(connection, record, rest, end))) return STOPPED;
+    if (connection.units === 0 || !this.#awaitsUnits(connection, record, rest, end)) return rest;
+    this.#pendingInput.keep(connection, rest - this.#readStart, end - this.#readStart);
+    return STOPPED;
+  }
+
+  /** Whether the request at `at` must wait for unplaced ones, or the connection has closed. Saves the rest of the read. */
+  #stopsForOrder(connection: Connection, record: number, at: number, end: number): boolean {
+    if (this.#order.isAllPlaced) return false;
+    const isParked = this.#parked.has(connection);
+    if (at === end && !isParked) return false;
+    // A client's units run one after another, so it may add to them only while no other client's have followed.
+    const mayJoin = !isParked && (connection.units === 0 || connection === this.#latest);
+    const isAdmitted = this.#order.admits(mayJoin && this.#isAtUnit(connection, record, at, end));
+    if (connection.closed) return true;
+    if (isAdmitted && !connection.isHeld) return false;
+    this.#pendingInput.keep(connection, at - this.#readStart, end - this.#readStart);
+    connection.input ??= NO_INPUT;
+    this.#awaitsOrder = !isAdmitted;
+    return true;
+  }
+
+  /** Whether the input at `at` belongs to a transaction or a script. */
+  #isAtUnit(connection: Connection, record: number, at: number, end: number): boolean {
+    // Amid a request, `continuesUnits` is always true.
+    const isKnown = connection.queue !== undefined || this.#owner.records.isBetweenRequests(connection);
+    return isKnown && !connection.isMemcached && this.#engine.exports.continuesUnits(record, at, end) !== 0;
+  }
+
+  #placeEarlier(): boolean {
+    if (this.#dispatcher.hasStaged) this.#dispatcher.turn();
+    return this.#order.isAllPlaced || this.#order.admits(false);
+  }
+
+  /** Whether other clients may go before the rest of this read, once it has used up its time. */
+  get #mayYield(): boolean {
+    return this.#framedBytes > UNBROKEN_BYTES;
   }
 
   /**
@@ -262,8 +325,13 @@ export class Framing {
     return true;
   }
 
-  #takeBursts(connection: Connection, at: number, end: number): number {
+  #takeBursts(connection: Connection, record: number, at: number, end: number): number {
     if (!connection.transacts || connection.queue !== undefined || connection.staged !== 0) return at;
+    if (this.#dispatcher.hasStaged) {
+      if (at === end || !this.#isAtUnit(connection, record, at, end)) return at;
+      this.#dispatcher.turn();
+      if (connection.closed) return at;
+    }
     const isPipelined = this.#dispatcher.log?.isPipelined === true;
     const mayFollow = isPipelined ? connection.isInOrder : connection.exchanges.length === connection.units;
     return mayFollow ? this.#commands.takeBursts(connection, at, end) : at;
@@ -285,7 +353,8 @@ export class Framing {
     if (skips !== 0) this.#endSkip(connection);
     afterRequest?.();
     // Yielding after a parked request would let only one request pass between two long scripts.
-    if (!wasParked && !connection.closed && this.#isLong(connection, result, hasMore)) connection.yieldToOthers();
+    const isLong = !wasParked && !connection.closed && this.#isLong(connection, result, hasMore);
+    if (isLong && this.#mayYield) connection.yieldToOthers();
   }
 
   #takeRequest(connection: Connection, hasMore: boolean): void {

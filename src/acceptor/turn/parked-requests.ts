@@ -1,8 +1,7 @@
 /** Holds the connections whose request waits for a long-locked shard (long-locks.ts). */
 import type { Connection } from '../connection/connection.js';
+import { NO_INPUT } from '../connection/pending-input.js';
 import { type LongLocks, ShardWaiter } from './long-locks.js';
-
-const NOTHING = Buffer.alloc(0);
 
 export class ParkedRequests {
   readonly #longLocks: LongLocks;
@@ -20,7 +19,7 @@ export class ParkedRequests {
     const waiter = this.#waiters.get(connection) ?? new ShardWaiter(() => connection.release());
     this.#waiters.set(connection, waiter);
     // Pending input, even if empty, is framed at the release and keeps a half-closed connection open.
-    connection.input ??= NOTHING;
+    connection.input ??= NO_INPUT;
     connection.hold();
     this.#longLocks.wait(shard, waiter);
   }

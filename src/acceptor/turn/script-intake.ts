@@ -10,6 +10,8 @@ import type { UnitReplies } from './unit-replies.js';
 export interface ScriptIntakeOptions {
   readonly commands: Pick<AcceptorCommands, 'takeScripts'>;
   readonly units: UnitReplies;
+  /** Gives all earlier requests their place, if that can be done at once. Returns false if it cannot. */
+  readonly placeEarlier: () => boolean;
   /** Whether a request of the connection is parked, or its output has to drain first. */
   readonly mustWait: (connection: Connection) => boolean;
   /** Records that the connection has sent something. */
@@ -24,15 +26,15 @@ export class ScriptIntake {
   }
 
   /**
-   * Runs the scripts at the start of a client's input, if its last request was one. Returns where the rest begins. A
-   * client that has used up its slice is held until the next turn.
+   * Runs the scripts at the start of a client's input, if its last request was one. Returns where the rest begins. If
+   * `mayYield`, a client that has used up its slice is held until the next turn.
    */
-  take(connection: Connection, at: number, end: number): number {
+  take(connection: Connection, at: number, end: number, mayYield: boolean): number {
     if (!connection.runsScripts || at === end || !this.#isNext(connection)) return at;
     const input = { connection, at, end };
     const inputs = [input];
     let next: AfterBurst;
-    do next = this.#options.commands.takeScripts(inputs, 1);
+    do next = this.#options.commands.takeScripts(inputs, 1, mayYield);
     while (next === 'burst' && input.at !== end && this.#isNext(connection));
     if (next === 'next turn' && input.at !== end) connection.yieldToOthers();
     else connection.runsScripts = input.at !== at;
@@ -50,13 +52,14 @@ export class ScriptIntake {
     }
     if (ready === 0) return;
     units.isFraming = true;
-    commands.takeScripts(inputs, ready);
+    commands.takeScripts(inputs, ready, false);
     units.endRead();
   }
 
   /** Whether the connection's next request may run now: all earlier ones are answered, and nothing holds it back. */
   #isNext(connection: Connection): boolean {
     const isIdle = connection.staged === 0 && connection.exchanges.length === 0;
-    return isIdle && !connection.closed && !connection.isHeld && !this.#options.mustWait(connection);
+    if (!isIdle || !this.#options.placeEarlier()) return false;
+    return !connection.closed && !connection.isHeld && !this.#options.mustWait(connection);
   }
 }

@@ -5,7 +5,7 @@
  */
 import { performance } from 'node:perf_hooks';
 import { copyOf } from '../../shards/wasm/copy.js';
-import type { Connection } from '../connection/connection.js';
+import { type Connection, UNIT_WINDOW } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
 import { Exchange } from '../connection/exchange.js';
 import type { Gatherer } from '../connection/gather.js';
@@ -137,10 +137,13 @@ export class UnitReplies {
     });
   }
 
-  /** Whether framing must wait for the outstanding units. The window then doubles, until a long reply shrinks it. */
+  /**
+   * Whether framing must wait for the outstanding units. The window then doubles, until a long reply shrinks it. Outside
+   * a pipelined log it stays small, because all later requests wait for these units.
+   */
   fillsWindow(connection: Connection, isPipelined: boolean): boolean {
     if (connection.units < connection.unitWindow * (isPipelined ? PIPELINED_WINDOWS : 1)) return false;
-    connection.unitWindow *= 2;
+    connection.unitWindow = isPipelined ? 2 * connection.unitWindow : Math.min(2 * connection.unitWindow, UNIT_WINDOW);
     return true;
   }
 

@@ -72,7 +72,7 @@ export function automaticShards(machine: Machine, most: number, sizes: Sizes): n
   return Math.min(most, Math.max(1, needed, Math.min(wanted, fitting)));
 }
 
-/** Default `io-threads`, which includes the main thread. The others get only the memory that the data leaves. */
+/** `io-threads auto`, which includes the main thread. The others get only the memory that the data leaves. */
 export function automaticIoThreads(machine: Machine, sizes: Sizes): number {
   const fitting = Math.floor(spareBytes(machine, sizes) / IO_THREAD_COST_BYTES);
   return 1 + Math.max(0, Math.min(ioThreadsForCores(machine), fitting));

@@ -30,15 +30,16 @@ export const NETWORK = {
     unit: 'octal',
   }),
   'io-threads': effective(orAuto(integer(1, 128)), {
-    default: automaticIoThreads,
+    default: 1,
     auto: 0,
-    defaultText: 'auto: 1 below 4 cores, else 1 + cores / 2, at most 7; fewer for little memory',
-    summary: 'threads that read and write TCP sockets, including the main thread; needs Node.js 24.20 or later',
+    automatic: automaticIoThreads,
+    summary:
+      'threads that read and write TCP sockets, including the main thread; needs Node.js 24.20 or later; auto: 1 below 4 cores, else 1 + cores / 2, at most 7',
     unit: 'n',
   }),
   'io-threads-min-clients': effective(integer(0, INT_MAX), {
-    default: 2,
-    summary: 'connections that the main thread serves itself; further ones go to I/O threads',
+    default: 0,
+    summary: 'connections that the main thread serves itself, faster than the further ones that go to I/O threads',
     unit: 'n',
     live: true,
   }),

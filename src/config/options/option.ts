@@ -22,8 +22,9 @@ export interface Option<T = unknown, P = unknown> {
   readonly unit?: string;
   /** Whether CONFIG SET may change it while the server runs. */
   readonly live: boolean;
-  /** A sentinel value that selects the default. */
+  /** A sentinel value that selects `automatic`, or without that the default. */
   readonly auto?: T;
+  automatic?(machine: Machine, sizes: Sizes): T;
   /** The option's former name in Redis, or its name in Valkey. */
   readonly alias?: string;
   /** CONFIG GET returns it only by exact name, not for a pattern. */
@@ -63,6 +64,7 @@ interface EffectiveTraits<T> extends Traits<T> {
   readonly unit?: string;
   readonly live?: boolean;
   readonly auto?: T;
+  automatic?(machine: Machine, sizes: Sizes): T;
 }
 
 interface AcceptedTraits<T> extends Traits<T> {

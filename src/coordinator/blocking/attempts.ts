@@ -15,10 +15,11 @@ import type { Environment } from '../../acceptor/environment.js';
 import { NO_MEMORY } from '../../acceptor/internal/internal-requests.js';
 import { type CrossShardCommand, partsOf } from '../../acceptor/internal/locking/cross-shard-command.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
+import { isShortFrame } from '../../acceptor/replication/frame-copy.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
 import { FRAME_SIZE } from '../../engine/layout/batch.js';
 import { EMPTY_DATABASE, HASHES_PER_STEP } from '../../engine/layout/wait.js';
-import { isWhole, readFrame } from '../../rings/messages/frames.js';
+import { readFrame } from '../../rings/messages/frames.js';
 import { Failure } from '../../rings/messages/value.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 import type { ClusterParts } from '../topology/parts.js';
@@ -59,9 +60,6 @@ export const WAIT = Symbol('wait');
 export const RETRY = Symbol('retry');
 export type AttemptOutcome = Answer | typeof WAIT | typeof RETRY;
 
-/** A larger request is copied to the log in steps, so the next waiter's may overtake it. */
-const SHORT_MAX = 8192;
-
 export class Attempts {
   readonly #server: AttemptParts;
 
@@ -95,8 +93,7 @@ export class Attempts {
   }
 
   #isShort(frame: number): boolean {
-    const { bytes, unsigned } = this.#server.acceptor.engine;
-    return (unsigned[(frame + FRAME_SIZE) >> 2] as number) <= SHORT_MAX && isWhole(bytes, frame);
+    return isShortFrame(this.#server.acceptor.engine, frame);
   }
 
   #outcomeOf(call: Call, { error, reply, wait }: CrossShardCommand): AttemptOutcome {

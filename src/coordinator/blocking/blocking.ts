@@ -35,6 +35,7 @@ import { readFrame } from '../../rings/messages/frames.js';
 import { Failure } from '../../rings/messages/value.js';
 import type { Call, WaitedKey } from './call.js';
 import { CallOrder, type CallParts, REPLIES_PER_SLICE } from './call-order.js';
+import { NewReaders } from './new-readers.js';
 import { WaitedKeys } from './waited-keys.js';
 
 export interface BlockingParts {
@@ -46,6 +47,7 @@ export class Blocking implements LockUser {
   readonly keys: WaitedKeys;
   readonly #server: CallParts;
   readonly #order: CallOrder;
+  readonly #newReaders = new NewReaders();
   /** By shard: the unanswered calls that need it. A lock round includes the shards that have any. */
   readonly #calls: Int32Array;
   #isSendScheduled = false;
@@ -68,15 +70,7 @@ export class Blocking implements LockUser {
 
   /** With a log: whether a write to the key must keep its order with calls. `read` is its `Connection.lastRead`. */
   #isAwaited(key: WaitedKey | undefined, read: number): boolean {
-    return key !== undefined && (!this.#order.newReaders.isEmpty || key.hasWaiterSince(read));
-  }
-
-  /**
-   * Whether a client's unit must let a new reader go first. `arrival` is `LockScheduler.rounds` when the unit came.
-   * With a pipelined log, only the log's own units write.
-   */
-  hasReaderBefore(arrival: number): boolean {
-    return this.#order.newReaders.hasAnyBefore(arrival) && this.#server.replication()?.lane.isPipelined !== true;
+    return key !== undefined && (this.#newReaders.queued !== undefined || key.hasWaiterSince(read));
   }
 
   /** Whether a client of this node waits for any key, or is about to. */
@@ -206,23 +200,23 @@ export class Blocking implements LockUser {
   }
 
   /**
-   * Starts a call. Its `onEnd` is called once, with the answer. `isUrgent`: more requests of its client wait, so it
-   * runs now if the shards are idle, and may end before this returns.
+   * Starts a call. Its `onEnd` is called once, with the answer. With `mayRunNow`, which is only for the framer, it runs
+   * now if the shards are idle, and may end before this returns. Otherwise later requests wait for its first attempt.
    */
-  start(call: Call, isUrgent: boolean): void {
+  start(call: Call, mayRunNow: boolean): void {
     const { replication, dispatcher, locks } = this.#server;
     this.#count(call, 1);
     const rest = call.mayWait ? this.keys.join(call) : undefined;
-    const { newReaders } = this.#order;
-    if (call.readsFromEnd) {
-      newReaders.add(call, locks.rounds);
-      this.#updateFramer();
-    }
+    const newReaders = this.#newReaders;
     // Unless it goes straight to the log, the first attempt reads this node's data.
     const log = call.writes && (call.readsGroup || !call.mayWait) ? undefined : replication();
     if (rest !== undefined || (log !== undefined && !(log.hasLease && log.lane.reads.isEmpty))) {
+      // A leader needs no round trip: it only waits until it has applied its committed entries.
+      const isBrief = rest === undefined && log?.status?.role === 'leader';
       const queued = this.#startLater(call, rest);
-      if (call.readsFromEnd) newReaders.noteDelayed(queued);
+      if (isBrief) dispatcher.order.enter(call);
+      else if (call.readsFromEnd) newReaders.noteDelayed(queued);
+      this.#updateFramer();
       return;
     }
     if (call.writes && newReaders.queued !== undefined) {
@@ -230,7 +224,8 @@ export class Blocking implements LockUser {
       return;
     }
     this.#order.add(call);
-    if (isUrgent) {
+    dispatcher.order.enter(call);
+    if (mayRunNow) {
       dispatcher.turn();
       if (locks.runNow(this)) return;
     }
@@ -251,6 +246,7 @@ export class Blocking implements LockUser {
 
   #queue(call: Call): void {
     this.#order.add(call);
+    this.#server.dispatcher.order.enter(call);
     this.#schedule();
   }
 
@@ -324,11 +320,7 @@ export class Blocking implements LockUser {
     this.#schedule();
   }
 
-  /**
-   * Tells the framer which writes must become calls. This is not done when a call arrives, unless it `readsFromEnd`:
-   * writes that are staged before its lock round run before its first attempt, which finds what they have added. So the
-   * producers of a queue that is never empty keep the ordinary way.
-   */
+  /** Tells the framer which writes must become calls. */
   #updateFramer(): void {
     const { acceptor, replication } = this.#server;
     const diverted = replication() === undefined ? DIVERTS_ALL : DIVERTS_WAKING;

@@ -16,7 +16,6 @@ import { WAITS_FOR_STREAM } from '../../engine/layout/wait.js';
 import { type AttemptOutcome, type AttemptParts, Attempts, RETRY, WAIT } from './attempts.js';
 import type { Call, Place, WaitedKey } from './call.js';
 import { dependsOnMove, placeOfWoken } from './key-choice.js';
-import { NewReaders } from './new-readers.js';
 import { type SleeperParts, Sleepers } from './sleepers.js';
 import type { WaitedKeys } from './waited-keys.js';
 import { type Wave, Waves } from './waves.js';
@@ -47,7 +46,6 @@ export class CallOrder {
   readonly #waves = new Waves();
   /** Waiters that have missed a turn because of a long lock. */
   readonly #passedOver = new Set<Call>();
-  readonly newReaders = new NewReaders();
   /** Calls whose reply can be sent. */
   readonly finished = new Fifo<Call>();
   /** The call that is responsible for the signals of the running attempt. */
@@ -152,8 +150,8 @@ export class CallOrder {
   }
 
   #start(call: Call): void {
-    // Also if it must wait for a long lock now, which must not delay the units of other shards.
-    this.newReaders.delete(call);
+    // Also if it must wait for a long lock now, which must not delay the requests of other shards.
+    this.#server.dispatcher.order.leave(call);
     const mayBeBusy = !this.#hasLog && this.#ready.size + this.#unfinished !== 0;
     const busy = mayBeBusy ? this.#keys.of(call.frame).find(isBusy) : undefined;
     if (call.isWithdrawn) this.end(call, NO_REPLY);
@@ -387,7 +385,7 @@ export class CallOrder {
     call.state = 'ended';
     call.answer = answer;
     this.#sleepers.forget(call);
-    this.newReaders.delete(call);
+    this.#server.dispatcher.order.leave(call);
     const rest = this.#keys.leave(call);
     if (rest !== undefined) void this.#server.slices.run(rest);
     if (call.unsettled !== 0) return;

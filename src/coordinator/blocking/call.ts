@@ -45,6 +45,8 @@ export class Call implements CrossShardRequest {
   readonly readsFromEnd: boolean;
   /** WAITS_FOR_... */
   readonly type: number;
+  /** The read that has brought it (`Connection.lastRead`). */
+  readonly read: number;
   readonly onEnd: (call: Call) => void;
 
   state: State = 'queued';
@@ -83,8 +85,6 @@ export class Call implements CrossShardRequest {
   timer: NodeJS.Timeout | undefined;
   /** The call has fallen asleep at least once, and counts among the blocked clients until it ends. */
   isBlocked = false;
-  /** The acceptor's count of reads when it first fell asleep. */
-  blockedAt = Number.POSITIVE_INFINITY;
   /** The reply if the current attempt finds nothing, after a timeout or CLIENT UNBLOCK. */
   lastAnswer: Answer | undefined;
 
@@ -106,6 +106,7 @@ export class Call implements CrossShardRequest {
     this.mayWait = client.mayBlock && engine.exports.mayBlock(frame) !== 0;
     this.readsFromEnd = this.mayWait && !this.writes && engine.exports.hasDollar(frame) !== 0;
     this.type = group === 'list' ? WAITS_FOR_LIST : group === 'sorted-set' ? WAITS_FOR_ZSET : WAITS_FOR_STREAM;
+    this.read = connection.lastRead;
     this.onEnd = onEnd;
   }
 
@@ -202,7 +203,7 @@ export class WaitedKey {
     let place = this.first;
     for (let left = SEARCHED_MAX; place !== undefined && left > 0; left--, place = place.next) {
       // Clients fall asleep in about the order of the line.
-      if (place.call.isBlocked) return place.call.blockedAt < read;
+      if (place.call.isBlocked) return place.call.read < read;
     }
     return place !== undefined;
   }

@@ -55,7 +55,6 @@ export class Sleepers {
     sender.isAsleep = true;
     sender.onAnswered?.();
     if (!call.isBlocked) {
-      call.blockedAt = this.#server.acceptor.reads;
       const end = (how: BlockEnd): void => this.#interrupt(call, how);
       const review = (): void => this.#checkOwner(call);
       const checkTimeout = (): void => this.#checkTimeout(call);

@@ -88,7 +88,7 @@ export class QuickCalls {
     const call = new Call(acceptor, client, command, copy, this.#end);
     watch(this.#server, call, hasMore);
     connection.hold();
-    blocking.start(call, hasMore);
+    blocking.start(call, true);
     return true;
   }
 

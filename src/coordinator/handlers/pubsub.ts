@@ -20,7 +20,7 @@ import type { TopicKind } from '../../acceptor/pubsub/registry.js';
 import { RespSubscriber } from '../../acceptor/pubsub/resp-subscriber.js';
 import type { OwnTopics } from '../../acceptor/pubsub/topics.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
-import type { Steps } from '../../acceptor/scheduling/slices.js';
+import { atOnce, type Steps } from '../../acceptor/scheduling/slices.js';
 import { PROTOCOL_RESP3 } from '../../engine/layout/batch.js';
 import { CONN_SUBSCRIBED } from '../../engine/layout/connection.js';
 import { Failure } from '../../rings/messages/value.js';
@@ -79,8 +79,19 @@ function countOf({ subscriptions }: RespSubscriber, kind: TopicKind): number {
   return kind === 'shard' ? shard.size : channel.size + pattern.size;
 }
 
+/** A request for up to this many topics runs in one step, so that no later PUBLISH overtakes it. */
+const TOPICS_AT_ONCE = 256;
+
+function onTopics(kind: TopicKind, work: (context: CommandContext<Parts>) => Steps<Answer>): Handler<Parts> {
+  const inSteps = inSlices<Parts>(work);
+  return (context) => {
+    const topics = context.args.length || (context.client.subscriber?.subscriptions[kind].size ?? 0);
+    return topics <= TOPICS_AT_ONCE ? atOnce(work(context)) : inSteps(context);
+  };
+}
+
 function subscribing(kind: TopicKind): Handler<Parts> {
-  return inSlices<Parts>(function* (context) {
+  return onTopics(kind, function* (context) {
     const { server, client, connection, command, args } = context;
     const subscriber = subscriberOf(context);
     const { user } = connection;
@@ -109,7 +120,7 @@ function* eachOldest(own: OwnTopics): Generator<Name, void> {
 
 /** Without arguments, the handler removes all subscriptions of this kind. */
 function unsubscribing(kind: TopicKind): Handler<Parts> {
-  return inSlices<Parts>(function* (context) {
+  return onTopics(kind, function* (context) {
     const { server, client, command, args } = context;
     const subscriber = subscriberOf(context);
     const own = subscriber.subscriptions[kind];

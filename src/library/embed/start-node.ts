@@ -45,7 +45,6 @@ export const DEFAULTS = {
   memcachedPort: 0,
   httpBind: ['127.0.0.1'],
   shards: 1,
-  ioThreads: 1,
 } satisfies Partial<Config>;
 
 export async function startNode(given: ConfigOptions, { hasNoPort, onLog, onEnd }: StartOptions): Promise<StartedNode> {

@@ -102,7 +102,7 @@ export function wire(options: WiringOptions): Wiring {
       startQuickly: (connection, frame, hasMore) => router.startQuickly(connection, frame, hasMore),
       isOrderedByLog: (connection, request) => isOrderedByLog(parts, connection, request),
       takeBursts: (connection, start, end) => takeBursts(parts, connection, start, end),
-      takeScripts: (inputs, count) => quickScripts.takeScripts(inputs, count),
+      takeScripts: (inputs, count, mayYield) => quickScripts.takeScripts(inputs, count, mayYield),
       gathered: (connection) => router.gathered(connection),
       runGathered: (connection, isLast) => router.runGathered(connection, isLast),
     },

@@ -94,7 +94,7 @@ describe.each([
     await pipeline(scripts);
     expect(await roundsIf(0)).toBeLessThanOrEqual(1);
     // Behind a staged request, they cannot run in bursts.
-    expect(await roundsIf(0.2, ['SET', 'first', '1'])).toBeGreaterThanOrEqual(14);
+    expect(await roundsIf(0.2, ['SET', 'first', '1'])).toBeGreaterThanOrEqual(5);
   });
 
   it('wait for a held key, and leave no trace meanwhile', async () => {

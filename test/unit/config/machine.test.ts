@@ -51,15 +51,18 @@ it('leaves room for a log and its buffers in a small container', () => {
 });
 
 const ioThreads = (mib: number, cores: number, options: ConfigOptions = {}) =>
-  configOf(options, machine(mib * MIB, cores)).config.ioThreads;
+  configOf({ ioThreads: 'auto', ...options }, machine(mib * MIB, cores)).config.ioThreads;
 
-it('gives half of the cores to I/O threads, from four cores on and up to six threads', () =>
+it('has no I/O threads unless it is asked for them', () =>
+  expect(configOf({}, machine(4096 * MIB, 16)).config.ioThreads).toBe(1));
+
+it('with auto gives half of the cores to I/O threads, from four cores on and up to six threads', () =>
   expect([1, 3, 4, 8, 12, 64].map((cores) => ioThreads(1024, cores))).toEqual([1, 1, 3, 5, 7, 7]));
 
 it('starts only the I/O threads that fit beside the data', () => {
   expect([256, 512, 1024].map((mib) => ioThreads(mib, 16))).toEqual([1, 5, 7]);
   expect([256, 512, 2048].map((mib) => ioThreads(mib, 16, { appendonly: true }))).toEqual([1, 1, 7]);
-  expect(ioThreads(256, 16, { ioThreads: 'auto', maxmemory: '64mb' })).toBe(3);
+  expect(ioThreads(256, 16, { maxmemory: '64mb' })).toBe(3);
   expect(configOf({ ioThreads: 7 }, machine(256 * MIB, 16)).warnings).toEqual([
     expect.stringContaining('lower io-threads'),
   ]);

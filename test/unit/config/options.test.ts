@@ -18,7 +18,6 @@ const machine = { cores: 4, memoryBytes: 8 * 1024 ** 3, directory: '/data' };
 
 /** Where our default differs from Redis's on purpose. */
 const OURS: Readonly<Record<string, string>> = {
-  'io-threads': '3',
   appendfsync: 'auto',
   bind: '127.0.0.1 -::1',
   maxmemory: String(4 * 1024 ** 3),

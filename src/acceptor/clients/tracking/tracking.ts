@@ -4,6 +4,9 @@
  *
  * An invalidation must not overtake a reply that may contain the old value. It is therefore queued until all requests
  * that the client had in flight at the time are answered.
+ *
+ * Nor may it trail the reply to the client's own write, or the client could read the old value from its cache. So a
+ * tracking client's output leaves in one write at the end of the turn.
  */
 
 import { CLASS_CHANGES, CLASS_TRACKING, NOTE_ALL_OUTDATED, NOTE_READ } from '../../../engine/layout/note.js';
@@ -69,6 +72,7 @@ export class Tracking implements NoteReader {
   readonly #table = new TrackingTable();
   readonly #prefixes = new Prefixes();
   #scheduled = false;
+  readonly #corked = new Set<Connection>();
 
   constructor(options: TrackingOptions) {
     this.#options = options;
@@ -99,6 +103,7 @@ export class Tracking implements NoteReader {
     }
     this.#clients.set(client.id, client);
     client.connection.onAnswered = () => this.#sendQueued(client, queue);
+    client.connection.onTraffic = () => this.#cork(client.connection);
     this.#options.onClasses();
   }
 
@@ -107,11 +112,26 @@ export class Tracking implements NoteReader {
     for (const prefix of client.tracking.prefixes) this.#prefixes.remove(prefix, client);
     client.tracking = undefined;
     client.connection.onAnswered = undefined;
+    client.connection.onTraffic = undefined;
     this.#clients.delete(client.id);
     this.#queues.get(client)?.drop();
     this.#queues.delete(client);
     this.#options.onClasses();
   }
+
+  #cork(connection: Connection): void {
+    if (this.#corked.has(connection)) return;
+    if (this.#corked.size === 0) setImmediate(this.#uncork);
+    this.#corked.add(connection);
+    connection.socket.cork?.();
+  }
+
+  /** The posts go first, since some are for the target of a redirect. */
+  readonly #uncork = (): void => {
+    this.#options.posts.flush();
+    for (const { socket } of this.#corked) socket.uncork?.();
+    this.#corked.clear();
+  };
 
   note({ event, connection, key }: KeyNote): void {
     const by = connection === 0 ? undefined : this.#options.clientOf(this.#options.connection(connection));

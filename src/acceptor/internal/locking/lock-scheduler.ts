@@ -65,6 +65,8 @@ export class LockScheduler {
   rounds = 0;
   /** True from the moment at which a round is scheduled until it has ended. */
   #isScheduled = false;
+  /** A round is scheduled, and has not been requested yet. */
+  #isDue = false;
   /** The users that wait for the next round, in the order in which they will run. */
   #next: LockUser[] = [];
   /** The users of the round that is requested or in use. Undefined between two rounds. */
@@ -84,6 +86,10 @@ export class LockScheduler {
     this.#dispatcher = dispatcher;
     this.#shards = new ShardLocks(internal, dispatcher.dispatch !== 'ring');
     this.#now = now;
+    dispatcher.order.hurriers.add((isUnit) => {
+      // Through the rings, a round cannot end before the unit is framed, so that does better to share it.
+      if (this.#current === undefined && !(isUnit && dispatcher.dispatch === 'ring')) this.#beginRound();
+    });
   }
 
   /**
@@ -98,6 +104,8 @@ export class LockScheduler {
       const progress = this.#advance(command);
       this.#unlock(command.ports);
       if (progress === 'ended') return command;
+    } else {
+      this.#dispatcher.order.enter(command);
     }
     return new Promise((resolve) => {
       this.#tasks.push({ command, resolve });
@@ -112,9 +120,7 @@ export class LockScheduler {
    * Whether the round in use may run work that arrived when `rounds` was `arrival`. Work that arrives after a round was
    * requested needs a later one: its client may have seen the reply to a write that waits behind the round's locks.
    */
-  admits(arrival: number): boolean {
-    return arrival < this.rounds;
-  }
+  readonly admits = (arrival: number): boolean => arrival < this.rounds;
 
   /** Whether the user is sure to get a call of `afterRound`. */
   hasRoundFor(user: LockUser): boolean {
@@ -171,6 +177,7 @@ export class LockScheduler {
   readonly #schedule = (): void => {
     if (this.#isScheduled) return;
     this.#isScheduled = true;
+    this.#isDue = true;
     clearTimeout(this.#retry);
     setImmediate(this.#beginRound);
   };
@@ -182,6 +189,8 @@ export class LockScheduler {
 
   /** Requests a round for the commands and users that are waiting now. Later ones need a later round: see `admits`. */
   readonly #beginRound = (): void => {
+    if (!this.#isDue) return;
+    this.#isDue = false;
     // Two rounds at once would each wait for shards that the other has locked.
     if (this.#current !== undefined) throw new Error('a lock round was requested during another one');
     // Waiting requests go first, and a shard with undelivered replies is not idle.
@@ -229,6 +238,7 @@ export class LockScheduler {
     let visited = 0;
     while (visited < count && (!hasWorked || performance.now() < until)) {
       const task = tasks[visited++] as Task;
+      this.#dispatcher.order.leave(task.command);
       const isLocked = task.command.ports.every((port) => locked.includes(port));
       let progress = isLocked ? this.#advance(task.command) : 'blocked';
       hasWorked ||= progress !== 'blocked';

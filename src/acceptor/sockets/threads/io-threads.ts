@@ -1,6 +1,6 @@
 /**
- * Decides which thread serves a new TCP connection. The acceptor keeps the first few, because a request that passes
- * through an I/O thread costs two more wake-ups. A thread starts when it gets its first connection.
+ * Decides which thread serves a new TCP connection. The acceptor keeps none unless it is told to, because their requests
+ * would overtake those that pass through an I/O thread. A thread starts when it gets its first connection.
  */
 import { Socket } from 'node:net';
 import { performance } from 'node:perf_hooks';
@@ -15,7 +15,7 @@ import { IoThread } from './io-thread.js';
 const PLAIN_SHARE = 8;
 
 /** Node.js marks the classes that `postMessage` can transfer with a symbol that it does not export. */
-function canTransferSockets(): boolean {
+export function canTransferSockets(): boolean {
   const names = Object.getOwnPropertySymbols(Socket.prototype).map(({ description }) => description);
   return process.platform !== 'win32' && names.includes('messaging_transfer_symbol');
 }

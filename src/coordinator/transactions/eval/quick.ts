@@ -88,11 +88,12 @@ export class QuickScripts {
    * Runs scripts from the first `count` inputs as one burst, sends their replies, and advances the inputs past them.
    * The clients must have no request in flight.
    */
-  takeScripts(inputs: readonly ScriptInput[], count: number): AfterBurst {
+  takeScripts(inputs: readonly ScriptInput[], count: number, mayYield: boolean): AfterBurst {
     const { acceptor, executor, units, replication, loggedUnits } = this.#server;
     const hasLog = replication() !== undefined;
     if (hasLog && !loggedUnits.requests.commitsAlone) return 'framer';
-    if (units.hasUsedSlice((inputs[0] as ScriptInput).connection.id)) return 'next turn';
+    if (!mayYield) units.beginSlice();
+    else if (units.hasUsedSlice((inputs[0] as ScriptInput).connection.id)) return 'next turn';
     const kind = this.#kind as Kind;
     const requests = this.#readBurst(inputs, this.#frameBurst(inputs, count, kind), kind);
     if (requests.length === 0) return 'framer';

@@ -45,6 +45,9 @@ function multi({ server, connection }: Context): Answer {
   return beginQueue(server, connection) ? OK : new Failure(NO_MEMORY);
 }
 
+const SHORT_COMMANDS = 64;
+const STEPS_PER_COMMAND = 4;
+
 function discard({ server, client, connection }: Context): Answer {
   if (connection.queue === undefined) return new Failure('ERR DISCARD without MULTI');
   discardTransaction(server, client);
@@ -76,6 +79,11 @@ function* exec<Parts extends TransactionParts>(
   if (client.isEnding) connection.endAfterReply();
   const messages = client.subscriber?.resume() ?? [];
   return messages.length === 0 ? answer : new Pieces(encodeAnswer(server, connection, answer).concat(messages));
+}
+
+/** A short transaction is handed on in one go, however slow the machine, so that no later request overtakes it. */
+function stepsToPlace(queue: CommandQueue | undefined): number {
+  return queue === undefined || queue.length > SHORT_COMMANDS ? 0 : STEPS_PER_COMMAND * (queue.length + 1);
 }
 
 function needsLog(server: TransactionParts, queue: CommandQueue): boolean {
@@ -122,7 +130,7 @@ export function withTransactions<Parts extends TransactionParts>(others: Handler
     discard,
     watch,
     unwatch,
-    exec: (context) => runWork(exec(context, all)),
+    exec: (context) => runWork(exec(context, all), stepsToPlace(context.connection.queue)),
   };
   return all;
 }

@@ -18,6 +18,10 @@ export class Line extends ShardWaiter {
   readonly #arrivals = new Fifo<number>();
   /** `LockScheduler.rounds` when the line last became ready. */
   readyAfter = 0;
+  /** For an unplaced line: it waits for nothing but a lock round, and the lines before it. */
+  isReady = false;
+  /** It waits for another unit's long lock, among the requests that the framer has parked. */
+  isParked = false;
   /** When the first unit first met a held key. */
   heldSince: number | undefined;
   /** The long lock that has been asked for on behalf of the first unit, before it runs. */

@@ -32,6 +32,8 @@ export interface Logged {
 export interface Unit {
   /** The units of a client run in order. */
   readonly client: Client | undefined;
+  /** The unit has no `client`, but runs requests that later ones must not overtake. */
+  readonly isOrdered?: boolean;
   /** Set if the unit applies an entry of the log. */
   readonly logged?: Logged | undefined;
   /** The shards that it needs to start. It may use others only if it can undo its work (see `Abort`). */
@@ -42,6 +44,8 @@ export interface Unit {
   readonly isLong?: boolean;
   /** After REVISED, the unit waits for this without any shard. */
   readonly ready?: Promise<void> | undefined;
+  /** `ready` waits for other units, which may take seconds. */
+  readonly awaitsOthers?: boolean;
   /**
    * Runs the commands on `execution.session`, with `shards` locked. It is called again after AGAIN and REVISED. If it
    * returns a promise, the unit has a long lock until that settles; a promise without a value counts as DONE.

@@ -1,12 +1,15 @@
 /**
  * Chooses the unit (unit.ts) that runs next. A unit whose shards are idle runs at once, inside `submit`. Any other one
- * joins the line of its client (line.ts), and the lines that are ready take turns in the next lock round
- * (acceptor/internal/locking/lock-scheduler.ts). A line that is not ready waits for one of these:
+ * joins the line of its client (line.ts), and the lines that are ready run in the next lock round
+ * (acceptor/internal/locking/lock-scheduler.ts), in order of arrival. A line that is not ready waits for one of these:
  *
+ *   a pause of the log            pause-entry.ts
+ *   `Unit.ready`                  for example, for Lua to be loaded, or for a script thread
  *   a held key                    it tries again after a pause, and after a second asks for a long lock
  *   another unit's long lock      it is woken when that ends, or refused with BUSY
- *   a pause of the log            pause-entry.ts
- *   `Unit.ready`                  for example, for a script thread
+ *
+ * A client's line is *unplaced* (acceptor/turn/arrival-order.ts), so later requests wait for it. It gives that up when it
+ * must wait for a key, a long lock or another script's thread, any of which may take seconds.
  *
  * A *long lock* outlasts the lock round. The framer parks other clients' requests for its shards meanwhile.
  *
@@ -47,7 +50,9 @@ export class Units implements LockUser {
   readonly #pause: PauseEntry;
   /** The lines that have a unit, by `ownerOf`. */
   readonly #lines = new Map<object, Line>();
-  /** The lines that wait for nothing but a lock round, in the order of their turns. */
+  /** The unplaced lines, in order of arrival. Only the first may run. */
+  readonly #unplaced = new Set<Line>();
+  /** The other lines that wait for nothing but a lock round, in the order of their turns. */
   readonly #ready = new Fifo<Line>();
   /** The shards for the next lock round. */
   readonly #wanted = new ShardSet();
@@ -116,14 +121,18 @@ export class Units implements LockUser {
     return sender === this.#lastSender && this.#isRenewing && this.#runs.spentMs >= this.#clientSliceMs;
   }
 
+  /** Gives the current client a new slice at once. */
+  beginSlice(): void {
+    this.#runs.spentMs = 0;
+  }
+
   /**
-   * Whether a unit may skip the lock round. It must not overtake staged requests, waiters that have been woken, or an
-   * XREAD with `$`. It may overtake the lines of other clients, or a busy server would never return to this path.
+   * Whether a unit may skip the lock round. It must not overtake staged requests, waiters that have been woken, or
+   * unplaced lines.
    */
   #mayRunNow(client: Client | undefined): boolean {
-    const { dispatcher, blocking, locks } = this.#server;
-    if (this.#isRunning || dispatcher.hasStaged || blocking.hasReadyKeys) return false;
-    if (blocking.hasReaderBefore(locks.rounds)) return false;
+    const { dispatcher, blocking } = this.#server;
+    if (this.#isRunning || this.#unplaced.size !== 0 || dispatcher.hasStaged || blocking.hasReadyKeys) return false;
     const sender = client?.connection.id;
     if (sender !== this.#lastSender) this.#runs.spentMs = 0;
     this.#lastSender = sender;
@@ -157,7 +166,23 @@ export class Units implements LockUser {
     const line = new Line(ownerOf(unit), this.#wake);
     line.push(unit, this.#server.locks.rounds);
     this.#lines.set(line.owner, line);
+    if (isRequest(unit)) this.#holdOthers(line);
     return line;
+  }
+
+  #holdOthers(line: Line): void {
+    this.#unplaced.add(line);
+    this.#server.dispatcher.order.enter(line, 'units');
+  }
+
+  #releaseOthers(line: Line): void {
+    if (this.#unplaced.delete(line)) this.#server.dispatcher.order.leave(line);
+  }
+
+  /** The first unplaced line, if it waits only for a lock round. */
+  get #oldest(): Line | undefined {
+    const line = this.#unplaced.values().next().value;
+    return line?.isReady === true ? line : undefined;
   }
 
   #want({ shards, wantsAll }: Unit): void {
@@ -166,11 +191,37 @@ export class Units implements LockUser {
   }
 
   readonly #wake = (line: Line): void => {
-    line.readyAfter = this.#server.locks.rounds;
-    this.#want(line.first as Unit);
-    this.#ready.push(line);
-    this.#askForLock();
+    if (line.isParked) {
+      line.isParked = false;
+      this.#server.dispatcher.order.wait(() => this.#rejoin(line));
+      return;
+    }
+    const unit = line.first as Unit;
+    const isUnplaced = this.#unplaced.has(line);
+    // The long lock may end before the next round, and requests that were parked earlier must go first.
+    const obstacle = isUnplaced ? this.#obstacleOf(line, unit) : -1;
+    if (obstacle >= 0 && !this.#isRefused(unit)) {
+      this.#waitForShard(line, unit, obstacle);
+    } else {
+      line.readyAfter = this.#server.locks.rounds;
+      this.#want(unit);
+      if (isUnplaced) line.isReady = true;
+      else this.#ready.push(line);
+    }
+    if (this.#hasWork) this.#askForLock();
   };
+
+  get #hasWork(): boolean {
+    return this.#ready.size !== 0 || this.#oldest !== undefined;
+  }
+
+  /** After a long lock, a line goes on in turn with the parked requests. Returns false if it must wait for those. */
+  #rejoin(line: Line): boolean {
+    if (!this.#server.dispatcher.order.isAllPlaced) return false;
+    this.#holdOthers(line);
+    this.#wake(line);
+    return true;
+  }
 
   #askForLock(): void {
     const { locks, blocking } = this.#server;
@@ -189,11 +240,16 @@ export class Units implements LockUser {
     const ready = this.#ready;
     this.#isRunning = true;
     this.#locked.include(ports);
+    const { admits } = this.#server.locks;
+    // A line that is woken again needs a later round.
+    for (let line = this.#oldest; line !== undefined && admits(line.arrival); line = this.#oldest) {
+      line.isReady = false;
+      this.#advance(line);
+      if (performance.now() >= until) break;
+    }
     for (let left = ready.size; left > 0; left--) {
-      // Each line has a slice of its own, because splitting a pipeline costs a further write.
-      this.#runs.spentMs = 0;
       const line = ready.shift() as Line;
-      if (this.#isAdmitted(line)) this.#advance(line);
+      if (admits(line.arrival)) this.#advance(line);
       else ready.push(line);
       if (performance.now() >= until) break;
     }
@@ -202,24 +258,17 @@ export class Units implements LockUser {
     this.#isRunning = false;
   }
 
-  /**
-   * Whether the line's first unit may run in this lock round. One from the log waits for no reader, which may wait for
-   * it.
-   */
-  #isAdmitted({ arrival, first }: Line): boolean {
-    const { locks, blocking } = this.#server;
-    return locks.admits(arrival) && (first?.logged !== undefined || !blocking.hasReaderBefore(arrival));
-  }
-
   afterRound(): void {
     this.#pause.leave();
-    if (this.#ready.size === 0) this.#wanted.clear();
-    else this.#askForLock();
+    if (this.#hasWork) this.#askForLock();
+    else if (this.#unplaced.size === 0) this.#wanted.clear();
   }
 
   /** Runs a line's units until it is empty or must wait. */
   #advance(line: Line): void {
     const { locks, blocking } = this.#server;
+    // Each line has a slice of its own, because splitting a pipeline costs a further write.
+    this.#runs.spentMs = 0;
     do {
       const progress = this.#attempt(line, line.first as Unit);
       if (progress === undefined) return;
@@ -232,7 +281,7 @@ export class Units implements LockUser {
         blocking.holdWhileServing(line.first?.client?.connection);
       }
       if (!this.#moveOn(line)) return;
-    } while (this.#runs.spentMs < this.#clientSliceMs && this.#isAdmitted(line));
+    } while (this.#runs.spentMs < this.#clientSliceMs && locks.admits(line.arrival));
     this.#wake(line);
   }
 
@@ -242,7 +291,11 @@ export class Units implements LockUser {
     if (gate.isLoading && unit.logged === undefined && !unit.shards.isEmpty) return this.#refuse(line, unit, LOADING);
     if (unit.client?.isKilled === true && unit.logged === undefined) return this.#refuse(line, unit, CLIENT_KILLED);
     const obstacle = this.#obstacleOf(line, unit);
-    if (obstacle >= 0) return this.#waitForShard(line, unit, obstacle);
+    if (obstacle >= 0) {
+      if (this.#isRefused(unit)) return this.#refuse(line, unit, dispatcher.longLocks.busyError);
+      this.#waitForShard(line, unit, obstacle);
+      return undefined;
+    }
     if (unit.isLong === true && line.longLock === undefined) {
       this.#askForLongLock(line, unit);
       if (unit.logged === undefined && this.#waitsForReads(line)) return undefined;
@@ -272,6 +325,7 @@ export class Units implements LockUser {
     const { dispatcher } = this.#server;
     const { log } = dispatcher;
     if (log === undefined || (log.reads.isEmpty && !dispatcher.hasStaged)) return false;
+    this.#releaseOthers(line);
     setImmediate(() => {
       dispatcher.turn();
       log.reads.park([], line.wake);
@@ -291,13 +345,17 @@ export class Units implements LockUser {
       : longLocked;
   }
 
-  #waitForShard(line: Line, unit: Unit, shard: number): typeof DONE | undefined {
-    const { longLocks } = this.#server.dispatcher;
-    const isRefused = unit.logged === undefined && longLocks.busy.overlaps(unit.shards);
-    if (isRefused || unit.mayWait?.() === false) return this.#refuse(line, unit, longLocks.busyError);
+  /** Whether a unit that meets a long lock gets BUSY instead of waiting. */
+  #isRefused(unit: Unit): boolean {
+    const isBusy = unit.logged === undefined && this.#server.dispatcher.longLocks.busy.overlaps(unit.shards);
+    return isBusy || unit.mayWait?.() === false;
+  }
+
+  #waitForShard(line: Line, unit: Unit, shard: number): void {
     this.#dropLongLock(line);
-    longLocks.wait(shard, line);
-    return undefined;
+    this.#releaseOthers(line);
+    line.isParked = isRequest(unit);
+    this.#server.dispatcher.longLocks.wait(shard, line);
   }
 
   #refuse(line: Line, unit: Unit, error: string): typeof DONE {
@@ -309,6 +367,7 @@ export class Units implements LockUser {
   /** Decides what a line does next, when its first unit has not ended within `run`. */
   #postpone(line: Line, progress: Progress | Promise<Progress>): void {
     const unit = line.first as Unit;
+    if (progress !== REVISED || unit.awaitsOthers === true) this.#releaseOthers(line);
     if (progress instanceof Promise) void progress.then((settled) => this.#postpone(line, settled));
     else if (progress === AGAIN) this.#retryLater(line, unit);
     else if (progress === REVISED && unit.ready !== undefined) void unit.ready.then(line.wake);
@@ -326,8 +385,10 @@ export class Units implements LockUser {
   /** Drops the first unit, which has ended. Returns whether others follow. */
   #moveOn(line: Line): boolean {
     line.shift();
-    if (line.first === undefined) this.#lines.delete(line.owner);
-    return line.first !== undefined;
+    if (line.first !== undefined) return true;
+    this.#lines.delete(line.owner);
+    this.#releaseOthers(line);
+    return false;
   }
 
   #askForLongLock(line: Line, { shards }: Unit): void {
@@ -339,4 +400,9 @@ export class Units implements LockUser {
     if (line.longLock !== undefined) this.#server.dispatcher.longLocks.remove(line.longLock);
     line.longLock = undefined;
   }
+}
+
+/** Whether the unit has a place among the requests of this node's clients. */
+function isRequest({ client, logged, isOrdered }: Unit): boolean {
+  return logged === undefined && (client !== undefined || isOrdered === true);
 }

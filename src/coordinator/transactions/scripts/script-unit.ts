@@ -38,6 +38,7 @@ export class ScriptUnit implements Unit {
   wantsAll: boolean;
   isLong: boolean;
   ready: Promise<void> | undefined;
+  awaitsOthers = false;
   readonly #parts: ExecutorParts;
   readonly #request: ScriptRequest;
   readonly #need: Need | undefined;
@@ -88,7 +89,8 @@ export class ScriptUnit implements Unit {
     if (this.#long?.error !== undefined) return this.#review(this.#long.error, execution.shards);
     const thread = isUrgent ? threads.take() : threads.takeIdle();
     if (thread === undefined) {
-      if (!threads.hasCapacity) this.mayWait();
+      this.awaitsOthers = !threads.hasCapacity;
+      if (this.awaitsOthers) this.mayWait();
       this.ready = threads.whenIdle();
       return REVISED;
     }

@@ -2,6 +2,7 @@ import { beforeEach, expect, it } from 'vitest';
 import { Connection } from '../../../../src/acceptor/connection/connection.js';
 import { PendingInput } from '../../../../src/acceptor/connection/pending-input.js';
 import { WritePool } from '../../../../src/acceptor/connection/write-pool.js';
+import { ArrivalOrder } from '../../../../src/acceptor/turn/arrival-order.js';
 import { FakeSocket } from '../../../support/fake-socket.js';
 
 const ROOM = 8;
@@ -20,11 +21,13 @@ function setUp(room: number): void {
   take = ({ length }) => length;
   kept = new PendingInput({
     readBuffer,
+    order: new ArrivalOrder(),
     frame: (from, length) => {
       const text = Buffer.from(readBuffer.subarray(0, length)).toString();
       const taken = take(text);
       if (taken !== 0) framed.push(text.slice(0, taken));
       kept.keep(from, taken, length);
+      return true;
     },
     tried: () => framed.push('.'),
   });

@@ -80,8 +80,7 @@ it('lets an attempt in progress outrank CLIENT UNBLOCK, but not a disconnect', a
 it('pops nothing during a pause of writes', async () => {
   const stack = new Stack();
   const waiter = await send(stack, 'BLPOP a 0');
-  stack.connect().send(request('RPUSH', 'a', 1));
-  await stack.line('CLIENT PAUSE 100000 WRITE');
+  await stack.askAll(['MULTI'], ['RPUSH', 'a', 1], ['CLIENT', 'PAUSE', 100_000, 'WRITE'], ['EXEC']);
   expect(await stack.line('LLEN a')).toBe(':1\r\n');
   await stack.line('CLIENT UNPAUSE');
   expect(heard(waiter)).toBe('a 1');

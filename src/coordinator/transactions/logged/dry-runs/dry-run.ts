@@ -54,6 +54,7 @@ export class DryRun implements Unit {
   logged: Logged | undefined;
   readonly shards = new ShardSet();
   readonly isLong: boolean;
+  readonly isOrdered: boolean;
   ready: Promise<void> | undefined;
   readonly #owner: DryRunOwner;
   readonly #log: Replication;
@@ -70,6 +71,7 @@ export class DryRun implements Unit {
     this.#log = log;
     this.#runner = new RequestRunner(owner.server, owner.recorder);
     this.isLong = owner.waiting[0]?.isLong === true;
+    this.isOrdered = log.lane.end.tail !== undefined;
     this.shards.fill(owner.server.ports.length);
   }
 

@@ -65,6 +65,9 @@ export class DryRunQueue implements DryRunOwner {
     this.server = server;
     this.recorder = new Recorder(server);
     this.entries = new WritesEntries(bodies, server.scripts.cache);
+    server.dispatcher.order.hurriers.add(
+      (isUnit) => !isUnit && server.dispatcher.order.isUnplaced(this) && this.#advance(),
+    );
   }
 
   get isIdle(): boolean {
@@ -80,10 +83,21 @@ export class DryRunQueue implements DryRunOwner {
     this.#schedule();
   }
 
+  /**
+   * On a single node, later requests wait until these have been committed. During a run, the scheduler of units sees to
+   * that.
+   */
+  #keepOrder(): void {
+    const { order } = this.server.dispatcher;
+    const isWaiting = this.#state === 'proposed' || (this.#state !== 'running' && this.waiting.length !== 0);
+    if (isWaiting && this.#log.lane.end.tail !== undefined) order.enter(this, 'units');
+    else order.leave(this);
+  }
+
   /** Runs as many of the scripts as a single node can commit at once. Undefined if it cannot do that now. */
   runBurst(requests: readonly ScriptRequest[], keys: UpcomingKeys): DirectBurst | undefined {
     const log = this.#log;
-    if (this.#state !== 'idle' || this.#window !== 'none') return undefined;
+    if (this.#state !== 'idle' || this.#window !== 'none' || log.lane.end.hasProposals) return undefined;
     const burst = new DirectBurst(this, log.lane.end, requests, keys);
     if (!this.server.units.tryNow(burst)) return undefined;
     if (burst.isLogged) this.#noteEntry(burst.ms * 1000);
@@ -102,6 +116,7 @@ export class DryRunQueue implements DryRunOwner {
 
   /** Advances in the next turn, so that all requests of this one share a run. */
   #schedule(): void {
+    this.#keepOrder();
     if (this.#isScheduled) return;
     this.#isScheduled = true;
     setImmediate(() => {
@@ -116,6 +131,7 @@ export class DryRunQueue implements DryRunOwner {
    */
   #advance(): void {
     const first = this.waiting[0];
+    this.#keepOrder();
     if (this.#state === 'running' || this.#draft?.wakes === true || this.#tailAfter !== undefined) return;
     if (first === undefined || this.#state === 'serving') {
       if (this.#state !== 'proposed') this.#release();
@@ -123,9 +139,20 @@ export class DryRunQueue implements DryRunOwner {
       this.#window = 'asked';
       this.#log.tell({ type: 'window', action: 'ask' });
     } else if (this.#state === 'idle' && this.#window !== 'asked') {
-      this.#state = 'running';
-      this.server.units.submit(new DryRun(this, this.#log));
+      this.#run();
     }
+  }
+
+  #run(): void {
+    const { dispatcher, units } = this.server;
+    // Earlier writes go first. No later ones can be added meanwhile.
+    if (dispatcher.order.isUnplaced(this) && this.#window === 'none' && this.#log.lane.end.hasProposals) {
+      this.#schedule();
+      return;
+    }
+    this.#state = 'running';
+    this.#keepOrder();
+    units.submit(new DryRun(this, this.#log));
   }
 
   #release(): void {

@@ -1,0 +1,186 @@
+/**
+ * Requests take effect in the order in which they were read. Most clients are in-process, because the system does not
+ * report two sockets in the order in which they were written.
+ */
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { InProcessClient } from '../../dist/acceptor/clients/in-process/client.js';
+import { Random } from '../support/random.js';
+import { SEED } from '../support/seed.js';
+import { LONG, UnitServer } from '../support/unit-server.js';
+import { waitFor } from '../support/wait.js';
+
+type Requests = (string | number)[][];
+
+const PUSH = "return redis.call('RPUSH', KEYS[1], ARGV[1])";
+const PUSH_UNDECLARED = "return redis.call('RPUSH', 'list', ARGV[1])";
+const move = (tag: string, from: string) => [`${from}:${tag}`, 'list', 'LEFT', 'RIGHT'];
+
+/** Each appends its tag to the list. `{list}:` is in the list's shard, and `far:` in any. */
+const WRITES: Record<string, (tag: string) => Requests> = {
+  RPUSH: (tag) => [['RPUSH', 'list', tag]],
+  MULTI: (tag) => [['MULTI'], ['RPUSH', 'list', tag], ['EXEC']],
+  'MULTI with PING and TIME': (tag) => [['MULTI'], ['PING'], ['RPUSH', 'list', tag], ['TIME'], ['EXEC']],
+  EVAL: (tag) => [['EVAL', PUSH, 1, 'list', tag]],
+  'a long EVAL': (tag) => [['EVAL', LONG + PUSH, 1, 'list', tag]],
+  'EVAL without keys': (tag) => [['EVAL', PUSH_UNDECLARED, 0, tag]],
+  LMOVE: (tag) => [['LMOVE', ...move(tag, '{list}')]],
+  'LMOVE from afar': (tag) => [['LMOVE', ...move(tag, 'far')]],
+  BLMOVE: (tag) => [['BLMOVE', ...move(tag, '{list}'), 0]],
+  'BLMOVE from afar': (tag) => [['BLMOVE', ...move(tag, 'far'), 0]],
+};
+/** Each ends with a reply that contains the list's length. */
+const READS: Record<string, Requests> = {
+  LLEN: [['LLEN', 'list']],
+  MULTI: [['MULTI'], ['LLEN', 'list'], ['EXEC']],
+  EVAL_RO: [['EVAL_RO', "return redis.call('LLEN', KEYS[1])", 1, 'list']],
+  EXISTS: [['EXISTS', 'list', 'none1', 'none2', 'none3']],
+};
+const TAGS = [...'abcdefghijkl'];
+
+describe.each([
+  { shards: 1 },
+  { shards: 4 },
+  { shards: 4, dispatch: 'ring' },
+  { shards: 1, appendonly: true },
+  { shards: 4, appendonly: true },
+  { shards: 4, appendonly: true, dispatch: 'ring' },
+  { shards: 4, appendonly: true, appendfsync: 'always' },
+] as const)('with %j', (options) => {
+  const hasLog = 'appendonly' in options;
+  let s: UnitServer;
+  let clients: InProcessClient[] = [];
+  let control: InProcessClient;
+
+  beforeAll(async () => {
+    s = await UnitServer.start({ ...options, ioThreads: 1 });
+    // On a slow machine, a request could wait long enough to lose its place.
+    vi.spyOn(s.server.parts.dispatcher.order, 'review').mockImplementation(() => {});
+    control = new InProcessClient(s.server.parts);
+    // A script's first run loads Lua, and with a log finds out that the script writes.
+    for (const kind of ['EVAL', 'a long EVAL', 'EVAL without keys']) await send(control, WRITES[kind]?.('a') ?? []);
+  });
+  afterEach(disconnect);
+  afterAll(() => s.close());
+
+  function disconnect(): void {
+    for (const client of clients) client.close();
+    clients = [];
+  }
+
+  async function send(client: InProcessClient, requests: Requests): Promise<unknown> {
+    const last = (await Promise.all(requests.map((words) => client.call(words)))).at(-1);
+    return typeof last === 'object' && last !== null && !ArrayBuffer.isView(last) ? [...(last as unknown[])] : last;
+  }
+
+  /** Sends each group of requests on a connection of its own, in one tick. Returns each one's last reply, as text. */
+  async function race(...groups: Requests[]): Promise<string[]> {
+    while (clients.length < groups.length) clients.push(new InProcessClient(s.server.parts));
+    // No slice ends, so only a script's memory makes it long.
+    const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
+    const replies = Promise.all(groups.map((group, i) => send(clients[i] as InProcessClient, group)));
+    return (await replies.finally(() => clock.mockRestore())).map(String);
+  }
+
+  async function reset(tags: readonly string[] = ['a']): Promise<void> {
+    const sources = tags.flatMap((tag) => ['{list}', 'far'].map((from) => [`${from}:${tag}`, tag] as const));
+    await send(control, [['DEL', 'list', ...sources.map(([key]) => key)], ...sources.map((one) => ['RPUSH', ...one])]);
+  }
+
+  async function orderOf(kinds: readonly string[]): Promise<string> {
+    await reset(TAGS.slice(0, kinds.length));
+    await race(...kinds.map((kind, i) => WRITES[kind]?.(TAGS[i] as string) ?? []));
+    return String(await send(control, [['LRANGE', 'list', 0, -1]])).replaceAll(',', '');
+  }
+
+  it('keeps the order of every pair of writes', async () => {
+    const swapped: string[] = [];
+    for (const earlier of Object.keys(WRITES)) {
+      for (const later of Object.keys(WRITES)) {
+        disconnect();
+        // The second time, a connection takes the fast path of its last request.
+        for (const time of ['first', 'again'])
+          if ((await orderOf([earlier, later])) !== 'ab') swapped.push(`${later} before ${earlier}, ${time}`);
+      }
+    }
+    expect(swapped).toEqual([]);
+  });
+
+  it(`keeps the order of many writes (SEED=${SEED})`, async () => {
+    const random = new Random(SEED);
+    // With a log, units pass the requests that wait for a long script.
+    const all = Object.keys(WRITES).filter((kind) => !hasLog || kind !== 'a long EVAL');
+    for (let round = 0; round < 30; round++) {
+      const some = Array.from({ length: random.between(2, 4) }, () => random.pick(all));
+      const kinds = TAGS.map(() => random.pick(some));
+      expect(await orderOf(kinds), kinds.join(', ')).toBe(TAGS.join(''));
+    }
+  });
+
+  it.skipIf(hasLog)('shows a read the earlier writes, and no later one', async () => {
+    for (const [write, writing] of Object.entries(WRITES)) {
+      for (const [read, reading] of Object.entries(READS)) {
+        await reset();
+        const [before, , after] = await race(reading, writing('a'), reading);
+        expect([before, after], `${read} around ${write}`).toEqual(['0', '1']);
+      }
+    }
+  });
+
+  it.skipIf(hasLog)('aborts a transaction for a write after its WATCH, and for none before', async () => {
+    for (const [write, writing] of Object.entries(WRITES)) {
+      await reset();
+      await race([['WATCH', 'list']], writing('a'), [['WATCH', 'list']]);
+      const [before, , after] = await race(READS.MULTI ?? [], [], READS.MULTI ?? []);
+      expect([before, after], write).toEqual(['null', '1']);
+    }
+  });
+
+  it('gives an element to an earlier BLPOP, not to a later LPOP', async () => {
+    await reset();
+    const pushAndPop = [
+      ['RPUSH', 'list', 'x'],
+      ['LPOP', 'list'],
+    ];
+    expect(await race([['BLPOP', 'list', 5]], pushAndPop)).toEqual(['list,x', 'null']);
+  });
+
+  /** Sends a line, and returns the next read from the socket. */
+  async function ask(socket: Socket, line: string): Promise<string> {
+    socket.write(`${line}\r\n`);
+    return String((await once(socket, 'data'))[0]);
+  }
+
+  function open(): Socket {
+    const socket = connect(s.server.listeners.addresses[0]?.port as number, '127.0.0.1');
+    onTestFinished(() => void socket.destroy());
+    return socket;
+  }
+
+  it('gives no element to a waiter whose connection was reset', async () => {
+    await reset();
+    const [worker, producer] = [open(), open()];
+    await ask(producer, 'PING');
+    worker.write('BLPOP list 0\r\n');
+    await waitFor(() => s.server.parts.blocked.size === 1);
+    worker.resetAndDestroy();
+    await ask(producer, 'RPUSH list job');
+    expect(await ask(producer, 'LLEN list')).toBe(':1\r\n');
+  });
+
+  it.each(['ON', 'ON BCAST'])('sends the invalidation with the reply to its write, with tracking %s', async (mode) => {
+    const socket = open();
+    for (const line of ['HELLO 3', `CLIENT TRACKING ${mode}`]) await ask(socket, line);
+    for (const write of ['SET k v', 'MSET k v a v b v', `EVAL "redis.call('SET', 'k', 'v')" 0`]) {
+      await ask(socket, 'GET k');
+      expect(await ask(socket, write), write).toMatch(/^(?=.*invalidate)(?=.*(\+OK|_)\r\n)/s);
+    }
+  });
+
+  it('unblocks an earlier BLPOP', async () => {
+    await reset();
+    const [id = ''] = await race([['CLIENT', 'ID']]);
+    expect(await race([['BLPOP', 'list', 5]], [['CLIENT', 'UNBLOCK', id]])).toEqual(['null', '1']);
+  });
+});
