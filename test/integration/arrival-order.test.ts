@@ -2,10 +2,12 @@
  * Requests take effect in the order in which they were read. Most clients are in-process, because the system does not
  * report two sockets in the order in which they were written.
  */
+import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { InProcessClient } from '../../dist/acceptor/clients/in-process/client.js';
+import { freePort } from '../support/free-port.js';
 import { Random } from '../support/random.js';
 import { SEED } from '../support/seed.js';
 import { LONG, UnitServer } from '../support/unit-server.js';
@@ -183,4 +185,20 @@ describe.each([
     const [id = ''] = await race([['CLIENT', 'ID']]);
     expect(await race([['BLPOP', 'list', 5]], [['CLIENT', 'UNBLOCK', id]])).toEqual(['null', '1']);
   });
+});
+
+it('a truncated datagram that has had to wait does not swallow the next one', async () => {
+  const port = await freePort();
+  const s = await UnitServer.start({ shards: 1, memcachedUdpPort: port });
+  const socket = createSocket('udp4');
+  onTestFinished(() => s.close().finally(() => socket.close()));
+  const send = (text: string) => socket.send(`\0\x01\0\0\0\x01\0\0${text}`, port, '127.0.0.1');
+  const { order } = s.server.parts.dispatcher;
+  vi.spyOn(order, 'review').mockImplementation(() => {});
+  order.enter(s);
+  send('set k 0 0 100\r\nabc');
+  await waitFor(() => order.hasWaiting);
+  order.leave(s);
+  send('get k\r\n');
+  expect(String((await once(socket, 'message'))[0]).slice(8)).toBe('END\r\n');
 });

@@ -164,6 +164,7 @@ export class Clients {
     // The socket reports its close later. No input may be framed meanwhile, because it would have no client.
     connection.hold();
     connection.beforeSend?.();
+    connection.socket.uncork?.();
     connection.socket.destroy();
     this.closed(connection);
   }

@@ -90,12 +90,6 @@ export class ConnectionRecords {
     return this.#engine.halves[(this.#record(connection) + CONN_SPELLING) >> 1] as number;
   }
 
-  /** Whether the framer has no part of a request. */
-  isBetweenRequests(connection: Connection): boolean {
-    const argumentsLeft = this.#engine.unsigned[(this.#record(connection) + CONN_ARGS_LEFT) >> 2];
-    return argumentsLeft === 0 && this.partial(connection) === 0;
-  }
-
   /** Bytes of engine memory used by a partly received request. */
   partial(connection: Connection): number {
     const { unsigned } = this.#engine;

@@ -148,7 +148,7 @@ export class AcceptorRequests {
     const isInHeap = exports.stoppedInHeap() !== 0;
     const followsStaged =
       connection.staged === 0
-        ? this.#dispatcher.hasStaged && this.#startsUnit(frame)
+        ? reason === LOCAL_COMMAND && this.#dispatcher.hasStaged && this.#startsUnit(frame)
         : this.#isPipelined(connection, reason);
     const kept = followsStaged && !isInHeap ? copyToHeap(this.#engine, frame) : frame;
     if (!followsStaged || kept === 0) {

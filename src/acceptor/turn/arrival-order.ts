@@ -27,8 +27,8 @@ export class ArrivalOrder {
   readonly #unplaced = new Map<object, Unplaced>();
   /** How many of those are not `units`. */
   #others = 0;
-  /** Work that has lost its place, and has not left yet. */
-  readonly #overdue = new WeakSet<object>();
+  /** Work that has lost its place, and has not left yet. No other can enter meanwhile, so that stalls do not add up. */
+  readonly #overdue = new Set<object>();
   readonly #waiting = new Fifo<Waiter>();
   #isScheduled = false;
   #hurries = 0;
@@ -50,7 +50,7 @@ export class ArrivalOrder {
 
   /** Holds back later input until `leave`. It may be called again, also with another kind. */
   enter(work: object, kind: Unplaced = 'other'): void {
-    if (this.#overdue.has(work)) return;
+    if (this.#overdue.size !== 0) return;
     this.#others += Number(kind === 'other') - Number(this.#unplaced.get(work) === 'other');
     this.#unplaced.set(work, kind);
   }
@@ -58,7 +58,7 @@ export class ArrivalOrder {
   leave(work: object): void {
     const kind = this.#unplaced.get(work);
     if (kind === undefined) {
-      this.#overdue.delete(work);
+      if (this.#overdue.size !== 0) this.#overdue.delete(work);
       return;
     }
     this.#unplaced.delete(work);

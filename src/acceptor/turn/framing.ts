@@ -289,7 +289,7 @@ export class Framing {
   /** Whether the input at `at` belongs to a transaction or a script. */
   #isAtUnit(connection: Connection, record: number, at: number, end: number): boolean {
     // Amid a request, `continuesUnits` is always true.
-    const isKnown = connection.queue !== undefined || this.#owner.records.isBetweenRequests(connection);
+    const isKnown = connection.queue !== undefined || !this.#owner.records.isAmidRequest(connection);
     return isKnown && !connection.isMemcached && this.#engine.exports.continuesUnits(record, at, end) !== 0;
   }
 

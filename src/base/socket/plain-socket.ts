@@ -115,7 +115,7 @@ export class PlainSocket implements ClientSocket {
 
   uncork(): void {
     this.#socket.uncork();
-    this.#streamOnly = false;
+    this.#streamOnly = this.#socket.writableCorked > 0 || this.#socket.writableEnded;
   }
 
   end(taken?: () => void): void {

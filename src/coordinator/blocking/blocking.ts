@@ -211,11 +211,11 @@ export class Blocking implements LockUser {
     // Unless it goes straight to the log, the first attempt reads this node's data.
     const log = call.writes && (call.readsGroup || !call.mayWait) ? undefined : replication();
     if (rest !== undefined || (log !== undefined && !(log.hasLease && log.lane.reads.isEmpty))) {
-      // A leader needs no round trip: it only waits until it has applied its committed entries.
+      // A leader with its lease needs no round trip: it only waits until it has applied its committed entries.
       const isBrief = rest === undefined && log?.status?.role === 'leader';
       const queued = this.#startLater(call, rest);
       if (isBrief) dispatcher.order.enter(call);
-      else if (call.readsFromEnd) newReaders.noteDelayed(queued);
+      if (call.readsFromEnd) newReaders.noteDelayed(queued);
       this.#updateFramer();
       return;
     }

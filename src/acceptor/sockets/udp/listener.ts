@@ -122,11 +122,6 @@ export class UdpListener {
     acceptor.records.setFlag(connection, CONN_UNDECIDED, true);
     this.#buffer.set(datagram.subarray(HEADER_BYTES));
     acceptor.received(connection, datagram.length - HEADER_BYTES);
-    if (acceptor.records.isAmidRequest(connection)) {
-      // The rest will never come.
-      this.counts.malformed++;
-      session.isEnded = true;
-    }
     // A quiet request writes nothing.
     session.checkDone();
   }
@@ -153,6 +148,11 @@ export class UdpListener {
     if (session.isOverfull) this.#tooLong(socket, requester as Requester);
     else if (reply !== undefined) this.#send(socket, requester as Requester, reply);
     session.isOverfull = false;
+    if (this.#options.acceptor.records.isAmidRequest(session.connection as Connection)) {
+      // The rest will never come.
+      this.counts.malformed++;
+      session.isEnded = true;
+    }
     if (session.isEnded) this.#discard(session);
     else this.#free.push(session);
   }

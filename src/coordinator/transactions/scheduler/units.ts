@@ -200,7 +200,7 @@ export class Units implements LockUser {
     const isUnplaced = this.#unplaced.has(line);
     // The long lock may end before the next round, and requests that were parked earlier must go first.
     const obstacle = isUnplaced ? this.#obstacleOf(line, unit) : -1;
-    if (obstacle >= 0 && !this.#isRefused(unit)) {
+    if (obstacle >= 0 && !this.#getsBusy(unit)) {
       this.#waitForShard(line, unit, obstacle);
     } else {
       line.readyAfter = this.#server.locks.rounds;
@@ -208,12 +208,9 @@ export class Units implements LockUser {
       if (isUnplaced) line.isReady = true;
       else this.#ready.push(line);
     }
-    if (this.#hasWork) this.#askForLock();
+    // Also for a line that cannot run yet, because only a round ends a pause of the log.
+    this.#askForLock();
   };
-
-  get #hasWork(): boolean {
-    return this.#ready.size !== 0 || this.#oldest !== undefined;
-  }
 
   /** After a long lock, a line goes on in turn with the parked requests. Returns false if it must wait for those. */
   #rejoin(line: Line): boolean {
@@ -260,7 +257,7 @@ export class Units implements LockUser {
 
   afterRound(): void {
     this.#pause.leave();
-    if (this.#hasWork) this.#askForLock();
+    if (this.#ready.size !== 0 || this.#oldest !== undefined) this.#askForLock();
     else if (this.#unplaced.size === 0) this.#wanted.clear();
   }
 
@@ -287,15 +284,12 @@ export class Units implements LockUser {
 
   /** Runs or refuses a line's first unit. Returns undefined if the line now waits for something that will wake it. */
   #attempt(line: Line, unit: Unit): Progress | Promise<Progress> | undefined {
-    const { dispatcher, gate } = this.#server;
-    if (gate.isLoading && unit.logged === undefined && !unit.shards.isEmpty) return this.#refuse(line, unit, LOADING);
-    if (unit.client?.isKilled === true && unit.logged === undefined) return this.#refuse(line, unit, CLIENT_KILLED);
+    const { dispatcher } = this.#server;
+    const refusal = unit.logged === undefined ? this.#refusalOf(unit) : undefined;
+    if (refusal !== undefined) return this.#refuse(line, unit, refusal);
     const obstacle = this.#obstacleOf(line, unit);
-    if (obstacle >= 0) {
-      if (this.#isRefused(unit)) return this.#refuse(line, unit, dispatcher.longLocks.busyError);
-      this.#waitForShard(line, unit, obstacle);
-      return undefined;
-    }
+    if (obstacle >= 0 && this.#getsBusy(unit)) return this.#refuse(line, unit, dispatcher.longLocks.busyError);
+    if (obstacle >= 0) return this.#waitForShard(line, unit, obstacle);
     if (unit.isLong === true && line.longLock === undefined) {
       this.#askForLongLock(line, unit);
       if (unit.logged === undefined && this.#waitsForReads(line)) return undefined;
@@ -345,13 +339,18 @@ export class Units implements LockUser {
       : longLocked;
   }
 
+  #refusalOf({ client, shards }: Unit): string | undefined {
+    if (this.#server.gate.isLoading && !shards.isEmpty) return LOADING;
+    return client?.isKilled === true ? CLIENT_KILLED : undefined;
+  }
+
   /** Whether a unit that meets a long lock gets BUSY instead of waiting. */
-  #isRefused(unit: Unit): boolean {
+  #getsBusy(unit: Unit): boolean {
     const isBusy = unit.logged === undefined && this.#server.dispatcher.longLocks.busy.overlaps(unit.shards);
     return isBusy || unit.mayWait?.() === false;
   }
 
-  #waitForShard(line: Line, unit: Unit, shard: number): void {
+  #waitForShard(line: Line, unit: Unit, shard: number): undefined {
     this.#dropLongLock(line);
     this.#releaseOthers(line);
     line.isParked = isRequest(unit);

@@ -129,7 +129,7 @@ export class ScriptUnit implements Unit {
    * been killed: it then waits no more.
    */
   mayWait(): boolean {
-    this.#outcome = this.#long?.error;
+    this.#outcome ??= this.#long?.error;
     if (this.#long !== undefined) this.#parts.long.end(this.#long);
     this.#long = undefined;
     return this.#outcome === undefined;
