@@ -78,23 +78,34 @@ describe.each([
     await s.call('CONFIG', 'SET', 'notify-keyspace-events', '');
   });
 
-  it('share lock rounds, but only for a slice', async () => {
+  const counting = (count: number) => Array(count).fill(['EVAL', "return redis.call('incr', KEYS[1])", 1, 'n']);
+
+  /** Runs `act` on a machine where this much time passes between two readings of the clock. */
+  function atPace<T>(msPerReading: number, act: () => Promise<T>): Promise<T> {
+    let now = performance.now();
+    const clock = vi.spyOn(performance, 'now').mockImplementation(() => {
+      now += msPerReading;
+      return now;
+    });
+    return act().finally(() => clock.mockRestore());
+  }
+
+  it('share a lock round', async () => {
     const { units } = s.server.parts;
-    const scripts = Array.from({ length: 30 }, (_, i) => ['EVAL', "return redis.call('incr', KEYS[1])", 1, `k${i}`]);
-    const roundsIf = async (msPerReading: number, ...first: string[][]): Promise<number> => {
-      let now = performance.now();
-      const clock = vi.spyOn(performance, 'now').mockImplementation(() => {
-        now += msPerReading;
-        return now;
-      });
-      const before = units.rounds;
-      await pipeline([...first, ...scripts]).finally(() => clock.mockRestore());
-      return units.rounds - before;
-    };
-    await pipeline(scripts);
-    expect(await roundsIf(0)).toBeLessThanOrEqual(1);
-    // Behind a staged request, they cannot run in bursts.
-    expect(await roundsIf(0.2, ['SET', 'first', '1'])).toBeGreaterThanOrEqual(5);
+    await pipeline(counting(30));
+    const before = units.rounds;
+    await atPace(0, () => pipeline(counting(30)));
+    expect(units.rounds - before).toBeLessThanOrEqual(1);
+  });
+
+  it('of a long pipeline let other clients in after a slice', async () => {
+    const [busy, other] = [await s.open(), await s.open()];
+    await Promise.all([busy.callWith(counting(1)[0]), other.call('PING')]);
+    const seen = await atPace(0.2, async () => {
+      busy.send(Buffer.concat(counting(200).map((words) => request(...words))));
+      return (await Promise.all([other.call('GET', 'n'), busy.replies(200)]))[0];
+    });
+    expect(Number(seen)).toBeLessThan(100);
   });
 
   it('wait for a held key, and leave no trace meanwhile', async () => {
