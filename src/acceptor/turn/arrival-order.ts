@@ -48,11 +48,11 @@ export class ArrivalOrder {
     return this.#unplaced.has(work);
   }
 
-  /** Holds back later input until `leave`. It may be called again, also with another kind. */
+  /** Holds back later input until `leave`. A second call for the same work has no effect. */
   enter(work: object, kind: Unplaced = 'other'): void {
-    if (this.#overdue.size !== 0) return;
-    this.#others += Number(kind === 'other') - Number(this.#unplaced.get(work) === 'other');
+    if (this.#overdue.size !== 0 || this.#unplaced.has(work)) return;
     this.#unplaced.set(work, kind);
+    if (kind === 'other') this.#others++;
   }
 
   leave(work: object): void {

@@ -70,7 +70,7 @@ const CORK_FROM = 2;
 const UNANSWERED_MAX = 128 * 1024;
 /** No later request comes between those of a read up to this size, however long they take. */
 const UNBROKEN_BYTES = 1024;
-/** In place of an address in the read buffer. */
+/** Returned instead of an address in the read buffer when framing of the read has stopped. */
 const STOPPED = 0;
 
 export class Framing {

@@ -87,7 +87,7 @@ export class LockScheduler {
     this.#shards = new ShardLocks(internal, dispatcher.dispatch !== 'ring');
     this.#now = now;
     dispatcher.order.hurriers.add((isUnit) => {
-      // Through the rings, a round cannot end before the unit is framed, so that does better to share it.
+      // A round through the rings cannot end at once, so it waits for the unit, which then shares it.
       if (this.#current === undefined && !(isUnit && dispatcher.dispatch === 'ring')) this.#beginRound();
     });
   }

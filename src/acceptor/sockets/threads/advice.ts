@@ -1,11 +1,10 @@
 /** Suggests I/O threads in the server log, once, if they would relieve a main thread that has been saturated for long. */
 import type { Environment } from '../../environment.js';
+import { CROWD_MIN } from './pace.js';
 
 /** The main thread is saturated if it works for this part of PERIOD_MS. */
 const SATURATED = 0.9;
 const PERIOD_MS = 30_000;
-/** With fewer clients, their requests share too few wake-ups (pace.ts). */
-const CLIENTS_MIN = 24;
 
 export interface AdviceOptions extends Pick<Environment, 'config' | 'log'> {
   /** What `io-threads auto` would choose here. */
@@ -21,12 +20,13 @@ export function adviseIoThreads({ config, log, threads, clients, loopTimes }: Ad
   let start = loopTimes();
   let hasAdvised = false;
   return () => {
+    if (hasAdvised) return;
     const now = loopTimes();
     const active = now.active - start.active;
     const total = active + now.idle - start.idle;
-    if (hasAdvised || total < PERIOD_MS) return;
+    if (total < PERIOD_MS) return;
     start = now;
-    hasAdvised = active >= SATURATED * total && clients() >= CLIENTS_MIN && threads() > 1;
+    hasAdvised = active >= SATURATED * total && clients() >= CROWD_MIN && threads() > 1;
     if (!hasAdvised) return;
     log.notice(`The main thread has been saturated for ${PERIOD_MS / 1000} s`, {
       action: `start with --io-threads ${threads()}, unless your programs rely on the order between their connections`,

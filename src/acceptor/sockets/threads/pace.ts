@@ -9,7 +9,7 @@
 import type { Countdown } from '../../../rings/countdown.js';
 
 /** A crowd is at least this many different clients that send within one period. With fewer, waiting would gain little. */
-const CROWD_MIN = 24;
+export const CROWD_MIN = 24;
 /** Senders are counted in periods of this many times `roundMs`. */
 const PERIOD_ROUNDS = 5;
 /** A crowd counts for so many periods, because a thread that waits for a core makes a gap in its requests. */

@@ -45,9 +45,6 @@ function multi({ server, connection }: Context): Answer {
   return beginQueue(server, connection) ? OK : new Failure(NO_MEMORY);
 }
 
-const SHORT_COMMANDS = 64;
-const STEPS_PER_COMMAND = 4;
-
 function discard({ server, client, connection }: Context): Answer {
   if (connection.queue === undefined) return new Failure('ERR DISCARD without MULTI');
   discardTransaction(server, client);
@@ -80,6 +77,11 @@ function* exec<Parts extends TransactionParts>(
   const messages = client.subscriber?.resume() ?? [];
   return messages.length === 0 ? answer : new Pieces(encodeAnswer(server, connection, answer).concat(messages));
 }
+
+/** A transaction of up to this many commands is short. */
+const SHORT_COMMANDS = 64;
+/** The steps of EXEC that run without a pause, for each command of a short transaction. */
+const STEPS_PER_COMMAND = 4;
 
 /** A short transaction is handed on in one go, however slow the machine, so that no later request overtakes it. */
 function stepsToPlace(queue: CommandQueue | undefined): number {

@@ -84,8 +84,8 @@ export class DryRunQueue implements DryRunOwner {
   }
 
   /**
-   * On a single node, later requests wait until these have been committed. During a run, the scheduler of units sees to
-   * that.
+   * On a single node, later requests wait until the queued units have been committed. During a dry run, the scheduler
+   * of units holds them back instead.
    */
   #keepOrder(): void {
     const { order } = this.server.dispatcher;
