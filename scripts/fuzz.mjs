@@ -4,7 +4,8 @@
  * shards (`faults`), blocked clients (`blocking`), rollbacks (`sessions`), and random input to the memcached framers
  * (`memcached`). `lua` compares random programs with the reference Lua. `modes` compares a server with a log, one
  * without and Redis; `modes-cluster` does so for a node of three. `redis` compares all commands' replies and key events
- * with Redis's. `search` compares searches with a scan of all keys, and `queries` tests their parser. Stops at the
+ * with Redis's. `search` compares searches with a scan of all keys, and `queries` tests their parser. `order`
+ * compares the requests of several connections with their order of arrival. Stops at the
  * first mismatch and prints how to reproduce it.
  *
  *   npm run fuzz -- [--what model|crowd|blocking|sessions|transactions|faults|restarts|cluster|memcached|lua|modes|...]
@@ -17,12 +18,14 @@
  * up.
  */
 import { parseArgs } from 'node:util';
+import '../test/support/debug.cjs';
 import { playBlocking } from '../test/fuzz/blocking/player.ts';
 import { playCrowd } from '../test/fuzz/crowd.ts';
 import { playFaults } from '../test/fuzz/faults.ts';
 import { playLua } from '../test/fuzz/lua/play.ts';
 import { playFramers } from '../test/fuzz/memcached/play.ts';
 import { playModes } from '../test/fuzz/modes/play.ts';
+import { playOrder } from '../test/fuzz/order/play.ts';
 import { play } from '../test/fuzz/play.ts';
 import { playAgainstRedis } from '../test/fuzz/redis/play.ts';
 import { playRestarts } from '../test/fuzz/restarts/play.ts';
@@ -45,6 +48,7 @@ const TURNS = [
   'memcached',
   'lua',
   'modes',
+  'order',
   'cluster',
   'search',
   'queries',
@@ -94,6 +98,7 @@ for (let seed = first; runs === 0 || (!isReplay && Date.now() < until); seed = (
     else if (what === 'sessions') commands += await playSessions({ ...optionsOf(seed), goOn });
     else if (what === 'faults') commands += await playFaults({ ...optionsOf(seed), goOn });
     else if (what === 'search') commands += await playSearch({ ...optionsOf(seed), what, goOn });
+    else if (what === 'order') commands += await playOrder({ ...optionsOf(seed), what, goOn });
     else if (what === 'queries') commands += await playQueries({ ...optionsOf(seed), what, goOn });
     else if (what === 'redis') commands += await playAgainstRedis({ ...optionsOf(seed), what, goOn });
     else if (what === 'modes' || what === 'modes-cluster')

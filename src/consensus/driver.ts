@@ -27,13 +27,14 @@ import { OwnWrites } from './propose/own-writes.js';
 import type { Pending } from './propose/pending.js';
 import { Proposer } from './propose/proposer.js';
 import { Sequencer } from './propose/sequencer.js';
+import { Uncommitted } from './propose/uncommitted.js';
 import type { NodeId, SnapshotMeta } from './raft/entry.js';
 import type { Message } from './raft/message.js';
 import type { Ready, StorageAppend } from './raft/ready.js';
 import { Freshness } from './read/freshness.js';
 import { LeaseHolder } from './read/lease-holder.js';
 import { Nearness } from './read/nearness.js';
-import { Reads } from './read/reads.js';
+import { isStrict, Reads } from './read/reads.js';
 import { TailLender } from './tail.js';
 import { TickClock } from './tick-clock.js';
 
@@ -59,6 +60,9 @@ export class Driver {
   readonly #parts: DriverParts;
   readonly origins = new Origins();
   readonly #own: OwnWrites;
+  /** The number of the acceptor's last proposal. */
+  #lastProposal = 0;
+  readonly #uncommitted: Uncommitted;
   readonly #proposer: Proposer;
   readonly leaderTime: LeaderTime;
   readonly dryRuns: DryRuns;
@@ -96,8 +100,8 @@ export class Driver {
     this.#clock = new TickClock(settings.tickMs, parts.monotonic());
     const { shards, post, raft } = parts;
     this.#leadership = new Leadership(settings.id, settings.isAlone ? () => {} : post, parts.monotonic);
-    let request = settings.firstRequest;
-    const nextRequest = () => request++;
+    let requests = 0;
+    const nextRequest = () => settings.firstRequest + 2 * requests++;
     const retryMs = RETRY_TICKS * settings.tickMs;
     this.#freshnessMs = Math.max(settings.tickMs, settings.stalenessMs / FRESHNESS_CHECKS);
     this.#freshness = new Freshness({ everyMs: this.#freshnessMs, retryMs, nextRequest });
@@ -105,7 +109,8 @@ export class Driver {
     this.reads = new Reads({
       shards,
       post,
-      ask: (request) => raft.readIndex(request),
+      ask: (request) => this.#admitRead(request, () => raft.readIndex(request)),
+      own: settings.isAlone ? { pending: this.#own.pending, commit: () => raft.commit } : undefined,
       timeoutMs: settings.writeTimeoutMs,
       retryMs,
       nextRequest,
@@ -139,8 +144,9 @@ export class Driver {
       compare: (data) => this.compaction.compare(data),
       applied: (index) => raft.advance({ type: 'applied', index }),
     });
-    this.#proposer = new Proposer(settings, { ...parts, applier: this.applier });
-    this.leaderTime = new LeaderTime({ ...parts, time: () => this.#proposer.time() });
+    this.#uncommitted = new Uncommitted(parts.lane);
+    this.#proposer = new Proposer(settings, { ...parts, applier: this.applier, uncommitted: this.#uncommitted });
+    this.leaderTime = new LeaderTime({ ...parts, time: this.#proposer.time });
     this.dryRuns = new DryRuns(settings, {
       ...parts,
       proposer: this.#proposer,
@@ -232,9 +238,11 @@ export class Driver {
   }
 
   /** The acceptor has proposed an entry. */
-  propose(data: Uint8Array): void {
-    if (data.byteLength <= this.compaction.entryBytesMax) this.pending.add(data, this.#parts.monotonic());
-    else this.#parts.post({ type: 'refused', data, error: NO_DISK_ROOM });
+  propose(data: Uint8Array, number = 0): void {
+    const { monotonic, post } = this.#parts;
+    if (data.byteLength <= this.compaction.entryBytesMax) this.pending.add(data, monotonic(), this.#lastProposal);
+    else post({ type: 'refused', data, error: NO_DISK_ROOM });
+    this.#lastProposal = number;
   }
 
   /** Appends an entry without an origin, as the leader. Returns false if it is refused. */
@@ -274,8 +282,15 @@ export class Driver {
     if (message.type === 'timeout-now' && this.#outage.isOn) return;
     if (message.type === 'read-index') this.leaderTime.tell(message.from);
     if (message.type === 'snapshot') this.compaction.receive(message);
+    else if (message.type === 'read-index') this.#admitRead(message.request, () => raft.step(message));
     else raft.step(message);
     if (message.type === 'heartbeat') this.readLease.renew(now);
+  }
+
+  /** Calls `ask` when the core may have this request for a read index. */
+  #admitRead(request: number, ask: () => void): void {
+    if (isStrict(request) && this.#parts.raft.role === 'leader') this.#uncommitted.hold(this.#proposer.time(), ask);
+    else ask();
   }
 
   #mayHold(): boolean {
@@ -327,12 +342,14 @@ export class Driver {
     this.#updateClock();
     this.sequencer.append();
     if (raft.lastIndex !== lastIndex || this.applier.index !== index) this.#serveCore(now);
+    this.#publishBehind();
+    if (this.#uncommitted.release()) this.#serveCore(now);
     if (!this.applier.mayDelayWake) this.#wokenIndex = this.applier.index;
     log.release(raft.passedOn);
     this.compaction.work(now);
-    // No reads while the shards are loading a snapshot.
-    if (!this.applier.isHeld) this.reads.settle(this.applier.index);
     this.#publishLane(now);
+    // No reads while the shards are loading a snapshot.
+    if (!this.applier.isHeld) this.reads.settle(this.applier.index, now);
     if (!this.applier.isHeld) this.dryRuns.own.settle(this.applier.index);
     if (!this.isRecovered) this.#maybeRecover();
     if (this.isRecovered) this.sequencer.startRun();
@@ -465,6 +482,10 @@ export class Driver {
   #publishBehind(): void {
     const { raft, lane } = this.#parts;
     lane.behind.set(this.applier.isBehind || this.applier.index < raft.commit ? 1 : 0);
+    // Without a disk, nothing is committed for a long time, and a single node must go on reading.
+    const commits = raft.role === 'leader' && !this.#outage.isOn;
+    this.#uncommitted.review(commits ? raft.commit : Number.POSITIVE_INFINITY, this.sequencer.runsFor !== undefined);
+    lane.settled.set((this.pending.oldest?.follows ?? this.#lastProposal) | 0);
   }
 
   #appendToLog(append: StorageAppend): void {

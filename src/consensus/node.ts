@@ -189,8 +189,8 @@ export class ConsensusNode implements ThreadControl {
       succession: this.#succession,
     });
     this.#proposals = new ProposalRing(this.#lane, acceptorBell, {
-      entry: (data) => this.#driver.propose(data),
-      read: (number) => this.#driver.reads.add(number),
+      entry: (data, number) => this.#driver.propose(data, number),
+      read: (number, isStrict) => this.#driver.reads.add(number, isStrict),
       large: (number) => messages.takeLarge(number),
     });
     port.on('message', (message: ToConsensus) => messages.handle(message));

@@ -4,6 +4,7 @@
  *
  * Neither thread blocks. If both want the lock they alternate, so neither reads nor writes can starve.
  */
+import { assert } from '../base/assert.js';
 
 /** The applier holds the lock. */
 const APPLYING = 1;
@@ -67,6 +68,7 @@ export class CommitLock {
 
   /** Applier: returns true if this passes the lock to the acceptor. */
   endApply(): boolean {
+    assert(this.isApplying, 'the applier has the lock that it releases');
     return (Atomics.and(this.#words, this.#index, ~APPLYING) & ~REFUSED) === (APPLYING | PAUSED);
   }
 

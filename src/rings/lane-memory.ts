@@ -24,6 +24,8 @@ const BEHIND = 448;
 const COMMIT_LOCK = 512;
 const APPLIED = 576;
 const READ_LEASE_UNTIL = 640;
+const SETTLED = 704;
+const UNCOMMITTED = 768;
 const PAGE = 4096;
 const TAIL = PAGE;
 const PENDING = TAIL + Math.ceil(TAIL_BYTES / PAGE) * PAGE;
@@ -41,6 +43,7 @@ export function reserveLane(bytes: number = CAPACITY_MAX): SharedArrayBuffer {
   memory.setLease(0, 0);
   memory.setReadLease(0, 0);
   memory.setFresh(0, 0);
+  memory.uncommittedMs = Number.POSITIVE_INFINITY;
   return buffer;
 }
 
@@ -59,6 +62,8 @@ export class LaneMemory {
   readonly behind: Flag;
   /** The consensus thread sets it in each round, and the acceptor clears it to see whether they go on. */
   readonly pulse: Flag;
+  /** The number of the last proposal up to which all have been passed on or refused (messages/proposal.ts). */
+  readonly settled: Flag;
   readonly commitLock: CommitLock;
   readonly pending: PendingWrites;
   readonly #leaseUntil: Flag;
@@ -66,6 +71,7 @@ export class LaneMemory {
   readonly #freshUntil: Flag;
   /** Index and time. */
   readonly #applied: BigInt64Array;
+  readonly #uncommitted: Float64Array;
 
   constructor(buffer: SharedArrayBuffer) {
     this.words = new Int32Array(buffer);
@@ -80,12 +86,14 @@ export class LaneMemory {
     this.roomWanted = new Flag(this.words, SPACE_WANTED);
     this.behind = new Flag(this.words, BEHIND);
     this.pulse = new Flag(this.words, PULSE);
+    this.settled = new Flag(this.words, SETTLED);
     this.commitLock = new CommitLock(this.words, COMMIT_LOCK);
     this.#leaseUntil = new Flag(this.words, LEASE_UNTIL);
     this.#readLeaseUntil = new Flag(this.words, READ_LEASE_UNTIL);
     this.pending = new PendingWrites(this.words, PENDING);
     this.#freshUntil = new Flag(this.words, FRESH_UNTIL);
     this.#applied = new BigInt64Array(buffer, APPLIED, 2);
+    this.#uncommitted = new Float64Array(buffer, UNCOMMITTED, 1);
   }
 
   get tail(): LogTail {
@@ -105,6 +113,17 @@ export class LaneMemory {
   /** Read after `appliedIndex`, it is at least that entry's time. */
   get appliedMs(): number {
     return Number(Atomics.load(this.#applied, 1));
+  }
+
+  /** On the leader: the time of the oldest entry that is not committed, or Infinity. Read it before `hasLease`. */
+  get uncommittedMs(): number {
+    return this.#uncommitted[0] as number;
+  }
+
+  set uncommittedMs(timeMs: number) {
+    this.#uncommitted[0] = timeMs;
+    // An atomic operation, so that no later reading of the clock precedes the store.
+    this.settled.add(0);
   }
 
   /** Consensus thread: no other node can lead for `ms` after `now` (monotonicMs). `ms <= 0` revokes the lease. */

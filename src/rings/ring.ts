@@ -15,6 +15,7 @@
  *
  * Modelled on Agrona's ring buffers (https://github.com/real-logic/agrona), including the padding record.
  */
+import { assert } from '../base/assert.js';
 import { RING_PAD } from '../engine/layout/ring.js';
 
 export interface RingMemory {
@@ -106,6 +107,10 @@ export class RingProducer {
 
   /** Advances past `bytes` bytes of records written at the claimed offset. */
   commit(bytes: number): void {
+    assert(
+      (bytes & 7) === 0 && this.used + bytes <= this.#capacity,
+      'a ring takes aligned records into its free space',
+    );
     this.#position = (this.#position + bytes) >>> 0;
   }
 
@@ -240,6 +245,7 @@ export class RingConsumer {
 
   /** Advances past `bytes` bytes of records. */
   advance(bytes: number): void {
+    assert(bytes <= (this.#published - this.#position) >>> 0, 'a consumer stays within the published records');
     this.#position = (this.#position + bytes) >>> 0;
   }
 

@@ -2,6 +2,7 @@
  * The lock on a shard's memory: one word says which thread may run the engine on it. The shard's thread holds it while
  * it works. The acceptor locks it for a batch while the shard is idle.
  */
+import { debugAssert } from '../base/assert.js';
 import {
   OWNER,
   OWNER_ACCEPTOR,
@@ -47,11 +48,13 @@ export class ShardLock {
 
   /** Passes the lock from its present holder to a lock round, which has several shards. */
   handOver(): void {
+    debugAssert(this.holder() !== OWNER_NONE, 'only the holder of a shard hands it over');
     Atomics.store(this.#words, this.#owner, OWNER_ROUND);
   }
 
   /** Passes the lock from the acceptor to a long unit. */
   holdLong(): void {
+    debugAssert(this.holder() > OWNER_SHARD, 'the acceptor has the shard that it locks for long');
     Atomics.store(this.#words, this.#owner, OWNER_LONG);
   }
 

@@ -15,6 +15,7 @@ export interface FuzzOptions {
     | 'redis'
     | 'search'
     | 'queries'
+    | 'order'
     | 'modes'
     | 'modes-cluster';
   /** Sends most commands inside scripts. For the default fuzzer, `restarts` and `cluster`. */

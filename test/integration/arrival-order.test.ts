@@ -1,19 +1,15 @@
-/**
- * Requests take effect in the order in which they were read. Most clients are in-process, because the system does not
- * report two sockets in the order in which they were written.
- */
+/** Requests take effect in the order in which they were read. */
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { InProcessClient } from '../../dist/acceptor/clients/in-process/client.js';
+import type { InProcessClient } from '../../dist/acceptor/clients/in-process/client.js';
 import { freePort } from '../support/free-port.js';
+import { type Mode, Racers, type Requests, send } from '../support/racers.js';
 import { Random } from '../support/random.js';
 import { SEED } from '../support/seed.js';
 import { LONG, UnitServer } from '../support/unit-server.js';
 import { waitFor } from '../support/wait.js';
-
-type Requests = (string | number)[][];
 
 const PUSH = "return redis.call('RPUSH', KEYS[1], ARGV[1])";
 const PUSH_UNDECLARED = "return redis.call('RPUSH', 'list', ARGV[1])";
@@ -41,7 +37,7 @@ const READS: Record<string, Requests> = {
 };
 const TAGS = [...'abcdefghijkl'];
 
-describe.each([
+const MODES: Mode[] = [
   { shards: 1 },
   { shards: 4 },
   { shards: 4, dispatch: 'ring' },
@@ -49,40 +45,29 @@ describe.each([
   { shards: 4, appendonly: true },
   { shards: 4, appendonly: true, dispatch: 'ring' },
   { shards: 4, appendonly: true, appendfsync: 'always' },
-] as const)('with %j', (options) => {
-  const hasLog = 'appendonly' in options;
+  { shards: 2, role: 'leader' },
+  { shards: 2, role: 'follower' },
+];
+
+describe.each(MODES)('with %j', (mode) => {
+  const isCluster = mode.role !== undefined;
+  const hasLog = isCluster || mode.appendonly === true;
+  let racers: Racers;
   let s: UnitServer;
-  let clients: InProcessClient[] = [];
   let control: InProcessClient;
 
   beforeAll(async () => {
-    s = await UnitServer.start({ ...options, ioThreads: 1 });
-    // On a slow machine, a request could wait long enough to lose its place.
-    vi.spyOn(s.server.parts.dispatcher.order, 'review').mockImplementation(() => {});
-    control = new InProcessClient(s.server.parts);
+    racers = await Racers.start(mode);
+    ({ node: s, control } = racers);
     // A script's first run loads Lua, and with a log finds out that the script writes.
     for (const kind of ['EVAL', 'a long EVAL', 'EVAL without keys']) await send(control, WRITES[kind]?.('a') ?? []);
-  });
-  afterEach(disconnect);
-  afterAll(() => s.close());
+  }, 90_000);
+  afterEach(() => racers.disconnect());
+  afterAll(() => racers.close());
 
-  function disconnect(): void {
-    for (const client of clients) client.close();
-    clients = [];
-  }
-
-  async function send(client: InProcessClient, requests: Requests): Promise<unknown> {
-    const last = (await Promise.all(requests.map((words) => client.call(words)))).at(-1);
-    return typeof last === 'object' && last !== null && !ArrayBuffer.isView(last) ? [...(last as unknown[])] : last;
-  }
-
-  /** Sends each group of requests on a connection of its own, in one tick. Returns each one's last reply, as text. */
+  /** Returns each group's last reply, as text. */
   async function race(...groups: Requests[]): Promise<string[]> {
-    while (clients.length < groups.length) clients.push(new InProcessClient(s.server.parts));
-    // No slice ends, so only a script's memory makes it long.
-    const clock = vi.spyOn(performance, 'now').mockReturnValue(performance.now());
-    const replies = Promise.all(groups.map((group, i) => send(clients[i] as InProcessClient, group)));
-    return (await replies.finally(() => clock.mockRestore())).map(String);
+    return (await racers.frozen(() => Promise.all(racers.start(groups)))).map(String);
   }
 
   async function reset(tags: readonly string[] = ['a']): Promise<void> {
@@ -100,14 +85,14 @@ describe.each([
     const swapped: string[] = [];
     for (const earlier of Object.keys(WRITES)) {
       for (const later of Object.keys(WRITES)) {
-        disconnect();
+        racers.disconnect();
         // The second time, a connection takes the fast path of its last request.
         for (const time of ['first', 'again'])
           if ((await orderOf([earlier, later])) !== 'ab') swapped.push(`${later} before ${earlier}, ${time}`);
       }
     }
     expect(swapped).toEqual([]);
-  });
+  }, 120_000);
 
   it(`keeps the order of many writes (SEED=${SEED})`, async () => {
     const random = new Random(SEED);
@@ -120,22 +105,32 @@ describe.each([
     }
   });
 
-  it.skipIf(hasLog)('shows a read the earlier writes, and no later one', async () => {
+  it('keeps the place of a script that is new, or has not written lately', async () => {
+    const script = (writes: number) => [['EVAL', `if ARGV[2] == '1' then ${PUSH} end`, 1, 'list', 'a', writes]];
+    for (const time of ['new', 'later']) {
+      await reset();
+      await race([['SET', 'other', 1]], script(1), [['RPUSH', 'list', 'b']]);
+      expect(await send(control, [['LRANGE', 'list', 0, -1]]), time).toEqual(['a', 'b']);
+      for (let i = 0; i < 5; i++) await send(control, script(0));
+    }
+  });
+
+  it.skipIf(isCluster)('shows a read the earlier writes, and without a log no later one', async () => {
     for (const [write, writing] of Object.entries(WRITES)) {
       for (const [read, reading] of Object.entries(READS)) {
         await reset();
         const [before, , after] = await race(reading, writing('a'), reading);
-        expect([before, after], `${read} around ${write}`).toEqual(['0', '1']);
+        expect([hasLog ? '0' : before, after], `${read} around ${write}`).toEqual(['0', '1']);
       }
     }
   });
 
-  it.skipIf(hasLog)('aborts a transaction for a write after its WATCH, and for none before', async () => {
+  it.skipIf(isCluster)('aborts a transaction for a write after its WATCH, and for none before', async () => {
     for (const [write, writing] of Object.entries(WRITES)) {
       await reset();
       await race([['WATCH', 'list']], writing('a'), [['WATCH', 'list']]);
       const [before, , after] = await race(READS.MULTI ?? [], [], READS.MULTI ?? []);
-      expect([before, after], write).toEqual(['null', '1']);
+      expect([hasLog ? 'null' : before, after], write).toEqual(['null', '1']);
     }
   });
 
@@ -146,6 +141,14 @@ describe.each([
       ['LPOP', 'list'],
     ];
     expect(await race([['BLPOP', 'list', 5]], pushAndPop)).toEqual(['list,x', 'null']);
+  });
+
+  it('gives a reader of $ the entry of each later write', async () => {
+    const add = ['XADD', 'stream', '*', 'f', 'v'];
+    for (const writing of [[add], [['MULTI'], add, ['EXEC']], [['EVAL', 'redis.call(unpack(ARGV))', 0, ...add]]]) {
+      const [, read] = await race([['SET', 'other', 1]], [['XREAD', 'BLOCK', 0, 'STREAMS', 'stream', '$']], writing);
+      expect(read).not.toBe('null');
+    }
   });
 
   /** Sends a line, and returns the next read from the socket. */

@@ -1,5 +1,5 @@
 /** An in-memory model of a log's durable contents. Appends are applied record by record, so they can be torn. */
-import { assert } from '../../src/consensus/raft/assert.js';
+import { assert } from '../../src/base/assert.js';
 import type { Entry, HardState, SnapshotMeta } from '../../src/consensus/raft/entry.js';
 import type { LogView } from '../../src/consensus/raft/log-view.js';
 import type { StorageAppend } from '../../src/consensus/raft/ready.js';

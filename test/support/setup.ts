@@ -2,6 +2,7 @@
 import { Socket } from 'node:net';
 import { isProxy } from 'node:util/types';
 import fc from 'fast-check';
+import './debug.cjs';
 import './evidence.js';
 import { SEED } from './seed.js';
 

@@ -6,6 +6,7 @@
  * Next: output.ts.
  */
 
+import { debugAssert } from '../../base/assert.js';
 import { isAfter } from '../../base/serial-number.js';
 import type { ClientSocket } from '../../base/socket/client-socket.js';
 import type { Command } from '../../config/commands/table.js';
@@ -235,12 +236,14 @@ export class Connection {
    */
   watch(on: boolean): void {
     this.#watches += on ? 1 : -1;
+    debugAssert(this.#watches >= 0, 'each end of a watch follows its start');
     if (!this.isHeld || this.closed || this.#ending) return;
     if (this.#watches === 0) this.socket.pause();
     else this.socket.resume();
   }
 
   release(): void {
+    debugAssert(this.#holds > 0, 'each release follows a hold');
     if (--this.#holds !== 0) return;
     const mayBePaused = this.#watches === 0 || this.input !== undefined;
     if (mayBePaused && !this.closed && !this.#ending) this.socket.resume();
@@ -411,6 +414,7 @@ export class Connection {
   /** Ends the oldest unit, whose reply has been sent. */
   endUnit(): void {
     const slot = this.exchanges.shift() as Exchange;
+    debugAssert(slot.isSlot && this.units > 0, 'the oldest exchange is that of a unit');
     this.units--;
     this.delivered = slot.id;
     this.onEnd?.(slot);
@@ -429,6 +433,7 @@ export class Connection {
   }
 
   #becomeIdle(): void {
+    debugAssert(this.logged === 0 && this.units === 0, 'an idle connection has nothing in flight');
     const { onIdle } = this;
     this.onIdle = undefined;
     onIdle?.();

@@ -10,10 +10,13 @@
  */
 
 import { setTimeout as after, setImmediate as nextTurn } from 'node:timers/promises';
+import { debugAssert } from '../../base/assert.js';
 import { PIPELINE_LEVEL } from '../../config/commands/levels.js';
 import { commandById } from '../../config/commands/table.js';
 import {
+  BATCH_FLAGS,
   BATCH_HEADER,
+  BATCH_LOGGED,
   FRAME_ARGC,
   FRAME_BOUND,
   FRAME_COMMAND,
@@ -38,16 +41,18 @@ import { CATCH_UP_POLL_MS } from '../shards/committed.js';
 import { INTERNAL } from '../shards/internal-connection.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import { Durations } from '../stats/durations.js';
-import type { LargeWrite, LogRoute } from '../turn/log-route.js';
+import type { Besides, LargeWrite, LogRoute } from '../turn/log-route.js';
 import type { StagedExchanges } from '../turn/staged-exchanges.js';
 import { eachSender, entriesOf, takeBatches } from './batches.js';
 import type { FailBatch } from './fail-batch.js';
 import { copyArguments } from './frame-copy.js';
 import type { LogEnd } from './log-end.js';
 import { Proposals } from './proposals.js';
+import { EarlierWrites } from './reads/earlier-writes.js';
 import { LeasedReads } from './reads/leased-reads.js';
 import { LogPause } from './reads/log-pause.js';
 import { ParkedReads, type ParkedReadsOptions } from './reads/parked-reads.js';
+import { LEADER_TOLERANCE_MS, SafeTime } from './reads/safe-time.js';
 import { StagedReads } from './reads/staged-reads.js';
 
 const SLOWEST_POLL_MS = 50;
@@ -87,6 +92,9 @@ export interface LogLaneOptions extends Pick<ParkedReadsOptions, 'arrivalOf'> {
   readonly send: (port: ShardPort, batches: Uint8Array) => void;
   /** Whether the acceptor applies batches that it has committed itself. */
   readonly commitsBatches: boolean;
+  /** Whether this node is no member of a cluster. */
+  readonly isAlone: boolean;
+  readonly refusesWrites: () => boolean;
   /** Runs a dispatcher turn. */
   readonly turn: () => void;
   /** Like `fail`, for an internal request. */
@@ -107,6 +115,9 @@ export class LogLane implements LogRoute {
   /** The time of requests in the log, from their dispatch to their replies. */
   readonly durations = new Durations();
   readonly #stagedReads: StagedReads;
+  readonly #safeTime: SafeTime;
+  /** Only on a single node. */
+  readonly #earlier: EarlierWrites | undefined;
   readonly #options: LogLaneOptions;
   /** The bytes that admission has reserved for each large write in flight. */
   readonly #reserved = new Map<Exchange, number>();
@@ -123,13 +134,17 @@ export class LogLane implements LogRoute {
     this.proposals = new Proposals(options.lane, options.post, options.stringMax);
     this.end = options.end;
     if (options.commitsBatches) this.proposals.commitHere = (data) => this.#commitHere(data);
+    this.#earlier = options.isAlone ? new EarlierWrites({ ...options, proposals: this.proposals }) : undefined;
+    const safeTime = new SafeTime(options.ports);
+    this.#safeTime = safeTime;
     this.reads = new ParkedReads({
       ...options,
-      ask: (number) => this.proposals.askRead(number),
-      hasLease: () => options.lane.hasLease(),
+      safeTime,
+      ask: (number, isStrict) => this.proposals.askRead(number, isStrict),
+      publish: () => this.proposals.publish(),
     });
     this.pause = new LogPause(options);
-    this.leased = new LeasedReads(options);
+    this.leased = new LeasedReads({ ...options, safeTime });
     this.#stagedReads = new StagedReads({ ...options, leased: this.leased, parked: this.reads, pause: this.pause });
   }
 
@@ -149,10 +164,25 @@ export class LogLane implements LogRoute {
     return this.takesReads(connection);
   }
 
-  /** Whether reads may start now, without a read index. */
-  hasLease(): boolean {
+  /** Whether this node leads, and its shards have applied all committed entries. If so, the safe time advances. */
+  hasLease(nowMs = this.#options.now()): boolean {
     const { lane, ports } = this.#options;
-    return lane.hasLease() && ports.every(({ committed }) => committed.isDone || committed.isBypassed);
+    const { uncommittedMs } = lane;
+    if (!lane.hasLease() || !ports.every(({ committed }) => committed.isDone || committed.isBypassed)) return false;
+    this.#safeTime.advanceTo(Math.min(nowMs, uncommittedMs));
+    return true;
+  }
+
+  /** Whether a read of any keys may start now on the leader. */
+  isCurrent(): boolean {
+    const nowMs = this.#options.now();
+    if (!this.reads.isEmpty || this.besides() !== 'nothing' || !this.hasLease(nowMs)) return false;
+    return !this.#safeTime.isBehind(nowMs - LEADER_TOLERANCE_MS);
+  }
+
+  /** What a read of any keys must wait for, besides all acknowledged writes. */
+  besides(): Besides {
+    return this.#earlier?.exist() === true ? 'proposals' : 'nothing';
   }
 
   /** Applies committed entries on idle shards. Returns true if all shards have caught up. */
@@ -173,39 +203,32 @@ export class LogLane implements LogRoute {
 
   /**
    * Whether a read of this connection may start now. A READONLY client needs no lease, but no read may overtake parked
-   * ones.
+   * ones. `arrival` is that of a read which has waited for earlier requests of its connection.
    */
-  mayRead(connection: Connection): boolean {
-    if (this.reads.isConfirmed(connection)) return true;
-    return (
-      this.reads.isEmpty &&
-      (this.hasLease() ||
-        this.reads.servesStale ||
-        (connection.readsStale && this.isFresh()) ||
-        this.leased.coversAll())
-    );
+  mayRead(connection: Connection, arrival = Number.POSITIVE_INFINITY): boolean {
+    const { reads } = this;
+    if (this.besides() !== 'nothing') return false;
+    if (arrival <= reads.confirmed || reads.isConfirmed(connection)) return true;
+    if (!reads.isEmpty) return false;
+    return this.isCurrent() || reads.servesStale || reads.acceptsStale(connection) || this.leased.coversAll();
   }
 
   waitsForPause(connection: Connection): boolean {
     return this.#stagedReads.waitsForPause(connection);
   }
 
-  /** Whether this node's data is recent enough for READONLY clients. */
-  isFresh(): boolean {
-    return this.#options.lane.isFresh();
-  }
-
   /** Moves this turn's writes from the staging areas to the log, and parks reads that must wait. */
   takeTurn(staged: StagedExchanges): void {
+    this.#chooseForLog(staged);
     let logged = 0;
     for (let i = 0; i < staged.count; i++) {
       const exchange = staged.at(i);
       const { connection } = exchange;
-      if (!goesToLog(connection)) continue;
+      if (!connection.goesToLog) continue;
       logged++;
       if (connection.writes) connection.readsAlong = 0;
+      else if (this.#earlier !== undefined) limitReadsAlong(connection);
       exchange.isLogged = true;
-      connection.goesToLog = true;
       connection.defers = connection.isReading || connection.deferred.length !== 0;
     }
     this.#hasOnlyRead = logged === 0;
@@ -219,8 +242,21 @@ export class LogLane implements LogRoute {
       }
     }
     if (logged === staged.count) return;
-    if (!this.reads.isEmpty || !this.hasLease()) this.#stagedReads.park(staged);
-    else this.#stagedReads.admit(staged);
+    const nowMs = this.#options.now();
+    if (this.hasLease(nowMs)) this.#stagedReads.admitOnLeader(staged, nowMs);
+    else this.#stagedReads.park(staged);
+  }
+
+  /** Sets `goesToLog` of the staged connections. */
+  #chooseForLog(staged: StagedExchanges): void {
+    let count = 0;
+    for (let i = 0; i < staged.count; i++) {
+      const { connection } = staged.at(i);
+      connection.goesToLog = connection.writes || connection.isInLog || connection.deferred.length !== 0;
+      if (connection.goesToLog) count++;
+    }
+    if (count !== 0) this.#earlier?.noteStaged();
+    if (count !== staged.count) this.#earlier?.markReaders();
   }
 
   /** Writes the batches of connections marked `goesToLog` into an entry, or into several unless it `fits`. */
@@ -230,7 +266,7 @@ export class LogLane implements LogRoute {
     let bytes = 0;
     for (const { shard } of ports) bytes += (areaNext(shard) >>> 0) - (areaStart(shard) >>> 0);
     const overflow: DeferredBatch[] = [];
-    this.proposals.writeEntry(EntryWriter.bound(bytes, ports.length), (writer) => {
+    this.proposals.writeEntry(EntryWriter.bound(bytes, ports.length), true, (writer) => {
       for (const { shard } of ports) this.#takeArea(shard, fits ? writer : undefined, overflow);
       if (!writer.isEmpty) this.entries++;
     });
@@ -269,6 +305,7 @@ export class LogLane implements LogRoute {
   /** Called when an exchange ends. Proposes the batches that were deferred for it. */
   noteEnded(connection: Connection, exchange: Exchange): void {
     this.unanswered -= exchange.logBytes;
+    debugAssert(this.unanswered >= 0, 'logged bytes are answered once');
     if (exchange.isLogged) this.durations.note(exchange.ageMicros, exchange.count);
     if (this.#reserved.size !== 0) {
       this.#options.release(this.#reserved.get(exchange) ?? 0);
@@ -374,19 +411,19 @@ export class LogLane implements LogRoute {
     return data;
   }
 
-  /** Proposes the batches of internal requests. */
-  proposeOwn(batches: readonly DeferredBatch[]): void {
+  /** Proposes the batches of internal requests. `isUnordered`: no read has to wait for them. */
+  proposeOwn(batches: readonly DeferredBatch[], isUnordered = false): void {
     this.batches += batches.length;
-    this.#propose(batches);
+    this.#propose(batches, isUnordered);
     this.proposals.publish();
   }
 
   /** Proposes batches as one entry, or as several if they don't fit. */
-  #propose(batches: readonly DeferredBatch[]): void {
+  #propose(batches: readonly DeferredBatch[], isUnordered = false): void {
     for (const entry of entriesOf(batches)) {
       const size = entry.reduce((sum, batch) => sum + batch.bytes.byteLength, 0);
       this.entries++;
-      this.proposals.writeEntry(EntryWriter.bound(size, entry.length), (writer) => {
+      this.proposals.writeEntry(EntryWriter.bound(size, entry.length), isUnordered, (writer) => {
         for (const { shard, bytes } of entry) writer.add(shard, bytes, 0, bytes.byteLength);
       });
     }
@@ -396,22 +433,36 @@ export class LogLane implements LogRoute {
   refuse({ data, error }: Pick<Refused, 'data' | 'error'>): void {
     if (data[ENTRY_KIND] !== LOG_BATCHES) return;
     const text = Buffer.from(`-${error}\r\n`);
-    const sections = [...readSections(data)];
-    this.#options.refused(
-      sections.map(({ start, end }) => data.subarray(start, end)),
-      error,
-    );
-    for (const { shard, start, end } of sections) {
+    const refused: Uint8Array[] = [];
+    for (const { shard, start, end } of readSections(data)) {
       eachSender(data, start, end, (id, exchange, batch) => {
         const connection = this.#options.connection(id);
+        if (this.#earlier !== undefined && connection?.find(exchange)?.changes === false) {
+          this.#runUnlogged(shard, batch);
+          return;
+        }
+        refused.push(batch);
         if (id === INTERNAL) this.#options.failInternal(exchange, text);
         else if (connection !== undefined) this.#options.fail(connection, shard, exchange, text, batch);
       });
     }
+    this.#options.refused(refused, error);
+  }
+
+  /** On a single node, reads do not fail with the writes that they have gone along with. */
+  #runUnlogged(shard: number, batch: Uint8Array): void {
+    const port = this.#options.ports[shard] as ShardPort;
+    batch[BATCH_FLAGS] = (batch[BATCH_FLAGS] as number) & ~BATCH_LOGGED;
+    this.#safeTime.waive(this.#options.now());
+    port.send(batch, 0, batch.byteLength);
+    setImmediate(this.#options.turn);
   }
 }
 
-/** Whether the connection's batches of this turn go to the log. */
-function goesToLog({ writes, isInLog, deferred }: Connection): boolean {
-  return writes || isInLog || deferred.length !== 0;
+/** A busy connection that only reads would stay in the log for good, so after a while it waits for its replies. */
+function limitReadsAlong(connection: Connection): void {
+  if (!connection.isInLog || ++connection.readsAlong < READS_ALONG_MAX || connection.awaitsAnswers) return;
+  connection.readsAlong = 0;
+  connection.awaitsAnswers = true;
+  connection.hold();
 }

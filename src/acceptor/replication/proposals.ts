@@ -17,6 +17,7 @@ import {
   PROPOSAL_NUMBER,
   PROPOSAL_READ,
   PROPOSAL_SIZE,
+  PROPOSAL_STRICT,
 } from '../../rings/messages/proposal.js';
 import { setStringMax } from '../../rings/messages/string-max.js';
 import { RingProducer, recordSize } from '../../rings/ring.js';
@@ -40,7 +41,11 @@ export class Proposals {
   readonly #view: DataView;
   readonly #post: (message: ToConsensus) => void;
   readonly #stringMax: () => number;
-  #nextLarge = 1;
+  /** The entries proposed so far, which are numbered from 1. */
+  count = 0;
+  /** The last entry that may write keys which reads/earlier-writes.ts has not noted. */
+  lastUnnoted = 0;
+  #lastCommittedHere = 0;
   /** Proposals that did not fit in the ring, in order. */
   readonly #backlog: Waiting[] = [];
   /** The number of unpublished records, and the entry in the last one. */
@@ -66,8 +71,19 @@ export class Proposals {
     return this.#backlog.length !== 0;
   }
 
-  /** Calls `write` to build an entry of at most `bound` bytes, directly in the ring if it fits. */
-  writeEntry(bound: number, write: (writer: EntryWriter) => void): void {
+  /** The entries up to this one have been refused, or are as far as `LaneMemory.hasLease` needs them to be. */
+  get settled(): number {
+    return Math.max(this.#lastCommittedHere, this.count - ((this.count - this.#lane.settled.get()) >>> 0));
+  }
+
+  /** Whether some writes are on their way, including collected units. */
+  hasUnsettled(): boolean {
+    this.flushUnits?.();
+    return this.settled < this.count;
+  }
+
+  /** Calls `write` to build an entry of at most `bound` bytes, directly in the ring if it fits. See `lastUnnoted`. */
+  writeEntry(bound: number, isNoted: boolean, write: (writer: EntryWriter) => void): void {
     this.flushUnits?.();
     const room =
       this.#backlog.length !== 0 || bound > IN_RING_MAX ? -1 : this.#ring.claim(recordSize(PROPOSAL_HEADER + bound));
@@ -84,7 +100,8 @@ export class Proposals {
     write(writer);
     if (writer.isEmpty) return;
     setStringMax(data, this.#stringMax());
-    this.#commit(room, PROPOSAL_ENTRY, writer.length, 0);
+    this.#commit(room, PROPOSAL_ENTRY, writer.length, ++this.count >>> 0);
+    if (!isNoted) this.lastUnnoted = this.count;
     if (this.commitHere !== undefined) this.#last = data.subarray(0, writer.length);
   }
 
@@ -97,18 +114,19 @@ export class Proposals {
 
   /** Like `sendEntry`, for `flushUnits`. */
   sendUnits(data: Uint8Array): void {
+    this.lastUnnoted = ++this.count;
+    const number = this.count >>> 0;
     if (data.byteLength <= COPIED_MAX) {
-      this.#send({ kind: PROPOSAL_ENTRY, number: 0, data });
+      this.#send({ kind: PROPOSAL_ENTRY, number, data });
       return;
     }
-    const number = this.#nextLarge++;
     this.#post({ type: 'large', number, data });
     this.#send({ kind: PROPOSAL_LARGE, number, data: new Uint8Array(0) });
   }
 
   /** Requests a read index for all reads up to this sequence number. */
-  askRead(number: number): void {
-    this.#send({ kind: PROPOSAL_READ, number, data: new Uint8Array(0) });
+  askRead(number: number, isStrict: boolean): void {
+    this.#send({ kind: isStrict ? PROPOSAL_STRICT : PROPOSAL_READ, number, data: new Uint8Array(0) });
   }
 
   #send(waiting: Waiting): void {
@@ -137,7 +155,10 @@ export class Proposals {
   /** Retries the backlog, publishes the ring and wakes the consensus thread. */
   publish(): void {
     const only = this.#unpublished === 1 && this.#backlog.length === 0 ? this.#last : undefined;
-    if (only !== undefined && this.commitHere?.(only) === true) this.#ring.follow();
+    if (only !== undefined && this.commitHere?.(only) === true) {
+      this.#ring.follow();
+      this.#lastCommittedHere = this.count;
+    }
     this.#putBacklog();
     if (this.#backlog.length !== 0) {
       this.#lane.roomWanted.set(1);

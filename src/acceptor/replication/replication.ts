@@ -28,6 +28,7 @@ import { ENTRY_KIND, LOG_BATCHES, LOG_LOCAL } from '../../rings/messages/log-ent
 import { ONLY_APPLIED } from '../../rings/messages/to-consensus.js';
 import { Failure } from '../../rings/messages/value.js';
 import type { Answer, CommandContext } from '../clients/handler.js';
+import type { Connection } from '../connection/connection.js';
 import type { RequestParts } from '../internal/parts.js';
 import type { Cut } from '../persistence.js';
 import type { PubSubParts } from '../pubsub/parts.js';
@@ -59,6 +60,8 @@ export interface ReplicationOptions {
   /** Runs transactions and scripts (transactions/logged). */
   readonly units: {
     readonly isIdle: boolean;
+    readonly isQueued: boolean;
+    whenPlaced(): Promise<void>;
     apply(next: UnitsNext, done: () => void): Promise<void>;
     refuse(data: Uint8Array, error: string): void;
     flush(): void;
@@ -111,6 +114,8 @@ export class Replication {
       lane,
       end: new LogEnd({ server, ports: server.ports, lane, tail: options.tail }),
       commitsBatches: options.tail !== undefined && dispatcher.dispatch !== 'ring',
+      isAlone: !server.config.current.clusterEnabled,
+      refusesWrites: () => server.gate.writeRefusal !== undefined,
       slices: server.slices,
       now: server.now,
       level: () => server.gate.level,
@@ -223,11 +228,6 @@ export class Replication {
     return error;
   }
 
-  /** Whether reads may start now, without a read index. */
-  get hasLease(): boolean {
-    return this.lane.hasLease();
-  }
-
   /** Proposes a client's command as a local change. */
   change(context: CommandContext, onProposed?: () => void): Promise<Answer> {
     const { records } = this.#options.server.acceptor;
@@ -248,6 +248,11 @@ export class Replication {
     return this.#changes.propose(command, args, options);
   }
 
+  /** Like `LogLane.mayRead`, for a unit, which may have been framed behind others that wait for a dry run. */
+  mayRead(connection: Connection, arrival?: number): boolean {
+    return !this.#options.units.isQueued && this.lane.mayRead(connection, arrival);
+  }
+
   /** A read barrier: resolves once reads are up to date. Rejects with an error for the client. */
   confirmed(): Promise<void> {
     return this.#barrier(true);
@@ -258,10 +263,12 @@ export class Replication {
     return this.#barrier(false);
   }
 
-  async #barrier(isStrict: boolean): Promise<void> {
-    if ((this.hasLease || (!isStrict && this.lane.leased.coversAll())) && this.lane.reads.isEmpty) return;
-    const confirmed = this.lane.reads.wait(isStrict);
-    this.lane.proposals.publish();
+  async #barrier(needsNewest: boolean): Promise<void> {
+    const { lane } = this;
+    if (this.#options.units.isQueued) await this.#options.units.whenPlaced();
+    if (lane.isCurrent() || (!needsNewest && lane.leased.coversAll() && lane.reads.isEmpty)) return;
+    const confirmed = lane.reads.wait(needsNewest, lane.besides());
+    lane.proposals.publish();
     await confirmed;
   }
 

@@ -5,6 +5,7 @@
  * Next: engine/command/execute.ts, then turn/reply-delivery.ts.
  */
 
+import { assert } from '../../base/assert.js';
 import { DIRECT_OUT, DIRECT_OUT_SIZE } from '../../engine/layout/memory.js';
 import type { Flag } from '../../rings/flag.js';
 import { MARK_SIZE, type Mark, writeMark } from '../../rings/messages/commit.js';
@@ -44,10 +45,11 @@ export class Committed {
     return this.#producer.claim(bytes) >= 0;
   }
 
-  /** Publishes a mark and the batches from `start` to `end`. `hasRoom` must have said so. */
+  /** Publishes a mark and the batches from `start` to `end`. */
   push(mark: Mark, data: Uint8Array, start: number, end: number): void {
     const producer = this.#producer;
     const at = producer.claim(MARK_SIZE + end - start);
+    assert(at >= 0, 'the commit ring has room');
     writeMark(this.#engine.view, at, mark);
     copyBytes(this.#engine.bytes, at + MARK_SIZE, data, start, end - start);
     producer.commit(MARK_SIZE + end - start);

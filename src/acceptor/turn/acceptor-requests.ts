@@ -7,6 +7,7 @@
  * transactions/eval/quick.ts, its `startQuickly` passes BLPOP to handlers/blocking.ts, and `run` takes the rest.
  */
 
+import { debugAssert } from '../../base/assert.js';
 import { feeds } from '../../config/commands/blocking.js';
 import { runsScript } from '../../config/commands/queueing.js';
 import { type Command, commandById, runsAsFrame } from '../../config/commands/table.js';
@@ -221,6 +222,7 @@ export class AcceptorRequests {
   #run(connection: Connection, request: AcceptorRequest): void {
     const { muted } = connection;
     connection.waitingFrame = 0;
+    debugAssert(!connection.isInCommand, 'a connection runs one command at a time');
     connection.isInCommand = true;
     if (this.#isOrderedByLog(connection, request)) {
       this.#runInLog(connection, request);
@@ -258,6 +260,7 @@ export class AcceptorRequests {
       this.#release(request);
       if (slot === undefined) pass();
       if (slot?.isForwarded === false) connection.passed--;
+      debugAssert(connection.passed >= 0, 'a command passes once');
       this.#units.answer(connection, slot as ReplySlot, reply);
     };
     connection.onProposed = pass;

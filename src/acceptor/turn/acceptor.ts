@@ -4,6 +4,7 @@
  * Next: framing.ts.
  */
 
+import { debugAssert } from '../../base/assert.js';
 import type { ClientSocket } from '../../base/socket/client-socket.js';
 import { PROTOCOL_MEMCACHED_BINARY } from '../../engine/layout/batch.js';
 import { CONN_MEMCACHED } from '../../engine/layout/connection.js';
@@ -94,6 +95,7 @@ export class Acceptor {
 
   #endExchange(connection: Connection, exchange: Exchange): void {
     this.dispatcher.awaited.count--;
+    debugAssert(this.dispatcher.awaited.count >= 0, 'an exchange ends once');
     if (exchange.frame !== 0) this.engine.exports.releaseRequest(exchange.frame);
     this.intake.noteAnswered(connection);
     connection.onAnswered?.();
@@ -143,6 +145,7 @@ export class Acceptor {
     if (connection.waitingFrame !== 0) this.engine.exports.releaseRequest(connection.waitingFrame);
     connection.queue?.free();
     connection.queue = undefined;
+    debugAssert(connection.staged === 0 && connection.deferred.length === 0, 'a freed id has no requests left');
     this.engine.exports.closeConnection(connection.id);
     this.connections[connection.id] = undefined;
     if (abandoned === undefined) this.#freeIds.push(connection.id);

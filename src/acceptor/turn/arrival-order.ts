@@ -8,6 +8,7 @@
  * Only further units may be framed behind units, because they keep their order among themselves, and then share a lock
  * round or a log entry.
  */
+import { debugAssert } from '../../base/assert.js';
 import { Fifo } from '../../base/fifo.js';
 
 /** Waiting input may hurry the unplaced work this often in one iteration of the event loop. */
@@ -63,6 +64,7 @@ export class ArrivalOrder {
     }
     this.#unplaced.delete(work);
     if (kind === 'other') this.#others--;
+    debugAssert(this.#others >= 0 && this.#others <= this.#unplaced.size, 'the counts of unplaced work agree');
     if (this.#unplaced.size === 0) this.#schedule();
   }
 

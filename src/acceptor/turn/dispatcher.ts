@@ -9,6 +9,7 @@
  * Replies from all lanes return through reply-delivery.ts.
  */
 
+import { debugAssert } from '../../base/assert.js';
 import { DIRECT_IN } from '../../engine/layout/memory.js';
 import { copyBetween, copyBytes } from '../../shards/wasm/copy.js';
 import type { Engine } from '../../shards/wasm/engine.js';
@@ -68,6 +69,7 @@ export class Dispatcher {
   readonly order = new ArrivalOrder();
   readonly #staged: StagedExchanges;
   readonly #volume = new TurnVolume();
+  readonly #delivery: ReplyDelivery;
   readonly #deliver: ReplyDelivery['deliver'];
   /** By shard. They fetch large requests from the acceptor's memory. */
   readonly #loaders: readonly Loader[];
@@ -99,7 +101,8 @@ export class Dispatcher {
     });
     this.longLocks = new LongLocks(engine);
     this.#staged = new StagedExchanges(engine, ports.length, this.awaited);
-    this.#deliver = new ReplyDelivery({ gatherer, volume: this.#volume, connection, onInternal }).deliver;
+    this.#delivery = new ReplyDelivery({ gatherer, volume: this.#volume, connection, onInternal });
+    this.#deliver = this.#delivery.deliver;
   }
 
   /** Notes that the framer has just staged requests of a connection; they are dispatched when the turn ends. */
@@ -179,10 +182,10 @@ export class Dispatcher {
    * Runs one turn: delivers the replies in the rings, applies committed batches, and dispatches the staged ones.
    * Afterwards nothing is staged, the rings are published, and the doorbell is armed if replies are outstanding.
    *
-   * Besides the scheduled call, anyone may call it who must get in line behind the staged requests. Not from inside the
-   * delivery of a reply: the reply ring is being read then.
+   * Besides the scheduled call, anyone may call it who must get in line behind the staged requests.
    */
   readonly turn = (): void => {
+    debugAssert(!this.#delivery.isDelivering, 'no turn begins amid the delivery of a reply');
     this.#scheduled = false;
     if (this.awaited.isExpecting) this.drain(this.awaited.expectsNotes);
     this.runCommitted();
@@ -192,6 +195,7 @@ export class Dispatcher {
       this.#sendRead(port);
       port.publish();
     }
+    debugAssert(this.#staged.count === 0, 'a turn leaves nothing staged');
     this.log?.endTurn();
     this.gatherer.endTurn();
     this.#volume.end();

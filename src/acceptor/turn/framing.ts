@@ -8,6 +8,7 @@
  */
 
 import { performance } from 'node:perf_hooks';
+import { debugAssert } from '../../base/assert.js';
 import {
   BROKEN_TOO_LARGE,
   CONN_SINGLE,
@@ -197,6 +198,7 @@ export class Framing {
 
   /** Returns false if some of the input must wait for earlier requests to be placed. */
   #frame(connection: Connection, length: number): boolean {
+    debugAssert(this.#framed === undefined, 'the read buffer is free');
     this.#onInput();
     this.#awaitsOrder = false;
     this.#framed = connection;

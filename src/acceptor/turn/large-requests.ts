@@ -101,10 +101,11 @@ export class LargeRequests {
       send();
       return;
     }
-    log.reads.park([connection], (error) => {
+    const settle = (error: string | undefined): void => {
       if (error === undefined) send();
       else dispatcher.failShard(connection, shard, Buffer.from(`-${error}\r\n`), exchange.id);
-    });
+    };
+    log.reads.park([connection], settle, log.besides());
     log.proposals.publish();
   }
 

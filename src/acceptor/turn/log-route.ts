@@ -24,6 +24,9 @@ export interface Pause {
   during<T>(send: () => Promise<T>): Promise<T>;
 }
 
+/** What reads must see besides all acknowledged writes: nothing, a single node's proposals, or all logged entries. */
+export type Besides = 'nothing' | 'proposals' | 'uncommitted';
+
 export interface LogRoute {
   readonly pause: Pause;
   /** Whether requests of any kind may follow each other into the log, without waiting for replies. */
@@ -31,8 +34,9 @@ export interface LogRoute {
   readonly proposals: { readonly hasBacklog: boolean; publish(): void };
   readonly reads: {
     readonly isEmpty: boolean;
-    park(senders: readonly Connection[], settle: (error: string | undefined) => void): void;
+    park(senders: readonly Connection[], settle: (error: string | undefined) => void, besides?: Besides): void;
   };
+  besides(): Besides;
   mayRead(connection: Connection): boolean;
   waitsForPause(connection: Connection): boolean;
   takeTurn(staged: StagedExchanges): void;

@@ -47,6 +47,8 @@ export class ReplyDelivery {
   readonly #volume: TurnVolume;
   readonly #connection: ReplyDeliveryOptions['connection'];
   readonly #onInternal: ReplyDeliveryOptions['onInternal'];
+  /** A reply ring or a locked shard is being read. */
+  isDelivering = false;
 
   constructor({ gatherer, volume, connection, onInternal }: ReplyDeliveryOptions) {
     this.#gatherer = gatherer;
@@ -57,6 +59,15 @@ export class ReplyDelivery {
 
   /** Delivers the record at address `record` in the shard's memory. */
   readonly deliver = (port: ShardView, record: number): void => {
+    this.isDelivering = true;
+    try {
+      this.#route(port, record);
+    } finally {
+      this.isDelivering = false;
+    }
+  };
+
+  #route(port: ShardView, record: number): void {
     const { unsigned, halves } = port.engine;
     const id = unsigned[(record + REPLY_CONNECTION) >> 2] as number;
     const exchangeId = unsigned[(record + REPLY_EXCHANGE) >> 2] as number;
@@ -90,7 +101,7 @@ export class ReplyDelivery {
       return;
     }
     connection.deliver(exchange, part, count, last, this.#gatherer);
-  };
+  }
 }
 
 /** Records the progress of an exchange that was never opened. */

@@ -3,7 +3,9 @@
  * leave in one write. A unit that must wait gets a slot instead of holding its connection: the units behind it in the
  * pipeline are then read too, and can share its log entry.
  */
+
 import { performance } from 'node:perf_hooks';
+import { debugAssert } from '../../base/assert.js';
 import { copyOf } from '../../shards/wasm/copy.js';
 import { type Connection, UNIT_WINDOW } from '../connection/connection.js';
 import type { ConnectionRecords } from '../connection/connection-records.js';
@@ -87,8 +89,9 @@ export class UnitReplies {
     this.#awaited = awaited;
   }
 
-  /** Answers the current request. Nothing of the connection may be staged. */
+  /** Answers the current request. */
   write(connection: Connection, from: Uint8Array, start: number, end: number): void {
+    debugAssert(connection.staged === 0, 'a reply overtakes no staged request');
     if (connection.muted) return;
     const last = connection.exchanges.at(-1);
     if (last === undefined) this.#collect(connection, from, start, end);
@@ -152,6 +155,7 @@ export class UnitReplies {
     let bytes = 0;
     for (const { length } of reply) bytes += length;
     if (bytes * connection.unitWindow > WINDOW_BYTES) connection.unitWindow = Math.ceil(WINDOW_BYTES / bytes);
+    debugAssert(slot.reply === undefined, 'a slot is answered once');
     slot.reply = reply;
     this.#endSlots(connection);
   }

@@ -2,8 +2,9 @@
  * Decides which chunk of a snapshot one node gets next. Its requests say how much it has, and are repeated while that
  * does not change. Chunks go out ahead of them, and after a loss again from the first that is missing.
  */
+
+import { assert } from '../../base/assert.js';
 import { type Flight, FlowWindow } from '../../base/flow-window.js';
-import { assert } from '../raft/assert.js';
 import type { ChunkRequest } from '../raft/ready.js';
 
 const PATIENCE_MAX_MS = 15_000;

@@ -4,6 +4,8 @@
  */
 export interface PendingEntry {
   readonly sequence: number;
+  /** The number of the acceptor's last proposal before those in this entry. */
+  readonly follows: number;
   /** Must not be modified once it has been sent. */
   data: Uint8Array;
   /** Arrival time on the monotonic clock, in milliseconds. */
@@ -46,8 +48,8 @@ export class Pending {
   }
 
   /** Queues `data` under the next sequence. */
-  add(data: Uint8Array, since: number): PendingEntry {
-    const entry = { sequence: ++this.#sequence, data, since, isSent: false, isTimedOut: false };
+  add(data: Uint8Array, since: number, follows = 0): PendingEntry {
+    const entry = { sequence: ++this.#sequence, follows, data, since, isSent: false, isTimedOut: false };
     this.#entries.push(entry);
     this.bytes += data.byteLength;
     return entry;

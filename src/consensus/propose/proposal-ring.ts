@@ -16,6 +16,7 @@ import {
   PROPOSAL_LARGE,
   PROPOSAL_NUMBER,
   PROPOSAL_SIZE,
+  PROPOSAL_STRICT,
 } from '../../rings/messages/proposal.js';
 import { setStringMax, stringMaxOf } from '../../rings/messages/string-max.js';
 import { RingConsumer } from '../../rings/ring.js';
@@ -44,9 +45,9 @@ function joinEntries(entries: readonly Uint8Array[]): Uint8Array {
 }
 
 export interface ProposalEvents {
-  /** The callback owns `data`, whose header is not yet filled in. */
-  readonly entry: (data: Uint8Array) => void;
-  readonly read: (number: number) => void;
+  /** The callback owns `data`, whose header is not yet filled in. `number` is that of the last proposal in it. */
+  readonly entry: (data: Uint8Array, number: number) => void;
+  readonly read: (number: number, isStrict: boolean) => void;
   /** Returns the data of a large proposal, which was posted earlier as a message. */
   readonly large: (number: number) => Uint8Array;
 }
@@ -60,6 +61,7 @@ export class ProposalRing {
   /** Views of the entries in the ring that will be merged into one. */
   #gathered: Uint8Array[] = [];
   #gatheredBytes = 0;
+  #lastGathered = 0;
 
   constructor(lane: LaneMemory, acceptorBell: Doorbell, events: ProposalEvents) {
     this.#lane = lane;
@@ -91,24 +93,25 @@ export class ProposalRing {
     const number = this.#view.getUint32(at + PROPOSAL_NUMBER, true);
     if (kind === PROPOSAL_ENTRY) {
       const start = at + PROPOSAL_HEADER;
-      this.#gather(this.#lane.bytes.subarray(start, start + this.#view.getUint32(at + PROPOSAL_BYTES, true)));
+      this.#gather(this.#lane.bytes.subarray(start, start + this.#view.getUint32(at + PROPOSAL_BYTES, true)), number);
       return;
     }
     this.#endGathering();
     if (kind === PROPOSAL_LARGE) this.#takeLarge(number);
-    else this.#events.read(number);
+    else this.#events.read(number, kind === PROPOSAL_STRICT);
   }
 
   #takeLarge(number: number): void {
     const data = this.#events.large(number);
     addLitter(data.byteLength);
-    this.#events.entry(data);
+    this.#events.entry(data, number);
   }
 
-  #gather(data: Uint8Array): void {
+  #gather(data: Uint8Array, number: number): void {
     const mayJoin = data[ENTRY_KIND] === LOG_BATCHES;
     if (!mayJoin || this.#gatheredBytes + data.byteLength > JOINED_MAX) this.#endGathering();
     this.#gathered.push(data);
+    this.#lastGathered = number;
     this.#gatheredBytes += data.byteLength;
     if (!mayJoin) this.#endGathering();
   }
@@ -116,7 +119,8 @@ export class ProposalRing {
   #endGathering(): void {
     const entries = this.#gathered;
     if (entries.length === 0) return;
-    this.#events.entry(entries.length === 1 ? ownCopy(entries[0] as Uint8Array) : joinEntries(entries));
+    const data = entries.length === 1 ? ownCopy(entries[0] as Uint8Array) : joinEntries(entries);
+    this.#events.entry(data, this.#lastGathered);
     this.#gathered = [];
     this.#gatheredBytes = 0;
   }

@@ -18,6 +18,7 @@ import { REFUSALS } from '../raft/codes.js';
 import { votersOf } from '../raft/membership.js';
 import type { RaftNode } from '../raft/node.js';
 import type { Transport } from '../transport.js';
+import type { Uncommitted } from './uncommitted.js';
 
 /** A jump of the clock by more than this goes into the log, so that it outlasts a restart. */
 const JUMP_MS = 1000;
@@ -33,6 +34,7 @@ export interface ProposerSettings {
 export interface ProposerParts {
   readonly raft: RaftNode;
   readonly applier: Applier;
+  readonly uncommitted: Uncommitted;
   readonly shards: readonly Pick<ShardCommits, 'nextExpiry'>[];
   readonly monotonic: () => number;
   /** The log's time. */
@@ -71,7 +73,7 @@ export class Proposer {
 
   /** Stamps `data` in place and proposes it. Returns false on a refusal; otherwise `data` must no longer change. */
   propose(data: readonly Uint8Array[]): boolean {
-    const timeMs = this.time();
+    const timeMs = this.reserveTime();
     for (const one of data) stampEntry(one, timeMs, this.aheadMs);
     return this.#append(data, timeMs);
   }
@@ -94,6 +96,7 @@ export class Proposer {
     this.#refusal = Math.min(this.#parts.raft.propose(data), 0);
     if (this.#refusal < 0) return false;
     this.#stampedMs = Math.max(this.#stampedMs, timeMs);
+    this.#parts.uncommitted.add(this.#parts.raft.lastIndex, timeMs);
     return true;
   }
 
@@ -155,14 +158,19 @@ export class Proposer {
     return Math.min(this.#settings.maxLevel, ...others.map((id) => transport.maxLevelOf(id) ?? ofUnreachable));
   }
 
+  /** Like `time`, for entries that will get it. */
+  reserveTime(): number {
+    return this.#parts.uncommitted.reserve(this.time);
+  }
+
   /** The time for a new entry. It keeps advancing even if the wall clock is behind the log. */
-  time(): number {
+  readonly time = (): number => {
     const { clock, applier } = this.#parts;
     const latest = Math.max(this.#stampedMs, applier.timeMs);
     clock.advanceTo(latest);
     clock.followSystem();
     return Math.max(clock.now(), latest);
-  }
+  };
 
   /** Call after a log rollback or a change of leader, which may have lost the proposed genesis, level or tick entry. */
   restart(): void {

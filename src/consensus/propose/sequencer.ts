@@ -179,7 +179,7 @@ export class Sequencer {
     const { raft, applier, origins, proposer } = this.#parts;
     const plan = new Plan(origins, applier.timeMs, this.#settings.databases);
     for (const { kind, index, data } of unapplied) if (kind === ENTRY_COMMANDS) plan.add(index, data);
-    const timeMs = Math.max(proposer.time(), plan.timeMs);
+    const timeMs = Math.max(proposer.reserveTime(), plan.timeMs);
     const bytesMax = plan.bytes + RUN_BYTES;
     for (let count = 0; count < this.#queue.length && plan.bytes < bytesMax; ) {
       const { data } = this.#queue[count] as Proposal;

@@ -1,5 +1,5 @@
 /** A follower's handling of appends and heartbeats (section 3.5). All messages here are of the current term. */
-import { violated } from './assert.js';
+import { violated } from '../../base/assert.js';
 import type { Core } from './core.js';
 import type { NodeId } from './entry.js';
 import type { Append, AppendReply, Heartbeat } from './message.js';

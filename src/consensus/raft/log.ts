@@ -4,7 +4,7 @@
  *
  *   snapshot ... applied <= applying <= committed <= last        applying <= stable <= last
  */
-import { violated } from './assert.js';
+import { violated } from '../../base/assert.js';
 import type { Entry, SnapshotMeta } from './entry.js';
 import type { LogView } from './log-view.js';
 import type { StorageApply } from './ready.js';

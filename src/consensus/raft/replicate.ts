@@ -1,5 +1,5 @@
 /** The leader's side of log replication (sections 3.5, 3.6.2, 10.2.1). The follower's side is follow.ts. */
-import { assert } from './assert.js';
+import { assert } from '../../base/assert.js';
 import type { Core, Leadership } from './core.js';
 import type { Entry } from './entry.js';
 import { heldBack } from './grant.js';

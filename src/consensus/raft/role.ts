@@ -1,5 +1,5 @@
 /** Role transitions (figure 3.3). */
-import { assert } from './assert.js';
+import { assert } from '../../base/assert.js';
 import { type Core, newLeadership } from './core.js';
 import { ENTRY_EMPTY, type NodeId } from './entry.js';
 import { appendOwn } from './propose.js';

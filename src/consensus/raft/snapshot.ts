@@ -1,5 +1,5 @@
 /** Chunked snapshot transfer to nodes whose next entry the leader has compacted (section 5.3). */
-import { assert } from './assert.js';
+import { assert } from '../../base/assert.js';
 import type { Core, Leadership } from './core.js';
 import { acceptAppend } from './follow.js';
 import type { SnapshotChunk, SnapshotReply } from './message.js';

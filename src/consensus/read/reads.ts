@@ -4,23 +4,39 @@
  */
 import type { FromConsensus } from '../../rings/messages/consensus.js';
 import type { ShardCommits } from '../apply/shard-commits.js';
+import type { Pending } from '../propose/pending.js';
 import type { ReadState } from '../raft/ready.js';
+
+/**
+ * Whether the leader answers a request only when the entries that it has logged so far are committed
+ * (propose/uncommitted.ts). This is the lowest bit of its number, so that older releases can take it as any other.
+ */
+export const isStrict = (request: number): boolean => request % 2 === 1;
 
 interface PendingRequest {
   /** Covers all reads up to this number. */
   readonly number: number;
   readonly since: number;
-  /** Its first request. The answer to any later one is as good, because that was also sent after the reads arrived. */
+  /** Its first request. The answer to a later one is as good if that is as strict: it too was sent after the reads came. */
   readonly request: number;
+  /** The sequence of the last write that the reads must follow, or 0. */
+  follows: number;
   /** The read index; -1 until it is known. */
   index: number;
+}
+
+interface OwnWrites {
+  readonly pending: Pending;
+  readonly commit: () => number;
 }
 
 export interface ReadsOptions {
   readonly shards: readonly ShardCommits[];
   /** Requests a read index from the core. */
   readonly ask: (request: number) => void;
-  /** Returns a request number that is higher than the last, and unique even across restarts. */
+  /** On a single node: its writes, which later reads follow. */
+  readonly own?: OwnWrites | undefined;
+  /** Returns an even request number that is higher than the last, and unique even across restarts. */
   readonly nextRequest: () => number;
   /** An unanswered request is retried after this time. */
   readonly retryMs: number;
@@ -33,7 +49,9 @@ export class Reads {
   readonly #options: ReadsOptions;
   readonly #pending: PendingRequest[] = [];
   #newest = 0;
+  #isStrict = false;
   #askedAt = 0;
+  #askedStrictlyAt = 0;
 
   constructor(options: ReadsOptions) {
     this.#options = options;
@@ -44,20 +62,29 @@ export class Reads {
   }
 
   /** Registers the reads up to `number`. */
-  add(number: number): void {
+  add(number: number, isStrict = false): void {
+    this.#isStrict = isStrict || (this.#isStrict && this.#newest !== 0);
     this.#newest = number;
   }
 
   /** Sends one request for the reads registered since the last call. */
   ask(now: number): void {
     if (this.#newest === 0) return;
-    this.#pending.push({ number: this.#newest, since: now, request: this.#ask(now), index: -1 });
+    const follows = this.#options.own?.pending.newest ?? 0;
+    this.#pending.push({
+      number: this.#newest,
+      since: now,
+      request: this.#ask(now, this.#isStrict),
+      follows,
+      index: -1,
+    });
     this.#newest = 0;
   }
 
-  #ask(now: number): number {
-    const request = this.#options.nextRequest();
+  #ask(now: number, isStrict: boolean): number {
+    const request = this.#options.nextRequest() + Number(isStrict);
     this.#askedAt = now;
+    if (isStrict) this.#askedStrictlyAt = now;
     this.#options.ask(request);
     return request;
   }
@@ -66,22 +93,32 @@ export class Reads {
   answer({ request, index }: ReadState): void {
     for (const pending of this.#pending) {
       if (pending.request > request) return;
-      if (pending.index < 0) pending.index = index;
+      if (pending.index < 0 && (isStrict(request) || !isStrict(pending.request))) pending.index = index;
     }
   }
 
   /** Releases the reads whose read index is at most `applied`. */
-  settle(applied: number): void {
+  settle(applied: number, now = 0): void {
+    const { shards, post } = this.#options;
     let number = 0;
     while (this.#pending.length !== 0) {
       const first = this.#pending[0] as PendingRequest;
-      if (first.index < 0 || first.index > applied || this.#options.shards.some((shard) => shard.hasBacklog)) break;
+      if (first.index >= 0 && first.follows !== 0 && !this.#hasOwnWrites(first, now)) break;
+      if (first.index < 0 || first.index > applied || shards.some((shard) => shard.hasBacklog)) break;
       this.#pending.shift();
       number = first.number;
     }
-    if (number !== 0) {
-      this.#options.post({ type: 'reads', number, positions: this.#options.shards.map(({ position }) => position) });
-    }
+    if (number !== 0) post({ type: 'reads', number, positions: shards.map(({ position }) => position) });
+  }
+
+  /** Whether the writes that the reads follow are committed. If so, the read index rises to include them. */
+  #hasOwnWrites(request: PendingRequest, now: number): boolean {
+    const { pending, commit } = this.#options.own as OwnWrites;
+    // If the disk hangs, the reads rather lose their order than time out.
+    if (!pending.isDone(request.follows) && now - request.since < this.#options.timeoutMs / 2) return false;
+    request.index = Math.max(request.index, commit());
+    request.follows = 0;
+    return true;
   }
 
   /** Fails all pending reads. */
@@ -103,6 +140,10 @@ export class Reads {
           : 'CLUSTERDOWN there is no leader that could say what the newest data is';
       this.#options.post({ type: 'reads-refused', number, error });
     }
-    if (this.#pending.at(-1)?.index === -1 && now - this.#askedAt >= this.#options.retryMs) this.#ask(now);
+    const unanswered = this.#pending.filter(({ index }) => index < 0);
+    // Newer requests repeat the older ones, but a strict one only if they are strict too.
+    const hasStrict = unanswered.some(({ request }) => isStrict(request));
+    const askedAt = hasStrict ? this.#askedStrictlyAt : this.#askedAt;
+    if (unanswered.length !== 0 && now - askedAt >= this.#options.retryMs) this.#ask(now, hasStrict);
   }
 }

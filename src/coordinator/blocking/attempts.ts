@@ -82,18 +82,19 @@ export class Attempts {
 
   /** Whether `runAhead` can take this sleeping call: its pop is proposed at once, and needs no locked shard. */
   canRunAhead({ command, frame, frames, writes, readsGroup, isMove }: Call): boolean {
+    const { acceptor } = this.#server;
     const isSimple = writes && !readsGroup && (!isMove || frames.length === 1);
-    return isSimple && this.#isShort(frame) && this.#server.replication()?.admission.mustAdmit(command) === false;
+    return (
+      isSimple &&
+      isShortFrame(acceptor.engine, frame) &&
+      this.#server.replication()?.admission.mustAdmit(command) === false
+    );
   }
 
   /** Proposes a pop for a write that has not been applied yet. An error is left to the attempt after the signal. */
   async runAhead(call: Call, place: Place): Promise<AttemptOutcome> {
     const outcome = await this.#propose(call, place);
     return /^-(?!UNKNOWNOUTCOME)/.test(startOf(outcome)) ? WAIT : outcome;
-  }
-
-  #isShort(frame: number): boolean {
-    return isShortFrame(this.#server.acceptor.engine, frame);
   }
 
   #outcomeOf(call: Call, { error, reply, wait }: CrossShardCommand): AttemptOutcome {
@@ -126,7 +127,7 @@ export class Attempts {
   #afterProbe(call: Call, probe: CrossShardCommand, isInRound: boolean): AttemptOutcome | Promise<AttemptOutcome> {
     const outcome = this.#outcomeOf(call, probe);
     if (call.isWithdrawn || !(call.readsGroup ? isNull(outcome) : outcome === WAIT)) return outcome;
-    if (call.readsGroup || !isInRound || call.keyCount > HASHES_PER_STEP) return this.#propose(call);
+    if (call.readsGroup || call.popsUnseen || !isInRound || call.keyCount > HASHES_PER_STEP) return this.#propose(call);
     const place = placeOfNewcomer(call);
     return place === undefined ? WAIT : this.#propose(call, place);
   }
@@ -142,7 +143,7 @@ export class Attempts {
     if (log === undefined) return RETRY;
     call.wasLogged = true;
     let shard = frames.length === 1 ? frames[0]?.shard : undefined;
-    let args = this.#isShort(frame) ? readFrame(acceptor.engine.bytes, frame).args : undefined;
+    let args = isShortFrame(acceptor.engine, frame) ? readFrame(acceptor.engine.bytes, frame).args : undefined;
     if (call.readsGroup) call.group ??= groupIn(args ?? []);
     else if (args !== undefined) call.count = countOf(call, args);
     if (shard === undefined && args !== undefined && place !== undefined && call.keyCount > 1) {

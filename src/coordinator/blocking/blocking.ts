@@ -17,8 +17,10 @@
 import type { CommandQueue } from '../../acceptor/connection/command-queue.js';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import type { LockUser } from '../../acceptor/internal/locking/lock-scheduler.js';
+import type { Replication } from '../../acceptor/replication/replication.js';
 import type { Steps } from '../../acceptor/scheduling/slices.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+import { debugAssert } from '../../base/assert.js';
 import { blocks, elementsPushedBy, feeds, wakes } from '../../config/commands/blocking.js';
 import { type Command, commandById } from '../../config/commands/table.js';
 import { FRAME_ARGC } from '../../engine/layout/batch.js';
@@ -35,7 +37,7 @@ import { readFrame } from '../../rings/messages/frames.js';
 import { Failure } from '../../rings/messages/value.js';
 import type { Call, WaitedKey } from './call.js';
 import { CallOrder, type CallParts, REPLIES_PER_SLICE } from './call-order.js';
-import { NewReaders } from './new-readers.js';
+import { mayPopUnseen } from './key-choice.js';
 import { WaitedKeys } from './waited-keys.js';
 
 export interface BlockingParts {
@@ -47,7 +49,6 @@ export class Blocking implements LockUser {
   readonly keys: WaitedKeys;
   readonly #server: CallParts;
   readonly #order: CallOrder;
-  readonly #newReaders = new NewReaders();
   /** By shard: the unanswered calls that need it. A lock round includes the shards that have any. */
   readonly #calls: Int32Array;
   #isSendScheduled = false;
@@ -70,7 +71,9 @@ export class Blocking implements LockUser {
 
   /** With a log: whether a write to the key must keep its order with calls. `read` is its `Connection.lastRead`. */
   #isAwaited(key: WaitedKey | undefined, read: number): boolean {
-    return key !== undefined && (this.#newReaders.queued !== undefined || key.hasWaiterSince(read));
+    if (key === undefined) return false;
+    key.mayBeFed = true;
+    return key.hasWaiterSince(read);
   }
 
   /** Whether a client of this node waits for any key, or is about to. */
@@ -121,6 +124,7 @@ export class Blocking implements LockUser {
   }
 
   #signalled(): void {
+    debugAssert(this.#signalling > 0, 'signals end once');
     if (--this.#signalling !== 0) return;
     this.#order.isPaused = false;
     for (const callback of this.#afterSignals.splice(0)) this.whenServed(callback);
@@ -145,7 +149,9 @@ export class Blocking implements LockUser {
     for (const name of names) {
       const hash = this.#server.internal.hashOf(Buffer.from(name, 'latin1'));
       const key = this.keys.find(Number(BigInt.asIntN(32, hash)), Number(BigInt.asIntN(32, hash >> 32n)));
-      if (key !== undefined) waited.set(name, key);
+      if (key === undefined) continue;
+      key.mayBeFed = true;
+      waited.set(name, key);
     }
     return waited;
   }
@@ -184,12 +190,16 @@ export class Blocking implements LockUser {
   }
 
   /**
-   * Serves the waiters that a unit has just woken, before any other request if their shards are idle. `sender` is the
-   * unit's client, whose next request waits for that.
+   * Serves the waiters that a unit has just woken, before any later request. If there are many, only the next
+   * request of `sender`, the unit's client, waits for them all.
    */
   serveNow(sender?: Connection): void {
     if (!this.hasReadyKeys) return;
-    if (!this.#server.dispatcher.hasStaged) this.#server.locks.runNow(this);
+    const { dispatcher, locks } = this.#server;
+    if (dispatcher.hasStaged || !locks.runNow(this)) {
+      dispatcher.order.enter(this);
+      locks.runLater(this);
+    }
     this.holdWhileServing(sender);
   }
 
@@ -207,33 +217,38 @@ export class Blocking implements LockUser {
     const { replication, dispatcher, locks } = this.#server;
     this.#count(call, 1);
     const rest = call.mayWait ? this.keys.join(call) : undefined;
-    const newReaders = this.#newReaders;
     // Unless it goes straight to the log, the first attempt reads this node's data.
     const log = call.writes && (call.readsGroup || !call.mayWait) ? undefined : replication();
-    if (rest !== undefined || (log !== undefined && !(log.hasLease && log.lane.reads.isEmpty))) {
-      // A leader with its lease needs no round trip: it only waits until it has applied its committed entries.
-      const isBrief = rest === undefined && log?.status?.role === 'leader';
-      const queued = this.#startLater(call, rest);
-      if (isBrief) dispatcher.order.enter(call);
-      if (call.readsFromEnd) newReaders.noteDelayed(queued);
-      this.#updateFramer();
+    if (rest !== undefined) {
+      void this.#startLater(call, rest);
       return;
     }
-    if (call.writes && newReaders.queued !== undefined) {
-      void newReaders.queued.then(() => this.#queue(call));
-      return;
-    }
+    if (mayRunNow) dispatcher.turn();
+    if (log !== undefined && this.#delays(call, log)) return;
     this.#order.add(call);
     dispatcher.order.enter(call);
-    if (mayRunNow) {
-      dispatcher.turn();
-      if (locks.runNow(this)) return;
-    }
-    this.#schedule();
+    if (!mayRunNow || !locks.runNow(this)) this.#schedule();
+  }
+
+  /** Decides how a call gets the writes that this node may lack. Returns true if it waits for them. */
+  #delays(call: Call, log: Replication): boolean {
+    const mayRead = log.mayRead(call.sender);
+    const followsWrites = call.writes && log.lane.proposals.hasUnsettled();
+    if (mayRead && !followsWrites) return false;
+    // A leader only has to apply its committed entries. A round trip or a commit is too long for all others to wait,
+    // except for a reader of `$`, which would never get the entry of a write that has overtaken it.
+    const isBrief = log.status?.role === 'leader' && log.lane.besides() === 'nothing';
+    call.isDelayed = true;
+    call.popsUnseen = call.writes && (followsWrites || !isBrief) && mayPopUnseen(call);
+    if (mayRead || call.popsUnseen) return false;
+    void this.#startLater(call, undefined);
+    if (isBrief || call.readsFromEnd) this.#server.dispatcher.order.enter(call);
+    return true;
   }
 
   /** Queues a call once it has joined the lines of all its keys (`rest`), and this node has all acknowledged writes. */
   async #startLater(call: Call, rest: Steps<void> | undefined): Promise<void> {
+    this.#updateFramer();
     if (rest !== undefined) await this.#server.slices.run(rest);
     try {
       await this.#server.replication()?.readable();
@@ -241,10 +256,6 @@ export class Blocking implements LockUser {
       this.#order.end(call, new Failure((error as Error).message));
       return;
     }
-    this.#queue(call);
-  }
-
-  #queue(call: Call): void {
     this.#order.add(call);
     this.#server.dispatcher.order.enter(call);
     this.#schedule();
@@ -296,6 +307,7 @@ export class Blocking implements LockUser {
   }
 
   useRound(_ports: readonly ShardPort[], until: number): void {
+    this.#server.dispatcher.order.leave(this);
     this.#order.run(until);
   }
 

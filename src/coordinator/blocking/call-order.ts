@@ -10,6 +10,7 @@
 import { performance } from 'node:perf_hooks';
 import { type Answer, NO_REPLY } from '../../acceptor/clients/handler.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
+import { debugAssert } from '../../base/assert.js';
 import { Fifo } from '../../base/fifo.js';
 import { wakes } from '../../config/commands/blocking.js';
 import { WAITS_FOR_STREAM } from '../../engine/layout/wait.js';
@@ -265,6 +266,7 @@ export class CallOrder {
   #attempt(call: Call, served?: Place, wave?: Wave): void {
     const cause = served === undefined ? call : served.key.cause;
     const refusal = call.isBlocked || this.#server.gate.isLoading ? this.#sleepers.screen(call) : undefined;
+    debugAssert(call.state === 'queued', 'a call has one attempt at a time');
     call.state = 'running';
     this.#lastTried = Math.max(this.#lastTried, call.places?.serial ?? 0);
     // A logged pop may be narrowed to one key (attempts.ts).
@@ -296,6 +298,7 @@ export class CallOrder {
     for (let place = key.first, left = count; place !== undefined && left > 0; place = place.next) {
       const { call } = place;
       if (++searched > AHEAD_MAX) return false;
+      if (call.database === database && call.isDelayed && !call.isBlocked) return false;
       if (call.database !== database || call.state !== 'asleep') continue;
       const feedsOthers = call.isMove && this.#keys.of(call.frame).length > 1;
       if (feedsOthers || call.type !== key.first?.call.type || !this.#attempts.canRunAhead(call)) return false;
@@ -362,6 +365,7 @@ export class CallOrder {
     }
     for (const key of keys) {
       key.writes -= count;
+      debugAssert(key.writes >= 0, 'each write to a key ends once');
       if (key.isReady || key.deferred !== undefined) this.#enqueue(key);
     }
     this.#conclude(call, outcome);
@@ -382,6 +386,7 @@ export class CallOrder {
   }
 
   end(call: Call, answer: Answer): void {
+    debugAssert(call.state !== 'ended', 'a call ends once');
     call.state = 'ended';
     call.answer = answer;
     this.#sleepers.forget(call);

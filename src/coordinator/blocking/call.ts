@@ -10,10 +10,12 @@ import type { FramedPart } from '../../acceptor/internal/internal-requests.js';
 import { type CrossShardRequest, partsOf } from '../../acceptor/internal/locking/cross-shard-command.js';
 import type { ShardPort } from '../../acceptor/shards/shard-port.js';
 import type { Acceptor } from '../../acceptor/turn/acceptor.js';
+import { debugAssert } from '../../base/assert.js';
 import { feeds } from '../../config/commands/blocking.js';
 import type { Command } from '../../config/commands/table.js';
 import { BATCH_NO_TOUCH, FRAME_BOUND } from '../../engine/layout/batch.js';
 import { CONN_NO_TOUCH_FLAG } from '../../engine/layout/connection.js';
+import { OWNER_SHARD } from '../../engine/layout/control.js';
 import { DESCRIBED_TYPE_BITS, WAITS_FOR_LIST, WAITS_FOR_STREAM, WAITS_FOR_ZSET } from '../../engine/layout/wait.js';
 import type { Wave } from './waves.js';
 
@@ -41,7 +43,7 @@ export class Call implements CrossShardRequest {
   readonly isMuted: boolean;
   readonly writes: boolean;
   readonly mayWait: boolean;
-  /** XREAD with BLOCK and `$`. See new-readers.ts. */
+  /** XREAD with BLOCK and `$`. */
   readonly readsFromEnd: boolean;
   /** WAITS_FOR_... */
   readonly type: number;
@@ -68,6 +70,10 @@ export class Call implements CrossShardRequest {
    * The number of keys that the call has made ready and that are still being served. Its reply waits until this is 0.
    */
   unsettled = 0;
+  /** On arrival, this node may have lacked earlier writes. So the call takes a while to fall asleep. */
+  isDelayed = false;
+  /** Its first pop is therefore proposed without a look at its keys, which keeps its place among the writes. */
+  popsUnseen = false;
   /** An attempt has gone through the log. */
   wasLogged = false;
   /** Called when an attempt has its place among the proposals. */
@@ -158,6 +164,8 @@ export class WaitedKey {
   #length = 0;
   /** Some client has waited to take from it, and not just to read it. */
   hasTakers = false;
+  /** A write that may add to it has been seen since its first waiter came. */
+  mayBeFed = false;
   /** Counts of places, by database. */
   readonly waiters: number[] = [0];
   readonly groupReaders: number[] = [0];
@@ -189,8 +197,9 @@ export class WaitedKey {
     this.next = next;
   }
 
-  /** The type of its value, or 0. The shard must be locked. */
+  /** The type of its value, or 0. */
   typeIn(database: number): number {
+    debugAssert(this.port.lock.holder() > OWNER_SHARD, 'the shard of a key is locked to look at it');
     return this.port.engine.exports.describeKey(database, this.low, this.high) & (2 ** DESCRIBED_TYPE_BITS - 1);
   }
 
@@ -203,7 +212,7 @@ export class WaitedKey {
     let place = this.first;
     for (let left = SEARCHED_MAX; place !== undefined && left > 0; left--, place = place.next) {
       // Clients fall asleep in about the order of the line.
-      if (place.call.isBlocked) return place.call.read < read;
+      if (place.call.isBlocked || place.call.isDelayed) return place.call.read < read;
     }
     return place !== undefined;
   }

@@ -24,6 +24,16 @@ export function placeOfNewcomer(call: Call): Place | undefined {
   return chosen;
 }
 
+/** Whether a new call's pop cannot take what an earlier waiter is owed, whatever its keys hold. */
+export function mayPopUnseen(call: Call): boolean {
+  for (let place = call.places; place !== undefined; place = place.sibling) {
+    const earlier = place.previous?.call;
+    if (earlier === undefined) place.key.mayBeFed = false;
+    else if (earlier !== call && (!earlier.popsUnseen || earlier.isBlocked || place.key.mayBeFed)) return false;
+  }
+  return true;
+}
+
 /** A woken call takes from its first key with an element to spare, whichever key has woken it. */
 export function placeOfWoken(woken: Place): Place {
   const { call } = woken;

@@ -8,6 +8,7 @@ import { nameOf } from '../../acceptor/clients/tracking/tracking.js';
 import type { Environment } from '../../acceptor/environment.js';
 import type { RequestParts } from '../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../acceptor/scheduling/parts.js';
+import { debugAssert } from '../../base/assert.js';
 import { TIMER_MAX_MS } from '../../base/timer.js';
 import { eachKey, isWord } from '../../config/commands/find-keys.js';
 import { FRAME_ARGC, PROTOCOL_RESP2 } from '../../engine/layout/batch.js';
@@ -78,6 +79,7 @@ export class Sleepers {
   }
 
   wake(call: Call): void {
+    debugAssert(call.state === 'asleep', 'only a sleeping call is woken');
     call.state = 'queued';
     call.sender.isAsleep = false;
   }

@@ -3,6 +3,7 @@
  * being served. So the work is divided into *waves*: a request to be told closes the current one, and later signals
  * begin the next.
  */
+import { debugAssert } from '../../base/assert.js';
 import { Fifo } from '../../base/fifo.js';
 
 export interface Wave {
@@ -42,6 +43,7 @@ export class Waves {
   }
 
   leave(wave: Wave): void {
+    debugAssert(wave.open > 0, 'work leaves a wave that it has entered');
     if (--wave.open === 0) this.#report();
   }
 

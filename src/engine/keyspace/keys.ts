@@ -3,6 +3,7 @@ import { clock, command, database, isFrozen, noTouch, now } from "../command/con
 import { isWriteCommand } from "../command/logged";
 import { countsOnlyChanges, notePersisted, noteVolatile } from "../eviction/queues";
 import { announceEarly, announceRemoval } from "../expiry/announce";
+import { stayBeforeExpiry } from "../expiry/undecided";
 import { keyWheel, schedule, unschedule } from "../expiry/wheel";
 import { noteExpiredFields } from "../field-notes";
 import { hashOf } from "../index/hash";
@@ -48,6 +49,7 @@ export function find(root: Root, key: usize, keyBytes: u32, keyHash: u64): usize
   if (slot == 0) return 0;
   const item: usize = load<u32>(slot);
   if (isAlwaysPresent(item)) return item;
+  if (isFrozen) stayBeforeExpiry(item);
   if (hasExpired(item, now)) {
     if (isFrozen) {
       announceEarly(item, keyHash, now);

@@ -1,7 +1,8 @@
 /**
  * Control words shared between threads, in separate cache lines: byte offsets from CONTROL.
  *
- * Compiled by `tsc` and by `asc`, though the engine reads CLOCK_AHEAD only, and otherwise never sees another thread.
+ * Compiled by `tsc` and by `asc`, though the engine reads only CLOCK_AHEAD and SAFE_TIME, and otherwise never sees
+ * another thread.
  */
 /** Who may run the engine on a shard's memory: OWNER_... */
 export const OWNER: u32 = 0;
@@ -49,6 +50,8 @@ export const SNAPSHOT_ENDED: u32 = 1216;
 export const SNAPSHOT_READ: u32 = 1280;
 /** Microseconds spent on applying the log, modulo 2^32. A replay takes about as long. */
 export const APPLY_MICROS: u32 = 1344;
+/** With a log: f64 Unix milliseconds, written by the acceptor (acceptor/replication/reads/safe-time.ts). */
+export const SAFE_TIME: u32 = 1408;
 /** From here to the end, in the acceptor's memory only: the ledger of the memory budget (rings/budget.ts). */
 export const LEDGER: u32 = 2048;
 

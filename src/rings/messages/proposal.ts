@@ -7,6 +7,9 @@
  *   PROPOSAL_ENTRY   an entry's data (log-entry.ts) with only its kind and payload filled in
  *   PROPOSAL_LARGE   no body: the data was posted earlier, as the `large` message of that number (to-consensus.ts)
  *   PROPOSAL_READ    no body: asks when the reads of that number may run
+ *   PROPOSAL_STRICT  the same, and they must also see the entries that the leader has not committed yet
+ *
+ * Entries and reads are numbered separately.
  */
 export const PROPOSAL_SIZE = 0;
 export const PROPOSAL_KIND = 4;
@@ -17,3 +20,4 @@ export const PROPOSAL_HEADER = 16;
 export const PROPOSAL_ENTRY = 1;
 export const PROPOSAL_LARGE = 2;
 export const PROPOSAL_READ = 3;
+export const PROPOSAL_STRICT = 4;

@@ -225,8 +225,8 @@ export class SimulatedNode {
     );
     driver.compaction.snapshotSoon = () => {};
     this.#proposals = new ProposalRing(this.#lane, new Doorbell(stack.engine.words, DOORBELL), {
-      entry: (data) => driver.propose(data),
-      read: (number) => driver.reads.add(number),
+      entry: (data, number) => driver.propose(data, number),
+      read: (number, isStrict) => driver.reads.add(number, isStrict),
       large: () => new Uint8Array(0),
     });
     this.#diskLog = log;

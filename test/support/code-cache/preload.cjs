@@ -35,3 +35,4 @@ if (isMainThread && PROGRAMS.includes(process.argv[1])) {
 }
 
 module.exports = { BUNDLE, FOLDER, entryOf, isThread, run };
+require('../debug.cjs');

@@ -5,7 +5,9 @@
  * Next: engine/cross-shard/run.ts.
  */
 
+import { debugAssert } from '../../../base/assert.js';
 import { FRAME_EXTERNALS, FRAME_JOIN, FRAME_SIZE } from '../../../engine/layout/batch.js';
+import { OWNER_SHARD } from '../../../engine/layout/control.js';
 import {
   ACCEPTOR,
   HOME_STAYS,
@@ -61,6 +63,8 @@ interface Part {
   epoch: number;
 }
 
+const isLocked = ({ lock }: ShardPort): boolean => lock.holder() > OWNER_SHARD;
+
 const MINUS = 0x2d;
 /** Never changed. */
 const NONE: never[] = [];
@@ -100,8 +104,9 @@ export class CrossShardCommand implements ShardLinks {
     return this.#loaded === this.ports.length;
   }
 
-  /** Does one step. All its shards must be locked. */
+  /** Does one step. */
   advance(nowMs: number): Progress {
+    debugAssert(this.ports.every(isLocked), 'all shards of a command are locked');
     this.#nowMs = nowMs;
     if (this.request.sender.closed && !this.request.writes) return this.#end();
     if (!this.hasJob && this.request.isWithdrawn === true) return this.#end();

@@ -12,6 +12,7 @@
  * Next: shard-locks.ts, then cross-shard-command.ts.
  */
 
+import { assert } from '../../../base/assert.js';
 import type { Logger } from '../../../base/logger/index.js';
 import { EMPTY_DATABASE } from '../../../engine/layout/wait.js';
 import type { KeyNote } from '../../../rings/messages/notes.js';
@@ -192,7 +193,7 @@ export class LockScheduler {
     if (!this.#isDue) return;
     this.#isDue = false;
     // Two rounds at once would each wait for shards that the other has locked.
-    if (this.#current !== undefined) throw new Error('a lock round was requested during another one');
+    assert(this.#current === undefined, 'there is one lock round at a time');
     // Waiting requests go first, and a shard with undelivered replies is not idle.
     this.#dispatcher.turn();
     const count = this.#tasks.length;

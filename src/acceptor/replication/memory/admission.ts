@@ -19,6 +19,7 @@
  * The free memory of the smallest machine is shared likewise. For more than its share, a node makes a claim (claims.ts).
  */
 
+import { debugAssert } from '../../../base/assert.js';
 import { growthOf, movesElements } from '../../../config/commands/growth.js';
 import { type Command, commandId } from '../../../config/commands/table.js';
 import { SHARD_MAX_BYTES, shardCapacity } from '../../../config/index.js';
@@ -95,7 +96,7 @@ export class Admission {
   readonly #options: AdmissionOptions;
   readonly #waiting = new SerialQueue();
   #waiters = 0;
-  /** The bytes of admitted writes that have not been released. Never negative. */
+  /** The bytes of admitted writes that have not been released. */
   #reserved = 0;
   /** Eviction is behind, so no write is admitted. */
   #lags = false;
@@ -391,6 +392,7 @@ export class Admission {
   /** Call once for each admitted write, with the bytes that it got, when it has been answered or has failed. */
   release(bytes: number): void {
     this.#reserved -= bytes;
+    debugAssert(this.#reserved > -1, 'admitted bytes are released once');
     if (bytes === this.#claimedFor) {
       this.#claimedFor = undefined;
       void this.#claims.set(0);

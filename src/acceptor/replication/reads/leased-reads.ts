@@ -1,56 +1,46 @@
 /**
- * Decides which reads a follower with a read lease may answer by itself. Its log has every committed write, so a key is up
- * to date unless an entry that the shards have not finished may change it. Its clock is a little behind the leader's, so
- * the key must not be about to expire either.
+ * Decides which staged reads a node with a lease may answer at once.
+ *
+ * The leader has applied every committed write, so it doubts only the keys that have become due since the safe time
+ * (safe-time.ts). A follower with a read lease has every committed write in its log, so it also doubts the keys that an
+ * entry may change which the shards have not finished. Its clock is a little behind the leader's, so a key must not be
+ * about to expire either.
  */
 
 import { ANY_KEY, reachedArguments } from '../../../config/commands/reach.js';
-import {
-  ARG_EXTERNAL,
-  BATCH_CONNECTION,
-  BATCH_DATABASE,
-  BATCH_FLAGS,
-  BATCH_FRAMES,
-  BATCH_HEADER,
-  BATCH_REMOTE,
-  BATCH_SIZE,
-  FRAME_ARGC,
-  FRAME_COMMAND,
-  FRAME_HEADER,
-  FRAME_SIZE,
-} from '../../../engine/layout/batch.js';
-import { SCRATCH_LIST } from '../../../engine/layout/memory.js';
-import { LISTED_HASH_SIZE } from '../../../engine/layout/wait.js';
+import { ARG_EXTERNAL, BATCH_DATABASE, BATCH_FLAGS, BATCH_REMOTE, FRAME_HEADER } from '../../../engine/layout/batch.js';
 import type { LaneMemory } from '../../../rings/lane-memory.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import type { ShardPort } from '../../shards/shard-port.js';
+import { eachStaged, someFrame, someHash } from './frame-keys.js';
+import { LEADER_TOLERANCE_MS, mayBeDue, type SafeTime } from './safe-time.js';
 
-/** A shard's `nextExpiry` is the end of a timer wheel's slot, which is this long. */
-const WHEEL_TICK_MS = 64;
+/** Gets a frame's address, and how many of its arguments may be keys. */
+type FrameTest = (frame: number, count: number) => boolean;
 
-type Sought = 'any read' | 'every read' | 'written' | 'expiring';
+const ALWAYS: FrameTest = () => true;
 
 export interface LeasedReadsOptions {
   /** The acceptor's engine. */
   readonly engine: Engine;
   readonly ports: readonly ShardPort[];
   readonly lane: LaneMemory;
+  readonly safeTime: SafeTime;
   /** The log's time. */
   readonly now: () => number;
 }
 
 export class LeasedReads {
   readonly #options: LeasedReadsOptions;
-  /** After `check`: the ids of the connections whose staged reads must ask the leader. */
+  /** After a check: the ids of the connections whose staged reads need a read index. */
   readonly doubtful = new Set<number>();
   /** The shards have finished the entries up to this index. */
   #done = 0;
   /** A later index, which is finished once each shard has passed its position. */
   #next = 0;
   readonly #positions: Int32Array;
-  /** This node's time, and the latest that the leader's can be. */
-  #nowMs = 0;
-  #leaderMs = 0;
+  /** The batch that is being searched. */
+  #batch = 0;
 
   constructor(options: LeasedReadsOptions) {
     this.#options = options;
@@ -62,46 +52,45 @@ export class LeasedReads {
     this.#options.lane.pending.reads.add(1);
   }
 
-  /** Whether a read may start now whatever its keys are. */
+  /** On a follower: whether a read may start now whatever its keys are. */
   coversAll(): boolean {
     const { lane, ports } = this.#options;
     this.noteRead();
     if (!lane.hasReadLease() || this.#hasPending()) return false;
-    this.#readClock();
-    return !ports.some((port) => this.#mayExpire(port));
+    const leaderMs = this.#leaderMs;
+    return !ports.some((port) => mayBeDue(port, leaderMs));
   }
 
-  /** Fills `doubtful`. Returns false if there is no lease. */
-  check(): boolean {
+  /** On the leader: fills `doubtful`. */
+  checkOnLeader(nowMs: number): void {
+    const { ports, safeTime } = this.#options;
+    if (this.doubtful.size !== 0) this.doubtful.clear();
+    if (nowMs <= safeTime.ms) return;
+    for (const port of ports) this.#doubtDue(port, nowMs, nowMs - safeTime.ms > LEADER_TOLERANCE_MS);
+  }
+
+  /** On a follower: fills `doubtful`. Returns false if there is no lease. */
+  checkOnFollower(): boolean {
     const { engine, lane, ports } = this.#options;
     if (!lane.hasReadLease()) return false;
     if (this.doubtful.size !== 0) this.doubtful.clear();
     const hasPending = this.#hasPending();
+    const leaderMs = this.#leaderMs;
     let hasReads = false;
-    this.#readClock();
     for (const port of ports) {
-      const start = engine.exports.areaStart(port.shard) >>> 0;
-      const end = engine.exports.areaNext(port.shard) >>> 0;
-      if (start === end) continue;
-      hasReads ||= this.#search(port, start, end, 'any read');
-      if (hasPending) this.#search(port, start, end, 'written');
-      if (!this.#mayExpire(port)) continue;
-      const isLocked = port.lock.tryLock();
-      this.#search(port, start, end, isLocked ? 'expiring' : 'every read');
-      if (isLocked) port.lock.release();
+      eachStaged(engine, port.shard, (batch) => {
+        hasReads ||= someFrame(engine, batch, reachedArguments, ALWAYS);
+      });
+      if (hasPending) this.#doubt(port, this.#isWritten);
+      this.#doubtDue(port, leaderMs, true);
     }
     if (hasReads) this.noteRead();
     return true;
   }
 
-  #readClock(): void {
-    this.#nowMs = this.#options.now();
-    this.#leaderMs = this.#nowMs + this.#options.lane.pending.clockLag.get();
-  }
-
-  /** Needs no lock, because the engine only looks at the heads of the wheels' lists. */
-  #mayExpire({ engine }: ShardPort): boolean {
-    return engine.exports.nextExpiry() - WHEEL_TICK_MS <= this.#leaderMs;
+  /** The latest that the leader's time can be. */
+  get #leaderMs(): number {
+    return this.#options.now() + this.#options.lane.pending.clockLag.get();
   }
 
   /** Advances `#done` in steps, since busy shards may never all be idle at once. */
@@ -120,29 +109,18 @@ export class LeasedReads {
     return lane.pending.last > this.#done;
   }
 
-  /** Adds the senders of the batches with a frame that is `sought`. For 'any read', only returns whether there is one. */
-  #search(port: ShardPort, start: number, end: number, sought: Sought): boolean {
-    const { bytes, halves, unsigned } = this.#options.engine;
-    for (let batch = start; batch < end; batch += unsigned[(batch + BATCH_SIZE) >>> 2] as number) {
-      let isFound = ((bytes[batch + BATCH_FLAGS] as number) & BATCH_REMOTE) !== 0;
-      let frame = batch + BATCH_HEADER;
-      for (let left = halves[(batch + BATCH_FRAMES) >>> 1] as number; left > 0 && !isFound; left--) {
-        const count = reachedArguments(
-          halves[(frame + FRAME_COMMAND) >>> 1] as number,
-          unsigned[(frame + FRAME_ARGC) >>> 2] as number,
-        );
-        if (count === 0 || count === ANY_KEY) isFound = count === ANY_KEY;
-        else if (sought === 'written') isFound = this.#isWritten(frame, count);
-        else isFound = sought !== 'expiring' || this.#isExpiring(port, bytes[batch + BATCH_DATABASE] as number, frame);
-        frame += unsigned[(frame + FRAME_SIZE) >>> 2] as number;
-      }
-      if (isFound && sought === 'any read') return true;
-      if (isFound) this.doubtful.add(unsigned[(batch + BATCH_CONNECTION) >>> 2] as number);
-    }
-    return false;
+  /** Doubts the senders of the batches with a frame that passes the test, or does not name its keys. */
+  #doubt({ shard }: ShardPort, test: FrameTest): void {
+    const { engine } = this.#options;
+    const isDoubtful: FrameTest = (frame, count) => count === ANY_KEY || test(frame, count);
+    eachStaged(engine, shard, (batch, connection) => {
+      this.#batch = batch;
+      const isRemote = ((engine.bytes[batch + BATCH_FLAGS] as number) & BATCH_REMOTE) !== 0;
+      if (isRemote || someFrame(engine, batch, reachedArguments, isDoubtful)) this.doubtful.add(connection);
+    });
   }
 
-  #isWritten(frame: number, count: number): boolean {
+  readonly #isWritten: FrameTest = (frame, count) => {
     const { engine, lane } = this.#options;
     for (let at = frame + FRAME_HEADER, left = count; left > 0; left--) {
       const length = engine.unsigned[at >>> 2] as number;
@@ -150,22 +128,28 @@ export class LeasedReads {
       at += 4 + ((length + 3) & ~3);
     }
     return lane.pending.lastOnAll > this.#done;
-  }
+  };
 
-  /** Whether a key of the frame, or a field of one, may have expired on the leader but not here. */
-  #isExpiring(port: ShardPort, database: number, frame: number): boolean {
-    const { exports, view } = this.#options.engine;
-    let low = 0;
-    let high = 0;
-    do {
-      const end = SCRATCH_LIST + exports.listHashes(frame, low, high) * LISTED_HASH_SIZE;
-      for (let at = SCRATCH_LIST; at < end; at += LISTED_HASH_SIZE) {
-        const expiry = port.engine.exports.nextExpiryOf(database, view.getBigInt64(at, true), this.#nowMs);
-        if (expiry !== 0 && expiry <= this.#leaderMs) return true;
-      }
-      low = view.getUint32(end, true);
-      high = view.getUint32(end + 4, true);
-    } while (low !== 0);
-    return false;
+  /**
+   * Doubts the reads of keys and fields that become due between the safe time and `untilMs`. The keys of a busy shard
+   * cannot be looked up, and `doubtsBusy` decides for them.
+   */
+  #doubtDue(port: ShardPort, untilMs: number, doubtsBusy: boolean): void {
+    const { engine, safeTime } = this.#options;
+    const { exports } = port.engine;
+    if (engine.exports.areaStart(port.shard) === engine.exports.areaNext(port.shard) || !mayBeDue(port, untilMs))
+      return;
+    if (!port.lock.tryLock()) {
+      if (doubtsBusy) this.#doubt(port, ALWAYS);
+      return;
+    }
+    const fromMs = Math.max(safeTime.ms, exports.logMs());
+    const isDue = (hash: number): boolean => {
+      const database = engine.bytes[this.#batch + BATCH_DATABASE] as number;
+      const expiry = exports.nextExpiryOf(database, engine.view.getBigInt64(hash, true), fromMs);
+      return expiry !== 0 && expiry <= untilMs;
+    };
+    this.#doubt(port, (frame, count) => someHash(engine, frame, count, isDue));
+    port.lock.release();
   }
 }

@@ -10,6 +10,7 @@
  * the engine orders later writes after it, as it does without a log.
  */
 
+import { debugAssert } from '../../../base/assert.js';
 import type { CommitLock } from '../../../rings/commit-lock.js';
 import { Doorbell } from '../../../rings/doorbell.js';
 import type { LaneMemory } from '../../../rings/lane-memory.js';
@@ -66,6 +67,7 @@ export class LogPause implements Pause {
   }
 
   leave(): void {
+    debugAssert(this.#isOn && this.#readers > 0, 'only a reader that has entered leaves the pause');
     this.#readers--;
     this.#hasEnds = false;
     this.advance();

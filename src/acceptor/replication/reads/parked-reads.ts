@@ -1,32 +1,46 @@
 /**
  * The queue of reads that wait for a read index, because this node is a follower or has no lease. They run once the
  * leader has returned the index and the shards have applied the log up to it (Raft dissertation, section 6.4).
+ *
+ * A read that may meet a key that is due needs a *strict* read index, which also covers the entries that the leader has
+ * not committed yet. That brings the safe time (safe-time.ts) up to the moment of asking.
  */
 
 import { isAfter, numberAfter } from '../../../base/serial-number.js';
+import type { LaneMemory } from '../../../rings/lane-memory.js';
 import type { ReadsAllowed } from '../../../rings/messages/consensus.js';
 import type { Connection } from '../../connection/connection.js';
 import { CATCH_UP_POLL_MS } from '../../shards/committed.js';
 import type { ShardPort } from '../../shards/shard-port.js';
+import type { Besides } from '../../turn/log-route.js';
+import { LEADER_TOLERANCE_MS, type SafeTime } from './safe-time.js';
 
 /** Called when reads may run, or with an error if they must fail. */
 export type Settle = (error: string | undefined) => void;
 
 interface Parked {
-  readonly number: number;
+  number: number;
   readonly arrival: number;
+  /** The safe time that they need if a key is due, and the one that their release brings. */
+  readonly neededMs: number;
+  safeMs: number;
   readonly senders: readonly Connection[];
   /** It needs the newest data even if clients may read stale data. */
-  readonly isStrict: boolean;
+  readonly needsNewest: boolean;
   readonly settles: Settle[];
 }
 
 export interface ParkedReadsOptions {
   readonly ports: readonly ShardPort[];
   /** Requests a read index for all reads up to this sequence number. */
-  readonly ask: (number: number) => void;
-  /** Whether this node holds the lease. Reads then wait only for the shards to apply their commit rings. */
-  readonly hasLease: () => boolean;
+  readonly ask: (number: number, isStrict: boolean) => void;
+  /** While this node holds the lease, reads wait only for the shards to apply their commit rings. */
+  readonly lane: Pick<LaneMemory, 'hasLease' | 'isFresh' | 'uncommittedMs'>;
+  readonly safeTime: SafeTime;
+  /** The log's time. */
+  readonly now: () => number;
+  /** Publishes the requests for a read index. */
+  readonly publish: () => void;
   /** When a connection's current request arrived, or else the present, as the acceptor's count of reads. */
   readonly arrivalOf: (connection?: Connection) => number;
   /** Applies committed entries on idle shards. */
@@ -39,6 +53,8 @@ export class ParkedReads {
   readonly #allowed: ReadsAllowed[] = [];
   readonly #latest = new Map<Connection, Settle[]>();
   #number = 0;
+  /** The last reads that need more than the lease. Until they are released, so do all later ones. */
+  #lastAsked: Parked | undefined;
   /** The shards have all writes that were acknowledged before the requests up to this arrival. */
   confirmed = -1;
   #isPolling = false;
@@ -78,7 +94,18 @@ export class ParkedReads {
 
   /** Whether clients read this node's data however old it is. */
   get servesStale(): boolean {
-    return this.#downError !== undefined && this.allowsStale();
+    return this.#downError !== undefined && this.allowsStale() && this.#waive();
+  }
+
+  /** Whether a READONLY client may read now. */
+  acceptsStale({ readsStale }: Connection): boolean {
+    return readsStale && this.#options.lane.isFresh() && this.#waive();
+  }
+
+  /** Stale reads see keys expire by this node's clock. */
+  #waive(): true {
+    this.#options.safeTime.waive(this.#options.now());
+    return true;
   }
 
   /** With an error, ends the wait of all reads. */
@@ -95,21 +122,30 @@ export class ParkedReads {
   }
 
   /** `senders` are the connections that go on sending meanwhile. */
-  park(senders: readonly Connection[], settle: Settle, isStrict = false): void {
+  park(senders: readonly Connection[], settle: Settle, besides: Besides = 'nothing', needsNewest = false): void {
+    const { ports, ask, lane, safeTime, now, arrivalOf } = this.#options;
+    const timeMs = now();
+    const { uncommittedMs } = lane;
+    const isLeased = besides === 'nothing' && this.#lastAsked === undefined && lane.hasLease();
+    const isLeading = isLeased || Number.isFinite(uncommittedMs);
+    const neededMs = isLeading ? timeMs - LEADER_TOLERANCE_MS : timeMs;
+    const knownMs = isLeading ? Math.min(timeMs, uncommittedMs) : safeTime.ms;
+    const isStrict = besides === 'uncommitted' || (knownMs < neededMs && safeTime.isBehind(neededMs));
+    const safeMs = isStrict ? timeMs : knownMs;
     const number = numberAfter(this.#number);
     this.#number = number;
     const settles = [settle];
-    this.#parked.push({ number, arrival: this.#options.arrivalOf(), senders, isStrict, settles });
+    const parked = { number, arrival: arrivalOf(), neededMs, safeMs, senders, needsNewest, settles };
+    this.#parked.push(parked);
+    if (isStrict || besides !== 'nothing') this.#lastAsked = parked;
     for (const sender of senders) this.#latest.set(sender, settles);
-    const { ports, ask, hasLease } = this.#options;
-    const isLeased = hasLease();
     const refusal = this.#refusal ?? (isLeased ? undefined : this.#downError);
     if (refusal !== undefined) {
       setImmediate(() => this.#settle(number, refusal));
       return;
     }
-    if (!isLeased) {
-      ask(number);
+    if (isStrict || !isLeased) {
+      ask(number, isStrict);
       return;
     }
     const positions = ports.map(({ committed }) => committed.head);
@@ -117,11 +153,24 @@ export class ParkedReads {
     setImmediate(() => this.allow({ type: 'reads', number, positions }));
   }
 
+  /** The entries that the first reads have waited for have brought keys that are due, so all ask again. */
+  #askStrictly(): void {
+    const { ask, publish, now } = this.#options;
+    this.#number = numberAfter(this.#number);
+    for (const parked of this.#parked) {
+      parked.number = this.#number;
+      parked.safeMs = Math.max(parked.neededMs, now());
+    }
+    this.#lastAsked = this.#parked.at(-1);
+    ask(this.#number, true);
+    publish();
+  }
+
   /** A read barrier: resolves once reads will see all writes acknowledged so far. Rejects without a read index. */
-  wait(isStrict = true): Promise<void> {
-    if (this.servesStale) return isStrict ? Promise.reject(new Error(this.#downError)) : Promise.resolve();
+  wait(needsNewest = true, besides: Besides = 'nothing'): Promise<void> {
+    if (this.servesStale) return needsNewest ? Promise.reject(new Error(this.#downError)) : Promise.resolve();
     return new Promise((resolve, reject) =>
-      this.park([], (error) => (error === undefined ? resolve() : reject(new Error(error))), isStrict),
+      this.park([], (error) => (error === undefined ? resolve() : reject(new Error(error))), besides, needsNewest),
     );
   }
 
@@ -177,13 +226,24 @@ export class ParkedReads {
   }
 
   #settle(number: number, error: string | undefined): void {
-    const isCaughtUp = error === undefined && !this.#options.ports.some(({ committed }) => committed.isBypassed);
+    const { ports, safeTime } = this.#options;
+    const isCaughtUp = error === undefined && !ports.some(({ committed }) => committed.isBypassed);
     for (let first = this.#parked[0]; first !== undefined && !isAfter(first.number, number); first = this.#parked[0]) {
-      this.#parked.shift();
+      if (error === undefined) safeTime.advanceTo(first.safeMs);
+      if (error === undefined && safeTime.isBehind(first.neededMs)) {
+        this.#askStrictly();
+        return;
+      }
       if (isCaughtUp) this.confirmed = first.arrival;
-      // A call may run a turn, whose reads then join the list.
-      for (const settle of first.settles) settle(this.servesStale && !first.isStrict ? undefined : error);
-      for (const sender of first.senders) if (this.#latest.get(sender) === first.settles) this.#latest.delete(sender);
+      this.#releaseFirst(error);
     }
+  }
+
+  #releaseFirst(error: string | undefined): void {
+    const first = this.#parked.shift() as Parked;
+    if (first === this.#lastAsked) this.#lastAsked = undefined;
+    // A call may run a turn, whose reads then join the list.
+    for (const settle of first.settles) settle(this.servesStale && !first.needsNewest ? undefined : error);
+    for (const sender of first.senders) if (this.#latest.get(sender) === first.settles) this.#latest.delete(sender);
   }
 }

@@ -2,7 +2,7 @@
  * Without a lease, reads wait for a read index. This file moves them from the staging areas to parked-reads.ts, except
  * for clients that accept stale reads.
  *
- * A follower with a read lease does so only for the reads that leased-reads.ts doubts.
+ * The leader, and a follower with a read lease, do so only for the reads that leased-reads.ts doubts.
  *
  * With the leader's lease, one check at dispatch is enough. No other node can have acknowledged a write, and every
  * acknowledged write is in the shards or their rings, ahead of the read. A write acknowledged later is concurrent with the
@@ -21,11 +21,10 @@ import {
   FRAME_COMMAND,
   FRAME_SIZE,
 } from '../../../engine/layout/batch.js';
-import type { LaneMemory } from '../../../rings/lane-memory.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import type { Connection } from '../../connection/connection.js';
 import type { ShardPort } from '../../shards/shard-port.js';
-import type { Pause } from '../../turn/log-route.js';
+import type { Besides, Pause } from '../../turn/log-route.js';
 import type { StagedExchange, StagedExchanges } from '../../turn/staged-exchanges.js';
 import { eachSender, takeBatches } from '../batches.js';
 import type { FailBatch } from '../fail-batch.js';
@@ -45,7 +44,6 @@ export interface StagedReadsOptions {
   readonly ports: readonly ShardPort[];
   readonly parked: ParkedReads;
   readonly leased: LeasedReads;
-  readonly lane: LaneMemory;
   readonly pause: Pause;
   /** Runs batches on an idle shard, or else writes them to its request ring. */
   readonly send: (port: ShardPort, batches: Uint8Array) => void;
@@ -86,6 +84,15 @@ export class StagedReads {
     return this.#awaitingPause.has(connection);
   }
 
+  /** On the leader, whose shards have applied the log: lets this turn's reads run, unless they meet a key that is due. */
+  admitOnLeader(staged: StagedExchanges, nowMs: number): void {
+    const { parked, leased } = this.#options;
+    leased.checkOnLeader(nowMs);
+    if (leased.doubtful.size !== 0) this.#askLeader(staged, true, 'uncommitted');
+    if (parked.hasSenders) this.#keepOrder(staged);
+    this.admit(staged);
+  }
+
   /**
    * Lets this turn's reads run, which need no read index. Those of several shards may still have to wait for a pause of
    * the log.
@@ -99,25 +106,24 @@ export class StagedReads {
   /** Parks this turn's reads, except those that a read lease covers, and those of READONLY clients on fresh data. */
   park(staged: StagedExchanges): void {
     const { parked, leased } = this.#options;
-    const isLeased = leased.check();
-    if (!isLeased || leased.doubtful.size !== 0) this.#askLeader(staged, isLeased);
+    const isLeased = leased.checkOnFollower();
+    if (!isLeased || leased.doubtful.size !== 0) this.#askLeader(staged, isLeased, 'nothing');
     if (isLeased && parked.hasSenders) this.#keepOrder(staged);
     this.admit(staged);
   }
 
-  #askLeader(staged: StagedExchanges, isLeased: boolean): void {
-    const { parked, leased, lane } = this.#options;
+  #askLeader(staged: StagedExchanges, isLeased: boolean, besides: Besides): void {
+    const { parked, leased } = this.#options;
     if (parked.servesStale && parked.isEmpty) return;
-    const isFresh = lane.isFresh();
     const settle = this.#setAside(staged, (connection) => {
       if (connection === undefined) return true;
       if (isLeased && !leased.doubtful.has(connection.id)) return false;
-      return !((isFresh && connection.readsStale) || parked.isConfirmed(connection));
+      return !(parked.acceptsStale(connection) || parked.isConfirmed(connection));
     });
     if (settle === undefined) return;
     const senders: Connection[] = [];
     for (let i = 0; i < staged.count; i++) if (staged.at(i).isParked) senders.push(staged.at(i).connection);
-    parked.park(senders, settle);
+    parked.park(senders, settle, besides);
     leased.noteRead();
   }
 

@@ -1,9 +1,11 @@
 /** The simple CLIENT subcommands: identity, per-connection settings, PAUSE and UNBLOCK. */
 
 import { setTimeout as after } from 'node:timers/promises';
+import type { Client } from '../../../acceptor/clients/client.js';
 import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../../acceptor/clients/handler.js';
 import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
+import { blocks } from '../../../config/commands/blocking.js';
 import { CONN_NO_TOUCH_FLAG, CONN_SINGLE } from '../../../engine/layout/connection.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
 import { choice, integerOf, SYNTAX_ERROR, timeoutOf, wrongArguments } from '../../request/arguments.js';
@@ -94,7 +96,7 @@ function unpause({ server }: CommandContext<Parts>): Answer {
   return OK;
 }
 
-function unblock(context: CommandContext<Parts>): Answer {
+function unblock(context: CommandContext<Parts>): Answer | Promise<Answer> {
   const { server, words } = context;
   if (words.length > 2) return wrongArguments(context);
   const how = words[1]?.toLowerCase() ?? 'timeout';
@@ -102,7 +104,24 @@ function unblock(context: CommandContext<Parts>): Answer {
     return new Failure('ERR CLIENT UNBLOCK reason should be TIMEOUT or ERROR');
   }
   const target = server.clients.byId(integerOf(words[0]));
-  return target !== undefined && server.blocked.unblock(target, how) ? 1 : 0;
+  if (target === undefined) return 0;
+  const end = (): Answer => Number(server.blocked.unblock(target, how));
+  return context.isQueued !== true && isStarting(server, target) ? whenStarted(context, target).then(end) : end();
+}
+
+/** Whether the client has sent a blocking command that has not had its first attempt yet. */
+function isStarting({ blocked }: Parts, client: Client): boolean {
+  const { connection, lastLocal } = client;
+  if (!connection.isInCommand || connection.isDiverted || lastLocal === undefined) return false;
+  return blocks(lastLocal) && !blocked.has(client);
+}
+
+async function whenStarted(context: CommandContext<Parts>, target: Client): Promise<void> {
+  const { server, client } = context;
+  const { commands } = target.connection;
+  const since = performance.now();
+  while (!client.isGone && target.connection.commands === commands && isStarting(server, target)) await after(POLL_MS);
+  context.waited = performance.now() - since;
 }
 
 export const CLIENT_HANDLERS: Handlers<Parts> = {

@@ -6,6 +6,7 @@
 
 import type { Client } from '../../../acceptor/clients/client.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
+import { debugAssert } from '../../../base/assert.js';
 import { Fifo } from '../../../base/fifo.js';
 import { WEIGHT_MAX } from './script-weights.js';
 
@@ -84,6 +85,7 @@ export class Place {
     this.#pipeline.weight -= this.#weight;
     if (this.#holdsRequests) this.#pipeline.connection.unproposed--;
     this.#holdsRequests = false;
+    debugAssert(this.#pipeline.connection.passed >= 0 && this.#pipeline.connection.unproposed >= 0, 'a unit ends once');
     answer();
     this.#pipeline.end();
   }
@@ -128,6 +130,11 @@ class Pipeline {
 
   end(): void {
     this.#unanswered--;
+    debugAssert(this.#unanswered > 0 || this.waking === 0, 'an idle pipeline wakes nobody');
+    debugAssert(
+      this.#unanswered > 0 || this.connection.unproposed === this.#waiting.size,
+      'only waiting units are unproposed',
+    );
     this.#onAnswered();
     this.#advance();
   }

@@ -118,6 +118,15 @@ export class LoggedUnits {
     void this.#server.slices.run(this.#proposer.refuse(data, error));
   }
 
+  /** Whether later requests wait for a dry run. */
+  get isQueued(): boolean {
+    return this.#dryRuns.isUnplaced;
+  }
+
+  whenPlaced(): Promise<void> {
+    return this.#dryRuns.whenPlaced();
+  }
+
   /** See `UnitProposer.flush`. */
   flush(): void {
     this.#proposer.flush();

@@ -17,6 +17,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Client } from '../../../acceptor/clients/client.js';
 import type { Watcher } from '../../../acceptor/clients/watcher.js';
 import type { Replication } from '../../../acceptor/replication/replication.js';
+import { debugAssert } from '../../../base/assert.js';
 import { levelRefusal, UNITS_LEVEL, WRITES_LEVEL } from '../../../config/commands/levels.js';
 import { type Command, commandByName } from '../../../config/commands/table.js';
 import { Failure } from '../../../rings/messages/value.js';
@@ -36,7 +37,7 @@ import { ScriptWeights } from './script-weights.js';
 import type { UnitProposer } from './unit-proposer.js';
 import { NO_GUARD } from './units-entry.js';
 import { WakingScripts } from './waking-scripts.js';
-import type { WritingScripts } from './writing-scripts.js';
+import { mayWrite, type WritingScripts } from './writing-scripts.js';
 
 const A_READ = commandByName('get') as Command;
 const KILLED = new Failure(CLIENT_KILLED);
@@ -83,9 +84,12 @@ export class Requests {
     return this.#writingWay === 'dry run' && this.#log.lane.end.tail !== undefined;
   }
 
-  /** Like `ScriptExecutor.runBurst`, if `commitsAlone`. The clients must have nothing in flight. */
+  /** Like `ScriptExecutor.runBurst`, if `commitsAlone`. */
   burst(requests: readonly (ScriptRequest & { isProbe: boolean })[], keys: UpcomingKeys): BurstOutcome | undefined {
-    for (const request of requests) request.isProbe = !this.#writers.has(request.run);
+    for (const request of requests) {
+      debugAssert(request.client?.connection.isInLog !== true, 'a burst overtakes no write of its clients');
+      request.isProbe = !this.#writers.writesLately(request.run);
+    }
     return this.#dryRuns.runBurst(requests, keys);
   }
 
@@ -98,10 +102,14 @@ export class Requests {
     this.#order.add(client, {
       mayFollowPushes: () => this.#wakers.forecast(run, arrival)?.kind !== 'may wake',
       way: () => {
-        if (this.#writers.has(run)) return this.#writingWay;
+        if (this.#writers.writesLately(run)) return this.#writingWay;
         // A short read keeps its place behind its client's writes by going along with them.
-        const goesAlong = this.#log.lane.takesReads(connection) && connection.isInLog && !this.#weights.isHeavy(run);
-        return goesAlong && this.#server.executor.needs.find(run)?.wasLong !== true ? 'entry' : 'read';
+        const goesAlong = this.#log.lane.takesReads(connection) && connection.isInLog;
+        // A script that writes must not lose its place while it waits to be tried as a read.
+        const isSuspect = this.commitsAlone ? mayWrite(run) : this.#writers.hasWritten(run);
+        if (!goesAlong && (!isSuspect || this.#log.mayRead(connection, arrival))) return 'read';
+        const isLong = this.#weights.isHeavy(run) || this.#server.executor.needs.find(run)?.wasLong === true;
+        return isLong ? 'read' : this.#writingWay;
       },
       start: (place, way) => {
         const read = (): void => this.#tryAsRead(request, arrival, place);
@@ -143,8 +151,9 @@ export class Requests {
 
   /** Runs the script as a probe, once this node has all writes that were acknowledged before `arrival`. */
   #tryAsRead(request: ScriptRequest, arrival: number, place: Place): void {
-    const { executor, gate, scripts } = this.#server;
+    const { dispatcher, executor, gate, scripts } = this.#server;
     const { client, run, ask } = request;
+    const isNew = this.#writers.isNew(run);
     const done = (outcome: ScriptOutcome, micros: number): void => {
       if (outcome === WANTS_WRITE) {
         if (gate.level >= UNITS_LEVEL) this.#writers.note(run, true);
@@ -152,6 +161,7 @@ export class Requests {
         return;
       }
       if (!(outcome instanceof Failure)) this.#weights.note(run, outcome, micros);
+      if (isNew) this.#writers.note(run, false);
       place.pass('read');
       place.end(() => request.done(outcome, micros));
     };
@@ -162,11 +172,16 @@ export class Requests {
       else executor.submit({ client, run: current, ask, isProbe: true, done });
     };
     const log = this.#log;
-    if (arrival <= log.lane.reads.confirmed || log.lane.mayRead((client as Client).connection)) {
+    if (log.mayRead((client as Client).connection, arrival)) {
       start();
       return;
     }
-    log.readable().then(start, (error: Error) => done(new Failure(error.message), 0));
+    // Later requests wait for a script's first run, which shows whether it writes.
+    if (isNew && !this.commitsAlone) dispatcher.order.enter(request);
+    void log
+      .readable()
+      .then(start, (error: Error) => done(new Failure(error.message), 0))
+      .finally(() => dispatcher.order.leave(request));
   }
 
   #logScript(request: ScriptRequest, arrival: number, place: Place): void {
@@ -203,7 +218,7 @@ export class Requests {
         settle,
       });
     if (isSettled || forecast === undefined || forecast.kind === 'wakes nobody') {
-      if (way === 'entry') this.#release(place, client, this.#writers.has(run));
+      if (way === 'entry') this.#release(place, client, this.#writers.writesLately(run));
     } else {
       const onlyPushes = forecast.kind === 'only pushes' && this.#proposer.isInOrder;
       place.noteWaking(onlyPushes);
@@ -245,7 +260,7 @@ export class Requests {
       const start = (place: Place, way: Way): void => {
         const settle = (outcome: Outcome): void => place.end(() => resolve(outcome));
         if (way === 'entry') {
-          void this.#propose(transaction, place, settle);
+          void this.#proposeInOrder(transaction, place, settle);
           return;
         }
         this.#dryRuns.add({
@@ -262,6 +277,17 @@ export class Requests {
       };
       this.#order.add(client, { way: () => (isQueued() ? this.#writingWay : 'entry'), start });
     });
+  }
+
+  /** On a single node, the transaction may have been framed behind units that wait for a dry run. */
+  async #proposeInOrder(transaction: LoggedTransaction, place: Place, end: (outcome: Outcome) => void): Promise<void> {
+    const { order } = this.#server.dispatcher;
+    if (this.#dryRuns.isUnplaced) {
+      order.enter(transaction);
+      await this.#dryRuns.whenPlaced();
+    }
+    void this.#propose(transaction, place, end);
+    order.leave(transaction);
   }
 
   async #propose(

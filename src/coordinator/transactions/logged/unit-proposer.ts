@@ -11,6 +11,7 @@ import type { Replication } from '../../../acceptor/replication/replication.js';
 import { atOnce, type Steps } from '../../../acceptor/scheduling/slices.js';
 import { Fifo } from '../../../base/fifo.js';
 import { Numbered } from '../../../base/numbered.js';
+import { WRITES_LEVEL } from '../../../config/commands/levels.js';
 import { type Command, commandByName } from '../../../config/commands/table.js';
 import { longestString } from '../../../config/index.js';
 import { UNITS_MAX } from '../../../rings/messages/leader-run.js';
@@ -66,10 +67,9 @@ class UnsentEntry {
   bytes = 0;
   bodyWeight = 0;
 
-  /** `size` is about that of its first unit. */
-  constructor(isForLeader: boolean, size: number) {
+  constructor(isForLeader: boolean, isShort: boolean) {
     this.isForLeader = isForLeader;
-    this.isShort = isForLeader && size <= ENTRY_BYTES;
+    this.isShort = isShort;
   }
 
   add(record: UnitRecord): void {
@@ -174,7 +174,8 @@ export class UnitProposer {
       this.#open.units === UNITS_MAX
     ) {
       if (!this.#isSending && !this.#lacksRoom) this.#sendSoon();
-      this.#open = new UnsentEntry(isPipelined, size);
+      // Below that level, an entry may have to wait for the memory of its scripts.
+      this.#open = new UnsentEntry(isPipelined, size <= ENTRY_BYTES && this.#server.gate.level >= WRITES_LEVEL);
       this.#unsent.push(this.#open);
       this.#hasLong ||= !this.#open.isShort;
     }

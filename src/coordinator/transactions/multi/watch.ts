@@ -31,8 +31,8 @@ export function readBarrier(
   connection: Connection,
 ): Promise<Failure | undefined> | undefined {
   const log = server.replication();
-  if (log === undefined || (connection.readsStale && log.lane.isFresh()) || log.lane.mayRead(connection))
-    return undefined;
+  if (log === undefined || log.mayRead(connection)) return undefined;
+  if (server.cluster.isEnabled && log.lane.reads.acceptsStale(connection)) return undefined;
   return log.readable().then(
     () => undefined,
     (error: Error) => new Failure(error.message),

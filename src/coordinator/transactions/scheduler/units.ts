@@ -21,6 +21,7 @@ import type { Client } from '../../../acceptor/clients/client.js';
 import type { LockUser } from '../../../acceptor/internal/locking/lock-scheduler.js';
 import { LOADING } from '../../../acceptor/scheduling/gate.js';
 import type { ShardPort } from '../../../acceptor/shards/shard-port.js';
+import { debugAssert } from '../../../base/assert.js';
 import { Fifo } from '../../../base/fifo.js';
 import { ShardSet } from '../../../base/shard-set.js';
 import { Line, ownerOf } from './line.js';
@@ -142,6 +143,7 @@ export class Units implements LockUser {
   /** Runs a unit on idle shards. Returns REVISED, without a run, if it cannot have them. */
   #runNow(unit: Unit): Progress | Promise<Progress> {
     const locked = this.#locked;
+    debugAssert(!this.#isRunning, 'runs do not nest');
     this.#isRunning = true;
     const canRun = (unit.logged !== undefined || this.#pause.tryEnter()) && locked.takeAll(unit.shards);
     const progress = canRun ? this.#runs.run(unit, locked) : REVISED;
@@ -165,6 +167,7 @@ export class Units implements LockUser {
   #open(unit: Unit): Line {
     const line = new Line(ownerOf(unit), this.#wake);
     line.push(unit, this.#server.locks.rounds);
+    debugAssert(!this.#lines.has(line.owner), 'a client has one line');
     this.#lines.set(line.owner, line);
     if (isRequest(unit)) this.#holdOthers(line);
     return line;
@@ -235,6 +238,7 @@ export class Units implements LockUser {
 
   useRound(ports: readonly ShardPort[], until: number): void {
     const ready = this.#ready;
+    debugAssert(!this.#isRunning, 'runs do not nest');
     this.#isRunning = true;
     this.#locked.include(ports);
     const { admits } = this.#server.locks;
@@ -391,6 +395,7 @@ export class Units implements LockUser {
   }
 
   #askForLongLock(line: Line, { shards }: Unit): void {
+    debugAssert(line.longLock === undefined, 'a line asks for one long lock');
     line.longLock = { shards: new ShardSet().addAll(shards) };
     this.#server.dispatcher.longLocks.add(line.longLock);
   }

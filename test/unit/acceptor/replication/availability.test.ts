@@ -1,9 +1,10 @@
 import { beforeEach, expect, it } from 'vitest';
 import { InProcessClient } from '../../../../src/acceptor/clients/in-process/client.js';
 import { Availability } from '../../../../src/acceptor/replication/availability.js';
-import { ParkedReads } from '../../../../src/acceptor/replication/reads/parked-reads.js';
+import type { ParkedReads } from '../../../../src/acceptor/replication/reads/parked-reads.js';
 import { LaneMemory, reserveLane } from '../../../../src/rings/lane-memory.js';
 import { statusOf } from '../../../support/consensus-status.js';
+import { parkedReads } from '../../../support/parked-reads.js';
 import { Stack } from '../../../support/stack.js';
 
 const { pulse } = new LaneMemory(reserveLane(0));
@@ -16,13 +17,7 @@ let availability: Availability;
 
 beforeEach(() => {
   stack = new Stack({ shards: 1, clusterAllowReadsWhenDown: true });
-  reads = new ParkedReads({
-    ports: [],
-    ask: () => {},
-    hasLease: () => false,
-    arrivalOf: (connection) => connection?.lastRead ?? 0,
-    runCommitted: () => {},
-  });
+  reads = parkedReads();
   availability = new Availability(stack.parts, reads, pulse);
   availability.take(UP);
 });

@@ -30,6 +30,7 @@ async function setUp(dispatch: 'direct' | 'ring') {
     stringMax: () => 0,
     end: {},
     level: () => 8,
+    now: () => stack.clock.now(),
     arrivalOf: (connection) => connection?.lastRead ?? 0,
     admit: () => 0,
     release: () => {},

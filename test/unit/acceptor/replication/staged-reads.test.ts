@@ -5,12 +5,14 @@ import { batchFailer } from '../../../../src/acceptor/replication/fail-batch.js'
 import type { LogLane } from '../../../../src/acceptor/replication/log-lane.js';
 import { LeasedReads } from '../../../../src/acceptor/replication/reads/leased-reads.js';
 import { LogPause } from '../../../../src/acceptor/replication/reads/log-pause.js';
-import { ParkedReads } from '../../../../src/acceptor/replication/reads/parked-reads.js';
+import type { ParkedReads } from '../../../../src/acceptor/replication/reads/parked-reads.js';
+import { SafeTime } from '../../../../src/acceptor/replication/reads/safe-time.js';
 import { StagedReads } from '../../../../src/acceptor/replication/reads/staged-reads.js';
 import { noteRefused } from '../../../../src/acceptor/replication/refused-requests.js';
 import { CONN_AUTHENTICATED, CONN_MEMCACHED, CONN_UNDECIDED } from '../../../../src/engine/layout/connection.js';
 import { LaneMemory, reserveLane } from '../../../../src/rings/lane-memory.js';
 import { binary, binaryReplies } from '../../../support/memcached-binary.js';
+import { parkedReads } from '../../../support/parked-reads.js';
 import { request } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';
 import type { TestClient } from '../../../support/test-client.js';
@@ -27,20 +29,13 @@ beforeEach(async () => {
   await stack.ask('MSET', 'a', '1', 'b', '2', 'c', '3');
   asked = [];
   const { engine, ports, acceptor, dispatcher } = stack;
-  parked = new ParkedReads({
-    ports,
-    ask: (number) => asked.push(number),
-    hasLease: () => false,
-    arrivalOf: (connection) => connection?.lastRead ?? 0,
-    runCommitted: () => {},
-  });
-  const lane = Object.assign(new LaneMemory(reserveLane()), { isFresh: () => true });
+  parked = parkedReads({ ports, ask: (number) => asked.push(number) });
+  const lane = new LaneMemory(reserveLane());
   const reads = new StagedReads({
     engine,
     ports,
     parked,
-    lane,
-    leased: new LeasedReads({ engine, ports, lane, now: () => 0 }),
+    leased: new LeasedReads({ engine, ports, lane, safeTime: new SafeTime(ports), now: () => 0 }),
     pause: new LogPause({ ports, lane, turn: dispatcher.turn }),
     send: (port, batches) => dispatcher.sendShort(port, batches, true),
     connection: (id) => acceptor.connections[id],
@@ -161,13 +156,7 @@ describe('a memcached client', () => {
 it('lets reads run after the turn in which their shard has caught up, without a timer', async () => {
   let done = 0;
   const ports = [{ shard: 0, committed: { hasRun: (position) => position <= done } }];
-  const reads = new ParkedReads({
-    ports,
-    ask: () => {},
-    hasLease: () => false,
-    arrivalOf: () => 0,
-    runCommitted: () => {},
-  });
+  const reads = parkedReads({ ports });
   const settled: number[] = [];
   reads.park([], () => settled.push(done));
   reads.allow({ type: 'reads', number: 1, positions: [16] });

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { SteadyClock } from '../../../../src/base/steady-clock.js';
 import { IDLE_LOG_LEVEL } from '../../../../src/config/commands/levels.js';
 import { Proposer, type ProposerParts } from '../../../../src/consensus/propose/proposer.js';
+import { Uncommitted } from '../../../../src/consensus/propose/uncommitted.js';
 
 function leader(level = IDLE_LOG_LEVEL) {
   const time = { monotonic: 0, wallOffset: 1e12 };
@@ -11,7 +12,15 @@ function leader(level = IDLE_LOG_LEVEL) {
   const raft = { role: 'leader', lastIndex: 1, propose: () => ++raft.lastIndex };
   const shard = { nextExpiry: Number.POSITIVE_INFINITY };
   const shards = [{ ...shard }, shard];
-  const parts = { raft, applier: { level, timeMs: 0 }, clock, monotonic, shards } as unknown as ProposerParts;
+  const uncommitted = new Uncommitted({ uncommittedMs: 0 });
+  const parts = {
+    raft,
+    applier: { level, timeMs: 0 },
+    uncommitted,
+    clock,
+    monotonic,
+    shards,
+  } as unknown as ProposerParts;
   const proposer = new Proposer({ id: 'a', idleTickMs: 1000, maxLevel: level }, parts);
   proposer.hasGenesis = true;
   const entriesIn = (seconds: number): number => {

@@ -3,6 +3,7 @@ import { expect, it } from 'vitest';
 import { SteadyClock } from '../../../../src/base/steady-clock.js';
 import type { Applier } from '../../../../src/consensus/apply/applier.js';
 import { Proposer } from '../../../../src/consensus/propose/proposer.js';
+import { Uncommitted } from '../../../../src/consensus/propose/uncommitted.js';
 import type { RaftNode } from '../../../../src/consensus/raft/node.js';
 import { ENTRY_HEADER } from '../../../../src/rings/messages/log-entry.js';
 
@@ -16,6 +17,7 @@ function leader(maxLevels: Readonly<Record<string, number>>) {
     {
       raft: { role: 'leader', commit: 0, hasCommittedInTerm: true, status, propose } as unknown as RaftNode,
       applier: { level: 1, index: 0, timeMs: 0 } as Applier,
+      uncommitted: new Uncommitted({ uncommittedMs: 0 }),
       shards: [],
       monotonic: () => 0,
       clock: new SteadyClock({ monotonic: () => 0, system: () => 0, publish: () => {} }),

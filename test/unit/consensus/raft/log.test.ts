@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { RaftAssertion } from '../../../../src/consensus/raft/assert.js';
+import { AssertionError } from '../../../../src/base/assert.js';
 import type { Entry } from '../../../../src/consensus/raft/entry.js';
 import { RaftLog } from '../../../../src/consensus/raft/log.js';
 import { NO_MEMBERS } from '../../../../src/consensus/raft/membership.js';
@@ -50,9 +50,9 @@ describe('a log with stable and unstable entries', () => {
 
   it('rejects gaps and overwriting committed entries', () => {
     const log = new RaftLog(storedLogOf(entriesOf(1, 1, 1, 1)), 2, 0);
-    expect(() => log.append(entriesOf(2, 2))).toThrow(RaftAssertion);
-    expect(() => log.append(entriesOf(5, 2))).toThrow(RaftAssertion);
-    expect(() => log.commitTo(4)).toThrow(RaftAssertion);
+    expect(() => log.append(entriesOf(2, 2))).toThrow(AssertionError);
+    expect(() => log.append(entriesOf(5, 2))).toThrow(AssertionError);
+    expect(() => log.commitTo(4)).toThrow(AssertionError);
     log.append(entriesOf(3, 2));
     expect(log.lastTerm).toBe(2);
   });
@@ -71,7 +71,7 @@ describe('a log with stable and unstable entries', () => {
     expect(log.takeApply(20)).toBeUndefined();
     log.appliedTo(2);
     expect(placesOf(log.takeApply(20)?.entries ?? [])).toEqual(['1/3']);
-    expect(() => log.appliedTo(4)).toThrow(RaftAssertion);
+    expect(() => log.appliedTo(4)).toThrow(AssertionError);
   });
 
   it('applies a snapshot once it is durable', () => {

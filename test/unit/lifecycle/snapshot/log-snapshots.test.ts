@@ -1,7 +1,7 @@
 /** A node that has left its group ends its log while snapshots, digests, loads and reads may be under way. */
 import { expect, it } from 'vitest';
-import { ParkedReads } from '../../../../src/acceptor/replication/reads/parked-reads.js';
 import { LogSnapshots } from '../../../../src/lifecycle/snapshot/log-snapshots.js';
+import { parkedReads } from '../../../support/parked-reads.js';
 import { sleep } from '../../../support/wait.js';
 
 function setUp() {
@@ -57,13 +57,7 @@ it('is not idle while it loads, and begins no load after the end', async () => {
 });
 
 it('fails the reads that wait for an ended consensus thread', async () => {
-  const reads = new ParkedReads({
-    ports: [],
-    ask: () => {},
-    hasLease: () => false,
-    arrivalOf: (connection) => connection?.lastRead ?? 0,
-    runCommitted: () => {},
-  });
+  const reads = parkedReads();
   const early = reads.wait();
   reads.close('LOADING');
   await expect(early).rejects.toThrow('LOADING');

@@ -209,7 +209,7 @@ export class DryRun implements Unit {
     const { server } = this.#owner;
     const recorded = this.#recorded;
     return (
-      this.#log.hasLease &&
+      this.#log.lane.hasLease() &&
       recorded.every(
         ({ request }, i) => i === 0 || mayShareUnit(server, (recorded[i - 1] as Recorded).request, request),
       )

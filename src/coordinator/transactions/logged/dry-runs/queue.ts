@@ -13,6 +13,7 @@
 
 import type { Replication } from '../../../../acceptor/replication/replication.js';
 import type { Work } from '../../../../acceptor/scheduling/work.js';
+import { debugAssert } from '../../../../base/assert.js';
 import type { WindowNews } from '../../../../rings/messages/consensus.js';
 import { Failure } from '../../../../rings/messages/value.js';
 import { WRITES_SEGMENTS } from '../../../../rings/messages/writes-entry.js';
@@ -60,6 +61,7 @@ export class DryRunQueue implements DryRunOwner {
   /** The index of this queue's last entry that has been applied. */
   #lastIndex = 0;
   #isScheduled = false;
+  readonly #onPlaced: (() => void)[] = [];
 
   constructor(server: Parts, bodies: Bodies) {
     this.server = server;
@@ -72,6 +74,12 @@ export class DryRunQueue implements DryRunOwner {
 
   get isIdle(): boolean {
     return this.#state === 'idle' && this.#window === 'none' && this.waiting.length === 0;
+  }
+
+  /** Whether later requests wait for the queued units. */
+  get isUnplaced(): boolean {
+    const isBusy = this.#state === 'running' || this.#state === 'proposed' || this.waiting.length !== 0;
+    return isBusy && !this.server.dispatcher.order.isAllPlaced && this.#log.lane.end.tail !== undefined;
   }
 
   get #log(): Replication {
@@ -92,12 +100,18 @@ export class DryRunQueue implements DryRunOwner {
     const isWaiting = this.#state === 'proposed' || (this.#state !== 'running' && this.waiting.length !== 0);
     if (isWaiting && this.#log.lane.end.tail !== undefined) order.enter(this, 'units');
     else order.leave(this);
+    if (this.#onPlaced.length !== 0 && !this.isUnplaced) for (const resolve of this.#onPlaced.splice(0)) resolve();
+  }
+
+  /** Resolves when `isUnplaced` has become false. */
+  whenPlaced(): Promise<void> {
+    return new Promise((resolve) => this.#onPlaced.push(resolve));
   }
 
   /** Runs as many of the scripts as a single node can commit at once. Undefined if it cannot do that now. */
   runBurst(requests: readonly ScriptRequest[], keys: UpcomingKeys): DirectBurst | undefined {
     const log = this.#log;
-    if (this.#state !== 'idle' || this.#window !== 'none' || log.lane.end.hasProposals) return undefined;
+    if (this.#state !== 'idle' || this.#window !== 'none' || log.lane.proposals.hasUnsettled()) return undefined;
     const burst = new DirectBurst(this, log.lane.end, requests, keys);
     if (!this.server.units.tryNow(burst)) return undefined;
     if (burst.isLogged) this.#noteEntry(burst.ms * 1000);
@@ -146,7 +160,7 @@ export class DryRunQueue implements DryRunOwner {
   #run(): void {
     const { dispatcher, units } = this.server;
     // Earlier writes go first. No later ones can be added meanwhile.
-    if (dispatcher.order.isUnplaced(this) && this.#window === 'none' && this.#log.lane.end.hasProposals) {
+    if (dispatcher.order.isUnplaced(this) && this.#window === 'none' && this.#log.lane.proposals.hasUnsettled()) {
       this.#schedule();
       return;
     }
@@ -176,6 +190,7 @@ export class DryRunQueue implements DryRunOwner {
   }
 
   ended({ error, draft, entry, outcomes, replayMicros }: DryRunResult): void {
+    debugAssert(this.#state === 'running', 'there is one dry run at a time');
     this.#state = 'idle';
     if (error !== undefined) refuse(this.waiting.splice(0), error);
     if (draft !== undefined && entry !== undefined) {

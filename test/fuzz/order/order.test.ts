@@ -1,0 +1,33 @@
+import { afterEach, expect, it, vi } from 'vitest';
+import { EarlierWrites } from '../../../dist/acceptor/replication/reads/earlier-writes.js';
+import { Replication } from '../../../dist/acceptor/replication/replication.js';
+import { ArrivalOrder } from '../../../dist/acceptor/turn/arrival-order.js';
+import { MODES, playOrder } from './play.js';
+
+/** Only a hung run takes this long, even on a busy machine. */
+const HANGING_MS = 300_000;
+
+afterEach(() => vi.restoreAllMocks());
+
+it.each(MODES.map((mode, seed) => ({ mode, seed })))(
+  'requests take effect in their order of arrival with $mode',
+  async ({ mode, seed }) => {
+    await playOrder({ what: 'order', seed, shards: 4, dispatch: 'auto', rounds: mode.role === undefined ? 150 : 60 });
+  },
+  HANGING_MS,
+);
+
+it.each([
+  { fault: 'input does not wait', seed: 0, type: ArrivalOrder, method: 'enter', result: undefined },
+  { fault: 'a batch of reads skips the log', seed: 1, type: EarlierWrites, method: 'markReaders', result: undefined },
+  { fault: 'other reads do not wait for writes', seed: 2, type: EarlierWrites, method: 'exist', result: false },
+  { fault: 'a follower trusts its own data', seed: 4, type: Replication, method: 'mayRead', result: true },
+])(
+  'detects that $fault',
+  async ({ seed, type, method, result }) => {
+    vi.spyOn(type.prototype, method).mockReturnValue(result);
+    const played = playOrder({ what: 'order', seed, shards: 4, dispatch: seed === 0 ? 'ring' : 'auto', rounds: 1000 });
+    await expect(played).rejects.toMatchObject({ cause: { message: expect.stringMatching(/^another order/) } });
+  },
+  HANGING_MS,
+);
