@@ -7,6 +7,7 @@ import { prepareFlush } from "../bins/states";
 import { confinesToBins, isHidden, keysIn } from "../bins/table";
 import { randomItemOf } from "../eviction/policy";
 import { followDatabaseMap } from "../eviction/settings";
+import { decidedNow } from "../expiry/undecided";
 import {
   DATABASE_OUT_OF_RANGE, INVALID_FIRST_DATABASE, INVALID_SECOND_DATABASE, SWAP_ACROSS_BINS,
 } from "../generated/texts";
@@ -22,7 +23,7 @@ import { signalAll } from "../wait/signal";
 import { countSwap } from "../watch/touch";
 import { bulk, integer, nil, ok } from "../wire/resp";
 import { isInteger, lastInteger } from "./arguments";
-import { argc, database, firstArg, logicalDatabase, nextArg, now, root, selectDatabase } from "./context";
+import { argc, database, firstArg, logicalDatabase, nextArg, root, selectDatabase } from "./context";
 import { error, syntaxError } from "./errors";
 import { databaseLimit } from "./logged";
 
@@ -110,5 +111,5 @@ function randomVisibleItem(): usize {
 }
 
 function isVisible(item: usize): bool {
-  return !hasExpired(item, now) && !isHidden(logicalDatabase, item);
+  return !hasExpired(item, decidedNow()) && !isHidden(logicalDatabase, item);
 }

@@ -9,6 +9,7 @@ import { parsedInteger, readCursor } from "../base/decimal";
 import { matchesGlob } from "../base/glob";
 import { COUNT, MATCH, TYPE, wordOf } from "../base/words";
 import { firstBinOf, isHidden, isHiddenState, stateOfBin } from "../bins/table";
+import { decidedNow } from "../expiry/undecided";
 import { INVALID_CURSOR } from "../generated/texts";
 import { slotAt, stashed, usedSlots } from "../index/bucket";
 import { hashOf } from "../index/hash";
@@ -31,7 +32,7 @@ import { hasExpired, treesOf } from "../value/value";
 import { numberLine } from "../wire/memcached/reply";
 import { array, bulk, bulkInteger, integer } from "../wire/resp";
 import { lastInteger, readInteger } from "./arguments";
-import { argc, argData, argLength, argSpan, firstArg, logicalDatabase, nextArg, now, root } from "./context";
+import { argc, argData, argLength, argSpan, firstArg, logicalDatabase, nextArg, root } from "./context";
 import { error, outOfMemory, syntaxError } from "./errors";
 import { bytesOfItem } from "./object";
 import { typeOfWord } from "./type";
@@ -223,7 +224,7 @@ function isWanted(item: usize): bool {
   const flags = flagsOf(item);
   if (wantedType != 0 && (flags & TYPE_MASK) != wantedType) return false;
   if (wantedType == TYPE_MODULE && (moduleOf(treesOf(item)) & MODULE_NUMBER_MASK) != wantedModule) return false;
-  if (hasExpired(item, now) || isHidden(logicalDatabase, item)) return false;
+  if (hasExpired(item, decidedNow()) || isHidden(logicalDatabase, item)) return false;
   if (moreThan != 0 && bytesOfItem(item) <= moreThan) return false;
   return pattern == 0 || matchesGlob(pattern, patternBytes, keyOf(item), keyLength(item));
 }

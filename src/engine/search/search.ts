@@ -3,7 +3,8 @@
  * that is written while it runs counts once, with one of the values that it has had meanwhile.
  */
 import { spanData, spanLength } from "../base/span";
-import { argSpan, firstArg } from "../command/context";
+import { argSpan, firstArg, setNow } from "../command/context";
+import { decidedNow } from "../expiry/undecided";
 import { INDEX_INCOMPLETE, INDEX_NOT_HERE, SEARCH_TIMED_OUT } from "../generated/texts";
 import { startSteps, SteppedJob } from "../job/job";
 import { allocateWork, free } from "../memory/heap";
@@ -49,6 +50,7 @@ function step(job: SearchJob): bool {
     if (index.isWalking || index.unmarked != 0) return outcome == NO_ROOM && refuse(INDEX_INCOMPLETE);
     search = job.search = newSearch(index);
   }
+  setNow(decidedNow());
   if (search != null && runPhases(search, until)) return search.phase == REPLYING && continueReply(search, until);
   failReply();
   return true;

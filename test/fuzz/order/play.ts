@@ -62,8 +62,8 @@ class OrderPlayer implements Player {
     this.#random = random;
   }
 
-  async round(): Promise<void> {
-    if (this.#random.chance(0.2)) this.#subject.disconnect();
+  /** Draws the requests of a round, and runs each on the model. */
+  async #draw(): Promise<{ readonly groups: Requests[]; readonly replies: Promise<unknown>[] }> {
     const groups: Requests[] = [];
     const replies: Promise<unknown>[] = [];
     // With a log, a read can see a later write, and a woken waiter queues anew. In a cluster a read can miss a write too.
@@ -79,6 +79,12 @@ class OrderPlayer implements Player {
       while (client.pending !== 0 && !blocked.has(client.identity)) await nextTurn();
       if (this.#hasLog && (isRead || client.pending !== 0)) mayWrite = false;
     }
+    return { groups, replies };
+  }
+
+  async round(): Promise<void> {
+    if (this.#random.chance(0.2)) this.#subject.disconnect();
+    const { groups, replies } = await this.#draw();
     const expected = await this.#conclude(this.#model, replies);
     const seen = await this.#subject.frozen(() => this.#conclude(this.#subject, this.#subject.start(groups)));
     const differing = expected.flatMap((one, i) => (one === seen[i] ? [] : [`${i}: ${seen[i]} instead of ${one}`]));

@@ -39,7 +39,7 @@ function setUp() {
 /** Proposes one turn's batches, grouped by shard as the acceptor does. */
 function propose(proposals: Proposals, batches: readonly Sent[], bytes = 20): void {
   const sorted = [...batches].sort((a, b) => a.shard - b.shard);
-  proposals.writeEntry(EntryWriter.bound(batches.length * (bytes + 200), SHARDS), (writer) => {
+  proposals.writeEntry(EntryWriter.bound(batches.length * (bytes + 200), SHARDS), false, (writer) => {
     for (const { shard, number } of sorted) {
       const head = { connection: 1, exchange: number, flags: 0, database: 0, protocol: 2 };
       const batch = writeBatch(head, 1, [new Uint8Array(bytes).fill(number)], 0n);
@@ -96,7 +96,7 @@ describe('proposals from several turns', () => {
     const local = new Uint8Array(ENTRY_HEADER + 8);
     local[ENTRY_KIND] = LOG_LOCAL;
     propose(proposals, [{ shard: 0, number: 1 }]);
-    proposals.askRead(5);
+    proposals.askRead(5, false);
     propose(proposals, [{ shard: 0, number: 2 }]);
     propose(proposals, [{ shard: 1, number: 3 }]);
     proposals.sendEntry(local);

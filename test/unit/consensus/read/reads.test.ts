@@ -21,7 +21,7 @@ beforeEach(() => {
     post: (message) => posted.push(message),
     timeoutMs: TIMEOUT_MS,
     retryMs: 250,
-    nextRequest: () => FIRST + asked.length,
+    nextRequest: () => FIRST + 2 * asked.length,
   });
 });
 
@@ -58,7 +58,7 @@ describe('reads', () => {
       reads.add(number);
       reads.ask(0);
     }
-    reads.answer({ request: FIRST + 1, index: 1 });
+    reads.answer({ request: FIRST + 2, index: 1 });
     reads.settle(5);
     reads.answer({ request: FIRST, index: 5 });
     reads.settle(5);
@@ -72,7 +72,7 @@ describe('reads', () => {
     reads.review(100);
     expect(asked).toEqual([FIRST]);
     reads.review(300);
-    expect(asked).toEqual([FIRST, FIRST + 1]);
+    expect(asked).toEqual([FIRST, FIRST + 2]);
     // The answer from a distant leader comes after the retry.
     reads.answer({ request: FIRST, index: 1 });
     reads.settle(1);
