@@ -37,7 +37,7 @@ import { error, outOfMemory, syntaxError } from "./errors";
 import { bytesOfItem } from "./object";
 import { typeOfWord } from "./type";
 
-/** Upper limit on COUNT. */
+/** Upper limit on COUNT. A page ends with a bucket, so it may have a few keys more. */
 const COUNT_MAX: i64 = 4096;
 const LIST_MAX: u32 = SCRATCH_LIST_SIZE / 4;
 

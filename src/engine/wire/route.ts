@@ -111,10 +111,15 @@ export function routeRequest(connection: usize): u32 {
   } else if (f.routes != 0 && (flags & COMMAND_ANYWHERE) == 0 && !takesKeys(entry)) {
     // It may concern all groups.
     return localSealed(connection, LOCAL_SPREAD);
+  } else if ((flags & COMMAND_CURSOR) != 0) {
+    const cursor = cursorOf(frameAt + FRAME_HEADER);
+    // A first page may have to cover all shards, or take several calls of one.
+    if (cursor == 0) return localSealed(connection, LOCAL_SPREAD);
+    shard = <u32>cursor & ((1 << CURSOR_SHARD_BITS) - 1);
+    if (shard >= f.shards) shard = 0;
   } else if (f.shards > 1) {
-    if ((flags & COMMAND_CURSOR) != 0) shard = shardOfCursor(f, frameAt + FRAME_HEADER);
-    else if ((flags & COMMAND_ANYWHERE) == 0 && !takesKeys(entry)) return localSealed(connection, LOCAL_SPREAD);
-    else shard = f.lastShard;
+    if ((flags & COMMAND_ANYWHERE) == 0 && !takesKeys(entry)) return localSealed(connection, LOCAL_SPREAD);
+    shard = f.lastShard;
   }
   showToMonitors(f);
   if (!fits) return routeLarge(connection, shard, flags);
@@ -189,10 +194,9 @@ function isSpread(f: Framer, first: KeyCursor, shard: u32): bool {
   return false;
 }
 
-function shardOfCursor(f: Framer, cursor: usize): u32 {
-  if (isExternal(cursor) || !readCursor(argData(cursor), argLength(cursor))) return 0;
-  const shard = <u32>parsedInteger() & ((1 << CURSOR_SHARD_BITS) - 1);
-  return shard < f.shards ? shard : 0;
+/** An invalid cursor gives -1. Any shard can refuse it. */
+function cursorOf(arg: usize): i64 {
+  return isExternal(arg) || !readCursor(argData(arg), argLength(arg)) ? -1 : parsedInteger();
 }
 
 /** A request for the acceptor: it reads the frame at `stoppedFrame` and then calls `releaseRequest`. */

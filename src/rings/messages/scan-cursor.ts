@@ -15,6 +15,9 @@ export function cursorAtHash(hash: number, shard = 0): number {
   return hash * PREFIX_UNIT + shard;
 }
 
+/** Begins with the first segment of shard 0, like 0, but its page never goes beyond that shard. */
+export const SHARD_0_CURSOR: number = PREFIX_UNIT + CURSOR_SHORT * DEPTH_UNIT;
+
 /** Takes a cursor of either form. */
 export function longCursor(cursor: number): number {
   if (Math.floor((cursor % PREFIX_UNIT) / DEPTH_UNIT) !== CURSOR_SHORT) return cursor;

@@ -117,6 +117,9 @@ describe('commands on all keys', () => {
     const keys = await fill(300);
     expect(await plain.dbsize()).toBe(300);
     expect((await plain.keys('*')).sort()).toEqual(keys);
+    const [cursor, page] = await plain.scan(0, 'COUNT', 300);
+    expect([cursor, page.sort()]).toEqual(['0', keys]);
+    expect(await plain.scan(0, 'MATCH', keys[0] as string, 'COUNT', 10 ** 9)).toEqual(['0', [keys[0]]]);
     const drawn = await Promise.all(Array.from({ length: 40 }, () => plain.randomkey()));
     expect(new Set(drawn.map((key) => binOfKey(key ?? '') % 2)).size).toBe(2);
     const aware = connect(first);

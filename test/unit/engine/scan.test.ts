@@ -108,3 +108,32 @@ it('lists keys with one shard as with several, long lists too', async () => {
     expect(await stack.ask('KEYS', 'none')).toBe('*0\r\n');
   }
 });
+
+it.each([
+  [1, 3],
+  [4, 3],
+  [4, 100],
+  [1, 9000],
+  [2, 9000],
+])('returns all keys at once if COUNT is at least their number, %i shard(s), %i keys', async (shards, count) => {
+  const stack = new Stack({ shards });
+  const keys = names('key', count).sort();
+  await setAll(stack, keys.slice(1));
+  await stack.ask('SADD', 'key0', 'member');
+  const sorted = async (...options: (string | number)[]): Promise<Page> => {
+    const { cursor, keys } = await scan(stack, '0', ...options);
+    return { cursor, keys: [...keys].sort() };
+  };
+  expect(await sorted('COUNT', count)).toEqual({ cursor: '0', keys });
+  expect(await sorted('COUNT', 1, 'count', '9223372036854775807')).toEqual({ cursor: '0', keys });
+  expect(await sorted('TYPE', 'set', 'COUNT', count)).toEqual({ cursor: '0', keys: ['key0'] });
+  expect(await sorted('COUNT', count, 'MATCH', '*2')).toEqual({
+    cursor: '0',
+    keys: keys.filter((key) => key.endsWith('2')),
+  });
+  const page = await sorted();
+  if (count <= 10) expect(page).toEqual({ cursor: '0', keys });
+  else expect(page.keys.length).toBeLessThan(50);
+  expect(await stack.ask('SCAN', 0, 'COUNT', count, 'NOW')).toBe('-ERR syntax error\r\n');
+  expect(await stack.ask('INFO', 'commandstats')).toMatch(/cmdstat_scan:calls=6,.*failed_calls=1/);
+});

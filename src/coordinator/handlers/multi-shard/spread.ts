@@ -3,6 +3,7 @@
  * without awaiting in between are adjacent in every shard's queue, which makes the command atomic for other clients.
  */
 
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
   type Answer,
   type CommandContext,
@@ -17,10 +18,12 @@ import type { InternalResult } from '../../../acceptor/internal/internal-result.
 import type { RequestParts } from '../../../acceptor/internal/parts.js';
 import type { PersistenceParts } from '../../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
+import { takeBytes } from '../../../acceptor/shards/reference.js';
 import { firstKey } from '../../../config/commands/find-keys.js';
 import { shardOfCursor } from '../../../rings/messages/scan-cursor.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { errorAmong, optionsOf, piecesOf } from '../../request/replies.js';
+import { isWholeScan, JoinedPages } from '../../request/whole-scan.js';
 import type { SearchParts } from '../../search/indexes.js';
 import type { ClusterParts } from '../../topology/parts.js';
 import { runCrossShard } from './cross-shard.js';
@@ -95,11 +98,15 @@ async function keys(context: CommandContext<Parts>): Promise<Answer> {
   return new Pieces([header, ...results.flatMap((result) => piecesOf(result).pieces)]);
 }
 
+function keysByShard(context: CommandContext<Parts>): number[] {
+  const { database } = optionsOf(context);
+  return context.server.ports.map((port) => port.engine.exports.keysIn(database) >>> 0);
+}
+
 /** Picks a shard at random, weighted by key count, and asks it for a random key. */
 async function randomkey(context: CommandContext<Parts>): Promise<Answer> {
   const { server } = context;
-  const { database } = optionsOf(context);
-  const counts = server.ports.map((port) => port.engine.exports.keysIn(database) >>> 0);
+  const counts = keysByShard(context);
   let at = Math.random() * counts.reduce((total, count) => total + count, 0);
   const drawn = counts.findIndex((count) => {
     at -= count;
@@ -150,14 +157,28 @@ async function runDivided(context: CommandContext<Parts>, { shares, keyShards }:
   );
 }
 
-/** In a partitioned cluster, the framer leaves SCAN to the acceptor. The shard refuses an invalid cursor. */
+/** The framer leaves a first SCAN to the acceptor, and in a partitioned cluster every one. */
 async function scan(context: CommandContext<Parts>): Promise<Answer> {
-  const { server, command, args, words } = context;
-  const named = /^\d{1,20}$/.test(words[0] as string) ? shardOfCursor(BigInt(words[0] as string)) : 0;
+  const { words } = context;
+  if (!isWholeScan(words, () => keysByShard(context))) return piecesOf(await scanShard(context, words[0] as string));
+  const pages = new JoinedPages();
+  for (let cursor = words[0] as string; ; cursor = pages.cursor) {
+    const page = await scanShard(context, cursor);
+    if (page.error !== undefined) return piecesOf(page);
+    if (!pages.add(Buffer.concat(page.pieces.map(takeBytes)))) return new Pieces(pages.reply);
+    // An idle shard answers within the turn.
+    await nextTurn();
+  }
+}
+
+/** The shard refuses an invalid cursor. Throws a Failure if a script keeps it busy. */
+async function scanShard(context: CommandContext<Parts>, cursor: string): Promise<InternalResult> {
+  const { server, command, args } = context;
+  const named = /^\d{1,20}$/.test(cursor) ? shardOfCursor(BigInt(cursor)) : 0;
   const shard = named < server.ports.length ? named : 0;
   const error = context.isLogged === true ? undefined : await server.dispatcher.longLocks.admit(shard);
-  if (error !== undefined) return new Failure(error);
-  return piecesOf(await server.internal.call(shard, command.id, args, optionsOf(context)));
+  if (error !== undefined) throw new Failure(error);
+  return server.internal.call(shard, command.id, [Buffer.from(cursor), ...args.slice(1)], optionsOf(context));
 }
 
 const SPREAD: Handlers<Parts> = {

@@ -7,7 +7,8 @@ import type { Everywhere } from './everywhere.js';
 import { isIn, type Scope } from './keyspace.js';
 import { openAfter, type Pass } from './passes.js';
 
-export type Page = [next: bigint, keys: Buffer[]];
+/** A page may have all keys of a group, so they are checked as they are read. */
+export type Page = [next: bigint, keys: Iterable<Buffer>];
 
 type Asker = Pick<Everywhere, 'map' | 'passes' | 'ask'>;
 
@@ -29,8 +30,7 @@ export async function scanPage(
   const inner = (resumed && at?.inner) ?? 0n;
   const { reply, coverage, shards } = await all.ask(pass.group, database, ['scan', inner, ...options]);
   const [digits, found] = reply as [Buffer, Buffer[]];
-  const wanted = new Set(pass.epochs.keys());
-  const keys = found.filter((key) => isIn(wanted, database, key));
+  const keys = keysIn(new Set(pass.epochs.keys()), database, found);
   // Another node of the group has answered, and its shards divide the keys in another way.
   if (inner !== 0n && shards !== at?.shards) return [encodeCursor({ pass: pass.id, shards, inner: 0n }), keys];
   const next = BigInt(String(digits));
@@ -38,6 +38,10 @@ export async function scanPage(
     next === 0n ? startOf(openAfter(pass, coverage)) : encodeCursor({ pass: pass.id, shards, inner: next }),
     keys,
   ];
+}
+
+function* keysIn(bins: ReadonlySet<number>, database: number, keys: readonly Buffer[]): Iterable<Buffer> {
+  for (const key of keys) if (isIn(bins, database, key)) yield key;
 }
 
 function hasLostAll({ epochs }: Pass, { claims }: ClusterMap): boolean {

@@ -2,10 +2,11 @@
 import type { Command } from '../../../config/commands/table.js';
 import { SHARDS_MAX } from '../../../engine/layout/placement.js';
 import { CONTEXT_UNCOUNTED } from '../../../engine/layout/unit.js';
+import { isWholeScan, JoinedPages } from '../../request/whole-scan.js';
 import type { Argument, Steps } from './contract.js';
 import type { OpenCall } from './open-call.js';
 import { readIndex } from './search.js';
-import { widerFlush } from './unit-shards.js';
+import { type UnitShards, widerFlush } from './unit-shards.js';
 
 type Handler = (call: OpenCall, command: Command, args: readonly Argument[]) => Steps;
 
@@ -41,16 +42,34 @@ const keys: Handler = function* (call, command, args) {
 };
 
 /** The cursor's low bits name the shard (engine/command/scan.ts). Any shard can refuse a malformed one. */
-const scan: Handler = (call, command, args) => {
+function scanShard(call: OpenCall, command: Command, args: readonly Argument[], flags: number): Steps {
   const digits = typeof args[0] === 'object' ? undefined : /^[+-]?\d{1,40}$/.exec(String(args[0]))?.[0];
   const shard = Number(BigInt(digits ?? 0) & BigInt(SHARDS_MAX - 1));
-  return call.run(command, [{ shard: shard < call.unit.engines.length ? shard : 0, args }], 0);
+  return call.run(command, [{ shard: shard < call.unit.engines.length ? shard : 0, args }], flags);
+}
+
+const scan: Handler = function* (call, command, args) {
+  const { unit, reply } = call;
+  const isWhole = isWholeScan(args, () => keysByShard(unit));
+  yield* scanShard(call, command, args, 0);
+  if (!isWhole) return;
+  const pages = new JoinedPages();
+  while (!reply.hasFailed) {
+    const { bytes, start, end } = yield* reply.join();
+    if (!pages.add(Buffer.from(bytes.subarray(start, end)))) return reply.append(pages.reply);
+    yield;
+    yield* scanShard(call, command, [pages.cursor, ...args.slice(1)], CONTEXT_UNCOUNTED);
+  }
 };
+
+function keysByShard(unit: UnitShards): number[] {
+  return unit.engines.map((_, shard) => unit.use(shard).exports.keysIn(unit.database) >>> 0);
+}
 
 /** Draws a shard by its number of keys. All of them may have expired, so the other shards follow. */
 const randomkey: Handler = function* (call, command, args) {
   const { unit, reply } = call;
-  const counts = unit.engines.map((_, shard) => unit.use(shard).exports.keysIn(unit.database) >>> 0);
+  const counts = keysByShard(unit);
   let rank = Math.random() * counts.reduce((sum, count) => sum + count, 0);
   let drawn = 0;
   while (drawn < counts.length - 1 && rank >= (counts[drawn] as number)) rank -= counts[drawn++] as number;

@@ -3,7 +3,7 @@
  * get its answer for the groups that it leads. All others get that of the whole cluster (partition/everywhere).
  */
 
-import type { Answer, CommandContext } from '../../../../acceptor/clients/handler.js';
+import { type Answer, type CommandContext, Pieces } from '../../../../acceptor/clients/handler.js';
 import type { Environment } from '../../../../acceptor/environment.js';
 import type { RequestParts } from '../../../../acceptor/internal/parts.js';
 import type { SchedulingParts } from '../../../../acceptor/scheduling/parts.js';
@@ -11,7 +11,7 @@ import type { Steps } from '../../../../acceptor/scheduling/slices.js';
 import { BINS } from '../../../../engine/layout/bins.js';
 import { INVALIDATED_MAX } from '../../../../engine/layout/tags.js';
 import { Failure, OK } from '../../../../rings/messages/value.js';
-import { FIRST_CURSOR } from '../../../partition/everywhere/cursor.js';
+import { decodeCursor, FIRST_CURSOR } from '../../../partition/everywhere/cursor.js';
 import {
   countKeys,
   cover,
@@ -25,7 +25,8 @@ import {
 import { scanPage } from '../../../partition/everywhere/scan.js';
 import { binsOfDatabase, type Claim } from '../../../partition/protocol/map.js';
 import { limitOptions } from '../../../request/arguments.js';
-import { LongArray } from '../../../request/long-reply.js';
+import { arrayOf, LongArray } from '../../../request/long-reply.js';
+import { countOfScan } from '../../../request/whole-scan.js';
 import type { ClusterParts } from '../../../topology/parts.js';
 import { speaksToAll, waiting } from './helpers.js';
 
@@ -34,6 +35,8 @@ type Context = CommandContext<Parts>;
 type Run = (context: Context, scope: Scope) => Promise<Answer>;
 
 const CURSOR_END = 2n ** 64n;
+/** A group must send its page within the time for a reply. */
+const GROUP_PAGE_MAX = 100_000;
 const ALL_BINS = Array.from({ length: BINS }, (_, bin) => bin);
 
 function* keysOf(context: Context, database: number, shares: readonly Share[]): Steps<Answer> {
@@ -56,11 +59,30 @@ function cursorOf({ words: [word = ''] }: Context): bigint | undefined {
   return /^\d{1,20}$/.test(word) && BigInt(word) < CURSOR_END ? BigInt(word) : undefined;
 }
 
+/** A first SCAN goes on to further groups for as long as each has come whole, and COUNT is not exceeded. */
 async function scan(context: Context, scope: Scope): Promise<Answer> {
-  const cursor = cursorOf(context);
-  if (cursor === undefined) return new Failure('ERR invalid cursor');
-  const [next, found] = await scanPage(context.server.everywhere, scope, cursor, context.args.slice(1));
-  return [String(next), found];
+  const { everywhere, slices } = context.server;
+  const first = cursorOf(context);
+  if (first === undefined) return new Failure('ERR invalid cursor');
+  const count = countOfScan(context.words);
+  const options = [...context.args.slice(1), ...(count > GROUP_PAGE_MAX ? ['count', GROUP_PAGE_MAX] : [])];
+  const found: Buffer[] = [];
+  let cursor = first;
+  let pages = first === 0n ? everywhere.ownersOf(scope.bins).length : 1;
+  do {
+    const [next, keys] = await scanPage(everywhere, scope, cursor, options);
+    await slices.run(collect(keys, found));
+    cursor = next;
+  } while (--pages > 0 && found.length <= count && decodeCursor(cursor)?.inner === 0n);
+  const { pieces } = await slices.run(arrayOf(context, found, (key) => key));
+  return new Pieces([Buffer.from(`*2\r\n$${String(cursor).length}\r\n${cursor}\r\n`), ...pieces]);
+}
+
+function* collect(keys: Iterable<Buffer>, into: Buffer[]): Steps<void> {
+  for (const key of keys) {
+    into.push(key);
+    yield;
+  }
 }
 
 async function flush({ server, command, args }: Context, scope: Scope): Promise<Answer> {

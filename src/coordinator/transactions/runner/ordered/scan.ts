@@ -6,7 +6,7 @@
 import type { Command } from '../../../../config/commands/table.js';
 import { DIRECT_IN } from '../../../../engine/layout/memory.js';
 import { SHARDS_MAX } from '../../../../engine/layout/placement.js';
-import { cursorAtHash, hashReached } from '../../../../rings/messages/scan-cursor.js';
+import { cursorAtHash, hashReached, SHARD_0_CURSOR } from '../../../../rings/messages/scan-cursor.js';
 import type { Reply } from '../../session/contract.js';
 import type { Session } from '../../session/session.js';
 import { SHORT_MAX } from '../../session/write-frame.js';
@@ -41,7 +41,7 @@ export function scanPage(session: Session, command: Command, args: readonly stri
   if (!/^\d{1,20}$/.test(args[cursorAt] as string)) return replyOf('-ERR invalid cursor\r\n');
   const from = hashOfCursor(Number(args[cursorAt]), ofKeys);
   const { size, width } = readOptions(command, args.slice(cursorAt + 1));
-  const cursors = ofKeys ? session.engines.map((_, shard) => cursorAtHash(from, shard)) : [from];
+  const cursors = ofKeys ? session.engines.map((_, shard) => cursorAtHash(from, shard) || SHARD_0_CURSOR) : [from];
   const sources = cursors.map((cursor): Source => ({ cursor, reached: from }));
   const request = [...args, 'count', ENGINE_COUNT];
   const settled: Match[] = [];

@@ -53,7 +53,7 @@ async function scanAll(state: ReturnType<typeof model>, afterPage: (page: number
   const found: string[] = [];
   for (let page = 0, cursor = 0n; page === 0 || cursor !== 0n; page++) {
     const [next, keys] = await scanPage(state, { database: 0, bins: binsOfDatabase(0) }, cursor, []);
-    found.push(...keys.map(String));
+    found.push(...Array.from(keys, String));
     cursor = next;
     afterPage(page);
     expect(page).toBeLessThan(1000);
