@@ -4,9 +4,10 @@
  */
 import { state } from "./state";
 
-/** Adds idempotent producers, MAXCOUNT and MAXSIZE, polygons, module values, and the present rule for `~`. */
+/** Adds idempotent producers, MAXCOUNT and MAXSIZE, polygons, module values, and the weighing of spared entries. */
 export const LEVEL_8: u32 = 8;
 export const LEVEL_9: u32 = 9;
+export const LEVEL_10: u32 = 10;
 
 export function setLevel(level: u32): void {
   state().level = level;

@@ -27,6 +27,7 @@ const LEVELS = [
     adds: 'scripts that the leader runs, bounds on the sources of writes, stale marks and flags beside tags in a restore, strict leases, leased keys as missing ones, and search indexes',
     lastCommand: 'ft.info',
   },
+  { level: 10, adds: 'exact trimming with `~` of all but short stream entries', lastCommand: NUMBERED.at(-1) },
 ] as const;
 
 // The first level of each feature that code asks for.

@@ -67,7 +67,7 @@ export const ENCODING_LIMITS = {
   }),
   'stream-node-max-entries': effective(integer(0, LONG_MAX), {
     default: STREAM_NODE_ENTRIES,
-    summary: 'entries that approximate trimming removes at a time; always 100 with a log',
+    summary: 'short entries that approximate trimming removes at a time; always 100 with a log',
     live: true,
   }),
 };

@@ -13,7 +13,7 @@ import {
 } from "../../generated/texts";
 import { STREAM_NODE_ENTRIES } from "../../layout/encoding";
 import { NOTE_XTRIM } from "../../layout/note";
-import { hasLevel, LEVEL_8 } from "../../level";
+import { hasLevel, LEVEL_10, LEVEL_8 } from "../../level";
 import { state } from "../../state";
 import { integer } from "../../wire/resp";
 import {
@@ -37,6 +37,8 @@ const BY_ID: u8 = 2;
 const TILDE: u32 = 0x7e;
 const EQUALS: u32 = 0x3d;
 const NODE_WEIGHT: u32 = 4096;
+/** What Redis stores with an entry's strings: flags, the two parts of the ID, and two counts. */
+const ENTRY_WEIGHT: u32 = 12;
 /** Without LIMIT, `~` removes this many nodes, within DEFAULT_LIMIT_MAX entries. */
 const DEFAULT_LIMIT_NODES: u32 = 100;
 const DEFAULT_LIMIT_MAX: u32 = 1000000;
@@ -132,13 +134,17 @@ function wholeNodes(s: Stream, entries: u32): u32 {
   return entries - spared;
 }
 
-/** The entries in a node if all were as heavy as the one at `rank`. */
+/**
+ * The entries in a node if all were as heavy as the one at `rank`. Where Redis would close a node for its size, it is
+ * unknown at which entry, so only an exact trim is sure to keep no more than Redis.
+ */
 function nodeLength(s: Stream, rank: u32): u32 {
   const reader = scratchReader();
   openEntry(reader, s, rank);
   let weight = reader.strings * STRING_WEIGHT;
   while (reader.taken < reader.strings && weight <= NODE_WEIGHT) weight += spanLength(nextString(reader, s));
-  return max<u32>(1, min(nodeEntries(), NODE_WEIGHT / weight));
+  if (!hasLevel(LEVEL_10)) return max<u32>(1, min(nodeEntries(), NODE_WEIGHT / weight));
+  return nodeEntries() <= NODE_WEIGHT / (weight + ENTRY_WEIGHT) ? nodeEntries() : 1;
 }
 
 /** A phase of a change. Adds the removed entries to `total`. */

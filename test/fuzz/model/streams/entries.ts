@@ -19,6 +19,7 @@ import {
 
 const NODE_ENTRIES = 100;
 const NODE_BYTES = 4096;
+const ENTRY_BYTES = 12;
 
 /** Applies the reference policy among `options`. Returns whether the entry may be removed. */
 function mayRemove({ groups }: Stream, id: Id, options: readonly string[]): boolean {
@@ -31,7 +32,7 @@ function wholeNodes({ entries, entriesAdded, ids }: Stream, wanted: number, isAd
   if (wanted === entries.size || wanted === 0) return wanted;
   const countBy = (rank: number): number => {
     const bytes = (entries.get(ids[rank] as Id) ?? []).reduce((sum, text) => sum + text.length + 2, 0);
-    const node = Math.max(1, Math.min(NODE_ENTRIES, Math.floor(NODE_BYTES / bytes)));
+    const node = (bytes + ENTRY_BYTES) * NODE_ENTRIES <= NODE_BYTES ? NODE_ENTRIES : 1;
     return wanted - Number((entriesAdded - BigInt(entries.size - wanted)) % BigInt(node));
   };
   let count = Math.max(0, countBy(0));

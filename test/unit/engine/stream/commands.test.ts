@@ -52,7 +52,7 @@ it('checks options', () =>
      XINFO CONSUMERS s g => []`,
   ));
 
-it('trims approximately by nodes, which are smaller for heavy entries', async () => {
+it('trims approximately by nodes, and exactly if a node of such entries would be too large', async () => {
   const stack = new Stack();
   await stack.askAll(...names('', 250).map((value) => ['XADD', 'light', '*', 'f', value]));
   await stack.askAll(...names('v'.repeat(1000), 20).map((value) => ['XADD', 'heavy', '*', 'f', value]));
@@ -63,8 +63,35 @@ it('trims approximately by nodes, which are smaller for heavy entries', async ()
      XTRIM light MAXLEN ~ 60 => 95
      CONFIG SET stream-node-max-entries 10
      XTRIM light MAXLEN ~ 60 LIMIT 39 => 30
-     XTRIM heavy MAXLEN ~ 9 => 8`,
+     XTRIM heavy MAXLEN ~ 9 => 11
+     XTRIM heavy MAXLEN ~ 0 LIMIT 3 => 3`,
   );
+});
+
+it.each([
+  [23, 99],
+  [24, 20],
+])('with values of %i bytes, XADD with MAXLEN ~ 20 leaves %i of 199 entries', async (bytes, kept) => {
+  const stack = new Stack();
+  const add = ['XADD', 's', 'MAXLEN', '~', 20, '*', 'f', 'v'.repeat(bytes)];
+  await stack.askAll(...Array.from({ length: 199 }, () => add));
+  expect(await stack.ask('XLEN', 's')).toBe(`:${kept}\r\n`);
+});
+
+it("keeps no more of BullMQ's events than Redis, which has 20 left", async () => {
+  const stack = new Stack();
+  const add = (event: string) => ['XADD', 'events', '*', 'event', ...event.split(' ')];
+  const trim = ['XTRIM', 'events', 'MAXLEN', '~', '20'];
+  const jobs = Array.from({ length: 80 }, (_, i) => i + 1);
+  await stack.askAll(
+    ...jobs.flatMap((id) => [add(`added jobId ${id} name test`), add(`waiting jobId ${id}`), trim]),
+    ...jobs.flatMap((id) => [
+      add(`active jobId ${id} prev waiting`),
+      add(`delayed jobId ${id} delay 1798690793339`),
+      trim,
+    ]),
+  );
+  expect(await stack.ask('XLEN', 'events')).toBe(':20\r\n');
 });
 
 it('emits events', async () => {
