@@ -40,11 +40,12 @@ export { keepUp } from "./keep-up";
 export { housekeep } from "./background";
 export { setJsonSlices, setJsonWorkMax } from "./type/json/budgets";
 export { checkValues } from "./value/check";
-export { setQuota, unsharedBytes } from "./eviction/limits";
+export { setQuota } from "./eviction/limits";
 export { bytesIn } from "./eviction/pools";
 export { plainCopyBytes } from "./compression/copies";
 export { compressedValues, savedBytes } from "./compression/value";
 export { victimIdleSeconds } from "./eviction/victim-age";
+export { hasGarbage, liveBytes, unsharedBytes, usedBytes } from "./eviction/usage";
 export { canFree } from "./eviction/victims";
 export { pagesTouchedOutsideLoans, residentPages, touchPages } from "./memory/resident";
 export { databaseBytesError, queueError } from "./eviction/check";
@@ -398,12 +399,6 @@ export function snapshotPeak(): u32 {
 }
 
 // Statistics. Any thread may read them at any time.
-export function usedBytes(): f64 {
-  // Another thread may ask while a JSON command runs, and must not evict for its working memory.
-  const before = state().bytesBeforeLoan;
-  return max<f64>((before != 0 ? <f64>before : <f64>state().usedBytes) - <f64>state().exemptBytes, 0);
-}
-
 export function usedPages(): u32 {
   return state().usedPages;
 }

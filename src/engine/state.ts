@@ -117,6 +117,8 @@ export class State {
   garbageNodes: u32;
   /** Values of removed keys that have joined that list since it was last empty. */
   garbageValues: u32;
+  /** For other threads: the list is not empty, or only while a node's children have yet to join it. */
+  hasGarbageNodes: bool;
   /** A node has been allocated at some time. */
   hasNodes: bool;
   /** Fields have expired since compaction last failed to make space. */
@@ -256,6 +258,8 @@ export class State {
   chunkBytes: u32;
   chunkPeak: u32;
   keptBytes: u32;
+  /** Bytes of blobs that the walk has pinned, and that all other owners have dropped since. */
+  orphanBytes: u32;
   /** Bytes of blobs and nodes that chunks refer to. They are part of the writer's backlog. */
   referredBytes: u64;
   /** Pages by which the memory limits are raised for the snapshot. */

@@ -77,6 +77,8 @@ export class Gate {
   readonly #fullDatabases = new Set<number>();
   /** Called at the end of a pause or of loading. */
   onResumed: (() => void) | undefined;
+  /** Calls `set` and `setFull` with the present state of memory. */
+  measureMemory: (() => void) | undefined;
 
   /** `engine` is the acceptor's. */
   constructor(engine: Engine) {
@@ -109,8 +111,10 @@ export class Gate {
     return this.#state.isFull || this.#state.isDiskFull;
   }
 
-  /** Whether they are refused in this database. */
+  /** Whether they are refused in this database. A deletion may have been answered since memory was last measured. */
   isFullIn(database: number): boolean {
+    if (!this.isFull && !this.#fullDatabases.has(database)) return false;
+    this.measureMemory?.();
     return this.isFull || this.#fullDatabases.has(database);
   }
 

@@ -112,6 +112,11 @@ export class Counters {
     return this.#ports.reduce((sum, { engine }) => sum + engine.exports.usedBytes(), 0);
   }
 
+  /** Without what is deleted or belongs to a snapshot: what decides whether a write is refused. */
+  get liveBytes(): number {
+    return this.#ports.reduce((sum, { engine }) => sum + engine.exports.liveBytes(), 0);
+  }
+
   /** With the data of this node's guests: what `maxmemory` limits. */
   get nodeBytes(): number {
     return this.usedBytes + this.guestBytes;

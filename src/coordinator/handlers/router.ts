@@ -46,6 +46,7 @@ import type { StatsParts } from '../../acceptor/stats/parts.js';
 import type { AcceptorCommands, AcceptorReply, AcceptorRequest } from '../../acceptor/turn/acceptor-requests.js';
 import { staysFrame } from '../../acceptor/turn/acceptor-requests.js';
 import { isPausable } from '../../config/commands/pausable.js';
+import { runsScript } from '../../config/commands/queueing.js';
 import { requestText, SHOWN_MAX } from '../../config/commands/replies/command-docs.js';
 import { spelledNames } from '../../config/commands/spelling.js';
 import { COMMANDS, type Command, commandById, commandId, subcommandByName } from '../../config/commands/table.js';
@@ -70,6 +71,7 @@ import type { Call } from '../blocking/call.js';
 import type { LeaderlessParts } from '../leaderless/leaderless.js';
 import { QuickLeaderless } from '../leaderless/quick.js';
 import { hasKeys } from '../partition/routing/route-table.js';
+import { catchUp, seemsFull } from '../request/catch-up.js';
 import { decodeArguments } from '../request/decode-arguments.js';
 import { encodeAnswer, failureOf, measure, wordsOfFrame } from '../request/measure.js';
 import { refusalToMonitor } from '../request/monitor.js';
@@ -263,6 +265,24 @@ export class CommandRouter<Parts extends RouterParts>
     if (refused !== undefined) return reject(this.#server, connection, resolved.command, refused);
     const ofLeaderless = this.#serveLeaderless(connection, resolved, reason);
     if (ofLeaderless !== undefined) return ofLeaderless;
+    const needsMemory = resolved.command.isRefusedWhenFull || runsScript(resolved.command);
+    if (!needsMemory || !seemsFull(this.#server, connection))
+      return this.#place(connection, command, resolved, request);
+    return catchUp(this.#server, connection).then(() =>
+      this.#server.clients.find(connection) === undefined
+        ? NO_REPLY
+        : this.#place(connection, command, resolved, request),
+    );
+  }
+
+  /** Runs the request here, or in the group that has its keys. */
+  #place(
+    connection: Connection,
+    command: Command,
+    resolved: Resolved,
+    request: AcceptorRequest,
+  ): Answer | Promise<Answer> {
+    const { reason } = request;
     if (!this.#server.groups.isPartitioned || !hasKeys(resolved.command))
       return this.#serve(connection, command, resolved, reason);
     const { routing, acceptor, slices } = this.#server;

@@ -13,9 +13,11 @@ import { PAGE } from "../layout/memory";
 import { compactOne } from "../memory/compact";
 import { charged, evenPages, nowSeconds } from "../memory/grant";
 import { ITEMS, NODES, releaseIdle, sizeClass, SLAB_PAGES, SLAB_SIZE } from "../memory/slab";
+import { snapshotBytes } from "../snapshot/allowance";
 import { CLASS_COUNT, state } from "../state";
 import { canEvict, evict, pickVictim } from "./policy";
 import { adopt } from "./queues";
+import { hasGarbage, liveBytes, usedBytes } from "./usage";
 import { isLargeVictim } from "./victim-age";
 
 @external("env", "reportPages")
@@ -47,9 +49,8 @@ export function reviewBudget(): void {
   if (!s.sharesBudget) return;
   const hasFreed = s.usedPages + KEPT_PAGES < s.limitPages || s.usedBytes + KEPT_PAGES * PAGE < s.reportedBytes;
   const isOver = s.usedPages > s.limitPages;
-  const hasGarbage = (s.garbageKeys | s.garbageNodes) != 0;
   const hasOtherVictims = (keyWheel().count != 0) != s.reportedVolatile;
-  if (s.mustReport || hasFreed || isOver || hasGarbage || hasOtherVictims) settleBudget(SLAB_PAGES);
+  if (s.mustReport || hasFreed || isOver || hasGarbage() || hasOtherVictims) settleBudget(SLAB_PAGES);
 }
 
 /** Gives up all but `kept` unused pages, so it must not run in the middle of a write. Returns BUDGET_... */
@@ -78,13 +79,19 @@ export function reportBudget(): u32 {
   const held = charged(max(s.limitPages, s.usedPages));
   let loose = compactablePages(ITEMS) + (s.hasNodes && !s.hasFixedNodes ? compactablePages(NODES) : 0);
   if (hasVictims && loose < held / GAP_SHARE) loose = 0;
-  // An estimate: flushed keys are taken to be of average size.
-  if (s.garbageKeys != 0) loose += <u32>(<u64>held * s.garbageKeys / (liveKeys() + s.garbageKeys));
-  // The size of garbage nodes is unknown. This much bridges the time until they are freed.
-  if (s.garbageNodes != 0) loose += s.reservePages;
+  if (hasGarbage()) loose += garbagePages(held);
   s.reportedBytes = s.usedBytes;
   s.reportedVolatile = keyWheel().count != 0;
   return reportPages(held, min(loose, held), hasVictims, <u32>s.victimsUsedAt, nowSeconds());
+}
+
+function garbagePages(held: u32): u32 {
+  const s = state();
+  const measured = <u32>max<f64>(0, (usedBytes() - <f64>snapshotBytes() - liveBytes()) / PAGE);
+  // Values that COPY has shared hide garbage from that. So flushed keys are taken to be of at least average size, and
+  // the reserve bridges the time until nodes are freed.
+  const flushed = s.garbageKeys == 0 ? 0 : <u32>(<u64>held * s.garbageKeys / (liveKeys() + s.garbageKeys));
+  return max(measured, flushed + (s.garbageNodes != 0 ? s.reservePages : 0));
 }
 
 function liveKeys(): u32 {

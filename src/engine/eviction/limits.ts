@@ -12,13 +12,6 @@ import { bytesIn, ownPool, poolAt } from "./pools";
 /** One check evicts what has been added since the last, and at most this many bytes more. */
 const BYTES_PER_STEP: f64 = 16384;
 
-/** The bytes of all databases, in which a shared value counts for each of its keys. It needs no lock. */
-export function unsharedBytes(): f64 {
-  let bytes: f64 = 0;
-  for (let logical: u32 = 0; logical < state().databases; logical++) bytes += bytesIn(logical);
-  return bytes;
-}
-
 /** It may be called without the shard's lock. */
 export function setQuota(logical: u32, bytes: f64): void {
   poolAt(ownPool(logical)).quota = bytes;

@@ -30,6 +30,7 @@ import { canEvict, pickPool, pickVictimIn } from "./policy";
 import { kindOf, ownPool, poolAt, SHARED_POOL } from "./pools";
 import { adopt } from "./queues";
 import { closeGaps } from "./reclaim";
+import { hasGarbage } from "./usage";
 
 const LIST_MAX: u32 = SCRATCH_LIST_SIZE >> 2;
 const GARBAGE_BLOCKS: i32 = 2048;
@@ -40,7 +41,7 @@ const COMPACTED_MAX: u32 = 64;
 
 /** Whether rounds of eviction would free anything. It may be called without the shard's lock. */
 export function canFree(): bool {
-  return canEvict() || (state().garbageDatabases | state().garbageNodes) != 0 || state().hasDeadRows;
+  return canEvict() || hasGarbage();
 }
 
 /**

@@ -7,10 +7,14 @@
  */
 import { free, sizeOf } from "../memory/heap";
 import { allocateLent, repayIfLent } from "../memory/lent";
+import { countOrphan } from "../snapshot/allowance";
 
 export const BLOB_HEADER: u32 = 8;
 /** The undo journal's reference counts this much, so that it can be told from others (unit/journal.ts). */
 export const JOURNAL_REFERENCE: u32 = 0x80000000;
+/** So does a pin of a snapshot's walk. These bits count up to 15 of them. */
+const PIN: u32 = 0x08000000;
+const PINS: u32 = 15 * PIN;
 
 @inline
 export function blobReferences(blob: usize): u32 {
@@ -69,7 +73,27 @@ export function shareBlob(blob: usize): void {
 /** Releases a reference, and frees the blob if it was the last. */
 export function dropBlob(blob: usize): void {
   const left = load<u32>(blob, 4) - 1;
-  if (left != 0) return store<u32>(blob, left, 4);
+  if (left != 0) {
+    store<u32>(blob, left, 4);
+    if ((left & ~PINS) == 0) countOrphan(sizeOf(blob));
+    return;
+  }
   repayIfLent(blob);
   free(blob);
+}
+
+/** Adds a reference under which the blob becomes snapshot memory once all others are gone. False if it has too many. */
+export function pinBlob(blob: usize): bool {
+  const references = blobReferences(blob);
+  if ((references & PINS) == PINS) return false;
+  setBlobReferences(blob, references + PIN);
+  return true;
+}
+
+export function unpinBlob(blob: usize): void {
+  const left = blobReferences(blob) - PIN;
+  if (left != 0) return setBlobReferences(blob, left);
+  countOrphan(-<i32>sizeOf(blob));
+  setBlobReferences(blob, 1);
+  dropBlob(blob);
 }

@@ -86,6 +86,7 @@ export function releaseNode(address: usize, referrer: usize): bool {
 export function addToGarbage(node: usize): void {
   nodeAt(node).parent = state().garbageNodes;
   state().garbageNodes = <u32>node;
+  state().hasGarbageNodes = true;
 }
 
 /**

@@ -5,7 +5,7 @@
  * minus bytes that items account for, both since the cut, and at most the size of the pinned nodes. Drafts, garbage and
  * renamed keys make it too high.
  */
-import { MIB, PAGE } from "../layout/memory";
+import { MIB, PAGE, PAGE_SHIFT } from "../layout/memory";
 import { state } from "../state";
 
 /** Copies of nodes may begin a slab in every size class, and a slab's tail is unused. */
@@ -20,6 +20,15 @@ export function raiseLimits(pages: i32): void {
   s.snapshotPages += pages;
   s.limitPages += pages;
   s.targetPages += pages;
+}
+
+/** Call when the walk's pins have become a blob's only references; with a negative number when it is freed. */
+export function countOrphan(bytes: i32): void {
+  const s = state();
+  const pages = s.orphanBytes >> PAGE_SHIFT;
+  s.orphanBytes += bytes;
+  raiseLimits((s.orphanBytes >> PAGE_SHIFT) - pages);
+  updatePeak();
 }
 
 /** Call when nodes are allocated or an item gives some up; with a negative number for the opposite. */
@@ -51,7 +60,7 @@ function keptNodeBytes(): u32 {
 
 /** Extra memory that the snapshot uses now. */
 export function snapshotBytes(): u32 {
-  return state().chunkBytes + state().keptBytes + keptNodeBytes();
+  return state().chunkBytes + state().keptBytes + state().orphanBytes + keptNodeBytes();
 }
 
 export function updatePeak(): void {

@@ -2,9 +2,9 @@
  * The queue of chunks in which snapshot records wait for the writer (layout/snapshot.ts). They count as snapshot memory
  * (allowance.ts).
  */
-import { BLOB_HEADER, blobLength, dropBlob, shareBlob } from "../keyspace/blob";
+import { BLOB_HEADER, blobLength, dropBlob, pinBlob, shareBlob, unpinBlob } from "../keyspace/blob";
 import { PAGE, PAGE_SHIFT } from "../layout/memory";
-import { SNAPSHOT_BLOB, SNAPSHOT_CHUNK_HEADER, SNAPSHOT_NODES, SNAPSHOT_SIZE } from "../layout/snapshot";
+import { SNAPSHOT_BLOB, SNAPSHOT_CHUNK_HEADER, SNAPSHOT_NODES, SNAPSHOT_PINNED, SNAPSHOT_SIZE } from "../layout/snapshot";
 import { allocateRun, free, sizeOf } from "../memory/heap";
 import { state } from "../state";
 import { releaseVersion } from "../value/any-version";
@@ -94,9 +94,9 @@ export function canKeep(blob: usize): bool {
 
 /**
  * Pins a blob for the record just claimed, until its chunk is released. `keeps`: the item is about to release the blob,
- * so it counts as snapshot memory.
+ * so it counts as snapshot memory. Otherwise it does from when the item releases it.
  */
-export function referTo(blob: usize, keeps: bool): void {
+export function referTo(record: usize, blob: usize, keeps: bool): void {
   const s = state();
   const chunk = chunkAt(s.openChunk);
   if (keeps) {
@@ -109,7 +109,9 @@ export function referTo(blob: usize, keeps: bool): void {
   const length = blobLength(blob) + BLOB_HEADER;
   chunk.referred += length;
   s.referredBytes += length;
-  shareBlob(blob);
+  const isPinned = !keeps && pinBlob(blob);
+  store<u8>(record, isPinned, SNAPSHOT_PINNED);
+  if (!isPinned) shareBlob(blob);
 }
 
 /** Accounts for the nodes that the record just written has pinned. */
@@ -165,7 +167,8 @@ function releaseContents(address: usize): void {
 function releaseValues(record: usize, end: usize): void {
   state().releasedBytes += pinnedBytesOf(record, end);
   while (record < end) {
-    if (hasFlag(record, SNAPSHOT_BLOB)) dropBlob(load<u32>(recordValue(record)));
+    if (load<u8>(record, SNAPSHOT_PINNED) != 0) unpinBlob(load<u32>(recordValue(record)));
+    else if (hasFlag(record, SNAPSHOT_BLOB)) dropBlob(load<u32>(recordValue(record)));
     if (hasFlag(record, SNAPSHOT_NODES)) releaseVersion(recordVersion(record));
     record += load<u32>(record, SNAPSHOT_SIZE);
   }

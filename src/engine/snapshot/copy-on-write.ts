@@ -167,7 +167,7 @@ function writeRecord(item: usize, flags: u32, logical: u32, changes: bool): bool
   const at = record + head + keyBytes;
   if (isSeparate) {
     store<u32>(at, <u32>blob);
-    referTo(blob, changes);
+    referTo(record, blob, changes);
   } else if (!isString) {
     store<i64>(at, state().snapshotMs);
     cloneVersion(at + SNAPSHOT_VERSION, valueField(item));

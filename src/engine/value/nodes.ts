@@ -27,6 +27,7 @@ export function freeNodes(blocks: i32): bool {
   if (s.garbageNodes == 0) {
     countMany(STAT_LAZY_FREED, s.garbageValues);
     s.garbageValues = 0;
+    s.hasGarbageNodes = false;
   }
   return true;
 }

@@ -132,6 +132,11 @@ export function wire(options: WiringOptions): Wiring {
   const longChanges = new LongChanges(shardChanges({ gate, internal, ports }));
   const isTentative = (): boolean => replication()?.evictor.isPaused === true;
   const databaseLimits = new DatabaseLimits({ config, ports, gate, keepsLog, isTentative });
+  gate.measureMemory = () => {
+    const evictor = replication()?.evictor;
+    if (evictor === undefined) databaseLimits.review();
+    else evictor.check();
+  };
   const slices = new Slices();
   const indexes = new Indexes((encoded) =>
     Promise.all(ports.map(({ shard }) => internal.call(shard, commandId('_indexes'), encoded))),

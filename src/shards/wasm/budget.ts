@@ -12,6 +12,9 @@ export interface BudgetExports {
   victimIdleSeconds(): number;
   /** Without ownership: 1 if the shard has keys that a policy may evict, or garbage. */
   canFree(): number;
+  /** Without ownership: 1 if deleted data has yet to be freed; the bytes in use without that and a snapshot's. */
+  hasGarbage(): number;
+  liveBytes(): number;
   /** Without ownership: the compressed strings, how much shorter they are, and the memory of their plain copies. */
   compressedValues(): number;
   savedBytes(): number;

@@ -4,7 +4,8 @@
  * writes in flight, before it proposes more:
  *
  *   over the limit              the leader asks shards for victims and proposes their eviction
- *   eviction lags               clients that write wait (turn/intake.ts)
+ *   over it by deleted data     every node has its shards free that first, and refuses nothing for it
+ *   eviction or freeing lags    clients that write wait (turn/intake.ts)
  *   nothing can be evicted, or
  *   nobody does (patience.ts)   commands that need memory are refused, as in Redis (scheduling/gate.ts)
  *
@@ -48,6 +49,7 @@ const SLACK_MIN = 8 * 1024 ** 2;
 
 export const slackOf = (limit: number, shards: number): number => Math.max(limit / SLACK, SLACK_MIN * shards);
 const canFreeIn = ({ engine }: ShardPort): boolean => engine.exports.canFree() !== 0;
+const hasGarbage = ({ engine }: ShardPort): boolean => engine.exports.hasGarbage() !== 0;
 const roundId = (shard: number, database: number): number => database * SHARDS_MAX + shard;
 
 /** How far admitted writes may take the data beyond `budget`. Writers wait from half of that on. */
@@ -157,36 +159,33 @@ export class Evictor {
     if (this.#isStopped || this.isPaused) return;
     const { config, ports, lane, gate, leads } = this.#options;
     const budget = this.#options.budget();
-    const capacity = shardCapacity(config.current);
-    const evicts = this.#evicts;
     let total = 0;
+    let live = 0;
     let snapshots = 0;
     let isFull = false;
     let shardExcess = 0;
     for (const port of ports) {
-      const used = neededBytes(port);
+      const { exports } = port.engine;
       total += dataBytes(port);
-      snapshots += port.engine.exports.snapshotBytes() >>> 0;
-      // All writes in flight may be for this shard.
-      if (used + lane.unanswered <= capacity) continue;
-      const canFree = evicts && canFreeIn(port);
-      // Writers cannot wait for eviction beyond the slack: that and the capacity take nearly all of a shard's 4 GiB.
-      isFull ||= !canFree || used + lane.unanswered > capacity + capacity / SLACK;
-      if (canFree) shardExcess = Math.max(shardExcess, used - capacity - overshootOf(capacity) / 2);
-      if (evicts && used > capacity && leads()) this.#start(port, used - capacity + this.#spareOf(capacity));
+      live += exports.liveBytes();
+      snapshots += exports.snapshotBytes() >>> 0;
+      const excess = this.#checkShard(port);
+      if (excess === 'full') isFull = true;
+      else shardExcess = Math.max(shardExcess, excess);
     }
     this.#checkedBytes = total + lane.unanswered;
     this.#hadUnanswered = lane.unanswered !== 0;
-    const mayStart = evicts && this.#exhausted.size < ports.length && leads();
+    const mayStart = this.#evicts && this.#exhausted.size < ports.length && leads();
     const overshoot = overshootOf(budget);
     const target = budget - (mayStart ? this.#gaps.toFree(ports, budget, overshoot / 2) : 0);
     // What a database must evict anyway costs the others no keys.
     const over = total - this.#checkDatabases() - target;
     if (mayStart && over > 0) this.#spread(over + this.#spareOf(budget));
+    else if (total > budget) for (const port of ports) this.#freeGarbage(port);
     // A snapshot has an overshoot of its own, or what the operator has given it.
     const ofSnapshots = Math.max(0, snapshots - Math.max(overshoot, config.current.snapshotMemory));
-    const isOutOfRoom = this.#isOutOfRoom(total, budget);
-    this.#limitIndexing(isOutOfRoom, total - budget);
+    const isOutOfRoom = this.#isOutOfRoom(live, budget);
+    this.#limitIndexing(isOutOfRoom, live - budget);
     const data = isOutOfRoom ? Math.min(total, budget) : total;
     const excess = Math.max(shardExcess, data + ofSnapshots - target - overshoot / 2);
     const beyondSlack = data - budget - slackOf(budget, ports.length);
@@ -195,6 +194,22 @@ export class Evictor {
     isFull ||= isOutOfRoom || verdict === 'refuse' || (beyondSlack > 0 && total > config.machineBudget);
     if (isFull !== gate.isFull) gate.set({ isFull });
     this.#options.onChecked(total, verdict === 'wait');
+  }
+
+  /** Keeps a shard within its capacity. Returns the bytes that writers have to wait for, unless they must be refused. */
+  #checkShard(port: ShardPort): number | 'full' {
+    const { config, lane, leads } = this.#options;
+    const { exports } = port.engine;
+    const capacity = shardCapacity(config.current);
+    const used = neededBytes(port);
+    // All writes in flight may be for this shard.
+    const room = capacity - lane.unanswered;
+    if (used <= room) return 0;
+    if (this.#evicts && used > capacity && leads()) this.#start(port, used - capacity + this.#spareOf(capacity));
+    else this.#freeGarbage(port);
+    const willFit = this.#evicts ? canFreeIn(port) : Math.max(exports.liveBytes(), exports.unsharedBytes()) <= room;
+    // Writers cannot wait for eviction beyond the slack: that and the capacity take nearly all of a shard's 4 GiB.
+    return willFit && used <= room + capacity / SLACK ? used - capacity - overshootOf(capacity) / 2 : 'full';
   }
 
   /** Search indexes grow outside the log, so the gate does not stop them. */
@@ -214,12 +229,12 @@ export class Evictor {
   }
 
   /** Whether the budget is spent, and eviction cannot change that. */
-  #isOutOfRoom(total: number, budget: number): boolean {
+  #isOutOfRoom(live: number, budget: number): boolean {
     const { ports, lane } = this.#options;
-    if (!this.#evicts) return total + lane.unanswered > budget;
+    if (!this.#evicts) return live + lane.unanswered > budget;
     // Writes in flight do not count here, because their keys may be evictable.
-    if (total <= budget || ports.some(canFreeIn)) return false;
-    // A shard's thread may have freed the last of its garbage since `total` was read.
+    if (live <= budget || ports.some(canFreeIn)) return false;
+    // A shard's thread may have freed the last of its garbage since `live` was read.
     return ports.reduce((sum, port) => sum + dataBytes(port), 0) > budget;
   }
 
@@ -268,6 +283,11 @@ export class Evictor {
     return evictionRank(dataBytes(port), evenShare, port.engine.exports.victimIdleSeconds());
   }
 
+  /** A round without victims. By itself, a shard keeps its garbage while it is busy, and flushed keys during a snapshot. */
+  #freeGarbage(port: ShardPort): void {
+    if (hasGarbage(port)) this.#start(port, 0);
+  }
+
   #start(port: ShardPort, bytes: number, database = ANY_DATABASE): void {
     const id = roundId(port.shard, database);
     const exhausted = database === ANY_DATABASE ? this.#exhausted : this.#exhaustedLimits;
@@ -291,7 +311,7 @@ export class Evictor {
     if (this.#isStopped) return false;
     const reply = parseReply((await internal.call(shard, VICTIMS, asked, { direct: true })).payload);
     // The shard has freed garbage instead.
-    if (reply === 0) return true;
+    if (reply === 0 || (bytes === 0 && Array.isArray(reply))) return true;
     if (!Array.isArray(reply) || reply.length === 0) return false;
     // Listing the victims has updated the shard's rank. They stay if other shards have much older ones.
     const isForBudget = from === ANY_DATABASE && neededBytes(port) <= shardCapacity(config.current);

@@ -17,6 +17,7 @@ import { Failure } from '../../../rings/messages/value.js';
 import type { GroupId } from '../../partition/protocol/map.js';
 import { encodeMemcached, errorAmidValues, isRefusal, trimReply } from '../../partition/routing/memcached-requests.js';
 import type { Diversion } from '../../partition/routing/routing.js';
+import { catchUp, seemsFull } from '../../request/catch-up.js';
 import { piecesOf } from '../../request/replies.js';
 import { binaryCommand, refuseBinary, tooLarge } from './binary.js';
 import { Flusher } from './flush.js';
@@ -69,6 +70,8 @@ export class MemcachedCommands implements Pick<AcceptorCommands, 'run'> {
     const { internal, acceptor, gate, replication, routing } = this.parts.server;
     const command = commandById(id) as Command;
     const protocol = acceptor.records.protocol(connection);
+    if (command.isRefusedWhenFull && seemsFull(this.parts.server, connection))
+      await catchUp(this.parts.server, connection);
     const early = gate.isLoading || !routing.isDivided ? gate.refusal(command) : undefined;
     if (early !== undefined) return this.#fail(connection, command, args, early);
     if (!(await pauseIsOver(this.parts, connection))) return [];

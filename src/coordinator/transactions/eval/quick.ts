@@ -19,6 +19,7 @@ import { SCRIPT_INPUT_END, SCRIPT_IS_REPEATED, SCRIPT_NO_KEY, SCRIPT_SHARD } fro
 import { CONN_REDIRECTED, CONN_SINGLE, CONN_SUBSCRIBED } from '../../../engine/layout/connection.js';
 import { SCRATCH_LIST } from '../../../engine/layout/memory.js';
 import { Failure } from '../../../rings/messages/value.js';
+import { seemsFull } from '../../request/catch-up.js';
 import type { ScriptRun } from '../runner/run.js';
 import { type Program, repeat } from '../scripts/scripts.js';
 import { UpcomingKeys } from '../scripts/upcoming-keys.js';
@@ -116,6 +117,7 @@ export class QuickScripts {
     // Another group has all keys, so it also gets the scripts that declare none.
     if (routing.isDivided && !routing.table.hasSlotRules) return false;
     if (pause.mode !== undefined || monitors.isActive || gate.isLoading || debugMode !== undefined) return false;
+    if (seemsFull(this.#server, connection)) return false;
     return (acceptor.records.flags(connection) & UNUSUAL) === 0;
   }
 

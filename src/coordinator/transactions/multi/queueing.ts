@@ -41,7 +41,7 @@ export function confirmQueued({ server, connection, command }: CommandContext<Pa
 /** Whether memory seems full. Only the shards know exactly, so EXEC checks again. */
 function exceedsMemory({ config, counters, acceptor }: Parts): boolean {
   const { current, memoryLimit } = config;
-  const isFull = !evictsAnywhere(current) && current.maxmemory !== 0 && counters.usedBytes >= memoryLimit;
+  const isFull = !evictsAnywhere(current) && current.maxmemory !== 0 && counters.liveBytes >= memoryLimit;
   acceptor.engine.exports.setMayBeFull(isFull);
   return isFull;
 }

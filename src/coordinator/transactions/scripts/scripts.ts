@@ -179,7 +179,7 @@ export class Scripts {
   exceedsMemory(): boolean {
     const { config, counters } = this.#server;
     const { maxmemory } = config.current;
-    return !evictsAnywhere(config.current) && maxmemory !== 0 && counters.usedBytes + PAGE > maxmemory;
+    return !evictsAnywhere(config.current) && maxmemory !== 0 && counters.liveBytes + PAGE > maxmemory;
   }
 }
 
