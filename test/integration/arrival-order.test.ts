@@ -2,11 +2,15 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { InProcessClient } from '../../dist/acceptor/clients/in-process/client.js';
+import { InProcessConnection } from '../../dist/acceptor/clients/in-process/connection.js';
+import { atOnce } from '../../dist/acceptor/scheduling/slices.js';
 import { freePort } from '../support/free-port.js';
 import { type Mode, Racers, type Requests, send } from '../support/racers.js';
 import { Random } from '../support/random.js';
+import { request } from '../support/resp.js';
 import { SEED } from '../support/seed.js';
 import { LONG, UnitServer } from '../support/unit-server.js';
 import { waitFor } from '../support/wait.js';
@@ -62,7 +66,10 @@ describe.each(MODES)('with %j', (mode) => {
     // A script's first run loads Lua, and with a log finds out that the script writes.
     for (const kind of ['EVAL', 'a long EVAL', 'EVAL without keys']) await send(control, WRITES[kind]?.('a') ?? []);
   }, 90_000);
-  afterEach(() => racers.disconnect());
+  afterEach(() => {
+    racers.disconnect();
+    vi.restoreAllMocks();
+  });
   afterAll(() => racers.close());
 
   /** Returns each group's last reply, as text. */
@@ -125,23 +132,44 @@ describe.each(MODES)('with %j', (mode) => {
     }
   });
 
-  it.skipIf(isCluster)('aborts a transaction for a write after its WATCH, and for none before', async () => {
+  it.skipIf(isCluster)('aborts a transaction for a write after its WATCH, and for none before', checkWatch);
+
+  async function checkWatch(): Promise<void> {
     for (const [write, writing] of Object.entries(WRITES)) {
       await reset();
       await race([['WATCH', 'list']], writing('a'), [['WATCH', 'list']]);
       const [before, , after] = await race(READS.MULTI ?? [], [], READS.MULTI ?? []);
       expect([hasLog ? 'null' : before, after], write).toEqual(['null', '1']);
     }
-  });
+  }
 
-  it('gives an element to an earlier BLPOP, not to a later LPOP', async () => {
+  it('gives an element to an earlier BLPOP, not to a later LPOP', checkWaiter);
+
+  async function checkWaiter(): Promise<void> {
     await reset();
     const pushAndPop = [
       ['RPUSH', 'list', 'x'],
       ['LPOP', 'list'],
     ];
     expect(await race([['BLPOP', 'list', 5]], pushAndPop)).toEqual(['list,x', 'null']);
+  }
+
+  it('gives the element of an unanswered push to a BLPOP, not to a later LPOP', async () => {
+    await reset();
+    const replies = await race([['RPUSH', 'list', 'x']], [['BLPOP', 'list', 5]], [['LPOP', 'list']]);
+    expect(replies).toEqual(['1', 'list,x', 'null']);
   });
+
+  it('publishes to an earlier SUBSCRIBE, however busy the main thread is', () => checkSubscriber(['news']));
+
+  async function checkSubscriber(channels: readonly string[]): Promise<void> {
+    const { parts } = s.server;
+    const subscriber = new InProcessConnection(parts, { received: () => {}, closed: () => {} });
+    onTestFinished(() => subscriber.close());
+    vi.spyOn(parts.slices, 'run').mockImplementation((steps) => nextTurn().then(() => atOnce(steps)));
+    subscriber.write(request('SUBSCRIBE', ...channels));
+    expect(await race([['PUBLISH', 'news', 'x']])).toEqual(['1']);
+  }
 
   it('gives a reader of $ the entry of each later write', async () => {
     const add = ['XADD', 'stream', '*', 'f', 'v'];
@@ -163,7 +191,9 @@ describe.each(MODES)('with %j', (mode) => {
     return socket;
   }
 
-  it('gives no element to a waiter whose connection was reset', async () => {
+  it('gives no element to a waiter whose connection was reset', checkReset);
+
+  async function checkReset(): Promise<void> {
     await reset();
     const [worker, producer] = [open(), open()];
     await ask(producer, 'PING');
@@ -172,21 +202,55 @@ describe.each(MODES)('with %j', (mode) => {
     worker.resetAndDestroy();
     await ask(producer, 'RPUSH list job');
     expect(await ask(producer, 'LLEN list')).toBe(':1\r\n');
-  });
+  }
 
-  it.each(['ON', 'ON BCAST'])('sends the invalidation with the reply to its write, with tracking %s', async (mode) => {
+  it.each(['ON', 'ON BCAST'])('sends the invalidation with the reply to its write, with tracking %s', (how) =>
+    checkInvalidation(how),
+  );
+
+  async function checkInvalidation(how: string, tamper = () => {}): Promise<void> {
     const socket = open();
-    for (const line of ['HELLO 3', `CLIENT TRACKING ${mode}`]) await ask(socket, line);
+    for (const line of ['HELLO 3', `CLIENT TRACKING ${how}`]) await ask(socket, line);
+    tamper();
     for (const write of ['SET k v', 'MSET k v a v b v', `EVAL "redis.call('SET', 'k', 'v')" 0`]) {
       await ask(socket, 'GET k');
       expect(await ask(socket, write), write).toMatch(/^(?=.*invalidate)(?=.*(\+OK|_)\r\n)/s);
     }
-  });
+  }
 
   it('unblocks an earlier BLPOP', async () => {
     await reset();
     const [id = ''] = await race([['CLIENT', 'ID']]);
     expect(await race([['BLPOP', 'list', 5]], [['CLIENT', 'UNBLOCK', id]])).toEqual(['null', '1']);
+  });
+
+  // Each canary breaks one part of the rule, in a mode in which that must show.
+  describe('notices', () => {
+    const fails = (check: Promise<void>) => expect(check).rejects.toMatchObject({ name: 'AssertionError' });
+
+    it.runIf(mode.appendfsync === 'always')('a WATCH that overtakes a write', () => {
+      vi.spyOn(s.server.parts.replication()?.lane, 'besides').mockReturnValue('nothing');
+      return fails(checkWatch());
+    });
+
+    it.runIf(mode.role === 'follower')('a push that does not know of a waiter', () => {
+      vi.spyOn(s.server.parts.acceptor.engine, 'mayWake').mockReturnValue(false);
+      return fails(checkWaiter());
+    });
+
+    it.runIf(mode === MODES[0])('a SUBSCRIBE that takes several steps', () =>
+      fails(checkSubscriber([...Array.from({ length: 1000 }, (_, i) => `other${i}`), 'news'])),
+    );
+
+    it.runIf(mode === MODES[0])('a reset that is seen late', () => {
+      const { clients } = s.server.parts;
+      vi.spyOn(clients, 'closed').mockImplementation(() => {});
+      return fails(checkReset());
+    });
+
+    it.runIf(mode === MODES[0])('an invalidation that trails the reply', () =>
+      fails(checkInvalidation('ON', () => vi.spyOn(s.server.parts.posts, 'flush').mockImplementation(() => {}))),
+    );
   });
 });
 

@@ -26,6 +26,21 @@ beforeEach(() => {
 });
 
 describe('reads', () => {
+  it('that are strict are released by the answer to a strict request only, which is repeated', () => {
+    reads.add(1, true);
+    reads.ask(0);
+    reads.add(2);
+    reads.ask(200);
+    reads.answer({ request: FIRST + 2, index: 5 });
+    reads.settle(9);
+    expect(posted).toEqual([]);
+    reads.review(250);
+    expect(asked).toEqual([FIRST + 1, FIRST + 2, FIRST + 5]);
+    reads.answer({ request: FIRST + 5, index: 9 });
+    reads.settle(9);
+    expect(posted).toEqual([{ type: 'reads', number: 2, positions: [64] }]);
+  });
+
   it('of one round share a request, and are released once the read index is applied', () => {
     reads.add(1);
     reads.add(3);
