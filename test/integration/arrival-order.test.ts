@@ -2,7 +2,6 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { InProcessClient } from '../../dist/acceptor/clients/in-process/client.js';
 import { InProcessConnection } from '../../dist/acceptor/clients/in-process/connection.js';
@@ -151,7 +150,9 @@ describe.each(MODES)('with %j', (mode) => {
       ['RPUSH', 'list', 'x'],
       ['LPOP', 'list'],
     ];
-    expect(await race([['BLPOP', 'list', 5]], pushAndPop)).toEqual(['list,x', 'null']);
+    const [waited, popped] = racers.start([[['BLPOP', 'list', 0]], pushAndPop]);
+    expect(await racers.frozen(async () => popped)).toBe(null);
+    expect(await waited).toEqual(['list', 'x']);
   }
 
   it('gives the element of an unanswered push to a BLPOP, not to a later LPOP', async () => {
@@ -165,8 +166,8 @@ describe.each(MODES)('with %j', (mode) => {
   async function checkSubscriber(channels: readonly string[]): Promise<void> {
     const { parts } = s.server;
     const subscriber = new InProcessConnection(parts, { received: () => {}, closed: () => {} });
-    onTestFinished(() => subscriber.close());
-    vi.spyOn(parts.slices, 'run').mockImplementation((steps) => nextTurn().then(() => atOnce(steps)));
+    const finished = new Promise<void>((resolve) => onTestFinished(() => resolve(subscriber.destroy())));
+    vi.spyOn(parts.slices, 'run').mockImplementation((steps) => finished.then(() => atOnce(steps)));
     subscriber.write(request('SUBSCRIBE', ...channels));
     expect(await race([['PUBLISH', 'news', 'x']])).toEqual(['1']);
   }

@@ -34,7 +34,8 @@ export interface LogRoute {
   readonly proposals: { readonly hasBacklog: boolean; publish(): void };
   readonly reads: {
     readonly isEmpty: boolean;
-    park(senders: readonly Connection[], settle: (error: string | undefined) => void, besides?: Besides): void;
+    park(senders: readonly Connection[], settle: (error: string | undefined) => void, besides: Besides): void;
+    afterReads(callback: () => void): void;
   };
   besides(): Besides;
   mayRead(connection: Connection): boolean;

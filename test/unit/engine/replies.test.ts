@@ -28,12 +28,12 @@ it.each([1, 4])('writes both versions of the protocol, %i shard(s)', async (shar
   expect(await replies(stack, 2)).toBe(
     '$-1\r\n*2\r\n$1\r\nx\r\n$-1\r\n$-1\r\n$1\r\na\r\n' +
       '*4\r\n$7\r\nmatches\r\n*1\r\n*2\r\n*2\r\n:0\r\n:0\r\n*2\r\n:0\r\n:0\r\n$3\r\nlen\r\n:1\r\n' +
-      '*1\r\n$-1\r\n*2\r\n$1\r\n0\r\n*0\r\n'.replace('$1\r\n0', shards === 1 ? '$1\r\n0' : '$1\r\n1'),
+      '*1\r\n$-1\r\n*2\r\n$1\r\n0\r\n*0\r\n',
   );
   expect(await replies(stack, 3)).toBe(
     '_\r\n*2\r\n$1\r\nx\r\n_\r\n_\r\n$1\r\na\r\n' +
       '%2\r\n$7\r\nmatches\r\n*1\r\n*2\r\n*2\r\n:0\r\n:0\r\n*2\r\n:0\r\n:0\r\n$3\r\nlen\r\n:1\r\n' +
-      '*1\r\n_\r\n*2\r\n$1\r\n0\r\n*0\r\n'.replace('$1\r\n0', shards === 1 ? '$1\r\n0' : '$1\r\n1'),
+      '*1\r\n_\r\n*2\r\n$1\r\n0\r\n*0\r\n',
   );
 });
 

@@ -52,6 +52,8 @@ export class ParkedReads {
   readonly #parked: Parked[] = [];
   readonly #allowed: ReadsAllowed[] = [];
   readonly #latest = new Map<Connection, Settle[]>();
+  /** Those of `afterReads`. */
+  readonly #callbacks = new Set<() => void>();
   #number = 0;
   /** The last reads that need more than the lease. Until they are released, so do all later ones. */
   #lastAsked: Parked | undefined;
@@ -153,6 +155,17 @@ export class ParkedReads {
     setImmediate(() => this.allow({ type: 'reads', number, positions }));
   }
 
+  /** Calls back when the reads so far have been released, or wait for a commit, which may be waiting for the caller. */
+  afterReads(callback: () => void): void {
+    const last = this.#parked.at(-1);
+    if (last === undefined || this.#lastAsked !== undefined) {
+      callback();
+      return;
+    }
+    this.#callbacks.add(callback);
+    last.settles.push(() => this.#callbacks.delete(callback) && callback());
+  }
+
   /** The entries that the first reads have waited for have brought keys that are due, so all ask again. */
   #askStrictly(): void {
     const { ask, publish, now } = this.#options;
@@ -164,6 +177,9 @@ export class ParkedReads {
     this.#lastAsked = this.#parked.at(-1);
     ask(this.#number, true);
     publish();
+    const callbacks = [...this.#callbacks];
+    this.#callbacks.clear();
+    for (const callback of callbacks) callback();
   }
 
   /** A read barrier: resolves once reads will see all writes acknowledged so far. Rejects without a read index. */

@@ -326,8 +326,7 @@ export class Units implements LockUser {
     this.#releaseOthers(line);
     setImmediate(() => {
       dispatcher.turn();
-      log.reads.park([], line.wake);
-      log.proposals.publish();
+      log.reads.afterReads(line.wake);
     });
     return true;
   }
