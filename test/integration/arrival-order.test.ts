@@ -161,6 +161,25 @@ describe.each(MODES)('with %j', (mode) => {
     expect(replies).toEqual(['1', 'list,x', 'null']);
   });
 
+  it('gives an element to a waiter, not to the next script, although that has only pushed so far', async () => {
+    const script = (...words: string[]) => [
+      'EVAL',
+      'return redis.call(ARGV[1], KEYS[1], ARGV[2])',
+      1,
+      'list',
+      ...words,
+    ];
+    for (const second of ['RPUSH', 'RPUSH', 'RPUSH', 'RPUSH', 'LPOP']) {
+      await reset();
+      const waited = [0, 1].map((i) => send(racers.client(i), [['BLPOP', 'list', 0]]));
+      await waitFor(() => s.server.parts.blocked.size === 2);
+      await send(control, [script('RPUSH', '1'), script('RPUSH', '2'), script(second, '1')]);
+      expect(await send(control, [['LLEN', 'list']]), second).toBe(Number(second === 'RPUSH'));
+      expect(s.server.parts.blocked.size).toBe(0);
+      expect((await Promise.all(waited)).map(String).sort()).toEqual(['list,1', 'list,2']);
+    }
+  });
+
   it('publishes to an earlier SUBSCRIBE, however busy the main thread is', () => checkSubscriber(['news']));
 
   async function checkSubscriber(channels: readonly string[]): Promise<void> {

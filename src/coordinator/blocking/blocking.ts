@@ -143,23 +143,27 @@ export class Blocking implements LockUser {
     return false;
   }
 
-  /** The waited keys among those of a script, by name. */
-  waitedAmong(names: readonly string[]): Map<string, WaitedKey> {
-    const waited = new Map<string, WaitedKey>();
+  /** The waited keys among those of a script. */
+  waitedAmong(names: readonly string[]): WaitedKey[] {
+    const waited: WaitedKey[] = [];
     for (const name of names) {
       const hash = this.#server.internal.hashOf(Buffer.from(name, 'latin1'));
       const key = this.keys.find(Number(BigInt.asIntN(32, hash)), Number(BigInt.asIntN(32, hash >> 32n)));
       if (key === undefined) continue;
       key.mayBeFed = true;
-      waited.set(name, key);
+      waited.push(key);
     }
     return waited;
   }
 
-  /** Proposes a pop from each key behind a script that may push to it. Resolves when they have ended. */
-  popAhead(keys: Iterable<WaitedKey>, database: number): Promise<unknown> {
+  /**
+   * Proposes a pop behind a script that may push to these keys, which saves a commit if it does. Resolves when that has
+   * ended. With several keys to take from, only the signals tell which waiter is first.
+   */
+  popAhead(keys: readonly WaitedKey[], database: number): Promise<unknown> {
+    const [key, ...others] = new Set(keys.filter(({ hasTakers }) => hasTakers));
     const pops: Promise<void>[] = [];
-    for (const key of keys) this.#order.popAhead(key, database, 1, pops);
+    if (key !== undefined && others.length === 0) this.#order.popAhead(key, database, 1, pops, true);
     return Promise.all(pops);
   }
 

@@ -292,14 +292,16 @@ export class CallOrder {
   /**
    * With a log: proposes the pops of a key's first sleeping waiters, for up to `count` elements, directly behind a write
    * that has just been proposed. Their ends are added to `pops`. Returns false if a waiter must wait for the signal.
+   * `isScript`: the write may also fill other keys.
    */
-  popAhead(key: WaitedKey, database: number, count: number, pops: Promise<void>[]): boolean {
+  popAhead(key: WaitedKey, database: number, count: number, pops: Promise<void>[], isScript = false): boolean {
     let searched = 0;
     for (let place = key.first, left = count; place !== undefined && left > 0; place = place.next) {
       const { call } = place;
       if (++searched > AHEAD_MAX) return false;
       if (call.database === database && call.isDelayed && !call.isBlocked) return false;
       if (call.database !== database || call.state !== 'asleep') continue;
+      if (isScript && call.keyCount > 1) return false;
       const feedsOthers = call.isMove && this.#keys.of(call.frame).length > 1;
       if (feedsOthers || call.type !== key.first?.call.type || !this.#attempts.canRunAhead(call)) return false;
       if (this.#isSuspended(call) || this.#sleepers.screen(call) !== undefined) return false;

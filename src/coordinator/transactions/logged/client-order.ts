@@ -13,8 +13,6 @@ import { WEIGHT_MAX } from './script-weights.js';
 export type Way = 'read' | 'dry run' | 'entry';
 
 export interface Ordered {
-  /** Whether it may follow scripts that push to waited keys (waking-scripts.ts). */
-  mayFollowPushes?(): boolean;
   /** Asked only when the unit is next: its script may have turned out to write while it waited. */
   way(): Way;
   /** Must call `place.pass` once the unit is on its way or answered, and `place.end` to answer it. */
@@ -53,10 +51,9 @@ export class Place {
   }
 
   /** Makes later units wait for its end, so that they do not overtake the waiters that it wakes. */
-  noteWaking(onlyPushes: boolean): void {
+  noteWaking(): void {
     this.#mayWake = true;
     this.#pipeline.waking++;
-    this.#pipeline.onlyPushes = onlyPushes;
   }
 
   /** Adds the weight of one of its scripts (script-weights.ts). */
@@ -99,8 +96,6 @@ class Pipeline {
   /** Units that have started and not ended, and how many of them may wake waiters. */
   #unanswered = 0;
   waking = 0;
-  /** Whether the last of those only pushes. The earlier ones then do too. */
-  onlyPushes = false;
   /** The total weight of the scripts in the unanswered units. */
   weight = 0;
   /** Resolves when the units that have run have been answered. Undefined if they have. */
@@ -143,8 +138,7 @@ class Pipeline {
     if (this.#isAdvancing) return;
     this.#isAdvancing = true;
     for (let next = this.#waiting.first; next !== undefined && !this.#isTaken; next = this.#waiting.first) {
-      if (this.weight >= WEIGHT_MAX) break;
-      if (this.waking !== 0 && !(this.onlyPushes && next.unit.mayFollowPushes?.() === true)) break;
+      if (this.weight >= WEIGHT_MAX || this.waking !== 0) break;
       const way = next.unit.way();
       if (this.#unanswered !== 0 && (way === 'read' || way !== this.#way)) break;
       this.#waiting.shift();

@@ -100,7 +100,6 @@ export class Requests {
     const { connection } = client;
     const arrival = this.#log.lane.reads.arrivalOf(connection);
     this.#order.add(client, {
-      mayFollowPushes: () => this.#wakers.forecast(run, arrival)?.kind !== 'may wake',
       way: () => {
         if (this.#writers.writesLately(run)) return this.#writingWay;
         // A short read keeps its place behind its client's writes by going along with them.
@@ -190,12 +189,12 @@ export class Requests {
     const way = this.#writingWay;
     let pops: Promise<unknown> | undefined;
     let isSettled = false;
-    const forecast = this.#log.lane.isPipelined ? this.#wakers.forecast(run, arrival) : undefined;
+    const waited = this.#log.lane.isPipelined ? this.#wakers.waitedKeys(run) : undefined;
     const settle = (outcome: Outcome, micros: number): void => {
       const result = (hasResults(outcome) ? outcome[0] : outcome) as ScriptResult | Failure;
       const ran = result instanceof Failure ? undefined : result;
       isSettled = true;
-      if (forecast !== undefined && ran !== undefined) this.#wakers.note(run, forecast, ran);
+      if (waited !== undefined && ran !== undefined) this.#wakers.note(run, waited, ran);
       if (ran !== undefined) this.#weights.note(run, ran, ran.micros ?? micros);
       this.#writers.note(run, ran?.hasWritten === true);
       place.end(
@@ -217,13 +216,10 @@ export class Requests {
         isLong: this.#isLong(run),
         settle,
       });
-    if (isSettled || forecast === undefined || forecast.kind === 'wakes nobody') {
-      if (way === 'entry') this.#release(place, client, this.#writers.writesLately(run));
-    } else {
-      const onlyPushes = forecast.kind === 'only pushes' && this.#proposer.isInOrder;
-      place.noteWaking(onlyPushes);
-      if (onlyPushes) pops = this.#server.blocking.popAhead(forecast.waited.values(), run.database);
-    }
+    if (!isSettled && waited !== undefined && this.#wakers.mayWake(run, waited, arrival)) {
+      place.noteWaking();
+      if (this.#proposer.isInOrder) pops = this.#server.blocking.popAhead(waited, run.database);
+    } else if (way === 'entry') this.#release(place, client, this.#writers.writesLately(run));
     place.pass(way);
   }
 
