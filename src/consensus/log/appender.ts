@@ -306,12 +306,14 @@ export class Appender {
     else {
       const bytes = buffer.subarray(0, writer.length);
       const write = (done: Done) => current.file.write(bytes, start, done, bytes.length <= BUFFER_BYTES_MAX);
-      this.#call((done) => this.#whenEncoded(writer, write, done), written, this.#writeFailed);
+      this.#call((done) => this.#whenEncoded(writer, write, done), written, this.failWrite);
     }
   }
 
-  readonly #writeFailed = (error: Error): void => {
-    if (isLackOfSpace(error) && this.#syncedEnd < this.#writtenEnd) {
+  /** After a lack of space, the earlier writes are synced first, so that the rollback keeps what was acknowledged. */
+  readonly failWrite = (error: Error): void => {
+    if (isLackOfSpace(error) && this.#syncedEnd < this.#writtenEnd && this.#failure === undefined) {
+      this.#isWriting = true;
       this.#noSpace = error;
       this.#sync();
     } else this.fail(error);
@@ -372,7 +374,7 @@ export class Appender {
         this.#syncedEnd = end;
         this.#acknowledge();
         this.#sync();
-        if (this.#noSpace !== undefined) this.#writeFailed(this.#noSpace);
+        if (this.#noSpace !== undefined) this.failWrite(this.#noSpace);
         else if (this.#isRotating) this.#beginSegment();
         else this.#pump();
       },

@@ -213,7 +213,9 @@ export class DiskLog implements LogView {
   /** A write of that thread, which would have ended at offset `end`, has failed. */
   failLent(end: number, errno: number): void {
     this.#store.dirtyEnd = end;
-    this.#appender.fail(new Error(getSystemErrorMap().get(errno)?.join(': ') ?? 'the disk has written nothing'));
+    const known = getSystemErrorMap().get(errno);
+    const error = new Error(known?.join(': ') ?? 'the disk has written nothing');
+    this.#appender.failWrite(Object.assign(error, { code: known?.[0], errno }));
   }
 
   /** Drops entries up to `index` from the cache. They can still be read from disk. */

@@ -1,4 +1,5 @@
 /** The order of writes, syncs and answers, step by step. */
+import { constants } from 'node:os';
 import { expect, it } from 'vitest';
 import type { LogAppend } from '../../../../src/consensus/log/batch.js';
 import { DiskLog, type LogSettings, openLog } from '../../../../src/consensus/log/disk-log.js';
@@ -322,6 +323,19 @@ it.each([
   bench.log.tryResume(() => {});
   bench.runAll();
   expect(textsOf(bench.log)).toEqual(['one', 'a', 'b']);
+});
+
+it('keeps answered appends when a write of the acceptor finds no room', () => {
+  const bench = new Bench({ sync: 'later' });
+  bench.append('a', { entries: [entry(2, 'a')] });
+  bench.run('write');
+  expect(bench.log.lendEnd()).toBeDefined();
+  bench.log.failLent(4096, -constants.errno.ENOSPC);
+  bench.runAll();
+  expect([bench.answers, bench.failures]).toEqual([['a'], [expect.stringContaining('ENOSPC')]]);
+  bench.log.tryResume(() => {});
+  bench.runAll();
+  expect(textsOf(bench.log)).toEqual(['one', 'a']);
 });
 
 it.each([
