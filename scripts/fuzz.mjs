@@ -5,8 +5,8 @@
  * (`memcached`). `lua` compares random programs with the reference Lua. `modes` compares a server with a log, one
  * without and Redis; `modes-cluster` does so for a node of three. `redis` compares all commands' replies and key events
  * with Redis's. `search` compares searches with a scan of all keys, and `queries` tests their parser. `order`
- * compares the requests of several connections with their order of arrival. Stops at the
- * first mismatch and prints how to reproduce it.
+ * compares the requests of several connections with their order of arrival. Stops at the first mismatch and prints
+ * how to reproduce it.
  *
  *   npm run fuzz -- [--what model|crowd|blocking|sessions|transactions|faults|restarts|cluster|memcached|lua|modes|...]
  *     [--seconds 60] [--seed N] [--shards N] [--dispatch auto|direct|ring] [--rounds N] [--scripts]

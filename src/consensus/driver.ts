@@ -29,7 +29,7 @@ import { Proposer } from './propose/proposer.js';
 import { Sequencer } from './propose/sequencer.js';
 import { Uncommitted } from './propose/uncommitted.js';
 import type { NodeId, SnapshotMeta } from './raft/entry.js';
-import type { Message } from './raft/message.js';
+import type { Message, ReadIndex } from './raft/message.js';
 import type { Ready, StorageAppend } from './raft/ready.js';
 import { Freshness } from './read/freshness.js';
 import { LeaseHolder } from './read/lease-holder.js';
@@ -109,7 +109,8 @@ export class Driver {
     this.reads = new Reads({
       shards,
       post,
-      ask: (request) => this.#admitRead(request, () => raft.readIndex(request)),
+      ask: (request) => this.#askForOwnReads(request),
+      time: parts.clock.now,
       own: settings.isAlone ? { pending: this.#own.pending, commit: () => raft.commit } : undefined,
       timeoutMs: settings.writeTimeoutMs,
       retryMs,
@@ -146,7 +147,11 @@ export class Driver {
     });
     this.#uncommitted = new Uncommitted(parts.lane);
     this.#proposer = new Proposer(settings, { ...parts, applier: this.applier, uncommitted: this.#uncommitted });
-    this.leaderTime = new LeaderTime({ ...parts, time: this.#proposer.time });
+    this.leaderTime = new LeaderTime({
+      ...parts,
+      time: this.#proposer.time,
+      onSafe: (request, safeMs) => this.reads.noteSafe(request, safeMs),
+    });
     this.dryRuns = new DryRuns(settings, {
       ...parts,
       proposer: this.#proposer,
@@ -280,17 +285,32 @@ export class Driver {
     if (message.type === 'lease-request' && !this.#mayGrant(message.from, now)) return;
     if (message.type === 'lease-grant') this.readLease.noteGrant(message, now, this.#settings.tickMs);
     if (message.type === 'timeout-now' && this.#outage.isOn) return;
-    if (message.type === 'read-index') this.leaderTime.tell(message.from);
     if (message.type === 'snapshot') this.compaction.receive(message);
-    else if (message.type === 'read-index') this.#admitRead(message.request, () => raft.step(message));
+    else if (message.type === 'read-index') this.#takeReadRequest(message);
     else raft.step(message);
     if (message.type === 'heartbeat') this.readLease.renew(now);
   }
 
-  /** Calls `ask` when the core may have this request for a read index. */
-  #admitRead(request: number, ask: () => void): void {
+  /** Calls `ask` when the core may have this request for a read index. A strict one on the leader gets a safe time. */
+  #admitRead(request: number, ask: (safeMs?: number) => void): void {
     if (isStrict(request) && this.#parts.raft.role === 'leader') this.#uncommitted.hold(this.#proposer.time(), ask);
     else ask();
+  }
+
+  #askForOwnReads(request: number): void {
+    const { raft } = this.#parts;
+    this.#admitRead(request, (safeMs) => {
+      if (safeMs !== undefined && raft.role === 'leader') this.reads.noteSafe(request, safeMs);
+      raft.readIndex(request);
+    });
+  }
+
+  #takeReadRequest(message: ReadIndex): void {
+    const { from, request } = message;
+    this.#admitRead(request, (safeMs) => {
+      this.leaderTime.tell(from, safeMs === undefined ? undefined : { request, safeMs });
+      this.#parts.raft.step(message);
+    });
   }
 
   #mayHold(): boolean {
@@ -343,7 +363,7 @@ export class Driver {
     this.sequencer.append();
     if (raft.lastIndex !== lastIndex || this.applier.index !== index) this.#serveCore(now);
     this.#publishBehind();
-    if (this.#uncommitted.release()) this.#serveCore(now);
+    if (this.#uncommitted.release(this.#proposer.time)) this.#serveCore(now);
     if (!this.applier.mayDelayWake) this.#wokenIndex = this.applier.index;
     log.release(raft.passedOn);
     this.compaction.work(now);

@@ -1,7 +1,7 @@
 /**
  * Keeps followers' clocks with the leader's while the log has no new entries to carry the time. The leader sends its time
  * ahead of the answer to a read index request. A node recovers only after such an answer, so it never serves by the time
- * of an old entry.
+ * of an old entry. Ahead of the answer to a strict request, the frame also has the safe time (propose/uncommitted.ts).
  */
 import type { SteadyClock } from '../base/steady-clock.js';
 import type { ControlValue } from './peers/control.js';
@@ -21,6 +21,8 @@ export interface LeaderTimeParts {
   readonly monotonic: () => number;
   /** The time that a new entry would get. */
   readonly time: () => number;
+  /** The leader is about to answer a strict request of this node. */
+  readonly onSafe: (request: number, safeMs: number) => void;
 }
 
 export class LeaderTime {
@@ -32,11 +34,12 @@ export class LeaderTime {
   }
 
   /** Call before the core gets a read index request. */
-  tell(to: NodeId): void {
+  tell(to: NodeId, safe?: { readonly request: number; readonly safeMs: number }): void {
     const { raft, clock, transport, monotonic, time } = this.#parts;
     const now = monotonic();
-    if (raft.role !== 'leader' || now - (this.#sentAt.get(to) ?? Number.NEGATIVE_INFINITY) < EVERY_MS) return;
-    const value = { kind: LEADER_TIME, timeMs: time(), aheadMs: clock.ahead };
+    const isDue = safe !== undefined || now - (this.#sentAt.get(to) ?? Number.NEGATIVE_INFINITY) >= EVERY_MS;
+    if (raft.role !== 'leader' || !isDue) return;
+    const value = { kind: LEADER_TIME, timeMs: time(), aheadMs: clock.ahead, ...safe };
     if (transport.control(to, value, undefined, true)) this.#sentAt.set(to, now);
   }
 
@@ -45,9 +48,10 @@ export class LeaderTime {
     this.#sentAt.delete(id);
   }
 
-  take(from: NodeId, { timeMs, aheadMs }: ControlValue): void {
-    const { raft, clock } = this.#parts;
-    if (from === raft.leader && Number.isFinite(timeMs) && Number.isFinite(aheadMs))
-      clock.followOther(timeMs as number, aheadMs as number);
+  take(from: NodeId, { timeMs, aheadMs, request, safeMs }: ControlValue): void {
+    const { raft, clock, onSafe } = this.#parts;
+    if (from !== raft.leader || !Number.isFinite(timeMs) || !Number.isFinite(aheadMs)) return;
+    clock.followOther(timeMs as number, aheadMs as number);
+    if (Number.isFinite(request) && Number.isFinite(safeMs)) onSafe(request as number, safeMs as number);
   }
 }

@@ -17,6 +17,7 @@ import {
   BATCH_FLAGS,
   BATCH_HEADER,
   BATCH_LOGGED,
+  BATCH_STALE,
   FRAME_ARGC,
   FRAME_BOUND,
   FRAME_COMMAND,
@@ -52,7 +53,7 @@ import { EarlierWrites } from './reads/earlier-writes.js';
 import { LeasedReads } from './reads/leased-reads.js';
 import { LogPause } from './reads/log-pause.js';
 import { ParkedReads, type ParkedReadsOptions } from './reads/parked-reads.js';
-import { LEADER_TOLERANCE_MS, SafeTime } from './reads/safe-time.js';
+import { neededOnLeader, SafeTime } from './reads/safe-time.js';
 import { StagedReads } from './reads/staged-reads.js';
 
 const SLOWEST_POLL_MS = 50;
@@ -177,7 +178,7 @@ export class LogLane implements LogRoute {
   isCurrent(): boolean {
     const nowMs = this.#options.now();
     if (!this.reads.isEmpty || this.besides() !== 'nothing' || !this.hasLease(nowMs)) return false;
-    return !this.#safeTime.isBehind(nowMs - LEADER_TOLERANCE_MS);
+    return !this.#safeTime.isBehind(neededOnLeader(nowMs, this.#options.lane.uncommittedMs));
   }
 
   /** What a read of any keys must wait for, besides all acknowledged writes. */
@@ -208,7 +209,7 @@ export class LogLane implements LogRoute {
   mayRead(connection: Connection, arrival = Number.POSITIVE_INFINITY): boolean {
     const { reads } = this;
     if (this.besides() !== 'nothing') return false;
-    if (arrival <= reads.confirmed || reads.isConfirmed(connection)) return true;
+    if (reads.covers(arrival) || reads.isConfirmed(connection)) return true;
     if (!reads.isEmpty) return false;
     return this.isCurrent() || reads.servesStale || reads.acceptsStale(connection) || this.leased.coversAll();
   }
@@ -453,7 +454,7 @@ export class LogLane implements LogRoute {
   #runUnlogged(shard: number, batch: Uint8Array): void {
     const port = this.#options.ports[shard] as ShardPort;
     batch[BATCH_FLAGS] = (batch[BATCH_FLAGS] as number) & ~BATCH_LOGGED;
-    this.#safeTime.waive(this.#options.now());
+    batch[BATCH_STALE] = 1;
     port.send(batch, 0, batch.byteLength);
     setImmediate(this.#options.turn);
   }

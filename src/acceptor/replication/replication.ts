@@ -52,6 +52,8 @@ type Parts = AvailabilityParts & RequestParts & LimitParts & PubSubParts & Stats
 export interface ReplicationOptions {
   readonly server: Parts;
   readonly lane: LaneMemory;
+  /** Whether this node is no member of a cluster. */
+  readonly isAlone: boolean;
   /** Set if the consensus thread lends the end of the log. */
   readonly tail: TailAppender | undefined;
   readonly post: (message: ToConsensus) => void;
@@ -114,7 +116,7 @@ export class Replication {
       lane,
       end: new LogEnd({ server, ports: server.ports, lane, tail: options.tail }),
       commitsBatches: options.tail !== undefined && dispatcher.dispatch !== 'ring',
-      isAlone: !server.config.current.clusterEnabled,
+      isAlone: options.isAlone,
       refusesWrites: () => server.gate.writeRefusal !== undefined,
       slices: server.slices,
       now: server.now,

@@ -4,7 +4,13 @@
  */
 
 import { onlyReads } from '../../config/commands/growth.js';
-import { lastCommandOf, levelOfCommand, levelRefusal, NEWEST_LEVEL } from '../../config/commands/levels.js';
+import {
+  hasAllCommands,
+  lastCommandOf,
+  levelOfCommand,
+  levelRefusal,
+  NEWEST_LEVEL,
+} from '../../config/commands/levels.js';
 import type { Command } from '../../config/commands/table.js';
 import { TOO_SMALL } from '../../config/commands/texts/memory.js';
 import {
@@ -141,7 +147,7 @@ export class Gate {
       (isPaused ? COMMAND_PAUSABLE : 0) |
       (this.writeRefusal !== undefined ? COMMAND_WRITE : 0) |
       (this.isLoading ? COMMAND_NOT_LOADING : 0) |
-      (level < NEWEST_LEVEL ? COMMAND_NEWER : 0) |
+      (hasAllCommands(level) ? 0 : COMMAND_NEWER) |
       (this.isFull ? COMMAND_DENY_OOM : 0) |
       // An MGET that fails after it has been split costs its client the connection.
       (this.downError !== undefined ? COMMAND_SPLIT_ARRAY : 0) |

@@ -114,6 +114,7 @@ export class LargeRequests {
     const propose = (): void => {
       connection.waitingFrame = 0;
       const exchange = this.#open(connection, shard, muted, true);
+      exchange.changes = true;
       log.proposeLarge(connection, { shard, frame, exchange, header: this.#headerOf(connection, exchange, 0) });
       this.#dispatcher.awaited.arm();
     };

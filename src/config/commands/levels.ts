@@ -55,6 +55,11 @@ export function lastCommandOf(level: number): number {
   return LAST_IDS[level - 1] as number;
 }
 
+/** Whether `level` lacks no command. A level that adds a type of value adds commands for it too. */
+export function hasAllCommands(level: number): boolean {
+  return lastCommandOf(level) === lastCommandOf(NEWEST_LEVEL);
+}
+
 /** The level that a command needs. Acceptor commands, whose ids follow the engine's, run at every level. */
 export function levelOfCommand(id: number): number {
   return Math.max(1, LAST_IDS.findIndex((last) => id <= last) + 1);

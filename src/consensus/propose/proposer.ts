@@ -6,6 +6,7 @@ import type { SteadyClock } from '../../base/steady-clock.js';
 import { IDLE_LOG_LEVEL } from '../../config/commands/levels.js';
 import {
   ENTRY_HEADER,
+  ENTRY_KIND,
   LOG_LEVEL,
   LOG_TICK,
   readEntryHead,
@@ -96,7 +97,8 @@ export class Proposer {
     this.#refusal = Math.min(this.#parts.raft.propose(data), 0);
     if (this.#refusal < 0) return false;
     this.#stampedMs = Math.max(this.#stampedMs, timeMs);
-    this.#parts.uncommitted.add(this.#parts.raft.lastIndex, timeMs);
+    const isTick = data.length === 1 && data[0]?.[ENTRY_KIND] === LOG_TICK;
+    if (!isTick) this.#parts.uncommitted.add(this.#parts.raft.lastIndex, timeMs);
     return true;
   }
 

@@ -5,13 +5,16 @@
  */
 import { Fifo } from '../../base/fifo.js';
 import type { LaneMemory } from '../../rings/lane-memory.js';
+import { COMMIT_STALLED_MS } from '../../rings/messages/proposal.js';
+
+type Resume = (safeMs: number) => void;
 
 const NONE = Number.POSITIVE_INFINITY;
 
 export class Uncommitted {
   readonly #lane: Pick<LaneMemory, 'uncommittedMs'>;
   readonly #entries = new Fifo<{ readonly index: number; readonly timeMs: number }>();
-  readonly #held = new Fifo<{ readonly timeMs: number; readonly resume: () => void }>();
+  readonly #held = new Fifo<{ readonly timeMs: number; readonly resume: Resume }>();
   /** The time of entries that have yet to be appended. */
   #reservedMs = NONE;
   #oldestMs = NONE;
@@ -47,16 +50,24 @@ export class Uncommitted {
     this.#lane.uncommittedMs = oldestMs;
   }
 
-  /** Calls `resume` once all entries with an earlier time than `timeMs` are committed, or this node no longer leads. */
-  hold(timeMs: number, resume: () => void): void {
-    if (timeMs <= this.#oldestMs) resume();
-    else this.#held.push({ timeMs, resume });
+  /**
+   * Calls `resume` once all entries with an earlier time than `timeMs` are committed, the commit has stalled, or this node
+   * no longer leads. It gets the time up to which that is so.
+   */
+  hold(timeMs: number, resume: Resume): void {
+    this.#held.push({ timeMs, resume });
+    this.release(() => timeMs);
   }
 
   /** Returns whether it has resumed any request. */
-  release(): boolean {
+  release(now: () => number): boolean {
     const { size } = this.#held;
-    while (this.#held.first !== undefined && this.#held.first.timeMs <= this.#oldestMs) this.#held.shift()?.resume();
+    const isStalled = size !== 0 && now() - this.#oldestMs > COMMIT_STALLED_MS;
+    for (let first = this.#held.first; first !== undefined; first = this.#held.first) {
+      if (first.timeMs > this.#oldestMs && !isStalled) break;
+      this.#held.shift();
+      first.resume(Math.min(first.timeMs, this.#oldestMs));
+    }
     return this.#held.size !== size;
   }
 }

@@ -21,6 +21,8 @@ interface PendingRequest {
   readonly request: number;
   /** The sequence of the last write that the reads must follow, or 0. */
   follows: number;
+  /** Of a strict request: the safe time that the leader has named. */
+  safeMs?: number;
   /** The read index; -1 until it is known. */
   index: number;
 }
@@ -38,6 +40,8 @@ export interface ReadsOptions {
   readonly own?: OwnWrites | undefined;
   /** Returns an even request number that is higher than the last, and unique even across restarts. */
   readonly nextRequest: () => number;
+  /** The log's time. */
+  readonly time: () => number;
   /** An unanswered request is retried after this time. */
   readonly retryMs: number;
   readonly post: (message: FromConsensus) => void;
@@ -89,6 +93,12 @@ export class Reads {
     return request;
   }
 
+  /** Call before the answer to a strict request. */
+  noteSafe(request: number, safeMs: number): void {
+    for (const pending of this.#pending)
+      if (pending.request <= request && pending.index < 0 && isStrict(pending.request)) pending.safeMs ??= safeMs;
+  }
+
   /** Takes the core's result. After -1 the request is retried on timeout. */
   answer({ request, index }: ReadState): void {
     for (const pending of this.#pending) {
@@ -99,16 +109,21 @@ export class Reads {
 
   /** Releases the reads whose read index is at most `applied`. */
   settle(applied: number, now = 0): void {
-    const { shards, post } = this.#options;
+    const { shards, post, time } = this.#options;
     let number = 0;
+    let safeMs: number | undefined;
     while (this.#pending.length !== 0) {
       const first = this.#pending[0] as PendingRequest;
       if (first.index >= 0 && first.follows !== 0 && !this.#hasOwnWrites(first, now)) break;
       if (first.index < 0 || first.index > applied || shards.some((shard) => shard.hasBacklog)) break;
       this.#pending.shift();
       number = first.number;
+      // A leader of an older release names none.
+      if (isStrict(first.request)) safeMs = first.safeMs ?? time();
     }
-    if (number !== 0) post({ type: 'reads', number, positions: shards.map(({ position }) => position) });
+    if (number === 0) return;
+    const allowed = { type: 'reads', number, positions: shards.map(({ position }) => position) } as const;
+    post(safeMs === undefined ? allowed : { ...allowed, safeMs });
   }
 
   /** Whether the writes that the reads follow are committed. If so, the read index rises to include them. */

@@ -41,6 +41,8 @@ let logVersion: u64 = 0;
  * expired key or assign a CAS id.
  */
 export let isFrozen: bool = false;
+/** See expiry/undecided.ts. */
+export let safeTimeApplies: bool = false;
 
 /** The connection that sent the batch; 0 for the acceptor's own batches. */
 export let connection: u32 = 0;
@@ -74,6 +76,11 @@ export function toEngineTime(ms: i64): i64 {
 export function enterLog(version: u64, frozen: bool): void {
   logVersion = version;
   isFrozen = frozen;
+}
+
+@inline
+export function setSafeTimeApplies(on: bool): void {
+  safeTimeApplies = on;
 }
 
 /** Sets whether the following frames are read-only. */

@@ -48,7 +48,7 @@ export function openPart(
   store<u16>(batch, 1, BATCH_FRAMES);
   store<u8>(batch, flags, BATCH_FLAGS);
   store<u8>(batch, logical, BATCH_DATABASE);
-  store<u8>(batch, replyProtocol, BATCH_PROTOCOL);
+  store<u16>(batch, replyProtocol, BATCH_PROTOCOL);
   if (isLogged(batch)) enterLogged(batch);
   return block;
 }

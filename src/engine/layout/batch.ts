@@ -4,7 +4,7 @@
  *
  *   batch    u32 size, with header and padding
  *            u32 connection | u32 exchange (the connection's count of batches; its replies leave in this order)
- *            u16 frames | u8 flags | u8 database | u8 protocol | u8 spare | u16 position in its log entry
+ *            u16 frames | u8 flags | u8 database | u8 protocol | u8 stale | u16 position in its log entry
  *            f32 milliseconds that the log entry's time is ahead of the wall clock
  *            i64 time of the log entry, in milliseconds since 1970 | u64 version that its changes give to values
  *   frame    u32 size, with header and padding to 8
@@ -23,6 +23,8 @@ export const BATCH_FRAMES: u32 = 12;
 export const BATCH_FLAGS: u32 = 14;
 export const BATCH_DATABASE: u32 = 15;
 export const BATCH_PROTOCOL: u32 = 16;
+/** Outside the log: 1 if keys expire by the clock for its reads, not by the safe time (expiry/undecided.ts). */
+export const BATCH_STALE: u32 = 17;
 /** Log batches only: u16 position in the entry, from 0. */
 export const BATCH_PLACE: u32 = 18;
 /** Log batches only. The engine fills these in before running the batch (command/logged.ts). */

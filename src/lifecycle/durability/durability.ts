@@ -173,6 +173,7 @@ export class Durability {
     this.replication = new Replication({
       server,
       lane: laneMemory,
+      isAlone: !server.config.current.clusterEnabled,
       tail: lendsTail(settings) ? tailWriterOf(laneMemory) : undefined,
       post,
       cut: (args) => logSnapshots.cut(args),

@@ -15,6 +15,7 @@ import {
   BATCH_PROTOCOL,
   BATCH_REMOTE,
   BATCH_SIZE,
+  BATCH_STALE,
   FRAME_ARGC,
   FRAME_BOUND,
   FRAME_COMMAND,
@@ -202,6 +203,7 @@ export function writeBatchHeader(view: DataView, header: BatchHeader, size: numb
   view.setUint8(BATCH_FLAGS, header.flags);
   view.setUint8(BATCH_DATABASE, header.database);
   view.setUint8(BATCH_PROTOCOL, header.protocol);
+  view.setUint8(BATCH_STALE, 0);
 }
 
 /** Calls `visit` with each batch of a memory from `start` to `end`. */

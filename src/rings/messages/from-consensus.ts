@@ -104,6 +104,8 @@ export interface ReadsAllowed {
   readonly type: 'reads';
   readonly number: number;
   readonly positions: readonly number[];
+  /** After a strict request: no entry with an earlier time than this is left to apply then. */
+  readonly safeMs?: number;
 }
 
 /** Reads up to `number` fail because no read index could be obtained. */

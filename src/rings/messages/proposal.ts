@@ -21,3 +21,6 @@ export const PROPOSAL_ENTRY = 1;
 export const PROPOSAL_LARGE = 2;
 export const PROPOSAL_READ = 3;
 export const PROPOSAL_STRICT = 4;
+
+/** No read waits for a commit that has taken this long, as during a long script or while a disk hangs. */
+export const COMMIT_STALLED_MS = 500;

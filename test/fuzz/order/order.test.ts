@@ -1,6 +1,6 @@
 import { afterEach, expect, it, vi } from 'vitest';
+import { Proposals } from '../../../dist/acceptor/replication/proposals.js';
 import { EarlierWrites } from '../../../dist/acceptor/replication/reads/earlier-writes.js';
-import { Replication } from '../../../dist/acceptor/replication/replication.js';
 import { ArrivalOrder } from '../../../dist/acceptor/turn/arrival-order.js';
 import { MODES, playOrder } from './play.js';
 
@@ -21,7 +21,7 @@ it.each([
   { fault: 'input does not wait', seed: 0, type: ArrivalOrder, method: 'enter', result: undefined },
   { fault: 'a batch of reads skips the log', seed: 1, type: EarlierWrites, method: 'markReaders', result: undefined },
   { fault: 'other reads do not wait for writes', seed: 2, type: EarlierWrites, method: 'exist', result: false },
-  { fault: 'a follower trusts its own data', seed: 4, type: Replication, method: 'mayRead', result: true },
+  { fault: 'a pop ignores unanswered writes', seed: 3, type: Proposals, method: 'hasUnsettled', result: false },
 ])(
   'detects that $fault',
   async ({ seed, type, method, result }) => {

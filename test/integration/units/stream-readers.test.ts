@@ -76,7 +76,7 @@ describe.each([
     it.runIf('appendonly' in options)('a reader that waits until the node is up to date', async () => {
       const log = s.server.parts.replication() as Replication;
       const readable = log.readable.bind(log);
-      vi.spyOn(log, 'hasLease', 'get').mockReturnValueOnce(false);
+      vi.spyOn(log, 'mayRead').mockReturnValueOnce(false);
       vi.spyOn(log, 'readable').mockImplementationOnce(() => sleep(20).then(readable));
       onTestFinished(() => void vi.restoreAllMocks());
       expect(await race(1, ['s'], writes)).toEqual(['2-0']);

@@ -1,7 +1,7 @@
 /** Bugs that the simulation must find. Each replaces a method, and returns the function that puts it back. */
 
+import { LogLane } from '../../../src/acceptor/replication/log-lane.js';
 import { ParkedReads } from '../../../src/acceptor/replication/reads/parked-reads.js';
-import { Replication } from '../../../src/acceptor/replication/replication.js';
 import { commandId } from '../../../src/config/commands/table.js';
 import { Applier } from '../../../src/consensus/apply/applier.js';
 import { Health } from '../../../src/consensus/health.js';
@@ -86,7 +86,7 @@ export const SCRIPT_CANARIES: Record<string, () => () => void> = {
           ended.call(this, result);
         },
     ),
-  'read-without-lease': () => replace(Replication.prototype, 'hasLease', () => () => true),
+  'read-without-lease': () => replace(LogLane.prototype, 'hasLease', () => () => true),
   'write-not-recorded': () =>
     replace(
       Recording.prototype,

@@ -147,6 +147,7 @@ export class SimulatedNode {
     return new Replication({
       server: parts,
       lane: this.#lane,
+      isAlone: this.#isAlone,
       tail: this.#isAlone ? new TailWriter(writer) : undefined,
       post,
       handler: (change) => (change.command.name === 'ping' ? 'OK' : spread(Object.assign(change, { server: parts }))),

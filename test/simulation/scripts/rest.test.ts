@@ -29,7 +29,9 @@ it.each([
       const stalls = vi.spyOn(followers[0].raft as RaftNode, 'distrustClock');
       for (let ms = 0; ms < 1000 * SECONDS; ms += STEP_MS) {
         await world.step(false, STEP_MS);
-        expect(leader.log.hasLease && followers.every(({ log }) => log.lane.isFresh())).toBe(true);
+        expect(
+          leader.log.lane.hasLease() && followers.every(({ log }) => log.lane.reads.acceptsStale({ readsStale: true })),
+        ).toBe(true);
       }
       expect(steps.mock.calls.filter(([{ type }]) => type === 'heartbeat').length / SECONDS).toBeCloseTo(heartbeats, 0);
       expect(stalls).not.toHaveBeenCalled();

@@ -11,10 +11,9 @@ import type { Connection } from '../../connection/connection.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 import type { Proposals } from '../proposals.js';
 import { eachStaged, someFrame, someHash } from './frame-keys.js';
+import { isStalled } from './safe-time.js';
 
 const SLOTS = 4096;
-/** No further read waits for a commit that has taken this long. */
-const STALLED_MS = 300;
 
 export interface EarlierWritesOptions {
   /** The acceptor's engine. */
@@ -51,7 +50,7 @@ export class EarlierWrites {
   /** Reads go on while the disk hangs or fails. */
   get #isStalled(): boolean {
     const { lane, now, refusesWrites } = this.#options;
-    return refusesWrites() || now() - lane.uncommittedMs > STALLED_MS;
+    return refusesWrites() || isStalled(now(), lane.uncommittedMs);
   }
 
   /** Notes the staged writes of the connections marked `goesToLog`, which the next proposal must have. */

@@ -13,7 +13,7 @@ import type { LaneMemory } from '../../../rings/lane-memory.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 import { eachStaged, someFrame, someHash } from './frame-keys.js';
-import { LEADER_TOLERANCE_MS, mayBeDue, type SafeTime } from './safe-time.js';
+import { isStalled, mayBeDue, type SafeTime, TOLERANCE_MS } from './safe-time.js';
 
 /** Gets a frame's address, and how many of its arguments may be keys. */
 type FrameTest = (frame: number, count: number) => boolean;
@@ -63,10 +63,10 @@ export class LeasedReads {
 
   /** On the leader: fills `doubtful`. */
   checkOnLeader(nowMs: number): void {
-    const { ports, safeTime } = this.#options;
+    const { lane, ports, safeTime } = this.#options;
     if (this.doubtful.size !== 0) this.doubtful.clear();
-    if (nowMs <= safeTime.ms) return;
-    for (const port of ports) this.#doubtDue(port, nowMs, nowMs - safeTime.ms > LEADER_TOLERANCE_MS);
+    if (nowMs <= safeTime.ms || isStalled(nowMs, lane.uncommittedMs)) return;
+    for (const port of ports) this.#doubtDue(port, nowMs, nowMs - safeTime.ms > TOLERANCE_MS);
   }
 
   /** On a follower: fills `doubtful`. Returns false if there is no lease. */

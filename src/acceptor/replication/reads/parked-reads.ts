@@ -3,7 +3,7 @@
  * leader has returned the index and the shards have applied the log up to it (Raft dissertation, section 6.4).
  *
  * A read that may meet a key that is due needs a *strict* read index, which also covers the entries that the leader has
- * not committed yet. That brings the safe time (safe-time.ts) up to the moment of asking.
+ * not committed yet. That brings the safe time (safe-time.ts) up to the moment of asking, unless the commit has stalled.
  */
 
 import { isAfter, numberAfter } from '../../../base/serial-number.js';
@@ -13,7 +13,7 @@ import type { Connection } from '../../connection/connection.js';
 import { CATCH_UP_POLL_MS } from '../../shards/committed.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 import type { Besides } from '../../turn/log-route.js';
-import { LEADER_TOLERANCE_MS, type SafeTime } from './safe-time.js';
+import { neededOnLeader, type SafeTime, TOLERANCE_MS } from './safe-time.js';
 
 /** Called when reads may run, or with an error if they must fail. */
 export type Settle = (error: string | undefined) => void;
@@ -21,9 +21,10 @@ export type Settle = (error: string | undefined) => void;
 interface Parked {
   number: number;
   readonly arrival: number;
-  /** The safe time that they need if a key is due, and the one that their release brings. */
-  readonly neededMs: number;
-  safeMs: number;
+  /** The safe time that they need if a key is due: at most the present, and 0 once they have asked strictly. */
+  neededMs: number;
+  /** The safe time that their release brings. */
+  readonly safeMs: number;
   readonly senders: readonly Connection[];
   /** It needs the newest data even if clients may read stale data. */
   readonly needsNewest: boolean;
@@ -58,7 +59,7 @@ export class ParkedReads {
   /** The last reads that need more than the lease. Until they are released, so do all later ones. */
   #lastAsked: Parked | undefined;
   /** The shards have all writes that were acknowledged before the requests up to this arrival. */
-  confirmed = -1;
+  #confirmed = { arrival: -1, atMs: 0 };
   #isPolling = false;
   /** The error for all reads, once the consensus thread has ended. */
   #refusal: string | undefined;
@@ -87,27 +88,31 @@ export class ParkedReads {
 
   /** Whether the connection's next read needs no read index, because it arrived before one was asked for. */
   isConfirmed(connection: Connection): boolean {
-    return connection.exchanges.length === 0 && this.arrivalOf(connection) <= this.confirmed;
+    return connection.exchanges.length === 0 && this.covers(this.arrivalOf(connection));
+  }
+
+  /** The same for a read with this arrival. After a pause in its pipeline, further keys may have become due. */
+  covers(arrival: number): boolean {
+    const { safeTime, now } = this.#options;
+    if (arrival > this.#confirmed.arrival) return false;
+    const nowMs = now();
+    return nowMs - this.#confirmed.atMs <= TOLERANCE_MS || !safeTime.isBehind(nowMs);
   }
 
   arrivalOf(connection: Connection): number {
     return this.#options.arrivalOf(connection);
   }
 
-  /** Whether clients read this node's data however old it is. */
+  /** Whether clients read this node's data however old it is. If so, keys expire by its clock. */
   get servesStale(): boolean {
-    return this.#downError !== undefined && this.allowsStale() && this.#waive();
+    if (this.#downError === undefined || !this.allowsStale()) return false;
+    this.#options.safeTime.waive(this.#options.now());
+    return true;
   }
 
   /** Whether a READONLY client may read now. */
   acceptsStale({ readsStale }: Connection): boolean {
-    return readsStale && this.#options.lane.isFresh() && this.#waive();
-  }
-
-  /** Stale reads see keys expire by this node's clock. */
-  #waive(): true {
-    this.#options.safeTime.waive(this.#options.now());
-    return true;
+    return readsStale && this.#options.lane.isFresh();
   }
 
   /** With an error, ends the wait of all reads. */
@@ -130,10 +135,11 @@ export class ParkedReads {
     const { uncommittedMs } = lane;
     const isLeased = besides === 'nothing' && this.#lastAsked === undefined && lane.hasLease();
     const isLeading = isLeased || Number.isFinite(uncommittedMs);
-    const neededMs = isLeading ? timeMs - LEADER_TOLERANCE_MS : timeMs;
-    const knownMs = isLeading ? Math.min(timeMs, uncommittedMs) : safeTime.ms;
-    const isStrict = besides === 'uncommitted' || (knownMs < neededMs && safeTime.isBehind(neededMs));
-    const safeMs = isStrict ? timeMs : knownMs;
+    // A follower's clock is behind, and reaches the leader's time of this moment only with the read index.
+    const wantedMs = isLeading ? neededOnLeader(timeMs, uncommittedMs) : Number.POSITIVE_INFINITY;
+    const safeMs = isLeading ? Math.min(timeMs, uncommittedMs) : 0;
+    const isStrict = besides === 'uncommitted' || (safeMs < wantedMs && safeTime.isBehind(Math.min(wantedMs, timeMs)));
+    const neededMs = isStrict ? 0 : wantedMs;
     const number = numberAfter(this.#number);
     this.#number = number;
     const settles = [settle];
@@ -168,11 +174,11 @@ export class ParkedReads {
 
   /** The entries that the first reads have waited for have brought keys that are due, so all ask again. */
   #askStrictly(): void {
-    const { ask, publish, now } = this.#options;
+    const { ask, publish } = this.#options;
     this.#number = numberAfter(this.#number);
     for (const parked of this.#parked) {
       parked.number = this.#number;
-      parked.safeMs = Math.max(parked.neededMs, now());
+      parked.neededMs = 0;
     }
     this.#lastAsked = this.#parked.at(-1);
     ask(this.#number, true);
@@ -228,6 +234,7 @@ export class ParkedReads {
         return;
       }
       this.#allowed.shift();
+      this.#options.safeTime.advanceTo(first.safeMs ?? 0);
       this.#settle(first.number, undefined);
     }
   }
@@ -242,15 +249,15 @@ export class ParkedReads {
   }
 
   #settle(number: number, error: string | undefined): void {
-    const { ports, safeTime } = this.#options;
+    const { ports, safeTime, now } = this.#options;
     const isCaughtUp = error === undefined && !ports.some(({ committed }) => committed.isBypassed);
     for (let first = this.#parked[0]; first !== undefined && !isAfter(first.number, number); first = this.#parked[0]) {
       if (error === undefined) safeTime.advanceTo(first.safeMs);
-      if (error === undefined && safeTime.isBehind(first.neededMs)) {
+      if (error === undefined && safeTime.isBehind(Math.min(first.neededMs, now()))) {
         this.#askStrictly();
         return;
       }
-      if (isCaughtUp) this.confirmed = first.arrival;
+      if (isCaughtUp) this.#confirmed = { arrival: first.arrival, atMs: now() };
       this.#releaseFirst(error);
     }
   }

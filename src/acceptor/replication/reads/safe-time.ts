@@ -7,6 +7,7 @@
 
 import { SAFE_TIME } from '../../../engine/layout/control.js';
 import { CONTROL } from '../../../engine/layout/memory.js';
+import { COMMIT_STALLED_MS } from '../../../rings/messages/proposal.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 
 /** A shard's `nextExpiry` is the end of a timer wheel's slot, which is this long. */
@@ -15,7 +16,13 @@ const WHEEL_TICK_MS = 64;
  * On the leader, a read whose keys cannot be looked up does not wait if the safe time is at most this old. Otherwise
  * most such reads would wait for a commit in a cache, where some key is always due.
  */
-export const LEADER_TOLERANCE_MS = 10;
+export const TOLERANCE_MS = 10;
+
+export const isStalled = (nowMs: number, uncommittedMs: number): boolean => nowMs - uncommittedMs > COMMIT_STALLED_MS;
+
+/** The safe time that such a read needs on the leader. */
+export const neededOnLeader = (nowMs: number, uncommittedMs: number): number =>
+  isStalled(nowMs, uncommittedMs) ? 0 : nowMs - TOLERANCE_MS;
 
 export class SafeTime {
   readonly #ports: readonly ShardPort[];
@@ -34,7 +41,7 @@ export class SafeTime {
     this.waive(ms);
   }
 
-  /** Lets keys that are due by `ms` count as missing, for a client that accepts stale data. */
+  /** Lets keys that are due by `ms` count as missing for all clients, while this node serves stale data. */
   waive(ms: number): void {
     if (ms <= this.#shownMs) return;
     this.#shownMs = ms;

@@ -18,6 +18,7 @@ import {
   BATCH_FRAMES,
   BATCH_HEADER,
   BATCH_REMOTE,
+  BATCH_STALE,
   FRAME_COMMAND,
   FRAME_SIZE,
 } from '../../../engine/layout/batch.js';
@@ -28,6 +29,7 @@ import type { Besides, Pause } from '../../turn/log-route.js';
 import type { StagedExchange, StagedExchanges } from '../../turn/staged-exchanges.js';
 import { eachSender, takeBatches } from '../batches.js';
 import type { FailBatch } from '../fail-batch.js';
+import { eachStaged } from './frame-keys.js';
 import type { LeasedReads } from './leased-reads.js';
 import type { ParkedReads, Settle } from './parked-reads.js';
 
@@ -109,7 +111,21 @@ export class StagedReads {
     const isLeased = leased.checkOnFollower();
     if (!isLeased || leased.doubtful.size !== 0) this.#askLeader(staged, isLeased, 'nothing');
     if (isLeased && parked.hasSenders) this.#keepOrder(staged);
+    this.#markStale(staged);
     this.admit(staged);
+  }
+
+  /** For READONLY clients, keys expire by this node's clock. */
+  #markStale(staged: StagedExchanges): void {
+    const { engine, ports, connection } = this.#options;
+    let hasAny = false;
+    for (let i = 0; i < staged.count; i++) hasAny ||= staged.at(i).connection.readsStale;
+    if (!hasAny) return;
+    for (const { shard } of ports) {
+      eachStaged(engine, shard, (batch, id) => {
+        engine.bytes[batch + BATCH_STALE] = Number(connection(id)?.readsStale === true);
+      });
+    }
   }
 
   #askLeader(staged: StagedExchanges, isLeased: boolean, besides: Besides): void {

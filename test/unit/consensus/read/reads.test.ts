@@ -21,6 +21,7 @@ beforeEach(() => {
     post: (message) => posted.push(message),
     timeoutMs: TIMEOUT_MS,
     retryMs: 250,
+    time: () => 0,
     nextRequest: () => FIRST + 2 * asked.length,
   });
 });
@@ -36,9 +37,10 @@ describe('reads', () => {
     expect(posted).toEqual([]);
     reads.review(250);
     expect(asked).toEqual([FIRST + 1, FIRST + 2, FIRST + 5]);
+    reads.noteSafe(FIRST + 5, 777);
     reads.answer({ request: FIRST + 5, index: 9 });
     reads.settle(9);
-    expect(posted).toEqual([{ type: 'reads', number: 2, positions: [64] }]);
+    expect(posted).toEqual([{ type: 'reads', number: 2, positions: [64], safeMs: 777 }]);
   });
 
   it('of one round share a request, and are released once the read index is applied', () => {

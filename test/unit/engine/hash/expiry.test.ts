@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { SafeTime } from '../../../../src/acceptor/replication/reads/safe-time.js';
 import type { Engine } from '../../../../src/shards/wasm/engine.js';
 import { bulkBytes, request } from '../../../support/resp.js';
 import { Stack } from '../../../support/stack.js';
@@ -93,6 +94,7 @@ it('hides expired fields from reads outside the log, and frees none', async () =
   await setExpiring(stack, MANY);
   await play(stack, 'COPY h gone\nHEXPIRE h 9 FIELDS 2 f1 f2\nHSETEX small EX 1 FIELDS 1 a 1\nHSET small b 2');
   exportsOf(stack).setReplicated(1);
+  new SafeTime(stack.ports).advanceTo(stack.clock.now() + 2000);
   await play(
     stack,
     `

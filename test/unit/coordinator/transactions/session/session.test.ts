@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { SafeTime } from '../../../../../src/acceptor/replication/reads/safe-time.js';
 import { slotOf, slotOfText } from '../../../../../src/base/slots.js';
 import { recoverShard } from '../../../../../src/coordinator/transactions/session/session.js';
 import { BATCH_LOGGED, BATCH_TRACK } from '../../../../../src/engine/layout/batch.js';
@@ -258,6 +259,7 @@ it('removes no expired key of a replicated shard unless it is logged', async () 
   const keys = stack.keyOfEach();
   for (const key of keys) await stack.ask('SET', key, 1, 'EX', 100);
   for (const { exports } of stack.shards) exports.setReplicated(1);
+  new SafeTime(stack.ports).advanceTo(stack.clock.now() + 200_000);
   const session = new TestSession(stack).start({ nowMs: stack.clock.now() + 200_000 });
   const reads = [
     ['GET', keys[0] as string],
