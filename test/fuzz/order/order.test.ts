@@ -17,6 +17,10 @@ it.each(MODES.map((mode, seed) => ({ mode, seed })))(
   HANGING_MS,
 );
 
+it('a reading unit waits for a script that needs a second dry run', { timeout: HANGING_MS }, async () => {
+  await playOrder({ what: 'order', seed: 7001, shards: 2, dispatch: 'ring', rounds: 18 });
+});
+
 it.each([
   { fault: 'input does not wait', seed: 0, type: ArrivalOrder, method: 'enter', result: undefined },
   { fault: 'a batch of reads skips the log', seed: 1, type: EarlierWrites, method: 'markReaders', result: undefined },

@@ -61,7 +61,8 @@ export class DryRunQueue implements DryRunOwner {
   /** The index of this queue's last entry that has been applied. */
   #lastIndex = 0;
   #isScheduled = false;
-  readonly #onPlaced: (() => void)[] = [];
+  /** Reads that wait for the queue, each with the last request before it. */
+  readonly #onPlaced = new Map<() => void, Request | undefined>();
 
   constructor(server: Parts, bodies: Bodies) {
     this.server = server;
@@ -100,12 +101,18 @@ export class DryRunQueue implements DryRunOwner {
     const isWaiting = this.#state === 'proposed' || (this.#state !== 'running' && this.waiting.length !== 0);
     if (isWaiting && this.#log.lane.end.tail !== undefined) order.enter(this, 'units');
     else order.leave(this);
-    if (this.#onPlaced.length !== 0 && !this.isUnplaced) for (const resolve of this.#onPlaced.splice(0)) resolve();
+    if (this.#onPlaced.size === 0 || this.isUnplaced) return;
+    for (const [resolve, last] of this.#onPlaced) {
+      // A run is sure to take only the first request.
+      if (this.#state === 'running' && last !== undefined && this.waiting.indexOf(last) > 0) continue;
+      this.#onPlaced.delete(resolve);
+      resolve();
+    }
   }
 
-  /** Resolves when `isUnplaced` has become false. */
+  /** Resolves when a read can no longer overtake the requests that are queued now. */
   whenPlaced(): Promise<void> {
-    return new Promise((resolve) => this.#onPlaced.push(resolve));
+    return new Promise((resolve) => this.#onPlaced.set(resolve, this.waiting.at(-1)));
   }
 
   /** Runs as many of the scripts as a single node can commit at once. Undefined if it cannot do that now. */
