@@ -175,8 +175,9 @@ export class Requests {
       start();
       return;
     }
-    // Later requests wait for a script's first run, which shows whether it writes.
-    if (isNew && !this.commitsAlone) dispatcher.order.enter(request);
+    // Later requests wait for a script that may turn out to write. One that has written gets here if it is heavy, or
+    // if a read lease has stopped covering it since its way was chosen.
+    if ((isNew || this.#writers.hasWritten(run)) && !this.commitsAlone) dispatcher.order.enter(request);
     void log
       .readable()
       .then(start, (error: Error) => done(new Failure(error.message), 0))
