@@ -33,9 +33,9 @@ export class EarlierWrites {
   readonly #lastOn = new Float64Array(SLOTS);
   /** The last proposal with a staged write that does not name its keys. */
   #lastOnAll = 0;
-  /** For the current turn: the number of its entry, of the last one that writes, and of the last that is settled. */
+  /** The proposal that takes the staged writes which were noted last. */
   #number = 0;
-  #last = 0;
+  /** The last proposal that is settled in the current turn. */
   #settled = 0;
 
   constructor(options: EarlierWritesOptions) {
@@ -58,7 +58,6 @@ export class EarlierWrites {
     const { engine, ports, proposals } = this.#options;
     proposals.flushUnits?.();
     this.#number = proposals.count + 1;
-    this.#last = this.#number;
     for (const { shard } of ports) eachStaged(engine, shard, this.#noteBatch);
   }
 
@@ -83,7 +82,7 @@ export class EarlierWrites {
     const { engine, ports, proposals } = this.#options;
     proposals.flushUnits?.();
     this.#settled = proposals.settled;
-    if (this.#settled >= Math.max(proposals.count, this.#last) || this.#isStalled) return;
+    if (this.#settled >= Math.max(proposals.count, this.#number) || this.#isStalled) return;
     for (const { shard } of ports) eachStaged(engine, shard, this.#markBatch);
   }
 
