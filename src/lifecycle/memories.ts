@@ -4,6 +4,7 @@ import { READ_BYTES } from '../acceptor/turn/framing.js';
 import { RUNTIME } from '../base/system/runtime.js';
 import type { Config, LiveConfig } from '../config/index.js';
 import { BudgetAccount } from '../rings/budget.js';
+import { collectGarbage } from '../shards/wasm/collect-garbage.js';
 import { Engine, type HashKey, reserveMemory } from '../shards/wasm/engine.js';
 import { writeTables } from '../shards/wasm/tables.js';
 import { applyToAcceptor, initShard } from './shard-settings.js';
@@ -59,6 +60,9 @@ export function makeMemories(
 ): Memories {
   const { shards: count, maxmemory } = config.current;
   if (isSmall) config.settle({ maxmemory: Math.min(maxmemory, SMALL_MAXMEMORY) });
+  // Bun has eight places of 4 GiB, and 32 GiB for all other memories. If closed servers still hold the eight, this one
+  // takes its share of the rest for good, and leaves too little for small servers.
+  else if (RUNTIME === 'Bun') collectGarbage();
   const all: WebAssembly.Memory[] = [];
   try {
     for (let i = 0; i <= count + 1; i++) all.push(reserveMemory(isSmall));
