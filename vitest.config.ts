@@ -1,7 +1,8 @@
 /** The test projects, in the order in which they run. `npm test` runs those named quick-*, `npm run test:all` all. */
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
-import { QUICK_SERVERS, SLOW_UNITS } from './test/tiers.js';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { LONGEST, QUICK_SERVERS, SLOW_UNITS } from './test/tiers.js';
 
 // Node.js 20 parses these certificates whenever it starts, which triples its start time. No test needs them.
 delete process.env.NODE_EXTRA_CA_CERTS;
@@ -38,33 +39,49 @@ const MUCH_GARBAGE = ['test/unit/cli/load/engine/*.test.ts', 'test/simulation/**
 const REDIRECTING = ['test/integration/embed/faults.test.ts'];
 const allIn = (folders: string) => `test/${folders}/**/*.test.ts`;
 
-const PROJECTS = [
-  { ...THREADS, name: 'quick-units', include: [allIn('{unit,golden}')], exclude: [...SLOW_UNITS, ...MUCH_GARBAGE] },
-  { ...PROCESSES, name: 'quick-servers', include: QUICK_SERVERS },
-  {
-    ...THREADS,
-    name: 'units',
-    include: [...SLOW_UNITS, allIn('fuzz')],
-    exclude: [allIn('fuzz/{restarts,modes,redis,search}')],
-  },
-  { ...THREADS, name: 'garbage', include: MUCH_GARBAGE },
-  {
-    ...WITH_PEERS,
-    name: 'servers',
-    include: [allIn('{integration,ecosystem,browser,fuzz/restarts,fuzz/modes,fuzz/redis,fuzz/search}')],
-    exclude: [...QUICK_SERVERS, ...REDIRECTING],
-  },
-  { ...PROCESSES, name: 'redirecting', include: REDIRECTING, isolate: true },
-  { ...PROCESSES, name: 'bench', include: [allIn('bench')] },
+/** Each stage begins when the one before it has ended, and its last files leave workers idle: so there are few stages. */
+const STAGES = [
+  [{ ...THREADS, name: 'quick-units', include: [allIn('{unit,golden}')], exclude: [...SLOW_UNITS, ...MUCH_GARBAGE] }],
+  [{ ...PROCESSES, name: 'quick-servers', include: QUICK_SERVERS }],
+  [
+    {
+      ...THREADS,
+      name: 'units',
+      include: [...SLOW_UNITS, allIn('fuzz')],
+      exclude: [allIn('fuzz/{restarts,modes,redis,search}')],
+    },
+    { ...THREADS, name: 'garbage', include: MUCH_GARBAGE },
+  ],
+  [
+    {
+      ...WITH_PEERS,
+      name: 'servers',
+      include: [allIn('{integration,ecosystem,browser,fuzz/restarts,fuzz/modes,fuzz/redis,fuzz/search}')],
+      exclude: [...QUICK_SERVERS, ...REDIRECTING],
+    },
+    { ...PROCESSES, name: 'redirecting', include: REDIRECTING, isolate: true },
+    { ...PROCESSES, name: 'bench', include: [allIn('bench')] },
+  ],
   // One at a time: these start several clusters at once, some on fixed ports.
-  { ...PROCESSES, name: 'released', include: [allIn('released')], maxWorkers: 1 },
+  [{ ...PROCESSES, name: 'released', include: [allIn('released')], maxWorkers: 1 }],
 ];
+
+/** In a fresh clone vitest knows no durations, and sorts by size. A long file that began last would end alone. */
+class LongestFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const isLong = ({ moduleId }: TestSpecification) => Number(LONGEST.some((name) => moduleId.endsWith(name)));
+    return (await super.sort(files)).sort((a, b) => isLong(b) - isLong(a));
+  }
+}
 
 const REPORTERS = ['default', './scripts/ci/cpu-reporter.mjs'];
 
 export default defineConfig({
   test: {
     reporters: process.env.CI_REPORT === undefined ? REPORTERS : [...REPORTERS, './scripts/ci/reporter.mjs'],
-    projects: PROJECTS.map((project, i) => ({ test: { ...project, sequence: { groupOrder: i + 1 } } })),
+    sequence: { sequencer: LongestFirst },
+    projects: STAGES.flatMap((stage, i) =>
+      stage.map((project) => ({ test: { ...project, sequence: { groupOrder: i + 1 } } })),
+    ),
   },
 });

@@ -19,13 +19,16 @@ const CAUSE_LENGTH = 1000;
 const deadline = Date.now() + LIMIT_MS;
 const folder = mkdtempSync(join(tmpdir(), 'ringshard-ci-'));
 let reports = 0;
+/** A line for each command that has ended. */
+const durations = [];
 
 async function run(command, args, env = {}) {
   const [name, began] = [[command, ...args].join(' '), Date.now()];
   console.log(`== ${name}`);
   const common = { DEBIAN_FRONTEND: 'noninteractive', SEED: undefined };
   const succeeded = await runInGroup(command, args, { env: { ...common, ...env }, limitMs: deadline - began });
-  console.log(`== ${name}: ${Math.round((Date.now() - began) / 1000)} s`);
+  durations.push(`${name}: ${Math.round((Date.now() - began) / 1000)} s`);
+  console.log(`== ${durations.at(-1)}`);
   return succeeded;
 }
 
@@ -88,9 +91,10 @@ async function main() {
   ];
   const failedSteps = (await Promise.all(installing)).flat();
   if (failedSteps.includes('npm ci')) return { failed: failedSteps };
-  // These are independent, since `npm ci` has built what lint reads.
-  failedSteps.push(...(await runSteps(['npm', 'run', 'build'], ['npm', 'run', 'lint'])));
-  const quick = await test('npm', ['test']);
+  failedSteps.push(...(await runSteps(['npm', 'run', 'build'])));
+  // Alone, lint would leave a core idle.
+  const [quick, failedLint] = await Promise.all([test('npm', ['test']), runSteps(['npm', 'run', 'lint'])]);
+  failedSteps.push(...failedLint);
   // The quick tests have shown that they do without these.
   process.env.PATH = PEERS_BIN + delimiter + process.env.PATH;
   const first = [quick, await test('npm', ['run', 'test:all', '--', '--project=!quick-*'])];
@@ -117,9 +121,10 @@ const {
   flaky = [],
   skipped = [],
 } = await main().catch((error) => ({ failed: [String(error)] }));
-console.log(`CPU time: ${Math.round(cpuSeconds())} s`);
 for (const name of skipped) console.log(`skipped: ${name}`);
-// The whole errors are far above, and often only the end of the output is kept.
+// The durations and the whole errors are far above, and often only the end of the output is kept.
+for (const line of durations) console.log(line);
+console.log(`CPU time: ${Math.round(cpuSeconds())} s`);
 for (const text of causes) console.log(`error: ${text.slice(0, CAUSE_LENGTH)}`);
 for (const name of failed) console.log(`failed: ${name}`);
 for (const name of flaky) console.log(`flaky: ${name}`);

@@ -62,3 +62,13 @@ export const QUICK_SERVERS: string[] = [
   // Raft, Paxos and the load generator
   ...filesIn('integration', 'cluster/formation leaderless load/hash'),
 ];
+
+/** These take more than a minute, and begin first. */
+export const LONGEST: string[] = [
+  ...filesIn('ecosystem', 'next'),
+  ...filesIn('fuzz', 'modes/modes restarts/restarts search/search'),
+  ...filesIn('integration', 'adapters/invalidation full-server log-memory runtimes spare-memory'),
+  ...filesIn('integration', 'groups/guests snapshots/ways units/admission'),
+  ...filesIn('integration/cluster', 'compression torture upgrade'),
+  ...filesIn('integration/embed', 'runners testing threads'),
+];

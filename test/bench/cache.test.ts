@@ -1,4 +1,5 @@
 /** Unit tests of bench:cache's policies and traces, and a smoke run. */
+
 import { describe, expect, it } from 'vitest';
 import { type ExactCache, ExactFifo, ExactLru, replayExact } from '../../bench/cache/exact.js';
 import type { JsonReport } from '../../bench/cache/main.js';
@@ -6,6 +7,7 @@ import { ExactS3Fifo } from '../../bench/cache/s3-fifo.js';
 import { makeTraces, type Trace, traceNames } from '../../bench/cache/traces.js';
 import { Random } from '../../bench/support/requests.js';
 import { HAS_FRAMEWORKS } from '../support/frameworks.js';
+import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
 const SCALE = { items: 1000, warmup: 4, counted: 4, seed: 3 };
@@ -117,13 +119,13 @@ describe('traces', () => {
 });
 
 describe('bench:cache', () => {
-  it('measures tags', { timeout: LIMIT_MS }, async () => {
+  it.runIf(IS_THOROUGH)('measures tags', { timeout: LIMIT_MS }, async () => {
     const { json } = await runBench<JsonReport>('cache', ['--smoke', '--tags']);
     expect(json.failures).toEqual([]);
     expect(json.figures.map(({ id }) => id).sort()).toEqual(['get', 'memory', 'p999', 'reply']);
   });
 
-  it.skipIf(!HAS_FRAMEWORKS)('measures a page of Next.js', { timeout: LIMIT_MS }, async () => {
+  it.runIf(IS_THOROUGH && HAS_FRAMEWORKS)('measures a page of Next.js', { timeout: LIMIT_MS }, async () => {
     const { json } = await runBench<JsonReport>('cache', ['--smoke', '--next']);
     expect(json.figures.map(({ id }) => id).sort()).toEqual(['down', 'silent', 'up']);
   });
@@ -133,7 +135,7 @@ describe('bench:cache', () => {
     expect(json.figures.map(({ id }) => id)).toEqual(['hits/1', 'hits/50']);
   });
 
-  it.each([[['--values', 'packages']], [['--log']]])(
+  it.each([[['--values', 'packages']], ...(IS_THOROUGH ? [[['--log']]] : [])])(
     'measures a real cache that evicts %j',
     { timeout: LIMIT_MS },
     async (args) => {

@@ -1,11 +1,13 @@
 /** Smoke test of bench:cluster. */
+
 import { expect, it } from 'vitest';
 import { bytesField, message } from '../../bench/cluster/protobuf.js';
+import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
 const ROWS = ['follower-SET-c1', 'follower-EVALSHA-c1'];
 
-it('bench:cluster measures writes, reads and a fail-over', { timeout: LIMIT_MS }, async () => {
+it.runIf(IS_THOROUGH)('bench:cluster measures writes, reads and a fail-over', { timeout: LIMIT_MS }, async () => {
   const { stdout, json } = await runBench('cluster', ['--smoke', '--no-etcd', '--no-redis', '--rows', ROWS.join()]);
   expect(json.failures).toEqual([]);
   for (const id of ['set-p16', 'set-p1', 'get-p16', 'get-p1']) {
@@ -19,7 +21,7 @@ it('bench:cluster measures writes, reads and a fail-over', { timeout: LIMIT_MS }
   expect(stdout).toContain('A smoke run');
 });
 
-it('bench:cluster --partitioned measures forwarding and a move', { timeout: LIMIT_MS }, async () => {
+it.runIf(IS_THOROUGH)('bench:cluster --partitioned measures forwarding and a move', { timeout: LIMIT_MS }, async () => {
   const { json } = await runBench('cluster', ['--smoke', '--no-redis', '--partitioned', '--only', 'forwarding,move']);
   expect(json.failures).toEqual([]);
   expect(sampled(json, 'forwarded-p16').groups).toBeGreaterThan(0);

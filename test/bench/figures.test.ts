@@ -1,4 +1,5 @@
 /** Smoke test of bench:figures. test/unit/project/figures.test.ts checks the documents. */
+
 import { existsSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { documentsOf } from '../../bench/figures/documents.js';
@@ -7,6 +8,7 @@ import type { Stored } from '../../bench/figures/measured.js';
 import { PARTS, type Part } from '../../bench/figures/parts.js';
 // @ts-expect-error scripts are plain JavaScript
 import { LTS, programOf } from '../../scripts/ci/node-versions.mjs';
+import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench } from './run-bench.js';
 
 async function smokePageOf(names: string): Promise<string> {
@@ -30,6 +32,6 @@ it('the parts fill their rows, and a smoke run stores nothing', { timeout: LIMIT
   expect(page.match(/^\| [^|]*JSON[^|]* \| [\d.,]+ ms/gm)).toHaveLength(4);
 });
 
-it.skipIf(!existsSync(programOf(LTS)))('a part runs on the LTS', { timeout: LIMIT_MS }, async () => {
+it.runIf(IS_THOROUGH && existsSync(programOf(LTS)))('a part runs on the LTS', { timeout: LIMIT_MS }, async () => {
   expect(await smokePageOf('lts-real')).toContain(`Node.js v${LTS}.`);
 });

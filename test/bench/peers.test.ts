@@ -1,10 +1,12 @@
 /** Smoke test of bench:peers. Checks that the output is complete, not speed. */
+
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { MIXES, mixName } from '../../bench/peers/mix.js';
 import type { JsonReport } from '../../bench/support/report.js';
+import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
 const OURS = 'shards-1';
@@ -54,7 +56,7 @@ describe('bench:peers', () => {
     }
   });
 
-  it('measures the slow command, and etcd', { timeout: LIMIT_MS }, async () => {
+  it.runIf(IS_THOROUGH)('measures the slow command, and etcd', { timeout: LIMIT_MS }, async () => {
     const { json, servers } = await runSmoke(['redis', 'etcd'], ['--only', 'slow,etcd']);
     const isEtcd = (name: string) => name === 'etcd';
     checkMetrics(

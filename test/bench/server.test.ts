@@ -4,6 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { TARGETS } from '../../bench/server/targets.js';
 import type { Verdict } from '../../bench/support/targets.js';
 import { isInstalled, REDIS_PEERS, versionOf } from '../support/installed.js';
+import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
 interface Targets {
@@ -29,29 +30,33 @@ describe('bench:server', () => {
     expect(stdout).toContain('auto, 1 shard');
   });
 
-  it('measures the slow command, many keys, expiry and eviction', { timeout: LIMIT_MS }, async () => {
-    const { json } = await runBench<Targets>('server', [...ALONE, '--only', 'slow,many,expiry,eviction']);
-    expect(json.failures).toEqual([]);
-    for (const id of [
-      'slow-command/p999',
-      'slow-command/keys',
-      'many-keys/mget/2500',
-      'many-keys/del/2500',
-      'many-keys/others/none',
-      'many-keys/others/mset',
-      'many-keys/others/control/mget',
-      'many-keys/others/to-control/del',
-      'expiry/gone',
-      'expiry/p999',
-      'eviction/set/per-second',
-    ]) {
-      expect(sampled(json, id)['auto-1'] ?? 0, id).toBeGreaterThan(0);
-    }
-    expect(sampled(json, 'eviction/hit-rate/hits')['auto-1']).toBeGreaterThan(0);
-    expect(sampled(json, 'eviction/hit-rate/hits')['auto-1']).toBeLessThan(100);
-    const judged = json.targets.filter(({ verdict }) => verdict !== 'not measured').map(({ figure }) => figure);
-    expect(judged).toEqual(['expiry/gone', 'expiry/p999']);
-  });
+  it.runIf(IS_THOROUGH)(
+    'measures the slow command, many keys, expiry and eviction',
+    { timeout: LIMIT_MS },
+    async () => {
+      const { json } = await runBench<Targets>('server', [...ALONE, '--only', 'slow,many,expiry,eviction']);
+      expect(json.failures).toEqual([]);
+      for (const id of [
+        'slow-command/p999',
+        'slow-command/keys',
+        'many-keys/mget/2500',
+        'many-keys/del/2500',
+        'many-keys/others/none',
+        'many-keys/others/mset',
+        'many-keys/others/control/mget',
+        'many-keys/others/to-control/del',
+        'expiry/gone',
+        'expiry/p999',
+        'eviction/set/per-second',
+      ]) {
+        expect(sampled(json, id)['auto-1'] ?? 0, id).toBeGreaterThan(0);
+      }
+      expect(sampled(json, 'eviction/hit-rate/hits')['auto-1']).toBeGreaterThan(0);
+      expect(sampled(json, 'eviction/hit-rate/hits')['auto-1']).toBeLessThan(100);
+      const judged = json.targets.filter(({ verdict }) => verdict !== 'not measured').map(({ figure }) => figure);
+      expect(judged).toEqual(['expiry/gone', 'expiry/p999']);
+    },
+  );
 
   it('compares with the peers that are installed', { timeout: LIMIT_MS }, async () => {
     const options = ['--smoke', '--servers', 'auto-1', '--only', 'throughput/get-64', '--requests', '2000'];

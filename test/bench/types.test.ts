@@ -1,25 +1,31 @@
 /** Smoke test of bench:types, and its check of replies. */
+
 import { expect, it } from 'vitest';
 import { withServer } from '../../bench/support/servers.js';
 import type { Verdict } from '../../bench/support/targets.js';
 import { ourCommand } from '../../bench/types/context.js';
 import { call } from '../../bench/types/drive.js';
+import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
-it.runIf(process.platform === 'linux')('bench:types has a figure for every target', { timeout: LIMIT_MS }, async () => {
-  const { json } = await runBench<{ targets: Verdict[] }>('types', [
-    '--smoke',
-    '--no-redis',
-    '--baseline',
-    '.',
-    '--floor',
-  ]);
-  expect(json.failures).toEqual([]);
-  expect(json.targets).toHaveLength(88);
-  for (const { figure } of json.targets) expect(sampled(json, figure), figure).toHaveProperty('ringshard');
-  expect(sampled(json, 'ordered-large/LINDEX-p16/per-second').floor).toBeGreaterThan(0);
-  expect(sampled(json, 'strings-4/GET-p16/per-second').baseline).toBeGreaterThan(0);
-});
+it.runIf(IS_THOROUGH && process.platform === 'linux')(
+  'bench:types has a figure for every target',
+  { timeout: LIMIT_MS },
+  async () => {
+    const { json } = await runBench<{ targets: Verdict[] }>('types', [
+      '--smoke',
+      '--no-redis',
+      '--baseline',
+      '.',
+      '--floor',
+    ]);
+    expect(json.failures).toEqual([]);
+    expect(json.targets).toHaveLength(88);
+    for (const { figure } of json.targets) expect(sampled(json, figure), figure).toHaveProperty('ringshard');
+    expect(sampled(json, 'ordered-large/LINDEX-p16/per-second').floor).toBeGreaterThan(0);
+    expect(sampled(json, 'strings-4/GET-p16/per-second').baseline).toBeGreaterThan(0);
+  },
+);
 
 it('bench:types runs only the named workloads and those that feed them', { timeout: LIMIT_MS }, async () => {
   const { json } = await runBench('types', [

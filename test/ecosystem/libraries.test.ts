@@ -1,4 +1,5 @@
 /** Runs every library against embedded servers and a cluster of three, and checks the manual's list of them. */
+
 import { readFileSync } from 'node:fs';
 import { Redis } from 'ioredis';
 import { createServer } from 'ringshard';
@@ -7,6 +8,7 @@ import { Cluster } from '../support/cluster/cluster.js';
 import type { ClusterNode } from '../support/cluster/node.js';
 import { ask } from '../support/cluster/retry.js';
 import { freePort } from '../support/free-port.js';
+import { ifThorough } from '../support/seed.js';
 import { CACHES } from './libraries/caches.js';
 import { CLIENTS } from './libraries/clients.js';
 import { LIMITS } from './libraries/limits.js';
@@ -38,7 +40,7 @@ function runAll(casesOf: (library: Library) => Library['cases']) {
   }
 }
 
-describe.each([1, 4])('an embedded server with %i shards', (shards) => {
+describe.each([...ifThorough(1), 4])('an embedded server with %i shards', (shards) => {
   beforeAll(async () => {
     const memcachedPort = await freePort();
     const server = await createServer({ shards, memcachedPort, upstashPort: 'any', upstashToken: UPSTASH_TOKEN });

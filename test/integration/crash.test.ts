@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { plain, type RawClient, request } from '../support/raw-client.js';
+import { ifThorough } from '../support/seed.js';
 import { useServer, useServers } from '../support/servers.js';
 import { waitFor } from '../support/wait.js';
 
@@ -25,9 +26,9 @@ async function crash(client: RawClient, how: 'THROW' | 'TRAP'): Promise<void> {
 
 describe.each([
   { shards: 1, dispatch: 'auto' },
-  { shards: 1, dispatch: 'ring' },
   { shards: 4, dispatch: 'direct' },
   { shards: 4, dispatch: 'ring' },
+  ...ifThorough({ shards: 1, dispatch: 'ring' }),
 ])('a shard that crashes ($shards shards, dispatch $dispatch)', (options) => {
   const { server, open } = useServer({ ...options, 'restart-limit': 1000, maxmemory: '256mb' });
 

@@ -1,4 +1,5 @@
 /** What each type's commands answer and evict at `maxmemory`. Only the ballast has an expiry, so only it is evicted. */
+
 import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -6,6 +7,7 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { createServer } from 'ringshard';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { ifThorough } from '../support/seed.js';
 
 const MIB = 1024 ** 2;
 const ELEMENTS = 30_000;
@@ -73,14 +75,16 @@ const WORKING: readonly (readonly [RegExp, number])[] = [
 const workingBytes = (line: string) => (WORKING.findLast(([pattern]) => pattern.test(line))?.[1] ?? 0) * MIB;
 
 describe.each([
-  { maxmemoryPolicy: 'volatile-lru', appendonly: false, shards: 1 },
   // Random victims leave no adjacent pages.
   { maxmemoryPolicy: 'volatile-random', appendonly: false, shards: 1 },
-  { maxmemoryPolicy: 'volatile-lru', appendonly: false, shards: 3 },
   { maxmemoryPolicy: 'volatile-lru', appendonly: true, shards: 2 },
-  { maxmemoryPolicy: 'noeviction', appendonly: false, shards: 1 },
   { maxmemoryPolicy: 'noeviction', appendonly: false, shards: 3 },
-  { maxmemoryPolicy: 'noeviction', appendonly: true, shards: 2 },
+  ...ifThorough(
+    { maxmemoryPolicy: 'volatile-lru', appendonly: false, shards: 1 },
+    { maxmemoryPolicy: 'volatile-lru', appendonly: false, shards: 3 },
+    { maxmemoryPolicy: 'noeviction', appendonly: false, shards: 1 },
+    { maxmemoryPolicy: 'noeviction', appendonly: true, shards: 2 },
+  ),
 ])('$maxmemoryPolicy, log $appendonly, $shards shards', { timeout: 120_000 }, (options) => {
   let redis: Redis;
   let stop: () => Promise<void>;

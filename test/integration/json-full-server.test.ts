@@ -1,9 +1,11 @@
 /** What JSON commands answer and evict at a memory limit. Only the ballast has an expiry, so only it is evicted. */
+
 import { createHash } from 'node:crypto';
 import { Redis } from 'ioredis';
 import { createServer } from 'ringshard';
 import { expect, it, onTestFinished } from 'vitest';
 import { useSavingServers } from '../support/saving-servers.js';
+import { IS_THOROUGH } from '../support/seed.js';
 import { names } from '../support/values.js';
 
 const { newDirectory } = useSavingServers();
@@ -32,8 +34,9 @@ const LIMITS = [
   { databaseMaxmemory: '0 40mb', shards: 2 },
   { databaseMaxmemory: '0 40mb', shards: 2, appendonly: true },
 ];
-const MODES = LIMITS.flatMap((limit) =>
-  (['volatile-lru', 'noeviction'] as const).map((maxmemoryPolicy) => ({ ...limit, maxmemoryPolicy })),
+const POLICIES = ['volatile-lru', 'noeviction'] as const;
+const MODES = LIMITS.flatMap((limit, i) =>
+  POLICIES.filter((_, j) => IS_THOROUGH || j === i % 2).map((maxmemoryPolicy) => ({ ...limit, maxmemoryPolicy })),
 );
 
 it.each(MODES)('%j', { timeout: 120_000 }, async (options) => {

@@ -1,7 +1,9 @@
 /** Long JSON commands in real servers, which are killed, save, or lose a thread while the commands run. */
+
 import { expect, it } from 'vitest';
 import { type RawClient, request } from '../support/raw-client.js';
 import { useSavingServers } from '../support/saving-servers.js';
+import { ifThorough } from '../support/seed.js';
 import { useServers } from '../support/servers.js';
 import { names } from '../support/values.js';
 import { waitFor } from '../support/wait.js';
@@ -29,10 +31,9 @@ async function sendRounds(client: RawClient, rounds: number): Promise<void> {
 }
 
 it.each([
-  { shards: 1, appendonly: 'yes' },
   { shards: 3, appendonly: 'yes' },
   { shards: 1, appendonly: 'no' },
-  { shards: 3, appendonly: 'no' },
+  ...ifThorough({ shards: 1, appendonly: 'yes' }, { shards: 3, appendonly: 'no' }),
 ])('each is whole after a snapshot and kill -9 among them: %j', async (mode) => {
   const options = { ...mode, dir: newDirectory() };
   const hasLog = mode.appendonly === 'yes';
@@ -63,7 +64,7 @@ it.each([1, 2])("they go on when a shard's thread is replaced (%i shards)", asyn
 
 it.each([
   { shards: 1, appendonly: false },
-  { shards: 3, appendonly: false },
+  ...ifThorough({ shards: 3, appendonly: false }),
   { shards: 3, appendonly: true },
 ])('they run in a transaction, and are rolled back with a script: %j', async (mode) => {
   const { client } = await start({ ...mode, dir: newDirectory() });

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { plain, request } from '../support/raw-client.js';
+import { ifThorough } from '../support/seed.js';
 import { useServer, useServers } from '../support/servers.js';
 import { waitFor } from '../support/wait.js';
 
@@ -9,7 +10,7 @@ const TIMES = 10;
 const PATTERN = `*:${'*[0-9]'.repeat(4)}*x`;
 
 describe.each([
-  { shards: 1, dispatch: 'auto' },
+  ...ifThorough({ shards: 1, dispatch: 'auto' }),
   { shards: 4, dispatch: 'auto' },
   { shards: 1, dispatch: 'ring' },
 ])('long commands ($shards shards, dispatch $dispatch)', (options) => {

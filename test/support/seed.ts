@@ -6,3 +6,9 @@ export const SEED = Number(process.env.SEED ?? 1);
  * under `npm run soak`. The seed decides, so that it alone repeats a failure.
  */
 export const sized = (full: number): number => (SEED === 1 ? Math.ceil(full / 2) : full);
+
+/** Whether to run what CI has no time for: further combinations of settings, and further modes of benchmarks. */
+export const IS_THOROUGH: boolean = SEED !== 1;
+
+/** Cases for a thorough run only. Each of their settings must also be among the cases that always run. */
+export const ifThorough = <T>(...cases: T[]): T[] => (IS_THOROUGH ? cases : []);

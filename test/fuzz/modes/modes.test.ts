@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { sized } from '../../support/seed.js';
 import { playModes } from './play.js';
 
 /** Only a hung run takes this long, even on a busy machine. */
@@ -15,7 +16,7 @@ it(
 it.each(['modes', 'modes-cluster'] as const)(
   'so does a node whose pipelines share commits (%s)',
   async (what) => {
-    await playModes({ what, seed: 1, shards: 2, dispatch: 'auto', rounds: 100 });
+    await playModes({ what, seed: 1, shards: 2, dispatch: 'auto', rounds: sized(100) });
   },
   HANGING_MS,
 );

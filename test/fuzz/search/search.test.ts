@@ -1,4 +1,5 @@
 import { it } from 'vitest';
+import { sized } from '../../support/seed.js';
 import { MODES, playSearch } from './play.js';
 
 /** Only a hung run takes this long, even on a busy machine. */
@@ -8,7 +9,7 @@ it.each(MODES)(
   'searches find what a scan of all keys finds: %s',
   async (mode) => {
     const shards = { plain: 4, evicting: 1, log: 2, followers: 2, groups: 2 }[mode];
-    const rounds = mode === 'followers' || mode === 'groups' ? 15 : 40;
+    const rounds = mode === 'followers' || mode === 'groups' ? sized(15) : sized(40);
     await playSearch({ what: 'search', seed: MODES.indexOf(mode), shards, dispatch: 'auto', rounds });
   },
   HANGING_MS,

@@ -1,10 +1,12 @@
 /** Each runner with its usual settings: no client reaches the address that it was given, and tests do not affect each other. */
+
 import { cpSync, existsSync, readFileSync, rmSync } from 'node:fs';
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { useDecoy } from '../../support/decoy.js';
 import { pathOf } from '../../support/frameworks.js';
 import { usePackedProject } from '../../support/packed-project.js';
 import { BUN } from '../../support/runtimes.js';
+import { ifThorough } from '../../support/seed.js';
 
 const { env, folder, link, run, write } = usePackedProject();
 const takeConnections = useDecoy(env);
@@ -173,7 +175,7 @@ describe('Vitest', () => {
     {},
     { pool: 'threads', isolate: false },
     { pool: 'vmForks' },
-    ...(hasMore ? ['jsdom', 'happy-dom'].map((environment) => ({ environment })) : []),
+    ...(hasMore ? ['jsdom', ...ifThorough('happy-dom')].map((environment) => ({ environment })) : []),
   ])('has its set-up with %j', (settings) => {
     const head = `${REQUIRE}
       import { server } from 'ringshard/vitest';
@@ -211,19 +213,18 @@ describe.each([[30, pathOf('node_modules')], ...(hasMore ? [[29, MORE]] : [])])(
   const setupFilesAfterEnv = ['ringshard/jest'];
   const head = "const { it, jest: own } = require('@jest/globals'); const { server } = require('ringshard/jest');";
 
-  it.each([{}, { injectGlobals: false, resetModules: true, moduleNameMapper: { '^ioredis$': 'ringshard/ioredis' } }])(
-    'has its set-up with %j',
-    (settings) => {
-      const errors = `it('throws errors of this file', () => {
+  const unusual = { injectGlobals: false, resetModules: true, moduleNameMapper: { '^ioredis$': 'ringshard/ioredis' } };
+
+  it.each(version === 30 ? [{}, unusual] : ifThorough<object>({}, unusual))('has its set-up with %j', (settings) => {
+    const errors = `it('throws errors of this file', () => {
         const { createServer, ConfigError } = require('ringshard');
         return assert.rejects(createServer({ shards: -1 }), ConfigError);
       });`;
-      const text =
-        head + COUNTS + EARLY + UPSTASH + errors + underFakeTimers('own.useFakeTimers()', 'own.useRealTimers()');
-      writeTests({ 'a.test.js': text, 'b.test.js': text });
-      expect(jest({ ...settings, setupFilesAfterEnv })).toBe(16);
-    },
-  );
+    const text =
+      head + COUNTS + EARLY + UPSTASH + errors + underFakeTimers('own.useFakeTimers()', 'own.useRealTimers()');
+    writeTests({ 'a.test.js': text, 'b.test.js': text });
+    expect(jest({ ...settings, setupFilesAfterEnv })).toBe(16);
+  });
 
   it.runIf(version === 29)('has its set-up in jsdom', () => {
     writeTests({ 'a.test.js': `${head}${COUNTS}${EARLY} assert.equal(typeof setImmediate, 'undefined');` });

@@ -1,4 +1,5 @@
 /** Every kind of key and of search index, along every way that data travels. */
+
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { CreateServerOptions } from 'ringshard';
@@ -17,6 +18,7 @@ import {
 } from '../../support/key-kinds.js';
 import { type RawClient, request } from '../../support/raw-client.js';
 import { copyByDump, fileIn, runTool, useSavingServers } from '../../support/saving-servers.js';
+import { ifThorough } from '../../support/seed.js';
 
 const { start, startPeer, newDirectory } = useSavingServers();
 const ALL = [...KEY_KINDS, LEASE];
@@ -68,7 +70,7 @@ async function rewriteLog(client: RawClient): Promise<void> {
 
 describe.each([
   { appendonly: false, debugCompressAll: false },
-  { appendonly: true, debugCompressAll: false },
+  ...ifThorough({ appendonly: true, debugCompressAll: false }),
   { appendonly: true, debugCompressAll: true },
 ])('appendonly $appendonly, strings compressed $debugCompressAll', ({ appendonly, debugCompressAll }) => {
   const mode = () => ({ appendonly, debugCompressAll, dir: newDirectory() });

@@ -7,6 +7,7 @@ import { keyed } from '../../../fuzz/generate/elements.js';
 import { JSON_COMMANDS } from '../../../fuzz/generate/json.js';
 import { JSON_TYPE } from '../../../fuzz/model/json-value.js';
 import { withSlices } from '../../../support/json-slices.js';
+import { ifThorough } from '../../../support/seed.js';
 
 const OTHERS: Weighted = [
   [1, keyed(JSON_TYPE, ['COPY'], ({ values }) => [values.key(), 'REPLACE'])],
@@ -21,7 +22,7 @@ it.each([
   playFocused([...JSON_COMMANDS, ...OTHERS], SIZES, { seed: shards, shards, dispatch, rounds: 2000 }),
 );
 
-it.each([1, 4])('matches it with %i shards, wherever a command gives up or pauses', (shards) =>
+it.each([...ifThorough(1), 4])('matches it with %i shards, wherever a command gives up or pauses', (shards) =>
   playFocused(
     [...JSON_COMMANDS, ...OTHERS],
     SIZES,
