@@ -17,7 +17,6 @@ import type { DriverParts, DriverSettings } from './driver-parts.js';
 import { handOver } from './hand-over.js';
 import { Health } from './health.js';
 import { LargeEntryGrace } from './large-entry.js';
-import { LeaderTime } from './leader-time.js';
 import { Leadership } from './leadership.js';
 import type { LogError } from './log/log-error.js';
 import { Outage } from './outage.js';
@@ -29,12 +28,13 @@ import { Proposer } from './propose/proposer.js';
 import { Sequencer } from './propose/sequencer.js';
 import { Uncommitted } from './propose/uncommitted.js';
 import type { NodeId, SnapshotMeta } from './raft/entry.js';
-import type { Message, ReadIndex } from './raft/message.js';
+import type { Message } from './raft/message.js';
 import type { Ready, StorageAppend } from './raft/ready.js';
 import { Freshness } from './read/freshness.js';
+import { LeaderTime } from './read/leader-time.js';
 import { LeaseHolder } from './read/lease-holder.js';
 import { Nearness } from './read/nearness.js';
-import { isStrict, Reads } from './read/reads.js';
+import { Reads } from './read/reads.js';
 import { TailLender } from './tail.js';
 import { TickClock } from './tick-clock.js';
 
@@ -109,7 +109,7 @@ export class Driver {
     this.reads = new Reads({
       shards,
       post,
-      ask: (request) => this.#askForOwnReads(request),
+      ask: (request) => this.leaderTime.askReadIndex(request),
       time: parts.clock.now,
       own: settings.isAlone ? { pending: this.#own.pending, commit: () => raft.commit } : undefined,
       timeoutMs: settings.writeTimeoutMs,
@@ -150,6 +150,7 @@ export class Driver {
     this.leaderTime = new LeaderTime({
       ...parts,
       time: this.#proposer.time,
+      uncommitted: this.#uncommitted,
       onSafe: (request, safeMs) => this.reads.noteSafe(request, safeMs),
     });
     this.dryRuns = new DryRuns(settings, {
@@ -286,31 +287,9 @@ export class Driver {
     if (message.type === 'lease-grant') this.readLease.noteGrant(message, now, this.#settings.tickMs);
     if (message.type === 'timeout-now' && this.#outage.isOn) return;
     if (message.type === 'snapshot') this.compaction.receive(message);
-    else if (message.type === 'read-index') this.#takeReadRequest(message);
+    else if (message.type === 'read-index') this.leaderTime.takeReadRequest(message);
     else raft.step(message);
     if (message.type === 'heartbeat') this.readLease.renew(now);
-  }
-
-  /** Calls `ask` when the core may have this request for a read index. A strict one on the leader gets a safe time. */
-  #admitRead(request: number, ask: (safeMs?: number) => void): void {
-    if (isStrict(request) && this.#parts.raft.role === 'leader') this.#uncommitted.hold(this.#proposer.time(), ask);
-    else ask();
-  }
-
-  #askForOwnReads(request: number): void {
-    const { raft } = this.#parts;
-    this.#admitRead(request, (safeMs) => {
-      if (safeMs !== undefined && raft.role === 'leader') this.reads.noteSafe(request, safeMs);
-      raft.readIndex(request);
-    });
-  }
-
-  #takeReadRequest(message: ReadIndex): void {
-    const { from, request } = message;
-    this.#admitRead(request, (safeMs) => {
-      this.leaderTime.tell(from, safeMs === undefined ? undefined : { request, safeMs });
-      this.#parts.raft.step(message);
-    });
   }
 
   #mayHold(): boolean {

@@ -6,12 +6,12 @@
 import type { FromConsensus, PublishedHead } from '../rings/messages/consensus.js';
 import type { Driver } from './driver.js';
 import type { Duties } from './group/duties.js';
-import { LEADER_TIME } from './leader-time.js';
 import { AUDIT, PAXOS, type PaxosService } from './leaderless/service.js';
 import type { ControlValue } from './peers/control.js';
 import { WINDOW } from './propose/dry-runs.js';
 import { RUN_LASTS } from './propose/long-runs.js';
 import type { RaftNode } from './raft/node.js';
+import { LEADER_TIME } from './read/leader-time.js';
 import type { TransportEvents } from './transport.js';
 
 /** Kind of the control frames that carry published messages. */

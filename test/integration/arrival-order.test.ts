@@ -121,6 +121,15 @@ describe.each(MODES)('with %j', (mode) => {
     }
   });
 
+  it.runIf(isCluster)('keeps the place of such a script if a lease ends before it starts', async () => {
+    const script = (writes: number) => [['EVAL', `if ARGV[2] ~= '0' then ${PUSH} end`, 1, 'list', 'a', writes]];
+    for (const writes of [1, 0, 0, 0, 0, 0]) await send(control, script(writes));
+    await reset();
+    vi.spyOn(s.server.parts.replication(), 'mayRead').mockReturnValueOnce(true).mockReturnValueOnce(false);
+    await race(script(1), [['RPUSH', 'list', 'b']]);
+    expect(await send(control, [['LRANGE', 'list', 0, -1]])).toEqual(['a', 'b']);
+  });
+
   it.skipIf(isCluster)('shows a read the earlier writes, and without a log no later one', async () => {
     for (const [write, writing] of Object.entries(WRITES)) {
       for (const [read, reading] of Object.entries(READS)) {
@@ -249,7 +258,7 @@ describe.each(MODES)('with %j', (mode) => {
     const fails = (check: Promise<void>) => expect(check).rejects.toMatchObject({ name: 'AssertionError' });
 
     it.runIf(mode.appendfsync === 'always')('a WATCH that overtakes a write', () => {
-      vi.spyOn(s.server.parts.replication()?.lane, 'besides').mockReturnValue('nothing');
+      vi.spyOn(s.server.parts.replication()?.lane, 'readBarrier').mockReturnValue('acknowledged');
       return fails(checkWatch());
     });
 

@@ -42,7 +42,7 @@ import { CATCH_UP_POLL_MS } from '../shards/committed.js';
 import { INTERNAL } from '../shards/internal-connection.js';
 import type { ShardPort } from '../shards/shard-port.js';
 import { Durations } from '../stats/durations.js';
-import type { Besides, LargeWrite, LogRoute } from '../turn/log-route.js';
+import type { LargeWrite, LogRoute, ReadBarrier } from '../turn/log-route.js';
 import type { StagedExchanges } from '../turn/staged-exchanges.js';
 import { eachSender, entriesOf, takeBatches } from './batches.js';
 import type { FailBatch } from './fail-batch.js';
@@ -177,13 +177,13 @@ export class LogLane implements LogRoute {
   /** Whether a read of any keys may start now on the leader. */
   isCurrent(): boolean {
     const nowMs = this.#options.now();
-    if (!this.reads.isEmpty || this.besides() !== 'nothing' || !this.hasLease(nowMs)) return false;
+    if (!this.reads.isEmpty || this.readBarrier() !== 'acknowledged' || !this.hasLease(nowMs)) return false;
     return !this.#safeTime.isBehind(neededOnLeader(nowMs, this.#options.lane.uncommittedMs));
   }
 
-  /** What a read of any keys must wait for, besides all acknowledged writes. */
-  besides(): Besides {
-    return this.#earlier?.exist() === true ? 'proposals' : 'nothing';
+  /** What a read of any keys must see. */
+  readBarrier(): ReadBarrier {
+    return this.#earlier?.exist() === true ? 'proposals' : 'acknowledged';
   }
 
   /** Applies committed entries on idle shards. Returns true if all shards have caught up. */
@@ -208,10 +208,10 @@ export class LogLane implements LogRoute {
    */
   mayRead(connection: Connection, arrival = Number.POSITIVE_INFINITY): boolean {
     const { reads } = this;
-    if (this.besides() !== 'nothing') return false;
+    if (this.readBarrier() !== 'acknowledged') return false;
     if (reads.covers(arrival) || reads.isConfirmed(connection)) return true;
     if (!reads.isEmpty) return false;
-    return this.isCurrent() || reads.servesStale || reads.acceptsStale(connection) || this.leased.coversAll();
+    return this.isCurrent() || reads.startStaleRead() || reads.acceptsStale(connection) || this.leased.coversAll();
   }
 
   waitsForPause(connection: Connection): boolean {
@@ -267,7 +267,7 @@ export class LogLane implements LogRoute {
     let bytes = 0;
     for (const { shard } of ports) bytes += (areaNext(shard) >>> 0) - (areaStart(shard) >>> 0);
     const overflow: DeferredBatch[] = [];
-    this.proposals.writeEntry(EntryWriter.bound(bytes, ports.length), true, (writer) => {
+    this.proposals.writeEntry(EntryWriter.bound(bytes, ports.length), false, (writer) => {
       for (const { shard } of ports) this.#takeArea(shard, fits ? writer : undefined, overflow);
       if (!writer.isEmpty) this.entries++;
     });
@@ -412,19 +412,19 @@ export class LogLane implements LogRoute {
     return data;
   }
 
-  /** Proposes the batches of internal requests. `isUnordered`: no read has to wait for them. */
-  proposeOwn(batches: readonly DeferredBatch[], isUnordered = false): void {
+  /** Proposes the batches of internal requests. See `Proposals.writeEntry` for `holdsReads`. */
+  proposeOwn(batches: readonly DeferredBatch[], holdsReads = true): void {
     this.batches += batches.length;
-    this.#propose(batches, isUnordered);
+    this.#propose(batches, holdsReads);
     this.proposals.publish();
   }
 
   /** Proposes batches as one entry, or as several if they don't fit. */
-  #propose(batches: readonly DeferredBatch[], isUnordered = false): void {
+  #propose(batches: readonly DeferredBatch[], holdsReads = true): void {
     for (const entry of entriesOf(batches)) {
       const size = entry.reduce((sum, batch) => sum + batch.bytes.byteLength, 0);
       this.entries++;
-      this.proposals.writeEntry(EntryWriter.bound(size, entry.length), isUnordered, (writer) => {
+      this.proposals.writeEntry(EntryWriter.bound(size, entry.length), holdsReads, (writer) => {
         for (const { shard, bytes } of entry) writer.add(shard, bytes, 0, bytes.byteLength);
       });
     }

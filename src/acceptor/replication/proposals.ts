@@ -82,8 +82,11 @@ export class Proposals {
     return this.settled < this.count;
   }
 
-  /** Calls `write` to build an entry of at most `bound` bytes, directly in the ring if it fits. See `lastUnnoted`. */
-  writeEntry(bound: number, isNoted: boolean, write: (writer: EntryWriter) => void): void {
+  /**
+   * Calls `write` to build an entry of at most `bound` bytes, directly in the ring if it fits. `holdsReads`: on a single
+   * node, later reads of any key wait for it. That is not needed for evictions, nor if its keys have been noted.
+   */
+  writeEntry(bound: number, holdsReads: boolean, write: (writer: EntryWriter) => void): void {
     this.flushUnits?.();
     const room =
       this.#backlog.length !== 0 || bound > IN_RING_MAX ? -1 : this.#ring.claim(recordSize(PROPOSAL_HEADER + bound));
@@ -101,7 +104,7 @@ export class Proposals {
     if (writer.isEmpty) return;
     setStringMax(data, this.#stringMax());
     this.#commit(room, PROPOSAL_ENTRY, writer.length, ++this.count >>> 0);
-    if (!isNoted) this.lastUnnoted = this.count;
+    if (holdsReads) this.lastUnnoted = this.count;
     if (this.commitHere !== undefined) this.#last = data.subarray(0, writer.length);
   }
 

@@ -269,7 +269,7 @@ export class Replication {
     const { lane } = this;
     if (this.#options.units.isQueued) await this.#options.units.whenPlaced();
     if (lane.isCurrent() || (!needsNewest && lane.leased.coversAll() && lane.reads.isEmpty)) return;
-    const confirmed = lane.reads.wait(needsNewest, lane.besides());
+    const confirmed = lane.reads.wait(needsNewest, lane.readBarrier());
     lane.proposals.publish();
     await confirmed;
   }

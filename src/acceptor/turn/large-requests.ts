@@ -105,7 +105,7 @@ export class LargeRequests {
       if (error === undefined) send();
       else dispatcher.failShard(connection, shard, Buffer.from(`-${error}\r\n`), exchange.id);
     };
-    log.reads.park([connection], settle, log.besides());
+    log.reads.park([connection], settle, log.readBarrier());
     log.proposals.publish();
   }
 

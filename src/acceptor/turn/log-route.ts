@@ -24,8 +24,8 @@ export interface Pause {
   during<T>(send: () => Promise<T>): Promise<T>;
 }
 
-/** What reads must see besides all acknowledged writes: nothing, a single node's proposals, or all logged entries. */
-export type Besides = 'nothing' | 'proposals' | 'uncommitted';
+/** What reads must see: all acknowledged writes, also a single node's proposals, or also all logged entries. */
+export type ReadBarrier = 'acknowledged' | 'proposals' | 'uncommitted';
 
 export interface LogRoute {
   readonly pause: Pause;
@@ -34,10 +34,10 @@ export interface LogRoute {
   readonly proposals: { readonly hasBacklog: boolean; publish(): void };
   readonly reads: {
     readonly isEmpty: boolean;
-    park(senders: readonly Connection[], settle: (error: string | undefined) => void, besides: Besides): void;
+    park(senders: readonly Connection[], settle: (error: string | undefined) => void, barrier: ReadBarrier): void;
     afterReads(callback: () => void): void;
   };
-  besides(): Besides;
+  readBarrier(): ReadBarrier;
   mayRead(connection: Connection): boolean;
   waitsForPause(connection: Connection): boolean;
   takeTurn(staged: StagedExchanges): void;

@@ -5,7 +5,7 @@
  */
 import { Fifo } from '../../base/fifo.js';
 import type { LaneMemory } from '../../rings/lane-memory.js';
-import { COMMIT_STALLED_MS } from '../../rings/messages/proposal.js';
+import { isCommitStalled } from '../../rings/messages/proposal.js';
 
 type Resume = (safeMs: number) => void;
 
@@ -62,7 +62,7 @@ export class Uncommitted {
   /** Returns whether it has resumed any request. */
   release(now: () => number): boolean {
     const { size } = this.#held;
-    const isStalled = size !== 0 && now() - this.#oldestMs > COMMIT_STALLED_MS;
+    const isStalled = size !== 0 && isCommitStalled(now(), this.#oldestMs);
     for (let first = this.#held.first; first !== undefined; first = this.#held.first) {
       if (first.timeMs > this.#oldestMs && !isStalled) break;
       this.#held.shift();

@@ -127,7 +127,8 @@ export class Attempts {
   #afterProbe(call: Call, probe: CrossShardCommand, isInRound: boolean): AttemptOutcome | Promise<AttemptOutcome> {
     const outcome = this.#outcomeOf(call, probe);
     if (call.isWithdrawn || !(call.readsGroup ? isNull(outcome) : outcome === WAIT)) return outcome;
-    if (call.readsGroup || call.popsUnseen || !isInRound || call.keyCount > HASHES_PER_STEP) return this.#propose(call);
+    if (call.readsGroup || call.popsBlindly || !isInRound || call.keyCount > HASHES_PER_STEP)
+      return this.#propose(call);
     const place = placeOfNewcomer(call);
     return place === undefined ? WAIT : this.#propose(call, place);
   }

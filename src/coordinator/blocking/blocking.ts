@@ -37,7 +37,7 @@ import { readFrame } from '../../rings/messages/frames.js';
 import { Failure } from '../../rings/messages/value.js';
 import type { Call, WaitedKey } from './call.js';
 import { CallOrder, type CallParts, REPLIES_PER_SLICE } from './call-order.js';
-import { mayPopUnseen } from './key-choice.js';
+import { mayPopBlindly } from './key-choice.js';
 import { WaitedKeys } from './waited-keys.js';
 
 export interface BlockingParts {
@@ -241,10 +241,10 @@ export class Blocking implements LockUser {
     if (mayRead && !followsWrites) return false;
     // A leader only has to apply its committed entries. A round trip or a commit is too long for all others to wait,
     // except for a reader of `$`, which would never get the entry of a write that has overtaken it.
-    const isBrief = log.status?.role === 'leader' && log.lane.besides() === 'nothing';
+    const isBrief = log.status?.role === 'leader' && log.lane.readBarrier() === 'acknowledged';
     call.isDelayed = true;
-    call.popsUnseen = call.writes && (followsWrites || !isBrief) && mayPopUnseen(call);
-    if (mayRead || call.popsUnseen) return false;
+    call.popsBlindly = call.writes && (followsWrites || !isBrief) && mayPopBlindly(call);
+    if (mayRead || call.popsBlindly) return false;
     void this.#startLater(call, undefined);
     if (isBrief || call.readsFromEnd) this.#server.dispatcher.order.enter(call);
     return true;

@@ -72,8 +72,11 @@ export class Call implements CrossShardRequest {
   unsettled = 0;
   /** On arrival, this node may have lacked earlier writes. So the call takes a while to fall asleep. */
   isDelayed = false;
-  /** Its first pop is therefore proposed without a look at its keys, which keeps its place among the writes. */
-  popsUnseen = false;
+  /**
+   * Its first pop is therefore a blind write: it is proposed without a look at its keys,
+   * which keeps its place among the writes.
+   */
+  popsBlindly = false;
   /** An attempt has gone through the log. */
   wasLogged = false;
   /** Called when an attempt has its place among the proposals. */

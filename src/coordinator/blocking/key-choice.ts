@@ -25,11 +25,11 @@ export function placeOfNewcomer(call: Call): Place | undefined {
 }
 
 /** Whether a new call's pop cannot take what an earlier waiter is owed, whatever its keys hold. */
-export function mayPopUnseen(call: Call): boolean {
+export function mayPopBlindly(call: Call): boolean {
   for (let place = call.places; place !== undefined; place = place.sibling) {
     const earlier = place.previous?.call;
     if (earlier === undefined) place.key.mayBeFed = false;
-    else if (earlier !== call && (!earlier.popsUnseen || earlier.isBlocked || place.key.mayBeFed)) return false;
+    else if (earlier !== call && (!earlier.popsBlindly || earlier.isBlocked || place.key.mayBeFed)) return false;
   }
   return true;
 }

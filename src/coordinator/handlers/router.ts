@@ -444,7 +444,7 @@ export class CommandRouter<Parts extends RouterParts>
     // A read keeps its place behind the connection's writes by going along with them.
     if (connection.isInLog) return replication.change(context, goOn);
     const { lane } = replication;
-    const isConfirmed = lane.reads.isConfirmed(connection) && lane.besides() === 'nothing';
+    const isConfirmed = lane.reads.isConfirmed(connection) && lane.readBarrier() === 'acknowledged';
     if (isConfirmed || lane.isCurrent()) return this.#spread(context);
     // A READONLY client's MGET comes this way while the node is down.
     if (this.#server.gate.downError !== undefined && replication.lane.mayRead(connection)) return this.#spread(context);

@@ -6,8 +6,8 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { monotonicMs } from '../../../src/base/system/clocks.js';
 import { PIPELINE_LEVEL, WRITES_LEVEL } from '../../../src/config/commands/levels.js';
-import { LEADER_TIME } from '../../../src/consensus/leader-time.js';
 import { WINDOW } from '../../../src/consensus/propose/dry-runs.js';
+import { LEADER_TIME } from '../../../src/consensus/read/leader-time.js';
 import { ALONE, type Transport } from '../../../src/consensus/transport.js';
 import { Random } from '../../support/random.js';
 import { type Arg, bulkBytes, elementsOf, request } from '../../support/resp.js';

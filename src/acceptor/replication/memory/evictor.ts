@@ -333,7 +333,7 @@ export class Evictor {
     const results = await Promise.all(
       [...byDatabase].map(([database, keys]) =>
         internal.callThroughLog(shard, EVICT, [onlyVolatile(database), ...keys], { database }, (batch) =>
-          lane.proposeOwn([{ shard, bytes: batch }], true),
+          lane.proposeOwn([{ shard, bytes: batch }], false),
         ),
       ),
     );

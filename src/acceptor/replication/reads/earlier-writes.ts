@@ -6,12 +6,12 @@
 
 import { ANY_KEY, reachedArguments, writtenArguments } from '../../../config/commands/reach.js';
 import type { LaneMemory } from '../../../rings/lane-memory.js';
+import { isCommitStalled } from '../../../rings/messages/proposal.js';
 import type { Engine } from '../../../shards/wasm/engine.js';
 import type { Connection } from '../../connection/connection.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 import type { Proposals } from '../proposals.js';
 import { eachStaged, someFrame, someHash } from './frame-keys.js';
-import { isStalled } from './safe-time.js';
 
 const SLOTS = 4096;
 
@@ -50,7 +50,7 @@ export class EarlierWrites {
   /** Reads go on while the disk hangs or fails. */
   get #isStalled(): boolean {
     const { lane, now, refusesWrites } = this.#options;
-    return refusesWrites() || isStalled(now(), lane.uncommittedMs);
+    return refusesWrites() || isCommitStalled(now(), lane.uncommittedMs);
   }
 
   /** Notes the staged writes of the connections marked `goesToLog`, which the next proposal must have. */

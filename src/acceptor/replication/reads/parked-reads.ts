@@ -12,7 +12,7 @@ import type { ReadsAllowed } from '../../../rings/messages/consensus.js';
 import type { Connection } from '../../connection/connection.js';
 import { CATCH_UP_POLL_MS } from '../../shards/committed.js';
 import type { ShardPort } from '../../shards/shard-port.js';
-import type { Besides } from '../../turn/log-route.js';
+import type { ReadBarrier } from '../../turn/log-route.js';
 import { neededOnLeader, type SafeTime, TOLERANCE_MS } from './safe-time.js';
 
 /** Called when reads may run, or with an error if they must fail. */
@@ -103,10 +103,10 @@ export class ParkedReads {
     return this.#options.arrivalOf(connection);
   }
 
-  /** Whether clients read this node's data however old it is. If so, keys expire by its clock. */
-  get servesStale(): boolean {
+  /** Returns whether clients may read this node's data however old it is. If so, lets keys expire by its own clock. */
+  startStaleRead(): boolean {
     if (this.#downError === undefined || !this.allowsStale()) return false;
-    this.#options.safeTime.waive(this.#options.now());
+    this.#options.safeTime.expireUpTo(this.#options.now());
     return true;
   }
 
@@ -129,23 +129,28 @@ export class ParkedReads {
   }
 
   /** `senders` are the connections that go on sending meanwhile. */
-  park(senders: readonly Connection[], settle: Settle, besides: Besides = 'nothing', needsNewest = false): void {
+  park(
+    senders: readonly Connection[],
+    settle: Settle,
+    barrier: ReadBarrier = 'acknowledged',
+    needsNewest = false,
+  ): void {
     const { ports, ask, lane, safeTime, now, arrivalOf } = this.#options;
     const timeMs = now();
     const { uncommittedMs } = lane;
-    const isLeased = besides === 'nothing' && this.#lastAsked === undefined && lane.hasLease();
+    const isLeased = barrier === 'acknowledged' && this.#lastAsked === undefined && lane.hasLease();
     const isLeading = isLeased || Number.isFinite(uncommittedMs);
     // A follower's clock is behind, and reaches the leader's time of this moment only with the read index.
     const wantedMs = isLeading ? neededOnLeader(timeMs, uncommittedMs) : Number.POSITIVE_INFINITY;
     const safeMs = isLeading ? Math.min(timeMs, uncommittedMs) : 0;
-    const isStrict = besides === 'uncommitted' || (safeMs < wantedMs && safeTime.isBehind(Math.min(wantedMs, timeMs)));
+    const isStrict = barrier === 'uncommitted' || (safeMs < wantedMs && safeTime.isBehind(Math.min(wantedMs, timeMs)));
     const neededMs = isStrict ? 0 : wantedMs;
     const number = numberAfter(this.#number);
     this.#number = number;
     const settles = [settle];
     const parked = { number, arrival: arrivalOf(), neededMs, safeMs, senders, needsNewest, settles };
     this.#parked.push(parked);
-    if (isStrict || besides !== 'nothing') this.#lastAsked = parked;
+    if (isStrict || barrier !== 'acknowledged') this.#lastAsked = parked;
     for (const sender of senders) this.#latest.set(sender, settles);
     const refusal = this.#refusal ?? (isLeased ? undefined : this.#downError);
     if (refusal !== undefined) {
@@ -189,10 +194,10 @@ export class ParkedReads {
   }
 
   /** A read barrier: resolves once reads will see all writes acknowledged so far. Rejects without a read index. */
-  wait(needsNewest = true, besides: Besides = 'nothing'): Promise<void> {
-    if (this.servesStale) return needsNewest ? Promise.reject(new Error(this.#downError)) : Promise.resolve();
+  wait(needsNewest = true, barrier: ReadBarrier = 'acknowledged'): Promise<void> {
+    if (this.startStaleRead()) return needsNewest ? Promise.reject(new Error(this.#downError)) : Promise.resolve();
     return new Promise((resolve, reject) =>
-      this.park([], (error) => (error === undefined ? resolve() : reject(new Error(error))), besides, needsNewest),
+      this.park([], (error) => (error === undefined ? resolve() : reject(new Error(error))), barrier, needsNewest),
     );
   }
 
@@ -266,7 +271,7 @@ export class ParkedReads {
     const first = this.#parked.shift() as Parked;
     if (first === this.#lastAsked) this.#lastAsked = undefined;
     // A call may run a turn, whose reads then join the list.
-    for (const settle of first.settles) settle(this.servesStale && !first.needsNewest ? undefined : error);
+    for (const settle of first.settles) settle(this.startStaleRead() && !first.needsNewest ? undefined : error);
     for (const sender of first.senders) if (this.#latest.get(sender) === first.settles) this.#latest.delete(sender);
   }
 }

@@ -7,7 +7,7 @@
 
 import { SAFE_TIME } from '../../../engine/layout/control.js';
 import { CONTROL } from '../../../engine/layout/memory.js';
-import { COMMIT_STALLED_MS } from '../../../rings/messages/proposal.js';
+import { isCommitStalled } from '../../../rings/messages/proposal.js';
 import type { ShardPort } from '../../shards/shard-port.js';
 
 /** A shard's `nextExpiry` is the end of a timer wheel's slot, which is this long. */
@@ -18,11 +18,9 @@ const WHEEL_TICK_MS = 64;
  */
 export const TOLERANCE_MS = 10;
 
-export const isStalled = (nowMs: number, uncommittedMs: number): boolean => nowMs - uncommittedMs > COMMIT_STALLED_MS;
-
 /** The safe time that such a read needs on the leader. */
 export const neededOnLeader = (nowMs: number, uncommittedMs: number): number =>
-  isStalled(nowMs, uncommittedMs) ? 0 : nowMs - TOLERANCE_MS;
+  isCommitStalled(nowMs, uncommittedMs) ? 0 : nowMs - TOLERANCE_MS;
 
 export class SafeTime {
   readonly #ports: readonly ShardPort[];
@@ -38,11 +36,11 @@ export class SafeTime {
   advanceTo(ms: number): void {
     if (ms <= this.ms) return;
     this.ms = ms;
-    this.waive(ms);
+    this.expireUpTo(ms);
   }
 
   /** Lets keys that are due by `ms` count as missing for all clients, while this node serves stale data. */
-  waive(ms: number): void {
+  expireUpTo(ms: number): void {
     if (ms <= this.#shownMs) return;
     this.#shownMs = ms;
     for (const { engine } of this.#ports) engine.view.setFloat64(CONTROL + SAFE_TIME, ms, true);

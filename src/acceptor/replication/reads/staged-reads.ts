@@ -25,7 +25,7 @@ import {
 import type { Engine } from '../../../shards/wasm/engine.js';
 import type { Connection } from '../../connection/connection.js';
 import type { ShardPort } from '../../shards/shard-port.js';
-import type { Besides, Pause } from '../../turn/log-route.js';
+import type { Pause, ReadBarrier } from '../../turn/log-route.js';
 import type { StagedExchange, StagedExchanges } from '../../turn/staged-exchanges.js';
 import { eachSender, takeBatches } from '../batches.js';
 import type { FailBatch } from '../fail-batch.js';
@@ -109,7 +109,7 @@ export class StagedReads {
   park(staged: StagedExchanges): void {
     const { parked, leased } = this.#options;
     const isLeased = leased.checkOnFollower();
-    if (!isLeased || leased.doubtful.size !== 0) this.#askLeader(staged, isLeased, 'nothing');
+    if (!isLeased || leased.doubtful.size !== 0) this.#askLeader(staged, isLeased, 'acknowledged');
     if (isLeased && parked.hasSenders) this.#keepOrder(staged);
     this.#markStale(staged);
     this.admit(staged);
@@ -128,9 +128,9 @@ export class StagedReads {
     }
   }
 
-  #askLeader(staged: StagedExchanges, isLeased: boolean, besides: Besides): void {
+  #askLeader(staged: StagedExchanges, isLeased: boolean, barrier: ReadBarrier): void {
     const { parked, leased } = this.#options;
-    if (parked.servesStale && parked.isEmpty) return;
+    if (parked.startStaleRead() && parked.isEmpty) return;
     const settle = this.#setAside(staged, (connection) => {
       if (connection === undefined) return true;
       if (isLeased && !leased.doubtful.has(connection.id)) return false;
@@ -139,7 +139,7 @@ export class StagedReads {
     if (settle === undefined) return;
     const senders: Connection[] = [];
     for (let i = 0; i < staged.count; i++) if (staged.at(i).isParked) senders.push(staged.at(i).connection);
-    parked.park(senders, settle, besides);
+    parked.park(senders, settle, barrier);
     leased.noteRead();
   }
 

@@ -28,7 +28,7 @@ it('lets clients read stale data, but nothing that needs the newest', async () =
   const outcomes = await Promise.allSettled([...waiting, reads.wait(false), reads.wait()]);
   expect(outcomes.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled', 'rejected']);
   availability.take(UP);
-  expect(reads.servesStale).toBe(false);
+  expect(reads.startStaleRead()).toBe(false);
 });
 
 it('takes missing rounds for a stuck thread, unless the whole process was suspended', async () => {
