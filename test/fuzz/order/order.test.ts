@@ -21,6 +21,10 @@ it('a reading unit waits for a script that needs a second dry run', { timeout: H
   await playOrder({ what: 'order', seed: 7001, shards: 2, dispatch: 'ring', rounds: 18 });
 });
 
+it('a reading unit waits for a script whose entry cannot be committed at once', { timeout: HANGING_MS }, async () => {
+  await playOrder({ what: 'order', seed: 200006, shards: 4, dispatch: 'ring', rounds: 216 });
+});
+
 it.each([
   { fault: 'input does not wait', seed: 0, type: ArrivalOrder, method: 'enter', result: undefined },
   { fault: 'a batch of reads skips the log', seed: 1, type: EarlierWrites, method: 'markReaders', result: undefined },

@@ -61,8 +61,10 @@ export class DryRunQueue implements DryRunOwner {
   /** The index of this queue's last entry that has been applied. */
   #lastIndex = 0;
   #isScheduled = false;
-  /** Reads that wait for the queue, each with the last request before it. */
-  readonly #onPlaced = new Map<() => void, Request | undefined>();
+  /** The request that was added last, while the queue is busy. */
+  #newest: Request | undefined;
+  /** Reads that wait for the queue, oldest first, each with the last request before it. */
+  readonly #reads = new Map<() => void, Request | undefined>();
 
   constructor(server: Parts, bodies: Bodies) {
     this.server = server;
@@ -89,6 +91,7 @@ export class DryRunQueue implements DryRunOwner {
 
   add(request: Request): void {
     this.waiting.push(request);
+    this.#newest = request;
     this.#schedule();
   }
 
@@ -101,18 +104,25 @@ export class DryRunQueue implements DryRunOwner {
     const isWaiting = this.#state === 'proposed' || (this.#state !== 'running' && this.waiting.length !== 0);
     if (isWaiting && this.#log.lane.end.tail !== undefined) order.enter(this, 'units');
     else order.leave(this);
-    if (this.#onPlaced.size === 0 || this.isUnplaced) return;
-    for (const [resolve, last] of this.#onPlaced) {
-      // A run is sure to take only the first request.
-      if (this.#state === 'running' && last !== undefined && this.waiting.indexOf(last) > 0) continue;
-      this.#onPlaced.delete(resolve);
+    // A read that lined up behind a run would see the rolled-back data, if that ends with a proposal.
+    if (this.#state === 'running') return;
+    if (!isWaiting) this.#newest = undefined;
+    if (!this.isUnplaced) this.#releaseReads();
+    else if (this.#state !== 'proposed') this.#releaseReads(this.waiting);
+  }
+
+  /** Lets the reads go on that have arrived before all of `later`. */
+  #releaseReads(later: readonly (Request | undefined)[] = []): void {
+    for (const [resolve, last] of this.#reads) {
+      if (later.includes(last)) return;
+      this.#reads.delete(resolve);
       resolve();
     }
   }
 
   /** Resolves when a read can no longer overtake the requests that are queued now. */
   whenPlaced(): Promise<void> {
-    return new Promise((resolve) => this.#onPlaced.set(resolve, this.waiting.at(-1)));
+    return new Promise((resolve) => this.#reads.set(resolve, this.#newest));
   }
 
   /** Runs as many of the scripts as a single node can commit at once. Undefined if it cannot do that now. */
@@ -191,7 +201,9 @@ export class DryRunQueue implements DryRunOwner {
     const timer = setInterval(() => {
       this.#log.tell({ type: 'window', action: 'renew' });
       const { busy, busyError } = dispatcher.longLocks;
-      if (!busy.isEmpty) refuse(this.waiting.splice(1), busyError);
+      if (busy.isEmpty) return;
+      refuse(this.waiting.splice(1), busyError);
+      this.#releaseReads();
     }, config.current.clusterTick);
     return () => clearInterval(timer);
   }
