@@ -2,6 +2,7 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { InProcessClient } from '../../dist/acceptor/clients/in-process/client.js';
 import { InProcessConnection } from '../../dist/acceptor/clients/in-process/connection.js';
@@ -281,6 +282,21 @@ describe.each(MODES)('with %j', (mode) => {
       fails(checkInvalidation('ON', () => vi.spyOn(s.server.parts.posts, 'flush').mockImplementation(() => {}))),
     );
   });
+});
+
+it.each<Mode>([
+  { shards: 2, appendonly: true },
+  { shards: 2, role: 'leader' },
+])('a new script keeps its place while Lua loads, with %j', async (mode) => {
+  const racers = await Racers.start(mode);
+  onTestFinished(() => racers.close());
+  const { executor } = racers.node.server.parts;
+  await send(racers.control, [['DEL', 'list']]);
+  const load = executor.load.bind(executor);
+  executor.load = () => sleep(20).then(load);
+  const groups = ['EVAL', 'MULTI', 'EVAL without keys'].map((kind, i) => WRITES[kind]?.(TAGS[i] as string) ?? []);
+  await racers.frozen(() => Promise.all(racers.start(groups)));
+  expect(await send(racers.control, [['LRANGE', 'list', 0, -1]])).toEqual(['a', 'b', 'c']);
 });
 
 it('a truncated datagram that has had to wait does not swallow the next one', async () => {

@@ -1,7 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, expect, it, vi } from 'vitest';
 import { Proposals } from '../../../dist/acceptor/replication/proposals.js';
 import { EarlierWrites } from '../../../dist/acceptor/replication/reads/earlier-writes.js';
 import { ArrivalOrder } from '../../../dist/acceptor/turn/arrival-order.js';
+import { ScriptExecutor } from '../../../dist/coordinator/transactions/scripts/executor.js';
 import { MODES, playOrder } from './play.js';
 
 /** Only a hung run takes this long, even on a busy machine. */
@@ -23,6 +25,14 @@ it('a reading unit waits for a script that needs a second dry run', { timeout: H
 
 it('a reading unit waits for a script whose entry cannot be committed at once', { timeout: HANGING_MS }, async () => {
   await playOrder({ what: 'order', seed: 200006, shards: 4, dispatch: 'ring', rounds: 216 });
+});
+
+it('a transaction keeps its place while Lua loads for its script', { timeout: HANGING_MS }, async () => {
+  const { load } = ScriptExecutor.prototype;
+  vi.spyOn(ScriptExecutor.prototype, 'load').mockImplementation(function (this: ScriptExecutor) {
+    return sleep(50).then(() => load.call(this));
+  });
+  await playOrder({ what: 'order', seed: 300020, shards: 1, dispatch: 'ring', rounds: 1 });
 });
 
 it.each([

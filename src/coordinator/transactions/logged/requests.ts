@@ -153,6 +153,7 @@ export class Requests {
     const { dispatcher, executor, gate, scripts } = this.#server;
     const { client, run, ask } = request;
     const isNew = this.#writers.isNew(run);
+    const mayNeedLog = isNew || this.#writers.hasWritten(run);
     const done = (outcome: ScriptOutcome, micros: number): void => {
       if (outcome === WANTS_WRITE) {
         if (gate.level >= UNITS_LEVEL) this.#writers.note(run, true);
@@ -168,7 +169,7 @@ export class Requests {
       const current = currentRun(scripts, run);
       if (gate.isLoading) done(new Failure(gate.refusal(A_READ) as string), 0);
       else if (current instanceof Failure) done(current, 0);
-      else executor.submit({ client, run: current, ask, isProbe: true, done });
+      else executor.submit({ client, run: current, ask, isProbe: true, mayNeedLog, done });
     };
     const log = this.#log;
     if (log.mayRead((client as Client).connection, arrival)) {
@@ -177,7 +178,7 @@ export class Requests {
     }
     // Later requests wait for a script that may turn out to write. One that has written gets here if it is heavy, or
     // if a read lease has stopped covering it since its way was chosen.
-    if ((isNew || this.#writers.hasWritten(run)) && !this.commitsAlone) dispatcher.order.enter(request);
+    if (mayNeedLog && !this.commitsAlone) dispatcher.order.enter(request);
     void log
       .readable()
       .then(start, (error: Error) => done(new Failure(error.message), 0))

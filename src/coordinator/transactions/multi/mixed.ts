@@ -10,6 +10,7 @@ import { outcomeOf, settled, type Work } from '../../../acceptor/scheduling/work
 import { releaseReferences } from '../../../acceptor/shards/reference.js';
 import type { AcceptorReply } from '../../../acceptor/turn/acceptor-requests.js';
 import { runsScript } from '../../../config/commands/queueing.js';
+import { COMMAND_UNIT } from '../../../engine/layout/command.js';
 import { CONN_TRACKED } from '../../../engine/layout/connection.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { encodeAnswer, wordsOfFrame } from '../../request/measure.js';
@@ -18,6 +19,7 @@ import { RequestContext } from '../../request/request-context.js';
 import { noteTime } from '../../request/timing.js';
 import type { ScriptRun } from '../runner/run.js';
 import type { Execution } from '../scheduler/execution.js';
+import { type Progress, REVISED } from '../scheduler/unit.js';
 import type { ScriptTask } from '../scripts/task.js';
 import { isObserved, mayHaveLostRights } from './conditions.js';
 import { runLocal } from './local-commands.js';
@@ -33,6 +35,8 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
   readonly #user = this.client.connection.user;
   readonly #wasTracked = this.#isTracked();
   #onEnded: ((micros: number) => void) | undefined;
+  /** Set while Lua loads. Waiting for it amid the commands would take a long lock, which later scripts can pass. */
+  ready: Promise<void> | undefined;
 
   constructor({ server, client }: CommandContext<Parts>, queue: CommandQueue, handlers: Handlers<Parts>) {
     super(server, client, queue);
@@ -43,6 +47,13 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
 
   /** Runs the transaction on this node's shards, without the log. Returns EXEC's reply. */
   *submit(): Work<Answer> {
+    const { executor } = this.server;
+    // If loading fails, the script tries again and reports that.
+    const endWait = (): void => {
+      this.ready = undefined;
+    };
+    if (executor.inline === undefined && this.queue.has(COMMAND_UNIT))
+      this.ready = executor.load().then(endWait, endWait);
     yield* settled(
       outcomeOf<number>((done) => {
         this.#onEnded = done;
@@ -50,6 +61,10 @@ export class MixedTransaction<Parts extends TransactionParts> extends Transactio
       }),
     );
     return yield* this.finish();
+  }
+
+  override run(execution: Execution): Progress | Promise<Progress> {
+    return this.ready === undefined ? super.run(execution) : REVISED;
   }
 
   protected ended(micros: number): void {

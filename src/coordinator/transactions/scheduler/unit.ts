@@ -34,6 +34,8 @@ export interface Unit {
   readonly client: Client | undefined;
   /** The unit has no `client`, but runs requests that later ones must not overtake. */
   readonly isOrdered?: boolean;
+  /** The unit may find that it needs the log. Later units, which would get there first, must wait for it too. */
+  readonly mayNeedLog?: boolean;
   /** Set if the unit applies an entry of the log. */
   readonly logged?: Logged | undefined;
   /** The shards that it needs to start. It may use others only if it can undo its work (see `Abort`). */

@@ -175,7 +175,7 @@ export class Units implements LockUser {
 
   #holdOthers(line: Line): void {
     this.#unplaced.add(line);
-    this.#server.dispatcher.order.enter(line, 'units');
+    this.#server.dispatcher.order.enter(line, line.first?.mayNeedLog === true ? 'other' : 'units');
   }
 
   #releaseOthers(line: Line): void {

@@ -34,6 +34,7 @@ const MISSES_MAX = 4;
 export class ScriptUnit implements Unit {
   readonly client: Client | undefined;
   readonly logged: Logged | undefined;
+  readonly mayNeedLog: boolean;
   readonly shards = new ShardSet();
   wantsAll: boolean;
   isLong: boolean;
@@ -54,6 +55,7 @@ export class ScriptUnit implements Unit {
     const { run, logged } = request;
     this.client = request.client;
     this.logged = logged;
+    this.mayNeedLog = request.mayNeedLog === true;
     this.#parts = parts;
     this.#request = request;
     this.#need = parts.needs.find(run);

@@ -42,6 +42,8 @@ export interface ScriptTask {
 
 /** A script that is a unit of its own. */
 export interface ScriptRequest extends ScriptTask {
+  /** See `Unit`. */
+  readonly mayNeedLog?: boolean;
   /** Called once, perhaps before `submit` returns. */
   done(outcome: ScriptOutcome, micros: number): void;
 }
