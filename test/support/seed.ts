@@ -10,5 +10,5 @@ export const sized = (full: number): number => (SEED === 1 ? Math.ceil(full / 2)
 /** Whether to run what CI has no time for: further combinations of settings, and further modes of benchmarks. */
 export const IS_THOROUGH: boolean = SEED !== 1;
 
-/** Cases for a thorough run only. Each of their settings must also be among the cases that always run. */
+/** Cases for a thorough run only, because they differ little from one that always runs. */
 export const ifThorough = <T>(...cases: T[]): T[] => (IS_THOROUGH ? cases : []);
