@@ -15,6 +15,9 @@ import { ROOT, runInGroup } from './ci/run.mjs';
 /** Time limit for the whole run. */
 const LIMIT_MS = 59.75 * 60_000;
 
+/** The projects of vitest.config.ts that are neither quick nor `released`. */
+const SLOW_PROJECTS = ['units', 'garbage', 'servers', 'redirecting', 'bench'];
+
 const CAUSE_LENGTH = 1000;
 const deadline = Date.now() + LIMIT_MS;
 const folder = mkdtempSync(join(tmpdir(), 'ringshard-ci-'));
@@ -97,8 +100,13 @@ async function main() {
   failedSteps.push(...failedLint);
   // The quick tests have shown that they do without these.
   process.env.PATH = PEERS_BIN + delimiter + process.env.PATH;
-  const first = [quick, await test('npm', ['run', 'test:all', '--', '--project=!quick-*'])];
-  const threadedRun = await test('npm', ['run', 'test:io-threads', '--', '--short']);
+  const slow = await test('npm', ['run', 'test:all', '--', ...SLOW_PROJECTS.map((name) => `--project=${name}`)]);
+  // The checks of releases run one at a time, and often wait.
+  const [released, threadedRun] = await Promise.all([
+    test('npm', ['run', 'test:all', '--', '--project=released']),
+    test('npm', ['run', 'test:io-threads', '--', '--short']),
+  ]);
+  const first = [quick, slow, released];
   const plain = await conclude('test:all', testFiles(), first);
   const threaded = await conclude('test:io-threads', threadedRun.expected, [threadedRun]);
   const both = (list) => [...plain[list], ...threaded[list].map((name) => `${name} (on I/O threads)`)];

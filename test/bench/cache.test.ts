@@ -130,12 +130,12 @@ describe('bench:cache', () => {
     expect(json.figures.map(({ id }) => id).sort()).toEqual(['down', 'silent', 'up']);
   });
 
-  it('measures hits of cached()', { timeout: LIMIT_MS }, async () => {
+  it.runIf(IS_THOROUGH)('measures hits of cached()', { timeout: LIMIT_MS }, async () => {
     const { json } = await runBench<JsonReport>('cache', ['--smoke', '--hits']);
     expect(json.figures.map(({ id }) => id)).toEqual(['hits/1', 'hits/50']);
   });
 
-  it.each([[['--values', 'packages']], ...(IS_THOROUGH ? [[['--log']]] : [])])(
+  it.runIf(IS_THOROUGH).each([[['--values', 'packages']], [['--log']]])(
     'measures a real cache that evicts %j',
     { timeout: LIMIT_MS },
     async (args) => {

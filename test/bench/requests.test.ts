@@ -1,9 +1,11 @@
 /** Smoke test of bench:requests. */
+
 import { expect, it } from 'vitest';
 import { CASES } from '../../bench/figures/rows.js';
+import { IS_THOROUGH } from '../support/seed.js';
 import { LIMIT_MS, runBench, sampled } from './run-bench.js';
 
-it('bench:requests measures every row of one node', { timeout: LIMIT_MS }, async () => {
+it.runIf(IS_THOROUGH)('bench:requests measures every row of one node', { timeout: LIMIT_MS }, async () => {
   const { json } = await runBench('requests', ['--smoke']);
   const ids = CASES.filter((name) => !name.startsWith('cluster/')).flatMap((name) => [
     `${name}/per-second`,

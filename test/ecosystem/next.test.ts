@@ -2,12 +2,14 @@
  * One application with each feature that touches caching must give the same answers with Next.js's own cache, and with
  * ours on two machines. Needs `npm run frameworks`.
  */
+
 import { once } from 'node:events';
 import { createServer as createHttpServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createServer, type EmbeddedServer } from 'ringshard';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFailed } from 'vitest';
 import { HAS_FRAMEWORKS, NEXT_LIMIT_MS, NextApp, type NextProcess } from '../support/frameworks.js';
+import { IS_THOROUGH } from '../support/seed.js';
 import { waitFor } from '../support/wait.js';
 
 /** What the application loads, by the last part of a page's path. */
@@ -218,7 +220,7 @@ describe.skipIf(!HAS_FRAMEWORKS)('a Next.js application', { timeout: NEXT_LIMIT_
       await late.stop();
     });
 
-    it('runs beside its next release, which has handler files', async () => {
+    it.runIf(IS_THOROUGH)('runs beside its next release, which has handler files', async () => {
       await b.stop();
       await app.build({ ...env, SETUP: 'files', RELEASE: 'two' });
       b = await app.deploy(env);

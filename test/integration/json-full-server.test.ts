@@ -5,7 +5,7 @@ import { Redis } from 'ioredis';
 import { createServer } from 'ringshard';
 import { expect, it, onTestFinished } from 'vitest';
 import { useSavingServers } from '../support/saving-servers.js';
-import { IS_THOROUGH } from '../support/seed.js';
+import { IS_THOROUGH, ifThorough } from '../support/seed.js';
 import { names } from '../support/values.js';
 
 const { newDirectory } = useSavingServers();
@@ -29,10 +29,9 @@ const DELETIONS = {
 
 const LIMITS = [
   { maxmemory: '40mb', shards: 1 },
-  { maxmemory: '40mb', shards: 3 },
   { maxmemory: '40mb', shards: 2, appendonly: true },
   { databaseMaxmemory: '0 40mb', shards: 2 },
-  { databaseMaxmemory: '0 40mb', shards: 2, appendonly: true },
+  ...ifThorough<object>({ maxmemory: '40mb', shards: 3 }, { databaseMaxmemory: '0 40mb', shards: 2, appendonly: true }),
 ];
 const POLICIES = ['volatile-lru', 'noeviction'] as const;
 const MODES = LIMITS.flatMap((limit, i) =>

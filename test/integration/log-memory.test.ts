@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { freePort } from '../support/free-port.js';
 import { plain, type RawClient, request } from '../support/raw-client.js';
+import { ifThorough } from '../support/seed.js';
 import type { Options } from '../support/server-process.js';
 import { useServers } from '../support/servers.js';
 import { TextClient } from '../support/text-client.js';
@@ -52,60 +53,60 @@ async function stopEvicting(client: RawClient): Promise<void> {
   expect(await client.call('DEL', 'nothing')).toBe(0);
 }
 
-describe.each([
-  [1, 'allkeys-lru', 'volatile-ttl'],
-  [4, 'allkeys-random', 'volatile-lru'],
-])('maxmemory with a log (%i shards)', (shards, policy, volatilePolicy) => {
-  it('refuses writes before they reach the log, until memory is freed', async () => {
-    const options = withLog({ shards });
-    const server = await servers.start(options);
-    const client = await servers.open(server);
-    const replies = await fill(client, 'k', 7500);
-    expect(new Set(replies)).toEqual(new Set(['OK', OOM]));
-    const stored = replies.filter((reply) => reply === 'OK').length;
-    expect(await client.call('DBSIZE')).toBe(stored);
-    expect(await infoOf(client, 'memory', 'used_memory')).toBeLessThanOrEqual(LIMIT * 1.25);
-    expect(stored * VALUE.length).toBeGreaterThan(LIMIT / 2);
-    expect(await client.call('MSET', 'a', 'b', 'c', 'd')).toBe(OOM);
-    expect(await client.call('DEL', ...Array.from({ length: 600 }, (_, i) => `k${i}`))).toBe(600);
-    expect(await client.call('SET', 'again', VALUE)).toBe('OK');
-    await server.kill();
-    const next = await servers.open(await servers.start(options));
-    expect(await next.call('DBSIZE')).toBe(stored - 600 + 1);
-  });
+describe.each([...ifThorough([1, 'allkeys-lru', 'volatile-ttl']), [4, 'allkeys-random', 'volatile-lru']])(
+  'maxmemory with a log (%i shards)',
+  (shards, policy, volatilePolicy) => {
+    it('refuses writes before they reach the log, until memory is freed', async () => {
+      const options = withLog({ shards });
+      const server = await servers.start(options);
+      const client = await servers.open(server);
+      const replies = await fill(client, 'k', 7500);
+      expect(new Set(replies)).toEqual(new Set(['OK', OOM]));
+      const stored = replies.filter((reply) => reply === 'OK').length;
+      expect(await client.call('DBSIZE')).toBe(stored);
+      expect(await infoOf(client, 'memory', 'used_memory')).toBeLessThanOrEqual(LIMIT * 1.25);
+      expect(stored * VALUE.length).toBeGreaterThan(LIMIT / 2);
+      expect(await client.call('MSET', 'a', 'b', 'c', 'd')).toBe(OOM);
+      expect(await client.call('DEL', ...Array.from({ length: 600 }, (_, i) => `k${i}`))).toBe(600);
+      expect(await client.call('SET', 'again', VALUE)).toBe('OK');
+      await server.kill();
+      const next = await servers.open(await servers.start(options));
+      expect(await next.call('DBSIZE')).toBe(stored - 600 + 1);
+    });
 
-  it(`evicts through the log under ${policy}`, async () => {
-    const options = withLog({ shards, 'maxmemory-policy': policy, 'maxmemory-compression': 'no' });
-    const server = await servers.start(options);
-    const client = await servers.open(server);
-    expect(new Set(await fill(client, 'k', 10_000))).toEqual(new Set(['OK']));
-    await waitFor(async () => (await infoOf(client, 'memory', 'used_memory')) <= LIMIT * 1.05);
-    await stopEvicting(client);
-    const evicted = await infoOf(client, 'stats', 'evicted_keys');
-    expect(evicted).toBeGreaterThan(0);
-    const left = (await client.call('DBSIZE')) as number;
-    expect(left).toBe(10_000 - evicted);
-    expect(left * VALUE.length).toBeGreaterThan(LIMIT / 2);
-    const digest = await client.call('DEBUG', 'DIGEST');
-    await server.kill();
-    // With noeviction, only the log determines which keys remain.
-    const next = await servers.open(await servers.start({ ...options, 'maxmemory-policy': 'noeviction' }));
-    expect(await next.call('DEBUG', 'DIGEST')).toBe(digest);
-  });
+    it(`evicts through the log under ${policy}`, async () => {
+      const options = withLog({ shards, 'maxmemory-policy': policy, 'maxmemory-compression': 'no' });
+      const server = await servers.start(options);
+      const client = await servers.open(server);
+      expect(new Set(await fill(client, 'k', 10_000))).toEqual(new Set(['OK']));
+      await waitFor(async () => (await infoOf(client, 'memory', 'used_memory')) <= LIMIT * 1.05);
+      await stopEvicting(client);
+      const evicted = await infoOf(client, 'stats', 'evicted_keys');
+      expect(evicted).toBeGreaterThan(0);
+      const left = (await client.call('DBSIZE')) as number;
+      expect(left).toBe(10_000 - evicted);
+      expect(left * VALUE.length).toBeGreaterThan(LIMIT / 2);
+      const digest = await client.call('DEBUG', 'DIGEST');
+      await server.kill();
+      // With noeviction, only the log determines which keys remain.
+      const next = await servers.open(await servers.start({ ...options, 'maxmemory-policy': 'noeviction' }));
+      expect(await next.call('DEBUG', 'DIGEST')).toBe(digest);
+    });
 
-  it(`under ${volatilePolicy} evicts only keys with a TTL, then refuses`, async () => {
-    const server = await servers.start(
-      withLog({ shards, 'maxmemory-policy': volatilePolicy, 'maxmemory-compression': 'no' }),
-    );
-    const client = await servers.open(server);
-    await fill(client, 'stays', 500);
-    expect(new Set(await fill(client, 'goes', 5000, 'EX', '1000'))).toEqual(new Set(['OK']));
-    expect(await client.call('EXISTS', ...Array.from({ length: 500 }, (_, i) => `stays${i}`))).toBe(500);
-    expect(await infoOf(client, 'stats', 'evicted_keys')).toBeGreaterThan(0);
-    expect(new Set(await fill(client, 'more', 7500))).toEqual(new Set(['OK', OOM]));
-    expect(await client.call('EXISTS', ...Array.from({ length: 500 }, (_, i) => `stays${i}`))).toBe(500);
-  });
-});
+    it(`under ${volatilePolicy} evicts only keys with a TTL, then refuses`, async () => {
+      const server = await servers.start(
+        withLog({ shards, 'maxmemory-policy': volatilePolicy, 'maxmemory-compression': 'no' }),
+      );
+      const client = await servers.open(server);
+      await fill(client, 'stays', 500);
+      expect(new Set(await fill(client, 'goes', 5000, 'EX', '1000'))).toEqual(new Set(['OK']));
+      expect(await client.call('EXISTS', ...Array.from({ length: 500 }, (_, i) => `stays${i}`))).toBe(500);
+      expect(await infoOf(client, 'stats', 'evicted_keys')).toBeGreaterThan(0);
+      expect(new Set(await fill(client, 'more', 7500))).toEqual(new Set(['OK', OOM]));
+      expect(await client.call('EXISTS', ...Array.from({ length: 500 }, (_, i) => `stays${i}`))).toBe(500);
+    });
+  },
+);
 
 describe('a server with a log whose memory is full', () => {
   it("returns each protocol's out-of-memory error", async () => {

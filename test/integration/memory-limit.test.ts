@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { plain, type RawClient, request } from '../support/raw-client.js';
+import { ifThorough } from '../support/seed.js';
 import { useServers } from '../support/servers.js';
 
 const servers = useServers();
@@ -18,7 +19,7 @@ async function infoOf(client: RawClient, section: string, name: string): Promise
   return Number(new RegExp(`^${name}:(.*)\r$`, 'm').exec(text)?.[1]);
 }
 
-describe.each([1, 4])('memory limit (%i shards)', (shards) => {
+describe.each([...ifThorough(1), 4])('memory limit (%i shards)', (shards) => {
   it('refuses writes when memory is full under noeviction', async () => {
     const server = await servers.start({ shards, maxmemory: LIMIT });
     const client = await servers.open(server);

@@ -7,7 +7,7 @@ export const SEED = Number(process.env.SEED ?? 1);
  */
 export const sized = (full: number): number => (SEED === 1 ? Math.ceil(full / 2) : full);
 
-/** Whether to run what CI has no time for: further combinations of settings, and further modes of benchmarks. */
+/** Whether to run what CI has no time for: further combinations of settings, fuzzers and benchmarks. */
 export const IS_THOROUGH: boolean = SEED !== 1;
 
 /** Cases for a thorough run only, because they differ little from one that always runs. */

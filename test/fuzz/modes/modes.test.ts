@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { sized } from '../../support/seed.js';
+import { ifThorough, sized } from '../../support/seed.js';
 import { playModes } from './play.js';
 
 /** Only a hung run takes this long, even on a busy machine. */
@@ -13,7 +13,7 @@ it(
   HANGING_MS,
 );
 
-it.each(['modes', 'modes-cluster'] as const)(
+it.each([...ifThorough('modes' as const), 'modes-cluster' as const])(
   'so does a node whose pipelines share commits (%s)',
   async (what) => {
     await playModes({ what, seed: 1, shards: 2, dispatch: 'auto', rounds: sized(100) });

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { IS_THOROUGH } from '../../support/seed.js';
 import { playRestarts } from './play.js';
 
 /** With seed 1, the servers restart before the last round. */
@@ -14,7 +15,7 @@ it(
   HANGING_MS,
 );
 
-it(
+it.runIf(IS_THOROUGH)(
   'keeps all acknowledged writes on every node when a cluster is stopped or killed',
   async () => {
     await playRestarts({ what: 'cluster', seed: 1, shards: 2, dispatch: 'auto', rounds: ROUNDS });

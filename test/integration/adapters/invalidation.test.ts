@@ -19,7 +19,7 @@ import { useCluster } from '../../support/cluster/use-cluster.js';
 import { freePort } from '../../support/free-port.js';
 import { Groups, tagIn } from '../../support/groups.js';
 import { Random } from '../../support/random.js';
-import { SEED } from '../../support/seed.js';
+import { ifThorough, SEED } from '../../support/seed.js';
 import { useServers } from '../../support/servers.js';
 import { sleep, waitFor } from '../../support/wait.js';
 
@@ -188,33 +188,36 @@ const clientsOf = (nodes: readonly ClusterNode[]): Client[] => [
 describe('one node', () => {
   const servers = useServers();
 
-  it.each(['no', 'yes'])('with eviction, broken links and a restart, appendonly %s', async (appendonly) => {
-    const [dir, port] = [mkdtempSync(join(tmpdir(), 'ringshard-')), await freePort()];
-    onTestFinished(() => rmSync(dir, { recursive: true }));
-    const memory = {
-      shards: 2,
-      maxmemory: '16mb',
-      'maxmemory-policy': 'allkeys-lru',
-      'maxmemory-compression': 'no',
-      'tracking-table-max-keys': 14,
-    };
-    const start = () => servers.start({ port, dir, appendonly, appendfsync: 'always', ...memory });
-    const [server, link, direct] = [await start(), await proxyTo(port), ioredisAt(port)];
-    const proxied = [ioredisAt(link.port), ioredisAt(link.port, { enableOfflineQueue: false })];
-    await check([direct, ...proxied], async (workload) => {
-      for (let i = 0; i < 400; i++) await direct.set(`filler${i}`, 'x'.repeat(100_000));
-      expect(await direct.info('stats')).toMatch(/evicted_keys:[1-9]/);
-      for (const fault of ['hold', 'break'] as const) {
-        link[fault]();
+  it.each(['no', ...ifThorough('yes')])(
+    'with eviction, broken links and a restart, appendonly %s',
+    async (appendonly) => {
+      const [dir, port] = [mkdtempSync(join(tmpdir(), 'ringshard-')), await freePort()];
+      onTestFinished(() => rmSync(dir, { recursive: true }));
+      const memory = {
+        shards: 2,
+        maxmemory: '16mb',
+        'maxmemory-policy': 'allkeys-lru',
+        'maxmemory-compression': 'no',
+        'tracking-table-max-keys': 14,
+      };
+      const start = () => servers.start({ port, dir, appendonly, appendfsync: 'always', ...memory });
+      const [server, link, direct] = [await start(), await proxyTo(port), ioredisAt(port)];
+      const proxied = [ioredisAt(link.port), ioredisAt(link.port, { enableOfflineQueue: false })];
+      await check([direct, ...proxied], async (workload) => {
+        for (let i = 0; i < 400; i++) await direct.set(`filler${i}`, 'x'.repeat(100_000));
+        expect(await direct.info('stats')).toMatch(/evicted_keys:[1-9]/);
+        for (const fault of ['hold', 'break'] as const) {
+          link[fault]();
+          await workload.failure();
+          link.clear();
+          await workload.progress();
+        }
+        await server.kill();
         await workload.failure();
-        link.clear();
-        await workload.progress();
-      }
-      await server.kill();
-      await workload.failure();
-      await start();
-    });
-  });
+        await start();
+      });
+    },
+  );
 });
 
 describe('three replicas', () => {

@@ -171,11 +171,13 @@ describe('browsers', () => {
     const http = await start();
     const { client } = await enter(http, 'Ada');
     const inner = http.server.client();
-    await inner.call('SET', 'chat:{lobby}:seat:63', 'token Ghost', 'EX', '30');
+    // Ada has a random seat.
+    const seat = (await inner.call('EXISTS', 'chat:{lobby}:seat:63')) === 0 ? 63 : 62;
+    await inner.call('SET', `chat:{lobby}:seat:${seat}`, 'token Ghost', 'EX', '30');
     expect(await client.until('people')).toMatchObject({ come: ['Ghost'] });
     http.server.clock.advance('15s');
     await waitFor(async () => (await inner.call('TTL', 'chat:{lobby}:name:ada')) === 30);
-    http.server.clock.advance('6s');
+    http.server.clock.advance('16s');
     expect(await client.until('people')).toMatchObject({ people: ['Ada'], gone: ['Ghost'] });
   });
 });

@@ -30,10 +30,10 @@ async function expectAll(client: RawClient): Promise<void> {
   expect(wrong).toEqual([]);
 }
 
-async function expectWithinLimit(client: RawClient): Promise<void> {
+async function expectWithinLimit(client: RawClient, limit = LIMIT): Promise<void> {
   await expectAll(client);
   expect(await info(client, 'used_memory_peak')).toBeLessThan(1.25 * LIMIT);
-  expect(await info(client, 'used_memory')).toBeLessThan(LIMIT);
+  expect(await info(client, 'used_memory')).toBeLessThan(limit);
 }
 
 it('at followers, after a fail-over, and after a replay of the log or a snapshot', async () => {
@@ -71,7 +71,8 @@ it('after a restart from a snapshot, also one that has forgotten the policy, and
   await first.server.close();
   for (const change of [{ shards: 3 }, { maxmemoryPolicy: 'noeviction' }] as const) {
     const again = await start({ ...options, ...change });
-    await expectWithinLimit(again.client);
+    // Without eviction, a load may end within its overdraft: 1 MiB for each shard, and a sixteenth.
+    await expectWithinLimit(again.client, 'shards' in change ? LIMIT : 1.25 * LIMIT);
     await again.server.close();
   }
   const other = await start({ ...options, appendonly: true, dir: newDirectory() });

@@ -1,4 +1,5 @@
 /** Feature levels with real processes. A node capped at level 1 stands for an older release. */
+
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,6 +11,7 @@ import { ClusterNode } from '../../support/cluster/node.js';
 import { ask } from '../../support/cluster/retry.js';
 import { verify } from '../../support/cluster/workload/verify.js';
 import { Workload } from '../../support/cluster/workload/workload.js';
+import { ifThorough } from '../../support/seed.js';
 import type { Options } from '../../support/server-process.js';
 import { useServers } from '../../support/servers.js';
 import { waitFor } from '../../support/wait.js';
@@ -82,7 +84,7 @@ it('a cluster is upgraded node by node under load, and then refuses old nodes', 
 });
 
 /** `RELEASED_MAIN=<its dist/main.js>` and `-t` run this with a release itself: 0f55244 for 7, 261ea48 for 8. */
-it.each([7, 8])(
+it.each([7, ...ifThorough(8)])(
   'scripts go on at every node during an upgrade from level %i',
   { timeout: TIMEOUT_MS },
   async (level) => {

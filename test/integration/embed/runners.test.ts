@@ -130,7 +130,7 @@ describe("the guide's command", () => {
     expect(node(...argsOf('node --require'))).toBe('done\n');
   });
 
-  it.skipIf(!hasMore).each(['--no-parallel', '--parallel'])('for Mocha works, with %s', (mode) => {
+  it.skipIf(!hasMore).each(['--no-parallel', ...ifThorough('--parallel')])('for Mocha works, with %s', (mode) => {
     const timers = underFakeTimers("require('sinon').useFakeTimers()", 'fakes.restore()');
     writeTests({ 'a.cjs': serverOf('mocha') + COUNTS + EARLY + UPSTASH + timers, 'b.cjs': COUNTS });
     // Mocha resolves `--require` from its own folder.
@@ -174,8 +174,8 @@ describe('Vitest', () => {
   it.each([
     {},
     { pool: 'threads', isolate: false },
-    { pool: 'vmForks' },
-    ...(hasMore ? ['jsdom', ...ifThorough('happy-dom')].map((environment) => ({ environment })) : []),
+    ...ifThorough({ pool: 'vmForks' }),
+    ...(hasMore ? ifThorough('jsdom', 'happy-dom').map((environment) => ({ environment })) : []),
   ])('has its set-up with %j', (settings) => {
     const head = `${REQUIRE}
       import { server } from 'ringshard/vitest';

@@ -1,8 +1,10 @@
 /** The drop-in clients, the test runners' set-up and fake timers, in a project that has installed the package. */
+
 import { cpSync, readFileSync } from 'node:fs';
 import { buildSync } from 'esbuild';
 import { beforeAll, describe, expect, it } from 'vitest';
 import { usePackedProject } from '../../support/packed-project.js';
+import { ifThorough } from '../../support/seed.js';
 import { useServers } from '../../support/servers.js';
 
 const servers = useServers();
@@ -98,9 +100,8 @@ it('has drop-ins that can be bundled', () => {
 // Last, because these replace the installed clients. Each program ends by itself with its clients still open.
 it.each([
   ['ioredis', 'ioredis'],
-  ['ioredis', 'ioredis5'],
   ['redis', 'redis'],
-  ['redis', 'redis5'],
+  ...ifThorough(['ioredis', 'ioredis5'], ['redis', 'redis5']),
   ['redis', 'redis4'],
 ])('ringshard/%s works with %s', (name, source) => {
   link(`${name}=${source}`);

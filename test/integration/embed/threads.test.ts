@@ -11,6 +11,9 @@ import { createServer } from '../../../dist/library/embed/create-server.js';
 import { programOf } from '../../../scripts/ci/node-versions.mjs';
 import { BUN } from '../../support/runtimes.js';
 
+/** Bun takes long to start 62 servers. */
+const HANGING_MS = 300_000;
+
 const fixture = (name: string) => fileURLToPath(new URL(`../../fixtures/${name}`, import.meta.url));
 
 function newDirectory(): string {
@@ -20,7 +23,7 @@ function newDirectory(): string {
 }
 
 async function run([program, ...args]: readonly string[], cwd?: string, NODE_OPTIONS = ''): Promise<string> {
-  const options = { cwd, env: { ...process.env, NODE_OPTIONS }, timeout: 100_000 };
+  const options = { cwd, env: { ...process.env, NODE_OPTIONS }, timeout: HANGING_MS };
   return (await promisify(execFile)(program as string, args, options)).stdout;
 }
 
@@ -28,7 +31,7 @@ it('lightly used servers start no thread', async () => {
   expect(await run([process.execPath, fixture('many-servers.mjs')])).toBe('done\n');
 });
 
-it.skipIf(!BUN.isInstalled)('Bun has room for many servers', async () => {
+it.skipIf(!BUN.isInstalled)('Bun has room for many servers', { timeout: HANGING_MS }, async () => {
   expect(await run([...BUN.command, fixture('many-servers.mjs')])).toBe('done\n');
 });
 

@@ -1,4 +1,5 @@
 /** Shutdown persists the data regardless of what clients do. */
+
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
@@ -7,6 +8,7 @@ import { join } from 'node:path';
 import { createServer } from 'ringshard';
 import { expect, it } from 'vitest';
 import { type RawClient, request } from '../../support/raw-client.js';
+import { ifThorough } from '../../support/seed.js';
 import { type Launch, ServerProcess } from '../../support/server-process.js';
 import { useServers } from '../../support/servers.js';
 import { waitFor } from '../../support/wait.js';
@@ -72,34 +74,38 @@ it('closes the log before it waits for clients', async () => {
   expect(server.hasExited).toBe(false);
 });
 
-it.each(['direct', 'ring'])('saves every acknowledged write under load (dispatch %s)', async (dispatch) => {
-  const dir = newDirectory();
-  const server = await servers.start({ dir, shards: 3, dispatch, ...POINT, 'shutdown-timeout': 60 });
-  const clients = await Promise.all(Array.from({ length: 4 }, () => servers.open(server)));
-  const change = (who: number, i: number) =>
-    i % 10 === 9 ? request('RENAME', `${who}:${i - 1}`, `${who}:${i}`) : request('SET', `${who}:${i}`, i);
-  for (const [who, client] of clients.entries()) {
-    let next = 0;
-    // One write per turn: a loop would not end while the server keeps up.
-    const go = () => {
-      if (client.isClosed) return;
-      if (client.socket.write(Buffer.concat(Array.from({ length: 500 }, () => change(who, next++))))) setImmediate(go);
-    };
-    client.socket.on('drain', go);
-    go();
-  }
-  await waitFor(() => clients.every((client) => client.received > 2000));
-  server.signal('SIGTERM');
-  expect(await server.exited).toBe(0);
-  const reader = await servers.open(await servers.start({ dir, shards: 3 }));
-  for (const [who, client] of clients.entries()) {
-    const replies = await client.closed();
-    expect(new Set(replies)).toEqual(new Set(['OK']));
-    // An unacknowledged request may have renamed the last key.
-    const keys = replies.slice(0, -1).flatMap((_, i) => (i % 10 === 8 ? [] : [`${who}:${i}`]));
-    expect(await reader.callWith(['EXISTS', ...keys])).toBe(keys.length);
-  }
-});
+it.each(['direct', ...ifThorough('ring')])(
+  'saves every acknowledged write under load (dispatch %s)',
+  async (dispatch) => {
+    const dir = newDirectory();
+    const server = await servers.start({ dir, shards: 3, dispatch, ...POINT, 'shutdown-timeout': 60 });
+    const clients = await Promise.all(Array.from({ length: 4 }, () => servers.open(server)));
+    const change = (who: number, i: number) =>
+      i % 10 === 9 ? request('RENAME', `${who}:${i - 1}`, `${who}:${i}`) : request('SET', `${who}:${i}`, i);
+    for (const [who, client] of clients.entries()) {
+      let next = 0;
+      // One write per turn: a loop would not end while the server keeps up.
+      const go = () => {
+        if (client.isClosed) return;
+        if (client.socket.write(Buffer.concat(Array.from({ length: 500 }, () => change(who, next++)))))
+          setImmediate(go);
+      };
+      client.socket.on('drain', go);
+      go();
+    }
+    await waitFor(() => clients.every((client) => client.received > 2000));
+    server.signal('SIGTERM');
+    expect(await server.exited).toBe(0);
+    const reader = await servers.open(await servers.start({ dir, shards: 3 }));
+    for (const [who, client] of clients.entries()) {
+      const replies = await client.closed();
+      expect(new Set(replies)).toEqual(new Set(['OK']));
+      // An unacknowledged request may have renamed the last key.
+      const keys = replies.slice(0, -1).flatMap((_, i) => (i % 10 === 8 ? [] : [`${who}:${i}`]));
+      expect(await reader.callWith(['EXISTS', ...keys])).toBe(keys.length);
+    }
+  },
+);
 
 it('serves reads and holds writes during the final save, and resumes if it fails', async () => {
   const dir = newDirectory();

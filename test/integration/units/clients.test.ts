@@ -66,8 +66,12 @@ it.each(['no', 'yes'])('applies the output limit while EXEC runs, appendonly %s'
   for (const last of [['DEL', 'm'], ['TIME']]) await (await send(...reads(30), last, ['EXEC'])).replies(33);
   expect([...clients].filter(({ replyBytes }) => replyBytes > 0)).toEqual([]);
   // The script starts only when its client has been closed. With a log, it runs before any reply exists.
-  if (mode === 'no')
-    vi.spyOn(executor, 'load').mockImplementationOnce(() => waitFor(() => clients.outputLimitClosed === 1));
+  if (mode === 'no') {
+    vi.spyOn(executor, 'runInside').mockImplementationOnce(async (...args) => {
+      await waitFor(() => clients.outputLimitClosed === 1);
+      return executor.runInside(...args);
+    });
+  }
   // The limit is checked periodically, so the reply must outlast that: it is unread, and exceeds the kernel's buffers.
   (await send(...reads(mode === 'no' ? 400 : 3000), INCR, ['INCR', 'n'], ['EXEC'])).socket.pause();
   await waitFor(() => clients.outputLimitClosed === 1);
