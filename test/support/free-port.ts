@@ -7,6 +7,8 @@ import { createServer, type Server } from 'node:net';
 const FIRST = 12_000;
 const RANGES = 50;
 const RANGE_PORTS = 200;
+/** The default peer ports of this range are the fixed ports of test/released, which may run at the same time. */
+const RESERVED = 17_200;
 
 type Range = readonly [first: number, last: number];
 
@@ -23,7 +25,7 @@ export function portRange(): Promise<Range> {
 async function claimRange(): Promise<Range> {
   for (let i = 0; i < RANGES; i++) {
     const port = FIRST + ((process.pid + i) % RANGES) * RANGE_PORTS;
-    if ((await listen(port))?.unref() !== undefined) return [port + 1, port + RANGE_PORTS - 1];
+    if (port !== RESERVED && (await listen(port))?.unref() !== undefined) return [port + 1, port + RANGE_PORTS - 1];
   }
   throw new Error(`all ranges of ports from ${FIRST} on are taken`);
 }
