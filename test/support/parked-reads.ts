@@ -11,6 +11,7 @@ export function parkedReads(options: Partial<ParkedReadsOptions> = {}): ParkedRe
     safeTime: new SafeTime([]),
     now: () => 0,
     arrivalOf: (connection) => connection?.lastRead ?? 0,
+    earlierWrites: () => 0,
     runCommitted: () => {},
     ...options,
   });

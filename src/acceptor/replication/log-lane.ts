@@ -141,6 +141,7 @@ export class LogLane implements LogRoute {
     this.reads = new ParkedReads({
       ...options,
       safeTime,
+      earlierWrites: () => (options.isAlone ? this.proposals.count : 0),
       ask: (number, isStrict) => this.proposals.askRead(number, isStrict),
       publish: () => this.proposals.publish(),
     });

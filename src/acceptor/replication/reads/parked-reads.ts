@@ -21,6 +21,7 @@ export type Settle = (error: string | undefined) => void;
 interface Parked {
   number: number;
   readonly arrival: number;
+  readonly earlierWrites: number;
   /** The safe time that they need if a key is due: at most the present, and 0 once they have asked strictly. */
   neededMs: number;
   /** The safe time that their release brings. */
@@ -44,6 +45,8 @@ export interface ParkedReadsOptions {
   readonly publish: () => void;
   /** When a connection's current request arrived, or else the present, as the acceptor's count of reads. */
   readonly arrivalOf: (connection?: Connection) => number;
+  /** Counts the writes that a later read must follow even if they are not acknowledged: on a single node, all. */
+  readonly earlierWrites: () => number;
   /** Applies committed entries on idle shards. */
   readonly runCommitted: () => void;
 }
@@ -59,7 +62,7 @@ export class ParkedReads {
   /** The last reads that need more than the lease. Until they are released, so do all later ones. */
   #lastAsked: Parked | undefined;
   /** The shards have all writes that were acknowledged before the requests up to this arrival. */
-  #confirmed = { arrival: -1, atMs: 0 };
+  #confirmed = { arrival: -1, earlierWrites: 0, atMs: 0 };
   #isPolling = false;
   /** The error for all reads, once the consensus thread has ended. */
   #refusal: string | undefined;
@@ -93,8 +96,9 @@ export class ParkedReads {
 
   /** The same for a read with this arrival. After a pause in its pipeline, further keys may have become due. */
   covers(arrival: number): boolean {
-    const { safeTime, now } = this.#options;
-    if (arrival > this.#confirmed.arrival) return false;
+    const { safeTime, now, earlierWrites } = this.#options;
+    // A request that arrived before the read may have been proposed only since.
+    if (arrival > this.#confirmed.arrival || earlierWrites() !== this.#confirmed.earlierWrites) return false;
     const nowMs = now();
     return nowMs - this.#confirmed.atMs <= TOLERANCE_MS || !safeTime.isBehind(nowMs);
   }
@@ -135,7 +139,7 @@ export class ParkedReads {
     barrier: ReadBarrier = 'acknowledged',
     needsNewest = false,
   ): void {
-    const { ports, ask, lane, safeTime, now, arrivalOf } = this.#options;
+    const { ports, ask, lane, safeTime, now, arrivalOf, earlierWrites } = this.#options;
     const timeMs = now();
     const { uncommittedMs } = lane;
     const isLeased = barrier === 'acknowledged' && this.#lastAsked === undefined && lane.hasLease();
@@ -148,7 +152,16 @@ export class ParkedReads {
     const number = numberAfter(this.#number);
     this.#number = number;
     const settles = [settle];
-    const parked = { number, arrival: arrivalOf(), neededMs, safeMs, senders, needsNewest, settles };
+    const parked = {
+      number,
+      arrival: arrivalOf(),
+      earlierWrites: earlierWrites(),
+      neededMs,
+      safeMs,
+      senders,
+      needsNewest,
+      settles,
+    };
     this.#parked.push(parked);
     if (isStrict || barrier !== 'acknowledged') this.#lastAsked = parked;
     for (const sender of senders) this.#latest.set(sender, settles);
@@ -262,7 +275,7 @@ export class ParkedReads {
         this.#askStrictly();
         return;
       }
-      if (isCaughtUp) this.#confirmed = { arrival: first.arrival, atMs: now() };
+      if (isCaughtUp) this.#confirmed = { arrival: first.arrival, earlierWrites: first.earlierWrites, atMs: now() };
       this.#releaseFirst(error);
     }
   }
