@@ -1,12 +1,17 @@
 /** Saving, loading and the log as commands see them. snapshot/ and lifecycle/durability/ implement this. */
-import type { FileHandle } from 'node:fs/promises';
 
 export interface PersistenceParts {
   readonly saves: Saving;
   readonly loads: Loading;
-  /** Takes a snapshot into a file that exists until `use` has settled. It does not count as a save. */
-  readonly withSnapshot: (signal: AbortSignal, use: (file: FileHandle) => Promise<void>) => Promise<void>;
+  /** Takes a snapshot that can be read until `use` has settled. It does not count as a save. */
+  readonly withSnapshot: (signal: AbortSignal, use: (download: Download) => Promise<void>) => Promise<void>;
   readonly logControl: () => LogControl;
+}
+
+export interface Download {
+  /** Undefined if the snapshot is still being taken. */
+  readonly size: number | undefined;
+  readonly chunks: AsyncIterable<Buffer>;
 }
 
 /** What a snapshot contains besides keys, as it was at the cut. */

@@ -6,7 +6,7 @@ import { RUNTIME } from '../base/system/runtime.js';
 import { parseAddress } from '../rings/messages/peer-address.js';
 import { ConfigError } from './error.js';
 import type { Machine } from './machine/machine.js';
-import { memoryWhenFull, SHARD_MAX_BYTES, SHARD_MIN_BYTES } from './machine/shard-memory.js';
+import { isDiskless, memoryWhenFull, SHARD_MAX_BYTES, SHARD_MIN_BYTES } from './machine/shard-memory.js';
 import { NO_DATABASE } from './options/leaderless.js';
 import { type Config, type OptionName, propertyOf } from './options/table.js';
 import { parsePeers, problemWithPeers } from './peers.js';
@@ -22,13 +22,14 @@ export function checkConstraints(
   checkRuntime(config, assignments);
   checkUsers(config, assignments);
   checkCluster(config, assignments);
+  checkStorage(config, assignments);
   checkSockets(config, assignments);
   checkLeaderless(config, assignments);
   checkUpstash(config, assignments);
   const { maxmemory, shards } = config;
   const [least, most] = [shards * SHARD_MIN_BYTES, shards * SHARD_MAX_BYTES];
   const given = `${sourceLabel('maxmemory', assignments)} ${formatMemory(maxmemory)}`;
-  const warnings = idleDatabaseRules(config, assignments);
+  const warnings = [...idleDatabaseRules(config, assignments), ...overriddenAppendonly(config, assignments)];
   if (maxmemory < least) {
     const problem = `${given} is too little for ${count(shards)}: at least ${formatMemory(least)}${shards === 1 ? '' : ', or fewer shards'}`;
     // Only a warning in a file: CONFIG SET accepts such a value, as in Redis, and CONFIG REWRITE saves it.
@@ -129,6 +130,33 @@ function checkCluster(config: Config, assignments: readonly Assignment[]): void 
   if (voters !== 0 && writeQuorum > most) {
     refuse('write-quorum', `${writeQuorum}: it is at most a majority, ${most} of ${voters} nodes`);
   }
+}
+
+/** Rejects what needs a disk, or could let a node without one serve an old value. */
+function checkStorage(config: Config, assignments: readonly Assignment[]): void {
+  if (!isDiskless(config)) return;
+  const storage = `${sourceLabel('cluster-storage', assignments)} memory`;
+  if (config.peers === '' && config.replicas === 0 && config.join === '')
+    throw new ConfigError('INVALID_VALUE', `${storage} is for a cluster: it needs join, replicas or peers`);
+  const conflicts: readonly [OptionName, boolean, string][] = [
+    ['leaderless-database', config.leaderlessDatabase !== NO_DATABASE, 'its nodes must remember their promises'],
+    ['appendonly', config.appendonly, 'the log is written to no file'],
+    ['save', config.save.length !== 0, 'a saved file would never be loaded, since its values may be old'],
+    ['write-quorum', config.writeQuorum !== 0, 'a write needs a majority'],
+    ['cluster-join', config.clusterJoin, 'only a cluster with join can get further nodes'],
+  ];
+  const [name, , reason] = conflicts.find(([, isSet]) => isSet) ?? [];
+  if (name !== undefined)
+    throw new ConfigError('INVALID_VALUE', `${sourceLabel(name, assignments)} does not go with ${storage}: ${reason}`);
+}
+
+function overriddenAppendonly(config: Config, assignments: readonly Assignment[]): string[] {
+  if (!config.clusterEnabled || isDiskless(config) || config.appendonly || !lastOf('appendonly', assignments))
+    return [];
+  return [
+    `${sourceLabel('appendonly', assignments)} no has no effect on a cluster, which writes its log and snapshots to ` +
+      `${config.dir}. For a cluster without files, start all nodes with cluster-storage memory`,
+  ];
 }
 
 function checkLeaderless(config: Config, assignments: readonly Assignment[]): void {

@@ -14,6 +14,7 @@ export { type Machine, thisMachine } from './machine/machine.js';
 export {
   automaticIoThreads,
   hasLog,
+  isDiskless,
   longestString,
   memoryBudget,
   SHARD_MAX_BYTES,

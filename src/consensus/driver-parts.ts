@@ -7,7 +7,7 @@ import type { ApplierOptions } from './apply/applier.js';
 import type { Checksum } from './compaction/incoming-file.js';
 import type { SnapshotSettings } from './compaction/parts.js';
 import type { Disk } from './log/disk.js';
-import type { DiskLog } from './log/disk-log.js';
+import type { Log } from './log/log.js';
 import type { OwnWritesSettings } from './propose/own-writes.js';
 import type { ProposerSettings } from './propose/proposer.js';
 import type { RaftNode } from './raft/node.js';
@@ -33,11 +33,12 @@ export interface DriverSettings extends OwnWritesSettings, ProposerSettings {
 
 export interface DriverParts extends Pick<ApplierOptions, 'shards' | 'rerouter'> {
   readonly raft: RaftNode;
-  readonly log: DiskLog;
-  readonly snapshotDisk: Disk;
+  readonly log: Log;
+  /** Undefined with a log in memory. */
+  readonly snapshotDisk: Disk | undefined;
   readonly checksum: () => Checksum;
   readonly lane: LaneMemory;
-  /** Only on a node that can never have peers. */
+  /** Only on a node that is not meant to have peers. */
   readonly tail?: LogTail | undefined;
   readonly transport: Transport;
   readonly post: (message: FromConsensus) => void;

@@ -13,12 +13,16 @@ import { overdueTicks, TROUBLES, type Trouble } from '../rings/messages/trouble.
 import { Applier } from './apply/applier.js';
 import { Origins } from './apply/origins.js';
 import { Compaction } from './compaction/compaction.js';
+import type { SnapshotParts } from './compaction/parts.js';
 import type { DriverParts, DriverSettings } from './driver-parts.js';
 import { handOver } from './hand-over.js';
 import { Health } from './health.js';
 import { LargeEntryGrace } from './large-entry.js';
 import { Leadership } from './leadership.js';
+import type { Disk } from './log/disk.js';
+import type { DiskLog } from './log/disk-log.js';
 import type { LogError } from './log/log-error.js';
+import { MemoryLog } from './log/memory-log.js';
 import { Outage } from './outage.js';
 import { DryRuns } from './propose/dry-runs.js';
 import { LongRuns } from './propose/long-runs.js';
@@ -35,6 +39,7 @@ import { LeaderTime } from './read/leader-time.js';
 import { LeaseHolder } from './read/lease-holder.js';
 import { Nearness } from './read/nearness.js';
 import { Reads } from './read/reads.js';
+import { Streaming } from './streaming/streaming.js';
 import { TailLender } from './tail.js';
 import { TickClock } from './tick-clock.js';
 
@@ -73,7 +78,9 @@ export class Driver {
   readonly reads: Reads;
   readonly readLease: LeaseHolder;
   readonly #nearness = new Nearness();
-  readonly compaction: Compaction;
+  readonly snapshots: Compaction | Streaming;
+  /** The same with a log on disk, and otherwise undefined. */
+  readonly compaction: Compaction | undefined;
   readonly #outage: Outage;
   readonly health: Health;
   readonly #grace = new LargeEntryGrace();
@@ -126,23 +133,23 @@ export class Driver {
       ...parts,
       lock: parts.lane.commitLock,
       paused: () => parts.post({ type: 'paused' }),
-      knownGenesis: () => this.compaction.jobs.genesis,
+      knownGenesis: () => this.snapshots.jobs.genesis,
       origins: this.origins,
       isOwn: ({ origin, boot }) => origin === settings.id && boot === this.#own.boot,
       ownApplied: ({ sequence }) => this.#own.applied(sequence, parts.monotonic()),
       local: (next) => {
         // After this snapshot, no start has to run a script.
-        if (next.type === 'level' && next.level >= WRITES_LEVEL) this.compaction.snapshotSoon(next.index);
+        if (next.type === 'level' && next.level >= WRITES_LEVEL) this.compaction?.snapshotSoon(next.index);
         post(next);
       },
       genesis: (index, genesis) => {
         this.#proposer.hasGenesis = true;
-        this.compaction.jobs.genesis = genesis;
+        this.snapshots.jobs.genesis = genesis;
         post({ type: 'genesis', index, genesis });
       },
       isStarting: () => this.#own.boot === 0n,
       between: () => this.#betweenEntries(parts.monotonic()),
-      compare: (data) => this.compaction.compare(data),
+      compare: (data) => this.snapshots.compare(data),
       applied: (index) => raft.advance({ type: 'applied', index }),
     });
     this.#uncommitted = new Uncommitted(parts.lane);
@@ -157,29 +164,40 @@ export class Driver {
       ...parts,
       proposer: this.#proposer,
       resume: (from, data) => this.takeForwarded(from, data),
-      mayAppend: () => !this.#outage.isOn,
-      refusal: (bytes) => (bytes <= this.compaction.entryBytesMax ? undefined : NO_DISK_ROOM),
+      mayAppend: () => this.#mayAppend,
+      refusal: (bytes) => (bytes <= this.#entryBytesMax ? undefined : NO_DISK_ROOM),
     });
     this.sequencer = new Sequencer(settings, {
       ...parts,
       proposer: this.#proposer,
       applier: this.applier,
       origins: this.origins,
-      mayAppend: () => !this.#outage.isOn && this.dryRuns.windows.holder === undefined,
-      entryBytesMax: () => this.compaction.entryBytesMax,
+      mayAppend: () => this.#mayAppend && this.dryRuns.windows.holder === undefined,
+      entryBytesMax: () => this.#entryBytesMax,
     });
     this.longRuns = new LongRuns({ ...parts, id: settings.id, sequencer: this.sequencer, own: this.#own });
     this.#tail = parts.tail && new TailLender({ ...parts, tail: parts.tail, applier: this.applier });
     parts.log.beforeChange = () => this.recallTail();
-    this.compaction = new Compaction(settings.snapshots, {
+    const { log, snapshotDisk: disk, checksum } = parts;
+    const snapshotParts: SnapshotParts = {
       ...parts,
-      disk: parts.snapshotDisk,
       applier: this.applier,
       origins: this.origins,
       isRecovered: () => this.isRecovered,
+      unloading: () => this.#unloading(),
       restored: () => this.#restored(),
       propose: (data) => this.appendOwn(data),
-    });
+    };
+    if (log instanceof MemoryLog) this.snapshots = new Streaming(settings.snapshots, snapshotParts, log);
+    else {
+      this.compaction = new Compaction(settings.snapshots, {
+        ...snapshotParts,
+        log: log as DiskLog,
+        disk: disk as Disk,
+        checksum,
+      });
+      this.snapshots = this.compaction;
+    }
     this.health = new Health(overdueTicks(settings.tickMs, settings.writeTimeoutMs), {
       ...parts,
       probe: () => raft.readIndex(nextRequest()),
@@ -209,7 +227,7 @@ export class Driver {
   /** From now on this node only stores the log and votes, because its shards cannot hold the data. */
   halt(): void {
     this.#isRecovered = false;
-    this.compaction.halt();
+    this.snapshots.halt();
     handOver(this.#settings.id, this.#parts.raft);
     this.#parts.raft.halt();
   }
@@ -239,6 +257,14 @@ export class Driver {
     return this.pending.bytes < this.#settings.maxPendingBytes || this.#isDown;
   }
 
+  get #mayAppend(): boolean {
+    return !this.#outage.isOn && !this.snapshots.isLogFull;
+  }
+
+  get #entryBytesMax(): number {
+    return this.compaction?.entryBytesMax ?? Number.POSITIVE_INFINITY;
+  }
+
   get #isDown(): boolean {
     return this.health.isDown && !this.#outage.isAlone;
   }
@@ -246,7 +272,7 @@ export class Driver {
   /** The acceptor has proposed an entry. */
   propose(data: Uint8Array, number = 0): void {
     const { monotonic, post } = this.#parts;
-    if (data.byteLength <= this.compaction.entryBytesMax) this.pending.add(data, monotonic(), this.#lastProposal);
+    if (data.byteLength <= this.#entryBytesMax) this.pending.add(data, monotonic(), this.#lastProposal);
     else post({ type: 'refused', data, error: NO_DISK_ROOM });
     this.#lastProposal = number;
   }
@@ -286,7 +312,9 @@ export class Driver {
     if (message.type === 'lease-request' && !this.#mayGrant(message.from, now)) return;
     if (message.type === 'lease-grant') this.readLease.noteGrant(message, now, this.#settings.tickMs);
     if (message.type === 'timeout-now' && this.#outage.isOn) return;
-    if (message.type === 'snapshot') this.compaction.receive(message);
+    // To the leader, this is a lost message.
+    if (message.type === 'append' && message.entries.length !== 0 && this.snapshots.isLogFull) return;
+    if (message.type === 'snapshot') this.snapshots.receive(message);
     else if (message.type === 'read-index') this.leaderTime.takeReadRequest(message);
     else raft.step(message);
     if (message.type === 'heartbeat') this.readLease.renew(now);
@@ -304,7 +332,7 @@ export class Driver {
   /** What was sent to this node on an earlier connection may be lost. */
   reconnected(id: NodeId): void {
     if (id === this.#parts.raft.leader) this.pending.passAgain();
-    this.compaction.reconnected(id);
+    this.snapshots.reconnected(id);
   }
 
   /** See TransportEvents. */
@@ -323,7 +351,7 @@ export class Driver {
   }
 
   #work(): void {
-    const { raft, log, monotonic } = this.#parts;
+    const { raft, monotonic } = this.#parts;
     const now = monotonic();
     this.#tick(now);
     if (this.#outage.isOn) this.#refuseForOutage();
@@ -344,8 +372,7 @@ export class Driver {
     this.#publishBehind();
     if (this.#uncommitted.release(this.#proposer.time)) this.#serveCore(now);
     if (!this.applier.mayDelayWake) this.#wokenIndex = this.applier.index;
-    log.release(raft.passedOn);
-    this.compaction.work(now);
+    this.snapshots.work(now);
     this.#publishLane(now);
     // No reads while the shards are loading a snapshot.
     if (!this.applier.isHeld) this.reads.settle(this.applier.index, now);
@@ -375,13 +402,13 @@ export class Driver {
     const { raft, monotonic } = this.#parts;
     const skipped = mayRest && this.#isIdle ? Math.min(SKIPPED_MAX, raft.quietTicks) : 0;
     const slackMs = skipped !== 0 && raft.role !== 'leader' ? SLACK_TICKS * this.#settings.tickMs : 0;
-    return Math.min(this.compaction.untilNext, this.#clock.sleep(monotonic(), skipped) + slackMs);
+    return Math.min(this.snapshots.untilNext, this.#clock.sleep(monotonic(), skipped) + slackMs);
   }
 
   /** Whether only the core has a use for ticks. */
   get #isIdle(): boolean {
     const { raft } = this.#parts;
-    const hasWork = this.pending.count !== 0 || !this.reads.isEmpty || !this.compaction.jobs.isFree;
+    const hasWork = this.pending.count !== 0 || !this.reads.isEmpty || !this.snapshots.jobs.isFree;
     if (
       hasWork ||
       !this.dryRuns.isIdle ||
@@ -456,7 +483,7 @@ export class Driver {
     const { raft, lane, transport } = this.#parts;
     this.readLease.publish(now);
     if (append !== undefined) this.readLease.noteAppended(append.entries);
-    if (chunks.length !== 0) this.compaction.send(chunks);
+    if (chunks.length !== 0) this.snapshots.send(chunks);
     if (apply !== undefined) {
       if (apply.snapshot !== undefined) this.#install(apply.snapshot);
       this.applier.add(apply.entries);
@@ -558,7 +585,7 @@ export class Driver {
     if (this.applier.isHeld) return;
     if (!this.isRecovered)
       this.#maybeRecover(now - this.#freshness.since > this.#settings.stalenessMs + RECOVERED_LAG_MS);
-    this.compaction.jobs.work(now, false);
+    this.snapshots.jobs.work(now, false);
   }
 
   /** The node is recovered once the shards have applied everything up to its first read index. */
@@ -577,10 +604,14 @@ export class Driver {
 
   /** Starts loading a snapshot from the leader. The node must then recover again. */
   #install(snapshot: SnapshotMeta): void {
+    this.#unloading();
+    this.snapshots.install(snapshot);
+  }
+
+  #unloading(): void {
     this.#isRecovered = false;
     this.#freshness.restart();
     this.dryRuns.own.skipped();
-    this.compaction.install(snapshot);
   }
 
   /** The shards have the data of a snapshot. */

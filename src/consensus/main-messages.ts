@@ -76,7 +76,8 @@ export class MainMessages {
         break;
       case 'snapshot': {
         const { number } = message;
-        driver.compaction.take((error) => {
+        if (driver.compaction === undefined) post({ type: 'admin-result', number });
+        driver.compaction?.take((error) => {
           // Status first, so that the client's next command sees the new snapshot.
           thread.reportStatus();
           post({ type: 'admin-result', number, error });
@@ -102,16 +103,16 @@ export class MainMessages {
         thread.shardMoved(message.shard, message.memory as WebAssembly.Memory);
         break;
       case 'snapshot-limits':
-        driver.compaction.limit(message);
+        driver.compaction?.limit(message);
         return;
       case 'cut':
-        driver.compaction.jobs.cutWanted(message);
+        driver.snapshots.jobs.cutWanted(message);
         break;
       case 'snapshot-done':
-        driver.compaction.jobs.snapshotDone(message);
+        driver.snapshots.jobs.snapshotDone(message);
         break;
       case 'snapshot-loaded':
-        driver.compaction.jobs.snapshotLoaded(message);
+        driver.snapshots.jobs.snapshotLoaded(message);
         break;
       case 'publish':
         transport.broadcast({ kind: PUBLISHED, heads: message.heads }, message.bytes);

@@ -3,6 +3,7 @@
  * propose/proposal-ring.ts and go on to driver.ts. Other input is handled in main-messages.ts and peer-messages.ts.
  */
 
+import { randomBytes } from 'node:crypto';
 import { Crc64 } from '../base/files/crc64.js';
 import { SteadyClock } from '../base/steady-clock.js';
 import { monotonicMs } from '../base/system/clocks.js';
@@ -20,10 +21,12 @@ import { noteEnd } from './compaction/first-snapshot.js';
 import { Deferral } from './deferral.js';
 import { Driver } from './driver.js';
 import { Duties } from './group/duties.js';
+import type { FoundingParts } from './group/founding.js';
 import { type Leaderless, problemWithDatabase } from './leaderless/open.js';
 import { PaxosService } from './leaderless/service.js';
 import type { Disk } from './log/disk.js';
 import type { DiskLog } from './log/disk-log.js';
+import type { Log } from './log/log.js';
 import type { LogError } from './log/log-error.js';
 import { MainMessages, type ThreadControl } from './main-messages.js';
 import { peerEvents } from './peer-messages.js';
@@ -64,8 +67,8 @@ export class ConsensusNode implements ThreadControl {
     monotonic: monotonicMs,
   });
   readonly #shards: readonly ShardCommits[];
-  readonly #log: DiskLog;
-  readonly #snapshotDisk: Disk;
+  readonly #log: Log;
+  readonly #snapshotDisk: Disk | undefined;
   readonly #raft: RaftNode;
   readonly #driver: Driver;
   readonly #deferral: Deferral;
@@ -89,8 +92,8 @@ export class ConsensusNode implements ThreadControl {
 
   /** `early`: messages that the main thread has sent during startup. */
   constructor(
-    log: DiskLog,
-    snapshotDisk: Disk,
+    log: Log,
+    snapshotDisk: Disk | undefined,
     early: readonly ToConsensus[],
     successors: Successors | undefined,
     leaderless: Leaderless | undefined,
@@ -150,7 +153,7 @@ export class ConsensusNode implements ThreadControl {
         monotonic: monotonicMs,
         now: Date.now,
         clock: logClock(),
-        genesis,
+        genesis: (level) => genesis(level, this.#duties.foundedGroup),
         wake: () => this.wake(),
         isRemoved: () => this.#duties.isRemoved,
         isBlank: () => this.#isBlank,
@@ -171,12 +174,13 @@ export class ConsensusNode implements ThreadControl {
       monotonic: monotonicMs,
       post,
       firstNumber: firstRequest,
-      newestSnapshot: this.#driver.compaction.newest,
-      readmitted: () => this.#driver.compaction.forget(),
+      newestSnapshot: this.#driver.compaction?.newest,
+      readmitted: () => this.#driver.compaction?.forget(),
+      diskless: settings.isDiskless ? { fixed: this.#fixedPeers() } : undefined,
       acceptors: this.#paxos?.membership,
     });
     const { compaction } = this.#driver;
-    if (successors !== undefined) this.#succession = new Succession({ successors, log, compaction });
+    this.#succession = successors && compaction && new Succession({ successors, log: log as DiskLog, compaction });
     const messages = new MainMessages({
       largePort,
       post,
@@ -201,6 +205,15 @@ export class ConsensusNode implements ThreadControl {
     this.wake();
   }
 
+  #fixedPeers(): Pick<FoundingParts, 'nodes' | 'randomId' | 'enter'> | undefined {
+    if (!settings.trustsPeers) return undefined;
+    return {
+      nodes: settings.peers.map(({ id }) => id),
+      randomId: () => randomBytes(4).toString('hex'),
+      enter: (group) => this.#transport.enterGroup(group),
+    };
+  }
+
   /** A standalone node has made no promises to others, so it never counts as blank. */
   get #isBlank(): boolean {
     return this.#transport !== ALONE && this.#duties.isBlank;
@@ -217,7 +230,19 @@ export class ConsensusNode implements ThreadControl {
     const wake = () => this.wake();
     const peers = new Peers(
       {
-        own: { cluster, from, address, client, level: 1, maxLevel, answers: true, streams: true, group, tickMs },
+        own: {
+          cluster,
+          from,
+          address,
+          client,
+          level: 1,
+          maxLevel,
+          answers: true,
+          streams: true,
+          group,
+          tickMs,
+          ...(settings.isDiskless && { isDiskless: true }),
+        },
         secrets: settings.secrets,
         random: Math.random,
         log: (level, message, fields) => post({ type: 'log', level, message, fields }),
@@ -257,7 +282,7 @@ export class ConsensusNode implements ThreadControl {
       timeoutMs: settings.writeTimeoutMs,
       isCutOff: () => this.#driver.health.isCutOff,
       compareMs: settings.snapshots.compareMs,
-      noteMismatch: (text) => this.#driver.compaction.noteMismatch(text),
+      noteMismatch: (text) => this.#driver.snapshots.noteMismatch(text),
     });
   }
 
@@ -295,7 +320,7 @@ export class ConsensusNode implements ThreadControl {
     this.#paxos?.work();
     this.#duties.work(now);
     this.#transport.requireLevel(level);
-    const { genesis } = this.#driver.compaction.jobs;
+    const { genesis } = this.#driver.snapshots.jobs;
     if (genesis !== undefined && genesis.clusterId !== this.#clusterId) {
       this.#clusterId = genesis.clusterId;
       this.#transport.requireGroup(groupIdOf(genesis.clusterId));
@@ -311,7 +336,7 @@ export class ConsensusNode implements ThreadControl {
 
   #flush(now: number): void {
     this.#syncAt = now + SYNC_MS;
-    if (this.#log.hasUnsynced) this.#log.syncInBackground();
+    if (this.#log.hasUnsynced) this.#log.syncInBackground?.();
   }
 
   reportStatus(): void {
@@ -321,7 +346,7 @@ export class ConsensusNode implements ThreadControl {
   #status(): ConsensusStatus {
     const standing = { missing: this.#missing, isRemoved: this.#duties.isRemoved };
     const own = statusOf(settings, this.#raft.status, this.#log, this.#driver, this.#transport, standing);
-    return Object.assign(own, { paxos: this.#paxos?.status });
+    return Object.assign(own, { paxos: this.#paxos?.status, outlook: this.#duties.outlook });
   }
 
   #isOutdated(reported: ConsensusStatus): boolean {
@@ -332,8 +357,9 @@ export class ConsensusNode implements ThreadControl {
       reported.trouble !== health.trouble ||
       reported.isDown !== health.isDown ||
       reported.missing !== this.#missing ||
+      reported.outlook !== this.#duties.outlook ||
       reported.level !== applier.level ||
-      reported.snapshots.isDiskFull !== compaction.isDiskFull
+      reported.snapshots.isDiskFull !== (compaction?.isDiskFull ?? false)
     );
   }
 
@@ -371,8 +397,8 @@ export class ConsensusNode implements ThreadControl {
         const fields = { reason: error.message, action: 'check the disk before the next start' };
         post({ type: 'log', level: 'warning', message, fields });
       }
-      if (goesOn && error === undefined) noteEnd(this.#snapshotDisk, lastIndex);
-      this.#snapshotDisk.close();
+      if (goesOn && error === undefined) noteEnd(this.#snapshotDisk as Disk, lastIndex);
+      this.#snapshotDisk?.close();
       if (this.#paxos === undefined) process.exit(0);
       this.#paxos.close(() => process.exit(0));
     });

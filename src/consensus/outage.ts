@@ -8,7 +8,7 @@
  */
 import type { FromConsensus } from '../rings/messages/consensus.js';
 import { handOver } from './hand-over.js';
-import type { DiskLog } from './log/disk-log.js';
+import type { Log } from './log/log.js';
 import type { LogError } from './log/log-error.js';
 import type { NodeId } from './raft/entry.js';
 import type { RaftNode } from './raft/node.js';
@@ -21,7 +21,7 @@ const PAUSE_TIMES = 4;
 export interface OutageParts {
   readonly id: NodeId;
   readonly raft: RaftNode;
-  readonly log: DiskLog;
+  readonly log: Log;
   readonly post: (message: FromConsensus) => void;
   readonly monotonic: () => number;
   /** Called when the log is writable again and the core has restarted. */
@@ -69,7 +69,7 @@ export class Outage {
     if (!this.#isOn || this.#isTrying || now < this.#tryAt) return;
     this.#isTrying = true;
     const { log, monotonic } = this.#parts;
-    log.tryResume((failure) => {
+    log.tryResume?.((failure) => {
       this.#isTrying = false;
       const ended = monotonic();
       this.#tryAt = ended + Math.max(PAUSE_MS, PAUSE_TIMES * (ended - now));

@@ -37,6 +37,7 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake, work }: Pe
   let hasStepped = false;
   return {
     message: (message) => {
+      driver().recallTail(false);
       if (duties().heard(message)) driver().step(message);
       hasStepped = true;
     },
@@ -47,10 +48,12 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake, work }: Pe
       else work();
     },
     forwarded: (sender, data) => {
+      driver().recallTail(false);
       driver().takeForwarded(sender, data);
       wake();
     },
     control: (sender, value, payload) => {
+      driver().recallTail(false);
       if (value.kind === PAXOS) paxos()?.take(sender, payload);
       else if (value.kind === AUDIT) paxos()?.compare(sender, payload);
       else if (value.kind === WINDOW) driver().dryRuns.takeControl(sender, value);
@@ -58,7 +61,7 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake, work }: Pe
       else if (value.kind === LEADER_TIME) driver().leaderTime.take(sender, value);
       else if (value.kind === PUBLISHED) postPublished(post, value, payload);
       else if (value.kind === QUESTION || value.kind === REPLY) postQuestion(post, sender, value, payload);
-      else if (!driver().compaction.control(sender, value, payload)) duties().take(sender, value);
+      else if (!driver().snapshots.control(sender, value, payload)) duties().take(sender, value);
       wake();
     },
     connected: (id, isConnected) => {
@@ -67,6 +70,7 @@ export function peerEvents({ raft, driver, duties, paxos, post, wake, work }: Pe
       else raft.reportUnreachable(id);
       wake();
     },
+    foreign: (id) => duties().noteForeign(id),
     carrying: (id, bytes) => driver().carrying(id, bytes),
     unreachable: (id) => raft.reportUnreachable(id),
   };

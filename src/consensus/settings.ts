@@ -11,6 +11,10 @@ export interface ConsensusSettings {
   readonly id: string;
   /** Peers and log files with another cluster name are refused. */
   readonly clusterName: string;
+  /** `cluster-storage memory`: the directories are not used. */
+  readonly isDiskless: boolean;
+  /** The group has no other member, and is to get none. */
+  readonly isSoleCopy: boolean;
   /** Directory of the log. */
   readonly directory: string;
   readonly segmentBytes: number;
@@ -79,6 +83,7 @@ export interface ConsensusData extends ConsensusTask {
  * Whether the acceptor may write the log itself (tail.ts). With `always`, it would have to wait for each sync. In Deno a
  * thread cannot use another's file descriptor.
  */
-export function lendsTail({ peers, fsync }: ConsensusSettings): boolean {
+export function lendsTail({ peers, fsync, isDiskless, isSoleCopy }: ConsensusSettings): boolean {
+  if (isDiskless) return isSoleCopy;
   return peers.length === 0 && fsync !== 'always' && RUNTIME !== 'Deno';
 }

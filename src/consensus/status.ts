@@ -1,7 +1,7 @@
 /** Builds the status report on which INFO, CLUSTER, the dashboard and the readiness check are based. */
 import type { ConsensusStatus } from '../rings/messages/consensus.js';
 import type { Driver } from './driver.js';
-import type { DiskLog } from './log/disk-log.js';
+import type { Log } from './log/log.js';
 import { electionQuorum, writeQuorum } from './raft/quorum.js';
 import type { RaftStatus } from './raft/status.js';
 import type { ConsensusSettings } from './settings.js';
@@ -10,7 +10,7 @@ import type { Transport } from './transport.js';
 export function statusOf(
   settings: ConsensusSettings,
   raft: RaftStatus,
-  log: DiskLog,
+  log: Log,
   driver: Driver,
   transport: Transport,
   { missing, isRemoved }: Pick<ConsensusStatus, 'missing' | 'isRemoved'>,
@@ -44,7 +44,7 @@ export function statusOf(
     isDown: driver.health.isDown,
     missing,
     isRemoved,
-    snapshots: driver.compaction.status(),
+    snapshots: driver.snapshots.status(),
     pendingEntries: driver.pending.count,
     pendingBytes: driver.pending.bytes,
     elections: driver.elections,
@@ -62,7 +62,7 @@ export function statusOf(
         matchIndex: peer?.match ?? 0,
         lagEntries: peer?.lag ?? 0,
         isNominee: nominees.includes(id),
-        image: peer?.state === 'snapshot' ? driver.compaction.sentTo(id) : undefined,
+        image: peer?.state === 'snapshot' ? driver.snapshots.sentTo(id) : undefined,
       };
     }),
   };

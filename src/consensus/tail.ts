@@ -23,13 +23,13 @@ import {
 } from '../rings/log-tail.js';
 import type { Applier } from './apply/applier.js';
 import type { ShardCommits } from './apply/shard-commits.js';
-import type { DiskLog } from './log/disk-log.js';
+import type { Log } from './log/log.js';
 import type { RaftNode } from './raft/node.js';
 
 export interface TailParts {
   readonly tail: LogTail;
   readonly raft: RaftNode;
-  readonly log: DiskLog;
+  readonly log: Log;
   readonly applier: Applier;
   readonly shards: readonly ShardCommits[];
   /** The wall clock in Unix milliseconds. */
@@ -48,7 +48,7 @@ export class TailLender {
   lend(): void {
     const { tail, raft, log, applier, shards, now } = this.#parts;
     if (applier.isBehind || applier.index !== raft.lastIndex || shards.some((shard) => shard.isHeld)) return;
-    const end = log.lendEnd();
+    const end = raft.hasFollowers ? undefined : log.lendEnd();
     if (end === undefined) return;
     const { fields } = tail;
     fields[TAIL_DESCRIPTOR] = end.descriptor;
@@ -82,7 +82,7 @@ export class TailLender {
       applier.adopt({ index, timeMs: fields[TAIL_TIME] as number, aheadMs: fields[TAIL_AHEAD] as number }, bytes);
       for (const shard of shards) shard.follow();
     }
-    if (fields[TAIL_DIRTY] !== 0) log.failLent(fields[TAIL_DIRTY] as number, fields[TAIL_ERRNO] as number);
+    if (fields[TAIL_DIRTY] !== 0) log.failLent?.(fields[TAIL_DIRTY] as number, fields[TAIL_ERRNO] as number);
     return true;
   }
 }

@@ -27,4 +27,4 @@ export function post(message: FromConsensus): void {
   const isMoved = type === 'local' || type === 'units' || type === 'run';
   port.postMessage(message, isMoved ? [message.data.buffer as ArrayBuffer] : []);
 }
-export const genesis = (level: number = settings.maxLevel): Uint8Array => genesisOf(settings, level);
+export const genesis = (level: number = settings.maxLevel, group = ''): Uint8Array => genesisOf(settings, level, group);

@@ -16,6 +16,8 @@ export interface TransportEvents {
   readonly control: (from: NodeId, value: ControlValue, payload: Uint8Array) => void;
   /** The outgoing connection to a node has opened or closed. */
   readonly connected: (id: NodeId, isConnected: boolean) => void;
+  /** A node with another log was refused. */
+  readonly foreign?: (id: NodeId) => void;
   /** A frame of this size, to or from that node, is slow but advances. Repeated about twice a second. */
   readonly carrying: (id: NodeId, bytes: number) => void;
   /** Data for that node was dropped. */
@@ -46,6 +48,8 @@ export interface Transport {
   requireLevel(level: number): void;
   /** Refuses new connections of nodes that have another log. */
   requireGroup(group: string): void;
+  /** Like `requireGroup`, and closes the present connections. */
+  enterGroup(group: string): void;
   clientAddress(id: NodeId): ClientAddress;
   /** host:port; '' if unknown. */
   peerAddress(id: NodeId): string;
@@ -66,6 +70,7 @@ export const ALONE: Transport = {
   askMaxLevel: (_id, _address, done) => done(undefined),
   requireLevel: () => {},
   requireGroup: () => {},
+  enterGroup: () => {},
   clientAddress: () => NOWHERE,
   peerAddress: () => '',
   close: () => {},

@@ -9,10 +9,12 @@ import { takeSaved } from './compaction/take-saved.js';
 import { type Leaderless, openLeaderless } from './leaderless/open.js';
 import { openLog } from './log/disk-log.js';
 import type { LogError } from './log/log-error.js';
+import { MemoryLog } from './log/memory-log.js';
 import { NodeDisk } from './log/node-disk.js';
 import { finishSuccession, SuccessorDisk } from './log/successor.js';
 import { ConsensusNode } from './node.js';
 import { firstVoters } from './propose/first-entry.js';
+import type { SnapshotMeta } from './raft/entry.js';
 import { lendsTail } from './settings.js';
 import type { Successors } from './succession.js';
 import { genesis, module, port, post, settings, sharedClock } from './task.js';
@@ -27,6 +29,12 @@ const lock: LockOptions = {
   onLost: fatal,
 };
 let node: ConsensusNode | undefined;
+
+const initial: SnapshotMeta = {
+  index: 0,
+  term: 0,
+  membership: { voters: firstVoters(settings), outgoing: [], learners: [], learnersNext: [], autoLeave: true },
+};
 
 type Directories = readonly [log: NodeDisk, snapshotDisk: NodeDisk];
 
@@ -51,17 +59,6 @@ function start(directories: Directories, leaderless: Leaderless | undefined): vo
     new SuccessorDisk(directories[1]),
   ];
   const [disk, snapshotDisk] = successors ?? directories;
-  const initial = {
-    index: 0,
-    term: 0,
-    membership: {
-      voters: firstVoters(settings),
-      outgoing: [],
-      learners: [],
-      learnersNext: [],
-      autoLeave: true,
-    },
-  };
   const { clusterName: clusterId, segmentBytes, cacheBytes, fsync } = settings;
   const sync = fsync === 'always' ? 'always' : 'later';
   const mayBeSparse = sync === 'later' && !lendsTail(settings);
@@ -94,4 +91,6 @@ function start(directories: Directories, leaderless: Leaderless | undefined): vo
 }
 
 limitLitter(2 * settings.bufferBytes);
-openDisks().then((opened) => start(...opened), fatal);
+if (settings.isDiskless)
+  node = new ConsensusNode(new MemoryLog(initial, settings.cacheBytes), undefined, [], undefined, undefined);
+else openDisks().then((opened) => start(...opened), fatal);

@@ -187,7 +187,7 @@ export class State {
   /** What `lastCas` began with. */
   firstCas: u64;
 
-  /** command/logged.ts: 1 when changes come from a log only; time and version of the entry that is being run. */
+  /** command/logged.ts: not 0 when changes come from a log only; time and version of the entry that is being run. */
   replicated: u32;
   logMs: i64;
   /** Milliseconds by which `logMs` is ahead of the wall clock. */

@@ -85,6 +85,7 @@ export class Maintenance {
     server.dispatcher.order.review();
     this.#wakeShards();
     server.replication()?.availability.review(performance.now());
+    server.groups.standing.review();
     const isDue = this.#isClusterDue() || dueAt === Number.POSITIVE_INFINITY;
     if (isDue) this.#reviewCluster();
     // Requests go to a group's leader, so a guest that follows has nothing to review while its log stands still.

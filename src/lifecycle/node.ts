@@ -1,6 +1,9 @@
 /** A server, with its place in a cluster and its guests. */
+import { isDiskless } from '../config/index.js';
+import { refuseStoredCluster } from './durability/stored-data.js';
 import { Host } from './guests/host.js';
 import { Placement } from './place/placement.js';
+import { RosterService } from './place/roster.js';
 import { PlaceWatch } from './place/watch.js';
 import { Server, type ServerOptions } from './server.js';
 
@@ -12,6 +15,8 @@ export class Node {
   readonly #host: Host;
   #placement: Placement | undefined;
   #watch: PlaceWatch | undefined;
+  #roster: RosterService | undefined;
+  #isChanging = true;
   #isClosed = false;
 
   /** Resolves once the server listens and has a place, however long the cluster takes to give it one. */
@@ -34,6 +39,7 @@ export class Node {
     config.on('loglevel', (level) => {
       log.level = level;
     });
+    if (isDiskless(config.current)) refuseStoredCluster(config.current);
     const placement = await this.#openPlacement(isFresh !== true || config.current.clusterEnabled);
     if (placement !== undefined) config.settle({ clusterEnabled: true });
     const ended: ServerOptions['onEnd'] = (...how) => {
@@ -43,7 +49,7 @@ export class Node {
     try {
       this.server = await Server.start({ ...this.#options, placement, guests: this.#host, onEnd: ended });
     } catch (error) {
-      placement?.close();
+      await this.#close();
       throw error;
     }
     if (!config.current.clusterEnabled) return;
@@ -53,19 +59,40 @@ export class Node {
 
   async #openPlacement(mayRemember: boolean): Promise<Placement | undefined> {
     const { config, log } = this.#options;
-    this.#placement = await Placement.open(config.current, log, mayRemember);
+    if (!isDiskless(config.current)) this.#placement = await Placement.open(config.current, log, mayRemember);
+    else if (config.current.replicas !== 0 || config.current.join !== '') {
+      const options = { guests: () => this.#host.servers, onEnded: () => this.#reviewIncarnation() };
+      this.#placement = Placement.withoutDisk((server) => {
+        this.#roster ??= new RosterService(server, options);
+        return this.#roster;
+      });
+    }
     if (this.#isClosed) this.#placement?.close();
     return this.#placement;
   }
 
   #watchPlace(): void {
     if (this.#isClosed) return;
-    this.#watch = new PlaceWatch(this.server.parts, this.#placement?.place, () => void this.#changeGroups());
+    this.#watch = new PlaceWatch(this.server.parts, this.#placement?.place, () => {
+      this.#options.log.notice('This node is no longer in its group: it drops its log and joins again');
+      void this.#changeGroups();
+    });
+    this.#isChanging = false;
+    this.#reviewIncarnation();
+  }
+
+  /** The guests of an incarnation that has ended go by themselves (guests/host.ts). */
+  #reviewIncarnation(): void {
+    if (!this.#isChanging && this.server.parts.groups.standing.incarnation?.hasEnded === true)
+      void this.#changeGroups();
   }
 
   async #changeGroups(): Promise<void> {
-    this.#options.log.notice('This node is no longer in its group: it drops its log and joins again');
+    if (this.#isChanging) return;
+    this.#isChanging = true;
     try {
+      await this.#watch?.close();
+      this.#placement?.close();
       await this.server.changeGroups(() => this.#openPlacement(true) as Promise<Placement>);
       this.#watchPlace();
     } catch (error) {
@@ -82,6 +109,7 @@ export class Node {
   async #close(): Promise<void> {
     this.#isClosed = true;
     this.#placement?.close();
+    this.#roster?.close();
     await this.#watch?.close();
   }
 

@@ -176,6 +176,23 @@ export class Server {
     });
   }
 
+  /** Gives up the data and the log of a group without disks that has lost its majority. Clients stay connected. */
+  async #beginAnew(): Promise<void> {
+    const { log, gate, groups } = this.parts;
+    groups.standing.forgotten++;
+    log.warning('The cluster has lost a majority of its nodes: its keys are forgotten, and it begins anew', {
+      action: 'none; restart nodes one at a time, and wait for /readyz in between',
+    });
+    gate.set({ isLoading: true });
+    this.durability?.endSnapshots();
+    try {
+      await this.#logSwitch.discard();
+      if (!this.isStopping) this.#openLog().announce();
+    } catch (error) {
+      if (!this.isStopping) await this.#endBySelf(1, (error as Error).message);
+    }
+  }
+
   #openLog(origin?: LogOrigin, placement?: Placement): Durability {
     const durability = this.#logSwitch.open(origin);
     void durability.replication.recovered().then(async () => {
@@ -257,6 +274,7 @@ export class Server {
       hasReadLog: !this.#storedData.hasUnreadLog,
       isSavedNewer: this.#storedData.isSavedNewer,
       fatal: (reason) => void this.#endBySelf(1, reason),
+      onLost: () => void this.#beginAnew(),
     });
     if (isLogged) gate.set({ isLoading: true });
     if (isLogged && options.placement === undefined)

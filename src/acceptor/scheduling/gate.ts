@@ -27,6 +27,7 @@ import type { Request } from '../../rings/messages/frames.js';
 import type { Engine } from '../../shards/wasm/engine.js';
 
 export const LOADING = 'LOADING Redis is loading the dataset in memory';
+const NO_LEASE = 'CLUSTERDOWN this node has no lease from a majority of the nodes';
 const LOG_FAILED =
   "MISCONF Errors writing to the AOF file: the log can't be written, and writes are refused until it can";
 export const OOM = "OOM command not allowed when used memory > 'maxmemory'.";
@@ -44,6 +45,8 @@ export interface GateState {
   readonly isLoading: boolean;
   /** The data may be outdated (partition/membership/log-check.ts). That counts as loading. */
   readonly isUnchecked: boolean;
+  /** The node has no lease from the others (partition/roster/standing.ts). That counts as loading. */
+  readonly isFenced: boolean;
   /** The node cannot hold its data (lifecycle/durability/too-small.ts). That counts as loading too, and never ends. */
   readonly isTooSmall: boolean;
   /** Commands that need more memory are refused. */
@@ -66,6 +69,7 @@ const OPEN: GateState = {
   isPaused: false,
   isLoading: false,
   isUnchecked: false,
+  isFenced: false,
   isTooSmall: false,
   isFull: false,
   isDiskFull: false,
@@ -92,7 +96,11 @@ export class Gate {
   }
 
   get isLoading(): boolean {
-    return this.#state.isLoading || this.#state.isUnchecked || this.isTooSmall;
+    return this.#state.isLoading || this.#state.isUnchecked || this.isFenced || this.isTooSmall;
+  }
+
+  get isFenced(): boolean {
+    return this.#state.isFenced;
   }
 
   get isTooSmall(): boolean {
@@ -154,7 +162,7 @@ export class Gate {
       (divertsSplit ? COMMAND_SPLIT_SUM | COMMAND_SPLIT_OK : 0);
     this.#engine.exports.setPaused(flags, lastCommandOf(level));
     this.#engine.exports.setLevel(level);
-    if (change.isPaused === false || change.isLoading === false || change.isUnchecked === false) this.onResumed?.();
+    if ([change.isPaused, change.isLoading, change.isUnchecked, change.isFenced].includes(false)) this.onResumed?.();
   }
 
   /**
@@ -164,7 +172,8 @@ export class Gate {
   refusal(command: Command, database = 0, request?: Pick<Request, 'args'>, isQueued = false): string | undefined {
     const { flags } = command;
     const { isDiskFull } = this.#state;
-    if (this.isLoading && !flags.has('loading')) return this.isTooSmall ? TOO_SMALL : LOADING;
+    if (this.isLoading && !flags.has('loading'))
+      return this.isTooSmall ? TOO_SMALL : this.isFenced && !this.#state.isLoading ? NO_LEASE : LOADING;
     if (this.writeRefusal !== undefined && flags.has('write')) return this.writeRefusal;
     const isFull = command.isRefusedWhenFull && this.isFullIn(database);
     // A transaction goes by the flags of its commands alone.

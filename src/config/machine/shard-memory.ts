@@ -85,6 +85,11 @@ export function memoryWhenFull(sizes: Sizes, ioThreads = 1): number {
   return maxmemory + PROCESS_COST_BYTES + shards * SHARD_COST_BYTES + (ioThreads - 1) * IO_THREAD_COST_BYTES + log;
 }
 
+/** Whether the Raft log is in memory only. */
+export function isDiskless({ clusterStorage }: { readonly clusterStorage: string }): boolean {
+  return clusterStorage === 'memory';
+}
+
 /** Whether writes go through the Raft log. */
 export function hasLog({ appendonly = false, clusterEnabled = false }: Partial<LogModes>): boolean {
   return appendonly || clusterEnabled;

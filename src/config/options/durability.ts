@@ -70,6 +70,11 @@ export const CONSENSUS = {
     default: false,
     summary: 'run as a node of a cluster; replicas and join imply it',
   }),
+  'cluster-storage': effective(oneOf('disk', 'memory'), {
+    default: 'disk',
+    summary:
+      'memory: the cluster writes no file, and heals by itself; it may forget keys, but never serves an old value',
+  }),
   replicas: effective(integer(0, REPLICAS_MAX), {
     default: 0,
     defaultText: 'none; 3 with join',

@@ -14,7 +14,13 @@ import { Comparing } from './comparing.js';
 import { Jobs } from './jobs.js';
 import { Learners } from './learners.js';
 import { Pace } from './pace.js';
-import { type CompactionParts, type SnapshotLimits, type SnapshotSettings, warn } from './parts.js';
+import {
+  type CompactionParts,
+  type SnapshotKeeper,
+  type SnapshotLimits,
+  type SnapshotSettings,
+  warn,
+} from './parts.js';
 import { Receiver } from './receiver.js';
 import { Recipients } from './recipients.js';
 import { NO_MEMBERSHIP, NO_TERM, readWanted, sendChunk, wantNewer } from './rescue.js';
@@ -26,7 +32,7 @@ import { type TakenAnswer, Taking } from './taking.js';
 /** Polling interval while a restore waits for the shards or for a snapshot, or the log for space. */
 const WAIT_MS = 5;
 
-export class Compaction {
+export class Compaction implements SnapshotKeeper {
   readonly #parts: CompactionParts;
   readonly #store: SnapshotStore;
   readonly #pace: Pace;
@@ -39,6 +45,8 @@ export class Compaction {
   readonly #comparing: Comparing;
   readonly #catchingUp: CatchingUp;
   readonly jobs: Jobs;
+  /** Appends wait in the log itself (freeing.ts). */
+  readonly isLogFull = false;
 
   constructor(settings: SnapshotSettings, parts: CompactionParts) {
     this.#parts = parts;
@@ -137,12 +145,10 @@ export class Compaction {
     this.#taking.limits = limits;
   }
 
-  /** Call when a LOG_COMPARE entry has been applied. */
   compare(data: Uint8Array): void {
     this.#comparing.entry(data);
   }
 
-  /** Counts a difference between replicas that was found elsewhere. */
   noteMismatch(text: string): void {
     this.#comparing.comparison.note(text);
   }
@@ -165,7 +171,6 @@ export class Compaction {
     this.#sender.forget(node);
   }
 
-  /** Progress of the snapshot transfer to `node`. */
   sentTo(node: NodeId): SnapshotProgress {
     return this.#sender.progressOf(node);
   }
@@ -174,14 +179,12 @@ export class Compaction {
     this.#restoring.halt();
   }
 
-  /** Starts loading a received snapshot that has replaced the log. */
   install({ index }: SnapshotMeta): void {
     const given = this.#store.snapshots.filter((snapshot) => snapshot.index === index);
     const bytesPerSecond = this.#catchingUp.received(this.#parts.monotonic(), given[0]?.bytes ?? 0);
     this.#restoring.begin(given, bytesPerSecond);
   }
 
-  /** Returns whether the control frame was handled. */
   control(from: NodeId, value: ControlValue, data: Uint8Array): boolean {
     const now = this.#parts.monotonic();
     const wanted = readWanted(value);
@@ -200,9 +203,9 @@ export class Compaction {
     return true;
   }
 
-  /** Call in every round. */
   work(now: number): void {
-    const { raft } = this.#parts;
+    const { raft, log } = this.#parts;
+    log.release(raft.passedOn);
     // Snapshot chunks and entries for learners share one byte budget.
     if (raft.isLearnerHeld) this.#sender.noteFollowing(now);
     this.#learners.allow(now, this.#sender.work(now, this.#learners.left));
@@ -215,10 +218,9 @@ export class Compaction {
     } else {
       this.#taking.work(now, this.#sender.isActive(now), this.#recipients.isAwaited(now));
     }
-    this.#parts.log.retry();
+    log.retry();
   }
 
-  /** Milliseconds until there is something to do. */
   get untilNext(): number {
     const { raft, log } = this.#parts;
     if (log.isWaiting || (this.#restoring.isOn && this.jobs.isFree)) return WAIT_MS;

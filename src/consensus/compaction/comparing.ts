@@ -4,17 +4,17 @@ import type { ControlValue } from '../peers/control.js';
 import type { NodeId } from '../raft/entry.js';
 import { Comparison } from './comparison.js';
 import type { Jobs } from './jobs.js';
-import { type CompactionParts, warn } from './parts.js';
+import { type SnapshotParts, warn } from './parts.js';
 
 /** Kind of the control frames that carry digests. */
 const DIGEST = 'digest';
 
 export class Comparing {
-  readonly #parts: CompactionParts;
+  readonly #parts: SnapshotParts;
   readonly #jobs: Jobs;
   readonly comparison: Comparison;
 
-  constructor(intervalMs: number, parts: CompactionParts, jobs: Jobs) {
+  constructor(intervalMs: number, parts: SnapshotParts, jobs: Jobs) {
     this.#parts = parts;
     this.#jobs = jobs;
     this.comparison = new Comparison(intervalMs, ({ index, node, digest, ownDigest }) => {

@@ -7,7 +7,7 @@
 import type { CutWanted, LoadWanted, SnapshotDone, SnapshotLoaded } from '../../rings/messages/consensus.js';
 import { type SharedState, writeSharedState } from '../apply/shared-state.js';
 import type { SnapshotMeta } from '../raft/entry.js';
-import type { CompactionParts } from './parts.js';
+import type { SnapshotParts } from './parts.js';
 
 /** A prepared digest is cancelled if its 'make' entry does not arrive within this time. */
 const DIGEST_MS = 10_000;
@@ -22,6 +22,8 @@ interface Job {
   readonly since: number;
   readonly taken?: Taken;
   readonly loaded?: Loaded;
+  /** Gets the shared state at the cut. */
+  readonly onCut?: (state: string) => void;
   /** The cut's batches, once the main thread has sent them. */
   batches: readonly Uint8Array[] | undefined;
   /** See `CutWanted.waits`. */
@@ -35,7 +37,7 @@ interface Job {
 type Cut = Pick<CutWanted, 'number' | 'batches'>;
 
 export class Jobs {
-  readonly #parts: CompactionParts;
+  readonly #parts: SnapshotParts;
   #job: Job | undefined;
   #number = 0;
   /** Cuts that the main thread has requested for its own saves. */
@@ -43,7 +45,7 @@ export class Jobs {
   /** Undefined until the genesis entry is applied. No snapshot can be taken before that. */
   genesis: SharedState['genesis'] | undefined;
 
-  constructor(parts: CompactionParts) {
+  constructor(parts: SnapshotParts) {
     this.#parts = parts;
   }
 
@@ -60,6 +62,12 @@ export class Jobs {
     this.#parts.post({ type: 'snapshot-wanted', number: this.#number, path });
   }
 
+  /** Takes a snapshot into a pipe (rings/byte-pipe.ts). */
+  stream(pipe: SharedArrayBuffer, onCut: (state: string) => void, taken: Taken): void {
+    this.#begin({ kind: 'snapshot', taken, onCut });
+    this.#parts.post({ type: 'snapshot-wanted', number: this.#number, path: '', pipe });
+  }
+
   /** Prepares a digest. digestHere() starts it. */
   digest(taken: Taken): void {
     this.#begin({ kind: 'digest', taken });
@@ -71,7 +79,7 @@ export class Jobs {
     this.#parts.post({ type: 'load', number: this.#number, ...wanted });
   }
 
-  #begin(job: Pick<Job, 'kind' | 'taken' | 'loaded'>): void {
+  #begin(job: Pick<Job, 'kind' | 'taken' | 'loaded' | 'onCut'>): void {
     const since = this.#parts.monotonic();
     this.#job = { ...job, number: ++this.#number, since, batches: undefined, meta: undefined, isRefused: false };
   }
@@ -115,6 +123,7 @@ export class Jobs {
     const genesis = { ...this.genesis, level };
     const state = writeSharedState({ ...meta, timeMs, genesis, origins: origins.state, acceptors });
     post({ type: 'cut-made', number, state });
+    if (this.#job?.number === number) this.#job.onCut?.(state);
     return meta;
   }
 

@@ -1,12 +1,17 @@
 /** Settings and dependencies shared by the files of this folder. */
-import type { FromConsensus, LogLine } from '../../rings/messages/consensus.js';
+import type { FromConsensus, LogLine, SnapshotProgress, SnapshotStatus } from '../../rings/messages/consensus.js';
 import type { Applier } from '../apply/applier.js';
 import type { Origins } from '../apply/origins.js';
 import type { ShardCommits } from '../apply/shard-commits.js';
 import type { SharedState } from '../apply/shared-state.js';
 import type { Disk } from '../log/disk.js';
 import type { DiskLog } from '../log/disk-log.js';
+import type { ControlValue } from '../peers/control.js';
+import type { NodeId, SnapshotMeta } from '../raft/entry.js';
+import type { LogView } from '../raft/log-view.js';
+import type { SnapshotChunk } from '../raft/message.js';
 import type { RaftNode } from '../raft/node.js';
+import type { ChunkRequest } from '../raft/ready.js';
 import type { Transport } from '../transport.js';
 import type { Checksum } from './incoming-file.js';
 
@@ -31,10 +36,10 @@ export interface SnapshotSettings extends SnapshotLimits {
   readonly compareMs: number;
 }
 
-export interface CompactionParts {
+/** What snapshots need, with either kind of storage. */
+export interface SnapshotParts {
   readonly raft: RaftNode;
-  readonly log: DiskLog;
-  readonly disk: Disk;
+  readonly log: LogView;
   readonly applier: Applier;
   readonly shards: readonly Pick<ShardCommits, 'usedBytes' | 'takeApplyMicros'>[];
   readonly origins: Origins;
@@ -42,15 +47,47 @@ export interface CompactionParts {
   readonly post: (message: FromConsensus) => void;
   readonly monotonic: () => number;
   readonly now: () => number;
-  readonly checksum: () => Checksum;
   /** Whether this node has caught up. No snapshot is taken before that. */
   readonly isRecovered: () => boolean;
+  /** Called before the shards are emptied for a streamed snapshot. */
+  readonly unloading: () => void;
   /** Called when the shards have loaded a snapshot. */
   readonly restored: (state: SharedState) => void;
   /** Puts an entry into the log, as the leader. */
   readonly propose: (data: Uint8Array) => void;
   /** Schedules a round. */
   readonly wake: () => void;
+}
+
+export interface CompactionParts extends SnapshotParts {
+  readonly log: DiskLog;
+  readonly disk: Disk;
+  readonly checksum: () => Checksum;
+}
+
+/** Keeps the log short, and serves the nodes that need what it has dropped: compaction.ts, or streaming/streaming.ts. */
+export interface SnapshotKeeper {
+  /** The log should take no further entries for now. */
+  readonly isLogFull: boolean;
+  /** Call when a LOG_COMPARE entry has been applied. */
+  compare(data: Uint8Array): void;
+  /** Counts a difference between replicas that was found elsewhere. */
+  noteMismatch(text: string): void;
+  send(requests: readonly ChunkRequest[]): void;
+  receive(chunk: SnapshotChunk): void;
+  /** A received snapshot has replaced the log. */
+  install(meta: SnapshotMeta): void;
+  halt(): void;
+  reconnected(node: NodeId): void;
+  /** Progress of the snapshot transfer to `node`. */
+  sentTo(node: NodeId): SnapshotProgress;
+  /** Returns whether the control frame was handled. */
+  control(from: NodeId, value: ControlValue, data: Uint8Array): boolean;
+  /** Call in every round. */
+  work(now: number): void;
+  /** Milliseconds until there is something to do. */
+  readonly untilNext: number;
+  status(): SnapshotStatus;
 }
 
 export type Fields = LogLine['fields'];

@@ -6,7 +6,7 @@ import type { SnapshotLoaded } from '../../rings/messages/consensus.js';
 import { readSharedState, type SharedState } from '../apply/shared-state.js';
 import type { NodeId } from '../raft/entry.js';
 import type { Jobs } from './jobs.js';
-import { type CompactionParts, note, warn } from './parts.js';
+import { type CompactionParts, note, type SnapshotParts, warn } from './parts.js';
 import { Rescue } from './rescue.js';
 import type { SnapshotStore, StoredSnapshot } from './snapshot-store.js';
 
@@ -18,6 +18,21 @@ export interface RestoringParts extends CompactionParts {
   readonly damaged: () => void;
   /** The shards have their data. */
   readonly done: () => void;
+}
+
+/** Goes on with the log after the snapshot that the shards have loaded, or without one from its beginning. */
+export function resumeAfter(parts: SnapshotParts, jobs: Jobs, state: SharedState | undefined): void {
+  const { applier, origins, raft, restored } = parts;
+  raft.mayLead = true;
+  if (state !== undefined) {
+    origins.restore(state.origins);
+    jobs.genesis = state.genesis;
+    applier.level = state.genesis.level;
+    applier.acceptors = state.acceptors;
+    restored(state);
+    raft.skipTo(state.index);
+  }
+  applier.restored(state?.index ?? 0, state?.timeMs ?? 0);
 }
 
 export class Restoring {
@@ -160,21 +175,12 @@ export class Restoring {
   }
 
   #restored(state: SharedState | undefined): void {
-    const { applier, origins, jobs, raft, restored, done, wake } = this.#parts;
+    const { jobs, raft, done, wake } = this.#parts;
     this.#candidates = undefined;
     this.#isLost = false;
-    raft.mayLead = true;
+    resumeAfter(this.#parts, jobs, state);
     // Lets a single-node group skip the election timeout.
     if (this.#others().length === 0) raft.campaign();
-    if (state !== undefined) {
-      origins.restore(state.origins);
-      jobs.genesis = state.genesis;
-      applier.level = state.genesis.level;
-      applier.acceptors = state.acceptors;
-      restored(state);
-      raft.skipTo(state.index);
-    }
-    applier.restored(state?.index ?? 0, state?.timeMs ?? 0);
     done();
     wake();
   }

@@ -3,6 +3,7 @@
  * Other nodes forward such requests to the leader (duties.ts).
  */
 
+import { isDeepStrictEqual } from 'node:util';
 import { isNodeId, NODE_ID_EXPECTED } from '../../base/node-id.js';
 import type { AdminAction, AdminOutcome } from '../../rings/messages/consensus.js';
 import { parseAddress } from '../../rings/messages/peer-address.js';
@@ -42,14 +43,15 @@ const DONE: AdminOutcome = {};
 
 /** Validates an action received from a peer. Returns undefined if it is unknown or malformed. */
 export function readAction(value: Readonly<Record<string, unknown>>): AdminAction | undefined {
-  const { action, id, target, address, asVoter, size } = value;
+  const { action, id, target, address, asVoter, size, run } = value;
   if (action === 'quorum' && typeof size === 'number' && Number.isSafeInteger(size) && size >= 0)
     return { action, size };
   if (action === 'transfer' && typeof target === 'string') return { action, target };
   if (action === 'add' && typeof id === 'string' && typeof address === 'string' && typeof asVoter === 'boolean') {
     return { action, id, address, asVoter };
   }
-  if ((action === 'promote' || action === 'remove' || action === 'readmit') && typeof id === 'string') {
+  if (action === 'readmit' && typeof id === 'string') return { action, id, ...(typeof run === 'number' && { run }) };
+  if ((action === 'promote' || action === 'remove') && typeof id === 'string') {
     return { action, id };
   }
   return undefined;
@@ -61,6 +63,8 @@ export class AdminJobs {
   readonly #neededLevel: () => number;
   readonly #areAcceptorsSettled: () => boolean;
   #jobs: Job[] = [];
+  /** A readmission waits while it would leave fewer voters (founding.ts). */
+  leastVoters = 0;
 
   constructor(raft: RaftNode, transport: Transport, neededLevel: () => number, areAcceptorsSettled = () => true) {
     this.#raft = raft;
@@ -80,8 +84,8 @@ export class AdminJobs {
     if (action.action === 'transfer') this.#raft.transferLeadership(action.target);
     if (action.action === 'readmit') {
       this.#raft.forget(action.id);
-      // A retry from a node that got no answer joins the running job.
-      const under = this.#jobs.find((job) => job.action.action === 'readmit' && job.action.id === action.id);
+      // A retry from a node that got no answer joins the running job. A later run may have forgotten that job's entry.
+      const under = this.#jobs.find((job) => isDeepStrictEqual(job.action, action));
       if (under !== undefined) {
         under.answer = answer;
         return;
@@ -150,6 +154,9 @@ export class AdminJobs {
   #propose(job: Job, status: RaftStatus): AdminOutcome | undefined {
     const { action } = job;
     if (job.maxLevel === 'asked') return undefined;
+    const { voters } = status.membership;
+    if (action.action === 'readmit' && voters.includes(action.id) && voters.length <= this.leastVoters)
+      return undefined;
     // The initial membership has no entry to wait for.
     if (action.action === 'quorum' && status.membershipIndex === 0 && isInEffect(action, status)) return DONE;
     const error = this.#problemWithProposing(action, job.maxLevel);

@@ -7,14 +7,15 @@
  * - Readmission: the leader has committed, without this node, a membership that makes it a learner (admin.ts).
  *   A candidate that relies on the forgotten promises lacks that entry and can no longer win.
  *
- * None of this state is persisted: after a crash the node is blank again.
+ * None of this state is persisted: after a crash the node is blank again. Without disks, founding.ts replaces the bootstrap.
  */
 import type { LogLine } from '../../rings/messages/consensus.js';
 import type { NodeId } from '../raft/entry.js';
 import type { Message } from '../raft/message.js';
 import type { RaftNode } from '../raft/node.js';
 import { electionQuorum } from '../raft/quorum.js';
-import type { Calls } from './calls.js';
+import type { CallBody, Calls } from './calls.js';
+import type { Founding } from './founding.js';
 import type { Survey } from './survey.js';
 
 /** How long to wait for silent voters, which may have data. After that, an election quorum bootstraps. */
@@ -39,6 +40,9 @@ export interface BlankParts {
   readonly writeQuorum: number;
   /** No peer can know this node, because it has just been told to begin a group. */
   readonly isNew?: boolean;
+  readonly founding?: Founding | undefined;
+  /** Tells this run's requests from those of earlier runs. */
+  readonly run?: number;
   /** Called on readmission: any old data is obsolete. */
   readonly readmitted: () => void;
 }
@@ -96,7 +100,8 @@ export class Blank {
   }
 
   #mayBootstrap(now: number): boolean {
-    const { id, raft, survey, isConnected, hadData, writeQuorum } = this.#parts;
+    const { id, raft, survey, isConnected, hadData, writeQuorum, founding } = this.#parts;
+    if (founding !== undefined) return founding.tryToBegin(survey);
     const { voters } = raft.status.membership;
     if (hadData || !voters.includes(id)) return false;
     const others = voters.filter((voter) => voter !== id);
@@ -109,13 +114,13 @@ export class Blank {
   }
 
   #requestReadmission(leader: NodeId, now: number): void {
-    const { id, ask, monotonic } = this.#parts;
+    const { id, run, ask, monotonic } = this.#parts;
     this.#isAsking = true;
-    ask(leader, { what: 'admin', action: { action: 'readmit', id } }, now + ANSWER_MS, (answer) => {
+    ask(leader, { what: 'admin', action: { action: 'readmit', id, run } }, now + ANSWER_MS, (answer) => {
       this.#isAsking = false;
       this.#askAt = monotonic() + RETRY_MS;
       if (!this.#isOn) return;
-      if (typeof answer?.term === 'number') this.#readmit(leader, answer.term, answer.lastIndex);
+      if (typeof answer?.term === 'number') this.#readmit(leader, answer.term, answer);
       else {
         this.#leader = '';
         if (typeof answer?.error === 'string')
@@ -125,8 +130,9 @@ export class Blank {
   }
 
   /** Adopts the leader's term, to reject earlier leaders as this node may have promised before the loss. */
-  #readmit(from: NodeId, term: number, lastIndex: unknown): void {
-    const { id: to, raft, readmitted } = this.#parts;
+  #readmit(from: NodeId, term: number, { lastIndex, group }: CallBody): void {
+    const { id: to, raft, readmitted, founding } = this.#parts;
+    founding?.enter(String(group));
     this.#isOn = false;
     this.#isReadmitted = true;
     readmitted();

@@ -4,6 +4,7 @@ import type {
   AdminRequest,
   FromConsensus,
   LogLine,
+  Outlook,
   WaitRequest,
 } from '../../rings/messages/consensus.js';
 import type { Membership } from '../leaderless/membership.js';
@@ -17,8 +18,10 @@ import type { Transport } from '../transport.js';
 import { AdminJobs, readAction } from './admin.js';
 import { Blank } from './blank.js';
 import { type CallBody, Calls } from './calls.js';
+import { Founding, type FoundingParts } from './founding.js';
 import { Members } from './members.js';
 import { type Known, problemWithRecovery, whatIsMissing } from './missing.js';
+import { OutlookWatch } from './outlook.js';
 import { type KnownLog, Survey } from './survey.js';
 import { Waits } from './waits.js';
 import { ConfiguredQuorum, problemWithQuorumLevel } from './write-quorum.js';
@@ -33,6 +36,10 @@ const WARN_AGAIN_MS = 60_000;
 
 const UNANSWERED: AdminOutcome = {
   error: 'ERR the leader has not answered: it may be done, or still be done later',
+};
+
+const FIXED: AdminOutcome = {
+  error: "ERR with cluster-storage memory, the nodes are those in 'peers': only a cluster with 'join' can change",
 };
 
 export interface DutiesParts {
@@ -57,6 +64,8 @@ export interface DutiesParts {
   readonly newestSnapshot?: { readonly index: number; readonly term: number } | undefined;
   /** Called on readmission: the local snapshots are obsolete. */
   readonly readmitted?: () => void;
+  /** Set with `cluster-storage memory`. `fixed` is for a group whose nodes are those in `peers`. */
+  readonly diskless?: { readonly fixed: Pick<FoundingParts, 'nodes' | 'randomId' | 'enter'> | undefined } | undefined;
   /** Of the leaderless database, if there is one. */
   readonly acceptors?: Pick<Membership, 'isSettled' | 'lacksQuorum' | 'betterNode' | 'recover'> | undefined;
 }
@@ -70,6 +79,10 @@ export class Duties {
   readonly #survey: Survey;
   readonly #blank: Blank;
   readonly #quorum: ConfiguredQuorum;
+  readonly #founding: Founding | undefined;
+  readonly #outlookWatch: OutlookWatch | undefined;
+  /** Undefined with a disk. */
+  outlook: Outlook | undefined;
   #missing = '';
   #warnedAt = 0;
   #checked: RaftStatus | undefined;
@@ -85,11 +98,22 @@ export class Duties {
     const log = (line: Omit<LogLine, 'type'>) => post({ type: 'log', ...line });
     this.#members = new Members({ id, addresses, prefersLog: parts.prefersLog === true, transport, status, log });
     const ask: Calls['ask'] = (...question) => this.#calls.ask(...question);
-    this.#survey = new Survey({ id, status, own: () => this.#own, ask, monotonic });
+    const fixed = parts.diskless?.fixed;
+    const nodes = fixed?.nodes;
+    const survey = new Survey({ id, status, own: () => this.#own, ask, monotonic, nodes });
+    this.#survey = survey;
+    this.#founding = fixed && new Founding({ ...fixed, id, monotonic });
+    this.#admin.leastVoters = this.#founding?.leastVoters ?? 0;
+    const tookOver = (): void =>
+      log({ level: 'notice', message: 'the other voter has restarted: this node goes on with its data', fields: {} });
+    this.#outlookWatch = parts.diskless && new OutlookWatch({ id, raft, survey, monotonic, nodes, tookOver });
+    this.outlook = parts.diskless && 'blank';
     this.#quorum = new ConfiguredQuorum({ size: writeQuorum, raft, level: parts.neededLevel, log });
     this.#blank = new Blank({
       ...{ id, raft, ask, monotonic, log, writeQuorum },
-      survey: this.#survey,
+      survey,
+      founding: this.#founding,
+      run: firstNumber,
       isNew: parts.isNew === true,
       isConnected: (node) => transport.isConnected(node),
       hadData: parts.newestSnapshot !== undefined,
@@ -102,6 +126,10 @@ export class Duties {
     const { raft, newestSnapshot } = this.#parts;
     const { lastIndex: index, lastTerm: term } = raft.status;
     const isBlank = this.#blank.isOn;
+    if (this.#founding !== undefined) {
+      const { incarnation, invitation } = this.#founding;
+      return { index, term, isBlank, ...(isBlank ? { incarnation } : { invitation }) };
+    }
     return isBlank && newestSnapshot !== undefined
       ? { index: newestSnapshot.index, term: newestSnapshot.term, isBlank }
       : { index, term, isBlank };
@@ -137,6 +165,7 @@ export class Duties {
       this.#quorum.work(status);
       this.#survey.work(this.#parts.raft.leader);
       this.#blank.work();
+      if (!this.#blank.isOn) this.outlook = this.#outlookWatch?.review();
       this.#review(now);
     }
     this.#admin.work(now);
@@ -165,13 +194,25 @@ export class Duties {
     return !this.#blank.isOutdated(message);
   }
 
+  /** A node with another log has tried to connect. */
+  noteForeign(node: NodeId): void {
+    if (this.#parts.diskless !== undefined) this.#survey.noteForeign(node);
+  }
+
+  /** The id that a new log must have, or ''. */
+  get foundedGroup(): string {
+    return this.#founding?.group ?? '';
+  }
+
   /** Logs why there has been no leader for a long time. */
   #review(now: number): void {
     const before = this.#missing;
     // Stay quiet if the peers have a leader: blank.ts reports on a node that awaits readmission.
     const { leaderlessMs } = this.#survey;
     const isQuiet = leaderlessMs < WARN_AFTER_MS || this.isRemoved || this.#survey.leader !== '';
-    this.#missing = isQuiet ? '' : whatIsMissing(this.#known, leaderlessMs >= WARN_AGAIN_MS);
+    this.#missing = isQuiet
+      ? ''
+      : whatIsMissing(this.#known, leaderlessMs >= WARN_AGAIN_MS, this.#parts.diskless === undefined);
     if (this.#missing === '' || (this.#missing === before && now - this.#warnedAt < WARN_AGAIN_MS)) return;
     this.#warnedAt = now;
     const fields = { missing: this.#missing, action: 'start the missing nodes, or mend the network to them' };
@@ -194,6 +235,7 @@ export class Duties {
     if (error !== undefined) return { error };
     if (!isOnlyPaxos && !raft.takeOver()) return { error: 'ERR this node is getting its data from another one' };
     acceptors?.recover(gone);
+    if (this.#parts.diskless !== undefined) return {};
     const message = 'this node goes on without a quorum, as an operator wants it: what only others had is lost';
     const action = 'never start a node that is gone with its old disk';
     post({ type: 'log', level: 'warning', message, fields: { gone: gone.join(' '), action } });
@@ -220,6 +262,8 @@ export class Duties {
     const error = action.action === 'quorum' ? problemWithQuorumLevel(action.size, neededLevel()) : undefined;
     if (error !== undefined) {
       answer({ error });
+    } else if (this.#founding !== undefined && action.action !== 'transfer') {
+      answer(FIXED);
     } else if (action.action === 'recover') {
       answer(this.#recover(action.gone));
     } else if (role === 'leader') {
@@ -238,7 +282,10 @@ export class Duties {
       return;
     const action = readAction((body.action ?? {}) as CallBody);
     if (action === undefined) answer({ error: 'ERR this node does not know what is asked' });
-    else this.#admin.begin(action, this.#parts.monotonic(), (outcome) => answer({ ...outcome }));
+    else
+      this.#admin.begin(action, this.#parts.monotonic(), (outcome) =>
+        answer({ ...outcome, group: this.#founding?.group }),
+      );
   }
 }
 

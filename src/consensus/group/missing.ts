@@ -41,9 +41,9 @@ function neededText({ voters, chosen }: Configuration): string {
 
 /**
  * Describes what prevents an election; '' if a quorum is available. `isLong`: the outage has lasted so long that
- * unreachable nodes may never return.
+ * unreachable nodes may never return. `mayRecover`: an operator can override the quorum.
  */
-export function whatIsMissing(known: Known, isLong: boolean): string {
+export function whatIsMissing(known: Known, isLong: boolean, mayRecover = true): string {
   const { all, silent, blank } = absent(known);
   const { own } = known;
   const configuration = lacking(known);
@@ -54,7 +54,7 @@ export function whatIsMissing(known: Known, isLong: boolean): string {
     ...(without.length === 0 ? [] : [`without: ${without.join(', ')}`]),
     ...(silent.length === 0 ? [] : [`can't be reached: ${silent.join(', ')}`]),
   ];
-  if (!own.isBlank && own.index > 0 && (isLong || without.length !== 0)) {
+  if (mayRecover && !own.isBlank && own.index > 0 && (isLong || without.length !== 0)) {
     const command = ['ringshard cluster recover', ...silent].join(' ');
     parts.push(`if their data is gone for good, '${command}' at this node goes on with what it has`);
   }

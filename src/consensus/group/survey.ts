@@ -7,6 +7,7 @@ import { votersOf } from '../raft/membership.js';
 import type { Message } from '../raft/message.js';
 import type { RaftStatus } from '../raft/status.js';
 import type { CallBody, Calls } from './calls.js';
+import { type Invitation, readInvitation } from './founding.js';
 
 const ASK_MS = 100;
 /** How long an answer stays valid. */
@@ -20,6 +21,9 @@ export interface KnownLog {
   readonly term: number;
   /** The node does not vote (blank.ts). */
   readonly isBlank: boolean;
+  /** Among fixed peers without disks (founding.ts): a blank node's incarnation, and the invitation that a founder has. */
+  readonly incarnation?: string | undefined;
+  readonly invitation?: Invitation | undefined;
 }
 
 interface Answer extends KnownLog {
@@ -33,6 +37,8 @@ export interface SurveyParts {
   readonly own: () => KnownLog;
   readonly ask: Calls['ask'];
   readonly monotonic: () => number;
+  /** The nodes to poll, if not the voters. */
+  readonly nodes?: readonly NodeId[] | undefined;
 }
 
 export class Survey {
@@ -49,7 +55,7 @@ export class Survey {
 
   /** Call periodically with the current leader, or ''. */
   work(leader: NodeId | ''): void {
-    const { id, ask, status, own, monotonic } = this.#parts;
+    const { id, ask, status, own, monotonic, nodes } = this.#parts;
     const now = monotonic();
     if (leader !== '') {
       this.#leaderlessSince = undefined;
@@ -59,7 +65,7 @@ export class Survey {
     if (now < this.#askAt || (!own().isBlank && this.leaderlessMs < ELECTION_GRACE_MS)) return;
     this.#askAt = now + ASK_MS;
     const question = { what: 'log', ...own() };
-    for (const to of votersOf(status().membership)) {
+    for (const to of nodes ?? votersOf(status().membership)) {
       if (to !== id) ask(to, question, now + FRESH_MS, (answer) => this.#note(to, answer));
     }
   }
@@ -84,13 +90,20 @@ export class Survey {
     this.#note(message.from, { index: message.lastIndex, term: message.lastTerm });
   }
 
-  #note(from: NodeId, { index, term, leader, isBlank }: CallBody = {}): void {
+  /** The node has another log, so it is of no more use to this one than a blank node. */
+  noteForeign(from: NodeId): void {
+    this.#note(from, { index: 0, term: 0, isBlank: true });
+  }
+
+  #note(from: NodeId, { index, term, leader, isBlank, incarnation, invitation }: CallBody = {}): void {
     if (!Number.isSafeInteger(index) || !Number.isSafeInteger(term)) return;
     const at = this.#parts.monotonic();
     this.#answers.set(from, {
       index: index as number,
       term: term as number,
       isBlank: isBlank === true,
+      incarnation: typeof incarnation === 'string' ? incarnation : undefined,
+      invitation: readInvitation(invitation),
       leader: typeof leader === 'string' ? leader : '',
       at,
     });

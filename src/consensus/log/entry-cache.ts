@@ -15,6 +15,10 @@ export class EntryCache {
     this.#bytesMax = bytesMax;
   }
 
+  get bytes(): number {
+    return this.#bytes;
+  }
+
   /** Infinity if the cache is empty. */
   get firstIndex(): number {
     return this.#entries[this.#start]?.index ?? Number.POSITIVE_INFINITY;

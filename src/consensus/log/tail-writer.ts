@@ -36,8 +36,8 @@ const PAUSE_TIMES = 10;
 
 export interface TailWriterParts {
   readonly tail: LogTail;
-  /** Writes the first `length` bytes at offset `at` of a file, or throws. */
-  readonly write: (descriptor: number, bytes: Uint8Array, length: number, at: number) => void;
+  /** Writes the first `length` bytes at offset `at` of a file, or throws. Undefined for a log in memory. */
+  readonly write: ((descriptor: number, bytes: Uint8Array, length: number, at: number) => void) | undefined;
   /** The wall clock in Unix milliseconds. */
   readonly now: () => number;
   /** Asks the consensus thread for a round. */
@@ -76,16 +76,32 @@ export class TailWriter implements TailAppender {
   }
 
   append(data: Uint8Array, timeMs: number, aheadMs: number): boolean {
-    const { tail, write, now, wake } = this.#parts;
+    const { tail, wake } = this.#parts;
     const fields = this.#fields;
     const at = fields[TAIL_END] as number;
     const count = fields[TAIL_COUNT] as number;
     const end = at + recordBytes(data.length);
     if (data.length > DATA_MAX || end > (fields[TAIL_LIMIT] as number)) return false;
     const index = this.index + 1;
+    stampEntry(data, timeMs, aheadMs);
+    if (!this.#store(data, index, at, end)) return false;
+    tail.lengths[count] = data.length;
+    fields[TAIL_COUNT] = count + 1;
+    fields[TAIL_END] = end;
+    fields[TAIL_INDEX] = index;
+    fields[TAIL_TIME] = timeMs;
+    fields[TAIL_AHEAD] = aheadMs;
+    const wakeAt = fields[TAIL_WAKE] as number;
+    if ((at <= wakeAt && end > wakeAt) || count === TAIL_ENTRIES_MAX / 2) wake();
+    return true;
+  }
+
+  #store(data: Uint8Array, index: number, at: number, end: number): boolean {
+    const { write, now, wake } = this.#parts;
+    if (write === undefined) return true;
+    const fields = this.#fields;
     const term = fields[TAIL_TERM] as number;
     const record = { type: ENTRY, kind: ENTRY_COMMANDS, index, term, synced: fields[TAIL_SYNCED] as number };
-    stampEntry(data, timeMs, aheadMs);
     writeRecord(this.#buffer, 0, record, data, fields[TAIL_SALT] as number);
     const began = now();
     try {
@@ -98,14 +114,6 @@ export class TailWriter implements TailAppender {
     }
     const ended = now();
     if (ended - began > SLOW_MS) this.#pausedUntil = ended + PAUSE_TIMES * Math.min(ended - began, LOAN_MS / 2);
-    tail.lengths[count] = data.length;
-    fields[TAIL_COUNT] = count + 1;
-    fields[TAIL_END] = end;
-    fields[TAIL_INDEX] = index;
-    fields[TAIL_TIME] = timeMs;
-    fields[TAIL_AHEAD] = aheadMs;
-    const wakeAt = fields[TAIL_WAKE] as number;
-    if ((at <= wakeAt && end > wakeAt) || count === TAIL_ENTRIES_MAX / 2) wake();
     return true;
   }
 

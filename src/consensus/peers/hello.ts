@@ -41,6 +41,8 @@ export interface Hello {
   readonly streams?: true;
   /** The sender's cluster-tick. Earlier releases do not tell it. */
   readonly tickMs?: number;
+  /** The sender has `cluster-storage memory`. */
+  readonly isDiskless?: true;
   /** This is the sender's second connection, for messages that must not wait behind data. */
   readonly isUrgent?: true;
   /** Set if the sender has dialled and has a secret. */
@@ -91,6 +93,7 @@ export function readHello(body: Uint8Array): Hello {
     maxLevel,
     ...(value?.answers === true && { answers: true }),
     ...(value?.streams === true && { streams: true }),
+    ...(value?.isDiskless === true && { isDiskless: true }),
     ...(isPositive(value?.tickMs) && { tickMs: value.tickMs }),
     ...(value?.isUrgent === true && { isUrgent: true }),
     ...(isWord(value?.nonce) && { nonce: value.nonce }),
@@ -137,6 +140,10 @@ interface Receiver {
   readonly hasGuests?: boolean;
 }
 
+export function hasOtherLog({ group }: Hello, own: OwnHello): boolean {
+  return Boolean(group && own.group && group !== own.group);
+}
+
 /** Returns the reason to refuse this hello, if any. `expected` is the node that was dialled. */
 export function problemWith(hello: Hello, { own, hasGuests }: Receiver, expected?: NodeId): string | undefined {
   const { cluster, from, to } = hello;
@@ -147,7 +154,10 @@ export function problemWith(hello: Hello, { own, hasGuests }: Receiver, expected
   if (to !== own.from) return `node ${from} expects node ${to} where node ${own.from} is`;
   // A new node replays memberships in which a resident of its group may have been a guest.
   if (hello.guest !== undefined && hello.guest !== (guestGroupOf(own.address) ?? own.group)) return NO_GUEST;
-  const isForeign = Boolean(hello.group && own.group && hello.group !== own.group);
+  const storage = ({ isDiskless }: OwnHello): string => (isDiskless ? 'memory' : 'disk');
+  if (hello.isDiskless !== own.isDiskless)
+    return `node ${from} has cluster-storage ${storage(hello)}, node ${own.from} has ${storage(own)}`;
+  const isForeign = hasOtherLog(hello, own);
   // A new guest replays memberships in which this node was a resident.
   if (isForeign && guestGroupOf(hello.address) !== undefined) return NO_GUEST;
   if (isForeign) return `node ${from} has the log of group ${hello.group}, node ${own.from} that of ${own.group}`;

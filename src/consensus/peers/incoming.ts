@@ -4,7 +4,7 @@ import type { NodeId } from '../raft/entry.js';
 import { type ConnectionEvents, PeerConnection } from './connection.js';
 import { HELLO, Malformed, PROGRESS, PROOF, REFUSAL } from './frame.js';
 import { Greeting } from './handshake.js';
-import { encodeRefusal, type Hello, NO_GUEST, problemWith } from './hello.js';
+import { encodeRefusal, type Hello, hasOtherLog, NO_GUEST, problemWith } from './hello.js';
 import type { Counters, PeersOptions } from './options.js';
 
 /** Limit on connections still in the handshake. Further ones are closed at once. */
@@ -18,6 +18,8 @@ export interface IncomingEvents {
   readonly read: (hasMore: boolean) => void;
   /** A slow frame of this size is arriving. */
   readonly carrying: (from: NodeId, bytes: number) => void;
+  /** A node with another log was refused. */
+  readonly foreign: (id: NodeId) => void;
   /** The node's incoming connection has closed. */
   readonly gone: (id: NodeId) => void;
   /** Returns where a connection goes that is for one of this node's guests. */
@@ -92,6 +94,7 @@ export class IncomingConnections {
     // The secret comes first: the other reasons tell names.
     const problem = greeting.problem ?? problemWith(hello, this.#options);
     if (problem !== undefined) {
+      if (greeting.problem === undefined && hasOtherLog(hello, this.#options.own)) this.#events.foreign(hello.from);
       if (problem !== NO_GUEST) this.#refuse({ node: hello.from, address: remote, reason: problem });
       connection.writeFrame(REFUSAL, encodeRefusal(problem));
       connection.end('refused');

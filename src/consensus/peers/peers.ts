@@ -64,6 +64,7 @@ export class Peers implements Transport {
       frame: (from, type, body) => this.#take(from, type, body),
       read: (hasMore) => events.read?.(hasMore),
       carrying: events.carrying,
+      foreign: (id) => events.foreign?.(id),
       gone: (id) => this.#review(id),
       guestFor: ({ guest, group = '' }) => {
         const port = this.#guests.get(guest ?? group);
@@ -119,8 +120,12 @@ export class Peers implements Transport {
   useSecrets(secrets: PeerSecrets): void {
     if (isDeepStrictEqual(secrets, this.#options.secrets)) return;
     this.#options.secrets = secrets;
+    this.#reconnect('the cluster-secret options have changed');
+  }
+
+  #reconnect(reason: string): void {
     this.#incoming.close();
-    for (const peer of this.#outgoing.values()) peer.reconnect('the cluster-secret options have changed');
+    for (const peer of this.#outgoing.values()) peer.reconnect(reason);
   }
 
   /** Advertises a new client address. */
@@ -203,6 +208,11 @@ export class Peers implements Transport {
 
   requireGroup(group: string): void {
     this.#options.own = { ...this.#options.own, group };
+  }
+
+  enterGroup(group: string): void {
+    this.requireGroup(group);
+    this.#reconnect('this node has a log now');
   }
 
   clientAddress(id: NodeId): ClientAddress {

@@ -11,10 +11,11 @@ export function firstVoters({ id: own, peers, join }: ConsensusSettings): string
   return join ? ids.filter((id) => id !== own) : ids;
 }
 
-export function genesisOf({ shards, databases, successor }: ConsensusSettings, level: number): Uint8Array {
+/** The log's id begins with `group`. */
+export function genesisOf({ shards, databases, successor }: ConsensusSettings, level: number, group = ''): Uint8Array {
   const key = randomBytes(16);
   const data = writeGenesis({
-    clusterId: randomBytes(20).toString('hex'),
+    clusterId: group + randomBytes(20).toString('hex').slice(group.length),
     hashKey: successor?.hashKey ?? [key.readBigInt64LE(0), key.readBigInt64LE(8)],
     shards,
     databases,

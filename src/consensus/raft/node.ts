@@ -210,6 +210,10 @@ export class RaftNode {
     this.#core.mayLead = may;
   }
 
+  get mayLead(): boolean {
+    return this.#core.mayLead;
+  }
+
   /**
    * Byte budget for entries sent to learners. A new node may lack much of the log, and sending it all at once would
    * starve other work. Unlimited until set. Sending reduces the budget, possibly below 0.
@@ -225,6 +229,11 @@ export class RaftNode {
   /** While this is set, a leader sends no entries to the followers that its commits do not need. */
   set mayDefer(may: boolean) {
     this.#core.mayDefer = may;
+  }
+
+  /** Whether this node leads a group with other members. */
+  get hasFollowers(): boolean {
+    return (this.#core.leadership?.peers.all.size ?? 0) > 1;
   }
 
   /** Entries wait for `mayDefer` to be cleared. */

@@ -24,10 +24,11 @@ import { binsOf, type ClusterMap, findGroup, type GroupId, groupIdOf, homeOf, li
 import { checkMap } from './protocol/parse.js';
 import type { GroupReport } from './protocol/report.js';
 import { GroupReplica } from './replica.js';
+import { Standing, type StandingParts } from './roster/standing.js';
 import { Shrinkage } from './shrinkage.js';
 
 /** The changes that other groups should hear of at once. */
-const ANNOUNCED: readonly Change['type'][] = ['describe', 'drain', 'retire', 'adopt', 'accept'];
+const ANNOUNCED: readonly Change['type'][] = ['describe', 'drain', 'retire', 'adopt', 'inherit', 'accept'];
 /** Weighing new bins takes some 10 ms of CPU time. The clients that were held for them go first. */
 const RESUME_MS = 30;
 
@@ -38,6 +39,7 @@ export class Groups extends GroupReplica {
   readonly moves: Moves;
   readonly membership: Membership;
   readonly logCheck: LogCheck;
+  readonly standing: Standing;
   readonly transits = new Transits();
   guests: Guests = NO_GUESTS;
   /** For a guest: whether its host asks the other groups, so that it need not. */
@@ -48,7 +50,7 @@ export class Groups extends GroupReplica {
   readonly #shrinkage: Shrinkage;
   #gossipedAt = Number.NEGATIVE_INFINITY;
 
-  constructor(parts: MembershipParts) {
+  constructor(parts: StandingParts) {
     super(parts);
     this.#parts = parts;
     this.data = parts.data;
@@ -57,6 +59,7 @@ export class Groups extends GroupReplica {
     this.moves = new Moves(parts, this, this.links, this.gossip);
     this.logCheck = new LogCheck(parts, this);
     this.membership = new Membership(parts, this);
+    this.standing = new Standing(parts, this);
     this.#leader = new Leader(parts, this);
     this.#homecoming = new Homecoming(parts);
     this.#shrinkage = new Shrinkage(parts);

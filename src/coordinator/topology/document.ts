@@ -111,6 +111,7 @@ export function clusterDocument(
       status.leader !== '' &&
       cluster.trouble === '' &&
       !groups.membership.isBeginning &&
+      groups.standing.incarnation?.mayServe(groups.state?.id) !== false &&
       groups.logCheck.doubt === '',
     isTooSmall: log.isHalted,
     featureLevel: status.level,

@@ -78,8 +78,8 @@ export function stringLimit(): u32 {
 }
 
 /** While on, only batches from the log may change data. */
-export function setReplicated(on: bool): void {
-  state().replicated = <u32>on;
+export function setReplicated(on: u32): void {
+  state().replicated = on;
   state().livePeakPages = state().usedPages;
 }
 

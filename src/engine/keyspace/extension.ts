@@ -4,6 +4,7 @@
  */
 import { frameVersion, now } from "../command/context";
 import { hashOf } from "../index/hash";
+import { REPLICATED_IN_MEMORY } from "../layout/control";
 import { hasLevel, LEVEL_9 } from "../level";
 import { state } from "../state";
 import { flagsOf, HAS_EXPIRY_FIELDS, HAS_EXTENSION, HEADER } from "./item";
@@ -103,7 +104,12 @@ export function newCas(): u64 {
 
 /** The log's time never goes back, so these ids rise with the versions. */
 function casOfVersion(version: u64): u64 {
-  return version + (hasLevel(LEVEL_9) ? <u64>now * IDS_PER_MS : 0) + (state().isPartitioned ? groupOffset() : 0);
+  return version + (hasLevel(LEVEL_9) ? <u64>now * IDS_PER_MS : 0) + (hasOffset() ? groupOffset() : 0);
+}
+
+/** A log without a disk may be followed by another, which counts from 1 again. */
+function hasOffset(): bool {
+  return state().isPartitioned || state().replicated == REPLICATED_IN_MEMORY;
 }
 
 /**

@@ -69,3 +69,6 @@ export const ORDER_STOP: u32 = 1;
 /** For tests of recovery: throw an error, between two commands or within one. */
 export const ORDER_THROW: u32 = 2;
 export const ORDER_TRAP: u32 = 3;
+
+/** The argument of `setReplicated` for a log that is on no disk. 1 is for any other log. */
+export const REPLICATED_IN_MEMORY: u32 = 2;

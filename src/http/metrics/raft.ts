@@ -13,6 +13,10 @@ const WRITE_DURATION: Histogram = {
 };
 
 export function addRaft(text: MetricsText, server: ClusterParts): void {
+  if (server.cluster.isEnabled) {
+    const help = 'Times that this node has seen a cluster without disks forget keys';
+    text.add('counter', 'ringshard_cluster_forgotten_total', help, server.groups.standing.forgotten);
+  }
   const document = clusterDocument(server);
   if (document === undefined) return;
   const { log, snapshots, pending, nodes } = document;

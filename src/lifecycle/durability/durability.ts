@@ -20,7 +20,7 @@ import { readNodeTls } from '../../acceptor/tls/settings.js';
 import { TLS_OPTIONS } from '../../acceptor/tls/tls.js';
 import { secretsOf } from '../../config/cluster-secret.js';
 import { supportedLevel } from '../../config/commands/levels.js';
-import { type Config, logBufferBytes } from '../../config/index.js';
+import { type Config, isDiskless, logBufferBytes } from '../../config/index.js';
 import { NO_DATABASE } from '../../config/options/leaderless.js';
 import { parsePeers, peerAddressOf } from '../../config/peers.js';
 import { writeNow } from '../../consensus/log/node-disk.js';
@@ -115,11 +115,18 @@ export interface DurabilityOptions {
   /** Set if the server is already running: the log then starts from its current data (consensus/succession.ts). */
   readonly successor?: ConsensusSettings['successor'];
   readonly fatal: (reason: string) => void;
+  /** Called once if a group with fixed peers and no disks has lost its majority. */
+  readonly onLost: () => void;
 }
 
-function tailWriterOf(lane: LaneMemory): TailWriter {
+function tailWriterOf(lane: LaneMemory, { isDiskless }: ConsensusSettings): TailWriter {
   const bell = new Doorbell(lane.words, lane.bell);
-  return new TailWriter({ tail: lane.tail, write: writeNow, now: () => Date.now(), wake: () => bell.ring() });
+  return new TailWriter({
+    tail: lane.tail,
+    write: isDiskless ? undefined : writeNow,
+    now: () => Date.now(),
+    wake: () => bell.ring(),
+  });
 }
 
 export class Durability {
@@ -174,7 +181,7 @@ export class Durability {
       server,
       lane: laneMemory,
       isAlone: !server.config.current.clusterEnabled,
-      tail: lendsTail(settings) ? tailWriterOf(laneMemory) : undefined,
+      tail: lendsTail(settings) ? tailWriterOf(laneMemory, settings) : undefined,
       post,
       cut: (args) => logSnapshots.cut(args),
       // A spread would evaluate the lazy `args` and `words`.
@@ -203,6 +210,7 @@ export class Durability {
     });
     const shards = server.ports.map(({ engine }) => engine);
     if (current.clusterEnabled) for (const { exports } of shards) exports.countSlots();
+    let isLost = false;
     let isStarting = options.successor === undefined;
     const mayServe = (): boolean => {
       if (this.tooSmall.review()) return false;
@@ -224,6 +232,10 @@ export class Durability {
           watch.received(message);
           if (message.type === 'status' && message.snapshots.isDiskFull !== server.gate.isDiskFull && this.#isAttached)
             server.gate.set({ isDiskFull: message.snapshots.isDiskFull });
+          if (message.type === 'status' && message.outlook === 'lost' && settings.trustsPeers && !isLost) {
+            isLost = true;
+            options.onLost();
+          }
           if (message.type === 'recovered' && !mayServe()) return;
           if (message.type === 'listening') listening();
           else if (message.type === 'register-replies') server.leaderless.take(message);
@@ -355,6 +367,8 @@ function settingsOf(
   return {
     id: config.nodeId === '' ? STANDALONE_ID : config.nodeId,
     clusterName: config.clusterName,
+    isDiskless: isDiskless(config),
+    isSoleCopy: config.replicas === 1 && origin.isNew,
     directory: join(config.dir, config.appenddirname),
     segmentBytes: config.logSegmentSize,
     cacheBytes: config.logCacheSize,
@@ -370,7 +384,13 @@ function settingsOf(
       compareMs: config.clusterCompareInterval * 1000,
     },
     // The nodes of a new cluster may have different saved files, so none of them seeds the cluster.
-    hasSaved: hasSaved && takesSaved && successor === undefined && peers.length <= 1 && !config.clusterJoin,
+    hasSaved:
+      hasSaved &&
+      takesSaved &&
+      !isDiskless(config) &&
+      successor === undefined &&
+      peers.length <= 1 &&
+      !config.clusterJoin,
     isSavedNewer,
     successor,
     fsync: fsyncOf(config),

@@ -6,7 +6,8 @@
 import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import type { LogControl } from '../../acceptor/persistence.js';
-import { refusal } from '../../config/index.js';
+import { isDiskless, refusal } from '../../config/index.js';
+import { REPLICATED_IN_MEMORY } from '../../engine/layout/control.js';
 import type { ServerClock } from '../clock.js';
 import type { Snapshots } from '../snapshot/snapshots.js';
 import { Durability, type DurabilityOptions, type LogOrigin } from './durability.js';
@@ -46,7 +47,8 @@ export class LogSwitch implements LogControl {
 
   /** Opens the log of a starting server. */
   open(origin?: LogOrigin): Durability {
-    for (const { exports } of this.#options.engines.slice(1)) exports.setReplicated(1);
+    const kind = isDiskless(this.#options.server.config.current) ? REPLICATED_IN_MEMORY : 1;
+    for (const { exports } of this.#options.engines.slice(1)) exports.setReplicated(kind);
     this.#durability = new Durability({ ...this.#options, origin });
     if (this.#isUnref) this.#durability.unref();
     this.#durability.replication.attach();
@@ -160,6 +162,7 @@ export class LogSwitch implements LogControl {
 
   async #switch(on: boolean): Promise<void> {
     if (this.#options.server.config.current.clusterEnabled) {
+      if (isDiskless(this.#options.server.config.current)) throw new Error('cluster-storage memory writes no file');
       if (!on) throw new Error('a node of a cluster always keeps a log');
     } else if (this.#options.server.leaderless.database !== undefined) {
       throw new Error('the log cannot be switched while there is a leaderless database');

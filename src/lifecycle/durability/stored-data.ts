@@ -1,8 +1,10 @@
 /** Inspects the data directory at startup, and words the server log lines on persistence and on unread files. */
-import { readdirSync, statSync } from 'node:fs';
+
+import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Config, hasLog } from '../../config/index.js';
+import { type Config, hasLog, isDiskless } from '../../config/index.js';
 import { parsePeers } from '../../config/peers.js';
+import { placePath } from '../place/place-file.js';
 
 const SEGMENT = /^\d+\.log$/;
 
@@ -47,6 +49,10 @@ export class StoredData {
   #unreadFile(hasUnread: boolean): Line | undefined {
     if (!hasUnread) return undefined;
     const path = savedFile(this.#config);
+    if (isDiskless(this.#config)) {
+      const text = `${path} is not read, since its values may be old. To add them all the same: ringshard import ${path}`;
+      return { level: 'warning', text };
+    }
     const isNewer = this.isSavedNewer;
     return {
       level: isNewer ? 'warning' : 'notice',
@@ -68,6 +74,8 @@ export class StoredData {
 
 /** Describes in one sentence how data is persisted. */
 export function describePersistence(config: Config): string {
+  if (isDiskless(config))
+    return 'data is kept in memory only, and may be forgotten when nodes fail (cluster-storage memory)';
   const ways: string[] = [];
   const { clusterEnabled, save } = config;
   if (hasLog(config)) ways.push(`in the log in ${logDirectory(config)} (appendfsync ${fsyncOf(config)})`);
@@ -94,6 +102,16 @@ function savedFile({ dir, dbfilename }: Config): string {
 
 function logDirectory({ dir, appenddirname }: Config): string {
   return join(dir, appenddirname);
+}
+
+/** A node without a disk would never use such files, and a later start with a disk would serve their old values. */
+export function refuseStoredCluster(config: Config): void {
+  const found = hasLogIn(logDirectory(config)) ? logDirectory(config) : placePath(config);
+  if (!existsSync(found)) return;
+  throw new Error(
+    `${found} is from a server with a disk, and cluster-storage memory would ignore it: move it away, or choose another dir. ` +
+      "To keep its keys, run 'ringshard backup' on that server first",
+  );
 }
 
 export function hasLogIn(directory: string): boolean {

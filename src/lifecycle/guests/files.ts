@@ -3,7 +3,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { syncDirectory } from '../../base/files/sync-directory.js';
-import type { Config } from '../../config/index.js';
+import { type Config, isDiskless } from '../../config/index.js';
 import type { GroupId } from '../../coordinator/partition/protocol/map.js';
 import { placeDirectory } from '../place/place-file.js';
 
@@ -15,7 +15,7 @@ function parentOf(config: Config): string {
 }
 
 function namesIn(config: Config): string[] {
-  return existsSync(parentOf(config)) ? readdirSync(parentOf(config)) : [];
+  return !isDiskless(config) && existsSync(parentOf(config)) ? readdirSync(parentOf(config)) : [];
 }
 
 export function guestDirectory(config: Config, group: GroupId): string {
@@ -29,7 +29,7 @@ export function storedGuests(config: Config): GroupId[] {
 export async function deleteGuest(config: Config, group: GroupId): Promise<void> {
   const directory = guestDirectory(config, group);
   await finishDeleting(config);
-  if (!existsSync(directory)) return;
+  if (isDiskless(config) || !existsSync(directory)) return;
   await rename(directory, directory + GONE);
   syncDirectory(parentOf(config));
   await finishDeleting(config);

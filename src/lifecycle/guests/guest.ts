@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import type { Connection } from '../../acceptor/connection/connection.js';
 import { type Config, LiveConfig } from '../../config/index.js';
 import type { ClusterMap, GroupId } from '../../coordinator/partition/protocol/map.js';
+import type { Incarnation } from '../../coordinator/partition/roster/incarnation.js';
 import { CONN_AUTHENTICATED } from '../../engine/layout/connection.js';
 import type { Durability } from '../durability/durability.js';
 import type { Place } from '../place/place-file.js';
@@ -48,6 +49,7 @@ export class Guest {
   #toldMap: ClusterMap | undefined;
 
   static async start(group: GroupId, place: Place, host: Server, options: ServerOptions): Promise<Guest> {
+    const { incarnation } = host.parts.groups.standing;
     const server = await Server.start({
       config: new LiveConfig(optionsOf(host.parts.config.current, group, place)),
       log: options.log.child({ guestOf: group }),
@@ -56,10 +58,16 @@ export class Guest {
       guestOf: { group, host },
     });
     server.unref();
-    return new Guest(group, place, server, host);
+    return new Guest(group, place, server, host, incarnation);
   }
 
-  private constructor(group: GroupId, place: Place, server: Server, host: Server) {
+  private constructor(
+    group: GroupId,
+    place: Place,
+    server: Server,
+    host: Server,
+    incarnation: Incarnation | undefined,
+  ) {
     this.group = group;
     this.#place = place;
     this.server = server;
@@ -67,6 +75,8 @@ export class Guest {
     const { groups, notifications, pubsub } = server.parts;
     // While a guest leads, clients subscribe at its host.
     notifications.audience = () => (groups.leads ? host.parts.pubsub : pubsub);
+    groups.standing.keeper = host.parts.groups.standing.keeper;
+    groups.standing.incarnation = incarnation;
     groups.onChange(() => tell(server, host));
     this.#unfollow = host.parts.groups.onChange(() => tell(host, server));
   }

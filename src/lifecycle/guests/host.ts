@@ -54,6 +54,10 @@ export class Host implements Guests {
     return (this.#server as Server).parts;
   }
 
+  get servers(): ServerParts[] {
+    return Array.from(this.#guests.values(), ({ server }) => server.parts);
+  }
+
   /** Called once the node's own server listens for peers. */
   attach(server: Server): void {
     const { groups, access, config } = server.parts;
@@ -92,7 +96,8 @@ export class Host implements Guests {
     const { elapsed } = this.#parts;
     if (this.#tasks.has(id) || elapsed() < (this.#retryAt.get(id) ?? 0)) return;
     const place = this.#stored.get(id);
-    if (place !== undefined && this.#hasLeft(place)) this.#run(id, 'be deleted', this.#delete(id));
+    const hasEnded = this.#guests.get(id)?.server.parts.groups.standing.incarnation?.hasEnded === true;
+    if (hasEnded || (place !== undefined && this.#hasLeft(place))) this.#run(id, 'be deleted', this.#delete(id));
     else if (!this.#guests.has(id)) this.#run(id, 'start', this.#start(id, invitation));
     else if (invitation !== undefined && invitation.version > (place?.seat?.version ?? 0))
       this.#run(id, 'store its place', this.#store(invitation));
@@ -160,7 +165,7 @@ export class Host implements Guests {
 
   #shareMemory(own: Server): void {
     const { groups, config, counters, elapsed } = own.parts;
-    const servers = [own, ...[...this.#guests.values()].map(({ server }) => server)].map(({ parts }) => parts);
+    const servers = [own.parts, ...this.servers];
     const used = servers.reduce((sum, one) => sum + one.counters.usedBytes, 0);
     counters.guestBytes = used - counters.usedBytes;
     if (elapsed() - this.#viewedAt >= GOSSIP_MS) {

@@ -31,12 +31,12 @@ export function setback(kind: Setback['kind'], address: HostPort, reason: string
   return { kind, reason: `${hostPortText(address)}: ${reason}` };
 }
 
-export async function contact(config: Config, address: LinkAddress): Promise<Contact | Setback> {
+/** With `keepsAlive`, the connection keeps an embedding program alive, as nothing else may meanwhile. */
+export async function contact(config: Config, address: LinkAddress, keepsAlive = true): Promise<Contact | Setback> {
   try {
     const socket = await dial(config, address, '', []);
     const link = new Link(socket);
-    // Nothing else may keep an embedding program alive meanwhile.
-    socket.ref();
+    if (keepsAlive) socket.ref();
     return { address, link, local: socket.localAddress?.replace(/^::ffff:/, '') };
   } catch (error) {
     return setbackOf(config, address, error as Error);

@@ -1,7 +1,8 @@
 /** The name and the addresses that a node takes if its options give none. */
 import { lookup } from 'node:dns/promises';
 import { hostname, networkInterfaces } from 'node:os';
-import type { Address } from '../../acceptor/lifecycle.js';
+import type { Environment } from '../../acceptor/environment.js';
+import type { Address, Lifecycle } from '../../acceptor/lifecycle.js';
 import { freePort } from '../../acceptor/sockets/free-port.js';
 import type { Config } from '../../config/index.js';
 import { isLoopback } from '../../rings/messages/client-address.js';
@@ -17,6 +18,14 @@ export function defaultName(port: number, host = hostname()): string {
   const label = (host.split('.')[0] as string).replace(/[^\w-]/g, '-');
   // Generated host names differ at their end.
   return label.slice(suffix.length - NAME_MAX) + suffix;
+}
+
+/** The port at which other nodes reach a server that is listening. */
+export function clientPortOf({ config, addresses, tlsAddresses }: Environment & Lifecycle): number {
+  const { tlsCluster } = config.current;
+  const [listening] = tlsCluster ? tlsAddresses() : addresses();
+  if (listening !== undefined) return listening.port;
+  throw new Error(tlsCluster ? 'tls-cluster needs a tls-port' : 'a node with only a TLS port needs tls-cluster yes');
 }
 
 /** `port` is the client port. If the system has chosen that, it chooses this one too. */

@@ -1,9 +1,12 @@
-/** What a node remembers about its place in a partitioned cluster: `cluster/place.json` in `dir`. */
+/**
+ * What a node remembers about its place in a partitioned cluster: `cluster/place.json` in `dir`. A node without a
+ * disk remembers nothing.
+ */
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { replaceFile } from '../../base/files/replace-file.js';
 import { makeDirectory, syncDirectory } from '../../base/files/sync-directory.js';
-import { type Config, systemErrorText } from '../../config/index.js';
+import { type Config, isDiskless, systemErrorText } from '../../config/index.js';
 import type { Seat } from '../../coordinator/partition/membership/join-protocol.js';
 import type { HostPort } from '../../rings/messages/client-address.js';
 
@@ -36,6 +39,7 @@ export function placePath(config: Config): string {
 
 /** Undefined if there is no such file. Throws if it can't be used. */
 export function readPlace(config: Config): Place | undefined {
+  if (isDiskless(config)) return undefined;
   const path = placePath(config);
   try {
     const place: Place = JSON.parse(readFileSync(path, 'utf8'));
@@ -50,6 +54,7 @@ export function readPlace(config: Config): Place | undefined {
 }
 
 export async function writePlace(config: Config, place: Place): Promise<void> {
+  if (isDiskless(config)) return;
   makeDirectory(placeDirectory(config));
   await replaceFile(placePath(config), [Buffer.from(`${JSON.stringify(place)}\n`)]);
 }

@@ -8,11 +8,13 @@ import { makeDirectory } from '../../base/files/sync-directory.js';
 import type { Logger } from '../../base/logger/index.js';
 import type { Config } from '../../config/index.js';
 import { parsePeers, peerAddressOf } from '../../config/peers.js';
+import type { Roster } from '../../coordinator/partition/roster/roster.js';
 import { hostPortOf } from '../../rings/messages/client-address.js';
 import { type LogOrigin, STANDALONE_ID } from '../durability/durability.js';
 import { hasLogIn } from '../durability/stored-data.js';
 import type { ServerParts } from '../wiring/index.js';
 import { deleteLog, type Place, placeDirectory, placePath, readPlace, writePlace } from './place-file.js';
+import type { RosterService } from './roster.js';
 import { Search } from './search.js';
 
 /** Matches no group's id. */
@@ -23,7 +25,9 @@ const WARN_AFTER_TRIES = 25;
 export class Placement {
   place: Place | undefined;
   /** Keeps two processes with one `dir` from finding two places, until the log has its own lock. */
-  readonly #lock: DirectoryLock;
+  readonly #lock: DirectoryLock | undefined;
+  /** Set for a node without a disk, which has no lock. */
+  readonly #roster: ((server: ServerParts) => RosterService) | undefined;
   readonly #stopped = new AbortController();
 
   /** `mayRemember`: `dir` is meant to be this server's. Undefined if the server needs no place. */
@@ -43,8 +47,13 @@ export class Placement {
     }
   }
 
-  private constructor(lock: DirectoryLock) {
+  static withoutDisk(roster: (server: ServerParts) => RosterService): Placement {
+    return new Placement(undefined, roster);
+  }
+
+  private constructor(lock: DirectoryLock | undefined, roster?: (server: ServerParts) => RosterService) {
     this.#lock = lock;
+    this.#roster = roster;
   }
 
   /** Called once the server listens for clients. Sets the options that follow from the place. */
@@ -55,7 +64,10 @@ export class Placement {
     const knowsCluster = Boolean(former?.cluster);
     groups.membership.hasLeft = false;
     groups.membership.unplaced = { type: 'unplaced', run: runId, name: search.name, knowsCluster };
-    const place = await this.#choose(config.current, search);
+    const roster = this.#roster?.(server);
+    const place = await (roster === undefined
+      ? this.#choose(config.current, search)
+      : this.#enter(server, roster, search));
     if (place !== former) await writePlace(config.current, place);
     this.place = place;
     const { name: nodeId, peers, origin, replicas, seat } = place;
@@ -65,10 +77,25 @@ export class Placement {
     config.settle({ nodeId, peers, replicas, ...(origin === 'options' ? {} : { clusterJoin: origin === 'join' }) });
     // A founder may be a member that has lost its disk. It waits for peers that know it (consensus/group/blank.ts).
     const isFounder = seat === undefined && origin === 'found';
-    const isNew = seat === undefined && origin === 'begin';
+    const isNew = seat === undefined && (origin === 'begin' || (isFounder && roster !== undefined));
     groups.membership.isBeginning = isFounder || isNew;
     const group = seat?.group ?? (isNew ? NO_GROUP : '');
     return { isNew, group, takesSaved: isFounder, trustsPeers: origin === 'options' };
+  }
+
+  /** The roster says who founds the cluster. If this node is expelled before it has a place, it starts over. */
+  async #enter({ config, groups }: ServerParts, service: RosterService, search: Search): Promise<Place> {
+    for (;;) {
+      const incarnation = await service.enter(this.#stopped.signal);
+      const { cluster, members, replicas } = incarnation.roster as Roster;
+      const isFounder = cluster === incarnation.id && groups.standing.incarnation !== incarnation;
+      const others = members.flatMap(({ id, address }) => (id === incarnation.id ? [] : address));
+      config.settle({ replicas });
+      const place = await (isFounder ? search.found(search.name, service.local) : search.ask(others));
+      if (place === undefined || incarnation.hasEnded) continue;
+      groups.standing.incarnation = incarnation;
+      return place;
+    }
   }
 
   async #choose(config: Config, search: Search): Promise<Place> {
@@ -90,7 +117,7 @@ export class Placement {
 
   /** Called when the log is open. */
   release(): void {
-    this.#lock.release();
+    this.#lock?.release();
   }
 
   /** Called when the log is recovered. Makes a new group part of the cluster. Resolves when clients may be served. */

@@ -8,9 +8,9 @@ import {
   type JoinReply,
   type JoinRequest,
 } from '../../coordinator/partition/membership/join-protocol.js';
-import { hostPortOf, hostPortText } from '../../rings/messages/client-address.js';
+import { type HostPort, hostPortOf, hostPortText } from '../../rings/messages/client-address.js';
 import { type Contact, contact, contactAll, type Setback, setback, setbackOf } from './contacts.js';
-import { defaultName, isOwnHost, peerPortOf, reachableHost } from './identity.js';
+import { clientPortOf, defaultName, isOwnHost, peerPortOf, reachableHost } from './identity.js';
 import type { Place } from './place-file.js';
 
 const DEFAULT_REPLICAS = 3;
@@ -42,17 +42,11 @@ export class Search {
   readonly #said = new Map<string, number>();
 
   constructor(server: Parts, former: Place | undefined, signal: AbortSignal) {
-    const { tlsCluster, nodeId } = server.config.current;
-    const [listening] = tlsCluster ? server.tlsAddresses() : server.addresses();
-    if (listening === undefined)
-      throw new Error(
-        tlsCluster ? 'tls-cluster needs a tls-port' : 'a node with only a TLS port needs tls-cluster yes',
-      );
     this.#server = server;
     this.#former = former;
     this.#signal = signal;
-    this.#port = listening.port;
-    this.name = nodeId || former?.name || defaultName(listening.port);
+    this.#port = clientPortOf(server);
+    this.name = server.config.current.nodeId || former?.name || defaultName(this.#port);
   }
 
   /** Goes on until there is a place. Rejects if the cluster refuses this node. */
@@ -75,6 +69,17 @@ export class Search {
         this.#say(`This node can't join yet: ${reason}`, "if this lasts, check 'join' and that those nodes run");
       }
     }
+  }
+
+  /** One attempt, for a node that is in a roster with the nodes at these addresses. Rejects if they refuse it. */
+  async ask(addresses: readonly HostPort[]): Promise<Place | undefined> {
+    const contacts = await Promise.all(addresses.map((address) => contact(this.#server.config.current, address)));
+    const found = await this.#askAll([contacts]);
+    if (!Array.isArray(found)) return { ...found, members: [...found.members, ...addresses] };
+    const refusal = found.flat().find((one): one is Setback => 'kind' in one && one.kind === 'refused');
+    if (refusal !== undefined) throw new Error(`can't join ${refusal.reason}`);
+    await this.#pause();
+    return undefined;
   }
 
   /** The place of a cluster's first node. */
@@ -172,7 +177,16 @@ export class Search {
     };
     const { name } = this;
     const secret = describeSecrets(current, name);
-    return { name, peerAddress, address, clusterName, databases, cluster: this.#former?.cluster ?? '', secret };
+    return {
+      name,
+      peerAddress,
+      address,
+      clusterName,
+      databases,
+      storage: current.clusterStorage,
+      cluster: this.#former?.cluster ?? '',
+      secret,
+    };
   }
 
   async #peerAddress(local: string | undefined): Promise<string> {

@@ -171,6 +171,7 @@ export class PlaceWatch {
     await this.#store({ ...(this.#place as Place), hasLeft: true });
     clearInterval(this.#timer);
     groups.membership.hasLeft = true;
+    groups.membership.isDrained = this.#isDraining;
     if (this.#isDraining) log.notice('This node is drained and may be stopped. If it is started again, it joins anew');
     else this.#onFree();
   }

@@ -59,6 +59,13 @@ class DoubtfulSnapshot extends Error {}
 /** The snapshot is intact, but not for this node, which is stopping. */
 class UnsupportedSnapshot extends Error {}
 
+function stateInFile(module: WebAssembly.Module, path: string, grade: SnapshotGrade): string {
+  const head = readHead(module, path);
+  if (grade === 'sure' && head[SURE_FIELD] === undefined)
+    throw new DoubtfulSnapshot('the version that took it could lose sight of keys');
+  return Buffer.from(head[STATE_FIELD] ?? []).toString();
+}
+
 export interface LogSnapshotsOptions {
   readonly holdMemories: (on: boolean) => Promise<void>;
   /** A snapshot is too large for the shards. */
@@ -117,18 +124,20 @@ export class LogSnapshots {
     }
   }
 
-  async #save({ number, path }: SnapshotWanted): Promise<void> {
+  async #save({ number, path, pipe }: SnapshotWanted): Promise<void> {
     const { snapshots } = this.#options;
-    const cut = (args: readonly Uint8Array[]) => this.cut(args, number, path !== '');
+    const replacesLog = path !== '' || pipe !== undefined;
+    const cut = (args: readonly Uint8Array[]) => this.cut(args, number, replacesLog);
     try {
       const { digest, unfound } = await snapshots.take({
         path: path === '' ? undefined : path,
+        pipe,
         aux: { 'ringshard-ver': VERSION, [SURE_FIELD]: '1' },
         cut,
         signal: this.#end.signal,
       });
       // The log has data that such a snapshot lacks, so it must not be compacted.
-      if (unfound !== 0 && path !== '') throw new Error(`${unfound} keys can't be found by their names`);
+      if (unfound !== 0 && replacesLog) throw new Error(`${unfound} keys can't be found by their names`);
       this.#report({ type: 'snapshot-done', number, digest: unfound === 0 ? digest : UNFOUND_KEYS, error: '' });
     } catch (error) {
       this.#report({ type: 'snapshot-done', number, digest: '', error: (error as Error).message });
@@ -196,13 +205,14 @@ export class LogSnapshots {
     this.#cuts.delete(number);
   }
 
-  async #load({ number, path, grade, bytesPerSecond }: LoadWanted): Promise<void> {
+  async #load(wanted: LoadWanted): Promise<void> {
+    const { number, path, stream } = wanted;
     const { holdMemories } = this.#options;
     this.#loads++;
     await holdMemories(true);
     try {
       await this.empty();
-      const state = path === '' ? '' : await this.#fill(path, grade, bytesPerSecond);
+      const state = path === '' && stream === undefined ? '' : await this.#fill(wanted);
       this.#report({ type: 'snapshot-loaded', number, state, error: '', isDoubtful: false });
     } catch (error) {
       // After an error, the consensus thread would put the file aside as damaged.
@@ -216,13 +226,10 @@ export class LogSnapshots {
     }
   }
 
-  /** Loads the file and returns the shared state stored in it. */
-  async #fill(path: string, grade: SnapshotGrade, bytesPerSecond: number): Promise<string> {
+  /** Loads the snapshot and returns the shared state stored in it. */
+  async #fill({ path, stream, grade, bytesPerSecond }: LoadWanted): Promise<string> {
     const { server, module, snapshots } = this.#options;
-    const head = readHead(module, path);
-    if (grade === 'sure' && head[SURE_FIELD] === undefined)
-      throw new DoubtfulSnapshot('the version that took it could lose sight of keys');
-    const state = Buffer.from(head[STATE_FIELD] ?? []).toString();
+    const state = stream?.state ?? stateInFile(module, path, grade);
     const { genesis, timeMs } = readSharedState(state);
     // Keys still waiting to be freed can only be found with the old hash key.
     const hasNewKey = server.ports.some(({ engine }) => String(engine.hashKey) !== String(genesis.hashKey));
@@ -232,15 +239,15 @@ export class LogSnapshots {
     // Later entries may empty the databases that this server lacks (lifecycle/durability/data-fit.ts).
     const { signal } = this.#end;
     const snapshot = await snapshots.load(
-      { path, unknownTypes: 'refuse', now: 0, bytesPerSecond, signal },
+      { path: path || 'the snapshot', stream, unknownTypes: 'refuse', now: 0, bytesPerSecond, signal },
       DATABASES_MAX,
     );
     if (grade !== 'any' && snapshot.duplicates !== 0)
       throw new DoubtfulSnapshot(`it has ${snapshot.duplicates} keys twice`);
     warnOfDuplicates(server.log, snapshot);
-    await server.loggedUnits.load(head, timeMs);
-    await server.groups.load(head);
-    loadFlushedImport(server, head);
+    await server.loggedUnits.load(snapshot.aux, timeMs);
+    await server.groups.load(snapshot.aux);
+    loadFlushedImport(server, snapshot.aux);
     return state;
   }
 

@@ -286,6 +286,11 @@ export class Snapshots {
     return this.take({ ...this.#saveOptions(), path, temporary: path, signal });
   }
 
+  /** The same into a pipe (rings/byte-pipe.ts). */
+  takeStream(pipe: SharedArrayBuffer, signal: AbortSignal): Promise<SnapshotFile> {
+    return this.take({ ...this.#saveOptions(), path: undefined, pipe, signal });
+  }
+
   #saveOptions(): Pick<SaveOptions, 'aux' | 'ahead' | 'cut' | 'registers'> {
     const { now, toWallClock, leaderless, log } = this.#server;
     const time = now();

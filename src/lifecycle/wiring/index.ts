@@ -110,6 +110,7 @@ export function wire(options: WiringOptions): Wiring {
       // Reading catches up with a test's fake clock, which the threads that may run this input cannot see.
       if (environment.isFrozen()) environment.waitTime();
       databaseLimits.review();
+      groups.standing.checkLease();
     },
     onBroken: (connection, error, isTooLarge) => {
       parts.stats.noteError(error);
@@ -153,7 +154,7 @@ export function wire(options: WiringOptions): Wiring {
   const blocking = new Blocking({ ...core, ...clientParts, ...messageParts, replication });
   gate.onResumed = () => blocking.signalAll();
   const libraries = new Libraries();
-  const groups = new Groups({ ...core, replication, data: makeBinData({ ...core, tracking, replication }) });
+  const groups = new Groups({ ...core, tracking, replication, data: makeBinData({ ...core, tracking, replication }) });
   const cluster = new Cluster({ config, ...lifecycle, groups, replication: options.consensus });
   const sourceOf = (text: string, isSha: boolean): string | undefined => scripts.sourceOf(text, isSha);
   const routing = new Routing({ ...core, ...clientParts, tracking, watches, replication, sourceOf }, groups);
@@ -200,7 +201,7 @@ export function wire(options: WiringOptions): Wiring {
     libraries,
     saves: snapshots.saves,
     loads: snapshots.loads,
-    withSnapshot: downloads(config, (path, signal) => snapshots.takeTemporary(path, signal)),
+    withSnapshot: downloads(config, snapshots),
     logControl,
   };
 

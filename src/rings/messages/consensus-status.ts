@@ -69,6 +69,17 @@ export interface QuorumStatus {
   readonly election: number;
 }
 
+/**
+ * What a node without a disk expects of its group (consensus/group/outlook.ts).
+ *
+ * - blank: this node has no log of it.
+ * - open: the group has a leader, or can elect one.
+ * - waiting: it can't, unless silent nodes return.
+ * - alone: like waiting, but this node has every acknowledged write.
+ * - lost: it never will.
+ */
+export type Outlook = 'blank' | 'open' | 'waiting' | 'alone' | 'lost';
+
 export interface ConsensusStatus {
   readonly type: 'status';
   readonly id: string;
@@ -96,6 +107,8 @@ export interface ConsensusStatus {
   readonly missing: string;
   /** This node has learned that it is no member any more. `peers` may still list it. */
   readonly isRemoved: boolean;
+  /** Undefined with a disk. */
+  readonly outlook?: Outlook | undefined;
   readonly snapshots: SnapshotStatus;
   /** Proposed here and not yet applied. */
   readonly pendingEntries: number;

@@ -57,11 +57,12 @@ export interface LevelNext {
   readonly level: number;
 }
 
-/** Writes a snapshot to `path`, or only computes its digest if `path` is ''. Answered first with CutWanted. */
+/** Writes a snapshot to `path` or `pipe`, or with neither only computes its digest. Answered first with CutWanted. */
 export interface SnapshotWanted {
   readonly type: 'snapshot-wanted';
   readonly number: number;
   readonly path: string;
+  readonly pipe?: SharedArrayBuffer;
 }
 
 /** Converts the file saved without a log into the log's first snapshot. Sent before clients are served. */
@@ -89,11 +90,21 @@ export interface CutMade {
  */
 export type SnapshotGrade = 'sure' | 'single' | 'any';
 
-/** Replaces the shards' data with the snapshot at `path`. '' empties the shards. */
+/** A snapshot that arrives through a pipe (rings/byte-pipe.ts). */
+export interface SnapshotStream {
+  readonly pipe: SharedArrayBuffer;
+  /** As in CutMade. */
+  readonly state: string;
+  /** An estimate of its size. */
+  readonly bytes: number;
+}
+
+/** Replaces the shards' data with the snapshot at `path` or in `stream`. With neither, it empties the shards. */
 export interface LoadWanted {
   readonly type: 'load';
   readonly number: number;
   readonly path: string;
+  readonly stream?: SnapshotStream;
   readonly grade: SnapshotGrade;
   /** Rate limit for reading the file; 0: unlimited. */
   readonly bytesPerSecond: number;
@@ -124,6 +135,8 @@ export interface AdminOutcome {
   readonly term?: number | undefined;
   /** Also in that answer: how much of the log the node needs before it votes (raft/readmission.ts). */
   readonly lastIndex?: number | undefined;
+  /** Also in that answer, from a group with `peers` and no disk: the id of its log (group/founding.ts). */
+  readonly group?: string | undefined;
 }
 
 interface AdminResult extends AdminOutcome {

@@ -38,8 +38,8 @@ export type AdminAction =
   | { readonly action: 'remove'; readonly id: string }
   /** Sets the number of voters that commit a write; 0: a majority. */
   | { readonly action: 'quorum'; readonly size: number }
-  /** Sent only by nodes: node `id` has no data and must catch up before it votes again. */
-  | { readonly action: 'readmit'; readonly id: string }
+  /** Sent only by nodes: node `id` has no data and must catch up before it votes again. `run` changes with each start. */
+  | { readonly action: 'readmit'; readonly id: string; readonly run?: number }
   /** Forces this node to continue without a quorum. `gone` lists the nodes whose data is lost for good. */
   | { readonly action: 'recover'; readonly gone: readonly string[] };
 

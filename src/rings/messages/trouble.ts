@@ -19,3 +19,6 @@ const ELECTIONS_TICKS = 60;
 export function overdueTicks(tickMs: number, writeTimeoutMs: number): number {
   return Math.max(ELECTIONS_TICKS, Math.ceil(writeTimeoutMs / 2 / tickMs));
 }
+
+/** Nodes without a disk wait this long for silent ones that have their data. Then they begin anew, if they are a majority. */
+export const PATIENCE_MS = 10_000;

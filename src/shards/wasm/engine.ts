@@ -126,7 +126,7 @@ export interface EngineExports
   housekeep(): number;
 
   // Shard: the log.
-  /** Sets whether data may be changed only by the log. */
+  /** Sets whether data may be changed only by the log: 0, 1 or REPLICATED_IN_MEMORY. */
   setReplicated(on: number): void;
   /** Number of unfinished batches from the log. Later ones must wait for them. */
   suspendedLogged(): number;

@@ -1,12 +1,13 @@
 /** CLUSTER FAILOVER and RAFT. Also rejects the Redis Cluster admin commands that do not apply to a Raft cluster. */
 
 import type { Answer, CommandContext, Handlers } from '../../../acceptor/clients/handler.js';
+import type { Environment } from '../../../acceptor/environment.js';
 import type { AdminAction } from '../../../rings/messages/consensus.js';
 import { Failure, OK, Status, Verbatim } from '../../../rings/messages/value.js';
 import { SYNTAX_ERROR } from '../../request/arguments.js';
 import { clusterDocument, whyUnknown } from '../../topology/document.js';
 import type { ClusterParts } from '../../topology/parts.js';
-import { inCluster, topologyFor } from './helpers.js';
+import { inCluster, refuseWithoutDisks, topologyFor } from './helpers.js';
 
 const REFUSED = [
   ...['addslots', 'addslotsrange', 'bumpepoch', 'delslots', 'delslotsrange', 'flushslots', 'forget', 'meet'],
@@ -47,7 +48,8 @@ function add(context: CommandContext<ClusterParts>): Promise<Answer> | Answer {
   return administer(context, { action: 'add', id, address, asVoter: option !== undefined });
 }
 
-function quorum(context: CommandContext<ClusterParts>): Promise<Answer> | Answer {
+function quorum(context: CommandContext<ClusterParts & Environment>): Promise<Answer> | Answer {
+  refuseWithoutDisks(context.server, 'a write needs a majority');
   const word = (context.words[0] as string).toLowerCase();
   if (!/^(\d{1,3}|majority)$/.test(word)) return new Failure('ERR the write quorum is a number of voters, or MAJORITY');
   return administer(context, { action: 'quorum', size: word === 'majority' ? 0 : Number(word) });
@@ -60,7 +62,8 @@ async function remove(context: CommandContext<ClusterParts>): Promise<Answer> {
   return administer(context, { action: 'remove', id });
 }
 
-async function recover(context: CommandContext<ClusterParts>): Promise<Answer> {
+async function recover(context: CommandContext<ClusterParts & Environment>): Promise<Answer> {
+  refuseWithoutDisks(context.server, 'a group that has lost its majority comes back by itself');
   const { logCheck } = context.server.groups;
   if (!logCheck.isOutdated) return administer(context, { action: 'recover', gone: context.words });
   return logCheck.accept().then(
@@ -81,7 +84,7 @@ async function snapshot({ server }: CommandContext<ClusterParts>): Promise<Answe
   return error === undefined ? OK : new Failure(error);
 }
 
-export const CLUSTER_CHANGE_HANDLERS: Handlers<ClusterParts> = {
+export const CLUSTER_CHANGE_HANDLERS: Handlers<ClusterParts & Environment> = {
   ...inCluster({
     ...Object.fromEntries(REFUSED.map((name) => [`cluster|${name}`, refused])),
     'cluster|failover': failover,

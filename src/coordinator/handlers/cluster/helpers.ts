@@ -1,7 +1,9 @@
 /** Helpers shared by the cluster commands. */
 
 import { type CommandContext, type Handlers, wrapHandlers } from '../../../acceptor/clients/handler.js';
+import type { Environment } from '../../../acceptor/environment.js';
 import { SLOTS } from '../../../base/slots.js';
+import { isDiskless } from '../../../config/index.js';
 import { Failure } from '../../../rings/messages/value.js';
 import { integerOf } from '../../request/arguments.js';
 import type { ClusterParts } from '../../topology/parts.js';
@@ -57,4 +59,9 @@ export function markClusterAware({ server, client }: CommandContext<ClusterParts
   if (client.isShared) return;
   client.isClusterAware = true;
   server.redirects.apply(client);
+}
+
+/** Throws on a cluster without disks, where what the operator asks for could bring back old values. */
+export function refuseWithoutDisks({ config }: Environment, reason: string): void {
+  if (isDiskless(config.current)) throw new Failure(`ERR with cluster-storage memory, ${reason}`);
 }

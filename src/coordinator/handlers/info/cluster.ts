@@ -25,9 +25,18 @@ function groupFields({ groups: { map, state, guests }, config }: ClusterParts & 
   };
 }
 
+function storageFields({ cluster, groups, config }: ClusterParts & Environment): Fields {
+  if (!cluster.isEnabled) return {};
+  return { cluster_storage: config.current.clusterStorage, cluster_forgotten: groups.standing.forgotten };
+}
+
 export const CLUSTER: Section<ClusterParts & Environment> = {
   names: ['cluster'],
   title: 'Cluster',
   isDefault: true,
-  fields: (parts) => ({ cluster_enabled: parts.cluster.isEnabled ? 1 : 0, ...groupFields(parts) }),
+  fields: (parts) => ({
+    cluster_enabled: parts.cluster.isEnabled ? 1 : 0,
+    ...storageFields(parts),
+    ...groupFields(parts),
+  }),
 };

@@ -7,6 +7,7 @@ import type { Environment } from '../../../acceptor/environment.js';
 import type { Lifecycle } from '../../../acceptor/lifecycle.js';
 import type { Loading, PersistenceParts } from '../../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
+import { isDiskless } from '../../../config/index.js';
 import type { ConsensusStatus } from '../../../rings/messages/consensus.js';
 import type { ClusterParts } from '../../topology/parts.js';
 import type { Fields, Section } from './section.js';
@@ -21,6 +22,7 @@ function fields({
   replication,
   logControl,
   toWallClock,
+  config,
 }: Environment & SchedulingParts & ClusterParts & PersistenceParts): Fields {
   const log = replication();
   const snapshots = cluster.status?.snapshots;
@@ -45,7 +47,7 @@ function fields({
     rdb_last_cow_size: saves.lastExtraBytes,
     rdb_last_load_keys_expired: loads.expired,
     rdb_last_load_keys_loaded: loads.keys,
-    aof_enabled: log === undefined || isWriting ? 0 : 1,
+    aof_enabled: log === undefined || isWriting || isDiskless(config.current) ? 0 : 1,
     aof_rewrite_in_progress: isWriting || snapshots?.isTaking === true ? 1 : 0,
     aof_rewrite_scheduled: 0,
     aof_last_rewrite_time_sec: Math.floor((snapshots?.lastMs ?? -1) / 1000),

@@ -16,7 +16,7 @@ import { parseJoinRequest } from '../../partition/membership/join-protocol.js';
 import { parseGroupId } from '../../partition/protocol/parse.js';
 import { SYNTAX_ERROR } from '../../request/arguments.js';
 import type { ClusterParts } from '../../topology/parts.js';
-import { inCluster } from '../cluster/helpers.js';
+import { inCluster, refuseWithoutDisks } from '../cluster/helpers.js';
 import { KEY_HANDLERS } from '../compare-and-set/for-other-groups.js';
 import { GROUP_SEARCH_HANDLERS } from '../search/groups.js';
 import type { ShardParts } from '../search/shards.js';
@@ -25,8 +25,9 @@ import { EVERYWHERE_HANDLERS } from './everywhere/parts-of-groups.js';
 import { LINK_HANDLERS } from './link.js';
 import { MAP_HANDLERS } from './map.js';
 import { MOVE_HANDLERS } from './moves.js';
+import { ROSTER_HANDLERS } from './roster.js';
 
-type Context = CommandContext<ClusterParts>;
+type Context = CommandContext<ClusterParts & Environment>;
 
 /** The one of `flags` that follows the first argument, if any. Throws if anything else does. */
 function flagOf<Flag extends string>([, ...rest]: readonly string[], ...flags: Flag[]): Flag | undefined {
@@ -45,12 +46,13 @@ async function drain({ server, words }: Context): Promise<Answer> {
 }
 
 async function forget({ server, words }: Context): Promise<Answer> {
+  refuseWithoutDisks(server, 'a lost group is given up by itself');
   await server.groups.membership.forget(parseGroupId(words[0] as string), flagOf(words, 'HERE', 'CHECK'));
   return OK;
 }
 
 /** GROUP JOIN, DRAIN and FORGET. */
-const MEMBER_HANDLERS: Handlers<ClusterParts> = {
+const MEMBER_HANDLERS: Handlers<ClusterParts & Environment> = {
   'group|drain': drain,
   'group|forget': forget,
   'group|join': join,
@@ -77,6 +79,7 @@ export const GROUP_HANDLERS = inCluster(
     ...MAP_HANDLERS,
     ...MEMBER_HANDLERS,
     ...MOVE_HANDLERS,
+    ...ROSTER_HANDLERS,
     ...EVERYWHERE_HANDLERS,
     ...GROUP_SEARCH_HANDLERS,
   }),

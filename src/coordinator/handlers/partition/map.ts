@@ -9,9 +9,12 @@ import { type LeaderlessParts, NOT_PARTITIONED } from '../../leaderless/leaderle
 import { checkMap, parseCount } from '../../partition/protocol/parse.js';
 import { whyLoading } from '../../topology/document.js';
 import type { ClusterParts } from '../../topology/parts.js';
+import { refuseWithoutDisks } from '../cluster/helpers.js';
 
 type Parts = ClusterParts & Environment & LeaderlessParts;
 type Context = CommandContext<Parts>;
+
+const ONLY_BY_JOIN = 'a partitioned cluster is started with join';
 
 function refuseLeaderless({ leaderless }: Parts): void {
   if (leaderless.database !== undefined)
@@ -23,6 +26,7 @@ async function spread({ server, words }: Context): Promise<Answer> {
   if (replicas < 1 || replicas > REPLICAS_MAX) throw new Error(`the number of replicas is 1 to ${REPLICAS_MAX}`);
   if (server.config.current.peers === '') throw new Error('this node has no peer port: start it with --replicas');
   refuseLeaderless(server);
+  refuseWithoutDisks(server, ONLY_BY_JOIN);
   await server.groups.found(replicas);
   return OK;
 }
@@ -30,6 +34,7 @@ async function spread({ server, words }: Context): Promise<Answer> {
 async function meet({ server, words }: Context): Promise<Answer> {
   const { groups } = server;
   refuseLeaderless(server);
+  refuseWithoutDisks(server, ONLY_BY_JOIN);
   const address = hostPortOf(words[0] as string);
   if (address.port <= 0 || address.port > 65535) throw new Error('the address of a node is host:port');
   const { keys } = await groups.data.sizes();

@@ -32,6 +32,7 @@ async function cancel({ server: { groups }, words: [word = ''] }: Context): Prom
 
 function begin({ server, words }: Context): Promise<Answer> {
   const [, , epoch = '', ...bins] = words;
+  if (server.groups.standing.isLost(moveOf(words).from)) throw new Error('the source is given up');
   return server.groups.moves.importer.begin({ ...moveOf(words), epoch: parseCount(epoch), bins: parseBins(bins) });
 }
 
@@ -54,7 +55,7 @@ async function accept(context: Context): Promise<Answer> {
   // A key that has expired at the source must not be seen again here.
   const behind = parseCount(context.words[2] as string) - context.server.now();
   if (behind > 1) await after(Math.min(behind, SKEW_MS));
-  return decide(context, true);
+  return decide(context, !context.server.groups.standing.isLost(moveOf(context.words).from));
 }
 
 export const MOVE_HANDLERS: Handlers<ClusterParts & Environment> = {

@@ -10,6 +10,7 @@ import type { ClientParts } from '../../../acceptor/clients/parts.js';
 import type { Environment } from '../../../acceptor/environment.js';
 import type { Replication } from '../../../acceptor/replication/replication.js';
 import { TIMER_MAX_MS } from '../../../base/timer.js';
+import { isDiskless } from '../../../config/index.js';
 import { Failure, type Value } from '../../../rings/messages/value.js';
 import { type Acks, type Wait, waitInGroup } from '../../partition/everywhere/wait.js';
 import type { GroupId } from '../../partition/protocol/map.js';
@@ -82,9 +83,9 @@ async function waitaof(context: CommandContext<Parts>): Promise<Answer> {
   const replicas = integerOf(second);
   if (replicas < 0) return new Failure('ERR value is out of range, must be positive');
   const timeout = timeoutOf(third);
-  if (context.server.replication() === undefined) {
+  if (context.server.replication() === undefined || isDiskless(context.server.config.current)) {
     if (local === 1) return new Failure('ERR WAITAOF cannot be used when numlocal is set but appendonly is disabled.');
-    if (replicas === 0) return [0, 0];
+    if (replicas === 0 || context.server.replication() !== undefined) return [0, 0];
   }
   const result = await waitForAcks(context, replicas, timeout);
   if (result === undefined) return NO_REPLY;

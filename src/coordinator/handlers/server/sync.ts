@@ -4,13 +4,13 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import type { FileHandle } from 'node:fs/promises';
 import type { Client } from '../../../acceptor/clients/client.js';
 import { type Answer, type CommandContext, type Handlers, NO_REPLY } from '../../../acceptor/clients/handler.js';
 import type { Connection } from '../../../acceptor/connection/connection.js';
 import type { Environment } from '../../../acceptor/environment.js';
-import type { PersistenceParts } from '../../../acceptor/persistence.js';
+import type { Download, PersistenceParts } from '../../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
+import { isDiskless } from '../../../config/index.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
 import { SYNTAX_ERROR } from '../../request/arguments.js';
 import type { FunctionParts } from '../../transactions/functions/libraries.js';
@@ -21,9 +21,11 @@ type Parts = Environment & PersistenceParts & SchedulingParts & FunctionParts;
 const NO_REPLICAS = new Failure(
   'ERR ringshard sends snapshots (redis-cli --rdb), but no stream of writes: it cannot have Redis replicas',
 );
+const NEEDS_MARKS = new Failure(
+  'ERR with cluster-storage memory, the size of a snapshot is not known ahead: send REPLCONF capa eof first',
+);
 /** The end of an RDB file without a checksum. */
 const FILE_END = Buffer.from('ff0000000000000000', 'hex');
-const CHUNK_BYTES = 128 * 1024;
 const TICK_MS = 1000;
 /** A client that reads nothing for this many ticks is disconnected, which frees its file. */
 const STALLED_TICKS = 60;
@@ -32,6 +34,8 @@ const STALLED_TICKS = 60;
 interface Announced {
   isReplica?: boolean;
   wantsSnapshotOnly?: boolean;
+  /** It takes a snapshot between two marks, in place of one after its length. */
+  takesMarks?: boolean;
   /** All that the snapshot should contain: 'functions', or '' for nothing. */
   filter?: string;
 }
@@ -61,7 +65,9 @@ function announce(announced: Announced, option: string, value: string): Failure 
   } else if (option === 'rdb-filter-only') {
     if (!/^(functions)?$/i.test(value)) return new Failure(`ERR Unsupported rdb-filter-only option: ${value}`);
     announced.filter = value;
-  } else if (option !== 'capa' && option !== 'ip-address') {
+  } else if (option === 'capa') {
+    announced.takesMarks ||= value.toLowerCase() === 'eof';
+  } else if (option !== 'ip-address') {
     return new Failure(`ERR Unrecognized REPLCONF option: ${option}`);
   }
   return undefined;
@@ -69,13 +75,14 @@ function announce(announced: Announced, option: string, value: string): Failure 
 
 async function sync(context: CommandContext<Parts>): Promise<Answer> {
   const { server, client, connection, command } = context;
-  const { isReplica, wantsSnapshotOnly, filter } = ANNOUNCED.get(client) ?? {};
+  const { isReplica, wantsSnapshotOnly, takesMarks, filter } = ANNOUNCED.get(client) ?? {};
   const isPartial = command.name === 'psync';
   // Messages would land in the middle of the file.
   const getsMessages = client.isMonitor || client.isSubscribed || client.tracking !== undefined;
   if (getsMessages) return new Failure('ERR SYNC needs a connection of its own');
   // A replica whose PSYNC is refused tries SYNC.
   if ((isPartial || isReplica) && !wantsSnapshotOnly) return NO_REPLICAS;
+  if (isDiskless(server.config.current) && !takesMarks && filter === undefined) return NEEDS_MARKS;
   const preamble = isPartial ? `+FULLRESYNC ${randomBytes(20).toString('hex')} 0\r\n` : '';
   const began = server.elapsed();
   try {
@@ -115,22 +122,24 @@ async function sendSnapshot({ withSnapshot }: Parts, connection: Connection, pre
     TICK_MS,
   );
   try {
-    await withSnapshot(gone.signal, (file) => {
+    await withSnapshot(gone.signal, (download) => {
       clearInterval(waiting);
-      return sendFile(connection, file, preamble);
+      return sendDownload(connection, download, preamble);
     });
   } finally {
     clearInterval(waiting);
   }
 }
 
-async function sendFile(connection: Connection, file: FileHandle, preamble: string): Promise<void> {
-  connection.reply([Buffer.from(`${preamble}$${(await file.stat()).size}\r\n`)]);
+async function sendDownload(connection: Connection, { size, chunks }: Download, preamble: string): Promise<void> {
+  const mark = randomBytes(20).toString('hex');
+  connection.reply([Buffer.from(`${preamble}$${size ?? `EOF:${mark}`}\r\n`)]);
   try {
-    for await (const chunk of file.createReadStream({ highWaterMark: CHUNK_BYTES, autoClose: false })) {
-      connection.reply([chunk as Buffer]);
+    for await (const chunk of chunks) {
+      connection.reply([chunk]);
       if (!(await drained(connection))) throw new Error('the client has stopped reading');
     }
+    if (size === undefined) connection.reply([Buffer.from(mark)]);
   } catch (error) {
     // An error reply would be taken for a part of the file.
     connection.socket.destroy();

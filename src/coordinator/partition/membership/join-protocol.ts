@@ -17,6 +17,8 @@ export interface JoinRequest {
   /** The settings that all nodes must share. */
   readonly clusterName: string;
   readonly databases: number;
+  /** Its `cluster-storage`. Earlier releases know only `disk`. */
+  readonly storage?: string;
   /** The cluster that it has been in, or ''. */
   readonly cluster: string;
   /** Set if it has a `cluster-secret`. This only catches a mistake early: each peer connection checks for itself. */

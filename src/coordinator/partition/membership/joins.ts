@@ -4,6 +4,7 @@
  */
 import { setTimeout as after } from 'node:timers/promises';
 import { OTHER_SECRET } from '../../../config/cluster-secret.js';
+import { isDiskless } from '../../../config/index.js';
 import { hostPortText } from '../../../rings/messages/client-address.js';
 import type { AdminAction, ConsensusStatus } from '../../../rings/messages/consensus.js';
 import { REPLICAS_MAX } from '../../../rings/messages/peer-address.js';
@@ -43,9 +44,11 @@ export class Admission {
   }
 
   #mismatch(request: JoinRequest): JoinReply | undefined {
-    const { clusterName, databases, cluster } = request;
+    const { clusterName, databases, cluster, storage = 'disk' } = request;
     const { current } = this.#parts.config;
     if (clusterName !== current.clusterName) return refuse(`its cluster-name is ${current.clusterName}`);
+    if (storage !== current.clusterStorage)
+      return refuse(`node ${current.nodeId} has cluster-storage ${current.clusterStorage}`);
     if (databases !== current.databases) return refuse(`it has ${current.databases} databases`);
     const own = this.#own.map?.cluster ?? cluster;
     if (cluster !== '' && cluster !== own) return wait('it is in another cluster than this node was');
@@ -68,6 +71,7 @@ export class Admission {
     const own = this.#own;
     const status = this.#parts.replication()?.status;
     if (status === undefined || this.#parts.gate.isLoading) return wait('it is loading');
+    if (own.map === undefined && isDiskless(this.#parts.config.current)) return wait('it has no group yet');
     if (own.map === undefined) return this.#joinUnspread(request, status);
     if (own.leads) await this.#until(() => isDescribed(this.#parts, own));
     const view = currentView(this.#parts, own);
@@ -121,6 +125,7 @@ export class Admission {
 
   /** The group's only voter has lost its log, so the group can decide nothing more. */
   async #lost(name: string, view: View, group: GroupView): Promise<JoinReply> {
+    if (isDiskless(this.#parts.config.current)) return wait(`group ${group.id} is being given up`);
     if (group.report === undefined && mayAbandon(view, group)) {
       await this.#own.propose({ type: 'adopt', lost: group.id });
       return wait(`group ${group.id} has ended`);

@@ -19,6 +19,8 @@ export class Membership {
   isBeginning = false;
   /** The cluster no longer has this node. */
   hasLeft = false;
+  /** That is for good, because an operator has drained it. */
+  isDrained = false;
   readonly #parts: MembershipParts;
   readonly #own: OwnGroup;
   readonly #admission: Admission;

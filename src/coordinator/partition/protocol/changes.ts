@@ -29,6 +29,14 @@ export type Change =
   | { readonly type: 'retire' }
   /** An operator has declared a group lost. This one takes its bins, without their keys. */
   | { readonly type: 'adopt'; readonly lost: GroupId }
+  /** Without disks (roster/inheritance.ts): ends all moves from and to lost groups; takes their bins, without the keys. */
+  | { readonly type: 'fence'; readonly lost: readonly GroupId[] }
+  | {
+      readonly type: 'inherit';
+      readonly lost: readonly GroupId[];
+      readonly bins: readonly number[];
+      readonly epoch: number;
+    }
   /** The source's steps. `finish` has the target's map from after its decision. */
   | { readonly type: 'export'; readonly number: number; readonly to: GroupId; readonly bins: readonly number[] }
   | { readonly type: 'close' | 'seal' | 'cancel'; readonly number: number }
@@ -40,6 +48,9 @@ export type Change =
 /** A move raises an epoch by more than an adoption, so a lost group's last move counts even if it is heard of late. */
 const MOVE_STEP = 2;
 const ADOPTION_STEP = 1;
+
+/** In `decided`, this refuses all moves of a group. */
+const FENCED = Number.MAX_SAFE_INTEGER;
 
 export const CANCELLED = 'the move was cancelled';
 
@@ -64,6 +75,10 @@ export function applyChange(state: GroupState | undefined, change: Change): Grou
       return retire(state);
     case 'adopt':
       return adopt(state, change.lost);
+    case 'fence':
+      return change.lost.reduce(fence, state);
+    case 'inherit':
+      return inherit(state, change);
     case 'export':
       return beginExport(state, change.number, change.to, change.bins);
     case 'close':
@@ -130,6 +145,29 @@ function adopt(state: GroupState, lost: GroupId): GroupState | string {
   return learn(state, withGroup({ ...state.map, claims }, { ...group, isRetired: true }));
 }
 
+/** A sealed move may have been accepted, and its keys changed since. So its bins count as the lost group's. */
+function fence(before: GroupState, lost: GroupId): GroupState {
+  const state = decide(before, { from: lost, number: FENCED }, false);
+  const { outgoing, map } = state;
+  if (outgoing?.to !== lost) return state;
+  const { phase, bins, epoch } = outgoing;
+  const claims = map.claims.map((claim, bin) =>
+    phase === 'sealed' && bins.includes(bin) ? { owner: lost, epoch } : claim,
+  );
+  return { ...endExport(state), map: { ...map, claims } };
+}
+
+function inherit(state: GroupState, { lost, bins, epoch }: Extract<Change, { type: 'inherit' }>): GroupState | string {
+  if (ownGroup(state).isRetired) return `group ${state.id} has retired`;
+  const claims = state.map.claims.map((claim, bin) =>
+    bins.includes(bin) && lost.includes(claim.owner)
+      ? { owner: state.id, epoch: Math.max(epoch, claim.epoch + 1) }
+      : claim,
+  );
+  const groups = state.map.groups.map((group) => (lost.includes(group.id) ? { ...group, isRetired: true } : group));
+  return { ...state, map: { ...state.map, claims, groups } };
+}
+
 function whyNoRoom(state: GroupState): string | undefined {
   if (ownGroup(state).isRetired) return `group ${state.id} has retired`;
   return state.incoming === undefined ? undefined : `group ${state.id} is already receiving bins`;
@@ -137,7 +175,8 @@ function whyNoRoom(state: GroupState): string | undefined {
 
 function beginExport(state: GroupState, number: number, to: GroupId, bins: readonly number[]): GroupState | string {
   if (state.outgoing !== undefined || number !== state.exports + 1) return `group ${state.id} is already moving bins`;
-  if (to === state.id || findGroup(state.map, to)?.isRetired !== false) return `there is no other group ${to}`;
+  if (to === state.id || findGroup(state.map, to)?.isRetired !== false || state.decided[to] === FENCED)
+    return `there is no other group ${to}`;
   const claims = bins.map((bin) => state.map.claims[bin]);
   if (claims.length === 0 || claims.some((claim) => claim?.owner !== state.id))
     return `group ${state.id} does not own all of these bins`;

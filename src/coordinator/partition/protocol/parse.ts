@@ -3,17 +3,17 @@
 import { BINS } from '../../../engine/layout/bins.js';
 import type { ClusterMap } from './map.js';
 
-type Check = (value: unknown) => boolean;
+export type Check = (value: unknown) => boolean;
 
-const isText: Check = (value) => typeof value === 'string';
-const isFlag: Check = (value) => typeof value === 'boolean';
-const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
-const isGroupId: Check = (value) => typeof value === 'string' && /^[0-9a-f]{8}$/.test(value);
-const listOf =
+export const isText: Check = (value) => typeof value === 'string';
+export const isFlag: Check = (value) => typeof value === 'boolean';
+export const isCount: Check = (value) => Number.isSafeInteger(value) && (value as number) >= 0;
+export const isGroupId: Check = (value) => typeof value === 'string' && /^[0-9a-f]{8}$/.test(value);
+export const listOf =
   (check: Check): Check =>
   (value) =>
     Array.isArray(value) && value.every(check);
-const shape =
+export const shape =
   (fields: Readonly<Record<string, Check>>): Check =>
   (value) =>
     typeof value === 'object' &&

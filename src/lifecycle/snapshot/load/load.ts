@@ -50,7 +50,9 @@ export interface LoadParts {
 }
 
 export interface LoadOptions {
+  /** With a stream, only its name in messages. */
   readonly path: string;
+  readonly stream?: LoadTask['stream'];
   /** Whether values of unsupported types (modules and so on) fail the load or are skipped. */
   readonly unknownTypes: 'refuse' | 'skip';
   /** Keys expired at this time (milliseconds since 1970) are skipped. 0 keeps all keys. */
@@ -155,9 +157,9 @@ export async function emptyShards({ shards, internal, libraries, indexes }: Load
 
 function runLoader(parts: LoadParts, options: LoadOptions): Promise<Done> {
   const { module, shards, databases, level, hashKey, internal } = parts;
-  const { path, now, bytesPerSecond = 0, onProgress = () => {}, signal } = options;
+  const { path, stream, now, bytesPerSecond = 0, onProgress = () => {}, signal } = options;
   const memory = reserveMemory();
-  const task: LoadTask = { module, memory, path, shards, databases, level, hashKey, now, bytesPerSecond };
+  const task: LoadTask = { module, memory, path, stream, shards, databases, level, hashKey, now, bytesPerSecond };
   const worker = new Worker(new URL('./worker.js', import.meta.url), { workerData: task });
   const bytes = new Uint8Array(memory.buffer);
   const bytesIn = ({ from, end }: Range) => bytes.subarray(from, end);

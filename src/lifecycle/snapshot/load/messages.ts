@@ -1,4 +1,5 @@
 /** Messages between the main thread and the loading thread. */
+import type { SnapshotStream } from '../../../rings/messages/consensus.js';
 import type { HashKey } from '../../../shards/wasm/engine.js';
 
 export interface LoadTask {
@@ -6,6 +7,8 @@ export interface LoadTask {
   /** The codec's memory. The main thread reads decoded records from it in place. */
   readonly memory: WebAssembly.Memory;
   readonly path: string;
+  /** Read in place of the file. */
+  readonly stream?: SnapshotStream | undefined;
   readonly shards: number;
   readonly databases: number;
   /** Types above this feature level count as unsupported. */

@@ -5,9 +5,10 @@ import { setTimeout as after } from 'node:timers/promises';
 import { type MessagePort, parentPort, workerData } from 'node:worker_threads';
 import { isBug } from '../../../base/is-bug.js';
 import { CODEC_OUTPUT } from '../../../engine/layout/codec.js';
+import { BytePipe } from '../../../rings/byte-pipe.js';
 import { WRAP_BYTES } from '../../../rings/messages/frames.js';
 import { Engine } from '../../../shards/wasm/engine.js';
-import { Decoder, type Step } from '../rdb/decoder.js';
+import { Decoder, type ReadMore, type Step } from '../rdb/decoder.js';
 import type { FromLoader, LoadTask, Range, ToLoader } from './messages.js';
 import { resolveDuplicates } from './resolve-duplicates.js';
 
@@ -110,11 +111,18 @@ class RateLimiter {
   }
 }
 
-async function load(task: LoadTask): Promise<void> {
-  const { module, memory, path, shards, databases, hashKey, now, bytesPerSecond } = task;
+function openSource({ path, stream }: LoadTask): { read: ReadMore; totalBytes: number; close: () => void } {
+  if (stream !== undefined) {
+    const pipe = new BytePipe(stream.pipe);
+    return { read: (into) => pipe.readSome(into), totalBytes: stream.bytes, close: () => {} };
+  }
   const fd = openSync(path, 'r');
-  const totalBytes = fstatSync(fd).size;
-  const read = (into: Uint8Array) => readSync(fd, into);
+  return { read: (into) => readSync(fd, into), totalBytes: fstatSync(fd).size, close: () => closeSync(fd) };
+}
+
+async function load(task: LoadTask): Promise<void> {
+  const { module, memory, shards, databases, hashKey, now, bytesPerSecond } = task;
+  const { read, totalBytes, close } = openSource(task);
   const engine = new Engine(module, memory);
   engine.exports.setLevel(task.level);
   const decoder = new Decoder(engine, read, { shards, databases, hashKey, now });
@@ -151,7 +159,7 @@ async function load(task: LoadTask): Promise<void> {
     reportedAt = performance.now();
     post({ type: 'progress', bytes: decoder.bytes, totalBytes, keys: decoder.keys });
   }
-  closeSync(fd);
+  close();
   for (const [shard, { from }] of open.entries()) {
     const end = decoder.bufferEnd(shard);
     if (end > from) buffers.send(shard, { from, end });
@@ -159,7 +167,8 @@ async function load(task: LoadTask): Promise<void> {
   await buffers.drained();
   const { bytes, keys, expired, digest, aux, libraries, skipped } = decoder;
   const duplicates = buffers.replaced;
-  if (duplicates !== 0) await resolveDuplicates(engine, task, keys, (...record) => buffers.sendAlone(...record));
+  if (duplicates !== 0 && task.stream === undefined)
+    await resolveDuplicates(engine, task, keys, (...record) => buffers.sendAlone(...record));
   post({ type: 'done', bytes, keys, duplicates, expired, digest, aux, libraries, skipped });
 }
 

@@ -56,6 +56,7 @@ function signatureOf(version: number): Buffer {
 export class Encoder {
   readonly #engine: Engine;
   readonly #write: WriteChunk | undefined;
+  readonly #maySeek: boolean;
   #bytes = 0;
   #ahead = 0;
   #countsBins = false;
@@ -64,8 +65,12 @@ export class Encoder {
   /** End of the collected output. It is flushed before a public method returns. */
   #out = OUTPUT;
 
-  /** `engine` must have a memory that only the codec uses. Without `write`, only the digest is computed. */
-  constructor(engine: Engine, write?: WriteChunk) {
+  /**
+   * `engine` must have a memory that only the codec uses. Without `write`, only the digest is computed.
+   * Unless it `maySeek`, the file keeps the lowest version, whatever types follow. Readers go by the types.
+   */
+  constructor(engine: Engine, write?: WriteChunk, maySeek = true) {
+    this.#maySeek = maySeek;
     this.#engine = engine;
     this.#write = write;
   }
@@ -220,7 +225,7 @@ export class Encoder {
     if (this.#write === undefined) return;
     const { exports, bytes } = this.#engine;
     const version = Math.max(exports.codecVersion(), this.#libraries.length === 0 ? 0 : RDB_VERSION_FUNCTIONS);
-    if (version !== RDB_VERSION_WRITTEN) this.#raiseVersion(version);
+    if (version !== RDB_VERSION_WRITTEN && this.#maySeek) this.#raiseVersion(version);
     bytes[OUTPUT] = RDB_EOF;
     exports.addToCrc(OUTPUT, 1);
     new DataView(bytes.buffer).setBigUint64(OUTPUT + 1, exports.codecCrc(), true);

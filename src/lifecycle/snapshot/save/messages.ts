@@ -8,8 +8,9 @@ export interface SaveTask {
   /** The shards' memories. */
   readonly memories: readonly WebAssembly.Memory[];
   readonly snapshot: number;
-  /** Undefined: only the digest is wanted. */
+  /** With neither, only the digest is wanted. */
   readonly file: { readonly path: string; readonly temporary: string } | undefined;
+  readonly pipe?: SharedArrayBuffer | undefined;
   /** Milliseconds to subtract from expiry times. */
   readonly ahead: number;
   readonly sizes: readonly DatabaseSize[];

@@ -31,8 +31,9 @@ export interface SaveParts {
 }
 
 export interface SaveOptions {
-  /** Undefined: only the digest is computed. */
+  /** With neither a path nor a pipe (rings/byte-pipe.ts), only the digest is computed. */
   readonly path: string | undefined;
+  readonly pipe?: SharedArrayBuffer | undefined;
   /** The name of the file while it is written. */
   readonly temporary?: string;
   readonly aux: Aux;
@@ -56,7 +57,7 @@ let lastSnapshot = 0;
 /** Only one call may run at a time. On failure, rejects with a SnapshotError and leaves the previous file intact. */
 export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Promise<TakenSnapshot> {
   const { thread, module, engines, call } = parts;
-  const { path, aux, ahead = 0, cut, registers, onProgress = () => {}, signal } = options;
+  const { path, pipe, aux, ahead = 0, cut, registers, onProgress = () => {}, signal } = options;
   const began = performance.now();
   const snapshot = ++lastSnapshot;
   const memories = engines.map(({ memory }) => memory);
@@ -67,7 +68,7 @@ export async function saveSnapshot(parts: SaveParts, options: SaveOptions): Prom
   signal?.addEventListener('abort', stop);
   try {
     const { ready, done } = thread.write(
-      { module, memories, snapshot, file, ahead, sizes: sizesOf(parts), leaderless: registers?.database },
+      { module, memories, snapshot, file, pipe, ahead, sizes: sizesOf(parts), leaderless: registers?.database },
       onProgress,
       registers,
     );

@@ -1,5 +1,5 @@
 /**
- * The snapshot thread: encodes the shards' chunks into a file, without yielding to its event loop, then waits for the
+ * The snapshot thread: encodes the shards' chunks into a file or a pipe, without yielding to its event loop, then waits for the
  * next task.
  */
 import { performance } from 'node:perf_hooks';
@@ -10,6 +10,7 @@ import { lowerPriority } from '../../../base/system/priority.js';
 import { sleepThread } from '../../../base/system/sleep.js';
 import { entriesOfPage, headOfPage } from '../../../consensus/leaderless/values/saved-page.js';
 import { bodyForFile, expiryText, isDumped } from '../../../consensus/leaderless/values/value.js';
+import { BytePipe } from '../../../rings/byte-pipe.js';
 import { Engine, reserveMemory } from '../../../shards/wasm/engine.js';
 import { SnapshotError } from '../file.js';
 import { Encoder } from '../rdb/encoder.js';
@@ -43,18 +44,23 @@ function receive<Message>(): Message {
   }
 }
 
-function save({ module, memories, snapshot, file: names, ahead, sizes, leaderless }: SaveTask): void {
+function save({ module, memories, snapshot, file: names, pipe, ahead, sizes, leaderless }: SaveTask): void {
   codec ??= new Engine(module, reserveMemory());
   const file = names && new NewFile(names.path, names);
   try {
     file?.removeLeftovers();
-    const encoder = new Encoder(codec, file && ((chunk, position) => file.write(chunk, position)));
     const shards = memories.map((memory) => new Engine(module, memory));
+    let chunks: ShardChunks | undefined;
+    const stream = pipe && new BytePipe(pipe);
+    const encoder = stream
+      ? new Encoder(codec, (chunk) => stream.writeAll(chunk, () => chunks?.check()), false)
+      : new Encoder(codec, file && ((chunk, position) => file.write(chunk, position)));
     post({ type: 'ready' });
     const { aux, libraries } = receive<ToSnapshot>();
     encoder.begin(aux, sizes, ahead);
     encoder.addLibraries(libraries);
-    collect(new ShardChunks(shards, snapshot), encoder);
+    chunks = new ShardChunks(shards, snapshot);
+    collect(chunks, encoder);
     if (leaderless !== undefined) addRegisters(encoder, leaderless, ahead);
     encoder.addKeyCount();
     encoder.end();

@@ -1,0 +1,112 @@
+/**
+ * One incarnation of a node: its roster, its votes on the next one, and its lease. All that is safe about a roster
+ * follows from this file, and from one rule: **whatever a roster drops is over one lease after any node has learned it.**
+ *
+ * - A lease needs the grants of a quorum, under the roster that its holder has.
+ * - A member that has accepted a next roster grants nothing more under the present one. So once the next is chosen, no
+ *   lease begins under any earlier roster.
+ */
+import type { GroupId } from '../protocol/map.js';
+import { hasMember, type Proposal, quorumOf, type Report, type Roster, type Vote } from './roster.js';
+
+/** Others wait this many times as long as a lease lasts, because clocks drift. */
+const DRIFT = 1.15;
+
+export class Incarnation {
+  readonly id: string;
+  readonly #leaseMs: number;
+  readonly #now: () => number;
+  readonly #since: number;
+  /** Undefined until one lists it. */
+  roster: Roster | undefined;
+  /** It has been expelled, or has given up. Its servers never serve again. */
+  hasEnded = false;
+  #promised = 0;
+  accepted: Proposal | undefined;
+  /** By member, when the latest request that it has granted was sent. */
+  readonly #granted = new Map<string, number>();
+  #leaseUntil = Number.NEGATIVE_INFINITY;
+  /** When it last learned that a member or a group was dropped. */
+  #droppedAt = 0;
+
+  /** `now` is a monotonic clock in milliseconds. */
+  constructor(id: string, leaseMs: number, now: () => number) {
+    this.id = id;
+    this.#leaseMs = leaseMs;
+    this.#now = now;
+    this.#since = now();
+  }
+
+  get isIdle(): boolean {
+    return this.roster === undefined && !this.hasEnded && this.#hasOutlasted(this.#since);
+  }
+
+  get hasLease(): boolean {
+    return this.#now() < this.#leaseUntil;
+  }
+
+  mayServe(group: GroupId | undefined): boolean {
+    return this.hasLease && (group === undefined || !(this.roster as Roster).lost.includes(group));
+  }
+
+  /** Whether the members and groups that the roster has dropped are known to serve nothing. */
+  get isSettled(): boolean {
+    return this.hasLease && this.#hasOutlasted(this.#droppedAt);
+  }
+
+  #hasOutlasted(since: number): boolean {
+    return this.#now() - since > this.#leaseMs * DRIFT;
+  }
+
+  /** Takes a roster that has been chosen. Returns whether it was news. */
+  learn(roster: Roster): boolean {
+    const known = this.roster;
+    const isListed = hasMember(roster, this.id);
+    const isNews = known === undefined ? isListed : roster.cluster === known.cluster && roster.number > known.number;
+    if (!isNews || this.hasEnded) return false;
+    // Rosters that it has missed may have dropped members that it never knew.
+    const isGrowth =
+      known?.number === roster.number - 1 &&
+      known.lost.length === roster.lost.length &&
+      known.members.every(({ id }) => hasMember(roster, id));
+    if (!isGrowth) this.#droppedAt = this.#now();
+    this.roster = roster;
+    this.#promised = 0;
+    this.accepted = undefined;
+    this.#granted.clear();
+    if (!isListed) this.end();
+    return true;
+  }
+
+  end(): void {
+    this.hasEnded = true;
+    this.#leaseUntil = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Whether the sender is a member, and has the same roster. */
+  isPeer({ self, cluster, number }: Pick<Report, 'self' | 'cluster' | 'number'>): boolean {
+    const { roster } = this;
+    return !this.hasEnded && roster?.cluster === cluster && roster.number === number && hasMember(roster, self.id);
+  }
+
+  grants(request: Report): boolean {
+    return this.isPeer(request) && this.accepted === undefined;
+  }
+
+  /** `askedAt` is when the request was sent. */
+  noteGrant(reply: Report, askedAt: number): void {
+    if (!this.isPeer(reply)) return;
+    this.#granted.set(reply.self.id, Math.max(askedAt, this.#granted.get(reply.self.id) ?? askedAt));
+    const since = [...this.#granted.values()].sort((a, b) => b - a)[quorumOf(this.roster as Roster) - 1];
+    if (since !== undefined) this.#leaseUntil = Math.max(this.#leaseUntil, since + this.#leaseMs);
+  }
+
+  /** As an acceptor of Paxos. The proposal must be from a peer. */
+  vote(proposal: Proposal): Vote {
+    if (proposal.ballot >= this.#promised) {
+      this.#promised = proposal.ballot;
+      if (proposal.next !== undefined) this.accepted = proposal;
+    }
+    return { ballot: this.#promised, accepted: this.accepted };
+  }
+}

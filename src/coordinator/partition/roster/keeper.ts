@@ -1,0 +1,317 @@
+/**
+ * Keeps a node in a roster. In each round it sends its report to the other nodes, whose replies renew its lease. It also
+ * founds a cluster, proposes the next roster (plan.ts), and gives up one that has lost its majority.
+ */
+import { majorityOf } from '../../../base/majority.js';
+import { type HostPort, hostPortText } from '../../../rings/messages/client-address.js';
+import type { ClusterMap, GroupId } from '../protocol/map.js';
+import { Contacts, type Failure, SILENT_ROUNDS } from './contacts.js';
+import { Incarnation } from './incarnation.js';
+import { firstRoster, hasNoGroup, nextRoster, type Picture } from './plan.js';
+import {
+  type Holdings,
+  hasMember,
+  type Member,
+  type Proposal,
+  quorumOf,
+  type Report,
+  type Roster,
+  type RosterReply,
+  type RosterRequest,
+  type Vote,
+} from './roster.js';
+
+/** A lease lasts as long as it takes to find a node silent. */
+export const LEASE_ROUNDS: number = SILENT_ROUNDS;
+/** Ballots of different members differ in their remainder by this. */
+const MEMBERS_MAX = 4096;
+/** Each further node in the order of names lets this many rounds pass before it founds a cluster. */
+const FOUNDER_ROUNDS = 8;
+
+export type KeeperEvent =
+  | { readonly type: 'changed'; readonly roster: Roster; readonly before: Roster | undefined }
+  | { readonly type: 'expelled' | 'majority lost' | 'no group' };
+
+export interface KeeperPorts {
+  readonly roundMs: number;
+  /** How long silent nodes are waited for, before a cluster is founded or given up. */
+  readonly patienceMs: number;
+  /** 0: never. */
+  readonly replaceAfterMs: () => number;
+  readonly now: () => number;
+  readonly randomId: () => string;
+  readonly describe: () => Pick<Member, 'name' | 'address'> & Pick<Report, 'options' | 'replicas'>;
+  /** What the servers of this incarnation hold. */
+  readonly holdings: (incarnation: Incarnation) => Holdings;
+  readonly map: () => ClusterMap | undefined;
+  /** The addresses that `join` leads to. */
+  readonly listed: () => readonly HostPort[];
+  readonly call: (address: HostPort, request: RosterRequest) => Promise<RosterReply | Failure>;
+  readonly notify: (event: KeeperEvent) => void;
+}
+
+export class Keeper {
+  readonly #ports: KeeperPorts;
+  readonly contacts = new Contacts();
+  incarnation: Incarnation;
+  /** The addresses with a request for a lease under way. */
+  readonly #asking = new Set<string>();
+  /** The last roster that this node had a lease under, and how many nodes were listed then. */
+  #former: { readonly roster: Roster; readonly listed: number } | undefined;
+  #hasHadGroup = false;
+  #isDrained = false;
+  /** The step that is due, and for how many rounds it has been. */
+  #due = { step: '', rounds: 0 };
+  #isProposing = false;
+  #ballot = 0;
+
+  constructor(ports: KeeperPorts) {
+    this.#ports = ports;
+    this.incarnation = this.#newIncarnation();
+  }
+
+  #newIncarnation(): Incarnation {
+    const { randomId, roundMs, now } = this.#ports;
+    return new Incarnation(randomId(), LEASE_ROUNDS * roundMs, now);
+  }
+
+  get #others(): Member[] {
+    const { roster, id } = this.incarnation;
+    return roster?.members.filter((member) => member.id !== id) ?? [];
+  }
+
+  /** The number of nodes that `join` leads to, with this one. */
+  get listed(): number {
+    const addresses = this.#ports.listed();
+    const own = hostPortText(this.#ports.describe().address);
+    const isOwn = (address: HostPort): boolean =>
+      hostPortText(address) === own || this.contacts.outcomeAt(address) === this.incarnation.id;
+    return addresses.filter((address) => !isOwn(address)).length + 1;
+  }
+
+  /** The nodes of which it takes a majority to begin anew. A cluster has shrunk only if its list has. */
+  get nodes(): number {
+    const { listed } = this;
+    const former = this.#former;
+    return Math.max(listed, former === undefined ? 0 : former.roster.size - Math.max(0, former.listed - listed));
+  }
+
+  /** Call once per `roundMs`. */
+  round(): void {
+    const { incarnation, contacts } = this;
+    const { roster } = incarnation;
+    const strangers = [
+      ...(this.#former?.roster.members ?? []).map(({ address }) => address),
+      ...contacts.reports.map(({ self }) => self.address),
+    ];
+    const listed = this.#ports.listed();
+    const members = this.#others.map(({ address }) => address);
+    contacts.beginRound(this.#others, [...members, ...listed, ...strangers]);
+    if (incarnation.hasLease) this.#former = { roster: roster as Roster, listed: this.listed };
+    const unknown = listed.filter((address) => contacts.outcomeAt(address) === undefined);
+    this.#askAll(incarnation.hasLease ? [...members, ...unknown] : [...members, ...listed, ...strangers]);
+    if (roster === undefined) this.#maybeFound();
+    else this.#review(roster);
+  }
+
+  /** Throws if the nodes' options differ. */
+  answer(request: RosterRequest): RosterReply {
+    const { name, options } = this.#ports.describe();
+    for (const [option, value] of Object.entries(options))
+      if (request.options[option] !== value) throw new Error(`node ${name} has ${option} ${value}`);
+    this.#hear(request);
+    const { incarnation } = this;
+    const { proposal } = request;
+    const vote = proposal !== undefined && incarnation.isPeer(request) ? incarnation.vote(proposal) : undefined;
+    return { ...this.#report(request), grants: incarnation.grants(request), vote };
+  }
+
+  /** Whether the heir can be sure that no unknown group has bins of a lost one. */
+  knowsAllGroups(map: ClusterMap): boolean {
+    const { lost } = this.incarnation.roster as Roster;
+    const isKnown = (group: GroupId): boolean => group === '' || map.groups.some(({ id }) => id === group);
+    const homes = map.groups.filter(({ id, isRetired }) => !isRetired && !lost.includes(id));
+    return (this.incarnation.roster as Roster).members.every(({ id, name }) => {
+      const report = [this.#report(), ...this.contacts.reports].find(({ self }) => self.id === id);
+      if (report !== undefined && this.incarnation.isPeer(report)) return isKnown(report.home);
+      return homes.some(({ nodes }) => nodes.some((node) => node.name === name));
+    });
+  }
+
+  /** `to` is the receiver's last report. */
+  #report(to?: Report): Report {
+    const { incarnation } = this;
+    const { id, roster, isIdle } = incarnation;
+    const { name, address, options, replicas } = this.#ports.describe();
+    const holdings = this.#ports.holdings(incarnation);
+    const { cluster = '', number = 0 } = roster ?? {};
+    this.#hasHadGroup ||= holdings.home !== '';
+    this.#isDrained ||= holdings.isDrained;
+    return {
+      ...holdings,
+      ...{ self: { id, name, address }, options, replicas, cluster, number },
+      roster: to?.cluster === cluster && to.number >= number ? undefined : roster,
+      isIdle: isIdle && !this.#isDrained,
+      isFounding: cluster === id && !this.#hasHadGroup,
+      silent: this.#others.filter((member) => this.contacts.isSilent(member)).map((member) => member.id),
+    };
+  }
+
+  #hear(report: Report): void {
+    if (report.self.id === this.incarnation.id) return;
+    this.contacts.noteReport(report);
+    if (report.roster !== undefined) this.#learn(report.roster);
+  }
+
+  #learn(roster: Roster): void {
+    const { incarnation } = this;
+    const before = incarnation.roster;
+    if (!incarnation.learn(roster)) return;
+    this.#ports.notify({ type: 'changed', roster, before });
+    if (incarnation.hasEnded) {
+      this.#former = { roster, listed: this.listed };
+      this.#leave('expelled');
+      return;
+    }
+    this.#asking.clear();
+    this.#askAll(this.#others.map(({ address }) => address));
+  }
+
+  #leave(type: Exclude<KeeperEvent['type'], 'changed'>): void {
+    this.incarnation.end();
+    this.incarnation = this.#newIncarnation();
+    this.#hasHadGroup = false;
+    this.#due = { step: '', rounds: 0 };
+    if (!this.#isDrained) this.#ports.notify({ type });
+  }
+
+  #askAll(addresses: readonly HostPort[]): void {
+    const own = this.#report();
+    if (this.incarnation.grants(own)) this.incarnation.noteGrant(own, this.#ports.now());
+    for (const address of addresses) {
+      const text = hostPortText(address);
+      if (this.#asking.has(text)) continue;
+      this.#asking.add(text);
+      void this.#call(address).then(() => this.#asking.delete(text));
+    }
+  }
+
+  async #call(address: HostPort, proposal?: Proposal): Promise<RosterReply | undefined> {
+    const { contacts, incarnation } = this;
+    const expected = this.#others.filter((member) => hostPortText(member.address) === hostPortText(address));
+    const request = { ...this.#report(contacts.reports.find(({ self }) => self.id === expected[0]?.id)), proposal };
+    const askedAt = this.#ports.now();
+    const reply = await this.#ports.call(address, request);
+    if ('kind' in reply) {
+      contacts.noteFailure(address, reply);
+      return undefined;
+    }
+    contacts.noteReply(address, reply, expected, request.cluster);
+    this.#hear(reply);
+    if (reply.grants === true && incarnation.isPeer(request)) incarnation.noteGrant(reply, askedAt);
+    return reply;
+  }
+
+  /** Whether `step` has been due for more than so many rounds in a row. Call once per round. */
+  #isDue(step: unknown, rounds: number): boolean {
+    const text = JSON.stringify(step ?? null);
+    this.#due = { step: text, rounds: text === this.#due.step ? this.#due.rounds + 1 : 1 };
+    return step !== undefined && this.#due.rounds > rounds;
+  }
+
+  get #patienceRounds(): number {
+    return this.#ports.patienceMs / this.#ports.roundMs;
+  }
+
+  /** Two nodes may both do this. Each node enters only one roster, so at most one of them gets a quorum. */
+  #maybeFound(): void {
+    const { contacts, nodes } = this;
+    const own = this.#report();
+    const { reports } = contacts;
+    const idle = reports.filter(
+      ({ isIdle }, i) => isIdle && reports.findIndex(({ self }) => self.name === reports[i]?.self.name) === i,
+    );
+    const others = idle.filter(({ self }) => self.name !== own.self.name);
+    const isPossible =
+      own.isIdle && others.length + 1 >= majorityOf(nodes) && reports.every(({ cluster }) => cluster === '');
+    const isOpen = (address: HostPort): boolean => {
+      const outcome = contacts.outcomeAt(address);
+      return typeof outcome !== 'string' && outcome?.kind !== 'absent';
+    };
+    const rank = reports.filter(({ self, isDrained }) => !isDrained && self.name < own.self.name).length;
+    const rounds = rank * FOUNDER_ROUNDS + (this.#ports.listed().some(isOpen) ? this.#patienceRounds : 0);
+    if (this.#isDue(isPossible ? 'found' : undefined, rounds)) this.#learn(firstRoster(own, others, nodes));
+  }
+
+  #review(roster: Roster): void {
+    const { incarnation, contacts } = this;
+    const picture = this.#picture(roster);
+    const gone = this.#others.filter((member) => contacts.isGone(member)).length;
+    // A member of two has taken part in every choice, so it can go on when the other is gone.
+    const quorum = roster.size === 2 && gone === 1 ? 1 : quorumOf(roster);
+    if (roster.members.length - gone < quorum) {
+      this.#leave('majority lost');
+    } else if (picture.up.length < quorum) {
+      const isOutnumbered = contacts.reports.length + 1 >= majorityOf(this.nodes);
+      if (this.#isDue(isOutnumbered ? 'leave' : undefined, this.#patienceRounds)) this.#leave('majority lost');
+    } else if (hasNoGroup(picture)) {
+      if (this.#isDue('no group', SILENT_ROUNDS)) this.#leave('no group');
+    } else {
+      // An accepted roster stops the grants, so its choice must be completed.
+      const next = incarnation.accepted?.next ?? nextRoster(picture);
+      const rank = picture.up.filter(({ self }) => self.name < this.#ports.describe().name).length;
+      if (this.#isDue(next, 1 + rank) && !this.#isProposing) void this.#propose(roster, next as Roster, quorum);
+    }
+  }
+
+  #picture(roster: Roster): Picture {
+    const { contacts, listed } = this;
+    const { roundMs, replaceAfterMs, map } = this.#ports;
+    const { reports } = contacts;
+    const members = [this.#report(), ...reports].filter(
+      ({ self, cluster }) => cluster === roster.cluster && hasMember(roster, self.id),
+    );
+    const down = this.#others.filter(
+      (member) =>
+        contacts.isGone(member) ||
+        members.filter(({ silent }) => silent.includes(member.id)).length >= quorumOf(roster),
+    );
+    const up = members.filter(({ self }) => !down.some(({ id }) => id === self.id));
+    const hasOverdue = down.some((member) => contacts.roundsWithout(member) * roundMs > (replaceAfterMs() || Infinity));
+    const applicants = reports.filter(({ isIdle, self }) => isIdle && !hasMember(roster, self.id));
+    return { roster, up, down, hasOverdue, applicants, map: map(), listed };
+  }
+
+  /** One ballot of Paxos. */
+  async #propose(roster: Roster, wanted: Roster, quorum: number): Promise<void> {
+    const { incarnation } = this;
+    const place = roster.members.findIndex(({ id }) => id === incarnation.id);
+    const ballot = (Math.floor(this.#ballot / MEMBERS_MAX) + 1) * MEMBERS_MAX + place;
+    this.#isProposing = true;
+    const promises = await this.#poll(incarnation, roster, { ballot }, quorum);
+    const [latest] = (promises ?? []).flatMap(({ accepted }) => accepted ?? []).sort((a, b) => b.ballot - a.ballot);
+    const next = latest?.next ?? wanted;
+    const votes = promises && (await this.#poll(incarnation, roster, { ballot, next }, quorum));
+    this.#isProposing = false;
+    this.#due = { step: '', rounds: 0 };
+    if (votes !== undefined) this.#learn(next);
+  }
+
+  /** Resolves to a quorum of votes for the ballot as soon as there is one, or else to undefined. */
+  #poll(incarnation: Incarnation, roster: Roster, proposal: Proposal, quorum: number): Promise<Vote[] | undefined> {
+    if (this.incarnation !== incarnation || incarnation.roster !== roster) return Promise.resolve(undefined);
+    return new Promise((resolve) => {
+      const votes = new Map<string, Vote>();
+      const count = (id: string, vote: Vote | undefined): void => {
+        this.#ballot = Math.max(this.#ballot, vote?.ballot ?? 0);
+        if (vote?.ballot === proposal.ballot && votes.set(id, vote).size >= quorum) resolve([...votes.values()]);
+      };
+      count(incarnation.id, incarnation.vote(proposal));
+      const calls = this.#others.map(async ({ address }) => {
+        const reply = await this.#call(address, proposal);
+        if (reply !== undefined) count(reply.self.id, reply.vote);
+      });
+      void Promise.all(calls).then(() => resolve(undefined));
+    });
+  }
+}

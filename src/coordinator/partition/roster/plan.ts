@@ -1,0 +1,85 @@
+/** Which roster should come next. A wrong plan costs keys, but is never unsafe (incarnation.ts). */
+import { majorityOf } from '../../../base/majority.js';
+import { type ClusterMap, findGroup, type GroupId, liveGroups } from '../protocol/map.js';
+import type { Member, Report, Roster } from './roster.js';
+
+const DEFAULT_REPLICAS = 3;
+
+/** One member's view. */
+export interface Picture {
+  readonly roster: Roster;
+  /** The reports of the members that answer, including this one. */
+  readonly up: readonly Report[];
+  /** The members that a quorum does not reach. */
+  readonly down: readonly Member[];
+  /** One of those has been silent for `replace-after`. */
+  readonly hasOverdue: boolean;
+  /** The idle nodes. */
+  readonly applicants: readonly Report[];
+  readonly map: ClusterMap | undefined;
+  /** The number of nodes that `join` leads to. */
+  readonly listed: number;
+}
+
+export function firstRoster(founder: Report, others: readonly Report[], nodes: number): Roster {
+  const all = [founder, ...others];
+  const replicas = Math.max(...all.map((report) => report.replicas)) || DEFAULT_REPLICAS;
+  const size = Math.max(all.length, nodes);
+  return {
+    cluster: founder.self.id,
+    number: 1,
+    members: all.map(({ self }) => self),
+    size,
+    replicas,
+    lost: [],
+    heir: '',
+  };
+}
+
+function isComplete({ roster, up, down }: Picture): boolean {
+  return up.length + down.length === roster.members.length;
+}
+
+/** Whether no member has any data that could be served. */
+export function hasNoGroup(picture: Picture): boolean {
+  return (
+    isComplete(picture) && picture.up.every((report) => !report.isFounding && survivors(picture, [report]).length === 0)
+  );
+}
+
+function survivors({ roster }: Picture, reports: readonly Report[], which: 'logs' | 'leads' = 'logs'): GroupId[] {
+  return reports.flatMap((report) => report[which]).filter((group) => !roster.lost.includes(group));
+}
+
+/** Undefined if nothing needs to change. A node that is down is expelled only for a reason, since it may yet return. */
+export function nextRoster(picture: Picture): Roster | undefined {
+  const { roster, up, down, hasOverdue, applicants, map, listed } = picture;
+  const drained = up.filter(({ isDrained }) => isDrained).map(({ self }) => self);
+  const members = roster.members.filter(({ id }) => ![...down, ...drained].some((member) => member.id === id));
+  const stayed = members.length;
+  for (const { self } of applicants) if (!members.some(({ name }) => name === self.name)) members.push(self);
+  const { lost, heir } = giveUp(picture);
+  const isInGroup = (name: string): boolean =>
+    map === undefined || liveGroups(map).some(({ nodes }) => nodes.some((node) => node.name === name));
+  const isInTheWay = ({ name }: Member): boolean =>
+    !isInGroup(name) || up.some(({ awaited }) => awaited.includes(name));
+  const hasReason = members.length > stayed || drained.length !== 0 || hasOverdue || down.some(isInTheWay);
+  if (!hasReason && lost.length === roster.lost.length && heir === roster.heir) return undefined;
+  // The nodes of the list may begin a cluster of their own if they are a majority of it. They must then be needed here.
+  const size = Math.max(members.length, Math.min(roster.size - drained.length, listed));
+  if (members.length < majorityOf(size)) return undefined;
+  return { ...roster, number: roster.number + 1, members, size, lost, heir };
+}
+
+function giveUp(picture: Picture): Pick<Roster, 'lost' | 'heir'> {
+  const { roster, up, map } = picture;
+  const alive = survivors(picture, up);
+  if (map === undefined || !isComplete(picture) || alive.length === 0) return roster;
+  const dead = liveGroups(map).flatMap(({ id }) => (alive.includes(id) ? [] : id));
+  if (dead.length === 0) return roster;
+  const lost = [...new Set([...roster.lost, ...dead])];
+  // Two heirs at a time could both take a bin.
+  const isHeirGone =
+    roster.heir === '' || lost.includes(roster.heir) || findGroup(map, roster.heir)?.isRetired === true;
+  return { lost, heir: isHeirGone ? (survivors(picture, up, 'leads')[0] ?? (alive[0] as GroupId)) : roster.heir };
+}

@@ -1,0 +1,117 @@
+/**
+ * The roster of a partitioned cluster without disks (docs/internals/diskless.md): the *incarnations* of the nodes that may
+ * serve, and the groups that are given up. A node that restarts is a new incarnation, so no member ever forgets a promise.
+ * This file has what nodes tell each other about it, with GROUP ROSTER.
+ */
+import { majorityOf } from '../../../base/majority.js';
+import type { HostPort } from '../../../rings/messages/client-address.js';
+import type { GroupId } from '../protocol/map.js';
+import { type Check, isCount, isFlag, isGroupId, isText, listOf, shape } from '../protocol/parse.js';
+
+export interface Member {
+  /** Random, and new for each incarnation. */
+  readonly id: string;
+  readonly name: string;
+  /** Its client port. */
+  readonly address: HostPort;
+}
+
+export interface Roster {
+  /** The id of the incarnation that has founded the cluster. */
+  readonly cluster: string;
+  /** Each roster is chosen by a quorum of the one before. */
+  readonly number: number;
+  readonly members: readonly Member[];
+  /** The members, and those that are expected back. A quorum is a majority of this. */
+  readonly size: number;
+  readonly replicas: number;
+  /** The groups that are given up, and the one that takes their bins, or ''. */
+  readonly lost: readonly GroupId[];
+  readonly heir: GroupId;
+}
+
+/** What a node knows of its servers. */
+export interface Holdings {
+  /** The groups whose logs it has and expects to go on, and those of them that it leads. */
+  readonly logs: readonly GroupId[];
+  readonly leads: readonly GroupId[];
+  /** The group in which it is a resident, or ''. */
+  readonly home: GroupId;
+  /** The names of the silent nodes without which a group could go on, once they are expelled. */
+  readonly awaited: readonly string[];
+  readonly isDrained: boolean;
+}
+
+/** Every request and every reply is one of these. */
+export interface Report extends Holdings {
+  readonly self: Member;
+  /** The options that all nodes must share. */
+  readonly options: Readonly<Record<string, string>>;
+  /** Its `replicas` option; 0 if that is not set. */
+  readonly replicas: number;
+  /** Of its roster: '' and 0 without one. The roster itself is sent only to a node that may lack it. */
+  readonly cluster: string;
+  readonly number: number;
+  readonly roster?: Roster | undefined;
+  /** It has been in no roster for so long that all leases which an earlier incarnation has granted are over. */
+  readonly isIdle: boolean;
+  /** It has founded the cluster, and has yet to begin the first group. */
+  readonly isFounding: boolean;
+  /** The ids of the members that it does not reach. */
+  readonly silent: readonly string[];
+}
+
+/** A step of Paxos, by which the members choose the next roster. Without `next`, it only asks for a promise. */
+export interface Proposal {
+  readonly ballot: number;
+  readonly next?: Roster | undefined;
+}
+
+export interface Vote {
+  /** The highest ballot that the member has promised. */
+  readonly ballot: number;
+  readonly accepted?: Proposal | undefined;
+}
+
+export interface RosterRequest extends Report {
+  readonly proposal?: Proposal | undefined;
+}
+
+export interface RosterReply extends Report {
+  /** The sender grants a lease, which counts from when the request was sent. */
+  readonly grants: boolean;
+  readonly vote?: Vote | undefined;
+}
+
+export function quorumOf({ size }: Roster): number {
+  return majorityOf(size);
+}
+
+export function hasMember({ members }: Roster, id: string): boolean {
+  return members.some((member) => member.id === id);
+}
+
+const optional =
+  (check: Check): Check =>
+  (value) =>
+    value === undefined || check(value);
+
+const isMember = shape({ id: isText, name: isText, address: shape({ host: isText, port: isCount }) });
+const isRoster = shape({
+  ...{ cluster: isText, number: isCount, members: listOf(isMember), size: isCount, replicas: isCount },
+  ...{ lost: listOf(isGroupId), heir: isText },
+});
+const isProposal = shape({ ballot: isCount, next: optional(isRoster) });
+const isMessage = shape({
+  ...{ self: isMember, options: shape({}), replicas: isCount, cluster: isText, number: isCount },
+  ...{ roster: optional(isRoster), isIdle: isFlag, isFounding: isFlag, silent: listOf(isText) },
+  ...{ logs: listOf(isGroupId), leads: listOf(isGroupId), home: isText, awaited: listOf(isText), isDrained: isFlag },
+  proposal: optional(isProposal),
+  vote: optional(shape({ ballot: isCount, accepted: optional(isProposal) })),
+});
+
+export function parseRosterMessage(json: string): RosterRequest & RosterReply {
+  const value: unknown = JSON.parse(json);
+  if (!isMessage(value)) throw new Error('this is no message about a roster');
+  return value as RosterRequest & RosterReply;
+}

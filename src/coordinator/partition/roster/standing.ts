@@ -1,0 +1,123 @@
+/**
+ * One server's part in a cluster without disks: it serves only under its node's lease, tells the roster about its
+ * group, and carries out what the roster has decided.
+ */
+import type { TrackingParts } from '../../../acceptor/clients/tracking/parts.js';
+import { monotonic } from '../../../base/system/clocks.js';
+import { PATIENCE_MS } from '../../../rings/messages/trouble.js';
+import type { MembershipParts, OwnGroup } from '../membership/own-group.js';
+import { type ClusterMap, findGroup, type GroupId } from '../protocol/map.js';
+import { checkMap } from '../protocol/parse.js';
+import type { Incarnation } from './incarnation.js';
+import { inherit, unsettledGroups } from './inheritance.js';
+import type { Keeper } from './keeper.js';
+import type { Holdings, Roster } from './roster.js';
+
+const FENCE_MS = 2000;
+
+export type StandingParts = MembershipParts & Pick<TrackingParts, 'tracking'>;
+
+export class Standing {
+  readonly #parts: StandingParts;
+  readonly #own: OwnGroup;
+  /** The node's, if it has a roster to keep. */
+  keeper: Keeper | undefined;
+  /** The incarnation for which this server has opened its log. */
+  incarnation: Incarnation | undefined;
+  /** How often this node has seen the cluster forget keys. */
+  forgotten = 0;
+  /** Since when the group has waited for silent nodes, although this node has a lease. */
+  #waitingSince: number | undefined;
+  #isBusy = false;
+
+  constructor(parts: StandingParts, own: OwnGroup) {
+    this.#parts = parts;
+    this.#own = own;
+  }
+
+  /**
+   * Call between reading requests and running them. Those have then begun before the lease has ended, and so before any
+   * write of another owner, however long they take.
+   */
+  checkLease(): void {
+    if (this.incarnation === undefined) return;
+    const { gate, tracking } = this.#parts;
+    const isFenced = !this.incarnation.mayServe(this.#own.state?.id);
+    if (isFenced === gate.isFenced) return;
+    gate.set({ isFenced });
+    if (isFenced) tracking.invalidateAll();
+  }
+
+  /** Whether moves from this group must be refused. */
+  isLost(group: GroupId): boolean {
+    return this.incarnation?.roster?.lost.includes(group) === true;
+  }
+
+  /** Call once per round of the roster. */
+  holdings(): Pick<Holdings, 'logs' | 'leads' | 'awaited'> {
+    const { state, map, leads } = this.#own;
+    const outlook = this.#parts.replication()?.status?.outlook ?? 'blank';
+    const isWaiting = outlook === 'waiting' && this.incarnation?.hasLease === true;
+    this.#waitingSince = isWaiting ? (this.#waitingSince ?? monotonic()) : undefined;
+    const isHopeless = outlook === 'lost' || monotonic() - (this.#waitingSince ?? Infinity) > PATIENCE_MS;
+    if (state === undefined || outlook === 'blank' || isHopeless || findGroup(map as ClusterMap, state.id)?.isRetired)
+      return { logs: [], leads: [], awaited: [] };
+    return { logs: [state.id], leads: leads ? [state.id] : [], awaited: this.#awaited };
+  }
+
+  /** The other voter of two, while it is silent. */
+  get #awaited(): string[] {
+    const { id, outlook, peers = [] } = this.#parts.replication()?.status ?? {};
+    return outlook === 'alone' ? peers.flatMap((peer) => (peer.id !== id && peer.isVoter ? peer.id : [])) : [];
+  }
+
+  /** Called periodically. */
+  review(): void {
+    this.checkLease();
+    const { incarnation } = this;
+    const { state, map, leads } = this.#own;
+    if (incarnation?.isSettled !== true || state === undefined || this.#isBusy || this.isLost(state.id)) return;
+    const roster = incarnation.roster as Roster;
+    const gone = this.#awaited;
+    if (leads && roster.heir === state.id && unsettledGroups(roster, map as ClusterMap).length !== 0)
+      this.#run(this.#inherit(roster));
+    else if (gone.length !== 0 && !roster.members.some(({ name }) => gone.includes(name))) this.#run(this.#goOn(gone));
+  }
+
+  #run(task: Promise<void>): void {
+    this.#isBusy = true;
+    void task
+      .catch(({ message: error }: Error) => this.#parts.log.verbose('a group is not mended yet', { error }))
+      .finally(() => {
+        this.#isBusy = false;
+      });
+  }
+
+  async #inherit(roster: Roster): Promise<void> {
+    const own = this.#own;
+    const fence = async (group: GroupId, lost: readonly GroupId[]): Promise<void> => {
+      const reply = await own.links.callGroup(group, ['GROUP', 'FENCE', ...lost], {
+        purpose: 'fence',
+        timeoutMs: FENCE_MS,
+      });
+      own.hear(checkMap(JSON.parse(String(reply))));
+    };
+    const bins = await inherit(
+      {
+        log: own,
+        map: () => own.map as ClusterMap,
+        fence,
+        knowsAllGroups: (map) => this.incarnation?.hasEnded === false && (this.keeper as Keeper).knowsAllGroups(map),
+        purge: (purged) => this.#parts.data.purge(purged, 0),
+      },
+      roster,
+    );
+    this.#parts.log.notice('this group has taken over the bins of lost groups, without their keys', { bins });
+  }
+
+  async #goOn(gone: readonly string[]): Promise<void> {
+    const outcome = await this.#parts.replication()?.administer({ action: 'recover', gone });
+    if (outcome?.error !== undefined) throw new Error(outcome.error);
+    this.#parts.log.notice('the other voter was expelled: this node goes on with its data', { node: gone.join(' ') });
+  }
+}
