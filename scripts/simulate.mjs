@@ -6,10 +6,12 @@
  *     [--plan all|assaults|naps|losses|blinks|jams|handovers] [--write-quorum N|fixed] [--canary NAME] [--engine] [--paxos]
  *   npm run simulate -- --groups [--seconds 60] [--seed N] [--runs N] [--canary NAME]
  *   npm run simulate -- --scripts [--seconds 60] [--seed N] [--runs N] [--canary NAME]
+ *   npm run simulate -- --diskless [--seconds 60] [--seed N] [--runs N] [--canary NAME]
  *   npm run simulate -- --tangle [--seconds 60] [--seed N] [--runs N]
  */
 import { parseArgs } from 'node:util';
 import { CANARIES } from '../test/simulation/canaries.ts';
+import { DISKLESS_CANARIES, playDiskless } from '../test/simulation/diskless/play.ts';
 import { playGroups } from '../test/simulation/groups/play.ts';
 import { GROUP_CANARIES } from '../test/simulation/groups/world.ts';
 import { optionsOf, PLANS, paxosOptionsOf } from '../test/simulation/options.ts';
@@ -41,6 +43,7 @@ function readOptions() {
         paxos: { type: 'boolean' },
         tangle: { type: 'boolean' },
         groups: { type: 'boolean' },
+        diskless: { type: 'boolean' },
         scripts: { type: 'boolean' },
         canary: { type: 'string' },
       },
@@ -61,7 +64,7 @@ function number(name, text, least, most) {
 const values = readOptions();
 const { canary, plan } = values;
 if (plan !== undefined && !PLANS.includes(plan)) fail(`--plan must be one of ${PLANS.join(', ')}, not '${plan}'`);
-const coreCanaries = values.paxos ? PAXOS_CANARIES : CANARIES;
+const coreCanaries = values.diskless ? DISKLESS_CANARIES : values.paxos ? PAXOS_CANARIES : CANARIES;
 const canaries = values.groups ? GROUP_CANARIES : Object.keys(values.scripts ? SCRIPT_CANARIES : coreCanaries);
 if (canary !== undefined && !canaries.includes(canary)) {
   fail(`--canary must be one of ${canaries.join(', ')}, not '${canary}'`);
@@ -111,6 +114,12 @@ if (values.tangle) {
   console.log(
     `${total.runs} runs from seed ${first} on: ${total.done} operations and ${total.unknown} of unknown outcome, ` +
       `${total.windows} windows for followers, ${total.restarts} restarts: every property held`,
+  );
+} else if (values.diskless) {
+  const total = await playAll((seed) => playDiskless(seed, canary));
+  console.log(
+    `${total.runs} runs from seed ${first} on: ${total.hits} hits, ${total.restarts} restarts, ` +
+      `${total.forgotten} times that a node gave up its data: no value was old, and every cluster healed`,
   );
 } else if (values.groups) {
   const total = await playAll((seed) => playGroups(seed, canary));

@@ -37,12 +37,15 @@ const JOBS = {
   groups: torture('--groups 2'),
   scripts: torture('--scripts'),
   network: (seed) => torture(`--round-trip 20 --megabits 100${seed % 2 === 0 ? '' : ' --one-way-cut'}`)(seed),
+  diskless: (seed) =>
+    torture(`--diskless ${['', '--replicas 1', '--replicas 2', '--replicas 3 --nodes 5'][seed % 4]}`)(seed),
   'single-node': torture('--nodes 1'),
   'seeded-tests': (seed) => `test:all -- --shard=${partOf(seed, 3)} ${seededTests().join(' ')}`,
   fuzzers: counting('fuzz -- --seconds 60'),
   'simulated-raft': counting('simulate -- --seconds 15 --engine'),
   'simulated-scripts': counting('simulate -- --seconds 30 --scripts'),
   'simulated-paxos': counting('simulate -- --seconds 15 --paxos'),
+  'simulated-diskless': counting('simulate -- --seconds 30 --diskless'),
   'simulated-groups': counting('simulate -- --seconds 10 --groups'),
 };
 

@@ -4,8 +4,10 @@
  *
  *   npm run torture -- [--minutes 5] [--seed N] [--rounds N] [--nodes 1|3|5] [--groups 1] [--clients 6]
  *     [--fault-seconds 4] [--churn] [--leaderless] [--scripts] [--round-trip MS] [--megabits N] [--one-way-cut]
+ *   npm run torture -- --diskless [--replicas N] [--nodes 3] ...
  */
 import { parseArgs } from 'node:util';
+import { tortureWithoutDisks } from '../test/torture/diskless.ts';
 import { describeScripts } from '../test/torture/failing-scripts.ts';
 import { torture } from '../test/torture/torture.ts';
 
@@ -29,6 +31,8 @@ function readOptions() {
         'round-trip': text,
         megabits: text,
         'one-way-cut': { type: 'boolean' },
+        replicas: text,
+        diskless: { type: 'boolean' },
         churn: { type: 'boolean' },
         leaderless: { type: 'boolean' },
         scripts: { type: 'boolean' },
@@ -79,7 +83,17 @@ if (options.hasOneWayCut && (options.nodes < 3 || options.hasChurn))
   fail('--one-way-cut needs groups of at least three nodes, and no --churn');
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => process.exit(130));
 console.log(`seed ${seed}`);
-try {
+
+async function withoutDisks() {
+  const shape = values.replicas === undefined ? 'peers' : whole('replicas', 3, 1, 5);
+  const { rounds, faults, operations, hits, kept, forgotten, snapshots } = await tortureWithoutDisks(options, shape);
+  console.log(
+    `${rounds} rounds, ${faults} faults: ${operations} operations, ${hits} hits; nodes logged ${forgotten} times that ` +
+      `keys were forgotten, and loaded ${snapshots} snapshots; ${kept} rounds had to keep all keys, and no value was old`,
+  );
+}
+
+async function withDisks() {
   const {
     rounds,
     faults,
@@ -109,6 +123,10 @@ try {
       `${snapshots} snapshots were taken, ${loaded} loaded; nothing acknowledged was lost, and every history is linearizable` +
       `${undecided === 0 ? '' : ` as far as it could be decided (${undecided} could not)`}`,
   );
+}
+
+try {
+  await (values.diskless ? withoutDisks() : withDisks());
 } catch (error) {
   console.error(error.message);
   process.exitCode = 1;

@@ -14,6 +14,7 @@ import { measureReplicated } from './replicated/index.js';
 import { measureRoles } from './roles.js';
 import { buildsOf } from './run.js';
 import { measureClusters, measureSingle } from './sections.js';
+import { measureStorage } from './storage/index.js';
 
 const ETCD_NOTE =
   'etcd is driven over gRPC by a Node.js client, which uses more CPU than a Go client would; --check-perf also measures with etcdctl. etcd has no pipelining, so each request is one put.';
@@ -27,6 +28,7 @@ const failOverNote = (gaps: readonly number[]): string =>
 await runBenchmark(COMMAND_LINE, async (options) => {
   if (options.partitioned) return measurePartitioned(options);
   if (options.replicated) return measureReplicated(options);
+  if (options.storage) return measureStorage(options);
   const { rounds } = options;
   const peers = findPeers([...(options.etcd ? ['etcd' as const] : []), ...(options.redis ? REDIS_AND_VALKEY : [])]);
   const hasEtcd = peers.versions.etcd !== undefined;

@@ -1,5 +1,5 @@
 /** The command line of bench:cluster. */
-import { FAR_READS, IDLE_ROWS, REPLICATED_ROWS } from '../figures/rows.js';
+import { FAR_READS, IDLE_ROWS, REPLICATED_ROWS, STORAGE_KINDS, TAKEOVERS } from '../figures/rows.js';
 import { LOGGED_REQUESTS } from '../scripts/workloads.js';
 import { commandLine, type OptionsOf } from '../support/options.js';
 
@@ -11,7 +11,7 @@ export const COMMAND_LINE = commandLine(
   {
     name: 'bench:cluster',
     about:
-      'Compares quorum-synced writes on three nodes with etcd, synced writes on one node with Redis and Valkey, and leader reads with an unreplicated server. Also measures SET, EVALSHA and BullMQ at the leader and at a follower, and the write outage after the leader is killed. With --partitioned it measures a cluster of several groups instead, and with --replicated three nodes against a Redis primary with two replicas.',
+      'Compares quorum-synced writes on three nodes with etcd, synced writes on one node with Redis and Valkey, and leader reads with an unreplicated server. Also measures SET, EVALSHA and BullMQ at the leader and at a follower, and the write outage after the leader is killed. With --partitioned it measures a cluster of several groups instead, with --replicated three nodes against a Redis primary with two replicas, and with --storage caches in memory and on disk.',
     example: '--rounds 3 --seconds 2 --fail-overs 10',
   },
   {
@@ -23,7 +23,7 @@ export const COMMAND_LINE = commandLine(
     },
     requests: {
       kind: 'whole',
-      help: 'of roles and --replicated: requests per run; fewer of the slow ones',
+      help: 'of roles, --replicated and --storage: requests per run; fewer of the slow ones',
       default: 60_000,
       smoke: 200,
     },
@@ -31,7 +31,7 @@ export const COMMAND_LINE = commandLine(
     baseline: {
       kind: 'text',
       value: '<folder>',
-      help: 'of roles, fail-over and --replicated: another build to compare with',
+      help: 'of roles, fail-over, --replicated and --storage: another build to compare with',
     },
     rounds: { kind: 'whole', help: 'rounds over all servers', default: 5, smoke: 1 },
     seconds: { kind: 'number', value: '<seconds>', help: 'duration of one measurement', default: 3, smoke: 0.5 },
@@ -57,9 +57,16 @@ export const COMMAND_LINE = commandLine(
     replicated: { kind: 'flag', help: 'measure writes, reads at a follower and idle CPU, all with everysec' },
     cases: {
       kind: 'parts',
-      help: 'with --replicated: only the cases whose names contain these',
-      of: [...REPLICATED_ROWS.map(({ workload }) => workload.name), ...[FAR_READS, ...IDLE_ROWS].map(({ id }) => id)],
+      help: 'with --replicated and --storage: only the cases whose names contain these',
+      of: [
+        ...REPLICATED_ROWS.map(({ workload }) => workload.name),
+        ...[FAR_READS, ...IDLE_ROWS, ...TAKEOVERS].map(({ id }) => id),
+        ...STORAGE_KINDS.flatMap(({ id }) => [`${id}/lookups`, `${id}/SET`]),
+      ],
     },
+    storage: { kind: 'flag', help: 'measure full caches in memory and on disk, and the takeover of a lost node' },
+    rate: { kind: 'whole', help: 'with --storage: lookups a second', default: 4000, smoke: 2000 },
+    limit: { kind: 'whole', value: '<MiB>', help: 'with --storage: maxmemory of each node', default: 128, smoke: 8 },
     etcd: { kind: 'unless', help: 'skip etcd' },
     redis: { kind: 'unless', help: 'skip Redis and Valkey' },
   },

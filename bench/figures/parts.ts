@@ -40,6 +40,7 @@ const OF_ONE_NODE = {
 export const PARTS = {
   ...OF_ONE_NODE,
   replicated: { command: 'cluster --replicated' },
+  storage: { command: 'cluster --storage' },
   synced: { command: 'requests --rows cluster' },
   network: { command: 'network' },
   hits: { command: 'cache --hits', size: '--rounds 7' },

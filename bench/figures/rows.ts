@@ -126,6 +126,25 @@ export const REPLICATED_RUNS = [
 
 export const REPLICATED_ROWS: readonly Row[] = REPLICATED_RUNS.flatMap(({ rows }) => rows);
 
+export const STORAGE_KINDS = [
+  { id: 'memory-1', storage: 'memory', copies: 1, title: 'one copy in memory, against a Redis Cluster' },
+  { id: 'memory-3', storage: 'memory', copies: 3, title: 'three copies in memory, against two replicas' },
+  { id: 'disk-3', storage: 'disk', copies: 3, title: 'three copies on disk, against two replicas with logs' },
+] as const;
+
+export type StorageKind = (typeof STORAGE_KINDS)[number];
+
+/** Measured at the leader of three copies. */
+export const STORAGE_RUNS = [
+  { data: SMALL_DATA, row: row('SET of 64 B', 'SET-p1', { ...SET, ...SINGLE, share: 1 / 2 }) },
+  { data: LARGE_DATA, row: row('SET of 16 KiB', 'SET-16k', { ...largeSet(LARGE_DATA, 1 / 15), hasFloor: false }) },
+] as const;
+
+export const TAKEOVERS = [
+  { id: 'takeover/killed', title: 'a node is killed', signal: 'SIGKILL' },
+  { id: 'takeover/silent', title: 'a node goes silent', signal: 'SIGSTOP' },
+] as const;
+
 export const FAR_READS = { id: 'far-reads', roundTripMs: 20, connections: 30, writesPerSecond: 1000 } as const;
 
 /** With three replicas, each of four nodes is in three groups. */

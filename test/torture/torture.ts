@@ -84,7 +84,7 @@ const WRITE_TIMEOUT_MS = 1500;
 const SHORT_LOGS = { 'auto-aof-rewrite-min-size': '1mb', 'log-keep-size': 0, 'cluster-compare-interval': 2 };
 
 /** The server log's lines for diverged replicas and for crashes. Clients may notice neither, since faults hide them. */
-const ALARMS = /the data of two nodes differs|report this line as a bug/;
+export const ALARMS = /the data of two nodes differs|report this line as a bug/;
 
 /** On failure, prints the nodes' output and throws an error that includes the seed. */
 export async function torture(options: TortureOptions): Promise<TortureResult> {

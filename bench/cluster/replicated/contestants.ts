@@ -13,7 +13,7 @@ import { startCluster } from '../run.js';
 /** Stopping either stops all three processes. */
 export type Trio = Readonly<Record<'leader' | 'follower', RunningServer>>;
 
-function trioOf(...servers: [leader: RunningServer, RunningServer, RunningServer]): Trio {
+export function trioOf(...servers: [leader: RunningServer, RunningServer, RunningServer]): Trio {
   const pids = servers.map(({ pid }) => pid);
   const stop = async (): Promise<void> => {
     for (const server of servers) await server.stop();

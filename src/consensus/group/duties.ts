@@ -157,6 +157,8 @@ export class Duties {
 
   /** Call in every round, after the driver. */
   work(now: number = this.#parts.monotonic()): void {
+    // Without disks, a learner too must notice that its log has no future.
+    if (this.#parts.diskless !== undefined) this.#parts.raft.forgetSilentLeader();
     if (now - this.#checkedAt >= CHECK_MS && !this.#isSettled) {
       this.#checkedAt = now;
       const { status } = this.#parts.raft;

@@ -214,7 +214,9 @@ export class Outgoing {
     // Log each reason once: the connection is retried every second.
     if (!this.#logged.has(reason)) {
       const message = wasOpen ? 'the connection to a node has ended' : 'a node can not be reached';
-      const isExpected = !this.destination.isOwnWish || reason.endsWith(NO_GUEST);
+      // Without disks, a node renews its connections when it gets a log. A failure to connect again is logged.
+      const isRenewed = wasOpen && this.#options.own.isDiskless === true;
+      const isExpected = !this.destination.isOwnWish || reason.endsWith(NO_GUEST) || isRenewed;
       this.#options.log(isExpected ? 'verbose' : 'warning', message, {
         ...this.#fields,
         reason,

@@ -194,6 +194,14 @@ export class RaftNode {
     if (isAlone || !isLeaderProtected(this.#core)) campaign(this.#core);
   }
 
+  /** A voter forgets a silent leader when it campaigns. A node that may not campaign does so only here. */
+  forgetSilentLeader(): void {
+    const core = this.#core;
+    const isSilent =
+      core.role === 'follower' && core.leader !== '' && core.leaderElapsed >= 2 * core.options.electionTicks;
+    if (isSilent) becomeFollower(core, core.term, '');
+  }
+
   /** Steps down without changing the term. */
   resign(): void {
     if (this.#core.role === 'leader') becomeFollower(this.#core, this.#core.term, '');

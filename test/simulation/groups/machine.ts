@@ -18,11 +18,11 @@ const CHUNK_KEYS = 2;
 export class Machine {
   state: GroupState | undefined;
   readonly values = new Map<number, number>();
-  readonly #world: World;
+  readonly #world: Pick<World, 'canary' | 'sleep'>;
   #bins: Uint8Array = new Uint8Array(0);
   readonly #followers = new Set<(key: number) => void>();
 
-  constructor(world: World) {
+  constructor(world: Pick<World, 'canary' | 'sleep'>) {
     this.#world = world;
   }
 

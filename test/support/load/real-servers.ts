@@ -52,13 +52,13 @@ export async function memcached(): Promise<RealServer> {
 }
 
 /** Makes a cluster of nodes that have started with --cluster-enabled: each gets an equal part of the slots. */
-export async function joinCluster(nodes: readonly RealServer[]): Promise<void> {
+export async function joinCluster(nodes: readonly { readonly port: number }[]): Promise<void> {
   const clients = await Promise.all(nodes.map(({ port }) => RawClient.open(port)));
   try {
     const share = Math.ceil(SLOTS / nodes.length);
     for (const [i, client] of clients.entries()) {
       await client.call('CLUSTER', 'ADDSLOTSRANGE', i * share, Math.min(SLOTS, (i + 1) * share) - 1);
-      if (i > 0) await clients[0]?.call('CLUSTER', 'MEET', '127.0.0.1', (nodes[i] as RealServer).port);
+      if (i > 0) await clients[0]?.call('CLUSTER', 'MEET', '127.0.0.1', nodes[i]?.port ?? 0);
     }
     await waitFor(async () => {
       const infos = await Promise.all(clients.map((client) => client.call('CLUSTER', 'INFO')));

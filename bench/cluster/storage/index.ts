@@ -1,0 +1,143 @@
+/** `npm run bench -- cluster --storage`: each kind of storage against Redis as it is run for that purpose. */
+import type { RedisPeer } from '../../../test/support/installed.js';
+import { soon, waitFor } from '../../../test/support/wait.js';
+import { STORAGE_KINDS, STORAGE_RUNS, type StorageKind, TAKEOVERS } from '../../figures/rows.js';
+import { runWorkloads } from '../../scripts/throughput.js';
+import { countText } from '../../support/format.js';
+import { type LoadRun, lengthArgs, lengthText, runLoad } from '../../support/load.js';
+import { Metrics } from '../../support/metrics.js';
+import { matchesFilter } from '../../support/options.js';
+import { findPeers } from '../../support/peers.js';
+import { residentBytes } from '../../support/process-stats.js';
+import { publish } from '../../support/report.js';
+import { RespClient } from '../../support/resp-client.js';
+import { rotated } from '../../support/rounds.js';
+import { printProgress } from '../../support/run.js';
+import { MAIN, type RunningServer } from '../../support/servers.js';
+import { COLUMNS, OURS } from '../../types/context.js';
+import { COMMAND_LINE, type Options } from '../options.js';
+import { LIMIT_MS } from '../partitioned/fleet.js';
+import { buildsOf } from '../run.js';
+import { startNodes, startOurs, startRedis } from './contestants.js';
+
+const PURPOSE = {
+  name: `${COMMAND_LINE.name} --storage`,
+  about:
+    'Full caches on three nodes, in memory and on disk, against three Redis servers. CPU time is that of all three.',
+};
+const MIB = 1024 ** 2;
+/** Per MiB that a cluster holds. All values together are about five times as much. */
+const KEYS_PER_MIB = 330;
+/** The caches are warmed with this many lookups per key. */
+const WARMING = 2;
+/** Enough keys to have some on each node. */
+const PROBES = 30;
+
+export async function measureStorage(options: Options): Promise<void> {
+  const { rate, limit, rounds, cases } = options;
+  const peers = findPeers(options.redis ? ['redis-server'] : []);
+  const metrics = new Metrics();
+  for (const kind of STORAGE_KINDS.filter(({ id }) =>
+    ['lookups', 'SET'].some((part) => matchesFilter(cases, `${id}/${part}`)),
+  ))
+    await metrics.attempt(kind.id, () => measureKind(kind, peers.redisPeers, options, metrics));
+  for (const takeover of TAKEOVERS.filter(({ id }) => matchesFilter(cases, id)))
+    await metrics.attempt(takeover.id, () => measureTakeover(takeover, options, metrics));
+  const setup = `${countText(rate, 'lookup')} a second on 50 connections, with a maxmemory of ${limit} MiB on each node; ${countText(rounds, 'round')} of ${lengthText(options)}; all nodes, disks and load on one machine`;
+  publish(PURPOSE, { setup, peers, metrics, columns: COLUMNS }, options);
+}
+
+async function measureKind(
+  kind: StorageKind,
+  peers: readonly RedisPeer[],
+  options: Options,
+  metrics: Metrics,
+): Promise<void> {
+  const servers: RunningServer[] = [];
+  try {
+    for (const peer of peers) servers.push(await startRedis(peer, kind, options.limit));
+    for (const { name, main } of buildsOf(options, OURS))
+      servers.push(await startOurs(name, kind, options.limit, main));
+    // Before the caches are full, so that these rows evict nothing.
+    if (kind.copies > 1 && matchesFilter(options.cases, `${kind.id}/SET`)) {
+      for (const { data, row } of STORAGE_RUNS)
+        await runWorkloads(
+          { options, metrics },
+          servers,
+          [{ ...row.workload, name: `${kind.id}/${row.workload.name}` }],
+          data,
+        );
+    }
+    if (matchesFilter(options.cases, `${kind.id}/lookups`)) await measureLookups(kind, servers, options, metrics);
+    printProgress('\n');
+  } finally {
+    await Promise.all(servers.map((server) => server.stop()));
+  }
+}
+
+async function measureLookups(
+  kind: StorageKind,
+  servers: readonly RunningServer[],
+  options: Options,
+  metrics: Metrics,
+): Promise<void> {
+  const keys = Math.round((KEYS_PER_MIB * options.limit * 3) / kind.copies);
+  const lookUp = ({ port, pids = [] }: RunningServer, seed: number, args: readonly string[]): Promise<LoadRun> => {
+    const url = `${kind.copies === 1 ? 'redis+cluster' : 'redis'}://127.0.0.1:${port}`;
+    return runLoad(
+      [url, '--workload', 'cache', '--keys', `${keys}`, '--seed', `${seed}`, '--timeout', '60s', ...args],
+      pids,
+    );
+  };
+  for (const server of servers) await lookUp(server, 1000, ['-c', '6', '-P', '8', '-n', `${WARMING * keys}`]);
+  const paced = ['--rate', `${options.rate}`, '--pacing', 'sleep', ...lengthArgs(options)];
+  // Round -1 lets V8 compile what a light load runs.
+  for (let round = options.smoke ? 0 : -1; round < options.rounds; round++) {
+    for (const server of rotated(servers, round + 1)) {
+      const { result, serverCpuUs } = await lookUp(server, round + 2, paced);
+      if (round < 0) continue;
+      const { hits, succeeded, latency } = result.totals;
+      const resident = Math.max(...(server.pids ?? []).map((pid) => residentBytes(pid) ?? 0));
+      const figures = [
+        [{ id: 'cpu', label: 'CPU time per lookup', unit: 'us' }, serverCpuUs],
+        [{ id: 'p99', label: 'p99', unit: 'us' }, latency.p99],
+        [{ id: 'misses', label: 'misses', unit: 'percent', better: 'less' }, 100 - (100 * hits) / succeeded],
+        [{ id: 'above', label: 'resident memory above maxmemory', unit: 'bytes' }, resident - options.limit * MIB],
+      ] as const;
+      for (const [info, value] of figures)
+        metrics.add({ ...info, id: `${kind.id}/lookups/${info.id}`, group: kind.title }, server.name, round, value);
+    }
+    printProgress('.');
+  }
+}
+
+async function measureTakeover(
+  { id, title, signal }: (typeof TAKEOVERS)[number],
+  { limit, rounds }: Options,
+  metrics: Metrics,
+): Promise<void> {
+  const cluster = await startNodes(STORAGE_KINDS[0], limit, MAIN);
+  try {
+    for (let round = 0; round < rounds; round++) {
+      const [victim, survivor] = rotated(cluster.nodes, round);
+      const began = performance.now();
+      victim?.process.signal(signal);
+      await waitFor(() => storesAll(survivor?.ports.client ?? 0), LIMIT_MS);
+      const info = { id, label: title, group: 'Until every key can be stored again', unit: 'ms' } as const;
+      metrics.add(info, OURS, round, performance.now() - began);
+      await victim?.kill();
+      if (round + 1 < rounds) await (await cluster.heal()).settle();
+    }
+  } finally {
+    await cluster.end();
+  }
+}
+
+/** A request for a silent node's key waits, so each attempt has its own connection and gives up soon. */
+async function storesAll(port: number): Promise<boolean> {
+  const client = await RespClient.connect(port);
+  const writes = Promise.all(Array.from({ length: PROBES }, (_, i) => client.send('SET', `probe:${i}`, 'value')));
+  const replies = await soon(writes, 100).catch(() => [undefined]);
+  client.close();
+  return replies.every((reply) => reply === 'OK');
+}

@@ -1,0 +1,98 @@
+/**
+ * One run of a cluster without disks, whose nodes restart with nothing, stall and are cut off. No read may return an old
+ * value, and the cluster must heal. An even seed has fixed peers, and an odd one a roster.
+ */
+import { AdminJobs } from '../../../src/consensus/group/admin.js';
+import { Founding } from '../../../src/consensus/group/founding.js';
+import { Incarnation } from '../../../src/coordinator/partition/roster/incarnation.js';
+import { PeerProcess } from './peers.js';
+import { RosterProcess } from './roster.js';
+import { World } from './world.js';
+
+/** Replaces a method until the result is called. */
+function patch(prototype, name: string, replace: (original) => unknown): () => void {
+  const original = prototype[name];
+  prototype[name] = replace(original);
+  return () => {
+    prototype[name] = original;
+  };
+}
+
+interface Canary {
+  readonly shape: 'peers' | 'roster';
+  /** Without this, the simulated node has the bug. */
+  readonly inject?: () => () => void;
+}
+
+/** Injected bugs. Each must be detected by some seed. */
+export const DISKLESS_CANARIES: Readonly<Record<string, Canary>> = {
+  // A restarted node takes the invitation that was meant for its earlier incarnation.
+  'vote-given-twice': {
+    shape: 'peers',
+    inject: () =>
+      patch(
+        Founding.prototype,
+        'tryToBegin',
+        (original) =>
+          function (survey) {
+            const invitation = [...'abcde'].map((node) => survey.logOf(node)?.invitation).find(Boolean);
+            if (invitation !== undefined) this.enter(invitation.group);
+            return invitation !== undefined || original.call(this, survey);
+          },
+      ),
+  },
+  // The leader lets a restarted node back in as the voter that it was.
+  'old-acknowledgement-counted': {
+    shape: 'peers',
+    inject: () =>
+      patch(
+        AdminJobs.prototype,
+        'begin',
+        (original) =>
+          function (action, now, answer) {
+            if (action.action === 'readmit') answer({ term: 1, lastIndex: 0 });
+            else original.call(this, action, now, answer);
+          },
+      ),
+  },
+  'logs-are-not-told-apart': { shape: 'peers' },
+  'takeover-without-waiting': { shape: 'roster' },
+  'takeover-without-a-fence': { shape: 'roster' },
+  'heir-keeps-old-keys': { shape: 'roster' },
+  'a-minority-begins-anew': { shape: 'roster' },
+  'lease-from-one-grant': {
+    shape: 'roster',
+    inject: () =>
+      patch(
+        Incarnation.prototype,
+        'noteGrant',
+        (original) =>
+          function (reply, askedAt) {
+            for (const self of this.roster?.members ?? []) original.call(this, { ...reply, self }, askedAt);
+          },
+      ),
+  },
+};
+
+export class DisklessFailure extends Error {}
+
+export async function playDiskless(seed: number, canary?: string): Promise<World['counts']> {
+  const { shape = seed % 2 === 0 ? 'peers' : 'roster', inject } = DISKLESS_CANARIES[canary ?? ''] ?? {};
+  const world = new World(seed, canary, [2, 3, 3, 3, 4, 5, 5]);
+  const agreed = new Map<string, string>();
+  const heal = inject?.();
+  try {
+    await world.play(
+      (name) => (shape === 'peers' ? new PeerProcess(world, name, agreed) : new RosterProcess(world, name)),
+      shape === 'roster',
+    );
+    return world.counts;
+  } catch (error) {
+    const replay = `npm run simulate -- --diskless --seed ${seed} --runs 1${canary ? ` --canary ${canary}` : ''}`;
+    throw new DisklessFailure(`seed ${seed}, at ${world.timeline.now} ms: ${(error as Error).message}\n${replay}`, {
+      cause: error,
+    });
+  } finally {
+    heal?.();
+  }
+}

@@ -1,0 +1,156 @@
+/** A cluster of real processes with `cluster-storage memory`, which all have the same options. The caller must `end` it. */
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { Link } from './cluster/link.js';
+import { ClusterNode } from './cluster/node.js';
+import { ask, statusOf } from './groups.js';
+import { addressOf } from './growing.js';
+import type { Options } from './server-process.js';
+import { sleep, waitFor } from './wait.js';
+
+const DETOURS = fileURLToPath(new URL('./detours.cjs', import.meta.url));
+const TIMEOUT_MS = 90_000;
+const SLOTS_PER_BIN = 128;
+
+/** One group with fixed `peers`, or a partitioned cluster with this many `replicas`. */
+export type Shape = 'peers' | number;
+
+export async function isReady(node: ClusterNode): Promise<boolean> {
+  const response = await fetch(`http://127.0.0.1:${node.ports.http}/readyz`, {
+    signal: AbortSignal.timeout(2000),
+  }).catch(() => undefined);
+  await response?.arrayBuffer().catch(() => {});
+  return response?.ok === true;
+}
+
+export async function infoField(node: ClusterNode, section: string, name: string): Promise<string | undefined> {
+  return new RegExp(`^${name}:(.*?)\r?$`, 'm').exec(String(await ask(node, 'INFO', section)))?.[1];
+}
+
+export class Diskless {
+  readonly nodes: ClusterNode[] = [];
+  /** With proxies: one for each ordered pair of nodes and each port. */
+  readonly links: Link[] = [];
+  readonly directory = mkdtempSync(join(tmpdir(), 'ringshard-diskless-'));
+
+  readonly #shape: Shape;
+
+  private constructor(shape: Shape) {
+    this.#shape = shape;
+  }
+
+  /** Does not start the nodes. */
+  static async make(size: number, shape: Shape, options: Options = {}, hasProxies = false): Promise<Diskless> {
+    const cluster = new Diskless(shape);
+    const { nodes, directory } = cluster;
+    for (let i = 0; i < size; i++) nodes.push(await ClusterNode.make('abcdefg'[i] as string, directory));
+    const peers = nodes.map(({ id, ports }) => `${id}=127.0.0.1:${ports.peer}`).join(',');
+    for (const node of nodes) {
+      const partitioned = { replicas: shape, join: nodes.map(addressOf).join(','), 'cluster-port': node.ports.peer };
+      const own = { 'cluster-storage': 'memory', shards: 1, ...(shape !== 'peers' && partitioned), ...options };
+      mkdirSync(node.directory);
+      node.configure(shape === 'peers' ? peers : '', own);
+      if (hasProxies) await cluster.#addProxies(node);
+    }
+    return cluster;
+  }
+
+  async #addProxies(from: ClusterNode): Promise<void> {
+    const detours: string[] = [];
+    for (const { id, ports } of this.others(from)) {
+      for (const port of [ports.client, ports.peer]) {
+        const link = await Link.open(from.id, id, port);
+        this.links.push(link);
+        detours.push(`${port}:${link.port}`);
+      }
+    }
+    from.env = { ...from.env, NODE_OPTIONS: `--require=${DETOURS}`, DETOURS: detours.join(',') };
+  }
+
+  others(...nodes: readonly ClusterNode[]): ClusterNode[] {
+    return this.nodes.filter((node) => !nodes.includes(node));
+  }
+
+  /** The links between these nodes and all others. */
+  around(...nodes: readonly ClusterNode[]): Link[] {
+    const isInside = (id: string) => nodes.some((node) => node.id === id);
+    return this.links.filter(({ from, to }) => isInside(from) !== isInside(to));
+  }
+
+  async restart(...nodes: readonly ClusterNode[]): Promise<void> {
+    await Promise.all(nodes.map((node) => node.kill()));
+    for (const node of nodes) node.start();
+  }
+
+  /** Clears all links, wakes and starts all nodes, and waits until they are ready. */
+  async heal(): Promise<this> {
+    for (const link of this.links) link.clear();
+    for (const node of this.nodes) {
+      node.resume();
+      if (!node.isRunning) node.start();
+    }
+    await this.ready();
+    return this;
+  }
+
+  /** Waits until the nodes are ready at the same time, and each can reach every key. */
+  async ready(nodes: readonly ClusterNode[] = this.nodes): Promise<void> {
+    const serves = async (node: ClusterNode) => {
+      if (!node.isRunning) throw new Error(`node ${node.id} ${node.ending}`);
+      return (
+        (await isReady(node)) &&
+        ask(node, 'DBSIZE').then(
+          () => true,
+          () => false,
+        )
+      );
+    };
+    await waitFor(async () => (await Promise.all(nodes.map(serves))).every(Boolean), TIMEOUT_MS);
+  }
+
+  /** Waits until every node votes, and the groups have equal shares of the slots. */
+  async settle(nodes: readonly ClusterNode[] = this.nodes): Promise<this> {
+    const shape = this.#shape;
+    const isSettled = async (node: ClusterNode) => {
+      if (shape === 'peers') return (await infoField(node, 'raft', 'raft_voters'))?.split(',').length === nodes.length;
+      const { groups, isSeating } = await statusOf(node);
+      const voters = groups.map((group) => group.nodes.filter((one) => one.role !== 'learner' && one.isConnected));
+      const shares = groups.map(({ slots }) => slots.reduce((sum, [first, last]) => sum + last + 1 - first, 0));
+      return (
+        !isSeating &&
+        groups.every(({ isUp, isMoving }) => isUp && !isMoving) &&
+        voters.every(({ length }) => length === Math.min(shape, nodes.length)) &&
+        new Set(voters.flat().map(({ clientAddress }) => clientAddress)).size === nodes.length &&
+        Math.max(...shares) - Math.min(...shares) <= 3 * SLOTS_PER_BIN
+      );
+    };
+    await waitFor(async () => {
+      await sleep(50);
+      return (await Promise.all(nodes.map((node) => isSettled(node).catch(() => false)))).every(Boolean);
+    }, TIMEOUT_MS);
+    return this;
+  }
+
+  /** The first node that leads a group. */
+  async leader(): Promise<ClusterNode> {
+    let leader: ClusterNode | undefined;
+    await waitFor(async () => {
+      const infos = await Promise.all(this.nodes.map((node) => node.raftInfo()));
+      leader = this.nodes.find((_, i) => infos[i]?.role === 'leader');
+      return leader !== undefined;
+    }, TIMEOUT_MS);
+    return leader as ClusterNode;
+  }
+
+  outputs(): string {
+    return this.nodes.map(({ id, output }) => `--- node ${id}\n${output}`).join('\n');
+  }
+
+  async end(): Promise<void> {
+    await Promise.all(this.nodes.map((node) => node.kill()));
+    for (const link of this.links) link.close();
+    rmSync(this.directory, { recursive: true, force: true });
+  }
+}

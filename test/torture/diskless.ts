@@ -1,0 +1,196 @@
+/**
+ * Torture for `cluster-storage memory`. Any nodes may fail, and no client may see an old value. After a round that has
+ * troubled only one node, nothing may be lost either, unless keys have one copy. The cluster must always heal by itself.
+ */
+import { readdirSync } from 'node:fs';
+import { ClusterNode } from '../support/cluster/node.js';
+import { Diskless, type Shape } from '../support/diskless.js';
+import { type CacheOperation, findOldValue } from '../support/old-values.js';
+import { Random } from '../support/random.js';
+import type { RawClient } from '../support/raw-client.js';
+import { CHECKED_MAIN } from '../support/server-process.js';
+import { sleep, soon, waitFor } from '../support/wait.js';
+import { ALARMS, type TortureOptions } from './torture.js';
+
+const KEYS = 24;
+/** Keys that are written before a round and read after it. Together they outgrow the log's tail. */
+const WITNESSES = 400;
+const WITNESS_BYTES = 4000;
+const ANSWER_MS = 2500;
+const OPTIONS = { shards: 2, 'cluster-write-timeout': 1500, 'log-cache-size': '1mb', 'cluster-compare-interval': 2 };
+const SET = "return redis.call('SET', KEYS[1], ARGV[1])";
+
+type Fault = (cluster: Diskless, nodes: ClusterNode[], random: Random) => unknown;
+
+/** Each lasts until the cluster is healed. */
+const FAULTS: Readonly<Record<string, Fault>> = {
+  killed: (_, nodes) => Promise.all(nodes.map((node) => node.kill())),
+  restarted: (cluster, nodes) => cluster.restart(...nodes),
+  'told to end': (_, nodes) => Promise.all(nodes.map((node) => node.terminate())),
+  stopped: (_, nodes) => nodes.map((node) => node.isRunning && node.stop()),
+  'held off': (cluster, nodes) => cluster.around(...nodes).map((link) => link.hold()),
+  'broken off': (cluster, nodes) => cluster.around(...nodes).map((link) => link.break()),
+  'cut off and restarted': (cluster, nodes) => {
+    for (const link of cluster.around(...nodes)) link.break();
+    return cluster.restart(...nodes);
+  },
+  'partly cut off': (cluster, nodes, random) =>
+    cluster.around(...nodes).map((link) => random.chance(0.5) && link.hold()),
+  'far away': (cluster, nodes, random) =>
+    cluster.around(...nodes).map((link) => link.distance(random.pick([60, 250]), 100)),
+};
+
+export interface DisklessResult {
+  rounds: number;
+  faults: number;
+  hits: number;
+  operations: number;
+  /** Rounds after which every key had to be there. */
+  kept: number;
+  forgotten: number;
+  snapshots: number;
+}
+
+export async function tortureWithoutDisks(options: TortureOptions, shape: Shape): Promise<DisklessResult> {
+  const { seed, nodes, say } = options;
+  const total = { rounds: 0, faults: 0, hits: 0, operations: 0, kept: 0, forgotten: 0, snapshots: 0 };
+  const random = new Random(seed);
+  ClusterNode.defaultMain = CHECKED_MAIN;
+  const cluster = await Diskless.make(nodes, shape, OPTIONS, true);
+  const until = Date.now() + options.forMs;
+  let history: CacheOperation[] = [];
+  try {
+    await cluster.heal();
+    for (; total.rounds < options.rounds && (total.rounds === 0 || Date.now() < until); total.rounds++) {
+      const before = history.length;
+      const faults = await playRound(cluster, shape, random, options, history, total);
+      const problem = findOldValue(history);
+      if (problem !== undefined) throw new Error(`${faults}: ${problem}`);
+      const own = history.slice(before);
+      total.operations += own.length;
+      total.hits += own.filter(({ isRead, value }) => isRead && value !== null).length;
+      say(`round ${total.rounds}: ${faults}: ${own.length} operations`);
+      history = history.filter(({ isRead }) => !isRead);
+    }
+    const lines = cluster.outputs().split('\n');
+    const alarms = lines.filter((line) => ALARMS.test(line));
+    if (alarms.length !== 0) throw new Error(`nodes have logged:\n${alarms.join('\n')}`);
+    const files = cluster.nodes.flatMap(({ directory }) => readdirSync(directory));
+    if (files.length !== 0) throw new Error(`nodes have written ${files.join(', ')}`);
+    total.forgotten = lines.filter((line) => line.includes('keys are forgotten')).length;
+    total.snapshots = lines.filter((line) => line.includes('data was loaded from another node')).length;
+    return total;
+  } catch (error) {
+    say(cluster.outputs());
+    throw new Error(`seed ${seed}, round ${total.rounds}: ${(error as Error).message}`);
+  } finally {
+    ClusterNode.defaultMain = undefined;
+    await cluster.end();
+  }
+}
+
+async function playRound(
+  cluster: Diskless,
+  shape: Shape,
+  random: Random,
+  { clients, faultMs }: TortureOptions,
+  history: CacheOperation[],
+  total: DisklessResult,
+): Promise<string> {
+  const victim = random.chance(0.4) ? random.pick(cluster.nodes) : undefined;
+  const mustKeep = victim !== undefined && (shape === 'peers' || shape >= 3);
+  const mark = String(total.rounds).padEnd(WITNESS_BYTES, '.');
+  await eachWitness(cluster, (client, key) => client.call('SET', key, mark).then((reply) => reply === 'OK'));
+  const running = { isOn: true };
+  const work = Array.from({ length: clients }, (_, i) =>
+    runClient(cluster, new Random(random.word()), `${total.rounds}.${i}`, history, running),
+  );
+  const done: string[] = [];
+  try {
+    for (let n = random.between(1, 3); n > 0; n--, total.faults++) {
+      const first = victim ?? random.pick(cluster.nodes);
+      const nodes = cluster.nodes.filter((node) => node === first || (victim === undefined && random.chance(0.35)));
+      const name = random.pick(Object.keys(FAULTS));
+      done.push(`${nodes.map(({ id }) => id).join('')} ${name}`);
+      await FAULTS[name]?.(cluster, nodes, random);
+      await sleep(random.between(faultMs / 8, 2 * faultMs));
+    }
+    await cluster.heal();
+    await sleep(1000);
+    let lost = 0;
+    await eachWitness(cluster, async (client, key) => {
+      const reply = await client.call('GET', key);
+      if (String(reply).startsWith('-')) return false;
+      if (reply !== null && String(reply) !== mark)
+        throw new Error(`${key} is from round ${Number.parseInt(String(reply), 10)}`);
+      lost += Number(reply === null);
+      return true;
+    });
+    if (mustKeep && lost !== 0) throw new Error(`${lost} keys are lost`);
+    total.kept += Number(mustKeep);
+    return `${done.join(', ')}: ${lost} of ${WITNESSES} keys forgotten`;
+  } catch (error) {
+    throw new Error(`${done.join(', ')}: ${(error as Error).message}`);
+  } finally {
+    running.isOn = false;
+    await Promise.all(work);
+  }
+}
+
+/** Repeats `act` for each key until it succeeds. */
+async function eachWitness(
+  cluster: Diskless,
+  act: (client: RawClient, key: string) => Promise<boolean>,
+): Promise<void> {
+  const left = Array.from({ length: WITNESSES }, (_, i) => `witness:${i}`);
+  await waitFor(async () => {
+    const client = await (cluster.nodes[0] as ClusterNode).open();
+    try {
+      while (left.length !== 0 && (await act(client, left.at(-1) as string))) left.pop();
+    } finally {
+      client.close();
+    }
+    return left.length === 0;
+  });
+}
+
+/** A client stays with its node, so that one which is cut off or stopped is asked too. */
+async function runClient(
+  cluster: Diskless,
+  random: Random,
+  name: string,
+  history: CacheOperation[],
+  running: { isOn: boolean },
+): Promise<void> {
+  const node = cluster.nodes[Number(name.split('.')[1]) % cluster.nodes.length] as ClusterNode;
+  let client: RawClient | undefined;
+  for (let count = 0; running.isOn; count++) {
+    const key = `key:${random.below(KEYS)}`;
+    const kind = random.pick(['GET', 'GET', 'GET', 'GET', 'SET', 'EVAL', 'DEL'] as const);
+    const value = kind === 'SET' || kind === 'EVAL' ? `${name}.${count}` : null;
+    const words = { GET: [key], DEL: [key], SET: [key, value], EVAL: [SET, 1, key, value] }[kind] as string[];
+    try {
+      client ??= await node.open();
+      const start = performance.now();
+      const write = { key, isRead: false, value, start, end: Number.POSITIVE_INFINITY };
+      if (kind !== 'GET') history.push(write);
+      const reply = await soon(client.call(kind, ...words), ANSWER_MS);
+      if (String(reply).startsWith('-')) await sleep(20);
+      else if (kind !== 'GET') write.end = performance.now();
+      else
+        history.push({
+          key,
+          isRead: true,
+          value: reply === null ? null : String(reply),
+          start,
+          end: performance.now(),
+        });
+      await sleep(random.below(10));
+    } catch {
+      client?.close();
+      client = undefined;
+      await sleep(50);
+    }
+  }
+  client?.close();
+}
