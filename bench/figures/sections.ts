@@ -18,6 +18,9 @@ import {
   ONE_NODE_MODES,
   ONE_NODE_ROWS,
   REPLICATED_ROWS,
+  STORAGE_KINDS,
+  STORAGE_RUNS,
+  TAKEOVERS,
 } from './rows.js';
 import {
   againstCell,
@@ -212,6 +215,35 @@ Clustered ones vary along few directions. Noise is the worst case for a field de
   );
 }
 
+function storageSection({ storage: run }: Stored): string {
+  const cells = (id: string, cell = fullCell): string[] =>
+    STORAGE_KINDS.map((kind) => cell(figureOf(run, `${kind.id}/${id}`)));
+  const rows = [
+    ['CPU time per lookup', ...cells('lookups/cpu')],
+    ['p99', ...cells('lookups/p99')],
+    ['misses', ...cells('lookups/misses')],
+    ['resident memory above `maxmemory`', ...cells('lookups/above', againstCell)],
+    ...STORAGE_RUNS.map(({ row }) => [
+      `${row.title}, 50 clients: throughput`,
+      ...cells(`${row.workload.name}/per-second`),
+    ]),
+  ];
+  return introduced(
+    `## A cache on three nodes
+
+Each [kind of storage](operate/cluster.md#cache-or-store) has its defaults, and stands against three Redis servers as they
+are run for that purpose: without persistence for a cache, and with \`appendfsync everysec\` for a store. The caches are full
+and have the same \`maxmemory\`. The lookups are those of [a real cache](#a-real-cache), at a light load. CPU time is that of
+all three processes. Redis answers a write before a replica has it, and ringshard when two of three copies have it
+([method](methods.md#a-cache-on-three-nodes)).`,
+    tableOf(['', ...STORAGE_KINDS.map(({ title }) => title)], rows),
+    tableOf(
+      ['one copy', 'until every key can be stored again'],
+      TAKEOVERS.map(({ id, title }) => [title, valueCell(run, id)]),
+    ),
+  );
+}
+
 function replicatedSection({ replicated: run }: Stored): string {
   if (run === undefined) return '';
   const floorRows = REPLICATED_ROWS.filter(({ workload }) => workload.hasFloor).map((row) => [
@@ -344,6 +376,7 @@ export const SECTIONS: readonly ((stored: Stored) => string)[] = [
   tagsSection,
   typesSection,
   searchSection,
+  storageSection,
   replicatedSection,
   syncedSection,
   networkSection,

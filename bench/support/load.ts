@@ -1,6 +1,7 @@
 /** Runs the built `ringshard load` in this process and measures the server's CPU time meanwhile. */
 
-import { availableParallelism } from 'node:os';
+import { readdirSync } from 'node:fs';
+import { availableParallelism, constants, setPriority } from 'node:os';
 import { parseLoad } from '../../dist/cli/load/options/parse.js';
 import type { Plan } from '../../dist/cli/load/plan/plan.js';
 import type { LoadResult } from '../../dist/cli/load/result/result.js';
@@ -34,6 +35,17 @@ export function lengthArgs({ smoke, seconds, warmup }: Length): string[] {
 /** Describes a run's length for the report. */
 export function lengthText({ smoke, seconds, warmup }: Length): string {
   return smoke ? `${SMOKE_REQUESTS} requests each` : `${seconds} s each after a warm-up of ${warmup} s`;
+}
+
+/**
+ * V8 compiles the generator's code on helper threads, in bursts that would take the server's core and set its p99. Linux
+ * has a priority for each thread, and the generator's threads inherit that of the main one.
+ */
+export function lowerHelperThreads(): void {
+  if (process.platform !== 'linux') return;
+  for (const thread of readdirSync('/proc/self/task').map(Number)) {
+    if (thread !== process.pid) setPriority(thread, constants.priority.PRIORITY_LOW);
+  }
 }
 
 export interface LoadRun {

@@ -1,10 +1,8 @@
 /** `npm run bench -- cache --real`: full caches of equal resident memory take turns under an open loop of lookups. */
-import { readdirSync } from 'node:fs';
-import { constants, setPriority } from 'node:os';
 import { decodeHistogram, merged, microsAt } from '../../../dist/cli/load/result/histogram.js';
 import type { Latency } from '../../../dist/cli/load/result/result.js';
 import { countText, formatNumber } from '../../support/format.js';
-import { type LoadResult, lengthArgs } from '../../support/load.js';
+import { type LoadResult, lengthArgs, lowerHelperThreads } from '../../support/load.js';
 import { type MetricInfo, Metrics } from '../../support/metrics.js';
 import { findPeers, REDIS_AND_VALKEY } from '../../support/peers.js';
 import { familyCpuSeconds, residentBytes } from '../../support/process-stats.js';
@@ -102,17 +100,6 @@ function caveatsOf({ server: { name }, slices }: Cache): string[] {
     ...(late > 0 ? [`With ${name}, the generator was late in ${late} of ${all}, which adds to the latency.`] : []),
     ...(roomy > 0 ? [`In ${roomy} of ${all}, ${name} evicted nothing.`] : []),
   ];
-}
-
-/**
- * V8 compiles the generator's code on helper threads, in bursts that would take the server's core and set its p99. Linux
- * has a priority for each thread, and the generator's threads inherit that of the main one.
- */
-function lowerHelperThreads(): void {
-  if (process.platform !== 'linux') return;
-  for (const thread of readdirSync('/proc/self/task').map(Number)) {
-    if (thread !== process.pid) setPriority(thread, constants.priority.PRIORITY_LOW);
-  }
 }
 
 async function takeTurns(servers: readonly RunningServer[], options: Options): Promise<Cache[]> {

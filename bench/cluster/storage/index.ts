@@ -4,7 +4,7 @@ import { soon, waitFor } from '../../../test/support/wait.js';
 import { STORAGE_KINDS, STORAGE_RUNS, type StorageKind, TAKEOVERS } from '../../figures/rows.js';
 import { runWorkloads } from '../../scripts/throughput.js';
 import { countText } from '../../support/format.js';
-import { type LoadRun, lengthArgs, lengthText, runLoad } from '../../support/load.js';
+import { type LoadRun, lengthArgs, lengthText, lowerHelperThreads, runLoad } from '../../support/load.js';
 import { Metrics } from '../../support/metrics.js';
 import { matchesFilter } from '../../support/options.js';
 import { findPeers } from '../../support/peers.js';
@@ -30,6 +30,10 @@ const MIB = 1024 ** 2;
 const KEYS_PER_MIB = 330;
 /** The caches are warmed with this many lookups per key. */
 const WARMING = 2;
+/** V8 goes on compiling for about this long under a light load. */
+const SETTLE_SECONDS = 30;
+/** The same for SETs, in rounds. */
+const SETTLE_ROUNDS = 3;
 /** Enough keys to have some on each node. */
 const PROBES = 30;
 
@@ -37,6 +41,7 @@ export async function measureStorage(options: Options): Promise<void> {
   const { rate, limit, rounds, cases } = options;
   const peers = findPeers(options.redis ? ['redis-server'] : []);
   const metrics = new Metrics();
+  lowerHelperThreads();
   for (const kind of STORAGE_KINDS.filter(({ id }) =>
     ['lookups', 'SET'].some((part) => matchesFilter(cases, `${id}/${part}`)),
   ))
@@ -60,13 +65,12 @@ async function measureKind(
       servers.push(await startOurs(name, kind, options.limit, main));
     // Before the caches are full, so that these rows evict nothing.
     if (kind.copies > 1 && matchesFilter(options.cases, `${kind.id}/SET`)) {
-      for (const { data, row } of STORAGE_RUNS)
-        await runWorkloads(
-          { options, metrics },
-          servers,
-          [{ ...row.workload, name: `${kind.id}/${row.workload.name}` }],
-          data,
-        );
+      for (const { data, row } of STORAGE_RUNS) {
+        const workloads = [{ ...row.workload, name: `${kind.id}/${row.workload.name}` }];
+        const settling = { options: { ...options, rounds: SETTLE_ROUNDS }, metrics: new Metrics() };
+        if (!options.smoke) await runWorkloads(settling, servers, workloads, data);
+        await runWorkloads({ options, metrics }, servers, workloads, data);
+      }
     }
     if (matchesFilter(options.cases, `${kind.id}/lookups`)) await measureLookups(kind, servers, options, metrics);
     printProgress('\n');
@@ -90,12 +94,17 @@ async function measureLookups(
     );
   };
   for (const server of servers) await lookUp(server, 1000, ['-c', '6', '-P', '8', '-n', `${WARMING * keys}`]);
-  const paced = ['--rate', `${options.rate}`, '--pacing', 'sleep', ...lengthArgs(options)];
-  // Round -1 lets V8 compile what a light load runs.
-  for (let round = options.smoke ? 0 : -1; round < options.rounds; round++) {
-    for (const server of rotated(servers, round + 1)) {
-      const { result, serverCpuUs } = await lookUp(server, round + 2, paced);
-      if (round < 0) continue;
+  const paced = (seconds: number): string[] => [
+    '--rate',
+    `${options.rate}`,
+    '--pacing',
+    'sleep',
+    ...lengthArgs({ ...options, seconds }),
+  ];
+  await Promise.all(servers.map((server) => lookUp(server, 1001, paced(SETTLE_SECONDS))));
+  for (let round = 0; round < options.rounds; round++) {
+    for (const server of rotated(servers, round)) {
+      const { result, serverCpuUs } = await lookUp(server, round + 1, paced(options.seconds));
       const { hits, succeeded, latency } = result.totals;
       const resident = Math.max(...(server.pids ?? []).map((pid) => residentBytes(pid) ?? 0));
       const figures = [

@@ -5,10 +5,12 @@
 import { entryBytes } from '../own-bytes.js';
 import { ENTRY_COMMANDS, type Entry } from '../raft/entry.js';
 
-const BLOCK_BYTES = 256 * 1024;
+/** A block has this share of the tail, within the limit. Only a larger entry gets a buffer of its own. */
+const BLOCKS = 8;
+const BLOCK_BYTES_MAX = 1024 * 1024;
 /** An entry's length comes before its data. */
 const HEAD_BYTES = 4;
-const SPARE_BLOCKS_MAX = 4;
+const SPARE_BLOCKS_MAX = 2;
 
 /** Consecutive entries of one term and kind. */
 interface Block {
@@ -26,6 +28,11 @@ export class Archive {
   readonly #spare: Buffer[] = [];
   /** The memory of the blocks in use. */
   bytes = 0;
+  readonly #blockBytes: number;
+
+  constructor(tailBytes: number) {
+    this.#blockBytes = Math.min(BLOCK_BYTES_MAX, Math.floor(tailBytes / BLOCKS));
+  }
 
   /** The index of the last entry in the oldest block; undefined if there is none. */
   get oldestEnd(): number | undefined {
@@ -38,8 +45,8 @@ export class Archive {
     const size = HEAD_BYTES + data.length;
     let block = this.#blocks.at(-1);
     if (block?.term !== term || block.kind !== kind || block.end + size > block.bytes.length) {
-      const isUsual = kind === ENTRY_COMMANDS && size <= BLOCK_BYTES / 4;
-      const bytes = (isUsual && this.#spare.pop()) || Buffer.allocUnsafeSlow(isUsual ? BLOCK_BYTES : size);
+      const isUsual = kind === ENTRY_COMMANDS && size <= this.#blockBytes;
+      const bytes = (isUsual && this.#spare.pop()) || Buffer.allocUnsafeSlow(isUsual ? this.#blockBytes : size);
       block = { first: index, term, kind, bytes, count: 0, end: 0 };
       this.#blocks.push(block);
       this.bytes += bytes.length;
@@ -54,7 +61,7 @@ export class Archive {
   shift(): void {
     const { bytes } = this.#blocks.shift() as Block;
     this.bytes -= bytes.length;
-    if (bytes.length === BLOCK_BYTES && this.#spare.length < SPARE_BLOCKS_MAX) this.#spare.push(bytes);
+    if (bytes.length === this.#blockBytes && this.#spare.length < SPARE_BLOCKS_MAX) this.#spare.push(bytes);
   }
 
   term(index: number): number {

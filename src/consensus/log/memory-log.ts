@@ -12,13 +12,14 @@ import type { LogAppend } from './batch.js';
 import { EntryCache } from './entry-cache.js';
 import type { Log } from './log.js';
 
-/** A leader copies no entries for its spare followers, which lag by less than this (deferral.ts). */
-const RECENT_BYTES = 1024 * 1024;
+/** The last entries are not copied to the archive yet: usually all members have them before they exceed either limit. */
+const RECENT_BYTES = 2 * 1024 * 1024;
+const RECENT_ENTRIES = 128;
 const ENDLESS: LogEnd = { descriptor: -1, salt: 0, synced: 0, offset: 0, limit: Infinity, wakeAt: Infinity };
 
 export class MemoryLog implements Log {
   readonly #tailBytes: number;
-  readonly #archive = new Archive();
+  readonly #archive: Archive;
   readonly #recent = new EntryCache(Number.POSITIVE_INFINITY);
   /** The memberships in the archive, oldest first. */
   readonly #memberships: { readonly index: number; readonly membership: Membership }[] = [];
@@ -36,6 +37,7 @@ export class MemoryLog implements Log {
     this.snapshot = initial;
     this.lastIndex = initial.index;
     this.#tailBytes = tailBytes;
+    this.#archive = new Archive(tailBytes);
   }
 
   get firstIndex(): number {
@@ -92,16 +94,16 @@ export class MemoryLog implements Log {
   }
 
   /**
-   * Archives or drops the entries up to `applied`. Only a leader knows that all members have those up to `passedOn`. The
-   * entries after `pinned` are kept beyond the limit.
+   * Archives or drops the entries up to `applied`. All members have those up to `passedOn`. The entries after `pinned`
+   * are kept beyond the limit.
    */
-  compact(applied: number, passedOn?: number, pinned = Number.POSITIVE_INFINITY): void {
-    const unneeded = Math.min(applied, passedOn ?? 0, pinned);
+  compact(applied: number, passedOn: number, pinned = Number.POSITIVE_INFINITY): void {
+    const unneeded = Math.min(applied, passedOn, pinned);
     this.#dropArchived(unneeded, pinned);
     for (let index = this.#recent.firstIndex; index <= applied; index++) {
       const entry = this.#recent.get(index);
       const isDropped = index <= unneeded && index === this.firstIndex;
-      if (!isDropped && passedOn !== undefined && this.#recent.bytes <= RECENT_BYTES) break;
+      if (!isDropped && this.#recent.bytes <= RECENT_BYTES && this.lastIndex - index < RECENT_ENTRIES) break;
       if (entry.kind === ENTRY_MEMBERSHIP) this.#memberships.push({ index, membership: decodeMembership(entry.data) });
       if (isDropped) this.#dropThrough(index, entry.term);
       else this.#archive.add(entry);

@@ -21,6 +21,9 @@ import { Sending } from './sending.js';
 const POLL_MS = 2;
 /** The core repeats its request whenever an entry is dropped. A node gets one offer in this time. */
 const OFFER_MS = 200;
+/** After so many bytes of entries, a leader tells the others which ones they need not keep. */
+const ANNOUNCE_BYTES = 512 * 1024;
+const PASSED_ON = 'passed-on';
 const NO_BYTES = new Uint8Array(0);
 
 export class Streaming implements SnapshotKeeper {
@@ -34,6 +37,9 @@ export class Streaming implements SnapshotKeeper {
   readonly #sending: Sending;
   readonly #fetching: Fetching;
   readonly #offeredAt = new Map<NodeId, number>();
+  /** All members have the entries up to this index, as a leader has said. */
+  #passedOn = 0;
+  #announcedBytes = 0;
 
   constructor(settings: SnapshotSettings, parts: SnapshotParts, log: MemoryLog) {
     const { id, chunkBytes, sendBytesPerSecond: bytesPerSecond, compareMs } = settings;
@@ -101,18 +107,25 @@ export class Streaming implements SnapshotKeeper {
     const now = this.#parts.monotonic();
     if (isWanted(value)) this.#sending.take(from, value, now);
     else if (isPiece(value)) this.#fetching.take(from, value, data, now);
+    else if (value.kind === PASSED_ON) this.#passedOn = Number(value.index) || 0;
     else return this.#comparing.take(from, value);
     return true;
   }
 
   work(now: number): void {
-    const { raft, applier } = this.#parts;
+    const { raft, applier, transport } = this.#parts;
     this.#learners.allow(now, this.#sending.work(now, this.#pace.earn(now, this.#learners.left)));
     this.#comparing.work(now);
     this.jobs.work(now, applier.isHeld);
     this.#fetching.work(now);
-    if (raft.role === 'leader') this.#log.compact(applier.index, raft.passedOn, this.#sending.pinned);
-    else this.#log.compact(applier.index);
+    if (raft.role !== 'leader') {
+      this.#log.compact(applier.index, this.#passedOn);
+      return;
+    }
+    this.#log.compact(applier.index, raft.passedOn, this.#sending.pinned);
+    if (applier.bytes < this.#announcedBytes + ANNOUNCE_BYTES) return;
+    this.#announcedBytes = applier.bytes;
+    transport.broadcast({ kind: PASSED_ON, index: raft.passedOn });
   }
 
   get untilNext(): number {
