@@ -36,6 +36,12 @@ it('fields of protocol buffers are written and read', () => {
   expect(() => message(Buffer.from([0x20, 0x80]))).toThrow(/cut short/);
 });
 
+it('bench:cluster --storage measures a full cache in memory', { timeout: LIMIT_MS }, async () => {
+  const { json } = await runBench('cluster', ['--smoke', '--storage', '--cases', 'memory-3']);
+  for (const id of ['lookups/p99', 'SET-p1/per-second'])
+    expect(sampled(json, `memory-3/${id}`).ringshard).toBeGreaterThan(0);
+});
+
 it('bench:cluster --replicated measures writes, their floor, and reads at a follower', {
   timeout: LIMIT_MS,
 }, async () => {

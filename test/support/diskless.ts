@@ -114,7 +114,10 @@ export class Diskless {
   async settle(nodes: readonly ClusterNode[] = this.nodes): Promise<this> {
     const shape = this.#shape;
     const isSettled = async (node: ClusterNode) => {
-      if (shape === 'peers') return (await infoField(node, 'raft', 'raft_voters'))?.split(',').length === nodes.length;
+      if (shape === 'peers') {
+        const info = String(await ask(node, 'INFO', 'raft'));
+        return info.includes('raft_ready:1') && !/role[:=]learner|connected=0/.test(info);
+      }
       const { groups, isSeating } = await statusOf(node);
       const voters = groups.map((group) => group.nodes.filter((one) => one.role !== 'learner' && one.isConnected));
       const shares = groups.map(({ slots }) => slots.reduce((sum, [first, last]) => sum + last + 1 - first, 0));

@@ -8,17 +8,10 @@
  */
 import { majorityOf } from '../../base/majority.js';
 import type { NodeId } from '../raft/entry.js';
-import type { Survey } from './survey.js';
+import type { Invitation, Survey } from './survey.js';
 
 /** How long a majority waits for the other nodes, which would otherwise need a snapshot. */
 const STRAGGLERS_MS = 1000;
-
-export interface Invitation {
-  /** The id of the new log. */
-  readonly group: string;
-  /** Its founders' incarnations, by node. */
-  readonly founders: Readonly<Record<NodeId, string>>;
-}
 
 export interface FoundingParts {
   readonly id: NodeId;
@@ -81,11 +74,4 @@ export class Founding {
     if (blank.length < nodes.length && monotonic() - this.#majoritySince < STRAGGLERS_MS) return undefined;
     return { group: randomId(), founders: Object.fromEntries(blank) };
   }
-}
-
-export function readInvitation(value: unknown): Invitation | undefined {
-  const { group, founders } = (value ?? {}) as Partial<Invitation>;
-  return typeof group === 'string' && typeof founders === 'object' && founders !== null
-    ? { group, founders }
-    : undefined;
 }

@@ -7,13 +7,20 @@ import { votersOf } from '../raft/membership.js';
 import type { Message } from '../raft/message.js';
 import type { RaftStatus } from '../raft/status.js';
 import type { CallBody, Calls } from './calls.js';
-import { type Invitation, readInvitation } from './founding.js';
 
 const ASK_MS = 100;
 /** How long an answer stays valid. */
 const FRESH_MS = 3000;
 /** A node with data starts polling only after this long without a leader, to allow for a normal election. */
 const ELECTION_GRACE_MS = 2000;
+
+/** To begin a log without disks (founding.ts). */
+export interface Invitation {
+  /** The id of the new log. */
+  readonly group: string;
+  /** Its founders' incarnations, by node. */
+  readonly founders: Readonly<Record<NodeId, string>>;
+}
 
 /** A node's last entry, or its newest snapshot if the log is gone. Index 0 means no data. */
 export interface KnownLog {
@@ -133,4 +140,11 @@ export class Survey {
     const since = this.#parts.monotonic() - FRESH_MS;
     return [...this.#answers].filter(([, { at }]) => at >= since);
   }
+}
+
+function readInvitation(value: unknown): Invitation | undefined {
+  const { group, founders } = (value ?? {}) as Partial<Invitation>;
+  return typeof group === 'string' && typeof founders === 'object' && founders !== null
+    ? { group, founders }
+    : undefined;
 }

@@ -1,6 +1,5 @@
 /** Runs the roster's keeper (partition/roster/keeper.ts) for a node without a disk: its timer, its links and its log lines. */
 import { randomBytes } from 'node:crypto';
-import { isIPv4 } from 'node:net';
 import { setTimeout as after } from 'node:timers/promises';
 import { ReplyError } from '../../acceptor/clients/in-process/reply-parser.js';
 import { majorityOf } from '../../base/majority.js';
@@ -152,8 +151,9 @@ export class RosterService {
     await Promise.allSettled(
       entries.map(async ({ host, port }, i) => {
         const found = await addressesOf(host);
+        const ipv4 = found.filter((address) => !address.includes(':'));
         // A node with two addresses would count twice.
-        this.#listed[i] = (found.some(isIPv4) ? found.filter(isIPv4) : found).map((one) => ({ host: one, port }));
+        this.#listed[i] = (ipv4.length !== 0 ? ipv4 : found).map((one) => ({ host: one, port }));
       }),
     );
     this.#isLookingUp = false;

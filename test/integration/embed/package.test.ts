@@ -90,7 +90,8 @@ describe('the package', () => {
   it('is in the table of releases, and in the example for Kubernetes', () => {
     const { version } = JSON.parse(read('package.json'));
     expect(read('docs/operate/upgrades.md')).toContain(`\n| ${version}, this version |`);
-    expect(read('examples/kubernetes/kustomization.yaml')).toContain(`newTag: ${version}\n`);
+    for (const folder of ['kubernetes', 'kubernetes-cache'])
+      expect(read(`examples/${folder}/kustomization.yaml`)).toContain(`newTag: ${version}\n`);
   });
 
   it('describes each option in its types', () => {

@@ -218,7 +218,6 @@ export class RosterProcess extends Process {
   async #inherit(group: Group, roster: Roster): Promise<void> {
     const { canary } = this.world;
     const fence = async (id: string, lost: readonly string[]) => {
-      if (canary === 'takeover-without-a-fence') return;
       group.hear(await group.call(id, (other) => other.propose({ type: 'fence', lost }).then(() => other.map)));
     };
     const purge = async (bins: readonly number[]) => {

@@ -29,8 +29,11 @@ it("gives the image's build all its inputs", () => {
   expect(sent.filter((path) => !existsSync(new URL(path, ROOT)))).toEqual([]);
 });
 
-it("accepts the StatefulSet's arguments", () => {
-  const manifest = read('examples/kubernetes/statefulset.yaml');
+it.each([
+  ['kubernetes/statefulset.yaml', { replicas: 3, clusterStorage: 'disk' }],
+  ['kubernetes-cache/ringshard.yaml', { replicas: 1, clusterStorage: 'memory' }],
+])('accepts the arguments in %s', (file, config) => {
+  const manifest = read(`examples/${file}`);
   const args = all(manifest, /^ +- (--.+)$/gm).map((flag) =>
     flag.replace('$(POD_NAME)', 'ringshard-4').replace('$(POD_NAMESPACE)', 'cache'),
   );
@@ -42,7 +45,7 @@ it("accepts the StatefulSet's arguments", () => {
     warnings: [],
     config: {
       clusterEnabled: true,
-      replicas: 3,
+      ...config,
       nodeId: 'ringshard-4',
       clusterAnnounceHostname: 'ringshard-4.ringshard-nodes.cache.svc',
       requirepass: 'sixteen-characters',

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { setTimeout as after } from 'node:timers/promises';
 import type { Download, PersistenceParts } from '../../../acceptor/persistence.js';
 import { temporaryName } from '../../../base/files/new-file.js';
-import { isDiskless, type LiveConfig } from '../../../config/index.js';
+import type { LiveConfig } from '../../../config/index.js';
 import { BytePipe } from '../../../rings/byte-pipe.js';
 
 /** Each download takes disk space for all data. */
@@ -29,7 +29,9 @@ export function downloads(config: LiveConfig, taker: Taker): PersistenceParts['w
     if (running === DOWNLOADS_MAX) throw new Error(`${DOWNLOADS_MAX} snapshots are being sent already`);
     running++;
     try {
-      await (isDiskless(config.current) ? fromPipe(taker, signal, use) : fromFile(config, taker, signal, use));
+      await (config.current.clusterStorage === 'memory'
+        ? fromPipe(taker, signal, use)
+        : fromFile(config, taker, signal, use));
     } finally {
       running--;
     }

@@ -1,0 +1,124 @@
+/** Three copies without disks: nothing is lost while a majority lives, and the cluster comes back empty otherwise. */
+import { execFile } from 'node:child_process';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { describe, expect, it } from 'vitest';
+import type { ClusterNode } from '../../support/cluster/node.js';
+import { infoField } from '../../support/diskless.js';
+import { ask } from '../../support/groups.js';
+import { plain, RawClient } from '../../support/raw-client.js';
+import { waitFor } from '../../support/wait.js';
+import { distinctAt, fill, LONG, runAll, startCluster, type Three, timesForgotten } from './support.js';
+
+const MAIN = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
+/** All keys together outgrow the log's tail, so a restarted node needs a snapshot. */
+const VALUE = 'v'.repeat(20_000);
+const OPTIONS = { shards: 2, 'log-cache-size': '1mb', 'cluster-compare-interval': 1 };
+
+const run = (...args: string[]) => promisify(execFile)(process.execPath, [MAIN, ...args]);
+const urlOf = ({ ports }: ClusterNode) => `redis://127.0.0.1:${ports.client}`;
+
+async function casIdAt({ ports }: ClusterNode): Promise<string | undefined> {
+  const socket = connect(ports.memcached, '127.0.0.1');
+  socket.write('set cas 0 0 4\r\nsame\r\ngets cas\r\nquit\r\n');
+  const [, id] = /VALUE cas 0 4 (\d+)/.exec(await text(socket)) ?? [];
+  expect(id).toBeDefined();
+  return id;
+}
+
+describe.each(['peers', 3] as const)('shape %s', (shape) => {
+  it('keeps all keys in a rolling restart under writes, and the nodes agree', LONG, async () => {
+    const cluster = await startCluster(3, shape, OPTIONS);
+    const [a] = cluster.nodes as Three;
+    await fill(a, VALUE);
+    await runAll(a, [
+      ['HSET', 'hash', 'f', '1'],
+      ['JSON.SET', 'json', '$', '[1]'],
+      ['BF.ADD', 'bloom', 'x'],
+      ['SET', 'brief', '1', 'EX', '9999'],
+    ]);
+    for (const node of cluster.nodes) {
+      await cluster.restart(node);
+      let isBack = false;
+      const back = cluster.ready().finally(() => {
+        isBack = true;
+      });
+      while (!isBack) await fill(cluster.others(node)[0] as ClusterNode, VALUE);
+      await back;
+    }
+    for (const node of cluster.nodes) {
+      expect(await distinctAt(node)).toEqual([VALUE]);
+      const reads = [
+        ['HGET', 'hash', 'f'],
+        ['JSON.GET', 'json'],
+        ['BF.EXISTS', 'bloom', 'x'],
+        ['PERSIST', 'nothing'],
+        ['EXISTS', 'brief'],
+      ];
+      expect(await runAll(node, reads)).toEqual(['1', '[1]', 1, 0, 1]);
+      expect([await timesForgotten(node), node.output.includes('data was loaded from another node')]).toEqual([
+        0,
+        true,
+      ]);
+    }
+    const leader = await cluster.leader();
+    const { commit = 0 } = (await leader.raftInfo()) ?? {};
+    await waitFor(async () => {
+      await ask(leader, 'INCR', 'progress');
+      return Number(await infoField(leader, 'raft', 'raft_agreed_index')) > commit;
+    }, LONG.timeout);
+    expect(await infoField(leader, 'raft', 'raft_mismatches')).toBe('0');
+  });
+
+  it('comes back empty after the loss of a majority, says so, and takes a backup', LONG, async () => {
+    const cluster = await startCluster(3, shape, OPTIONS);
+    const [a, b, c] = cluster.nodes as Three;
+    const backup = join(cluster.directory, 'backup');
+    const casId = await casIdAt(a);
+    await fill(a, 'old');
+    await run('backup', urlOf(b), backup);
+    const tracker = await RawClient.open(a.ports.client);
+    await tracker.call('HELLO', '3');
+    await tracker.call('CLIENT', 'TRACKING', 'ON');
+    expect(await tracker.call('GET', 'key:1')).toBe('old');
+    await cluster.restart(b, c);
+    await waitFor(async () => (await timesForgotten(a).catch(() => 0)) === 1, LONG.timeout);
+    await cluster.ready();
+    expect(plain(await tracker.reply())).toEqual(['invalidate', null]);
+    tracker.close();
+    for (const node of cluster.nodes) expect(await distinctAt(node)).toEqual([null]);
+    expect(await casIdAt(a)).not.toBe(casId);
+    expect(a.output).toContain('keys are forgotten');
+    expect(await (await fetch(`http://127.0.0.1:${a.ports.http}/metrics`)).text()).toMatch(
+      /^ringshard_cluster_forgotten_total 1$/m,
+    );
+    await run('restore', backup, '--url', urlOf(c), '--replace');
+    expect(await distinctAt(a)).toEqual(['old']);
+  });
+});
+
+it('comes back when a leader has lost its second voter while the third node is a learner', LONG, async () => {
+  const cluster = await startCluster(3, 'peers', { ...OPTIONS, 'snapshot-send-rate': '1mb' });
+  const leader = await cluster.leader();
+  const [learner, voter] = cluster.others(leader) as Three;
+  await runAll(
+    leader,
+    Array.from({ length: 30 }, (_, i) => [
+      'SETRANGE',
+      `large:${i}`,
+      '0',
+      Buffer.from(crypto.getRandomValues(new Uint8Array(60_000)))
+        .toString('hex')
+        .repeat(3),
+    ]),
+  );
+  await cluster.restart(learner);
+  await waitFor(() => learner.output.includes('votes when it has caught up'), LONG.timeout);
+  await cluster.restart(voter);
+  await cluster.ready();
+  await fill(voter, 'new');
+  expect(await distinctAt(learner)).toEqual(['new']);
+});

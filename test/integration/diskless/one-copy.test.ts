@@ -1,0 +1,56 @@
+/** One copy without disks: a lost node costs its keys and nothing else. */
+import { expect, it } from 'vitest';
+import { isReady } from '../../support/diskless.js';
+import { ask } from '../../support/groups.js';
+import { waitFor } from '../../support/wait.js';
+import { distinctAt, fill, KEYS, LONG, startCluster, type Three, timesForgotten, valuesAt } from './support.js';
+
+it("takes over a dead node's slots, and gives it a share again", LONG, async () => {
+  const cluster = await startCluster(3, 1);
+  const [a, b, c] = cluster.nodes as Three;
+  await fill(a, 'old');
+  await b.kill();
+  const left = await valuesAt(a);
+  expect(left.filter((value) => value === 'old').length).toBeGreaterThan(KEYS.length / 2);
+  expect(await valuesAt(c)).toEqual(left);
+  expect([left.includes(null), await timesForgotten(a)]).toEqual([true, 1]);
+  await fill(c, 'new');
+  await (await cluster.heal()).settle();
+  expect(await distinctAt(b)).toEqual(['new']);
+});
+
+it('stops serving on a node that is cut off, before the others take its slots', LONG, async () => {
+  const cluster = await startCluster(3, 1, {}, true);
+  const [a, , c] = cluster.nodes as Three;
+  await fill(a, 'old');
+  const client = await c.open();
+  for (const link of cluster.around(c)) link.hold();
+  await fill(a, 'new');
+  for (const key of KEYS) expect(await client.call('GET', key)).toMatch(/^-CLUSTERDOWN .*lease/);
+  expect(await isReady(c)).toBe(false);
+  client.close();
+  await cluster.heal();
+  expect(await distinctAt(c)).toEqual(['new']);
+  expect(c.output).toContain('drops its data and joins again');
+});
+
+it('serves nothing with one of two nodes, and keeps the keys of that one', LONG, async () => {
+  const cluster = await startCluster(2, 1);
+  const [a, b] = cluster.nodes as Three;
+  await fill(a, 'old');
+  await b.kill();
+  await waitFor(async () => !(await isReady(a)), LONG.timeout);
+  await expect(ask(a, 'GET', 'key:1')).rejects.toThrow(/CLUSTERDOWN/);
+  await cluster.heal();
+  expect(await distinctAt(b)).toEqual([null, 'old']);
+});
+
+it('moves the keys of a drained node', LONG, async () => {
+  const cluster = await startCluster(4, 1);
+  const [a, b] = cluster.nodes as Three;
+  await fill(a, 'kept');
+  await ask(a, 'GROUP', 'DRAIN', b.id);
+  await cluster.settle(cluster.others(b));
+  await b.terminate();
+  expect([await distinctAt(a), await timesForgotten(a)]).toEqual([['kept'], 0]);
+});

@@ -1,0 +1,34 @@
+import { expect, it } from 'vitest';
+import { SEED, sized } from '../../support/seed.js';
+import { DISKLESS_CANARIES, DisklessFailure, playDiskless } from './play.js';
+
+const RUNS = sized(60);
+/** More than any canary needs. */
+const CANARY_SEEDS = 300;
+const TIMEOUT_MS = 600_000;
+
+it(`serves no old value, and heals, in ${RUNS} runs`, { timeout: TIMEOUT_MS }, async () => {
+  const sum = { hits: 0, restarts: 0, forgotten: 0 };
+  for (let run = 0; run < RUNS; run++) {
+    const counts = await playDiskless(SEED * RUNS + run);
+    for (const name of ['hits', 'restarts', 'forgotten'] as const) sum[name] += counts[name];
+  }
+  expect(sum.hits).toBeGreaterThan(100 * RUNS);
+  expect(sum.restarts).toBeGreaterThan(3 * RUNS);
+  expect(sum.forgotten).toBeGreaterThan(RUNS);
+});
+
+it.each([6, 7])('is deterministic for seed %i', async (seed) => {
+  expect(await playDiskless(seed)).toEqual(await playDiskless(seed));
+});
+
+it.each(Object.entries(DISKLESS_CANARIES))(
+  'detects the injected bug %s',
+  { timeout: TIMEOUT_MS },
+  async (name, { firstSeed = 1 }) => {
+    const playAll = async () => {
+      for (let seed = firstSeed; seed < firstSeed + CANARY_SEEDS; seed++) await playDiskless(seed, name);
+    };
+    await expect(playAll()).rejects.toThrow(DisklessFailure);
+  },
+);
