@@ -41,6 +41,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} and another node have different data"
           description: "Stop the node that differs from most, move its directories away and add it again."
+      - alert: RingshardKeysForgotten
+        expr: increase(ringshard_cluster_forgotten_total[1h]) > 3
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} keeps seeing its cluster forget keys"
+          description: "A cluster without disks heals by itself, but nodes fail often. Check the server logs and the network."
       - alert: RingshardShardEmptied
         expr: increase(ringshard_shards_emptied_total[1h]) > 0
         labels: { severity: critical }

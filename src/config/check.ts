@@ -21,8 +21,8 @@ export function checkConstraints(
 ): readonly string[] {
   checkRuntime(config, assignments);
   checkUsers(config, assignments);
-  checkCluster(config, assignments);
   checkStorage(config, assignments);
+  checkCluster(config, assignments);
   checkSockets(config, assignments);
   checkLeaderless(config, assignments);
   checkUpstash(config, assignments);

@@ -86,7 +86,11 @@ function stateOf({ isConnected, isDraining }: GroupNodeDocument, { reach }: Grou
 }
 
 function notesOn(document: GroupsDocument): string[] {
-  const { groups, doubt } = document;
+  const { groups, doubt, hasLease } = document;
+  if (hasLease === false)
+    return [
+      'this node serves nothing without a lease from a majority of the nodes: start the missing ones, or mend the network',
+    ];
   if (doubt !== '') return [`this may be an old picture: ${doubt}`];
   return [...groups.flatMap((group) => noteOn(group, document) ?? []), ...noteOnSlots(document)];
 }
@@ -111,6 +115,8 @@ function noteOn(group: GroupDocument, document: GroupsDocument): string | undefi
   if (reach === 'leaderless')
     return `group ${id} has no leader that serves, but a node of it answers: ask for the status there`;
   if (reach === 'silent') {
+    if (document.hasLease)
+      return `no node of group ${id} answers this one: if most nodes find the same, the group is replaced`;
     const loss = bins.length === 0 ? 'it has no keys. If it is gone' : "its keys can't be reached. If they are lost";
     return `no node of group ${id} answers this one: ${loss} for good: ringshard cluster forget ${id}`;
   }

@@ -72,6 +72,8 @@ export interface GroupsDocument {
   readonly isGathering: boolean;
   /** Why this node's picture may be an old one, or ''. */
   readonly doubt: string;
+  /** Only without disks: whether this node has its lease. */
+  readonly hasLease?: boolean;
   /** Running and recent moves, oldest first. */
   readonly moves: readonly MoveReport[];
 }

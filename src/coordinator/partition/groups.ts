@@ -146,7 +146,11 @@ export class Groups extends GroupReplica {
     const { map, state } = this;
     if (map === undefined || state === undefined) return undefined;
     const picture = { map, own: state.id, gossip: this.gossip, view: this.view() as View, doubt: this.logCheck.doubt };
-    return groupsDocument(picture, this.#parts.elapsed());
+    const { incarnation } = this.standing;
+    return {
+      ...groupsDocument(picture, this.#parts.elapsed()),
+      ...(incarnation && { hasLease: incarnation.hasLease }),
+    };
   }
 
   /** Called periodically. */

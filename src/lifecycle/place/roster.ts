@@ -214,7 +214,7 @@ export class RosterService {
   }
 
   #changed({ members, lost, size }: Roster, before: Roster | undefined): void {
-    const { log, groups } = this.#server;
+    const { log, groups, tracking } = this.#server;
     const { listed } = this.#keeper;
     log.notice('the roster has changed', {
       nodes: members.map(({ name }) => name).join(' '),
@@ -222,6 +222,8 @@ export class RosterService {
     });
     const given = before === undefined ? [] : lost.slice(before.lost.length);
     groups.standing.forgotten += given.length;
+    // A node that hangs can't tell its clients, but a cluster client has one cache for all its connections.
+    if (given.length !== 0) tracking.invalidateAll();
     for (const group of given)
       log.warning('a group is lost: its keys are forgotten', {
         group,

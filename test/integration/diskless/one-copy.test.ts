@@ -1,7 +1,8 @@
 /** One copy without disks: a lost node costs its keys and nothing else. */
 import { expect, it } from 'vitest';
 import { isReady } from '../../support/diskless.js';
-import { ask } from '../../support/groups.js';
+import { ask, statusOf } from '../../support/groups.js';
+import { plain, request } from '../../support/raw-client.js';
 import { waitFor } from '../../support/wait.js';
 import { distinctAt, fill, KEYS, LONG, startCluster, type Three, timesForgotten, valuesAt } from './support.js';
 
@@ -17,6 +18,23 @@ it("takes over a dead node's slots, and gives it a share again", LONG, async () 
   await fill(c, 'new');
   await (await cluster.heal()).settle();
   expect(await distinctAt(b)).toEqual(['new']);
+});
+
+it('frees the clients that wait for a silent node, and tells tracking clients', LONG, async () => {
+  // No timeout ends the wait.
+  const cluster = await startCluster(3, 1, { 'cluster-write-timeout': 600_000 });
+  const [a, , c] = cluster.nodes as Three;
+  await fill(a, 'old');
+  const [waiting, tracker] = [await a.open(), await a.open()];
+  await tracker.call('HELLO', '3');
+  await tracker.call('CLIENT', 'TRACKING', 'ON');
+  c.stop();
+  for (const key of KEYS) waiting.send(request('GET', key));
+  const replies = (await waiting.replies(KEYS.length)).map(plain);
+  expect(replies).toContainEqual(expect.stringMatching(/^-CLUSTERDOWN/));
+  expect(plain(await tracker.reply())).toEqual(['invalidate', null]);
+  await waitFor(async () => !String(await waiting.call('MGET', ...KEYS)).startsWith('-'), LONG.timeout);
+  for (const client of [waiting, tracker]) client.close();
 });
 
 it('stops serving on a node that is cut off, before the others take its slots', LONG, async () => {
@@ -41,6 +59,8 @@ it('serves nothing with one of two nodes, and keeps the keys of that one', LONG,
   await b.kill();
   await waitFor(async () => !(await isReady(a)), LONG.timeout);
   await expect(ask(a, 'GET', 'key:1')).rejects.toThrow(/CLUSTERDOWN/);
+  expect(await ask(a, 'CLUSTER', 'INFO')).toContain('cluster_state:fail');
+  expect((await statusOf(a)).hasLease).toBe(false);
   await cluster.heal();
   expect(await distinctAt(b)).toEqual([null, 'old']);
 });

@@ -11,6 +11,7 @@ it.each([
   ['appendonly', 'yes'],
   ['save', '60 1'],
   ['write-quorum', 1],
+  ['cluster-join', 'yes'],
 ])('refuses %s', async (name, value) => {
   const [node] = (await makeCluster(1, 'peers', { [name]: value })).nodes as Three;
   node.start();
@@ -48,4 +49,5 @@ it("refuses an operator's repairs, which could bring back old values", LONG, asy
   const [node] = (await startCluster(1, 'peers')).nodes as Three;
   for (const words of ['RAFT RECOVER', 'RAFT QUORUM 1', 'RAFT REMOVE b'])
     await expect(ask(node, ...words.split(' '))).rejects.toThrow('with cluster-storage memory');
+  await expect(ask(node, 'CONFIG', 'SET', 'save', '1 1')).rejects.toThrow('writes no files');
 });

@@ -33,7 +33,7 @@ const QUERIES: Query[] = [
   ),
 ];
 /** Series that only a server with a log has. */
-const NOT_STANDALONE = /^ringshard_(raft_|groups|bins_|move)/;
+const NOT_STANDALONE = /^ringshard_(raft_|cluster_|groups|bins_|move)/;
 
 const all = (text: string, pattern: RegExp) => [...text.matchAll(pattern)].map((match) => match[1] as string);
 const seriesOf = (expression: string) => all(expression, /\b((?:redis|ringshard)_\w+)/g);

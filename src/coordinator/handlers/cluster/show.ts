@@ -103,8 +103,14 @@ function countFailureReports(context: CommandContext<Parts>): Answer {
   return namedNode(context).node.isConnected ? 0 : 1;
 }
 
+/** A node without its lease forwards nothing either. */
+function info(context: CommandContext<Parts>): Answer {
+  const { isFenced } = context.server.gate;
+  return new Verbatim(infoText(shardsFor(context).map((shard) => ({ ...shard, isUp: shard.isUp && !isFenced }))));
+}
+
 export const CLUSTER_SHOW_HANDLERS: Handlers<Parts> = inAnyCluster({
-  'cluster|info': (context) => new Verbatim(infoText(shardsFor(context))),
+  'cluster|info': info,
   'cluster|myid': ({ server }) => server.cluster.ownId,
   'cluster|myshardid': ({ server }) => server.cluster.shardId,
   'cluster|nodes': nodes,

@@ -8,7 +8,7 @@ import type { PersistenceParts } from '../../../acceptor/persistence.js';
 import type { SchedulingParts } from '../../../acceptor/scheduling/parts.js';
 import type { Steps } from '../../../acceptor/scheduling/slices.js';
 import type { StatsParts } from '../../../acceptor/stats/parts.js';
-import { bytesOfText, ConfigError } from '../../../config/index.js';
+import { bytesOfText, ConfigError, isDiskless } from '../../../config/index.js';
 import { Failure, OK } from '../../../rings/messages/value.js';
 import { limitOptions, SYNTAX_ERROR } from '../../request/arguments.js';
 import { inSlices } from '../../request/in-slices.js';
@@ -41,6 +41,10 @@ function set({ server, client, words }: CommandContext<Parts>): Answer | Promise
   if (words.length % 2 !== 0) return SYNTAX_ERROR;
   const pairs: [string, string][] = [];
   for (let i = 0; i < words.length; i += 2) pairs.push([words[i] as string, words[i + 1] as string]);
+  if (isDiskless(server.config.current) && pairs.some(([name, value]) => name.toLowerCase() === 'save' && value !== ''))
+    return new Failure(
+      "ERR CONFIG SET failed (possibly related to argument 'save') - cluster-storage memory writes no files",
+    );
   const change = () => server.config.set(pairs, { local: client.isLocal });
   // Switching the log on or off saves the data, which can take a while.
   if (pairs.some(([name]) => name.toLowerCase() === 'appendonly'))

@@ -21,6 +21,8 @@ export interface RelaysOptions extends Pick<Environment, 'config' | 'elapsed'> {
   readonly records: ConnectionRecords;
   /** Shared relays were replaced. What a client sends next could overtake what it has sent before. */
   readonly onReplaced: () => void;
+  /** Whether a cluster without disks has given the group up. */
+  readonly isLost: (group: GroupId) => boolean;
 }
 
 export interface ExclusiveRelay {
@@ -46,7 +48,7 @@ interface Destination {
 export class Relays {
   readonly #options: RelaysOptions;
   readonly #destinations = new Map<GroupId, Destination>();
-  readonly #all = new Set<Relay>();
+  readonly #all = new Map<Relay, GroupId>();
   readonly #nodes = new WeakMap<Socket, GroupNode>();
   /** The clients that have relays of their own, until all their forwarded requests are answered. */
   readonly #own = new Map<Connection, Map<GroupId, ExclusiveRelay>>();
@@ -144,10 +146,11 @@ export class Relays {
     const relay = new Relay({
       elapsed: this.#options.elapsed,
       protocol: settings[0] as number,
-      connect: async () => (this.#destination(group).isDown ? undefined : this.#connect(group, settings)),
+      connect: async () =>
+        this.#destination(group).isDown || this.#options.isLost(group) ? undefined : this.#connect(group, settings),
       ...(onLongReply && { onLongReply }),
     });
-    this.#all.add(relay);
+    this.#all.set(relay, group);
     return relay;
   }
 
@@ -189,7 +192,7 @@ export class Relays {
   #checkWaiting(): void {
     const { links } = this.#options;
     const probes = new Map<string, Promise<unknown>>();
-    for (const { waitingSocket: socket } of this.#all) {
+    for (const { waitingSocket: socket } of this.#all.keys()) {
       const node = socket && this.#nodes.get(socket);
       if (node === undefined) continue;
       const probe = probes.get(node.peerAddress) ?? links.dial(links.addressOf(node)).then((other) => other.destroy());
@@ -200,9 +203,11 @@ export class Relays {
 
   /** Called periodically. */
   review(): void {
-    const { config, elapsed, links } = this.#options;
+    const { config, elapsed, links, isLost } = this.#options;
     const now = elapsed();
-    for (const relay of this.#all) {
+    for (const [relay, group] of this.#all) {
+      // A silent node would hold up all later requests of these clients, though others have its slots by then.
+      if (isLost(group)) relay.close();
       if (relay.isClosed && relay.isIdle) this.#all.delete(relay);
       // The other node may wait once for a bin and once for its log before it gives up.
       const socket = relay.silentSocket(now, 2 * config.current.clusterWriteTimeout + 500);
@@ -210,6 +215,10 @@ export class Relays {
       links.noteFailure(this.#nodes.get(socket) as GroupNode);
       socket.destroy();
     }
+    this.#reviewDestinations(now);
+  }
+
+  #reviewDestinations(now: number): void {
     for (const [group, destination] of this.#destinations) {
       for (const [key, list] of destination.spare) {
         while (list[0] !== undefined && now - list[0].since > SPARE_MS) list.shift()?.relay.close();
@@ -227,7 +236,7 @@ export class Relays {
   }
 
   close(): void {
-    for (const relay of this.#all) relay.close();
+    for (const relay of this.#all.keys()) relay.close();
   }
 }
 

@@ -61,7 +61,13 @@ export class Routing {
 
   constructor(server: Parts, groups: Groups) {
     const { engine, records } = server.acceptor;
-    const relays = new Relays({ ...server, records, links: groups.links, onReplaced: () => this.#forwarder.fence() });
+    const relays = new Relays({
+      ...server,
+      records,
+      links: groups.links,
+      onReplaced: () => this.#forwarder.fence(),
+      isLost: (group) => groups.standing.isLost(group),
+    });
     this.#server = server;
     this.#groups = groups;
     this.table = new RouteTable(engine);
