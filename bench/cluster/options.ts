@@ -66,7 +66,7 @@ export const COMMAND_LINE = commandLine(
     },
     storage: { kind: 'flag', help: 'measure full caches in memory and on disk, and the takeover of a lost node' },
     rate: { kind: 'whole', help: 'with --storage: lookups a second', default: 4000, smoke: 2000 },
-    limit: { kind: 'whole', value: '<MiB>', help: 'with --storage: maxmemory of each node', default: 128, smoke: 8 },
+    limit: { kind: 'whole', value: '<MiB>', help: 'with --storage: maxmemory of each node', default: 128, smoke: 32 },
     etcd: { kind: 'unless', help: 'skip etcd' },
     redis: { kind: 'unless', help: 'skip Redis and Valkey' },
   },

@@ -3,7 +3,7 @@ import { isDiskless } from '../config/index.js';
 import { refuseStoredCluster } from './durability/stored-data.js';
 import { Host } from './guests/host.js';
 import { Placement } from './place/placement.js';
-import { RosterService } from './place/roster.js';
+import type { RosterService } from './place/roster.js';
 import { PlaceWatch } from './place/watch.js';
 import { Server, type ServerOptions } from './server.js';
 
@@ -61,6 +61,7 @@ export class Node {
     const { config, log } = this.#options;
     if (!isDiskless(config.current)) this.#placement = await Placement.open(config.current, log, mayRemember);
     else if (config.current.replicas !== 0 || config.current.join !== '') {
+      const { RosterService } = await import('./place/roster.js');
       const options = { guests: () => this.#host.servers, onEnded: () => this.#reviewIncarnation() };
       this.#placement = Placement.withoutDisk((server) => {
         this.#roster ??= new RosterService(server, options);

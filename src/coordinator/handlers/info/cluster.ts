@@ -1,6 +1,7 @@
 /** INFO cluster. */
 
 import type { Environment } from '../../../acceptor/environment.js';
+import { isDiskless } from '../../../config/index.js';
 import { binsOf, liveGroups } from '../../partition/protocol/map.js';
 import type { ClusterParts } from '../../topology/parts.js';
 import type { Fields, Section } from './section.js';
@@ -25,8 +26,8 @@ function groupFields({ groups: { map, state, guests }, config }: ClusterParts & 
   };
 }
 
-function storageFields({ cluster, groups, config }: ClusterParts & Environment): Fields {
-  if (!cluster.isEnabled) return {};
+function storageFields({ groups, config }: ClusterParts & Environment): Fields {
+  if (!isDiskless(config.current)) return {};
   return { cluster_storage: config.current.clusterStorage, cluster_forgotten: groups.standing.forgotten };
 }
 

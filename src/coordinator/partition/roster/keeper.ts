@@ -58,6 +58,8 @@ export class Keeper {
   readonly #asking = new Set<string>();
   /** The last roster that this node had a lease under, and how many nodes were listed then. */
   #former: { readonly roster: Roster; readonly listed: number } | undefined;
+  /** By group of the map, the round in which it was first seen there. */
+  #seenIn = new Map<GroupId, number>();
   #hasHadGroup = false;
   #isDrained = false;
   /** The step that is due, and for how many rounds it has been. */
@@ -279,7 +281,10 @@ export class Keeper {
     const up = members.filter(({ self }) => !down.some(({ id }) => id === self.id));
     const hasOverdue = down.some((member) => contacts.roundsWithout(member) * roundMs > (replaceAfterMs() || Infinity));
     const applicants = reports.filter(({ isIdle, self }) => isIdle && !hasMember(roster, self.id));
-    return { roster, up, down, hasOverdue, applicants, map: map(), listed };
+    const { round } = contacts;
+    this.#seenIn = new Map(map()?.groups.map(({ id }) => [id, this.#seenIn.get(id) ?? round]));
+    const recent = [...this.#seenIn].flatMap(([id, first]) => (round - first < this.#patienceRounds ? id : []));
+    return { roster, up, down, hasOverdue, applicants, map: map(), recent, listed };
   }
 
   /** One ballot of Paxos. */

@@ -1,6 +1,6 @@
 /** Which roster should come next. A wrong plan costs keys, but is never unsafe (incarnation.ts). */
 import { majorityOf } from '../../../base/majority.js';
-import { type ClusterMap, findGroup, type GroupId, liveGroups } from '../protocol/map.js';
+import { binsOf, type ClusterMap, findGroup, type Group, type GroupId, liveGroups } from '../protocol/map.js';
 import type { Member, Report, Roster } from './roster.js';
 
 const DEFAULT_REPLICAS = 3;
@@ -17,6 +17,8 @@ export interface Picture {
   /** The idle nodes. */
   readonly applicants: readonly Report[];
   readonly map: ClusterMap | undefined;
+  /** The groups that the map has listed only for a short time. */
+  readonly recent: readonly GroupId[];
   /** The number of nodes that `join` leads to. */
   readonly listed: number;
 }
@@ -72,10 +74,15 @@ export function nextRoster(picture: Picture): Roster | undefined {
 }
 
 function giveUp(picture: Picture): Pick<Roster, 'lost' | 'heir'> {
-  const { roster, up, map } = picture;
+  const { roster, up, map, recent } = picture;
   const alive = survivors(picture, up);
   if (map === undefined || !isComplete(picture) || alive.length === 0) return roster;
-  const dead = liveGroups(map).flatMap(({ id }) => (alive.includes(id) ? [] : id));
+  // The map lists a new group before its node has begun it.
+  const isStarting = ({ id, nodes }: Group): boolean =>
+    recent.includes(id) &&
+    binsOf(map, id).length === 0 &&
+    nodes.every(({ name }) => up.some(({ self }) => self.name === name));
+  const dead = liveGroups(map).flatMap((group) => (alive.includes(group.id) || isStarting(group) ? [] : group.id));
   if (dead.length === 0) return roster;
   const lost = [...new Set([...roster.lost, ...dead])];
   // Two heirs at a time could both take a bin.
