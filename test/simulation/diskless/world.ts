@@ -5,7 +5,7 @@ import { Random } from '../../support/random.js';
 import { must } from '../failure.js';
 import { Timeline } from '../timeline.js';
 
-export const KEYS = 8;
+const KEYS = 8;
 const FAULTS_MS = 50_000;
 /** After the faults, every key must be stored again within this time. */
 const HEAL_MS = 60_000;
