@@ -27,10 +27,14 @@ export async function measureRoles(options: Options, metrics: Metrics): Promise<
   }
 }
 
-/** A node in this role. Its CPU time is that of all three. */
 export async function serverOf(name: string, cluster: Cluster, role: (typeof ROLES)[number]): Promise<RunningServer> {
   const leader = await cluster.leader();
   const node = role === 'leader' ? leader : (cluster.others(leader.id)[0] as ClusterNode);
+  return serverAt(name, cluster, node);
+}
+
+/** A node whose CPU time is that of its whole cluster. */
+export function serverAt(name: string, cluster: Pick<Cluster, 'nodes' | 'end'>, node: ClusterNode): RunningServer {
   return {
     name,
     port: node.ports.client,

@@ -5,6 +5,7 @@ import { joinCluster } from '../../../test/support/load/real-servers.js';
 import type { StorageKind } from '../../figures/rows.js';
 import { type RunningServer, redisCommand, startServer, withLog } from '../../support/servers.js';
 import { replicated, trioOf } from '../replicated/contestants.js';
+import { serverAt } from '../roles.js';
 
 const limitOf = (mebibytes: number): Record<string, string> => ({
   maxmemory: `${mebibytes}mb`,
@@ -31,16 +32,7 @@ export async function startOurs(
   main: string,
 ): Promise<RunningServer> {
   const cluster = await startNodes(kind, mebibytes, main);
-  const leader = await cluster.leader();
-  return {
-    name,
-    port: leader.ports.client,
-    pid: leader.process.pid,
-    pids: cluster.nodes.map(({ process }) => process.pid),
-    readyMs: 0,
-    output: () => cluster.outputs(),
-    stop: () => cluster.end(),
-  };
+  return serverAt(name, cluster, await cluster.leader());
 }
 
 /** A Redis Cluster for one copy, and else a primary with two replicas. */

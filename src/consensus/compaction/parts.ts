@@ -67,7 +67,7 @@ export interface CompactionParts extends SnapshotParts {
 
 /** Keeps the log short, and serves the nodes that need what it has dropped: compaction.ts, or streaming/streaming.ts. */
 export interface SnapshotKeeper {
-  /** The log should take no further entries for now. */
+  /** The log must take no entries until some have been applied or dropped. */
   readonly isLogFull: boolean;
   /** Call when a LOG_COMPARE entry has been applied. */
   compare(data: Uint8Array): void;

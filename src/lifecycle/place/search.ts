@@ -8,12 +8,12 @@ import {
   type JoinReply,
   type JoinRequest,
 } from '../../coordinator/partition/membership/join-protocol.js';
+import { DEFAULT_REPLICAS } from '../../coordinator/partition/protocol/map.js';
 import { type HostPort, hostPortOf, hostPortText } from '../../rings/messages/client-address.js';
 import { type Contact, contact, contactAll, type Setback, setback, setbackOf } from './contacts.js';
 import { clientPortOf, defaultName, isOwnHost, peerPortOf, reachableHost } from './identity.js';
 import type { Place } from './place-file.js';
 
-const DEFAULT_REPLICAS = 3;
 const RETRY_MS = 250;
 /** A leader admits one node at a time. */
 const ANSWER_MS = 30_000;

@@ -7,6 +7,9 @@ import { BIN_SLOTS } from '../../../engine/layout/placement.js';
 import type { ClientAddress } from '../../../rings/messages/client-address.js';
 import { isGuest } from '../../../rings/messages/guest-address.js';
 
+/** The copies of each key in a cluster that is founded without `replicas`. */
+export const DEFAULT_REPLICAS = 3;
+
 const ID_DIGITS = 8;
 
 export type GroupId = string;

@@ -130,11 +130,12 @@ export class Keeper {
 
   /** Whether the heir can be sure that no unknown group has bins of a lost one. */
   knowsAllGroups(map: ClusterMap): boolean {
-    const { lost } = this.incarnation.roster as Roster;
+    const { lost, members } = this.incarnation.roster as Roster;
+    const reports = [this.#report(), ...this.contacts.reports];
     const isKnown = (group: GroupId): boolean => group === '' || map.groups.some(({ id }) => id === group);
     const homes = map.groups.filter(({ id, isRetired }) => !isRetired && !lost.includes(id));
-    return (this.incarnation.roster as Roster).members.every(({ id, name }) => {
-      const report = [this.#report(), ...this.contacts.reports].find(({ self }) => self.id === id);
+    return members.every(({ id, name }) => {
+      const report = reports.find(({ self }) => self.id === id);
       if (report !== undefined && this.incarnation.isPeer(report)) return isKnown(report.home);
       return homes.some(({ nodes }) => nodes.some((node) => node.name === name));
     });

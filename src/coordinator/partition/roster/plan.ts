@@ -1,9 +1,15 @@
 /** Which roster should come next. A wrong plan costs keys, but is never unsafe (incarnation.ts). */
 import { majorityOf } from '../../../base/majority.js';
-import { binsOf, type ClusterMap, findGroup, type Group, type GroupId, liveGroups } from '../protocol/map.js';
+import {
+  binsOf,
+  type ClusterMap,
+  DEFAULT_REPLICAS,
+  findGroup,
+  type Group,
+  type GroupId,
+  liveGroups,
+} from '../protocol/map.js';
 import type { Member, Report, Roster } from './roster.js';
-
-const DEFAULT_REPLICAS = 3;
 
 /** One member's view. */
 export interface Picture {

@@ -48,12 +48,12 @@ export class Standing {
     if (isFenced) tracking.invalidateAll();
   }
 
-  /** Whether moves from this group must be refused. */
+  /** Whether the roster has given this group up. */
   isLost(group: GroupId): boolean {
     return this.incarnation?.roster?.lost.includes(group) === true;
   }
 
-  /** Call once per round of the roster. */
+  /** Call in every round of the roster: it also times how long the group has waited. */
   holdings(): Pick<Holdings, 'logs' | 'leads' | 'awaited'> {
     const { state, map, leads } = this.#own;
     const outlook = this.#parts.replication()?.status?.outlook ?? 'blank';
