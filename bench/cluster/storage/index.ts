@@ -86,11 +86,19 @@ async function measureLookups(
   metrics: Metrics,
 ): Promise<void> {
   const keys = Math.round((KEYS_PER_MIB * options.limit * 3) / kind.copies);
-  const lookUp = ({ port, pids = [] }: RunningServer, seed: number, args: readonly string[]): Promise<LoadRun> => {
+  const lookUp = (
+    { name, port, pids = [] }: RunningServer,
+    seed: number,
+    args: readonly string[],
+  ): Promise<LoadRun> => {
     const url = `${kind.copies === 1 ? 'redis+cluster' : 'redis'}://127.0.0.1:${port}`;
+    // With the small limit of a smoke run, Redis refuses some writes as out of memory.
+    const countsErrors = options.smoke && name === 'redis';
     return runLoad(
       [url, '--workload', 'cache', '--keys', `${keys}`, '--seed', `${seed}`, '--timeout', '60s', ...args],
       pids,
+      undefined,
+      { countsErrors },
     );
   };
   for (const server of servers) await lookUp(server, 1000, ['-c', '6', '-P', '8', '-n', `${WARMING * keys}`]);
