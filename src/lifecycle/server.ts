@@ -177,12 +177,16 @@ export class Server {
   }
 
   /** Gives up the data and the log of a group without disks that has lost its majority. Clients stay connected. */
-  async #beginAnew(): Promise<void> {
+  async #beginAnew(hadLeader: boolean): Promise<void> {
     const { log, gate, groups } = this.parts;
-    groups.standing.forgotten++;
-    log.warning('The cluster has lost a majority of its nodes: its keys are forgotten, and it begins anew', {
-      action: 'none; restart nodes one at a time, and wait for /readyz in between',
-    });
+    if (hadLeader) {
+      groups.standing.forgotten++;
+      log.warning('The cluster has lost a majority of its nodes: its keys are forgotten, and it begins anew', {
+        action: 'none; restart nodes one at a time, and wait for /readyz in between',
+      });
+    } else {
+      log.notice('too few nodes have entered the log that this node has begun: it tries again');
+    }
     gate.set({ isLoading: true });
     this.durability?.endSnapshots();
     try {
@@ -274,7 +278,7 @@ export class Server {
       hasReadLog: !this.#storedData.hasUnreadLog,
       isSavedNewer: this.#storedData.isSavedNewer,
       fatal: (reason) => void this.#endBySelf(1, reason),
-      onLost: () => void this.#beginAnew(),
+      onLost: (hadLeader) => void this.#beginAnew(hadLeader),
     });
     if (isLogged) gate.set({ isLoading: true });
     if (isLogged && options.placement === undefined)

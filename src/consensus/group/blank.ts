@@ -91,6 +91,7 @@ export class Blank {
     const now = monotonic();
     if (this.#mayBootstrap(now)) {
       this.#isOn = false;
+      survey.restartClock();
       // Lets a single-node group skip the election timeout.
       this.#parts.raft.campaign();
       return;
@@ -131,9 +132,10 @@ export class Blank {
 
   /** Adopts the leader's term, to reject earlier leaders as this node may have promised before the loss. */
   #readmit(from: NodeId, term: number, { lastIndex, group }: CallBody): void {
-    const { id: to, raft, readmitted, founding } = this.#parts;
+    const { id: to, raft, survey, readmitted, founding } = this.#parts;
     founding?.enter(String(group));
     this.#isOn = false;
+    survey.restartClock();
     this.#isReadmitted = true;
     readmitted();
     raft.step({ type: 'heartbeat', from, to, term, commit: 0, tick: 0, round: 0 });

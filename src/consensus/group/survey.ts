@@ -77,6 +77,11 @@ export class Survey {
     }
   }
 
+  /** Call when this node stops being blank: the time that it has waited says nothing about the log it has now. */
+  restartClock(): void {
+    this.#leaderlessSince = undefined;
+  }
+
   /** For how long this node has known of no leader. */
   get leaderlessMs(): number {
     return this.#leaderlessSince === undefined ? 0 : this.#parts.monotonic() - this.#leaderlessSince;

@@ -115,8 +115,8 @@ export interface DurabilityOptions {
   /** Set if the server is already running: the log then starts from its current data (consensus/succession.ts). */
   readonly successor?: ConsensusSettings['successor'];
   readonly fatal: (reason: string) => void;
-  /** Called once if a group with fixed peers and no disks has lost its majority. */
-  readonly onLost: () => void;
+  /** Called once if a group with fixed peers and no disks has lost its majority. Without a leader, it never had keys. */
+  readonly onLost: (hadLeader: boolean) => void;
 }
 
 function tailWriterOf(lane: LaneMemory, { isDiskless }: ConsensusSettings): TailWriter {
@@ -211,6 +211,7 @@ export class Durability {
     const shards = server.ports.map(({ engine }) => engine);
     if (current.clusterEnabled) for (const { exports } of shards) exports.countSlots();
     let isLost = false;
+    let hadLeader = false;
     let isStarting = options.successor === undefined;
     const mayServe = (): boolean => {
       if (this.tooSmall.review()) return false;
@@ -232,9 +233,10 @@ export class Durability {
           watch.received(message);
           if (message.type === 'status' && message.snapshots.isDiskFull !== server.gate.isDiskFull && this.#isAttached)
             server.gate.set({ isDiskFull: message.snapshots.isDiskFull });
+          hadLeader ||= message.type === 'status' && message.leader !== '';
           if (message.type === 'status' && message.outlook === 'lost' && settings.trustsPeers && !isLost) {
             isLost = true;
-            options.onLost();
+            options.onLost(hadLeader);
           }
           if (message.type === 'recovered' && !mayServe()) return;
           if (message.type === 'listening') listening();

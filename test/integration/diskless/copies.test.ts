@@ -11,7 +11,7 @@ import { infoField } from '../../support/diskless.js';
 import { ask } from '../../support/groups.js';
 import { plain, RawClient } from '../../support/raw-client.js';
 import { waitFor } from '../../support/wait.js';
-import { distinctAt, fill, LONG, runAll, startCluster, type Three, timesForgotten } from './support.js';
+import { distinctAt, fill, LONG, makeCluster, runAll, startCluster, type Three, timesForgotten } from './support.js';
 
 const MAIN = fileURLToPath(new URL('../../../dist/main.js', import.meta.url));
 /** All keys together outgrow the log's tail, so a restarted node needs a snapshot. */
@@ -98,6 +98,16 @@ describe.each(['peers', 3] as const)('shape %s', (shape) => {
     await run('restore', backup, '--url', urlOf(c), '--replace');
     expect(await distinctAt(a)).toEqual(['old']);
   });
+});
+
+it('keeps the first log of a node that has waited long for the others', LONG, async () => {
+  const cluster = await makeCluster(3, 'peers');
+  const [a, b] = cluster.nodes as Three;
+  a.start();
+  await waitFor(() => a.output.includes('there is no leader'), LONG.timeout);
+  b.start();
+  await cluster.ready([a, b]);
+  expect(a.output).not.toMatch(/keys are forgotten|tries again/);
 });
 
 it('comes back when a leader has lost its second voter while the third node is a learner', LONG, async () => {
