@@ -78,6 +78,8 @@ describe.each(['peers', 3] as const)('shape %s', (shape) => {
     const [a, b, c] = cluster.nodes as Three;
     const backup = join(cluster.directory, 'backup');
     const casId = await casIdAt(a);
+    const lease = async () => String((await runAll(a, [['CACHE.LEASE', 'leased', '600000']])).flat().at(-1));
+    const token = await lease();
     await fill(a, 'old');
     await run('backup', urlOf(b), backup);
     const tracker = await RawClient.open(a.ports.client);
@@ -91,6 +93,8 @@ describe.each(['peers', 3] as const)('shape %s', (shape) => {
     tracker.close();
     for (const node of cluster.nodes) expect(await distinctAt(node)).toEqual([null]);
     expect(await casIdAt(a)).not.toBe(casId);
+    const fillWith = (given: string) => ['CACHE.SET', 'leased', 'value', 'LEASE', given];
+    expect(await runAll(a, [token, await lease()].map(fillWith))).toEqual([null, 'OK']);
     expect(a.output).toContain('keys are forgotten');
     expect(await (await fetch(`http://127.0.0.1:${a.ports.http}/metrics`)).text()).toMatch(
       /^ringshard_cluster_forgotten_total 1$/m,
